@@ -31,7 +31,10 @@ export type ViewOffer = {
   readonly previous: string;
   /** The ID of this run of the daemon. It changes with every start. */
   readonly incarnation: string;
+  /** Includes the member's rank (`view/rank.ts`). */
   readonly term: number;
+  /** Present if the member has served alone, but no longer does. */
+  readonly servedAloneAtMs?: number;
   readonly version: string;
   readonly quorum: JoinOfferQuorum;
   /** The nodes that may still be powered off by fencing operations that this member has in progress. */
@@ -103,6 +106,8 @@ export type ReplicaSnapshot = {
   readonly sbd?: Readonly<Record<string, ReplicatedSbdAnnouncement>>;
   readonly termRingSeq?: number;
   readonly shutdownLocks?: readonly ShutdownLock[];
+  /** Absent up to version 0.4.0. */
+  readonly departed?: readonly NodeName[];
 };
 
 /** A resource that may run only on `node`. `since` is the wall clock time of the node's shutdown, in seconds. */

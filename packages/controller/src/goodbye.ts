@@ -12,6 +12,7 @@ import { isStateChangingOperation } from '@holdfast/executor';
 import type { ClusterCommand } from './commands.ts';
 import { answerOperatorRequest } from './configuration/proposals.ts';
 import { emitEffect, logEvent, multicastClusterCommand } from './emit-effects.ts';
+import { persistFences } from './fencing/persist-history.ts';
 import { withdrawSbdAnnouncement } from './fencing/sbd-announcements.ts';
 import { onWatchdogPromise, resetsWithoutQuorum } from './fencing/watchdog-promises.ts';
 import {
@@ -29,9 +30,11 @@ import {
   configuredNodeVotes,
   partitionRulesOf,
 } from './view/votes.ts';
+import { recordDeparture } from './view/departures.ts';
 import { isLastRunningNode } from './view/started-alone.ts';
 import {
   forgetStoppedNode,
+  nodesToRemember,
   stoppedNodesOf,
   witnessNodeDown,
   witnessNodeLeftActive,
@@ -141,6 +144,7 @@ function onGoodbye(
   const active = activeResourceNames(replica.nodes.get(node)?.history ?? []).join(', ');
   if (isViewMember(state, node)) markNodeLeaving(replica, node);
   witness.departing.add(node);
+  recordDeparture(state, node);
   if (active === '') witnessNodeDown(state, node);
   else {
     witnessNodeLeftActive(state, node);
@@ -183,5 +187,7 @@ function leave(state: ControllerState, active: string): void {
     state.unfencingAgents.size === 0
       ? known
       : usableStoppedNodes(known, state.config, withImpliedUnfencing(state));
-  emitEffect(state, { kind: 'leave', ...(stopped && { stopped }) });
+  persistFences(state);
+  const remembered = nodesToRemember(state);
+  emitEffect(state, { kind: 'leave', ...(stopped && { stopped }), ...(remembered && { remembered }) });
 }

@@ -61,5 +61,5 @@ export { type HostStopReading, readHostStop } from './fencing/stopped-hosts.ts';
 export { arbitratorStanding } from './resume/facts.ts';
 export { describeResumeWait, resumeWarnings } from './resume/messages.ts';
 export type { StoredResumeRecord } from './resume/resume-state.ts';
-export type { ResumeRecord } from './resume/rules.ts';
+export type { PeerAnswer, ResumeRecord } from './resume/rules.ts';
 export { isFailedOperation, resourceBaseName } from './operations/operation-history.ts';

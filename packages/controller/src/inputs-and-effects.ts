@@ -12,7 +12,7 @@ import type { FencingRingTimes, SbdAnnouncement } from '@holdfast/fencing';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { StoppedNodes } from './view/witness-state.ts';
 import type { TicketChange } from './tickets/ticket-values.ts';
-import type { ArbitratorListing, ResumeRecord } from './resume/rules.ts';
+import type { ArbitratorListing, PeerAnswer, ResumeRecord } from './resume/rules.ts';
 
 export type ControllerConfig = {
   readonly self: NodeId;
@@ -253,10 +253,11 @@ export type ControllerInput =
       readonly revision: number;
       readonly failure: string | undefined;
     }
-  /** What the arbitrator and the fence agents' metadata contribute to the decision to resume. */
+  /** What the arbitrator, the absent nodes and the fence agents' metadata contribute to the decision to resume. */
   | {
       readonly kind: 'resume-facts';
       readonly listing: ArbitratorListing | undefined;
+      readonly answers: ReadonlyMap<NodeId, PeerAnswer>;
       readonly agentKinds: ReadonlyMap<string, FenceDevice['cuts']>;
     }
   | { readonly kind: 'tick' };
@@ -345,5 +346,7 @@ export type ControllerEffect =
    * other nodes treat this one as lost. `stopped` may be passed to the next daemon at most once, and only if the host
    * has not rebooted.
    */
-  | { readonly kind: 'leave'; readonly isForced?: boolean; readonly stopped?: StoppedNodes }
+  | { readonly kind: 'leave'; readonly isForced?: boolean; readonly stopped?: StoppedNodes;
+/** May also be passed on only once, but even after a reboot. */
+readonly remembered?: StoppedNodes | undefined }
   | Note;

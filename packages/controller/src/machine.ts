@@ -22,7 +22,7 @@ import { scheduleTransitionIfNeeded, onDcTransitionScheduled } from './dc/transi
 import { answerFences } from './fencing/fence-answers.ts';
 import { onFencerDrillResult } from './fencing/fence-drills.ts';
 import { onFencerProgress, withdrawAutomaticFences } from './fencing/fences-across-views.ts';
-import { formatFenceHistory } from './fencing/fence-history.ts';
+import { persistFences } from './fencing/persist-history.ts';
 import { onFencerResult } from './fencing/fence-results.ts';
 import { onFenceDeviceResponse } from './fencing/fence-retries.ts';
 import { awaitedResetDeadline, onFencerFailure, trackAwaitedResets } from './fencing/self-reset.ts';
@@ -45,7 +45,7 @@ import { onSecretFileEnd } from './secret-files.ts';
 import { type ControllerState, isDc, nodeNameOf } from './state.ts';
 import { cibGatheringDeadline, endCibGatheringInTime } from './configuration/gathering.ts';
 import { handleReplicatedCibEffects, retryCibStore } from './configuration/store-effects.ts';
-import { emitEffect, multicastClusterCommand, logEvent } from './emit-effects.ts';
+import { multicastClusterCommand, logEvent } from './emit-effects.ts';
 import { onUnfencingAgents } from './fencing/unfencing.ts';
 import { safeModeDeadline, trackSafeMode } from './safe-mode.ts';
 import { onWallClock } from './clocks/local-times.ts';
@@ -257,18 +257,6 @@ function onQuorum(state: ControllerState, reading: QuorumReading, now: Instant):
       withdrawAutomaticFences(state, 'this partition has lost quorum');
   }
   if (state.quorum.kind === 'quorate') state.witness.lateJoiners.clear();
-}
-
-/** Writes the agreed fencing results and verification records to disk when they change. Every member does this. */
-function persistFences(state: ControllerState): void {
-  const { fences, proofs } = state.replica;
-  const mark = state.recordedOf;
-  if (mark.fences === fences && mark.proofs === proofs) return;
-  state.recordedOf = { fences, proofs };
-  const text = formatFenceHistory(state.replica);
-  if (text === state.recorded) return;
-  state.recorded = text;
-  emitEffect(state, { kind: 'persist-fences', text });
 }
 
 /**

@@ -169,7 +169,7 @@ export type ControllerState = {
   /** The serialized fencing history that is on disk or being written. */
   recorded: string;
   /** The records from which `recorded` was serialized. */
-  recordedOf: Pick<ReplicatedState, 'fences' | 'proofs'>;
+  recordedOf: Partial<Pick<ReplicatedState, 'fences' | 'proofs' | 'departed'>>;
   /** The nodes that corosync.conf listed when this daemon started. */
   readonly initialNodes: ReadonlySet<NodeId>;
   /** Wall clock minus monotonic clock, in ms. */
@@ -201,6 +201,7 @@ type RestoredState = {
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   readonly attributes?: RejoinAttributes | undefined;
   readonly stopped?: StoppedNodes | undefined;
+  readonly remembered?: StoppedNodes | undefined;
   readonly resume?: StoredResumeRecord;
 };
 
@@ -244,7 +245,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     config,
     store,
     replica: { ...newReplicatedState(), ...record },
-    witness: newWitnessState(name, stopped),
+    witness: newWitnessState(name, stopped, disk.remembered),
     resume: newResumeState(disk.resume, (stopped ?? disk.attributes)?.resume, disk.term),
     view: { kind: 'none' },
     ring: newRingState(),

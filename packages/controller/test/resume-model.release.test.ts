@@ -1,7 +1,7 @@
 /** No sequence of faults and commands makes the rules for resuming harmful. See `support/resume-model.ts`. */
 import t from 'tap';
 import * as rules from '#src/resume/rules.js';
-import { type Design, PLAIN } from './support/resume-model.ts';
+import { type Design, PLAIN } from './support/resume-pair.ts';
 import { searchForHarm } from './support/resume-search.ts';
 
 for (const policy of ['safe', 'always'] as const)
@@ -20,14 +20,14 @@ for (const policy of ['safe', 'always'] as const)
 
 const WRONG: Readonly<Record<string, readonly [string, Partial<Design>]>> = {
   'the peer joins before the record is deleted': ['stale data', { flaw: 'joins-before-deleting' }],
-  'both restarted daemons resume': ['dual fence', { mustYieldToPeer: () => false }],
+  'both restarted daemons resume': ['dual fence', { resumeHold: () => undefined }],
   'a new ring leaves the precedence where it is': ['dual fence', { flaw: 'keeps-precedence' }],
   'a restored record is trusted': ['stale data', { flaw: 'trusts-backups' }],
   'the same boot suffices after a clean stop': [
     'stale data',
-    { flaw: 'leaves-with-record', hasArbitrator: true },
+    { flaw: 'leaves-with-record', policy: 'always' },
   ],
-  'the last node does not fence after a reboot': ['two owners', { flaw: 'skips-fencing' }],
+  'the last node does not fence after a reboot': ['two owners', { mustFenceToResume: ({ record }) => record?.isLast !== true }],
   'the arbitrator keeps the loser listed': [
     'stale data',
     { flaw: 'keeps-list', hasArbitrator: true },

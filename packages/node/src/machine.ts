@@ -69,6 +69,9 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
       state.fenceAgentKinds = input.cuts;
       configureFencing(state, state.controller.store, now, effects);
       break;
+    case 'presence':
+      state.peerAnswers = new Map(state.peerAnswers).set(input.peer, input.answer);
+      break;
     case 'silent':
     case 'heard':
     case 'paused':
@@ -117,10 +120,11 @@ function afterInput(state: NodeMachine, now: Instant, effects: NodeEffect[]): vo
 }
 
 function exchangeResumeFacts(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
-  const { controller, qdevice, fenceAgentKinds: agentKinds } = state;
+  const { controller, qdevice, fenceAgentKinds: agentKinds, peerAnswers: answers } = state;
+  const { resume } = controller;
   const listing = qdevice?.listing;
-  if (listing !== controller.resume.listing || agentKinds !== controller.resume.agentKinds)
-    toController(state, { kind: 'resume-facts', listing, agentKinds }, now, out);
+  if (listing !== resume.listing || agentKinds !== resume.agentKinds || answers !== resume.answers)
+    toController(state, { kind: 'resume-facts', listing, agentKinds, answers }, now, out);
   if (qdevice?.quorum !== undefined && qdevice.quorum.standing !== arbitratorStanding(controller))
     toQdevice(state, { ...qdevice.quorum, kind: 'quorum' }, now, out);
 }

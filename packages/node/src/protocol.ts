@@ -6,6 +6,7 @@ import type {
   AgentSecretFile,
   ControllerEffect,
   ControllerInput,
+  PeerAnswer,
   StoppedNodes,
   ReplicatedCibDiskEffect,
   RejoinAttributes,
@@ -92,6 +93,8 @@ export type NodeDisk = {
    * The stopped nodes recorded by the previous daemon's `leave` effect, provided that no other daemon has run since.
    */
   readonly stopped?: StoppedNodes | undefined;
+  /** The same, but from the state directory, so it may be from an earlier boot. */
+  readonly remembered?: StoppedNodes | undefined;
   /** The record written by the last `persist-resume` effect. */
   readonly resume?: StoredResumeRecord;
 };
@@ -123,6 +126,8 @@ export type NodeInput =
   | Extract<FencerInput, { kind: 'power-on-stored' }>
   /** The configured fence agents that are not known to switch power. */
   | { readonly kind: 'fence-agent-kinds'; readonly cuts: ReadonlyMap<string, 'access' | 'unknown'> }
+  /** The daemon of a node outside the ring has begun or ceased to answer. */
+  | { readonly kind: 'presence'; readonly peer: NodeId; readonly answer: PeerAnswer }
   /** A peer that was named in `watch-peers` has stopped or resumed sending. */
   | Extract<PowerMonitorInput, { kind: 'silent' | 'heard' }>
   | Extract<PowerMonitorInput, { kind: 'neighbor-result' | 'paused' }>

@@ -4,6 +4,7 @@ import {
   controller,
   type ControllerInput,
   type ControllerState,
+  type PeerAnswer,
   type QuorumReading,
 } from '@holdfast/controller';
 import { executor, type ExecutorState } from '@holdfast/executor';
@@ -37,6 +38,7 @@ export type NodeMachine = ViewTrust & {
   readonly fencer: FencerState;
   /** The values from which the fencer's view of the cluster was last derived. */
   fencerClusterSources: readonly unknown[];
+  peerAnswers: ReadonlyMap<NodeId, PeerAnswer>;
   fenceAgentKinds: ReadonlyMap<string, FenceDevice['cuts']>;
   readonly power: PowerMonitorState;
   /** The values from which the power monitor's facts about the pair were last derived. */
@@ -104,6 +106,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     pairSources: [],
     power: powerMonitor(config.names.get(config.self) ?? nodeName(''), fencing, disk.powerRecords),
     fenceAgentKinds: new Map(),
+    peerAnswers: control.resume.answers,
     lastWaitingFor: '',
     stayed: [],
     trust: { kind: 'sure' },

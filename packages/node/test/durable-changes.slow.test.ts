@@ -70,12 +70,14 @@ for (const [name, options] of [
   ['without wait_for_all', WITHOUT_WAIT],
   ['after unblock', PAIR],
 ] as const) {
-  void t.test(`${name}: the change survives if the other node has made none`, (t) => {
+  void t.test(`${name}: the change is saved and reported if the other node is serving`, (t) => {
     const s = afterSurvivorFailed(options);
     askQuorum(s, 'a', { kind: 'unblock' });
     t.equal(owners(s), 'a');
     ring(s, 'ab');
-    t.same([hasChange(s, 'a'), owners(s), logged(s, 'a', 'changes-lost')], [true, 'a', []]);
+    t.same([hasChange(s, 'b'), owners(s)], [false, 'a']);
+    t.match(logged(s, 'b', 'changes-lost'), [/cluster-delay/]);
+    for (const { disk } of s.c.hosts) t.match(disk.replaced, [/77s/]);
     t.end();
   });
 

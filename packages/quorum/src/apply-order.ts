@@ -81,6 +81,9 @@ export function onVotingOrder(
     case 'resume':
       if (isQuorumOnlyWaiting(state)) state.isWaiting = false;
       return recounted(state, []);
+    case 'wait-again':
+      state.isWaiting = true;
+      return recounted(state, []);
     case 'shrink':
       return order.ringSeq === state.ringSeq ? shrink(state, order.expectedVotes) : [];
     case 'device':

@@ -13,6 +13,8 @@ export type VotingOrder =
   | { readonly kind: 'unblock'; readonly ask: string }
   /** Ends wait_for_all on a node that may resume alone. It is sent only in a ring of one. */
   | { readonly kind: 'resume' }
+  /** Reverses `resume`. */
+  | { readonly kind: 'wait-again' }
   | { readonly kind: 'expect'; readonly ask: string; readonly votes: number }
   /** The last_man_standing window of this ring has expired. */
   | { readonly kind: 'shrink'; readonly ringSeq: number; readonly expectedVotes: number }
@@ -58,6 +60,8 @@ export function readQuorumVotingOrder(value: unknown): VotingOrder | undefined {
     }
     case 'resume':
       return { kind: 'resume' };
+    case 'wait-again':
+      return { kind: 'wait-again' };
     case 'reread':
       return readReread(value);
     default:

@@ -1,10 +1,10 @@
 /** The events and status of a ring host. */
 import type { Note } from '@holdfast/base';
-import type { LinksEffect, LinksStatus } from '@holdfast/links';
+import type { LinksEffect, LinksStatus, PresenceEvent } from '@holdfast/links';
 import type { RingStatus, RingEvent } from '@holdfast/totem';
 import type { RingCryptoStatus } from './keys.ts';
 
-export type HostLinkEvent = Extract<
+export type HostLinkEvent = PresenceEvent | Extract<
   LinksEffect,
   { kind: 'link-up' | 'link-down' | 'reachable' | 'unreachable' | 'silent' | 'heard' }
 >;

@@ -40,6 +40,7 @@ import type { HostEvents, HostStatus } from './contract.ts';
 import { DuplicateNodeDetector } from './duplicate-nodes.ts';
 import { RingThreadKeys, readKeyAnnouncement } from './keys.ts';
 import { messageBytesFor } from './message-size.ts';
+import { PresenceProbes } from './presence.ts';
 import { RingNumbers } from './ring-numbers.ts';
 import { RingBufferPool } from './buffer-pool.ts';
 import { transmit } from './transmit.ts';
@@ -62,6 +63,7 @@ export class RingHost {
   readonly #rooms = new RingBufferPool();
   readonly #numbers: RingNumbers;
   readonly #doubles: DuplicateNodeDetector;
+  readonly #presence: PresenceProbes;
   readonly #reachable = new Set<NodeId>();
   #transport: UdpTransport | undefined;
   /** The output of the current step so far. */
@@ -78,6 +80,10 @@ export class RingHost {
     this.#options = options;
     this.#events = events;
     this.#doubles = new DuplicateNodeDetector(events.onNote);
+    this.#presence = new PresenceProbes(options.ring.self, {
+      send: (to, link, bytes) => this.#transport?.send(to, link, bytes),
+      onEvent: events.onLink,
+    });
     const now = monotonicNow();
     this.#ring = ring(options.ring, options.ringSeq, options.incarnation, now);
     this.#keys = new RingThreadKeys(options);
@@ -95,6 +101,11 @@ export class RingHost {
       blocksUnlisted,
       checkEveryMs,
       events: {
+        intercept: (bytes, link, source) => {
+          const isProbe = !this.#isEnded && this.#presence.receive(bytes, link, source);
+          if (isProbe) this.#arm();
+          return isProbe;
+        },
         onDatagram: (bytes, link) => {
           this.#onDatagram(bytes, link);
         },
@@ -120,6 +131,7 @@ export class RingHost {
       const now = monotonicNow();
       this.#toLinks({ kind: 'news', keyAnnouncement: this.#keys.announcement() }, now);
       this.#toLinks({ kind: 'start' }, now);
+      this.#presence.configure(this.#options.addresses);
       this.#toRing({ kind: 'start' }, now);
     });
   }
@@ -160,6 +172,7 @@ export class RingHost {
       const now = monotonicNow();
       this.#keys.opener.setPeers(change.links.peers);
       this.#toLinks({ kind: 'configure', settings: change.links }, now);
+      this.#presence.configure(change.addresses);
       // The link layer determines the maximum message size.
       const { messageBytes } = this.#ring.config;
       const sized = messageBytes === undefined ? change.ring : { ...change.ring, messageBytes };
@@ -247,6 +260,7 @@ export class RingHost {
         case 'delivered':
         case 'transitional':
         case 'regular':
+          if (effect.kind === 'regular') this.#presence.setMembers(effect.members);
           this.#ups.push(effect);
           break;
         case 'refused':
@@ -332,6 +346,7 @@ export class RingHost {
       ringDeadline(this.#ring),
       linksDeadline(this.#links),
       this.#keys.deadline(),
+      this.#presence.deadline(),
     );
     this.#alarm.set(due, monotonicNow());
   }
@@ -343,6 +358,7 @@ export class RingHost {
     const ofKeys = this.#keys.deadline();
     if (ofLinks !== undefined && ofLinks <= now) this.#toLinks({ kind: 'tick' }, now);
     if (ofRing !== undefined && ofRing <= now) this.#toRing({ kind: 'tick' }, now);
+    this.#presence.tick();
     if (ofKeys !== undefined && ofKeys <= now)
       this.#afterKeys(this.#keys.step({ kind: 'tick' }, now), now);
   }

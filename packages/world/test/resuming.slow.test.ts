@@ -1,46 +1,6 @@
 /** One node of a pair resumes alone if, and only if, `resume-policy` allows it. */
-import { describeResumeWait, resumeWarnings } from '@holdfast/controller';
-import type { Host } from '@holdfast/world';
 import t from 'tap';
-import { type PairOptions, simulatedPair } from './support/pair.ts';
-
-const LONG_MS = 600_000;
-const ARBITRATED = { hasArbitrator: true, waitsForAll: true };
-
-function site(options: PairOptions = {}, policy = 'safe') {
-  const properties = { 'resume-policy': policy, 'resume-delay': '2min' };
-  const pair = simulatedPair({ level: 'memberships', properties, ...options });
-  const { world } = pair;
-  const fenced: string[] = [];
-  world.on('powered-off', ({ node, cause }) => cause === 'fence' && fenced.push(node));
-  const kill = (...hosts: Host[]) => {
-    for (const { name } of hosts) world.hardware.fail(name);
-    world.run(40_000);
-  };
-  const revive = (host: Host, lengthMs = 150_000) => {
-    world.hardware.repair(host.name);
-    world.run(lengthMs);
-  };
-  const cut = () => {
-    world.network.partition([['haone'], ['hatwo']], 10 * LONG_MS);
-  };
-  const owners = () =>
-    world.violation ??
-    world.hosts
-      .filter(({ services }) => services.running().includes('web'))
-      .map(({ name }) => name);
-  return { ...pair, fenced, kill, revive, cut, owners };
-}
-
-function marks({ daemon }: Host) {
-  const attributes = daemon?.node.controller.local.own.transientAttributes ?? {};
-  return [attributes['holdfast-resumed'], attributes['holdfast-started-alone']];
-}
-
-const waitOf = (host: Host) =>
-  host.daemon && describeResumeWait(host.daemon.node.controller, host.now());
-const warningsOf = (host: Host) =>
-  host.daemon && resumeWarnings(host.daemon.node.controller, host.now()).join('\n');
+import { ARBITRATED, LONG_MS, marks, site, waitOf, warningsOf } from './support/site.ts';
 
 for (const [name, options] of Object.entries({
   'a PDU': {},
@@ -220,7 +180,7 @@ for (const name of ['haone', 'hatwo'] as const)
     for (const host of world.hosts) host.request('stop', { kind: 'stop', shutdown });
     world.run(20_000);
     kill(...world.hosts);
-    revive(world.host(name));
+    revive(world.host(name), 250_000);
     t.same(owners(), [name]);
     t.end();
   });

@@ -95,6 +95,7 @@ void t.test(
     });
 
     await t.test('the primary resumes if the standby never boots again', async (t) => {
+      await one.must('crm configure property resume-delay=30s');
       await untilReplicating(one);
       await drainBattery(hosts);
       two.holdBoot();

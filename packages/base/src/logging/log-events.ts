@@ -37,6 +37,7 @@ export const LOG_EVENTS = {
     'failed-to-receive':
       'A node that is not receiving multicast messages has been excluded from the ring.',
     'two-of-one-node': 'Two daemons are using the same node ID.',
+    'unlisted-daemon': 'A daemon at an address that corosync.conf does not list is trying to join.',
     'configuration-differs': 'Another node has a different corosync.conf.',
     protocol:
       'The ring is using an older protocol version, or two nodes have no version in common.',

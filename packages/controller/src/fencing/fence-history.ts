@@ -213,21 +213,24 @@ export function mergeFenceRecords(
 }
 
 /** Serializes the history for the file that persists across restarts. */
-export function formatFenceHistory({ fences, proofs }: FenceRecords): string {
+type StoredRecords = FenceRecords & Partial<Pick<ReplicatedState, 'departed'>>;
+
+export function formatFenceHistory({ fences, proofs, departed = [] }: StoredRecords): string {
   const ended = fences.filter(({ state }) => state !== 'pending');
-  return `${JSON.stringify({ version: 1, fences: ended, proofs })}\n`;
+  return `${JSON.stringify({ version: 1, fences: ended, proofs, ...(departed.length > 0 && { departed }) })}\n`;
 }
 
 /** Parses the history file. Unreadable records are ignored, because no confirmation depends on the history. */
-export function parseFenceHistory(text: string | undefined): FenceRecords {
+export function parseFenceHistory(text: string | undefined): StoredRecords {
   const read = parse(text ?? '');
   if (typeof read !== 'object' || read === null) return { fences: [], proofs: [] };
-  const { fences, proofs } = read as Readonly<Record<string, unknown>>;
+  const { fences, proofs, departed } = read as Readonly<Record<string, unknown>>;
   return {
     fences: listOf(fences)
       .filter(isEntry)
       .filter(({ state }) => state !== 'pending'),
     proofs: listOf(proofs).filter(isProof),
+    ...(departed !== undefined && { departed: listOf(departed).filter((name): name is NodeName => typeof name === 'string') }),
   };
 }
 

@@ -3,6 +3,8 @@ import { milliseconds } from '@holdfast/base';
 import type { FenceHistoryEntry } from '../commands.ts';
 import type { ControllerState } from '../state.ts';
 import { emitEffect } from '../emit-effects.ts';
+import { resumptionDelayMs } from '../resume/facts.ts';
+import { isInMaintenance } from '../view/departures.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
 
 export function requestLocalFencing(
@@ -17,7 +19,8 @@ export function requestLocalFencing(
     target,
     action,
     isManual: entry.byHand,
-    delayMs: milliseconds(delayMs),
+    ...(!entry.byHand && state.replica.departed.includes(target) && { staysOffIfOff: true, staysOnIfOn: isInMaintenance(state, target) }),
+    delayMs: milliseconds(entry.byHand ? delayMs : Math.max(delayMs, resumptionDelayMs(state))),
     device: device ?? undefined,
     watchdogMs: watchdogMs === null ? undefined : milliseconds(watchdogMs),
     isSbdLast: (sbdAnnouncementOf(state, target)?.watched.length ?? 0) === 0,

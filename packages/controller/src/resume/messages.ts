@@ -5,10 +5,11 @@ import { type ControllerState, hasOtherMembers, localNodeName } from '../state.t
 import { resumeFacts } from './facts.ts';
 import {
   mustKeepPeerOff,
-  mustYieldToPeer,
   outlastsReboot,
   resumeGround,
   type ResumeGround,
+  resumeHold,
+  type ResumeHold,
 } from './rules.ts';
 import { whyPolicyDoesNotApply } from './settings.ts';
 
@@ -17,6 +18,14 @@ const GROUNDS: Readonly<Record<ResumeGround, string>> = {
   arbitrator: 'the arbitrator lists it in the last quorate partition',
   'ran-last': 'it was the last node running',
   timeout: 'resume-policy is always',
+};
+
+const HOLDS: Readonly<Record<ResumeHold, (peer: string) => string>> = {
+  'peer-answers': (peer) =>
+    `the daemon on ${peer} is running but has not joined; if this lasts, compare corosync.conf and the key on both nodes`,
+  maintenance: (peer) =>
+    `${peer} is in maintenance and fencing would cut its power; start the cluster on ${peer}, or check that it runs no resources and run crm fence confirm ${peer}`,
+  precedence: (peer) => `${peer} may be resuming too, and they would fence each other`,
 };
 
 function peerName({ resume }: ControllerState): string {
@@ -48,6 +57,10 @@ export function describeResumeWait(state: ControllerState, now: Instant): string
     const { ground, phase, until } = resume.wait;
     return waitText(state, ground, phase === 'waiting' ? until - now : 0);
   }
+  return obstacleText(state);
+}
+
+export function obstacleText(state: ControllerState): string {
   return `${localNodeName(state)} cannot resume alone, because ${obstacle(state)}`;
 }
 
@@ -59,15 +72,23 @@ function obstacle(state: ControllerState): string {
   const why = whyPolicyDoesNotApply(state);
   if (why !== undefined) return why;
   if (state.leavingSince !== undefined) return 'it is shutting down';
+  if (resume.record?.isDismissed === true)
+    return `the corosync.conf on ${peer} does not list this machine's address; if this machine was replaced or removed, run crm cluster stop and crm cluster disable on it`;
   if (config.quorumDevice !== undefined && resume.listing === undefined)
     return "it is waiting for the arbitrator's vote";
   if (quorum.kind === 'inquorate' && quorum.count.isOnlyWaiting !== true)
     return 'it has too few votes';
-  if (mustYieldToPeer(resumeFacts(state)))
-    return `${peer} may be resuming too, and they would fence each other`;
-  if (resumeGround(resumeFacts(state)) !== undefined)
-    return `${peer} would have to stay off, and its fence device can only restart it`;
-  return resume.listing === 'excluded'
+  return obstacleInRules(state, peer);
+}
+
+function obstacleInRules(state: ControllerState, peer: string): string {
+  const facts = resumeFacts(state);
+  const hold = resumeHold(facts);
+  if (resumeGround(facts) !== undefined)
+    return hold === undefined
+      ? `${peer} would have to stay off, and its fence device can only restart it`
+      : HOLDS[hold](peer);
+  return facts.listing === 'excluded'
     ? `the arbitrator has voted for ${peer} since this node last ran`
     : `${peer} may have run later and have newer data`;
 }
@@ -91,6 +112,8 @@ function lastNodeWarnings(state: ControllerState): readonly string[] {
     warnings.push(
       `fencing leaves ${peer} switched off; once it can reach this node, run crm fence on ${peer}`,
     );
+  if (resumeFacts(state).isPeerProtected)
+    warnings.push(`this node would not resume after a reboot while ${peer} is in maintenance`);
   if (listing === 'unstored')
     warnings.push(
       `the arbitrator cannot store that ${peer} is out of date; repair its disk before you restart it`,

@@ -40,7 +40,7 @@ function recordForDisk(state: ControllerState): ResumeRecord | null {
   const hasArbitrator = state.config.quorumDevice !== undefined;
   if (record.isLast) return record;
   // The claim is deleted instead of overwritten, because that also works on a full disk.
-  return hasArbitrator && !file.mayClaimLast ? record : null;
+  return (hasArbitrator || record.isDismissed === true) && !file.mayClaimLast ? record : null;
 }
 
 export function onResumeRecordStored(

@@ -92,6 +92,7 @@ function recordAsLastNode(
     isLast: true,
     keepsPeerOff: before.keepsPeerOff || isSwitchedOff || before.data !== 'current',
     isRecent,
+    servedAloneAtMs: resume.servedAloneAtMs,
     peerWatchdogMs: witness.watchdogs.get(settings.peer),
   };
 }

@@ -1,8 +1,8 @@
 /** The state that decides whether this node may resume without its peer. */
-import type { Instant, NodeName } from '@holdfast/base';
+import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import type { FenceDevice } from '@holdfast/fencing';
 import type { ViewOffer } from '../commands.ts';
-import type { ArbitratorListing, ResumeGround, ResumePolicy, ResumeRecord } from './rules.ts';
+import type { ArbitratorListing, PeerAnswer, ResumeGround, ResumePolicy, ResumeRecord } from './rules.ts';
 
 export type ResumeSettings = {
   readonly peer: NodeName;
@@ -11,6 +11,7 @@ export type ResumeSettings = {
   readonly isPowerFenced: boolean;
   /** False if a device restarts the peer even when it is asked to switch it off. */
   readonly canKeepPeerOff: boolean;
+  readonly mayCutPeerPower: boolean;
 };
 
 type ResumeWait = {
@@ -40,6 +41,10 @@ export type ResumeState = {
   agentKinds: ReadonlyMap<string, FenceDevice['cuts']>;
   /** Undefined while there is an arbitrator that has not answered. */
   listing: ArbitratorListing | undefined;
+  answers: ReadonlyMap<NodeId, PeerAnswer>;
+  /** These two determine the rank (`view/rank.ts`). */
+  isServingAlone: boolean;
+  servedAloneAtMs: number | undefined;
   /** True if the arbitrator listed both nodes when they were last together. */
   wasPairListed: boolean;
   record: ResumeRecord | undefined;
@@ -77,6 +82,9 @@ export function newResumeState(
     settingsSources: [],
     agentKinds: new Map(),
     listing: undefined,
+    answers: new Map(),
+    isServingAlone: false,
+    servedAloneAtMs: storedServingTime(record),
     wasPairListed: false,
     record,
     isSameBoot: record !== undefined && ofThisBoot !== undefined,
@@ -90,6 +98,10 @@ export function newResumeState(
     heldOffer: undefined,
     file: { text, revision: 0, isSettled: true, mayClaimLast, failure: undefined },
   };
+}
+
+function storedServingTime(record: ResumeRecord | undefined): number | undefined {
+  return record?.isLast === true ? record.servedAloneAtMs : undefined;
 }
 
 /** Returns the record on which this daemon, and the next one within this boot, may rely. */

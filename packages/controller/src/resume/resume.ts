@@ -1,12 +1,13 @@
 /** Ends `wait_for_all` on a node that may resume alone, after giving its peer time to appear. */
-import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import { earliestInstant, type Instant, instantAfter, milliseconds, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import { cibNodeRef, type ControllerState, hasOtherMembers } from '../state.ts';
+import { trackRank } from '../view/rank.ts';
 import { markNodeDown } from '../view/replica.ts';
 import { forgetStoppedNode, witnessNodeDown } from '../view/witness.ts';
-import { resumeFacts } from './facts.ts';
-import { resumedText, waitText } from './messages.ts';
+import { canFenceAsRequired, peerAnswer, resumeFacts } from './facts.ts';
+import { obstacleText, resumedText, waitText } from './messages.ts';
 import { hasLowestId, trackPrecedence } from './precedence.ts';
 import { storeResumeRecord } from './record-file.ts';
 import { blankRecord, updateResumeRecord } from './record.ts';
@@ -15,8 +16,10 @@ import {
   recordOnResuming,
   resumeGround,
   type ResumeGround,
+  mayPeerTimeOut,
   mustKeepPeerOff,
-  mustYieldToPeer,
+  mustFenceToResume,
+  resumeHold,
 } from './rules.ts';
 import { updateResumeSettings } from './settings.ts';
 
@@ -29,6 +32,7 @@ const STORE_MS_MAX = milliseconds(5000);
 export function trackResuming(state: ControllerState, now: Instant): void {
   const { resume, quorum } = state;
   updateResumeSettings(state);
+  trackRank(state, now);
   const { settings } = resume;
   if (resume.record?.peer !== settings?.peer) {
     resume.record = undefined;
@@ -40,6 +44,8 @@ export function trackResuming(state: ControllerState, now: Instant): void {
       onQuorumAlone(state, settings);
     updateResumeRecord(state, settings, now);
     trackPrecedence(state, settings.peer);
+    retractResumption(state);
+    trackDismissal(state, settings);
     trackWait(state, settings, now);
   }
   if (quorum.kind !== 'pending') {
@@ -70,6 +76,25 @@ function trackArbitratorWait(
   resume.arbitratorWait = isAwaited && mayResume && now < until ? until : 'over';
 }
 
+/** Gives up the quorum, and with it the fencing, if the peer answers before it has been fenced. */
+function retractResumption(state: ControllerState): void {
+  const { resume, quorum } = state;
+  if (resume.resumedOn === undefined || quorum.kind !== 'quorate' || hasOtherMembers(state)) return;
+  const { isPeerAnswering, isPeerDown } = resumeFacts(state);
+  if (!isPeerAnswering || isPeerDown || resume.resumedOn === 'same-boot') return;
+  resume.resumedOn = undefined;
+  multicastClusterCommand(state, { kind: 'order', order: { kind: 'wait-again' } });
+}
+
+/** The answer is stored, because the cluster does not come back to this machine when the peer falls silent. */
+function trackDismissal(state: ControllerState, settings: ResumeSettings): void {
+  const { resume, quorum } = state;
+  if (quorum.kind !== 'inquorate' || resume.record?.isDismissed === true) return;
+  if (peerAnswer(state) !== 'unlisted') return;
+  resume.record = { ...(resume.record ?? blankRecord(state, settings)), isDismissed: true };
+  logEvent(state, 'error', 'waiting-for', obstacleText(state));
+}
+
 function trackWait(state: ControllerState, settings: ResumeSettings, now: Instant): void {
   const { resume, view } = state;
   const ground = lacksOnlyPeer(state) ? usableGround(state, settings) : undefined;
@@ -95,10 +120,9 @@ function usableGround(state: ControllerState, settings: ResumeSettings): ResumeG
   const facts = resumeFacts(state);
   const ground = resumeGround(facts);
   if (facts.hasArbitrator && listing === undefined) return undefined;
-  if (ground === 'same-boot') return mustYieldToPeer(facts) ? undefined : ground;
-  if (settings.canKeepPeerOff || ground === 'arbitrator' || wait?.ground === ground) return ground;
-  const { keepsPeerOff } = recordOnResuming(record ?? blankRecord(state, settings), ground);
-  return keepsPeerOff ? undefined : ground;
+  if (ground === undefined || resumeHold(facts) !== undefined) return undefined;
+  const before = record ?? blankRecord(state, settings);
+  return wait?.ground === ground || canFenceAsRequired(settings, before, ground) ? ground : undefined;
 }
 
 function waitMs(state: ControllerState, { peer }: ResumeSettings, ground: ResumeGround): number {
@@ -108,19 +132,24 @@ function waitMs(state: ControllerState, { peer }: ResumeSettings, ground: Resume
   // Two nodes that start together without a ring must not fence each other together.
   const stagger = hasLowestId(state) ? 1 : 1.5;
   if (ground === 'timeout') return Math.ceil(stagger * delayMs);
-  if (ground !== 'same-boot') return bootWaitMs(state, delayMs);
+  if (ground !== 'same-boot') return bootWaitMs(state, peer, delayMs);
   if (resume.record?.isLast === true || witness.down.has(peer) || config.quorumDevice !== undefined)
     return tokenMs;
   // The peer may have begun to fence this node at any time, so the fencing delay cannot decide a race.
   return tokenMs + Math.ceil(stagger * clusterOption(store.configuration, 'stonith-timeout'));
 }
 
-/** A peer that is merely slow to boot gets more time if fencing would leave it off, but less than its own timeout. */
-function bootWaitMs(state: ControllerState, delayMs: number): number {
+/**
+ * A peer gets more time if it was stopped on purpose, or if fencing would leave it off. With `always`, that time must
+ * end before the peer's own timeout.
+ */
+function bootWaitMs(state: ControllerState, peer: NodeName, delayMs: number): number {
   const facts = resumeFacts(state);
   const briefMs = Math.min(delayMs, BOOT_DIFFERENCE_MS);
   const wouldSwitchOff = mustKeepPeerOff(facts) && facts.record?.keepsPeerOff === false;
-  return wouldSwitchOff ? Math.max(briefMs, Math.ceil(delayMs / 2)) : briefMs;
+  const deservesTime = wouldSwitchOff || state.replica.departed.includes(peer);
+  if (!deservesTime || facts.isPeerConfirmed) return briefMs;
+  return mayPeerTimeOut(facts) ? Math.max(briefMs, Math.ceil(delayMs / 2)) : delayMs;
 }
 
 function orderResumption(state: ControllerState, now: Instant): void {
@@ -155,12 +184,13 @@ function onQuorumAlone(state: ControllerState, settings: ResumeSettings): void {
 
 /** Returns the ground that shows the data to be current although an administrator has ended the wait. */
 function groundOnUnblocking(state: ControllerState): ResumeGround | undefined {
-  if (mustYieldToPeer(resumeFacts(state))) return 'same-boot';
-  const ground = state.resume.wait?.ground;
+  const facts = resumeFacts(state);
+  const isOnlyHeld = resumeHold(facts) !== undefined && !facts.isPeerAnswering;
+  const ground = isOnlyHeld ? resumeGround(facts) : state.resume.wait?.ground;
   return ground === 'timeout' ? undefined : ground;
 }
 
-/** A peer that was down stays down within one boot. In every other case, it is fenced first. */
+/** Decides whether the peer counts as down or is fenced first. */
 function judgePeer(
   state: ControllerState,
   { peer }: ResumeSettings,
@@ -169,12 +199,13 @@ function judgePeer(
   const { resume, replica, witness } = state;
   const { isLast = false, peerWatchdogMs } = resume.record ?? {};
   if (isLast && peerWatchdogMs !== undefined) witness.watchdogs.set(peer, peerWatchdogMs);
-  if (ground !== 'same-boot') {
-    resume.isSameBoot = false;
-    if (ground === undefined || !witness.down.has(peer)) return;
+  if (ground !== 'same-boot') resume.isSameBoot = false;
+  if (ground === undefined) return;
+  const mustFence = mustFenceToResume(resumeFacts(state), ground);
+  if (mustFence && witness.down.has(peer)) {
     forgetStoppedNode(state, peer);
     replica.nodes.delete(peer);
-  } else if (isLast && !witness.down.has(peer)) {
+  } else if (!mustFence && !witness.down.has(peer)) {
     witnessNodeDown(state, peer);
     markNodeDown(replica, cibNodeRef(state, peer));
   }

@@ -8,6 +8,9 @@ export type ResumePolicy = 'never' | 'safe' | 'always';
 /** Whether the arbitrator lists this node among those that were quorate last. */
 export type ArbitratorListing = 'listed' | 'excluded' | 'unstored' | 'unknown';
 
+/** The answer of a daemon outside the ring: whether its corosync.conf has this node's address. */
+export type PeerAnswer = 'listed' | 'unlisted' | 'none';
+
 /** What a node knows from its last time in a quorate partition. */
 export type ResumeRecord = {
   readonly peer: string;
@@ -24,6 +27,10 @@ export type ResumeRecord = {
   readonly keepsPeerOff: boolean;
   /** True for a while after a resumption that relied on this record alone. */
   readonly isRecent: boolean;
+  /** See `view/rank.ts`. It counts only together with `isLast`. */
+  readonly servedAloneAtMs?: number | undefined;
+  /** True if the peer has answered `unlisted`, so this machine has been replaced or removed. */
+  readonly isDismissed?: boolean | undefined;
   /** The timeout of the watchdog that the peer had promised when it went down. */
   readonly peerWatchdogMs?: number | undefined;
 };
@@ -38,26 +45,48 @@ export type ResumeFacts = {
   readonly isPeerDown: boolean;
   readonly listing: ArbitratorListing;
   readonly hasArbitrator: boolean;
+  readonly isPeerAnswering: boolean;
+  /** True if the peer is in maintenance, and fencing would cut its power. */
+  readonly isPeerProtected: boolean;
+  /** True if an administrator has told this daemon that the peer is down. */
+  readonly isPeerConfirmed: boolean;
 };
 
 /** Returns the best reason for which a waiting node may resume, or undefined if it must wait for its peer. */
 export function resumeGround(facts: ResumeFacts): ResumeGround | undefined {
   const { policy, record, isSameBoot, listing } = facts;
-  if (policy === 'never') return undefined;
-  if (record !== undefined) {
-    // Only an administrator can have started the peer of a node that ran last.
-    if (isSameBoot && !(record.isLast && listing === 'excluded')) return 'same-boot';
+  if (policy === 'never' || record?.isDismissed === true) return undefined;
+  if (record !== undefined && listing !== 'excluded') {
+    if (isSameBoot) return 'same-boot';
     if (listing === 'listed') return 'arbitrator';
-    if (outlastsReboot(record) && listing !== 'excluded') return 'ran-last';
+    if (outlastsReboot(record)) return 'ran-last';
   }
   return policy === 'always' ? 'timeout' : undefined;
+}
+
+export type ResumeHold = 'peer-answers' | 'maintenance' | 'precedence';
+
+/** Returns the reason why a node must not act on its ground yet, or undefined if it may. */
+export function resumeHold(facts: ResumeFacts): ResumeHold | undefined {
+  const ground = resumeGround(facts);
+  if (!mustFenceToResume(facts, ground)) return undefined;
+  // Within one boot, services may still be running, and an answer usually means that the ring is about to form.
+  if (facts.isPeerAnswering && ground !== 'same-boot') return 'peer-answers';
+  if (facts.isPeerProtected) return 'maintenance';
+  return mustYieldToPeer(facts) ? 'precedence' : undefined;
+}
+
+/** A peer that was down stays down within one boot. */
+export function mustFenceToResume(facts: ResumeFacts, ground: ResumeGround | undefined): boolean {
+  const wasDown = facts.isPeerDown || facts.record?.isLast === true;
+  return !(ground === 'same-boot' && wasDown) && !facts.isPeerConfirmed;
 }
 
 /**
  * Returns true if this node must not act on the ground `same-boot`, because its peer may do the same. Their waits end
  * at unrelated times, so no delay would keep them from switching each other off.
  */
-export function mustYieldToPeer(facts: ResumeFacts): boolean {
+function mustYieldToPeer(facts: ResumeFacts): boolean {
   const { policy, record, isSameBoot, isPeerDown, hasArbitrator } = facts;
   const isContested = isSameBoot && record?.isLast === false && !isPeerDown && !hasArbitrator;
   return policy === 'safe' && isContested && record.hasPrecedence !== true;
@@ -81,7 +110,7 @@ export function recordOnResuming(
   if (ground === 'ran-last')
     return { ...record, isRecent: true, keepsPeerOff: record.keepsPeerOff || record.isRecent };
   const data = ground === 'timeout' ? 'forced' : 'unblocked';
-  return { ...record, data, isLast: false, keepsPeerOff: true };
+  return { ...record, data, isLast: false, keepsPeerOff: true, isDismissed: undefined };
 }
 
 /** Returns true if the absent peer might start alone and fence this node if it were rebooted. */
@@ -96,6 +125,6 @@ export function mayPeerResume(facts: ResumeFacts): boolean {
   return mayPeerTimeOut(facts) || mayPeerBeLast || facts.listing === 'unstored';
 }
 
-function mayPeerTimeOut({ policy, record }: ResumeFacts): boolean {
+export function mayPeerTimeOut({ policy, record }: ResumeFacts): boolean {
   return policy === 'always' || record?.peerPolicy === 'always';
 }

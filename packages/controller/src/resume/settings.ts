@@ -45,8 +45,16 @@ function readSettings(state: ControllerState): ResumeSettings | undefined {
   const { watchdogMs } = config;
   const ownLevels = fencePlanFor(fencing, { target: self, action: 'reboot', watchdogMs });
   const isPowerFenced = ownLevels.every((level) => level.map(deviceMethodOf).includes('power'));
-  const canKeepPeerOff = fencePlanFor(fencing, { target: peer, action: 'off' })
-    .flat()
-    .every((device) => effectiveFenceAction(device, 'off') === 'off');
-  return { peer, policy, isPowerFenced: isPowerFenced && ownLevels.length > 0, canKeepPeerOff };
+  const peerDevices = fencePlanFor(fencing, { target: peer, action: 'off' }).flat();
+  // An agent whose metadata has not been read may switch power too.
+  const mayCutPeerPower = peerDevices.some(
+    (device) => deviceMethodOf(device) === 'power' || device.cuts === 'unknown',
+  );
+  return {
+    peer,
+    policy,
+    isPowerFenced: isPowerFenced && ownLevels.length > 0,
+    canKeepPeerOff: peerDevices.every((device) => effectiveFenceAction(device, 'off') === 'off'),
+    mayCutPeerPower,
+  };
 }

@@ -55,6 +55,8 @@ export type ReplicatedState = {
    */
   fenced: Map<NodeName, string>;
   fences: readonly FenceHistoryEntry[];
+  /** The nodes that left cleanly and have not rejoined (`departures.ts`). */
+  departed: readonly NodeName[];
   /** Consecutive fencing failures, by target. */
   attempts: Map<NodeName, ReplicatedFenceFailures>;
   /** The latest verification record of each fencing path, sorted by key. */
@@ -78,6 +80,7 @@ export function newReplicatedState(): ReplicatedState {
     incarnations: new Map(),
     fenced: new Map(),
     fences: [],
+    departed: [],
     attempts: new Map(),
     proofs: [],
     watchdogs: new Map(),

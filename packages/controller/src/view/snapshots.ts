@@ -28,6 +28,7 @@ export function snapshotOf(state: ControllerState): ReplicaSnapshot {
     incarnations: Object.fromEntries(replica.incarnations),
     shot: Object.fromEntries(replica.fenced),
     fences: replica.fences,
+    departed: replica.departed,
     attempts: Object.fromEntries(replica.attempts),
     proofs: replica.proofs,
     watchdogs: Object.fromEntries(replica.watchdogs),
@@ -59,6 +60,7 @@ export function installSnapshot(
   );
   replica.fences = snapshot.fences;
   replica.proofs = snapshot.proofs;
+  replica.departed = snapshot.departed ?? replica.departed;
   replica.watchdogs = namedMap(snapshot.watchdogs);
   mergeSbdAnnouncements(replica, snapshot.sbd);
   replica.termRingSeq = snapshot.termRingSeq ?? 0;

@@ -30,6 +30,8 @@ import {
 } from '../fencing/watchdog-promises.ts';
 import { termOfLastChange } from '../store/lineage.ts';
 import { carryProofsOver } from '../fencing/fence-results.ts';
+import { forgetReturnedNodes } from './departures.ts';
+import { rankedOffer, spendRank } from './rank.ts';
 import { termRingOffer } from './older-members.ts';
 import { chooseSnapshotSender } from './snapshot-sender.ts';
 import { installSnapshot, snapshotOf } from './snapshots.ts';
@@ -82,7 +84,7 @@ export function onViewMembership(
     kind: 'offer',
     previous: state.previous,
     incarnation: state.config.incarnation,
-    term: state.store.term,
+    ...rankedOffer(state.store.term, state.resume),
     version: formatCibVersion(replicatedCibVersion(state.store)),
     quorum: news,
     shooting: targetsBeingFenced(state),
@@ -161,6 +163,7 @@ export function onJoinOffer(state: ControllerState, from: NodeId, offer: ViewOff
   onOfferedPromise(state, from, offer);
   if (view.offers.size < view.members.length) return false;
   if (inStep([...view.offers.values()])) return true;
+  spendRank(state, view.offers);
   if (chooseSnapshotSender(view.offers) === state.config.self)
     multicastClusterCommand(state, snapshotOf(state));
   return false;
@@ -229,6 +232,7 @@ export function agreeOnView(
     members: view.members,
     authoritative: false,
   };
+  forgetReturnedNodes(state);
   const voters = [...view.offers].map(([id, { quorum, incarnation, bootId }]) => ({
     id,
     info: quorum,

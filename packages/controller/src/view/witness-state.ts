@@ -24,6 +24,8 @@ export type Testimony = StoppedNodes & {
   readonly configuredVotes: number;
   /** True if a minority may have run resources since the sender last saw all nodes together. */
   readonly allowsMinority: boolean;
+  /** What the sender knew before a clean reboot. Absent up to version 0.4.0, and if two partitions can act at once. */
+  readonly remembered?: StoppedNodes;
 };
 
 /**
@@ -51,6 +53,8 @@ export type WitnessState = {
   /** The nodes that ran resources when this daemon last saw them leave without a goodbye. */
   readonly lostActive: Set<NodeName>;
   readonly left: Map<NodeName, string>;
+  /** The lists that an earlier daemon stored on disk, without the nodes that this daemon has met. */
+  remembered: StoppedNodes;
   /** Nodes whose goodbye message was delivered and that have been in every ring since then. */
   readonly departing: Set<NodeName>;
   readonly watchdogs: Map<NodeName, number>;
@@ -74,8 +78,9 @@ export type WitnessState = {
   isDisarming: boolean;
 };
 
-export function newWitnessState(self: NodeName, kept: StoppedNodes | undefined): WitnessState {
+export function newWitnessState(self: NodeName, kept: StoppedNodes | undefined, remembered: StoppedNodes = { down: [], left: {} }): WitnessState {
   return {
+    remembered,
     down: new Set(kept?.down),
     left: new Map(Object.entries(kept?.left ?? {}).map(([name, life]) => [nodeName(name), life])),
     fences: new Map(),

@@ -49,6 +49,11 @@ export function forgetStoppedNode({ witness }: ControllerState, name: NodeName):
   witness.fences.delete(name);
   witness.lostActive.delete(name);
   witness.left.delete(name);
+  const { down, left } = witness.remembered;
+  witness.remembered = {
+    down: down.filter((each) => each !== name),
+    left: Object.fromEntries(Object.entries(left).filter(([each]) => each !== name)),
+  };
 }
 
 /**
@@ -70,13 +75,25 @@ export function stoppedNodesOf({ witness }: ControllerState): StoppedNodes {
   return { down: [...witness.down], left: Object.fromEntries(witness.left) };
 }
 
+/** Returns the lists that a leaving daemon stores on disk. A pair has no second witness who could make them count. */
+export function nodesToRemember(state: ControllerState): StoppedNodes | undefined {
+  const { remembered } = state.witness;
+  const known = stoppedNodesOf(state);
+  const down = [...new Set([...remembered.down, ...known.down])];
+  const left = { ...remembered.left, ...known.left };
+  const isEmpty = down.length + Object.keys(left).length === 0;
+  return isEmpty || state.config.names.size <= 2 ? undefined : { down, left };
+}
+
 export function testimonyOf(state: ControllerState): Testimony {
-  const { watchdogs, secondHand } = state.witness;
+  const { watchdogs, secondHand, remembered } = state.witness;
+  const isExclusive = partitionRulesOf(state).isExclusive && !ignoresQuorum(state);
   return {
     ...stoppedNodesOf(state),
     watchdogs: Object.fromEntries([...watchdogs].filter(([name]) => !secondHand.has(name))),
     configuredVotes: configuredNodeVotes(state),
     allowsMinority: state.witness.allowsMinority || mayMinorityAct(state),
+    ...(isExclusive && { remembered }),
   };
 }
 
@@ -91,8 +108,11 @@ export function trackMinorityRules(state: ControllerState): void {
 }
 
 export function mayMinorityAct(state: ControllerState): boolean {
-  const policy = clusterOption(state.store.configuration, 'no-quorum-policy');
-  return policy === 'ignore' || partitionRulesOf(state).allowsMinority;
+  return ignoresQuorum(state) || partitionRulesOf(state).allowsMinority;
+}
+
+function ignoresQuorum({ store }: ControllerState): boolean {
+  return clusterOption(store.configuration, 'no-quorum-policy') === 'ignore';
 }
 
 /**
@@ -106,6 +126,21 @@ export function isWitnessed(offers: Offers, attests: (testimony: Testimony) => b
   if (all.some(({ testimony }) => testimony?.allowsMinority !== false)) return false;
   const votes = witnesses.reduce((sum, { quorum }) => sum + quorum.votes, 0);
   return all.every(({ testimony }) => 2 * votes > (testimony?.configuredVotes ?? Infinity));
+}
+
+/**
+ * Like `isWitnessed`, but also counts the lists that members have kept across a reboot. Fencing does not erase those,
+ * so at least one member must be a witness without them.
+ */
+export function isStopWitnessed(offers: Offers, lists: (nodes: StoppedNodes) => boolean): boolean {
+  const all = [...offers.values()].map(({ testimony }) => testimony);
+  const countsRemembered =
+    all.every((each) => each?.remembered !== undefined) &&
+    all.some((each) => each !== undefined && lists(each));
+  return isWitnessed(
+    offers,
+    (each) => lists(each) || (countsRemembered && lists(each.remembered ?? each)),
+  );
 }
 
 /** Applies the witness rule to the replica of a newly agreed view. Every member reaches the same result. */
@@ -122,14 +157,14 @@ export function judgeAbsentNodes(state: ControllerState, offers: Offers): void {
 function judgeAbsentNode(state: ControllerState, offers: Offers, name: NodeName): void {
   const { replica } = state;
   const isDown = isNodeProvenDown(replica, name);
-  if (isWitnessed(offers, ({ down }) => down.includes(name))) {
+  if (isStopWitnessed(offers, ({ down }) => down.includes(name))) {
     if (!isDown) markNodeDown(replica, cibNodeRef(state, name));
     witnessNodeDown(state, name);
     return;
   }
   if (!isCibNodeDaemonStopped(replica.nodes.get(name))) return;
   const incarnation = replica.incarnations.get(name) ?? '';
-  if (!isDown && isWitnessed(offers, ({ left }) => left[name] === incarnation)) {
+  if (!isDown && isStopWitnessed(offers, ({ left }) => left[name] === incarnation)) {
     witnessNodeLeftActive(state, name);
     return;
   }

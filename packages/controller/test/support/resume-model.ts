@@ -3,124 +3,12 @@
  * may stay cut forever, and a disk that is never written stands for an unwritable one. Fencing is one step; the
  * simulator checks its timing.
  */
-import * as production from '#src/resume/rules.js';
-
-type ResumeRecord = production.ResumeRecord;
-
-export type Design = Pick<
-  typeof production,
-  'resumeGround' | 'recordOnResuming' | 'mustKeepPeerOff' | 'mayPeerResume' | 'mustYieldToPeer'
-> & {
-  readonly policy: 'safe' | 'always';
-  readonly hasArbitrator: boolean;
-  /** The second node runs 0.3.0. */
-  readonly hasOlderPeer: boolean;
-  /** A deliberate error in the mechanisms around the rules. */
-  readonly flaw?:
-    | 'joins-before-deleting'
-    | 'trusts-backups'
-    | 'leaves-with-record'
-    | 'skips-fencing'
-    | 'keeps-precedence'
-    | 'keeps-list'
-    | 'lists-any-voter';
-};
-
-export const PLAIN: Design = {
-  ...production,
-  policy: 'safe',
-  hasArbitrator: false,
-  hasOlderPeer: false,
-};
-
-type Node = {
-  id: number;
-  /** A node that is `down` can boot. One that is `off` needs a person. */
-  phase: 'off' | 'down' | 'waiting' | 'quorate';
-  isOwner: boolean;
-  knowsPeerDown: boolean;
-  record: ResumeRecord | null;
-  isSameBoot: boolean;
-  /** True from a resumption within the same boot until the peer is fenced. No delay orders two such nodes. */
-  isRacing: boolean;
-  disk: ResumeRecord | null;
-  /** What the peer has written since they last met. */
-  lacks: 'nothing' | 'data' | 'durable';
-  isListed: boolean;
-  hasVote: boolean;
-};
-
-export type Pair = {
-  nodes: readonly [Node, Node];
-  isJoined: boolean;
-  /** Set by the acts that waive current data in docs/guarantees.md. The other properties must still hold. */
-  isWaived: boolean;
-  harm: 'two owners' | 'stale data' | 'lost change' | 'dual fence' | null;
-};
-
-/** Changes the pair, or leaves it as it is if the step is not enabled. */
-type Step = (node: Node, peer: Node, pair: Pair, design: Design) => void;
-
-const isUp = ({ phase }: Node) => phase === 'waiting' || phase === 'quorate';
-const isOlder = ({ id }: Node, design: Design) => design.hasOlderPeer && id === 1;
-const hasVotes = (node: Node, design: Design) => node.hasVote || !design.hasArbitrator;
-const usesPrecedence = ({ policy, hasArbitrator }: Design) => policy === 'safe' && !hasArbitrator;
-
-function setPrecedence(node: Node, hasPrecedence: boolean, design: Design) {
-  if (usesPrecedence(design)) node.record &&= { ...node.record, hasPrecedence };
-}
-
-function memberRecord({ policy, hasOlderPeer }: Design): ResumeRecord {
-  const flags = { isLast: false, keepsPeerOff: false, isRecent: false };
-  return {
-    peer: '',
-    term: 0,
-    data: 'current',
-    peerPolicy: hasOlderPeer ? 'never' : policy,
-    ...flags,
-  };
-}
-
-function factsOf(node: Node, design: Design): production.ResumeFacts {
-  const { hasArbitrator } = design;
-  const listing = hasArbitrator ? (node.isListed ? 'listed' : 'excluded') : 'unknown';
-  const policy = isOlder(node, design) ? 'never' : design.policy;
-  const record = isOlder(node, design) ? undefined : (node.record ?? undefined);
-  return {
-    policy,
-    record,
-    isSameBoot: node.isSameBoot,
-    isPeerDown: node.knowsPeerDown,
-    listing,
-    hasArbitrator,
-  };
-}
-
-function cutPower(node: Node, pair: Pair, phase: 'off' | 'down') {
-  const lost = { isOwner: false, knowsPeerDown: false, isSameBoot: false, hasVote: false };
-  Object.assign(node, lost, { phase, record: null, isRacing: false });
-  pair.isJoined = false;
-}
-
-function restartDaemon(node: Node, pair: Pair) {
-  const { record, disk, isSameBoot } = node;
-  node.record =
-    isSameBoot && record ? { ...record, isLast: record.isLast && disk?.isLast === true } : disk;
-  Object.assign(node, { phase: 'waiting', isRacing: false, knowsPeerDown: false, hasVote: false });
-  pair.isJoined = false;
-}
-
-function becomeLast(node: Node, design: Design) {
-  setPrecedence(node, true, design);
-  node.isRacing = false;
-  node.knowsPeerDown = true;
-  node.record &&= { ...node.record, isLast: true };
-  node.isSameBoot = true;
-}
+import { becomeLast, cutPower, type Design, factsOf, hasVotes, isOlder, isPrevious, isReplaced, isUp, memberRecord, type Node, type Pair, previousGround, restartDaemon, setPrecedence, type Step, usesPrecedence } from './resume-pair.ts';
 
 const store: Step = (node, _, __, design) => {
   if (!isUp(node) || isOlder(node, design)) return;
-  node.disk = node.record?.isLast === true || design.hasArbitrator ? node.record : null;
+  const isKept = node.record?.isLast === true || node.record?.isDismissed === true;
+  node.disk = isKept || design.hasArbitrator ? node.record : null;
 };
 
 const vote: Step = (node, peer, pair, design) => {
@@ -128,7 +16,7 @@ const vote: Step = (node, peer, pair, design) => {
   [node.hasVote, peer.hasVote] = [true, false];
   if (peer.phase === 'quorate') peer.phase = 'waiting';
   if (design.flaw === 'lists-any-voter') node.isListed = true;
-  const isActive = node.phase === 'quorate' || (node.isSameBoot && node.record?.isLast === false);
+  const isActive = node.phase === 'quorate' || (isPrevious(node, design) && node.isSameBoot && node.record?.isLast === false);
   const mayAct = isActive || isOlder(node, design) || (node.isListed && node.record !== null);
   if (mayAct && design.flaw !== 'keeps-list') peer.isListed = false;
 };
@@ -138,18 +26,27 @@ const enterRace: Step = (node, peer, pair, design) => {
   if (node.isRacing && peer.isRacing) pair.harm = 'dual fence';
 };
 
+function harmOfResuming(node: Node, peer: Node, design: Design): Pair['harm'] {
+  // The replacement is not modeled. It runs the service, and no fencing by the old machine reaches it.
+  if (node.mark === 'dismissed' || (node.mark === 'replaced' && isUp(peer))) return 'two owners';
+  const wouldFence = !node.knowsPeerDown && !isPrevious(node, design);
+  return wouldFence && peer.mark === 'taken out' ? 'power cut' : null;
+}
+
 function resume(isDiskWritable: boolean): Step {
   return (node, peer, pair, design) => {
-    const ground = design.resumeGround(factsOf(node, design));
-    if (node.phase !== 'waiting' || !hasVotes(node, design) || ground === undefined) return;
-    if (design.mustYieldToPeer(factsOf(node, design))) return;
+    if (node.phase !== 'waiting' || !hasVotes(node, design)) return;
+    const facts = factsOf(node, peer, design);
+    const ground = (isPrevious(node, design) ? previousGround : design.resumeGround)(facts);
+    if (ground === undefined || design.resumeHold(facts) !== undefined) return;
     const record = design.recordOnResuming(node.record ?? memberRecord(design), ground);
     node.record =
       ground === 'ran-last' && !isDiskWritable ? { ...record, keepsPeerOff: true } : record;
     if (isDiskWritable) store(node, peer, pair, design);
     node.phase = 'quorate';
     node.isSameBoot = ground === 'same-boot';
-    node.knowsPeerDown = record.isLast && (node.isSameBoot || design.flaw === 'skips-fencing');
+    node.knowsPeerDown = !design.mustFenceToResume({ ...facts, isPeerDown: false }, ground);
+    pair.harm = harmOfResuming(node, peer, design);
     if (ground === 'timeout') peer.isListed = false;
     enterRace(node, peer, pair, design);
   };
@@ -179,7 +76,7 @@ export const AUTOMATIC_STEPS: Readonly<Record<string, Step>> = {
   fences(node, peer, pair, design) {
     if (node.phase !== 'quorate' || pair.isJoined || node.knowsPeerDown) return;
     if (!hasVotes(node, design)) return;
-    cutPower(peer, pair, design.mustKeepPeerOff(factsOf(node, design)) ? 'off' : 'down');
+    cutPower(peer, pair, design.mustKeepPeerOff(factsOf(node, peer, design)) ? 'off' : 'down');
     becomeLast(node, design);
   },
 };
@@ -199,7 +96,7 @@ export const OTHER_STEPS: Readonly<Record<string, Step>> = {
     // `unblock` waives durability, and 0.3.0 does not know the policy.
     const isOverruled = peer.phase === 'quorate' && peer.record?.data !== 'current';
     const isDurable =
-      !isOverruled && !isOlder(node, design) && !design.mayPeerResume(factsOf(node, design));
+      !isOverruled && !isOlder(node, design) && !design.mayPeerResume(factsOf(node, peer, design));
     if (peer.lacks !== 'durable') peer.lacks = isDurable ? 'durable' : 'data';
   },
   'takes the service'(node, peer, pair) {
@@ -211,12 +108,14 @@ export const OTHER_STEPS: Readonly<Record<string, Step>> = {
     setPrecedence(peer, true, design);
   },
   'sees its peer'(node, peer, _, design) {
-    if (!isUp(node) || !isUp(peer)) return;
+    if (!isUp(node) || !isUp(peer) || [node, peer].some(isReplaced)) return;
+    node.mark = null;
     setPrecedence(node, false, design);
     Object.assign(node, { knowsPeerDown: false, hasVote: false });
     node.record &&= { ...node.record, isLast: false };
   },
   joins(node, peer, pair, design) {
+    if (pair.nodes.some(isReplaced)) return;
     const isHeld = pair.nodes.some(({ disk }) => disk?.isLast === true);
     if (!pair.nodes.every(isUp) || (isHeld && design.flaw !== 'joins-before-deleting')) return;
     const member = { phase: 'quorate', knowsPeerDown: false, isSameBoot: true, hasVote: false };
@@ -225,6 +124,7 @@ export const OTHER_STEPS: Readonly<Record<string, Step>> = {
       Object.assign(each, member, {
         record: memberRecord(design),
         lacks: 'nothing',
+        mark: null,
         isRacing: false,
       });
     // Either node may have the lower ID.
@@ -253,7 +153,7 @@ export const OTHER_STEPS: Readonly<Record<string, Step>> = {
     if (node.isOwner) node.record &&= { ...node.record, isRecent: false };
   },
   'is unblocked'(node, peer, _, design) {
-    if (node.phase !== 'waiting' || !hasVotes(node, design)) return;
+    if (node.phase !== 'waiting' || !hasVotes(node, design) || isReplaced(node)) return;
     node.record = design.recordOnResuming(node.record ?? memberRecord(design), undefined);
     Object.assign(node, { phase: 'quorate', isSameBoot: false, knowsPeerDown: false });
     // The administrator has given up those changes.
@@ -277,10 +177,3 @@ export const OTHER_STEPS: Readonly<Record<string, Step>> = {
   },
 };
 
-export function coldPair(): Pair {
-  const node = (id: number): Node => ({
-    ...{ id, phase: 'down', lacks: 'nothing', record: null, disk: null, isRacing: false },
-    ...{ isOwner: false, knowsPeerDown: false, isSameBoot: false, isListed: false, hasVote: false },
-  });
-  return { nodes: [node(0), node(1)], isJoined: false, isWaived: false, harm: null };
-}

@@ -1,5 +1,7 @@
 /** Visits every state of `resume-model.ts`. */
-import { AUTOMATIC_STEPS, coldPair, type Design, OTHER_STEPS, type Pair } from './resume-model.ts';
+import { REPAIR_STEPS } from './repair-steps.ts';
+import { AUTOMATIC_STEPS, OTHER_STEPS } from './resume-model.ts';
+import { coldPair, type Design, type Pair } from './resume-pair.ts';
 
 type Visit = {
   readonly pair: Pair;
@@ -9,7 +11,7 @@ type Visit = {
   entries: number;
 };
 
-const STEPS = Object.entries({ ...AUTOMATIC_STEPS, ...OTHER_STEPS }).flatMap(([name, step]) =>
+const stepsOf = ({ repair = '' }: Design) => Object.entries({ ...AUTOMATIC_STEPS, ...OTHER_STEPS, ...REPAIR_STEPS[repair] }).filter(([name]) => repair === '' || !/backup|snapshot/.test(name)).flatMap(([name, step]) =>
   ([0, 1] as const).map((id) => ({
     id,
     step,
@@ -28,6 +30,7 @@ function recordKey(record: Pair['nodes'][0]['record']): number {
 function nodeKey(node: Pair['nodes'][0]): number {
   const phase = ['off', 'down', 'waiting', 'quorate'].indexOf(node.phase);
   const lacks = ['nothing', 'data', 'durable'].indexOf(node.lacks);
+  const mark = [null, 'taken out', 'has confirmed', 'replaced', 'dismissed'].indexOf(node.mark);
   const flags = bits(
     node.isOwner,
     node.knowsPeerDown,
@@ -38,14 +41,15 @@ function nodeKey(node: Pair['nodes'][0]): number {
     node.isSameBoot && node.record?.hasPrecedence === true,
   );
   return (
-    (((phase * 4 + lacks) * 128 + flags) * 32 + recordKey(node.record)) * 32 + recordKey(node.disk)
+    ((((mark * 4 + phase) * 4 + lacks) * 128 + flags) * 32 + recordKey(node.record)) * 32 + recordKey(node.disk)
   );
 }
 
 /** Mirror images are the same state, unless the nodes run different releases. */
-function keyOf({ nodes, isJoined, isWaived }: Pair, { hasOlderPeer }: Design): number {
+function keyOf({ nodes, isJoined, isWaived }: Pair, design: Design): number {
+  const isMixed = design.hasOlderPeer || design.hasPreviousPeer === true;
   const [a, b] = [nodeKey(nodes[0]), nodeKey(nodes[1])];
-  return (hasOlderPeer || a < b ? a * 2 ** 21 + b : b * 2 ** 21 + a) * 4 + bits(isJoined, isWaived);
+  return (isMixed || a < b ? a * 2 ** 24 + b : b * 2 ** 24 + a) * 4 + bits(isJoined, isWaived);
 }
 
 function storyOf({ from }: Visit): string[] {
@@ -59,9 +63,10 @@ export function searchForHarm(design: Design): {
   story: string[];
 } {
   const start: Visit = { pair: coldPair(), automatic: [], entries: 0 };
+  const steps = stepsOf(design);
   const visits = new Map([[keyOf(start.pair, design), start]]);
   for (const visit of visits.values())
-    for (const { id, step, name, isAutomatic } of STEPS) {
+    for (const { id, step, name, isAutomatic } of steps) {
       const nodes = [{ ...visit.pair.nodes[0] }, { ...visit.pair.nodes[1] }] as const;
       const pair = { ...visit.pair, nodes };
       step(nodes[id], nodes[id === 0 ? 1 : 0], pair, design);

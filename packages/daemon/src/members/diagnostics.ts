@@ -34,6 +34,7 @@ import {
   type ResourceWarningPublisher,
 } from './resource-warnings.ts';
 import { UnitReports } from './unit-reports.ts';
+import { UnlistedDaemons } from './unlisted-daemons.ts';
 import { ClockSkew } from './clock-skew.ts';
 import { CertificateReports } from './certificate-reports.ts';
 import { dcWaitAt } from '@holdfast/controller';
@@ -104,6 +105,7 @@ export class NodeDiagnostics {
   });
   readonly certificates: CertificateReports;
   readonly preflight: PreflightWatch;
+  readonly unlisted: UnlistedDaemons;
   readonly #driver: Driver;
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
@@ -118,6 +120,7 @@ export class NodeDiagnostics {
     this.#driver = driver;
     this.certificates = new CertificateReports(driver);
     this.preflight = new PreflightWatch(driver);
+    this.unlisted = new UnlistedDaemons(driver);
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#missingFiles = openMissingFilePublisher(driver);
@@ -149,6 +152,7 @@ export class NodeDiagnostics {
     this.#missingFiles.update(now);
     this.#units.update(now);
     this.preflight.update();
+    this.unlisted.publish();
   }
 
   call<Asked extends Request>(

@@ -25,6 +25,7 @@ type ReportName =
   | 'preflight'
   | 'rehearsal'
   | 'standby'
+  | 'unlisted'
   | 'maintenance';
 
 export type MemberReportPublisher = {

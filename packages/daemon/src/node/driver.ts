@@ -140,7 +140,8 @@ export class NodeDriver {
   }
 
   onLinkEvent(event: HostLinkEvent): void {
-    if (event.kind === 'silent' || event.kind === 'heard') this.nodeInput(event);
+    if (event.kind === 'silent' || event.kind === 'heard' || event.kind === 'presence') this.nodeInput(event);
+    else if (event.kind === 'unlisted-daemons') this.diagnostics.unlisted.replace(event.daemons);
     else this.changeTimes.onLink(event, wallClockNow());
   }
 
@@ -293,7 +294,7 @@ export class NodeDriver {
     else this.parts.onEndAtOnce(code);
   }
 
-  #leave({ isForced = false, stopped }: NodeEffect & { kind: 'leave' }): void {
+  #leave({ isForced = false, stopped, remembered }: NodeEffect & { kind: 'leave' }): void {
     if (isForced) {
       this.#endAtOnce('ok');
       return;
@@ -301,6 +302,7 @@ export class NodeDriver {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.parts.attributes.replaceWithStoppedNodes(stopped);
+    if (remembered !== undefined) this.parts.disk.rememberNodes(remembered);
     this.parts.ring.leave().then(this.parts.onLeft, this.parts.onBroken);
   }
 

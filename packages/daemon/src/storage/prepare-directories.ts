@@ -8,7 +8,8 @@ import type { DaemonPaths } from '../config/paths.ts';
 import { probeStateDisk, stateDirectoryBytesNeeded } from './state-disk.ts';
 import { countCrashes } from './crash-record.ts';
 import { ResumeFile } from './resume-file.ts';
-import type { StoredResumeRecord } from '@holdfast/controller';
+import { takeRememberedNodes } from './remembered-nodes.ts';
+import type { StoppedNodes, StoredResumeRecord } from '@holdfast/controller';
 import { ringIncarnationFromClock } from '@holdfast/ring-thread';
 
 export type PreparedState = LoadedState & {
@@ -16,6 +17,7 @@ export type PreparedState = LoadedState & {
   readonly clockIncarnation: number;
   readonly resume: StoredResumeRecord;
   readonly resumeFile: ResumeFile;
+  readonly remembered: StoppedNodes | undefined;
 };
 
 export async function prepareDirectories(
@@ -35,6 +37,7 @@ export async function prepareDirectories(
       clockIncarnation,
       resume,
       resumeFile,
+      remembered: await takeRememberedNodes(paths.state),
       safeMode: await countCrashes(paths.state, loaded.root),
     });
   } catch (cause) {

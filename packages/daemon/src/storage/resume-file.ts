@@ -1,26 +1,10 @@
-/**
- * Stores the record that lets one node of a pair resume alone.
- *
- * An outdated record would let the node serve stale data. The file therefore names its own inode, which a copy from a
- * backup does not have, and the daemon's incarnation, which a release that ignores the file advances.
- */
-import type { BigIntStats } from 'node:fs';
-import { readFile, rm, stat } from 'node:fs/promises';
+/** Stores the record that lets one node of a pair resume alone. An outdated one would let it serve stale data. */
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sha256 } from '@holdfast/base';
 import { flushDirectory, replaceFile } from '@holdfast/base/replace-file';
 import type { ResumeRecord, StoredResumeRecord } from '@holdfast/controller';
+import { boundRecordText, readBoundRecord, storedIncarnation } from './bound-record.ts';
 import { DiskQueue } from './disk-queue.ts';
-import { hasFileErrorCode } from './durable-files.ts';
-import { incarnationPath } from './load-state.ts';
-
-type Content = {
-  readonly record: ResumeRecord;
-  /** A daemon that is starting also lists its predecessor, because it may fail before its own incarnation begins. */
-  readonly incarnations: readonly number[];
-  /** A digest of the other fields and the inode. */
-  readonly check: string;
-};
 
 export class ResumeFile {
   readonly #directory: string;
@@ -41,8 +25,8 @@ export class ResumeFile {
    * `isStateWhole` is false if the configuration was damaged.
    */
   async takeOver(clockIncarnation: number, isStateWhole: boolean): Promise<StoredResumeRecord> {
-    const incarnation = await this.#incarnation();
-    const record = isStateWhole ? await this.#read(incarnation) : 'void';
+    const incarnation = await storedIncarnation(this.#directory);
+    const record = isStateWhole ? await readBoundRecord<ResumeRecord>(this.#path, incarnation) : 'void';
     if (record === 'void' || record === undefined) await this.#remove();
     else {
       this.#wanted = record;
@@ -55,7 +39,7 @@ export class ResumeFile {
   async store(record: ResumeRecord | null): Promise<string | undefined> {
     this.#wanted = record;
     const run = async (): Promise<void> =>
-      record === null ? this.#remove() : this.#write(record, [await this.#incarnation()]);
+      record === null ? this.#remove() : this.#write(record, [await storedIncarnation(this.#directory)]);
     const result = this.#queue.add({ run, onEnd: () => undefined });
     // A disk that failed before the claim was written must not keep the peer from joining.
     return record === null && !this.#mayClaimLast ? undefined : result;
@@ -66,27 +50,8 @@ export class ResumeFile {
     await this.#queue.add({ run: () => Promise.resolve(), onEnd: () => undefined });
   }
 
-  async #incarnation(): Promise<number> {
-    return Number(await readFile(incarnationPath(this.#directory), 'utf8').catch(() => '0'));
-  }
-
-  async #read(lastIncarnation: number): Promise<StoredResumeRecord> {
-    try {
-      const content = JSON.parse(await readFile(this.#path, 'utf8')) as Content;
-      const isOfLastDaemon = content.incarnations.includes(lastIncarnation);
-      const isOriginal =
-        content.check === checkOf(content, await stat(this.#path, { bigint: true }));
-      return isOfLastDaemon && isOriginal ? content.record : 'void';
-    } catch (cause) {
-      return hasFileErrorCode(cause, 'ENOENT') ? undefined : 'void';
-    }
-  }
-
   #write(record: ResumeRecord, incarnations: readonly number[]): Promise<void> {
-    const content = { record, incarnations };
-    const textOf = (file: BigIntStats): string =>
-      `${JSON.stringify({ ...content, check: checkOf(content, file) })}\n`;
-    return replaceFile(this.#path, textOf, {
+    return replaceFile(this.#path, boundRecordText({ record, incarnations }), {
       mode: 0o600,
       beforeRename: () => {
         if (this.#wanted !== record) throw new Error('the record has been superseded');
@@ -100,8 +65,4 @@ export class ResumeFile {
     await flushDirectory(this.#directory);
     this.#mayClaimLast = false;
   }
-}
-
-function checkOf({ record, incarnations }: Omit<Content, 'check'>, file: BigIntStats): string {
-  return sha256(JSON.stringify([record, incarnations, `${file.ino} ${file.birthtimeNs}`]));
 }

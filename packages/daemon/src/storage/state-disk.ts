@@ -11,12 +11,13 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note, sha256 } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
-import type { ReplicatedCibDiskEffect } from '@holdfast/controller';
+import type { ReplicatedCibDiskEffect, StoppedNodes } from '@holdfast/controller';
 import { CheckpointThrottle } from './checkpoint-throttle.ts';
 import { CibFiles, CIB_FILE } from './cib-files.ts';
 import { CibVersions, cibVersionFileName } from './cib-versions.ts';
 import { DecisionFiles } from './decision-files.ts';
 import { DISK_HANGS, type DiskOperation, DiskQueue } from './disk-queue.ts';
+import { storeRememberedNodes } from './remembered-nodes.ts';
 import { fileExists, hasFileErrorCode, writeFlushed } from './durable-files.ts';
 import {
   type FENCE_HISTORY_FILE,
@@ -154,6 +155,11 @@ export class StateDisk {
     this.#records.set(name, text);
     this.#unwritten.add(name);
     await this.#enqueue(() => this.#retryOnFullDisk(() => this.#writeRecords()));
+  }
+
+  /** Stores the list in the background. If that fails, a node that is already down may be fenced. */
+  rememberNodes(nodes: StoppedNodes): void {
+    void this.#enqueue(() => storeRememberedNodes(this.#folder, nodes));
   }
 
   /**

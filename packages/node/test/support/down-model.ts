@@ -19,7 +19,9 @@ export type ModelRules = {
    */
   readonly quorum: 'majority' | 'half' | 'two-node' | 'any' | 'last-man' | 'last-man-waits';
   /** Returns true if a ring believes what `witnesses` among its members attest. */
-  readonly believes: (ring: number, witnesses: number) => boolean;
+  readonly believes: (ring: number, witnesses: number, rememberers?: number) => boolean;
+  /** Whether the lists are stored. As the worst case, they then survive every restart, and not only a clean one. */
+  readonly remembers?: boolean;
   /**
    * Keeps large models small by assuming the worst case for all nodes except the owner: every ring considers them
    * down. With last_man_standing, the owner's ring does so only if they hold no belief about the owner, as is the
@@ -48,6 +50,8 @@ const OWNER = 1;
 type State = {
   /** For each node, the set of nodes that it lists as down. */
   readonly down: number[];
+  /** The lists that each node has from an earlier boot. Empty unless the rules store them. */
+  readonly stored: number[];
   /** The nodes that hold the owner's promise to reset. */
   holders: number;
   promise: number;
@@ -67,14 +71,14 @@ export function sizeOf(set: number): number {
   return size;
 }
 
-const STATES_MAX = 40_000;
+const STATES_MAX = 400_000;
 
 export function searchForTwoOwners(rules: ModelRules): ModelResult {
   const down = Array.from({ length: rules.nodes }, () => 0);
   const queue: State[] = [
-    { down, holders: 0, promise: REFUSED, isRunning: false, group: 0, expected: 0 },
+    { down, stored: rules.remembers === true ? [...down] : [], holders: 0, promise: REFUSED, isRunning: false, group: 0, expected: 0 },
   ];
-  const seen = new Set<number>();
+  const seen = new Set<number | string>();
   const emit: Emit = (next) => {
     const key = keyOf(next);
     if (seen.has(key)) return;
@@ -91,10 +95,11 @@ export function searchForTwoOwners(rules: ModelRules): ModelResult {
 }
 
 function copy(state: State): State {
-  return { ...state, down: state.down.slice() };
+  return { ...state, down: state.down.slice(), stored: state.stored.slice() };
 }
 
 function endDaemon(state: State, node: number): void {
+  if (state.stored.length > 0) state.stored[node] = (state.stored[node] ?? 0) | (state.down[node] ?? 0);
   state.down[node] = 0;
   state.holders &= ~(1 << node);
   state.group &= ~(1 << node);
@@ -145,6 +150,7 @@ function formRing(rules: ModelRules, before: State, ring: number, emit: Emit): b
   const state = copy(before);
   for (let node = 0; node < rules.nodes; node += 1)
     if ((ring >> node) & 1) state.down[node] = ((state.down[node] ?? 0) & ~ring) | believed;
+  for (const [node, list] of state.stored.entries()) if ((ring >> node) & 1) state.stored[node] = list & ~ring;
   if (rules.watchdog !== undefined) exchangePromise(rules, state, ring, quorate);
   if (rules.quorum.startsWith('last-man')) countVotes(state, ring, quorate, emit);
   emit(state);
@@ -165,18 +171,19 @@ function assumedDown(rules: ModelRules, { down, holders }: State, ring: number):
   if (rules.tracksOwnerOnly !== true) return 0;
   const others = ((1 << rules.nodes) - 1) & ~ring & ~OWNER;
   if (rules.quorum === 'majority' || (ring & OWNER) === 0) return others;
-  const listing = down.reduce((set, list, node) => set | ((list & OWNER) << node), 0);
+  const listing = nodesThatList(down, 0);
   return others & ~listing & ~holders;
 }
 
-function believedDown(rules: ModelRules, { down }: State, ring: number): number {
+function nodesThatList(lists: readonly number[], target: number): number {
+  return lists.reduce((set, list, node) => set | (((list >> target) & 1) << node), 0);
+}
+
+function believedDown(rules: ModelRules, { down, stored }: State, ring: number): number {
   let believed = 0;
   for (let target = 0; target < rules.nodes; target += 1) {
     if ((ring >> target) & 1) continue;
-    let witnesses = 0;
-    for (let node = 0; node < rules.nodes; node += 1)
-      witnesses |= (((down[node] ?? 0) >> target) & 1) << node;
-    if (rules.believes(ring, witnesses & ring)) believed |= 1 << target;
+    if (rules.believes(ring, nodesThatList(down, target) & ring, nodesThatList(stored, target) & ring)) believed |= 1 << target;
   }
   return believed;
 }
@@ -272,7 +279,7 @@ function areOthersQuorate(rules: ModelRules, state: State, absent: number): bool
 }
 
 /** Returns a key for the state. Many states that differ only in the numbering of nodes 1 and up get the same key. */
-function keyOf({ down, holders, promise, isRunning, group, expected }: State): number {
+function keyOf({ down, stored, holders, promise, isRunning, group, expected }: State): number | string {
   const marks = down.map(
     (list, node) =>
       ((((holders >> node) & 1) * 2 + ((group >> node) & 1)) * 16 + sizeOf(list) * 2 + (list & 1)) *
@@ -295,5 +302,13 @@ function keyOf({ down, holders, promise, isRunning, group, expected }: State): n
     for (const target of order) bits = bits * 2 + (((down[node] ?? 0) >> target) & 1);
     key = key * 128 + bits;
   }
+  return stored.length === 0 ? key : `${key} ${storedKey(order, stored, down)}`;
+}
+
+function storedKey(order: readonly number[], stored: readonly number[], down: readonly number[]) {
+  let key = 0;
+  for (const node of order)
+    for (const target of order)
+      key = key * 2 + ((((stored[node] ?? 0) | (down[node] ?? 0)) >> target) & 1);
   return key;
 }

@@ -36,6 +36,8 @@ export class Disk {
   attributes: RejoinAttributes | undefined;
   /** State that a daemon passes to its successor after a clean shutdown. It is lost on a power failure. */
   stopped: StoppedNodes | undefined;
+  /** The same, but in the state directory. */
+  remembered: StoppedNodes | undefined;
   /** If set, the next daemon starts in safe mode. */
   safeMode: NodeDisk['safeMode'];
   readonly #context: Context;
@@ -112,10 +114,11 @@ export class Disk {
 
   /** Like `read`, but also consumes the list of stopped nodes, which only one daemon may use. */
   readAtStart(): NodeDisk {
-    const { stopped, safeMode, resume } = this;
+    const { stopped, remembered, safeMode, resume } = this;
     if (resume === 'void') this.resume = undefined;
     this.stopped = undefined;
-    return { ...this.read(), stopped, safeMode, resume };
+    this.remembered = undefined;
+    return { ...this.read(), stopped, remembered, safeMode, resume };
   }
 
   #failureOf(work: Work): string | undefined {

@@ -86,9 +86,10 @@ const HANDLERS: Handlers = {
     if (reaction === 'panic') panic();
     else endDaemon('fenced');
   },
-  leave: ({ isForced, stopped }, { disk, endDaemon }) => {
+  leave: ({ isForced, stopped, remembered }, { disk, endDaemon }) => {
     endDaemon(isForced === true ? 'forced' : 'left');
     if (isForced !== true) Object.assign(disk, { attributes: undefined, stopped });
+    if (!disk.isFull && !disk.isReadOnly) disk.remembered = remembered;
   },
   schedule: runScheduler,
   answer: ({ id, answer }, { daemon: { requests, machine } }) => {

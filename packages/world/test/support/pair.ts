@@ -17,6 +17,8 @@ export type PairOptions = {
   readonly fencing?: 'pdu' | 'watchdog' | 'sbd';
   readonly hasArbitrator?: boolean;
   readonly waitsForAll?: boolean;
+  /** Further nodes on the same PDU, and the quorum options that replace `two_node`. */
+  readonly larger?: { readonly names: readonly string[]; readonly quorum: string };
   readonly heuristics?: 'on' | 'sync';
   readonly level?: Level;
   /** The XML that defines `web`. */
@@ -36,7 +38,7 @@ export type Pair = {
   readonly runUntil: (what: string, isSo: () => boolean) => void;
 };
 
-const NAMES = ['haone', 'hatwo'];
+const namesOf = ({ larger }: Pick<PairOptions, 'larger'>) => ['haone', 'hatwo', ...(larger?.names ?? [])];
 const SBD = `<primitive id="fence" class="stonith" type="fence-sbd"><instance_attributes id="f">
   <nvpair id="f-devices" name="devices" value="/dev/shared"/>
   <nvpair id="f-delay" name="pcmk_delay_base" value="haone:5s"/></instance_attributes></primitive>`;
@@ -54,18 +56,20 @@ function nvpairs(values: Readonly<Record<string, string>>): string {
     .join('');
 }
 
-function pduXml({ agent = 'fence-pdu', ...given }: PairOptions['pdu'] = {}): string {
-  const parameters = { pcmk_host_map: 'haone:1;hatwo:2', pcmk_delay_base: 'hatwo:5s', ...given };
+function pduXml(names: readonly string[], { agent = 'fence-pdu', ...given }: PairOptions['pdu'] = {}): string {
+  const map = names.map((name, index) => `${name}:${index + 1}`).join(';');
+  const parameters = { pcmk_host_map: map, pcmk_delay_base: 'hatwo:5s', ...given };
   return `<primitive id="fence" class="stonith" type="${agent}"><instance_attributes id="f">${nvpairs(parameters)}</instance_attributes></primitive>`;
 }
 
-function cibFile({ fencing = 'pdu', web = WEB, pdu, properties = {} }: PairOptions): string {
+function cibFile(options: PairOptions): string {
+  const { fencing = 'pdu', web = WEB, pdu, properties = {} } = options;
   const wait = fencing === 'watchdog' ? '-1' : '0';
   const cib =
     parseXml(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" value="${wait}"/>${nvpairs(properties)}</cluster_property_set></crm_config>
     <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
-    <resources>${{ pdu: pduXml(pdu), sbd: SBD, watchdog: '' }[fencing]}${web}</resources>
+    <resources>${{ pdu: pduXml(namesOf(options), pdu), sbd: SBD, watchdog: '' }[fencing]}${web}</resources>
     <constraints><rsc_location id="l-web" rsc="web" node="haone" score="10"/>${fencing === 'pdu' ? PDU_LOCATION : ''}</constraints>
     <rsc_defaults><meta_attributes id="d"><nvpair id="d-s" name="resource-stickiness" value="100"/></meta_attributes></rsc_defaults>
   </configuration><status/></cib>`);
@@ -78,16 +82,17 @@ function corosyncConf({
   hasArbitrator = fencing === 'watchdog',
   heuristics,
   waitsForAll = false,
+  ...rest
 }: PairOptions): string {
   const checks =
     heuristics === undefined
       ? ''
       : `heuristics {|mode: ${heuristics}|interval: 3000|timeout: 1250|exec_x: /bin/true|}|`;
   const device = `device {|model: net|timeout: 2500|sync_timeout: 10000|net {|host: 10.0.0.9|algorithm: ffsplit|tls: off|}|${checks}}`;
-  const nodes = NAMES.map(
+  const nodes = namesOf(rest).map(
     (name, index) => `node {|name: ${name}|nodeid: ${index + 1}|ring0_addr: 10.0.0.${index + 1}|}|`,
   );
-  const quorum = `quorum {|provider: corosync_votequorum|${waitsForAll ? 'wait_for_all: 1|' : ''}${hasArbitrator ? device : 'two_node: 1'}|}|`;
+  const quorum = `quorum {|provider: corosync_votequorum|${waitsForAll ? 'wait_for_all: 1|' : ''}${hasArbitrator ? device : (rest.larger?.quorum ?? 'two_node: 1')}|}|`;
   return `totem {|version: 2|cluster_name: pair|token: 1000|}|nodelist {|${nodes.join('')}}|${quorum}`.replaceAll(
     '|',
     '\n',
@@ -103,7 +108,7 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
     return {
       ...{
         id: self.id,
-        name: nodeName(NAMES[index] ?? ''),
+        name: nodeName(namesOf(options)[index] ?? ''),
         cibFile: cibFile(options),
         hasLauncher: true,
       },
@@ -119,7 +124,7 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
 
 /** Returns a pair in which `web` is running on haone. A node that is reset needs a minute to boot. */
 export function simulatedPair(options: PairOptions = {}): Pair {
-  const outlets = NAMES.map((_, index) => `outlet-${index + 1}`);
+  const outlets = namesOf(options).map((_, index) => `outlet-${index + 1}`);
   const world = createWorld({
     seed: 1,
     level: options.level ?? 'packets',
@@ -135,7 +140,7 @@ export function simulatedPair(options: PairOptions = {}): Pair {
         { name: 'disk', kind: 'disk', poweredBy: [] },
         { name: 'pdu', kind: 'pdu', poweredBy: [] },
         ...outlets.map((name) => ({ name, kind: 'outlet', poweredBy: ['pdu'] }) as const),
-        ...NAMES.map(
+        ...namesOf(options).map(
           (name, index) => ({ name, kind: 'node', poweredBy: [`outlet-${index + 1}`] }) as const,
         ),
       ],

@@ -41,6 +41,7 @@ import type { DaemonConfiguration } from '../../config/node-configuration.ts';
 import type { NodeDriver } from '../../node/driver.ts';
 import { runningRingLayout } from '../../config/ring-layout.ts';
 import { readMemberReports } from '../../members/reports.ts';
+import { unlistedDaemonWarnings } from '../../members/unlisted-daemons.ts';
 import { memberDashboards } from '../../members/dashboards.ts';
 import { alertFailureRecords } from '../../members/diagnostics.ts';
 import { powerMisreportWarnings } from '../../members/power-reports.ts';
@@ -97,6 +98,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     controller: reading.activity,
     warnings: [
       ...membershipWarnings(world.parts.node.controller, world.now()),
+      ...unlistedDaemonWarnings(world.parts.node, ring.members.map(nameOf)),
       ...suspensionWarnings(world.parts.node, reading.cib.dc),
       ...timeWarnings(world, ring.members.map(nameOf)),
       ...readNodePowerOnWarnings(world.parts.node),

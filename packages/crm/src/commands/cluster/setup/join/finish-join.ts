@@ -87,6 +87,19 @@ To create a first service and check its status:
   return drilled;
 }
 
+export function oldMachineAdvice(node: string): string {
+  return `
+The old machine still believes that it is ${node}, and has the cluster key and the passwords of the fence devices.
+Before it is connected to any network again, erase its disk, or run these commands on it:
+
+    crm cluster stop
+    crm cluster disable
+
+If you cannot do that, change the passwords of the fence devices and rotate the cluster key.
+
+`;
+}
+
 /** Shows the drills that enable fast failover. They are not run here, because one of them switches this node off. */
 async function offerFastFailover(shell: CrmShell): Promise<void> {
   const status = await callDaemonFromShell(shell, 'fence.status', {});

@@ -33,7 +33,7 @@ import {
 } from '../record.ts';
 import { admitEverywhere, reachOtherMembers } from './admit-on-members.ts';
 import type { AdmittingMember } from './member-connection.ts';
-import { finishJoin, type JoinedNode } from './finish-join.ts';
+import { oldMachineAdvice, finishJoin, type JoinedNode } from './finish-join.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from '../host.ts';
 import { distrustMembers, trustMembers } from './ssh.ts';
 import { joiningNodeSteps } from './joining-steps.ts';
@@ -139,6 +139,7 @@ async function joinOver(
   shell.io.out(`${plan.value.newcomer.node} has joined the cluster: ${members} (${seconds} s).\n`);
   const { newcomer, answers, kind } = plan.value;
   const { node } = newcomer;
+  if (newcomer.isReplacement) shell.io.out(oldMachineAdvice(node));
   return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind });
 }
 

@@ -14,13 +14,13 @@ export function withFrozenResources(cluster: Cluster): Cluster {
   for (const constraint of cluster.cib.configuration.constraints) {
     if (constraint.kind !== 'ticket' || constraint.lossPolicy?.toLowerCase() !== 'freeze') continue;
     if (cluster.tickets.get(constraint.ticket)?.granted === true) continue;
-    for (const primitive of activeDependents(cluster, constraint))
+    for (const primitive of activeTicketDependents(cluster, constraint))
       blockResource(primitive, { kind: 'ticket', id: constraint.id, ticket: constraint.ticket });
   }
   return cluster;
 }
 
-function activeDependents(
+export function activeTicketDependents(
   cluster: Cluster,
   { what }: TicketConstraint,
 ): readonly ClusterResource[] {

@@ -92,7 +92,12 @@ export {
   hasUnreachableNodeStatus,
   markNodeStatusUnclean,
 } from './read/fencing.ts';
-export { parseResourceFenceReason } from './model/fence-reason.ts';
+export {
+  isResourceFenceReason,
+  parseResourceFenceReason,
+  REQUESTED_FENCE_REASON,
+  TICKET_FENCE_REASON,
+} from './model/fence-reason.ts';
 export { guestConnectionOf, usesRemoteAgent, hasRemoteNode } from './read/guests.ts';
 export { findResource } from './read/instance-choice.ts';
 export { findConfiguredOperation, isOperationDisabled, parseIntervalMs } from './read/intervals.ts';
@@ -132,3 +137,10 @@ export {
   placementPreferences,
 } from './location-preferences.ts';
 export { type DownService, downServices, downServiceText } from './outage/down-services.ts';
+export { activeWithoutTicket, fencingCulprits } from './fencing-culprits.ts';
+export {
+  FENCE_LIMIT_PREFIX,
+  FENCE_LIMITS_SUSPENDED,
+  type FenceLimitPlacement,
+  isFencingWithheld,
+} from './read/fence-limits.ts';

@@ -1,8 +1,11 @@
 /**
- * The reason for fencing a node on which a resource has failed. Transition graphs and the commands between members
+ * The reasons for fencing that the controller must recognize. Transition graphs and the commands between members
  * carry a reason only as text, in Pacemaker's wording, so this text is a data format and must not be reworded.
  */
 const SUFFIX = ' failed there';
+
+export const TICKET_FENCE_REASON = 'deadman ticket was lost';
+export const REQUESTED_FENCE_REASON = 'fencing was requested';
 
 export function formatResourceFenceReason(resourceId: string): string {
   return `${resourceId}${SUFFIX}`;
@@ -12,4 +15,8 @@ export function formatResourceFenceReason(resourceId: string): string {
 export function parseResourceFenceReason(reason: string): string | undefined {
   const [id = ''] = reason.split(' ', 1);
   return reason === formatResourceFenceReason(id) ? id : undefined;
+}
+
+export function isResourceFenceReason(reason: string): boolean {
+  return reason === TICKET_FENCE_REASON || parseResourceFenceReason(reason) !== undefined;
 }

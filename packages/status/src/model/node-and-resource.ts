@@ -163,8 +163,8 @@ export type ScoreCause =
    * explanation was requested.
    */
   | { readonly kind: 'capacity'; readonly users: readonly ClusterResource[] }
-  /** The fail count has reached `migration-threshold`. */
-  | { readonly kind: 'failures'; readonly resource: ClusterResource };
+  /** The fail count has reached `migration-threshold`, or the resource has caused repeated fencing. */
+  | { readonly kind: 'failures' | 'fence-limit'; readonly resource: ClusterResource };
 
 /** The reason why a resource is blocked until an administrator intervenes. */
 export type ResourceBlockCause =

@@ -10,6 +10,7 @@ import { hasUnreachableNodeStatus } from './fencing.ts';
 import { isReachedByHost } from './parameters.ts';
 import { isProbeEntry, type HistoryReading } from './history-reading.ts';
 import { hasRecoverableFailure, isLastFailure } from './recoverable-failures.ts';
+import { isFencingWithheld } from './fence-limits.ts';
 
 const ISOLATED_FAILURE_SECONDS = 3600;
 
@@ -73,9 +74,11 @@ function clear({ cluster, resource, node }: HistoryReading, reason: string): voi
   });
 }
 
-function isPastTimeout({ cluster, resource }: HistoryReading, entry: HistoryEntry): boolean {
+function isPastTimeout({ cluster, resource, node }: HistoryReading, entry: HistoryEntry): boolean {
   const timeout = Math.round(resource.failureTimeoutMs / 1000);
   if (timeout <= 0 || entry.lastRcChange <= 0) return false;
+  // Without fencing, a failed stop is the only evidence that the resource may still be active.
+  if (entry.task === 'stop' && isFencingWithheld(resource, node)) return false;
   if (cluster.now < entry.lastRcChange + timeout) {
     noteStatusRecheck(cluster, entry.lastRcChange + timeout + 1);
     return false;

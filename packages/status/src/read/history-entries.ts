@@ -18,6 +18,7 @@ import { isDegraded, remapResult } from './remap.ts';
 import { applyHistoryBan, blockResource } from './active.ts';
 import { bundleOf } from './meta-attributes.ts';
 import { canFenceNode } from './fencing.ts';
+import { isProbeFailureMoot, onFailWithinLimit } from './fence-limits.ts';
 
 const TASKS: ReadonlySet<string> = new Set([
   'monitor',
@@ -48,7 +49,8 @@ export function applyHistoryEntry(reading: HistoryReading, entry: HistoryEntry):
   const { resource, node, cluster } = reading;
   expireIsolatedFailures(reading, entry);
   const isExpired = hasFailureExpired(reading, entry);
-  const masks = isMasked(entry) && bundleOf(resource) === undefined;
+  const masks =
+    (isMasked(entry) || isProbeFailureMoot(reading, entry)) && bundleOf(resource) === undefined;
   const { status, rc, isHard } = remapResult(reading, entry, { isExpired, masks });
   if (isHard && !isExpired && entry.task === 'stop' && !canFenceNode(cluster, node))
     blockResource(resource, { kind: 'operation', entry });
@@ -106,7 +108,8 @@ function applyStatus(
     return;
   }
   cluster.failures.push({ resource, node, entry });
-  const onFail = onFailOf(cluster, resource, entry.task, entry.intervalMs);
+  const configured = onFailOf(cluster, resource, entry.task, entry.intervalMs);
+  const onFail = onFailWithinLimit(resource, node, entry.task, configured);
   if (status === OCF_OPERATION_STATUS['not-installed']) {
     addNodeScore(resourceBannedByHistory(resource), node, MINUS_INFINITY, {
       kind: 'operation',

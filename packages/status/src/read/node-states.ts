@@ -5,6 +5,7 @@ import { type Cluster, noteStatusRecheck } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import { addFencingFinding } from './fencing.ts';
 import { utilizationAmount, describeKnownNode } from './node-entries.ts';
+import { REQUESTED_FENCE_REASON } from '../model/fence-reason.ts';
 
 /** Returns the node for a state entry, matched by ID or else by name, or undefined if the node was removed. */
 export function nodeOfState(cluster: Cluster, { id, name }: CibNodeState): ClusterNode | undefined {
@@ -98,7 +99,7 @@ function withFencing(
     addFencingFinding(cluster, node, membershipCause('peer failed Pacemaker membership criteria'));
   } else if (isTerminating(node)) {
     if (!isMember && !isPeer && state.join === 'down') return;
-    addFencingFinding(cluster, node, { code: 'requested', reason: 'fencing was requested' });
+    addFencingFinding(cluster, node, { code: 'requested', reason: REQUESTED_FENCE_REASON });
   } else {
     judgeUnbidden(cluster, node, state, { isMember, isPeer });
   }

@@ -17,6 +17,7 @@ import { nodeOfState, readNodeStates } from './node-states.ts';
 import { readRuleFreeDefaults, readClusterOptions, usesUnfencing } from './options.ts';
 import { determineRemoteOnline, readRemoteState } from './remote-states.ts';
 import { readResourceStatus } from './resources.ts';
+import { applyFenceLimitBans } from './fence-limits.ts';
 
 export function readClusterStatus(cib: Cib, now: EpochMs, isExplained = false): Cluster {
   const cluster: Cluster = {
@@ -47,6 +48,7 @@ export function readClusterStatus(cib: Cib, now: EpochMs, isExplained = false): 
   addImpliedNodes(cluster);
   readResources(cluster);
   readStatus(cluster);
+  applyFenceLimitBans(cluster);
   return cluster;
 }
 

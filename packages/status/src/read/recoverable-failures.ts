@@ -5,6 +5,7 @@ import type { ClusterNode } from '../model/node.ts';
 import { isHarderOnFail } from '../model/on-fail.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { onFailOf } from './on-fail.ts';
+import { isBannedByFenceLimit } from './fence-limits.ts';
 
 const lastFailures = new WeakMap<ClusterNode, ReadonlyMap<string, HistoryEntry>>();
 
@@ -24,7 +25,8 @@ export function hasRecoverableFailure(
   node: ClusterNode,
 ): boolean {
   const entry = lastFailuresOn(node).get(recordedResourceName(resource));
-  if (entry === undefined || entry.task === 'stop') return false;
+  if (entry === undefined || entry.task === 'stop' || isBannedByFenceLimit(resource, node))
+    return false;
   return !isHarderOnFail(onFailOf(cluster, resource, entry.task, entry.intervalMs), 'ban');
 }
 

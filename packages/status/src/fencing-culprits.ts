@@ -1,0 +1,41 @@
+/** Finds the resources that cause a member to be fenced, and that may do so again after its reboot. */
+import { activeTicketDependents } from './frozen-resources.ts';
+import type { Cluster } from './model/cluster.ts';
+import type { ClusterNode } from './model/node.ts';
+import type { ClusterResource } from './model/resource.ts';
+import { onFailWithinLimit } from './read/fence-limits.ts';
+import { isProbeEntry } from './read/history-reading.ts';
+import { onFailOf } from './read/on-fail.ts';
+import { recordedResourceName } from './read/recoverable-failures.ts';
+
+/**
+ * Returns the IDs of the primitives. A missing ticket counts only if a probe has found the resource: if the cluster has
+ * started it, the fencing cannot recur without another grant.
+ */
+export function fencingCulprits(cluster: Cluster, node: ClusterNode): readonly string[] {
+  const failed = cluster.failures
+    .filter((failure) => failure.node === node)
+    .filter(({ resource, entry: { task, intervalMs } }) => {
+      const onFail = onFailOf(cluster, resource, task, intervalMs);
+      return onFailWithinLimit(resource, node, task, onFail) === 'fence';
+    })
+    .map(({ resource }) => resource);
+  const found = activeWithoutTicket(cluster, node).filter((each) =>
+    node.state?.history
+      .find(({ resource }) => resource === recordedResourceName(each))
+      ?.ops.every(isProbeEntry),
+  );
+  return [...new Set([...failed, ...found].map(({ xmlId }) => xmlId))];
+}
+
+/** Returns the primitives that are active on the node although another site may hold their ticket. */
+export function activeWithoutTicket(
+  cluster: Cluster,
+  node: ClusterNode,
+): readonly ClusterResource[] {
+  return cluster.cib.configuration.constraints
+    .filter((constraint) => constraint.kind === 'ticket')
+    .filter(({ ticket }) => cluster.tickets.get(ticket)?.granted !== true)
+    .flatMap((constraint) => activeTicketDependents(cluster, constraint))
+    .filter(({ active }) => active.includes(node));
+}

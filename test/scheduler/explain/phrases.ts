@@ -148,6 +148,9 @@ export function readPhrase(cause: CauseStatement, there: string): Phrase | undef
     // This is valid only in a list of causes.
     case 'unfenced':
       return undefined;
+    // Only a running controller sets a limit.
+    case 'fence-limit':
+      return undefined;
   }
 }
 

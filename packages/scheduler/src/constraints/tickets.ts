@@ -6,7 +6,9 @@ import {
   type ResourceStatusRole,
   blockResource,
   type ClusterResource,
+  isFencingWithheld,
   primitivesOf,
+  TICKET_FENCE_REASON,
 } from '@holdfast/status';
 import { scheduleFencingIfPossible } from '../work/fence-action.ts';
 import type { ScheduledTicketDependency, SchedulerWork } from '../work/work.ts';
@@ -100,7 +102,8 @@ function lose(
       if (!concerns) return;
       forbid();
       for (const node of primitive.active) {
-        scheduleFencingIfPossible(work, node, 'deadman ticket was lost');
+        if (!isFencingWithheld(primitive, node))
+          scheduleFencingIfPossible(work, node, TICKET_FENCE_REASON);
       }
       return;
     case 'freeze':

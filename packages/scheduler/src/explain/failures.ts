@@ -7,7 +7,7 @@ import {
   failedOperationText,
   primitivesOf,
 } from '@holdfast/status';
-import { type DecisionCause, removalsOf } from './cause.ts';
+import { type DecisionCause, removalsOf, stating } from './cause.ts';
 import { cleanupRemedy } from './remedies.ts';
 
 /** The same failure on one or more nodes. */
@@ -76,4 +76,15 @@ export function hasFailedElsewhere(
 ): boolean {
   const nodes = failures.filter(({ resource }) => resource.xmlId === xmlId).map(({ node }) => node);
   return [...nodes, ...masked.keys()].some((node) => node.name !== name);
+}
+
+export function fenceLimitCause(resource: ClusterResource): DecisionCause {
+  const { xmlId } = resource;
+  return {
+    kind: 'failure',
+    id: xmlId,
+    ...stating({ kind: 'fence-limit', resource: xmlId }),
+    ...cleanupRemedy(resource),
+    removals: [{ kind: 'failures', node: undefined, of: xmlId }],
+  };
 }

@@ -104,7 +104,7 @@ function isMeant(removal: NodeCauseRemoval, attribute: string): boolean {
     case 'cleanup':
       return isOf(
         removal,
-        /^(?:fail-count|last-failure)-(.+?)(?::\d+)?(?:#.*)?$/.exec(attribute)?.[1],
+        /^(?:fail-count|last-failure|#fence-limit)-(.+?)(?::\d+)?(?:#.*)?$/.exec(attribute)?.[1],
       );
     case 'new-attribute':
     case 'operation':

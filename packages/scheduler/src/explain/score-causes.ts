@@ -21,7 +21,7 @@ import {
   stopCause,
   unmanagedCause,
 } from './option-causes.ts';
-import { hasFailedElsewhere } from './failures.ts';
+import { fenceLimitCause, hasFailedElsewhere } from './failures.ts';
 import { cleanupRemedy, wholeOf } from './remedies.ts';
 import { ticketCause } from './ticket-cause.ts';
 import { unsetRuleAttributes } from './unset-attributes.ts';
@@ -71,6 +71,8 @@ export function explainScoreCause(
       return capacityCause(cause.users);
     case 'failures':
       return failuresCause(asked, cause.resource);
+    case 'fence-limit':
+      return fenceLimitCause(cause.resource);
     case 'promotion-attribute':
       return promotionScoreCause(asked, cause.resource);
   }

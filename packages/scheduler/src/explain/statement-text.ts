@@ -36,6 +36,8 @@ export function statementText(statement: CauseStatement): string {
       return `resource-discovery-enabled=false on ${statement.node}`;
     case 'connection':
       return `it requires ${statement.resource}`;
+    case 'fence-limit':
+      return `${statement.resource} has caused repeated fencing`;
     case 'failed-operations':
       return failuresText(statement);
     case 'colocation':

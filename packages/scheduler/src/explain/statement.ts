@@ -84,7 +84,7 @@ export type CauseStatement =
   | { readonly kind: 'fencing-without-device' }
   | { readonly kind: 'no-quorum'; readonly policy: string }
   | { readonly kind: 'node-score' | 'health' | 'discovery-disabled'; readonly node: string }
-  | { readonly kind: 'connection'; readonly resource: string }
+  | { readonly kind: 'connection' | 'fence-limit'; readonly resource: string }
   | {
       readonly kind: 'failed-operations';
       readonly operations: readonly { readonly key: string; readonly node: string }[];

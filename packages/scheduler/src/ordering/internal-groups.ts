@@ -1,5 +1,5 @@
 /** Creates the implicit orderings within a group (B4.5.2). */
-import { type ClusterResource, topAncestorOf } from '@holdfast/status';
+import { type ClusterResource, isFencingWithheld, topAncestorOf } from '@holdfast/status';
 import { colocateMember } from '../assign/internal-colocations.ts';
 import { orderTasks, orderWithin } from '../constraints/deferred.ts';
 import {
@@ -78,13 +78,22 @@ function orderAfter(
   previous: ClusterResource,
 ): void {
   orderTasks(work, previous, 'start', member, 'start', FIRST_MAKES_THEN | FIRST_BLOCKS_THEN);
-  orderTasks(work, member, 'stop', previous, 'stop', FIRST_BEFORE_THEN | RESTART_ORDER);
-  if (member.active.length > 0 && previous.active.length === 0) {
+  const holdsBack = mayHoldBack(member, previous);
+  if (holdsBack)
+    orderTasks(work, member, 'stop', previous, 'stop', FIRST_BEFORE_THEN | RESTART_ORDER);
+  if (holdsBack && member.active.length > 0 && previous.active.length === 0) {
     orderTasks(work, member, 'stop', previous, 'start', THEN_MAKES_FIRST | FIRST_BLOCKS_THEN);
   }
   if (!isPromotable) return;
   orderTasks(work, previous, 'promote', member, 'promote', FIRST_MAKES_THEN | FIRST_BLOCKS_THEN);
   orderTasks(work, member, 'demote', previous, 'demote', FIRST_BEFORE_THEN);
+}
+
+/** A member that is blocked instead of fenced holds back its predecessor only on a node where it may be using it. */
+function mayHoldBack(member: ClusterResource, previous: ClusterResource): boolean {
+  const { isBlocked, active } = member;
+  if (!isBlocked || !active.some((node) => isFencingWithheld(member, node))) return true;
+  return previous.active.some((node) => !node.isUnclean && active.includes(node));
 }
 
 /** Ensures that active members stop in order even if a member between them is inactive. */

@@ -5,6 +5,7 @@ import {
   type ClusterResource,
   type FailedOperation,
   failedOperationText,
+  isFencingWithheld,
   primitivesOf,
   topAncestorOf,
 } from '@holdfast/status';
@@ -92,12 +93,14 @@ function explainFailedStop(
     reason: `its stop failed: ${failedOperationText(entry)}`,
     sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
   };
+  const isLimited = isFencingWithheld(resource, node);
   const cleanup = wayOut({
     first: `fix the cause on ${node.name}, or stop ${resource.xmlId} there manually`,
-    command: `crm resource cleanup ${resource.xmlId} ${node.name}`,
+    command: `crm resource cleanup ${resource.xmlId}${isLimited ? '' : ` ${node.name}`}`,
   });
   if (!node.isUnclean) {
-    const why = facts.found.options.isFencing ? 'on-fail=block' : 'stonith-enabled=false';
+    const setting = facts.found.options.isFencing ? 'on-fail=block' : 'stonith-enabled=false';
+    const why = isLimited ? `${resource.xmlId} has caused repeated fencing` : setting;
     return {
       ...stop,
       notes: [`it may still be running, and ${node.name} will not be fenced: ${why}`],

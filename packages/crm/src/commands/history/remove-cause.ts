@@ -65,6 +65,7 @@ const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
     'the utilization of (@(?:, @)*)(?: .*)?',
     ([ids = '']) => ids.split(', ').map((resource) => ({ kind: 'utilization', resource })),
   ],
+  ['(@) has caused repeated fencing', ([of = '']) => [{ kind: 'failures', node: undefined, of }]],
   ['score of node (@)', ([node = '']) => [{ kind: 'node-score', node }]],
   ['health of (@)', attribute('#health')],
   ['(@) is (?:on )?standby', attribute('standby')],

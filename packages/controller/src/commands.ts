@@ -17,6 +17,7 @@ import type { AgentSecretFile, CarriedQuorumOrder, JoinOfferQuorum } from './inp
 import type { FenceAction, ProvenBy, SbdAnnouncement } from '@holdfast/fencing';
 import type { Testimony, WatchdogPromise } from './view/witness-state.ts';
 import type { TicketChange, TicketValue, TicketWrite } from './tickets/ticket-values.ts';
+import type { FenceIncident } from './fence-limits/incidents.ts';
 
 /** The ID of a view, in the form `<representative>.<seq>`. */
 export type ViewId = string;
@@ -82,6 +83,8 @@ export type ViewOffer = {
   readonly watchdogPromise?: WatchdogPromise;
   /** The member's copy of the tickets. Omitted if it has none. */
   readonly tickets?: readonly TicketValue[];
+  /** Members that run 0.4.0 or earlier omit this field. */
+  readonly fenceIncidents?: readonly FenceIncident[];
 };
 
 /**
@@ -402,6 +405,8 @@ export type ClusterCommand =
       readonly operation?: FailedOperationKey;
       /** Set if the DC lifts a ban because of `failure-retry`. This affects only the delay of the next attempt. */
       readonly isRetry?: true;
+      /** The incidents that an administrator's cleanup lifts. */
+      readonly lifted?: readonly FenceIncident[];
     }
   /** A failure injected with `crm_resource --fail`. */
   | {

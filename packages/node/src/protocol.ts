@@ -185,7 +185,7 @@ export type NodeEffect =
   /** Store the attributes until the host reboots. Do this before performing any later effect. */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
   /** This node is fenced. Exit immediately, and reset the machine if `reaction` is `panic`. */
-  | { readonly kind: 'fenced-alive'; readonly reaction: 'stop' | 'panic' }
+  | Extract<ControllerEffect, { kind: 'fenced-alive' }>
   /** Run the alert agents for this event without waiting for them. */
   | { readonly kind: 'alert'; readonly event: AlertEvent }
   /** Run the scheduler. `why` describes what has happened since its last run. */

@@ -47,6 +47,7 @@ import { requestSchedule } from '../dc/scheduling-state.ts';
 import { lastVoteCount } from '../quorum-status.ts';
 import { interruptTransitions } from '../dc/take-over.ts';
 import { sendViewOffer } from '../resume/record-file.ts';
+import { mergeOfferedIncidents } from '../fence-limits/counting.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -108,6 +109,7 @@ export function onViewMembership(
     testimony: testimonyOf(state),
     watchdogPromise: offerWatchdogPromise(state),
     ...ticketOffer(state),
+    fenceIncidents: state.fenceIncidents,
   });
   answerLostRequests(state, now);
   repeatAcceptedChanges(state);
@@ -223,6 +225,7 @@ export function agreeOnView(
   judgeAbsentPromises(state, view.offers);
   takeOverOperations(state, view.offers, known, now);
   mergeOfferedTickets(state, view.offers);
+  mergeOfferedIncidents(state, view.offers);
   adoptEventAges(state, view.offers, now);
   if (hasMemberBefore(state, '0.3.0')) replica.shutdownLocks = [];
   state.view = {

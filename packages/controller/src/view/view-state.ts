@@ -54,6 +54,8 @@ export type ResourceFailures = {
 export type BanRetries = Pick<ResourceFailures, 'resource' | 'node'> & {
   /** The number of times in a row that the ban was lifted. */
   readonly count: number;
+  /** The time of the first failure in the series. */
+  readonly since: Instant;
   /** The time of the latest failure or attempt. */
   readonly lastAt: Instant;
 };

@@ -8,7 +8,13 @@
  */
 import { earliestInstant, epochMs, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { type HistoryEntry, mayResourceBeActive } from '@holdfast/cib';
-import { type FailureBan, readClusterStatus, retriableFailureBans } from '@holdfast/status';
+import {
+  type Cluster,
+  type FailureBan,
+  primitivesOf,
+  readClusterStatus,
+  retriableFailureBans,
+} from '@holdfast/status';
 import { cibSnapshot } from './dc/cib-snapshot.ts';
 import { activeDcWalks } from './dc/draining.ts';
 import { logEvent, multicastClusterCommand } from './emit-effects.ts';
@@ -28,6 +34,9 @@ const FIRST_DELAY_MS = 10_000;
 const SHORTEST_DELAY_MS = 1000;
 /** A failure this long after the previous failure or attempt starts a new series. */
 const RECOVERED_MS = 10 * 60_000;
+/** After this many attempts on a node, those that would move healthy resources become ever rarer. */
+const MOVING_ATTEMPTS = 6;
+const LONGEST_MOVING_DELAY_MS = 24 * 60 * 60_000;
 const BUSY_RECHECK_MS = milliseconds(5000);
 const RECORDS_MAX = 10_000;
 
@@ -48,7 +57,7 @@ export function noteResultForBans(
   if (!isFailure(entry)) return;
   const isInRow = known !== undefined && now - entry.execMs - known.lastAt < RECOVERED_MS;
   if (banRetries.size >= RECORDS_MAX) banRetries.clear();
-  banRetries.set(key, { ...where, count: isInRow ? known.count : 0, lastAt: now });
+  banRetries.set(key, { ...(isInRow ? known : { ...where, count: 0, since: now }), lastAt: now });
 }
 
 export function countLiftedBan(
@@ -57,7 +66,8 @@ export function countLiftedBan(
   now: Instant,
 ): void {
   const key = retryKey(where.node, where.resource);
-  banRetries.set(key, { ...where, count: (banRetries.get(key)?.count ?? 0) + 1, lastAt: now });
+  const { count = 0, since = now } = banRetries.get(key) ?? {};
+  banRetries.set(key, { ...where, count: count + 1, since, lastAt: now });
 }
 
 /** Lifts the bans that are due, and sets the time of the next check. Only the DC calls this. */
@@ -100,7 +110,9 @@ function isDecisionCurrent({ transitionRunner, scheduling: { dirty } }: Controll
  * members of a group would move away and back in every round.
  */
 function plannedRetries(state: ControllerState, now: Instant): readonly PlannedRetry[] {
-  const bans = obstructingBans(state, now).map(({ resource, node, longestDelayMs }) => {
+  if (isSchedulingSuspended(state) || !hasStoppedAfterFailure(state)) return [];
+  const cluster = readClusterStatus(cibSnapshot(state), epochMs(wallClockMs(state, now)));
+  const bans = obstructingBans(state, cluster).map(({ resource, node, longestDelayMs }) => {
     const known = state.agreement.banRetries.get(retryKey(node, resource));
     if (known === undefined) return { resource, node, at: now, delayMs: 0 };
     const delayMs = backoffMs(
@@ -108,6 +120,9 @@ function plannedRetries(state: ControllerState, now: Instant): readonly PlannedR
       known.count,
       Math.max(SHORTEST_DELAY_MS, longestDelayMs),
     );
+    const outageMs = Math.min(Math.round(known.lastAt - known.since), LONGEST_MOVING_DELAY_MS);
+    if (known.count >= MOVING_ATTEMPTS && outageMs > delayMs && wouldMoveOthers(cluster, known))
+      return { resource, node, at: instantAfter(known.lastAt, milliseconds(outageMs)), delayMs };
     return { resource, node, at: instantAfter(known.lastAt, delayMs), delayMs };
   });
   return bans.map(({ resource, node, at, delayMs }) => {
@@ -116,13 +131,27 @@ function plannedRetries(state: ControllerState, now: Instant): readonly PlannedR
   });
 }
 
+/** Returns true if the resource needs a group member, a colocated resource or a promoted role from another node. */
+function wouldMoveOthers({ cib, resources }: Cluster, { resource, node }: Place): boolean {
+  const constraints = cib.configuration.constraints.filter(({ kind }) => kind === 'colocation');
+  const graph = resourceDependenciesOf({ ...cib.configuration, constraints });
+  const own = topLevelResource(graph, resource);
+  const needed = visitReachable(graph.prerequisites, own, new Set());
+  return resources
+    .filter(({ id }) => needed.includes(id))
+    .flatMap((top) =>
+      top.variant === 'primitive' || top.variant === 'group'
+        ? primitivesOf(top)
+        : primitivesOf(top).filter(({ role }) => role === 'Promoted' && top.id !== own),
+    )
+    .some(({ active }) => active.some(({ name }) => name !== node));
+}
+
 /**
  * Returns the bans of stopped resources, and those of their group members and prerequisites. For example, a service
  * that fails on one node cannot leave it while its address is banned from the other.
  */
-function obstructingBans(state: ControllerState, now: Instant): readonly FailureBan[] {
-  if (isSchedulingSuspended(state) || !hasStoppedAfterFailure(state)) return [];
-  const cluster = readClusterStatus(cibSnapshot(state), epochMs(wallClockMs(state, now)));
+function obstructingBans(state: ControllerState, cluster: Cluster): readonly FailureBan[] {
   const wasRetried = ({ node, resource }: Place): boolean =>
     (state.agreement.banRetries.get(retryKey(node, resource))?.count ?? 0) > 0;
   const bans = retriableFailureBans(cluster);

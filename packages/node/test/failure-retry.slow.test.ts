@@ -104,6 +104,22 @@ void t.test('the ban of a prerequisite is lifted too', (t) => {
   t.end();
 });
 
+void t.test('attempts that move a healthy resource become rare, but do not end', (t) => {
+  for (const design of [GROUP, COLOCATED]) {
+    const { c, a, b } = startDesign(design, 'web start on a', 'web start on b');
+    pass(c, OVER_AN_HOUR_MS, 10_000);
+    c.log.length = 0;
+    pass(c, OVER_AN_HOUR_MS, 60_000);
+    t.ok(c.log.filter((line) => line.startsWith('ip stop')).length <= 2);
+    t.ok(startsOf(c).length >= 12, 'the attempts in place continue');
+    const [name, other] = a.runs.has('ip') ? ['b', b] : ['a', a];
+    c.broken.delete(`web start on ${name}`);
+    pass(c, 2 * OVER_AN_HOUR_MS, 600_000);
+    t.ok(other.runs.has('web'));
+  }
+  t.end();
+});
+
 void t.test('the only eligible node is retried, also by a new DC', (t) => {
   const { c, a, b } = startDesign(
     { constraints: locationXml('web', 'a', '-INFINITY') },

@@ -115,6 +115,7 @@ function truthOf(cause: CauseStatement, context: ClaimContext): Truth {
     case 'health':
     case 'discovery-disabled':
     case 'connection':
+    case 'fence-limit':
     case 'opt-in':
     case 'promotion-score':
     case 'no-promotion-score':

@@ -33,6 +33,8 @@ export { clusterShutdownWarnings } from './cluster-shutdown/shutdown.ts';
 export type { ClusterShutdownRecord } from './cluster-shutdown/shutdown-state.ts';
 export { shutdownEscalationAt, type ShutdownWait, shutdownWaits } from './leaving.ts';
 export { upcomingBanRetries } from './failure-bans.ts';
+export { DISK_TROUBLE_ATTRIBUTE, mayFenceUnfitMember } from './fence-limits/node-limits.ts';
+export { fenceLimitWarnings } from './fence-limits/reports.ts';
 export { pausedRetries } from './retries.ts';
 export { memberMessageObstacle } from './member-messages.ts';
 export { failingResources } from './short-runs.ts';

@@ -313,7 +313,12 @@ export type ControllerEffect =
       readonly revision: number;
     }
   /** The cluster has confirmed this running node as off, or the node must reset itself (`panic`). */
-  | { readonly kind: 'fenced-alive'; readonly reaction: 'stop' | 'panic' }
+  | {
+      readonly kind: 'fenced-alive';
+      readonly reaction: 'stop' | 'panic';
+      /** Set if no node relies on the reset, which must then wait briefly for pending writes. */
+      readonly flushesFirst?: boolean;
+    }
   | { readonly kind: 'fence-withdraw'; readonly target: NodeName; readonly why: string }
   /** The active configuration has changed. Settings derived from it must be read again. */
   | { readonly kind: 'in-force'; readonly configuration: Configuration }

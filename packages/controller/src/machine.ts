@@ -55,6 +55,8 @@ import { continueDcTransition } from './dc/walks.ts';
 import { resumeDeadline, trackResuming } from './resume/resume.ts';
 import { onResumeRecordStored } from './resume/record-file.ts';
 import { onResumeFacts } from './resume/facts.ts';
+import { liftObsoleteIncidents } from './fence-limits/counting.ts';
+import { emitFenceLimitAlerts } from './fence-limits/reports.ts';
 
 export function stepController(
   state: ControllerState,
@@ -83,12 +85,14 @@ export function stepController(
   answerAcceptedChanges(state, now);
   publishAttributesAsDc(state, now);
   answerFences(state);
+  liftObsoleteIncidents(state);
   persistFences(state);
   trackSafeMode(state, now);
   escalateShutdown(state, now);
   trackTermStorage(state, now);
   scheduleTransitionIfNeeded(state, now);
   emitMemberAndAttributeAlerts(state);
+  emitFenceLimitAlerts(state);
   const { effects } = state;
   state.effects = [];
   return effects;

@@ -17,7 +17,11 @@ import type {
   ViewId,
 } from './commands.ts';
 import type { ControllerConfig, ControllerEffect } from './inputs-and-effects.ts';
-import { formatFenceHistory, parseFenceHistory } from './fencing/fence-history.ts';
+import {
+  formatFenceHistory,
+  parseFenceHistory,
+  type StoredFenceRecords,
+} from './fencing/fence-history.ts';
 import { interruptedOperationHistory } from './operations/interrupted-operations.ts';
 import type { AcceptedAttributeChange, RejoinAttributes } from './attributes/attribute-state.ts';
 import { newReplicatedState, type ReplicatedState } from './view/replica.ts';
@@ -41,6 +45,7 @@ import {
   type ResumeState,
   type StoredResumeRecord,
 } from './resume/resume-state.ts';
+import type { FenceIncident } from './fence-limits/incidents.ts';
 
 /** The current view and how far this member has progressed in agreeing on it. */
 type View =
@@ -145,6 +150,7 @@ type AlertedState = {
   /** The incarnation of each member. */
   members: ReadonlyMap<NodeName, string>;
   readonly attributes: Map<NodeName, TransientNodeAttributes>;
+  fenceLimits: readonly string[];
 };
 
 export type ControllerState = {
@@ -169,7 +175,8 @@ export type ControllerState = {
   /** The serialized fencing history that is on disk or being written. */
   recorded: string;
   /** The records from which `recorded` was serialized. */
-  recordedOf: Partial<Pick<ReplicatedState, 'fences' | 'proofs' | 'departed'>>;
+  recordedOf: StoredFenceRecords;
+  fenceIncidents: readonly FenceIncident[];
   /** The nodes that corosync.conf listed when this daemon started. */
   readonly initialNodes: ReadonlySet<NodeId>;
   /** Wall clock minus monotonic clock, in ms. */
@@ -237,7 +244,7 @@ function newLocalState(
 }
 
 export function controller(config: ControllerConfig, disk: RestoredState): ControllerState {
-  const record = parseFenceHistory(disk.fences);
+  const { incidents = [], ...record } = parseFenceHistory(disk.fences);
   const name = config.names.get(config.self) ?? nodeName(`node-${config.self}`);
   const store = newReplicatedCibStore(disk.root, disk.term);
   const stopped = usableStoppedNodes(disk.stopped, config, store.configuration);
@@ -256,8 +263,9 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     quorum: { kind: 'pending', previous: { quorate: false, totalVotes: 0 } },
     local: newLocalState(config, name, { ...disk, stopped }),
     initialNodes: new Set(config.names.keys()),
-    recorded: formatFenceHistory(record),
+    recorded: formatFenceHistory({ ...record, incidents }),
     recordedOf: record,
+    fenceIncidents: incidents,
     termStorage: { view: undefined, until: undefined, incarnations: [] },
     waiting: new Map(),
     scheduling: newSchedulingState(),
@@ -268,7 +276,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     leavingSince: undefined,
     runs: new Map(),
     storeAgainAt: undefined,
-    alerted: { view: '', members: new Map(), attributes: new Map() },
+    alerted: { view: '', members: new Map(), attributes: new Map(), fenceLimits: [] },
     unfencingAgents: new Set(),
     effects: [],
   };

@@ -151,6 +151,8 @@ export const LOG_EVENTS = {
     'fence-retry': 'Fencing has failed and will be retried.',
     'fence-gave-up':
       'Fencing has failed too many times and will be retried when a device responds, or after a change or the periodic recheck.',
+    'fence-limit':
+      'A resource is left stopped, or a node is left off, because it has caused repeated fencing.',
     'fence-withdrawn': 'A fencing request is no longer needed.',
     'fence-taken-over': 'Another node is taking over a fencing operation.',
     'fence-stale': 'A fencing result was ignored because it is out of date.',

@@ -20,11 +20,12 @@ import { withShutdownLocks } from '../operations/shutdown-locks.ts';
 import { withNewerIdsBanned } from '../view/older-names.ts';
 import { withLocalEventTimes } from '../clocks/local-times.ts';
 import { lastVoteCount } from '../quorum-status.ts';
+import { withFenceLimits } from '../fence-limits/resource-limits.ts';
 
 /** Returns the committed configuration and the current status. */
 export function cibSnapshot(state: ControllerState): Cib {
   const dc = dcOf(state);
-  return withNewerIdsBanned(state, {
+  const cib = withNewerIdsBanned(state, {
     attributes:
       dc === undefined
         ? state.store.root.attributes
@@ -47,6 +48,7 @@ export function cibSnapshot(state: ControllerState): Cib {
     quorate: lastVoteCount(state.quorum).quorate,
     dc: dc === undefined ? undefined : nodeNameOf(state, dc),
   });
+  return withFenceLimits(state, cib);
 }
 
 function withAbsent({ store }: ControllerState, status: CibStatus): CibStatus {

@@ -29,6 +29,7 @@ import {
 import { hasProbeFoundResource, pendingHistoryEntry } from '../operations/operation-history.ts';
 import type { SafeModeMember } from '../safe-mode-state.ts';
 import { type ControllerState, wallClockMs } from '../state.ts';
+import { mayFenceUnfitMember } from '../fence-limits/node-limits.ts';
 
 /** The primitives by the name under which their history is recorded. The instances of an anonymous clone share one. */
 type Instances = ReadonlyMap<string, readonly [ClusterResource, ...ClusterResource[]]>;
@@ -66,6 +67,7 @@ export function withSafeMembers(state: ControllerState, cib: Cib, now: Instant):
     const isFenced =
       member.fenceAt === 'due' &&
       canTakeOver &&
+      mayFenceUnfitMember(state, node.name, now) &&
       withholdsService(member, instances) &&
       cluster.nodeById.get(node.id)?.isMaintenance === false;
     return {
@@ -126,7 +128,7 @@ function recordOtherOwners({ inactive, unpromoted }: SafeModeMember, instances: 
 }
 
 /** A failed probe or an unfinished operation also makes a resource active, but does not rule out another node. */
-function showsOwner({ resource, ops }: ResourceHistory): boolean {
+export function showsOwner({ resource, ops }: ResourceHistory): boolean {
   // The steps of a migration have their own entries, and do not replace the previous operation.
   const latest = ops.filter(
     ({ id, task }) => id === `${resource}_last_0` || task.startsWith('migrate_'),

@@ -8,6 +8,7 @@ import type { ControllerState } from '../state.ts';
 import type { DcActionInFlight, DcWalk } from './runner-state.ts';
 import { withUnitTimeoutLimit } from './unit-timeouts.ts';
 import { scheduledFenceAction } from '../resume/facts.ts';
+import { fenceActionWithinLimit } from '../fence-limits/node-limits.ts';
 
 /** Sends the request, and records the action as in flight. */
 export function sendDcAction(
@@ -49,9 +50,10 @@ export function sendDcAction(
       });
       break;
     case 'fence': {
-      const order = { ...action, action: scheduledFenceAction(state, action) };
+      const wanted = { ...action, id: key, action: scheduledFenceAction(state, action) };
+      const order = { ...wanted, action: fenceActionWithinLimit(state, wanted, now) };
       track(undefined);
-      multicastFenceOrder(state, { ...order, id: key, device: undefined, byHand: false }, now);
+      multicastFenceOrder(state, { ...order, device: undefined, byHand: false }, now);
       break;
     }
     case 'shutdown':

@@ -11,6 +11,7 @@ import type {
 } from '../commands.ts';
 import type { ReplicatedState } from '../view/replica.ts';
 import { hasMemberBefore, RELEASE_PROTOCOLS } from '../releases.ts';
+import { type FenceIncident, isFenceIncident } from '../fence-limits/incidents.ts';
 
 /** Maximum number of completed fencing operations to keep. When it is exceeded, the older half is discarded. */
 const FENCES_MAX = 500;
@@ -164,6 +165,8 @@ function inOrder(proofs: readonly ReplicatedFenceProof[]): readonly ReplicatedFe
 }
 
 type FenceRecords = Pick<ReplicatedState, 'fences' | 'proofs'>;
+export type StoredFenceRecords = FenceRecords &
+  Partial<Pick<ReplicatedState, 'departed'>> & { readonly incidents?: readonly FenceIncident[] };
 
 /**
  * Returns the records in `mine` that `theirs` lacks: completed fencing operations, pending ones executed by `own`,
@@ -213,24 +216,26 @@ export function mergeFenceRecords(
 }
 
 /** Serializes the history for the file that persists across restarts. */
-type StoredRecords = FenceRecords & Partial<Pick<ReplicatedState, 'departed'>>;
-
-export function formatFenceHistory({ fences, proofs, departed = [] }: StoredRecords): string {
+export function formatFenceHistory(records: StoredFenceRecords): string {
+  const { fences, proofs, incidents = [], departed = [] } = records;
   const ended = fences.filter(({ state }) => state !== 'pending');
-  return `${JSON.stringify({ version: 1, fences: ended, proofs, ...(departed.length > 0 && { departed }) })}\n`;
+  return `${JSON.stringify({ version: 1, fences: ended, proofs, incidents, ...(departed.length > 0 && { departed }) })}\n`;
 }
 
 /** Parses the history file. Unreadable records are ignored, because no confirmation depends on the history. */
-export function parseFenceHistory(text: string | undefined): StoredRecords {
+export function parseFenceHistory(text: string | undefined): StoredFenceRecords {
   const read = parse(text ?? '');
   if (typeof read !== 'object' || read === null) return { fences: [], proofs: [] };
-  const { fences, proofs, departed } = read as Readonly<Record<string, unknown>>;
+  const { fences, proofs, incidents, departed } = read as Readonly<Record<string, unknown>>;
   return {
     fences: listOf(fences)
       .filter(isEntry)
       .filter(({ state }) => state !== 'pending'),
     proofs: listOf(proofs).filter(isProof),
-    ...(departed !== undefined && { departed: listOf(departed).filter((name): name is NodeName => typeof name === 'string') }),
+    ...(incidents !== undefined && { incidents: listOf(incidents).filter(isFenceIncident) }),
+    ...(departed !== undefined && {
+      departed: listOf(departed).filter((name): name is NodeName => typeof name === 'string'),
+    }),
   };
 }
 

@@ -32,6 +32,7 @@ import { localEventTimeMs } from '../clocks/event-times.ts';
 import { hasMemberBefore } from '../releases.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
 import { completeDcTransitionAction } from '../dc/walks.ts';
+import { countFenceIncidents } from '../fence-limits/counting.ts';
 
 export function onFenceBegin(
   state: ControllerState,
@@ -62,6 +63,7 @@ export function onFenceBegin(
     endedAtMs: null,
   };
   recordFenceBegin(state.replica, entry);
+  countFenceIncidents(state, command);
   const headline = `${origin} is fencing ${target} (${action})`;
   logEvent(state, 'warning', 'fence-started', {
     text: `${headline}: ${reason}`,

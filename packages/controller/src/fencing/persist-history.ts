@@ -5,10 +5,16 @@ import { formatFenceHistory } from './fence-history.ts';
 
 export function persistFences(state: ControllerState): void {
   const { fences, proofs, departed } = state.replica;
-  const mark = state.recordedOf;
-  if (mark.fences === fences && mark.proofs === proofs && mark.departed === departed) return;
-  state.recordedOf = { fences, proofs, departed };
-  const text = formatFenceHistory(state.replica);
+  const { recordedOf: mark, fenceIncidents: incidents } = state;
+  if (
+    mark.fences === fences &&
+    mark.proofs === proofs &&
+    mark.departed === departed &&
+    mark.incidents === incidents
+  )
+    return;
+  state.recordedOf = { fences, proofs, departed, incidents };
+  const text = formatFenceHistory(state.recordedOf);
   if (text === state.recorded) return;
   state.recorded = text;
   emitEffect(state, { kind: 'persist-fences', text });

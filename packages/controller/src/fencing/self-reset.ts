@@ -2,7 +2,13 @@
  * Handles the two cases in which a member must reset itself: no other member is left to fence it, or only its watchdog
  * can. A reset confirms nothing. The other nodes treat the member like any lost node.
  */
-import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import {
+  earliestInstant,
+  type Instant,
+  instantAfter,
+  milliseconds,
+  type NodeName,
+} from '@holdfast/base';
 import {
   effectiveFenceAction,
   fencePlanFor,
@@ -13,19 +19,31 @@ import {
 } from '@holdfast/fencing';
 import type { FenceHistoryEntry } from '../commands.ts';
 import { emitEffect, logEvent, multicastClusterCommand } from '../emit-effects.ts';
-import { type ControllerState, isViewMember, localNodeName } from '../state.ts';
+import { type ControllerState, hasOtherMembers, isViewMember, localNodeName } from '../state.ts';
 import { pendingFences } from './fence-history.ts';
 import { requestLocalFencing } from './fence-request.ts';
 import { onFencerResult } from './fence-results.ts';
 import { lostMemberResetMs, promisedResetMs } from './watchdog-promises.ts';
 import { lastVoteCount } from '../quorum-status.ts';
+import { DISK_TROUBLE_ATTRIBUTE } from '../fence-limits/node-limits.ts';
+import { currentResourceIncident } from '../fence-limits/resource-limits.ts';
+import { wouldResumeAfterReboot } from '../resume/facts.ts';
+import { persistFences } from './persist-history.ts';
 
 /** The time for a member to reset itself and drop out of the ring. A member that runs 0.3.0 or earlier never does. */
 const RESET_MS_MAX = milliseconds(120_000);
+/** The time for a working node to return after it has been fenced. */
+const REBOOT_MS_MAX = 10 * 60_000;
 
 export function resetLocalNode(state: ControllerState, why: string): void {
   logEvent(state, 'error', 'fence-self', `this node is resetting itself, because ${why}`);
-  emitEffect(state, { kind: 'fenced-alive', reaction: 'panic' });
+  // If this node is alone, no other disk has the incident.
+  persistFences(state);
+  emitEffect(state, {
+    kind: 'fenced-alive',
+    reaction: 'panic',
+    flushesFirst: !hasOtherMembers(state),
+  });
 }
 
 /**
@@ -60,15 +78,42 @@ export function fenceLocalNode(
 }
 
 function whyResetIsRefused(
-  { config, quorum }: ControllerState,
-  { target, device, byHand }: FenceHistoryEntry,
+  state: ControllerState,
+  { target, device, byHand, startedAtMs }: FenceHistoryEntry,
 ): string | undefined {
   if (device !== null) return `there is no other member that could fence ${target}`;
-  const { quorate, totalVotes } = lastVoteCount(quorum);
-  const wouldWait = quorate && config.partitionRules.coldStartVotes > totalVotes;
-  return wouldWait && !byHand
+  const { quorate, totalVotes } = lastVoteCount(state.quorum);
+  const wouldWait = quorate && state.config.partitionRules.coldStartVotes > totalVotes;
+  return wouldWait && !byHand && !isResumptionBetter(state, startedAtMs)
     ? `${target} is the only member and would have no quorum after a reset, so it will be fenced when another node joins`
     : undefined;
+}
+
+/** Returns true if the survivor of a pair should reset itself and resume, instead of waiting for its peer. */
+function isResumptionBetter(state: ControllerState, atMs: number): boolean {
+  const { resume, local, replica, leavingSince } = state;
+  const isBounded =
+    currentResourceIncident(state, localNodeName(state)) !== undefined &&
+    !(DISK_TROUBLE_ATTRIBUTE in local.own.transientAttributes);
+  // Tickets would be lost in the reset.
+  const wouldServe = leavingSince === undefined && !replica.tickets.some(({ granted }) => granted);
+  const peer = resume.settings?.peer;
+  return (
+    isBounded &&
+    wouldServe &&
+    peer !== undefined &&
+    isPeerDead(state, peer, atMs) &&
+    wouldResumeAfterReboot(state)
+  );
+}
+
+/**
+ * A resumption fences the peer. That would cut the power of a peer that an administrator has stopped. A peer that was
+ * fenced for a resource is about to return.
+ */
+function isPeerDead(state: ControllerState, peer: NodeName, atMs: number): boolean {
+  const fencedAtMs = currentResourceIncident(state, peer)?.atMs ?? -Infinity;
+  return state.witness.fences.has(peer) && Math.abs(atMs - fencedAtMs) > REBOOT_MS_MAX;
 }
 
 function hasWatchdogLevel(state: ControllerState, { target, action }: FenceHistoryEntry): boolean {

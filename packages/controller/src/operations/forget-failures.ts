@@ -18,14 +18,18 @@ import { releaseRefreshedLocks } from './shutdown-locks.ts';
 import { hasMemberBefore } from '../releases.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
 import { completeDcTransitionAction } from '../dc/walks.ts';
+import { adoptIncidents, incidentsLiftedBy } from '../fence-limits/counting.ts';
 
 type CleanupRequest = OperatorRequest & { kind: 'cleanup' };
 type CleanupCommand = ClusterCommand & { kind: 'cleanup' };
 
 export function requestCleanup(state: ControllerState, id: string, request: CleanupRequest): void {
   const commands = cleanupCommands(state, request);
+  const lifted = incidentsLiftedBy(state, request);
   commands.forEach((command, index) => {
-    multicastClusterCommand(state, command, index === commands.length - 1 ? id : undefined);
+    // A limit ends last, because a failed stop that is still recorded would then cause fencing.
+    if (index < commands.length - 1) multicastClusterCommand(state, command);
+    else multicastClusterCommand(state, { ...command, ...(lifted.length > 0 && { lifted }) }, id);
   });
 }
 
@@ -68,6 +72,7 @@ export function applyCleanup(
 ): void {
   const { resource, node, what } = command;
   updateBackoff(state, command, now);
+  adoptIncidents(state, command.lifted);
   if (what !== 'failures') releaseRefreshedLocks(state, command);
   const isMeant = (name: NodeName): boolean => node === null || node === name;
   eraseHistorySafely(state, () => {

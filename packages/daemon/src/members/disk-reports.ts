@@ -6,6 +6,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type NodeName, nodeName, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
+import { DISK_TROUBLE_ATTRIBUTE as ATTRIBUTE } from '@holdfast/controller';
 import type { DiskTroubleRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { reportText, reportTime } from './report-values.ts';
@@ -14,8 +15,6 @@ import type { ConfFile } from '../config/conf-file.ts';
 import { DISK_HANGS } from '../storage/disk-queue.ts';
 
 type Driver = MemberReportPublisher & { readonly parts: { readonly confFile: ConfFile } };
-
-const ATTRIBUTE = 'holdfast-disk';
 
 /** Returns a function to call after every disk access. A report that could not be sent is retried on the next call. */
 export function reportDiskFaults(

@@ -1,5 +1,7 @@
 /** Connects the watch for hanging disks to a running node. */
+import type { Instant } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
+import { mayFenceUnfitMember } from '@holdfast/controller';
 import { isLatentCause } from '@holdfast/crm-status';
 import type { ReadinessCause } from '@holdfast/ipc';
 import type { DaemonLog } from '../process/log.ts';
@@ -12,6 +14,7 @@ import type { MemberReportPublisher } from './reports.ts';
 type Driver = MemberReportPublisher & {
   readonly parts: { readonly disk: StateDisk; readonly log: DaemonLog };
   readonly readiness: NodeReadinessWatch;
+  readonly now: () => Instant;
 };
 
 export function watchHungDisks(driver: Driver): void {
@@ -20,6 +23,7 @@ export function watchHungDisks(driver: Driver): void {
     hungMembers: () => peersWithHungDisk(machine),
     probeOwnDisk: () => disk.probe(),
     canTakeOver: async (name) => {
+      if (!mayFenceUnfitMember(machine.controller, name, driver.now())) return false;
       const { state, causes, isCurrent } = await driver.readiness.current();
       const { configuration } = machine.controller.store;
       const isManaged =

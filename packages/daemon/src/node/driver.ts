@@ -233,7 +233,9 @@ export class NodeDriver {
         persistNodeRecord(this.parts, effect, this.nodeInput.bind(this));
         return;
       case 'fenced-alive':
-        this.#endAtOnce(effect.reaction === 'panic' ? 'panic' : 'fenced');
+        if (effect.flushesFirst === true)
+          void this.parts.disk.close().finally(this.#endAtOnce.bind(this, 'panic'));
+        else this.#endAtOnce(effect.reaction === 'panic' ? 'panic' : 'fenced');
         return;
       case 'schedule':
         this.#askScheduler(effect);

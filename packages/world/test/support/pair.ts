@@ -23,6 +23,7 @@ export type PairOptions = {
   readonly level?: Level;
   /** The XML that defines `web`. */
   readonly web?: string;
+  readonly constraints?: string;
   /** The agent and the parameters of the PDU, other than its host map. By default, a delay protects hatwo. */
   readonly pdu?: Readonly<Record<string, string>>;
   readonly isOwnershipChecked?: boolean;
@@ -38,7 +39,11 @@ export type Pair = {
   readonly runUntil: (what: string, isSo: () => boolean) => void;
 };
 
-const namesOf = ({ larger }: Pick<PairOptions, 'larger'>) => ['haone', 'hatwo', ...(larger?.names ?? [])];
+const namesOf = ({ larger }: Pick<PairOptions, 'larger'>) => [
+  'haone',
+  'hatwo',
+  ...(larger?.names ?? []),
+];
 const SBD = `<primitive id="fence" class="stonith" type="fence-sbd"><instance_attributes id="f">
   <nvpair id="f-devices" name="devices" value="/dev/shared"/>
   <nvpair id="f-delay" name="pcmk_delay_base" value="haone:5s"/></instance_attributes></primitive>`;
@@ -56,21 +61,24 @@ function nvpairs(values: Readonly<Record<string, string>>): string {
     .join('');
 }
 
-function pduXml(names: readonly string[], { agent = 'fence-pdu', ...given }: PairOptions['pdu'] = {}): string {
+function pduXml(
+  names: readonly string[],
+  { agent = 'fence-pdu', ...given }: PairOptions['pdu'] = {},
+): string {
   const map = names.map((name, index) => `${name}:${index + 1}`).join(';');
   const parameters = { pcmk_host_map: map, pcmk_delay_base: 'hatwo:5s', ...given };
   return `<primitive id="fence" class="stonith" type="${agent}"><instance_attributes id="f">${nvpairs(parameters)}</instance_attributes></primitive>`;
 }
 
 function cibFile(options: PairOptions): string {
-  const { fencing = 'pdu', web = WEB, pdu, properties = {} } = options;
+  const { fencing = 'pdu', web = WEB, pdu, properties = {}, constraints = '' } = options;
   const wait = fencing === 'watchdog' ? '-1' : '0';
   const cib =
     parseXml(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" value="${wait}"/>${nvpairs(properties)}</cluster_property_set></crm_config>
     <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
     <resources>${{ pdu: pduXml(namesOf(options), pdu), sbd: SBD, watchdog: '' }[fencing]}${web}</resources>
-    <constraints><rsc_location id="l-web" rsc="web" node="haone" score="10"/>${fencing === 'pdu' ? PDU_LOCATION : ''}</constraints>
+    <constraints><rsc_location id="l-web" rsc="web" node="haone" score="10"/>${fencing === 'pdu' ? PDU_LOCATION : ''}${constraints}</constraints>
     <rsc_defaults><meta_attributes id="d"><nvpair id="d-s" name="resource-stickiness" value="100"/></meta_attributes></rsc_defaults>
   </configuration><status/></cib>`);
   assert(cib.ok, 'the configuration is XML');
@@ -81,7 +89,7 @@ function corosyncConf({
   fencing,
   hasArbitrator = fencing === 'watchdog',
   heuristics,
-  waitsForAll = false,
+  waitsForAll,
   ...rest
 }: PairOptions): string {
   const checks =
@@ -92,7 +100,7 @@ function corosyncConf({
   const nodes = namesOf(rest).map(
     (name, index) => `node {|name: ${name}|nodeid: ${index + 1}|ring0_addr: 10.0.0.${index + 1}|}|`,
   );
-  const quorum = `quorum {|provider: corosync_votequorum|${waitsForAll ? 'wait_for_all: 1|' : ''}${hasArbitrator ? device : (rest.larger?.quorum ?? 'two_node: 1')}|}|`;
+  const quorum = `quorum {|provider: corosync_votequorum|${waitsForAll === undefined ? '' : `wait_for_all: ${Number(waitsForAll)}|`}${hasArbitrator ? device : (rest.larger?.quorum ?? 'two_node: 1')}|}|`;
   return `totem {|version: 2|cluster_name: pair|token: 1000|}|nodelist {|${nodes.join('')}}|${quorum}`.replaceAll(
     '|',
     '\n',

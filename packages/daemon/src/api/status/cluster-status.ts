@@ -9,6 +9,7 @@ import {
 import {
   clusterShutdownWarnings,
   failingResources,
+  fenceLimitWarnings,
   leftActiveWarnings,
   pausedRetries,
   startedAloneWarnings,
@@ -127,6 +128,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
 function membershipWarnings(controller: ControllerState, now: Instant): readonly string[] {
   return [
     ...clusterShutdownWarnings(controller, now),
+    ...fenceLimitWarnings(controller),
     ...leftActiveWarnings(controller),
     ...startedAloneWarnings(controller),
     ...resumeWarnings(controller, now),

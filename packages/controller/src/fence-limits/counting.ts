@@ -1,0 +1,102 @@
+/** Records and lifts fencing incidents. Every member does this by itself, so older members need not take part. */
+import { epochMs, type NodeId } from '@holdfast/base';
+import { mayResourceBeActive } from '@holdfast/cib';
+import { fencingCulprits, isResourceFenceReason, readClusterStatus } from '@holdfast/status';
+import type { ClusterCommand, ViewOffer } from '../commands.ts';
+import { cibSnapshot } from '../dc/cib-snapshot.ts';
+import type { OperatorRequest } from '../inputs-and-effects.ts';
+import { resourceBaseName } from '../operations/operation-history.ts';
+import { resourceDependenciesOf } from '../operations/resource-dependencies.ts';
+import { type ControllerState, isViewMember } from '../state.ts';
+import {
+  atStage,
+  type FenceIncident,
+  isFenceIncident,
+  mergeIncidents,
+  type NewFenceIncident,
+  withIncident,
+} from './incidents.ts';
+import { nodeIncident } from './node-limits.ts';
+
+type FenceBegin = ClusterCommand & { kind: 'fence-begin' };
+
+/** An operation counts when it begins, because a node that resets itself never learns of a result. */
+export function countFenceIncidents(state: ControllerState, command: FenceBegin): void {
+  if (command.byHand || command.action === 'on') return;
+  const ofNode = nodeIncident(state, command, command.atMs);
+  for (const each of ofNode === undefined ? resourceIncidents(state, command) : [ofNode])
+    state.fenceIncidents = withIncident(state.fenceIncidents, each);
+}
+
+/** The reason names only one resource. Counting all of them keeps each from causing two operations of its own. */
+function resourceIncidents(
+  state: ControllerState,
+  { id, target, reason, atMs }: FenceBegin,
+): readonly NewFenceIncident[] {
+  if (!isResourceFenceReason(reason)) return [];
+  const cluster = readClusterStatus(cibSnapshot(state), epochMs(atMs));
+  const life = state.replica.incarnations.get(target) ?? '';
+  return cluster.nodes
+    .flatMap((node) => (node.name === target ? fencingCulprits(cluster, node) : []))
+    .map(resourceBaseName)
+    .map((subject) => ({ id, cause: 'resource', subject, node: target, life, atMs }));
+}
+
+export function adoptIncidents(state: ControllerState, news: readonly FenceIncident[] = []): void {
+  if (news.length === 0) return;
+  state.fenceIncidents = mergeIncidents([...state.fenceIncidents, ...news.filter(isFenceIncident)]);
+}
+
+export function mergeOfferedIncidents(
+  state: ControllerState,
+  offers: ReadonlyMap<NodeId, ViewOffer>,
+): void {
+  adoptIncidents(
+    state,
+    [...offers.values()].flatMap(({ fenceIncidents = [] }) => fenceIncidents),
+  );
+}
+
+/** Returns the incidents that an administrator's cleanup lifts. The cleanup of a single operation lifts none. */
+export function incidentsLiftedBy(
+  state: ControllerState,
+  { resource, node, operation }: OperatorRequest & { kind: 'cleanup' },
+): readonly FenceIncident[] {
+  if (operation !== undefined) return [];
+  return lifted(
+    state,
+    (each) =>
+      (node ?? each.node) === each.node &&
+      (resource === undefined ||
+        (each.cause === 'resource' && each.subject === resourceBaseName(resource))),
+  );
+}
+
+/** Lifts the incidents of unseen nodes that have joined, and of deleted resources. Called at the end of every step. */
+export function liftObsoleteIncidents(state: ControllerState): void {
+  if (state.fenceIncidents.length === 0 || state.quorum.kind !== 'quorate') return;
+  const isObsolete = ({ cause, subject, node }: FenceIncident): boolean =>
+    cause === 'resource'
+      ? isDeleted(state, subject)
+      : cause === 'unseen' && isViewMember(state, node);
+  adoptIncidents(state, lifted(state, isObsolete));
+}
+
+/** A deleted resource whose stop has failed would cause fencing again. The parts of a bundle extend the bundle's ID. */
+function isDeleted({ store: { configuration }, replica }: ControllerState, id: string): boolean {
+  return (
+    !resourceDependenciesOf(configuration).topLevel.has(id) &&
+    !configuration.resources.some((each) => each.kind === 'bundle' && id.startsWith(each.id)) &&
+    ![...replica.nodes.values()].some(({ history }) =>
+      history.some((each) => resourceBaseName(each.resource) === id && mayResourceBeActive(each)),
+    )
+  );
+}
+
+function lifted(
+  { fenceIncidents }: ControllerState,
+  isMeant: (incident: FenceIncident) => boolean,
+): readonly FenceIncident[] {
+  const meant = fenceIncidents.filter((each) => each.stage !== 'lifted' && isMeant(each));
+  return atStage(meant, 'lifted');
+}

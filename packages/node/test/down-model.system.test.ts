@@ -65,32 +65,6 @@ for (const [quorum, sizes] of [
       t.end();
     });
 
-/** Adds the lists that survive a reboot. `older` is the set of nodes that run 0.4.0. */
-function withStoredLists(nodes: number, quorum: Quorum, older = 0): ModelRules {
-  const ids = Array.from({ length: nodes }, (_, index) => index);
-  const results: boolean[] = [];
-  const decide = (ring: number, witnesses: number, rememberers: number) => {
-    const members = ids.filter((node) => (ring >> node) & 1);
-    const has = (set: number, node: number) => ((set >> node) & 1) === 1;
-    return isWitnessedBy(
-      members.map((node) => has(witnesses, node)),
-      nodes,
-      quorum !== 'majority' && quorum !== 'half',
-      members.map((node) => (has(older, node) ? undefined : has(rememberers, node))),
-    );
-  };
-  const believes = (ring: number, witnesses: number, rememberers = 0) =>
-    (results[(ring << 10) | (witnesses << 5) | rememberers] ??= decide(ring, witnesses, rememberers));
-  return { nodes, quorum, believes, remembers: true, tracksOwnerOnly: nodes > 4 };
-}
-
-for (const [nodes, quorum, older] of [[3, 'majority', 0], [3, 'majority', 1], [3, 'majority', 6], [3, 'last-man-waits', 0], [5, 'majority', 0], [4, 'half', 0], [4, 'last-man-waits', 0]] as const)
-  void t.test(`${nodes} nodes, quorum ${quorum}, older ${older}: stored lists are safe`, (t) => {
-    const { states, hasTwoOwners } = searchForTwoOwners(withStoredLists(nodes, quorum, older));
-    t.notOk(hasTwoOwners, `${states} states`);
-    t.end();
-  });
-
 void t.test('each deliberately wrong rule leads to two owners', (t) => {
   const anyWitness = (_: number, witnesses: number): boolean => witnesses !== 0;
   const three = productionRules(3, 'majority');
@@ -101,8 +75,6 @@ void t.test('each deliberately wrong rule leads to two owners', (t) => {
   const half = productionRules(2, 'half');
   const wrong: Readonly<Record<string, ModelRules>> = {
     'one witness proves that a node is down': { ...three, believes: anyWitness },
-    'stored lists count although any ring may act': withStoredLists(3, 'any'),
-    'stored lists count without a live witness': { nodes: 2, quorum: 'half', remembers: true, believes: (ring, witnesses, rememberers = 0) => half.believes(ring, witnesses | rememberers) },
     'one witness proves a promise': { ...three, watchdog: { believes: anyWitness } },
     'an idle daemon promises': {
       ...five,

@@ -124,19 +124,24 @@ export function isWitnessed(offers: Offers, attests: (testimony: Testimony) => b
   const witnesses = all.filter(({ testimony }) => testimony !== undefined && attests(testimony));
   if (witnesses.length === all.length) return true;
   if (all.some(({ testimony }) => testimony?.allowsMinority !== false)) return false;
-  const votes = witnesses.reduce((sum, { quorum }) => sum + quorum.votes, 0);
+  return haveMajority(witnesses, all);
+}
+
+function haveMajority(some: readonly ViewOffer[], all: readonly ViewOffer[]): boolean {
+  const votes = some.reduce((sum, { quorum }) => sum + quorum.votes, 0);
   return all.every(({ testimony }) => 2 * votes > (testimony?.configuredVotes ?? Infinity));
 }
 
 /**
  * Like `isWitnessed`, but also counts the lists that members have kept across a reboot. Fencing does not erase those,
- * so at least one member must be a witness without them.
+ * so the ring must be a majority, and at least one member must be a witness without them.
  */
 export function isStopWitnessed(offers: Offers, lists: (nodes: StoppedNodes) => boolean): boolean {
-  const all = [...offers.values()].map(({ testimony }) => testimony);
+  const all = [...offers.values()];
   const countsRemembered =
-    all.every((each) => each?.remembered !== undefined) &&
-    all.some((each) => each !== undefined && lists(each));
+    haveMajority(all, all) &&
+    all.every(({ testimony }) => testimony?.remembered !== undefined) &&
+    all.some(({ testimony }) => testimony !== undefined && lists(testimony));
   return isWitnessed(
     offers,
     (each) => lists(each) || (countsRemembered && lists(each.remembered ?? each)),

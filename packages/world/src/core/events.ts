@@ -8,6 +8,7 @@ import type { NodeEffect, NodeMachine } from '@holdfast/node';
 import type { QuorumAsk } from '@holdfast/quorum';
 import type { RingMembership } from '@holdfast/totem';
 import type { TransitionGraph } from '@holdfast/transition';
+import type { LeaseEffect } from '@holdfast/watchdog';
 
 export type PowerOffCause = 'supply' | 'fence' | 'watchdog' | 'panic';
 
@@ -51,6 +52,8 @@ type Details = {
   'service-demoted': OfResource;
   /** The node has told a device to switch off `run.target`. `victims` are the nodes that the plug really affects. */
   'fence-ordered': { readonly run: FenceAgentRun; readonly victims: readonly string[] };
+  /** The daemon has passed the result of a periodic health check to its watchdog keeper. */
+  'lease-renewed': { readonly lease: (LeaseEffect & { kind: 'lease' })['lease'] };
   requested: { readonly id: string; readonly request: OperatorRequest | QuorumAsk };
   answered: { readonly id: string; readonly answer: OperatorAnswer };
 };

@@ -149,7 +149,11 @@ export class Watchdog {
         hasVoteExpired: hasNodeQdeviceGraceEnded(daemon.node, now),
         times: daemon.settings.ring,
       };
-      this.#grant(renewLease(this.#armed.lease, check, now));
+      const effects = renewLease(this.#armed.lease, check, now);
+      const { context, name: node } = this.#machine;
+      for (const each of effects)
+        if (each.kind === 'lease') context.emit('lease-renewed', { node, lease: each.lease });
+      this.#grant(effects);
       this.#checkLater(daemon);
     });
   }

@@ -4,6 +4,7 @@ import type { World } from '@holdfast/world';
 import { TICKET } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { ticketRequest } from '../steps/ticket-actions.ts';
+import { watchTicketMerges } from './ticket-merges.ts';
 
 /** The time that the idle cluster gets to start or stop the service. */
 const FOLLOW_MS = 30_000;
@@ -15,6 +16,8 @@ const WAIVERS = ['one-owner', 'one-quorum', 'no-lone-fencing'] as const;
  */
 export function watchTickets({ world, cluster, waivers }: Stage): void {
   if (cluster.ticketLossPolicy === undefined) return;
+  if (cluster.olderProtocol === undefined)
+    for (const flag of ['granted', 'standby'] as const) watchTicketMerges(world, flag);
   const openGrants = new Map<string, string>();
   const openRevocations = new Set<string>();
   const bound = new Set<ControllerState | 'all'>();

@@ -17,6 +17,7 @@ import { drawDemandingExercise, drawExercises } from './exercises.ts';
 import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
 import { drawSingleFailures } from './single-failures.ts';
+import { SERIES } from './series.ts';
 import { drawSteps } from './steps.ts';
 import { withTicket } from './tickets.ts';
 import { DEPARTURE_RACES, TOPICS } from './topics.ts';
@@ -39,7 +40,7 @@ export type ScenarioChoice = {
   readonly isUnattended?: boolean | undefined;
   /** If set, the scenario consists of this many hangs and cuts of a two-node cluster that probes with ARP. */
   readonly hangs?: number | undefined;
-  /** If set, the scenario consists of this exercise, or of several for `all`. */
+  /** If set, the scenario consists of this exercise or series, or of several for `all`. */
   readonly exercise?: string | undefined;
 };
 
@@ -154,6 +155,8 @@ function isExercised(choice: ScenarioChoice): boolean {
 
 export function drawScenario(choice: ScenarioChoice): Scenario {
   const { seed, level = 'packets', nodeCount, exercise } = choice;
+  const series = SERIES.get(exercise ?? '');
+  if (series !== undefined) return { seed, level, ...series(randomStream(seed, 'series'), nodeCount) };
   const hangs = drawHangCount(choice);
   if (hangs !== undefined)
     return { seed, level, ...drawHangs(randomStream(seed, 'hangs'), { level }, hangs) };

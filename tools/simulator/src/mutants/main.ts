@@ -9,7 +9,7 @@ import { NUMBER_RANGE } from '../batch-options.ts';
 import { formatSeconds, printLine, runCommand } from '../command.ts';
 import { type Finding, searchJointly } from './joint-search.ts';
 import { loadMutations, mutatedSources, type Mutation } from './mutation.ts';
-import { installEditSwitch } from './switch.ts';
+import { type EditSwitch, installEditSwitch } from './switch.ts';
 
 /** The number of seeds for each injected bug. Both levels need about the same CPU time for theirs. */
 const SEEDS: Readonly<Record<Level, number>> = { packets: 200, memberships: 400 };
@@ -101,13 +101,14 @@ function readOptions(argv: readonly string[]): Result<Options, string> {
 
 /** Runs seeds on new threads until one fails with the mutation, and passes without it. */
 async function searchInThreads(
-  name: string,
+  mutation: Mutation,
   seeds: readonly number[],
   options: Options,
   isClean: (seed: number) => boolean,
 ): Promise<Finding | null> {
   const outcomes: Outcome[] = [];
-  const jobs = seeds.map((seed) => ({ seed, level: options.level }));
+  const { name, exercise } = mutation;
+  const jobs = seeds.map((seed) => ({ seed, level: options.level, exercise }));
   await runBatch(jobs, options.workers, { mutation: name }, (outcome) => outcomes.push(outcome));
   const last = outcomes.at(-1);
   if (last?.violation === undefined) return null;
@@ -115,7 +116,7 @@ async function searchInThreads(
   if (isClean(seed)) return { seed, checker: last.violation.checker };
   const done = new Set(outcomes.map(({ scenario }) => scenario.seed));
   return searchInThreads(
-    name,
+    mutation,
     seeds.filter((each) => !done.has(each)),
     options,
     isClean,
@@ -163,18 +164,31 @@ function reporter(
 }
 
 async function runTrials(options: Options): Promise<readonly Trial[]> {
-  const { mutations, level } = options;
+  const { mutations } = options;
   const code = await installEditSwitch(mutations.flatMap(({ edits }) => edits));
+  const trials: Trial[] = [];
+  const onResult = reporter(trials, options);
+  for (const exercise of new Set(mutations.map((each) => each.exercise)))
+    await searchExercise(exercise, options, code, onResult);
+  return trials;
+}
+
+async function searchExercise(
+  exercise: string | undefined,
+  options: Options,
+  code: EditSwitch,
+  onResult: ReturnType<typeof reporter>,
+): Promise<void> {
+  const { level } = options;
+  const mutations = options.mutations.filter((each) => each.exercise === exercise);
   const { runJob } = await import('../outcome.ts');
   const run = (seed: number, group: readonly Mutation[]): string | undefined => {
     code.apply(group.flatMap(({ edits }) => edits));
-    const checker = runJob({ seed, level }, {}).violation?.checker;
+    const checker = runJob({ seed, level, exercise }, {}).violation?.checker;
     if (checker !== undefined && group.length === 0)
       printLine(`seed ${seed} also fails without a mutation, and is skipped`);
     return checker;
   };
-  const trials: Trial[] = [];
-  const onResult = reporter(trials, options);
   const recorded = options.usesRecord ? recordedSeeds() : new Map<string, number>();
   searchJointly(
     mutations.filter(({ edits }) => code.canApply(edits)),
@@ -187,9 +201,8 @@ async function runTrials(options: Options): Promise<readonly Trial[]> {
   const isClean = (seed: number): boolean => run(seed, []) === undefined;
   for (const mutation of mutations.filter(({ edits }) => !code.canApply(edits))) {
     const seeds = [recorded.get(mutation.name) ?? [], seedsFor(mutation, options)].flat();
-    onResult(mutation, await searchInThreads(mutation.name, seeds, options, isClean));
+    onResult(mutation, await searchInThreads(mutation, seeds, options, isClean));
   }
-  return trials;
 }
 
 /** Prints one line for each group of mutations. Returns true if enough of each group were found. */

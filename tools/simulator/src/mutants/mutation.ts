@@ -18,6 +18,8 @@ type MutationEntry = {
   readonly change: string;
   /** Describes a sequence of faults and operator actions in which the bug causes harm. */
   readonly harm: string;
+  /** The value of `--exercise` with which to search for the bug, if the default seeds do not reach its code. */
+  readonly exercise?: string;
   readonly edits: readonly Edit[];
 };
 
@@ -37,6 +39,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
     name: { type: 'string', pattern: '^[a-z0-9]+(-[a-z0-9]+)*$' },
     change: { type: 'string', minLength: 1 },
     harm: { type: 'string', minLength: 1 },
+    exercise: { type: 'string', nullable: true, enum: ['technician', 'ticket-merges', 'lease-expiry'] },
     edits: {
       type: 'array',
       minItems: 1,

@@ -11,6 +11,7 @@ import { watchDeliveryOrder } from '../checks/delivery-order.ts';
 import { DurabilityChecker } from '../checks/durability.ts';
 import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
 import { FencingChecker } from '../checks/fencing.ts';
+import { watchLeases } from '../checks/leases.ts';
 import { checkColocations, watchOperations, watchOrder } from '../checks/operations.ts';
 import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
@@ -262,5 +263,6 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchPairTerms(world, cluster, waivers);
   watchMerges(world, cluster);
   watchDeliveryOrder(world);
+  watchLeases(world);
   if (cluster.isUnattended === true) watchDualFencing(world);
 }

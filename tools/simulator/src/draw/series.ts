@@ -1,0 +1,12 @@
+/** The series of scenarios that only `--exercise` selects. Adding one does not change what any other seed draws. */
+import type { Prng } from '@holdfast/base';
+import type { Scenario } from '../scenario/scenario.ts';
+import { drawLeaseExpiries } from './leases.ts';
+import { drawTicketMerges } from './tickets.ts';
+
+type Series = (random: Prng, nodes: number | undefined) => Omit<Scenario, 'seed' | 'level'>;
+
+export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
+  ['ticket-merges', drawTicketMerges],
+  ['lease-expiry', drawLeaseExpiries],
+]);

@@ -1,5 +1,5 @@
 /** A simulated cluster in virtual time: hosts that run the daemon's own state machines, and the hardware around them. */
-import { assert } from '@holdfast/base';
+import { assert, nodeName } from '@holdfast/base';
 import { AgentFaults } from './agents/faults.ts';
 import type { AgentModel } from './agents/model.ts';
 import { serviceModel } from './agents/service-model.ts';
@@ -26,6 +26,8 @@ export class World extends Context {
   /** Undefined if the cluster has no quorum device. */
   readonly arbitrator: Arbitrator | undefined;
   readonly hosts: readonly Host[];
+  /** The machines that have been replaced, oldest first. */
+  readonly retired: Host[] = [];
   readonly agentFaults = new AgentFaults();
   /** The model of an ordinary service. */
   readonly serviceModel: AgentModel;
@@ -63,7 +65,7 @@ export class World extends Context {
         }),
     );
     this.hardware.onChange((cause) => {
-      for (const host of this.hosts) {
+      for (const host of this.machines()) {
         const hasPower = this.hardware.isWorking(host.name);
         if (hasPower && !host.isPowered()) host.powerOn();
         if (!hasPower && host.isPowered()) host.powerOff(cause);
@@ -72,9 +74,30 @@ export class World extends Context {
   }
 
   host(name: string): Host {
-    const found = this.hosts.find((host) => host.name === name);
+    const isNamed = (host: Host): boolean => host.name === name;
+    const found = this.hosts.find(isNamed) ?? this.retired.find(isNamed);
     assert(found !== undefined, `the world has a host ${name}`);
     return found;
+  }
+
+  machines(): readonly Host[] {
+    return [...this.hosts, ...this.retired];
+  }
+
+  /**
+   * Puts a machine with an empty disk and other addresses in the place of a host that is off. Returns the old machine,
+   * which boots when it is repaired. It reaches the network, but forms no ring with the nodes, which no longer send to
+   * its addresses.
+   */
+  replace(host: Host): Host {
+    assert(!host.isPowered(), 'only a host that is off is replaced');
+    const name = nodeName(`${host.name}-old${this.retired.length + 1}`);
+    const old = host.moveInto(name, new ModelRings(this, this.network));
+    this.hardware.addBroken(name);
+    this.retired.push(old);
+    host.log(`is replaced; the old machine is now called ${name}`);
+    this.emit('replaced', { node: host.name });
+    return old;
   }
 
   /** Repairs the hardware, the network, the devices, the disks and the agents. Outlets that are off stay off. */

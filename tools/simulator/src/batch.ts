@@ -39,7 +39,7 @@ export type Outcome = {
   readonly realMs: number;
   readonly events: number;
   readonly shots: number;
-  /** The number of steps that took place. */
+  /** The number of steps that took place, plus the number of moves. */
   readonly faults: number;
   readonly explained: ExplanationCounts;
   readonly story: readonly string[];

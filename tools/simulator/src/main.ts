@@ -103,6 +103,8 @@ function reportFailure(outcome: Outcome, request: Request, isFirst: boolean): vo
   if (scenario.exercises !== undefined) printLine(`  exercises: ${scenario.exercises.join(', ')}`);
   if (scenario.interruption !== undefined)
     printLine(`  interrupted exercise: ${scenario.interruption.exercise}`);
+  else if (scenario.moves !== undefined)
+    printLine(`  moves: ${scenario.moves.map(({ kind, node }) => `${kind} ${node}`).join(', ')}`);
   else if (outcome.shrunk !== undefined)
     printLine(
       `  shrunk from ${outcome.scenario.steps.length} steps to ${scenario.steps.length}: ${scenario.steps.map(({ kind }) => kind).join(', ')}`,

@@ -142,12 +142,13 @@ export class AgentRunner {
 
   #setAttribute(name: string, value: string | undefined): void {
     const { machine, node } = this.#daemon;
-    if (node.controller.replica.nodes.get(machine.name)?.transientAttributes[name] === value)
+    const self = node.controller.config.names.get(machine.id) ?? machine.name;
+    if (node.controller.replica.nodes.get(self)?.transientAttributes[name] === value)
       return;
     const update = {
       kind: 'set',
       name: { exact: name },
-      node: machine.name,
+      node: self,
       value: value ?? null,
     } as const;
     this.#daemon.requestForAgent({ kind: 'update-attributes', update });

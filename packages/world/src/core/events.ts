@@ -28,6 +28,8 @@ type Details = {
   };
   /** There is proof that the node was off at time `at`, from a fence device, its watchdog or an operator. */
   'confirmed-off': { readonly at: number };
+  /** A machine with empty disks has taken the node's place. */
+  replaced: unknown;
   frozen: unknown;
   /** `unnoticedMs` is the time for which the machine's clock stood still. */
   thawed: { readonly unnoticedMs: number };

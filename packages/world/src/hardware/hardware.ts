@@ -46,6 +46,12 @@ export class Hardware {
     this.#changed(`${name} fails`, 'supply');
   }
 
+  /** Adds a broken machine that no fence device switches. */
+  addBroken(name: string): void {
+    this.#elements.set(name, { name, kind: 'node', poweredBy: [] });
+    this.#failed.add(name);
+  }
+
   /** Makes an element fail beyond repair. */
   destroy(name: string): void {
     this.#destroyed.add(name);

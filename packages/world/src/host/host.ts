@@ -1,4 +1,5 @@
 /** Simulates one node: a machine with a disk, services, possibly a watchdog, and usually a running daemon. */
+import type { NodeName } from '@holdfast/base';
 import type { OperatorRequest } from '@holdfast/controller';
 import type { QuorumAsk } from '@holdfast/quorum';
 import { AgentProcesses } from '../agents/processes.ts';
@@ -45,7 +46,7 @@ const DAEMON_ENDS: Readonly<Record<DaemonEnd, string>> = {
 };
 
 export class Host extends Machine {
-  readonly disk: Disk;
+  disk: Disk;
   readonly services: Services = new Services(this);
   readonly watchdog: Watchdog | undefined;
   daemon: Daemon | undefined;
@@ -79,8 +80,7 @@ export class Host extends Machine {
   }
 
   /** Powers on the host. The daemon starts after the machine has booted. */
-  powerOn(): void {
-    const bootMs = drawFrom(this.random, this.#environment.timing.bootMs);
+  powerOn(bootMs: number = drawFrom(this.random, this.#environment.timing.bootMs)): void {
     this.setPower(true);
     this.log(`is powered on; boots in ${bootMs} ms`);
     this.context.emit('powered-on', { node: this.name });
@@ -101,10 +101,24 @@ export class Host extends Machine {
   }
 
   /** Stops everything and reboots. */
-  reset(cause: PowerOffCause = 'panic'): void {
+  reset(cause: PowerOffCause = 'panic', bootMs?: number): void {
     if (!this.isPowered()) return;
     this.powerOff(cause);
-    this.powerOn();
+    this.powerOn(bootMs);
+  }
+
+  isBooting(): boolean {
+    return this.isPowered() && this.#isBooting;
+  }
+
+  /** Moves the disk and corosync.conf into a new host, which is off. This host gets an empty disk. */
+  moveInto(name: NodeName, rings: RingProvider): Host {
+    const spec = { ...this.#spec, name, settings: this.settings };
+    const old = new Host(this.context, spec, { ...this.#environment, rings });
+    old.setPower(false);
+    old.disk = this.disk;
+    this.disk = new Disk(this.context, name, undefined);
+    return old;
   }
 
   /** Suspends all processes for `lengthMs`. The clocks keep running. */

@@ -24,7 +24,7 @@ export function watchDeliveryOrder(world: World): void {
 
 class DeliveryOrderChecker {
   readonly #world: World;
-  readonly #positions = new Map<number, Position>();
+  readonly #positions = new Map<string, Position>();
   /** Hashes of the messages delivered in each ring before a transitional membership, in order. */
   readonly #sequences = new Map<string, number[]>();
   /** Final delivery position of the nodes that moved together from one ring to another. */
@@ -38,7 +38,7 @@ class DeliveryOrderChecker {
   }
 
   delivered(host: Member, from: number, payload: Uint8Array): void {
-    const position = this.#positions.get(host.id);
+    const position = this.#positions.get(host.name);
     if (position === undefined) {
       this.#world.report(
         'delivery-order',
@@ -65,8 +65,10 @@ class DeliveryOrderChecker {
   }
 
   membership(host: Member, { kind, ringId, members }: RingMembership): void {
-    const position = this.#positions.get(host.id);
-    const ring = `${ringId.representative}.${ringId.seq}`;
+    const position = this.#positions.get(host.name);
+    // A spare and the machine that it has replaced count their own rings independently.
+    const owner = members.length > 1 ? '' : ` of ${host.name}, machine ${this.#world.retired.filter(({ id }) => id === host.id).length + 1}`;
+    const ring = `${ringId.representative}.${ringId.seq}${owner}`;
     if (kind === 'transitional') {
       if (position !== undefined) position.isTransitional = true;
       return;
@@ -78,12 +80,12 @@ class DeliveryOrderChecker {
         `${host.name} received a membership that does not include it`,
       );
     }
-    this.#positions.set(host.id, { ring, count: 0, hash: 0, isTransitional: false });
+    this.#positions.set(host.name, { ring, count: 0, hash: 0, isTransitional: false });
   }
 
   /** Resets the position of a restarted node, which has not delivered anything yet. */
   forget(host: Member): void {
-    this.#positions.delete(host.id);
+    this.#positions.delete(host.name);
   }
 
   #checkEnd(host: Member, position: Position, next: string): void {

@@ -51,11 +51,14 @@ function deviceSection(cluster: ClusterDesign): string[] {
   ];
 }
 
-export function corosyncConfText(cluster: ClusterDesign): string {
+/** The last part of the addresses by node name. The default is the node's ID. */
+type Addresses = ReadonlyMap<string, number>;
+
+export function corosyncConfText(cluster: ClusterDesign, addresses?: Addresses): string {
   const nodes = nodeNames(cluster).map((name, index) => {
     const links = Array.from(
       { length: cluster.links },
-      (_, link) => [`ring${link}_addr`, `10.0.${link}.${index + 1}`] as const,
+      (_, link) => [`ring${link}_addr`, `10.0.${link}.${addresses?.get(name) ?? index + 1}`] as const,
     );
     return section('node', { name, nodeid: index + 1, ...Object.fromEntries(links) });
   });
@@ -78,8 +81,8 @@ export function corosyncConfText(cluster: ClusterDesign): string {
 }
 
 /** Returns the settings of each node, in the order of the node names. */
-export function daemonSettings(cluster: ClusterDesign): readonly DaemonSettings[] {
-  const conf = parseCorosyncConf(corosyncConfText(cluster), 'corosync.conf');
+export function daemonSettings(cluster: ClusterDesign, addresses?: Addresses): readonly DaemonSettings[] {
+  const conf = parseCorosyncConf(corosyncConfText(cluster, addresses), 'corosync.conf');
   assert(conf.ok, `the generated corosync.conf is valid: ${JSON.stringify(conf.ok || conf.fault)}`);
   return conf.value.nodes.map((self) => {
     const quorum = quorumConfig(conf.value, self);

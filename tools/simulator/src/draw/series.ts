@@ -2,11 +2,13 @@
 import type { Prng } from '@holdfast/base';
 import type { Scenario } from '../scenario/scenario.ts';
 import { drawLeaseExpiries } from './leases.ts';
+import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
 
 type Series = (random: Prng, nodes: number | undefined) => Omit<Scenario, 'seed' | 'level'>;
 
 export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
+  ['technician', drawTechnician],
   ['ticket-merges', drawTicketMerges],
   ['lease-expiry', drawLeaseExpiries],
 ]);

@@ -15,6 +15,8 @@ const ROUND_MS = 2000;
 const OFF_MS_MAX = 20_000;
 
 export class Repairs {
+  /** Set while a technician decides which hosts have power. */
+  isPaused = false;
   readonly #stage: Stage;
   readonly #onSwitchOn: (element: string) => void;
   #phase: 'faults' | 'restoring' | 'done' = 'faults';
@@ -47,7 +49,7 @@ export class Repairs {
   #round(): void {
     const { world } = this.#stage;
     for (const [name, since] of [...world.hardware.switchedOff()]) {
-      if (world.now() - since < OFF_MS_MAX) continue;
+      if (this.isPaused || world.now() - since < OFF_MS_MAX) continue;
       world.log('operator', `switches ${name} on manually`);
       this.#onSwitchOn(name);
       world.hardware.switch(name, true);

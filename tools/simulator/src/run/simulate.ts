@@ -28,6 +28,7 @@ import { INSTANCE, INSTANCE_LIMIT } from '../exercises/elements.ts';
 import { runExercises } from '../exercises/exercises.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
+import { runTechnician } from '../technician/technician.ts';
 import { attachVolume, type Volume } from '../volume/volume.ts';
 import { AttributeAgents } from './attribute-agents.ts';
 import { Operator } from './operator.ts';
@@ -165,9 +166,14 @@ class Run {
   }
 
   #exercise(): boolean {
-    const { exercises, interruption } = this.#scenario;
-    if ((exercises ?? interruption) === undefined) return true;
+    const { exercises, interruption, moves } = this.#scenario;
+    if ((exercises ?? interruption ?? moves) === undefined) return true;
     this.#availability.onExercises();
+    if (moves !== undefined) {
+      this.#repairs.isPaused = true;
+      if (!runTechnician(this.stage, moves, this.#volume)) return false;
+      this.#repairs.isPaused = false;
+    }
     return runExercises(this.stage, this.#scenario, this.fencing.requested);
   }
 

@@ -9,6 +9,7 @@ import {
 } from '@holdfast/cib';
 import { describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
 import { DEVICE_BEHAVIORS } from '@holdfast/world';
+import { FRONT_SERVICE } from '../checks/joining.ts';
 import { corosyncConfText, daemonSettings } from '../cluster/corosync-conf.ts';
 import { clusterWiring } from '../cluster/fencing.ts';
 import { sbdPaths, usesSbd } from '../cluster/sbd.ts';
@@ -117,9 +118,19 @@ function* problemsOf(scenario: Scenario): Problems {
     yield 'cluster/resources is not empty, but exercises add their own resources; remove the resources or the exercises';
   yield* clusterProblems(scenario.cluster);
   yield* resourceProblems(scenario.cluster);
+  yield* moveProblems(scenario);
   const rules = fieldRules(scenario.cluster);
   for (const [index, step] of scenario.steps.entries())
     yield* stepProblems(`steps/${index}`, step, scenario, rules[step.kind] ?? {});
+}
+
+function* moveProblems({ moves = [], cluster }: Scenario): Problems {
+  if (moves.length > 0 && cluster.watchdogMs !== undefined)
+    yield 'cluster/watchdogMs is set, but moves support only power fencing; remove one of them';
+  if (moves.length > 0 && !cluster.resources.some(({ id }) => id === FRONT_SERVICE))
+    yield `cluster/resources lacks "${FRONT_SERVICE}", which the checks of moves observe; add it`;
+  for (const [index, { node }] of moves.entries())
+    yield checkField(`moves/${index}/node`, node, among(...nodeNames(cluster)));
 }
 
 function* clusterProblems(cluster: ClusterDesign): Problems {

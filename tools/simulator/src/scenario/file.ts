@@ -4,6 +4,7 @@ import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
 import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
+import { MOVE_KINDS } from '../technician/technician.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
 import {
   CONSTRAINT_FORMS,
@@ -130,6 +131,7 @@ const SCHEMA = object(
       oneOf: [object({ file: TEXT, find: TEXT, replace: TEXT }), object({ logged: TEXT })],
     },
     exercises: { type: 'array', uniqueItems: true, items: { enum: Object.keys(EXERCISES) } },
+    moves: { type: 'array', maxItems: STEPS_MAX, items: object({ kind: { enum: Object.keys(MOVE_KINDS) }, node: NODE, pauseMs: TIME }) },
     interruption: object({ exercise: { enum: INTERRUPTIBLE }, afterMs: TIME }),
   },
 );

@@ -161,6 +161,9 @@ export type Step = {
   readonly forMs?: number;
 };
 
+/** One action or fault in a technician's history. The next move begins `pauseMs` after this one has ended. */
+export type Move = { readonly kind: string; readonly node: string; readonly pauseMs: number };
+
 export type Scenario = {
   /** The seed of the timing: the delays of networks, disks, devices and agents. */
   readonly seed: number;
@@ -170,6 +173,8 @@ export type Scenario = {
   readonly exercises?: readonly string[];
   /** A further exercise, which is abandoned after this time. The steps then act on the state that it has reached. */
   readonly interruption?: { readonly exercise: string; readonly afterMs: number };
+  /** The history of a technician, which runs before the steps. */
+  readonly moves?: readonly Move[];
   readonly steps: readonly Step[];
   /** The time from the first settled state until all faults are repaired. */
   readonly lengthMs: number;

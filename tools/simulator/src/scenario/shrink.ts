@@ -62,14 +62,15 @@ function* withFewerExercises(scenario: Scenario): Iterable<Scenario> {
 }
 
 /** Removes halves, quarters and so on down to single steps (delta debugging). */
+function* shorterLists<Item>(items: readonly Item[]): Iterable<readonly Item[]> {
+  for (let size = Math.ceil(items.length / 2); size >= 1; size >>= 1)
+    for (let end = items.length; end > 0; end -= size)
+      yield [...items.slice(0, Math.max(0, end - size)), ...items.slice(end)];
+}
+
 function* withFewerSteps(scenario: Scenario): Iterable<Scenario> {
-  const { steps } = scenario;
-  for (let size = Math.ceil(steps.length / 2); size >= 1; size >>= 1)
-    for (let end = steps.length; end > 0; end -= size)
-      yield {
-        ...scenario,
-        steps: [...steps.slice(0, Math.max(0, end - size)), ...steps.slice(end)],
-      };
+  for (const moves of shorterLists(scenario.moves ?? [])) yield { ...scenario, moves };
+  for (const steps of shorterLists(scenario.steps)) yield { ...scenario, steps };
 }
 
 function without<Value extends object>(value: Value, key: string): Value {
@@ -106,7 +107,9 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
 }
 
 function* withSimplerCluster(scenario: Scenario): Iterable<Scenario> {
-  const { steps } = scenario;
+  const { steps, moves } = scenario;
+  // The checks of a technician's history rely on the design, for example on its stickiness.
+  if (moves !== undefined) return;
   for (const cluster of simplerClusters(scenario.cluster, steps)) yield { ...scenario, cluster };
   for (const [index, step] of steps.entries())
     if (step.peer !== undefined && (step.peer === NODE_NAMES[0] || step.kind !== 'cut-one-way'))

@@ -66,6 +66,12 @@ export class Replica {
     this.#random = world.random(`replica ${host.name}`);
     this.#metadata = parts.metadata;
     this.#kernel = this.#boot();
+    world.on('replaced', ({ node }) => {
+      if (node !== host.name) return;
+      this.image.fill(0);
+      this.command('create-md --force');
+      this.#kernel = this.#boot();
+    });
     world.on('powered-off', ({ node }) => {
       if (node === host.name) this.#kernel = this.#boot();
     });

@@ -5,7 +5,7 @@ import type { World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
 import { runVolumeAgent } from './agent.ts';
-import { allowedNode } from './constraint.ts';
+import { allowedNode, deleteWords } from './constraint.ts';
 import { agentStatusOf } from './procedure.ts';
 import { Replica } from './replica.ts';
 import { Writer } from './writer.ts';
@@ -52,11 +52,29 @@ export class Volume {
     });
     this.#writer = new Writer(world, this.#replicas, user);
     world.agentModels.set(design.id, (run) => {
-      runVolumeAgent(run, this.#replicaOn(run.machine.name));
+      if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
+      else runVolumeAgent(run, this.#replicaOn(run.machine.name));
     });
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
     });
+  }
+
+  /** Makes an old replica promotable, as an administrator does who gives up on its peer's data. */
+  acceptLoss(node: string): void {
+    const replica = this.#replicaOn(node);
+    const status = replica.status();
+    if (status?.role !== 'Secondary' || status.disk === 'Inconsistent') return;
+    this.#parts.waivers.waive('one-quorum', 'an operator accepts the loss of data');
+    const force = (): void => {
+      replica.command('primary --force', () => {
+        replica.host.later(0, () => {
+          replica.command('secondary');
+        });
+      });
+    };
+    if (allowedNode(replica.host, 'original') !== replica.peer) force();
+    else replica.cibadmin.run(deleteWords('original', replica.peer), () => true, force);
   }
 
   /** Checks that the primary has every write that was ever acknowledged. */

@@ -1,0 +1,98 @@
+/** Checks that a host that has left cleanly keeps its power state until the technician brings it back. */
+import { clusterOption, everyElement } from '@holdfast/cib';
+import type { Daemon, Host, World } from '@holdfast/world';
+
+type Departure = {
+  /** The nodes that saw the host leave. No other node can be expected to spare it. */
+  readonly witnesses: Set<string>;
+  /** Whether every other node saw it leave, none has failed since, and they were never all stopped. */
+  isUndisputed: boolean;
+  /** The daemon that last tried to switch the host. */
+  switchedBy?: Daemon | undefined;
+};
+
+/** Returns true if the configuration of `observer` has the host in `standby` or `maintenance`. */
+export function isNodeInState({ daemon }: Host, host: Host, state: string): boolean {
+  if (daemon === undefined) return false;
+  return [...everyElement(daemon.node.controller.store.root)]
+    .filter(({ name, attributes }) => name === 'node' && attributes['uname'] === host.name)
+    .flatMap((node) => [...everyElement(node)])
+    .some(({ attributes }) => attributes['name'] === state && attributes['value'] === 'on');
+}
+
+export class TakenOutChecker {
+  readonly #world: World;
+  readonly #departures = new Map<string, Departure>();
+
+  constructor(world: World) {
+    this.#world = world;
+    world.on('daemon-started', ({ node }) => {
+      this.#departures.delete(node);
+      if (world.hosts.every(({ name, daemon }) => name === node || daemon === undefined)) this.onFault();
+    });
+    world.on('replaced', ({ node }) => {
+      for (const { witnesses } of this.#departures.values()) witnesses.delete(node);
+    });
+    world.on('requested', ({ request }) => {
+      if (request.kind !== 'unblock') return;
+      // The administrator has asked for the absent nodes to be fenced.
+      this.onFault();
+      for (const host of world.hosts) if (host.isPowered()) this.onReturn(host);
+    });
+    world.on('effect', ({ node, effect }) => {
+      if (effect.kind !== 'run-device' || !['off', 'on', 'reboot'].includes(effect.run.action)) return;
+      const departure = this.#departures.get(effect.run.target);
+      if (departure !== undefined) departure.switchedBy = world.host(node).daemon;
+    });
+    world.on('stepped', ({ node, machine }) => {
+      for (const [name, { isUndisputed }] of this.#departures)
+        if (isUndisputed && machine.controller.replica.fences.some(({ target, state }) => target === name && state === 'pending'))
+          world.report('departure-forgotten', `${node} wants ${name} fenced, although it left cleanly and no node has failed since`);
+    });
+    world.on('powered-on', ({ node }) => {
+      this.#onSwitched(node, () => 'left cleanly and was off');
+    });
+    world.on('powered-off', ({ node, cause }) => {
+      if (cause !== 'supply') this.onFault();
+      this.#onSwitched(node, (daemon) => (cause === 'fence' ? this.#objectionToCut(daemon, node) : undefined));
+    });
+  }
+
+  onDeparture({ name }: Host, witnesses: readonly Host[]): void {
+    this.#departures.set(name, {
+      witnesses: new Set(witnesses.map((each) => each.name)),
+      isUndisputed: witnesses.length === this.#world.hosts.length - 1,
+    });
+  }
+
+  onReturn({ name }: Host): void {
+    this.#departures.delete(name);
+  }
+
+  /** After a fault, the witness rule may require that the absent nodes are fenced. */
+  onFault(): void {
+    for (const departure of this.#departures.values()) departure.isUndisputed = false;
+  }
+
+  #onSwitched(node: string, objection: (daemon: Daemon) => string | undefined): void {
+    const { switchedBy: daemon, witnesses } = this.#departures.get(node) ?? {};
+    this.#departures.delete(node);
+    if (daemon === undefined || witnesses?.has(daemon.machine.name) !== true) return;
+    const [why, isOn] = [objection(daemon), this.#world.host(node).isPowered()];
+    if (why !== undefined)
+      this.#world.report('power-state', `${daemon.machine.name} switches ${isOn ? 'on' : 'off'} ${node}, which ${why}`);
+  }
+
+  /** Only a pair resumes. In a larger cluster, `departure-forgotten` covers the fencing that can be avoided. */
+  #objectionToCut(daemon: Daemon, node: string): string | undefined {
+    const world = this.#world;
+    if (world.hosts.length > 2) return undefined;
+    if (isNodeInState(world.host(daemon.machine.name), world.host(node), 'maintenance')) return 'is in maintenance';
+    const { configuration } = daemon.node.controller.store;
+    const share = clusterOption(configuration, 'resume-policy') === 'always' ? 0.5 : 1;
+    const waitedMs = world.now() - daemon.startedAt;
+    return waitedMs < share * clusterOption(configuration, 'resume-delay')
+      ? `left cleanly and had only ${waitedMs} ms to return`
+      : undefined;
+  }
+}

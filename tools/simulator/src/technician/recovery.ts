@@ -1,0 +1,101 @@
+/** The manual's remedies for a failed node: `docs/guarantees.md`, "States that need a person". */
+import { isCibNodeDown } from '@holdfast/cib';
+import type { Host } from '@holdfast/world';
+import { whyNotIdle } from '../checks/converged.ts';
+import { checkJoin } from '../checks/joining.ts';
+import { quorateMembers } from '../checks/quorum.ts';
+import { isNodeInState } from '../checks/taken-out.ts';
+import { FAILOVER_MS } from '../exercises/bench.ts';
+import { OPERATOR_USER } from '../run/operator.ts';
+import { putObject } from '../steps/cib-edits.ts';
+import { BROKEN, type MoveKinds, type Site } from './site.ts';
+
+/** A fencing operation that was in progress may switch a host off again, so the technician looks more than once. */
+const INSPECTIONS = 4;
+
+/** Lets a machine join. If nothing else is happening, that must not disturb the nodes that serve. */
+export function admit(site: Site, host: Host, join: () => void): void {
+  const isCalm = site.rest() && !site.hasBrokenResource && quorateMembers(host) === undefined;
+  checkJoin(site.world, host, isCalm ? site.quorate() : [], () => {
+    join();
+    site.rest();
+  });
+}
+
+export function putInService(site: Site, host: Host): void {
+  for (const state of ['maintenance', 'standby'])
+    if (quorateMembers(host) !== undefined && isNodeInState(host, host, state))
+      site.setAttribute(host, state, 'off');
+}
+
+export function isKnownDown({ daemon }: Host, { name }: Host): boolean {
+  return isCibNodeDown(daemon?.node.controller.replica.nodes.get(name));
+}
+
+function repair(site: Site, host: Host): void {
+  admit(site, host, () => {
+    site.restore(host);
+  });
+  putInService(site, host);
+}
+
+/** The technician pulls the plug first, unless the arbitrator has already made the node stop its services. */
+function confirm(site: Site, host: Host): void {
+  const { world } = site;
+  site.rest();
+  const terminal = site.quorate().find((each) => quorateMembers(each)?.includes(host.id) === false);
+  if (terminal === undefined || isKnownDown(terminal, host)) return;
+  const isOutvoted = world.hosts.length === 2 && world.arbitrator !== undefined && host.daemon !== undefined;
+  if (!isOutvoted || host.services.active().length > 0) world.hardware.fail(host.name);
+  if (world.arbitrator === undefined && world.hosts.length === 2)
+    site.stage.waivers.waive('no-lone-fencing', `${host.name} cannot know that it was confirmed off`);
+  world.emit('confirmed-off', { node: host.name, at: world.now() });
+  site.command(terminal, { kind: 'confirm-fenced', node: host.name, by: OPERATOR_USER });
+  site.rest();
+}
+
+function restoreCluster(site: Site): void {
+  const { world, cluster } = site.stage;
+  const problem = (): string | undefined => whyNotIdle(world, cluster)?.what;
+  for (let count = 0; count < INSPECTIONS; count += 1) {
+    site.rest();
+    for (const host of world.hosts)
+      if (quorateMembers(host)?.length !== world.hosts.length) repair(site, host);
+    for (const host of world.hosts) putInService(site, host);
+    if (site.waitFor(() => problem() === undefined, FAILOVER_MS) && site.rest() && problem() === undefined) return;
+  }
+  site.expect(false, `the repaired cluster runs its services, but ${problem() ?? 'it is busy'}`, 'liveness');
+}
+
+/** Repairs every node. The healthy services must then run without a cleanup, even next to the broken resource. */
+export function finish(site: Site): void {
+  restoreCluster(site);
+  for (const { name } of site.world.retired) site.world.hardware.destroy(name);
+  if (!site.hasBrokenResource) return;
+  site.world.agentFaults.clear();
+  site.command(site.terminal(), { kind: 'cleanup', resource: BROKEN, node: undefined, isOnlyFailed: true });
+  site.eventually(`${BROKEN} runs after its repair and a cleanup`, () => site.owner(BROKEN) !== undefined, FAILOVER_MS);
+  site.configure(`delete ${BROKEN}`, putObject('resources', BROKEN));
+  site.hasBrokenResource = false;
+  site.bounds.onResourceRepaired();
+}
+
+export const RECOVERY: MoveKinds = {
+  ...{ repair, confirm, finish },
+  /** A repair that does not wait for the cluster, so that it races with fencing and resuming. */
+  'switch-on': (site, host) => {
+    site.takenOut.onFault();
+    site.restore(host);
+  },
+  unblock: (site, host) => {
+    site.rest();
+    if (host.daemon === undefined || site.quorate().length > 0) return;
+    site.play(host, { kind: 'unblock' });
+    site.rest();
+  },
+  'accept-loss': (site, host) => {
+    if (site.volume === undefined || !site.rest() || quorateMembers(host)?.length !== 1) return;
+    site.volume.acceptLoss(host.name);
+    site.waitFor(() => host.services.promoted().length > 0);
+  },
+};

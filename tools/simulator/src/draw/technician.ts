@@ -26,6 +26,7 @@ const REPLACE: readonly Line[] = [
   [['replace'], 'b'], [['switch-old-on'], 'b'], [RESTART, 'b'], [[...RESTART, ...LOSE], 'a', 'long'],
 ];
 const SERVICING: readonly Line[] = [[TAKE_OUT, 'a'], [RESTART, 'b', 'long'], [['evacuate', 'confirm'], 'b']];
+const ISOLATION: readonly Line[] = [[['lose-switch'], 'a'], [['confirm'], 'a'], [LOSE, 'b'], [['repair'], 'a', 'long']];
 
 const JOBS: readonly (readonly Line[])[] = [
   SERVICING,
@@ -34,7 +35,7 @@ const JOBS: readonly (readonly Line[])[] = [
   WRONG_ORDER,
   [...WRONG_ORDER, ...REPLACE],
   [[[...LOSE, 'take-away'], 'b'], [['confirm'], 'b'], ...REPLACE],
-  [[['lose-switch'], 'a'], [['confirm'], 'a'], [LOSE, 'b'], [['repair'], 'a', 'long']],
+  ISOLATION,
   [[['configure', 'configure', 'break'], 'a'], [['add-broken-resource'], 'a', 'long'], [RESTART, 'b', 'long']],
 ];
 
@@ -62,13 +63,16 @@ function drawDesign(random: Prng, nodes: number): ClusterDesign {
   return isPlainPair(cluster) ? { ...cluster, delay: { ...drawDelay(random, cluster), style: 'base' } } : cluster;
 }
 
-function drawJob(random: Prng, names: readonly string[]): readonly Move[] {
+function drawJob(random: Prng, cluster: ClusterDesign): readonly Move[] {
+  const names = nodeNames(cluster);
+  // Only with an arbitrator does an isolated node of a pair stop its services, so that it can be left on.
+  const jobs = cluster.nodes === 2 && !isPlainPair(cluster) ? [...JOBS, ISOLATION, ISOLATION] : JOBS;
   const a = pick(random, names);
   const nodes = { a, b: pick(random, names.filter((name) => name !== a)) };
   const disturbedInTen = pick(random, [0, 2, 4]);
   const drawPause = (): number => drawFrom(random, [0, 3000], [3000, 30_000]);
   const moves: Move[] = [];
-  for (const [kinds, role, pause] of pick(random, JOBS)) {
+  for (const [kinds, role, pause] of pick(random, jobs)) {
     const pauseMs = pause === 'long' ? between(random, 40_000, 2 * RESUME_DELAY_MS) : drawPause();
     moves.push({ kind: pick(random, kinds), node: nodes[role], pauseMs });
     while (random.chance(disturbedInTen, 10)) {
@@ -84,6 +88,6 @@ export function drawTechnician(
   nodes: number = pick(random, [2, 2, 2, 2, 2, 2, 3, 3, 4, 5]),
 ): Omit<Scenario, 'seed' | 'level'> {
   const cluster = drawDesign(random, nodes);
-  const moves = Array.from({ length: JOBS_PER_RUN }, () => drawJob(random, nodeNames(cluster))).flat();
+  const moves = Array.from({ length: JOBS_PER_RUN }, () => drawJob(random, cluster)).flat();
   return { cluster, moves, steps: [], lengthMs: 0 };
 }

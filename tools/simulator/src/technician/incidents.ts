@@ -11,10 +11,10 @@ export const INCIDENTS: MoveKinds = {
   'break-with-bmc': (site, host) => {
     for (const part of site.partsOf(host)) site.world.hardware.fail(part);
   },
-  /** The switch that connects the host and its BMC fails. */
+  /** The switch that connects the host and its own fence devices fails. */
   'lose-switch': (site, host) => {
     const { network, hardware } = site.world;
-    const parts = site.partsOf(host);
+    const parts = site.rackOf(host);
     const others = hardware.wiring.elements.map(({ name }) => name).filter((name) => !parts.includes(name));
     network.partition([parts, others]);
   },

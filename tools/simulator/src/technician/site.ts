@@ -99,11 +99,16 @@ export class Site extends Bench {
     return this.stage.cluster.fencing.includes('bmc') ? [name, `bmc-${name}`] : [name];
   }
 
+  /** Returns the elements that share a network switch with the host. */
+  rackOf(host: Host): readonly string[] {
+    return [...this.partsOf(host), `pdu-${host.name}`];
+  }
+
   /** Repairs and reconnects the host, and gives it power. */
   restore(host: Host): void {
     const { hardware, network } = this.world;
     this.takenOut.onReturn(host);
-    for (const part of this.partsOf(host)) {
+    for (const part of this.rackOf(host)) {
       for (const { name } of hardware.wiring.elements) network.reconnect([part, name]);
       hardware.repair(part);
     }

@@ -12,6 +12,7 @@ import { Neighbors } from './hardware/neighbors.ts';
 import { Network } from './hardware/network.ts';
 import { Host, type HostEnvironment } from './host/host.ts';
 import { ModelRings } from './ring/model-membership.ts';
+import { runPresenceProbes } from './ring/presence.ts';
 import { TotemRings } from './ring/totem-ring.ts';
 import { SharedDisks } from './sbd/disks.ts';
 import { SbdFenceAgent } from './sbd/fence-agent.ts';
@@ -64,6 +65,7 @@ export class World extends Context {
           servicesOf: (node) => this.#reach(spec.name, node),
         }),
     );
+    runPresenceProbes(this);
     this.hardware.onChange((cause) => {
       for (const host of this.machines()) {
         const hasPower = this.hardware.isWorking(host.name);

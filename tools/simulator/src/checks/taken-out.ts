@@ -7,6 +7,8 @@ type Departure = {
   readonly witnesses: Set<string>;
   /** Whether every other node saw it leave, none has failed since, and they were never all stopped. */
   isUndisputed: boolean;
+  /** Whether the host gets time to return. It does in a pair, until an administrator ends the wait. */
+  isAwaited: boolean;
   /** The daemon that last tried to switch the host. */
   switchedBy?: Daemon | undefined;
 };
@@ -35,9 +37,8 @@ export class TakenOutChecker {
     });
     world.on('requested', ({ request }) => {
       if (request.kind !== 'unblock') return;
-      // The administrator has asked for the absent nodes to be fenced.
       this.onFault();
-      for (const host of world.hosts) if (host.isPowered()) this.onReturn(host);
+      for (const departure of this.#departures.values()) departure.isAwaited = false;
     });
     world.on('effect', ({ node, effect }) => {
       if (effect.kind !== 'run-device' || !['off', 'on', 'reboot'].includes(effect.run.action)) return;
@@ -61,8 +62,13 @@ export class TakenOutChecker {
   onDeparture({ name }: Host, witnesses: readonly Host[]): void {
     this.#departures.set(name, {
       witnesses: new Set(witnesses.map((each) => each.name)),
+      isAwaited: this.#world.hosts.length === 2,
       isUndisputed: witnesses.length === this.#world.hosts.length - 1,
     });
+  }
+
+  has({ name }: Host): boolean {
+    return this.#departures.has(name);
   }
 
   onReturn({ name }: Host): void {
@@ -76,18 +82,17 @@ export class TakenOutChecker {
 
   #onSwitched(node: string, objection: (daemon: Daemon) => string | undefined): void {
     const { switchedBy: daemon, witnesses } = this.#departures.get(node) ?? {};
+    const why = daemon && witnesses?.has(daemon.machine.name) === true ? objection(daemon) : undefined;
+    const isOn = this.#world.host(node).isPowered();
     this.#departures.delete(node);
-    if (daemon === undefined || witnesses?.has(daemon.machine.name) !== true) return;
-    const [why, isOn] = [objection(daemon), this.#world.host(node).isPowered()];
     if (why !== undefined)
-      this.#world.report('power-state', `${daemon.machine.name} switches ${isOn ? 'on' : 'off'} ${node}, which ${why}`);
+      this.#world.report('power-state', `${daemon?.machine.name} switches ${isOn ? 'on' : 'off'} ${node}, which ${why}`);
   }
 
-  /** Only a pair resumes. In a larger cluster, `departure-forgotten` covers the fencing that can be avoided. */
   #objectionToCut(daemon: Daemon, node: string): string | undefined {
     const world = this.#world;
-    if (world.hosts.length > 2) return undefined;
     if (isNodeInState(world.host(daemon.machine.name), world.host(node), 'maintenance')) return 'is in maintenance';
+    if (this.#departures.get(node)?.isAwaited !== true) return undefined;
     const { configuration } = daemon.node.controller.store;
     const share = clusterOption(configuration, 'resume-policy') === 'always' ? 0.5 : 1;
     const waitedMs = world.now() - daemon.startedAt;

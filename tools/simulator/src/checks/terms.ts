@@ -50,10 +50,15 @@ export function watchPairTerms(world: World, cluster: ClusterDesign, waivers: Wa
   });
 }
 
-/** Returns the epochs of the configurations that may win: those of the highest term, and of these the changed ones. */
+/**
+ * Returns the epochs of the configurations that may win: those of the highest term, and of these the changed ones. If
+ * every member has served alone, the one that did so last wins instead.
+ */
 function newestEpochs({ offers }: JoiningView): readonly (string | undefined)[] {
-  const highest = Math.max(...[...offers.values()].map(({ term }) => term));
-  const newest = [...offers.values()].filter(({ term }) => term === highest);
+  const all = [...offers.values()];
+  const haveAllServed = all.every(({ servedAloneAtMs }) => servedAloneAtMs !== undefined);
+  const ranks = all.map(({ term, servedAloneAtMs = 0 }) => (haveAllServed ? servedAloneAtMs : term));
+  const newest = all.filter((_, index) => ranks[index] === Math.max(...ranks));
   const changed = newest.filter(({ hasChangeInTerm }) => hasChangeInTerm === true);
   return (changed.length > 0 ? changed : newest).map(({ version }) => version.split('.')[1]);
 }

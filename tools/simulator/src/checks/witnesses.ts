@@ -37,6 +37,14 @@ export function watchWitnesses(world: World, cluster: ClusterDesign): void {
   });
 }
 
+/** A list that was kept across a reboot counts only next to a member that has not rebooted. */
+function countWitnesses(offers: JoiningView['offers'], name: NodeName): number {
+  const all = [...offers.values()].map(({ testimony }) => testimony);
+  const live = all.filter((each) => each?.down.includes(name));
+  if (live.length === 0 || all.some((each) => each?.remembered === undefined)) return live.length;
+  return all.filter((each) => live.includes(each) || each?.remembered?.down.includes(name)).length;
+}
+
 class WitnessChecker {
   /** The time of the latest proof that each node was off. */
   readonly confirmedAt = new Map<string, number>();
@@ -84,10 +92,11 @@ class WitnessChecker {
   #checkOffer(host: Host, { met }: Observer, { offers }: JoiningView): void {
     const testimony = offers.get(host.id)?.testimony;
     if (testimony === undefined) return;
+    const down = [...testimony.down, ...(testimony.remembered?.down ?? [])];
     for (const { id, name } of this.#world.hosts) {
       const incarnation = offers.get(id)?.incarnation;
       const isStaying = incarnation !== undefined && !this.#departed.has(incarnation);
-      if (isStaying && testimony.down.includes(name))
+      if (isStaying && down.includes(name))
         this.#report(`${host.name} lists ${name} as down in a ring that includes ${name}`);
       if (name in testimony.watchdogs && !met.has(id))
         this.#report(`${host.name} attests the watchdog of ${name}, which it has never met`);
@@ -104,9 +113,7 @@ class WitnessChecker {
     if (hasMemberBefore(controller, '0.3.0')) return;
     const isDown = isCibNodeDown(controller.replica.nodes.get(name));
     if (!isDown && !this.#isNewlyListed(host, controller, name)) return;
-    const witnesses = [...offers.values()].filter(({ testimony }) =>
-      testimony?.down.includes(name),
-    ).length;
+    const witnesses = countWitnesses(offers, name);
     const isMajority = 2 * witnesses > this.#cluster.nodes && !lowersExpectedVotes(this.#cluster);
     if (witnesses < offers.size && !isMajority)
       this.#report(

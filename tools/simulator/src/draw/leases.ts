@@ -5,13 +5,15 @@ import { type ClusterDesign, nodeNames, type Scenario, type Step } from '../scen
 
 const EPISODES = 5;
 const EPISODE_MS = 50_000;
+/** The time at which a stopped daemon returns. It is then blocked, so that its peers cannot agree on a view. */
+const RETURN_MS = 15_000;
 
 export function drawLeaseExpiries(
   random: Prng,
-  nodes: number = between(random, 2, 4),
+  nodes: number = pick(random, [2, 2, 3, 4]),
 ): Omit<Scenario, 'seed' | 'level'> {
   const cluster: ClusterDesign = {
-    ...{ nodes, tokenMs: 1000, links: 1, slowestDeviceMs: 600, quorum: {} },
+    ...{ nodes, tokenMs: pick(random, [1000, 3000]), links: 1, slowestDeviceMs: 600, quorum: {} },
     ...(nodes % 2 === 0 && { arbitrator: pick(random, ['ffsplit', 'lms'] as const) }),
     fencing: 'watchdog',
     watchdogMs: 5000,
@@ -21,14 +23,15 @@ export function drawLeaseExpiries(
   };
   const steps: Step[] = [];
   for (let fromMs = 0; fromMs < EPISODES * EPISODE_MS; fromMs += EPISODE_MS) {
+    const node = pick(random, nodeNames(cluster));
     const add = (kind: string, afterMs: number, forMs: number): void => {
-      steps.push({ atMs: fromMs + afterMs, kind, node: pick(random, nodeNames(cluster)), forMs });
+      steps.push({ atMs: fromMs + afterMs, kind, node, forMs });
     };
-    const outageMs = between(random, 3000, 12_000);
-    for (let count = 0; count < nodes >> 1; count += 1) add('unplug', 0, between(random, 3000, 20_000));
-    if (cluster.arbitrator !== undefined) add('restart-arbitrator', outageMs, between(random, 3000, 10_000));
-    for (const kind of ['isolate', 'freeze', 'stall'])
-      add(kind, outageMs + between(random, -1000, 2500), between(random, 1000, 4000));
+    add('stop-daemon', 0, RETURN_MS);
+    add('stall', RETURN_MS + 1, between(random, 1000, 6000));
+    add(pick(random, ['isolate', 'freeze']), RETURN_MS + between(random, 0, 10_000), between(random, 1000, 8000));
+    if (cluster.arbitrator !== undefined)
+      add('restart-arbitrator', RETURN_MS - between(random, 0, 3000), between(random, 3000, 10_000));
   }
   return { cluster, steps, lengthMs: EPISODES * EPISODE_MS };
 }

@@ -7,6 +7,7 @@ import { quorateMembers } from '../checks/quorum.ts';
 import { isNodeInState } from '../checks/taken-out.ts';
 import { FAILOVER_MS } from '../exercises/bench.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
+import { isPlainPair } from '../scenario/scenario.ts';
 import { putObject } from '../steps/cib-edits.ts';
 import { BROKEN, type MoveKinds, type Site } from './site.ts';
 
@@ -39,15 +40,20 @@ function repair(site: Site, host: Host): void {
   putInService(site, host);
 }
 
-/** The technician pulls the plug first, unless the arbitrator has already made the node stop its services. */
+function isOutvoted({ world }: Site, { daemon, services }: Host): boolean {
+  const isIdle = daemon !== undefined && services.active().length === 0;
+  return isIdle && world.hosts.length === 2 && world.arbitrator !== undefined;
+}
+
+/** The technician pulls the plug first, unless the node was taken out or the arbitrator has made it stop its services. */
 function confirm(site: Site, host: Host): void {
   const { world } = site;
   site.rest();
-  const terminal = site.quorate().find((each) => quorateMembers(each)?.includes(host.id) === false);
+  const isStopped = site.takenOut.has(host);
+  const terminal = isStopped ? site.members()[0] : site.quorate().find((each) => quorateMembers(each)?.includes(host.id) === false);
   if (terminal === undefined || isKnownDown(terminal, host)) return;
-  const isOutvoted = world.hosts.length === 2 && world.arbitrator !== undefined && host.daemon !== undefined;
-  if (!isOutvoted || host.services.active().length > 0) world.hardware.fail(host.name);
-  if (world.arbitrator === undefined && world.hosts.length === 2)
+  if (!isStopped && !isOutvoted(site, host)) world.hardware.fail(host.name);
+  if (!isStopped && isPlainPair(site.stage.cluster))
     site.stage.waivers.waive('no-lone-fencing', `${host.name} cannot know that it was confirmed off`);
   world.emit('confirmed-off', { node: host.name, at: world.now() });
   site.command(terminal, { kind: 'confirm-fenced', node: host.name, by: OPERATOR_USER });

@@ -1,5 +1,6 @@
 /** The manual's remedies for a failed node: `docs/guarantees.md`, "States that need a person". */
 import { isCibNodeDown } from '@holdfast/cib';
+import { readNodeQdevice } from '@holdfast/node';
 import type { Host } from '@holdfast/world';
 import { whyNotIdle } from '../checks/converged.ts';
 import { checkJoin } from '../checks/joining.ts';
@@ -73,10 +74,19 @@ function restoreCluster(site: Site): void {
   site.expect(false, `the repaired cluster runs its services, but ${problem() ?? 'it is busy'}`, 'liveness');
 }
 
+/** An old machine must not have taken its successor's place at the arbitrator, because no failover would then succeed. */
+function scrapOldMachines(site: Site): void {
+  const { hosts, retired, hardware } = site.world;
+  const isConnected = ({ daemon }: Host): boolean => daemon !== undefined && readNodeQdevice(daemon.node)?.isConnected !== false;
+  if (retired.some((old) => old.isPowered()))
+    site.expect(site.waitFor(() => hosts.every(isConnected)), 'the old machine does not keep a node from connecting to the arbitrator', 'old-machine-acts');
+  for (const { name } of retired) hardware.destroy(name);
+}
+
 /** Repairs every node. The healthy services must then run without a cleanup, even next to the broken resource. */
 export function finish(site: Site): void {
   restoreCluster(site);
-  for (const { name } of site.world.retired) site.world.hardware.destroy(name);
+  scrapOldMachines(site);
   if (!site.hasBrokenResource) return;
   site.world.agentFaults.clear();
   site.command(site.terminal(), { kind: 'cleanup', resource: BROKEN, node: undefined, isOnlyFailed: true });

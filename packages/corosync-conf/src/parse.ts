@@ -4,6 +4,7 @@ import { adviseAddresses } from './check/address-advice.ts';
 import { findConfMistakes } from './check/advice.ts';
 import { type CheckedSection, checkCorosyncConfFile, mergedSections } from './check/check.ts';
 import { checkDeviceTimes } from './check/device-checks.ts';
+import { adviseVoteBalance } from './check/vote-balance.ts';
 import { deriveQuorumConf } from './effective-quorum.ts';
 import { asWarning, type ConfFault, newConfFindings } from './fault.ts';
 import type { CorosyncConf } from './model.ts';
@@ -46,7 +47,8 @@ export function parseCorosyncConf(
   adviseAddresses(nodes, found);
 
   const settled = newConfFindings(file);
-  deriveQuorumConf(nodes, quorum, settled);
+  const rules = deriveQuorumConf(nodes, quorum, settled);
+  if (settled.faults.length === 0) adviseVoteBalance(nodes, quorum, rules, found);
   checkDeviceTimes(quorum, totem.effectiveTokenMs, settled);
   const refusals = inOrder([...found.refusals, ...settled.faults]);
   const warnings = inOrder([...found.warnings, ...settled.warnings, ...refusals.map(asWarning)]);

@@ -100,6 +100,37 @@ void t.test('common mistakes are reported with a fix', (t) => {
   t.end();
 });
 
+void t.test('no option hides that the failure of one node would cost the quorum', (t) => {
+  const device = (votes: number): string =>
+    `device {\nmodel: net\nvotes: ${votes}\nnet {\nhost: 192.0.2.9\n}\n}`;
+  const pair = /two_node is not set.*set two_node: 1/;
+  const rows: readonly (readonly [readonly number[], string, RegExp | undefined])[] = [
+    [[1, 1], 'last_man_standing: 1', pair],
+    [[1, 1], 'allow_downscale: 1\nexpected_votes: 1', pair],
+    [[2, 2], '', /two_node is not set.*one vote.*set two_node: 1/],
+    [[1, 1, 0], '', pair],
+    [[1, 1], 'auto_tie_breaker: 1', /if n1 fails.*two_node: 1/],
+    [[1, 1], 'two_node: 1\nauto_tie_breaker: 1\nauto_tie_breaker_node: highest', /if n2 fails/],
+    [[1, 1], 'auto_tie_breaker: 1\nauto_tie_breaker_node: 2 1', /if n2 fails/],
+    [[1, 1], device(0), /device has no votes/],
+    [[2, 1], device(1), /gives n1 2 of 4 votes/],
+    [[2, 1, 1], '', /gives n1 2 of 4 votes/],
+    [[1, 1, 1], `expected_votes: 4`, /if any node fails; remove expected_votes/],
+    [[1, 1, 1], `expected_votes: 1`, undefined],
+    [[1, 1, 2], 'auto_tie_breaker: 1', undefined],
+    [[1, 1], device(1), undefined],
+  ];
+  for (const [votes, options, expected] of rows) {
+    const text = conf({
+      nodes: nodelist(votes.length, votes),
+      quorum: `wait_for_all: 1\n${options}`,
+    });
+    const found = said(text).filter((each) => each.includes(' fails'));
+    t.matchOnly(found, expected === undefined ? [] : [expected], `${votes.join()} ${options}`);
+  }
+  t.end();
+});
+
 void t.test('sound files cause no warnings', (t) => {
   const twoLinks = nodes(['10.0.0.1', '10.0.1.1'], ['10.0.0.2', '10.0.1.2']);
   for (const text of [

@@ -136,27 +136,6 @@ function adviseVotes({ nodes, quorum }: Settings, found: ConfFindings): void {
     const place = { line: quorum.line ?? 1, key: 'quorum.expected_votes' };
     addWarning(found, place, what, 'remove the line to use the sum of the node votes');
   }
-  adviseBalance({ nodes, expectedVotes }, quorum, found);
-}
-
-/** Warns if the loss of a single node would cost the cluster its quorum. */
-function adviseBalance(
-  { nodes, expectedVotes }: { readonly nodes: readonly ConfNode[]; readonly expectedVotes: number },
-  { line = 1, twoNode, autoTieBreaker, lastManStanding, device }: QuorumConf,
-  found: ConfFindings,
-): void {
-  if (device !== undefined || nodes.length < 2) return;
-  const isPair = nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
-  if (isPair && !twoNode && !autoTieBreaker && !lastManStanding) {
-    const what =
-      'has two nodes, but two_node is not set: if one node fails, the other will stop all resources';
-    addWarning(found, { line, key: 'quorum' }, what, 'set two_node: 1');
-  }
-  const heavy = nodes.find(({ votes }) => 2 * votes > expectedVotes);
-  if (heavy === undefined) return;
-  const what = `gives ${heavy.name} ${heavy.votes} of ${expectedVotes} votes: the cluster will lose quorum if that node fails`;
-  const place = { line: heavy.line, key: 'nodelist.node.quorum_votes' };
-  addWarning(found, place, what, 'give every node one vote');
 }
 
 function adviseLogging(root: CheckedSection, found: ConfFindings): void {

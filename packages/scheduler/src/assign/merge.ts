@@ -13,6 +13,7 @@ import {
 } from '@holdfast/status';
 import type { Colocation, PlacementPreference, SchedulerWork } from '../work/work.ts';
 import { colocationsAsPrimary, hasInfluence, colocationsAsDependent } from './colocation-lists.ts';
+import { scoresSeenThrough } from './unpromotable.ts';
 import { hasAssignableNode, colocationAttributeKey, colocationAttributeOn } from './values.ts';
 
 const INFINITE = 1_000_000;
@@ -102,7 +103,8 @@ function begin(walk: Walk, merge: Merge): void {
     restore(table, before);
     return;
   }
-  if (work.cluster.isExplained && isActive && via !== undefined) recordLikings(walk, via, speaker);
+  if (work.cluster.isExplained && isActive && via !== undefined)
+    recordLikings(walk, via, speaker, merge);
   source.isMerging = true;
   speaker.isMerging = true;
   // With a factor of zero, neither this resource nor any resource further along the chain can change a score.
@@ -115,7 +117,9 @@ function recordLikings(
   { table, steps, before }: Walk,
   via: Colocation,
   speaker: ClusterResource,
+  merge: Merge,
 ): void {
+  const likings = scoresSeenThrough(via, speaker, merge);
   // The path is as long as the chain, so it is built only if a score has changed.
   let through: readonly Colocation[] | undefined;
   let index = 0;
@@ -124,7 +128,7 @@ function recordLikings(
       before: finalScoreOf(before[index] ?? 0),
       after: finalScoreOf(entry.score),
     };
-    const own = speaker.allowed.get(entry.node.id);
+    const own = likings.get(entry.node.id);
     // A second ban does not change the score, but is recorded as an additional obstacle.
     const isBan = via.score >= INFINITE && own !== undefined && own.score <= -INFINITE;
     if (change.after !== change.before || isBan) {
@@ -202,7 +206,7 @@ function addLikings(
   via: Colocation,
 ): void {
   const { target } = merge;
-  const likings = likingsOf(work, source, via);
+  const likings = likingsOf(work, source, via, merge);
   if (via.attribute === '#uname' && hasPlainNames(work.cluster)) {
     for (const entry of table.values()) {
       const liked = likings.get(entry.node.id);
@@ -289,14 +293,19 @@ function bestByValue(
  * Returns the source's node scores. A group member other than the first gets the group's location scores only if it is
  * the dependent of an explicit colocation (A4.6.15).
  */
-function likingsOf(work: SchedulerWork, source: ClusterResource, via: Colocation): AllowedNodes {
+function likingsOf(
+  work: SchedulerWork,
+  source: ClusterResource,
+  via: Colocation,
+  merge: Merge,
+): AllowedNodes {
   const group = source.parent;
   const isLater =
     via.isExplicit &&
     via.dependent === source &&
     group?.variant === 'group' &&
     group.children[0] !== source;
-  if (!isLater) return source.allowed;
+  if (!isLater) return scoresSeenThrough(via, source, merge);
   const copy = copyStatusAllowedNodes(source.allowed);
   for (const location of [...(work.locationsOf.get(group) ?? [])]) {
     applyInFull(copy, location, source);

@@ -22,6 +22,7 @@ import { withColocationScores } from './merge.ts';
 import { addPromotionPriority, setPromotionPriority } from './promotion-priority.ts';
 import { setPromotedRoles } from './promotion-roles.ts';
 import { highestPromotionRoleOf } from './roles.ts';
+import { requiresPromotionScore } from './unpromotable.ts';
 
 const INFINITE = 1_000_000;
 
@@ -147,8 +148,11 @@ function setInitialPriority(
 /** Sets the priority from the promotion score. In a cloned group, each member contributes its own score. */
 function readPromotionScore(instance: ClusterResource, node: ClusterNode): void {
   const { score, isDefault } = promotionScoreOf(instance, node);
-  if (isDefault) {
-    setPromotionPriority(instance, node, -1, 'no-promotion-score');
+  const isRefused = primitivesOf(instance).some(
+    (part) => requiresPromotionScore(part) && promotionScoreOf(part, node).isDefault,
+  );
+  if (isDefault || isRefused) {
+    setPromotionPriority(instance, node, isRefused ? MINUS_INFINITY : -1, 'no-promotion-score');
     return;
   }
   setPromotionPriority(instance, node, 0, 'role-choice');

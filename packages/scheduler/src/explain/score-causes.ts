@@ -22,6 +22,7 @@ import {
   unmanagedCause,
 } from './option-causes.ts';
 import { fenceLimitCause, hasFailedElsewhere } from './failures.ts';
+import { lacksRequiredScore } from '../assign/unpromotable.ts';
 import { cleanupRemedy, wholeOf } from './remedies.ts';
 import { ticketCause } from './ticket-cause.ts';
 import { unsetRuleAttributes } from './unset-attributes.ts';
@@ -185,7 +186,9 @@ function promotionScoreCause(
 
 /** Describes a missing promotion score. The agent sets a score when the instance is ready to be promoted. */
 function missingPromotionScoreCause({ resource, node }: PlacementQuestion): DecisionCause {
-  const { xmlId } = firstPrimitiveOf(resource);
+  const { xmlId } =
+    primitivesOf(resource).find((part) => lacksRequiredScore(part, node)) ??
+    firstPrimitiveOf(resource);
   const name = `master-${xmlId}`;
   if (node.attributes.has(name)) {
     return ruleCause('promotion-score-pending', '', xmlId);

@@ -40,16 +40,16 @@ function answer({ seq, cib: packed, wallMs }: ScheduleRequest): ScheduleReply {
   const now = epochMs(wallMs);
   const { graph, notes, recheckAt, summary, subjects } = schedule({ cib, now });
   const isIdle = graph.actions.length === 0;
-  const recheckInMs = recheckAt === undefined ? undefined : Math.max(0, recheckAt - now);
+  const { recheckInMs: moveMs = Infinity, ...finished } = isIdle
+    ? finishedManualMoves(cib, now)
+    : { ids: [], failed: [], recheckInMs: hasMovesUntilDone(cib) ? LOOK_AGAIN_MS : undefined };
+  const recheckInMs = Math.min(moveMs, Math.max(0, (recheckAt ?? Infinity) - now));
   return {
     seq,
     graph,
-    recheckInMs: !isIdle && hasMovesUntilDone(cib) ? LOOK_AGAIN_MS : recheckInMs,
+    recheckInMs: recheckInMs === Infinity ? undefined : recheckInMs,
     notes,
-    finishedMoves: {
-      ids: isIdle ? finishedManualMoves(cib, now) : [],
-      base: formatCibVersion(cib.version),
-    },
+    finishedMoves: { ...finished, base: formatCibVersion(cib.version) },
     decision: { atMs: wallMs, summary, subjects, actions: graph.actions.flatMap(actionText) },
   };
 }

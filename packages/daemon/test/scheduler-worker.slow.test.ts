@@ -1,4 +1,5 @@
 import { mock } from 'node:test';
+import { epochMs, nodeName } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
 import t from 'tap';
 import {
@@ -93,7 +94,7 @@ void t.test('a finished move is reported with the CIB version in which it was fo
     });
     worker.schedule(1, cib);
   });
-  t.same(reply.finishedMoves, { ids: ['cli-prefer-web'], base: '0.7.3' });
+  t.same(reply.finishedMoves, { ids: ['cli-prefer-web'], failed: [], base: '0.7.3' });
 });
 
 void t.test('the thread serializes the status that it used as input', async (t) => {
@@ -121,4 +122,17 @@ void t.test('an exception fails one calculation, which is retried with a backoff
   t.match(await ask(2, { nodes: Symbol() }), { ...failed, recheckInMs: 2000 }, 'in the transfer');
   const again = await ask(3, {});
   t.same([again.failure, again.graph.actions.length], [undefined, 6]);
+});
+
+void t.test('concurrent forecasts each get their own reply', async (t) => {
+  const worker = startSchedulerWorker(() => undefined);
+  t.teardown(worker.close);
+  const facts = { configuredNodes: 1, members: [], proofs: [], arbitrator: undefined };
+  const reports = { warnings: [], disks: [], missingFiles: [], failingQueries: [] };
+  const input = { cib: cibOf(1), now: epochMs(0), facts, detectMs: 0, ...reports };
+  const departure = { nodes: [nodeName('n1')], action: 'stop', isQuorate: true } as const;
+  t.match(await Promise.all([worker.forecast({ input }), worker.forecast({ input, departure })]), [
+    { forecast: { state: 'not-applicable' } },
+    { cost: { lost: [] } },
+  ]);
 });

@@ -38,6 +38,7 @@ export type {
   NodeStatistics,
 } from './methods/node-facts.ts';
 export type {
+  DepartureCost,
   FailoverReadiness,
   NodeReadiness,
   OverrideRecord,

@@ -23,6 +23,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'decision.query',
   'explain',
   'node.devices',
+  'node.forecast',
   'node.serving',
   'node.statistics',
   'quorum.device',

@@ -1,11 +1,9 @@
 /** Predicts for each member whether every service would keep running, or run again, if that member failed now. */
-import type { NodeName } from '@holdfast/base';
 import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
 import type { NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
 import { scheduleRecheckAt } from '@holdfast/scheduler';
-import { type Cluster, primitivesOf, readClusterStatus } from '@holdfast/status';
-import { recordedDurations } from './duration.ts';
+import { type Cluster, readClusterStatus } from '@holdfast/status';
 import { estimateOutage } from './estimate.ts';
 import { forecastFencing, unprovenFencing } from './fencing.ts';
 import {
@@ -16,9 +14,8 @@ import {
   type ReadinessInput,
 } from './model.ts';
 import { outageObstacles } from './outages.ts';
-import { preflightLookup } from './preflight.ts';
-import { forecastRecovery, type RecoveryQuestion } from './recovery.ts';
-import { isDeclaredHarmless, namesOf, runningServices } from './services.ts';
+import { forecastRecovery, recoveryQuestion, type RecoveryQuestion } from './recovery.ts';
+import { isDeclaredHarmless, namesOf } from './services.ts';
 
 type Situation = RecoveryQuestion & { readonly cluster: Cluster; readonly config: FencingConfig };
 
@@ -31,39 +28,19 @@ type NodeForecast = {
 /** The number of unproven steps that are listed for one node. */
 const UNPROVEN_MAX = 20;
 
-/**
- * Limits the scheduler runs that explain a forecast, in resources times nodes, summed over all runs. A large cluster
- * therefore gets only the obstacles that the scheduler met, and not those that it would meet next.
- */
-const TRIAL_SIZE_MAX = 20_000;
-
 /** `checkpoint` is called before every scheduler run, and may throw to abandon the forecast. */
 export function forecastFailover(
   input: ReadinessInput,
   checkpoint: () => void = () => undefined,
 ): FailoverForecast {
-  const { cib, now, facts, preflights: records = [] } = input;
+  const { cib, now, facts } = input;
   const cluster = readClusterStatus(cib, now);
-  const services = runningServices(cluster);
+  const question = recoveryQuestion(input, cluster, checkpoint);
   const recheckAtMs = scheduleRecheckAt(cluster);
   const outages = facts.configuredNodes < 2 ? [] : outageObstacles(input, cluster, checkpoint);
-  if (services.size + outages.length === 0 || facts.configuredNodes < 2)
+  if (question.services.size + outages.length === 0 || facts.configuredNodes < 2)
     return { state: 'not-applicable', nodes: [], causes: [], recheckAtMs };
-  const config = readFencingConfig(cib.configuration);
-  const durations = recordedDurations(cib, records);
-  const preflights = preflightLookup(cluster, records);
-  const size = cluster.resources.flatMap(primitivesOf).length * cluster.nodes.length;
-  const trialsMax = Math.floor(TRIAL_SIZE_MAX / size / facts.members.length);
-  const situation = {
-    input,
-    cluster,
-    config,
-    services,
-    durations,
-    preflights,
-    trialsMax,
-    checkpoint,
-  };
+  const situation = { ...question, cluster, config: readFencingConfig(cib.configuration) };
   const forecasts = facts.members.map((member) =>
     withOutages(forecastNode(situation, member), outages),
   );
@@ -97,13 +74,17 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
   const absences = absenceObstacles(cluster);
   if (input.facts.members.length === 1) return notReady(absences);
   if (!member.keepsQuorum && cluster.options.quorumPolicy !== 'ignore')
-    return notReady([quorumObstacle(situation, node), ...absences]);
+    return notReady([quorumObstacle(input, node), ...absences]);
   const stranded = [...services.values()].filter(({ nodes }) =>
     nodes.every((each) => each === node),
   );
   const question = { ...input, cluster, config, target: member };
   const fencing = forecastFencing(question, 'hang');
-  const recovery = forecastRecovery(situation, member);
+  const recovery = forecastRecovery(situation, {
+    nodes: [node],
+    action: 'fence',
+    isQuorate: member.keepsQuorum,
+  });
   const obstacles = [
     ...absences.filter(({ code }) => code === 'node-unclean'),
     ...(fencing.ok ? [] : fencing.fault),
@@ -163,7 +144,7 @@ function unprovenSteps(forecasts: readonly NodeForecast[]): readonly ForecastCau
   );
 }
 
-function absenceObstacles({ nodes }: Cluster): readonly Obstacle[] {
+export function absenceObstacles({ nodes }: Cluster): readonly Obstacle[] {
   return nodes
     .filter(({ kind, isOnline, isUnclean }) => kind === 'member' && (!isOnline || isUnclean))
     .map(({ name, isUnclean }) =>
@@ -183,7 +164,7 @@ function absenceObstacles({ nodes }: Cluster): readonly Obstacle[] {
     );
 }
 
-function quorumObstacle({ input: { facts } }: Situation, node: NodeName): Obstacle {
+export function quorumObstacle({ facts }: ReadinessInput, node: string): Obstacle {
   const fix = 'see crm explain quorum';
   if (facts.arbitrator?.isCounted === false) {
     const text = 'the remaining nodes would have no quorum without the vote of the arbitrator';

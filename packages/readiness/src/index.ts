@@ -7,6 +7,7 @@ export {
   type ReadinessInput,
   isSameForecastCause,
 } from './model.ts';
+export { type Departure, forecastDeparture } from './departure.ts';
 export { forecastFailover } from './forecast.ts';
 export { suspendedForecast } from './suspended.ts';
 export {

@@ -18,8 +18,8 @@ export type LostService = {
   readonly input: ReadinessInput;
   readonly outcome: NodeLossOutcome;
   readonly service: Service;
-  /** The node that fails. */
-  readonly node: NodeName;
+  /** The nodes that fail or leave. */
+  readonly nodes: readonly NodeName[];
 };
 
 /** The number of other nodes whose obstacles are explained. Removing those of one node is enough. */
@@ -36,9 +36,11 @@ export function placementObstacles(lost: LostService): readonly Obstacle[] {
 }
 
 /** Returns the nodes to explain. Nodes on which the resource is not meant to run count only if there are no others. */
-function candidatesFor({ outcome, service, node }: LostService): readonly ClusterNode[] {
+function candidatesFor({ outcome, service, nodes }: LostService): readonly ClusterNode[] {
   const { cluster } = outcome;
-  const others = cluster.nodes.filter(({ name, kind }) => name !== node && kind === 'member');
+  const others = cluster.nodes.filter(
+    ({ name, kind }) => !nodes.includes(name) && kind === 'member',
+  );
   const intended = others.filter(
     ({ name }) =>
       !outcome.barriers(placedId(service), name).some((cause) => isByDesign(cluster.cib, cause)),
@@ -68,20 +70,25 @@ function locationOf({ configuration }: Cib, id: string): LocationConstraint | un
 }
 
 function obstaclesOn(lost: LostService, candidate: ClusterNode): readonly Obstacle[] {
-  const { input, outcome, service, node } = lost;
+  const { input, outcome, service, nodes } = lost;
   const { resource, task } = service;
   const missing = missingAgent(outcome.cluster, resource, candidate);
   if (missing !== undefined) return [missing];
   const top = topAncestorOf(resource);
   const causes = outcome
     .obstacles(placedId(service), candidate.name, task)
-    .filter((cause) => cause.isLink !== true && !isLossItself(cause, node));
+    .filter((cause) => cause.isLink !== true && !nodes.some((node) => isLossItself(cause, node)));
   return causes.flatMap((cause) => {
     const { statement } = cause;
     if (statement.kind !== 'no-promotion-score' && statement.kind !== 'promotion-score')
       return obstacleOf(outcome.cluster, cause, { id: top.id, candidate: candidate.name });
-    const promotion = { resource: statement.resource, from: node, to: candidate.name };
-    const warnings = warningsExplaining(input.warnings, promotion);
+    const warnings = nodes.flatMap((from) =>
+      warningsExplaining(input.warnings, {
+        resource: statement.resource,
+        from,
+        to: candidate.name,
+      }),
+    );
     return warnings.length > 0 ? warnings : notPromotable(statement.resource, candidate.name);
   });
 }

@@ -1,16 +1,16 @@
-/** Predicts the recovery that follows the successful fencing of a member. */
+/** Predicts the recovery that follows the successful fencing or the planned departure of members. */
 import type { NodeName } from '@holdfast/base';
 import { untiedVolumeUsers } from '@holdfast/cib';
 import type { NodeReadiness } from '@holdfast/ipc';
-import type { MemberLossFacts } from '@holdfast/node';
-import { type NodeLossOutcome, simulateNodeLoss } from '@holdfast/scheduler';
-import { topAncestorOf } from '@holdfast/status';
-import { type ActionDurations, criticalPathMs } from './duration.ts';
+import { type NodeLoss, type NodeLossOutcome, simulateNodeLoss } from '@holdfast/scheduler';
+import { type Cluster, primitivesOf, topAncestorOf } from '@holdfast/status';
+import { type ActionDurations, criticalPathMs, recordedDurations } from './duration.ts';
 import { missingFileObstacles } from './missing-files.ts';
 import type { Obstacle, ReadinessInput } from './model.ts';
 import { placementObstacles } from './placement.ts';
 import {
   type PreflightLookup,
+  preflightLookup,
   preflightObstacles,
   unprovenStart,
   unrepairedStart,
@@ -34,8 +34,35 @@ export type RecoveryQuestion = {
   readonly checkpoint: () => void;
 };
 
+/**
+ * Limits the scheduler runs that explain a forecast, in resources times nodes, summed over all runs. A large cluster
+ * therefore gets only the obstacles that the scheduler met, and not those that it would meet next.
+ */
+const TRIAL_SIZE_MAX = 20_000;
+
+export function recoveryQuestion(
+  input: ReadinessInput,
+  cluster: Cluster,
+  checkpoint: () => void,
+): RecoveryQuestion {
+  const { cib, facts, preflights = [] } = input;
+  const size = cluster.resources.flatMap(primitivesOf).length * cluster.nodes.length;
+  return {
+    input,
+    services: runningServices(cluster),
+    durations: recordedDurations(cib, preflights),
+    preflights: preflightLookup(cluster, preflights),
+    trialsMax: Math.floor(TRIAL_SIZE_MAX / size / facts.members.length),
+    checkpoint,
+  };
+}
+
 /** The number of lost resources for which causes are sought. Each costs several scheduler runs. */
 const EXPLAINED_MAX = 5;
+
+type Loss = Pick<NodeLoss, 'action' | 'isQuorate'> & {
+  readonly nodes: readonly [NodeName, ...NodeName[]];
+};
 
 type Recovery = Pick<NodeReadiness, 'moves' | 'lost'> & {
   readonly obstacles: readonly Obstacle[];
@@ -43,11 +70,11 @@ type Recovery = Pick<NodeReadiness, 'moves' | 'lost'> & {
   readonly startMs: number;
 };
 
-export function forecastRecovery(situation: RecoveryQuestion, member: MemberLossFacts): Recovery {
+export function forecastRecovery(situation: RecoveryQuestion, loss: Loss): Recovery {
   const { input, services, durations, trialsMax, checkpoint } = situation;
   const { cib, now } = input;
-  const { name: node, keepsQuorum: isQuorate } = member;
-  const outcome = simulateNodeLoss({ cib, now, node, isQuorate, trialsMax, checkpoint });
+  const isLeaving = (node: NodeName): boolean => loss.nodes.includes(node);
+  const outcome = simulateNodeLoss({ cib, now, ...loss, trialsMax, checkpoint });
   const after = runningServices(outcome.cluster);
   const atOnce = runningServices(outcome.beforeRecheck);
   const lost = [...services].flatMap(([key, service]) => {
@@ -55,21 +82,26 @@ export function forecastRecovery(situation: RecoveryQuestion, member: MemberLoss
     if (rest === undefined || !atOnce.has(key)) return [service];
     // An instance that has failed or is not monitored is still listed as active, but may not be serving.
     const isDoubtful = rest.resource.isFailed || !rest.isMonitored;
-    return isDoubtful && service.nodes.includes(node) ? [service] : [];
+    return isDoubtful && loss.action === 'fence' && service.nodes.some(isLeaving) ? [service] : [];
   });
   const moves = [...after].flatMap(([key, { resource, task, nodes }]) =>
     nodes
       .filter((to) => services.get(key)?.nodes.includes(to) === false)
-      .map((to) => ({ resource, task, from: node, to })),
+      .map((to) => ({
+        resource,
+        task,
+        from: services.get(key)?.nodes.find(isLeaving) ?? loss.nodes[0],
+        to,
+      })),
   );
   return {
     moves: moves.map(({ resource, to, task }) => ({ resource: resource.xmlId, to, task })),
     lost: namesOf(lost),
     obstacles: [
-      ...explainLost(input, outcome, { lost, node }),
+      ...explainLost(input, outcome, { lost, nodes: loss.nodes }),
       ...moves.flatMap((move) => moveObstacles(situation, move)),
       ...volumeObstacles(input, moves),
-      ...cloneObstacles(situation, node),
+      ...loss.nodes.flatMap((node) => cloneObstacles(situation, node)),
     ],
     unproven: moves.flatMap((move) => unprovenStart(situation.preflights, move) ?? []),
     startMs: outcome.transitions.reduce((sum, each) => sum + criticalPathMs(each, durations), 0),
@@ -80,13 +112,13 @@ export function forecastRecovery(situation: RecoveryQuestion, member: MemberLoss
 function explainLost(
   input: ReadinessInput,
   outcome: NodeLossOutcome,
-  { lost, node }: { readonly lost: readonly Service[]; readonly node: NodeName },
+  { lost, nodes }: { readonly lost: readonly Service[]; readonly nodes: readonly NodeName[] },
 ): readonly Obstacle[] {
   const firsts = new Map(lost.toReversed().map((each) => [topAncestorOf(each.resource), each]));
   const found = [...firsts.values()]
     .toReversed()
     .slice(0, EXPLAINED_MAX)
-    .flatMap((service) => placementObstacles({ input, outcome, service, node }));
+    .flatMap((service) => placementObstacles({ input, outcome, service, nodes }));
   // A resource that depends on another lost resource has only a derived cause.
   const specific = found.filter(({ code }) => code !== 'placement');
   return specific.length > 0 ? specific : found;

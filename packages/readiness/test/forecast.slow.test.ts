@@ -133,7 +133,10 @@ void t.test('monitors that are being cancelled do not keep the simulation going'
   const { configuration } = settledCluster(['a', 'b'], [...lines.slice(0, 1), dummy('web')]).cib;
   const loss = { now: input.now, isQuorate: true, trialsMax: 0, checkpoint: () => undefined };
   const cib = { ...input.cib, configuration };
-  t.same(simulateNodeLoss({ ...loss, cib, node: nodeName('b') }).transitions, []);
+  t.same(
+    simulateNodeLoss({ ...loss, cib, nodes: [nodeName('b')], action: 'fence' }).transitions,
+    [],
+  );
   t.end();
 });
 

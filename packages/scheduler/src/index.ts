@@ -7,7 +7,7 @@ export { afterFixText, explainedFailureText } from './explain/failures.ts';
 export type { ExplanationLine, LineContent, NodeRejection } from './explain/line.ts';
 export type { CauseStatement } from './explain/statement.ts';
 export { explainLines, explainText } from './explain/text.ts';
-export { finishedManualMoves, hasMovesUntilDone } from './finished-moves.ts';
+export { finishedManualMoves, hasMovesUntilDone, unfulfilledMoves } from './finished-moves.ts';
 export { recheckAt as scheduleRecheckAt } from './output/recheck.ts';
 export { schedule, type Schedule } from './schedule.ts';
 export { scheduleTimeOf, simulate } from './simulate.ts';
@@ -18,5 +18,10 @@ export {
   parseWhatIfOperationResult,
 } from './virtual/inject.ts';
 export { whatIfDocument } from './virtual/document.ts';
-export { type NodeLossOutcome, simulateNodeLoss } from './virtual/node-loss.ts';
+export {
+  type NodeLoss,
+  type NodeLossOutcome,
+  simulateNodeLoss,
+  simulateSettling,
+} from './virtual/node-loss.ts';
 export { simulateWhatIf, type WhatIfResult } from './virtual/whatif.ts';

@@ -1,8 +1,20 @@
 /** Tests when the constraint of an "until done" move can be removed. */
-import { epochMs } from '@holdfast/base';
+import { assert, epochMs } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
+import { schedule } from '@holdfast/scheduler';
 import t from 'tap';
 import { finishedManualMoves } from '#src/finished-moves.js';
+import {
+  group,
+  meta,
+  type NodeShape,
+  NOW_SECONDS,
+  primitive,
+  read,
+  RUNS,
+  type Shape,
+  STOPPED,
+} from './support/cluster.ts';
 
 const NOW = epochMs(Date.UTC(2026, 10, 25));
 
@@ -28,7 +40,7 @@ function finished(more: {
 </configuration><status>${state(1, 'node1')}${state(2, 'node2')}</status></cib>`;
   const read = readCib(xml);
   if (!read.ok) throw new Error(JSON.stringify(read.fault));
-  return finishedManualMoves(read.value.cib, NOW);
+  return finishedManualMoves(read.value.cib, NOW).ids;
 }
 
 const MOVE = (note: string): string =>
@@ -39,11 +51,6 @@ void t.test(
   'the constraint is removed once the resource runs on the target and would stay without it',
   (t) => {
     t.same(finished({ on: 'node2', stickiness: 100, move: UNTIL_DONE }), ['cli-prefer-web']);
-    t.same(
-      finished({ on: 'node1', stickiness: 100, move: UNTIL_DONE }),
-      [],
-      'the resource has not moved yet',
-    );
     t.same(
       finished({ on: 'node2', stickiness: 0, move: UNTIL_DONE }),
       [],
@@ -62,3 +69,68 @@ void t.test(
     t.end();
   },
 );
+
+const BAN = UNTIL_DONE.replace('cli-prefer-web', 'cli-ban-web-on-node1').replace(
+  'node="node2" score="',
+  'node="node1" score="-',
+);
+const online = (has: NonNullable<NodeShape['has']>, transient = {}): NodeShape => ({
+  is: 'online',
+  has,
+  transient,
+});
+const broken = (id: string, others = {}): NodeShape =>
+  online({ ...others, [id]: ['!start 1', 'stop 0'] }, { [`fail-count-${id}#start_0`]: 'INFINITY' });
+
+function outcome(
+  node1: NodeShape,
+  node2: NodeShape,
+  more: Partial<Shape> = {},
+  seconds = NOW_SECONDS,
+): string {
+  const cib = read({
+    resources: primitive('web'),
+    constraints: UNTIL_DONE,
+    nodes: { node1, node2 },
+    ...more,
+  });
+  const now = epochMs(seconds * 1000);
+  assert(schedule({ cib, now }).graph.actions.length === 0, 'the cluster is idle');
+  const { ids, failed, recheckInMs } = finishedManualMoves(cib, now);
+  if (ids.length > 0) return failed.length > 0 ? 'failed' : 'done';
+  return recheckInMs === undefined ? 'kept' : 'rechecked';
+}
+
+void t.test('a failed or impossible move ends', (t) => {
+  const [active, idle] = [online({ web: RUNS }), online({ web: STOPPED })];
+  t.equal(outcome(active, broken('web')), 'failed');
+  t.equal(outcome(active, { is: 'left' }), 'failed');
+  t.equal(outcome(active, { ...idle, attributes: { standby: 'on' } }), 'failed');
+  t.equal(outcome(active, idle, { properties: { 'maintenance-mode': 'true' } }), 'failed');
+  t.equal(outcome(idle, idle, { defaults: { 'target-role': 'Stopped' } }), 'kept');
+  t.equal(outcome(active, broken('web'), { constraints: MOVE('') }), 'kept');
+  t.end();
+});
+
+void t.test('a ban that keeps a service down ends', (t) => {
+  t.equal(outcome(online({ web: STOPPED }), broken('web'), { constraints: BAN }), 'failed');
+  const grouped = { constraints: BAN, resources: group('web', ['ip', 'app']) };
+  t.equal(
+    outcome(online({ ip: STOPPED, app: STOPPED }), broken('app', { ip: RUNS }), grouped),
+    'failed',
+  );
+  t.end();
+});
+
+void t.test('the move of a promotable clone is judged by its promoted instance', (t) => {
+  const resources = `<clone id="web">${meta('web', { promotable: 'true' })}${primitive('db')}</clone>`;
+  const primary = online({ db: ['promote 0'] }, { 'master-db': '1000' });
+  const [replica, stopped] = [online({ db: RUNS }), online({ db: ['stop 0'] })];
+  t.equal(outcome(primary, replica, { resources }), 'failed');
+  t.equal(outcome(replica, replica, { resources }), 'kept');
+  t.equal(outcome(replica, primary, { resources }), 'done');
+  const banned = { resources, constraints: BAN };
+  t.equal(outcome(stopped, replica, banned, NOW_SECONDS - 90), 'rechecked');
+  t.equal(outcome(stopped, replica, banned), 'failed');
+  t.end();
+});

@@ -86,6 +86,7 @@ export const LOG_EVENTS = {
     versions: 'A configuration could not be added to the history.',
     attributes: 'Transient node attributes could not be saved for the next start.',
     'move-done': 'The constraint of a completed move was removed.',
+    'move-failed': 'The constraint of a failed or impossible `--until-done` move was removed.',
   },
   scheduler: {
     schedule: 'The scheduler is running.',

@@ -48,7 +48,7 @@ import { apiNodeDevices, apiNodeServing } from './status/node-facts.ts';
 import { apiNodeStatistics } from './status/node-statistics.ts';
 import { examineMembers } from '../members/preflight.ts';
 import { recordTransientOverride } from '../readiness/transient-overrides.ts';
-import { apiReadiness } from './status/readiness.ts';
+import { apiDepartureCost, apiReadiness } from './status/readiness.ts';
 import { REHEARSAL_ANSWERS } from './rehearsal.ts';
 import { apiDecision } from './decisions.ts';
 import { verifyChange } from './configuration/check-changes.ts';
@@ -202,6 +202,7 @@ const ANSWERS: Answers = {
   'cluster.status': async (parts) =>
     ok(await visibleClusterStatus(parts, await clusterStatus(parts))),
   'cluster.readiness': async (parts, { waitMs }) => ok(await apiReadiness(parts, waitMs)),
+  'node.forecast': apiDepartureCost,
   'cluster.stop': async ({ world }, { shutdown }) => {
     const left = outcome(await world.request({ kind: 'stop', shutdown }));
     const record = world.parts.node.controller.clusterShutdown?.record;

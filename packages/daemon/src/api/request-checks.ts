@@ -6,7 +6,7 @@
 import { attributeChangeFor } from '@holdfast/attributes';
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type { MethodName, RpcFault } from '@holdfast/ipc';
-import { forecastFailover } from '@holdfast/readiness';
+import { forecastDeparture, forecastFailover } from '@holdfast/readiness';
 import { type ApiAccess, apiAccessRefusal, visibleApiCib } from './access/access.ts';
 import { readApiChange, readApiReplacement, verifyApiChange } from './configuration/changes.ts';
 import {
@@ -33,6 +33,7 @@ const CHECKS = {
   nodeAttributeRefusal,
   ticketChangeRefusal,
   visibleAttributes,
+  forecastDeparture,
   forecastFailover,
 };
 

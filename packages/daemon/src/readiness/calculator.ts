@@ -6,7 +6,10 @@
  * run would be a noticeable delay, so it uses a temporary thread, which also returns the memory afterward.
  */
 import { everyResource } from '@holdfast/cib';
+import type { DepartureCost } from '@holdfast/ipc';
 import { type FailoverForecast, type ReadinessInput, suspendedForecast } from '@holdfast/readiness';
+import type { RequestChecker } from '../api/request-checks.ts';
+import type { ForecastQuestion } from '../scheduler/forecasts.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import { ToolWorker } from '../tools/worker.ts';
 
@@ -22,10 +25,24 @@ export function forecastCalculator(scheduler: SchedulerWorker): ForecastCalculat
   return (input) => {
     const suspended = suspendedForecast(input);
     if (suspended !== undefined) return Promise.resolve(suspended);
-    const { resources, nodes } = input.cib.configuration;
-    const size = [...everyResource(resources)].length * nodes.length;
-    return size <= SMALL_CLUSTER_MAX
-      ? scheduler.forecast(input)
+    return isSmall(input)
+      ? scheduler.forecast({ input }).then(({ forecast }) => forecast)
       : temporary.check('forecastFailover', input);
   };
+}
+
+/** A command is waiting for the result, so a forecast that gives way to a real decision is repeated with `check`. */
+export async function calculateDepartureCost(
+  scheduler: SchedulerWorker,
+  check: RequestChecker,
+  { input, departure }: Required<ForecastQuestion>,
+): Promise<DepartureCost> {
+  const isShared = (input.suspensions ?? []).length === 0 && isSmall(input);
+  const reply = isShared ? await scheduler.forecast({ input, departure }) : undefined;
+  return reply?.cost ?? check('forecastDeparture', input, departure);
+}
+
+function isSmall({ cib: { configuration } }: ReadinessInput): boolean {
+  const { resources, nodes } = configuration;
+  return [...everyResource(resources)].length * nodes.length <= SMALL_CLUSTER_MAX;
 }

@@ -1,29 +1,41 @@
 /** Failover forecasts in the scheduler thread, which give way to real requests through a flag in shared memory. */
 import type { Worker } from 'node:worker_threads';
 import { errorStack } from '@holdfast/base';
-import { type FailoverForecast, forecastFailover, type ReadinessInput } from '@holdfast/readiness';
+import type { DepartureCost } from '@holdfast/ipc';
+import {
+  type Departure,
+  type FailoverForecast,
+  forecastDeparture,
+  forecastFailover,
+  type ReadinessInput,
+} from '@holdfast/readiness';
 
-export type ForecastRequest = { readonly input: ReadinessInput; readonly interrupted: Int32Array };
+/** With `departure`, the reply has `cost` instead of `forecast`. */
+export type ForecastQuestion = { readonly input: ReadinessInput; readonly departure?: Departure };
 
-/** `forecast` is undefined if the calculation was interrupted or has failed with `error`. */
+export type ForecastRequest = ForecastQuestion & { readonly interrupted: Int32Array };
+
+/** There is no result if the calculation was interrupted or has failed with `error`. */
 export type ForecastReply = {
   readonly forecast: FailoverForecast | undefined;
+  readonly cost?: DepartureCost;
   readonly error?: string;
 };
 
-/** The main thread's side. */
+/** The main thread's side. The thread responds in the order of the requests. */
 export class SchedulerForecasts {
   readonly #interrupted = new Int32Array(new SharedArrayBuffer(4));
-  #onReply: ((reply: ForecastReply) => void) | undefined;
+  readonly #waiting: ((reply: ForecastReply) => void)[] = [];
 
-  async run(worker: Worker, input: ReadinessInput): Promise<FailoverForecast | undefined> {
-    Atomics.store(this.#interrupted, 0, 0);
-    const { forecast, error } = await new Promise<ForecastReply>((resolve) => {
-      this.#onReply = resolve;
-      worker.postMessage({ input, interrupted: this.#interrupted } satisfies ForecastRequest);
+  async run(worker: Worker, question: ForecastQuestion): Promise<ForecastReply> {
+    // An earlier forecast may not have noticed its interruption yet.
+    if (this.#waiting.length === 0) Atomics.store(this.#interrupted, 0, 0);
+    const reply = await new Promise<ForecastReply>((resolve) => {
+      worker.postMessage({ ...question, interrupted: this.#interrupted } satisfies ForecastRequest);
+      this.#waiting.push(resolve);
     });
-    if (error !== undefined) throw new Error(error);
-    return forecast;
+    if (reply.error !== undefined) throw new Error(reply.error);
+    return reply;
   }
 
   interrupt(): void {
@@ -31,21 +43,30 @@ export class SchedulerForecasts {
   }
 
   onReply(reply: ForecastReply): void {
-    this.#onReply?.(reply);
-    this.#onReply = undefined;
+    this.#waiting.shift()?.(reply);
+  }
+
+  failAll(error: string): void {
+    for (const resolve of this.#waiting.splice(0)) resolve({ forecast: undefined, error });
   }
 }
 
 const INTERRUPTION = new Error('the forecast was interrupted');
 
 /** The scheduler thread's side. */
-export function answerForecastRequest({ input, interrupted }: ForecastRequest): ForecastReply {
+export function answerForecastRequest({
+  input,
+  departure,
+  interrupted,
+}: ForecastRequest): ForecastReply {
   const checkpoint = (): void => {
     if (Atomics.load(interrupted, 0) === 1) throw INTERRUPTION;
   };
   try {
     checkpoint();
-    return { forecast: forecastFailover(input, checkpoint) };
+    return departure === undefined
+      ? { forecast: forecastFailover(input, checkpoint) }
+      : { forecast: undefined, cost: forecastDeparture(input, departure, checkpoint) };
   } catch (cause) {
     return { forecast: undefined, ...(cause !== INTERRUPTION && { error: errorStack(cause) }) };
   }

@@ -12,10 +12,9 @@ import {
 } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import type { Cib } from '@holdfast/cib';
-import type { FailoverForecast, ReadinessInput } from '@holdfast/readiness';
 import type { TransitionGraph } from '@holdfast/transition';
 import { type PackedCib, SchedulerCibPacker } from './cib-transfer.ts';
-import { type ForecastReply, SchedulerForecasts } from './forecasts.ts';
+import { type ForecastQuestion, type ForecastReply, SchedulerForecasts } from './forecasts.ts';
 
 export type ScheduleRequest = {
   readonly seq: number;
@@ -49,9 +48,10 @@ export type ScheduledDecision = {
   readonly actions: readonly string[];
 };
 
-/** The constraints of completed `--until-done` moves. */
+/** The constraints of completed or failed `--until-done` moves. */
 export type FinishedMoves = {
   readonly ids: readonly string[];
+  readonly failed: readonly string[];
   /** The version of the configuration in which the constraints were found. */
   readonly base: string;
 };
@@ -60,8 +60,8 @@ export type SchedulerWorker = {
   readonly schedule: (seq: number, cib: Cib) => void;
   /** Returns the status last passed to `schedule`, as XML. The promise never resolves if the thread exits first. */
   readonly statusText: (seq: number) => Promise<string>;
-  /** Resolves with undefined if a call of `schedule` interrupts the forecast. Only one may run at a time. */
-  readonly forecast: (input: ReadinessInput) => Promise<FailoverForecast | undefined>;
+  /** The reply has no result if a call of `schedule` interrupts the forecast. */
+  readonly forecast: (question: ForecastQuestion) => Promise<ForecastReply>;
   readonly close: () => Promise<void>;
 };
 
@@ -163,8 +163,8 @@ class SchedulerThread implements SchedulerWorker {
       this.#worker?.postMessage({ statusOf: seq } satisfies StatusTextRequest);
     });
 
-  readonly forecast: SchedulerWorker['forecast'] = (input) =>
-    this.#forecasts.run(this.#thread(), input);
+  readonly forecast: SchedulerWorker['forecast'] = (question) =>
+    this.#forecasts.run(this.#thread(), question);
 
   readonly close = async (): Promise<void> => {
     const worker = this.#worker;
@@ -219,7 +219,7 @@ class SchedulerThread implements SchedulerWorker {
     this.#awaited = undefined;
     this.#packer = new SchedulerCibPacker();
     this.#texts.clear();
-    this.#forecasts.onReply({ forecast: undefined, error: `the scheduler ${failure.summary}` });
+    this.#forecasts.failAll(`the scheduler ${failure.summary}`);
     if (seq !== undefined) this.#onReply(undecided(seq, failure));
   }
 }
@@ -271,7 +271,7 @@ function undecided(seq: number, { summary, entry, retryMs }: Failure): ScheduleR
     recheckInMs: retryMs,
     notes: [entry],
     failure: summary,
-    finishedMoves: { ids: [], base: '' },
+    finishedMoves: { ids: [], failed: [], base: '' },
     decision: { atMs: 0, summary: [], subjects: [], actions: [] },
   };
 }

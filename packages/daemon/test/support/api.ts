@@ -12,6 +12,8 @@ import { ConfFile } from '#src/config/conf-file.js';
 import { NodeDriver } from '#src/node/driver.js';
 import { checkInline } from '#src/api/request-checks.js';
 import { WebService } from '#src/web/service.js';
+import { answerForecastRequest } from '#src/scheduler/forecasts.js';
+import { PAIR_CONF } from './pair-conf.ts';
 
 type Parts = ConstructorParameters<typeof NodeDriver>[0];
 
@@ -26,12 +28,25 @@ class TestDriver extends NodeDriver {
   readonly #node: DrivenNode;
 
   constructor(node: DrivenNode) {
-    const running = { value: { quorum: {}, nodes: [] } };
+    const running = { value: { totem: PAIR_CONF.totem, quorum: {}, nodes: [] } };
     const configured = { value: { self: { name: node.machine.power.self } } };
     const confFile = Object.create(ConfFile.prototype, { running, configured }) as ConfFile;
     const log: Partial<Parts['log']> = { write: () => undefined };
     const disk: Partial<Parts['disk']> = { directory: '/nonexistent' };
-    const parts = { root: '/', disk, node: node.machine, guard: undefined, confFile, log };
+    const interrupted = new Int32Array(1);
+    const scheduler: Partial<Parts['scheduler']> = {
+      forecast: (question) =>
+        Promise.resolve(answerForecastRequest(structuredClone({ ...question, interrupted }))),
+    };
+    const parts = {
+      root: '/',
+      disk,
+      node: node.machine,
+      guard: undefined,
+      confFile,
+      log,
+      scheduler,
+    };
     super(parts as Parts);
     this.#node = node;
   }

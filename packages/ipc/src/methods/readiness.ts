@@ -1,4 +1,4 @@
-/** The method that reports whether the cluster could fail over now. */
+/** The methods that report whether the cluster could fail over now, and what the departure of nodes would cost. */
 import {
   count,
   flag,
@@ -11,6 +11,7 @@ import {
   text,
   texts,
   type ValueOf,
+  word,
 } from '../schema-parts.ts';
 
 const readinessCause = record({
@@ -111,7 +112,27 @@ const failoverReadiness = record({
 
 export type FailoverReadiness = ValueOf<typeof failoverReadiness>;
 
+const departureCost = record({
+  /** True if the remaining members would lose quorum. */
+  losesQuorum: flag,
+  /** The primitives that would be left without a running or a promoted instance. */
+  lost: texts,
+  /** The reasons for these losses, and the reasons to expect that a takeover would fail. */
+  causes: list(record({ code: text, subject: text, text, fix: orNull(text) })),
+});
+
+export type DepartureCost = ValueOf<typeof departureCost>;
+
 export const READINESS_METHODS = {
+  /** Predicts the cost of putting nodes in standby, stopping them or fencing them. Only members are considered. */
+  'node.forecast': {
+    params: record({
+      /** Default: the local node. */
+      nodes: optional(list(word)),
+      action: oneOf('standby', 'stop', 'fence'),
+    }),
+    result: departureCost,
+  },
   /** Returns the failover readiness. After a change, waits up to `waitMs` (default: 1000) for a new calculation. */
   'cluster.readiness': {
     params: record({ waitMs: optional(integer(1, 1000)) }),

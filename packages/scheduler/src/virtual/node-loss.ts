@@ -1,4 +1,4 @@
-/** Simulates the loss of a node until the cluster has settled, on the assumption that every action succeeds. */
+/** Simulates the loss of nodes until the cluster has settled, on the assumption that every action succeeds. */
 import { assert, type EpochMs, type NodeName } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { Cluster } from '@holdfast/status';
@@ -24,7 +24,9 @@ import { statusAfterTransition } from './status-after-transition.ts';
 export type NodeLoss = {
   readonly cib: Cib;
   readonly now: EpochMs;
-  readonly node: NodeName;
+  readonly nodes: readonly NodeName[];
+  /** A node that fails is fenced. With `standby` and `stop`, it stops its resources itself. */
+  readonly action: 'fence' | 'standby' | 'stop';
   /** Whether the remaining nodes have quorum. */
   readonly isQuorate: boolean;
   /** The number of additional scheduler runs that may be spent on finding obstacles that others conceal. */
@@ -59,7 +61,7 @@ const TRANSITIONS_MAX = 4;
 export function simulateNodeLoss(loss: NodeLoss): NodeLossOutcome {
   const { now, checkpoint } = loss;
   const transitions: TransitionGraph[] = [];
-  let cib = withLostNode(loss);
+  let cib = loss.action === 'fence' ? withLostNodes(loss) : withLeavingNodes(loss);
   let beforeRecheck: Cluster | undefined;
   for (;;) {
     checkpoint();
@@ -67,25 +69,68 @@ export function simulateNodeLoss(loss: NodeLoss): NodeLossOutcome {
     const { graph } = transitionGraphOf(calculation.work, calculation.graph);
     const { cluster } = calculation;
     if (transitions.at(-1)?.actions.some(isPowerOffAction) === false) beforeRecheck ??= cluster;
-    // A simulated cancellation leaves the monitor in the history, so it would be scheduled again forever.
-    const isSettled = graph.actions.every(({ kind }) => kind === 'pseudo' || kind === 'cancel');
-    if (isSettled || transitions.length === TRANSITIONS_MAX) {
+    // A simulated cancellation leaves the monitor in the history, and a simulated shutdown leaves the node a member,
+    // so both would be scheduled again forever.
+    const isSettled = graph.actions.every(({ kind }) =>
+      ['pseudo', 'cancel', 'shutdown'].includes(kind),
+    );
+    if (isSettled || transitions.length >= TRANSITIONS_MAX) {
+      // A node that stops cleanly votes until its resources have moved.
+      if (cib.quorate && !loss.isQuorate) {
+        cib = { ...cib, quorate: false };
+        continue;
+      }
       beforeRecheck ??= cluster;
       return { transitions, beforeRecheck, cluster, ...explainOutcome(cib, loss) };
     }
     transitions.push(graph);
     ({ cib } = statusAfterTransition(cib, calculation, executionOrder(calculation)));
+    if (cluster.options.isShutdownLock) cib = withShutdownLocks(cib, graph);
   }
 }
 
-function withLostNode({ cib, now, node, isQuorate }: NodeLoss): Cib {
-  const injected = applyWhatIfInjections(cib, [{ kind: 'node', node, to: 'fail' }], now);
+/** Returns the state in which the cluster settles if it loses no node. */
+export function simulateSettling(cib: Cib, now: EpochMs): Cluster {
+  const limits = { trialsMax: 0, checkpoint: () => undefined };
+  return simulateNodeLoss({ cib, now, nodes: [], action: 'standby', isQuorate: true, ...limits })
+    .cluster;
+}
+
+function withLeavingNodes({ cib, now, nodes: leaving, action }: NodeLoss): Cib {
+  const request =
+    action === 'stop' ? { shutdown: String(Math.floor(now / 1000)) } : { standby: 'on' };
+  const nodes = cib.status.nodes.map((each) =>
+    leaving.includes(each.name)
+      ? { ...each, transientAttributes: { ...each.transientAttributes, ...request } }
+      : each,
+  );
+  return { ...cib, status: { ...cib.status, nodes } };
+}
+
+function withShutdownLocks(cib: Cib, { actions }: TransitionGraph): Cib {
+  const locks = new Map<string, number>();
+  for (const each of actions)
+    if (each.kind === 'resource' && each.shutdownLock !== undefined)
+      locks.set(`${each.resource} ${each.node}`, each.shutdownLock);
+  const nodes = cib.status.nodes.map((node) => ({
+    ...node,
+    history: node.history.map((each) => {
+      const shutdownLock = locks.get(`${each.resource} ${node.name}`);
+      return shutdownLock === undefined ? each : { ...each, shutdownLock };
+    }),
+  }));
+  return { ...cib, status: { ...cib.status, nodes } };
+}
+
+function withLostNodes({ cib, now, nodes: lost, isQuorate }: NodeLoss): Cib {
+  const failures = lost.map((node) => ({ kind: 'node', node, to: 'fail' }) as const);
+  const injected = applyWhatIfInjections(cib, failures, now);
   assert(injected.ok, 'the lost node is a node of the cluster');
   const { attributes, status } = injected.value.cib;
-  const dc = status.nodes.find((each) => each.name !== node && each.inCluster === true);
+  const dc = status.nodes.find((each) => each.inCluster === true);
   // The cluster removes the transient attributes of a lost node, including its promotion scores.
   const nodes = status.nodes.map((each) =>
-    each.name === node ? { ...each, transientAttributes: {} } : each,
+    lost.includes(each.name) ? { ...each, transientAttributes: {} } : each,
   );
   return {
     ...injected.value.cib,

@@ -145,6 +145,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'attribute.update',
   'ticket.change',
   'resource.log',
+  'node.forecast',
   'cluster.readiness',
   'cluster.status',
   'cluster.stopping',

@@ -1,6 +1,17 @@
-/** The socket method for failover readiness. */
+/** The socket methods for failover readiness. */
+import { fail, instant, ok, type Result } from '@holdfast/base';
 import { silentMembers } from '@holdfast/crm-status';
-import type { FailoverReadiness, UnprovenStep } from '@holdfast/ipc';
+import type {
+  DepartureCost,
+  FailoverReadiness,
+  Methods,
+  RpcFault,
+  UnprovenStep,
+} from '@holdfast/ipc';
+import { calculateDepartureCost } from '../../readiness/calculator.ts';
+import { readDeparture } from '../../readiness/departure.ts';
+import { readReadinessInput } from '../../readiness/input.ts';
+import type { RequestChecker } from '../request-checks.ts';
 import { type DiagnosticsParts, readableObjects } from '../diagnostics.ts';
 
 const HIDDEN = 'the details require read access to the whole configuration';
@@ -11,9 +22,7 @@ export async function apiReadiness(
   waitMs: number | undefined,
 ): Promise<FailoverReadiness> {
   const readiness = await unlessSilent(parts, await parts.world.readiness.current(waitMs));
-  if (parts.access.kind !== 'rules') return readiness;
-  const isReadable = await readableObjects(parts, ['configuration']);
-  if (isReadable(undefined)) return readiness;
+  if (await maySeeDetails(parts)) return readiness;
   return {
     ...readiness,
     nodes: readiness.nodes.map((each) => ({ ...each, moves: [], lost: [] })),
@@ -22,6 +31,33 @@ export async function apiReadiness(
     overrides: [],
     ...(readiness.rehearsal && { rehearsal: { ...readiness.rehearsal, text: HIDDEN } }),
   };
+}
+
+export async function apiDepartureCost(
+  parts: DiagnosticsParts & { readonly checkInThread: RequestChecker },
+  params: Methods['node.forecast']['params'],
+): Promise<Result<DepartureCost, RpcFault>> {
+  const { node, confFile, scheduler } = parts.world.parts;
+  const reading = readReadinessInput(node, confFile.running);
+  if (reading === undefined)
+    return fail({ code: 'not-ready', message: 'the members have not agreed on a membership yet' });
+  const departure = readDeparture(node, params, instant(parts.world.now()));
+  const cost = await calculateDepartureCost(scheduler, parts.checkInThread, {
+    input: reading.input,
+    departure,
+  });
+  if (await maySeeDetails(parts)) return ok(cost);
+  const isReadable = await readableObjects(parts, ['primitive']);
+  return ok({
+    ...cost,
+    lost: cost.lost.filter(isReadable),
+    causes: cost.causes.map(withoutDetails),
+  });
+}
+
+async function maySeeDetails(parts: DiagnosticsParts): Promise<boolean> {
+  if (parts.access.kind !== 'rules') return true;
+  return (await readableObjects(parts, ['configuration']))(undefined);
 }
 
 /** The forecast assumes that every member responds, so "ready" is out of date once one has fallen silent. */
@@ -43,6 +79,6 @@ async function unlessSilent(
   };
 }
 
-function withoutDetails<Step extends UnprovenStep>(step: Step): Step {
+function withoutDetails<Step extends Omit<UnprovenStep, 'nodes'>>(step: Step): Step {
   return { ...step, subject: '', text: `${step.code} (${HIDDEN})`, fix: null };
 }

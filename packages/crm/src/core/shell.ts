@@ -22,18 +22,20 @@ const FENCE_MS_MAX = 10 * 60_000;
  * meantime.
  */
 const STOP_MS_MAX = 24 * 60 * 60_000;
-const SLOW_METHODS: ReadonlyMap<MethodName, number> = new Map<MethodName, number>([
+const METHOD_TIMEOUTS: ReadonlyMap<MethodName, number> = new Map<MethodName, number>([
   ['fence.request', FENCE_MS_MAX],
   ['fence.drill', FENCE_MS_MAX],
   ['alert.test', FENCE_MS_MAX],
   ['resource.preflight', FENCE_MS_MAX],
   ['rehearsal.plan', FENCE_MS_MAX],
   ['cluster.stop', STOP_MS_MAX],
+  // A forecast is only advice, and must not hold up an urgent command.
+  ['node.forecast', 10_000],
 ]);
 
 /** Read-only methods. `crm -w` waits for the effects of all other methods. */
 const READING_METHODS =
-  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|readiness|preflight|log|test|read)$|^explain$|^web\./;
+  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|readiness|forecast|preflight|log|test|read)$|^explain$|^web\./;
 
 export type ShellIo = {
   readonly out: (text: string) => void;
@@ -220,7 +222,7 @@ export async function callDaemonFromShell<Name extends MethodName>(
     if (!client.ok) return client;
     shell.client = client.value;
   }
-  return shell.client.call(method, params, SLOW_METHODS.get(method) ?? ANSWER_MS_MAX);
+  return shell.client.call(method, params, METHOD_TIMEOUTS.get(method) ?? ANSWER_MS_MAX);
 }
 
 async function connectToDaemon(shell: CrmShell): Promise<Result<Client, RpcFault>> {

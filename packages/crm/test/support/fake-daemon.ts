@@ -47,6 +47,7 @@ export type FakeDaemon = {
   isDurable: boolean;
   /** If undefined, the daemon behaves like a release that does not report readiness. */
   failover?: Methods['cluster.readiness']['result'];
+  cost?: Methods['node.forecast']['result'];
   /** Whether the ring is encrypted, so that it can distribute secrets. */
   takesSecrets: boolean;
   /** Whether to behave like release 0.1.0, which does not support cleaning up only failed resources. */
@@ -248,6 +249,7 @@ function answersOf(daemon: FakeDaemon): Answers {
       daemon.failover === undefined
         ? fail({ code: 'unknown-method', message: 'there is no method cluster.readiness' })
         : ok(daemon.failover),
+    'node.forecast': () => ok(daemon.cost ?? { losesQuorum: false, lost: [], causes: [] }),
     'node.devices': () => ok({ watchdog: null, sbd: [], drbd: [] }),
     'node.statistics': () =>
       ok({ members: [], decisions: {}, lastFailover: null, replicaLags: [] }),

@@ -54,6 +54,7 @@ import {
 } from '../../core/shell.ts';
 import { NODE_STOP_MS_MAX } from './service-on-nodes.ts';
 import { revokeOnRemainingNodes, revokeOnRemovedNode } from './setup/ssh/revocation.ts';
+import { warnOfDeparture } from '../node/departure.ts';
 import { writeConfOnNodes } from '../corosync/distribute.ts';
 
 /** Empties a directory. The directory itself may be a mount point, which cannot be removed. */
@@ -84,6 +85,7 @@ export async function removeNodeFromCluster(
     ...describeNodeRemovalRisks(read.value.cib, name, hasArbitrator),
     ...(await absentNodes(shell, hosts.value, name)),
   ];
+  await warnOfDeparture(shell, { nodes: [name], action: 'stop' });
   for (const danger of dangers) printShellWarning(shell, danger);
   for (const text of newNodeRemovalWarnings(read.value.cib, name, hasArbitrator))
     printShellWarning(shell, text);

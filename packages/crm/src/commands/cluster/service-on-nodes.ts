@@ -20,6 +20,7 @@ import {
   onClusterHosts,
 } from '../../host/cluster-hosts.ts';
 import { readOwnCorosyncConf } from '../../host/corosync-file.ts';
+import { acceptsWarning, FORECAST_SHOWN, warnOfDeparture } from '../node/departure.ts';
 
 export type ServiceAction = 'start' | 'stop' | 'restart' | 'enable' | 'disable';
 type Step = Exclude<ServiceAction, 'restart'>;
@@ -40,10 +41,14 @@ export async function controlNodes(
   const found = await findClusterHosts(shell, names);
   if (!found.ok) return reportShellError(shell, found.fault);
   const hosts = found.value;
-  const perform = (step: Step) => performStep(shell, step, hosts, onThisNode);
+  const isStop = action === 'stop' || action === 'restart';
+  const nodes = hosts.map(({ name }) => name);
+  const cost = isStop ? await warnOfDeparture(shell, { nodes, action: 'stop' }) : undefined;
+  const prefix = cost === undefined ? [] : ['env', `${FORECAST_SHOWN}=1`];
+  const perform = (step: Step) => performStep(shell, step, { hosts, prefix }, onThisNode);
   if (action.endsWith('start') && !(await acceptsStartupFencing(shell, hosts)))
     return reportShellError(shell, 'nothing was changed', SHELL_EXIT_UNSAFE);
-  if (action !== 'stop' && action !== 'restart') return perform(action);
+  if (!isStop) return perform(action);
   const ready = await prepareStop(shell, hosts);
   if (ready !== SHELL_EXIT_OK) return ready;
   const stopped = await perform('stop');
@@ -63,7 +68,7 @@ async function acceptsStartupFencing(
     shell,
     'the first nodes to gain quorum will fence a node that starts later; to prevent this, set quorum.wait_for_all to 1',
   );
-  return shell.io.confirm === undefined || askConfirmation(shell, 'Continue?');
+  return acceptsWarning(shell);
 }
 
 /** Asks for confirmation, and makes sure that no node is stopped unless all of them can be reached. */
@@ -112,10 +117,13 @@ async function stopResourcesFirst(
 async function performStep(
   shell: CrmShell,
   step: Step,
-  hosts: readonly ClusterHost[],
+  { hosts, prefix }: { readonly hosts: readonly ClusterHost[]; readonly prefix: readonly string[] },
   onThisNode: LocalStep,
 ): Promise<ShellExitCode> {
-  const command = crmOnHost(['--force', '--root', shell.options.root, 'cluster', step]);
+  const command = [
+    ...prefix,
+    ...crmOnHost(['--force', '--root', shell.options.root, 'cluster', step]),
+  ];
   const local = async (): Promise<ShellExitCode> => {
     if (!hosts.some(({ isLocal }) => isLocal)) return SHELL_EXIT_OK;
     if (step !== 'stop') return onThisNode(step);

@@ -17,6 +17,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
+import { warnOfDeparture } from '../node/departure.ts';
 import type { ServiceAction } from './service-on-nodes.ts';
 import { watchStopFromShell } from './stop-progress.ts';
 
@@ -39,7 +40,7 @@ const COMMANDS: readonly ServiceCommand[] = [
   {
     action: 'stop',
     help: 'Stop all resources on this node and leave the cluster.',
-    details: `Resources are moved to other nodes first. The command reports what it is waiting for and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
+    details: `Resources are moved to other nodes first. A warning comes beforehand if the cluster would lose quorum or a service has nowhere to go. The command reports what it is waiting for and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
     runLocally: confirmAndStop,
   },
   {
@@ -93,6 +94,7 @@ async function start(shell: CrmShell): Promise<ShellExitCode> {
 }
 
 async function confirmAndStop(shell: CrmShell): Promise<ShellExitCode> {
+  await warnOfDeparture(shell, { action: 'stop' });
   if (
     shell.io.confirm !== undefined &&
     !(await askConfirmation(shell, 'Stop all resources on this node and leave the cluster?'))

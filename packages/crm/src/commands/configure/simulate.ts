@@ -23,7 +23,7 @@ async function decisionsFor(shell: CrmShell, cib: Cib): Promise<readonly string[
 }
 
 /** Returns the CIB with the current status, before and after the draft's changes. */
-async function cibsAround(
+export async function cibsAround(
   shell: CrmShell,
   { before, cib }: ConfigureDraft,
 ): Promise<Record<'now' | 'then', Cib>> {

@@ -5,13 +5,12 @@ import {
   type ShellExitCode,
   SHELL_EXIT_FAILED,
   printShellInfo,
-  askConfirmation,
   reportShellError,
   reportShellDaemonFault,
   type CrmShell,
   SHELL_EXIT_UNSAFE,
 } from '../../core/shell.ts';
-import { isDaemonGone, warnIfLocalNode, resolveNodeName } from '../node/fence.ts';
+import { confirmPowerCut, isDaemonGone, warnIfLocalNode, resolveNodeName } from '../node/fence.ts';
 
 type DrillRequest = {
   readonly node: string;
@@ -44,8 +43,7 @@ async function askDevices(shell: CrmShell, { node, device }: DrillRequest): Prom
 
 /** Power-cycles the node once with each fencing level, and waits for the node to rejoin before using the next level. */
 async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<ShellExitCode> {
-  const question = `This drill will power ${node} OFF and on again, and its resources will be recovered elsewhere. Continue?`;
-  if (!(await askConfirmation(shell, question))) {
+  if (!(await confirmPowerCut(shell, node, `This drill will power ${node} OFF and on again`))) {
     const text = `the drill for ${node} was not run: --really cuts power to the node and requires confirmation or --force`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }

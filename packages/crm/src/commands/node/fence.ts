@@ -14,6 +14,7 @@ import {
   type CrmShell,
   SHELL_EXIT_UNSAFE,
 } from '../../core/shell.ts';
+import { isCostly, warnOfDeparture } from './departure.ts';
 
 /**
  * Returns the node's name as spelled in the cluster, or the name of the connected node if `name` is undefined. An
@@ -45,10 +46,7 @@ export async function fenceNodeFromShell(
   const name = known.value;
   if (
     wanted !== 'on' &&
-    !(await askConfirmation(
-      shell,
-      `Fencing ${name} will cut its power immediately, and its resources will be recovered elsewhere. Continue?`,
-    ))
+    !(await confirmPowerCut(shell, name, `Fencing ${name} will cut its power immediately`))
   ) {
     return reportShellError(
       shell,
@@ -78,6 +76,17 @@ export async function fenceNodeFromShell(
       : reportShellDaemonFault(shell, answer.fault);
   shell.io.out(`${answer.value.outcome}\n`);
   return SHELL_EXIT_OK;
+}
+
+/** Shows what cutting the node's power would cost, and asks for confirmation. */
+export async function confirmPowerCut(
+  shell: CrmShell,
+  node: string,
+  what: string,
+): Promise<boolean> {
+  const cost = await warnOfDeparture(shell, { nodes: [node], action: 'fence' });
+  const outlook = isCostly(cost) ? '' : ', and its resources will be recovered elsewhere';
+  return askConfirmation(shell, `${what}${outlook}. Continue?`);
 }
 
 /** Warns and returns true if the node to be fenced is the one that this shell is connected to. */

@@ -16,7 +16,6 @@ import {
   showNode,
 } from '@holdfast/crm-language';
 import {
-  awaitShellReceipt,
   changeCib,
   cibNodeNames,
   fetchCib,
@@ -24,7 +23,6 @@ import {
   unknownNodeText,
 } from '../../core/cib/change.ts';
 import {
-  callDaemonFromShell,
   SHELL_EXIT_OK,
   type ShellExitCode,
   printShellInfo,
@@ -36,6 +34,7 @@ import { defineShellCommand, PAIR_ARGUMENTS, type ShellLevel } from '../../core/
 import { newerAttributeValue } from './attributes.ts';
 import { clearNodeStateFromShell, deleteNodeFromShell } from './delete.ts';
 import { fenceNodeFromShell, resolveNodeName } from './fence.ts';
+import { setAttribute } from './set-attribute.ts';
 import { changeStandby } from './standby.ts';
 
 const NODE = { name: 'NODE', kind: 'node' } as const;
@@ -49,6 +48,8 @@ export const nodeLevel: ShellLevel = {
     defineShellCommand({
       names: 'standby',
       help: 'Put a node in standby, moving all resources off it.',
+      details:
+        'Warns if a service has nowhere to go, and then asks for confirmation on a terminal.',
       arguments: [
         NODES,
         {
@@ -155,23 +156,6 @@ type PairInput = {
   readonly name: string;
   readonly value: string | undefined;
 };
-
-async function setAttribute(
-  shell: CrmShell,
-  node: string | undefined,
-  what: { readonly name: string; readonly value: string | null; readonly lifetime: Lifetime },
-): Promise<ShellExitCode> {
-  const known = await resolveNodeName(shell, node);
-  if (!known.ok) return reportShellDaemonFault(shell, known.fault);
-  return awaitShellReceipt(
-    shell,
-    callDaemonFromShell(shell, 'node.attribute', {
-      ...what,
-      node: known.value,
-      user: shell.options.user,
-    }),
-  );
-}
 
 async function attribute(
   shell: CrmShell,

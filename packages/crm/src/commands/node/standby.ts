@@ -9,9 +9,12 @@ import {
   reportShellDaemonFault,
   reportShellError,
   SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
+import { acceptsResumedMoves } from '../resource/move-warnings.ts';
+import { acceptsStandby } from './departure.ts';
 import { resolveNodeName } from './fence.ts';
 
 type NodeChoice = { readonly node: readonly string[]; readonly all: boolean };
@@ -27,9 +30,20 @@ export async function changeStandby(
     return reportShellError(shell, 'specify either --all or nodes', SHELL_EXIT_USAGE);
   const nodes = await chosenNodes(shell, choice);
   if (!nodes.ok) return reportShellDaemonFault(shell, nodes.fault);
-  if (wanted !== 'off') return setStandby(shell, nodes.value, { value: 'on', lifetime: wanted });
+  const declined = (): ShellExitCode =>
+    reportShellError(shell, 'nothing was changed', SHELL_EXIT_UNSAFE);
+  if (wanted !== 'off')
+    return (await acceptsStandby(shell, nodes.value))
+      ? setStandby(shell, nodes.value, { value: 'on', lifetime: wanted })
+      : declined();
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const isAccepted = await acceptsResumedMoves(
+    shell,
+    read.value.cib,
+    ({ name, isStandby }) => isStandby && nodes.value.includes(name),
+  );
+  if (!isAccepted) return declined();
   const states = readCibStatus(read.value.cib).nodes;
   const untilReboot = nodes.value.filter((node) =>
     states.some((each) => each.name === node && each.transientAttributes['standby'] !== undefined),

@@ -12,7 +12,7 @@ import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
-import { everyResourcePart, rawFailCount } from '@holdfast/status';
+import { type Cluster, type ClusterNode, everyResourcePart, rawFailCount } from '@holdfast/status';
 import {
   awaitShellReceipt,
   findCibNodeName,
@@ -22,12 +22,14 @@ import {
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
   type ShellExitCode,
   reportShellError,
   reportShellDaemonFault,
   type CrmShell,
 } from '../../core/shell.ts';
 import { requireResource } from './edits.ts';
+import { acceptsResumedMoves } from './move-warnings.ts';
 
 /**
  * Cleans up only failed resources. Other resources are not probed again, because their dependents would be restarted
@@ -53,6 +55,13 @@ async function forgetHistory(
   if (!target.ok) return reportShellError(shell, target.fault, 105);
   const { resource, node } = target.value;
   const resources = resource === undefined ? undefined : primitivesOf(cib, resource);
+  const isAccepted = await acceptsResumedMoves(
+    shell,
+    cib,
+    (candidate, cluster) =>
+      (node ?? candidate.name) === candidate.name && hasFailedOn(cluster, candidate, resources),
+  );
+  if (!isAccepted) return reportShellError(shell, 'nothing was changed', SHELL_EXIT_UNSAFE);
   for (const each of resources ?? [undefined]) {
     const params = {
       user: shell.options.user,
@@ -66,6 +75,20 @@ async function forgetHistory(
   const { waitForCleanupProbes } = await import('./cleanup-probes.ts');
   await waitForCleanupProbes(shell, cib, { resources, node });
   return SHELL_EXIT_OK;
+}
+
+function hasFailedOn(
+  cluster: Cluster,
+  node: ClusterNode,
+  ids: readonly string[] | undefined,
+): boolean {
+  return [...everyResourcePart(cluster.resources)].some(
+    (part) =>
+      (ids?.includes(part.xmlId) ?? true) &&
+      (rawFailCount(part, node).count > 0 ||
+        part.masked.has(node) ||
+        cluster.failures.some((each) => each.resource === part && each.node === node)),
+  );
 }
 
 async function askCleanup(

@@ -23,6 +23,7 @@ import {
   type ShellCibEdit,
 } from './edits.ts';
 import { dcWallClockMs } from './dc-time.ts';
+import { acceptsMove } from './move-warnings.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 const NODE = { name: 'NODE', kind: 'node', isOptional: true } as const;
@@ -39,7 +40,10 @@ const MOVE_WORDS = {
     },
   ],
   options: [
-    { name: '--until-done', help: 'remove the constraint once the resource has moved' },
+    {
+      name: '--until-done',
+      help: 'remove the constraint once the resource has moved or the move has failed',
+    },
     { name: '--force', word: 'force', help: 'accepted for compatibility with crmsh' },
   ],
 } as const;
@@ -125,7 +129,11 @@ async function move(shell: CrmShell, input: MoveInput): Promise<ShellExitCode> {
   if (typeof request === 'number') return request;
   const { id, node } = request;
   if (node === undefined) return leaveCurrent(shell, request);
-  const code = await changeCib(shell, (cib) => preferNode(cib, id, { ...request, node }));
+  const code = await changeCib(
+    shell,
+    (cib) => preferNode(cib, id, { ...request, node }),
+    (_, draft) => acceptsMove(shell, draft, id),
+  );
   if (code !== SHELL_EXIT_OK) return code;
   printShellInfo(shell, `Move constraint created for ${id} to ${node}`);
   printHowItEnds(shell, request);
@@ -160,7 +168,11 @@ async function banFrom(
   node: string,
 ): Promise<ShellExitCode> {
   const { id } = request;
-  const code = await changeCib(shell, (cib) => banNode(cib, id, { ...request, node }));
+  const code = await changeCib(
+    shell,
+    (cib) => banNode(cib, id, { ...request, node }),
+    (_, draft) => acceptsMove(shell, draft, id),
+  );
   if (code !== SHELL_EXIT_OK) return code;
   printShellInfo(shell, `Ban constraint created for ${id} on ${node}`);
   printHowItEnds(shell, request);
@@ -172,7 +184,7 @@ function printHowItEnds(shell: CrmShell, { id, until, manual }: MoveRequest): vo
   if (manual.isUntilDone)
     printShellInfo(
       shell,
-      `The cluster will remove this constraint once ${id} has moved and no longer needs the constraint to stay on its new node`,
+      `The cluster will remove this constraint once ${id} has moved and no longer needs the constraint to stay on its new node, or if the move fails`,
     );
   else if (until === undefined) printShellInfo(shell, `Use ${clear} to remove this constraint`);
   else

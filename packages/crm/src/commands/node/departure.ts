@@ -1,0 +1,75 @@
+/** Warns before a command takes nodes away, if that would cost the quorum or a service. */
+import type { DepartureCost, Methods, RpcFault } from '@holdfast/ipc';
+import {
+  askConfirmation,
+  callDaemonFromShell,
+  type CrmShell,
+  printShellWarning,
+} from '../../core/shell.ts';
+
+type Departure = Methods['node.forecast']['params'];
+
+/**
+ * Set for a `cluster stop` that another node runs over SSH after its own forecast. Unlike an option, a variable does no
+ * harm on a node with an older release.
+ */
+export const FORECAST_SHOWN = 'HOLDFAST_FORECAST_SHOWN';
+
+/** An older daemon has no forecast, and the command itself reports the other errors. */
+const UNREPORTED: readonly RpcFault['code'][] = ['unknown-method', 'unreachable', 'forbidden'];
+const LISTED_MAX = 10;
+
+/** Prints the warnings and returns the forecast, or undefined if there is none. */
+export async function warnOfDeparture(
+  shell: CrmShell,
+  departure: Departure,
+): Promise<DepartureCost | undefined> {
+  if (shell.cibFile !== undefined || process.env[FORECAST_SHOWN] !== undefined) return undefined;
+  const answer = await callDaemonFromShell(shell, 'node.forecast', departure);
+  const subject = subjectOf(departure);
+  if (!answer.ok) {
+    if (!UNREPORTED.includes(answer.fault.code))
+      printShellWarning(shell, `cannot predict the effect of ${subject}: ${answer.fault.message}`);
+    return undefined;
+  }
+  const cost = answer.value;
+  const causes = cost.causes
+    .slice(0, LISTED_MAX)
+    .map(({ text, fix }) => `\n  ${text}${fix === null ? '' : `; fix: ${fix}`}`);
+  if (isCostly(cost)) printShellWarning(shell, `${subject} ${effectOf(cost)}${causes.join('')}`);
+  return cost;
+}
+
+/** Returns false if the standby has a cost and the user declines it. */
+export async function acceptsStandby(shell: CrmShell, nodes: readonly string[]): Promise<boolean> {
+  const cost = await warnOfDeparture(shell, { nodes, action: 'standby' });
+  return !isCostly(cost) || acceptsWarning(shell);
+}
+
+/** Asks on a terminal whether to continue. A script always continues. */
+export async function acceptsWarning(shell: CrmShell): Promise<boolean> {
+  return shell.io.confirm === undefined || askConfirmation(shell, 'Continue?');
+}
+
+export function isCostly(cost: DepartureCost | undefined): boolean {
+  return cost !== undefined && cost.lost.length + cost.causes.length > 0;
+}
+
+function subjectOf({ nodes, action }: Departure): string {
+  const names = nodes?.join(', ') ?? 'this node';
+  return {
+    standby: `putting ${names} in standby`,
+    stop: `stopping ${names}`,
+    fence: `fencing ${names}`,
+  }[action];
+}
+
+function effectOf({ losesQuorum, lost }: DepartureCost): string {
+  const more = lost.length > LISTED_MAX ? ` and ${lost.length - LISTED_MAX} more` : '';
+  const stop = `stop ${lost.slice(0, LISTED_MAX).join(', ')}${more}`;
+  if (losesQuorum)
+    return `will cost the cluster its quorum${lost.length > 0 ? ` and ${stop}` : ''}`;
+  return lost.length > 0
+    ? `will ${stop}, which no other node can take over`
+    : 'may stop a service, because the takeover may fail';
+}

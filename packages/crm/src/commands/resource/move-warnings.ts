@@ -1,0 +1,59 @@
+/** Warns of a move that cannot succeed now, and of a command that may set off such a move later. */
+import { epochMs } from '@holdfast/base';
+import { type Cib, readCibElement, type XmlElement } from '@holdfast/cib';
+import { type Cluster, type ClusterNode, readClusterStatus } from '@holdfast/status';
+import { type ConfigureDraft, type CrmShell, printShellWarning } from '../../core/shell.ts';
+import { cibsAround } from '../configure/simulate.ts';
+import { acceptsWarning } from '../node/departure.ts';
+
+/** Returns false if the move or ban of `id` would miss its target or stop a service, and the user declines it. */
+export async function acceptsMove(
+  shell: CrmShell,
+  draft: ConfigureDraft,
+  id: string,
+): Promise<boolean> {
+  if (shell.cibFile !== undefined) return true;
+  const { simulateSettling, unfulfilledMoves } = await import('@holdfast/scheduler');
+  const { runningServices } = await import('@holdfast/readiness');
+  const { now, then } = await cibsAround(shell, draft);
+  const settled = (cib: Cib): Cluster => simulateSettling(cib, epochMs(shell.io.now()));
+  const after = settled(then);
+  const kept = runningServices(after);
+  const lost = new Set(
+    [...runningServices(settled(now))].flatMap(([key, { resource }]) =>
+      kept.has(key) ? [] : resource.xmlId,
+    ),
+  );
+  const warnings = [
+    ...unfulfilledMoves(after)
+      .filter(({ resource }) => resource === id)
+      .map(({ node }) => `${id} cannot move to ${node} now`),
+    ...(lost.size > 0
+      ? [`this will stop ${[...lost].join(', ')}, which no other node can take over`]
+      : []),
+  ];
+  for (const text of warnings) printShellWarning(shell, `${text}; see crm explain ${id}`);
+  return warnings.length === 0 || acceptsWarning(shell);
+}
+
+/** Returns false if a move is waiting for a node that the command makes available, and the user declines. */
+export async function acceptsResumedMoves(
+  shell: CrmShell,
+  root: XmlElement,
+  isReleased: (node: ClusterNode, cluster: Cluster) => boolean,
+): Promise<boolean> {
+  const { cib } = readCibElement(root);
+  const hasMoves = cib.configuration.constraints.some(({ id }) => id.startsWith('cli-prefer-'));
+  if (shell.cibFile !== undefined || !hasMoves) return true;
+  const { unfulfilledMoves } = await import('@holdfast/scheduler');
+  const cluster = readClusterStatus(cib, epochMs(shell.io.now()));
+  const moves = unfulfilledMoves(cluster).filter(({ node }) =>
+    cluster.nodes.some((each) => each.name === node && isReleased(each, cluster)),
+  );
+  for (const { resource, node } of moves)
+    printShellWarning(
+      shell,
+      `this may resume the move of ${resource} to ${node} and interrupt the service; crm resource clear ${resource} cancels the move`,
+    );
+  return moves.length === 0 || acceptsWarning(shell);
+}

@@ -100,3 +100,20 @@ void t.test('an impossible move is announced, and so is a command that resumes i
   t.match(await terminal('resource move web b'), { code: 0, err: /^INFO/ });
   t.ok(b.runs.has('web'));
 });
+
+void t.test(
+  'stopping one node of a pair explains what a reboot of its peer would do',
+  async (t) => {
+    const { c, a, b } = two({ properties: '<nvpair id="r" name="resume-policy" value="safe"/>' });
+    const { script, terminal } = await shellsOn(t, c, b);
+    t.match(await terminal('cluster stop'), {
+      err: /if a reboots.*waits 5m \(resume-delay\) for b and then fences it.*crm node maintenance b/,
+    });
+    t.same(await terminal('cluster restart'), DECLINED);
+    await script('node maintenance b');
+    t.match(await terminal('cluster stop'), { err: /it waits for b, which is in maintenance/ });
+    ask(c, a, { kind: 'stop' });
+    form(c, [b]);
+    t.notMatch((await terminal('cluster stop')).err, /reboots/, 'the peer is not running');
+  },
+);

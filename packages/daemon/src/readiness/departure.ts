@@ -1,9 +1,11 @@
 /** Determines which members a command would take away, and whether the others would keep quorum. */
 import { type Instant, sameNodeName } from '@holdfast/base';
-import type { Methods } from '@holdfast/ipc';
+import { clusterOption } from '@holdfast/cib';
+import type { DepartureCost, Methods } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { stepQuorum, wouldKeepQuorum } from '@holdfast/quorum';
 import type { Departure } from '@holdfast/readiness';
+import { flagIn } from './overrides.ts';
 
 export function readDeparture(
   { controller, quorum }: NodeMachine,
@@ -22,4 +24,23 @@ export function readDeparture(
   // With allow_downscale, a clean departure lowers the expected votes.
   if (action === 'stop') for (const id of ids) stepQuorum(after, { kind: 'leaving', id }, now);
   return { nodes, action, isQuorate: wouldKeepQuorum(after, ...ids) };
+}
+
+export function readResumption(
+  { controller }: NodeMachine,
+  { nodes, action, isQuorate }: Departure,
+): Pick<DepartureCost, 'resumption'> {
+  // A peer that is quorate afterward is running.
+  if (action !== 'stop' || !isQuorate || controller.resume.settings === undefined) return {};
+  const [node] = nodes;
+  const peer = [...controller.config.names.values()].find((name) => name !== node);
+  if (node === undefined || peer === undefined) return {};
+  const { configuration } = controller.store;
+  const isInMaintenance =
+    clusterOption(configuration, 'maintenance-mode') ||
+    configuration.nodes.some(
+      ({ name, attributes }) => name === node && flagIn(attributes, 'maintenance') === true,
+    );
+  const delayMs = clusterOption(configuration, 'resume-delay');
+  return { resumption: { node, peer, delayMs, isInMaintenance } };
 }

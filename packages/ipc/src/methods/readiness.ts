@@ -119,6 +119,8 @@ const departureCost = record({
   lost: texts,
   /** The reasons for these losses, and the reasons to expect that a takeover would fail. */
   causes: list(record({ code: text, subject: text, text, fix: orNull(text) })),
+  /** Present if one node of a pair stops, and `resume-policy` applies to the peer that keeps running. */
+  resumption: optional(record({ node: text, peer: text, delayMs: count, isInMaintenance: flag })),
 });
 
 export type DepartureCost = ValueOf<typeof departureCost>;

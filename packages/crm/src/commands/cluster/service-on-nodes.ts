@@ -20,7 +20,12 @@ import {
   onClusterHosts,
 } from '../../host/cluster-hosts.ts';
 import { readOwnCorosyncConf } from '../../host/corosync-file.ts';
-import { acceptsWarning, FORECAST_SHOWN, warnOfDeparture } from '../node/departure.ts';
+import {
+  acceptsWarning,
+  FORECAST_SHOWN,
+  printResumptionNote,
+  warnOfDeparture,
+} from '../node/departure.ts';
 
 export type ServiceAction = 'start' | 'stop' | 'restart' | 'enable' | 'disable';
 type Step = Exclude<ServiceAction, 'restart'>;
@@ -44,6 +49,7 @@ export async function controlNodes(
   const isStop = action === 'stop' || action === 'restart';
   const nodes = hosts.map(({ name }) => name);
   const cost = isStop ? await warnOfDeparture(shell, { nodes, action: 'stop' }) : undefined;
+  if (action === 'stop') printResumptionNote(shell, cost);
   const prefix = cost === undefined ? [] : ['env', `${FORECAST_SHOWN}=1`];
   const perform = (step: Step) => performStep(shell, step, { hosts, prefix }, onThisNode);
   if (action.endsWith('start') && !(await acceptsStartupFencing(shell, hosts)))

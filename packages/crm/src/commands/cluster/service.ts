@@ -17,7 +17,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
-import { warnOfDeparture } from '../node/departure.ts';
+import { printResumptionNote, warnOfDeparture } from '../node/departure.ts';
 import type { ServiceAction } from './service-on-nodes.ts';
 import { watchStopFromShell } from './stop-progress.ts';
 
@@ -41,12 +41,12 @@ const COMMANDS: readonly ServiceCommand[] = [
     action: 'stop',
     help: 'Stop all resources on this node and leave the cluster.',
     details: `Resources are moved to other nodes first. A warning comes beforehand if the cluster would lose quorum or a service has nowhere to go. The command reports what it is waiting for and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
-    runLocally: confirmAndStop,
+    runLocally: (shell) => confirmAndStop(shell, 'stop'),
   },
   {
     action: 'restart',
     help: 'Stop all resources on this node, leave the cluster, and rejoin.',
-    runLocally: async (shell) => (await confirmAndStop(shell)) || start(shell),
+    runLocally: async (shell) => (await confirmAndStop(shell, 'restart')) || start(shell),
   },
   { action: 'enable', help: 'Start the cluster on this node at boot.', runLocally: STEPS.enable },
   {
@@ -93,8 +93,9 @@ async function start(shell: CrmShell): Promise<ShellExitCode> {
   return SHELL_EXIT_OK;
 }
 
-async function confirmAndStop(shell: CrmShell): Promise<ShellExitCode> {
-  await warnOfDeparture(shell, { action: 'stop' });
+async function confirmAndStop(shell: CrmShell, action: ServiceAction): Promise<ShellExitCode> {
+  const cost = await warnOfDeparture(shell, { action: 'stop' });
+  if (action === 'stop') printResumptionNote(shell, cost);
   if (
     shell.io.confirm !== undefined &&
     !(await askConfirmation(shell, 'Stop all resources on this node and leave the cluster?'))

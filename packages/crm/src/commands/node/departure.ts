@@ -1,9 +1,11 @@
 /** Warns before a command takes nodes away, if that would cost the quorum or a service. */
+import { formatDuration, milliseconds } from '@holdfast/base';
 import type { DepartureCost, Methods, RpcFault } from '@holdfast/ipc';
 import {
   askConfirmation,
   callDaemonFromShell,
   type CrmShell,
+  printShellInfo,
   printShellWarning,
 } from '../../core/shell.ts';
 
@@ -38,6 +40,16 @@ export async function warnOfDeparture(
     .map(({ text, fix }) => `\n  ${text}${fix === null ? '' : `; fix: ${fix}`}`);
   if (isCostly(cost)) printShellWarning(shell, `${subject} ${effectOf(cost)}${causes.join('')}`);
   return cost;
+}
+
+/** Explains what a reboot of the peer would mean for a node that stays stopped. */
+export function printResumptionNote(shell: CrmShell, cost: DepartureCost | undefined): void {
+  if (cost?.resumption === undefined) return;
+  const { node, peer, delayMs, isInMaintenance } = cost.resumption;
+  const effect = isInMaintenance
+    ? `for ${node}, which is in maintenance`
+    : `${formatDuration(milliseconds(delayMs))} (resume-delay) for ${node} and then fences it; to prevent this, run crm node maintenance ${node} on ${peer} after the stop`;
+  printShellInfo(shell, `if ${peer} reboots while ${node} is stopped, it waits ${effect}`);
 }
 
 /** Returns false if the standby has a cost and the user declines it. */

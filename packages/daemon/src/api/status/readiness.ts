@@ -9,7 +9,7 @@ import type {
   UnprovenStep,
 } from '@holdfast/ipc';
 import { calculateDepartureCost } from '../../readiness/calculator.ts';
-import { readDeparture } from '../../readiness/departure.ts';
+import { readDeparture, readResumption } from '../../readiness/departure.ts';
 import { readReadinessInput } from '../../readiness/input.ts';
 import type { RequestChecker } from '../request-checks.ts';
 import { type DiagnosticsParts, readableObjects } from '../diagnostics.ts';
@@ -46,7 +46,7 @@ export async function apiDepartureCost(
     input: reading.input,
     departure,
   });
-  if (await maySeeDetails(parts)) return ok(cost);
+  if (await maySeeDetails(parts)) return ok({ ...cost, ...readResumption(node, departure) });
   const isReadable = await readableObjects(parts, ['primitive']);
   return ok({
     ...cost,

@@ -189,5 +189,9 @@ function leave(state: ControllerState, active: string): void {
       : usableStoppedNodes(known, state.config, withImpliedUnfencing(state));
   persistFences(state);
   const remembered = nodesToRemember(state);
-  emitEffect(state, { kind: 'leave', ...(stopped && { stopped }), ...(remembered && { remembered }) });
+  emitEffect(state, {
+    kind: 'leave',
+    ...(stopped && { stopped }),
+    ...(remembered && { remembered }),
+  });
 }

@@ -61,6 +61,7 @@ export { lastVoteCount } from './quorum-status.ts';
 export { dcWaitAt } from './dc/scheduling-wait.ts';
 export { type HostStopReading, readHostStop } from './fencing/stopped-hosts.ts';
 export { arbitratorStanding } from './resume/facts.ts';
+export { waitForStoppedNode } from './resume/resume.ts';
 export { describeResumeWait, resumeWarnings } from './resume/messages.ts';
 export type { StoredResumeRecord } from './resume/resume-state.ts';
 export type { PeerAnswer, ResumeRecord } from './resume/rules.ts';

@@ -52,6 +52,7 @@ export type ControllerConfig = {
 export type PartitionRules = {
   readonly isExclusive: boolean;
   readonly allowsMinority: boolean;
+  readonly breaksTies?: boolean;
   readonly coldStartVotes: number;
 };
 
@@ -351,7 +352,11 @@ export type ControllerEffect =
    * other nodes treat this one as lost. `stopped` may be passed to the next daemon at most once, and only if the host
    * has not rebooted.
    */
-  | { readonly kind: 'leave'; readonly isForced?: boolean; readonly stopped?: StoppedNodes;
-/** May also be passed on only once, but even after a reboot. */
-readonly remembered?: StoppedNodes | undefined }
+  | {
+      readonly kind: 'leave';
+      readonly isForced?: boolean;
+      readonly stopped?: StoppedNodes;
+      /** May also be passed on only once, but even after a reboot. */
+      readonly remembered?: StoppedNodes | undefined;
+    }
   | Note;

@@ -27,7 +27,10 @@ const WRONG: Readonly<Record<string, readonly [string, Partial<Design>]>> = {
     'stale data',
     { flaw: 'leaves-with-record', policy: 'always' },
   ],
-  'the last node does not fence after a reboot': ['two owners', { mustFenceToResume: ({ record }) => record?.isLast !== true }],
+  'the last node does not fence after a reboot': [
+    'two owners',
+    { mustFenceToResume: ({ record }) => record?.isLast !== true },
+  ],
   'the arbitrator keeps the loser listed': [
     'stale data',
     { flaw: 'keeps-list', hasArbitrator: true },

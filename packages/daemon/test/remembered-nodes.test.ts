@@ -20,7 +20,11 @@ void t.test('the list is read once, and not after another daemon has run', async
 void t.test('a damaged list is ignored', async (t) => {
   const directory = t.testdir();
   const path = join(directory, 'stopped-nodes.json');
-  for (const damage of [() => '', () => 'null', (text: string) => text.replace('hathree', 'hatwo')]) {
+  for (const damage of [
+    () => '',
+    () => 'null',
+    (text: string) => text.replace('hathree', 'hatwo'),
+  ]) {
     await storeRememberedNodes(directory, NODES);
     writeFileSync(path, damage(readFileSync(path, 'utf8')));
     t.equal(await takeRememberedNodes(directory), undefined);

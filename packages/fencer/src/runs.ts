@@ -1,12 +1,7 @@
 /** The agent runs of a job. A run starts when its device is free, and ends with a result or a timeout. */
 import { instantAfter, type Instant, milliseconds } from '@holdfast/base';
 import { claimDevice, startDeviceRun } from './device-use.ts';
-import {
-  activeFenceDevice,
-  currentFenceDevice,
-  type FenceJob,
-  type FenceStep,
-} from './job.ts';
+import { activeFenceDevice, currentFenceDevice, type FenceJob, type FenceStep } from './job.ts';
 import { pathOf, recordPathFailure, recordPathResponse } from './paths.ts';
 import { needsPowerQuery, preparePowerOn } from './power-on.ts';
 import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
@@ -103,12 +98,7 @@ function aimed(job: FenceJob, device: FenceDevice): void {
 }
 
 /** Returns the deadline of a step. All attempts of one "off" share a timeout; every other step has its own. */
-function endOf(
-  turn: StepContext,
-  job: FenceJob,
-  device: FenceDevice,
-  step: FenceStep,
-): Instant {
+function endOf(turn: StepContext, job: FenceJob, device: FenceDevice, step: FenceStep): Instant {
   const action = actionOf(job, device, step);
   const own = instantAfter(turn.now, fenceDeviceTimeoutMs(device, action, turn.state.config));
   const isTried = step === 'off' || (step === 'on' && job.action === 'on');

@@ -11,5 +11,12 @@ export type {
 export { isStillSilent } from './silence.ts';
 export { linksStatus, type LinksStatus } from './status.ts';
 export { checkLinksInvariants } from './invariants.ts';
-export { presence, type PresenceEvent, type PresenceInput, type PresenceState, stepPresence, type UnlistedDaemon } from './presence.ts';
+export {
+  presence,
+  type PresenceEvent,
+  type PresenceInput,
+  type PresenceState,
+  stepPresence,
+  type UnlistedDaemon,
+} from './presence.ts';
 export { decodePresence } from './presence-codec.ts';

@@ -58,7 +58,15 @@ export type PresenceState = {
 };
 
 export function presence(self: NodeId, nonce: number): PresenceState {
-  return { self, nonce, absent: [], answers: new Map(), sightings: [], replies: 0, dueAt: undefined };
+  return {
+    self,
+    nonce,
+    absent: [],
+    answers: new Map(),
+    sightings: [],
+    replies: 0,
+    dueAt: undefined,
+  };
 }
 
 export function stepPresence(
@@ -134,5 +142,7 @@ function reviewSightings(state: PresenceState, now: Instant): readonly PresenceE
   const lasting = state.sightings.filter(({ since, at }) => at - since >= REPORT_AFTER_MS);
   if (before.every((each) => each.isReported === lasting.includes(each))) return [];
   for (const each of lasting) each.isReported = true;
-  return [{ kind: 'unlisted-daemons', daemons: lasting.map(({ id, address }) => ({ id, address })) }];
+  return [
+    { kind: 'unlisted-daemons', daemons: lasting.map(({ id, address }) => ({ id, address })) },
+  ];
 }

@@ -18,11 +18,24 @@ function withStoredLists(nodes: number, quorum: ModelRules['quorum'], older = 0)
     );
   };
   const believes = (ring: number, witnesses: number, rememberers = 0) =>
-    (results[(ring << 10) | (witnesses << 5) | rememberers] ??= decide(ring, witnesses, rememberers));
+    (results[(ring << 10) | (witnesses << 5) | rememberers] ??= decide(
+      ring,
+      witnesses,
+      rememberers,
+    ));
   return { nodes, quorum, believes, remembers: true, tracksOwnerOnly: nodes > 4 };
 }
 
-for (const [nodes, quorum, older] of [[3, 'majority', 0], [3, 'majority', 1], [3, 'majority', 6], [3, 'last-man-waits', 0], [5, 'majority', 0], [5, 'last-man-waits', 0], [4, 'half', 0], [4, 'last-man-waits', 0]] as const)
+for (const [nodes, quorum, older] of [
+  [3, 'majority', 0],
+  [3, 'majority', 1],
+  [3, 'majority', 6],
+  [3, 'last-man-waits', 0],
+  [5, 'majority', 0],
+  [5, 'last-man-waits', 0],
+  [4, 'majority', 0],
+  [4, 'last-man-waits', 0],
+] as const)
   void t.test(`${nodes} nodes, quorum ${quorum}, older ${older}: stored lists are safe`, (t) => {
     const { states, hasTwoOwners } = searchForTwoOwners(withStoredLists(nodes, quorum, older));
     t.notOk(hasTwoOwners, `${states} states`);
@@ -30,11 +43,12 @@ for (const [nodes, quorum, older] of [[3, 'majority', 0], [3, 'majority', 1], [3
   });
 
 void t.test('each deliberately wrong rule leads to two owners', (t) => {
-  const areAll = (ring: number, witnesses: number, rememberers = 0) => (witnesses | rememberers) === ring;
+  const areAll = (ring: number, witnesses: number, rememberers = 0) =>
+    (witnesses | rememberers) === ring;
   const wrong: Readonly<Record<string, ModelRules>> = {
     'the lists count although any ring may act': withStoredLists(3, 'any'),
     'they count like lists in memory': { ...withStoredLists(2, 'half'), believes: areAll },
-    'they count in half of the cluster': { ...withStoredLists(4, 'half'), believes: (ring, witnesses, rememberers) => witnesses !== 0 && areAll(ring, witnesses, rememberers) },
+    'they count although half of the nodes may act': withStoredLists(4, 'half'),
   };
   for (const [name, rules] of Object.entries(wrong))
     t.ok(searchForTwoOwners(rules).hasTwoOwners, name);

@@ -8,6 +8,8 @@ export type PartitionRules = {
   readonly isExclusive: boolean;
   /** Whether a partition with less than half of the configured node votes can be quorate. */
   readonly allowsMinority: boolean;
+  /** Whether an arbitrator or a tie-breaker can make one half quorate. */
+  readonly breaksTies: boolean;
   /** The minimum number of node votes that newly started nodes need to become quorate on their own. */
   readonly coldStartVotes: number;
 };
@@ -25,6 +27,7 @@ export function configuredPartitionRules(config: QuorumConfig): PartitionRules {
     isExclusive:
       least + withoutDevice > total && (shrunk >= least || shrunk + coldStartVotes > total),
     allowsMinority: canShrink(config) || isOddTiePossible || 2 * least < total,
+    breaksTies: (config.device ?? config.autoTieBreaker) !== undefined,
     coldStartVotes,
   };
 }

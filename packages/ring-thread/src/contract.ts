@@ -4,10 +4,12 @@ import type { LinksEffect, LinksStatus, PresenceEvent } from '@holdfast/links';
 import type { RingStatus, RingEvent } from '@holdfast/totem';
 import type { RingCryptoStatus } from './keys.ts';
 
-export type HostLinkEvent = PresenceEvent | Extract<
-  LinksEffect,
-  { kind: 'link-up' | 'link-down' | 'reachable' | 'unreachable' | 'silent' | 'heard' }
->;
+export type HostLinkEvent =
+  | PresenceEvent
+  | Extract<
+      LinksEffect,
+      { kind: 'link-up' | 'link-down' | 'reachable' | 'unreachable' | 'silent' | 'heard' }
+    >;
 
 export type HostEvents = {
   /** Called with one batch of ring events, in order. */

@@ -24,6 +24,11 @@ export type Transport = {
    * Sends a datagram on a link. Never throws or blocks, because the ring handles packet loss. The transport owns the
    * bytes until it calls `onDone`, which it does exactly once.
    */
-  readonly send: (to: NodeId | UdpAddress, link: number, bytes: Uint8Array, onDone?: () => void) => void;
+  readonly send: (
+    to: NodeId | UdpAddress,
+    link: number,
+    bytes: Uint8Array,
+    onDone?: () => void,
+  ) => void;
   readonly close: () => Promise<void>;
 };

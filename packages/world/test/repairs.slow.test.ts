@@ -29,7 +29,8 @@ function workshop(options: PairOptions = {}, policy = 'safe') {
   return { ...base, ask, set, reboot, confirm, unplug };
 }
 
-const authorOf = (host: Host) => /written-by-(\w+)/.exec(JSON.stringify(host.disk.read().root))?.[1];
+const authorOf = (host: Host) =>
+  /written-by-(\w+)/.exec(JSON.stringify(host.disk.read().root))?.[1];
 
 /** haone runs alone for several terms and dies. hatwo is unblocked, and does not know these terms. */
 function overruled({ isServing = true } = {}) {
@@ -149,26 +150,40 @@ for (const policy of ['safe', 'always'])
       t.end();
     });
 
-for (const [options, policy] of [[{}, 'safe'], [{}, 'always'], [ARBITRATED, 'safe']] as const)
-  void t.test(`a peer in maintenance keeps its power: ${JSON.stringify([options, policy])}`, (t) => {
-    const { world, haone, hatwo, ask, set, reboot, confirm, owners, fenced } = workshop(options, policy);
-    set(haone, hatwo, 'standby', 'on');
-    set(haone, hatwo, 'maintenance', 'on');
-    ask(hatwo, { kind: 'stop' });
-    t.match(warningsOf(haone), 'would not resume after a reboot while hatwo is in maintenance');
-    ask(haone, { kind: 'stop' });
-    haone.startDaemon();
-    world.run(30_000);
-    t.same([owners(), fenced], [['haone'], []], 'a restart of the daemon needs no fencing');
-    reboot(haone, LONG_MS);
-    t.same([owners(), fenced], [[], []]);
-    t.match(waitOf(haone), 'crm fence confirm hatwo');
-    confirm(haone, hatwo);
-    t.same([owners(), fenced, marks(haone)], [['haone'], [], ['current', undefined]]);
-    t.end();
-  });
+for (const [options, policy] of [
+  [{}, 'safe'],
+  [{}, 'always'],
+  [ARBITRATED, 'safe'],
+] as const)
+  void t.test(
+    `a peer in maintenance keeps its power: ${JSON.stringify([options, policy])}`,
+    (t) => {
+      const { world, haone, hatwo, ask, set, reboot, confirm, owners, fenced } = workshop(
+        options,
+        policy,
+      );
+      set(haone, hatwo, 'standby', 'on');
+      set(haone, hatwo, 'maintenance', 'on');
+      ask(hatwo, { kind: 'stop' });
+      t.match(warningsOf(haone), 'would not resume after a reboot while hatwo is in maintenance');
+      ask(haone, { kind: 'stop' });
+      haone.startDaemon();
+      world.run(30_000);
+      t.same([owners(), fenced], [['haone'], []], 'a restart of the daemon needs no fencing');
+      reboot(haone, LONG_MS);
+      t.same([owners(), fenced], [[], []]);
+      t.match(waitOf(haone), 'crm fence confirm hatwo');
+      confirm(haone, hatwo);
+      t.same([owners(), fenced, marks(haone)], [['haone'], [], ['current', undefined]]);
+      t.end();
+    },
+  );
 
-for (const [options, name] of [[{}, 'haone'], [ARBITRATED, 'haone'], [ARBITRATED, 'hatwo']] as const)
+for (const [options, name] of [
+  [{}, 'haone'],
+  [ARBITRATED, 'haone'],
+  [ARBITRATED, 'hatwo'],
+] as const)
   void t.test(`${name} waits for a slow boot after a shutdown: ${JSON.stringify(options)}`, (t) => {
     const { world, kill, revive, owners, fenced } = workshop(options);
     const shutdown = { timeoutMs: 50_000, restartAfterMs: 30_000 };
@@ -213,26 +228,37 @@ for (const larger of [
     world.on('fence-ordered', ({ run }) => targets.push(run.target));
     hatwo.reset();
     world.run(300_000);
-    t.same([owners(), targets.includes('away'), world.host('away').isPowered()], [['haone'], true, false]);
+    t.same(
+      [owners(), targets.includes('away'), world.host('away').isPowered()],
+      [['haone'], true, false],
+    );
     t.end();
   });
 }
 
 void t.test('a node in maintenance keeps its power after a crash of a witness', (t) => {
-  const { world, haone, hatwo, ask, set, confirm, owners, fenced } = workshop({ larger: { names: ['away'], quorum: '' } });
+  const { world, haone, hatwo, ask, set, confirm, owners, fenced } = workshop({
+    larger: { names: ['away'], quorum: '' },
+  });
   const away = world.host('away');
   set(haone, away, 'maintenance', 'on');
   ask(away, { kind: 'stop' });
   hatwo.reset();
   world.run(LONG_MS);
-  t.match(haone.daemon?.node.controller.replica.fences.findLast(({ state }) => state === 'failed')?.detail, 'crm fence confirm away');
+  t.match(
+    haone.daemon?.node.controller.replica.fences.findLast(({ state }) => state === 'failed')
+      ?.detail,
+    'crm fence confirm away',
+  );
   confirm(haone, away);
   t.same([owners(), fenced], [['haone'], []]);
   t.end();
 });
 
 void t.test('stored lists alone do not show that a node is down', (t) => {
-  const { world, haone, hatwo, ask, kill, revive, fenced } = workshop({ larger: { names: ['away'], quorum: '' } });
+  const { world, haone, hatwo, ask, kill, revive, fenced } = workshop({
+    larger: { names: ['away'], quorum: '' },
+  });
   for (const host of [world.host('away'), hatwo, haone]) ask(host, { kind: 'stop' });
   kill(haone, hatwo);
   revive(haone, 0);

@@ -17,7 +17,8 @@ const EAR = `
   const [, from, to, port] = process.argv;
   const socket = require('node:dgram').createSocket('udp4');
   socket.on('message', (bytes, { address }) => {
-    if (address !== from) return;
+    // A shorter datagram is a presence probe.
+    if (address !== from || bytes.length < 24) return;
     process.stdout.write(bytes.subarray(0, 24).toString('hex'));
     process.exit(0);
   });

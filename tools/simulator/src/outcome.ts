@@ -29,7 +29,13 @@ export function runJob(job: Job, options: BatchOptions): Outcome {
   }
   const lineCount = options.isStory === true ? undefined : STORY_LINES;
   return {
-    ...{ scenario, violation, shots, explained, faults: played.size + (scenario.moves?.length ?? 0) },
+    ...{
+      scenario,
+      violation,
+      shots,
+      explained,
+      faults: played.size + (scenario.moves?.length ?? 0),
+    },
     ...{ hash: world.history.hash(), virtualMs: world.now(), events: world.queue.count() },
     realMs: performance.now() - began,
     story: violation !== undefined || lineCount === undefined ? world.history.lines(lineCount) : [],

@@ -19,7 +19,11 @@ export function requestLocalFencing(
     target,
     action,
     isManual: entry.byHand,
-    ...(!entry.byHand && state.replica.departed.includes(target) && { staysOffIfOff: true, staysOnIfOn: isInMaintenance(state, target) }),
+    ...(!entry.byHand &&
+      state.replica.departed.includes(target) && {
+        staysOffIfOff: true,
+        staysOnIfOn: isInMaintenance(state, target),
+      }),
     delayMs: milliseconds(entry.byHand ? delayMs : Math.max(delayMs, resumptionDelayMs(state))),
     device: device ?? undefined,
     watchdogMs: watchdogMs === null ? undefined : milliseconds(watchdogMs),

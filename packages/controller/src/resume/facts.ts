@@ -5,7 +5,16 @@ import { lastVoteCount } from '../quorum-status.ts';
 import { type ControllerState, hasOtherMembers } from '../state.ts';
 import { isInMaintenance } from '../view/departures.ts';
 import { type ResumeSettings, sameBootRecord } from './resume-state.ts';
-import { mustKeepPeerOff, type PeerAnswer, recordOnResuming, type ResumeFacts, type ResumeGround, type ResumeRecord, resumeGround, resumeHold } from './rules.ts';
+import {
+  mustKeepPeerOff,
+  type PeerAnswer,
+  recordOnResuming,
+  type ResumeFacts,
+  type ResumeGround,
+  type ResumeRecord,
+  resumeGround,
+  resumeHold,
+} from './rules.ts';
 import type { ControllerInput } from '../inputs-and-effects.ts';
 
 const ANSWER_MS = 3000;
@@ -13,6 +22,14 @@ const ANSWER_MS = 3000;
 export function peerAnswer({ resume, config }: ControllerState): PeerAnswer {
   const peer = [...config.names.keys()].find((id) => id !== config.self);
   return resume.answers.get(peer ?? config.self) ?? 'none';
+}
+
+function isPeerProtected(state: ControllerState): boolean {
+  const { settings } = state.resume;
+  return (
+    settings?.powerSwitched.includes(settings.peer) === true &&
+    isInMaintenance(state, settings.peer)
+  );
 }
 
 export function resumeFacts(state: ControllerState): ResumeFacts {
@@ -26,7 +43,7 @@ export function resumeFacts(state: ControllerState): ResumeFacts {
     listing: resume.listing ?? 'unknown',
     hasArbitrator: config.quorumDevice !== undefined,
     isPeerAnswering: peerAnswer(state) !== 'none',
-    isPeerProtected: resume.settings?.mayCutPeerPower === true && isInMaintenance(state, resume.settings.peer),
+    isPeerProtected: isPeerProtected(state),
     isPeerConfirmed: peer !== undefined && witness.fences.get(peer)?.by === 'human',
   };
 }
@@ -104,7 +121,9 @@ export function arbitratorStanding(
   if (isOnlyFinishingShutdown(state)) return 'blocked';
   // A node that was quorate in its previous ring acts as soon as it has the vote in this one.
   if (!lastVoteCount(quorum).quorate)
-    return resume.record === undefined || resume.record.isDismissed === true ? 'blocked' : 'waiting';
+    return resume.record === undefined || resume.record.isDismissed === true
+      ? 'blocked'
+      : 'waiting';
   return isInStoredTerm(state) && resume.isSameBoot && resume.file.isSettled ? 'current' : 'active';
 }
 

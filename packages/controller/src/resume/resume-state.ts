@@ -2,7 +2,13 @@
 import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import type { FenceDevice } from '@holdfast/fencing';
 import type { ViewOffer } from '../commands.ts';
-import type { ArbitratorListing, PeerAnswer, ResumeGround, ResumePolicy, ResumeRecord } from './rules.ts';
+import type {
+  ArbitratorListing,
+  PeerAnswer,
+  ResumeGround,
+  ResumePolicy,
+  ResumeRecord,
+} from './rules.ts';
 
 export type ResumeSettings = {
   readonly peer: NodeName;
@@ -11,7 +17,8 @@ export type ResumeSettings = {
   readonly isPowerFenced: boolean;
   /** False if a device restarts the peer even when it is asked to switch it off. */
   readonly canKeepPeerOff: boolean;
-  readonly mayCutPeerPower: boolean;
+  /** The nodes whose power fencing may cut. */
+  readonly powerSwitched: readonly NodeName[];
 };
 
 type ResumeWait = {

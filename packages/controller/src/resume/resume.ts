@@ -1,8 +1,15 @@
 /** Ends `wait_for_all` on a node that may resume alone, after giving its peer time to appear. */
-import { earliestInstant, type Instant, instantAfter, milliseconds, type NodeName } from '@holdfast/base';
+import {
+  earliestInstant,
+  type Instant,
+  instantAfter,
+  milliseconds,
+  type NodeName,
+} from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import { cibNodeRef, type ControllerState, hasOtherMembers } from '../state.ts';
+import { isInMaintenance } from '../view/departures.ts';
 import { trackRank } from '../view/rank.ts';
 import { markNodeDown } from '../view/replica.ts';
 import { forgetStoppedNode, witnessNodeDown } from '../view/witness.ts';
@@ -122,7 +129,9 @@ function usableGround(state: ControllerState, settings: ResumeSettings): ResumeG
   if (facts.hasArbitrator && listing === undefined) return undefined;
   if (ground === undefined || resumeHold(facts) !== undefined) return undefined;
   const before = record ?? blankRecord(state, settings);
-  return wait?.ground === ground || canFenceAsRequired(settings, before, ground) ? ground : undefined;
+  return wait?.ground === ground || canFenceAsRequired(settings, before, ground)
+    ? ground
+    : undefined;
 }
 
 function waitMs(state: ControllerState, { peer }: ResumeSettings, ground: ResumeGround): number {
@@ -139,17 +148,29 @@ function waitMs(state: ControllerState, { peer }: ResumeSettings, ground: Resume
   return tokenMs + Math.ceil(stagger * clusterOption(store.configuration, 'stonith-timeout'));
 }
 
-/**
- * A peer gets more time if it was stopped on purpose, or if fencing would leave it off. With `always`, that time must
- * end before the peer's own timeout.
- */
+/** A peer gets more time if it was stopped on purpose, or if fencing would leave it off. */
 function bootWaitMs(state: ControllerState, peer: NodeName, delayMs: number): number {
   const facts = resumeFacts(state);
   const briefMs = Math.min(delayMs, BOOT_DIFFERENCE_MS);
   const wouldSwitchOff = mustKeepPeerOff(facts) && facts.record?.keepsPeerOff === false;
   const deservesTime = wouldSwitchOff || state.replica.departed.includes(peer);
   if (!deservesTime || facts.isPeerConfirmed) return briefMs;
-  return mayPeerTimeOut(facts) ? Math.max(briefMs, Math.ceil(delayMs / 2)) : delayMs;
+  return Math.max(briefMs, longWaitMs(state, delayMs));
+}
+
+/** With `always`, the wait must end before the peer's own timeout. */
+function longWaitMs(state: ControllerState, delayMs: number): number {
+  return mayPeerTimeOut(resumeFacts(state)) ? Math.ceil(delayMs / 2) : delayMs;
+}
+
+/** Returns how a node that stops now would be treated after a reboot of its peer, or undefined if its power is safe. */
+export function waitForStoppedNode(
+  state: ControllerState,
+  node: NodeName,
+): { readonly delayMs: number; readonly isInMaintenance: boolean } | undefined {
+  if (state.resume.settings?.powerSwitched.includes(node) !== true) return undefined;
+  const delayMs = longWaitMs(state, clusterOption(state.store.configuration, 'resume-delay'));
+  return { delayMs, isInMaintenance: isInMaintenance(state, node, true) };
 }
 
 function orderResumption(state: ControllerState, now: Instant): void {

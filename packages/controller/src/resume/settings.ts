@@ -1,7 +1,9 @@
 /** Determines whether `resume-policy` applies to this cluster. */
+import type { NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import {
   effectiveFenceAction,
+  type FenceDevice,
   fencePlanFor,
   readFencingConfig,
   withAgentKinds,
@@ -45,16 +47,19 @@ function readSettings(state: ControllerState): ResumeSettings | undefined {
   const { watchdogMs } = config;
   const ownLevels = fencePlanFor(fencing, { target: self, action: 'reboot', watchdogMs });
   const isPowerFenced = ownLevels.every((level) => level.map(deviceMethodOf).includes('power'));
-  const peerDevices = fencePlanFor(fencing, { target: peer, action: 'off' }).flat();
-  // An agent whose metadata has not been read may switch power too.
-  const mayCutPeerPower = peerDevices.some(
-    (device) => deviceMethodOf(device) === 'power' || device.cuts === 'unknown',
-  );
+  const devicesOf = (target: NodeName): readonly FenceDevice[] =>
+    fencePlanFor(fencing, { target, action: 'off' }).flat();
   return {
     peer,
     policy,
     isPowerFenced: isPowerFenced && ownLevels.length > 0,
-    canKeepPeerOff: peerDevices.every((device) => effectiveFenceAction(device, 'off') === 'off'),
-    mayCutPeerPower,
+    canKeepPeerOff: devicesOf(peer).every(
+      (device) => effectiveFenceAction(device, 'off') === 'off',
+    ),
+    powerSwitched: [self, peer].filter((name) => devicesOf(name).some(mayCutPower)),
   };
+}
+
+function mayCutPower(device: FenceDevice): boolean {
+  return deviceMethodOf(device) === 'power' || device.cuts === 'unknown';
 }

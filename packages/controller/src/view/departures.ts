@@ -16,10 +16,14 @@ export function recordDeparture(state: ControllerState, node: NodeName): void {
 }
 
 /** Maintenance of the whole cluster says nothing about a node that has failed. */
-export function isInMaintenance({ store, replica }: ControllerState, node: NodeName): boolean {
+export function isInMaintenance(
+  { store, replica }: ControllerState,
+  node: NodeName,
+  hasLeft = replica.departed.includes(node),
+): boolean {
   const sets = store.configuration.nodes.find(({ name }) => name === node)?.attributes ?? [];
   if (parseBoolean(mergeNvSets(sets).get('maintenance')) === true) return true;
-  return replica.departed.includes(node) && clusterOption(store.configuration, 'maintenance-mode');
+  return hasLeft && clusterOption(store.configuration, 'maintenance-mode');
 }
 
 /** Must be called when a view has been agreed. */

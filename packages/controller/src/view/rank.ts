@@ -53,7 +53,11 @@ export function trackRank(state: ControllerState, now: Instant): void {
 function isServing({ local, store }: ControllerState): boolean {
   const active = local.own.history.flatMap(describeActiveResource);
   const hasReplicas = store.configuration.resources.some(
-    (resource) => resource.kind === 'clone' && resource.promotable && metaAttributesOf(store.configuration, resource).get('target-role')?.toLowerCase() !== 'stopped',
+    (resource) =>
+      resource.kind === 'clone' &&
+      resource.promotable &&
+      metaAttributesOf(store.configuration, resource).get('target-role')?.toLowerCase() !==
+        'stopped',
   );
   return active.some(({ isPromoted }) => isPromoted || !hasReplicas);
 }

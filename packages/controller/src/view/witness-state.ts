@@ -24,7 +24,7 @@ export type Testimony = StoppedNodes & {
   readonly configuredVotes: number;
   /** True if a minority may have run resources since the sender last saw all nodes together. */
   readonly allowsMinority: boolean;
-  /** What the sender knew before a clean reboot. Absent up to version 0.4.0, and if two partitions can act at once. */
+  /** What the sender knew before a clean reboot. Absent up to version 0.4.0, and if the quorum rules make it unsafe. */
   readonly remembered?: StoppedNodes;
 };
 
@@ -78,7 +78,11 @@ export type WitnessState = {
   isDisarming: boolean;
 };
 
-export function newWitnessState(self: NodeName, kept: StoppedNodes | undefined, remembered: StoppedNodes = { down: [], left: {} }): WitnessState {
+export function newWitnessState(
+  self: NodeName,
+  kept: StoppedNodes | undefined,
+  remembered: StoppedNodes = { down: [], left: {} },
+): WitnessState {
   return {
     remembered,
     down: new Set(kept?.down),

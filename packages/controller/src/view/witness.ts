@@ -87,13 +87,14 @@ export function nodesToRemember(state: ControllerState): StoppedNodes | undefine
 
 export function testimonyOf(state: ControllerState): Testimony {
   const { watchdogs, secondHand, remembered } = state.witness;
-  const isExclusive = partitionRulesOf(state).isExclusive && !ignoresQuorum(state);
+  const { isExclusive, breaksTies } = partitionRulesOf(state);
+  const mayRemember = isExclusive && breaksTies !== true && !ignoresQuorum(state);
   return {
     ...stoppedNodesOf(state),
     watchdogs: Object.fromEntries([...watchdogs].filter(([name]) => !secondHand.has(name))),
     configuredVotes: configuredNodeVotes(state),
     allowsMinority: state.witness.allowsMinority || mayMinorityAct(state),
-    ...(isExclusive && { remembered }),
+    ...(mayRemember && { remembered }),
   };
 }
 

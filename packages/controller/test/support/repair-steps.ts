@@ -43,7 +43,10 @@ export const REPAIR_STEPS: Readonly<Record<string, Readonly<Record<string, Step>
       const offer = (each: typeof node, term: number) =>
         isPrevious(each, design)
           ? term
-          : design.rankedOffer(term, { isServingAlone: isServing(each), servedAloneAtMs: each.record?.isLast === true ? term : undefined }).term;
+          : design.rankedOffer(term, {
+              isServingAlone: isServing(each),
+              servedAloneAtMs: each.record?.isLast === true ? term : undefined,
+            }).term;
       if (offer(peer, 1000) >= offer(node, 1)) pair.harm = 'service stopped';
     },
   },

@@ -3,7 +3,25 @@
  * may stay cut forever, and a disk that is never written stands for an unwritable one. Fencing is one step; the
  * simulator checks its timing.
  */
-import { becomeLast, cutPower, type Design, factsOf, hasVotes, isOlder, isPrevious, isReplaced, isUp, memberRecord, type Node, type Pair, previousGround, restartDaemon, setPrecedence, type Step, usesPrecedence } from './resume-pair.ts';
+import {
+  becomeLast,
+  cutPower,
+  type Design,
+  factsOf,
+  hasVotes,
+  isOlder,
+  isPrevious,
+  isReplaced,
+  isUp,
+  memberRecord,
+  type Node,
+  type Pair,
+  previousGround,
+  restartDaemon,
+  setPrecedence,
+  type Step,
+  usesPrecedence,
+} from './resume-pair.ts';
 
 const store: Step = (node, _, __, design) => {
   if (!isUp(node) || isOlder(node, design)) return;
@@ -16,7 +34,9 @@ const vote: Step = (node, peer, pair, design) => {
   [node.hasVote, peer.hasVote] = [true, false];
   if (peer.phase === 'quorate') peer.phase = 'waiting';
   if (design.flaw === 'lists-any-voter') node.isListed = true;
-  const isActive = node.phase === 'quorate' || (isPrevious(node, design) && node.isSameBoot && node.record?.isLast === false);
+  const isActive =
+    node.phase === 'quorate' ||
+    (isPrevious(node, design) && node.isSameBoot && node.record?.isLast === false);
   const mayAct = isActive || isOlder(node, design) || (node.isListed && node.record !== null);
   if (mayAct && design.flaw !== 'keeps-list') peer.isListed = false;
 };
@@ -47,6 +67,8 @@ function resume(isDiskWritable: boolean): Step {
     node.isSameBoot = ground === 'same-boot';
     node.knowsPeerDown = !design.mustFenceToResume({ ...facts, isPeerDown: false }, ground);
     pair.harm = harmOfResuming(node, peer, design);
+    // Nothing protects the cluster from an old machine that has never reached its peer.
+    if (isReplaced(node)) node.mark = null;
     if (ground === 'timeout') peer.isListed = false;
     enterRace(node, peer, pair, design);
   };
@@ -176,4 +198,3 @@ export const OTHER_STEPS: Readonly<Record<string, Step>> = {
     pair.isWaived = true;
   },
 };
-

@@ -6,7 +6,12 @@ type ResumeRecord = production.ResumeRecord;
 
 export type Design = Pick<
   typeof production,
-  'resumeGround' | 'recordOnResuming' | 'mustKeepPeerOff' | 'mayPeerResume' | 'resumeHold' | 'mustFenceToResume'
+  | 'resumeGround'
+  | 'recordOnResuming'
+  | 'mustKeepPeerOff'
+  | 'mayPeerResume'
+  | 'resumeHold'
+  | 'mustFenceToResume'
 > & {
   readonly rankedOffer: typeof rankedOffer;
   /** A key of `REPAIR_STEPS`. Its steps take the place of backups and snapshots. */
@@ -58,7 +63,14 @@ export type Pair = {
   isJoined: boolean;
   /** Set by the acts that waive current data in docs/guarantees.md. The other properties must still hold. */
   isWaived: boolean;
-  harm: 'two owners' | 'stale data' | 'lost change' | 'dual fence' | 'power cut' | 'service stopped' | null;
+  harm:
+    | 'two owners'
+    | 'stale data'
+    | 'lost change'
+    | 'dual fence'
+    | 'power cut'
+    | 'service stopped'
+    | null;
 };
 
 /** Changes the pair, or leaves it as it is if the step is not enabled. */
@@ -66,10 +78,12 @@ export type Step = (node: Node, peer: Node, pair: Pair, design: Design) => void;
 
 export const isUp = ({ phase }: Node) => phase === 'waiting' || phase === 'quorate';
 export const isOlder = ({ id }: Node, design: Design) => design.hasOlderPeer && id === 1;
-export const isPrevious = ({ id }: Node, design: Design) => design.hasPreviousPeer === true && id === 1;
+export const isPrevious = ({ id }: Node, design: Design) =>
+  design.hasPreviousPeer === true && id === 1;
 export const isReplaced = ({ mark }: Node) => mark === 'replaced' || mark === 'dismissed';
 export const hasVotes = (node: Node, design: Design) => node.hasVote || !design.hasArbitrator;
-export const usesPrecedence = ({ policy, hasArbitrator }: Design) => policy === 'safe' && !hasArbitrator;
+export const usesPrecedence = ({ policy, hasArbitrator }: Design) =>
+  policy === 'safe' && !hasArbitrator;
 
 export function setPrecedence(node: Node, hasPrecedence: boolean, design: Design) {
   if (usesPrecedence(design)) node.record &&= { ...node.record, hasPrecedence };
@@ -134,7 +148,15 @@ export function becomeLast(node: Node, design: Design) {
 
 export function coldPair(): Pair {
   const node = (id: number): Node => ({
-    ...{ id, phase: 'down', lacks: 'nothing', record: null, disk: null, isRacing: false, mark: null },
+    ...{
+      id,
+      phase: 'down',
+      lacks: 'nothing',
+      record: null,
+      disk: null,
+      isRacing: false,
+      mark: null,
+    },
     ...{ isOwner: false, knowsPeerDown: false, isSameBoot: false, isListed: false, hasVote: false },
   });
   return { nodes: [node(0), node(1)], isJoined: false, isWaived: false, harm: null };

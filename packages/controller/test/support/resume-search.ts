@@ -11,14 +11,17 @@ type Visit = {
   entries: number;
 };
 
-const stepsOf = ({ repair = '' }: Design) => Object.entries({ ...AUTOMATIC_STEPS, ...OTHER_STEPS, ...REPAIR_STEPS[repair] }).filter(([name]) => repair === '' || !/backup|snapshot/.test(name)).flatMap(([name, step]) =>
-  ([0, 1] as const).map((id) => ({
-    id,
-    step,
-    name: `n${id + 1} ${name}`,
-    isAutomatic: name in AUTOMATIC_STEPS,
-  })),
-);
+const stepsOf = ({ repair = '' }: Design) =>
+  Object.entries({ ...AUTOMATIC_STEPS, ...OTHER_STEPS, ...REPAIR_STEPS[repair] })
+    .filter(([name]) => repair === '' || !/backup|snapshot/.test(name))
+    .flatMap(([name, step]) =>
+      ([0, 1] as const).map((id) => ({
+        id,
+        step,
+        name: `n${id + 1} ${name}`,
+        isAutomatic: name in AUTOMATIC_STEPS,
+      })),
+    );
 
 const bits = (...flags: boolean[]) => flags.reduce((sum, flag) => 2 * sum + Number(flag), 0);
 
@@ -41,7 +44,8 @@ function nodeKey(node: Pair['nodes'][0]): number {
     node.isSameBoot && node.record?.hasPrecedence === true,
   );
   return (
-    ((((mark * 4 + phase) * 4 + lacks) * 128 + flags) * 32 + recordKey(node.record)) * 32 + recordKey(node.disk)
+    ((((mark * 4 + phase) * 4 + lacks) * 128 + flags) * 32 + recordKey(node.record)) * 32 +
+    recordKey(node.disk)
   );
 }
 

@@ -29,7 +29,16 @@ export function isWitnessedBy(
         hasDevice: false,
         digests: {},
       },
-      testimony: { down, left: {}, watchdogs: {}, configuredVotes: nodes, allowsMinority, ...(remembers[index] !== undefined && { remembered: { down: remembers[index] ? [TARGET] : [], left: {} } }) },
+      testimony: {
+        down,
+        left: {},
+        watchdogs: {},
+        configuredVotes: nodes,
+        allowsMinority,
+        ...(remembers[index] !== undefined && {
+          remembered: { down: remembers[index] ? [TARGET] : [], left: {} },
+        }),
+      },
     };
     return [nodeId(index + 1), offer] as const;
   });

@@ -140,7 +140,8 @@ export class NodeDriver {
   }
 
   onLinkEvent(event: HostLinkEvent): void {
-    if (event.kind === 'silent' || event.kind === 'heard' || event.kind === 'presence') this.nodeInput(event);
+    if (event.kind === 'silent' || event.kind === 'heard' || event.kind === 'presence')
+      this.nodeInput(event);
     else if (event.kind === 'unlisted-daemons') this.diagnostics.unlisted.replace(event.daemons);
     else this.changeTimes.onLink(event, wallClockNow());
   }

@@ -31,16 +31,10 @@ export function readResumption(
   { nodes, action, isQuorate }: Departure,
 ): Pick<DepartureCost, 'resumption'> {
   // A peer that is quorate afterward is running.
-  if (action !== 'stop' || !isQuorate || controller.resume.settings === undefined) return {};
+  if (action !== 'stop' || !isQuorate) return {};
   const [node] = nodes;
   const peer = [...controller.config.names.values()].find((name) => name !== node);
   if (node === undefined || peer === undefined) return {};
-  const { configuration } = controller.store;
-  const isInMaintenance =
-    clusterOption(configuration, 'maintenance-mode') ||
-    configuration.nodes.some(
-      ({ name, attributes }) => name === node && flagIn(attributes, 'maintenance') === true,
-    );
-  const delayMs = clusterOption(configuration, 'resume-delay');
-  return { resumption: { node, peer, delayMs, isInMaintenance } };
+  const wait = waitForStoppedNode(controller, nodeName(node));
+  return wait === undefined ? {} : { resumption: { node, peer, ...wait } };
 }

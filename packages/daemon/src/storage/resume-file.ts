@@ -26,7 +26,9 @@ export class ResumeFile {
    */
   async takeOver(clockIncarnation: number, isStateWhole: boolean): Promise<StoredResumeRecord> {
     const incarnation = await storedIncarnation(this.#directory);
-    const record = isStateWhole ? await readBoundRecord<ResumeRecord>(this.#path, incarnation) : 'void';
+    const record = isStateWhole
+      ? await readBoundRecord<ResumeRecord>(this.#path, incarnation)
+      : 'void';
     if (record === 'void' || record === undefined) await this.#remove();
     else {
       this.#wanted = record;
@@ -39,7 +41,9 @@ export class ResumeFile {
   async store(record: ResumeRecord | null): Promise<string | undefined> {
     this.#wanted = record;
     const run = async (): Promise<void> =>
-      record === null ? this.#remove() : this.#write(record, [await storedIncarnation(this.#directory)]);
+      record === null
+        ? this.#remove()
+        : this.#write(record, [await storedIncarnation(this.#directory)]);
     const result = this.#queue.add({ run, onEnd: () => undefined });
     // A disk that failed before the claim was written must not keep the peer from joining.
     return record === null && !this.#mayClaimLast ? undefined : result;

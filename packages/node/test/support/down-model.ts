@@ -76,7 +76,15 @@ const STATES_MAX = 400_000;
 export function searchForTwoOwners(rules: ModelRules): ModelResult {
   const down = Array.from({ length: rules.nodes }, () => 0);
   const queue: State[] = [
-    { down, stored: rules.remembers === true ? [...down] : [], holders: 0, promise: REFUSED, isRunning: false, group: 0, expected: 0 },
+    {
+      down,
+      stored: rules.remembers === true ? [...down] : [],
+      holders: 0,
+      promise: REFUSED,
+      isRunning: false,
+      group: 0,
+      expected: 0,
+    },
   ];
   const seen = new Set<number | string>();
   const emit: Emit = (next) => {
@@ -99,7 +107,8 @@ function copy(state: State): State {
 }
 
 function endDaemon(state: State, node: number): void {
-  if (state.stored.length > 0) state.stored[node] = (state.stored[node] ?? 0) | (state.down[node] ?? 0);
+  if (state.stored.length > 0)
+    state.stored[node] = (state.stored[node] ?? 0) | (state.down[node] ?? 0);
   state.down[node] = 0;
   state.holders &= ~(1 << node);
   state.group &= ~(1 << node);
@@ -150,7 +159,8 @@ function formRing(rules: ModelRules, before: State, ring: number, emit: Emit): b
   const state = copy(before);
   for (let node = 0; node < rules.nodes; node += 1)
     if ((ring >> node) & 1) state.down[node] = ((state.down[node] ?? 0) & ~ring) | believed;
-  for (const [node, list] of state.stored.entries()) if ((ring >> node) & 1) state.stored[node] = list & ~ring;
+  for (const [node, list] of state.stored.entries())
+    if ((ring >> node) & 1) state.stored[node] = list & ~ring;
   if (rules.watchdog !== undefined) exchangePromise(rules, state, ring, quorate);
   if (rules.quorum.startsWith('last-man')) countVotes(state, ring, quorate, emit);
   emit(state);
@@ -183,7 +193,10 @@ function believedDown(rules: ModelRules, { down, stored }: State, ring: number):
   let believed = 0;
   for (let target = 0; target < rules.nodes; target += 1) {
     if ((ring >> target) & 1) continue;
-    if (rules.believes(ring, nodesThatList(down, target) & ring, nodesThatList(stored, target) & ring)) believed |= 1 << target;
+    if (
+      rules.believes(ring, nodesThatList(down, target) & ring, nodesThatList(stored, target) & ring)
+    )
+      believed |= 1 << target;
   }
   return believed;
 }
@@ -279,7 +292,15 @@ function areOthersQuorate(rules: ModelRules, state: State, absent: number): bool
 }
 
 /** Returns a key for the state. Many states that differ only in the numbering of nodes 1 and up get the same key. */
-function keyOf({ down, stored, holders, promise, isRunning, group, expected }: State): number | string {
+function keyOf({
+  down,
+  stored,
+  holders,
+  promise,
+  isRunning,
+  group,
+  expected,
+}: State): number | string {
   const marks = down.map(
     (list, node) =>
       ((((holders >> node) & 1) * 2 + ((group >> node) & 1)) * 16 + sizeOf(list) * 2 + (list & 1)) *

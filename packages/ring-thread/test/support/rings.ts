@@ -65,7 +65,11 @@ export async function startMember(options: RingThreadOptions): Promise<Member> {
     onMembership: (membership) => heard.memberships.push(membership),
     onRefused: (count) => heard.notes.push(`refused ${count}`),
     onLink: (event) =>
-      heard.links.push('link' in event ? `${event.kind} ${event.link}` : `${event.kind}${'answer' in event ? ` ${event.answer}` : ''}`),
+      heard.links.push(
+        'link' in event
+          ? `${event.kind} ${event.link}`
+          : `${event.kind}${'answer' in event ? ` ${event.answer}` : ''}`,
+      ),
     onNote: (note) => heard.notes.push(note.event),
     onBroken: (cause) => {
       throw cause;

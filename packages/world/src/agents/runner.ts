@@ -143,8 +143,7 @@ export class AgentRunner {
   #setAttribute(name: string, value: string | undefined): void {
     const { machine, node } = this.#daemon;
     const self = node.controller.config.names.get(machine.id) ?? machine.name;
-    if (node.controller.replica.nodes.get(self)?.transientAttributes[name] === value)
-      return;
+    if (node.controller.replica.nodes.get(self)?.transientAttributes[name] === value) return;
     const update = {
       kind: 'set',
       name: { exact: name },

@@ -40,7 +40,8 @@ export function watchOwnership(
     resource: string,
     role: 'active' | 'promoted',
   ): readonly string[] => {
-    const names = world.machines()
+    const names = world
+      .machines()
       .filter((host) => host.name !== node && host.services[role]().includes(resource))
       .map(({ name }) => name);
     return names.length >= (limits.get(resource) ?? SINGLE)[role] && !isWaived() ? names : [];

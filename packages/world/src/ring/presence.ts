@@ -4,7 +4,13 @@
  */
 import type { NodeId } from '@holdfast/base';
 import { hasMemberBefore } from '@holdfast/controller';
-import { decodePresence, presence, type PresenceInput, type PresenceState, stepPresence } from '@holdfast/links';
+import {
+  decodePresence,
+  presence,
+  type PresenceInput,
+  type PresenceState,
+  stepPresence,
+} from '@holdfast/links';
 import { Alarm } from '../core/alarm.ts';
 import type { Context } from '../core/context.ts';
 import type { Network } from '../hardware/network.ts';
@@ -24,7 +30,8 @@ export function runPresenceProbes(site: Site): void {
   const probers = new Map<string, Prober>();
   const send = ({ daemon: { machine } }: Prober, to: string, bytes: Uint8Array): void => {
     const [receiver, datagram, address] = [probers.get(to), decodePresence(bytes), machine.name];
-    if (receiver === undefined || datagram === undefined || !site.network.isOpen(address, to)) return;
+    if (receiver === undefined || datagram === undefined || !site.network.isOpen(address, to))
+      return;
     const isListed = site.hosts.some(({ name }) => name === address);
     step(receiver, { kind: 'datagram', datagram, address, isListed });
   };
@@ -37,7 +44,8 @@ export function runPresenceProbes(site: Site): void {
         machine.later(0, () => {
           if (daemon.isAlive) daemon.input(effect);
         });
-      if (effect.kind === 'reply' && input.kind === 'datagram') send(prober, input.address, effect.bytes);
+      if (effect.kind === 'reply' && input.kind === 'datagram')
+        send(prober, input.address, effect.bytes);
       if (effect.kind === 'probe') send(prober, nameOf(effect.peer), effect.bytes);
     }
     alarm.set(state.dueAt, machine.now());

@@ -40,4 +40,3 @@ export const waitOf = (host: Host) =>
   host.daemon && describeResumeWait(host.daemon.node.controller, host.now());
 export const warningsOf = (host: Host) =>
   host.daemon && resumeWarnings(host.daemon.node.controller, host.now()).join('\n');
-

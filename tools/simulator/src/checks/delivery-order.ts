@@ -67,7 +67,10 @@ class DeliveryOrderChecker {
   membership(host: Member, { kind, ringId, members }: RingMembership): void {
     const position = this.#positions.get(host.name);
     // A spare and the machine that it has replaced count their own rings independently.
-    const owner = members.length > 1 ? '' : ` of ${host.name}, machine ${this.#world.retired.filter(({ id }) => id === host.id).length + 1}`;
+    const owner =
+      members.length > 1
+        ? ''
+        : ` of ${host.name}, machine ${this.#world.retired.filter(({ id }) => id === host.id).length + 1}`;
     const ring = `${ringId.representative}.${ringId.seq}${owner}`;
     if (kind === 'transitional') {
       if (position !== undefined) position.isTransitional = true;

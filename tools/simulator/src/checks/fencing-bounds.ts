@@ -25,7 +25,10 @@ export class FencingBounds {
       if (this.#forResource > PER_RESOURCE_MAX)
         world.report('fence-bound', `${broken} has caused ${this.#forResource} fencings or resets`);
       if (count > PER_MOVE_MAX)
-        world.report('fence-bound', `${node} has been fenced or reset ${count} times without a new fault`);
+        world.report(
+          'fence-bound',
+          `${node} has been fenced or reset ${count} times without a new fault`,
+        );
     });
   }
 

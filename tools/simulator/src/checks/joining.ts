@@ -21,7 +21,12 @@ export const FRONT_SERVICE = 'web';
  * Calls `join`, and reports `join-disrupts` if a serving member stops or demotes a service meanwhile, or
  * `join-overwrites` if its settings change. The resources must be sticky and must prefer no node.
  */
-export function checkJoin(world: World, joiner: Host, members: readonly Host[], join: () => void): void {
+export function checkJoin(
+  world: World,
+  joiner: Host,
+  members: readonly Host[],
+  join: () => void,
+): void {
   const server = members.find(isServing);
   let isWatching = true;
   const watch = (node: string, what: string): void => {
@@ -42,7 +47,9 @@ export function checkJoin(world: World, joiner: Host, members: readonly Host[], 
   join();
   isWatching = false;
   const after = read();
-  const changed = [...before, ...after].filter((each) => before.includes(each) !== after.includes(each));
+  const changed = [...before, ...after].filter(
+    (each) => before.includes(each) !== after.includes(each),
+  );
   if (changed.length > 0)
     world.report(
       'join-overwrites',

@@ -47,7 +47,8 @@ export function watchLeases(world: World): void {
       entitledAt.set(daemon, hasLostRights(daemon) ? undefined : daemon.machine.now());
     if (lease !== 'idle') engaged.add(daemon);
     if (lease === 'lost' || !engaged.has(daemon)) return;
-    const why = lease === 'idle' ? 'it has been active' : whyExpired(daemon, entitledAt.get(daemon));
+    const why =
+      lease === 'idle' ? 'it has been active' : whyExpired(daemon, entitledAt.get(daemon));
     if (why !== undefined)
       world.report('expired-lease', `${node} renews the lease "${lease}", although ${why}`);
   });

@@ -40,6 +40,9 @@ export function watchCurrentMarks(world: World): void {
       replica.nodes.get(node)?.transientAttributes['holdfast-resumed'] === 'current' &&
       (world.arbitrator !== undefined || !ranAlone.has(node))
     )
-      world.report('false-current', `${node} is marked as current, although ${peer} has served later`);
+      world.report(
+        'false-current',
+        `${node} is marked as current, although ${peer} has served later`,
+      );
   });
 }

@@ -30,7 +30,8 @@ export class TakenOutChecker {
     this.#world = world;
     world.on('daemon-started', ({ node }) => {
       this.#departures.delete(node);
-      if (world.hosts.every(({ name, daemon }) => name === node || daemon === undefined)) this.onFault();
+      if (world.hosts.every(({ name, daemon }) => name === node || daemon === undefined))
+        this.onFault();
     });
     world.on('replaced', ({ node }) => {
       for (const { witnesses } of this.#departures.values()) witnesses.delete(node);
@@ -41,21 +42,32 @@ export class TakenOutChecker {
       for (const departure of this.#departures.values()) departure.isAwaited = false;
     });
     world.on('effect', ({ node, effect }) => {
-      if (effect.kind !== 'run-device' || !['off', 'on', 'reboot'].includes(effect.run.action)) return;
+      if (effect.kind !== 'run-device' || !['off', 'on', 'reboot'].includes(effect.run.action))
+        return;
       const departure = this.#departures.get(effect.run.target);
       if (departure !== undefined) departure.switchedBy = world.host(node).daemon;
     });
     world.on('stepped', ({ node, machine }) => {
       for (const [name, { isUndisputed }] of this.#departures)
-        if (isUndisputed && machine.controller.replica.fences.some(({ target, state }) => target === name && state === 'pending'))
-          world.report('departure-forgotten', `${node} wants ${name} fenced, although it left cleanly and no node has failed since`);
+        if (
+          isUndisputed &&
+          machine.controller.replica.fences.some(
+            ({ target, state }) => target === name && state === 'pending',
+          )
+        )
+          world.report(
+            'departure-forgotten',
+            `${node} wants ${name} fenced, although it left cleanly and no node has failed since`,
+          );
     });
     world.on('powered-on', ({ node }) => {
       this.#onSwitched(node, () => 'left cleanly and was off');
     });
     world.on('powered-off', ({ node, cause }) => {
       if (cause !== 'supply') this.onFault();
-      this.#onSwitched(node, (daemon) => (cause === 'fence' ? this.#objectionToCut(daemon, node) : undefined));
+      this.#onSwitched(node, (daemon) =>
+        cause === 'fence' ? this.#objectionToCut(daemon, node) : undefined,
+      );
     });
   }
 
@@ -82,16 +94,21 @@ export class TakenOutChecker {
 
   #onSwitched(node: string, objection: (daemon: Daemon) => string | undefined): void {
     const { switchedBy: daemon, witnesses } = this.#departures.get(node) ?? {};
-    const why = daemon && witnesses?.has(daemon.machine.name) === true ? objection(daemon) : undefined;
+    const why =
+      daemon && witnesses?.has(daemon.machine.name) === true ? objection(daemon) : undefined;
     const isOn = this.#world.host(node).isPowered();
     this.#departures.delete(node);
     if (why !== undefined)
-      this.#world.report('power-state', `${daemon?.machine.name} switches ${isOn ? 'on' : 'off'} ${node}, which ${why}`);
+      this.#world.report(
+        'power-state',
+        `${daemon?.machine.name} switches ${isOn ? 'on' : 'off'} ${node}, which ${why}`,
+      );
   }
 
   #objectionToCut(daemon: Daemon, node: string): string | undefined {
     const world = this.#world;
-    if (isNodeInState(world.host(daemon.machine.name), world.host(node), 'maintenance')) return 'is in maintenance';
+    if (isNodeInState(world.host(daemon.machine.name), world.host(node), 'maintenance'))
+      return 'is in maintenance';
     if (this.#departures.get(node)?.isAwaited !== true) return undefined;
     const { configuration } = daemon.node.controller.store;
     const share = clusterOption(configuration, 'resume-policy') === 'always' ? 0.5 : 1;

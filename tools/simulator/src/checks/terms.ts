@@ -57,7 +57,9 @@ export function watchPairTerms(world: World, cluster: ClusterDesign, waivers: Wa
 function newestEpochs({ offers }: JoiningView): readonly (string | undefined)[] {
   const all = [...offers.values()];
   const haveAllServed = all.every(({ servedAloneAtMs }) => servedAloneAtMs !== undefined);
-  const ranks = all.map(({ term, servedAloneAtMs = 0 }) => (haveAllServed ? servedAloneAtMs : term));
+  const ranks = all.map(({ term, servedAloneAtMs = 0 }) =>
+    haveAllServed ? servedAloneAtMs : term,
+  );
   const newest = all.filter((_, index) => ranks[index] === Math.max(...ranks));
   const changed = newest.filter(({ hasChangeInTerm }) => hasChangeInTerm === true);
   return (changed.length > 0 ? changed : newest).map(({ version }) => version.split('.')[1]);

@@ -38,7 +38,8 @@ function watchChanges(
   });
   world.on('effect', ({ node, effect }) => {
     if (effect.kind !== 'multicast') return;
-    const [, id = ''] = /"ticket-changed","id":"([^"]+)"/.exec(decoder.decode(effect.payload)) ?? [];
+    const [, id = ''] =
+      /"ticket-changed","id":"([^"]+)"/.exec(decoder.decode(effect.payload)) ?? [];
     const [{ daemon }, isSet] = [world.host(node), requested.get(id)];
     if (daemon !== undefined && isSet !== undefined) onApplied(daemon, id, isSet);
   });
@@ -47,7 +48,10 @@ function watchChanges(
 /** Returns true if all nodes are present and none has a value, in which case they forget that it was deleted. */
 function isForgotten({ hosts }: World, flag: Flag, { offers }: JoiningView): boolean {
   const values = [...offers.values()].flatMap(({ tickets = [] }) => tickets);
-  return offers.size === hosts.length && values.every(({ name, value }) => name !== flag || value === null);
+  return (
+    offers.size === hosts.length &&
+    values.every(({ name, value }) => name !== flag || value === null)
+  );
 }
 
 /** Reports `ticket-merge` if the flag has the wrong value in a new view. */

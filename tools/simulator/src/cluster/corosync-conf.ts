@@ -58,7 +58,8 @@ export function corosyncConfText(cluster: ClusterDesign, addresses?: Addresses):
   const nodes = nodeNames(cluster).map((name, index) => {
     const links = Array.from(
       { length: cluster.links },
-      (_, link) => [`ring${link}_addr`, `10.0.${link}.${addresses?.get(name) ?? index + 1}`] as const,
+      (_, link) =>
+        [`ring${link}_addr`, `10.0.${link}.${addresses?.get(name) ?? index + 1}`] as const,
     );
     return section('node', { name, nodeid: index + 1, ...Object.fromEntries(links) });
   });
@@ -81,7 +82,10 @@ export function corosyncConfText(cluster: ClusterDesign, addresses?: Addresses):
 }
 
 /** Returns the settings of each node, in the order of the node names. */
-export function daemonSettings(cluster: ClusterDesign, addresses?: Addresses): readonly DaemonSettings[] {
+export function daemonSettings(
+  cluster: ClusterDesign,
+  addresses?: Addresses,
+): readonly DaemonSettings[] {
   const conf = parseCorosyncConf(corosyncConfText(cluster, addresses), 'corosync.conf');
   assert(conf.ok, `the generated corosync.conf is valid: ${JSON.stringify(conf.ok || conf.fault)}`);
   return conf.value.nodes.map((self) => {

@@ -29,9 +29,17 @@ export function drawLeaseExpiries(
     };
     add('stop-daemon', 0, RETURN_MS);
     add('stall', RETURN_MS + 1, between(random, 1000, 6000));
-    add(pick(random, ['isolate', 'freeze']), RETURN_MS + between(random, 0, 10_000), between(random, 1000, 8000));
+    add(
+      pick(random, ['isolate', 'freeze']),
+      RETURN_MS + between(random, 0, 10_000),
+      between(random, 1000, 8000),
+    );
     if (cluster.arbitrator !== undefined)
-      add('restart-arbitrator', RETURN_MS - between(random, 0, 3000), between(random, 3000, 10_000));
+      add(
+        'restart-arbitrator',
+        RETURN_MS - between(random, 0, 3000),
+        between(random, 3000, 10_000),
+      );
   }
   return { cluster, steps, lengthMs: EPISODES * EPISODE_MS };
 }

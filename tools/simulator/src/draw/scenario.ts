@@ -156,7 +156,8 @@ function isExercised(choice: ScenarioChoice): boolean {
 export function drawScenario(choice: ScenarioChoice): Scenario {
   const { seed, level = 'packets', nodeCount, exercise } = choice;
   const series = SERIES.get(exercise ?? '');
-  if (series !== undefined) return { seed, level, ...series(randomStream(seed, 'series'), nodeCount) };
+  if (series !== undefined)
+    return { seed, level, ...series(randomStream(seed, 'series'), nodeCount) };
   const hangs = drawHangCount(choice);
   if (hangs !== undefined)
     return { seed, level, ...drawHangs(randomStream(seed, 'hangs'), { level }, hangs) };

@@ -3,7 +3,13 @@ import type { Prng } from '@holdfast/base';
 import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
 import { between, drawFrom, pick } from '@holdfast/world';
 import { FRONT_SERVICE } from '../checks/joining.ts';
-import { type ClusterDesign, isPlainPair, type Move, nodeNames, type Scenario } from '../scenario/scenario.ts';
+import {
+  type ClusterDesign,
+  isPlainPair,
+  type Move,
+  nodeNames,
+  type Scenario,
+} from '../scenario/scenario.ts';
 import { INCIDENTS } from '../technician/incidents.ts';
 import { MOVE_KINDS } from '../technician/technician.ts';
 import { drawDelay } from './cluster.ts';
@@ -19,14 +25,34 @@ const RESTART = ['reboot', 'reboot', 'panic', 'crash-daemon', 'blackout'];
 
 /** Node b runs last and fails, and node a is repaired first. */
 const WRONG_ORDER: readonly Line[] = [
-  [LOSE, 'a'], [['confirm'], 'a'], [['configure'], 'b'], [[...RESTART, 'configure', 'configure'], 'b', 'long'],
-  [LOSE, 'b'], [['repair'], 'a'], [['unblock'], 'a'], [['confirm'], 'b'], [['accept-loss'], 'a'], [['configure', 'configure', 'reboot'], 'a'],
+  [LOSE, 'a'],
+  [['confirm'], 'a'],
+  [['configure'], 'b'],
+  [[...RESTART, 'configure', 'configure'], 'b', 'long'],
+  [LOSE, 'b'],
+  [['repair'], 'a'],
+  [['unblock'], 'a'],
+  [['confirm'], 'b'],
+  [['accept-loss'], 'a'],
+  [['configure', 'configure', 'reboot'], 'a'],
 ];
 const REPLACE: readonly Line[] = [
-  [['replace'], 'b'], [['switch-old-on'], 'b'], [RESTART, 'b'], [[...RESTART, ...LOSE], 'a', 'long'],
+  [['replace'], 'b'],
+  [['switch-old-on'], 'b'],
+  [RESTART, 'b'],
+  [[...RESTART, ...LOSE], 'a', 'long'],
 ];
-const SERVICING: readonly Line[] = [[TAKE_OUT, 'a'], [RESTART, 'b', 'long'], [['evacuate', 'confirm'], 'b']];
-const ISOLATION: readonly Line[] = [[['lose-switch'], 'a'], [['confirm'], 'a'], [LOSE, 'b'], [['repair'], 'a', 'long']];
+const SERVICING: readonly Line[] = [
+  [TAKE_OUT, 'a'],
+  [RESTART, 'b', 'long'],
+  [['evacuate', 'confirm'], 'b'],
+];
+const ISOLATION: readonly Line[] = [
+  [['lose-switch'], 'a'],
+  [['confirm'], 'a'],
+  [LOSE, 'b'],
+  [['repair'], 'a', 'long'],
+];
 
 const JOBS: readonly (readonly Line[])[] = [
   SERVICING,
@@ -36,7 +62,11 @@ const JOBS: readonly (readonly Line[])[] = [
   [...WRONG_ORDER, ...REPLACE],
   [[[...LOSE, 'take-away'], 'b'], [['confirm'], 'b'], ...REPLACE],
   ISOLATION,
-  [[['configure', 'configure', 'break'], 'a'], [['add-broken-resource'], 'a', 'long'], [RESTART, 'b', 'long']],
+  [
+    [['configure', 'configure', 'break'], 'a'],
+    [['add-broken-resource'], 'a', 'long'],
+    [RESTART, 'b', 'long'],
+  ],
 ];
 
 function drawQuorum(random: Prng, nodes: number): Pick<ClusterDesign, 'quorum' | 'arbitrator'> {
@@ -50,25 +80,48 @@ function drawQuorum(random: Prng, nodes: number): Pick<ClusterDesign, 'quorum' |
 function drawDesign(random: Prng, nodes: number): ClusterDesign {
   const kind = pick(random, [undefined, 'promotable', nodes === 2 ? 'volume' : undefined] as const);
   // The model of the volume agent does not force a promotion by itself.
-  const policy = pick(random, ['safe', 'safe', 'safe', 'safe', 'never', kind === 'volume' ? 'safe' : 'always']);
+  const policy = pick(random, [
+    'safe',
+    'safe',
+    'safe',
+    'safe',
+    'never',
+    kind === 'volume' ? 'safe' : 'always',
+  ]);
   const web = { id: FRONT_SERVICE, kind: 'service', monitorS: 30 } as const;
   const cluster: ClusterDesign = {
     ...{ nodes, tokenMs: 1000, links: 1, slowestDeviceMs: 600, hasLauncher: true },
     ...drawQuorum(random, nodes),
     fencing: pick(random, ['shared-pdu', 'pdu-per-node', 'dual-pdu', 'bmc', 'bmc', 'bmc-then-pdu']),
-    properties: nodes === 2 ? { 'resume-policy': policy, 'resume-delay': `${RESUME_DELAY_MS}ms` } : {},
+    properties:
+      nodes === 2 ? { 'resume-policy': policy, 'resume-delay': `${RESUME_DELAY_MS}ms` } : {},
     resourceDefaults: { 'resource-stickiness': '100', ...RECOMMENDED_FAILURE_POLICY },
-    resources: kind === undefined ? [web] : [{ id: 'data', kind, monitorS: 15 }, { ...web, after: 'data', isColocated: true }],
+    resources:
+      kind === undefined
+        ? [web]
+        : [
+            { id: 'data', kind, monitorS: 15 },
+            { ...web, after: 'data', isColocated: true },
+          ],
   };
-  return isPlainPair(cluster) ? { ...cluster, delay: { ...drawDelay(random, cluster), style: 'base' } } : cluster;
+  return isPlainPair(cluster)
+    ? { ...cluster, delay: { ...drawDelay(random, cluster), style: 'base' } }
+    : cluster;
 }
 
 function drawJob(random: Prng, cluster: ClusterDesign): readonly Move[] {
   const names = nodeNames(cluster);
   // Only with an arbitrator does an isolated node of a pair stop its services, so that it can be left on.
-  const jobs = cluster.nodes === 2 && !isPlainPair(cluster) ? [...JOBS, ISOLATION, ISOLATION] : JOBS;
+  const jobs =
+    cluster.nodes === 2 && !isPlainPair(cluster) ? [...JOBS, ISOLATION, ISOLATION] : JOBS;
   const a = pick(random, names);
-  const nodes = { a, b: pick(random, names.filter((name) => name !== a)) };
+  const nodes = {
+    a,
+    b: pick(
+      random,
+      names.filter((name) => name !== a),
+    ),
+  };
   const disturbedInTen = pick(random, [0, 2, 4]);
   const drawPause = (): number => drawFrom(random, [0, 3000], [3000, 30_000]);
   const moves: Move[] = [];

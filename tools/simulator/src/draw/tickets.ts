@@ -1,7 +1,13 @@
 /** Makes some clusters one of several sites, with a service that needs a ticket. */
 import type { Prng } from '@holdfast/base';
 import { between, pick } from '@holdfast/world';
-import { type ClusterDesign, nodeNames, type Scenario, type Step, TICKET_LOSS_POLICIES } from '../scenario/scenario.ts';
+import {
+  type ClusterDesign,
+  nodeNames,
+  type Scenario,
+  type Step,
+  TICKET_LOSS_POLICIES,
+} from '../scenario/scenario.ts';
 
 const KINDS = ['grant', 'grant', 'grant', 'revoke', 'revoke', 'delete', 'standby', 'activate'];
 

@@ -39,7 +39,11 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
     name: { type: 'string', pattern: '^[a-z0-9]+(-[a-z0-9]+)*$' },
     change: { type: 'string', minLength: 1 },
     harm: { type: 'string', minLength: 1 },
-    exercise: { type: 'string', nullable: true, enum: ['technician', 'ticket-merges', 'lease-expiry'] },
+    exercise: {
+      type: 'string',
+      nullable: true,
+      enum: ['technician', 'ticket-merges', 'lease-expiry'],
+    },
     edits: {
       type: 'array',
       minItems: 1,

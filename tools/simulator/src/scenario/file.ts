@@ -131,7 +131,11 @@ const SCHEMA = object(
       oneOf: [object({ file: TEXT, find: TEXT, replace: TEXT }), object({ logged: TEXT })],
     },
     exercises: { type: 'array', uniqueItems: true, items: { enum: Object.keys(EXERCISES) } },
-    moves: { type: 'array', maxItems: STEPS_MAX, items: object({ kind: { enum: Object.keys(MOVE_KINDS) }, node: NODE, pauseMs: TIME }) },
+    moves: {
+      type: 'array',
+      maxItems: STEPS_MAX,
+      items: object({ kind: { enum: Object.keys(MOVE_KINDS) }, node: NODE, pauseMs: TIME }),
+    },
     interruption: object({ exercise: { enum: INTERRUPTIBLE }, afterMs: TIME }),
   },
 );

@@ -15,7 +15,9 @@ export const INCIDENTS: MoveKinds = {
   'lose-switch': (site, host) => {
     const { network, hardware } = site.world;
     const parts = site.rackOf(host);
-    const others = hardware.wiring.elements.map(({ name }) => name).filter((name) => !parts.includes(name));
+    const others = hardware.wiring.elements
+      .map(({ name }) => name)
+      .filter((name) => !parts.includes(name));
     network.partition([parts, others]);
   },
   panic: (_, host) => {

@@ -32,7 +32,8 @@ export const MAINTENANCE: MoveKinds = {
     const { hardware } = site.world;
     const hasBmc = site.partsOf(host).length > 1;
     takeOut(site, host, () => {
-      for (const name of hasBmc ? [host.name] : hardware.suppliesOf(host.name)) hardware.switch(name, false);
+      for (const name of hasBmc ? [host.name] : hardware.suppliesOf(host.name))
+        hardware.switch(name, false);
     });
   },
   'take-away': (site, host) => {

@@ -51,11 +51,16 @@ function confirm(site: Site, host: Host): void {
   const { world } = site;
   site.rest();
   const isStopped = site.takenOut.has(host);
-  const terminal = isStopped ? site.members()[0] : site.quorate().find((each) => quorateMembers(each)?.includes(host.id) === false);
+  const terminal = isStopped
+    ? site.members()[0]
+    : site.quorate().find((each) => quorateMembers(each)?.includes(host.id) === false);
   if (terminal === undefined || isKnownDown(terminal, host)) return;
   if (!isStopped && !isOutvoted(site, host)) world.hardware.fail(host.name);
   if (!isStopped && isPlainPair(site.stage.cluster))
-    site.stage.waivers.waive('no-lone-fencing', `${host.name} cannot know that it was confirmed off`);
+    site.stage.waivers.waive(
+      'no-lone-fencing',
+      `${host.name} cannot know that it was confirmed off`,
+    );
   world.emit('confirmed-off', { node: host.name, at: world.now() });
   site.command(terminal, { kind: 'confirm-fenced', node: host.name, by: OPERATOR_USER });
   site.rest();
@@ -69,17 +74,31 @@ function restoreCluster(site: Site): void {
     for (const host of world.hosts)
       if (quorateMembers(host)?.length !== world.hosts.length) repair(site, host);
     for (const host of world.hosts) putInService(site, host);
-    if (site.waitFor(() => problem() === undefined, FAILOVER_MS) && site.rest() && problem() === undefined) return;
+    if (
+      site.waitFor(() => problem() === undefined, FAILOVER_MS) &&
+      site.rest() &&
+      problem() === undefined
+    )
+      return;
   }
-  site.expect(false, `the repaired cluster runs its services, but ${problem() ?? 'it is busy'}`, 'liveness');
+  site.expect(
+    false,
+    `the repaired cluster runs its services, but ${problem() ?? 'it is busy'}`,
+    'liveness',
+  );
 }
 
 /** An old machine must not have taken its successor's place at the arbitrator, because no failover would then succeed. */
 function scrapOldMachines(site: Site): void {
   const { hosts, retired, hardware } = site.world;
-  const isConnected = ({ daemon }: Host): boolean => daemon !== undefined && readNodeQdevice(daemon.node)?.isConnected !== false;
+  const isConnected = ({ daemon }: Host): boolean =>
+    daemon !== undefined && readNodeQdevice(daemon.node)?.isConnected !== false;
   if (retired.some((old) => old.isPowered()))
-    site.expect(site.waitFor(() => hosts.every(isConnected)), 'the old machine does not keep a node from connecting to the arbitrator', 'old-machine-acts');
+    site.expect(
+      site.waitFor(() => hosts.every(isConnected)),
+      'the old machine does not keep a node from connecting to the arbitrator',
+      'old-machine-acts',
+    );
   for (const { name } of retired) hardware.destroy(name);
 }
 
@@ -89,8 +108,17 @@ export function finish(site: Site): void {
   scrapOldMachines(site);
   if (!site.hasBrokenResource) return;
   site.world.agentFaults.clear();
-  site.command(site.terminal(), { kind: 'cleanup', resource: BROKEN, node: undefined, isOnlyFailed: true });
-  site.eventually(`${BROKEN} runs after its repair and a cleanup`, () => site.owner(BROKEN) !== undefined, FAILOVER_MS);
+  site.command(site.terminal(), {
+    kind: 'cleanup',
+    resource: BROKEN,
+    node: undefined,
+    isOnlyFailed: true,
+  });
+  site.eventually(
+    `${BROKEN} runs after its repair and a cleanup`,
+    () => site.owner(BROKEN) !== undefined,
+    FAILOVER_MS,
+  );
   site.configure(`delete ${BROKEN}`, putObject('resources', BROKEN));
   site.hasBrokenResource = false;
   site.bounds.onResourceRepaired();

@@ -13,8 +13,11 @@ const OBSERVATION_MS = 60_000;
 function mayReplace(site: Site, host: Host): boolean {
   if (host.isPowered() || site.hasBrokenResource || !site.rest()) return false;
   const members = site.quorate();
-  const hasData = site.volume === undefined || members.some(({ services }) => services.promoted().length > 0);
-  return hasData && site.except(host).every((each) => members.includes(each) && isKnownDown(each, host));
+  const hasData =
+    site.volume === undefined || members.some(({ services }) => services.promoted().length > 0);
+  return (
+    hasData && site.except(host).every((each) => members.includes(each) && isKnownDown(each, host))
+  );
 }
 
 /**

@@ -52,7 +52,8 @@ export class Site extends Bench {
     this.run(Math.max(0, this.#faultsEndAt - world.now()));
     let busyAt = world.now();
     return this.waitFor(() => {
-      if (world.hosts.some(isChanging) || activityProblem(world) !== undefined) busyAt = world.now();
+      if (world.hosts.some(isChanging) || activityProblem(world) !== undefined)
+        busyAt = world.now();
       return world.now() - busyAt >= REST_MS;
     }, FAILOVER_MS);
   }
@@ -72,7 +73,9 @@ export class Site extends Bench {
     const daemon = host?.daemon;
     if (host === undefined || daemon === undefined) return false;
     const results: boolean[] = [];
-    this.stage.operator.send(host, JSON.stringify(request), request, ({ kind }) => results.push(kind !== 'fault'));
+    this.stage.operator.send(host, JSON.stringify(request), request, ({ kind }) =>
+      results.push(kind !== 'fault'),
+    );
     this.waitFor(() => results.length > 0 || !daemon.isAlive);
     return results.includes(true);
   }

@@ -16,7 +16,11 @@ import { type MoveKinds, Site } from './site.ts';
 export const MOVE_KINDS: MoveKinds = { ...MAINTENANCE, ...RECOVERY, ...REPLACEMENT, ...INCIDENTS };
 
 /** Returns false after a violation. */
-export function runTechnician(stage: Stage, moves: readonly Move[], volume: Volume | undefined): boolean {
+export function runTechnician(
+  stage: Stage,
+  moves: readonly Move[],
+  volume: Volume | undefined,
+): boolean {
   const { world, cluster, waivers } = stage;
   const site = new Site(stage, volume);
   if (cluster.properties['resume-policy'] === 'always')

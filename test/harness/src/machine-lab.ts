@@ -110,8 +110,13 @@ function labConfiguration(scenario: MachineLabScenario): object {
   };
 }
 
-/** Returns a command prefix that runs a command on the machine whose init process is `pid`. */
+/**
+ * Returns a command prefix that runs a command on the machine that the process `pid` has created with `unshare`. It
+ * fails until that process has a child. Recent kernels would otherwise make the command the machine's init process, and
+ * its exit would end the machine.
+ */
 export function enterMachine(pid: number): readonly string[] {
   const processes = `--pid=/proc/${pid}/ns/pid_for_children`;
-  return ['nsenter', `--target=${pid}`, '--mount', '--uts', '--ipc', '--net', processes];
+  const guard = ['sh', '-c', `pgrep -P ${pid} >/dev/null && exec "$@"`, 'sh'];
+  return [...guard, 'nsenter', `--target=${pid}`, '--mount', '--uts', '--ipc', '--net', processes];
 }

@@ -47,11 +47,9 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
 
 function route(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeEffect[]): void {
   switch (input.kind) {
-    case 'ring': {
-      const next = controllerInputFor(state, input.event);
-      if (next !== undefined) toController(state, next, now, effects);
+    case 'ring':
+      onRingEvent(state, input, now, effects);
       break;
-    }
     case 'exited':
     case 'postponed':
     case 'own-timeout':
@@ -66,11 +64,8 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
       toFencer(state, input, now, effects);
       break;
     case 'fence-agent-kinds':
-      state.fenceAgentKinds = input.cuts;
-      configureFencing(state, state.controller.store, now, effects);
-      break;
     case 'presence':
-      state.peerAnswers = new Map(state.peerAnswers).set(input.peer, input.answer);
+      onHostFact(state, input, now, effects);
       break;
     case 'silent':
     case 'heard':
@@ -107,6 +102,31 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
       tick(state, now, effects);
       break;
   }
+}
+
+function onRingEvent(
+  state: NodeMachine,
+  { event }: NodeInput & { kind: 'ring' },
+  now: Instant,
+  effects: NodeEffect[],
+): void {
+  const next = controllerInputFor(state, event);
+  if (next !== undefined) toController(state, next, now, effects);
+}
+
+/** The controller receives these facts in `exchangeResumeFacts`. */
+function onHostFact(
+  state: NodeMachine,
+  input: NodeInput & { kind: 'fence-agent-kinds' | 'presence' },
+  now: Instant,
+  effects: NodeEffect[],
+): void {
+  if (input.kind === 'presence') {
+    state.peerAnswers = new Map(state.peerAnswers).set(input.peer, input.answer);
+    return;
+  }
+  state.fenceAgentKinds = input.cuts;
+  configureFencing(state, state.controller.store, now, effects);
 }
 
 function afterInput(state: NodeMachine, now: Instant, effects: NodeEffect[]): void {

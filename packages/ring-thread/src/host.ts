@@ -34,7 +34,7 @@ import {
   type RingEvent,
   stepRing,
 } from '@holdfast/totem';
-import { openUdp, type UdpFault, type UdpTransport } from '@holdfast/transport-udp';
+import type { UdpFault, UdpTransport } from '@holdfast/transport-udp';
 import { RingThreadTimer } from './deadline-timer.ts';
 import type { HostEvents, HostStatus } from './contract.ts';
 import { DuplicateNodeDetector } from './duplicate-nodes.ts';
@@ -43,6 +43,7 @@ import { messageBytesFor } from './message-size.ts';
 import { PresenceProbes } from './presence.ts';
 import { RingNumbers } from './ring-numbers.ts';
 import { RingBufferPool } from './buffer-pool.ts';
+import { openRingSockets } from './sockets.ts';
 import { transmit } from './transmit.ts';
 import type { RingThreadOptions, RingReload } from './options.ts';
 
@@ -67,7 +68,7 @@ export class RingHost {
   readonly #reachable = new Set<NodeId>();
   #transport: UdpTransport | undefined;
   /** The output of the current step so far. */
-  #ups: RingEvent[] = [];
+  readonly #ups: RingEvent[] = [];
   #frames: OutFrame[] = [];
   readonly #alarm = new RingThreadTimer(() => {
     this.#guard(() => {
@@ -95,29 +96,17 @@ export class RingHost {
 
   /** Opens the sockets. Datagrams that arrive before `start` get no response. */
   async open(): Promise<Result<undefined, UdpFault>> {
-    const { addresses, blocksUnlisted, checkEveryMs } = this.#options;
-    const opened = await openUdp({
-      links: addresses,
-      blocksUnlisted,
-      checkEveryMs,
-      events: {
-        intercept: (bytes, link, source) => {
-          const isProbe = !this.#isEnded && this.#presence.receive(bytes, link, source);
-          if (isProbe) this.#arm();
-          return isProbe;
-        },
-        onDatagram: (bytes, link) => {
-          this.#onDatagram(bytes, link);
-        },
-        onInterface: (link, payloadBytes) => {
-          this.#guard(() => {
-            this.#toLinks({ kind: 'interface', link, payloadBytes }, monotonicNow());
-          });
-        },
-        onTrouble: (text) => {
-          const kind = 'note';
-          this.#events.onNote({ kind, severity: 'warning', event: 'network', text });
-        },
+    const opened = await openRingSockets(this.#options, this.#events.onNote, {
+      intercept: (bytes, link, source) => {
+        const isProbe = !this.#isEnded && this.#presence.receive(bytes, link, source);
+        if (isProbe) this.#arm();
+        return isProbe;
+      },
+      onDatagram: this.#onDatagram.bind(this),
+      onInterface: (link, payloadBytes) => {
+        this.#guard(() => {
+          this.#toLinks({ kind: 'interface', link, payloadBytes }, monotonicNow());
+        });
       },
     });
     if (!opened.ok) return opened;
@@ -239,9 +228,7 @@ export class RingHost {
 
   #handUp(): void {
     if (this.#ups.length === 0) return;
-    const ups = this.#ups;
-    this.#ups = [];
-    this.#events.onUp(ups);
+    this.#events.onUp(this.#ups.splice(0));
   }
 
   #toRing(input: RingInput, now: Instant): void {
@@ -353,13 +340,10 @@ export class RingHost {
 
   #tick(): void {
     const now = monotonicNow();
-    const ofLinks = linksDeadline(this.#links);
-    const ofRing = ringDeadline(this.#ring);
-    const ofKeys = this.#keys.deadline();
-    if (ofLinks !== undefined && ofLinks <= now) this.#toLinks({ kind: 'tick' }, now);
-    if (ofRing !== undefined && ofRing <= now) this.#toRing({ kind: 'tick' }, now);
+    const isDue = (deadline: Instant | undefined): boolean => (deadline ?? Infinity) <= now;
+    if (isDue(linksDeadline(this.#links))) this.#toLinks({ kind: 'tick' }, now);
+    if (isDue(ringDeadline(this.#ring))) this.#toRing({ kind: 'tick' }, now);
+    if (isDue(this.#keys.deadline())) this.#afterKeys(this.#keys.step({ kind: 'tick' }, now), now);
     this.#presence.tick();
-    if (ofKeys !== undefined && ofKeys <= now)
-      this.#afterKeys(this.#keys.step({ kind: 'tick' }, now), now);
   }
 }

@@ -217,7 +217,7 @@ for (const larger of [
     unplug(world.host('away'));
     world.on('fence-ordered', ({ run }) => t.fail(`${run.target} is fenced`));
     for (const host of [hatwo, haone, hatwo]) reboot(host);
-    t.equal(owners().length, 1);
+    t.match(JSON.stringify(owners()), /^\["\w+"\]$/);
     t.end();
   });
 

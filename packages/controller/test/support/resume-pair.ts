@@ -76,16 +76,17 @@ export type Pair = {
 /** Changes the pair, or leaves it as it is if the step is not enabled. */
 export type Step = (node: Node, peer: Node, pair: Pair, design: Design) => void;
 
-export const isUp = ({ phase }: Node) => phase === 'waiting' || phase === 'quorate';
-export const isOlder = ({ id }: Node, design: Design) => design.hasOlderPeer && id === 1;
-export const isPrevious = ({ id }: Node, design: Design) =>
+export const isUp = ({ phase }: Node): boolean => phase === 'waiting' || phase === 'quorate';
+export const isOlder = ({ id }: Node, design: Design): boolean => design.hasOlderPeer && id === 1;
+export const isPrevious = ({ id }: Node, design: Design): boolean =>
   design.hasPreviousPeer === true && id === 1;
-export const isReplaced = ({ mark }: Node) => mark === 'replaced' || mark === 'dismissed';
-export const hasVotes = (node: Node, design: Design) => node.hasVote || !design.hasArbitrator;
-export const usesPrecedence = ({ policy, hasArbitrator }: Design) =>
+export const isReplaced = ({ mark }: Node): boolean => mark === 'replaced' || mark === 'dismissed';
+export const hasVotes = (node: Node, design: Design): boolean =>
+  node.hasVote || !design.hasArbitrator;
+export const usesPrecedence = ({ policy, hasArbitrator }: Design): boolean =>
   policy === 'safe' && !hasArbitrator;
 
-export function setPrecedence(node: Node, hasPrecedence: boolean, design: Design) {
+export function setPrecedence(node: Node, hasPrecedence: boolean, design: Design): void {
   if (usesPrecedence(design)) node.record &&= { ...node.record, hasPrecedence };
 }
 
@@ -122,14 +123,14 @@ export function factsOf(node: Node, peer: Node, design: Design): production.Resu
 export const previousGround: Design['resumeGround'] = (facts) =>
   facts.isSameBoot && facts.record?.isLast === false ? 'same-boot' : production.resumeGround(facts);
 
-export function cutPower(node: Node, pair: Pair, phase: 'off' | 'down') {
+export function cutPower(node: Node, pair: Pair, phase: 'off' | 'down'): void {
   const lost = { isOwner: false, knowsPeerDown: false, isSameBoot: false, hasVote: false };
   Object.assign(node, lost, { phase, record: null, isRacing: false });
   if (node.mark === 'has confirmed') node.mark = null;
   pair.isJoined = false;
 }
 
-export function restartDaemon(node: Node, pair: Pair) {
+export function restartDaemon(node: Node, pair: Pair): void {
   const { record, disk, isSameBoot } = node;
   node.record =
     isSameBoot && record ? { ...record, isLast: record.isLast && disk?.isLast === true } : disk;
@@ -138,7 +139,7 @@ export function restartDaemon(node: Node, pair: Pair) {
   pair.isJoined = false;
 }
 
-export function becomeLast(node: Node, design: Design) {
+export function becomeLast(node: Node, design: Design): void {
   setPrecedence(node, true, design);
   node.isRacing = false;
   node.knowsPeerDown = true;

@@ -1,11 +1,10 @@
 /** Determines which members a command would take away, and whether the others would keep quorum. */
 import { type Instant, sameNodeName } from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
+import { waitForStoppedNode } from '@holdfast/controller';
 import type { DepartureCost, Methods } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { stepQuorum, wouldKeepQuorum } from '@holdfast/quorum';
 import type { Departure } from '@holdfast/readiness';
-import { flagIn } from './overrides.ts';
 
 export function readDeparture(
   { controller, quorum }: NodeMachine,
@@ -35,6 +34,6 @@ export function readResumption(
   const [node] = nodes;
   const peer = [...controller.config.names.values()].find((name) => name !== node);
   if (node === undefined || peer === undefined) return {};
-  const wait = waitForStoppedNode(controller, nodeName(node));
+  const wait = waitForStoppedNode(controller, node);
   return wait === undefined ? {} : { resumption: { node, peer, ...wait } };
 }

@@ -90,7 +90,7 @@ function settingsOf({ properties, nodes, resources }: Configuration): readonly S
   return settings;
 }
 
-export function flagIn(sets: readonly NvSet[], name: string): boolean | undefined {
+function flagIn(sets: readonly NvSet[], name: string): boolean | undefined {
   const isNamed = sets.some(({ pairs }) => pairs.some((pair) => pair.name === name));
   return isNamed ? parseBoolean(mergeNvSets(sets).get(name)) : undefined;
 }

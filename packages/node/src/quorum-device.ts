@@ -19,7 +19,7 @@ import { arbitratorStanding } from '@holdfast/controller';
 
 /** Passes one input to the quorum device client and returns the resulting inputs for the quorum state machine. */
 export function stepNodeQdevice(
-  { qdevice, controller }: NodeMachine,
+  { qdevice, controller, quorum, peerAnswers }: NodeMachine,
   input: QdeviceClientInput,
   now: Instant,
   out: NodeEffect[],
@@ -27,6 +27,7 @@ export function stepNodeQdevice(
   if (qdevice === undefined) return [];
   qdevice.hasFencing = clusterOption(controller.store.configuration, 'stonith-enabled');
   qdevice.standing = arbitratorStanding(controller);
+  qdevice.isReplaced = !quorum.isQuorate && [...peerAnswers.values()].includes('unlisted');
   const heard: QuorumInput[] = [];
   for (const effect of stepQdeviceClient(qdevice, input, now)) {
     if (effect.kind === 'vote') heard.push({ ...effect, kind: 'device' });

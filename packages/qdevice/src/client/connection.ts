@@ -22,6 +22,10 @@ export function openConnection(
   now: Instant,
   out: QdeviceClientEffect[],
 ): void {
+  if (state.isReplaced) {
+    pause(state, instantAfter(now, state.config.heartbeatMs));
+    return;
+  }
   resetConnection(state);
   state.connection += 1;
   const { connectTimeoutMs, heartbeatMs } = state.config;

@@ -40,6 +40,13 @@ export function stepQdeviceClient(
 ): QdeviceClientEffect[] {
   const out: QdeviceClientEffect[] = [];
   take(state, input, now, out);
+  if (state.isReplaced && state.phase.kind === 'ready')
+    loseConnection(
+      state,
+      "another node's corosync.conf does not list this machine's address",
+      now,
+      out,
+    );
   renewGrace(state);
   // Give up the vote before closing the connection.
   const last = out.filter(({ kind }) => kind === 'disconnect');

@@ -102,6 +102,8 @@ export type QdeviceClientState = {
    * resource.
    */
   hasFencing: boolean;
+  /** Whether another machine has taken over this node's ID. The server admits only one connection for each ID. */
+  isReplaced: boolean;
   /** The grace period, which outlives the connection on which the vote was granted. */
   grace: QdeviceGrace | undefined;
   /** Whether this connection was accepted while the server still held the vote from the previous connection. */
@@ -150,6 +152,7 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
     doesServerRemember: false,
     doesServerExtendHold: false,
     hasFencing: false,
+    isReplaced: false,
     grace: undefined,
     isVoteCarriedOver: false,
     sentIdentity: undefined,

@@ -7,7 +7,7 @@ import { cibSnapshot } from '../dc/cib-snapshot.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
 import { resourceBaseName } from '../operations/operation-history.ts';
 import { resourceDependenciesOf } from '../operations/resource-dependencies.ts';
-import { type ControllerState, isViewMember } from '../state.ts';
+import { type ControllerState, hasOtherMembers, isViewMember } from '../state.ts';
 import {
   atStage,
   type FenceIncident,
@@ -28,12 +28,21 @@ export function countFenceIncidents(state: ControllerState, command: FenceBegin)
     state.fenceIncidents = withIncident(state.fenceIncidents, each);
 }
 
+/**
+ * Returns true if this node has lost its peers and its quorum. A replica may then be unable to stop, because its I/O is
+ * suspended. That is no fault of the resource, and after the reset it can recur only in another outage.
+ */
+function isCutOff(state: ControllerState): boolean {
+  const { quorum, local } = state;
+  return quorum.kind === 'inquorate' && local.start === 'met-peer' && !hasOtherMembers(state);
+}
+
 /** The reason names only one resource. Counting all of them keeps each from causing two operations of its own. */
 function resourceIncidents(
   state: ControllerState,
   { id, target, reason, atMs }: FenceBegin,
 ): readonly NewFenceIncident[] {
-  if (!isResourceFenceReason(reason)) return [];
+  if (!isResourceFenceReason(reason) || isCutOff(state)) return [];
   const cluster = readClusterStatus(cibSnapshot(state), epochMs(atMs));
   const life = state.replica.incarnations.get(target) ?? '';
   return cluster.nodes

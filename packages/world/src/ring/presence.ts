@@ -33,7 +33,9 @@ export function runPresenceProbes(site: Site): void {
     if (receiver === undefined || datagram === undefined || !site.network.isOpen(address, to))
       return;
     const isListed = site.hosts.some(({ name }) => name === address);
-    step(receiver, { kind: 'datagram', datagram, address, isListed });
+    site.queue.after(0, () => {
+      step(receiver, { kind: 'datagram', datagram, address, isListed });
+    });
   };
   const step = (prober: Prober, input: PresenceInput): void => {
     const { daemon, state, alarm } = prober;

@@ -15,6 +15,10 @@ export function outcomeOf(job: Job, options: BatchOptions = {}): Outcome {
   return completeOutcome(runJob(job, options), options);
 }
 
+function moveCount({ moves = [] }: Scenario): number {
+  return moves.length;
+}
+
 /** Runs the job exactly once. */
 export function runJob(job: Job, options: BatchOptions): Outcome {
   const began = performance.now();
@@ -34,7 +38,7 @@ export function runJob(job: Job, options: BatchOptions): Outcome {
       violation,
       shots,
       explained,
-      faults: played.size + (scenario.moves?.length ?? 0),
+      faults: played.size + moveCount(scenario),
     },
     ...{ hash: world.history.hash(), virtualMs: world.now(), events: world.queue.count() },
     realMs: performance.now() - began,

@@ -15,6 +15,7 @@ const AREAS = [
   'leases',
   'planted',
   'quorum',
+  'repairs',
   'resuming',
   'reverted-fixes',
   'scheduler',

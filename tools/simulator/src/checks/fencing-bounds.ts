@@ -2,7 +2,7 @@
 import { OCF } from '@holdfast/base';
 import type { World } from '@holdfast/world';
 
-const PER_RESOURCE_MAX = 2;
+export const PER_RESOURCE_MAX = 2;
 /** The number of times that one node may go down before the next fault or repair. */
 const PER_MOVE_MAX = 3;
 

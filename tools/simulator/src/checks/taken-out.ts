@@ -5,7 +5,7 @@ import type { Daemon, Host, World } from '@holdfast/world';
 type Departure = {
   /** The nodes that saw the host leave. No other node can be expected to spare it. */
   readonly witnesses: Set<string>;
-  /** Whether every other node saw it leave, none has failed since, and they were never all stopped. */
+  /** Whether every other node saw it leave, none has failed since, and each that restarted has found a majority. */
   isUndisputed: boolean;
   /** Whether the host gets time to return. It does in a pair, until an administrator ends the wait. */
   isAwaited: boolean;
@@ -30,8 +30,8 @@ export class TakenOutChecker {
     this.#world = world;
     world.on('daemon-started', ({ node }) => {
       this.#departures.delete(node);
-      if (world.hosts.every(({ name, daemon }) => name === node || daemon === undefined))
-        this.onFault();
+      const running = world.hosts.filter(({ daemon }) => daemon !== undefined);
+      if (2 * running.length <= world.hosts.length) this.onFault();
     });
     world.on('replaced', ({ node }) => {
       for (const { witnesses } of this.#departures.values()) witnesses.delete(node);

@@ -31,6 +31,7 @@ import type { Stage } from '../steps/step-kind.ts';
 import { runTechnician } from '../technician/technician.ts';
 import { attachVolume, type Volume } from '../volume/volume.ts';
 import { AttributeAgents } from './attribute-agents.ts';
+import { watchFenceLimits } from './fence-limits.ts';
 import { Operator } from './operator.ts';
 import { Player } from './player.ts';
 import { Repairs } from './repairs.ts';
@@ -98,6 +99,7 @@ class Run {
   readonly #availability: AvailabilityChecker;
   readonly #repairs: Repairs;
   readonly #volume: Volume | undefined;
+  readonly #liftFenceLimits: () => void;
   #idleSince: number | undefined;
   #unsettled: Unsettled | undefined;
 
@@ -118,6 +120,7 @@ class Run {
     if (cluster.hasClockFaults === true) disturbClocks(world, scenario.seed);
     watchSafety(this.stage);
     watchTickets(this.stage);
+    this.#liftFenceLimits = watchFenceLimits(this.stage);
     this.#volume = attachVolume(this.stage);
     this.fencing = new FencingChecker(world, cluster, waivers);
     this.explained = watchExplanations(world, cluster, this.fencing.requested);
@@ -185,6 +188,7 @@ class Run {
       if (!world.run(CHECK_EVERY_MS)) return;
       const problem = whyOperatorIsNeeded(world, cluster) ?? this.#volume?.findUnfinishedHandler();
       if (problem === undefined) continue;
+      this.#liftFenceLimits();
       goodSince = world.now();
       if (goodSince > end)
         world.report('unattended', `${limitMs / 1000} s after the last fault, ${problem}`);

@@ -7,6 +7,7 @@ import { checkJoin } from '../checks/joining.ts';
 import { quorateMembers } from '../checks/quorum.ts';
 import { isNodeInState } from '../checks/taken-out.ts';
 import { FAILOVER_MS } from '../exercises/bench.ts';
+import { isConfigured } from '../exercises/observations.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
 import { isPlainPair } from '../scenario/scenario.ts';
 import { putObject } from '../steps/cib-edits.ts';
@@ -114,12 +115,15 @@ export function finish(site: Site): void {
     node: undefined,
     isOnlyFailed: true,
   });
-  site.eventually(
-    `${BROKEN} runs after its repair and a cleanup`,
-    () => site.owner(BROKEN) !== undefined,
-    FAILOVER_MS,
-  );
-  site.configure(`delete ${BROKEN}`, putObject('resources', BROKEN));
+  // An override of quorum may have discarded the configuration that had the resource.
+  if (isConfigured(site, BROKEN)) {
+    site.eventually(
+      `${BROKEN} runs after its repair and a cleanup`,
+      () => site.owner(BROKEN) !== undefined,
+      FAILOVER_MS,
+    );
+    site.configure(`delete ${BROKEN}`, putObject('resources', BROKEN));
+  }
   site.hasBrokenResource = false;
   site.bounds.onResourceRepaired();
 }

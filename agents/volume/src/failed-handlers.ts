@@ -4,11 +4,18 @@
  *
  * Each step is also safe while the handler is still running.
  */
-import { errorMessage, operationBudgetMs, readNodeStates, type Warning } from '@holdfast/agent';
+import {
+  errorMessage,
+  hasNodeStartedAlone,
+  operationBudgetMs,
+  readNodeStates,
+  type Warning,
+} from '@holdfast/agent';
 import {
   type DrbdResource,
   type DrbdStatus,
   isDrbdAwaitingFence,
+  isDrbdConnected,
   isDrbdInSync,
 } from '@holdfast/drbd';
 import {
@@ -42,7 +49,9 @@ export async function completeHandlers(
   try {
     if (isDrbdAwaitingFence(status))
       return { status: (await resumeIo(limited, resource)) ?? status, warnings: [] };
-    if (isMonitor) await removeStaleConstraint(limited, resource, status);
+    if (isMonitor && (await mayHaveConstraints(limited)))
+      await removeStaleConstraint(limited, resource, status);
+    else if (isMonitor) await recordForcedPromotion(limited, status);
     return { status, warnings: [] };
   } catch (cause) {
     return { status, warnings: [{ code: 'recovery', message: errorMessage(cause) }] };
@@ -79,6 +88,15 @@ async function resumeIo(
   return readCopyStatus(context, resource);
 }
 
+/**
+ * The handler creates no constraint when an administrator forces a promotion. The peer would return with a disk that is
+ * `UpToDate` too, and a preference could move the service to it.
+ */
+async function recordForcedPromotion(context: VolumeContext, status: DrbdStatus): Promise<void> {
+  const isAlone = status.role === 'Primary' && !isDrbdConnected(status);
+  if (isAlone && (await hasNodeStartedAlone(context.attributes))) await addOwnConstraint(context);
+}
+
 async function hasUncleanNode(context: VolumeContext): Promise<boolean> {
   return [...(await readNodeStates(context)).values()].includes('unclean');
 }
@@ -93,7 +111,6 @@ async function removeStaleConstraint(
   resource: DrbdResource,
   status: DrbdStatus,
 ): Promise<void> {
-  if (!(await mayHaveConstraints(context))) return;
   const constraints = await readConstraints(context);
   const { original, copy } = constraints.owners;
   if (original === context.node && isDrbdInSync(status)) {

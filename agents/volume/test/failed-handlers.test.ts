@@ -90,6 +90,18 @@ void t.test('I/O is resumed only if the peer cannot be promoted', async (t) => {
     }
 });
 
+void t.test('a primary that was forced after an unblock gets its constraint', async (t) => {
+  const node = primary();
+  node.drbd.cutLink();
+  node.drbd.node('haone').suspended = [];
+  node.setPeer('fenced');
+  await node.monitor();
+  t.same(node.constraints(), []);
+  node.host.nodeAttributes.set('holdfast-started-alone', new Map([[node.host.node, 'true']]));
+  await node.monitor();
+  t.same(node.constraints(), [ORIGINAL]);
+});
+
 void t.test('a notification resumes I/O, but a probe changes nothing', async (t) => {
   const node = primary();
   node.suspend('fencing');

@@ -15,7 +15,10 @@ void t.test('the command line is parsed strictly', (t) => {
     { words: ['--seed', 'x'], why: /expected an integer/ },
     { words: ['--seed'], why: /--seed: expected a value/ },
     { words: ['--plant', 'roses'], why: /expected one of/ },
-    { words: ['--exercise', 'roses'], why: /--exercise roses: expected one of all, dependencies/ },
+    {
+      words: ['--exercise', 'roses'],
+      why: /--exercise roses: expected one of all, .*dependencies/,
+    },
     { words: ['--seeds', '0'], why: /--seeds 0: expected an integer from 1/ },
     { words: ['--seeds', '999999999'], why: /expected an integer from 1 to 1000000/ },
     { words: ['a.json', '--seed', '3'], why: /--seed cannot be combined with the scenario file a/ },

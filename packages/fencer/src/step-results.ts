@@ -16,6 +16,7 @@ import type { StepContext } from './state.ts';
 import {
   FENCE_DEVICE_STATUS_EXIT,
   isPowerSwitch,
+  maintenanceRefusal,
   fenceDeviceFallsBackToStatus,
   type FenceDevice,
   isTargetListed,
@@ -75,8 +76,7 @@ function afterPowerQuery(turn: StepContext, job: FenceJob, ended: DeviceRunEnd):
     return;
   }
   if (!isOff && job.order.staysOnIfOn === true) {
-    const advice = `check that it runs no resources and run crm fence confirm ${job.target}`;
-    job.lastFailure = `${job.target} was stopped for maintenance, so its power is not cut; ${advice}`;
+    job.lastFailure = maintenanceRefusal(job.target);
     giveUpDevice(turn, job, '');
     return;
   }

@@ -100,3 +100,4 @@ export {
 } from './sbd-watch.ts';
 export { type RingLayout, ringLayoutWarnings } from './ring-layout.ts';
 export { ringAddressFaults } from './verify/ring-addresses.ts';
+export { maintenanceRefusal } from './maintenance.ts';

@@ -3,6 +3,7 @@
  * failing or waiting.
  */
 import { fenceHistoryLine } from '@holdfast/crm-status';
+import { maintenanceRefusal } from '@holdfast/fencing';
 import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
 import { legacyFenceDevice } from '../../host/legacy-text.ts';
@@ -91,6 +92,7 @@ function explainObstacle(
   pending: FenceRecord | undefined,
 ): Obstacle {
   const attempts = facts.fencing.targets.find((each) => each.node === node.name)?.attempts ?? null;
+  if (attempts?.reason === maintenanceRefusal(node.name)) return explainMaintenance(node);
   if (attempts !== null) return explainFailures(facts, node, attempts);
   return pending === undefined ? explainNotBegun(facts, node) : explainPending(facts, pending);
 }
@@ -118,6 +120,20 @@ function explainPending(facts: ClusterFacts, fence: FenceRecord): Obstacle {
     reason: `${origin} has been fencing it (${action}) for ${secondsText(nowMs - startedAtMs)}${step}`,
     notes: tried.length === 0 ? [] : [`earlier attempts by ${namesText(tried)} failed`],
     ways: [wayOut({ first: 'wait for fencing to finish' }), ...confirmWays(facts, fence.target)],
+  };
+}
+
+function explainMaintenance({ name }: ClusterNode): Obstacle {
+  return {
+    reason: 'it was stopped for maintenance, so its power is not cut',
+    notes: [],
+    ways: [
+      wayOut({ first: `finish the work on ${name}`, command: `crm cluster start ${name}` }),
+      wayOut({
+        first: `make sure that ${name} runs no resources`,
+        command: `crm fence confirm ${name}`,
+      }),
+    ],
   };
 }
 

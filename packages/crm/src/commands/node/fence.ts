@@ -110,7 +110,7 @@ export async function confirmNodeOffFromShell(
   const known = await resolveNodeName(shell, called);
   if (!known.ok) return reportShellDaemonFault(shell, known.fault);
   const name = known.value;
-  const question = `You are confirming that ${name} is off and will stay off until it is deliberately started. If it is still running, data will be corrupted; stopping Holdfast on it is not enough. Is it off?`;
+  const question = `You are confirming that ${name} is off and will stay off until it is deliberately started. A host in maintenance counts as off if Holdfast and all resources have stopped on it. If a resource is still running there, data will be corrupted; stopping Holdfast on it is not enough. Is it off?`;
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,

@@ -31,7 +31,9 @@ export class TakenOutChecker {
     world.on('daemon-started', ({ node }) => {
       this.#departures.delete(node);
       const running = world.hosts.filter(({ daemon }) => daemon !== undefined);
-      if (2 * running.length <= world.hosts.length) this.onFault();
+      // With an arbitrator, the lists that are stored across a reboot do not count (decision 10).
+      const hasArbitrator = world.host(node).daemon?.node.qdevice !== undefined;
+      if (hasArbitrator || 2 * running.length <= world.hosts.length) this.onFault();
     });
     world.on('replaced', ({ node }) => {
       for (const { witnesses } of this.#departures.values()) witnesses.delete(node);

@@ -196,6 +196,26 @@ for (const [options, name] of [
     t.end();
   });
 
+for (const flag of ['standby', 'maintenance'])
+  void t.test(`with always, a node in ${flag} that boots without a ring does not fence`, (t) => {
+    const { world, haone, hatwo, set, ask, cut, owners, fenced } = workshop({}, 'always');
+    set(haone, hatwo, flag, 'on');
+    ask(hatwo, { kind: 'stop' });
+    cut();
+    hatwo.reset();
+    world.run(LONG_MS);
+    t.same([owners(), fenced], [['haone'], []]);
+    t.end();
+  });
+
+void t.test('if fencing cuts no power, a stopped peer causes no long wait', (t) => {
+  const { haone, hatwo, ask, reboot, owners } = workshop({ fencing: 'sbd' });
+  ask(hatwo, { kind: 'stop' });
+  reboot(haone);
+  t.same(owners(), ['haone']);
+  t.end();
+});
+
 void t.test('a stopped peer is rebooted if it is on, and stays off if it is off', (t) => {
   const { haone, hatwo, ask, reboot, unplug, owners, fenced } = workshop();
   ask(hatwo, { kind: 'stop' });
@@ -252,6 +272,22 @@ void t.test('a node in maintenance keeps its power after a crash of a witness', 
   );
   confirm(haone, away);
   t.same([owners(), fenced], [['haone'], []]);
+  t.end();
+});
+
+void t.test('the cluster continues if the node in maintenance is switched off later', (t) => {
+  const { world, haone, hatwo, ask, set, owners } = workshop({
+    larger: { names: ['away'], quorum: '' },
+  });
+  const away = world.host('away');
+  set(haone, away, 'maintenance', 'on');
+  ask(away, { kind: 'stop' });
+  hatwo.reset();
+  world.run(300_000);
+  t.same(owners(), []);
+  world.hardware.switch('outlet-3', false);
+  world.run(900_000);
+  t.same([owners(), away.isPowered()], [['haone'], false]);
   t.end();
 });
 

@@ -42,6 +42,7 @@ export function resumeFacts(state: ControllerState): ResumeFacts {
     isPeerDown: peer !== undefined && witness.down.has(peer),
     listing: resume.listing ?? 'unknown',
     hasArbitrator: config.quorumDevice !== undefined,
+    isTakenOut: resume.settings?.isTakenOut,
     isPeerAnswering: peerAnswer(state) !== 'none',
     isPeerProtected: isPeerProtected(state),
     isPeerConfirmed: peer !== undefined && witness.fences.get(peer)?.by === 'human',

@@ -108,12 +108,13 @@ function lastNodeWarnings(state: ControllerState): readonly string[] {
   const peer = peerName(state);
   const warnings = resumedOn === undefined ? [] : [resumedText(state, resumedOn)];
   if (record?.isLast !== true) return warnings;
-  if (mustKeepPeerOff(resumeFacts(state)))
+  const facts = resumeFacts(state);
+  if (facts.isPeerProtected)
+    warnings.push(`this node would not resume after a reboot while ${peer} is in maintenance`);
+  if (mustKeepPeerOff(facts) && !(facts.isPeerProtected && facts.isPeerConfirmed))
     warnings.push(
       `fencing leaves ${peer} switched off; once it can reach this node, run crm fence on ${peer}`,
     );
-  if (resumeFacts(state).isPeerProtected)
-    warnings.push(`this node would not resume after a reboot while ${peer} is in maintenance`);
   if (listing === 'unstored')
     warnings.push(
       `the arbitrator cannot store that ${peer} is out of date; repair its disk before you restart it`,

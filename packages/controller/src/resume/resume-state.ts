@@ -17,6 +17,8 @@ export type ResumeSettings = {
   readonly isPowerFenced: boolean;
   /** False if a device restarts the peer even when it is asked to switch it off. */
   readonly canKeepPeerOff: boolean;
+  /** See `ResumeFacts`. */
+  readonly isTakenOut: boolean;
   /** The nodes whose power fencing may cut. */
   readonly powerSwitched: readonly NodeName[];
 };

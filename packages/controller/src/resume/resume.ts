@@ -134,26 +134,35 @@ function usableGround(state: ControllerState, settings: ResumeSettings): ResumeG
     : undefined;
 }
 
-function waitMs(state: ControllerState, { peer }: ResumeSettings, ground: ResumeGround): number {
+function waitMs(state: ControllerState, settings: ResumeSettings, ground: ResumeGround): number {
   const { config, store, resume, witness } = state;
   const tokenMs = config.ringTimes?.tokenMs ?? 0;
   const delayMs = Math.max(tokenMs, clusterOption(store.configuration, 'resume-delay'));
   // Two nodes that start together without a ring must not fence each other together.
   const stagger = hasLowestId(state) ? 1 : 1.5;
   if (ground === 'timeout') return Math.ceil(stagger * delayMs);
-  if (ground !== 'same-boot') return bootWaitMs(state, peer, delayMs);
-  if (resume.record?.isLast === true || witness.down.has(peer) || config.quorumDevice !== undefined)
+  if (ground !== 'same-boot') return bootWaitMs(state, settings, delayMs);
+  if (
+    resume.record?.isLast === true ||
+    witness.down.has(settings.peer) ||
+    config.quorumDevice !== undefined
+  )
     return tokenMs;
   // The peer may have begun to fence this node at any time, so the fencing delay cannot decide a race.
   return tokenMs + Math.ceil(stagger * clusterOption(store.configuration, 'stonith-timeout'));
 }
 
 /** A peer gets more time if it was stopped on purpose, or if fencing would leave it off. */
-function bootWaitMs(state: ControllerState, peer: NodeName, delayMs: number): number {
+function bootWaitMs(
+  state: ControllerState,
+  { peer, powerSwitched }: ResumeSettings,
+  delayMs: number,
+): number {
   const facts = resumeFacts(state);
   const briefMs = Math.min(delayMs, BOOT_DIFFERENCE_MS);
   const wouldSwitchOff = mustKeepPeerOff(facts) && facts.record?.keepsPeerOff === false;
-  const deservesTime = wouldSwitchOff || state.replica.departed.includes(peer);
+  const deservesTime =
+    wouldSwitchOff || (powerSwitched.includes(peer) && state.replica.departed.includes(peer));
   if (!deservesTime || facts.isPeerConfirmed) return briefMs;
   return Math.max(briefMs, longWaitMs(state, delayMs));
 }

@@ -45,6 +45,8 @@ export type ResumeFacts = {
   readonly isPeerDown: boolean;
   readonly listing: ArbitratorListing;
   readonly hasArbitrator: boolean;
+  /** True if this node is in standby or maintenance, so that it would start nothing in place of its peer. */
+  readonly isTakenOut?: boolean | undefined;
   readonly isPeerAnswering: boolean;
   /** True if the peer is in maintenance, and fencing would cut its power. */
   readonly isPeerProtected: boolean;
@@ -61,7 +63,7 @@ export function resumeGround(facts: ResumeFacts): ResumeGround | undefined {
     if (listing === 'listed') return 'arbitrator';
     if (outlastsReboot(record)) return 'ran-last';
   }
-  return policy === 'always' ? 'timeout' : undefined;
+  return policy === 'always' && facts.isTakenOut !== true ? 'timeout' : undefined;
 }
 
 export type ResumeHold = 'peer-answers' | 'maintenance' | 'precedence';

@@ -11,6 +11,7 @@ import {
 import { deviceMethodOf } from '../fencing/stopped-hosts.ts';
 import { withImpliedUnfencing } from '../fencing/unfencing.ts';
 import { type ControllerState, localNodeName } from '../state.ts';
+import { hasNodeFlag, isInMaintenance } from '../view/departures.ts';
 import { configuredNodeVotes } from '../view/votes.ts';
 import type { ResumeSettings } from './resume-state.ts';
 
@@ -56,6 +57,8 @@ function readSettings(state: ControllerState): ResumeSettings | undefined {
     canKeepPeerOff: devicesOf(peer).every(
       (device) => effectiveFenceAction(device, 'off') === 'off',
     ),
+    isTakenOut:
+      isInMaintenance(state, self, true) || hasNodeFlag(store.configuration, self, 'standby'),
     powerSwitched: [self, peer].filter((name) => devicesOf(name).some(mayCutPower)),
   };
 }

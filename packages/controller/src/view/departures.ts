@@ -3,7 +3,7 @@
  * makes the cluster wait longer for such a node and leave its power alone, so it may be stored, copied and lost freely.
  */
 import type { NodeName } from '@holdfast/base';
-import { clusterOption, mergeNvSets, parseBoolean } from '@holdfast/cib';
+import { clusterOption, type Configuration, mergeNvSets, parseBoolean } from '@holdfast/cib';
 import { type ControllerState, isViewMember, localNodeName } from '../state.ts';
 
 export function recordDeparture(state: ControllerState, node: NodeName): void {
@@ -15,14 +15,22 @@ export function recordDeparture(state: ControllerState, node: NodeName): void {
   ];
 }
 
+export function hasNodeFlag(
+  { nodes }: Configuration,
+  node: NodeName,
+  flag: 'standby' | 'maintenance',
+): boolean {
+  const sets = nodes.find(({ name }) => name === node)?.attributes ?? [];
+  return parseBoolean(mergeNvSets(sets).get(flag)) === true;
+}
+
 /** Maintenance of the whole cluster says nothing about a node that has failed. */
 export function isInMaintenance(
   { store, replica }: ControllerState,
   node: NodeName,
   hasLeft = replica.departed.includes(node),
 ): boolean {
-  const sets = store.configuration.nodes.find(({ name }) => name === node)?.attributes ?? [];
-  if (parseBoolean(mergeNvSets(sets).get('maintenance')) === true) return true;
+  if (hasNodeFlag(store.configuration, node, 'maintenance')) return true;
   return hasLeft && clusterOption(store.configuration, 'maintenance-mode');
 }
 

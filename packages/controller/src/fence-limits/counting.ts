@@ -30,7 +30,7 @@ export function countFenceIncidents(state: ControllerState, command: FenceBegin)
 
 /**
  * Returns true if this node has lost its peers and its quorum. A replica may then be unable to stop, because its I/O is
- * suspended. That is no fault of the resource, and after the reset it can recur only in another outage.
+ * suspended. Unless its start has failed too, that is no fault of the resource, and recurs only in another outage.
  */
 function isCutOff(state: ControllerState): boolean {
   const { quorum, local } = state;
@@ -42,11 +42,13 @@ function resourceIncidents(
   state: ControllerState,
   { id, target, reason, atMs }: FenceBegin,
 ): readonly NewFenceIncident[] {
-  if (!isResourceFenceReason(reason) || isCutOff(state)) return [];
+  if (!isResourceFenceReason(reason)) return [];
   const cluster = readClusterStatus(cibSnapshot(state), epochMs(atMs));
   const life = state.replica.incarnations.get(target) ?? '';
+  const attributes = state.replica.nodes.get(target)?.transientAttributes ?? {};
   return cluster.nodes
     .flatMap((node) => (node.name === target ? fencingCulprits(cluster, node) : []))
+    .filter((culprit) => !isCutOff(state) || `fail-count-${culprit}#start_0` in attributes)
     .map(resourceBaseName)
     .map((subject) => ({ id, cause: 'resource', subject, node: target, life, atMs }));
 }

@@ -94,6 +94,8 @@ function scrapOldMachines(site: Site): void {
   const { hosts, retired, hardware } = site.world;
   const isConnected = ({ daemon }: Host): boolean =>
     daemon !== undefined && readNodeQdevice(daemon.node)?.isConnected !== false;
+  // A member may still be cut off from the arbitrator, because only nodes outside the ring have been repaired.
+  for (const host of hosts) site.restore(host);
   if (retired.some((old) => old.isPowered()))
     site.expect(
       site.waitFor(() => hosts.every(isConnected)),

@@ -133,6 +133,7 @@ export const SEARCH_STEPS = [
   simulation('--fast --seeds 250 --exercise technician'),
   simulation('--fast --seeds 50 --exercise ticket-merges'),
   simulation('--fast --seeds 50 --exercise lease-expiry'),
+  simulation('--fast --seeds 50 --exercise lone-starts'),
   turn(5, 'accept -- power-cuts --cuts 20 --plant none --seed SEED'),
   turn(15, 'accept -- postgres --faults 48 --pairs 2 --seed SEED', needs.peers),
   turn(

@@ -2,6 +2,7 @@
 import type { Prng } from '@holdfast/base';
 import type { Scenario } from '../scenario/scenario.ts';
 import { drawLeaseExpiries } from './leases.ts';
+import { drawLoneStarts } from './lone-starts.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
 
@@ -11,4 +12,5 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['technician', drawTechnician],
   ['ticket-merges', drawTicketMerges],
   ['lease-expiry', drawLeaseExpiries],
+  ['lone-starts', drawLoneStarts],
 ]);

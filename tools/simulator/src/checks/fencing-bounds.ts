@@ -10,20 +10,35 @@ export class FencingBounds {
   readonly #sinceMove = new Map<string, number>();
   /** The nodes on which the broken resource has failed to stop since they booted and since the last move. */
   readonly #stuck = new Set<string>();
-  #forResource = 0;
+  /** The fencings for the resource that each node can know of. A node that resets itself alone may never tell others. */
+  readonly #known = new Map<string, number>();
+  readonly #members = new Map<string, readonly string[]>();
 
   constructor(world: World, broken: string) {
     world.on('operation-ended', ({ node, op, rc }) => {
       if (op.resource === broken && op.task === 'stop' && rc !== OCF.ok) this.#stuck.add(node);
     });
+    world.on('stepped', ({ node, machine: { controller } }) => {
+      const { view } = controller;
+      if (view.kind !== 'agreed') return;
+      const members = world.hosts
+        .filter(({ id }) => view.members.includes(id))
+        .map(({ name }) => name);
+      if (members.join() === this.#members.get(node)?.join()) return;
+      this.#members.set(node, members);
+      this.#known.set(node, Math.max(0, ...members.map((each) => this.#known.get(each) ?? 0)));
+    });
     world.on('powered-off', ({ node, cause }) => {
       const wasStuck = this.#stuck.delete(node);
+      const members = this.#members.get(node) ?? [];
+      this.#members.delete(node);
       if (cause === 'supply') return;
       const count = (this.#sinceMove.get(node) ?? 0) + 1;
       this.#sinceMove.set(node, count);
-      this.#forResource += Number(wasStuck);
-      if (this.#forResource > PER_RESOURCE_MAX)
-        world.report('fence-bound', `${broken} has caused ${this.#forResource} fencings or resets`);
+      const forResource = (this.#known.get(node) ?? 0) + 1;
+      for (const each of wasStuck ? members : []) this.#known.set(each, forResource);
+      if (wasStuck && forResource > PER_RESOURCE_MAX)
+        world.report('fence-bound', `${broken} has caused ${forResource} fencings or resets`);
       if (count > PER_MOVE_MAX)
         world.report(
           'fence-bound',
@@ -38,6 +53,6 @@ export class FencingBounds {
   }
 
   onResourceRepaired(): void {
-    this.#forResource = 0;
+    this.#known.clear();
   }
 }

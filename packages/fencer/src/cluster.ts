@@ -3,7 +3,7 @@ import { instant } from '@holdfast/base';
 import type { FencingConfig } from '@holdfast/fencing';
 import { findDevice } from './device-use.ts';
 import { forgetPaths, pathOf } from './paths.ts';
-import { endRelayWatch, postponePowerOn } from './power-on.ts';
+import { deferPowerOn, endRelayWatch, postponePowerOn } from './power-on.ts';
 import { RESOURCE_PAUSE_MS, RETRY_MS_MAX } from './probes.ts';
 import type { FencerCluster } from './protocol.ts';
 import type { StepContext } from './state.ts';
@@ -13,6 +13,7 @@ export const UNKNOWN_CLUSTER: FencerCluster = {
   members: [],
   nodeCount: 1,
   isQuorate: false,
+  departed: [],
   fencedByOthers: [],
   failedTargets: [],
   abandonedTargets: [],
@@ -29,6 +30,9 @@ export function onClusterChanged(turn: StepContext, cluster: FencerCluster): voi
   for (const { target, releasedAt } of state.powerOns)
     if (joined.length > 0 && releasedAt === undefined) postponePowerOn(turn, target);
   for (const target of joined) endRelayWatch(turn, target);
+  // The departures that a daemon finds at startup may be older than its pending commands.
+  for (const target of before === UNKNOWN_CLUSTER ? [] : cluster.departed)
+    if (!before.departed.includes(target)) deferPowerOn(turn, target);
   for (const device of cluster.failedDevices) {
     if (before.failedDevices.includes(device)) continue;
     const path = pathOf(turn, device, undefined);

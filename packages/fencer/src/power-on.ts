@@ -164,6 +164,13 @@ export function requirePowerOn(turn: StepContext, target: NodeName): void {
   if (records.length > 0) store(turn, turn.state.powerOns);
 }
 
+/** Holds back the pending commands of a node that has run since and left cleanly, because a person may switch it off. */
+export function deferPowerOn(turn: StepContext, target: NodeName): void {
+  const records = turn.state.jobs.has(target) ? [] : recordsOf(turn.state, target);
+  for (const record of records) record.isOnlyForMember = true;
+  if (records.length > 0) store(turn, turn.state.powerOns);
+}
+
 /** Stops watching for a late relay once the target has rejoined, so that a later, deliberate "off" is not undone. */
 export function endRelayWatch({ state, now }: StepContext, target: NodeName): void {
   for (const record of recordsOf(state, target)) {

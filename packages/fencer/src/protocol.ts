@@ -9,6 +9,8 @@ export type FencerCluster = {
   readonly members: readonly NodeName[];
   readonly nodeCount: number;
   readonly isQuorate: boolean;
+  /** The nodes that have left cleanly. */
+  readonly departed: readonly NodeName[];
   /** The nodes that another member is fencing. */
   readonly fencedByOthers: readonly NodeName[];
   /** The nodes whose fencing has failed, and those among them for which no retry is planned. */

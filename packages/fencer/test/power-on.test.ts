@@ -66,6 +66,22 @@ void t.test('in a larger cluster, it first learns what administrators have done'
   t.end();
 });
 
+void t.test(
+  'power is not restored to a node that has left cleanly since, until it rejoins',
+  (t) => {
+    const fencer = restarted();
+    cluster(fencer, { members: [n1, n2] }, 0);
+    cluster(fencer, { departed: [n2] }, 100);
+    t.same(fencer.tick(10_000), []);
+    cluster(fencer, { members: [n1, n2] }, 20_000);
+    t.same(fencer.tick(22_000), ['run pdu on n2 #1']);
+    const later = restarted();
+    cluster(later, { departed: [n2] }, 0);
+    t.same(later.tick(2000), ['run pdu on n2 #1'], 'the node had left before it was fenced');
+    t.end();
+  },
+);
+
 void t.test('power is not restored while another member fences the node', (t) => {
   const fencer = confirmedOff(pdu);
   t.same(cluster(fencer, { fencedByOthers: [n2] }, 30), ['kill #3']);

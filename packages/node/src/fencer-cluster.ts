@@ -24,6 +24,7 @@ export function changedFencerCluster(state: NodeMachine): FencerCluster | undefi
     fencer.config,
     attributes,
     replica.fences,
+    replica.departed,
     replica.attempts.size,
   ];
   if (sources.every((each, index) => each === before[index])) return undefined;
@@ -43,6 +44,7 @@ function fencerCluster({ controller, config, fencer, trust }: NodeMachine): Fenc
     members: isValid ? view.members.flatMap((id) => config.names.get(id) ?? []) : [],
     nodeCount: config.names.size,
     isQuorate: isValid && quorum.kind === 'quorate',
+    departed: replica.departed,
     fencedByOthers: pendingFences(replica)
       .filter(({ origin, action }) => origin !== self && action !== 'on')
       .map(({ target }) => target),

@@ -25,7 +25,7 @@ void t.test('the old machine does not resume', { skip: missingSystemdHosts() }, 
   await spare.authorizeOn(two);
   await two.must('crm resource param fence-haone set pcmk_host_map haone:3');
   t.match(await spare.must('crm cluster join hatwo --replace haone'), /erase its disk/);
-  await untilPairOnline({ one: spare, two });
+  await untilPairOnline({ ...hosts, one: spare });
   const fencings = await hosts.fencings();
 
   await old.powerOn();

@@ -11,7 +11,7 @@ const LENGTH_MS = 150_000;
 export function drawLoneStarts(random: Prng): Omit<Scenario, 'seed' | 'level'> {
   const cluster: ClusterDesign = {
     ...{ nodes: 2, tokenMs: 1000, links: 1, slowestDeviceMs: 600, quorum: { wait_for_all: '0' } },
-    fencing: 'pdu',
+    fencing: 'shared-pdu',
     delay: { node: 'haone', ms: 5000, style: 'base' },
     properties: {},
     resourceDefaults: {},

@@ -1,5 +1,5 @@
 /** A machine that has been replaced is switched on again, with a record that says that it ran last. */
-import { hostsFor, missingSystemdHosts, untilPairOnline } from '@holdfast/harness/systemd-hosts.js';
+import { hostsFor, missingSystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 
 const RUNNING = /shop.*Started/;
@@ -25,7 +25,7 @@ void t.test('the old machine does not resume', { skip: missingSystemdHosts() }, 
   await spare.authorizeOn(two);
   await two.must('crm resource param fence-haone set pcmk_host_map haone:3');
   t.match(await spare.must('crm cluster join hatwo --replace haone'), /erase its disk/);
-  await untilPairOnline({ ...hosts, one: spare });
+  await two.until('crm_mon -1', /Online: \[ haone hatwo \]/);
   const fencings = await hosts.fencings();
 
   await old.powerOn();

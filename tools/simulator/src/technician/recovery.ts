@@ -145,6 +145,7 @@ export const RECOVERY: MoveKinds = {
   },
   'accept-loss': (site, host) => {
     if (site.volume === undefined || !site.rest() || quorateMembers(host)?.length !== 1) return;
+    if (!site.except(host).every((peer) => isKnownDown(host, peer))) return;
     site.volume.acceptLoss(host.name);
     site.waitFor(() => host.services.promoted().length > 0);
   },

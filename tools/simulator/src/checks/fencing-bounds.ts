@@ -1,10 +1,19 @@
 /** Checks that the fencings and self-resets in a technician's history are bounded. */
 import { OCF } from '@holdfast/base';
-import type { World } from '@holdfast/world';
+import type { Host, World } from '@holdfast/world';
 
 export const PER_RESOURCE_MAX = 2;
 /** The number of times that one node may go down before the next fault or repair. */
 const PER_MOVE_MAX = 3;
+
+/** A stop that only the loss of all peers has made necessary does not count toward the limit (decision 27). */
+function isStopOfOutage({ daemon }: Host, resource: string): boolean {
+  if (daemon === undefined) return false;
+  const { view, quorum, local } = daemon.node.controller;
+  const isCutOff =
+    quorum.kind === 'inquorate' && view.kind === 'agreed' && view.members.length === 1;
+  return isCutOff && !(`fail-count-${resource}#start_0` in local.own.transientAttributes);
+}
 
 export class FencingBounds {
   readonly #sinceMove = new Map<string, number>();
@@ -16,7 +25,8 @@ export class FencingBounds {
 
   constructor(world: World, broken: string) {
     world.on('operation-ended', ({ node, op, rc }) => {
-      if (op.resource === broken && op.task === 'stop' && rc !== OCF.ok) this.#stuck.add(node);
+      const isFailedStop = op.resource === broken && op.task === 'stop' && rc !== OCF.ok;
+      if (isFailedStop && !isStopOfOutage(world.host(node), broken)) this.#stuck.add(node);
     });
     world.on('stepped', ({ node, machine: { controller } }) => {
       const { view } = controller;

@@ -30,7 +30,7 @@ export type PresenceInput =
       readonly kind: 'datagram';
       readonly datagram: PresenceDatagram;
       readonly address: string;
-      /** Whether corosync.conf has this address for the asking node. */
+      /** Whether corosync.conf has this address for the requester. */
       readonly isListed: boolean;
     }
   | { readonly kind: 'tick' };
@@ -80,10 +80,10 @@ export function stepPresence(
     state.absent = input.peers;
     return expireAnswers(state, now);
   }
-  const { kind, asker, asked, nonce } = input.datagram;
-  if (kind === 'probe') return asked === state.self ? onProbe(state, input, now) : [];
-  const peer = state.absent.find((id) => id === asked);
-  if (peer === undefined || asker !== state.self || nonce !== state.nonce) return [];
+  const { kind, requester, target, nonce } = input.datagram;
+  if (kind === 'probe') return target === state.self ? onProbe(state, input, now) : [];
+  const peer = state.absent.find((id) => id === target);
+  if (peer === undefined || requester !== state.self || nonce !== state.nonce) return [];
   return onAnswer(state, peer, kind, now);
 }
 
@@ -111,16 +111,22 @@ function onProbe(
     const known = state.sightings.find((each) => each.address === address);
     if (known !== undefined) known.at = now;
     else if (state.sightings.length < UNLISTED_MAX)
-      state.sightings.push({ id: datagram.asker, address, since: now, at: now, isReported: false });
+      state.sightings.push({
+        id: datagram.requester,
+        address,
+        since: now,
+        at: now,
+        isReported: false,
+      });
   }
   const bytes = encodePresence({ ...datagram, kind: isListed ? 'listed' : 'unlisted' });
   return [{ kind: 'reply', bytes }];
 }
 
 function tick(state: PresenceState, now: Instant): readonly PresenceEffect[] {
-  const { self: asker, nonce, absent } = state;
+  const { self: requester, nonce, absent } = state;
   const probes = absent.map((peer): PresenceEffect => {
-    const bytes = encodePresence({ kind: 'probe', asker, asked: peer, nonce });
+    const bytes = encodePresence({ kind: 'probe', requester, target: peer, nonce });
     return { kind: 'probe', peer, bytes };
   });
   const effects = [...probes, ...expireAnswers(state, now), ...reviewSightings(state, now)];

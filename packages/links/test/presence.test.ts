@@ -4,8 +4,8 @@ import t from 'tap';
 import { decodePresence, encodePresence, type PresenceDatagram } from '#src/presence-codec.js';
 import { presence, stepPresence } from '#src/presence.js';
 
-const PROBE = { kind: 'probe', asker: 2, asked: 1, nonce: 99 } as const;
-const ANSWER = { kind: 'unlisted', asker: 1, asked: 2, nonce: 7 } as const;
+const PROBE = { kind: 'probe', requester: 2, target: 1, nonce: 99 } as const;
+const ANSWER = { kind: 'unlisted', requester: 1, target: 2, nonce: 7 } as const;
 
 function node() {
   const state = presence(nodeId(1), 7);
@@ -19,7 +19,7 @@ function node() {
 
 void t.test('only an answer to its own probe counts, and only for a while', (t) => {
   const { receive, tick } = node();
-  for (const wrong of [{ nonce: 8 }, { asker: 3 }, { asked: 3 }])
+  for (const wrong of [{ nonce: 8 }, { requester: 3 }, { target: 3 }])
     t.same(receive({ ...ANSWER, ...wrong }), []);
   t.same(receive(ANSWER), [{ kind: 'presence', peer: 2, answer: 'unlisted' }]);
   t.same([receive(ANSWER), receive({ ...ANSWER, kind: 'listed' }), tick(2500)], [[], [], []]);
@@ -42,7 +42,7 @@ void t.test('an unlisted daemon is reported after ten seconds, until it is gone'
 
 void t.test('a flood causes limited replies and state', (t) => {
   const { state, receive } = node();
-  t.same(receive({ ...PROBE, asked: 3 }), []);
+  t.same(receive({ ...PROBE, target: 3 }), []);
   const replies = Array.from({ length: 1000 }, (_, index) => receive(PROBE, 0, `fd00::${index}`));
   t.same([replies.flat().length, state.sightings.length], [256, 8]);
   t.same(replies[0], [{ kind: 'reply', bytes: encodePresence({ ...PROBE, kind: 'unlisted' }) }]);

@@ -61,7 +61,9 @@ export class PresenceProbes {
     const address = normalizeUdpAddress(source.address);
     const isListed = this.#links
       .flatMap(({ peers }) => [...peers])
-      .some(([id, each]) => id === datagram.asker && normalizeUdpAddress(each.address) === address);
+      .some(
+        ([id, each]) => id === datagram.requester && normalizeUdpAddress(each.address) === address,
+      );
     this.#step({ kind: 'datagram', datagram, address, isListed }, (reply) => {
       this.#connections.send(source, link, reply);
     });

@@ -33,12 +33,12 @@ const authorOf = (host: Host) =>
   /written-by-(\w+)/.exec(JSON.stringify(host.disk.read().root))?.[1];
 
 /** haone runs alone for several terms and dies. hatwo is unblocked, and does not know these terms. */
-function overruled({ isServing = true } = {}) {
+function overruled({ isServing = true, reboots = 3 } = {}) {
   const shop = workshop();
   const { haone, hatwo, kill, revive, ask, set, reboot } = shop;
   if (!isServing) set(haone, hatwo, 'standby', 'on');
   kill(hatwo);
-  for (let count = 0; count < 3; count += 1) reboot(haone);
+  for (let count = 0; count < reboots; count += 1) reboot(haone);
   set(haone, haone, 'record', 'written-by-haone');
   kill(haone);
   shop.world.hardware.switch('outlet-2', true);
@@ -57,6 +57,23 @@ void t.test('a serving node keeps its configuration when a node with a higher te
   revive(haone);
   t.same([owners(), world.hosts.map(authorOf)], [['hatwo'], ['hatwo', 'hatwo']]);
   t.ok(haone.disk.read().term > term && haone.disk.read().term < term + 10, 'an ordinary term');
+  t.end();
+});
+
+void t.test('a rank becomes a higher term even if the terms were equal', (t) => {
+  const { world, haone, hatwo, revive } = overruled({ reboots: 0 });
+  const { term } = haone.disk.read();
+  t.equal(hatwo.disk.read().term, term);
+  const termsWithoutRank: number[] = [];
+  world.on('stepped', ({ node, machine: { controller } }) => {
+    if (node === 'hatwo' && !controller.resume.isServingAlone)
+      termsWithoutRank.push(controller.store.term);
+  });
+  revive(haone);
+  t.ok(
+    (termsWithoutRank[0] ?? 0) > term,
+    'it would win again if the ring broke before the snapshot',
+  );
   t.end();
 });
 

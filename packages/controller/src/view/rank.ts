@@ -68,10 +68,13 @@ function isServing({ local, store }: ControllerState): boolean {
  */
 export function spendRank(state: ControllerState, offers: ReadonlyMap<NodeId, ViewOffer>): void {
   const { resume, store, config } = state;
+  const own = offers.get(config.self);
+  const hadRank = own !== undefined && (own.term >= RANK_UNIT || own.servedAloneAtMs !== undefined);
   resume.isServingAlone = false;
   resume.servedAloneAtMs = undefined;
-  const highest = Math.max(...[...offers.values()].map(({ term }) => term % RANK_UNIT));
-  if (highest <= store.term || chooseSnapshotSender(offers) !== config.self) return;
+  const others = [...offers].filter(([id]) => id !== config.self);
+  const highest = Math.max(...others.map(([, { term }]) => term % RANK_UNIT));
+  if (!hadRank || highest < store.term || chooseSnapshotSender(offers) !== config.self) return;
   const effects = stepReplicatedCibStore(store, { kind: 'begin-term', term: highest + 1 });
   handleReplicatedCibEffects(state, effects);
 }

@@ -3,7 +3,7 @@ import { OCF } from '@holdfast/base';
 import type { Host, World } from '@holdfast/world';
 
 export const PER_RESOURCE_MAX = 2;
-/** The number of times that one node may go down before the next fault or repair. */
+/** The number of times that one node may go down before the next fault or repair, other than for the resource. */
 const PER_MOVE_MAX = 3;
 
 /** A stop that only the loss of all peers has made necessary does not count toward the limit (decision 27). */
@@ -43,7 +43,7 @@ export class FencingBounds {
       const members = this.#members.get(node) ?? [];
       this.#members.delete(node);
       if (cause === 'supply') return;
-      const count = (this.#sinceMove.get(node) ?? 0) + 1;
+      const count = (this.#sinceMove.get(node) ?? 0) + Number(!wasStuck);
       this.#sinceMove.set(node, count);
       const forResource = (this.#known.get(node) ?? 0) + 1;
       for (const each of wasStuck ? members : []) this.#known.set(each, forResource);

@@ -15,7 +15,7 @@ const WEB = { cause: 'resource', subject: 'web', node: nodeName('a') } as const;
 function onDays(...days: readonly number[]): readonly FenceIncident[] {
   return days
     .map((day, index) => ({ ...WEB, id: `${index}`, life: `${index}`, atMs: day * DAY_MS }))
-    .reduce<readonly FenceIncident[]>(withIncident, []);
+    .reduce<readonly FenceIncident[]>((known, next) => withIncident(known, next, Infinity), []);
 }
 
 void t.test('only incidents within a day reach the limit', (t) => {
@@ -26,7 +26,10 @@ void t.test('only incidents within a day reach the limit', (t) => {
 });
 
 void t.test('a retry of the same operation does not count', (t) => {
-  t.same(withIncident(onDays(0), { ...WEB, id: 'retry', life: '0', atMs: 500 }), onDays(0));
+  t.same(
+    withIncident(onDays(0), { ...WEB, id: 'retry', life: '0', atMs: 500 }, Infinity),
+    onDays(0),
+  );
   t.end();
 });
 
@@ -35,7 +38,9 @@ void t.test('a cleanup wins in either order, and resets the count', (t) => {
   const lifted = atStage(known, 'lifted');
   t.same(mergeIncidents([...known, ...lifted]), lifted);
   t.same(mergeIncidents([...lifted, ...known]), lifted);
-  t.notOk(withIncident(lifted, { ...WEB, id: 'next', life: '2', atMs: 9 }).some(isLimiting));
+  t.notOk(
+    withIncident(lifted, { ...WEB, id: 'next', life: '2', atMs: 9 }, Infinity).some(isLimiting),
+  );
   t.end();
 });
 

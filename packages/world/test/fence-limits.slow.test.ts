@@ -3,7 +3,7 @@ import { assert, epochMs } from '@holdfast/base';
 import { cibSnapshot, fenceLimitWarnings, mayFenceUnfitMember } from '@holdfast/controller';
 import { schedule, scheduleAnswer } from '@holdfast/scheduler';
 import t from 'tap';
-import { loopSite, metaXml, serviceXml } from './support/fence-loops.ts';
+import { type LoopSite, loopSite, metaXml, serviceXml } from './support/fence-loops.ts';
 
 const LONG_MS = 420_000;
 const BOTH = ['start', 'stop'];
@@ -221,3 +221,41 @@ void t.test('a split pair without wait_for_all stops fencing', (t) => {
   t.same([cuts.length, running()], [6, ['web']]);
   t.end();
 });
+
+/** Cuts off hatwo each time that it has rejoined. */
+function flap({ world }: LoopSite, times: number) {
+  for (let round = 0; round < times; round += 1) {
+    world.network.partition([['hatwo'], ['haone', 'pdu']]);
+    world.run(20_000);
+    world.network.heal();
+    world.run(70_000);
+  }
+}
+
+void t.test('a node that keeps rejoining and being lost is left off', (t) => {
+  const site = loopSite('');
+  const { world, haone, hatwo, cuts, alerts, running } = site;
+  flap(site, 22);
+  t.same([cuts.length, hatwo.isPowered(), running()], [20, false, ['web']]);
+  t.match(alerts.at(-1), /hatwo is left off.*20 times.*fence-loss-limit.*crm fence on hatwo/);
+  haone.request('on', { kind: 'fence', node: hatwo.name, action: 'on' });
+  world.run(90_000);
+  assert(haone.daemon !== undefined, 'the node runs');
+  t.same(fenceLimitWarnings(haone.daemon.node.controller), []);
+  haone.request('c', { kind: 'cleanup', resource: undefined, node: undefined, isOnlyFailed: true });
+  world.run(10_000);
+  flap(site, 1);
+  t.same([cuts.length, hatwo.isPowered()], [21, true], 'a cleanup resets the count');
+  t.end();
+});
+
+for (const [limit, expected] of [
+  ['2', [2, false]],
+  ['0', [21, true]],
+] as const)
+  void t.test(`fence-loss-limit=${limit}`, (t) => {
+    const site = loopSite('', { properties: { 'fence-loss-limit': limit } });
+    flap(site, 21);
+    t.same([site.cuts.length, site.hatwo.isPowered()], expected);
+    t.end();
+  });

@@ -1,4 +1,4 @@
-/** The cluster properties with which Holdfast recovers sooner than Pacemaker. */
+/** The cluster properties that control recovery and that Pacemaker does not have. */
 import { defineOption } from './option.ts';
 
 export const RECOVERY_PROPERTIES = [
@@ -24,6 +24,12 @@ export const RECOVERY_PROPERTIES = [
     'resume-delay',
     'duration',
     '5min',
-    'how long a node waits for its peer with resume-policy=always',
+    'how long a node waits for its peer with resume-policy=always, or if the peer had stopped cleanly',
+  ),
+  defineOption(
+    'fence-loss-limit',
+    'integer',
+    '20',
+    'number of losses within 24 hours at which fencing leaves a node off, at most 100; 0: no limit',
   ),
 ] as const;

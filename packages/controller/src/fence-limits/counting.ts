@@ -12,6 +12,7 @@ import {
   atStage,
   type FenceIncident,
   isFenceIncident,
+  lossLimitOf,
   mergeIncidents,
   type NewFenceIncident,
   withIncident,
@@ -25,7 +26,11 @@ export function countFenceIncidents(state: ControllerState, command: FenceBegin)
   if (command.byHand || command.action === 'on') return;
   const ofNode = nodeIncident(state, command, command.atMs);
   for (const each of ofNode === undefined ? resourceIncidents(state, command) : [ofNode])
-    state.fenceIncidents = withIncident(state.fenceIncidents, each);
+    state.fenceIncidents = withIncident(
+      state.fenceIncidents,
+      each,
+      lossLimitOf(state.store.configuration),
+    );
 }
 
 /**

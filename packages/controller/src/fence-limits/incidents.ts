@@ -6,6 +6,7 @@
  * merged in any order, and a node that was absent cannot undo a cleanup.
  */
 import type { NodeName } from '@holdfast/base';
+import { clusterOption, type Configuration } from '@holdfast/cib';
 
 /** An incident that reaches a limit is `final`, and makes its predecessors `repeated`. */
 const STAGES = ['counted', 'repeated', 'final', 'lifted'] as const;
@@ -13,16 +14,20 @@ const STAGES = ['counted', 'repeated', 'final', 'lifted'] as const;
 const HOUR_MS = 3_600_000;
 
 /** The number of incidents that reach the limit, and the time within which they must occur. */
-export const FENCE_LIMITS = {
+const FENCE_LIMITS = {
   /** A resource has failed, or was found active without its ticket. */
   resource: { count: 2, withinMs: 24 * HOUR_MS },
   /** A member cannot work, for example because its disk hangs. */
   unfit: { count: 3, withinMs: 24 * HOUR_MS },
   /** A node that has started alone fences one that it has not seen, and that may do the same. */
   unseen: { count: 3, withinMs: HOUR_MS },
+  /** A node keeps rejoining and being lost. The count is the property `fence-loss-limit`. */
+  lost: { withinMs: 24 * HOUR_MS },
 } as const;
 
 const INCIDENTS_MAX = 256;
+/** The losses of both nodes of a pair must fit into the record. */
+const LOSS_LIMIT_MAX = 100;
 
 export type FenceIncident = {
   /** The ID of the fencing operation. */
@@ -39,14 +44,20 @@ export type FenceIncident = {
 
 export type NewFenceIncident = Omit<FenceIncident, 'stage'>;
 
+export function lossLimitOf(configuration: Configuration): number {
+  const count = clusterOption(configuration, 'fence-loss-limit');
+  return count > 0 ? Math.min(count, LOSS_LIMIT_MAX) : Infinity;
+}
+
 export function isLimiting({ stage }: FenceIncident): boolean {
   return stage === 'repeated' || stage === 'final';
 }
 
 export function mergeIncidents(all: readonly FenceIncident[]): readonly FenceIncident[] {
   const byStage = all.toSorted((a, b) => STAGES.indexOf(a.stage) - STAGES.indexOf(b.stage));
+  // Every ordinary failover adds a loss. Those of past years must not displace a recent cleanup.
   const importance = (each: FenceIncident): number =>
-    Number(each.stage !== 'lifted') + Number(isLimiting(each));
+    each.cause === 'lost' ? 0 : Number(each.stage !== 'lifted') + Number(isLimiting(each));
   return [...new Map(byStage.map((each) => [keyOf(each), each])).values()]
     .sort(
       (a, b) => importance(a) - importance(b) || a.atMs - b.atMs || (keyOf(a) < keyOf(b) ? -1 : 1),
@@ -79,17 +90,23 @@ function isRetryOf(a: NewFenceIncident, b: NewFenceIncident): boolean {
   return a.cause === b.cause && a.subject === b.subject && a.node === b.node && a.life === b.life;
 }
 
-export function reachesLimit(known: readonly FenceIncident[], next: NewFenceIncident): boolean {
+export function reachesLimit(
+  known: readonly FenceIncident[],
+  next: NewFenceIncident,
+  lossLimit: number,
+): boolean {
   const earlier = relatedIncidents(known, next).filter((each) => !isRetryOf(each, next));
-  return earlier.length + 1 >= FENCE_LIMITS[next.cause].count;
+  return earlier.length + 1 >= (next.cause === 'lost' ? lossLimit : FENCE_LIMITS[next.cause].count);
 }
 
 export function withIncident(
   known: readonly FenceIncident[],
   next: NewFenceIncident,
+  lossLimit: number,
 ): readonly FenceIncident[] {
   if (known.some((each) => each.stage !== 'lifted' && isRetryOf(each, next))) return known;
-  if (!reachesLimit(known, next)) return mergeIncidents([...known, { ...next, stage: 'counted' }]);
+  if (!reachesLimit(known, next, lossLimit))
+    return mergeIncidents([...known, { ...next, stage: 'counted' }]);
   const earlier = atStage(relatedIncidents(known, next), 'repeated');
   return mergeIncidents([...known, ...earlier, { ...next, stage: 'final' }]);
 }

@@ -1,10 +1,10 @@
 /** Ends the loops in which a node, rather than a resource, is the reason for fencing. The node is left off. */
 import type { Instant, NodeName } from '@holdfast/base';
 import type { FenceAction } from '@holdfast/fencing';
-import { REQUESTED_FENCE_REASON } from '@holdfast/status';
+import { isResourceFenceReason, REQUESTED_FENCE_REASON } from '@holdfast/status';
 import { lastVoteCount } from '../quorum-status.ts';
 import { type ControllerState, hasOtherMembers, isViewMember, wallClockMs } from '../state.ts';
-import { type NewFenceIncident, reachesLimit, relatedIncidents } from './incidents.ts';
+import { lossLimitOf, type NewFenceIncident, reachesLimit, relatedIncidents } from './incidents.ts';
 
 /** The transient attribute in which a member reports a problem with its state disk. */
 export const DISK_TROUBLE_ATTRIBUTE = 'holdfast-disk';
@@ -23,10 +23,12 @@ export function nodeIncident(
     return fencesAfterEveryBoot(state)
       ? { ...common, cause: 'unseen', life: state.config.incarnation }
       : undefined;
+  if (!isViewMember(state, target))
+    return isResourceFenceReason(reason) ? undefined : { ...common, cause: 'lost', life };
   const attributes = state.replica.nodes.get(target)?.transientAttributes ?? {};
   // A transient request of an administrator ends with the reboot.
   const mayRecur = !('terminate' in attributes) || DISK_TROUBLE_ATTRIBUTE in attributes;
-  return reason === REQUESTED_FENCE_REASON && mayRecur && isViewMember(state, target)
+  return reason === REQUESTED_FENCE_REASON && mayRecur
     ? { ...common, cause: 'unfit', life }
     : undefined;
 }
@@ -45,7 +47,9 @@ export function fenceActionWithinLimit(
   now: Instant,
 ): FenceAction {
   const incident = nodeIncident(state, order, wallClockMs(state, now));
-  const isLast = incident !== undefined && reachesLimit(state.fenceIncidents, incident);
+  const isLast =
+    incident !== undefined &&
+    reachesLimit(state.fenceIncidents, incident, lossLimitOf(state.store.configuration));
   return isLast && order.action === 'reboot' ? 'off' : order.action;
 }
 

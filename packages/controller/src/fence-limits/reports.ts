@@ -3,7 +3,7 @@ import type { NodeName } from '@holdfast/base';
 import { mayChangeConfiguration } from '../configuration/change-requests.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { type ControllerState, isViewMember } from '../state.ts';
-import { FENCE_LIMITS, type FenceIncident, isLimiting } from './incidents.ts';
+import { type FenceIncident, isLimiting, relatedIncidents } from './incidents.ts';
 import { fencedNodes, limitedResources } from './resource-limits.ts';
 
 /** Returns the node that each message concerns, by message. */
@@ -16,7 +16,7 @@ function limitReports(state: ControllerState): ReadonlyMap<string, NodeName> {
     for (const { node } of incidents) reports.set(text, node);
   }
   for (const each of state.fenceIncidents)
-    if (isLeftOff(state, each)) reports.set(leftOffText(each), each.node);
+    if (isLeftOff(state, each)) reports.set(leftOffText(state, each), each.node);
   return reports;
 }
 
@@ -25,12 +25,16 @@ function isLeftOff(state: ControllerState, { cause, stage, node, life }: FenceIn
   return cause === 'unseen' || state.replica.incarnations.get(node) === life;
 }
 
-function leftOffText({ cause, node }: FenceIncident): string {
-  const why =
-    cause === 'unseen'
-      ? 'without joining in between; repair the node or the cluster network'
-      : 'for a hanging disk, safe mode or a permanent terminate attribute; fix the cause';
-  return `${node} is left off because it had to be fenced ${FENCE_LIMITS[cause].count} times ${why}, then run: crm fence on ${node}`;
+const LEFT_OFF_REASONS: Partial<Record<FenceIncident['cause'], string>> = {
+  unseen: 'without joining in between; repair the node or the cluster network',
+  unfit: 'for a hanging disk, safe mode or a permanent terminate attribute; fix the cause',
+  lost: 'within a day after it stopped responding (fence-loss-limit); repair the node or the cluster network',
+};
+
+function leftOffText({ fenceIncidents }: ControllerState, incident: FenceIncident): string {
+  const { cause, node } = incident;
+  const count = relatedIncidents(fenceIncidents, incident).length;
+  return `${node} is left off because it had to be fenced ${count} times ${LEFT_OFF_REASONS[cause] ?? ''}, then run: crm fence on ${node}`;
 }
 
 export function fenceLimitWarnings(state: ControllerState): readonly string[] {

@@ -87,7 +87,7 @@ function configuration(
   const monitor = `op monitor interval=${MONITOR_INTERVAL_MS / 1000}s`;
   const base = `primitive fence-${first} stonith:${agents.fence} pcmk_host_map="${first}:1" pcmk_delay_base=${delay}
 primitive fence-${second} stonith:${agents.fence} pcmk_host_map="${second}:2"
-property stonith-enabled=true${product === 'holdfast' ? ' fence-delay-waiver=true' : ''}
+property stonith-enabled=true${product === 'holdfast' ? ' fence-delay-waiver=true fence-loss-limit=0' : ''}
 rsc_defaults resource-stickiness=100`;
   if (settings.isDatabase === true) return base;
   return `${base}

@@ -80,7 +80,7 @@ async function openShop(stage: DemoContext, usesFsync: boolean): Promise<void> {
     usesFsync,
     preferredNode: 'haone',
   });
-  await applyConfiguration(stage, 'haone', lines);
+  await applyConfiguration(stage, 'haone', [...lines, 'property fence-loss-limit=0']);
   await reopenShop(stage);
 }
 

@@ -21,6 +21,8 @@ export class FencingBounds {
   readonly #stuck = new Set<string>();
   /** The fencings for the resource that each node can know of. A node that resets itself alone may never tell others. */
   readonly #known = new Map<string, number>();
+  /** The nodes whose latest fencing was ordered from outside their ring. It needs no failed stop as a reason. */
+  readonly #lost = new Set<string>();
   readonly #members = new Map<string, readonly string[]>();
 
   constructor(world: World, broken: string) {
@@ -38,8 +40,14 @@ export class FencingBounds {
       this.#members.set(node, members);
       this.#known.set(node, Math.max(0, ...members.map((each) => this.#known.get(each) ?? 0)));
     });
+    world.on('fence-ordered', ({ node, victims }) => {
+      for (const victim of victims)
+        if (this.#members.get(node)?.includes(victim) === true) this.#lost.delete(victim);
+        else this.#lost.add(victim);
+    });
     world.on('powered-off', ({ node, cause }) => {
-      const wasStuck = this.#stuck.delete(node);
+      const wasLost = this.#lost.delete(node) && cause === 'fence';
+      const wasStuck = this.#stuck.delete(node) && !wasLost;
       const members = this.#members.get(node) ?? [];
       this.#members.delete(node);
       if (cause === 'supply') return;

@@ -3,7 +3,7 @@ import { OCF } from '@holdfast/base';
 import type { Host, World } from '@holdfast/world';
 
 export const PER_RESOURCE_MAX = 2;
-/** The number of times that one node may go down before the next fault or repair, other than for the resource. */
+/** The number of times that one node may go down before the next fault or repair. */
 const PER_MOVE_MAX = 3;
 
 /** A stop that only the loss of all peers has made necessary does not count toward the limit (decision 27). */
@@ -51,18 +51,24 @@ export class FencingBounds {
       const members = this.#members.get(node) ?? [];
       this.#members.delete(node);
       if (cause === 'supply') return;
-      const count = (this.#sinceMove.get(node) ?? 0) + Number(!wasStuck);
+      if (wasStuck) this.#countForResource(node, members, world, broken);
+      const count = (this.#sinceMove.get(node) ?? 0) + 1;
       this.#sinceMove.set(node, count);
-      const forResource = (this.#known.get(node) ?? 0) + 1;
-      for (const each of wasStuck ? members : []) this.#known.set(each, forResource);
-      if (wasStuck && forResource > PER_RESOURCE_MAX)
-        world.report('fence-bound', `${broken} has caused ${forResource} fencings or resets`);
       if (count > PER_MOVE_MAX)
         world.report(
           'fence-bound',
           `${node} has been fenced or reset ${count} times without a new fault`,
         );
     });
+  }
+
+  #countForResource(node: string, members: readonly string[], world: World, broken: string): void {
+    // A failed stop is a new fault, and its reboot can cost the witnesses of every absent node.
+    this.#sinceMove.clear();
+    const count = (this.#known.get(node) ?? 0) + 1;
+    for (const each of members) this.#known.set(each, count);
+    if (count > PER_RESOURCE_MAX)
+      world.report('fence-bound', `${broken} has caused ${count} fencings or resets`);
   }
 
   onMove(): void {

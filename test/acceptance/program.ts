@@ -32,7 +32,7 @@ export async function runAcceptanceList(list: AcceptanceList): Promise<void> {
   const { name, count } = list;
   const usage = `npm run accept -- ${name} [--row N] [--json]
 
-  --row N  run only this row, from 1 to ${count}
+  --row N  run only this row, from 1 to ${count}; may be repeated
   --json   print a JSON object as the last line
 
 The exit code is 1 if a row fails or is missing, if no row was run, or if too many rows lack a prerequisite.
@@ -45,19 +45,17 @@ async function acceptAll(
   { rows, count, needsMax, atOnce }: AcceptanceList,
   words: ProgramOptions<Option>,
 ): Promise<boolean> {
-  const only = words.number('--row');
-  const chosen = rows.filter(({ number }) => only === undefined || number === only);
+  const only = new Set(words.texts('--row').map(Number));
+  const chosen = rows.filter(({ number }) => only.size === 0 || only.has(number));
   const verdicts = await judgeAll(chosen, (verdict) => process.stdout.write(line(verdict)), atOnce);
   const countOf = (is: Verdict['is']): number => verdicts.filter((each) => each.is === is).length;
-  const wanted = only === undefined ? count : 1;
+  const wanted = only.size === 0 ? count : only.size;
   const missing = wanted - chosen.length;
   const passed = countOf('passed');
   const needs = countOf('needs');
   const replaced = countOf('replaced');
   const isHeld =
-    passed > 0 &&
-    passed + needs + replaced === wanted &&
-    needs <= (only === undefined ? needsMax : 0);
+    passed > 0 && passed + needs + replaced === wanted && needs <= (only.size === 0 ? needsMax : 0);
   process.stdout.write(
     `\n${passed} of ${wanted} passed, ${countOf('FAILED')} failed, ${needs} lack a prerequisite, ${replaced} differ by design, ${missing} missing\n`,
   );

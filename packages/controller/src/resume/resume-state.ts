@@ -67,6 +67,8 @@ export type ResumeState = {
   wait: ResumeWait | undefined;
   /** Set from a resumption until the peer joins. */
   resumedOn: ResumeGround | undefined;
+  /** The view in which this node has last asked to give up the quorum that it gained by resuming. */
+  retractedIn?: string | undefined;
   recentUntil: Instant | undefined;
   heldOffer: ViewOffer | undefined;
   readonly file: RecordFile;

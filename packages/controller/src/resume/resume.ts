@@ -57,7 +57,10 @@ export function trackResuming(state: ControllerState, now: Instant): void {
   }
   if (quorum.kind !== 'pending') {
     resume.wasQuorate = quorum.kind === 'quorate';
-    if (hasOtherMembers(state)) resume.resumedOn = undefined;
+    if (hasOtherMembers(state) || (resume.retractedIn !== undefined && !resume.wasQuorate)) {
+      resume.resumedOn = undefined;
+      resume.retractedIn = undefined;
+    }
   }
   trackArbitratorWait(state, now);
   storeResumeRecord(state, now);
@@ -85,11 +88,13 @@ function trackArbitratorWait(
 
 /** Gives up the quorum, and with it the fencing, if the peer answers before it has been fenced. */
 function retractResumption(state: ControllerState): void {
-  const { resume, quorum } = state;
+  const { resume, quorum, view } = state;
   if (resume.resumedOn === undefined || quorum.kind !== 'quorate' || hasOtherMembers(state)) return;
+  // A new ring can discard the order, so it is sent once in each view.
+  if (view.kind !== 'agreed' || resume.retractedIn === view.id) return;
   const { isPeerAnswering, isPeerDown } = resumeFacts(state);
   if (!isPeerAnswering || isPeerDown || resume.resumedOn === 'same-boot') return;
-  resume.resumedOn = undefined;
+  resume.retractedIn = view.id;
   multicastClusterCommand(state, { kind: 'order', order: { kind: 'wait-again' } });
 }
 

@@ -15,10 +15,12 @@ const OTHERS = [
   'agents/sbin',
   'libexec',
   'package-lock.json',
+  'packages/web/browser/src',
   'packaging/licenses',
   'tools/build/bundle.mjs',
   'tools/build/licenses.mjs',
   'tools/build/validators.mjs',
+  'tools/build/web-assets.mjs',
 ];
 
 function isNewerThanSources(time) {

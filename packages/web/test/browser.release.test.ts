@@ -141,7 +141,12 @@ void t.test(
     t.equal((await haone.status())?.ring.id, ring, 'the membership is unchanged');
     await haone.crm('web enable');
     await eventually('the page recovers', async () => (await page.locator('.stale').count()) === 0);
+    const reconnecting = await browser.newPage({ ignoreHTTPSErrors: true });
+    await reconnecting.route('**/api/events', (route) => route.abort());
+    const address = await link();
+    await Promise.all([reconnecting.waitForRequest('**/api/events'), reconnecting.goto(address)]);
     await haone.stop('SIGKILL');
-    await page.getByText('The cluster daemon on this node is not responding').waitFor();
+    for (const each of [page, reconnecting])
+      await each.getByText('The cluster daemon on this node is not responding').waitFor();
   },
 );

@@ -11,6 +11,7 @@ type Fields = Readonly<Record<string, string | undefined>>;
 
 const STALE_MS = 5000;
 const RETRY_MS = 2000;
+const DAEMON_FAULT = 'The cluster daemon on this node is not responding.';
 let headerToken = '';
 let isUserActive = true;
 for (const name of ['pointerdown', 'keydown']) addEventListener(name, () => (isUserActive = true));
@@ -93,14 +94,17 @@ export function useLive(onEnded: () => void): Live {
       redraw({});
     };
     let source = openEvents(update, onEnded);
+    const isStreaming = (): boolean =>
+      source.readyState === EventSource.OPEN &&
+      (performance.now() - received.at <= 2 * STALE_MS || received.fault !== undefined);
     const timer = setInterval(() => {
       redraw({});
-      const isSilent =
-        performance.now() - received.at > 2 * STALE_MS && received.fault === undefined;
-      if (source.readyState === EventSource.OPEN && !isSilent && !isUserActive) return;
+      if (isStreaming() && !isUserActive) return;
       void request('session').then(({ status }) => {
         if (status === 401) onEnded();
-        if (source.readyState === EventSource.OPEN && !isSilent) return;
+        if (isStreaming()) return;
+        // Only the daemon can check a session, so no new stream can report its absence.
+        if (status === 503) update({ fault: DAEMON_FAULT });
         source.close();
         source = openEvents(update, onEnded);
       });
@@ -126,9 +130,7 @@ function openEvents(update: (change: Partial<Received>) => void, onEnded: () => 
   source.addEventListener('fault', ({ data }) => {
     const { code, message } = JSON.parse(data as string) as { code: string; message: string };
     update({
-      fault: ['unreachable', 'timeout'].includes(code)
-        ? 'The cluster daemon on this node is not responding.'
-        : message,
+      fault: ['unreachable', 'timeout'].includes(code) ? DAEMON_FAULT : message,
     });
   });
   source.addEventListener('ended', onEnded);

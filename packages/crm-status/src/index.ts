@@ -41,7 +41,6 @@ export {
   failoverSummary,
   type FailoverVerdict,
   failoverVerdict,
-  isLatentCause,
   unprovenStepText,
   hasForecastFailed,
   readinessCauseText,
@@ -56,3 +55,21 @@ export {
   parseSimpleStatusArguments,
 } from './status-view.ts';
 export { failurePolicyNotes } from './failure-policy.ts';
+export {
+  FINDING_CODES,
+  FINDING_IMPACTS,
+  type FindingCode,
+  type FindingImpact,
+  findingRule,
+  type FindingRule,
+} from './findings/codes.ts';
+export {
+  alarmingFindings,
+  effectiveImpact,
+  findingBlocks,
+  findingsFrom,
+  findingText,
+  isLatentCause,
+  newFinding,
+} from './findings/finding.ts';
+export { unmonitoredFinding, unmonitoredFindings } from './findings/unmonitored.ts';

@@ -22,11 +22,6 @@ export function failoverVerdict({
   return isProven === true ? 'proven' : 'unproven';
 }
 
-/** Returns true for a cause that matters only after a power loss or a reboot, and not for a planned move. */
-export function isLatentCause({ code }: Pick<ReadinessCause, 'code'>): boolean {
-  return code === 'power-loss' || code === 'not-enabled' || code === 'conf-changed';
-}
-
 /** Returns the verdict with its first cause and the fix. Ages are included if `nowMs` is given. */
 export function failoverSummary(verdict: Verdict, nowMs?: number): string {
   const { state, nodes, causes, isProven, unproven = [] } = verdict;

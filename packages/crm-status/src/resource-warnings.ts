@@ -14,7 +14,8 @@ export function ageText(sinceMs: number, nowMs: number): string {
   return formatDuration(milliseconds(Math.floor(ageMs / unitMs) * unitMs));
 }
 
-export function resourceWarningText(warning: ResourceWarningRecord, nowMs: number): string {
+export function resourceWarningText(warning: ResourceWarningRecord, nowMs?: number): string {
   const { resource, node, code, message, sinceMs } = warning;
-  return `${resource} on ${node} is reporting a warning (${code}, active for ${ageText(sinceMs, nowMs)}): ${message}`;
+  const age = nowMs === undefined ? '' : `, active for ${ageText(sinceMs, nowMs)}`;
+  return `${resource} on ${node} is reporting a warning (${code}${age}): ${message}`;
 }

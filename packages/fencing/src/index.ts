@@ -46,11 +46,7 @@ export {
   switchingDevicesOf,
   targetsOf,
 } from './hardware.ts';
-export {
-  completedFenceLevels,
-  fencingTopologyCommand,
-  isPartialFencingLevel,
-} from './verify/supplies.ts';
+export { completedFenceLevels, fencingTopologyCommand } from './verify/supplies.ts';
 export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
 export { deniedLoginRetryMs } from './login-retry.ts';
 export { type PowerQueryKind, powerQueryKindOf, withAgentKinds } from './power-queries.ts';

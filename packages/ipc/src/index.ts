@@ -24,6 +24,7 @@ export type {
   FencingStatus,
   PowerEvidenceRecord,
 } from './methods/fencing.ts';
+export type { Finding } from './methods/findings.ts';
 export type {
   AlertFailureRecord,
   DiskTroubleRecord,

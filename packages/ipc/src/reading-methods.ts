@@ -10,6 +10,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'fence.history',
   'fence.status',
   'fence.race',
+  'cluster.findings',
   'cluster.readiness',
   'cluster.status',
   'cluster.stopping',

@@ -7,6 +7,7 @@ import { CIB_METHODS } from './methods/cib.ts';
 import { CLUSTER_METHODS } from './methods/cluster.ts';
 import { DECISION_METHODS } from './methods/decisions.ts';
 import { FENCING_METHODS } from './methods/fencing.ts';
+import { FINDING_METHODS } from './methods/findings.ts';
 import { NODE_FACT_METHODS } from './methods/node-facts.ts';
 import { PREFLIGHT_METHODS } from './methods/preflight.ts';
 import { REHEARSAL_METHODS } from './methods/rehearsal.ts';
@@ -25,6 +26,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...CLUSTER_METHODS,
   ...NODE_FACT_METHODS,
   ...READINESS_METHODS,
+  ...FINDING_METHODS,
   ...PREFLIGHT_METHODS,
   ...REHEARSAL_METHODS,
   ...DECISION_METHODS,

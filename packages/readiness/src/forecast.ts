@@ -1,4 +1,5 @@
 /** Predicts for each member whether every service would keep running, or run again, if that member failed now. */
+import { findingsFrom, isLatentCause } from '@holdfast/crm-status';
 import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
 import type { NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
@@ -6,6 +7,8 @@ import { scheduleRecheckAt } from '@holdfast/scheduler';
 import { type Cluster, readClusterStatus } from '@holdfast/status';
 import { estimateOutage } from './estimate.ts';
 import { forecastFencing, unprovenFencing } from './fencing.ts';
+import { withAcceptance } from './findings/acceptance.ts';
+import { standingFindings } from './findings/standing.ts';
 import {
   type FailoverForecast,
   type ForecastCause,
@@ -41,8 +44,9 @@ export function forecastFailover(
   if (question.services.size + outages.length === 0 || facts.configuredNodes < 2)
     return { state: 'not-applicable', nodes: [], causes: [], recheckAtMs };
   const situation = { ...question, cluster, config: readFencingConfig(cib.configuration) };
+  const standing = standingObstacles(input, cluster);
   const forecasts = facts.members.map((member) =>
-    withOutages(forecastNode(situation, member), outages),
+    withOutages(forecastNode(situation, member), outages, standing),
   );
   const causes = mergeCauses(forecasts);
   const nodes = forecasts.map(({ readiness }) => readiness);
@@ -50,14 +54,35 @@ export function forecastFailover(
   return { state, nodes, causes, unproven: unprovenSteps(forecasts), recheckAtMs };
 }
 
-function withOutages(forecast: NodeForecast, outages: readonly Obstacle[]): NodeForecast {
-  if (outages.length === 0) return forecast;
+/** Returns the findings that count against every node, whichever one fails. */
+function standingObstacles(
+  { warnings, facts, reported = [] }: ReadinessInput,
+  found: Cluster,
+): readonly Obstacle[] {
+  const own = standingFindings({ found, warnings, hasArbitrator: facts.arbitrator !== undefined });
+  return findingsFrom('no-failover', withAcceptance(found, [...own, ...reported])).map(
+    ({ code, subject, text, fix, sinceMs }) => ({
+      code,
+      subject,
+      text,
+      fix,
+      sinceMs: sinceMs ?? undefined,
+    }),
+  );
+}
+
+function withOutages(
+  forecast: NodeForecast,
+  outages: readonly Obstacle[],
+  standing: readonly Obstacle[],
+): NodeForecast {
+  if (outages.length + standing.length === 0) return forecast;
   const { readiness, obstacles } = forecast;
   const lost = [...new Set([...readiness.lost, ...outages.map(({ subject }) => subject)])];
   return {
     ...forecast,
     readiness: { ...readiness, isReady: false, lost, estimate: null },
-    obstacles: [...outages, ...obstacles],
+    obstacles: [...outages, ...obstacles, ...standing],
   };
 }
 
@@ -180,8 +205,6 @@ const RANKS: Readonly<Record<string, number>> = {
   'node-offline': -3,
   'resource-down': -2,
   'start-failed': -1,
-  'not-enabled': 1,
-  'power-loss': 1,
 };
 
 /** Lists each cause once, with all the nodes that it affects. */
@@ -193,6 +216,6 @@ function mergeCauses(forecasts: readonly NodeForecast[]): readonly ForecastCause
       if (known === undefined) causes.push({ ...obstacle, nodes: [readiness.node] });
       else if (!known.nodes.includes(readiness.node)) known.nodes.push(readiness.node);
     }
-  const rank = ({ code }: Obstacle): number => RANKS[code] ?? 0;
+  const rank = (cause: Obstacle): number => RANKS[cause.code] ?? Number(isLatentCause(cause));
   return causes.sort((a, b) => rank(a) - rank(b));
 }

@@ -18,3 +18,8 @@ export {
   preflightSettings,
 } from './preflight.ts';
 export { needsFailover, runningServices, metaList } from './services.ts';
+export { withAcceptance } from './findings/acceptance.ts';
+export { cibFileFindings, collectFindings } from './findings/collect.ts';
+export { fencingSettingFindings } from './findings/fencing.ts';
+export type { FindingsInput } from './findings/input.ts';
+export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './findings/nodes.ts';

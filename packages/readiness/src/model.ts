@@ -3,6 +3,7 @@ import type { EpochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type {
   DiskTroubleRecord,
+  Finding,
   NodeReadiness,
   PowerEvidenceRecord,
   PreflightRecord,
@@ -47,6 +48,8 @@ export type ReadinessInput = {
   readonly rebootProblems?: readonly Obstacle[];
   /** The reasons why the cluster is not managing resources as usual. */
   readonly suspensions?: readonly Obstacle[];
+  /** The daemon's own findings. Their impact determines whether they are causes. */
+  readonly reported?: readonly Finding[];
   /** The time from a node's failure to the new membership: the token and consensus timeouts. */
   readonly detectMs: number;
 };

@@ -54,7 +54,8 @@ import { apiDecision } from './decisions.ts';
 import { verifyChange } from './configuration/check-changes.ts';
 import { composeCib } from './configuration/cib-document.ts';
 import { directOperation } from './resource-run.ts';
-import { clusterStatus } from './status/cluster-status.ts';
+import { readDaemonStatus } from './status/cluster-status.ts';
+import { apiFindings } from './status/findings.ts';
 import { outcome } from './errors.ts';
 import { PrivateParameters } from './access/private-parameters.ts';
 import { apiQuorumDevice, reloadCorosyncConf } from './quorum.ts';
@@ -200,7 +201,9 @@ const ANSWERS: Answers = {
     ),
   'fence.history': ({ world }) => ok({ entries: apiFenceHistory(world.parts.node) }),
   'cluster.status': async (parts) =>
-    ok(await visibleClusterStatus(parts, await clusterStatus(parts))),
+    ok(await visibleClusterStatus(parts, (await readDaemonStatus(parts)).cluster)),
+  'cluster.findings': async (parts, { waitMs }) =>
+    ok({ findings: await apiFindings(parts, waitMs) }),
   'cluster.readiness': async (parts, { waitMs }) => ok(await apiReadiness(parts, waitMs)),
   'node.forecast': apiDepartureCost,
   'cluster.stop': async ({ world }, { shutdown }) => {

@@ -2,8 +2,7 @@
 import type { Instant } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { mayFenceUnfitMember } from '@holdfast/controller';
-import { isLatentCause } from '@holdfast/crm-status';
-import type { ReadinessCause } from '@holdfast/ipc';
+import { findingBlocks } from '@holdfast/crm-status';
 import type { DaemonLog } from '../process/log.ts';
 import type { NodeReadinessWatch } from '../readiness/open.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
@@ -29,7 +28,9 @@ export function watchHungDisks(driver: Driver): void {
       const isManaged =
         clusterOption(configuration, 'stonith-enabled') &&
         !clusterOption(configuration, 'maintenance-mode');
-      const isBlocked = causes.some((each) => each.nodes.includes(name) && preventsTakeover(each));
+      const isBlocked = causes.some(
+        (each) => each.nodes.includes(name) && findingBlocks(each, 'takeover'),
+      );
       return isManaged && isCurrent && state !== 'unknown' && !isBlocked;
     },
     requestFencing: (node, isWanted) => {
@@ -44,12 +45,4 @@ export function watchHungDisks(driver: Driver): void {
     log: log.write,
   });
   setInterval(() => void watch.check(), HUNG_DISK_CHECK_MS).unref();
-}
-
-/** A service with a doubtful standby is still better off there, and an outage may be the result of the hanging disk. */
-function preventsTakeover(cause: ReadinessCause): boolean {
-  return (
-    !isLatentCause(cause) &&
-    !['files-differ', 'standby-warning', 'start-failed', 'resource-down'].includes(cause.code)
-  );
 }

@@ -41,7 +41,3 @@ export function clusterSuspensions(node: NodeMachine, dc = ''): readonly Obstacl
   const fix = `see the log on ${dc}, and undo the last change`;
   return [...safe, { code: 'scheduler', subject: dc, text, fix }];
 }
-
-export function suspensionWarnings(node: NodeMachine, dc: string | undefined): readonly string[] {
-  return clusterSuspensions(node, dc).map(({ text, fix }) => [text, fix].join('; '));
-}

@@ -17,7 +17,7 @@ export class ChangeWatch {
 
   /** Resolves with the current revision as soon as it differs from `known`, or after `waitMs`. */
   async next(known: string, waitMs: number): Promise<string> {
-    if (known === this.#revision())
+    if (known === this.revision())
       await new Promise<void>((resolve) => {
         const wake = (): void => {
           clearTimeout(timer);
@@ -27,10 +27,10 @@ export class ChangeWatch {
         const timer = setTimeout(wake, waitMs).unref();
         this.#waiting.add(wake);
       });
-    return this.#revision();
+    return this.revision();
   }
 
-  #revision(): string {
+  revision(): string {
     return `${this.#run}.${this.#count}`;
   }
 }

@@ -1,10 +1,13 @@
 /** Collects the input of a failover forecast from the node's state. */
 import { wallClockNow } from '@holdfast/base';
 import { cibSnapshot, hasMemberBefore } from '@holdfast/controller';
-import type { CorosyncConf } from '@holdfast/corosync-conf';
+import { newFinding } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
 import { type NodeMachine, readNodeLossFacts } from '@holdfast/node';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { ReadinessInput } from '@holdfast/readiness';
+import type { ConfFile } from '../config/conf-file.ts';
+import { timeConflicts } from '../config/timeout-conflicts.ts';
 import { memberDiskTroubles } from '../members/disk-reports.ts';
 import { missingFileRecords } from '../members/missing-files.ts';
 import {
@@ -15,6 +18,7 @@ import {
 import { readMemberReports } from '../members/reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
 import { clusterSuspensions } from '../members/suspensions.ts';
+import type { WatchdogGuard } from '../node/watchdog.ts';
 import { readPreflightReports } from '../preflight/report.ts';
 import { withoutRehearsalBans } from '../rehearsal/bans.ts';
 
@@ -24,16 +28,27 @@ export type ReadinessReading = {
   readonly identity: readonly unknown[];
 };
 
+export type ReadinessSources = {
+  readonly node: NodeMachine;
+  readonly confFile: ConfFile;
+  readonly guard: WatchdogGuard | undefined;
+};
+
+export function timeoutFindings(sources: ReadinessSources): readonly Finding[] {
+  const { configuration } = sources.node.controller.store;
+  return timeConflicts(sources, configuration, sources.confFile.running).map((text) =>
+    newFinding('watchdog-timeouts', text),
+  );
+}
+
 /** Returns undefined while the node has no membership. */
-export function readReadinessInput(
-  node: NodeMachine,
-  conf: CorosyncConf,
-): ReadinessReading | undefined {
+export function readReadinessInput(sources: ReadinessSources): ReadinessReading | undefined {
+  const { node, confFile } = sources;
   const facts = readNodeLossFacts(node);
   if (facts === undefined) return undefined;
   const cib = withoutRehearsalBans(cibSnapshot(node.controller));
   const members = facts.members.map(({ name }) => name);
-  const { tokenMs, consensusMs } = ringTimeoutsFromConf(conf);
+  const { tokenMs, consensusMs } = ringTimeoutsFromConf(confFile.running);
   const warnings = resourceWarningRecords(readMemberReports(node, 'warnings'), members);
   const rest = {
     facts,
@@ -51,6 +66,7 @@ export function readReadinessInput(
       isDelayWaived: neighborEvidenceRecord(node, name)?.isAvailable === true,
     })),
     suspensions: clusterSuspensions(node, cib.dc),
+    reported: timeoutFindings(sources),
     detectMs: tokenMs + consensusMs,
   };
   const { nodes, tickets } = cib.status;

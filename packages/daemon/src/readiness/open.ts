@@ -1,7 +1,6 @@
 /** Connects the readiness tracker to a running node. */
 import { nodeName } from '@holdfast/base';
-import { type NodeMachine, readNodeActivity } from '@holdfast/node';
-import type { ConfFile } from '../config/conf-file.ts';
+import { readNodeActivity } from '@holdfast/node';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import type { RehearsalRecord } from '../rehearsal/record.ts';
@@ -9,14 +8,12 @@ import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { OVERRIDES_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
 import { forecastCalculator } from './calculator.ts';
-import { readReadinessInput } from './input.ts';
+import { type ReadinessSources, readReadinessInput } from './input.ts';
 import { OverrideRecorder } from './overrides.ts';
 import { ReadinessTracker } from './tracker.ts';
 import { transientOverrides } from './transient-overrides.ts';
 
-type WatchParts = {
-  readonly node: NodeMachine;
-  readonly confFile: ConfFile;
+type WatchParts = ReadinessSources & {
   readonly scheduler: SchedulerWorker;
   readonly log: DaemonLog;
   readonly alerts: AlertCaller;
@@ -39,7 +36,7 @@ export function openReadinessWatch(
     },
   );
   const tracker = new ReadinessTracker({
-    read: () => readReadinessInput(node, confFile.running),
+    read: () => readReadinessInput(parts),
     calculate: forecastCalculator(scheduler),
     isSettled: () => readNodeActivity(node) === 'idle',
     overrides: () => [...overrides.records, ...transientOverrides(node)],

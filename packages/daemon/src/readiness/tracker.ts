@@ -202,7 +202,7 @@ function unknownVerdict(sinceMs: number): Verdict {
   return { state: 'unknown', sinceMs, nodes: [], causes: [], isProven: false, unproven: [] };
 }
 
-async function within(work: Promise<void>, limitMs: number): Promise<void> {
+export async function within(work: Promise<void>, limitMs: number): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   await Promise.race([work, new Promise((resolve) => (timer = setTimeout(resolve, limitMs)))]);
   clearTimeout(timer);

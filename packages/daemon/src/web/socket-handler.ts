@@ -27,6 +27,7 @@ export type WebSocketParts = {
 /** The methods that metrics and health checks can call without a session. */
 const METRICS_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'cib.query',
+  'cluster.findings',
   'cluster.readiness',
   'cluster.status',
   'fence.history',

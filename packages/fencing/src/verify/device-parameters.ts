@@ -11,8 +11,10 @@ import { parseHostList, hasCommaJoinedHosts } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
 import { FENCING_PARAMETERS, findFencingParameter } from '../parameters.ts';
 import { canonicalAgentName, isSbdFenceDevice } from '../proof.ts';
+import { SHARED_SWITCH } from './shared-switch.ts';
+import { PARTIAL_LEVEL } from './supplies.ts';
 
-type Fault = Pick<CibFault, 'severity' | 'what'>;
+type Fault = Pick<CibFault, 'severity' | 'what' | 'code'>;
 
 function error(what: string): Fault {
   return { severity: 'error', what };
@@ -112,7 +114,8 @@ function sharedPlugs(device: FenceDevice, entries: readonly HostEntry[]): readon
     for (const plug of plugs) seen.set(plug, name);
     const [other] = twins;
     if (other === undefined) return [];
-    return [warning(`${other} and ${name} share a plug, so fencing one powers off both`)];
+    const what = `${other} and ${name} share a plug, so fencing one powers off both`;
+    return [{ ...warning(what), code: SHARED_SWITCH }];
   });
 }
 
@@ -178,11 +181,8 @@ function plugListFaults(device: FenceDevice, name: string): readonly Fault[] {
     (entry) => splitPlugs(device, entry.value).length > 1 && !hasCommaJoinedHosts(entry),
   );
   if (!isSentWhole || !hasList || !['pcmk_host_map', 'plug', 'port'].includes(name)) return [];
-  return [
-    warning(
-      `${agent} receives the action ${action} with the whole list of plugs, and some agents switch only the first, so that the node keeps running; remove pcmk_off_action`,
-    ),
-  ];
+  const what = `${agent} receives the action ${action} with the whole list of plugs, and some agents switch only the first, so that the node keeps running; remove pcmk_off_action`;
+  return [{ ...warning(what), code: PARTIAL_LEVEL }];
 }
 
 /** The monitor of a smart plug does not know the targets, so it succeeds even if no relay is assigned to them. */

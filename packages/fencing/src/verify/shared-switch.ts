@@ -9,6 +9,8 @@ import { deviceHost, splitPlugs } from '../hardware.ts';
 /** BMC agents. Each device controls one machine, and ignores the plug. */
 const BOARD = /^fence[-_](holdfast_)?(ipmi|ipmilan|idrac|ilo\d*|imm|redfish)$/;
 
+export const SHARED_SWITCH = 'shared-power-switch';
+
 /** A node and the device that fences it. */
 type SwitchUser = { readonly node: NodeName; readonly device: FenceDevice };
 
@@ -32,7 +34,12 @@ export function checkSharedSwitches(
 }
 
 function faultOf(device: FenceDevice, node: NodeName, other: SwitchUser): CibFault {
-  const place = { element: device.id, attribute: 'ip', value: deviceHost(device) ?? '' };
+  const place = {
+    code: SHARED_SWITCH,
+    element: device.id,
+    attribute: 'ip',
+    value: deviceHost(device) ?? '',
+  };
   return BOARD.test(device.agent)
     ? {
         ...place,

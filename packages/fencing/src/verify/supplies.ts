@@ -15,7 +15,7 @@ import {
 } from '../hardware.ts';
 import { type DeviceLevel, fenceLevelsFor, fencePlanFor } from '../topology.ts';
 
-const PARTIAL_LEVEL = 'partial-fencing-level';
+export const PARTIAL_LEVEL = 'partial-fencing-level';
 
 /** A kind of connection of which a node may have several, any one of which is enough for it to continue. */
 type Redundancy = {
@@ -30,11 +30,6 @@ const REDUNDANCIES: readonly Redundancy[] = [
 
 /** The IDs of the devices in each of a node's levels. */
 type LevelIds = readonly (readonly string[])[];
-
-/** Returns true for the warning about a level that leaves one of a node's power supplies or storage paths connected. */
-export function isPartialFencingLevel({ code }: CibFault): boolean {
-  return code === PARTIAL_LEVEL;
-}
 
 /** `config` must include the disabled devices, because a cord still supplies power while its device is stopped. */
 export function checkSupplies(

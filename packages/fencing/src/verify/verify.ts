@@ -80,7 +80,7 @@ function switchedOff(): CibFault {
   const what =
     'the resources of a lost node will be recovered without confirmation that the node is off, which can corrupt shared data';
   const place = { element: 'cib-bootstrap-options', attribute: 'stonith-enabled' };
-  return { ...place, severity: 'warning', value: 'false', what };
+  return { ...place, code: 'fencing-disabled', severity: 'warning', value: 'false', what };
 }
 
 function membersOf({ nodes }: Configuration): readonly NodeName[] {

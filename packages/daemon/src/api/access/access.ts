@@ -146,6 +146,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'ticket.change',
   'resource.log',
   'node.forecast',
+  'cluster.findings',
   'cluster.readiness',
   'cluster.status',
   'cluster.stopping',

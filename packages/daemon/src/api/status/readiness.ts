@@ -37,8 +37,8 @@ export async function apiDepartureCost(
   parts: DiagnosticsParts & { readonly checkInThread: RequestChecker },
   params: Methods['node.forecast']['params'],
 ): Promise<Result<DepartureCost, RpcFault>> {
-  const { node, confFile, scheduler } = parts.world.parts;
-  const reading = readReadinessInput(node, confFile.running);
+  const { node, scheduler } = parts.world.parts;
+  const reading = readReadinessInput(parts.world.parts);
   if (reading === undefined)
     return fail({ code: 'not-ready', message: 'the members have not agreed on a membership yet' });
   const departure = readDeparture(node, params, instant(parts.world.now()));
@@ -55,7 +55,7 @@ export async function apiDepartureCost(
   });
 }
 
-async function maySeeDetails(parts: DiagnosticsParts): Promise<boolean> {
+export async function maySeeDetails(parts: DiagnosticsParts): Promise<boolean> {
   if (parts.access.kind !== 'rules') return true;
   return (await readableObjects(parts, ['configuration']))(undefined);
 }
@@ -79,6 +79,6 @@ async function unlessSilent(
   };
 }
 
-function withoutDetails<Step extends Omit<UnprovenStep, 'nodes'>>(step: Step): Step {
+export function withoutDetails<Step extends Omit<UnprovenStep, 'nodes'>>(step: Step): Step {
   return { ...step, subject: '', text: `${step.code} (${HIDDEN})`, fix: null };
 }

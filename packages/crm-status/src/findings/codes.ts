@@ -1,0 +1,183 @@
+/** The one table of finding codes. A new check needs a producer and a row here; no output has conditions of its own. */
+import { ownValue } from '@holdfast/base';
+import type { Finding } from '@holdfast/ipc';
+
+export type FindingImpact = Finding['impact'];
+
+/** The most severe impact is first. */
+export const FINDING_IMPACTS: Readonly<Record<FindingImpact, string>> = {
+  down: 'Clients are not served.',
+  unsafe: 'One failure could corrupt data or switch off both nodes.',
+  'no-failover': 'The cluster would not recover from the loss of a node.',
+  attention: 'An administrator must act, although clients are served.',
+  minor: 'The cluster has recovered from the problem, or is expected to.',
+  unproven: 'A step of the recovery has not been shown to work.',
+  advice: 'No action is required.',
+};
+
+export type FindingRule = {
+  readonly impact: FindingImpact;
+  readonly meaning: string;
+  /** Whether `harmless-warnings` can accept the finding. */
+  readonly isAcceptable?: true;
+  /** A weakness of the design that a planned move does not meet. It may last for years, and must hide no new cause. */
+  readonly isLatent?: true;
+  /** Whether an agent reports the finding, as a warning with this code. */
+  readonly isFromAgent?: true;
+  /** What the finding prevents. `takeover` is the fencing of a member whose disk hangs, and `setup` is a recipe. */
+  readonly blocks?: readonly ('rehearsal' | 'power-cycle' | 'takeover' | 'setup')[];
+  /** The words in `crm status simple`, if they are not the code. Scripts parse them. */
+  readonly label?: string;
+};
+
+type Options = Omit<FindingRule, 'impact' | 'meaning'>;
+
+function withImpact(
+  impact: FindingImpact,
+  defaults: Options = {},
+): (meaning: string, ...options: readonly Options[]) => FindingRule {
+  return (meaning, ...options) =>
+    options.reduce<FindingRule>((rule, each) => ({ ...rule, ...each }), {
+      impact,
+      meaning,
+      ...defaults,
+    });
+}
+
+const ACCEPTABLE: Options = { isAcceptable: true };
+const AGENT: Options = { isFromAgent: true };
+const LATENT: Options = { isAcceptable: true, isLatent: true, blocks: [] };
+const NO_REBOOT: Options = { blocks: ['power-cycle'] };
+const NO_SETUP: Options = { blocks: ['setup'] };
+const NO_MOVE: Options = { blocks: ['rehearsal', 'takeover'] };
+/** A service with a doubtful standby is still better off there, and an outage may be the result of the hanging disk. */
+const DOUBTFUL: Options = { blocks: ['rehearsal'] };
+
+const down = withImpact('down', DOUBTFUL);
+const unsafe = withImpact('unsafe', LATENT);
+const noFailover = withImpact('no-failover', NO_MOVE);
+const attention = withImpact('attention');
+const minor = withImpact('minor');
+const unproven = withImpact('unproven');
+const advice = withImpact('advice');
+
+// prettier-ignore
+export const FINDING_CODES = {
+  'no-quorum': down('This partition has no quorum.', NO_SETUP, { label: 'no quorum' }),
+  'resource-down': down('A service is wanted but is not running, has failed, or has no promoted instance.', { label: 'resource down' }),
+  'resource-failing': down('The only instance of a service fails again soon after each start.'),
+  'commits-blocked': down('The primary database cannot complete commits.', AGENT),
+  suspended: down('The I/O of the promoted volume is suspended.', AGENT),
+
+  'fence-race': unsafe('The fencing delays of a pair without an arbitrator let both nodes fence each other.'),
+  'partial-fencing-level': unsafe('A fencing level leaves a power supply or storage path of its target connected.'),
+  'shared-power-switch': unsafe('Two nodes are assigned to the same outlet or BMC.', NO_REBOOT),
+  'watchdog-timeouts': unsafe('The timeouts of a watchdog conflict with those of fencing or of the arbitrator.'),
+
+  'node-offline': noFailover('The node that would take over is absent.'),
+  'node-unclean': noFailover('A lost node has not been confirmed off.'),
+  quorum: noFailover('The remaining nodes would have no quorum, for example because the arbitrator is unreachable.'),
+  fencing: noFailover('No fencing level would work unattended: a device is disabled or has failed its monitor, its last use or its periodic queries, or only manual fencing is configured.'),
+  'power-loss': noFailover("Every working fencing level of a node depends on that node's power, as a BMC does, or a PDU or smart plug that is the only supply of that node alone. A hang would be recovered, but a power loss would wait for an operator.", LATENT),
+  standby: noFailover('The node that would take over is in standby.'),
+  maintenance: noFailover('The cluster, a node or the resource is in maintenance mode.'),
+  unmanaged: noFailover('The resource is unmanaged.'),
+  constraint: noFailover('A ban or another constraint excludes the other nodes.'),
+  'fail-count': noFailover('The resource has reached its `migration-threshold` on the other nodes, or has failed to start there. This counts even if `failure-retry` would try again.'),
+  'agent-missing': noFailover('The agent is not installed on the other node, or a probe found that its software is not.'),
+  'secret-missing': noFailover('The other node lacks the file of a secret parameter of the resource or of the fence device.'),
+  'agent-warning': noFailover('An agent reports that its instance could not be promoted, such as an outdated disk or a PostgreSQL standby that is not replicating.'),
+  'standby-warning': noFailover("The instance that would take over, or the remaining instance of a clone, reports another warning that is not harmless. To accept it, list the agent's code.", DOUBTFUL),
+  preflight: noFailover("A check of the node that would take over has found a problem, such as a missing program or a port in use. To accept it, list the check's code."),
+  'start-failed': noFailover('The last start on that node failed for a reason that no check can see, and its parameters and files have not changed since. Only a successful start, as in a rehearsal, shows the repair; a cleanup does not.', ACCEPTABLE, { blocks: [] }),
+  'files-differ': noFailover('A file that must be equal differs between the active node and the one that would take over.', ACCEPTABLE, DOUBTFUL),
+  'untied-volume': noFailover('A resource uses a DRBD device, but is not colocated with and ordered after the promotion of that volume.', ACCEPTABLE),
+  'not-enabled': noFailover('systemd runs Holdfast on a node, but would not start it at boot, so the node would not return after it is fenced.', LATENT, NO_REBOOT),
+  'conf-changed': noFailover("A node's `corosync.conf` or key on disk is unusable, or is not the one in use. Comments and logging settings do not count.", LATENT, NO_REBOOT),
+  'not-promotable': noFailover('The other instance has no promotion score.'),
+  'safe-mode': noFailover('A member is in safe mode.'),
+  scheduler: noFailover("The DC's last calculation has failed."),
+  disk: noFailover('The node that would take over cannot write its state.'),
+  placement: noFailover('Anything else prevents the scheduler from placing the resource, such as a lack of capacity.'),
+
+  'daemon-unreachable': attention('The daemon is not responding.'),
+  'no-dc': attention('The members have not agreed on a membership.', { label: 'no DC' }),
+  'quorum-ignored': attention('This partition has no quorum, and `no-quorum-policy` is `ignore`.', NO_SETUP, { label: 'no quorum' }),
+  'member-offline': attention('A node is offline.', NO_SETUP, { label: 'offline node' }),
+  'member-unclean': attention('A node must be fenced, and is still online.', NO_SETUP),
+  'member-silent': attention('No link reaches a member.', { label: 'silent node' }),
+  'member-standby': attention('A node is in standby.', ACCEPTABLE, NO_SETUP, { label: 'standby node' }),
+  'maintenance-mode': attention('The cluster or a node is in maintenance mode.', NO_SETUP),
+  'cluster-shutdown': attention('The cluster is shutting down.'),
+  'left-active': attention('A node has left the cluster with active resources.'),
+  'running-alone': attention('This node has not seen its peer, is waiting for it, or could not resume without it.'),
+  'unlisted-daemon': attention('A daemon that is not in the node list is contacting the cluster.'),
+  'link-down': attention('One of the links to a member is down.'),
+  'link-mtu': attention('A link drops large packets.', ACCEPTABLE),
+  'arbitrator-unavailable': attention("This node would not get the arbitrator's vote."),
+  'arbitrator-placement': attention('The arbitrator is not independent of the nodes.', ACCEPTABLE),
+  unencrypted: attention('Cluster traffic is not encrypted.', ACCEPTABLE),
+  'weak-cipher': attention('`corosync.conf` selects a weak algorithm, which is ignored.', ACCEPTABLE),
+  'conf-differs': attention('The nodes have different `corosync.conf` files or keys.'),
+  'conf-unreadable': attention('`crm cluster health` cannot read the list of nodes.'),
+  'versions-differ': attention('The nodes run different releases.'),
+  'ssh-failed': attention('`crm cluster health` cannot query a node over SSH.'),
+  'clock-skew': attention('The clocks of the nodes differ.', ACCEPTABLE),
+  'time-zone': attention('Date rules may be evaluated in an unintended time zone.', ACCEPTABLE),
+  certificate: attention('A certificate of the dashboard or the arbitrator expires soon, or has expired.', ACCEPTABLE),
+  'invalid-value': attention('An option has an invalid value.', ACCEPTABLE),
+  'unconfirmed-commit': attention('A change will be rolled back unless it is confirmed.'),
+  'discarded-changes': attention("One partition's changes were discarded, and no administrator has viewed them."),
+  'state-unwritable': attention('A member cannot write its state.'),
+  'log-unwritable': attention('This node cannot write its log.'),
+  'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free.", ACCEPTABLE),
+  'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE),
+  'fencing-disabled': attention('`stonith-enabled` is false.', ACCEPTABLE, NO_SETUP),
+  'no-fence-device': attention('No device can fence a node.', NO_SETUP),
+  'fencing-invalid': attention('A fence device or fencing level has an invalid setting.'),
+  'fence-device-down': attention('A fence device is not running.', { label: 'resource down' }),
+  'fence-path-failed': attention('The last use of a fencing path has failed.', NO_SETUP),
+  'fencing-failed': attention('The attempts to fence a node have failed.'),
+  'fencing-limit': attention('A node has been fenced too often, and a limit applies.'),
+  'power-on-failed': attention('A fenced node has not been switched on again.'),
+  'power-misreported': attention('A fence device reports the wrong power state.'),
+  watchdog: attention('A watchdog is missing, unusable or only simulated, or one of its settings is ignored.', ACCEPTABLE),
+  sbd: attention('A node does not watch the shared disks through which it is fenced.'),
+  'resource-failed': attention('An operation has failed, and the resource has not recovered.', { label: 'failed resource' }),
+  'resource-blocked': attention('The cluster can take no further action on a resource.'),
+  'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.'),
+  'resource-warning': attention("An agent reports a warning, such as a full disk or a failing archive. To accept it, list the agent's code.", ACCEPTABLE),
+  'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE),
+  'alert-failed': attention('The last call of an alert program has failed.', { label: 'failed alert' }),
+  'rehearsal-failed': attention('The last rehearsal has failed.'),
+  'forecast-failed': attention('Failover readiness could not be calculated.', { label: 'failover readiness unknown' }),
+  'daemon-warning': attention('A daemon of a release before 0.5.0 reports a warning, which has no code.'),
+
+  'past-failure': minor('An operation has failed, and the resource has recovered.', ACCEPTABLE, { label: 'failed resource' }),
+  'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', ACCEPTABLE, AGENT),
+
+  'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. For a watchdog, any fencing in the history counts."),
+  'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP),
+  'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
+  'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
+  'not-started': unproven('The resource has never been started or promoted on the standby.'),
+  changed: unproven('The parameters or files of the resource have changed since that start, on the standby or on the active node.'),
+  'start-unproven': unproven('That start failed, or a monitor failed within a minute of it. A cleanup does not erase this. In `failover.unproven`, the code is `start-failed`.'),
+  rehearsing: unproven('A rehearsal is in progress.'),
+  'forecast-pending': unproven('Failover readiness is being recalculated.'),
+
+  'fencing-advice': advice('`crm verify` has a suggestion, such as a second fencing method.'),
+  'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.'),
+  'fencing-untestable': advice('A node has only a watchdog or manual fencing, which a drill cannot test.'),
+  'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
+  'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.'),
+} satisfies Readonly<Record<string, FindingRule>>;
+
+export type FindingCode = keyof typeof FINDING_CODES;
+
+/** A member with a later release may report a cause that this table lacks. */
+const UNKNOWN = noFailover('');
+
+export function findingRule(code: string): FindingRule {
+  return ownValue<FindingRule>(FINDING_CODES, code) ?? UNKNOWN;
+}

@@ -1,0 +1,85 @@
+/** The daemon's current list of findings. */
+import { wallClockNow } from '@holdfast/base';
+import type { Finding } from '@holdfast/ipc';
+import { readNodeMachine } from '@holdfast/node';
+import { collectFindings, type HostFacts, hostFindings } from '@holdfast/readiness';
+import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
+import type { NodeDriver } from '../../node/driver.ts';
+import { hostFactsReader } from '../../readiness/host-facts.ts';
+import { type DiagnosticsParts, readableObjects } from '../diagnostics.ts';
+import { apiFencingStatus } from '../fencing.ts';
+import { readDaemonStatus } from './cluster-status.ts';
+import { maySeeDetails, withoutDetails } from './readiness.ts';
+
+type Sources = {
+  readonly host: () => Promise<HostFacts>;
+  read?: { readonly revision: string; readonly at: number; readonly found: WeakRef<Cluster> };
+};
+
+/** Rules and failure timeouts depend on the time, so even an unchanged CIB is interpreted again after this interval. */
+const CIB_AGE_MS_MAX = 10_000;
+
+const sourcesOf = new WeakMap<NodeDriver, Sources>();
+
+/**
+ * Returns the findings and the state on which they are based, which the caller must not modify. Waits up to `waitMs`
+ * for an outdated forecast; with 0, no calculation is started.
+ */
+export async function currentFindings(
+  world: NodeDriver,
+  waitMs?: number,
+): Promise<{ readonly findings: readonly Finding[]; readonly found: Cluster }> {
+  const { root, confFile, node } = world.parts;
+  const sources = sourcesOf.get(world) ?? {
+    host: hostFactsReader(root, confFile.configured.self.name),
+  };
+  sourcesOf.set(world, sources);
+  const host = await sources.host();
+  const failover = await world.readiness.current(waitMs);
+  const { cluster, reported } = await readDaemonStatus({ world, version: '' });
+  const found = interpretedCib(world, sources);
+  const findings = collectFindings({
+    ...{ cluster, found, failover, fencing: apiFencingStatus(node) },
+    reported: [...reported, ...hostFindings(host)],
+    now: new Date(wallClockNow()),
+  });
+  return { findings, found };
+}
+
+function interpretedCib(world: NodeDriver, sources: Sources): Cluster {
+  const { read } = sources;
+  const [revision, at] = [world.changes.revision(), world.now()];
+  const known =
+    read?.revision === revision && at - read.at < CIB_AGE_MS_MAX ? read.found.deref() : undefined;
+  if (known !== undefined) return known;
+  const { cib } = readNodeMachine(world.parts.node);
+  const found = withFrozenResources(readClusterStatus(cib, wallClockNow()));
+  sources.read = { revision, at, found: new WeakRef(found) };
+  return found;
+}
+
+/** A finding may quote any part of the configuration, so ACLs hide its details unless they concern a readable object. */
+export async function apiFindings(
+  parts: DiagnosticsParts,
+  waitMs: number | undefined,
+): Promise<readonly Finding[]> {
+  const { findings } = await currentFindings(parts.world, waitMs);
+  if (await maySeeDetails(parts)) return findings;
+  const isReadable = await readableObjects(parts, ['primitive', 'alert']);
+  const nodes: readonly string[] = [...parts.world.parts.node.controller.config.names.values()];
+  return findings.map((finding) => {
+    const { code, subject, node, impact, sinceMs, isAccepted, isCause = false } = finding;
+    const hidden = withoutDetails({
+      ...{ code, subject, text: '', fix: null },
+      node,
+      impact,
+      sinceMs,
+      isAccepted,
+      isCause,
+    });
+    if (!isReadable(subject.replace(/:\d+$/, '')) && !nodes.includes(subject)) return hidden;
+    // These are also part of `cluster.status`.
+    const isReport = finding.agentCode !== undefined || code === 'alert-failed';
+    return isReport ? finding : { ...hidden, subject };
+  });
+}

@@ -1,0 +1,32 @@
+/** Reads the free space and the enabled units of this host in the background, so that a hanging disk delays no client. */
+import { readdir, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { monotonicNow } from '@holdfast/base';
+import { diskSpace, HOST_DIRECTORIES, type HostFacts } from '@holdfast/readiness';
+import { within } from './tracker.ts';
+
+const AGE_MS_MAX = 5000;
+const WAIT_MS_MAX = 200;
+
+/** Returns a function that resolves with the latest facts. At most one system call is in progress. */
+export function hostFactsReader(root: string, node: string): () => Promise<HostFacts> {
+  let facts: HostFacts = { node, disks: [], bootUnits: null };
+  let dueAt = 0;
+  const read = async (): Promise<void> => {
+    dueAt = Infinity;
+    const disks = [];
+    for (const path of HOST_DIRECTORIES.map((each) => join(root, each)))
+      disks.push(...diskSpace(path, await statfs(path).catch(() => undefined)));
+    facts = { node, disks, bootUnits: await enabledUnits(root) };
+    dueAt = monotonicNow() + AGE_MS_MAX;
+  };
+  return async () => {
+    if (monotonicNow() >= dueAt) await within(read(), WAIT_MS_MAX);
+    return facts;
+  };
+}
+
+/** Only the target of the conflicting units is read. `unitsAtBoot` is synchronous, and would hang with the disk. */
+function enabledUnits(root: string): Promise<readonly string[] | null> {
+  return readdir(join(root, 'etc/systemd/system/multi-user.target.wants')).catch(() => null);
+}

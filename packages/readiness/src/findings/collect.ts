@@ -1,0 +1,97 @@
+/** Collects everything that is wrong with a cluster into one list, from which every verdict is derived. */
+import {
+  findingRule,
+  findingsFrom,
+  hasForecastFailed,
+  newFinding,
+  silentMembers,
+} from '@holdfast/crm-status';
+import type { FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
+import { isSameForecastCause } from '../model.ts';
+import { withAcceptance } from './acceptance.ts';
+import { fencingPathFindings } from './fencing.ts';
+import type { FindingsInput } from './input.ts';
+import { memberFindings, nodeFindings } from './nodes.ts';
+import { failingFindings, resourceFindings } from './resources.ts';
+import { standingFindings } from './standing.ts';
+
+/** Returns the findings, the most severe first. Only `failover` may be out of date, so no outage waits for a forecast. */
+export function collectFindings(input: FindingsInput): readonly Finding[] {
+  const { found, cluster, failover, now } = input;
+  const reported =
+    input.reported ??
+    cluster.warnings.map((text) => newFinding('daemon-warning', text, { node: cluster.node }));
+  const observed = withAcceptance(found, [
+    ...nodeFindings(found, { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate }),
+    ...memberFindings(cluster),
+    ...resourceFindings(found, silentMembers(cluster.ring)),
+    ...failingFindings(input),
+    ...standingFindings({
+      found,
+      warnings: cluster.resourceWarnings ?? [],
+      hasArbitrator: cluster.quorum.device !== null,
+      ringAddresses: cluster.ring.addresses,
+      nowMs: now.getTime(),
+    }),
+    ...fencingPathFindings(input),
+    ...reported,
+  ]);
+  return findingsFrom(
+    'advice',
+    failover === undefined ? observed : withForecast(observed, failover),
+  );
+}
+
+/** Returns the findings that the status section of a CIB file shows. */
+export function cibFileFindings(found: FindingsInput['found']): readonly Finding[] {
+  const partition = { hasDc: found.dc !== undefined, isQuorate: found.options.isQuorate };
+  return withAcceptance(found, [...nodeFindings(found, partition), ...resourceFindings(found, [])]);
+}
+
+function withForecast(
+  observed: readonly Finding[],
+  failover: FailoverReadiness,
+): readonly Finding[] {
+  const { causes } = failover;
+  const marked = observed.map((finding) => {
+    const cause = causes.find((each) => isSameForecastCause(each, finding));
+    return cause === undefined ? finding : { ...finding, isCause: true, sinceMs: cause.sinceMs };
+  });
+  const predicted = causes
+    .filter((cause) => !observed.some((each) => isSameForecastCause(each, cause)))
+    .map((cause) => ({ ...findingOf(cause), isCause: true, sinceMs: cause.sinceMs }))
+    // An outdated forecast must not prolong an outage that has ended.
+    .filter(({ impact }) => failover.isCurrent || impact !== 'down');
+  return [...marked, ...predicted, ...proofFindings(failover)];
+}
+
+function findingOf({ code, subject, text, fix }: UnprovenStep): Finding {
+  const { impact } = findingRule(code);
+  return { code, subject, node: null, impact, text, fix, sinceMs: null, isAccepted: false };
+}
+
+function proofFindings(failover: FailoverReadiness): readonly Finding[] {
+  const { isCurrent, unproven = [], rehearsal } = failover;
+  const findings = unproven
+    .filter(({ code }) => code !== 'rehearsal-failed')
+    .map((step): Finding => ({
+      ...findingOf(step),
+      impact: 'unproven',
+      ...(step.code === 'start-failed' && { code: 'start-unproven' }),
+    }));
+  if (rehearsal?.isGood === false) {
+    const details = { fix: 'crm cluster rehearse', sinceMs: rehearsal.atMs };
+    findings.push(
+      newFinding('rehearsal-failed', `the last rehearsal failed: ${rehearsal.text}`, details),
+    );
+  }
+  if (hasForecastFailed(failover)) {
+    const fix = 'see failover-unknown in the log';
+    findings.push(
+      newFinding('forecast-failed', 'failover readiness could not be calculated', { fix }),
+    );
+  }
+  if (!isCurrent)
+    findings.push(newFinding('forecast-pending', 'failover readiness is being recalculated'));
+  return findings;
+}

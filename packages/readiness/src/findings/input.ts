@@ -1,0 +1,10 @@
+import type { CrmStatus } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
+
+export type FindingsInput = Pick<
+  CrmStatus,
+  'cluster' | 'found' | 'fencing' | 'failover' | 'now'
+> & {
+  /** The findings that only the daemon can make. Without them, `cluster.warnings` is used, which has no codes. */
+  readonly reported?: readonly Finding[];
+};

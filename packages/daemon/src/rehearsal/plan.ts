@@ -1,7 +1,7 @@
 /** Plans a rehearsal from the failover forecast, or throws the reason to refuse it. */
 import { isIP } from 'node:net';
 import { nodeName } from '@holdfast/base';
-import { isLatentCause, readinessCauseText } from '@holdfast/crm-status';
+import { findingBlocks, readinessCauseText } from '@holdfast/crm-status';
 import {
   deviceKnowsTarget,
   fenceLevelsFor,
@@ -47,10 +47,8 @@ export function readinessObstacles(
   if (state === 'not-applicable') return ['no running resource could fail over'];
   if (state === 'unknown' || !isCurrent)
     return ['the readiness is unknown; see crm explain readiness'];
-  // Only another start can show that a failed one has been repaired.
   return causes
-    .filter(({ code }) => code !== 'start-failed')
-    .filter((cause) => !isLatentCause(cause) || (isRebooting && cause.code !== 'power-loss'))
+    .filter((cause) => findingBlocks(cause, 'rehearsal') || (isRebooting && findingBlocks(cause, 'power-cycle')))
     .map((cause) => `failover is NOT ready: ${readinessCauseText(cause)}`);
 }
 

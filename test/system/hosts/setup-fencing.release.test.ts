@@ -30,8 +30,8 @@ void t.test('three hosts join over SSH, each fenced by its BMC', options, async 
   await giveIdentity(three, one, two);
   const joining = `cluster join haone --identity id ${await hostKeyOption(one)}`;
   const second = await two.crm(`${joining} ${fence(two)}`, 'secret\n');
-  t.match(second, { code: 0, out: /hatwo +by haone +with fence-hatwo +proven/ }, second.err);
-  t.match(second.out, /haone +by hatwo +with fence-haone +proven/, 'the suggested command worked');
+  t.match(second, { code: 0, out: /hatwo +by haone +with fence-hatwo +responded/ }, second.err);
+  t.match(second.out, /haone +by hatwo +with fence-haone +responded/, 'the suggested command worked');
 
   const third = `${joining} ${fence(three)}`;
   t.match(await three.crm(third, 'secret\n'), {
@@ -40,7 +40,7 @@ void t.test('three hosts join over SSH, each fenced by its BMC', options, async 
   });
   const joined = await three.crm(`${third} ${await hostKeyOption(two)}`, 'secret\n');
   t.match(joined, { code: 0, out: /hathree has joined the cluster: haone and hatwo and hathree/ });
-  t.match(joined.out, /hathree +by hatwo +with fence-hathree +proven/, joined.err);
+  t.match(joined.out, /hathree +by hatwo +with fence-hathree +responded/, joined.err);
   t.match(await two.crm('cluster status'), { out: /Members: +haone hatwo hathree/ });
 });
 
@@ -55,8 +55,8 @@ void t.test('a shared disk fences two hosts', options, async (t) => {
   succeeds(t, await one.run(CREATE_HEADER));
   succeeds(t, await one.crm(`cluster init ${SBD}`));
   const joined = await two.crm(`${JOIN_BY_CODE} ${WATCHDOG}`, await invite(one));
-  t.match(joined, { code: 0, out: /hatwo +by haone +with fence-sbd +proven/ }, joined.err);
-  t.match(joined.out, /haone +by hatwo +with fence-sbd +proven/);
+  t.match(joined, { code: 0, out: /hatwo +by haone +with fence-sbd +responded/ }, joined.err);
+  t.match(joined.out, /haone +by hatwo +with fence-sbd +responded/);
   t.match(await two.crm('configure show fence-sbd'), { out: /pcmk_delay_base="?haone:10s/ });
 });
 
@@ -65,7 +65,7 @@ void t.test('the second host can add the first fence device', options, async (t)
   succeeds(t, await one.run(`truncate -s 1M ${DISK} && ${CREATE_HEADER}`));
   succeeds(t, await one.crm('cluster init --fence manual'));
   const joined = await two.crm(`${JOIN_BY_CODE} ${SBD}`, await invite(one));
-  t.match(joined.out, /hatwo +by haone +with fence-sbd +proven/, joined.err);
+  t.match(joined.out, /hatwo +by haone +with fence-sbd +responded/, joined.err);
   t.match(joined.out, /haone cannot be fenced with this method yet: copy \/etc\/holdfast\/sbd/);
   t.match(await two.crm('configure show fence-sbd'), { out: /pcmk_delay_base="?haone:10s/ });
   t.notMatch((await one.crm('fence race')).out, /DANGER/);
@@ -95,8 +95,8 @@ void t.test('two hosts are set up with Redfish BMCs', options, async (t) => {
   await two.authorizeOn(one);
   const fence = `--fence-address ${SECOND_DEVICE} --password-file - --fence-certificate ${caFile}`;
   const joined = await two.crm(`cluster join haone ${fence}`, 'secret\n');
-  t.match(joined, { code: 0, out: /hatwo +by haone +with fence-hatwo +proven/ }, joined.err);
-  t.match(joined.out, /haone +by hatwo +with fence-haone +proven/);
+  t.match(joined, { code: 0, out: /hatwo +by haone +with fence-hatwo +responded/ }, joined.err);
+  t.match(joined.out, /haone +by hatwo +with fence-haone +responded/);
 
   succeeds(t, await one.crm('--force fence off hatwo'));
   t.same([await one.isOn(), await two.isOn()], [true, false]);
@@ -115,7 +115,7 @@ void t.test('two hosts are set up with smart plugs', options, async (t) => {
   await two.authorizeOn(one);
   const fence = `--fence-address ${SECOND_DEVICE} --password-file -`;
   const joined = await two.crm(`cluster join haone ${fence}`, 'secret\n');
-  t.match(joined, { code: 0, out: /hatwo +by haone +with fence-hatwo +proven/ }, joined.err);
+  t.match(joined, { code: 0, out: /hatwo +by haone +with fence-hatwo +responded/ }, joined.err);
   t.match((await one.crm('status')).out, /relay 1 may stay off after a power failure/);
   t.notMatch((await one.crm('fence race')).out, /DANGER/);
 
@@ -137,7 +137,7 @@ void t.test('init and join configure and test two PDUs', options, async (t) => {
   t.notMatch(first.err, /does not work/);
   const plugs = '--fence-plug 2 --fence-second-plug 9';
   const joined = await two.crm(`${JOIN_BY_CODE} ${plugs}`, await invite(one));
-  t.match(joined.out, /with fence-haone-supply2 +proven/, joined.err);
+  t.match(joined.out, /with fence-haone-supply2 +responded/, joined.err);
   t.match(joined, { code: 1, out: /hatwo: CANNOT be fenced/ }, 'one working PDU is not enough');
   t.notMatch(joined.out, /haone: CANNOT/);
   succeeds(t, await one.crm('resource param fence-hatwo-supply2 set pcmk_host_map hatwo:1'));

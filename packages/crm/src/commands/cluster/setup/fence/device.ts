@@ -187,7 +187,7 @@ function fencePathTable(paths: readonly FencePath[]): readonly string[] {
   const rows = paths.map(({ target, device, executor, last }) => {
     const time = last === null ? '' : ` in ${formatDuration(milliseconds(last.tookMs))}`;
     const result =
-      last === null ? 'not tested' : last.isGood ? `proven${time}` : `FAILED: ${last.words}`;
+      last === null ? 'not tested' : last.isGood ? `responded${time}` : `FAILED: ${last.words}`;
     return [target, `by ${executor}`, `with ${device}`, result] as const;
   });
   const width = (column: number): number =>

@@ -45,7 +45,7 @@ export const META_ATTRIBUTES = [
     'harmless-warnings',
     'text',
     '',
-    'codes of the warnings and preflight problems that do not count against failover readiness',
+    'codes of the findings, warnings and preflight problems that are accepted',
   ),
   withLegacyOptionValues(
     { default: 'Started' },

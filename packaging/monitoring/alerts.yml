@@ -15,16 +15,18 @@ groups:
       # A node without quorum does not know what runs elsewhere.
       - record: holdfast:node_quorate
         expr: ha_cluster_corosync_quorate == 1 and on (job, site, instance) holdfast:node_reporting == 1
-      # The first matching line applies: 8 dark, 7 down, 6 needs an administrator, 5 not ready, 4 rehearsal failed,
+      # The first matching line applies: 8 dark, 7 down, 6 needs an administrator, 5 not ready, 4 needs attention,
       # 3 unknown, 2 not proven, 1 nothing to fail over, 0 proven. The last two lines cover releases before 0.4.0.
       - record: holdfast:site_state
         expr: |
           8 * group by (site) (max by (site) (holdfast:node_reporting) == 0)
           or 7 * group by (site) (holdfast:node_reporting unless on (site) holdfast:node_quorate)
           or 7 * group by (site) (holdfast_resource_down == 1 and on (job, site, instance) holdfast:node_quorate)
+          or 7 * group by (site) (holdfast_finding{impact="down"} and on (job, site, instance) holdfast:node_quorate)
           or 6 * group by (site) (holdfast_waiting_for_human == 1 and on (job, site, instance) holdfast:node_quorate)
           or 5 * group by (site) (holdfast_failover_ready == 0 and on (job, site, instance) holdfast:node_quorate)
           or 4 * group by (site) (holdfast_rehearsal_success == 0 and on (job, site, instance) holdfast:node_quorate)
+          or 4 * group by (site) (holdfast_finding{impact=~"unsafe|no-failover|attention"} and on (job, site, instance) holdfast:node_quorate)
           or 3 * group by (site) (holdfast:node_reporting unless on (job, site, instance) holdfast:node_quorate)
           or 3 * group by (site) (holdfast_failover_verdict{verdict="unknown"} == 1 and on (job, site, instance) holdfast:node_quorate)
           or 2 * group by (site) (holdfast_failover_verdict{verdict="unproven"} == 1 and on (job, site, instance) holdfast:node_quorate)
@@ -88,6 +90,14 @@ groups:
         annotations:
           summary: '{{ with $labels.site }}{{ . }}: {{ end }}The cluster could not recover from a failure of {{ $labels.node }}'
           description: 'On a cluster node, run crm explain readiness {{ $labels.node }}'
+      - alert: HoldfastFinding
+        expr: holdfast_finding{impact=~"down|unsafe|no-failover|attention"} unless on (job, site, instance) holdfast:node_reporting == 0
+        for: 5m
+        labels:
+          severity: '{{ if eq $labels.impact "down" "unsafe" }}critical{{ else }}warning{{ end }}'
+        annotations:
+          summary: '{{ with $labels.site }}{{ . }}: {{ end }}{{ $labels.code }} {{ $labels.subject }} ({{ $labels.impact }})'
+          description: 'On a cluster node, run crm cluster health and crm explain readiness'
       - alert: HoldfastLinkDown
         expr: holdfast_link_up == 0 unless on (job, site, instance) holdfast:node_reporting == 0
         for: 1m

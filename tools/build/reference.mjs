@@ -22,6 +22,7 @@ import { WEB_HELP } from '../../packages/web/dist/options.js';
 import { agentsPage } from './manual/agents.mjs';
 import { exitCodesPage, logEventsPage } from './manual/codes.mjs';
 import { commandsPage } from './manual/commands.mjs';
+import { findingsPage } from './manual/findings.mjs';
 import { optionsPage } from './manual/options.mjs';
 
 const USAGE = 'usage: npm run reference -- [--man DIR] [--completion DIR] [--manual DIR]\n';
@@ -73,6 +74,7 @@ if (manual !== undefined) {
     options: optionsPage(),
     agents: await agentsPage(),
     'exit-codes': exitCodesPage(),
+    findings: findingsPage(),
     'log-events': logEventsPage(),
   };
   for (const [name, text] of Object.entries(pages)) write(resolve(manual, `${name}.md`), text);

@@ -22,7 +22,6 @@ export {
 } from './fence-text.ts';
 export { fitStatusText } from './fit-status.ts';
 export {
-  hasStatusProblems,
   isStatusNodeWrong,
   liveDownServices,
   silentMembers,
@@ -47,7 +46,12 @@ export {
 } from './readiness-text.ts';
 export { resourceWarningText } from './resource-warnings.ts';
 export { STATUS_ARGUMENTS, STATUS_OPTIONS, STATUS_WORDS } from './status-table.ts';
-export { cibFileStatusText, type CrmStatus, crmStatusText } from './status-text.ts';
+export {
+  cibFileStatusText,
+  type CrmStatus,
+  crmStatusText,
+  type StatusWithFindings,
+} from './status-text.ts';
 export {
   type CrmStatusInput,
   type CrmStatusView,
@@ -73,3 +77,10 @@ export {
   newFinding,
 } from './findings/finding.ts';
 export { unmonitoredFinding, unmonitoredFindings } from './findings/unmonitored.ts';
+export {
+  EXPLAINED_CODES,
+  hasRunningServices,
+  isExplainedFinding,
+  servicesText,
+  warningLines,
+} from './findings/text.ts';

@@ -1,8 +1,5 @@
-/**
- * Detects whether the cluster has a problem. This check runs on every status request; the causes are computed only if
- * a problem is found.
- */
-import type { ClusterStatus, FencingStatus } from '@holdfast/ipc';
+/** The type of an explained problem, and the conditions that findings and their explanations share. */
+import type { ClusterStatus } from '@holdfast/ipc';
 import { type Cluster, type ClusterNode, type DownService, downServices } from '@holdfast/status';
 import type { CrmStatusView } from './status-view.ts';
 
@@ -51,28 +48,6 @@ export function isStatusNodeWrong({
   isStandbyOnFail,
 }: ClusterNode): boolean {
   return kind === 'member' && (!isOnline || isUnclean || isStandbyOnFail);
-}
-
-export function hasStatusProblems({
-  cluster,
-  found,
-  fencing,
-}: {
-  readonly cluster: ClusterStatus;
-  readonly found: Cluster;
-  readonly fencing: FencingStatus;
-}): boolean {
-  return (
-    !cluster.quorum.quorate ||
-    found.nodes.some(isStatusNodeWrong) ||
-    [cluster.disks, cluster.resourceWarnings, cluster.failingResources, cluster.alertFailures].some(
-      (list = []) => list.length > 0,
-    ) ||
-    cluster.ring.links.some(({ state }) => state !== 'up') ||
-    found.failures.length > 0 ||
-    fencing.targets.some(({ attempts }) => attempts !== null) ||
-    downServices(found).length > 0
-  );
 }
 
 /** Returns true if the format can include problems. The `crm_mon` formats cannot, because programs parse them. */

@@ -47,7 +47,7 @@ function timesText(nodes: Verdict['nodes']): string {
     : ` (about ${estimateText(lossMs)} after a power loss, ${hang} after a hang)`;
 }
 
-export function unprovenStepText({ text, fix }: UnprovenStep): string {
+export function unprovenStepText({ text, fix }: Pick<UnprovenStep, 'text' | 'fix'>): string {
   return fix === null ? text : `${text}; to prove it: ${fix}`;
 }
 

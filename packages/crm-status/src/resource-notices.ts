@@ -11,10 +11,11 @@ import {
   type ClusterResource,
   everyResourcePart,
   primitivesOf,
-  resourceStatusAgent,
   statusTimeText,
 } from '@holdfast/status';
 import { failurePolicyNotes } from './failure-policy.ts';
+import { findingText } from './findings/finding.ts';
+import { unmonitoredFindings } from './findings/unmonitored.ts';
 import { resourceWarningText } from './resource-warnings.ts';
 
 type Status = {
@@ -86,20 +87,6 @@ export function recentFailureFenceLines(status: Status): readonly string[] {
     .map(fenceText);
 }
 
-/** Without a monitor, a service that has exited is still shown as started. */
-export function unmonitoredServiceLines(resources: readonly ClusterResource[]): readonly string[] {
-  const services = resources
-    .flatMap(primitivesOf)
-    .filter(
-      (part) => part.active.length > 0 && resourceStatusAgent(part) === 'ocf:holdfast:service',
-    )
-    .filter(({ primitive }) => primitive?.operations.every(({ name }) => name !== 'monitor'));
-  return [...new Set(services.map(({ xmlId }) => xmlId))].map(
-    (id) =>
-      `${id} has no monitor operation, so the cluster will not notice if it exits; add one: crm configure monitor ${id} 10s`,
-  );
-}
-
 /** Returns the notices that `crm explain` adds to its output for a node, or for a resource and all its members. */
 export function subjectNotices(
   status: Status,
@@ -124,7 +111,7 @@ export function subjectNotices(
     ...failurePolicyNotes(status, parts),
     ...resourceWarnings.map((warning) => resourceWarningText(warning, now.getTime())),
     ...fences.slice(-1).map(fenceText),
-    ...unmonitoredServiceLines(parts),
+    ...unmonitoredFindings(parts).map(findingText),
   ];
   return { resourceWarnings, failingResources, notices };
 }

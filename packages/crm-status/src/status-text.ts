@@ -1,5 +1,11 @@
 /** Formats the status as text, in the layout that scripts and operators expect. */
-import type { ClusterStatus, FailoverReadiness, FenceRecord, FencingStatus } from '@holdfast/ipc';
+import type {
+  ClusterStatus,
+  FailoverReadiness,
+  FenceRecord,
+  FencingStatus,
+  Finding,
+} from '@holdfast/ipc';
 import {
   type CrmMonFacts,
   crmMonPage,
@@ -13,24 +19,19 @@ import {
   type Cluster,
   countInstances,
   describeResourceStatus,
-  type DownService,
-  downServices,
   isResourceActive,
   statusBulletLine,
   statusTimeText,
 } from '@holdfast/status';
 import { fenceHistoryLine } from './fence-line.ts';
 import { failedFenceLines, fenceProofSentence, unverifiedPowerSentence } from './fence-text.ts';
+import { briefWarnings, hasRunningServices, servicesText, warningLines } from './findings/text.ts';
 import { fitStatusText } from './fit-status.ts';
-import {
-  markFailingResources,
-  recentFailureFenceLines,
-  unmonitoredServiceLines,
-} from './resource-notices.ts';
+import { markFailingResources, recentFailureFenceLines } from './resource-notices.ts';
 import { missingAgentLines } from './missing-resources.ts';
 import { manualMoveLines } from './manual-moves.ts';
-import { liveDownServices, silentMembers, type StatusProblem } from './problem-detection.ts';
-import { failoverLines, hasForecastFailed, overrideLines } from './readiness-text.ts';
+import type { StatusProblem } from './problem-detection.ts';
+import { failoverLines, overrideLines } from './readiness-text.ts';
 import type { CrmStatusView } from './status-view.ts';
 import { describeLastChange, statusForJson } from './status-json.ts';
 
@@ -45,16 +46,12 @@ export type CrmStatus = {
   readonly now: Date;
 };
 
+export type StatusWithFindings = CrmStatus & { readonly findings: readonly Finding[] };
+
 /** Returns the complete status in the requested format. */
-export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
+export function crmStatusText(status: StatusWithFindings, view: CrmStatusView): string {
   const { cluster, found, fences, now } = status;
-  if (view.isSimple)
-    return simpleStatusLine(
-      found,
-      cluster.dc !== null,
-      cluster.quorum.quorate,
-      simpleWarnings(status),
-    );
+  if (view.isSimple) return simpleStatusLine(found, status.findings);
   const { dc, version } = cluster;
   const facts = liveCrmMonFacts(found, now, { dc, version, fences });
   if (view.format === 'json') return jsonText(status);
@@ -65,14 +62,11 @@ export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
 const FILE_SUMMARY = ['stack', 'dc', 'times', 'counts'] as const;
 
 /** Returns the status recorded in a CIB file, as `crm_mon` shows it, without contacting the daemon. */
-export function cibFileStatusText(found: Cluster, now: Date, view: CrmStatusView): string {
-  if (view.isSimple)
-    return simpleStatusLine(
-      found,
-      found.dc !== undefined,
-      found.options.isQuorate,
-      downServices(found).map(downWarning),
-    );
+export function cibFileStatusText(
+  { found, findings, now }: Pick<StatusWithFindings, 'found' | 'findings' | 'now'>,
+  view: CrmStatusView,
+): string {
+  if (view.isSimple) return simpleStatusLine(found, findings);
   if (view.format === 'json') return jsonText({ found, now });
   const facts = { cluster: found, now, live: undefined };
   const shown = new Set([...view.monitor.shown, ...(view.hasHeaders ? FILE_SUMMARY : [])]);
@@ -99,7 +93,7 @@ function jsonText({ found, now, ...rest }: Pick<CrmStatus, 'found' | 'now'>): st
 
 /** Returns the `crm_mon` sections plus the sections that Holdfast adds. */
 function statusSections(
-  status: CrmStatus,
+  status: StatusWithFindings,
   facts: CrmMonFacts,
   view: CrmStatusView,
 ): readonly CrmMonTextSection[] {
@@ -130,11 +124,9 @@ function statusSections(
     ...section('Fenced After a Failure', recentFailureFenceLines(status).map(statusBulletLine)),
     ...section(
       'Warnings',
-      [
-        ...cluster.warnings,
-        ...missingAgentLines(found),
-        ...unmonitoredServiceLines(found.resources),
-      ].map(statusBulletLine),
+      [...warningLines(cluster.warnings, status.findings), ...missingAgentLines(found)].map(
+        statusBulletLine,
+      ),
     ),
     ...section('What Is Wrong', status.problems.flatMap(problemLines)),
   ];
@@ -199,13 +191,20 @@ function isUnmended(fence: FenceRecord, index: number, fences: readonly FenceRec
   return fence.state === 'failed' && !fences.some(isNewer);
 }
 
-function summaryLines({ cluster, found, failover, now }: CrmStatus): readonly string[] {
+function summaryLines({
+  cluster,
+  found,
+  failover,
+  findings,
+  now,
+}: StatusWithFindings): readonly string[] {
   const { quorum, ring, dc, version, node } = cluster;
   const waiting =
     quorum.waitingFor.length === 0 ? '' : ` (waiting for ${quorum.waitingFor.join(', ')})`;
   const partition = quorum.quorate ? 'partition with quorum' : `partition WITHOUT quorum${waiting}`;
   const changed = describeLastChange(found.cib);
   return [
+    `* Services: ${servicesText(findings, hasRunningServices(found))}`,
     `* Stack: holdfast (ring ${ring.state})`,
     `* Current DC: ${dc ?? 'NONE'} (version ${version}) - ${partition}`,
     `* Last updated: ${statusTimeText(now)} on ${node}`,
@@ -230,48 +229,10 @@ function plural(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
-function downWarning({ id }: DownService): string {
-  return `resource down: ${id}`;
-}
-
-function simpleWarnings({ cluster, found, failover }: CrmStatus): readonly string[] {
-  const { resourceWarnings = [], alertFailures = [] } = cluster;
-  const codes = new Set(failover?.causes.map(({ code }) => code));
-  return [
-    ...silentMembers(cluster.ring).map((name) => `silent node: ${name}`),
-    ...liveDownServices({ cluster, found }).map(downWarning),
-    ...resourceWarnings.map(
-      ({ resource, node, code }) => `resource warning: ${resource} on ${node} (${code})`,
-    ),
-    ...new Set(alertFailures.map(({ alert, node }) => `failed alert: ${alert} on ${node}`)),
-    ...(codes.size === 0 ? [] : [`not ready for failover (${[...codes].join(' ')})`]),
-    ...(hasForecastFailed(failover) ? ['failover readiness unknown'] : []),
-  ];
-}
-
 /** Returns one line for monitoring: the problems if there are any, otherwise node and resource counts. */
-function simpleStatusLine(
-  found: Cluster,
-  hasDc: boolean,
-  isQuorate: boolean,
-  warnings: readonly string[] = [],
-): string {
+function simpleStatusLine(found: Cluster, findings: readonly Finding[]): string {
   const { nodes } = found;
-  const offline = nodes.filter(({ isOnline }) => !isOnline);
-  const standby = nodes.filter(({ isOnline, isStandby }) => isOnline && isStandby);
-  const failed = new Set(
-    found.failures.map(
-      ({ resource, node }) => `failed resource: ${resource.xmlId} on ${node.name}`,
-    ),
-  );
-  const wrong = [
-    ...(hasDc ? [] : ['no DC']),
-    ...(isQuorate ? [] : ['no quorum']),
-    ...offline.map(({ name }) => `offline node: ${name}`),
-    ...standby.map(({ name }) => `standby node: ${name}`),
-    ...failed,
-    ...warnings,
-  ];
+  const wrong = briefWarnings(findings);
   if (wrong.length > 0) return `CLUSTER WARN: ${wrong.join(', ')}\n`;
   const { all } = countInstances(found);
   return `CLUSTER OK: ${plural(nodes.length, 'node')} online, ${plural(all, 'resource instance')} configured\n`;

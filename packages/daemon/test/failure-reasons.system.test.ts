@@ -49,7 +49,8 @@ void t.test('a two-node cluster reports the reasons for failures', async (t) => 
     t.notMatch(await waitFor('haone', 'status', /app.*Started hatwo/), 'What Is Wrong');
     // No check can see this repair, so the cleanup does not make haone ready.
     await waitFor('haone', 'status', /NOT ready: app failed to start on haone/);
-    await crm('haone', '--wait resource meta app set harmless-warnings start-failed');
+    const accepted = 'start-failed,unencrypted,fencing-disabled';
+    await crm('haone', `--wait resource meta app set harmless-warnings ${accepted}`);
     await waitFor('haone', 'status simple', /^CLUSTER OK/);
   });
 

@@ -2,6 +2,7 @@
 import type { CrmStatus } from '@holdfast/crm-status';
 import type {
   FailoverReadiness,
+  Finding,
   NodeDevices,
   NodeStatistics,
   QuorumDeviceRecord,
@@ -13,7 +14,7 @@ import { fencingMetrics, networkMetrics, readinessMetrics, resourceMetrics } fro
 import { pacemakerMetrics } from './pacemaker.ts';
 import { statisticsMetrics } from './statistics.ts';
 import { type MetricTotals, totalMetrics } from './totals.ts';
-import { verdictMetrics } from './verdict.ts';
+import { findingMetric, verdictMetrics } from './verdict.ts';
 
 type Status = Omit<CrmStatus, 'problems' | 'failover'> & {
   readonly arbitrator: QuorumDeviceRecord | null;
@@ -23,6 +24,7 @@ type Status = Omit<CrmStatus, 'problems' | 'failover'> & {
 export type MetricsInput = {
   readonly status: Status | undefined;
   readonly failover: FailoverReadiness | undefined;
+  readonly findings: readonly Finding[];
   readonly devices: NodeDevices | undefined;
   readonly statistics?: NodeStatistics | undefined;
   readonly tookMs: number;
@@ -36,6 +38,7 @@ export function formatMetrics(input: MetricsInput, totals: MetricTotals): string
   const collectors = Object.entries({ pacemaker: status, corosync: status, sbd: devices, drbd });
   return formatExposition([
     gauge('holdfast_up', 'Whether the daemon responds.', status !== undefined),
+    findingMetric(input.findings),
     ...(status === undefined
       ? []
       : [...statusMetrics(status, totals), ...verdictMetrics(failover)]),

@@ -1,6 +1,6 @@
-/** The series that say whether a failover is proven. */
-import { type FailoverVerdict, failoverVerdict } from '@holdfast/crm-status';
-import type { FailoverReadiness } from '@holdfast/ipc';
+/** The series that list the findings and say whether a failover is proven. */
+import { effectiveImpact, type FailoverVerdict, failoverVerdict } from '@holdfast/crm-status';
+import type { FailoverReadiness, Finding } from '@holdfast/ipc';
 import { gauge, type Metric, type Sample } from './exposition.ts';
 
 const VERDICTS: readonly FailoverVerdict[] = [
@@ -10,6 +10,17 @@ const VERDICTS: readonly FailoverVerdict[] = [
   'unknown',
   'not-applicable',
 ];
+
+export function findingMetric(findings: readonly Finding[]): Metric {
+  return gauge(
+    'holdfast_finding',
+    'The current findings. An accepted one has the impact advice.',
+    findings.map((each) => {
+      const { code, subject, node } = each;
+      return [{ code, subject, node: node ?? '', impact: effectiveImpact(each) }, 1];
+    }),
+  );
+}
 
 /** `readiness` is undefined if the daemon did not provide it in time. */
 export function verdictMetrics(readiness: FailoverReadiness | undefined): readonly Metric[] {

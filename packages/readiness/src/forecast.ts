@@ -51,7 +51,7 @@ export function forecastFailover(
   const causes = mergeCauses(forecasts);
   const nodes = forecasts.map(({ readiness }) => readiness);
   const state = causes.length === 0 ? 'ready' : 'not-ready';
-  return { state, nodes, causes, unproven: unprovenSteps(forecasts), recheckAtMs };
+  return { state, nodes, causes, unproven: unprovenSteps(situation, forecasts), recheckAtMs };
 }
 
 /** Returns the findings that count against every node, whichever one fails. */
@@ -158,9 +158,13 @@ function powerLossCauses(obstacles: readonly Obstacle[]): readonly Obstacle[] {
   return broken.length > 0 ? broken : obstacles;
 }
 
-/** The fencing of a node from which nothing would move needs no proof, unless that is true of every node. */
-function unprovenSteps(forecasts: readonly NodeForecast[]): readonly ForecastCause[] {
-  const active = forecasts.filter(({ readiness }) => readiness.moves.length > 0);
+/**
+ * The fencing of a node without services needs no proof, unless that is true of every node. A standby counts although
+ * nothing would move from it: writes to a replicated database, volume or cluster file system wait for its fencing.
+ */
+function unprovenSteps({ services }: Situation, forecasts: readonly NodeForecast[]): readonly ForecastCause[] {
+  const used = new Set<string>([...services.values()].flatMap(({ nodes }) => nodes));
+  const active = forecasts.filter(({ readiness: { node, moves } }) => used.has(node) || moves.length > 0);
   return mergeCauses(
     (active.length > 0 ? active : forecasts).map(({ readiness, unproven = [] }) => ({
       readiness,

@@ -5,10 +5,10 @@ import { forecastFailover } from '#src/forecast.js';
 import { after, settledCluster } from './support/settled.ts';
 
 const dummy = (id: string, more = ''): string => `primitive ${id} ocf:holdfast:dummy ${more}`;
-const PDU = 'primitive pdu stonith:fence-pdu params pcmk_host_list="a b"';
-const BMC = 'primitive bmc stonith:fence-ipmi params pcmk_host_list="a b"';
+const PDU = 'primitive pdu stonith:fence-pdu params pcmk_host_list="a b" pcmk_delay_base=a:5s';
+const BMC = 'primitive bmc stonith:fence-ipmi params pcmk_host_list="a b" pcmk_delay_base=a:5s';
 const plug = (node: string, address = node): string =>
-  `primitive plug-${node} stonith:fence-smartplug params ip=${address} pcmk_host_map=${node}:${node === 'a' ? 1 : 2}`;
+  `primitive plug-${node} stonith:fence-smartplug params ip=${address} pcmk_delay_base=a:5s pcmk_host_map=${node}:${node === 'a' ? 1 : 2}`;
 const WEB = [dummy('web'), 'location home web 100: a'];
 
 const PAIRS: Readonly<Record<string, readonly [readonly string[], ...object[]]>> = {

@@ -25,6 +25,7 @@ holdfast_rehearsal_outage_seconds 2
 holdfast_diverged_bytes{resource="r0"} 0
 `;
 const OBSTACLE = 'holdfast_failover_obstacle{code="standby",subject="hatwo"} 1\n';
+const finding = (code: string, impact: string): string => `holdfast_finding{code="${code}",impact="${impact}"} 1\n`;
 
 /** Each kind of site has a state, the alerts that must fire, and the edit that produces it. */
 const KINDS: Readonly<Record<string, readonly [number, string, Edit]>> = {
@@ -35,6 +36,8 @@ const KINDS: Readonly<Record<string, readonly [number, string, Edit]>> = {
   unknown: [3, 'FailoverUnknown', (text) => verdict(text, 'unknown')],
   half: [3, 'NodeUnreachable', (text, node) => (node === 'haone' ? text : undefined)],
   rehearsed: [4, 'RehearsalFailed', (text) => set(text, 'rehearsal_success', 0)],
+  full: [4, 'Finding', (text) => text + finding('resource-warning', 'attention')],
+  stalled: [7, 'Finding', (text) => text + finding('commits-blocked', 'down')],
   unready: [
     5,
     'FailoverNotReady',

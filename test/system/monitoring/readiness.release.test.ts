@@ -52,7 +52,7 @@ void t.test('causes in the configuration, the fence device and the agents', asyn
   };
   await run(
     'configure',
-    `primitive power stonith:fence_test params pcmk_host_list="haone hatwo" op monitor interval=1s
+    `primitive power stonith:fence_test params pcmk_host_list="haone hatwo" pcmk_delay_base=haone:5s op monitor interval=1s
 primitive shop ocf:holdfast:dummy op monitor interval=1s meta migration-threshold=1
 location prefer-haone shop 100: haone\ncommit\n`,
   );

@@ -27,6 +27,7 @@ const CONFIGURATION = `primitive power stonith:fence_test params pcmk_host_list=
 primitive db ocf:test:stateful op monitor interval=1s role=Promoted op monitor interval=2s role=Unpromoted
 clone databases db meta promotable=true
 location prefer-haone databases role=Promoted 100: haone
+rsc_defaults harmless-warnings=fence-race,unencrypted
 commit
 `;
 

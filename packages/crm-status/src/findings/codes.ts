@@ -22,6 +22,10 @@ export type FindingRule = {
   readonly isAcceptable?: true;
   /** A weakness of the design that a planned move does not meet. It may last for years, and must hide no new cause. */
   readonly isLatent?: true;
+  /** Whether a recipe prints the finding instead of waiting for it to end. */
+  readonly isLasting?: true;
+  /** Whether a service could be down without the cluster noticing. */
+  readonly hidesOutages?: true;
   /** Whether an agent reports the finding, as a warning with this code. */
   readonly isFromAgent?: true;
   /** What the finding prevents. `takeover` is the fencing of a member whose disk hangs, and `setup` is a recipe. */
@@ -46,7 +50,9 @@ function withImpact(
 
 const ACCEPTABLE: Options = { isAcceptable: true };
 const AGENT: Options = { isFromAgent: true };
-const LATENT: Options = { isAcceptable: true, isLatent: true, blocks: [] };
+const LASTING: Options = { isLasting: true };
+const UNWATCHED: Options = { hidesOutages: true };
+const LATENT: Options = { ...ACCEPTABLE, ...LASTING, isLatent: true, blocks: [] };
 const NO_REBOOT: Options = { blocks: ['power-cycle'] };
 const NO_SETUP: Options = { blocks: ['setup'] };
 const NO_MOVE: Options = { blocks: ['rehearsal', 'takeover'] };
@@ -76,11 +82,11 @@ export const FINDING_CODES = {
 
   'node-offline': noFailover('The node that would take over is absent.'),
   'node-unclean': noFailover('A lost node has not been confirmed off.'),
-  quorum: noFailover('The remaining nodes would have no quorum, for example because the arbitrator is unreachable.'),
-  fencing: noFailover('No fencing level would work unattended: a device is disabled or has failed its monitor, its last use or its periodic queries, or only manual fencing is configured.'),
+  quorum: noFailover('The remaining nodes would have no quorum, for example because the arbitrator is unreachable.', LASTING),
+  fencing: noFailover('No fencing level would work unattended: a device is disabled or has failed its monitor, its last use or its periodic queries, or only manual fencing is configured.', LASTING),
   'power-loss': noFailover("Every working fencing level of a node depends on that node's power, as a BMC does, or a PDU or smart plug that is the only supply of that node alone. A hang would be recovered, but a power loss would wait for an operator.", LATENT),
   standby: noFailover('The node that would take over is in standby.'),
-  maintenance: noFailover('The cluster, a node or the resource is in maintenance mode.'),
+  maintenance: noFailover('The cluster, a node or the resource is in maintenance mode.', UNWATCHED),
   unmanaged: noFailover('The resource is unmanaged.'),
   constraint: noFailover('A ban or another constraint excludes the other nodes.'),
   'fail-count': noFailover('The resource has reached its `migration-threshold` on the other nodes, or has failed to start there. This counts even if `failure-retry` would try again.'),
@@ -88,9 +94,9 @@ export const FINDING_CODES = {
   'secret-missing': noFailover('The other node lacks the file of a secret parameter of the resource or of the fence device.'),
   'agent-warning': noFailover('An agent reports that its instance could not be promoted, such as an outdated disk or a PostgreSQL standby that is not replicating.'),
   'standby-warning': noFailover("The instance that would take over, or the remaining instance of a clone, reports another warning that is not harmless. To accept it, list the agent's code.", DOUBTFUL),
-  preflight: noFailover("A check of the node that would take over has found a problem, such as a missing program or a port in use. To accept it, list the check's code."),
-  'start-failed': noFailover('The last start on that node failed for a reason that no check can see, and its parameters and files have not changed since. Only a successful start, as in a rehearsal, shows the repair; a cleanup does not.', ACCEPTABLE, { blocks: [] }),
-  'files-differ': noFailover('A file that must be equal differs between the active node and the one that would take over.', ACCEPTABLE, DOUBTFUL),
+  preflight: noFailover("A check of the node that would take over has found a problem, such as a missing program or a port in use. To accept it, list the check's code.", LASTING),
+  'start-failed': noFailover('The last start on that node failed for a reason that no check can see, and its parameters and files have not changed since. Only a successful start, as in a rehearsal, shows the repair; a cleanup does not.', ACCEPTABLE, LASTING, { blocks: [] }),
+  'files-differ': noFailover('A file that must be equal differs between the active node and the one that would take over.', ACCEPTABLE, LASTING, DOUBTFUL),
   'untied-volume': noFailover('A resource uses a DRBD device, but is not colocated with and ordered after the promotion of that volume.', ACCEPTABLE),
   'not-enabled': noFailover('systemd runs Holdfast on a node, but would not start it at boot, so the node would not return after it is fenced.', LATENT, NO_REBOOT),
   'conf-changed': noFailover("A node's `corosync.conf` or key on disk is unusable, or is not the one in use. Comments and logging settings do not count.", LATENT, NO_REBOOT),
@@ -100,14 +106,15 @@ export const FINDING_CODES = {
   disk: noFailover('The node that would take over cannot write its state.'),
   placement: noFailover('Anything else prevents the scheduler from placing the resource, such as a lack of capacity.'),
 
-  'daemon-unreachable': attention('The daemon is not responding.'),
+  'daemon-unreachable': attention('The daemon is not responding.', UNWATCHED),
   'no-dc': attention('The members have not agreed on a membership.', { label: 'no DC' }),
   'quorum-ignored': attention('This partition has no quorum, and `no-quorum-policy` is `ignore`.', NO_SETUP, { label: 'no quorum' }),
   'member-offline': attention('A node is offline.', NO_SETUP, { label: 'offline node' }),
   'member-unclean': attention('A node must be fenced, and is still online.', NO_SETUP),
   'member-silent': attention('No link reaches a member.', { label: 'silent node' }),
   'member-standby': attention('A node is in standby.', ACCEPTABLE, NO_SETUP, { label: 'standby node' }),
-  'maintenance-mode': attention('The cluster or a node is in maintenance mode.', NO_SETUP),
+  'standby-on-fail': attention('A node is in standby because an operation with `on-fail=standby` has failed.', NO_SETUP, { label: 'standby node' }),
+  'maintenance-mode': attention('The cluster or a node is in maintenance mode.', UNWATCHED, NO_SETUP),
   'cluster-shutdown': attention('The cluster is shutting down.'),
   'left-active': attention('A node has left the cluster with active resources.'),
   'running-alone': attention('This node has not seen its peer, is waiting for it, or could not resume without it.'),
@@ -132,7 +139,7 @@ export const FINDING_CODES = {
   'log-unwritable': attention('This node cannot write its log.'),
   'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free.", ACCEPTABLE),
   'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE),
-  'fencing-disabled': attention('`stonith-enabled` is false.', ACCEPTABLE, NO_SETUP),
+  'fencing-disabled': attention('`stonith-enabled` is false.', ACCEPTABLE),
   'no-fence-device': attention('No device can fence a node.', NO_SETUP),
   'fencing-invalid': attention('A fence device or fencing level has an invalid setting.'),
   'fence-device-down': attention('A fence device is not running.', { label: 'resource down' }),
@@ -147,7 +154,7 @@ export const FINDING_CODES = {
   'resource-blocked': attention('The cluster can take no further action on a resource.'),
   'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.'),
   'resource-warning': attention("An agent reports a warning, such as a full disk or a failing archive. To accept it, list the agent's code.", ACCEPTABLE),
-  'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE),
+  'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE, UNWATCHED),
   'alert-failed': attention('The last call of an alert program has failed.', { label: 'failed alert' }),
   'rehearsal-failed': attention('The last rehearsal has failed.'),
   'forecast-failed': attention('Failover readiness could not be calculated.', { label: 'failover readiness unknown' }),

@@ -166,9 +166,9 @@ void t.test('status shows nodes, resource locations and failures', async (t) => 
   t.match(text, '  * datagrams are not encrypted');
   shell.said.out = '';
   await shell.run('status simple');
-  t.equal(
+  t.match(
     shell.said.out,
-    'CLUSTER WARN: failed resource: fs_res on haone, resource down: fs_res\n',
+    /^CLUSTER WARN: failed resource: fs_res on haone, resource down: fs_res, .*daemon-warning on haone\n$/,
   );
   shell.said.out = '';
   await shell.run('status --json');

@@ -46,6 +46,7 @@ export type FakeDaemon = {
   epoch: number;
   isDurable: boolean;
   /** If undefined, the daemon behaves like a release that does not report readiness. */
+  findings?: Methods['cluster.findings']['result']['findings'];
   failover?: Methods['cluster.readiness']['result'];
   cost?: Methods['node.forecast']['result'];
   /** Whether the ring is encrypted, so that it can distribute secrets. */
@@ -249,6 +250,10 @@ function answersOf(daemon: FakeDaemon): Answers {
       daemon.failover === undefined
         ? fail({ code: 'unknown-method', message: 'there is no method cluster.readiness' })
         : ok(daemon.failover),
+    'cluster.findings': () =>
+      daemon.findings === undefined
+        ? fail({ code: 'unknown-method', message: 'there is no method cluster.findings' })
+        : ok({ findings: daemon.findings }),
     'node.forecast': () => ok(daemon.cost ?? { losesQuorum: false, lost: [], causes: [] }),
     'node.devices': () => ok({ watchdog: null, sbd: [], drbd: [] }),
     'node.statistics': () =>

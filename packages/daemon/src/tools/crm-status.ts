@@ -6,7 +6,7 @@ import { epochMs, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import {
   crmStatusText,
-  hasStatusProblems,
+  isExplainedFinding,
   parseSimpleStatusArguments,
   showsStatusProblems,
 } from '@holdfast/crm-status';
@@ -40,6 +40,8 @@ export async function answerCrmStatus(
     api('cluster.readiness', {}, caller),
   ]);
   if (!cluster.ok || !history.ok || !fencing.ok || !failover.ok) return CRM_STATUS_IN_SHELL;
+  const list = await api('cluster.findings', { waitMs: 0 }, caller);
+  if (!list.ok) return CRM_STATUS_IN_SHELL;
   const now = wallClockNow();
   const status = {
     cluster: cluster.value,
@@ -47,10 +49,11 @@ export async function answerCrmStatus(
     fences: history.value.entries,
     fencing: fencing.value,
     failover: failover.value,
+    findings: list.value.findings,
     problems: [],
     now: new Date(now),
   };
   // Explaining problems requires a scheduler run, which must not block the daemon's main thread.
-  if (showsStatusProblems(view) && hasStatusProblems(status)) return CRM_STATUS_IN_SHELL;
+  if (showsStatusProblems(view) && status.findings.some(isExplainedFinding)) return CRM_STATUS_IN_SHELL;
   return { code: CRM_EXIT.ok, stdout: crmStatusText(status, view), stderr: '' };
 }

@@ -39,7 +39,7 @@ export type Finding = ValueOf<typeof finding>;
 export const FINDING_METHODS = {
   /** Returns all findings, the most severe first. Waits up to `waitMs` (default: 1000) for a failover forecast. */
   'cluster.findings': {
-    params: record({ waitMs: optional(integer(1, 1000)) }),
+    params: record({ waitMs: optional(integer(0, 1000)) }),
     result: record({ findings: list(finding) }),
   },
 };

@@ -15,7 +15,7 @@ import {
 } from '../schema-parts.ts';
 
 const readinessCause = record({
-  /** A stable identifier, as listed in docs/operate/readiness.md. Later versions may add more. */
+  /** A stable identifier, as listed in docs/reference/findings.md. Later versions may add more. */
   code: text,
   /** The ID of the node, resource, constraint, device or option that the cause is about. */
   subject: text,

@@ -39,7 +39,7 @@ export function fencingPathFindings({
   now,
 }: Pick<FindingsInput, 'fencing' | 'found' | 'now'>): readonly Finding[] {
   const { configuration } = found.cib;
-  if (!clusterOption(configuration, 'stonith-enabled')) return [];
+  if (!clusterOption(configuration, 'stonith-enabled') || found.nodes.length < 2) return [];
   const untestable = readFencingConfig(configuration)
     .devices.filter((each) => isManualFenceDevice(each) || isWatchdogFenceDevice(each))
     .map(({ id }) => id);

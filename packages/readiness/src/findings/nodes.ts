@@ -41,7 +41,7 @@ function nodeFinding(node: ClusterNode): Finding | undefined {
         );
   if (!isOnline) return finding('member-offline', 'offline', `crm cluster start (on ${name})`);
   if (node.isStandbyOnFail)
-    return finding('member-standby', 'in standby after a failure', `see crm explain ${name}`);
+    return finding('standby-on-fail', 'in standby after a failure', `see crm explain ${name}`);
   if (node.isStandby) return finding('member-standby', 'in standby', `crm node online ${name}`);
   return node.isMaintenance
     ? finding('maintenance-mode', 'in maintenance', `crm node ready ${name}`)

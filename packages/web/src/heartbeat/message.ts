@@ -1,11 +1,11 @@
 /** The verdict of a heartbeat, and the request that carries it to each kind of receiver. */
-import { type FailoverVerdict, failoverVerdict, liveDownServices } from '@holdfast/crm-status';
-import type { FailoverReadiness } from '@holdfast/ipc';
+import { alarmingFindings, type FailoverVerdict, failoverVerdict, findingsFrom } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
 import { clusterHealth } from '@holdfast/metrics';
 import type { HeartbeatSettings } from '@holdfast/web-settings';
 import type { Scrape } from '../metrics/source.ts';
 
-/** The verdict leaves the site, so it has only codes and IDs. The text of a cause may quote parameters. */
+/** The verdict leaves the site, so it has only codes and IDs. The text of a finding may quote parameters. */
 export type HeartbeatVerdict = {
   readonly ok: boolean;
   /** The response of `/health/cluster`. */
@@ -13,6 +13,7 @@ export type HeartbeatVerdict = {
   readonly failover: FailoverVerdict;
   readonly down: readonly string[];
   readonly causes: readonly string[];
+  readonly findings: readonly Pick<Finding, 'code' | 'impact' | 'subject' | 'node' | 'agentCode'>[];
 };
 
 export type HeartbeatRequest = {
@@ -22,21 +23,19 @@ export type HeartbeatRequest = {
 };
 
 const TEXT_LENGTH_MAX = 250;
+const FINDINGS_MAX = 50;
 
-export function heartbeatVerdict({ status, failover: readiness }: Scrape): HeartbeatVerdict {
-  const health = status === undefined ? 'unreachable' : clusterHealth(status).word;
-  const down = status === undefined ? [] : liveDownServices(status).map(({ id }) => id);
-  const failover = readiness === undefined ? 'unknown' : failoverVerdict(readiness);
-  const causes = readiness === undefined ? [] : causeCodes(readiness);
-  const ok = health === 'healthy' && failover !== 'unknown' && causes.length === 0;
-  return { ok, health, failover, down, causes };
-}
-
-function causeCodes({ causes, rehearsal }: FailoverReadiness): readonly string[] {
-  return [
-    ...new Set(causes.map(({ code }) => code)),
-    ...(rehearsal?.isGood === false ? ['rehearsal-failed'] : []),
-  ];
+export function heartbeatVerdict({ status, failover, findings }: Pick<Scrape, 'status' | 'failover' | 'findings'>): HeartbeatVerdict {
+  const alarming = alarmingFindings(findings);
+  const down = findingsFrom('down', findings).map(({ subject }) => subject);
+  return {
+    ok: alarming.length === 0,
+    health: status === undefined ? 'unreachable' : clusterHealth(status).word,
+    failover: failover === undefined ? 'unknown' : failoverVerdict(failover),
+    down: [...new Set(down)].filter((id) => id !== ''),
+    causes: [...new Set(alarming.map(({ code }) => code))],
+    findings: alarming.slice(0, FINDINGS_MAX).map(({ code, impact, subject, node, agentCode }) => ({ code, impact, subject, node, ...(agentCode !== undefined && { agentCode }) })),
+  };
 }
 
 export function heartbeatText({ health, failover, down, causes }: HeartbeatVerdict): string {

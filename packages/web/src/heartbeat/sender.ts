@@ -1,11 +1,15 @@
 /** Sends the heartbeat at its interval. This runs in the web process, so a slow receiver cannot affect the daemon. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorStack, fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import { findingsFrom } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
 import { formatMetrics, newMetricTotals } from '@holdfast/metrics';
 import { type HeartbeatSettings, readHeartbeatSettings } from '@holdfast/web-settings';
 import type { WebContext, WebPart } from '../context.ts';
 import { connectToDaemon } from '../daemon/connection.ts';
+import { UNREACHABLE } from '../daemon/findings.ts';
 import { type MetricsSource, metricsSource } from '../metrics/source.ts';
+import { ALARM_MS, heartbeatAlarm } from './alarm.ts';
 import { deliverHeartbeat } from './deliver.ts';
 import { heartbeatRequest, heartbeatText, heartbeatVerdict } from './message.ts';
 
@@ -13,22 +17,25 @@ const TIMEOUT_MS = 10_000;
 
 type Outcome = Result<string, string>;
 
+/** Without `alarm`, the current findings determine `ok`, however new they are. */
+type Send = (alarm?: readonly Finding[]) => Promise<Outcome>;
+
+/** A daemon on a busy host is slow, but not down. */
+const DAEMON_MS_MAX = 10_000;
+
 /** Returns a function that sends one heartbeat. Its messages name only the receiver's host. */
 function heartbeatSender(
   settings: HeartbeatSettings,
   source: MetricsSource,
   signal: AbortSignal,
-  isPeriodic = false,
-): () => Promise<Outcome> {
+): Send {
   const { ca, intervalMs: heartbeatMs } = settings;
   const totals = newMetricTotals();
-  let wasOk = isPeriodic;
-  return async () => {
+  return async (alarm) => {
     const scrape = await source.scrape();
-    const verdict = heartbeatVerdict(scrape);
-    // A problem must be seen twice in a row, so that the gap in a planned move raises no alert.
-    const damped = { ...verdict, ok: verdict.ok || wasOk };
-    wasOk = verdict.ok;
+    const findings = alarm !== undefined && alarm.length > 0 ? alarm : scrape.findings;
+    const verdict = heartbeatVerdict({ ...scrape, findings });
+    const damped = { ...verdict, ok: verdict.ok || alarm?.length === 0 };
     const request = heartbeatRequest(settings, damped, () =>
       formatMetrics({ ...scrape, heartbeatMs }, totals),
     );
@@ -67,8 +74,17 @@ export async function openHeartbeat({
   if (!settings.ok) log(settings.fault);
   if (!settings.ok || settings.value === undefined) return undefined;
   const closed = new AbortController();
-  const send = heartbeatSender(settings.value, metricsSource(daemon), closed.signal, true);
-  void repeat(send, settings.value.intervalMs, closed.signal, log);
+  const source = metricsSource(daemon);
+  const { signal } = closed;
+  void repeatHeartbeat(settings.value.intervalMs, {
+    findings: () => source.findings(DAEMON_MS_MAX),
+    send: heartbeatSender(settings.value, source, signal),
+    now: monotonicNow,
+    sleep: (ms) => sleep(ms, true, { signal }).catch(() => false),
+    log: (text) => {
+      if (!signal.aborted) log(text);
+    },
+  });
   return {
     setCertificate: () => undefined,
     close: () => {
@@ -78,21 +94,41 @@ export async function openHeartbeat({
   };
 }
 
-/** Logs each new error once, and the first success after it. */
-async function repeat(
-  send: () => Promise<Outcome>,
-  intervalMs: number,
-  signal: AbortSignal,
-  log: WebContext['log'],
-): Promise<void> {
+type HeartbeatDrivers = {
+  readonly findings: () => Promise<readonly Finding[]>;
+  readonly send: Send;
+  readonly now: () => number;
+  /** Resolves with false when the heartbeat is closed. */
+  readonly sleep: (ms: number) => Promise<boolean>;
+  readonly log: WebContext['log'];
+};
+
+/**
+ * Sends a heartbeat at each interval, and whenever the receiver's last `ok` has become wrong. Logs each new error once,
+ * and the first success after it.
+ */
+export async function repeatHeartbeat(intervalMs: number, drivers: HeartbeatDrivers): Promise<void> {
+  const { now, send, log } = drivers;
+  const observe = heartbeatAlarm(intervalMs);
   let lastError: string | undefined;
-  for (let isOpen = true; isOpen;) {
-    const nextAt = monotonicNow() + intervalMs;
-    const outcome = await send().catch((cause: unknown) => fail(errorStack(cause)));
-    if (signal.aborted) return;
+  let sentAt = -Infinity;
+  let isOkAtReceiver = true;
+  const beat = async (alarm: readonly Finding[]): Promise<void> => {
+    sentAt = now();
+    const outcome = await send(alarm).catch((cause: unknown) => fail(errorStack(cause)));
+    if (outcome.ok) isOkAtReceiver = alarm.length === 0;
     const error = outcome.ok ? undefined : outcome.fault;
     if (error !== lastError) log(outcome.ok ? outcome.value : outcome.fault);
     lastError = error;
-    isOpen = await sleep(Math.max(0, nextAt - monotonicNow()), true, { signal }).catch(() => false);
+  };
+  for (let isOpen = true; isOpen;) {
+    const findings = await drivers.findings().catch(() => UNREACHABLE);
+    const alarm = observe(findings, now());
+    const isOk = alarm.length === 0;
+    // An outage at the start may be hours old, so the first heartbeat waits for the verdict.
+    const isHeld = sentAt === -Infinity && isOk && findingsFrom('down', findings).length > 0;
+    if (!isHeld && (isOk !== isOkAtReceiver || now() >= sentAt + intervalMs)) await beat(alarm);
+    const dueInMs = isHeld ? intervalMs : Math.max(0, sentAt + intervalMs - now());
+    isOpen = await drivers.sleep(Math.min(ALARM_MS.check, dueInMs));
   }
 }

@@ -3,8 +3,9 @@
  * because a demoted node must stop passing its check before the other node is promoted.
  */
 import { monotonicNow, type Result } from '@holdfast/base';
-import { type Client, type NodeServing, sessionClient } from '@holdfast/ipc';
+import { type Client, type Finding, type NodeServing, sessionClient } from '@holdfast/ipc';
 import type { MetricsInput } from '@holdfast/metrics';
+import { readFindings, UNREACHABLE } from '../daemon/findings.ts';
 import { type ClusterSnapshot, readSnapshot } from '../daemon/snapshot.ts';
 
 export type LocalView = ClusterSnapshot & { readonly serving: NodeServing };
@@ -14,6 +15,7 @@ export type Scrape = MetricsInput & { readonly status: LocalView | undefined };
 export type MetricsSource = {
   /** Resolves with undefined if the daemon does not respond in time. */
   readonly view: () => Promise<LocalView | undefined>;
+  readonly findings: (limitMs: number) => Promise<readonly Finding[]>;
   readonly scrape: () => Promise<Scrape>;
 };
 
@@ -35,6 +37,8 @@ export function metricsSource(daemon: Client): MetricsSource {
   };
   const sharedView = batched(readView, PAUSE_MS.view);
   const view = (): Promise<LocalView | undefined> => within(sharedView(), VIEW_MS_MAX);
+  const sharedFindings = batched(() => readFindings(client), PAUSE_MS.view);
+  const findings = async (limitMs: number): Promise<readonly Finding[]> => (await within(sharedFindings(), limitMs)) ?? UNREACHABLE;
   const scrape = batched(async (): Promise<Scrape> => {
     const startedAt = monotonicNow();
     const rest = Promise.all([
@@ -45,9 +49,10 @@ export function metricsSource(daemon: Client): MetricsSource {
     const status = await view();
     // If the daemon is frozen, waiting longer could exceed the scraper's timeout.
     const [failover, devices, statistics] = status === undefined ? [] : await rest;
-    return { status, failover, devices, statistics, tookMs: monotonicNow() - startedAt };
+    const listed = status === undefined ? UNREACHABLE : await findings(VIEW_MS_MAX);
+    return { status, failover, findings: listed, devices, statistics, tookMs: monotonicNow() - startedAt };
   }, PAUSE_MS.scrape);
-  return { view, scrape };
+  return { view, findings, scrape };
 }
 
 function valueOf<Value>(result: Result<Value, unknown>): Value | undefined {

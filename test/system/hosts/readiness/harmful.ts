@@ -273,7 +273,7 @@ export const HARMFUL: readonly Condition[] = [
     source: 'https://github.com/apache/cloudstack/pull/13589',
     setUp: ({ one }) =>
       one.must(`crm --wait resource stop fence-haone; crm configure delete fence-haone
-        crm --wait configure primitive bmc stonith:fence-ipmi params ip=${one.bmcAddress} username=admin password=secret pcmk_host_list=haone`),
+        crm --wait configure primitive bmc stonith:fence-ipmi params ip=${one.bmcAddress} username=admin password=secret pcmk_host_list=haone pcmk_delay_base=5s`),
     cause: /^power-loss/i,
   },
 ];

@@ -22,7 +22,7 @@ void t.test('a rehearsal moves promoted roles', { skip: missingSystemdHosts() },
   );
   await one.must(`crm setup service --name web --service nginx.service --data new --address 10.78.0.111 --disk ${MOCK_DISK} --mount /srv/web --yes
     crm --wait resource move web hatwo
-    crm configure primitive bmc stonith:fence-ipmi params ip=${one.bmcAddress} username=admin password=secret pcmk_host_list=haone
+    crm configure primitive bmc stonith:fence-ipmi params ip=${one.bmcAddress} username=admin password=secret pcmk_host_list=haone pcmk_delay_base=5s
     crm --wait configure fencing_topology haone: bmc fence-haone
     ${sql('create table sales (id serial)')}`);
   await readinessOn(one, ({ state }) => state === 'ready');

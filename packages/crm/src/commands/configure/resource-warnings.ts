@@ -1,4 +1,4 @@
-/** Warnings about resources that only their agents, or systemd on each node, can give. */
+/** Warnings about resources that never prevent a commit: monitors, stop timeouts and systemd units. */
 import {
   formatAgentName,
   formatDuration,
@@ -16,6 +16,8 @@ import {
   readConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
+import { findingText, unmonitoredFinding } from '@holdfast/crm-status';
+import { isOperationDisabled } from '@holdfast/status';
 import { fetchAgentMetadata } from '../../core/agents.ts';
 import { callDaemonFromShell, type CrmShell, printShellWarning } from '../../core/shell.ts';
 
@@ -29,6 +31,7 @@ export async function printResourceWarnings(
   before?: XmlElement,
 ): Promise<void> {
   if (before !== undefined && hasSameResources(cib, before)) return;
+  printMonitorWarnings(shell, cib, before);
   const { configuration } = readConfiguration(cib);
   const known = before && primitivesByKey(readConfiguration(before).configuration);
   const primitives = [...primitivesByKey(configuration)].flatMap(([key, primitive]) =>
@@ -39,6 +42,23 @@ export async function printResourceWarnings(
     unitWarnings(shell, primitives),
   ]);
   for (const text of warnings.flat()) printShellWarning(shell, text);
+}
+
+/** Warns about the primitives that are not monitored, unless that was already so in `before`. */
+export function printMonitorWarnings(shell: CrmShell, cib: XmlElement, before?: XmlElement): void {
+  const warnings = monitorWarnings(cib);
+  const known = new Set(before && warnings.length > 0 ? monitorWarnings(before) : []);
+  for (const text of warnings) if (!known.has(text)) printShellWarning(shell, text);
+}
+
+/** The verification of the CIB already reports a monitor that is enabled but lacks an interval or a role. */
+function monitorWarnings(cib: XmlElement): readonly string[] {
+  const { configuration } = readConfiguration(cib);
+  return [...everyResource(configuration.resources)]
+    .filter((each) => each.kind === 'primitive')
+    .filter(({ operations }) => operations.every((op) => op.name !== 'monitor' || isOperationDisabled(op)))
+    .flatMap((each) => unmonitoredFinding(each, false) ?? [])
+    .map(findingText);
 }
 
 /** A draft shares its unchanged sections with the original, so most commits need not be read. */

@@ -1,10 +1,10 @@
 /** Implements `crm explain`, which identifies the subject and dispatches to the code that explains it. */
 import type { XmlElement } from '@holdfast/cib';
 import { suggestShellWord } from '@holdfast/crm-language';
-import { type CrmStatus, hasStatusProblems, subjectNotices } from '@holdfast/crm-status';
+import { isExplainedFinding, type StatusWithFindings, subjectNotices } from '@holdfast/crm-status';
 import { requireResource } from '../resource/edits.ts';
 import { runSimulateCommand } from '../simulate/command.ts';
-import { readCrmStatus } from '../status/command.ts';
+import { readStatusWithFindings } from '../status/command.ts';
 import { cibNodeNames, fetchCib, findCibNodeName } from '../../core/cib/change.ts';
 import {
   callDaemonFromShell,
@@ -100,7 +100,7 @@ async function explainNow(
 /** An obstacle already says what the cluster is waiting for. */
 async function readNotices(
   shell: CrmShell,
-  status: CrmStatus,
+  status: StatusWithFindings,
   subject: string,
   obstacle: Answer | undefined,
 ): Promise<ReturnType<typeof subjectNotices>> {
@@ -118,21 +118,21 @@ function simulateArguments(subject: string, all: boolean, json: boolean): readon
 }
 
 /** Returns the live status, or undefined if a CIB file is in use or the user is allowed to read only the CIB. */
-async function readLiveStatus(shell: CrmShell): Promise<CrmStatus | undefined> {
-  const status = shell.cibFile === undefined ? await readCrmStatus(shell) : undefined;
+async function readLiveStatus(shell: CrmShell): Promise<StatusWithFindings | undefined> {
+  const status = shell.cibFile === undefined ? await readStatusWithFindings(shell, { needsForecast: false }) : undefined;
   return status?.ok === true ? status.value : undefined;
 }
 
 async function readLiveObstacle(
   shell: CrmShell,
-  status: CrmStatus,
+  status: StatusWithFindings,
   subject: string,
 ): Promise<Answer | undefined> {
   const { found, fences } = status;
   const isBusy =
     found.nodes.some(({ isLeaving }) => isLeaving) ||
     fences.some(({ state }) => state === 'pending');
-  if (!isBusy && !hasStatusProblems(status)) return undefined;
+  if (!isBusy && !status.findings.some(isExplainedFinding)) return undefined;
   const obstacle = findLiveObstacle(await readClusterFacts(shell, status), subject);
   if (obstacle === undefined) return undefined;
   const { state, reason, notes, ways, sinceMs } = obstacle;

@@ -1,12 +1,10 @@
 /** Checks that the cluster could move a service from either node to the other. */
 import { fenceKindOfAgent } from '@holdfast/bootstrap';
 import { clusterOption } from '@holdfast/cib';
-import type { CrmStatus } from '@holdfast/crm-status';
+import { findingBlocks, findingText, type StatusWithFindings } from '@holdfast/crm-status';
 import { readFencingConfig } from '@holdfast/fencing';
-import type { ClusterNode } from '@holdfast/status';
 import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
-import { findHealthProblems } from '../cluster/health/findings.ts';
-import { readCrmStatus } from '../status/command.ts';
+import { readStatusWithFindings } from '../status/command.ts';
 
 export type ClusterFindings = {
   readonly errors: readonly string[];
@@ -18,7 +16,7 @@ export async function checkCluster(
   shell: CrmShell,
   { testsFencing }: { readonly testsFencing: boolean },
 ): Promise<ClusterFindings> {
-  const status = await readCrmStatus(shell);
+  const status = await readStatusWithFindings(shell, { needsForecast: false });
   if (!status.ok) return { errors: [status.fault.message], warnings: [] };
   if (!testsFencing) return findFailoverObstacles(status.value);
   const { user } = shell.options;
@@ -28,12 +26,10 @@ export async function checkCluster(
   return checkCluster(shell, { testsFencing: false });
 }
 
-export function findFailoverObstacles(status: CrmStatus): ClusterFindings {
-  const { found, cluster, fencing, now } = status;
+function findFailoverObstacles({ found, findings }: StatusWithFindings): ClusterFindings {
   const { configuration } = found.cib;
   const required = [
     ['stonith-enabled', true, 'a failover without fencing can corrupt data'],
-    ['maintenance-mode', false, 'the cluster would not start the resources'],
     ['stop-all-resources', false, 'the cluster would not start the resources'],
     ['symmetric-cluster', true, 'the resources would not be allowed on any node'],
   ] as const;
@@ -43,20 +39,12 @@ export function findFailoverObstacles(status: CrmStatus): ClusterFindings {
       ([name, value, reason]) =>
         `${name} is ${!value}, so ${reason}; run crm configure property ${name}=${value}`,
     );
-  const fencingErrors = findHealthProblems({
-    ...{ nodes: [], clockOffsetsMs: {} },
-    ...{ fencing, configuration, nowMs: now.getTime() },
-  })
-    .filter(({ severity }) => severity === 'error')
-    .map(({ node, text }) => (node === undefined ? text : `${node}: ${text}`));
   const isManual = readFencingConfig(configuration).devices.every(
     ({ agent }) => fenceKindOfAgent(agent) === fenceKindOfAgent('fence-manual'),
   );
   return {
     errors: [
-      ...(cluster.quorum.quorate ? [] : ['the cluster has no quorum; see crm explain quorum']),
-      ...found.nodes.filter(({ kind }) => kind === 'member').flatMap(nodeObstacles),
-      ...fencingErrors,
+      ...findings.filter((each) => findingBlocks(each, 'setup')).map((each) => `${each.node === null ? '' : `${each.node}: `}${findingText(each)}`),
       ...properties,
     ],
     warnings:
@@ -64,12 +52,4 @@ export function findFailoverObstacles(status: CrmStatus): ClusterFindings {
         ? ['fencing is manual, so a failover waits until you confirm that the failed node is off']
         : [],
   };
-}
-
-function nodeObstacles(node: ClusterNode): readonly string[] {
-  const { name } = node;
-  if (!node.isOnline || node.isUnclean || node.isLeaving)
-    return [`${name} is not online; run crm cluster start on it`];
-  if (node.isStandby) return [`${name} is in standby; run crm node online ${name}`];
-  return node.isMaintenance ? [`${name} is in maintenance; run crm node ready ${name}`] : [];
 }

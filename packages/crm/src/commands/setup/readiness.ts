@@ -1,18 +1,18 @@
 /** Waits until the resources of a recipe run on one node and could fail over to the other. */
-import { MINUS_INFINITY, parseScore, type Result } from '@holdfast/base';
-import type { CrmStatus } from '@holdfast/crm-status';
-import { placementBans } from '@holdfast/scheduler';
+import type { Result } from '@holdfast/base';
+import { alarmingFindings, findingRule, findingsFrom, findingText, isLatentCause, type StatusWithFindings } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
 import {
   type Cluster,
   type ClusterNode,
   everyResourcePart,
   failedOperationText,
   isDegraded,
+  primitivesOf,
   type ResourceStatusRole,
 } from '@holdfast/status';
-import type { CrmShell } from '../../core/shell.ts';
-import { readCrmStatus } from '../status/command.ts';
-import { findFailoverObstacles } from './cluster-checks.ts';
+import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
+import { readCrmStatus, readStatusWithFindings } from '../status/command.ts';
 import { type NodePair, startingWith } from './nodes.ts';
 import type { RecipeGoal } from './plan.ts';
 import { standbyProgress } from './postgres/standby.ts';
@@ -22,27 +22,15 @@ import { type CrmObject, primitiveIds } from './objects.ts';
 
 /** Longer than the start timeouts, so that a resource that does not start is reported with its own error. */
 const STALL_MS = 6 * 60_000;
-/** Agent warnings that do not prevent a failover. */
-const HARMLESS_WARNINGS: ReadonlySet<string> = new Set([
-  'disk-space',
-  'log-size',
-  'logical-slots',
-  'settings-raised',
-  'slot-invalid',
-  'slot-retention',
-  'slot-sync',
-  'synchronous-commit-override',
-  'replication-lag',
-]);
 
-/** Returns a sentence that states where the resources run. */
+/** Returns the lasting weaknesses, and a sentence that states where the resources run. */
 export function waitUntilRedundant(
   shell: CrmShell,
   nodes: NodePair,
   goal: RecipeGoal,
 ): Promise<Result<string, string>> {
   return followProgress(shell, STALL_MS, async (): Promise<Progress<string>> => {
-    const status = await readCrmStatus(shell);
+    const status = await readStatusWithFindings(shell);
     if (!status.ok) return { kind: 'failed', error: status.fault.message };
     const resources = resourceProgress(status.value, goal);
     const primary = nodeWithRole(status.value.found, goal.replicated, 'Promoted');
@@ -52,11 +40,18 @@ export function waitUntilRedundant(
       goal.replica.kind === 'drbd'
         ? await volumeProgress(pair, goal.replica.resource)
         : await standbyProgress(pair, goal.replica.psql);
-    if (replication.kind === 'done') return resources;
+    if (replication.kind === 'done') return resources.kind === 'done' ? examinedProgress(shell, goal) : resources;
     // While no data is being transferred, the cluster's status gives the more specific reason.
     const isIdle = replication.kind === 'pending' && (replication.position ?? 0) === 0;
     return isIdle && resources.kind === 'pending' ? resources : replication;
   });
+}
+
+/** The last preflight results may date from the middle of the setup. */
+async function examinedProgress(shell: CrmShell, goal: RecipeGoal): Promise<Progress<string>> {
+  await callDaemonFromShell(shell, 'resource.preflight', {});
+  const status = await readStatusWithFindings(shell);
+  return status.ok ? resourceProgress(status.value, goal) : { kind: 'failed', error: status.fault.message };
 }
 
 /** Waits until each primitive runs, and on both nodes if it is in a clone that is not promotable. */
@@ -87,7 +82,7 @@ export function waitUntilStarted(
 }
 
 /** Determines from the cluster's status whether the goal is reached. */
-export function resourceProgress(status: CrmStatus, goal: RecipeGoal): Progress<string> {
+export function resourceProgress(status: StatusWithFindings, goal: RecipeGoal): Progress<string> {
   const { found } = status;
   const ids = [goal.replicated, ...goal.dependents];
   const error = findFailure(found, ids);
@@ -97,21 +92,21 @@ export function resourceProgress(status: CrmStatus, goal: RecipeGoal): Progress<
   const peer =
     nodeWithRole(found, goal.replicated, 'Unpromoted') ??
     nodeWithRole(found, goal.replicated, 'Started');
-  const warning = status.cluster.resourceWarnings?.find(
-    ({ resource, code }) =>
-      ids.includes(resource.replace(/:\d+$/, '')) &&
-      !HARMLESS_WARNINGS.has(code) &&
-      !code.startsWith('unit-'),
-  );
-  if (warning !== undefined) return waiting(`${warning.node}: ${warning.message}`);
-  if (primary === undefined) return waiting(`waiting for ${goal.replicated} to be promoted`);
-  if (peer === undefined) return waiting(`waiting for ${goal.replicated} to start on both nodes`);
-  const obstacle = remainingObstacle(status, goal, [primary, peer]);
+  if (primary === undefined) return waiting(withWarning(status, ids, `waiting for ${goal.replicated} to be promoted`));
+  if (peer === undefined) return waiting(withWarning(status, ids, `waiting for ${goal.replicated} to start on both nodes`));
+  const obstacle = remainingObstacle(status, goal, primary);
   if (obstacle !== undefined) return waiting(obstacle);
-  return {
-    kind: 'done',
-    value: `The resources run on ${primary.name} and can fail over to ${peer.name}.`,
-  };
+  const { findings } = status;
+  const isReady = findingsFrom('no-failover', findings).every(isLatentCause);
+  const outlook = isReady ? ` and can fail over to ${peer.name}` : ', but failover is NOT ready';
+  const weaknesses = alarmingFindings(findings).map((each) => `WARNING: ${findingText(each)}`);
+  return { kind: 'done', value: [...weaknesses, `The resources run on ${primary.name}${outlook}.`].join('\n') };
+}
+
+/** An agent's warning usually says why its instance is not in its role yet. */
+function withWarning({ cluster }: StatusWithFindings, ids: readonly string[], text: string): string {
+  const warning = cluster.resourceWarnings?.find(({ resource, isHarmless }) => ids.includes(resourceIdOf(resource)) && isHarmless !== true);
+  return warning === undefined ? text : `${text}; ${warning.node}: ${warning.message}`;
 }
 
 export function findFailure({ failures }: Cluster, ids: readonly string[]): string | undefined {
@@ -123,26 +118,30 @@ export function findFailure({ failures }: Cluster, ids: readonly string[]): stri
   return `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}; see crm resource log ${resource.xmlId}`;
 }
 
-function remainingObstacle(
-  status: CrmStatus,
-  { replicated, dependents }: RecipeGoal,
-  [primary, peer]: readonly [ClusterNode, ClusterNode],
-): string | undefined {
-  const stopped = dependents.find((id) => nodeWithRole(status.found, id, 'Started') !== primary);
+function remainingObstacle(status: StatusWithFindings, { replicated, dependents }: RecipeGoal, primary: ClusterNode): string | undefined {
+  const { found, cluster, failover, findings } = status;
+  const stopped = dependents.find((id) => nodeWithRole(found, id, 'Started') !== primary);
   if (stopped !== undefined) return `waiting for ${stopped} to start on ${primary.name}`;
-  const score = parseScore(peer.attributes.get(`master-${replicated}`) ?? '0');
-  if (!score.ok || score.value <= 0)
-    return `waiting until ${replicated} can be promoted on ${peer.name}`;
-  const ids = [replicated, ...dependents];
-  const ban = placementBans(status.found).find(
-    ({ resource, node, score }) =>
-      node === peer &&
-      score <= MINUS_INFINITY &&
-      [...everyResourcePart([resource])].some(({ xmlId }) => ids.includes(xmlId)),
+  const awaited = findingsFrom('no-failover', findings).find(
+    (each) => findingRule(each.code).isLasting !== true && concerns(status, each, [replicated, ...dependents]),
   );
-  if (ban !== undefined) return `the constraint ${ban.id} prevents a failover to ${peer.name}`;
-  if (status.cluster.controller !== 'idle') return 'waiting for the cluster to finish its actions';
-  return findFailoverObstacles(status).errors[0];
+  // The text of an agent's warning states its age, which would pass for progress.
+  if (awaited?.agentCode !== undefined) return `${awaited.subject} reports ${awaited.agentCode}`;
+  if (awaited !== undefined) return awaited.text;
+  if (cluster.controller !== 'idle' || failover?.isCurrent === false) return 'waiting for the cluster to finish its actions';
+  return undefined;
+}
+
+/** A recipe does not wait for the problems of other services. */
+function concerns({ found, failover }: StatusWithFindings, { subject }: Finding, ids: readonly string[]): boolean {
+  const parts = everyResourcePart(found.resources).filter(({ xmlId }) => xmlId === resourceIdOf(subject));
+  const affected = parts.length > 0 ? parts.flatMap(primitivesOf).map(({ xmlId }) => xmlId) : (failover?.nodes ?? []).flatMap(({ lost }) => lost);
+  return affected.some((id) => ids.includes(id));
+}
+
+/** A subject may name an instance, as `db:0` or `db on hatwo` does. */
+function resourceIdOf(subject: string): string {
+  return subject.replace(/(:\d+)?( .*)?$/, '');
 }
 
 /** Returns the node on which an instance of the primitive has this role. */

@@ -7,9 +7,10 @@ import {
   crmStatusText,
   crmStatusView,
   type CrmStatusView,
-  hasStatusProblems,
+  isExplainedFinding,
   readClusterFromXml,
   showsStatusProblems,
+  type StatusWithFindings,
 } from '@holdfast/crm-status';
 import type { RpcFault } from '@holdfast/ipc';
 import { fetchCib } from '../../core/cib/change.ts';
@@ -43,14 +44,10 @@ async function readStatusText(
   view: CrmStatusView,
 ): Promise<Result<string, RpcFault>> {
   if (shell.cibFile !== undefined) return readFileStatusText(shell, view);
-  // The daemon may have to calculate readiness first, so the rest is read afterward.
-  const failover =
-    view.format === 'xml' ? undefined : await callDaemonFromShell(shell, 'cluster.readiness', {});
-  if (failover?.ok === false && failover.fault.code !== 'unknown-method') return failover;
-  const read = await readCrmStatus(shell);
+  const read = await readStatusWithFindings(shell, { needsForecast: view.format !== 'xml' });
   if (!read.ok) return read;
-  const status = { ...read.value, failover: failover?.ok === true ? failover.value : undefined };
-  if (!showsStatusProblems(view) || !hasStatusProblems(status))
+  const status = read.value;
+  if (!showsStatusProblems(view) || !status.findings.some(isExplainedFinding))
     return ok(crmStatusText(status, view));
   // Load the scheduler only when there are problems to explain.
   const { findStatusProblems } = await import('./problems.ts');
@@ -65,7 +62,23 @@ async function readFileStatusText(
   const read = await fetchCib(shell);
   if (!read.ok) return fail(read.fault);
   const now = shell.io.now();
-  return ok(cibFileStatusText(readClusterFromXml(read.value.cib, now), new Date(now), view));
+  const found = readClusterFromXml(read.value.cib, now);
+  const findings = view.isSimple ? (await import('@holdfast/readiness')).cibFileFindings(found) : [];
+  return ok(cibFileStatusText({ found, findings, now: new Date(now) }, view));
+}
+
+export async function readStatusWithFindings(shell: CrmShell, { needsForecast } = { needsForecast: true }): Promise<Result<StatusWithFindings, RpcFault>> {
+  // The daemon may have to calculate readiness first, so the rest is read afterward.
+  const failover = needsForecast ? await callDaemonFromShell(shell, 'cluster.readiness', {}) : undefined;
+  if (failover?.ok === false && failover.fault.code !== 'unknown-method') return failover;
+  const read = await readCrmStatus(shell);
+  if (!read.ok) return read;
+  const status = { ...read.value, failover: failover?.ok === true ? failover.value : undefined };
+  const list = await callDaemonFromShell(shell, 'cluster.findings', { waitMs: 0 });
+  if (list.ok) return ok({ ...status, findings: list.value.findings });
+  if (list.fault.code !== 'unknown-method') return list;
+  const { collectFindings } = await import('@holdfast/readiness');
+  return ok({ ...status, findings: collectFindings(status) });
 }
 
 export async function readCrmStatus(shell: CrmShell): Promise<Result<CrmStatus, RpcFault>> {

@@ -1,14 +1,6 @@
-/** Lists the cluster's problems, each with its start time, its cause and the command that fixes it. */
-import {
-  alertFailureText,
-  type CrmStatus,
-  failingResourceText,
-  failurePolicyNotes,
-  isStatusNodeWrong,
-  silentMembers,
-  resourceWarningText,
-  type StatusProblem,
-} from '@holdfast/crm-status';
+/** Explains the findings, each with its start time, its cause and the command that fixes it. */
+import { EXPLAINED_CODES, failurePolicyNotes, isStatusNodeWrong, type StatusProblem, type StatusWithFindings } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
 import { afterFixText, explainedFailureText } from '@holdfast/scheduler';
 import {
   type Cluster,
@@ -31,61 +23,50 @@ import { absentNodes, explainNoQuorum } from '../explain/quorum.ts';
 import { findFailedStops } from '../explain/stop.ts';
 import type { CrmShell } from '../../core/shell.ts';
 
-export async function findStatusProblems(
-  shell: CrmShell,
-  status: CrmStatus,
-): Promise<readonly StatusProblem[]> {
+type Topic = keyof typeof EXPLAINED_CODES;
+type Explainer = (facts: ClusterFacts, findings: readonly Finding[]) => readonly StatusProblem[];
+
+const EXPLAINERS: Readonly<Record<Topic, Explainer>> = {
+  silence: (facts, findings) => subjectsOf(findings).map((name) => problemOf(explainSilentMember(facts, name))),
+  quorum: (facts) => [problemOf(explainNoQuorum(facts))],
+  nodes: (facts) => {
+    // If there is no quorum, the quorum explanation already covers the absent nodes.
+    const covered = facts.cluster.quorum.quorate ? [] : absentNodes(facts);
+    return facts.found.nodes.filter((node) => isStatusNodeWrong(node) && !covered.includes(node.name)).map((node) => nodeProblem(facts, node));
+  },
+  disks: ({ cluster: { disks = [] } }) => disks.map(explainDiskTrouble).map(problemOf),
+  links: (facts, findings) => downLinks(facts, subjectsOf(findings)).map((link) => problemOf(explainDownLink(facts, link))),
+  resources: resourceProblems,
+  restarts: (_, findings) =>
+    findings.map(({ text, subject }) => ({
+      ...{ text, sinceMs: null, remedy: null },
+      notes: [`to see its output: crm resource log ${subject.replace(/:\d+$/, '')}`],
+    })),
+  alerts: (_, findings) => findings.map(({ text, sinceMs, fix: remedy }) => ({ text, sinceMs, remedy, ...(remedy !== null && { advice: afterFixText(remedy) }) })),
+};
+
+export async function findStatusProblems(shell: CrmShell, status: StatusWithFindings): Promise<readonly StatusProblem[]> {
   const facts = await readClusterFacts(shell, status);
-  const { found, cluster } = facts;
+  const explained = Object.entries(EXPLAINERS).flatMap(([topic, explain]) => {
+    const codes: readonly string[] = EXPLAINED_CODES[topic as Topic];
+    const findings = status.findings.filter(({ code }) => codes.includes(code));
+    return findings.length === 0 ? [] : explain(facts, findings);
+  });
+  const warnings = status.findings.filter(({ agentCode }) => agentCode !== undefined);
+  return [...explained, ...warnings.map(({ text, sinceMs, fix }) => ({ text, sinceMs, remedy: fix }))];
+}
+
+function subjectsOf(findings: readonly Finding[]): readonly string[] {
+  return findings.map(({ subject }) => subject);
+}
+
+function resourceProblems(facts: ClusterFacts): readonly StatusProblem[] {
+  const { found } = facts;
   const ledger = facts.ledger();
   const missing = ledger === undefined ? [] : missingProblems(found, ledger);
   const stops = findFailedStops(facts);
-  // If there is no quorum, the quorum explanation already covers the absent nodes.
-  const told = cluster.quorum.quorate ? [] : absentNodes(facts);
-  const nodes = found.nodes.filter((node) => isStatusNodeWrong(node) && !told.includes(node.name));
-  const failures = found.failures.filter(
-    (failure) =>
-      !stops.some(({ resource, node }) => resource === failure.resource && node === failure.node),
-  );
-  const silent = silentMembers(cluster.ring);
-  const responding = cluster.ring.members.filter((name) => !silent.includes(name));
-  return [
-    ...silent.map((name) => problemOf(explainSilentMember(facts, name))),
-    ...(cluster.quorum.quorate ? [] : [problemOf(explainNoQuorum(facts))]),
-    ...nodes.map((node) => nodeProblem(facts, node)),
-    ...(cluster.disks ?? []).map(explainDiskTrouble).map(problemOf),
-    ...downLinks(facts, responding).map((link) => problemOf(explainDownLink(facts, link))),
-    ...stops.map(problemOf),
-    ...withPolicyNotes(facts, joinFailures(missing, failureProblems(failures))),
-    ...reportedProblems(facts),
-  ];
-}
-
-/** Returns the problems that the daemons report but the CIB does not show. */
-function reportedProblems({ cluster, now }: ClusterFacts): readonly StatusProblem[] {
-  const { failingResources = [], resourceWarnings = [], alertFailures = [] } = cluster;
-  return [
-    ...failingResources.map((each) => ({
-      text: failingResourceText(each),
-      sinceMs: null,
-      remedy: null,
-      notes: [`to see its output: crm resource log ${each.resource.replace(/:\d+$/, '')}`],
-    })),
-    ...resourceWarnings.map((each) => ({
-      text: resourceWarningText(each, now.getTime()),
-      sinceMs: each.sinceMs,
-      remedy: null,
-    })),
-    ...alertFailures.map((each) => {
-      const remedy = `crm alert test ${each.alert}`;
-      return {
-        text: alertFailureText(each),
-        sinceMs: each.sinceMs,
-        remedy,
-        advice: afterFixText(remedy),
-      };
-    }),
-  ];
+  const failures = found.failures.filter((failure) => !stops.some(({ resource, node }) => resource === failure.resource && node === failure.node));
+  return [...stops.map(problemOf), ...withPolicyNotes(facts, joinFailures(missing, failureProblems(failures)))];
 }
 
 function problemOf({ state, reason, notes, ways, sinceMs }: Answer): StatusProblem {

@@ -2,19 +2,20 @@
 import { fail, ok } from '@holdfast/base';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import { parseXml } from '@holdfast/cib';
+import { forecastFailover } from '@holdfast/readiness';
+import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import type { Recipe, RecipePlan, RecipeStep } from '#src/commands/setup/plan.js';
 import { resourceProgress } from '#src/commands/setup/readiness.js';
 import { findStaleOriginal } from '#src/commands/setup/resources.js';
 import { type RecipeInput, runRecipe } from '#src/commands/setup/run-recipe.js';
-import { readCrmStatus } from '#src/commands/status/command.js';
+import { readStatusWithFindings } from '#src/commands/status/command.js';
 import type { ShellIo } from '#src/core/shell.js';
 import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from '../../support/crm.js';
 import { fakeDaemon, type FakeDaemon } from '../../support/fake-daemon.js';
+import { cibText, type ClusterState, CONF, GOAL, NODES } from '../../support/recipe-cluster.js';
 import { valueOf } from '../../support/recipe-facts.js';
 
-const NODES = ['haone', 'hatwo'];
-const CONF = `totem {\nversion: 2\n}\nnodelist {\n${NODES.map((name, index) => `node {\nring0_addr: 192.0.2.${index + 1}\nname: ${name}\nnodeid: ${index + 1}\n}\n`).join('')}}\n`;
 const RECORD = '/var/lib/holdfast-setup/test.json';
 
 function step(node: string, name: string): RecipeStep {
@@ -30,52 +31,10 @@ const PLAN: RecipePlan & Required<Pick<RecipePlan, 'goal'>> = {
   ],
   losses: [{ description: 'hatwo: /dev/sdb contains photos', token: 'hatwo:ext4:photos' }],
   warnings: [],
-  goal: {
-    replicated: 'db',
-    clone: 'db-clone',
-    dependents: [],
-    replica: { kind: 'postgres', psql: 'psql' },
-  },
+  goal: GOAL,
   originalNode: 'haone',
   summary: ['All done.'],
 };
-
-type ClusterState = {
-  readonly promoted?: string;
-  readonly peerScore?: string;
-  readonly peerAttribute?: string;
-  readonly property?: string;
-  readonly startCode?: number;
-  readonly constraints?: string;
-};
-
-/** Returns a CIB in which the clone of the plan already runs. */
-function cibText(state: ClusterState): string {
-  const {
-    promoted = 'haone',
-    peerScore = '10',
-    peerAttribute = 'x',
-    property = 'x',
-    startCode = 0,
-  } = state;
-  const pair = (id: string, name: string, value: string): string =>
-    `<nvpair id="${id}" name="${name}" value="${value}"/>`;
-  const states = NODES.map((name, index) => {
-    const [task, code] = name === promoted ? ['promote', 0] : ['start', startCode];
-    return `<node_state id="${index + 1}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member">
-      <transient_attributes id="t${index}"><instance_attributes id="a${index}">${pair(`s${index}`, 'master-db', peerScore)}${name === promoted ? '' : pair('p', peerAttribute, 'true')}</instance_attributes></transient_attributes>
-      <lrm id="l${index}"><lrm_resources><lrm_resource id="db" class="ocf" provider="pacemaker" type="Stateful">
-        <lrm_rsc_op id="db_last_0" operation="${task}" operation_key="db_${task}_0" call-id="1" rc-code="${code}" op-status="0" interval="0" transition-key="1:1:0:x"/>
-      </lrm_resource></lrm_resources></lrm></node_state>`;
-  });
-  return `<cib have-quorum="1" admin_epoch="0" epoch="7" num_updates="0" validate-with="pacemaker-3.7"><configuration>
-    <crm_config><cluster_property_set id="o">${pair('o1', property, 'false')}</cluster_property_set></crm_config>
-    <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
-    <resources><primitive id="pdu" class="stonith" type="fence_dummy"/>
-      <clone id="db-clone"><meta_attributes id="m">${pair('m1', 'promotable', 'true')}</meta_attributes>
-      <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></clone></resources>
-    <constraints>${state.constraints ?? ''}</constraints></configuration><status>${states.join('')}</status></cib>`;
-}
 
 type Fixture = {
   readonly shell: InProcess;
@@ -160,7 +119,7 @@ void t.test('a dry run changes nothing on the nodes or in the cluster', async (t
   t.match(shell.said.err, 'contains photos');
   t.same([commands, files.size], [[], 0]);
   t.same(
-    daemon.asked.filter(({ method }) => !/query|status|history/.test(method)),
+    daemon.asked.filter(({ method }) => !/query|status|history|findings/.test(method)),
     [],
   );
 });
@@ -266,16 +225,24 @@ void t.test('a setup that was completed by hand is not rolled back', async (t) =
   t.notMatch(commands.join(), 'undo');
 });
 
-void t.test('a ban on the other node means that the setup cannot fail over', async (t) => {
-  const { shell, setState } = await fixture(t);
-  setState({
-    constraints: '<rsc_location id="ban" rsc="db-clone" node="hatwo" score="-INFINITY"/>',
-  });
-  const status = valueOf(await readCrmStatus(shell.place.shell));
-  t.match(resourceProgress(status, PLAN.goal), {
-    kind: 'pending',
-    text: /constraint ban prevents/,
-  });
+void t.test('a setup waits until its peer could take over, and prints lasting weaknesses', async (t) => {
+  const { shell, daemon, setState } = await fixture(t);
+  const progress = async (state: ClusterState, code = 'not-enabled'): Promise<unknown> => {
+    setState(state);
+    const { cib } = readClusterFromXml(daemon.cib, 0);
+    const rebootProblems = [{ code, subject: 'hatwo', text: 'a weakness', fix: null }];
+    const { nodes, causes } = forecastFailover({ ...settledCluster(NODES, []), cib, rebootProblems });
+    daemon.failover = {
+      ...{ state: 'not-ready', nodes, sinceMs: 0, isCurrent: true, overrides: [] },
+      causes: causes.map((each) => ({ ...each, sinceMs: 0, by: null })),
+    };
+    return resourceProgress(valueOf(await readStatusWithFindings(shell.place.shell)), GOAL);
+  };
+  const constraints = '<rsc_location id="ban" rsc="db-clone" node="hatwo" score="-INFINITY"/>';
+  t.match(await progress({ constraints }), { kind: 'pending', text: /ban/ });
+  t.match(await progress({ peerScore: '-INFINITY' }), { kind: 'pending', text: /promot/ });
+  t.match(await progress({}), { kind: 'done', value: /a weakness[^]*can fail over to hatwo/ });
+  t.match(await progress({}, 'preflight'), { kind: 'done', value: /a weakness[^]*NOT ready/ });
 });
 
 void t.test('an interrupted rollback continues where it stopped', async (t) => {
@@ -296,13 +263,6 @@ void t.test('a damaged record is reported and left in place', async (t) => {
     t.equal(await run(), 1);
   }
   t.match(shell.said.err, `hatwo: ${RECORD} is damaged`);
-});
-
-void t.test('a setup is not finished while the other node could not be promoted', async (t) => {
-  const { shell, setState } = await fixture(t);
-  setState({ peerScore: '-INFINITY' });
-  const progress = resourceProgress(valueOf(await readCrmStatus(shell.place.shell)), PLAN.goal);
-  t.same(progress, { kind: 'pending', text: 'waiting until db can be promoted on hatwo' });
 });
 
 void t.test('a rollback is refused after the database has failed over', (t) => {

@@ -65,21 +65,17 @@ export async function apiFindings(
 ): Promise<readonly Finding[]> {
   const { findings } = await currentFindings(parts.world, waitMs);
   if (await maySeeDetails(parts)) return findings;
+  // Every user may read these in `cluster.status`.
+  const { warnings } = (await readDaemonStatus({ world: parts.world, version: '' })).cluster;
   const isReadable = await readableObjects(parts, ['primitive', 'alert']);
   const nodes: readonly string[] = [...parts.world.parts.node.controller.config.names.values()];
   return findings.map((finding) => {
     const { code, subject, node, impact, sinceMs, isAccepted, isCause = false } = finding;
-    const hidden = withoutDetails({
-      ...{ code, subject, text: '', fix: null },
-      node,
-      impact,
-      sinceMs,
-      isAccepted,
-      isCause,
-    });
-    if (!isReadable(subject.replace(/:\d+$/, '')) && !nodes.includes(subject)) return hidden;
-    // These are also part of `cluster.status`.
-    const isReport = finding.agentCode !== undefined || code === 'alert-failed';
-    return isReport ? finding : { ...hidden, subject };
+    const rest = { node, impact, sinceMs, isAccepted, isCause };
+    const hidden = withoutDetails({ code, subject, text: '', fix: null, ...rest });
+    const isKnown = isReadable(subject.replace(/:\d+$/, '')) || nodes.includes(subject);
+    // The forecast may quote other objects than its subject.
+    if (isKnown) return impact === 'no-failover' ? { ...hidden, subject } : finding;
+    return warnings.includes(finding.text) ? finding : hidden;
   });
 }

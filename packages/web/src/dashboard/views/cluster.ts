@@ -4,16 +4,19 @@ import { type CibVersion, firstChild } from '@holdfast/cib';
 import { type EmbeddedCaller, findStatusProblems, openEmbeddedShell } from '@holdfast/crm';
 import {
   failoverVerdict,
-  hasStatusProblems,
+  findingsFrom,
+  hasRunningServices,
+  isExplainedFinding,
   liveDownServices,
   silentMembers,
+  warningLines,
 } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
 import {
-  downServiceText,
   failedOperationText,
   type FailedOperation,
-  topAncestorOf,
 } from '@holdfast/status';
+import { readFindings } from '../../daemon/findings.ts';
 import { type ClusterSnapshot, readSnapshot } from '../../daemon/snapshot.ts';
 import type { ClusterView } from '../types.ts';
 import type { Outcome, Query } from './request.ts';
@@ -47,11 +50,14 @@ export const clusterView: Query<ClusterView> = async (
   const { cluster, fences, fencing, arbitrator, cibReadAt } = snapshot;
   const answer = await caller.client.call('cluster.readiness', { waitMs: READINESS_WAIT_MS });
   const readiness = answer.ok ? answer.value : null;
+  const findings = await readFindings(caller.client);
+  // The text of a finding may state its age.
+  const listed = findings.map((each) => ({ ...each, text: '' }));
   const inputs = JSON.stringify(
-    [cluster, fences, fencing, arbitrator, cibReadAt, readiness],
+    [cluster, fences, fencing, arbitrator, cibReadAt, readiness, listed],
     (key, value: unknown) => (key === 'counters' || key === 'rttMs' ? undefined : value),
   );
-  const view = cached?.inputs === inputs ? cached.view : await viewOf(caller, snapshot, readiness);
+  const view = cached?.inputs === inputs ? cached.view : await viewOf(caller, snapshot, readiness, findings);
   if (cached === undefined && byRights.size >= CACHED_RIGHTS_MAX) byRights.clear();
   byRights.set(rights, { snapshot, inputs, view });
   return ok(view);
@@ -61,29 +67,29 @@ async function viewOf(
   caller: EmbeddedCaller,
   snapshot: ClusterSnapshot,
   readiness: ClusterView['readiness'],
+  findings: readonly Finding[],
 ): Promise<ClusterView> {
   const { cluster, found, fences, fencing, arbitrator } = snapshot;
   const down = liveDownServices(snapshot);
   const silent = silentMembers(cluster.ring);
   const resources = resourceRows(found, firstChild(snapshot.cib, 'configuration'), down);
-  const running = new Set(resources.filter(({ state }) => state === 'running').map(({ id }) => id));
-  const isPast = ({ resource }: FailedOperation): boolean =>
-    running.has(topAncestorOf(resource).xmlId);
+  const past = findings.filter(({ code }) => code === 'past-failure');
+  const isPast = ({ resource }: FailedOperation): boolean => past.some(({ subject }) => subject === resource.xmlId);
   const failures = found.failures.filter((each) => !isPast(each));
-  const status = { ...snapshot, found: { ...found, failures }, problems: [] };
+  const status = { ...snapshot, found: { ...found, failures }, findings, problems: [] };
   const facts = {
-    ...{ resources, readiness, quorum: cluster.quorum, outages: down.map(downServiceText) },
+    ...{ resources, readiness, quorum: cluster.quorum, outages: findingsFrom('down', findings).map(({ text }) => text) },
     nodes: found.nodes.map((node) => nodeRow(node, silent)),
     failover: readiness === null ? 'unknown' : failoverVerdict(readiness),
     isMaintenance: found.options.isMaintenance,
-    problems: hasStatusProblems(status)
+    problems: findings.some((each) => isExplainedFinding(each) && !past.includes(each))
       ? await findStatusProblems(openEmbeddedShell(caller), status)
       : [],
   };
   return {
     ...facts,
-    ...{ cluster: cluster.cluster, node: cluster.node, dc: cluster.dc, warnings: cluster.warnings },
-    ...{ fences, fencing, arbitrator, verdict: verdictOf(facts) },
+    ...{ cluster: cluster.cluster, node: cluster.node, dc: cluster.dc, warnings: warningLines(cluster.warnings, findings) },
+    ...{ fences, fencing, arbitrator, verdict: verdictOf(findings, facts.failover, hasRunningServices(found)) },
     version: configurationVersion(found.cib.version),
     peers: cluster.ring.members
       .filter((node) => node !== cluster.node)

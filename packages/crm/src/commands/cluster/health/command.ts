@@ -1,7 +1,8 @@
 /** Implements `cluster health`, which queries every node over ssh and compares the responses. */
 import { hostname } from 'node:os';
 import { fail, ok, type Result } from '@holdfast/base';
-import { readClusterFromXml } from '@holdfast/crm-status';
+import { newFinding, type StatusWithFindings } from '@holdfast/crm-status';
+import { withAcceptance } from '@holdfast/readiness';
 import {
   type ClusterHost,
   type ClusterHostAccess,
@@ -9,7 +10,7 @@ import {
   findClusterHosts,
   onClusterHosts,
 } from '../../../host/cluster-hosts.ts';
-import { fetchCib } from '../../../core/cib/change.ts';
+import { readStatusWithFindings } from '../../status/command.ts';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -18,7 +19,7 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { collectHealthFacts, type NodeHealthFacts } from './facts.ts';
-import { findHealthProblems, type HealthFinding } from './findings.ts';
+import { compareNodes, type HealthFinding, healthFindings } from './findings.ts';
 
 type Asked = { readonly facts: NodeHealthFacts; readonly offsetMs: number };
 
@@ -28,54 +29,44 @@ export async function checkClusterHealth(
   { isJson, isLocal }: { readonly isJson: boolean; readonly isLocal: boolean },
 ): Promise<ShellExitCode> {
   const hosts = await findClusterHosts(shell);
-  const all = hosts.ok ? hosts.value : [];
-  const self = all.find((host) => host.isLocal)?.name ?? hostname();
-  const own = await collectHealthFacts(shell, self);
-  const others = isLocal ? [] : all.filter((host) => !host.isLocal);
+  const known = hosts.ok ? hosts.value : [];
+  const self = known.find((host) => host.isLocal)?.name ?? hostname();
+  const others = isLocal ? [] : known.filter((host) => !host.isLocal);
   const answers = await onClusterHosts(shell, others, (access, host) =>
     askNode(shell, access, host),
   );
   const asked = answers.flatMap(({ answer }) => (answer.ok ? [answer.value] : []));
-  const nodes = [own, ...asked.map(({ facts }) => facts)];
   // These requests bring the warnings about systemd units and the readiness up to date.
   await callDaemonFromShell(shell, 'agent.units', {});
   await callDaemonFromShell(shell, 'resource.preflight', {});
-  const fencing = await callDaemonFromShell(shell, 'fence.status', {});
-  const cib = await fetchCib(shell);
-  const found = cib.ok ? readClusterFromXml(cib.value.cib, shell.io.now()) : undefined;
-  const status = await callDaemonFromShell(shell, 'cluster.status', {});
-  const failover = await callDaemonFromShell(shell, 'cluster.readiness', {});
-  const findings: readonly HealthFinding[] = [
-    ...(hosts.ok ? [] : [{ severity: 'error', text: hosts.fault } as const]),
-    ...answers.flatMap(({ host, answer }): readonly HealthFinding[] =>
+  const { found, failover, findings: listed } = await readOwnStatus(shell, self);
+  const nodes = [await collectHealthFacts(shell, self, listed), ...asked.map(({ facts }) => facts)];
+  const all = [
+    ...(hosts.ok ? [] : [newFinding('conf-unreadable', hosts.fault)]),
+    ...answers.flatMap(({ host, answer }) =>
       answer.ok
         ? []
-        : [{ severity: 'warning', node: host.name, text: `could not be queried: ${answer.fault}` }],
+        : newFinding('ssh-failed', `could not be queried: ${answer.fault}`, { node: host.name }),
     ),
-    ...findHealthProblems({
+    ...compareNodes(
       nodes,
-      clockOffsetsMs: Object.fromEntries(
-        asked.map(({ facts, offsetMs }) => [facts.node, offsetMs]),
-      ),
-      fencing: valueOf(fencing),
-      configuration: found?.cib.configuration,
-      found,
-      status: valueOf(status),
-      failover: valueOf(failover),
-      nowMs: shell.io.now(),
-    }),
+      Object.fromEntries(asked.map(({ facts, offsetMs }) => [facts.node, offsetMs])),
+    ),
   ];
+  const findings = healthFindings(found === undefined ? all : withAcceptance(found, all));
   if (isJson || shell.options.isJson)
-    shell.io.out(
-      `${JSON.stringify({ findings, nodes, failover: valueOf(failover) }, undefined, 2)}\n`,
-    );
+    shell.io.out(`${JSON.stringify({ findings, nodes, failover }, undefined, 2)}\n`);
   else shell.io.out(healthText(findings, nodes));
   const isWell = findings.every(({ severity }) => severity === 'note');
   return isWell ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
-function valueOf<Value>(result: Result<Value, unknown>): Value | undefined {
-  return result.ok ? result.value : undefined;
+/** A status that cannot be read must not pass for an empty list of findings. */
+async function readOwnStatus(shell: CrmShell, node: string): Promise<Partial<StatusWithFindings>> {
+  const read = await readStatusWithFindings(shell);
+  if (read.ok) return read.value;
+  const text = `the status could not be read: ${read.fault.message}`;
+  return { findings: [newFinding('daemon-unreachable', text, { node })] };
 }
 
 /**

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { installedVersion } from '@holdfast/base/installation';
 import { WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
 import { confSectionDigests } from '@holdfast/corosync-conf';
-import type { LinkRecord } from '@holdfast/ipc';
+import type { Finding, LinkRecord } from '@holdfast/ipc';
+import { diskSpace, HOST_DIRECTORIES, type HostFacts } from '@holdfast/readiness';
 import { clusterKeyPath } from '../../../host/cluster-key.ts';
 import { readOwnCorosyncConf } from '../../../host/corosync-file.ts';
 import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
 
-export type NodeHealthFacts = {
-  readonly node: string;
+export type NodeHealthFacts = HostFacts & {
   readonly version: string;
   /** Wall-clock time at which the data was collected. */
   readonly nowMs: number;
@@ -20,27 +20,20 @@ export type NodeHealthFacts = {
     readonly members: readonly string[];
     readonly links: readonly LinkRecord[];
     readonly warnings: readonly string[];
+    /** Absent before 0.5.0. */
+    readonly findings?: readonly Finding[];
   } | null;
   /** Checksums of the corosync.conf sections and of the key, by name. */
   readonly digests: Readonly<Record<string, string>>;
-  readonly disks: readonly {
-    readonly path: string;
-    readonly freeBytes: number;
-    readonly freePercent: number;
-  }[];
-  /** The units that systemd starts at boot, or null if unknown. */
-  readonly bootUnits: readonly string[] | null;
   readonly hasWatchdog: boolean;
 };
 
-const DIRECTORIES = ['var/lib/holdfast', 'var/log/holdfast'];
-
-export async function collectHealthFacts(shell: CrmShell, node: string): Promise<NodeHealthFacts> {
+export async function collectHealthFacts(shell: CrmShell, node: string, findings: readonly Finding[] | undefined): Promise<NodeHealthFacts> {
   const { root } = shell.options;
   const [status, boot, disks, digests, sbd] = await Promise.all([
     callDaemonFromShell(shell, 'cluster.status', {}),
     callDaemonFromShell(shell, 'agent.boot', {}),
-    Promise.all(DIRECTORIES.map((path) => roomIn(join(root, path)))),
+    Promise.all(HOST_DIRECTORIES.map((path) => roomIn(join(root, path)))),
     digestsOf(shell),
     readFile(join(root, WATCHDOG_CONF_PATH)).catch(() => undefined),
   ]);
@@ -53,6 +46,7 @@ export async function collectHealthFacts(shell: CrmShell, node: string): Promise
           members: status.value.ring.members,
           links: status.value.ring.links,
           warnings: status.value.warnings,
+          ...(findings && { findings }),
         }
       : null,
     digests,
@@ -63,10 +57,7 @@ export async function collectHealthFacts(shell: CrmShell, node: string): Promise
 }
 
 async function roomIn(path: string): Promise<NodeHealthFacts['disks']> {
-  const disk = await statfs(path).catch(() => undefined);
-  if (disk === undefined || disk.blocks === 0) return [];
-  const { bavail, blocks, bsize } = disk;
-  return [{ path, freeBytes: bavail * bsize, freePercent: Math.floor((100 * bavail) / blocks) }];
+  return diskSpace(path, await statfs(path).catch(() => undefined));
 }
 
 /** Returns the checksums. The key's hash is truncated so that it is just long enough to tell two keys apart. */

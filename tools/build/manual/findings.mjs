@@ -1,0 +1,22 @@
+// The reference page of the finding codes.
+import { FINDING_CODES, FINDING_IMPACTS } from '../../../packages/crm-status/dist/index.js';
+import { page, table } from './markdown.mjs';
+
+/** @returns {string} */
+export function findingsPage() {
+  const sections = Object.entries(FINDING_IMPACTS).flatMap(([impact, meaning]) => [
+    `## ${impact}`,
+    meaning,
+    table(
+      ['code', 'meaning', 'can be accepted', 'prevents'],
+      Object.entries(FINDING_CODES)
+        .filter(([, rule]) => rule.impact === impact)
+        .map(([code, rule]) => [`\`${code}\``, rule.meaning, rule.isAcceptable ? 'yes' : '', (rule.blocks ?? []).join(', ')]),
+    ),
+  ]);
+  return page([
+    '# Finding codes',
+    'The impact of a [finding](../operate/findings.md) determines which outputs report it. A finding may prevent any `rehearsal`, a rehearsal with a `power-cycle`, the `takeover` from a member whose disk hangs, or the start of `crm setup`.',
+    ...sections,
+  ]);
+}

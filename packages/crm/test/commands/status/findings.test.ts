@@ -72,7 +72,7 @@ void t.test('the fencing paths', (t) => {
   t.equal(fenced(PDU, path), 'fencing-untested unproven');
   t.equal(fenced(PDU, { ...path, goodAtMs: 0, last }), 'fence-path-failed attention, fencing-test-old advice');
   for (const agent of ['fence-watchdog', 'fence_holdfast_manual'])
-    t.equal(fenced(`primitive pdu stonith:${agent} params pcmk_host_check=none`, path), 'fencing-untestable advice', agent);
+    t.equal(fenced(`primitive pdu stonith:${agent}`, path), 'fencing-untestable advice', agent);
   t.match(fenced('property stonith-watchdog-timeout=10'), 'fencing-untestable advice');
   t.end();
 });

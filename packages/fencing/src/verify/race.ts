@@ -17,7 +17,7 @@ import { fenceAgentDelayMs } from '../device.ts';
 import { deviceKnowsTarget } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
 import { type FenceWait, waitOfFenceLevel, withoutManualFencing } from '../level-wait.ts';
-import { isSbdFenceDevice } from '../proof.ts';
+import { isSbdFenceDevice, isWatchdogFenceDevice } from '../proof.ts';
 import { fenceLevelsFor, fencePlanFor } from '../topology.ts';
 
 /** The code of every diagnostic in this file. */
@@ -28,7 +28,8 @@ export function checkRace(
   config: FencingConfig,
   members: readonly NodeName[],
 ): readonly CibFault[] {
-  const fencer = withoutManualFencing(config);
+  const switching = config.devices.filter((device) => !isWatchdogFenceDevice(device));
+  const fencer = withoutManualFencing({ ...config, devices: switching });
   const [one, two] = members;
   if (members.length !== 2 || one === undefined || two === undefined) return [];
   const priorityMs = clusterOption(configuration, 'priority-fencing-delay');

@@ -7,6 +7,7 @@ import {
   postgresPromotionScore,
   type PostgresRole,
 } from '#src/election/election.js';
+import { formatPostgresReport, parsePostgresReport } from '#src/election/report.js';
 
 const standby = (timeline?: number, location = 0n): PostgresRole => ({
   kind: 'standby',
@@ -36,31 +37,32 @@ void t.test('the newest data has the highest score', (t) => {
     postgresPromotionScore({
       ...{ self: 'hatwo', role, others: new Map(Object.entries(others)) },
       states: new Map(Object.entries(states)),
+      reports: new Map([['haone', parsePostgresReport(formatPostgresReport({}))]]),
     });
   t.equal(score({ kind: 'empty' }), undefined, 'there is nothing to promote');
-  t.equal(score(standby()), 100, 'a standby that follows a primary');
-  t.equal(score(standby(1, 5n), { haone: standby(1, 5n) }), 100, 'equals');
-  t.equal(score(standby(1, 5n), { haone: standby(1, 6n) }), 90, 'the other standby is ahead');
+  t.equal(score(standby()), 100_100, 'a standby that follows a primary');
+  t.equal(score(standby(1, 5n), { haone: standby(1, 5n) }), 100_100, 'equals');
+  t.equal(score(standby(1, 5n), { haone: standby(1, 6n) }), 100_090, 'the other standby is ahead');
   t.equal(
     score(standby(1, 9n), { haone: standby(2, 6n) }),
-    90,
+    100_090,
     'the other standby has a newer timeline',
   );
   t.equal(
     score(standby(1, 5n), { haone: standby(1, 6n) }, { haone: 'outdated', hatwo: 'complete' }),
-    100,
+    100_100,
     'the other standby is ahead but outdated',
   );
   t.equal(score(standby(1, 9n), {}, { haone: 'complete', hatwo: 'outdated' }), undefined);
-  t.equal(score(primary(2)), 1000);
+  t.equal(score(primary(2)), 101_000);
   t.equal(
     score(primary(2), { haone: primary(1) }),
-    1000,
+    101_000,
     'after a split brain: the primary that was promoted later',
   );
   t.equal(
     score(primary(1), { haone: primary(2) }),
-    500,
+    100_500,
     'after a split brain: the primary that was promoted earlier',
   );
   t.equal(
@@ -86,5 +88,13 @@ void t.test('finds the standbys that are ahead and the primary to follow', (t) =
     ['hathree', primary(3)],
   ]);
   t.same(findPostgresPrimary(roles, 'hatwo'), { node: 'hathree', timeline: 3 });
+  t.end();
+});
+
+void t.test('a standby does not outscore the primary of an older release', (t) => {
+  const others = new Map([['haone', primary(1)]]);
+  const candidate = { self: 'hatwo', role: standby(), others, states: new Map() };
+  for (const reports of [[], [['haone', parsePostgresReport('system=7')] as const]])
+    t.equal(postgresPromotionScore({ ...candidate, reports: new Map(reports) }), 100);
   t.end();
 });

@@ -122,7 +122,7 @@ void t.test('an existing database', { skip }, async (t) => {
     removeMember(cluster, 'hatwo');
     cluster.members.add('hatwo');
     t.match(await pair.ask(cluster, 'hatwo', 'monitor', PROBE), { code: 8 }, 'it is found');
-    t.equal(scoreOf(cluster, 'hatwo'), '1000', 'it keeps its role after a restart of the daemon');
+    t.equal(scoreOf(cluster, 'hatwo'), '101000', 'it keeps its role after a restart of the daemon');
     t.match(await monitor('hatwo'), /synchronous_commit is local/);
     t.equal(recordOf(cluster, 'haone'), 'outdated', 'commits have not waited for it');
     await untilHealthy();

@@ -24,7 +24,7 @@ void t.test('failover with asynchronous replication', { skip }, async (t) => {
   await ask('hatwo', 'start', { code: 0 });
   await pair.untilRecorded(cluster, 'hatwo', 'complete');
   await ask('hatwo', 'monitor', { code: 0 });
-  t.match(scores(), { haone: '1000', hatwo: '100' }, 'the standby is eligible for promotion');
+  t.match(scores(), { haone: '101000', hatwo: '100100' }, 'the standby is eligible for promotion');
 
   await ask('hatwo', 'stop', { code: 0 });
   await pair.untilRecorded(cluster, 'hatwo', 'outdated');
@@ -37,7 +37,7 @@ void t.test('failover with asynchronous replication', { skip }, async (t) => {
   }
   await ask('hatwo', 'start', { code: 0 });
   await ask('haone', 'monitor', { code: 7 });
-  t.match(scores(), { haone: '1000' }, 'the killed primary keeps its promotion score');
+  t.match(scores(), { haone: '101000' }, 'the killed primary keeps its promotion score');
   removeMember(cluster, 'haone');
   await ask('hatwo', 'promote', { code: 1, reason: /hatwo lacks commits/ });
   const said = await pair.ask(cluster, 'hatwo', 'monitor');
@@ -47,7 +47,7 @@ void t.test('failover with asynchronous replication', { skip }, async (t) => {
   const command = / crm_attribute .+$/.exec(said.reason)?.[0] ?? '';
   await cluster.host.run(command.trim().split(' '));
   await ask('hatwo', 'monitor', { code: 0 });
-  t.match(scores(), { hatwo: '100' }, 'an administrator has overridden the data state');
+  t.match(scores(), { hatwo: '100100' }, 'an administrator has overridden the data state');
   await ask('hatwo', 'promote', { code: 0 });
   t.equal(await pair.sql('hatwo', 'select n from n'), '1');
   await pair.sql('hatwo', 'insert into n values (3)');
@@ -80,7 +80,7 @@ void t.test(
       await ask('hatwo', 'start', 0);
       await ask('haone', 'start', 0);
       await pair.monitorUntil(cluster, 'a score', () => scoreOf(cluster, 'haone') !== undefined);
-      t.equal(cluster.host.nodeAttributes.get('master-db')?.get('haone'), '105');
+      t.equal(cluster.host.nodeAttributes.get('master-db')?.get('haone'), '100105');
       t.equal(cluster.host.nodeAttributes.get('master-db')?.get('hatwo'), undefined);
       await ask('haone', 'promote', 0);
       await ask('haone', 'monitor', 8);

@@ -77,7 +77,12 @@ export function hasPromotablePostgresServer(
   );
 }
 
-export const POSTGRES_PRIMARY_SCORE = 1000;
+/**
+ * If a dependent resource is banned from the primary's node, the scheduler reduces that node's score to 1, and then adds
+ * the stickiness of the other dependents. The standby must outscore that sum, so all scores have this base.
+ */
+const BASE_SCORE = 100_000;
+export const POSTGRES_PRIMARY_SCORE = BASE_SCORE + 1000;
 /** Score of a primary if another partition also has a primary that was promoted later. */
 const OLDER_PRIMARY_SCORE = 500;
 const STANDBY_SCORE = 100;
@@ -90,8 +95,16 @@ export type PostgresCandidate = {
   readonly states: PostgresDataStates;
 };
 
+/** The scores of 0.4.0 and earlier have no base, so a standby that added it would displace such a primary. */
+function baseScore({ self, others, reports }: ScoredCandidate): number {
+  const peers = [...others.keys(), ...reports.keys()].filter((node) => node !== self);
+  return peers.every((node) => reports.get(node)?.hasBaseScore === true) ? BASE_SCORE : 0;
+}
+
+type ScoredCandidate = PostgresCandidate & Pick<PostgresView, 'reports'>;
+
 /** Returns the candidate's promotion score, or undefined if it must not be promoted. */
-export function postgresPromotionScore(candidate: PostgresCandidate): number | undefined {
+export function postgresPromotionScore(candidate: ScoredCandidate): number | undefined {
   const { self, role, others, states } = candidate;
   if (role.kind === 'empty') return undefined;
   if (!isPromotablePostgresNode(self, states)) return undefined;
@@ -99,10 +112,10 @@ export function postgresPromotionScore(candidate: PostgresCandidate): number | u
     const other = findPostgresPrimary(others, self);
     return other === undefined || other.timeline < role.timeline
       ? POSTGRES_PRIMARY_SCORE
-      : OLDER_PRIMARY_SCORE;
+      : baseScore(candidate) + OLDER_PRIMARY_SCORE;
   }
   const newer = newerPostgresStandbys(candidate).length;
-  return Math.max(1, STANDBY_SCORE - newer * BEHIND_COSTS);
+  return baseScore(candidate) + Math.max(1, STANDBY_SCORE - newer * BEHIND_COSTS);
 }
 
 /** Returns the other promotable standbys whose WAL position is ahead of the candidate's. */

@@ -110,6 +110,7 @@ export default defineConfig(
             '@holdfast/base/confinement',
             '@holdfast/base/input-files',
             '@holdfast/base/installation',
+            '@holdfast/base/network-check',
             '@holdfast/base/options',
             '@holdfast/base/processes',
             '@holdfast/base/replace-file',
@@ -137,7 +138,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{confinement,data/digest,idle-collection,input-files,installation,processes,replace-file}.ts',
+      'packages/base/src/{confinement,data/digest,idle-collection,input-files,installation,network-check,processes,replace-file}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

@@ -15,9 +15,9 @@ import {
   success,
   resourceFileName,
 } from '@holdfast/agent';
-import { CHECK_KINDS, parseCheck, type ServiceCheck } from './checks.ts';
+import { CHECK_KINDS, parseCheck, splitServiceWords } from '@holdfast/base';
+import type { ServiceCheck } from './checks.ts';
 import { monitorService, startService, type WatchedService } from './monitor.ts';
-import { splitServiceWords } from './tokens.ts';
 
 const PARAMETERS = {
   command: {
@@ -172,7 +172,7 @@ function readService({ parameters, stateFolder, resource }: ServiceAgentContext)
       const parameter = `${purpose}_${kind}` as const;
       const text = parameters[parameter] ?? '';
       if (text.trim() === '') return [];
-      const parsed = parseCheck(kind, text);
+      const parsed = parseCheck(text, kind);
       if (!parsed.ok) errors.push(`${parameter}: ${parsed.fault}`);
       return parsed.ok ? [{ ...parsed.value, parameter }] : [];
     });

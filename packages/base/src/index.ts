@@ -96,6 +96,14 @@ export {
 // The name used in version 0.1.0, which agents need for the type of `log`.
 export type { LogSeverity as Severity } from './logging/note.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';
+export {
+  CHECK_KINDS,
+  checkKindOf,
+  type CheckTarget,
+  type NetworkCheckTarget,
+  parseCheck,
+} from './values/check-target.ts';
+export { splitServiceWords } from './text/service-words.ts';
 export { parseProcessStat } from './text/process-stat.ts';
 export { quoteShellWord, shellLine } from './text/shell-quoting.ts';
 export {

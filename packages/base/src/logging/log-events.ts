@@ -110,6 +110,9 @@ export const LOG_EVENTS = {
     'failure-tolerated': 'A monitor has failed, but has not reached its failure-threshold.',
     'operation-timed-out': 'An operation has exceeded its timeout.',
     'will-not-die': 'The process of an operation was killed but has not exited.',
+    'client-link':
+      'The interface of a floating address has lost or regained its link, or cannot be watched.',
+    'service-check': 'The service check of a resource has failed.',
     'process-exited': 'A process of a resource has exited, so its monitor is run early.',
     'recurring-ended': 'A recurring operation was canceled before another operation.',
     'interval-ignored': 'An interval is set on an operation that cannot be recurring.',

@@ -1,9 +1,8 @@
 /** Checks a service as a client would: with a TCP connection, an HTTP request or the user's command. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
-import { connect } from 'node:net';
-import { errorMessage } from '@holdfast/base';
+import { errorMessage, type NetworkCheckTarget } from '@holdfast/base';
+import { runNetworkCheck } from '@holdfast/base/network-check';
 
 const OUTPUT_MAX = 200;
 
@@ -31,26 +30,20 @@ export function checkedHost(target: string): string {
 
 /** Resolves with the reason for the failure, or with null. */
 export async function runClientCheck(target: string, timeoutMs: number): Promise<string | null> {
-  const signal = AbortSignal.timeout(timeoutMs);
-  try {
-    if (!isUrlCheck(target)) return await runCommand(target, signal);
-    const url = new URL(target);
-    if (url.protocol !== 'tcp:') return await request(url, signal);
-    const socket = connect({ host: checkedHost(target), port: Number(url.port) });
-    await once(socket, 'connect', { signal }).finally(() => socket.destroy());
-    return null;
-  } catch (cause) {
-    return signal.aborted ? 'no response' : errorMessage(cause) || 'cannot connect';
-  }
+  if (!isUrlCheck(target)) return runCheckCommand(target, timeoutMs);
+  const url = new URL(target);
+  const check: NetworkCheckTarget =
+    url.protocol === 'tcp:'
+      ? { kind: 'tcp', host: checkedHost(target), port: Number(url.port) }
+      : { kind: 'url', url };
+  return (await runNetworkCheck(check, timeoutMs, { verifiesCertificate: true })) ?? null;
 }
 
-async function request(url: URL, signal: AbortSignal): Promise<string | null> {
-  const { get } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    get(url, { signal, agent: false }, resolve).on('error', reject);
-  });
-  const { statusCode = 0 } = response.destroy();
-  return statusCode >= 200 && statusCode < 400 ? null : `HTTP status ${statusCode}`;
+export function runCheckCommand(command: string, timeoutMs: number): Promise<string | null> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  return runCommand(command, signal).catch((cause: unknown) =>
+    signal.aborted ? 'no response' : errorMessage(cause),
+  );
 }
 
 async function runCommand(command: string, signal: AbortSignal): Promise<string | null> {

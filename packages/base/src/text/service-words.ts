@@ -1,5 +1,5 @@
 /** Splits a command line into words using shell quoting rules, without running a shell. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '../errors/result.ts';
 
 /** Matches one part of a word: a single-quoted string, a double-quoted string, an escaped character, or plain text. */
 const PIECE = /'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|\\([\s\S])|([^\s'"\\]+)/y;

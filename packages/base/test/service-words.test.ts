@@ -1,5 +1,5 @@
 import t from 'tap';
-import { splitServiceWords } from '#src/tokens.js';
+import { splitServiceWords } from '@holdfast/base';
 
 void t.test('a command line is split as a shell would', (t) => {
   const table: readonly { text: string; words: readonly string[] | undefined; why: string }[] = [

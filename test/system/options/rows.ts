@@ -89,6 +89,7 @@ function spellingsOf(type: OptionType): readonly Spelling[] {
       return ['Europe/Berlin', '+09:00'].map((text): Spelling => [text, text]);
     case 'paths':
       return [['/etc/a /etc/b', '/etc/a /etc/b']];
+    case 'check':
     case 'text':
       return [['word', 'word']];
     default:

@@ -1,5 +1,5 @@
 /** Validates option values and describes problems to the user. */
-import { formatDuration, parseDuration, parseScore } from '@holdfast/base';
+import { formatDuration, parseCheck, parseDuration, parseScore } from '@holdfast/base';
 import type { CibFault } from '../fault.ts';
 import { parseDurationLeniently } from '../model/literals.ts';
 import { type CibOption, type OptionType, parseOptionValue } from './option.ts';
@@ -38,6 +38,8 @@ function diagnoseValue(
       return /^[+-]?\d+$/.test(value) ? undefined : expected('an integer');
     case 'score':
       return parseScore(value).ok ? undefined : expected('a number, INFINITY or -INFINITY');
+    case 'check':
+      return checkFault(value);
     case 'boolean':
     case 'paths':
     case 'positive-integer':
@@ -66,6 +68,15 @@ function wordsOf(type: OptionType): string {
   if (type === 'paths') return 'absolute paths without wildcards, such as /etc/nginx';
   if (type === 'role') return 'one of Started, Stopped, Promoted, Unpromoted';
   return typeof type === 'string' ? type : `one of ${type.join(', ')}`;
+}
+
+function checkFault(value: string): Diagnosis | undefined {
+  const parsed = parseCheck(value);
+  if (!parsed.ok) return { ...expected('a port, a URL or a command'), what: parsed.fault };
+  const words = parsed.value.kind === 'command' ? parsed.value.command : [];
+  return words.some((word) => /^(\|\|?|&&|;)$/.test(word))
+    ? expected("one command, because no shell is run; use sh -c '…'")
+    : undefined;
 }
 
 function durationFault(value: string): Diagnosis | undefined {

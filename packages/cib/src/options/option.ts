@@ -16,6 +16,7 @@ import { isTimeZone } from '../rules/time-zone.ts';
  */
 export type OptionType =
   | 'boolean'
+  | 'check'
   | 'duration'
   | 'duration-or-auto'
   | 'integer'
@@ -117,6 +118,7 @@ export function parseOptionValue(
 
 function readAs(type: OptionType, text: string): OptionValue | undefined {
   switch (type) {
+    case 'check':
     case 'text':
       return text;
     case 'paths':

@@ -9,6 +9,7 @@ import {
   withUnreadableOptionValue,
   withLegacyOptionValues,
 } from './option.ts';
+import { SERVICE_ATTRIBUTES } from './table-service.ts';
 
 export { CLUSTER_PROPERTIES } from './table-cluster.ts';
 
@@ -29,6 +30,7 @@ export const META_ATTRIBUTES = [
       'whether the resource can cause the resources it is colocated with to move',
     ),
   ),
+  ...SERVICE_ATTRIBUTES,
   defineOption(
     'needs-failover',
     'boolean',

@@ -13,6 +13,7 @@ import { scheduleForStatus } from './actions/findings.ts';
 import { scheduleRemovedCountClearing, createProbes } from './actions/probes.ts';
 import { assignAll } from './assign/assign.ts';
 import { applyNodeCriteria, unpackConstraints } from './constraints/all-constraints.ts';
+import { applyLinkBans, findLinkBans, futileLinkBans } from './constraints/client-links.ts';
 import { scheduleFencingAndShutdown } from './ordering/fencing.ts';
 import { orderInternally } from './ordering/internal.ts';
 import { orderRemote } from './ordering/remote.ts';
@@ -36,21 +37,9 @@ export type ScheduleCalculation = {
   readonly summary: readonly SummaryLine[];
 };
 
-export function calculateSchedule({
-  cib,
-  now,
-  wantsScores = false,
-  isExplained = false,
-}: ScheduleCalculationInput): ScheduleCalculation {
-  const cluster = readClusterStatus(cib, now, isExplained);
-  for (const part of everyResourcePart(cluster.resources)) decideNextRole(part, 'status-read');
-  const work = newSchedulerWork(cluster, wantsScores);
-  scheduleForStatus(work);
-  unpackConstraints(work);
-  applyNodeCriteria(work);
-  for (const resource of cluster.resources) orderInternally(work, resource);
-  scheduleForConfigChanges(work);
-  assignAll(work);
+export function calculateSchedule(input: ScheduleCalculationInput): ScheduleCalculation {
+  const work = assignResources(input, []);
+  const { cluster } = work;
   for (const check of work.checkLater) check();
   createProbes(work);
   scheduleRemovedCountClearing(work);
@@ -61,4 +50,24 @@ export function calculateSchedule({
   const summary = summarizeSchedule(work);
   const graph = buildGraph(work);
   return { cluster, work, graph, summary };
+}
+
+function assignResources(
+  input: ScheduleCalculationInput,
+  waivedLinkBans: readonly string[],
+): SchedulerWork {
+  const { cib, now, wantsScores = false, isExplained = false } = input;
+  const cluster = readClusterStatus(cib, now, isExplained);
+  for (const part of everyResourcePart(cluster.resources)) decideNextRole(part, 'status-read');
+  const work = newSchedulerWork(cluster, wantsScores);
+  scheduleForStatus(work);
+  const linkBans = findLinkBans(cluster, waivedLinkBans);
+  unpackConstraints(work);
+  applyNodeCriteria(work);
+  applyLinkBans(linkBans);
+  for (const resource of cluster.resources) orderInternally(work, resource);
+  scheduleForConfigChanges(work);
+  assignAll(work);
+  const futile = futileLinkBans(linkBans);
+  return futile.length === 0 ? work : assignResources(input, [...waivedLinkBans, ...futile]);
 }

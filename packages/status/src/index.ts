@@ -144,3 +144,15 @@ export {
   type FenceLimitPlacement,
   isFencingWithheld,
 } from './read/fence-limits.ts';
+export {
+  addressParameters,
+  CLIENT_LINK_PREFIX,
+  type ClientLinkState,
+  clientLinkState,
+  floatingAddresses,
+  followsLink,
+  isAddressAgent,
+  isUsableClientLink,
+  tiedResources,
+} from './service/addresses.ts';
+export { type CheckedService, checkedServices } from './service/checks.ts';

@@ -11,6 +11,7 @@ import {
 } from '@holdfast/status';
 import { optionWithout } from './cause-removal.ts';
 import { type CauseRemedy, type DecisionCause, ruleCause, stating } from './cause.ts';
+import { clientLinkCause } from './client-link-cause.ts';
 import { colocationCause } from './colocation-causes.ts';
 import { nodeScoreCause, nodeStateCause, noQuorumCause } from './node-causes.ts';
 import {
@@ -74,6 +75,8 @@ export function explainScoreCause(
       return failuresCause(asked, cause.resource);
     case 'fence-limit':
       return fenceLimitCause(cause.resource);
+    case 'client-link':
+      return clientLinkCause(cause.resource, node);
     case 'promotion-attribute':
       return promotionScoreCause(asked, cause.resource);
   }

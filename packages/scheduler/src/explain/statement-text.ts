@@ -84,6 +84,8 @@ const RULES: Readonly<Record<SchedulerRule, (subject: string) => string>> = {
   'never-joined': () => 'it has not joined since the cluster started',
   'not-connected': (node) => `${node} is not connected yet`,
   'no-connection': (node) => `${node} has no connection resource`,
+  'link-down': (place) => `the link of ${place} is down`,
+  'link-unsteady': (place) => `the link of ${place} has failed recently`,
   'not-a-node': (node) => `${node} is not configured as a node`,
   'being-shut-down': (node) => `${node} is being shut down`,
   removed: () => 'it is no longer configured',

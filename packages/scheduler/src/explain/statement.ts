@@ -48,6 +48,8 @@ export type SchedulerRule =
   | 'never-joined'
   | 'not-connected'
   | 'no-connection'
+  | 'link-down'
+  | 'link-unsteady'
   | 'not-a-node'
   | 'being-shut-down'
   | 'removed'

@@ -164,7 +164,10 @@ export type ScoreCause =
    */
   | { readonly kind: 'capacity'; readonly users: readonly ClusterResource[] }
   /** The fail count has reached `migration-threshold`, or the resource has caused repeated fencing. */
-  | { readonly kind: 'failures' | 'fence-limit'; readonly resource: ClusterResource };
+  | {
+      readonly kind: 'failures' | 'fence-limit' | 'client-link';
+      readonly resource: ClusterResource;
+    };
 
 /** The reason why a resource is blocked until an administrator intervenes. */
 export type ResourceBlockCause =

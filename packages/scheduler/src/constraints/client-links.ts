@@ -1,0 +1,96 @@
+/**
+ * Keeps an address with `follow-link` off the nodes whose link is worse than that of another node.
+ *
+ * A ban is needed to overcome stickiness and manual moves, but it must not stop an address that has nowhere else to go.
+ * Only the assignment shows whether it has, so the assignment is repeated without the bans that left it unassigned.
+ */
+import { MINUS_INFINITY } from '@holdfast/base';
+import {
+  addNodeScore,
+  CLIENT_LINK_PREFIX,
+  clientLinkState,
+  type Cluster,
+  type ClusterNode,
+  type ClusterResource,
+  floatingAddresses,
+  followsLink,
+  hasAvailableNodeStatus,
+  isUsableClientLink,
+  primitivesOf,
+  resourceStatusTargetRole,
+  retriableFailureBans,
+  tiedResources,
+  topAncestorOf,
+} from '@holdfast/status';
+
+type LinkBan = {
+  readonly key: string;
+  readonly address: ClusterResource;
+  readonly node: ClusterNode;
+  /** False if the link has merely failed recently. */
+  readonly isDown: boolean;
+  /** Whether `failure-retry` will clear a node that has a link as soon as the service has stopped. */
+  readonly awaitsRetry: boolean;
+};
+
+/** Returns the bans, except for those whose key is in `waived`. */
+export function findLinkBans(cluster: Cluster, waived: readonly string[]): readonly LinkBan[] {
+  if (!cluster.nodes.some(hasLinkProblem)) return [];
+  return floatingAddresses(cluster.resources)
+    .filter(
+      (each) => followsLink(each) && each.isManaged && resourceStatusTargetRole(each) !== 'Stopped',
+    )
+    .flatMap((address) => bansOf(cluster, address))
+    .filter(({ key }) => !waived.includes(key));
+}
+
+export function applyLinkBans(bans: readonly LinkBan[]): void {
+  for (const { address: resource, node } of bans)
+    addNodeScore(topAncestorOf(resource), node, MINUS_INFINITY, { kind: 'client-link', resource });
+}
+
+/** Returns the keys of the bans to waive after an assignment. A link that has returned is better than a dead one. */
+export function futileLinkBans(bans: readonly LinkBan[]): readonly string[] {
+  const futile = bans.filter(
+    ({ address, awaitsRetry }) => address.assigned === undefined && !awaitsRetry,
+  );
+  const mild = futile.filter(({ isDown }) => !isDown);
+  return (mild.length > 0 ? mild : futile).map(({ key }) => key);
+}
+
+function hasLinkProblem({ attributes }: ClusterNode): boolean {
+  for (const [name, value] of attributes)
+    if (value !== 'up' && name.startsWith(CLIENT_LINK_PREFIX)) return true;
+  return false;
+}
+
+function bansOf(cluster: Cluster, address: ClusterResource): readonly LinkBan[] {
+  const usable = cluster.nodes.filter(
+    (node) => hasAvailableNodeStatus(node) && isUsableClientLink(clientLinkState(address, node)),
+  );
+  const hasSteadyNode = usable.some((node) => clientLinkState(address, node) === 'up');
+  const members = primitivesOf(topAncestorOf(address));
+  return cluster.nodes.flatMap((node) => {
+    const state = clientLinkState(address, node) ?? 'up';
+    const isDown = state === 'down';
+    const isHere = members.some(({ active }) => active.includes(node));
+    if (isDown ? usable.length === 0 : state === 'up' || isHere || !hasSteadyNode) return [];
+    const awaitsRetry = isDown && hasRetriableBan(cluster, address, usable);
+    return { key: `${address.id} ${node.name}`, address, node, isDown, awaitsRetry };
+  });
+}
+
+function hasRetriableBan(
+  cluster: Cluster,
+  address: ClusterResource,
+  nodes: readonly ClusterNode[],
+): boolean {
+  if (cluster.failures.length === 0) return false;
+  const tied = tiedResources(cluster)(address).flatMap(primitivesOf);
+  return retriableFailureBans(cluster).some(
+    ({ resource, node, isNotInstalled }) =>
+      !isNotInstalled &&
+      nodes.some(({ name }) => name === node) &&
+      tied.some(({ xmlId }) => xmlId === resource),
+  );
+}

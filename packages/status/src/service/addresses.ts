@@ -1,0 +1,87 @@
+/** Finds the floating addresses, the state of their links, and the resources that are tied to them. */
+import { metaOption } from '@holdfast/cib';
+import type { Cluster } from '../model/cluster.ts';
+import type { ClusterNode } from '../model/node.ts';
+import type { ClusterResource } from '../model/resource.ts';
+import { mandatoryDependencies } from '../outage/dependencies.ts';
+import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
+import { instanceParameters } from '../read/parameters.ts';
+
+/** The ID of an address follows this prefix. The value of the transient attribute is a `ClientLinkState`. */
+export const CLIENT_LINK_PREFIX = '#link-';
+
+/**
+ * - `returned`: the link works again, but has failed recently.
+ * - `unsettled`: the link has just changed, and the same may be about to happen to the other nodes.
+ */
+const LINK_STATES = ['up', 'returned', 'unsettled', 'down'] as const;
+
+export type ClientLinkState = (typeof LINK_STATES)[number];
+
+const ADDRESS_AGENTS: ReadonlySet<string | undefined> = new Set([
+  'address',
+  'IPaddr',
+  'IPaddr2',
+  'IPv6addr',
+]);
+
+export function isAddressAgent(agent: ClusterResource['agent']): boolean {
+  return agent?.class === 'ocf' && ADDRESS_AGENTS.has(agent.type);
+}
+
+/** Returns the addresses that run on one node at a time. Another provider's agent may not use a local interface. */
+export function floatingAddresses(
+  resources: readonly ClusterResource[],
+): readonly ClusterResource[] {
+  return resources
+    .filter(({ variant }) => variant === 'primitive' || variant === 'group')
+    .flatMap(primitivesOf)
+    .filter(
+      ({ agent, isRemoved }) =>
+        isAddressAgent(agent) && /^(holdfast|heartbeat)$/.test(agent?.provider ?? '') && !isRemoved,
+    );
+}
+
+export function addressParameters(
+  cluster: Cluster,
+  address: ClusterResource,
+  node = address.active[0],
+): { readonly ip: string; readonly nic: string | undefined } {
+  const parameters = instanceParameters(cluster, address, node);
+  const [ip = ''] = (parameters.get('ip') ?? parameters.get('ipv6addr') ?? '').split('/');
+  return { ip, nic: parameters.get('nic')?.replace(/:.*/, '') || undefined };
+}
+
+export function followsLink({ meta }: ClusterResource): boolean {
+  return metaOption(meta, 'follow-link');
+}
+
+/** Returns undefined if the node is offline, runs an older release, or has no interface for the address. */
+export function clientLinkState(
+  { xmlId }: ClusterResource,
+  node: ClusterNode,
+): ClientLinkState | undefined {
+  const value = node.attributes.get(`${CLIENT_LINK_PREFIX}${xmlId}`);
+  return node.isOnline && !node.isUnclean ? LINK_STATES.find((each) => each === value) : undefined;
+}
+
+export function isUsableClientLink(state: ClientLinkState | undefined): boolean {
+  return state === 'up' || state === 'returned';
+}
+
+/** Returns a function that lists the top-level resources that mandatory constraints tie to a resource, nearest first. */
+export function tiedResources(
+  cluster: Cluster,
+): (resource: ClusterResource) => readonly ClusterResource[] {
+  const neighbors = new Map<ClusterResource, ClusterResource[]>();
+  for (const { needed, dependent } of mandatoryDependencies(cluster)) {
+    const tops = [...needed.resources, ...dependent.resources].map(topAncestorOf);
+    for (const top of tops)
+      neighbors.set(top, [...new Set([...(neighbors.get(top) ?? []), ...tops])]);
+  }
+  return (resource) => {
+    const found = new Set([topAncestorOf(resource)]);
+    for (const top of found) for (const next of neighbors.get(top) ?? []) found.add(next);
+    return [...found];
+  };
+}

@@ -1,0 +1,109 @@
+/** Determines the check of each service. The monitor, the standby, the rehearsal and the verdict all use this list. */
+import {
+  type CheckTarget,
+  type NetworkCheckTarget,
+  parseCheck,
+  timerDelayMs,
+} from '@holdfast/base';
+import { metaOption } from '@holdfast/cib';
+import type { Cluster } from '../model/cluster.ts';
+import type { ClusterNode } from '../model/node.ts';
+import type { ClusterResource } from '../model/resource.ts';
+import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
+import { instanceParameters } from '../read/parameters.ts';
+import { addressParameters, floatingAddresses, tiedResources } from './addresses.ts';
+
+export type CheckedService = {
+  /** The primitive, or one of its instances. */
+  readonly resource: ClusterResource;
+  readonly target: CheckTarget;
+  /** If true, the agent's own monitor covers the check on the active node. */
+  readonly isAgentsOwn: boolean;
+  readonly timeoutMs: number;
+  /** The nodes on which the service has been started or, if it is promotable, promoted. */
+  readonly nodes: readonly ClusterNode[];
+  readonly address: ClusterResource | undefined;
+  /** The check as another node runs it. */
+  readonly client: NetworkCheckTarget | undefined;
+  /** If true, `client` has the floating address in place of localhost. The service need not listen there. */
+  readonly isLoopback: boolean;
+};
+
+const TIMEOUT_MS_MIN = 1000;
+
+function hasOwnCheck(agent: ClusterResource['agent']): boolean {
+  return agent?.provider === 'holdfast' && (agent.type === 'service' || agent.type === 'postgres');
+}
+
+export function checkedServices(cluster: Cluster): readonly CheckedService[] {
+  let tiedTo: ReturnType<typeof tiedResources> | undefined;
+  return cluster.resources.flatMap((top) => {
+    const parts = primitivesOf(top).filter(({ isRemoved }) => !isRemoved);
+    return [...new Map(parts.map((part) => [part.xmlId, part])).values()].flatMap((resource) => {
+      const configured = configuredTarget(resource);
+      const target = configured ?? agentTarget(cluster, resource);
+      if (target === undefined) return [];
+      tiedTo ??= tiedResources(cluster);
+      const addresses = floatingAddresses(tiedTo(resource));
+      const host = hostOf(target);
+      const address =
+        addresses.find((each) => addressParameters(cluster, each).ip === host) ?? addresses[0];
+      const isLoopback = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/.test(host);
+      const clientHost = isLoopback ? address && addressParameters(cluster, address).ip : host;
+      return {
+        ...{ resource, target, address, isLoopback },
+        isAgentsOwn: configured === undefined,
+        timeoutMs: timerDelayMs(
+          Math.max(TIMEOUT_MS_MIN, metaOption(resource.meta, 'service-check-timeout')),
+        ),
+        nodes: parts.filter(({ xmlId }) => xmlId === resource.xmlId).flatMap(servingNodes),
+        client: address === undefined ? undefined : withHost(target, clientHost ?? ''),
+      };
+    });
+  });
+}
+
+function servingNodes(part: ClusterResource): readonly ClusterNode[] {
+  const isInRole = !topAncestorOf(part).isPromotable || part.role === 'Promoted';
+  const isChanging = ['start', 'stop', 'promote', 'demote'].includes(part.pending?.task ?? '');
+  return isInRole && !isChanging ? part.active.filter(({ isOnline }) => isOnline) : [];
+}
+
+/** The members of a group inherit its check, but only the last one is held responsible for it. */
+function configuredTarget(resource: ClusterResource): CheckTarget | undefined {
+  const { meta, parent, agent } = resource;
+  const text = metaOption(meta, 'service-check');
+  const isInherited =
+    parent?.variant === 'group' && metaOption(parent.meta, 'service-check') === text;
+  if (agent?.class === 'stonith' || (isInherited && parent.children.at(-1) !== resource))
+    return undefined;
+  return targetOf(text);
+}
+
+function agentTarget(cluster: Cluster, resource: ClusterResource): CheckTarget | undefined {
+  if (!hasOwnCheck(resource.agent)) return undefined;
+  const parameters = instanceParameters(cluster, resource, resource.active[0]);
+  if (resource.agent?.type === 'postgres') return targetOf(parameters.get('port') ?? '5432', 'tcp');
+  return (['url', 'tcp', 'command'] as const)
+    .map((kind) => targetOf(parameters.get(`monitor_${kind}`), kind))
+    .find((each) => each !== undefined);
+}
+
+function targetOf(text = '', kind?: CheckTarget['kind']): CheckTarget | undefined {
+  const parsed = text.trim() === '' ? undefined : parseCheck(text, kind);
+  return parsed?.ok === true ? parsed.value : undefined;
+}
+
+function hostOf(target: CheckTarget): string {
+  if (target.kind === 'command') return '';
+  return target.kind === 'tcp' ? target.host : target.url.hostname.replace(/^\[|\]$/g, '');
+}
+
+/** A command may need the service's files, so only the active node runs it. */
+function withHost(target: CheckTarget, host: string): NetworkCheckTarget | undefined {
+  if (target.kind === 'command' || host === '') return undefined;
+  if (target.kind === 'tcp') return { ...target, host };
+  const url = new URL(target.url);
+  url.hostname = host.includes(':') ? `[${host}]` : host;
+  return { kind: 'url', url };
+}

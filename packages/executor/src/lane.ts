@@ -80,6 +80,8 @@ export type Recurring = {
   lastReport: string | undefined;
   /** How many failures in a row were tolerated, or `ended` if none is tolerated until the next success. */
   tolerated?: number | 'ended';
+  /** The reason with which the next run fails, because the resource's service check has failed. */
+  checkFailure?: string | undefined;
 };
 
 export type ResourceQueue = {

@@ -21,7 +21,7 @@ import {
   type ResourceQueue,
   resourceQueueOf,
 } from './lane.ts';
-import { advanceMonitor } from './process-exit.ts';
+import { advanceMonitor, withCheckFailure } from './process-exit.ts';
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
 import { endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
 import { endLate, reportDeferredTimeout, reportOperation, tellOverdue } from './reports.ts';
@@ -104,7 +104,8 @@ function take(state: ExecutorState, input: ExecutorInput, now: Instant): Executo
       onRepeatEnded(state, input, now);
       return [];
     case 'process-exited':
-      return advanceMonitor(state, input.resource, now);
+    case 'monitor-due':
+      return advanceMonitor(state, input, now);
     case 'refuse-waiting':
       return [...state.lanes.values()].flatMap((lane) => refuseQueuedOperations(lane, now));
     case 'tick':
@@ -161,12 +162,13 @@ function withOldParameters(lane: ResourceQueue, op: Operation): Operation {
  */
 function exited(
   state: ExecutorState,
-  { call, result }: ExecutorInput & { kind: 'exited' },
+  { call, result: ofAgent }: ExecutorInput & { kind: 'exited' },
   now: Instant,
 ): ExecutorEffect[] {
   for (const lane of state.lanes.values()) {
     const { running } = lane;
     if (running?.call !== call) continue;
+    const result = withCheckFailure(lane, running.op, ofAgent);
     lane.running = undefined;
     const isDueAgain = rearm(lane, running.op, result, now);
     if (running.kind === 'dying') return onKilledExit(state, running, result, now);

@@ -1,8 +1,14 @@
-/** Runs a resource's monitor early because one of its processes has exited. Only the monitor's result is reported. */
-import { type Instant, note, resourceId } from '@holdfast/base';
-import type { ExecutorState } from './lane.ts';
-import type { ExecutorEffect } from './protocol.ts';
+/** Runs a resource's monitor early because of an event, such as the exit of a process. Only its result is reported. */
+import { type Instant, note, OCF, resourceId } from '@holdfast/base';
+import {
+  type ExecutorState,
+  isSameOperationKey,
+  type Recurring,
+  type ResourceQueue,
+} from './lane.ts';
+import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
 import { endRepeat } from './repeat.ts';
+import { isRunningResult } from './results.ts';
 
 /**
  * Makes the most frequent monitor due. The next tick queues it, so a node that has been frozen still waits. A run in
@@ -12,29 +18,64 @@ import { endRepeat } from './repeat.ts';
  */
 export function advanceMonitor(
   state: ExecutorState,
-  resource: string,
+  input: ExecutorInput & { kind: 'process-exited' | 'monitor-due' },
   now: Instant,
 ): ExecutorEffect[] {
+  const { resource } = input;
   const lane = state.lanes.get(resourceId(resource));
   const [monitor] = (lane?.recurring ?? [])
     .filter(({ op }) => op.task === 'monitor')
     .sort((a, b) => a.op.intervalMs - b.op.intervalMs);
   if (lane === undefined || monitor === undefined) return [];
+  if (input.kind === 'monitor-due') {
+    monitor.checkFailure ??= input.failure;
+    return makeDue(lane, monitor, now) ?? [];
+  }
   // An agent may report a dead service as an error, for example if worker processes remain.
   monitor.tolerated = 'ended';
   const text = `a process of ${resource} has exited; running the monitor now`;
-  const logged = note('info', 'process-exited', text, { resource });
+  const effects = makeDue(lane, monitor, now);
+  return effects === undefined
+    ? []
+    : [note('info', 'process-exited', text, { resource }), ...effects];
+}
+
+/** Returns undefined if the monitor is already due. */
+function makeDue(
+  lane: ResourceQueue,
+  monitor: Recurring,
+  now: Instant,
+): ExecutorEffect[] | undefined {
   switch (monitor.phase.kind) {
     case 'queued':
-      return [];
+      return undefined;
     case 'idle':
-      if (monitor.phase.dueAt <= now) return [];
+      if (monitor.phase.dueAt <= now) return undefined;
       monitor.phase = { kind: 'idle', dueAt: now };
-      return [logged];
+      return [];
     case 'running':
       monitor.phase = { kind: 'running', isDueAgain: true };
-      return lane.running?.kind === 'repeated'
-        ? [logged, ...endRepeat(lane, lane.running)]
-        : [logged];
+      return lane.running?.kind === 'repeated' ? endRepeat(lane, lane.running) : [];
   }
+}
+
+/** Applies a failed service check to one result. The check has its own tolerance, so `failure-threshold` adds none. */
+export function withCheckFailure(
+  lane: ResourceQueue,
+  op: Operation,
+  result: OperationResult,
+): OperationResult {
+  const monitor = lane.recurring.find((each) => isSameOperationKey(each.op, op));
+  if (monitor?.checkFailure === undefined || lane.running?.kind !== 'alive') return result;
+  const reason = monitor.checkFailure;
+  monitor.checkFailure = undefined;
+  monitor.tolerated = 'ended';
+  if (!isRunningResult(result)) return result;
+  const isPromoted = result.rc === OCF.promoted || result.rc === OCF.promotedDegraded;
+  return {
+    ...result,
+    rc: isPromoted ? OCF.promotedFailed : OCF.error,
+    reason,
+    isRepeatable: false,
+  };
 }

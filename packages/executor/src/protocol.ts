@@ -96,6 +96,8 @@ export type ExecutorInput =
   | RepeatEnded
   /** A process of the resource has exited, so its most frequent monitor is due now. The driver limits the rate. */
   | { readonly kind: 'process-exited'; readonly resource: string }
+  /** Makes the most frequent monitor due. With `failure`, that run fails even if the agent finds the resource running. */
+  | { readonly kind: 'monitor-due'; readonly resource: string; readonly failure?: string }
   /**
    * Refuses the queued operations because they were requested in a membership view that has ended. Recurring
    * operations wait for the next tick.

@@ -55,6 +55,7 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
     case 'own-timeout':
     case 'repeat-ended':
     case 'process-exited':
+    case 'monitor-due':
       toExecutor(state, input, now, effects);
       break;
     case 'device-result':

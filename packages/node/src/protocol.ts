@@ -115,7 +115,7 @@ export type NodeInput =
   /** This node is not ready to run the call's agent yet. */
   | { readonly kind: 'postponed'; readonly call: CallId }
   | { readonly kind: 'own-timeout'; readonly call: CallId; readonly timeoutMs: Milliseconds }
-  | Extract<ExecutorInput, { kind: 'repeat-ended' | 'process-exited' }>
+  | Extract<ExecutorInput, { kind: 'repeat-ended' | 'process-exited' | 'monitor-due' }>
   | {
       readonly kind: 'device-result';
       readonly call: CallId;

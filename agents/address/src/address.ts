@@ -7,9 +7,9 @@ import {
   OCF,
   type Outcome,
   success,
-  type Warning,
   withWarnings,
 } from '@holdfast/agent';
+import { announce, inUse, isAnnouncementDue } from './announcements.ts';
 import { type HandoverContext, isHandedOver, publishRelease, withdrawRelease } from './handover.ts';
 import {
   findInterface,
@@ -19,13 +19,8 @@ import {
   hostPrefix,
   readHostNetwork,
 } from './host-addresses.ts';
-import { hasLink, readLinkFile, waitForLink } from './link.ts';
-import {
-  announceAddress,
-  checkForConflict,
-  type ConflictCheck,
-  needsConflictCheck,
-} from './neighbours.ts';
+import { hasLink, waitForLink } from './link.ts';
+import { checkForConflict, type ConflictCheck, needsConflictCheck } from './neighbours.ts';
 import { type AddressPlace, copiesOfResource, findNodeClaim } from './ownership.ts';
 import {
   type AddressRecord,
@@ -45,7 +40,10 @@ export type AddressSettings = AddressPlace & {
   readonly isSource: boolean;
 };
 
-type Context = HandoverContext & { readonly isProbe: boolean };
+type Context = HandoverContext & {
+  readonly isProbe: boolean;
+  readonly meta: Readonly<Record<string, string>>;
+};
 
 type Found = {
   readonly network: HostNetwork;
@@ -198,8 +196,7 @@ export async function monitorAddress(
   const { ip, nic: wanted } = settings;
   const { network, record, copies } = await findResource(context, settings);
   const present = copies.find(({ nic }) => nic === wanted) ?? copies[0];
-  if (present === undefined)
-    return notRunning(context.isProbe ? '' : `${ip} is no longer on its interface`);
+  if (present === undefined) return monitorMissing(context, settings, { network, record });
   const { nic } = present;
   if (record === undefined) await adoptAddress(context, network, present);
   if (wanted !== undefined && nic !== wanted)
@@ -209,6 +206,31 @@ export async function monitorAddress(
   return maintainAddress(context, settings, { network, record }, present);
 }
 
+/**
+ * Adds the address again if another program, such as a network manager, has removed it. The daemon sets `restore` only
+ * while it manages the resource and expects it to run here.
+ */
+async function monitorMissing(
+  context: Context,
+  settings: AddressSettings,
+  { network, record }: Omit<Found, 'copies'>,
+): Promise<Outcome> {
+  if (context.isProbe) return notRunning();
+  const missing = `${settings.ip} is no longer on its interface`;
+  if (context.meta['restore'] !== 'true' || record === undefined) return notRunning(missing);
+  const { nic } = record;
+  if (findInterface(network, nic) === undefined) return notRunning(missing);
+  // The check for a duplicate needs the link.
+  if (!(await hasLink(context, nic))) return reportDeadLink(settings, nic);
+  context.log('warning', `${missing}; adding it to ${nic} again`);
+  return addAddress(context, { ...settings, nic, isTakeover: false }, network, undefined);
+}
+
+function reportDeadLink({ watchesLink }: AddressSettings, nic: string): Outcome {
+  const message = `${nic} has no link`;
+  return watchesLink ? failed(message) : withWarnings(success, [{ code: 'link-down', message }]);
+}
+
 /** Checks the link, and repeats the announcement and the conflict check when they are due. */
 async function maintainAddress(
   context: Context,
@@ -216,20 +238,13 @@ async function maintainAddress(
   { network, record }: Omit<Found, 'copies'>,
   present: HostAddress,
 ): Promise<Outcome> {
-  const { ip, watchesLink, isSource, conflictMs } = settings;
+  const { ip, isSource, conflictMs } = settings;
   const { nic } = present;
-  if (!(await hasLink(context, nic))) {
-    const message = `${nic} has no link`;
-    return watchesLink ? failed(message) : withWarnings(success, [{ code: 'link-down', message }]);
-  }
+  if (!(await hasLink(context, nic))) return reportDeadLink(settings, nic);
   if (isIPv6(ip) && present.isDeprecated === isSource) await setAddress(context, settings, present);
   if (!(await isAnnouncementDue(context, settings, record))) return success;
   const check = await checkForConflict(context, network, { ip, nic }, conflictMs);
   return withWarnings(success, await announce(context, network, { ip, nic }, check));
-}
-
-function inUse(ip: string, host: string): string {
-  return `${ip} is in use by ${host}; remove it there, or choose another address`;
 }
 
 async function setAddress(
@@ -275,57 +290,4 @@ async function removeAddress(
   const address = peer === undefined ? [`${ip}/${prefix}`] : [ip, 'peer', `${peer}/${prefix}`];
   const removed = await run(['ip', 'address', 'delete', ...address, 'dev', nic]);
   return removed.code === 0 ? undefined : describeFailedCommand(removed);
-}
-
-/**
- * Returns whether the address must be announced again. A link failure elsewhere in the network cannot be detected
- * here, so the announcement is also repeated periodically.
- */
-async function isAnnouncementDue(
-  context: Context,
-  { announceEveryMs }: AddressSettings,
-  record: AddressRecord | undefined,
-): Promise<boolean> {
-  if (record === undefined || record.warnings.length > 0 || record.isCheckDeferred === true)
-    return true;
-  if (record.linkChanges !== ((await readLinkFile(context, record.nic, 'carrier_changes')) ?? ''))
-    return true;
-  return announceEveryMs > 0 && context.monotonicNow() - record.announcedAtMs >= announceEveryMs;
-}
-
-/**
- * Announces the address and returns any warnings. Every monitor retries the announcement until there are no warnings.
- */
-async function announce(
-  context: Context,
-  network: HostNetwork,
-  { ip, nic }: Pick<HostAddress, 'ip' | 'nic'>,
-  check: ConflictCheck,
-): Promise<readonly Warning[]> {
-  const linkChanges = (await readLinkFile(context, nic, 'carrier_changes')) ?? '';
-  const fault = await announceAddress(context, network, { ip, nic }, check);
-  const warnings: Warning[] = [];
-  if (check.kind === 'conflict')
-    warnings.push({ code: 'address-conflict', message: inUse(ip, check.host) });
-  if (check.kind === 'unknown')
-    warnings.push({
-      code: 'conflict-check-failed',
-      harmless: true,
-      message: `could not check whether another host has ${ip}: ${check.reason}`,
-    });
-  if (fault !== undefined)
-    warnings.push({
-      code: 'announcement-failed',
-      message: `could not announce ${ip} on ${nic}, so clients may still be sending traffic to the previous node: ${fault}`,
-    });
-  await storeRecord(context, {
-    ip,
-    nic,
-    nicIndex: findInterface(network, nic)?.index,
-    announcedAtMs: context.monotonicNow(),
-    linkChanges,
-    warnings,
-    isCheckDeferred: check.kind === 'deferred',
-  });
-  return warnings;
 }

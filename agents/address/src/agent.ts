@@ -66,7 +66,7 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Fail when the interface has no link',
     longdesc:
-      'The monitor fails, and so does a start after waiting 5 s for the link, which moves the address to another node.',
+      'The monitor fails, and so does a start after waiting 5 s for the link, which moves the address to another node. The meta-attribute follow-link is faster, and does not stop the address if every node loses its link.',
   },
   use_as_source: {
     type: 'boolean',
@@ -86,7 +86,7 @@ export const agent = defineAgent({
   version: '1.0.0',
   shortdesc: 'Floating IP address',
   longdesc:
-    'Adds an IP address to an interface of the node that runs the resource. The agent first checks that no other host uses the address. It then announces the address, and announces it again after a network outage.',
+    'Adds an IP address to an interface of the node that runs the resource. The agent first checks that no other host uses the address. It then announces the address, and announces it again after a network outage. If another program removes the address, the monitor adds it again.',
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '20s', run: (context) => withAddress(context, startAddress) },

@@ -256,3 +256,27 @@ void t.test('every other start checks for a duplicate address first', async (t) 
   stuck.isTaken = true;
   t.match(await ask(stuck, 'start', onOtherNode), { code: 1 }, 'a stop that failed');
 });
+
+void t.test(
+  'a monitor restores a removed address only while the cluster wants it here',
+  async (t) => {
+    const net = network();
+    const look = (restore = 'true'): Promise<Outcome> =>
+      ask(net, 'monitor', { CRM_meta_interval: '10000', CRM_meta_restore: restore });
+    t.match(await look(), { code: 7 }, 'never started');
+    await ask(net, 'start');
+    net.addresses.clear();
+    t.match(await look('false'), { code: 7 }, 'unmanaged');
+    net.setLink('down', 2);
+    t.match(await look(), { code: 0, warnings: [{ code: 'link-down' }] });
+    net.setLink('up', 3);
+    net.isTaken = true;
+    t.match(await look(), { code: 1, reason: /in use/ });
+    t.equal(net.addresses.size, 0);
+    net.isTaken = false;
+    t.match(await look(), { code: 0 });
+    t.same([net.addresses.size, net.announced()], [1, 2]);
+    await ask(net, 'stop');
+    t.match(await look(), { code: 7 }, 'stopped');
+  },
+);

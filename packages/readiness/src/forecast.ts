@@ -1,7 +1,7 @@
 /** Predicts for each member whether every service would keep running, or run again, if that member failed now. */
 import { findingsFrom, isLatentCause } from '@holdfast/crm-status';
 import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
-import type { NodeReadiness } from '@holdfast/ipc';
+import type { Finding, NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
 import { scheduleRecheckAt } from '@holdfast/scheduler';
 import { type Cluster, readClusterStatus } from '@holdfast/status';
@@ -44,31 +44,43 @@ export function forecastFailover(
   if (question.services.size + outages.length === 0 || facts.configuredNodes < 2)
     return { state: 'not-applicable', nodes: [], causes: [], recheckAtMs };
   const situation = { ...question, cluster, config: readFencingConfig(cib.configuration) };
-  const standing = standingObstacles(input, cluster);
+  const findings = lastingFindings(input, cluster);
+  const standing = findingsFrom('no-failover', findings).map(obstacleOf);
   const forecasts = facts.members.map((member) =>
     withOutages(forecastNode(situation, member), outages, standing),
   );
   const causes = mergeCauses(forecasts);
   const nodes = forecasts.map(({ readiness }) => readiness);
   const state = causes.length === 0 ? 'ready' : 'not-ready';
-  return { state, nodes, causes, unproven: unprovenSteps(situation, forecasts), recheckAtMs };
-}
-
-/** Returns the findings that count against every node, whichever one fails. */
-function standingObstacles(
-  { warnings, facts, reported = [] }: ReadinessInput,
-  found: Cluster,
-): readonly Obstacle[] {
-  const own = standingFindings({ found, warnings, hasArbitrator: facts.arbitrator !== undefined });
-  return findingsFrom('no-failover', withAcceptance(found, [...own, ...reported])).map(
-    ({ code, subject, text, fix, sinceMs }) => ({
+  const doubts = findings
+    .filter(({ impact, isAccepted }) => impact === 'unproven' && !isAccepted)
+    .map(({ code, subject, text, fix }) => ({
       code,
       subject,
       text,
       fix,
-      sinceMs: sinceMs ?? undefined,
-    }),
-  );
+      nodes: nodes.map(({ node }) => node),
+    }));
+  const unproven = [...unprovenSteps(situation, forecasts), ...doubts];
+  return { state, nodes, causes, unproven, recheckAtMs };
+}
+
+/** Returns the findings that count against every node, whichever one fails. */
+function lastingFindings(
+  { warnings, facts, checks, reported = [] }: ReadinessInput,
+  found: Cluster,
+): readonly Finding[] {
+  const own = standingFindings({
+    found,
+    warnings,
+    checks,
+    hasArbitrator: facts.arbitrator !== undefined,
+  });
+  return withAcceptance(found, [...own, ...reported]);
+}
+
+function obstacleOf({ code, subject, text, fix, sinceMs }: Finding): Obstacle {
+  return { code, subject, text, fix, sinceMs: sinceMs ?? undefined };
 }
 
 function withOutages(

@@ -12,6 +12,7 @@ import type {
   ResourceWarningRecord,
 } from '@holdfast/ipc';
 import type { NodeLossFacts } from '@holdfast/node';
+import type { ServiceCheckFacts } from './findings/service-checks.ts';
 
 /** An agent or a secret parameter that a member has reported as missing, regardless of what its probes found. */
 export type MissingFile = { readonly node: string } & (
@@ -42,6 +43,7 @@ export type ReadinessInput = {
   readonly disks: readonly DiskTroubleRecord[];
   readonly missingFiles: readonly MissingFile[];
   readonly failingQueries: readonly FailingQuery[];
+  readonly checks?: ServiceCheckFacts;
   readonly shortcuts?: readonly FencingShortcuts[];
   readonly preflights?: readonly PreflightRecord[];
   /** The reasons why a member would not rejoin the cluster after a reboot. */

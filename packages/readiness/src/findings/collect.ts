@@ -29,6 +29,7 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     ...standingFindings({
       found,
       warnings: cluster.resourceWarnings ?? [],
+      checks: input.checks,
       hasArbitrator: cluster.quorum.device !== null,
       ringAddresses: cluster.ring.addresses,
       nowMs: now.getTime(),
@@ -62,7 +63,10 @@ function withForecast(
     .map((cause) => ({ ...findingOf(cause), isCause: true, sinceMs: cause.sinceMs }))
     // An outdated forecast must not prolong an outage that has ended.
     .filter(({ impact }) => failover.isCurrent || impact !== 'down');
-  return [...marked, ...predicted, ...proofFindings(failover)];
+  const proofs = proofFindings(failover).filter(
+    (step) => !observed.some((each) => isSameForecastCause(each, step)),
+  );
+  return [...marked, ...predicted, ...proofs];
 }
 
 function findingOf({ code, subject, text, fix }: UnprovenStep): Finding {

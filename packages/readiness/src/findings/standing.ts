@@ -11,12 +11,16 @@ import {
 } from '@holdfast/crm-status';
 import type { Finding, ResourceWarningRecord } from '@holdfast/ipc';
 import type { Cluster } from '@holdfast/status';
+import { clientLinkFindings } from './client-links.ts';
 import { fencingSettingFindings } from './fencing.ts';
 import { isOnlyServedOn } from './resources.ts';
+import { type ServiceCheckFacts, serviceCheckFindings } from './service-checks.ts';
 
 export type StandingInput = {
   readonly found: Cluster;
   readonly warnings: readonly ResourceWarningRecord[];
+  /** Undefined if the daemon runs a release before 0.5.0, which has no service checks and follows no links. */
+  readonly checks?: ServiceCheckFacts | undefined;
   readonly hasArbitrator: boolean;
   readonly ringAddresses?: readonly string[];
   /** Undefined if the texts are cached, and must not state an age. */
@@ -28,6 +32,9 @@ export function standingFindings(input: StandingInput): readonly Finding[] {
   return [
     ...fencingSettingFindings(found.cib.configuration, hasArbitrator, ringAddresses),
     ...warnings.map((each) => warningFinding(input, each)),
+    ...(input.checks === undefined
+      ? []
+      : [...clientLinkFindings(found), ...serviceCheckFindings(found, input.checks)]),
     ...unmonitoredFindings(found.resources),
   ];
 }

@@ -20,7 +20,7 @@ void t.test('a rehearsal moves promoted roles', { skip: missingSystemdHosts() },
     'crm setup postgres --address 10.78.0.110 --data haone --password-file - --yes',
     'tiger\n',
   );
-  await one.must(`crm setup service --name web --service nginx.service --data new --address 10.78.0.111 --disk ${MOCK_DISK} --mount /srv/web --yes
+  await one.must(`crm setup service --name web --service nginx.service --check http://10.78.0.111/ --data new --address 10.78.0.111 --disk ${MOCK_DISK} --mount /srv/web --yes
     crm --wait resource move web hatwo
     crm configure primitive bmc stonith:fence-ipmi params ip=${one.bmcAddress} username=admin password=secret pcmk_host_list=haone pcmk_delay_base=5s
     crm --wait configure fencing_topology haone: bmc fence-haone

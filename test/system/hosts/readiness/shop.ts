@@ -86,7 +86,7 @@ export async function installShop(hosts: SystemdHosts): Promise<void> {
     'crm --wait configure load update -',
     `primitive data ocf:holdfast:filesystem params device=/srv/disks/shop directory=/srv/shop options=bind op monitor interval=10s
 primitive ip ocf:holdfast:address params ip=${ADDRESS} op monitor interval=10s
-primitive shop systemd:shop meta shared-files=${CONF} op monitor interval=2s timeout=20s op start timeout=8s
+primitive shop systemd:shop meta harmless-warnings=no-service-check shared-files=${CONF} op monitor interval=2s timeout=20s op start timeout=8s
 group store data ip shop
 location store-at-home store 1: haone
 `,

@@ -1,0 +1,64 @@
+import t from 'tap';
+import { forecastFailover, type ServiceCheckFacts } from '@holdfast/readiness';
+import { settledCluster } from './support/settled.ts';
+
+/** Returns the codes of the causes and unproven steps that concern links and checks. */
+function codes(
+  meta: string,
+  checks: Partial<ServiceCheckFacts> = {},
+  ...lines: readonly string[]
+): readonly string[] {
+  const input = settledCluster(
+    ['a', 'b'],
+    [
+      'property stonith-enabled=false',
+      'primitive ip ocf:holdfast:address params ip=192.0.2.10 op monitor interval=10s',
+      'primitive web systemd:nginx op monitor interval=10s',
+      `group site ip web meta priority=0 ${meta}`,
+      ...lines,
+    ],
+  );
+  const { causes, unproven = [] } = forecastFailover({
+    ...input,
+    checks: { records: [], rehearsed: [], ...checks },
+  });
+  return [...causes, ...unproven]
+    .map(({ code }) => code)
+    .filter((code) => /link|check|service/.test(code));
+}
+
+const CHECKED = 'follow-link=true service-check=80';
+const rehearsed = ['web'];
+
+void t.test('a failover is proven only with a followed link and a rehearsed check', (t) => {
+  t.same(codes(''), ['link-not-followed', 'no-service-check']);
+  t.same(codes('follow-link=false harmless-warnings=no-service-check'), []);
+  t.same(codes('follow-link=true', { rehearsed: ['site'] }), []);
+  t.same(codes(CHECKED), ['check-not-rehearsed']);
+  t.same(codes(CHECKED, { rehearsed }), []);
+  t.end();
+});
+
+void t.test('failed checks and dead links are causes', (t) => {
+  const quiet = {
+    node: 'b',
+    resource: 'web',
+    isPassing: false,
+    recoveries: 0,
+    failure: null,
+    clientFailure: null,
+  };
+  const [failed, passing] = [
+    { ...quiet, failure: 'refused' },
+    { ...quiet, node: 'a', isPassing: true },
+  ];
+  t.same(codes(CHECKED, { rehearsed, records: [failed] }), ['check-failed']);
+  t.same(codes(CHECKED, { rehearsed, records: [failed, passing] }), []);
+  t.same(
+    codes(CHECKED, { rehearsed, records: [{ ...quiet, clientFailure: 'refused' }, passing] }),
+    ['service-unreachable'],
+  );
+  const [a, b] = ['node 1: a attributes "#link-ip=down"', 'node 2: b attributes "#link-ip=down"'];
+  t.same(codes(CHECKED, { rehearsed }, a, b), ['client-link-down', 'standby-link-down']);
+  t.end();
+});

@@ -22,6 +22,7 @@ type ReportName =
   | 'power'
   | 'agents'
   | 'units'
+  | 'checks'
   | 'preflight'
   | 'rehearsal'
   | 'standby'

@@ -42,6 +42,7 @@ import { RehearsalCoordinator } from '../rehearsal/coordinator.ts';
 import { type NodeReadinessWatch, openReadinessWatch } from '../readiness/open.ts';
 import { performConfFileEffect } from './conf-file-effects.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
+import { ServiceWatch } from '../services/watch.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { UnfencingAgents } from './unfencing-agents.ts';
 import type { ResumeFile } from '../storage/resume-file.ts';
@@ -94,6 +95,7 @@ export class NodeDriver {
   readonly lastShutdown: ShutdownFile;
   readonly rehearsal: RehearsalCoordinator;
   readonly diagnostics: NodeDiagnostics;
+  readonly services: ServiceWatch;
   readonly #unfencingAgents: UnfencingAgents;
   readonly neighbors = new NeighborProbe(this.nodeInput.bind(this));
   readonly #wasPaused: (now: Instant) => boolean;
@@ -116,6 +118,7 @@ export class NodeDriver {
     });
     this.rehearsal = new RehearsalCoordinator(this);
     this.diagnostics = new NodeDiagnostics(this);
+    this.services = new ServiceWatch(this);
     const listener = { onFound: this.nodeInput.bind(this), log: parts.log.write };
     this.#unfencingAgents = new UnfencingAgents(parts.runners, listener);
   }
@@ -168,6 +171,7 @@ export class NodeDriver {
     this.#isClosed = true;
     this.qdevice.close();
     this.neighbors.close();
+    this.services.close();
     this.diagnostics.preflight.close();
     this.rehearsal.close();
     this.#readiness?.close();

@@ -6,6 +6,7 @@ import type { Runners } from '@holdfast/runners';
 import type { ConfFile } from '../config/conf-file.ts';
 import type { LostNodes } from '../members/lost-nodes.ts';
 import type { PreflightWatch } from '../preflight/watch.ts';
+import type { ServiceWatch } from '../services/watch.ts';
 import type { AlertCaller } from './alert-caller.ts';
 import type { NeighborProbe } from './neighbor-probe.ts';
 import type { WatchdogGuard } from './watchdog.ts';
@@ -35,6 +36,7 @@ type Driver = {
   readonly diagnostics: { readonly preflight: PreflightWatch };
   readonly lostNodes: LostNodes;
   readonly neighbors: NeighborProbe;
+  readonly services: ServiceWatch;
 };
 
 export function isProcessEffect(effect: NodeEffect): effect is ProcessEffect {
@@ -49,7 +51,7 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       return;
     case 'run':
       guard?.beforeRunning(effect.op.task);
-      runners.run(effect.call, effect.op);
+      runners.run(effect.call, driver.services.prepare(effect.op));
       return;
     case 'kill':
       runners.kill(effect.call, effect.isAlone);

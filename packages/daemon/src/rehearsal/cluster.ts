@@ -14,15 +14,18 @@ import type { AlertCaller } from '../node/alert-caller.ts';
 import { readPreflightReports } from '../preflight/report.ts';
 import type { PreflightDriver } from '../preflight/watch.ts';
 import type { NodeReadinessWatch } from '../readiness/open.ts';
+import type { ServiceWatch } from '../services/watch.ts';
 import { type Ban, hasRehearsalBans, replaceRehearsalBans } from './bans.ts';
 import { isUrlCheck, runClientCheck } from './client-check.ts';
 import type { RehearsalCall, RehearsalCluster } from './context.ts';
 import { type ClusterSituation, readSituation } from './placement.ts';
 import type { RehearsalRecord } from './record.ts';
+import { activeNodeFor, isServiceTarget, runServiceTarget } from './service-checks.ts';
 
 export type RehearsalDriver = PreflightDriver & {
   readonly parts: { readonly ring: Pick<RingThread, 'status'>; readonly alerts: AlertCaller };
   readonly diagnostics: NodeDiagnostics;
+  readonly services: ServiceWatch;
   readonly readiness: NodeReadinessWatch;
 };
 
@@ -60,9 +63,10 @@ export async function callMember<Call extends RehearsalCall>(
 }
 
 export async function serveCheck(
-  { parts }: RehearsalDriver,
+  { parts, services }: RehearsalDriver,
   { target, timeoutMs }: RehearsalCall & { readonly kind: 'check' },
 ): Promise<string | null> {
+  if (isServiceTarget(target)) return runServiceTarget(services.checked(), target, timeoutMs);
   if (!isUrlCheck(target) && (await parts.ring.status()).sealing.cipher === 'off')
     return 'commands are not run while cluster traffic is unencrypted (secauth: off); use a URL';
   return runClientCheck(target, timeoutMs);
@@ -102,7 +106,11 @@ export function openRehearsalCluster(
       );
     },
     check: (client, target, timeoutMs) =>
-      callMember(driver, client, { kind: 'check', target, timeoutMs }),
+      callMember(driver, activeNodeFor(driver.services.checked(), target) ?? client, {
+        kind: 'check',
+        target,
+        timeoutMs,
+      }),
     listeners: (host, addresses) => callMember(driver, host, { kind: 'listeners', addresses }),
     resourcePorts: (host) =>
       readPreflightReports(driver.parts.node, [host])

@@ -18,27 +18,23 @@ import type {
   RehearsalRound,
 } from '@holdfast/ipc';
 import {
+  addressParameters,
   type Cluster,
   type ClusterResource,
-  instanceParameters,
+  isAddressAgent,
   primitivesOf,
   topAncestorOf,
 } from '@holdfast/status';
 import { checkLabel } from './client-check.ts';
 import type { RehearsalCluster } from './context.ts';
 import type { RehearsalRecord } from './record.ts';
+import { planServiceChecks } from './service-checks.ts';
 
 type Checks = RehearsalRound['checks'];
 type Route = Pick<RehearsalRound, 'node' | 'peer' | 'moves'>;
 
 const SETTLE_MS_MAX = 30_000;
 const PORT_MS_MAX = 2000;
-const ADDRESS_AGENTS: ReadonlySet<string | undefined> = new Set([
-  'address',
-  'IPaddr',
-  'IPaddr2',
-  'IPv6addr',
-]);
 
 export function readinessObstacles(
   { state, isCurrent, causes }: FailoverReadiness,
@@ -84,13 +80,16 @@ export async function planRehearsal(
       ...route,
       devices: request.powerCycle ? drillDevices(cluster, node) : [],
       remaining: local.filter((each) => !leaving.includes(each)).map(({ xmlId }) => xmlId),
-      checks: await (request.checks.length > 0
-        ? givenChecks(context, route, request)
-        : derivedChecks(
-            context,
-            route,
-            leaving.flatMap((each) => addressOf(cluster, each)),
-          )),
+      checks: [
+        ...(await planServiceChecks(context, cluster, route)),
+        ...(await (request.checks.length > 0
+          ? givenChecks(context, route, request)
+          : derivedChecks(
+              context,
+              route,
+              leaving.flatMap((each) => addressOf(cluster, each)),
+            ))),
+      ],
     });
   }
   return rounds;
@@ -165,9 +164,7 @@ function drillDevices({ cib, options }: Cluster, node: string): readonly string[
 }
 
 function addressOf(cluster: Cluster, resource: ClusterResource): readonly string[] {
-  if (!ADDRESS_AGENTS.has(resource.agent?.type)) return [];
-  const parameters = instanceParameters(cluster, resource, resource.active[0]);
-  const [address = ''] = (parameters.get('ip') ?? parameters.get('ipv6addr') ?? '').split('/');
+  const address = isAddressAgent(resource.agent) ? addressParameters(cluster, resource).ip : '';
   return isIP(address) === 0 ? [] : [address];
 }
 

@@ -24,6 +24,8 @@ export type RehearsalRecord = {
   readonly outageMs: number | null;
   /** Set after one of the user's checks has failed. The derived checks cannot disprove such a failure. */
   readonly needsCheck: boolean;
+  /** The resources for which the last successful rehearsal has tried more than open ports. */
+  readonly checked: readonly string[];
   /** A failure is entered at once, before the services have returned. */
   readonly result: RehearsalResult | null;
   /** The last result that counts for readiness, which a refused manual rehearsal does not replace. */
@@ -48,6 +50,7 @@ export function readRehearsalRecord(report: MemberReport): RehearsalRecord {
     steps: textsOf(steps),
     outageMs: reportTime(outageMs),
     needsCheck: report['needsCheck'] === true,
+    checked: textsOf(report['checked']),
     result: resultOf(result),
     last: resultOf(last),
   };

@@ -6,6 +6,7 @@ import type { RehearsalContext, RehearsalJob } from './context.ts';
 import { placementOf, resourceList } from './placement.ts';
 import { readinessObstacles } from './plan.ts';
 import { abandonRehearsal, returnHome } from './return-home.ts';
+import { checkedResources, isServiceTarget } from './service-checks.ts';
 import { Supervisor, WaitExpired } from './supervisor.ts';
 
 type Round = RehearsalRound & {
@@ -35,6 +36,7 @@ export async function runRehearsal(context: RehearsalContext, job: RehearsalJob)
         checks: await runRound({ ...round, context, request, supervisor }),
       };
     }
+    await context.save({ checked: checkedResources(job) });
     await context.conclude(true, summaryOf(rounds));
   } catch (cause) {
     if (cause instanceof CheckFailure && request.checks.length > 0)
@@ -123,7 +125,9 @@ async function untilServing(
     await supervisor
       .until(async () => {
         // A request that was sent to the previous node may hang.
-        const limitMs = Math.ceil(request.checkTimeoutMs / (isUrlCheck(target) ? 3 : 1));
+        const limitMs = Math.ceil(
+          request.checkTimeoutMs / (isUrlCheck(target) && !isServiceTarget(target) ? 3 : 1),
+        );
         const failure = await context.check(client, target, limitMs);
         return failure === null
           ? undefined
@@ -187,10 +191,15 @@ function summaryOf(rounds: readonly RehearsalRound[]): string {
     .flatMap(({ node, moves, checks, devices }) => [
       ...(moves.length === 0
         ? []
-        : [
-            `moved ${resourceList(moves)} off ${node} and back${checks.length === 0 ? ' without a client check' : ''}`,
-          ]),
+        : [`moved ${resourceList(moves)} off ${node} and back${limitOf(checks)}`]),
       ...(devices.length === 0 ? [] : [`power-cycled ${node} with ${listOf(devices)}`]),
     ])
     .join('; ');
+}
+
+function limitOf(checks: Round['checks']): string {
+  if (checks.length === 0) return ' without a client check';
+  return checks.every(({ target }) => target.startsWith('tcp://'))
+    ? ' (only a port was tried)'
+    : '';
 }

@@ -1,0 +1,113 @@
+/** Determines from the output of `ip` whether clients could reach an address on this node. */
+import { BlockList, isIP } from 'node:net';
+
+/** An entry of `ip -json -details address show`. */
+export type HostInterface = {
+  readonly ifname: string;
+  readonly flags?: readonly string[];
+  /** The bond or bridge to which the interface belongs. */
+  readonly master?: string;
+  /** The parent of a VLAN or a similar interface, or the other end of a veth pair. */
+  readonly link?: string | null;
+  readonly linkinfo?: {
+    readonly info_kind?: string;
+    readonly info_slave_kind?: string;
+    readonly info_slave_data?: { readonly state?: string };
+  };
+  readonly addr_info?: readonly { readonly local?: string; readonly prefixlen?: number }[];
+};
+
+export type LinkObservation = {
+  readonly nic: string;
+  /** `no-subnet` means that the link is up, but the node has lost its own address on it. */
+  readonly condition: 'up' | 'no-link' | 'no-subnet';
+  readonly hasAddress: boolean;
+  /** The interface on which the node's own address in the subnet was last seen. */
+  readonly subnetNic: string | undefined;
+};
+
+type Place = Pick<LinkObservation, 'subnetNic'> & {
+  readonly ip: string;
+  readonly nic: string | undefined;
+  /** All floating addresses, none of which is the node's own. */
+  readonly floating: readonly string[];
+};
+
+/** Returns undefined if the node has no interface for the address. Another resource may create one. */
+export function observeLink(
+  all: readonly HostInterface[],
+  place: Place,
+): LinkObservation | undefined {
+  const holders = all.filter(({ addr_info: addresses = [] }) =>
+    addresses.some(({ local = '' }) => contains(local, undefined, place.ip)),
+  );
+  const inSubnet = place.nic === undefined ? interfacesInSubnet(all, place) : [];
+  const own = inSubnet.find((each) => holders.includes(each)) ?? inSubnet[0];
+  // A network manager removes all addresses from an interface that has lost its link.
+  const subnetNic = own?.ifname ?? place.subnetNic;
+  const name = place.nic ?? subnetNic;
+  const found = name === undefined ? holders.at(-1) : all.find(({ ifname }) => ifname === name);
+  if (found === undefined) return undefined;
+  const linked = own === undefined && subnetNic !== undefined ? 'no-subnet' : 'up';
+  const condition = hasLink(all, found) ? linked : 'no-link';
+  return { nic: found.ifname, condition, hasAddress: holders.includes(found), subnetNic };
+}
+
+/** The interface with the longest prefix is first. */
+function interfacesInSubnet(
+  all: readonly HostInterface[],
+  { ip, floating }: Place,
+): readonly HostInterface[] {
+  return all
+    .flatMap((each) =>
+      (each.addr_info ?? []).map(({ local = '', prefixlen = 0 }) => ({ each, local, prefixlen })),
+    )
+    .filter(
+      ({ local, prefixlen }) =>
+        contains(local, prefixlen, ip) &&
+        !floating.some((other) => contains(local, undefined, other)),
+    )
+    .sort((a, b) => b.prefixlen - a.prefixlen)
+    .map(({ each }) => each);
+}
+
+/** Without a prefix, this compares two addresses, however they are spelled. */
+function contains(network: string, prefix: number | undefined, ip: string): boolean {
+  const version = isIP(ip);
+  if (version === 0 || version !== isIP(network)) return false;
+  if (version === 4 && (prefix ?? 32) === 32) return network === ip;
+  const [list, family] = [new BlockList(), version === 4 ? 'ipv4' : 'ipv6'] as const;
+  list.addSubnet(network, prefix ?? 128, family);
+  return list.check(ip, family);
+}
+
+/**
+ * The carrier of an interface is not enough: a bridge keeps it as long as a guest is attached, and so does a bond that
+ * does not monitor its ports.
+ */
+function hasLink(
+  all: readonly HostInterface[],
+  { ifname, flags = [], link, linkinfo }: HostInterface,
+): boolean {
+  if (!flags.includes('LOWER_UP') || flags.includes('NO-CARRIER')) return false;
+  const hasParent = /^(vlan|macvlan|ipvlan|macsec)$/.test(linkinfo?.info_kind ?? '');
+  const lower = all.filter((each) =>
+    hasParent ? each.ifname === link : each.master === ifname && !isGuestPort(each),
+  );
+  return (
+    lower.length === 0 ||
+    lower.some((each) => (hasParent || isForwarding(each)) && hasLink(all, each))
+  );
+}
+
+function isForwarding({ linkinfo }: HostInterface): boolean {
+  return linkinfo?.info_slave_kind !== 'bridge' || linkinfo.info_slave_data?.state === 'forwarding';
+}
+
+/** If the node is itself a container, its uplink is a veth interface too, which only the name tells apart. */
+function isGuestPort({ ifname, linkinfo }: HostInterface): boolean {
+  if (linkinfo?.info_slave_kind !== 'bridge') return false;
+  const kind = linkinfo.info_kind;
+  if (kind === 'veth') return !/^(eth|en|host)/.test(ifname);
+  return kind === 'tun' || kind === 'dummy' || /^vif\d/.test(ifname);
+}

@@ -1,0 +1,177 @@
+/**
+ * Runs the service checks. The active node has the monitor fail if its check keeps failing. The other nodes run the
+ * check over the client network, and only report.
+ *
+ * The members count the recoveries since the check last passed on any node. Once these have taken the service to every
+ * node, the cause probably lies elsewhere. The service then keeps running, and recoveries become ever rarer.
+ */
+import { type CheckTarget, note, type Note } from '@holdfast/base';
+import { configuredTimeoutMs } from '@holdfast/cib';
+import type { ServiceCheckRecord } from '@holdfast/readiness';
+import {
+  type CheckedService,
+  clientLinkState,
+  type Cluster,
+  type ClusterNode,
+  isUsableClientLink,
+} from '@holdfast/status';
+import { CheckSeries } from './check-series.ts';
+
+type Drivers = {
+  readonly now: () => number;
+  readonly run: (target: CheckTarget, timeoutMs: number) => Promise<string | undefined>;
+  /** Returns a value that changes with each start of the resource on this node. */
+  readonly startOf: (resource: string) => string | undefined;
+  readonly failMonitor: (resource: string, reason: string) => void;
+  readonly log: (entry: Note) => void;
+};
+
+type Situation = {
+  readonly cluster: Cluster;
+  readonly self: ClusterNode;
+  readonly services: readonly CheckedService[];
+  /** The reports of the other members. */
+  readonly records: readonly ServiceCheckRecord[];
+};
+
+type Watched = {
+  readonly target: string;
+  /** Identifies the run of the service that `series` is about. */
+  run: string;
+  series: CheckSeries;
+  /** Set if the check was added to a running service. Until it has passed, the check itself may be wrong. */
+  isOnTrial: boolean;
+  hasReached: boolean;
+  /** The time of the last recovery, or of the last event that explains a failure. */
+  excusedAt: number;
+  recoveries: number;
+  failure: string | null;
+};
+
+const PROMPT_RECOVERIES = 3;
+const PROMPT_RECOVERIES_MAX = 10;
+const FIRST_DELAY_MS = 5 * 60_000;
+const LONGEST_DELAY_MS = 24 * 60 * 60_000;
+const REASON_MAX = 200;
+
+export class ServiceChecks {
+  readonly #drivers: Drivers;
+  #watched = new Map<string, Watched>();
+
+  constructor(drivers: Drivers) {
+    this.#drivers = drivers;
+  }
+
+  /** Call this every second. Returns this node's report. */
+  review(situation: Situation): readonly ServiceCheckRecord[] {
+    const { self, services } = situation;
+    const pairs = services.map((service) => [service, this.#watch(service, self)] as const);
+    this.#watched = new Map(pairs.map(([{ resource }, watched]) => [resource.xmlId, watched]));
+    return pairs.flatMap(([service, watched]) => {
+      const resource = service.resource.xmlId;
+      const records = situation.records.filter((each) => each.resource === resource);
+      const isHere = service.nodes.includes(self);
+      const isPassing = isHere && this.#checkHere(service, watched, { ...situation, records });
+      if (isPassing || (!isHere && records.some((each) => each.isPassing))) {
+        watched.recoveries = 0;
+        watched.failure = null;
+      }
+      const clientFailure = isHere ? null : this.#checkAsClient(service, watched, self);
+      const { recoveries, failure } = watched;
+      return isPassing || (failure ?? clientFailure) !== null
+        ? [{ node: self.name, resource, isPassing, recoveries, failure, clientFailure }]
+        : [];
+    });
+  }
+
+  #watch(service: CheckedService, self: ClusterNode): Watched {
+    const { now, startOf } = this.#drivers;
+    const { resource, nodes } = service;
+    const target = JSON.stringify([service.target, service.isAgentsOwn]);
+    const run = [
+      startOf(resource.xmlId),
+      isCheckable(service, self),
+      ...nodes.map(({ name }) => name),
+    ].join();
+    const known = this.#watched.get(resource.xmlId);
+    if (known?.target === target)
+      return known.run === run
+        ? known
+        : { ...known, run, series: new CheckSeries(now), isOnTrial: false };
+    return {
+      ...{ target, run, series: new CheckSeries(now), isOnTrial: nodes.includes(self) },
+      ...{ hasReached: false, excusedAt: -Infinity, recoveries: 0, failure: null },
+    };
+  }
+
+  /** Returns true if the check counts as passing. */
+  #checkHere(service: CheckedService, watched: Watched, situation: Situation): boolean {
+    const { run, now, log, failMonitor } = this.#drivers;
+    const { target, timeoutMs, resource } = service;
+    const { series } = watched;
+    if (service.isAgentsOwn || !isCheckable(service, situation.self)) return false;
+    series.attempt(() => run(target, timeoutMs));
+    // A database does not commit while its standby is waiting to be fenced.
+    if (!resource.isManaged || situation.cluster.nodes.some(({ isUnclean }) => isUnclean))
+      watched.excusedAt = now();
+    const reason = series.failureFor(timeoutMs)?.slice(0, REASON_MAX);
+    if (reason === undefined) return series.hasPassed;
+    const text = `the service check failed: ${reason}`;
+    if (watched.failure === null)
+      log(
+        note('warning', 'service-check', `${resource.xmlId}: ${text}`, {
+          resource: resource.xmlId,
+        }),
+      );
+    watched.failure = reason;
+    const waitMs = recoveryDelayMs(service, watched, situation);
+    if (series.failureFor(waitMs) !== undefined && now() - watched.excusedAt >= waitMs) {
+      watched.recoveries += 1;
+      watched.excusedAt = now();
+      failMonitor(resource.xmlId, text);
+    }
+    return false;
+  }
+
+  #checkAsClient(service: CheckedService, watched: Watched, self: ClusterNode): string | null {
+    const { client, timeoutMs, isLoopback, isAgentsOwn } = service;
+    if (client === undefined || !isCheckable(service, self)) return null;
+    watched.series.attempt(() => this.#drivers.run(client, timeoutMs));
+    watched.hasReached ||= watched.series.hasPassed;
+    if ((isLoopback || isAgentsOwn) && !watched.hasReached) return null;
+    return watched.series.failureFor(timeoutMs)?.slice(0, REASON_MAX) ?? null;
+  }
+}
+
+/** A check through the floating address says nothing about the service if the address or this node's link is down. */
+function isCheckable(
+  { resource, nodes, address, isLoopback }: CheckedService,
+  self: ClusterNode,
+): boolean {
+  if (
+    nodes.length === 0 ||
+    resource.isMaintenance ||
+    nodes.every(({ isMaintenance }) => isMaintenance)
+  )
+    return false;
+  if (address === undefined || (isLoopback && nodes.includes(self))) return true;
+  return address.active.length > 0 && isUsableClientLink(clientLinkState(address, self) ?? 'up');
+}
+
+/** Returns how long the check must have been failing before the monitor fails. */
+function recoveryDelayMs(
+  { resource: { primitive, threshold }, timeoutMs }: CheckedService,
+  { series, isOnTrial, recoveries }: Watched,
+  { cluster, records }: Situation,
+): number {
+  if (isOnTrial && !series.hasPassed) return Infinity;
+  const startMs = series.hasPassed
+    ? 0
+    : primitive && configuredTimeoutMs(cluster.cib.configuration, primitive, 'start');
+  const perNode =
+    threshold > 0 && threshold <= PROMPT_RECOVERIES_MAX ? threshold : PROMPT_RECOVERIES;
+  const prompt = perNode * Math.max(1, cluster.nodes.filter(({ isOnline }) => isOnline).length - 1);
+  const excess = records.reduce((sum, each) => sum + each.recoveries, recoveries) - prompt;
+  const backoffMs = excess < 0 ? 0 : Math.min(FIRST_DELAY_MS * 2 ** excess, LONGEST_DELAY_MS);
+  return Math.max(timeoutMs, startMs ?? 0, backoffMs);
+}

@@ -1,0 +1,221 @@
+/** Connects the client links and the service checks to a running node. */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type CheckTarget,
+  errorMessage,
+  monotonicNow,
+  nodeName,
+  note,
+  OCF,
+  resourceId,
+  shellLine,
+  wallClockNow,
+} from '@holdfast/base';
+import { isConfinedNode } from '@holdfast/base/confinement';
+import { runNetworkCheck } from '@holdfast/base/network-check';
+import { type Configuration, everyResource, type NvSet } from '@holdfast/cib';
+import { cibSnapshot } from '@holdfast/controller';
+import type { Operation } from '@holdfast/executor';
+import type { NodeInput } from '@holdfast/node';
+import {
+  type CheckedService,
+  checkedServices,
+  type Cluster,
+  type ClusterNode,
+  type ClusterResource,
+  floatingAddresses,
+  isAddressAgent,
+  readClusterStatus,
+} from '@holdfast/status';
+import { type MemberReportPublisher, publishMemberReport } from '../members/reports.ts';
+import type { DaemonLog } from '../process/log.ts';
+import { runCheckCommand } from '../rehearsal/client-check.ts';
+import { serviceCheckRecords } from './check-reports.ts';
+import { ClientLinks, isRestorable } from './client-links.ts';
+import { InterfaceWatch } from './interface-watch.ts';
+import { ServiceChecks } from './service-checks.ts';
+
+type Driver = MemberReportPublisher & {
+  readonly parts: { readonly root: string; readonly log: Pick<DaemonLog, 'write'> };
+  readonly nodeInput: (input: NodeInput) => void;
+};
+
+type Reading = {
+  readonly cluster: Cluster;
+  readonly self: ClusterNode;
+  readonly addresses: readonly ClusterResource[];
+  readonly services: readonly CheckedService[];
+};
+
+const REVIEW_MS = 1000;
+const UNSETTLED_REVIEW_MS = 50;
+/** Rules can change a meta-attribute without any event. */
+const READING_AGE_MS_MAX = 60_000;
+
+export async function runServiceCheck(
+  target: CheckTarget,
+  timeoutMs: number,
+): Promise<string | undefined> {
+  if (target.kind !== 'command') return runNetworkCheck(target, timeoutMs);
+  return (await runCheckCommand(shellLine(...target.command), timeoutMs)) ?? undefined;
+}
+
+export class ServiceWatch {
+  readonly #driver: Driver;
+  readonly #interfaces: InterfaceWatch;
+  readonly #links: ClientLinks;
+  readonly #checks: ServiceChecks;
+  /** A playground must not contact the hosts that a configuration names. */
+  readonly #isConfined: boolean;
+  /** The attribute updates that have not been answered yet. */
+  readonly #sending = new Set<string>();
+  readonly #timer: NodeJS.Timeout;
+  #soon: NodeJS.Timeout | undefined;
+  #identity: readonly unknown[] = [];
+  #reading: Reading | undefined;
+  #isClosed = false;
+  #lastWarning = '';
+
+  constructor(driver: Driver) {
+    const { node, log, root } = driver.parts;
+    this.#driver = driver;
+    this.#isConfined = isConfinedNode(root);
+    this.#interfaces = new InterfaceWatch({ onChange: this.#onLinkEvent, onError: this.#warn });
+    this.#links = new ClientLinks({
+      log: log.write,
+      setAttribute: this.#setAttribute.bind(this),
+      runMonitor: (resource) => {
+        driver.nodeInput({ kind: 'monitor-due', resource });
+      },
+    });
+    this.#checks = new ServiceChecks({
+      ...{ now: monotonicNow, run: runServiceCheck, log: log.write },
+      startOf: (resource) => node.executor.lanes.get(resourceId(resource))?.startedWith?.userData,
+      failMonitor: (resource, failure) => {
+        driver.nodeInput({ kind: 'monitor-due', resource, failure });
+      },
+    });
+    this.#timer = setInterval(this.#onTick, REVIEW_MS).unref();
+  }
+
+  checked(): readonly CheckedService[] {
+    return this.#read()?.services ?? [];
+  }
+
+  /** Allows the recurring monitor of a running address to add the address again. */
+  prepare(op: Operation): Operation {
+    if (op.intervalMs === 0 || !isAddressAgent(op.agent)) return op;
+    const action = this.#driver.parts.node.controller.local.running.get(op.userData);
+    const address = this.#reading?.addresses.find(({ xmlId }) => xmlId === op.resource);
+    return action?.targetRc === OCF.ok && address !== undefined && isRestorable(address)
+      ? { ...op, parameters: { ...op.parameters, CRM_meta_restore: 'true' } }
+      : op;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    clearTimeout(this.#soon);
+    this.#interfaces.close();
+  }
+
+  readonly #onTick = (): void => {
+    this.#withReading((reading) => {
+      if (reading.addresses.length > 0) this.#interfaces.keepOpen();
+      else this.#interfaces.close();
+      this.#reviewLinks(reading);
+      this.#reviewChecks(reading);
+    });
+  };
+
+  readonly #onLinkEvent = (): void => {
+    this.#withReading(this.#reviewLinks.bind(this));
+  };
+
+  readonly #warn = (text: string): void => {
+    if (text !== this.#lastWarning)
+      this.#driver.parts.log.write(note('warning', 'client-link', text));
+    this.#lastWarning = text;
+  };
+
+  /** Like the scheduler, this reads the same input on every member, so an error must not end the daemon. */
+  #withReading(review: (reading: Reading) => void): void {
+    try {
+      const reading = this.#read();
+      if (reading !== undefined) review(reading);
+    } catch (cause) {
+      this.#warn(`cannot watch the links and service checks: ${errorMessage(cause)}`);
+    }
+  }
+
+  #reviewLinks(reading: Reading): void {
+    const { interfaces, isReading } = this.#interfaces;
+    clearTimeout(this.#soon);
+    if (isReading || (interfaces === undefined && reading.addresses.length > 0)) return;
+    if (this.#links.review({ ...reading, interfaces: interfaces ?? [], now: monotonicNow() }))
+      this.#soon = setTimeout(this.#onLinkEvent, UNSETTLED_REVIEW_MS).unref();
+  }
+
+  #reviewChecks(reading: Reading): void {
+    const { node } = this.#driver.parts;
+    const { cluster, self } = reading;
+    const peers = cluster.nodes
+      .filter((each) => each.isOnline && each !== self)
+      .map(({ name }) => name);
+    const entries = this.#checks.review({ ...reading, records: serviceCheckRecords(node, peers) });
+    if (!isDeepStrictEqual(entries, serviceCheckRecords(node, [self.name])))
+      void publishMemberReport(this.#driver, 'checks', entries.length === 0 ? null : { entries });
+  }
+
+  #setAttribute(name: string, value: string | null): void {
+    const key = `${name} ${value ?? ''}`;
+    if (this.#sending.has(key)) return;
+    this.#sending.add(key);
+    const update = {
+      kind: 'set',
+      name: { exact: name },
+      node: nodeName(this.#name()),
+      value,
+    } as const;
+    void this.#driver
+      .request({ kind: 'update-attributes', update })
+      .then(() => this.#sending.delete(key));
+  }
+
+  #name(): string {
+    const { config } = this.#driver.parts.node.controller;
+    return config.names.get(config.self) ?? '';
+  }
+
+  /** The status is read on the main thread, so that happens only after a change, and only if it is needed. */
+  #read(): Reading | undefined {
+    const { controller } = this.#driver.parts.node;
+    const { view, safeMode, store, replica } = controller;
+    if (this.#isClosed || this.#isConfined || view.kind !== 'agreed' || safeMode.own !== undefined)
+      return undefined;
+    const period = Math.floor(monotonicNow() / READING_AGE_MS_MAX);
+    const identity = [store.configuration, view.id, period, ...replica.nodes.values()];
+    if (identity.every((each, index) => each === this.#identity[index])) return this.#reading;
+    this.#identity = identity;
+    if (this.#reading === undefined && !needsWatch(store.configuration)) return undefined;
+    const cluster = readClusterStatus(cibSnapshot(controller), wallClockNow());
+    const self = cluster.nodeByName.get(this.#name());
+    const addresses = floatingAddresses(cluster.resources);
+    this.#reading = self && { cluster, self, addresses, services: checkedServices(cluster) };
+    return this.#reading;
+  }
+}
+
+function needsWatch({ resources, resourceDefaults }: Configuration): boolean {
+  return (
+    resourceDefaults.some(setsCheck) ||
+    [...everyResource(resources)].some(
+      (each) =>
+        each.meta.some(setsCheck) || (each.kind === 'primitive' && isAddressAgent(each.agent)),
+    )
+  );
+}
+
+function setsCheck({ pairs }: NvSet): boolean {
+  return pairs.some(({ name }) => name === 'service-check');
+}

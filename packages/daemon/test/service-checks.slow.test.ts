@@ -1,0 +1,83 @@
+import t from 'tap';
+import { CheckSeries } from '#src/services/check-series.js';
+import { servedPair } from './support/served-pair.ts';
+
+const CHECKED = { meta: { 'service-check': 'http://192.0.2.10/' } };
+const ERROR = 'HTTP status 500';
+
+void t.test('a short failure is tolerated, and a lasting one restarts the service', async (t) => {
+  const pair = await servedPair(CHECKED);
+  pair.respond = () => (pair.starts === 'a' ? ERROR : undefined);
+  await pair.pass(20_000);
+  t.equal(pair.starts, 'a');
+  await pair.pass(60_000);
+  t.equal(pair.starts, 'aa');
+  t.match(pair.records.get('a'), [{ resource: 'web', isPassing: true, failure: null }]);
+});
+
+void t.test(
+  'a service that fails on one node moves, and returns if that node has the only link',
+  async (t) => {
+    const pair = await servedPair(CHECKED);
+    pair.respond = () => (pair.starts.includes('b') ? undefined : ERROR);
+    await pair.pass(120_000);
+    t.equal(pair.starts, 'aaab');
+    t.same(pair.records.get('a'), []);
+    pair.unplugged.add('b');
+    await pair.pass(20_000);
+    t.equal(pair.starts, 'aaaba');
+  },
+);
+
+void t.test('a check that fails everywhere stops moving the service', async (t) => {
+  const pair = await servedPair(CHECKED);
+  pair.respond = () => ERROR;
+  await pair.pass(300_000);
+  t.same([pair.starts, pair.isRunning], ['aaab', true]);
+  t.match(pair.records.get('b'), [{ failure: ERROR }]);
+  await pair.pass(12 * 3_600_000, 300_000);
+  t.match(pair.starts, /^aaab+a{0,6}$/);
+  t.ok(pair.isRunning);
+});
+
+void t.test('the standby only reports', async (t) => {
+  const pair = await servedPair(CHECKED);
+  pair.respond = (node) => (node === 'b' ? ERROR : undefined);
+  await pair.pass(60_000);
+  t.equal(pair.starts, 'a');
+  t.match(pair.records.get('b'), [{ failure: null, clientFailure: ERROR }]);
+  pair.configure({ meta: { 'service-check': '8080' } });
+  await pair.pass(60_000);
+  t.same(pair.records.get('b'), [], 'a local port that it has never reached');
+});
+
+void t.test('a new check that has never passed restarts nothing', async (t) => {
+  const pair = await servedPair();
+  pair.respond = () => ERROR;
+  pair.configure(CHECKED);
+  await pair.pass(60_000);
+  t.equal(pair.starts, 'a');
+  t.match(pair.records.get('a'), [{ failure: ERROR }]);
+});
+
+void t.test('a check restarts nothing while the switch is down', async (t) => {
+  const pair = await servedPair(CHECKED);
+  pair.unplugged.add('a').add('b');
+  pair.respond = () => ERROR;
+  await pair.pass(60_000);
+  t.equal(pair.starts, 'a');
+});
+
+void t.test('one request that hangs is not a failure, but two are', async (t) => {
+  let now = 0;
+  const series = new CheckSeries(() => now);
+  const ends: ((reason: string) => void)[] = [];
+  for (; now < 20_000; now += 1000) series.attempt(() => new Promise((end) => ends.push(end)));
+  const verdicts = [];
+  for (const end of ends) {
+    end('no response');
+    await Promise.resolve();
+    verdicts.push(series.failureFor(20_000));
+  }
+  t.strictSame(verdicts, [undefined, 'no response']);
+});

@@ -1,0 +1,114 @@
+/** Two complete nodes in virtual time, with the daemon's link and check logic. The group `site` starts on a. */
+import { assert, epochMs, resourceId } from '@holdfast/base';
+import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
+import { cibSnapshot } from '@holdfast/controller';
+import { ask, configure, feed, type Host, pass } from '@holdfast/node/test/support/cluster.js';
+import {
+  designXml,
+  locationXml,
+  metaXml,
+  primitiveXml,
+  startDesign,
+  startsOf,
+} from '@holdfast/node/test/support/failing-resources.js';
+import type { ServiceCheckRecord } from '@holdfast/readiness';
+import { checkedServices, readClusterStatus } from '@holdfast/status';
+import { ClientLinks } from '#src/services/client-links.js';
+import { ServiceChecks } from '#src/services/service-checks.js';
+
+type Site = { readonly meta?: Readonly<Record<string, string>>; readonly constraints?: string };
+
+const ADDRESS = `<primitive id="ip" class="ocf" provider="holdfast" type="address"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.10"/></instance_attributes><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>`;
+const LINKED = [
+  { ifname: 'eth1', flags: ['LOWER_UP'], addr_info: [{ local: '192.0.2.1', prefixlen: 24 }] },
+];
+/** The network manager has also removed the addresses. */
+const UNPLUGGED = [{ ifname: 'eth1', flags: ['NO-CARRIER'] }];
+
+export const designOf = ({ meta = {}, constraints = locationXml('site', 'a', 1) }: Site) => ({
+  resources: `<group id="site">${metaXml('site', meta)}${ADDRESS}${primitiveXml('web')}</group>`,
+  defaults: { ...RECOMMENDED_FAILURE_POLICY, 'follow-link': 'true' },
+  constraints,
+});
+
+class ServedPair {
+  readonly unplugged = new Set<string>();
+  readonly records = new Map<string, readonly ServiceCheckRecord[]>();
+  /** Returns the result of a check that the node runs. */
+  respond: (node: string) => string | undefined = () => undefined;
+  readonly #pair: ReturnType<typeof startDesign>;
+  readonly #reviews: readonly (() => void)[];
+  #now = 0;
+
+  constructor(site: Site = {}) {
+    this.#pair = startDesign(designOf(site));
+    this.#reviews = this.#pair.c.hosts.map((host) => this.#watch(host));
+  }
+
+  /** The nodes on which the service has been started, such as `aab`. */
+  get starts(): string {
+    return startsOf(this.#pair.c);
+  }
+
+  get isRunning(): boolean {
+    return (
+      this.#pair.c.log.filter((line) => line.startsWith('web stop')).length < this.starts.length
+    );
+  }
+
+  configure(site: Site): void {
+    configure(this.#pair.c, this.#pair.a, designXml(designOf(site)));
+  }
+
+  async pass(ms: number, stepMs = Math.min(ms / 4, 5000)): Promise<void> {
+    for (const until = this.#now + ms; this.#now < until; this.#now += stepMs) {
+      for (const review of this.#reviews) review();
+      await Promise.resolve();
+      pass(this.#pair.c, stepMs, stepMs);
+    }
+  }
+
+  #watch(host: Host): () => void {
+    const { c } = this.#pair;
+    const { name: node } = host;
+    const log = (): undefined => undefined;
+    const links = new ClientLinks({
+      log,
+      runMonitor: (resource) => {
+        feed(c, host, { kind: 'monitor-due', resource });
+      },
+      setAttribute: (exact, value) =>
+        ask(c, host, {
+          kind: 'update-attributes',
+          update: { kind: 'set', name: { exact }, node, value },
+        }),
+    });
+    const checks = new ServiceChecks({
+      log,
+      now: () => this.#now,
+      run: () => Promise.resolve(this.respond(node)),
+      startOf: (id) => host.machine.executor.lanes.get(resourceId(id))?.startedWith?.userData,
+      failMonitor: (resource, failure) => {
+        feed(c, host, { kind: 'monitor-due', resource, failure });
+      },
+    });
+    return () => {
+      const cluster = readClusterStatus(cibSnapshot(host.machine.controller), epochMs(0));
+      const self = cluster.nodeByName.get(node);
+      assert(self !== undefined, 'the node is configured');
+      const interfaces = this.unplugged.has(node) ? UNPLUGGED : LINKED;
+      links.review({ cluster, self, interfaces, now: this.#now });
+      const records = this.records.get(node === 'a' ? 'b' : 'a') ?? [];
+      this.records.set(
+        node,
+        checks.review({ cluster, self, records, services: checkedServices(cluster) }),
+      );
+    };
+  }
+}
+
+export async function servedPair(site?: Site): Promise<ServedPair> {
+  const pair = new ServedPair(site);
+  await pair.pass(1000);
+  return pair;
+}

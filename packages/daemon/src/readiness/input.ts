@@ -21,6 +21,7 @@ import { clusterSuspensions } from '../members/suspensions.ts';
 import type { WatchdogGuard } from '../node/watchdog.ts';
 import { readPreflightReports } from '../preflight/report.ts';
 import { withoutRehearsalBans } from '../rehearsal/bans.ts';
+import { serviceCheckFacts } from '../services/check-reports.ts';
 
 export type ReadinessReading = {
   readonly input: ReadinessInput;
@@ -57,6 +58,7 @@ export function readReadinessInput(sources: ReadinessSources): ReadinessReading 
       ? warnings.map((each) => ({ ...each, isHarmless: true }))
       : warnings,
     disks: memberDiskTroubles(node, cib),
+    checks: serviceCheckFacts(node, members),
     missingFiles: missingFileRecords(node, members),
     failingQueries: failingQueryRecords(node, members),
     ...readPreflightReports(node, members),

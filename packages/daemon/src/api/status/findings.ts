@@ -6,6 +6,7 @@ import { collectFindings, type HostFacts, hostFindings } from '@holdfast/readine
 import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
 import type { NodeDriver } from '../../node/driver.ts';
 import { hostFactsReader } from '../../readiness/host-facts.ts';
+import { serviceCheckFacts } from '../../services/check-reports.ts';
 import { type DiagnosticsParts, readableObjects } from '../diagnostics.ts';
 import { apiFencingStatus } from '../fencing.ts';
 import { readDaemonStatus } from './cluster-status.ts';
@@ -41,6 +42,10 @@ export async function currentFindings(
   const findings = collectFindings({
     ...{ cluster, found, failover, fencing: apiFencingStatus(node) },
     reported: [...reported, ...hostFindings(host)],
+    checks: serviceCheckFacts(
+      node,
+      found.nodes.filter(({ isOnline }) => isOnline).map(({ name }) => name),
+    ),
     now: new Date(wallClockNow()),
   });
   return { findings, found };

@@ -36,7 +36,7 @@ const serviceCommand = defineShellCommand({
     {
       name: '--check',
       value: { name: 'PORT|URL|COMMAND', kind: 'text' },
-      help: 'health check of a command, which the start and every monitor must pass',
+      help: 'port, URL or command that shows whether the service works; default: none',
     },
     {
       name: '--ready',

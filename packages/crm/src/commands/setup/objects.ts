@@ -96,7 +96,8 @@ export function addressObject(
     id,
     agent: 'ocf:holdfast:address',
     parameters: { ip },
-    meta,
+    meta:
+      'follow-link' in defaultsOf(cib, 'rsc_defaults') ? meta : { ...meta, 'follow-link': 'true' },
     operations: [['monitor', 20, 'interval=10s']],
   });
 }

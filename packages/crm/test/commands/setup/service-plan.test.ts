@@ -253,7 +253,10 @@ void t.test('the checks of a command are validated and become parameters', (t) =
   }
   for (const check of ['70000', 'localhost:80/health', 'http://a:b@localhost/', 'a | b'])
     t.ok(errorOf('shop', check), check);
-  t.match(errorOf('shop.service', '80'), 'Type=notify');
+  t.equal(errorOf('shop.service', '80'), undefined);
+  const unit = serviceFacts();
+  t.match(JSON.stringify(planService({ ...unit, answers: { check: '80' } })), '"service-check=80"');
+  t.match(valueOf(planService(unit)).summary.join(), 'shop-service set service-check http://');
   t.end();
 });
 

@@ -30,7 +30,7 @@ function stepsOf({
   return [
     `Move ${listOf(moved)}.`,
     checks.length === 0
-      ? 'Rely on the monitors, because no client check could be derived. To add one, use --check.'
+      ? 'Rely on the monitors, because no client check could be derived. To add one, use --check or set service-check.'
       : `From ${node}, try ${listOf(checks.map(({ label }) => label))}.`,
     ...cycles,
     `Move back to ${node}${checks.length === 0 ? '' : `, and repeat the checks from ${peer}`}.`,

@@ -12,7 +12,7 @@ import {
 } from '../objects.ts';
 import type { RecipePlan, RecipeStep, SynchronizeStep } from '../plan.ts';
 import { releaseUnitSteps } from '../units.ts';
-import { serviceCheckParameters } from './checks.ts';
+import { serviceCheckAdvice, serviceCheckParameters, unitCheckMeta } from './checks.ts';
 import {
   type DiskPair,
   diskSteps,
@@ -103,6 +103,7 @@ export function planService(facts: ServiceFacts): Result<RecipePlan, readonly st
     summary: [
       `Clients connect to ${address}. Files in ${directory} are replicated.`,
       `To test a switchover, run crm --wait resource move ${name}, and then crm resource clear ${name}.`,
+      ...serviceCheckAdvice(facts.answers, `${name}-service`),
     ],
   });
 }
@@ -246,6 +247,7 @@ function programObject({ cib, answers, settings, nodes }: ServiceFacts, id: stri
     id,
     agent: `systemd:${program.unit.replace(/\.service$/, '')}`,
     parameters: {},
+    meta: unitCheckMeta(answers),
     operations: [
       ['start', timeout('startSeconds')],
       ['stop', timeout('stopSeconds')],

@@ -109,7 +109,12 @@ function fencingCommands(
     Object.keys(properties).length === 0 ? [] : ['property', ...assignments(properties)],
     // Stickiness keeps running resources in place when another node joins.
     isFirst
-      ? ['rsc_defaults', 'resource-stickiness=100', ...assignments(RECOMMENDED_FAILURE_POLICY)]
+      ? [
+          'rsc_defaults',
+          'resource-stickiness=100',
+          ...assignments(RECOMMENDED_FAILURE_POLICY),
+          'follow-link=true',
+        ]
       : [],
   ].filter((words) => words.length > 0);
 }

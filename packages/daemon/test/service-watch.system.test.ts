@@ -41,7 +41,7 @@ async function watchesNode(t: Test): Promise<void> {
   const watch = new ServiceWatch({
     parts: { root: '/', node: a.machine, log: { write: () => undefined } },
     nodeInput: (input) => inputs.push(input),
-    request: (request) => Promise.resolve(ask(c, a, request) as OperatorAnswer),
+    request: (request) => Promise.resolve(ask(c, a, request)() as OperatorAnswer),
   });
   t.teardown(() => {
     watch.close();

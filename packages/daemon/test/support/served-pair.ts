@@ -4,6 +4,7 @@ import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
 import { ask, configure, feed, type Host, pass } from '@holdfast/node/test/support/cluster.js';
 import {
+  type Design,
   designXml,
   locationXml,
   metaXml,
@@ -25,7 +26,10 @@ const LINKED = [
 /** The network manager has also removed the addresses. */
 const UNPLUGGED = [{ ifname: 'eth1', flags: ['NO-CARRIER'] }];
 
-export const designOf = ({ meta = {}, constraints = locationXml('site', 'a', 1) }: Site) => ({
+export const designOf = ({
+  meta = {},
+  constraints = locationXml('site', 'a', 1),
+}: Site): Design => ({
   resources: `<group id="site">${metaXml('site', meta)}${ADDRESS}${primitiveXml('web')}</group>`,
   defaults: { ...RECOMMENDED_FAILURE_POLICY, 'follow-link': 'true' },
   constraints,

@@ -108,6 +108,7 @@ export default defineConfig(
             'node:*',
             '@holdfast/base/idle-collection',
             '@holdfast/base/confinement',
+            '@holdfast/base/connections',
             '@holdfast/base/input-files',
             '@holdfast/base/installation',
             '@holdfast/base/network-check',
@@ -138,7 +139,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{confinement,data/digest,idle-collection,input-files,installation,network-check,processes,replace-file}.ts',
+      'packages/base/src/{confinement,connections,data/digest,idle-collection,input-files,installation,network-check,processes,replace-file}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

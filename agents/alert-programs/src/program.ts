@@ -1,4 +1,6 @@
 /** Runs an alert program. A failure is printed as one line on stderr, which the daemon logs. */
+import { errorMessage } from '@holdfast/base';
+import { allowSlowConnections } from '@holdfast/base/connections';
 import { readAlertProgramEvent, type AlertProgramEvent } from './event.ts';
 
 export type AlertProgramInput = {
@@ -16,12 +18,13 @@ export const ALERT_ANSWER_MS_MAX = 20_000;
 export async function runAlertProgram(
   tell: (target: AlertProgramInput) => Promise<void>,
 ): Promise<void> {
+  allowSlowConnections();
   const event = readAlertProgramEvent(process.env);
   const recipient = event.facts['recipient'] ?? '';
   try {
     await tell({ event, recipient, parameters: process.env });
   } catch (cause) {
-    const words = cause instanceof Error ? causeOf(cause).message : String(cause);
+    const words = errorMessage(cause instanceof Error ? causeOf(cause) : cause);
     process.stderr.write(`${words}\n`);
     process.exitCode = 1;
   }

@@ -1,6 +1,6 @@
 /** An SSH connection to a console. Sends and receives text, and classifies login failures. */
 import { createConnection, type Socket } from 'node:net';
-import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
+import { errorMessage, fail, ok, type Result, timerDelayMs } from '@holdfast/base';
 import { sshFingerprint } from '@holdfast/remote';
 import type { Channel, Client } from 'ssh2';
 
@@ -140,7 +140,7 @@ function faultOf(
   if (/ended|reset|lost|ECONNRESET|EPIPE/i.test(cause.message)) {
     return { kind: 'busy', said: cause.message };
   }
-  return { kind: 'no-answer', said: `${login.ip} port ${login.port}: ${cause.message}` };
+  return { kind: 'no-answer', said: `${login.ip} port ${login.port}: ${errorMessage(cause)}` };
 }
 
 function talkOver(client: Client, channel: Channel, socket: Socket): ConsoleConnection {

@@ -57,7 +57,7 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
       isThere = true;
     });
     session.on('error', (cause: Error) => {
-      giveUp(cause.message);
+      giveUp(errorMessage(cause));
     });
     const stream = session.request({
       ':method': 'POST',
@@ -77,7 +77,7 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     // If the connection failed, the stream's error only wraps the actual cause.
     stream.on('error', ({ message, cause }: Error) => {
-      giveUp(cause instanceof Error ? cause.message : message);
+      giveUp(cause instanceof Error ? errorMessage(cause) : message);
     });
     stream.once('end', () => {
       const reason = refusalOf(ending);

@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 import { monotonicNow, wallClockNow } from '@holdfast/base';
+import { allowSlowConnections } from '@holdfast/base/connections';
 import type { Agent } from './agent.ts';
 import type { FenceAgent } from './fence/agent.ts';
 import type { Host } from './host.ts';
@@ -37,6 +38,7 @@ export const processHost: Host = {
 
 /** Runs the agent as an OCF executable and returns its exit code, which also becomes that of the process. */
 export function runAgent(agent: Agent): Promise<number> {
+  allowSlowConnections();
   return withExitCode(ocfMain(agent, processHost, processShell()));
 }
 
@@ -54,6 +56,7 @@ export async function runAgentIfMain(url: string, agent: Agent | FenceAgent): Pr
 
 /** Like `runAgent`, but runs a fence executable, which has its parameters on stdin. */
 export function runFenceAgent(agent: FenceAgent): Promise<number> {
+  allowSlowConnections();
   Reflect.set(globalThis, FENCE_AGENT_RUN, true);
   const shell = { ...processShell(), stdin: () => text(process.stdin) };
   return withExitCode(fenceMain(agent, processHost, shell));

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The entry point of `crm`. */
 import { constants } from 'node:os';
+import { allowSlowConnections } from '@holdfast/base/connections';
 import { runCrm } from './run-crm.ts';
 
 /**
@@ -17,6 +18,7 @@ process.stdout.on('error', (cause: NodeJS.ErrnoException) => {
   if (!process.emit('SIGINT')) process.exit(128 + constants.signals.SIGPIPE);
 });
 
+allowSlowConnections();
 void runCrm(process.argv.slice(2), {
   stdin: process.stdin,
   stdout: process.stdout,

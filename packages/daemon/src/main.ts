@@ -13,6 +13,7 @@ import {
 } from '@holdfast/base';
 import { reduceMemoryUse } from '@holdfast/base/idle-collection';
 import { installedVersion } from '@holdfast/base/installation';
+import { allowSlowConnections } from '@holdfast/base/connections';
 import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import { type Server, socketPath } from '@holdfast/ipc';
@@ -76,6 +77,7 @@ async function main(): Promise<void> {
       await checkDaemonStart(invocation.value.options, invocation.value.kind === 'check-json');
       return;
     case 'run': {
+      allowSlowConnections();
       reduceMemoryUse();
       protectFromOomKiller();
       const started = await start(invocation.value.options);

@@ -34,7 +34,7 @@ void t.test("the server's chain and the client certificate are both read", async
     connection.close();
     server.close();
   });
-  connection.carryOut({ kind: 'connect', connection: 1 });
+  connection.carryOut({ kind: 'connect', connection: 1, limitMs: 2000 });
   await eventually('the connection is secured', () => connection.expiries.length > 0);
   t.same(
     connection.expiries.map(({ validUntilMs }) => Math.round((validUntilMs - now) / 86_400_000)),

@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { errorMessage, fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
+import { connectionOptionsWithin } from '@holdfast/base/connections';
 import { peerChainValidUntilMs } from '@holdfast/certificates';
 import {
   type DeviceConnection,
@@ -30,6 +31,7 @@ const TRANSIENT_CODES: readonly string[] = [
   'EHOSTUNREACH',
   'ENETUNREACH',
   'EPIPE',
+  'ETIMEDOUT',
   'EAI_AGAIN',
 ];
 
@@ -124,7 +126,8 @@ async function openConnection(
   const { origin, trust } = settings;
   const host = origin.hostname.replace(/^\[(.*)\]$/, '$1');
   const isPlain = origin.protocol === 'http:';
-  const tcp = net.connect(Number(origin.port || (isPlain ? 80 : 443)), host);
+  const port = Number(origin.port || (isPlain ? 80 : 443));
+  const tcp = net.connect({ host, port, ...connectionOptionsWithin(timeoutMs) });
   const plain = { settings, tcp, socket: tcp, openedAt: monotonicNow(), slowestMs: 0 };
   if (isPlain) return { connection: plain, connected: handshake(tcp, 'connect', timeoutMs) };
   const socket = tls.connect({

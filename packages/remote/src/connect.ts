@@ -5,7 +5,8 @@
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
+import { errorMessage, fail, ok, type Result, timerDelayMs } from '@holdfast/base';
+import { allowSlowConnections } from '@holdfast/base/connections';
 import type { Client, ClientError } from 'ssh2';
 import { openSshConnection, type SshConnection } from './connection.ts';
 import { sshLogins, type SshCredentials } from './credentials.ts';
@@ -63,6 +64,7 @@ export async function connectOverSsh(
   const sshDirectory = options.sshDirectory ?? join(userInfo().homedir, '.ssh');
   const settings = await resolveSshAlias(destination, options.alias, defaults, sshDirectory);
   const { target } = settings;
+  allowSlowConnections();
   const client = new ssh2.Client();
   const proxy = startSshProxy(settings, sshDirectory, questions !== undefined);
   const login = planLogin(settings, options, { proxy, parseKey: ssh2.utils.parseKey });
@@ -234,5 +236,5 @@ function describeFault(cause: ClientError, login: Login): string {
     return `could not log in to ${host} as ${user}; ${way}`;
   }
   if (cause.level === 'client-timeout') return `the login to ${host} timed out; try again`;
-  return `ssh to ${host}: ${cause.message}`;
+  return `ssh to ${host}: ${errorMessage(cause)}`;
 }

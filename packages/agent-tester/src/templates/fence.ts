@@ -18,7 +18,7 @@ async function request({ parameters, signal }, path) {
     return ok(await response.json());
   } catch (error) {
     if (timeout.aborted) return fail(\`\${ip} did not respond within 5 s\`);
-    return fail(\`the request to \${ip} failed: \${error.cause?.message ?? error.message}\`);
+    return fail(\`the request to \${ip} failed: \${error.cause?.code ?? error.message}\`);
   }
 }
 

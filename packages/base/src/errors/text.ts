@@ -1,7 +1,13 @@
-/** Returns the message of a thrown value, which is usually an `Error` but can be anything. */
-
+/**
+ * Returns the message of a thrown value, which is usually an `Error` but can be anything. The result for an `Error` is
+ * never empty, although Node.js gives no message to a failed connection to a name with several addresses.
+ */
 export function errorMessage(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause);
+  if (!(cause instanceof Error)) return String(cause);
+  if (cause.message !== '') return cause.message;
+  const inner: readonly unknown[] =
+    cause instanceof AggregateError ? cause.errors : [cause.cause ?? ''];
+  return inner.map(errorMessage).join(', ') || ('code' in cause ? String(cause.code) : cause.name);
 }
 
 /** Returns a thrown value's message with its stack trace, for reporting bugs. */

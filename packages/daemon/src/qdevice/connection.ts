@@ -2,6 +2,7 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { errorMessage } from '@holdfast/base';
+import { connectionOptionsWithin } from '@holdfast/base/connections';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { NodeEffect, NodeInput } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
@@ -39,7 +40,7 @@ export class QdeviceConnection {
   carryOut(effect: QdeviceEffect): void {
     switch (effect.kind) {
       case 'connect':
-        this.#connect(effect.connection);
+        this.#connect(effect.connection, effect.limitMs);
         return;
       case 'start-tls':
         void this.#startTls(effect.connection);
@@ -67,12 +68,18 @@ export class QdeviceConnection {
     else socket?.destroySoon();
   }
 
-  #connect(connection: number): void {
+  #connect(connection: number, limitMs: number): void {
     this.close();
     const net = this.#parts.confFile.running.quorum.device?.net;
     if (net?.host === undefined) return;
     const { host, port, forceIpVersion: family } = net;
-    const socket = connectTcp({ host, port, family, noDelay: true });
+    const socket = connectTcp({
+      host,
+      port,
+      family,
+      noDelay: true,
+      ...connectionOptionsWithin(limitMs),
+    });
     this.ends = {};
     socket.once('connect', () => {
       this.ends = { local: socket.localAddress, remote: socket.remoteAddress };

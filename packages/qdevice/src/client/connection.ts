@@ -35,7 +35,7 @@ export function openConnection(
   const limitMs = Math.min(connectTimeoutMs, isUrgent ? heartbeatMs * GRACE_CONNECT : Infinity);
   const until = instantAfter(now, milliseconds(limitMs));
   state.phase = { kind: 'opening', step: 'connect', until };
-  out.push({ kind: 'connect', connection: state.connection });
+  out.push({ kind: 'connect', connection: state.connection, limitMs });
 }
 
 /**

@@ -69,7 +69,7 @@ export type QdeviceClientInput =
 
 export type QdeviceClientEffect =
   /** Open a connection to the server. Inputs from this connection carry the same number. */
-  | { readonly kind: 'connect'; readonly connection: number }
+  | { readonly kind: 'connect'; readonly connection: number; readonly limitMs: number }
   /** Start TLS on the connection and respond with `secured`. */
   | { readonly kind: 'start-tls'; readonly connection: number }
   | { readonly kind: 'send'; readonly connection: number; readonly bytes: Uint8Array }

@@ -1,5 +1,6 @@
 /** Sends the request of one heartbeat. */
 import { errorMessage } from '@holdfast/base';
+import { allowSlowConnections } from '@holdfast/base/connections';
 import type { HeartbeatRequest } from './message.ts';
 
 type Options = {
@@ -13,6 +14,7 @@ export function deliverHeartbeat(
   { method, url, body }: HeartbeatRequest,
   { ca, signal, timeoutMs }: Options,
 ): Promise<string | undefined> {
+  allowSlowConnections();
   let timer: NodeJS.Timeout | undefined;
   return new Promise<string | undefined>((resolve, reject) => {
     const headers = { 'user-agent': 'holdfast', ...(body && { 'content-type': body.type }) };
@@ -29,9 +31,7 @@ export function deliverHeartbeat(
     }, timeoutMs);
     request.on('error', reject).end(body?.text);
   })
-    .catch((cause: unknown) =>
-      errorMessage(cause instanceof AggregateError ? cause.errors[0] : cause),
-    )
+    .catch(errorMessage)
     .finally(() => {
       clearTimeout(timer);
     });

@@ -1,0 +1,24 @@
+/** `@holdfast/base/connections` has the settings that all outgoing TCP connections share. */
+import net from 'node:net';
+
+/** Covers a satellite link, including one retransmission of the first packet. */
+const ADDRESS_ATTEMPT_MS = 2000;
+
+/**
+ * Node.js tries the addresses of a name in turn, and abandons each but the last after 250 ms. Over a link with a longer
+ * round trip, it therefore abandons the address that works. This raises the limit for the whole thread, because `fetch`
+ * and the libraries for SSH and SMTP have no option for it. An address without a route still fails at once.
+ */
+export function allowSlowConnections(): void {
+  if (net.getDefaultAutoSelectFamilyAttemptTimeout() < ADDRESS_ATTEMPT_MS)
+    net.setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
+}
+
+/** Returns the options for a connection with a short time limit, in which a silent address must leave time for the next. */
+export function connectionOptionsWithin(limitMs: number): {
+  autoSelectFamilyAttemptTimeout: number;
+} {
+  return {
+    autoSelectFamilyAttemptTimeout: Math.min(ADDRESS_ATTEMPT_MS, Math.floor(limitMs / 2) + 1),
+  };
+}

@@ -14,6 +14,7 @@ import {
 import { appendTrace, processHost } from '@holdfast/agent/process';
 import { errorMessage, type LogSeverity, monotonicNow, redactSecrets } from '@holdfast/base';
 import { reduceMemoryUse } from '@holdfast/base/idle-collection';
+import { allowSlowConnections } from '@holdfast/base/connections';
 import { provideAgentLibrary } from './agent-library.ts';
 import { PLUGIN_CHANNEL_FD, readPluginMessages, sendPluginMessage } from './channel.ts';
 import type { AgentModule } from './discovery.ts';
@@ -45,6 +46,8 @@ const RECENT_JOBS_MAX = 100;
 const HEAP_CHECK_EVERY_MS = 60_000;
 /** Matches an import of anything but Node's modules and the agent library. */
 const OTHER_IMPORT = /\b(?:from|import|require)[\s(]*['"`](?!node:|@holdfast\/)/;
+
+allowSlowConnections();
 
 const plugins = new Map<string, Plugin>();
 /** The operations in progress, by ticket. */

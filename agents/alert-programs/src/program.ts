@@ -15,6 +15,12 @@ export type AlertProgramInput = {
  */
 export const ALERT_ANSWER_MS_MAX = 20_000;
 
+/** `EX_TEMPFAIL`, after which the daemon repeats the call. */
+const EXIT_TEMPORARY = 75;
+
+/** An error that another attempt would repeat. */
+export class PermanentAlertError extends Error {}
+
 export async function runAlertProgram(
   tell: (target: AlertProgramInput) => Promise<void>,
 ): Promise<void> {
@@ -26,7 +32,7 @@ export async function runAlertProgram(
   } catch (cause) {
     const words = errorMessage(cause instanceof Error ? causeOf(cause) : cause);
     process.stderr.write(`${words}\n`);
-    process.exitCode = 1;
+    process.exitCode = cause instanceof PermanentAlertError ? 1 : EXIT_TEMPORARY;
   }
 }
 

@@ -5,14 +5,14 @@
  */
 import { hostname } from 'node:os';
 import { createTransport } from 'nodemailer';
-import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, runAlertProgram } from './program.ts';
+import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, PermanentAlertError, runAlertProgram } from './program.ts';
 
 const LOCAL = /^(localhost|127\.|::1$)/;
 const TLS_FROM_THE_START = 465;
 
 await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput) => {
   if (!recipient.includes('@'))
-    throw new Error(
+    throw new PermanentAlertError(
       'no email address is configured; set one as the alert recipient: … to ops@example.com',
     );
   const { smtp_server: host = 'localhost', smtp_user: user, smtp_password: pass = '' } = parameters;
@@ -37,5 +37,10 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
     to: recipient,
     subject: `Cluster: ${event.summary}`,
     text: `${event.summary}\n\n${facts.join('\n')}\n`,
-  });
+  }).catch(throwSmtpError);
 });
+
+function throwSmtpError(cause: unknown): never {
+  const isRejected = cause instanceof Error && 'responseCode' in cause && Number(cause.responseCode) >= 500;
+  throw isRejected ? new PermanentAlertError(cause.message) : cause;
+}

@@ -3,11 +3,14 @@
  * Posts each event as JSON to the alert's recipient URL. The `text` field holds the summary that chat servers
  * display. The `webhook_token` parameter is sent as a bearer token.
  */
-import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, runAlertProgram } from './program.ts';
+import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, PermanentAlertError, runAlertProgram } from './program.ts';
+
+/** Request Timeout, Too Early and Too Many Requests. */
+const TEMPORARY_STATUSES = [408, 425, 429];
 
 await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput) => {
   if (!/^https?:\/\//.test(recipient) || !URL.canParse(recipient))
-    throw new Error(
+    throw new PermanentAlertError(
       'no valid URL is configured; set one as the alert recipient: … to https://chat.example.com/hook',
     );
   const token = parameters['webhook_token'];
@@ -22,6 +25,9 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
     redirect: 'manual',
     signal: AbortSignal.timeout(ALERT_ANSWER_MS_MAX),
   });
+  if (answer.ok) return;
   // Report only the host, because the URL's path may be a secret.
-  if (!answer.ok) throw new Error(`${new URL(recipient).host} returned HTTP ${answer.status}`);
+  const text = `${new URL(recipient).host} returned HTTP ${answer.status}`;
+  const isTemporary = answer.status >= 500 || TEMPORARY_STATUSES.includes(answer.status);
+  throw isTemporary ? new Error(text) : new PermanentAlertError(text);
 });

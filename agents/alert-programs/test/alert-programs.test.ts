@@ -56,7 +56,7 @@ void t.test('alert_webhook posts JSON', async (t) => {
     void text(request).then((body) => {
       const token = request.headers.authorization;
       got.push({ token, body: JSON.parse(body) as Record<string, string> });
-      response.writeHead(request.url === '/hook' ? 204 : 404).end();
+      response.writeHead(request.url === '/hook' ? 204 : Number(request.url?.slice(-3))).end();
     });
   });
   const port = await listen(t, server);
@@ -69,8 +69,9 @@ void t.test('alert_webhook posts JSON', async (t) => {
     'recipient' in (got[0]?.body ?? {}),
     'the URL is omitted because it may contain a secret',
   );
-  const away = await run('alert_webhook', { CRM_alert_recipient: `${hook}/gone` });
+  const away = await run('alert_webhook', { CRM_alert_recipient: `${hook}/404` });
   t.same(away, { code: 1, stderr: `127.0.0.1:${port} returned HTTP 404` });
+  t.match(await run('alert_webhook', { CRM_alert_recipient: `${hook}/503` }), { code: 75 });
   const none = await run('alert_webhook', { CRM_alert_recipient: 'ops' });
   t.match(none.stderr, /set one as the alert recipient/);
 });

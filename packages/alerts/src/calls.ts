@@ -11,6 +11,7 @@ export type AlertCall = {
   readonly recipient: string;
   /** The program's path. A name without a slash refers to a program that ships with Holdfast. */
   readonly path: string;
+  readonly sequence: number;
   readonly timeoutMs: Milliseconds;
   /** The alert's instance attributes, which may contain secrets. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -59,9 +60,10 @@ export function callsOfAlert(
     if (!alertOption(meta, 'enabled')) return [];
     const parameters = new Map(mergeNvSets(recipient.instance, rules));
     addMissingValues(parameters, mergeNvSets(alert.instance, rules));
+    const sequence = moment.nextSequence();
     const environment = formatEnvironment(event, {
       recipient: recipient.value,
-      sequence: moment.nextSequence(),
+      sequence,
       at,
       timestampFormat: alertOption(meta, 'timestamp-format'),
       version,
@@ -71,6 +73,7 @@ export function callsOfAlert(
         alert: alert.id,
         recipient: recipient.id,
         path: alert.path,
+        sequence,
         timeoutMs: timeoutOf(meta),
         parameters: Object.fromEntries(parameters),
         environment,

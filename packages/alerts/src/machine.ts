@@ -1,6 +1,9 @@
 /**
  * State machine that dispatches calls to alert programs. Each recipient has its own limit on concurrent calls, so
  * hung calls do not delay other recipients.
+ *
+ * After a temporary failure, the recipient's queue pauses. It then runs one call at a time, oldest first, until it is
+ * empty, so that the news of a recovery cannot arrive before the news of the failure.
  */
 import { type EpochMs, formatDuration, type NodeName, note, type Note } from '@holdfast/base';
 import type { CibAlert } from '@holdfast/cib';
@@ -21,13 +24,29 @@ export type AlertInput =
       readonly alerts: readonly CibAlert[];
       readonly at: EpochMs;
     }
-  | { readonly kind: 'ended'; readonly call: AlertCall; readonly end: AlertCallEnd };
+  | { readonly kind: 'ended'; readonly call: AlertCall; readonly end: AlertCallEnd }
+  | { readonly kind: 'resume'; readonly call: AlertCall }
+  /** The alert was changed or deleted, so its earlier calls must not be retried. */
+  | { readonly kind: 'changed'; readonly alert: string };
 
-/** The driver must respond to each `call-alert` with exactly one `ended` input. */
-export type AlertEffect = { readonly kind: 'call-alert'; readonly call: AlertCall } | Note;
+/** The driver must respond to each `call-alert` with one `ended` input, and to each `pause` with one `resume`. */
+export type AlertEffect =
+  | { readonly kind: 'call-alert'; readonly call: AlertCall }
+  | { readonly kind: 'pause'; readonly call: AlertCall; readonly delayMs: number }
+  | Note;
 
 /** The calls of one alert program for one recipient. */
-type AlertQueue = { running: number; readonly waiting: AlertCall[]; dropped: number };
+type AlertQueue = {
+  readonly alert: string;
+  running: number;
+  readonly waiting: AlertCall[];
+  dropped: number;
+  /** The number of pauses since a call last left the queue, or undefined if no call has had to be retried. */
+  pauses?: number | undefined;
+  pausedBy?: AlertCall | undefined;
+  /** Calls up to this sequence number were made with an earlier configuration. */
+  outdatedUpTo: number;
+};
 
 export type AlertState = {
   readonly version: string;
@@ -37,6 +56,13 @@ export type AlertState = {
 
 const RUNNING_MAX = 20;
 const WAITING_MAX = 500;
+const PAUSE_MS = { first: 2000, most: 60_000 };
+/** The oldest call is given up after about a day, in case the receiver fails on that event only. */
+const PAUSES_MAX = 1440;
+/** `EX_TEMPFAIL`. Any other failure may have had effects, which a second call would repeat. */
+const EXIT_TEMPORARY = 75;
+/** These programs exceed a timeout only if the receiver is silent. */
+const NETWORK_PROGRAM = /(^|\/)alert_(smtp|webhook)$/;
 
 export function newAlertState(version: string): AlertState {
   return { version, sequence: 0, queues: new Map() };
@@ -51,7 +77,16 @@ export function stepAlerts(state: AlertState, input: AlertInput): readonly Alert
       );
     }
     case 'ended':
-      return [...endNotes(input.call, input.end), ...beginNextCall(state, input.call)];
+      return onCallEnded(state, input.call, input.end);
+    case 'resume': {
+      const queue = state.queues.get(queueKey(input.call));
+      if (queue?.pausedBy !== input.call) return [];
+      queue.pausedBy = undefined;
+      return advance(state, queue, input.call);
+    }
+    case 'changed':
+      discardRetries(state, input.alert);
+      return [];
   }
 }
 
@@ -59,43 +94,74 @@ function queueKey({ alert, recipient }: AlertCall): string {
   return `${alert} ${recipient}`;
 }
 
-function begin({ queues }: AlertState, call: AlertCall): readonly AlertEffect[] {
-  const queue = queues.get(queueKey(call)) ?? { running: 0, waiting: [], dropped: 0 };
-  queues.set(queueKey(call), queue);
-  if (queue.running < RUNNING_MAX) {
-    queue.running += 1;
-    return [{ kind: 'call-alert', call }];
-  }
-  if (queue.waiting.length < WAITING_MAX) {
-    queue.waiting.push(call);
-    return [];
-  }
+function begin(state: AlertState, call: AlertCall): readonly AlertEffect[] {
+  const queue = state.queues.get(queueKey(call)) ?? { alert: call.alert, running: 0, waiting: [], dropped: 0, outdatedUpTo: 0 };
+  state.queues.set(queueKey(call), queue);
+  return [...enqueue(queue, call), ...advance(state, queue, call)];
+}
+
+function enqueue(queue: AlertQueue, call: AlertCall): readonly AlertEffect[] {
+  const { waiting } = queue;
+  waiting.splice(waiting.findLastIndex(({ sequence }) => sequence < call.sequence) + 1, 0, call);
+  if (waiting.length <= WAITING_MAX) return [];
+  waiting.shift();
   queue.dropped += 1;
   if (queue.dropped > 1) return [];
-  const text = `${nameOf(call)} is too slow: ${RUNNING_MAX} calls are running and ${WAITING_MAX} are queued; further events will be dropped`;
+  const text = `${nameOf(call)} is failing or too slow: ${WAITING_MAX} events are queued; the oldest will be dropped`;
   return [note('warning', 'alert-dropped', text)];
 }
 
-function beginNextCall({ queues }: AlertState, ended: AlertCall): readonly AlertEffect[] {
-  const queue = queues.get(queueKey(ended));
+function isTemporary({ path }: AlertCall, end: AlertCallEnd): boolean {
+  return end.kind === 'exited' ? end.code === EXIT_TEMPORARY : end.kind === 'timed-out' && NETWORK_PROGRAM.test(path);
+}
+
+function onCallEnded(state: AlertState, call: AlertCall, end: AlertCallEnd): readonly AlertEffect[] {
+  const queue = state.queues.get(queueKey(call));
   if (queue === undefined) return [];
-  const next = queue.waiting.shift();
-  if (next !== undefined) return [{ kind: 'call-alert', call: next }];
   queue.running -= 1;
-  if (queue.running > 0) return [];
-  queues.delete(queueKey(ended));
+  const { pauses = 0 } = queue;
+  if (!isTemporary(call, end) || call.sequence <= queue.outdatedUpTo || pauses >= PAUSES_MAX) {
+    queue.pauses &&= 0;
+    return [...endNotes(call, end, ''), ...advance(state, queue, call)];
+  }
+  const notes = [...(pauses === 0 ? endNotes(call, end, '; it will be retried') : []), ...enqueue(queue, call)];
+  if (queue.pausedBy !== undefined) return notes;
+  queue.pausedBy = call;
+  queue.pauses = pauses + 1;
+  return [...notes, { kind: 'pause', call, delayMs: Math.min(PAUSE_MS.most, PAUSE_MS.first * 2 ** pauses) }];
+}
+
+/** Starts as many calls as the queue allows, or removes the queue if it is empty. */
+function advance({ queues }: AlertState, queue: AlertQueue, last: AlertCall): readonly AlertEffect[] {
+  if (queue.pausedBy !== undefined) return [];
+  const limit = queue.pauses === undefined ? RUNNING_MAX : 1;
+  const calls = queue.waiting.splice(0, Math.max(0, limit - queue.running));
+  queue.running += calls.length;
+  if (queue.running > 0) return calls.map((call) => ({ kind: 'call-alert', call }));
+  queues.delete(queueKey(last));
   if (queue.dropped === 0) return [];
-  const text = `${nameOf(ended)} has caught up; ${queue.dropped} events were dropped`;
+  const text = `${nameOf(last)} has caught up; ${queue.dropped} events were dropped`;
   return [note('warning', 'alert-dropped', text)];
+}
+
+function discardRetries({ queues, sequence }: AlertState, alert: string): void {
+  for (const [key, queue] of queues) {
+    if (queue.alert !== alert) continue;
+    queue.outdatedUpTo = sequence;
+    if (queue.pauses !== undefined) queue.waiting.length = 0;
+    queue.pauses = undefined;
+    queue.pausedBy = undefined;
+    if (queue.running === 0) queues.delete(key);
+  }
 }
 
 function nameOf({ alert, recipient, path }: AlertCall): string {
   return `alert ${alert} (${path})${recipient === '' ? '' : ` for ${recipient}`}`;
 }
 
-function endNotes(call: AlertCall, end: AlertCallEnd): readonly Note[] {
+function endNotes(call: AlertCall, end: AlertCallEnd, suffix: string): readonly Note[] {
   const what = alertFailureText(call, end);
-  return what === undefined ? [] : [note('warning', 'alert-failed', `${nameOf(call)} ${what}`)];
+  return what === undefined ? [] : [note('warning', 'alert-failed', `${nameOf(call)} ${what}${suffix}`)];
 }
 
 /**

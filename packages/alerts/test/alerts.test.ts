@@ -1,7 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { type AlertCall, type AlertEvent, newAlertState, stepAlerts } from '@holdfast/alerts';
+import {
+  type AlertCall,
+  type AlertCallEnd,
+  type AlertEvent,
+  newAlertState,
+  stepAlerts,
+} from '@holdfast/alerts';
 import { epochMs, nodeName } from '@holdfast/base';
 import { GOLDEN } from '@holdfast/base/test/needs.js';
 import { type CibAlert, parseXml, readConfiguration } from '@holdfast/cib';
@@ -193,6 +199,44 @@ void t.test('a hung alert does not delay others, and its queue is bounded', (t) 
   t.equal(notes.filter((event) => event === 'alert-failed').length, 520);
   t.equal(notes.at(-1), 'alert-dropped');
   t.equal(state.queues.size, 0);
+  t.end();
+});
+
+void t.test('a temporary failure is retried in order, and within limits', (t) => {
+  const exited = (code: number) => ({ kind: 'exited', code, words: '' }) as const;
+  /** Sends three events, of which the first attempts end with `end`. */
+  const send = (path: string, end: AlertCallEnd, failures: number, isChanged = false) => {
+    const [state, alerts] = [newAlertState('1'), alertsOf(`<alert id="a" path="${path}"/>`)];
+    const effects = [1, 2, 3].flatMap(() =>
+      stepAlerts(state, { kind: 'event', event: joined, alerts, at: AT }),
+    );
+    const seen = { delivered: [] as number[], pauses: [] as number[], attempts: 0 };
+    for (const effect of effects) {
+      if (effect.kind === 'pause') {
+        seen.pauses.push(effect.delayMs / 1000);
+        if (isChanged) stepAlerts(state, { kind: 'changed', alert: 'a' });
+        effects.push(...stepAlerts(state, { kind: 'resume', call: effect.call }));
+      }
+      if (effect.kind !== 'call-alert') continue;
+      seen.attempts += 1;
+      const isGood = seen.attempts > failures;
+      if (isGood) seen.delivered.push(effect.call.sequence);
+      effects.push(
+        ...stepAlerts(state, { kind: 'ended', call: effect.call, end: isGood ? exited(0) : end }),
+      );
+    }
+    t.equal(state.queues.size, 0);
+    return seen;
+  };
+  t.same(send('/p', exited(75), 9), {
+    delivered: [1, 2, 3],
+    pauses: [2, 4, 8, 16, 32, 60, 60],
+    attempts: 12,
+  });
+  t.same(send('alert_webhook', { kind: 'timed-out' }, 3).delivered, [1, 2, 3]);
+  t.same(send('/p', exited(1), 1).delivered, [2, 3], 'other failures are final');
+  t.same(send('/p', exited(75), 3, true).delivered, [], 'a changed alert is not retried');
+  t.same(send('/p', exited(75), 1500).delivered, [2, 3], 'the oldest event is given up');
   t.end();
 });
 

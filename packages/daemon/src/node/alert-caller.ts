@@ -50,13 +50,15 @@ export class AlertCaller {
     return this.#revision;
   }
 
-  /** Forgets the failures of alerts that were changed or deleted. */
+  /** Forgets the failures and the retries of alerts that were changed or deleted. */
   configure(alerts: readonly CibAlert[]): void {
     const before = this.#configured;
     if (alerts === before) return;
     this.#configured = alerts;
+    const changed = before.map(({ id }) => id).filter((id) => definitionOf(before, id) !== definitionOf(alerts, id));
+    for (const alert of changed) this.#take({ kind: 'changed', alert });
     for (const [key, { alert }] of this.#failures) {
-      if (definitionOf(before, alert) === definitionOf(alerts, alert)) continue;
+      if (!changed.includes(alert)) continue;
       this.#failures.delete(key);
       this.#revision += 1;
     }
@@ -80,6 +82,10 @@ export class AlertCaller {
   #take(input: AlertInput): void {
     for (const effect of stepAlerts(this.#state, input)) {
       if (effect.kind === 'note') this.#log.write(effect);
+      else if (effect.kind === 'pause')
+        setTimeout(() => {
+          this.#take({ kind: 'resume', call: effect.call });
+        }, effect.delayMs).unref();
       else
         void this.#call(effect.call).then((end) => {
           this.#take({ kind: 'ended', call: effect.call, end });

@@ -4,6 +4,7 @@ import { type SystemdHosts, withHosts } from '@holdfast/harness/systemd-hosts.js
 import {
   failOver,
   installShop,
+  provePair,
   readinessOn,
   untilShopAtHome,
 } from '../system/hosts/readiness/shop.ts';
@@ -24,7 +25,7 @@ async function isEstimateRight(
   hosts: SystemdHosts,
   failure: keyof typeof FIELDS,
 ): Promise<boolean> {
-  await hosts.two.must('crm cluster rehearse --yes --power-cycle');
+  await provePair(hosts);
   const { nodes } = await readinessOn(hosts.two);
   const estimate = nodes.find(({ node }) => node === 'haone')?.estimate;
   const estimatedMs = estimate?.[FIELDS[failure]] ?? NaN;

@@ -75,7 +75,8 @@ void t.test(
 location home shop 10: hatwo`;
     const script = `
 crm cluster stop; crm cluster start; expect 'Failover: ready' crm status
-crm cluster rehearse --power-cycle --yes
+crm cluster rehearse --power-cycle --yes || true
+expect 'ready and proven' crm status
 break-device fencing refuse; freeze hatwo; expect 'of hatwo .*(failed|FAILED)' crm fence history
 repair-device pdu1; unplug hatwo; expect 'on: haone' crm resource status shop
 expect 'hatwo is off' on hatwo crm status

@@ -1,5 +1,5 @@
 /** `npm run screenshot`: regenerates the README's picture of the dashboard from the demonstration's cluster. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 import { SERVICE_PORT } from './corosync-conf.ts';
@@ -21,7 +21,8 @@ const browser = await chromium.launch({ executablePath: '/usr/bin/chromium' });
 try {
   const [link = ''] = /https:\S+/.exec(demo('--keep', '--plain', '--steps', '2')) ?? [];
   const till = `tcp://${new URL(link).hostname.replace(/\d+$/, '100')}:${SERVICE_PORT}`;
-  execFileSync(join(DIRECTORY, 'bin/hatwo'), [
+  // The command ends when its own node is power-cycled, which is the last step.
+  spawnSync(join(DIRECTORY, 'bin/hatwo'), [
     ...'crm cluster rehearse --power-cycle --yes --check'.split(' '),
     till,
   ]);
@@ -30,7 +31,7 @@ try {
     viewport: { width: 1200, height: 600 },
   });
   await page.goto(link);
-  await page.getByText('failover is ready and proven').waitFor();
+  await page.getByText('failover is ready and proven').waitFor({ timeout: 120_000 });
   await page.screenshot({ path: PICTURE, fullPage: true });
   process.stdout.write(`${PICTURE}\n`);
 } finally {

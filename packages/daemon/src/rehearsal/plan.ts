@@ -27,6 +27,7 @@ import {
 } from '@holdfast/status';
 import { checkLabel } from './client-check.ts';
 import type { RehearsalCluster } from './context.ts';
+import { readSituation } from './placement.ts';
 import type { RehearsalRecord } from './record.ts';
 import { planServiceChecks } from './service-checks.ts';
 
@@ -68,8 +69,17 @@ export async function planRehearsal(
       'no resource would move if a node failed; to test the fencing, add --power-cycle',
     );
   const rounds: RehearsalRound[] = [];
-  for (const route of active.length > 0 ? active : routes) {
+  const standbys = routes.filter(
+    (route) =>
+      request.powerCycle &&
+      !active.includes(route) &&
+      (active.length === 0 || mayCycleStandby(cluster, route.node)),
+  );
+  for (const route of [...active, ...standbys]) {
     const { node, moves } = route;
+    const devices = request.powerCycle ? drillDevices(cluster, node) : [];
+    if (request.powerCycle && devices.length === 0)
+      throw new Error(`no fence device can power-cycle ${node}; omit --power-cycle`);
     const local = primitivesOn(cluster, node);
     const leaving = local.filter((each) =>
       moves.some(
@@ -78,7 +88,7 @@ export async function planRehearsal(
     );
     rounds.push({
       ...route,
-      devices: request.powerCycle ? drillDevices(cluster, node) : [],
+      devices,
       remaining: local.filter((each) => !leaving.includes(each)).map(({ xmlId }) => xmlId),
       checks: [
         ...(await planServiceChecks(context, cluster, route)),
@@ -93,6 +103,15 @@ export async function planRehearsal(
     });
   }
   return rounds;
+}
+
+/** An administrator may be working on a node in standby or maintenance mode. */
+function mayCycleStandby(cluster: Cluster, node: string): boolean {
+  return (
+    readSituation(cluster).available.includes(node) &&
+    cluster.nodeByName.get(node)?.isMaintenance !== true &&
+    drillDevices(cluster, node).length > 0
+  );
 }
 
 async function settledReadiness({
@@ -154,8 +173,6 @@ function drillDevices({ cib, options }: Cluster, node: string): readonly string[
       .map(({ id }) => id);
     return switchingDevicesOf(level).find(({ id }) => !earlier.includes(id)) ?? [];
   });
-  if (devices.length === 0)
-    throw new Error(`no fence device can power-cycle ${node}; omit --power-cycle`);
   return devices
     .filter(
       (each, index) => hasTopology || index === 0 || deviceKnowsTarget(each, target) === 'yes',

@@ -15,7 +15,7 @@ import t, { type Test } from 'tap';
 import type { Condition } from './condition.ts';
 import { HARMFUL } from './harmful.ts';
 import { HARMLESS } from './harmless.ts';
-import { ASK, failOver, installShop, readinessOn, untilShopAtHome } from './shop.ts';
+import { ASK, failOver, installShop, provePair, readinessOn, untilShopAtHome } from './shop.ts';
 
 const PREFIXES = (process.env['ROWS'] ?? '').split(',');
 const IS_VERDICT_ONLY = process.env['VERDICT_ONLY'] === '1';
@@ -30,8 +30,7 @@ type Outcome = { verdict: string; causes: readonly string[]; client: string; reh
 function prepare(snapshot: string): Promise<void> {
   return withHosts({ hasClientNetwork: true }, async (hosts) => {
     await installShop(hosts);
-    await hosts.two.must('crm cluster rehearse --yes --power-cycle');
-    await readinessOn(hosts.two, ({ isProven }) => isProven === true);
+    await provePair(hosts);
     for (const host of [hosts.two, hosts.one]) await host.must('systemctl stop holdfast');
     await hosts.saveDisks(snapshot);
   });

@@ -114,7 +114,12 @@ async function survivesNodeFailures(t: Test, hosts: SystemdHosts) {
 async function cyclesOwnNode(t: Test, hosts: SystemdHosts) {
   const { one, two } = hosts;
   t.match((await one.crm(`${REHEARSE} --power-cycle`)).err, 'power-cycling haone');
-  t.match((await untilEnded(two)).rehearsal, { isGood: true, outageMs: Number });
+  await two.until('cat /var/lib/holdfast/rehearsal.json', /haone has rejoined/);
+  t.match((await untilEnded(one)).rehearsal, {
+    isGood: true,
+    text: /power-cycled haone.*power-cycled hatwo/,
+    outageMs: Number,
+  });
   t.match((await one.crm('status')).out, 'Failover: ready and proven');
 }
 
@@ -138,7 +143,7 @@ void t.test('a rehearsal', { skip: missingSystemdHosts() }, async (t) => {
     'finds a failed start': findsFailedStart,
     'is undone after a signal': survivesSignals,
     'does not prevent a real recovery': survivesNodeFailures,
-    'power-cycles the node on which it was started': cyclesOwnNode,
+    'power-cycles both nodes, including its own': cyclesOwnNode,
   }))
     await t.test(name, async (t) => {
       await scenario(t, hosts);

@@ -115,6 +115,13 @@ export async function readinessOn(
   });
 }
 
+/** Rehearses while the shop runs on haone. The command ends with the last step, the power cycle of its own host. */
+export async function provePair({ one, two }: SystemdHosts): Promise<void> {
+  const { err } = await two.crm('cluster rehearse --yes --power-cycle');
+  if (!err.includes('power-cycling hatwo')) throw new Error(err);
+  for (const host of [one, two]) await readinessOn(host, ({ isProven }) => isProven === true);
+}
+
 /** Returns the command that drops the matching packets. */
 export function drop(match: string, hook = 'input', family = 'inet'): string {
   return `nft 'add table ${family} fault; add chain ${family} fault ${hook} { type filter hook ${hook} priority 0; }; add rule ${family} fault ${hook} ${match} drop'`;

@@ -25,7 +25,7 @@ import { isInWindow } from './window.ts';
 const TIME = { name: 'TIME', kind: 'duration' } as const;
 
 const OPTIONS = [
-  { name: '--power-cycle', help: 'also power-cycle the vacated node with each fencing level' },
+  { name: '--power-cycle', help: 'also power-cycle each node in turn with each fencing level' },
   {
     name: '--check',
     value: { name: 'CHECK', kind: 'text' },

@@ -5,7 +5,7 @@ import type { RehearsalRound } from '@holdfast/ipc';
 export function rehearsalPlanText(rounds: readonly RehearsalRound[]): string {
   const steps = rounds.flatMap(stepsOf).map((step, index) => `  ${index + 1}. ${step}\n`);
   const cycle = rounds.some(({ devices }) => devices.length > 0)
-    ? 'If this host is power-cycled, the rehearsal continues, and crm status shows the result.\n'
+    ? 'When this host is power-cycled, your session ends; the rehearsal continues, and crm status shows the result.\n'
     : '';
   return `Plan:\n${steps.join('')}Each move interrupts the services.\n${cycle}`;
 }

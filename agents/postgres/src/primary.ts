@@ -8,7 +8,11 @@ import {
   setPromotionScore,
   publishPostgresLags,
 } from './election/cluster.ts';
-import { type PostgresConfiguration, readPostgresConfiguration } from './server/configuration.ts';
+import {
+  type PostgresConfiguration,
+  readPostgresConfiguration,
+  warnOfReadOnlyPostgres,
+} from './server/configuration.ts';
 import { checkPostgresDisks } from './data/disk.ts';
 import {
   findPostgresPrimary,
@@ -76,6 +80,7 @@ export async function tendPostgresPrimary(
   warnOfConfiguration(world, configuration);
   await warnOfPossiblePostgresLoss(world);
   await warnOfPostgresArchiver(world, server);
+  warnOfReadOnlyPostgres(world, configuration);
   await checkPostgresSetup(world, view, configuration.settings);
   return promoted;
 }

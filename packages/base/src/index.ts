@@ -115,3 +115,9 @@ export {
   visibleMount,
 } from './mount-table.ts';
 export { formatNeeds, type Need, parseNeeds } from './values/agent-needs.ts';
+export {
+  describePostgresModule,
+  FIND_MISSING_POSTGRES_MODULES,
+  postgresContentsScript,
+  postgresModuleFile,
+} from './values/postgres-modules.ts';

@@ -3,7 +3,7 @@ import { type Outcome, success } from '@holdfast/agent';
 import { isPostgresSuperseded } from '../data/adoption.ts';
 import { checkPostgresSetup } from '../server/checks.ts';
 import { publishPostgresRole, readPostgresView, setPromotionScore } from '../election/cluster.ts';
-import { type PostgresConfiguration, readPostgresConfiguration } from '../server/configuration.ts';
+import { type PostgresConfiguration, readPostgresConfiguration, warnOfReadOnlyPostgres } from '../server/configuration.ts';
 import { readPostgresControl } from '../server/control.ts';
 import { checkPostgresDisks } from '../data/disk.ts';
 import {
@@ -62,6 +62,7 @@ export async function tendPostgresStandby(
     primary === undefined
       ? await standForElection(world, standby, isFull)
       : await standBy(world, { ...standby, primary, configuration }, isFull);
+  warnOfReadOnlyPostgres(world, configuration);
   await checkPostgresSetup(world, view, configuration.settings);
   if (world.isMonitor === true)
     await surveyPostgresArchive(world, server, facts, primary !== undefined);

@@ -15,6 +15,8 @@ export type PostgresConfiguration = {
   readonly settings: Readonly<Record<string, string>>;
   /** The value of synchronous_commit for sessions without an override. */
   readonly synchronousCommit: string;
+  /** Whether new transactions are read-only by default, now or after the next reload. */
+  readonly isReadOnly: boolean;
   /** Roles and databases that override synchronous_commit with a weaker value. */
   readonly weakCommits: readonly string[] | null;
   /** Settings that the agent raised at startup to match the previous primary's values. */
@@ -39,6 +41,8 @@ const CONFIGURATION = selectJsonObject({
   synchronousCommit: `(select case when source !~ 'user|database' then setting
     when ${COMMAND_LINE_SETS_COMMIT} then 'on' else ${FILE_VALUE} end
     from pg_settings s where name = 'synchronous_commit')`,
+  isReadOnly: `(select setting = 'on' and source !~ 'user|database' or ${FILE_VALUE} ~* '^(on|t|y|1)'
+    from pg_settings s where name = 'default_transaction_read_only')`,
   weakCommits: `(select json_agg(concat_ws(' in ', 'role ' || nullif(setrole, 0)::regrole,
     'database ' || (select datname from pg_database where oid = setdatabase))) ${WEAK_COMMIT_OVERRIDES})`,
   raised: `(select json_agg(name || ' = ' || setting) from pg_settings s
@@ -57,4 +61,16 @@ export async function readPostgresConfiguration(
 /** Returns true if a commit with this value waits until the synchronous standbys have flushed it. */
 export function isDurableCommitSetting(value: string): boolean {
   return /^(on|remote_apply|true|yes|1)$/i.test(value);
+}
+
+/** The agent leaves the setting alone, because an administrator may have stopped the writes on purpose. */
+export function warnOfReadOnlyPostgres(
+  world: PostgresWorld,
+  { isReadOnly }: PostgresConfiguration,
+): void {
+  if (isReadOnly)
+    world.warn(
+      'read-only',
+      'default_transaction_read_only is on, so clients cannot write while this node is the primary; run ALTER SYSTEM RESET default_transaction_read_only on this node, or remove it from the configuration file, and reload',
+    );
 }

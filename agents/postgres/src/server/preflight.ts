@@ -7,6 +7,7 @@ import { postgresConfigFile, type PostgresWorld } from '../world.ts';
 import { findPeers } from './checks.ts';
 import { findPostgresFiles } from './configuration-files.ts';
 import { findMissingHbaRules } from './hba.ts';
+import { checkPostgresModules } from './modules.ts';
 import { queryPostgres } from './query.ts';
 
 /** Comments and the values of options may be passwords, so they do not leave the primary. */
@@ -26,7 +27,7 @@ export async function listPostgresNeeds(world: PostgresWorld): Promise<Outcome> 
   if (configFile !== undefined) paths.add(configFile);
   const rules = await read(hbaFile);
   if (rules !== undefined && (await read(`${data}/standby.signal`)) !== undefined)
-    await compareRules(world, hbaFile, rules);
+    await compareWithPrimary(world, hbaFile, rules);
   const usesIPv4 =
     /\*|\b0\.0\.0\.0/.test(settings.get('listen_addresses') ?? '') &&
     ![...addresses.values()].some((address) => isIPv6(address));
@@ -39,7 +40,7 @@ export async function listPostgresNeeds(world: PostgresWorld): Promise<Outcome> 
 }
 
 /** A failed login is left to the monitor. */
-async function compareRules(world: PostgresWorld, file: string, own: string): Promise<void> {
+async function compareWithPrimary(world: PostgresWorld, file: string, own: string): Promise<void> {
   const { addresses, port, user } = world.settings;
   const local = Object.values(networkInterfaces()).flatMap((list = []) =>
     list.map(({ address }) => address),
@@ -59,6 +60,7 @@ async function compareRules(world: PostgresWorld, file: string, own: string): Pr
         'hba-differs',
         `${file} rejects clients that ${peer} accepts; copy the whole lines that begin as follows from ${peer}, and reload: ${missing.join('; ')}`,
       );
+    if (answer.value !== '') await checkPostgresModules(world, peer);
   };
   const view = await readPostgresView(world).catch(() => undefined);
   await Promise.all(findPeers(world, view).map(compare));

@@ -23,7 +23,7 @@ const SERVER: SourceServer = {
     ...{ listen_addresses: 'localhost', wal_level: 'minimal', max_wal_senders: '0' },
   },
   ...{ alteredSettings: ['wal_level'], storedPassword: '', sizeBytes: 50 * MIB },
-  ...{ files: [], locales: [], tablespaces: [] },
+  ...{ files: [], tablespaces: [] },
   contents: { modules: [], unloggedTables: [], unreadable: [] },
 };
 

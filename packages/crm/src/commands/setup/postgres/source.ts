@@ -1,20 +1,6 @@
 /** Queries the server whose data is kept, and checks that the other node has what a copy of it needs. */
-import {
-  type DistributionFamily,
-  fail,
-  localeAdvice,
-  ok,
-  type Result,
-  shellLine,
-} from '@holdfast/base';
-import {
-  LIST_DISTRIBUTION,
-  parseProbeOutput,
-  probedFamily,
-  probeNode,
-  type RecipeNode,
-  runScript,
-} from '../nodes.ts';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { parseProbeOutput, probeNode, type RecipeNode, runScript } from '../nodes.ts';
 import { checkModules, type DatabaseContents, queryDatabaseContents } from './contents.ts';
 
 export type SourceServer = {
@@ -26,7 +12,6 @@ export type SourceServer = {
   readonly sizeBytes: number;
   /** The configuration files, including certificates and keys. */
   readonly files: readonly string[];
-  readonly locales: readonly string[];
   readonly tablespaces: readonly string[];
   readonly contents: DatabaseContents;
 };
@@ -40,18 +25,14 @@ SELECT 'size=' || sum(pg_database_size(oid)) FROM pg_database;
 SELECT DISTINCT 'file=' || sourcefile FROM pg_file_settings;
 SELECT 'file=' || setting FROM pg_settings WHERE name IN ('hba_file', 'ident_file')
   OR name IN ('ssl_cert_file', 'ssl_key_file', 'ssl_ca_file') AND setting LIKE '/%' AND current_setting('ssl')::boolean;
-SELECT 'locale=' || datcollate FROM pg_database UNION SELECT 'locale=' || datctype FROM pg_database
-  UNION SELECT 'locale=' || setting FROM pg_settings WHERE name LIKE 'lc\\_%';
 SELECT 'tablespace=' || pg_tablespace_location(oid) FROM pg_tablespace;
 `;
 
 /** Each argument is a kind and a value, separated by a colon. The script prints those that the node lacks. */
-const FIND_MISSING = `${LIST_DISTRIBUTION}
-for item; do
+const FIND_MISSING = `for item; do
   value=\${item#*:}
   case $item in
     file:*) runuser -u postgres -- test -r "$value" ;;
-    locale:*) [ -z "$(LC_ALL=$value locale 2>&1 >/dev/null)" ] ;;
     tablespace:*) runuser -u postgres -- test -w "$value" && [ -z "$(ls -A -- "$value" | grep -vx lost+found)" ] ;;
   esac || echo "lacks=$item"
 done`;
@@ -87,7 +68,6 @@ export async function querySource(
     storedPassword: first('password'),
     sizeBytes: Number(first('size')),
     files: all('file'),
-    locales: all('locale'),
     tablespaces: all('tablespace'),
     contents: contents.value,
   });
@@ -109,23 +89,18 @@ export async function checkCopyRequirements(
   const files = server.files.filter((file) => !copied.some((path) => file.startsWith(`${path}/`)));
   const output = await probeNode(node, FIND_MISSING, [
     ...files.map((file) => `file:${file}`),
-    ...server.locales.map((locale) => `locale:${locale}`),
     ...(hasStandby ? [] : server.tablespaces.map((path) => `tablespace:${path}`)),
   ]);
   if (!output.ok) return [output.fault];
   return [
-    ...output.value
-      .all('lacks')
-      .map((item) => `${node.name}: ${describeMissing(item, probedFamily(output.value))}`),
+    ...output.value.all('lacks').map((item) => `${node.name}: ${describeMissing(item)}`),
     ...(await checkModules(node, server.contents)),
   ];
 }
 
-function describeMissing(item: string, family: DistributionFamily): string {
+function describeMissing(item: string): string {
   const value = item.slice(item.indexOf(':') + 1);
   if (item.startsWith('file:'))
     return `the configuration needs ${value}; create the file and make it readable for postgres`;
-  if (item.startsWith('locale:'))
-    return `the database needs the locale ${value}; ${localeAdvice(family, value)}`;
   return `the tablespace ${value} must be an empty directory that belongs to postgres`;
 }

@@ -17,7 +17,8 @@ export type PresentStandbys = PostgresFacts & {
 /**
  * Returns the facts with only the standbys that can be relied on. If a standby that is recorded as complete is
  * missing, it is given a short time to reconnect. With synchronous replication, a lagging standby must make progress
- * within `replication_timeout`.
+ * within `replication_timeout`. A dropped standby must make progress before it counts again, because its WAL sender
+ * outlives a hung disk or a cut link by `wal_sender_timeout`.
  */
 export async function readPresentPostgresStandbys(
   world: PostgresWorld,
@@ -40,7 +41,7 @@ export async function readPresentPostgresStandbys(
     flushed > (senderOf(first, node)?.flushed ?? -1n);
   const missingSince = new Map<string, number>();
   let facts = first;
-  let pending = members.filter(isAwaited);
+  let pending = members.filter((node) => isAwaited(node) || senderOf(first, node) !== undefined);
   let isFirst = true;
   await pollPostgres(world, replicationTimeoutMs, async () => {
     if (!isFirst) facts = await read();
@@ -48,7 +49,8 @@ export async function readPresentPostgresStandbys(
     const now = world.monotonicNow();
     pending = pending.filter((node) => {
       const sender = senderOf(facts, node);
-      if (sender === undefined && !missingSince.has(node)) missingSince.set(node, now);
+      if ((sender === undefined || !isAwaited(node)) && !missingSince.has(node))
+        missingSince.set(node, now);
       return sender === undefined || !hasProgressed(sender);
     });
     return pending.every((node) => now - (missingSince.get(node) ?? now) >= RECONNECT_MS);

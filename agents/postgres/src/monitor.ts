@@ -6,7 +6,8 @@ import { publishPostgresRole, readPostgresView } from './election/cluster.ts';
 import { readPostgresControl } from './server/control.ts';
 import { MOVED_SUFFIX } from './data/copy-script.ts';
 import { mayCreatePostgres } from './data/create.ts';
-import { checkPostgresDisks, listDirectory } from './data/disk.ts';
+import { checkPostgresDisks, findPostgresWriteFailure, listDirectory } from './data/disk.ts';
+import { notePostgresFlush, probePostgresWrites } from './data/write-probe.ts';
 import {
   findPostgresPrimary,
   hasPromotablePostgresServer,
@@ -36,6 +37,7 @@ import { type PostgresWorld, warnOnError } from './world.ts';
 const UNREPORTED = ['cluster', 'cannot report to the cluster'] as const;
 
 export async function monitorPostgres(world: PostgresWorld, isProbe: boolean): Promise<Outcome> {
+  if (!isProbe) await probePostgresWrites(world);
   // Read the job first, because it exits only after the server has started.
   const job = await readPostgresJob(world);
   const server = await findPostgresServer(world);
@@ -84,6 +86,36 @@ async function monitorServer(
   const isHung = !isResponsive || hasTimedOut(facts);
   await warnOnError(world, UNREPORTED, () => rememberPostgres(world, { isHung }));
   if (isHung) return failed('the server does not respond');
+  if (facts.ok) notePostgresFlush(world, facts.value.position.location);
+  const failure = isProbe ? undefined : await findDiskFailover(world);
+  return failure === undefined
+    ? monitorResponsiveServer(world, server, facts, isProbe)
+    : failed(failure);
+}
+
+/** A primary that cannot write still serves reads, so it fails only if a standby offers to take over. */
+async function findDiskFailover(world: PostgresWorld): Promise<string | undefined> {
+  const failure = await findPostgresWriteFailure(world);
+  if (failure === undefined) return undefined;
+  return (await canStandbyReplace(world).catch(() => false)) ? failure : undefined;
+}
+
+async function canStandbyReplace(world: PostgresWorld): Promise<boolean> {
+  const { self, roles, states, nodes } = await readPostgresView(world);
+  if (roles.get(self)?.kind !== 'primary') return false;
+  const scores = await world.attributes.getAll(`master-${world.resource}`);
+  const offers = [...roles].filter(
+    ([node]) => node !== self && nodes.get(node) === 'member' && Number(scores.get(node)) > 0,
+  );
+  return hasPromotablePostgresServer(new Map(offers), states);
+}
+
+async function monitorResponsiveServer(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  facts: Awaited<ReturnType<typeof readPostgresFacts>>,
+  isProbe: boolean,
+): Promise<Outcome> {
   if (!facts.ok) {
     // The server rejects the login or has no free connection. A failover would not help.
     world.warn(

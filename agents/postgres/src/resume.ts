@@ -26,7 +26,7 @@ export async function resumePostgres(world: PostgresWorld): Promise<Result<boole
   const view = await readStoppedPostgresView(world);
   const hold = await findPostgresHold(world, view);
   if (hold?.kind !== 'clean') return hold === undefined ? ok(false) : fail(hold.reason);
-  if (await checkPostgresDisks(world)) return fail('the disk is full; free some space');
+  if (await checkPostgresDisks(world)) return fail('the disk is full or does not accept writes');
   let standing = await readPostgresStanding(world, view, hold);
   await pollPostgres(world, POSITION_WAIT_MS, async () => {
     if (findPostgresObstacle(standing)?.kind !== 'unheard') return true;

@@ -2,9 +2,16 @@
 import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { isPostgresSuperseded } from './data/adoption.ts';
 import { withArchiveLines } from './replication/archive.ts';
-import { publishPostgresRole, readPostgresView, setPromotionScore } from './election/cluster.ts';
+import {
+  forgetPostgresRole,
+  publishPostgresRole,
+  readPostgresView,
+  setPromotionScore,
+} from './election/cluster.ts';
 import { readPostgresControl } from './server/control.ts';
 import { createPostgresLines, mayCreatePostgres } from './data/create.ts';
+import { checkPostgresDisks } from './data/disk.ts';
+import { isPostgresDiskUnusable } from './data/write-probe.ts';
 import { findPostgresPrimary, type PostgresView } from './election/election.ts';
 import { postgresServerAt, type PostgresUpstream, readPostgresUpstream } from './server/facts.ts';
 import { findPostgresHold, holdPostgres, publishPostgresHold } from './hold.ts';
@@ -62,6 +69,7 @@ export async function launchPostgresStandby(
   const stopped = await stopPostgresServer(given);
   if (stopped.code !== OCF.ok) return stopped;
   await rememberPostgres(given, { isHung: false, waitingSince: undefined });
+  if (isPostgresDiskUnusable(given)) return waitForDisk(given);
   await removeStalePostgresPidFile(given);
   const view = await readPostgresView(given);
   const primary = findPostgresPrimary(view.roles, view.self)?.node;
@@ -72,6 +80,14 @@ export async function launchPostgresStandby(
   if (missing !== undefined) return missing;
   if (hasData) return startWithData(world, view.states.has(view.self), launch);
   return startWithoutData(world, view, await readSource(world, primary));
+}
+
+/** The other nodes see a stopped instance. A monitor starts the server when the disk accepts writes again. */
+async function waitForDisk(world: PostgresWorld): Promise<Outcome> {
+  await checkPostgresDisks(world);
+  await forgetPostgresRole(world);
+  await postponePostgresJob(world, 'deferred');
+  return success;
 }
 
 async function checkBinaries(world: PostgresWorld): Promise<Outcome | undefined> {

@@ -3,11 +3,14 @@ import { open, readdir, rm, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { flushDirectory, replaceFile } from '@holdfast/base/replace-file';
 import { formatMegabytes, MEGABYTE, type PostgresWorld } from '../world.ts';
+import { knownPostgresWriteFault } from './write-probe.ts';
 
 export type DiskSpace = { readonly freeBytes: number; readonly totalBytes: number };
 
 /** With less free space than this, the server cannot create new WAL segments. */
 const FULL_BYTES = 32 * MEGABYTE;
+/** With less than this, tables cannot grow either. The write probe may still succeed, because it runs as root. */
+const EXHAUSTED_BYTES = MEGABYTE;
 const LOW_BYTES = 1024 * MEGABYTE;
 const LOW_SHARE = 0.05;
 
@@ -50,8 +53,25 @@ export async function readDiskSpace(path: string): Promise<DiskSpace | undefined
   return found && { freeBytes: found.bavail * found.bsize, totalBytes: found.blocks * found.bsize };
 }
 
-/** Warns about the fullest filesystem that the server uses. Returns true if the data or the WAL has no space left. */
+/** Returns the reason why a running primary cannot store its clients' writes, if there is one. */
+export async function findPostgresWriteFailure(world: PostgresWorld): Promise<string | undefined> {
+  const fault = knownPostgresWriteFault(world);
+  if (fault !== undefined) return fault.kind === 'slow' ? undefined : fault.text;
+  const { data } = world.settings;
+  const { freeBytes = Infinity } = (await readDiskSpace(data)) ?? {};
+  return freeBytes < EXHAUSTED_BYTES ? `the disk of ${data} is full; free some space` : undefined;
+}
+
+/** Returns true, and warns, if the disk of the data or the WAL is full or does not accept writes. */
 export async function checkPostgresDisks(world: PostgresWorld): Promise<boolean> {
+  const fault = knownPostgresWriteFault(world);
+  if (fault === undefined) return checkSpace(world);
+  world.warn(fault.kind === 'full' ? 'disk-space' : 'disk-fault', fault.text);
+  return true;
+}
+
+/** Warns about the fullest filesystem that the server uses. Returns true if the data or the WAL has no space left. */
+async function checkSpace(world: PostgresWorld): Promise<boolean> {
   const { data } = world.settings;
   const tablespaces = await listDirectory(`${data}/pg_tblspc`);
   const essential = [data, `${data}/pg_wal`];

@@ -166,7 +166,7 @@ async function checkCandidate(
   world: PostgresWorld,
   ready: Ready,
 ): Promise<Result<Candidate, string>> {
-  if (await checkPostgresDisks(world)) return fail('the disk is full; free some space');
+  if (await checkPostgresDisks(world)) return fail('the disk is full or does not accept writes');
   const limitMs = CATCH_UP_MS[world.settings.isSynchronous ? 'synchronous' : 'asynchronous'];
   const until = world.monotonicNow() + limitMs;
   for (let current = ready; ;) {

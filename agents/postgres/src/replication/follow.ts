@@ -3,7 +3,11 @@ import { type Outcome, success } from '@holdfast/agent';
 import { isPostgresSuperseded } from '../data/adoption.ts';
 import { checkPostgresSetup } from '../server/checks.ts';
 import { publishPostgresRole, readPostgresView, setPromotionScore } from '../election/cluster.ts';
-import { type PostgresConfiguration, readPostgresConfiguration, warnOfReadOnlyPostgres } from '../server/configuration.ts';
+import {
+  type PostgresConfiguration,
+  readPostgresConfiguration,
+  warnOfReadOnlyPostgres,
+} from '../server/configuration.ts';
 import { readPostgresControl } from '../server/control.ts';
 import { checkPostgresDisks } from '../data/disk.ts';
 import {
@@ -56,12 +60,12 @@ export async function tendPostgresStandby(
   const view = await readPostgresView(world);
   if (await isPostgresSuperseded(world, view)) return launchPostgresStandby(world);
   const primary = findPostgresPrimary(view.roles, view.self)?.node;
-  const isFull = await checkPostgresDisks(world);
+  const hasBadDisk = await checkPostgresDisks(world);
   const standby = { server, view, facts };
   const outcome =
     primary === undefined
-      ? await standForElection(world, standby, isFull)
-      : await standBy(world, { ...standby, primary, configuration }, isFull);
+      ? await standForElection(world, standby, hasBadDisk)
+      : await standBy(world, { ...standby, primary, configuration }, hasBadDisk);
   warnOfReadOnlyPostgres(world, configuration);
   await checkPostgresSetup(world, view, configuration.settings);
   if (world.isMonitor === true)
@@ -87,7 +91,7 @@ export async function needsHigherPostgresSettings(
 async function standBy(
   world: PostgresWorld,
   standby: Standby & { readonly primary: string; readonly configuration: PostgresConfiguration },
-  isFull: boolean,
+  hasBadDisk: boolean,
 ): Promise<Outcome> {
   const { server, view, facts, configuration } = standby;
   const role = { kind: 'standby', position: undefined } as const;
@@ -114,14 +118,14 @@ async function standBy(
   if (obstacle !== undefined && obstacle.kind !== 'outdated')
     world.warn('not-promotable', describePostgresObstacle(world, now, obstacle));
   const score = postgresPromotionScore({ ...now, role, others: now.roles });
-  await setPromotionScore(world, obstacle === undefined && !isFull ? score : undefined);
+  await setPromotionScore(world, obstacle === undefined && !hasBadDisk ? score : undefined);
   return success;
 }
 
 async function standForElection(
   world: PostgresWorld,
   standby: Standby,
-  isFull: boolean,
+  hasBadDisk: boolean,
 ): Promise<Outcome> {
   const facts = await publishPostgresPosition(world, standby);
   const standing = await readPostgresStanding(world, standby.view, facts);
@@ -135,7 +139,8 @@ async function standForElection(
   const obstacle = findPostgresObstacle({ ...standing, view });
   const role = { kind: 'standby', position: facts.position } as const;
   const candidate = { ...view, role, others: view.roles };
-  const score = obstacle === undefined && !isFull ? postgresPromotionScore(candidate) : undefined;
+  const score =
+    obstacle === undefined && !hasBadDisk ? postgresPromotionScore(candidate) : undefined;
   await enterElection(world, view, score);
   const [newer] = obstacle?.kind === 'behind' ? [obstacle.node] : newerPostgresStandbys(candidate);
   if (newer !== undefined && obstacle?.kind !== 'conflict')

@@ -1,6 +1,7 @@
 /** Finds and stops this node's server. */
 import { resolve } from 'node:path';
 import { errorMessage, failed, type Outcome, success } from '@holdfast/agent';
+import { isPostgresDiskUnusable } from '../data/write-probe.ts';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 import {
   findPostgresProcesses,
@@ -76,7 +77,8 @@ export async function stopPostgresServer(world: PostgresWorld): Promise<Outcome>
   if (!isGone) return failed(`server processes did not exit when killed: ${left.join(', ')}`);
   try {
     await rememberPostgres(world, { postmaster: undefined, isRestoring: undefined });
-    if (wasKnown) await markPostgresShutdown(world, server !== undefined);
+    if (wasKnown && !isPostgresDiskUnusable(world))
+      await markPostgresShutdown(world, server !== undefined);
   } catch (cause) {
     world.log('warning', `cannot record that the server has stopped: ${errorMessage(cause)}`);
   }
@@ -89,7 +91,7 @@ async function shutDown(world: PostgresWorld, postmaster: PostgresServerProcess)
   if (await hasExited()) return;
   const fastMs = Math.min(world.settings.stopMs, world.remainingMs() - IMMEDIATE_MS);
   // In a fast shutdown the primary first sends all its WAL to the standbys.
-  if ((await readPostgresMemory(world)).isHung !== true) {
+  if ((await readPostgresMemory(world)).isHung !== true && !isPostgresDiskUnusable(world)) {
     await world.processes.signal(pid, 'SIGINT');
     if (await pollPostgres(world, fastMs, hasExited)) return;
     world.log('warning', `the server (PID ${pid}) did not stop in time; shutting down immediately`);

@@ -255,6 +255,13 @@ export const OP_ATTRIBUTES = [
 /** Meta-attributes of alerts and their recipients (C7.1). */
 export const ALERT_ATTRIBUTES = [
   defineOption('enabled', 'boolean', 'true', 'whether the alert is enabled'),
+  defineOption(
+    'incidents',
+    'boolean',
+    'false',
+    'send incidents in place of all other events; not for recipients',
+  ),
+  defineOption('site', 'text', '', 'name of the site in incidents, if not the cluster name'),
   defineOption('timeout', 'duration', '30s', 'timeout for the alert program'),
   defineOption(
     'timestamp-format',

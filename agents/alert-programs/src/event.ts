@@ -4,6 +4,8 @@ type Variables = Readonly<Record<string, string | undefined>>;
 export type AlertProgramEvent = {
   /** A one-sentence summary without a final period. */
   readonly summary: string;
+  /** The lines that follow the summary of an incident. */
+  readonly details: string | undefined;
   /** All variables, keyed by name without the `CRM_alert_` prefix, such as `kind`, `node` and `desc`. */
   readonly facts: Readonly<Record<string, string>>;
 };
@@ -16,7 +18,7 @@ export function readAlertProgramEvent(variables: Variables): AlertProgramEvent {
       .filter(([name]) => name.startsWith(PREFIX))
       .map(([name, value = '']) => [name.slice(PREFIX.length), value]),
   );
-  return { summary: summaryOf(facts), facts };
+  return { summary: summaryOf(facts), details: facts['details'], facts };
 }
 
 function summaryOf(facts: Readonly<Record<string, string | undefined>>): string {

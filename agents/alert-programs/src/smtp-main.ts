@@ -5,7 +5,12 @@
  */
 import { hostname } from 'node:os';
 import { createTransport } from 'nodemailer';
-import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, PermanentAlertError, runAlertProgram } from './program.ts';
+import {
+  type AlertProgramInput,
+  ALERT_ANSWER_MS_MAX,
+  PermanentAlertError,
+  runAlertProgram,
+} from './program.ts';
 
 const LOCAL = /^(localhost|127\.|::1$)/;
 const TLS_FROM_THE_START = 465;
@@ -32,15 +37,18 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
     socketTimeout: ALERT_ANSWER_MS_MAX,
   });
   const facts = Object.entries(event.facts).map(([name, value]) => `${name}: ${value}`);
-  await transport.sendMail({
-    from: parameters['email_sender'] ?? `hacluster@${hostname()}`,
-    to: recipient,
-    subject: `Cluster: ${event.summary}`,
-    text: `${event.summary}\n\n${facts.join('\n')}\n`,
-  }).catch(throwSmtpError);
+  await transport
+    .sendMail({
+      from: parameters['email_sender'] ?? `hacluster@${hostname()}`,
+      to: recipient,
+      subject: event.details === undefined ? `Cluster: ${event.summary}` : event.summary,
+      text: `${event.summary}\n\n${event.details ?? facts.join('\n')}\n`,
+    })
+    .catch(throwSmtpError);
 });
 
 function throwSmtpError(cause: unknown): never {
-  const isRejected = cause instanceof Error && 'responseCode' in cause && Number(cause.responseCode) >= 500;
+  const isRejected =
+    cause instanceof Error && 'responseCode' in cause && Number(cause.responseCode) >= 500;
   throw isRejected ? new PermanentAlertError(cause.message) : cause;
 }

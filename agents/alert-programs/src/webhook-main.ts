@@ -3,7 +3,12 @@
  * Posts each event as JSON to the alert's recipient URL. The `text` field holds the summary that chat servers
  * display. The `webhook_token` parameter is sent as a bearer token.
  */
-import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, PermanentAlertError, runAlertProgram } from './program.ts';
+import {
+  type AlertProgramInput,
+  ALERT_ANSWER_MS_MAX,
+  PermanentAlertError,
+  runAlertProgram,
+} from './program.ts';
 
 /** Request Timeout, Too Early and Too Many Requests. */
 const TEMPORARY_STATUSES = [408, 425, 429];
@@ -14,13 +19,15 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
       'no valid URL is configured; set one as the alert recipient: … to https://chat.example.com/hook',
     );
   const token = parameters['webhook_token'];
+  const message =
+    event.details === undefined ? event.summary : `${event.summary}\n${event.details}`;
   const answer = await fetch(recipient, {
     method: 'POST',
     headers: {
       'content-type': 'application/json',
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
     },
-    body: JSON.stringify({ text: event.summary, ...event.facts, recipient: undefined }),
+    body: JSON.stringify({ text: message, ...event.facts, recipient: undefined }),
     // Do not follow redirects, because the redirected request would lose its body.
     redirect: 'manual',
     signal: AbortSignal.timeout(ALERT_ANSWER_MS_MAX),

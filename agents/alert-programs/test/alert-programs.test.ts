@@ -17,6 +17,11 @@ const EVENT = {
   CRM_alert_desc: 'not running',
   CRM_alert_timestamp: '12:00:00.000000',
 };
+const INCIDENT = {
+  CRM_alert_kind: 'incident',
+  CRM_alert_desc: 'shop: incident ended',
+  CRM_alert_details: 'Outage: about 4s',
+};
 const SUMMARY = 'web: monitor on node1: not running';
 
 type Ended = { readonly code: number; readonly stderr: string };
@@ -69,7 +74,8 @@ void t.test('alert_webhook posts JSON', async (t) => {
     'recipient' in (got[0]?.body ?? {}),
     'the URL is omitted because it may contain a secret',
   );
-  const away = await run('alert_webhook', { CRM_alert_recipient: `${hook}/404` });
+  const away = await run('alert_webhook', { ...INCIDENT, CRM_alert_recipient: `${hook}/404` });
+  t.equal(got[1]?.body['text'], 'shop: incident ended\nOutage: about 4s');
   t.same(away, { code: 1, stderr: `127.0.0.1:${port} returned HTTP 404` });
   t.match(await run('alert_webhook', { CRM_alert_recipient: `${hook}/503` }), { code: 75 });
   const none = await run('alert_webhook', { CRM_alert_recipient: 'ops' });
@@ -120,7 +126,8 @@ void t.test('alert_smtp sends a message', async (t) => {
   t.ok(lines.includes(`Subject: Cluster: ${SUMMARY}`));
   t.ok(lines.includes(SUMMARY) && lines.includes('node: node1'));
   t.notOk(lines.some((line) => line.startsWith('AUTH')));
-  await run('alert_smtp', { ...given, smtp_user: 'me', smtp_password: 'mine' });
+  await run('alert_smtp', { ...given, smtp_user: 'me', smtp_password: 'mine', ...INCIDENT });
+  t.ok(lines.includes('Subject: shop: incident ended') && lines.includes('Outage: about 4s'));
   const secret = Buffer.from('\0me\0mine').toString('base64');
   t.ok(lines.includes(`AUTH PLAIN ${secret}`));
   const none = await run('alert_smtp', { ...given, CRM_alert_recipient: '' });

@@ -30,11 +30,19 @@ export function alertCallsFor(
   moment: AlertMoment,
 ): readonly AlertCall[] {
   return alerts
-    .filter((alert) => isSelected(alert, event))
+    .filter((alert) => isSelected(alert, event, moment.at))
     .flatMap((alert) => callsOfAlert(alert, event, moment));
 }
 
-function isSelected({ select }: CibAlert, event: AlertEvent): boolean {
+/** The CIB schema has no selector for incidents, so a meta-attribute selects them in place of all other events. */
+export function receivesIncidents({ meta }: CibAlert, now: EpochMs): boolean {
+  return alertOption(mergeNvSets(meta, { now }), 'incidents');
+}
+
+function isSelected(alert: CibAlert, event: AlertEvent, now: EpochMs): boolean {
+  if (event.kind === 'incident') return receivesIncidents(alert, now);
+  if (receivesIncidents(alert, now)) return false;
+  const { select } = alert;
   // The CIB schema has no selector for failover readiness, so it counts as a node event.
   if (!select.kinds.includes(event.kind === 'failover' ? 'node' : event.kind)) return false;
   const { attributes: names } = select;
@@ -61,7 +69,9 @@ export function callsOfAlert(
     const parameters = new Map(mergeNvSets(recipient.instance, rules));
     addMissingValues(parameters, mergeNvSets(alert.instance, rules));
     const sequence = moment.nextSequence();
-    const environment = formatEnvironment(event, {
+    const site = alertOption(meta, 'site') ?? '';
+    const named = event.kind === 'incident' && site !== '' ? { ...event, site } : event;
+    const environment = formatEnvironment(named, {
       recipient: recipient.value,
       sequence,
       at,

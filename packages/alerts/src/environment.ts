@@ -48,6 +48,18 @@ function valuesOf(event: AlertEvent): Readonly<Record<string, string | number>> 
         rc: event.isGood ? OCF.ok : OCF.error,
         desc: event.description,
       };
+    case 'incident':
+      return {
+        rc: event.phase === 'ended' ? OCF.ok : OCF.error,
+        desc: `${event.site}: ${event.description}`,
+        details: event.details,
+        site: event.site,
+        incident: event.id,
+        phase: event.phase,
+        cause: event.cause,
+        outage_ms: event.outageMs,
+        findings: event.codes.join(' '),
+      };
     case 'failover':
       return { rc: event.isReady ? OCF.ok : OCF.error, desc: event.description };
     case 'resource':

@@ -1,7 +1,27 @@
 /** The cluster events that trigger alerts. */
 import type { NodeName } from '@holdfast/base';
 
+/** News about a group of findings. One node reports it for the whole cluster. */
+export type IncidentEvent = {
+  readonly kind: 'incident';
+  /** The reporting node. */
+  readonly node: NodeName;
+  /** The same in all messages about one incident. */
+  readonly id: string;
+  readonly phase: 'began' | 'updated' | 'ended';
+  readonly site: string;
+  readonly cause: string;
+  readonly outageMs: number;
+  /** The codes of the findings that remain. */
+  readonly codes: readonly string[];
+  /** One line, without the site. */
+  readonly description: string;
+  /** Several lines for the body of a message. */
+  readonly details: string;
+};
+
 export type AlertEvent =
+  | IncidentEvent
   | {
       readonly kind: 'node';
       readonly node: NodeName;

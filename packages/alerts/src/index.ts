@@ -1,11 +1,14 @@
-export { type AlertCall, alertTimeoutMsMax } from './calls.ts';
-export type { AlertEvent } from './event.ts';
+export { type AlertCall, alertTimeoutMsMax, receivesIncidents } from './calls.ts';
+export type { AlertEvent, IncidentEvent } from './event.ts';
 export {
   type AlertCallEnd,
   type AlertEffect,
   type AlertInput,
   type AlertState,
   alertFailureText,
+  alertQueueKey,
+  eventAlertCalls,
+  isTemporaryAlertFailure,
   newAlertState,
   stepAlerts,
   testAlertCalls,

@@ -25,6 +25,7 @@ export type AlertInput =
       readonly at: EpochMs;
     }
   | { readonly kind: 'ended'; readonly call: AlertCall; readonly end: AlertCallEnd }
+  | { readonly kind: 'call'; readonly call: AlertCall }
   | { readonly kind: 'resume'; readonly call: AlertCall }
   /** The alert was changed or deleted, so its earlier calls must not be retried. */
   | { readonly kind: 'changed'; readonly alert: string };
@@ -72,14 +73,14 @@ export function stepAlerts(state: AlertState, input: AlertInput): readonly Alert
   switch (input.kind) {
     case 'event': {
       const { event, alerts, at } = input;
-      return alertCallsFor(alerts, event, momentOf(state, at)).flatMap((call) =>
-        begin(state, call),
-      );
+      return eventAlertCalls(state, alerts, event, at).flatMap((call) => begin(state, call));
     }
+    case 'call':
+      return begin(state, input.call);
     case 'ended':
       return onCallEnded(state, input.call, input.end);
     case 'resume': {
-      const queue = state.queues.get(queueKey(input.call));
+      const queue = state.queues.get(alertQueueKey(input.call));
       if (queue?.pausedBy !== input.call) return [];
       queue.pausedBy = undefined;
       return advance(state, queue, input.call);
@@ -90,13 +91,20 @@ export function stepAlerts(state: AlertState, input: AlertInput): readonly Alert
   }
 }
 
-function queueKey({ alert, recipient }: AlertCall): string {
+/** Identifies the alert and the recipient. */
+export function alertQueueKey({ alert, recipient }: AlertCall): string {
   return `${alert} ${recipient}`;
 }
 
 function begin(state: AlertState, call: AlertCall): readonly AlertEffect[] {
-  const queue = state.queues.get(queueKey(call)) ?? { alert: call.alert, running: 0, waiting: [], dropped: 0, outdatedUpTo: 0 };
-  state.queues.set(queueKey(call), queue);
+  const queue = state.queues.get(alertQueueKey(call)) ?? {
+    alert: call.alert,
+    running: 0,
+    waiting: [],
+    dropped: 0,
+    outdatedUpTo: 0,
+  };
+  state.queues.set(alertQueueKey(call), queue);
   return [...enqueue(queue, call), ...advance(state, queue, call)];
 }
 
@@ -111,34 +119,54 @@ function enqueue(queue: AlertQueue, call: AlertCall): readonly AlertEffect[] {
   return [note('warning', 'alert-dropped', text)];
 }
 
-function isTemporary({ path }: AlertCall, end: AlertCallEnd): boolean {
-  return end.kind === 'exited' ? end.code === EXIT_TEMPORARY : end.kind === 'timed-out' && NETWORK_PROGRAM.test(path);
+export function isTemporaryAlertFailure({ path }: AlertCall, end: AlertCallEnd): boolean {
+  return end.kind === 'exited'
+    ? end.code === EXIT_TEMPORARY
+    : end.kind === 'timed-out' && NETWORK_PROGRAM.test(path);
 }
 
-function onCallEnded(state: AlertState, call: AlertCall, end: AlertCallEnd): readonly AlertEffect[] {
-  const queue = state.queues.get(queueKey(call));
+function onCallEnded(
+  state: AlertState,
+  call: AlertCall,
+  end: AlertCallEnd,
+): readonly AlertEffect[] {
+  const queue = state.queues.get(alertQueueKey(call));
   if (queue === undefined) return [];
   queue.running -= 1;
   const { pauses = 0 } = queue;
-  if (!isTemporary(call, end) || call.sequence <= queue.outdatedUpTo || pauses >= PAUSES_MAX) {
+  if (
+    !isTemporaryAlertFailure(call, end) ||
+    call.sequence <= queue.outdatedUpTo ||
+    pauses >= PAUSES_MAX
+  ) {
     queue.pauses &&= 0;
     return [...endNotes(call, end, ''), ...advance(state, queue, call)];
   }
-  const notes = [...(pauses === 0 ? endNotes(call, end, '; it will be retried') : []), ...enqueue(queue, call)];
+  const notes = [
+    ...(pauses === 0 ? endNotes(call, end, '; it will be retried') : []),
+    ...enqueue(queue, call),
+  ];
   if (queue.pausedBy !== undefined) return notes;
   queue.pausedBy = call;
   queue.pauses = pauses + 1;
-  return [...notes, { kind: 'pause', call, delayMs: Math.min(PAUSE_MS.most, PAUSE_MS.first * 2 ** pauses) }];
+  return [
+    ...notes,
+    { kind: 'pause', call, delayMs: Math.min(PAUSE_MS.most, PAUSE_MS.first * 2 ** pauses) },
+  ];
 }
 
 /** Starts as many calls as the queue allows, or removes the queue if it is empty. */
-function advance({ queues }: AlertState, queue: AlertQueue, last: AlertCall): readonly AlertEffect[] {
+function advance(
+  { queues }: AlertState,
+  queue: AlertQueue,
+  last: AlertCall,
+): readonly AlertEffect[] {
   if (queue.pausedBy !== undefined) return [];
   const limit = queue.pauses === undefined ? RUNNING_MAX : 1;
   const calls = queue.waiting.splice(0, Math.max(0, limit - queue.running));
   queue.running += calls.length;
   if (queue.running > 0) return calls.map((call) => ({ kind: 'call-alert', call }));
-  queues.delete(queueKey(last));
+  queues.delete(alertQueueKey(last));
   if (queue.dropped === 0) return [];
   const text = `${nameOf(last)} has caught up; ${queue.dropped} events were dropped`;
   return [note('warning', 'alert-dropped', text)];
@@ -161,7 +189,9 @@ function nameOf({ alert, recipient, path }: AlertCall): string {
 
 function endNotes(call: AlertCall, end: AlertCallEnd, suffix: string): readonly Note[] {
   const what = alertFailureText(call, end);
-  return what === undefined ? [] : [note('warning', 'alert-failed', `${nameOf(call)} ${what}${suffix}`)];
+  return what === undefined
+    ? []
+    : [note('warning', 'alert-failed', `${nameOf(call)} ${what}${suffix}`)];
 }
 
 /**
@@ -193,6 +223,16 @@ export function testAlertCalls(
 ): readonly AlertCall[] {
   const event = { kind: 'node', ...self, state: 'member (test alert)' } as const;
   return callsOfAlert(alert, event, momentOf(state, at));
+}
+
+/** Returns the calls for an event, without queuing them. */
+export function eventAlertCalls(
+  state: AlertState,
+  alerts: readonly CibAlert[],
+  event: AlertEvent,
+  at: EpochMs,
+): readonly AlertCall[] {
+  return alertCallsFor(alerts, event, momentOf(state, at));
 }
 
 function momentOf(state: AlertState, at: EpochMs): AlertMoment {

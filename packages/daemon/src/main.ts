@@ -21,6 +21,7 @@ import type { NodeDisk } from '@holdfast/node';
 import { protectFromOomKiller, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
+import { IncidentWatch } from './incidents/watch.ts';
 import { AlertCaller } from './node/alert-caller.ts';
 import { openRunners } from './node/open-runners.ts';
 import { linkCorosyncConf } from './config/conf-link.ts';
@@ -173,6 +174,7 @@ async function run(
   log.write(note('notice', 'start', describeStart(configured)));
   world.start();
   watchHungDisks(world);
+  void new IncidentWatch(world, drivers.runners).run();
   drivers.guard?.begin(world.parts);
   return ok(undefined);
 }

@@ -19,7 +19,7 @@ import type { AlertFailureRecord, Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners, UnitWarning } from '@holdfast/runners';
 import { readLocalDrbdGenerations } from '../api/status/drbd-facts.ts';
-import type { AlertCaller } from '../node/alert-caller.ts';
+import type { AlertCaller, RelayedIncident } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { type PreflightDriver, PreflightWatch } from '../preflight/watch.ts';
 import type { RehearsalCall } from '../rehearsal/context.ts';
@@ -68,6 +68,7 @@ type Request =
       readonly params: Methods['resource.log']['params'];
       readonly privateNames: readonly string[];
     }
+  | { readonly method: 'alert.relay'; readonly params: RelayedIncident }
   | { readonly method: 'alert.test'; readonly params: Methods['alert.test']['params'] }
   | {
       readonly method: 'drbd.generations';
@@ -81,6 +82,7 @@ type Responses = {
   readonly 'dc.wait': Methods['cluster.waiting']['result']['wait'];
   readonly 'clock.read': number;
   readonly 'resource.log': Methods['resource.log']['result'];
+  readonly 'alert.relay': boolean;
   readonly 'alert.test': Methods['alert.test']['result'];
   readonly 'drbd.generations': DrbdGenerationsByResource;
 };
@@ -189,6 +191,7 @@ export class NodeDiagnostics {
       const secrets = cibSecretValues(store.root, privateNames);
       return ok({ parts: await runners.readLog(params, { secrets, privateNames }) });
     }
+    if (request.method === 'alert.relay') return ok(await alerts.relayIncident(request.params));
     const alert = store.configuration.alerts.find(({ id }) => id === request.params.alert);
     if (alert === undefined)
       return fail({ code: 'invalid', message: `there is no alert ${request.params.alert}` });

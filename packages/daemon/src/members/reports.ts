@@ -19,6 +19,7 @@ type ReportName =
   | 'refusal'
   | 'warnings'
   | 'alerts'
+  | 'incidents'
   | 'power'
   | 'agents'
   | 'units'

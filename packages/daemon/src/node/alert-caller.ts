@@ -5,11 +5,16 @@ import {
   type AlertEvent,
   type AlertInput,
   alertFailureText,
+  alertQueueKey,
+  eventAlertCalls,
+  type IncidentEvent,
+  isTemporaryAlertFailure,
   newAlertState,
+  receivesIncidents,
   stepAlerts,
   testAlertCalls,
 } from '@holdfast/alerts';
-import { nodeName, wallClockNow } from '@holdfast/base';
+import { type EpochMs, nodeName, wallClockNow } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import type { CibAlert } from '@holdfast/cib';
 import type { AlertFailureRecord, RpcAlertTestResult } from '@holdfast/ipc';
@@ -17,6 +22,21 @@ import type { Runners } from '@holdfast/runners';
 import type { DaemonLog } from '../process/log.ts';
 
 type Failure = Omit<AlertFailureRecord, 'node'>;
+
+/** `to` is the result of `alertQueueKey`. */
+export type RelayedIncident = {
+  readonly event: IncidentEvent;
+  readonly at: EpochMs;
+  readonly to: string;
+};
+
+export type IncidentDelivery = Omit<RelayedIncident, 'to'> & {
+  readonly sentTo: readonly string[];
+  /** Has another member make the call, and resolves with true if one has succeeded. */
+  readonly relay: (incident: RelayedIncident, timeoutMs: number) => Promise<boolean>;
+  /** Called when a recipient has accepted the message, or has rejected it for good. */
+  readonly onDone: (to: string) => void;
+};
 
 const FAILURES_MAX = 100;
 
@@ -26,6 +46,7 @@ export class AlertCaller {
   readonly #onChange: () => void;
   readonly #state = newAlertState(installedVersion());
   readonly #failures = new Map<string, Failure>();
+  readonly #deliveries = new WeakMap<AlertCall, IncidentDelivery>();
   #configured: readonly CibAlert[] = [];
   #revision = 0;
 
@@ -55,7 +76,9 @@ export class AlertCaller {
     const before = this.#configured;
     if (alerts === before) return;
     this.#configured = alerts;
-    const changed = before.map(({ id }) => id).filter((id) => definitionOf(before, id) !== definitionOf(alerts, id));
+    const changed = before
+      .map(({ id }) => id)
+      .filter((id) => definitionOf(before, id) !== definitionOf(alerts, id));
     for (const alert of changed) this.#take({ kind: 'changed', alert });
     for (const [key, { alert }] of this.#failures) {
       if (!changed.includes(alert)) continue;
@@ -67,6 +90,35 @@ export class AlertCaller {
   tell(event: AlertEvent, alerts: readonly CibAlert[]): void {
     this.configure(alerts);
     if (alerts.length > 0) this.#take({ kind: 'event', event, alerts, at: wallClockNow() });
+  }
+
+  /** Queues the message for each idle recipient that lacks it. Returns false if no recipient lacks it. */
+  offerIncident(delivery: IncidentDelivery): boolean {
+    const { event, at, sentTo } = delivery;
+    const calls = eventAlertCalls(this.#state, this.#configured, event, at).filter(
+      (call) => !sentTo.includes(alertQueueKey(call)),
+    );
+    for (const call of calls) {
+      if (this.#state.queues.has(alertQueueKey(call))) continue;
+      this.#deliveries.set(call, delivery);
+      this.#take({ kind: 'call', call });
+    }
+    return calls.length > 0;
+  }
+
+  /** Stops retrying the messages that were offered. */
+  withdrawIncidents(): void {
+    for (const alert of this.#configured)
+      if (receivesIncidents(alert, wallClockNow()))
+        this.#take({ kind: 'changed', alert: alert.id });
+  }
+
+  /** Makes one attempt on behalf of another member, which records the result. */
+  async relayIncident({ event, at, to }: RelayedIncident): Promise<boolean> {
+    const call = eventAlertCalls(this.#state, this.#configured, event, at).find(
+      (each) => alertQueueKey(each) === to,
+    );
+    return call !== undefined && alertFailureText(call, await this.#run(call)) === undefined;
   }
 
   /** Calls the program as a real event would: as the same user, and with the same parameters and timeout. */
@@ -93,15 +145,32 @@ export class AlertCaller {
     }
   }
 
-  #call(call: AlertCall): Promise<AlertCallEnd> {
+  async #call(call: AlertCall): Promise<AlertCallEnd> {
     const configured = this.#configured;
+    const delivery = this.#deliveries.get(call);
+    const end = await (delivery === undefined ? this.#run(call) : this.#deliver(call, delivery));
+    if (definitionOf(configured, call.alert) === definitionOf(this.#configured, call.alert))
+      this.#record(call, alertFailureText(call, end));
+    return end;
+  }
+
+  async #deliver(
+    call: AlertCall,
+    { event, at, relay, onDone }: IncidentDelivery,
+  ): Promise<AlertCallEnd> {
+    const to = alertQueueKey(call);
+    let end = await this.#run(call);
+    if (isTemporaryAlertFailure(call, end)) {
+      if (!(await relay({ event, at, to }, call.timeoutMs))) return end;
+      end = { kind: 'exited', code: 0, words: '' };
+    }
+    onDone(to);
+    return end;
+  }
+
+  #run(call: AlertCall): Promise<AlertCallEnd> {
     return new Promise((resolve) => {
-      this.#runners.callAlert(call, (end) => {
-        const isCurrent =
-          definitionOf(configured, call.alert) === definitionOf(this.#configured, call.alert);
-        if (isCurrent) this.#record(call, alertFailureText(call, end));
-        resolve(end);
-      });
+      this.#runners.callAlert(call, resolve);
     });
   }
 

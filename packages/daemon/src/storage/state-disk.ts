@@ -23,6 +23,7 @@ import {
   type FENCE_HISTORY_FILE,
   type OVERRIDES_FILE,
   type REHEARSAL_FILE,
+  type INCIDENTS_FILE,
   type STARTS_FILE,
   type POWER_ON_FILE,
   type SHUTDOWN_FILE,
@@ -50,6 +51,7 @@ type RecordName =
   | typeof POWER_RECORDS_FILE
   | typeof QUORUM_RECORD_FILE
   | typeof REHEARSAL_FILE
+  | typeof INCIDENTS_FILE
   | typeof STARTS_FILE
   | typeof OVERRIDES_FILE;
 

@@ -1,0 +1,243 @@
+/**
+ * Groups findings into incidents, and decides when each is reported. Findings that appear close together form one
+ * incident, which ends when all of them are gone. A finding that lasts for months therefore hides no later incident.
+ */
+import type { IncidentEvent } from '@holdfast/alerts';
+import { alarmingFindings, findingRule, findingsFrom, isLatentCause } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
+
+type Entry = {
+  readonly key: string;
+  /** Set if the finding is a cause of "NOT ready". */
+  forecast: 'acute' | 'latent' | null;
+  goneAtMs: number | null;
+  isReported: boolean;
+};
+
+/** Times are wall-clock times, because another node may continue the incident. */
+export type Incident = {
+  readonly beganAtMs: number;
+  /** When a finding last appeared or disappeared. */
+  changedAtMs: number;
+  entries: Entry[];
+  cause: { readonly key: string; readonly text: string; readonly rank: number };
+  isDown: boolean;
+  /** When `isDown` last changed. */
+  switchedAtMs: number;
+  /** The total length of the outages that have ended. */
+  outageMs: number;
+  /** What the last message said. `exempt` holds the findings that are older than the alert. */
+  reported: 'nothing' | 'down' | 'served' | 'exempt';
+};
+
+export type Observation = {
+  readonly findings: readonly Finding[];
+  readonly nowMs: number;
+  /** False on the members that only prepare to take over the reporting. */
+  readonly isReporter: boolean;
+  /** True during a rehearsal that has not failed. */
+  readonly isPlanned: boolean;
+};
+
+export type IncidentNews = {
+  readonly phase: IncidentEvent['phase'];
+  readonly incident: Incident;
+  /** The incident's current findings, the most severe first. */
+  readonly findings: readonly Finding[];
+};
+
+type Present = ReadonlyMap<string, Finding>;
+
+/** A failover usually completes within `urgent`, so that the first message has its result. */
+const WAIT_MS = { urgent: 15_000, other: 40_000, gone: 15_000, settled: 60_000 };
+/** A recovery may fall between two observations, and leave only the record of the failure. */
+const RECENT_FAILURE_MS = 10_000;
+const INCIDENTS_MAX = 10;
+const SUBJECTS_MAX = 10;
+const RANK = { none: 0, outage: 1, other: 2, failure: 3 };
+
+/** Returns the initial state, or undefined while the list is incomplete. An outage is never exempt. */
+export function initialIncidents(observation: Observation): Incident[] | undefined {
+  const present = presentFindings(observation);
+  const standing = new Map([...present].filter(([, { impact }]) => impact !== 'down'));
+  if (standing.size < present.size) return [];
+  if (isForecastPending(observation)) return undefined;
+  return [{ ...newIncident(0), reported: 'exempt', entries: [...standing.keys()].map(newEntry) }];
+}
+
+/** Updates `incidents`, and returns the messages that are due. */
+export function stepIncidents(
+  incidents: Incident[],
+  observation: Observation,
+): readonly IncidentNews[] {
+  const { nowMs, isReporter, isPlanned } = observation;
+  if (isPlanned) return [];
+  const present = presentFindings(observation);
+  expireEntries(incidents, present, observation);
+  assignNewFindings(incidents, present, nowMs);
+  return [...incidents].flatMap((incident) => {
+    const own = new Map([...present].filter(([key]) => owns(incident, key)));
+    track(incident, own, nowMs);
+    const phase = isReporter ? duePhase(incident, nowMs) : undefined;
+    if (phase !== undefined) {
+      incident.reported = incident.isDown ? 'down' : 'served';
+      for (const entry of incident.entries) entry.isReported = true;
+    }
+    const needsNoEnd = incident.reported === 'nothing' || incident.reported === 'exempt';
+    if (phase === 'ended' || (needsNoEnd && incident.entries.length === 0))
+      incidents.splice(incidents.indexOf(incident), 1);
+    return phase === undefined ? [] : [{ phase, incident, findings: [...own.values()] }];
+  });
+}
+
+export function outageMsOf({ outageMs, isDown, switchedAtMs }: Incident, nowMs: number): number {
+  return outageMs + (isDown ? Math.max(0, nowMs - switchedAtMs) : 0);
+}
+
+/** A clock that was set back must not hold up a message. */
+function hasPassed(waitMs: number, sinceMs: number, nowMs: number): boolean {
+  return Math.abs(nowMs - sinceMs) >= waitMs;
+}
+
+function isForecastPending({ findings }: Observation): boolean {
+  return findings.some(({ code }) => code === 'forecast-pending');
+}
+
+/** Many findings with one code count as one, which limits the size of the state. */
+function presentFindings({ findings, nowMs }: Observation): Present {
+  const recent = findingsFrom('minor', findings).filter(
+    (each) =>
+      rankOf(each) === RANK.failure && !hasPassed(RECENT_FAILURE_MS, each.sinceMs ?? 0, nowMs),
+  );
+  const all = [...new Set([...alarmingFindings(findings), ...recent])];
+  const counts = new Map<string, number>();
+  for (const { code } of all) counts.set(code, (counts.get(code) ?? 0) + 1);
+  const keyOf = ({ code, subject, node, agentCode }: Finding): string =>
+    (counts.get(code) ?? 0) > SUBJECTS_MAX ? code : [code, subject, node, agentCode].join(' ');
+  return new Map(all.map((each) => [keyOf(each), each]));
+}
+
+/** An outage is usually the effect of another finding. */
+function rankOf({ code, impact }: Finding): number {
+  if (findingRule(code).isFailure === true) return RANK.failure;
+  return impact === 'down' ? RANK.outage : RANK.other;
+}
+
+function newIncident(nowMs: number): Incident {
+  const cause = { key: '', text: '', rank: RANK.none };
+  return {
+    beganAtMs: nowMs,
+    changedAtMs: nowMs,
+    switchedAtMs: nowMs,
+    entries: [],
+    cause,
+    isDown: false,
+    outageMs: 0,
+    reported: 'nothing',
+  };
+}
+
+function newEntry(key: string): Entry {
+  return { key, forecast: null, goneAtMs: null, isReported: false };
+}
+
+function owns({ entries }: Incident, key: string): boolean {
+  return entries.some((each) => each.key === key);
+}
+
+/** The forecast says nothing about an absent standby, so a later cause can hide an earlier one that still exists. */
+function expireEntries(
+  incidents: readonly Incident[],
+  present: Present,
+  observation: Observation,
+): void {
+  const { nowMs } = observation;
+  let mayBeHidden = isForecastPending(observation);
+  for (const incident of incidents.toReversed()) {
+    for (const entry of incident.entries) {
+      const exists = present.has(entry.key);
+      if (
+        exists !== (entry.goneAtMs !== null) ||
+        (!exists && mayBeHidden && entry.forecast !== null)
+      )
+        continue;
+      entry.goneAtMs = exists ? null : nowMs;
+      // The same change may bring a finding that hides this one, and that belongs to a new incident.
+      if (entry.forecast === null) incident.changedAtMs = nowMs;
+    }
+    incident.entries = incident.entries.filter(
+      ({ goneAtMs, forecast }) =>
+        goneAtMs === null ||
+        (mayBeHidden && forecast !== null) ||
+        !hasPassed(WAIT_MS.gone, goneAtMs, nowMs),
+    );
+    mayBeHidden ||= incident.entries.some(({ forecast }) => forecast === 'acute');
+  }
+}
+
+function assignNewFindings(incidents: Incident[], present: Present, nowMs: number): void {
+  const keys = [...present.keys()].filter((key) => !incidents.some((each) => owns(each, key)));
+  if (keys.length === 0) return;
+  const incident =
+    incidents.findLast(
+      ({ reported, changedAtMs }) =>
+        reported !== 'exempt' && !hasPassed(WAIT_MS.settled, changedAtMs, nowMs),
+    ) ??
+    incidents[INCIDENTS_MAX - 1] ??
+    newIncident(nowMs);
+  if (!incidents.includes(incident)) incidents.push(incident);
+  incident.entries.push(...keys.map(newEntry));
+  incident.changedAtMs = nowMs;
+}
+
+function track(incident: Incident, own: Present, nowMs: number): void {
+  for (const entry of incident.entries) {
+    const finding = own.get(entry.key);
+    if (finding === undefined) continue;
+    if (finding.isCause === true && finding.impact !== 'down')
+      entry.forecast = isLatentCause(finding) ? 'latent' : 'acute';
+    noteCause(incident, entry.key, finding);
+  }
+  const isDown = [...own.values()].some(({ impact }) => impact === 'down');
+  if (isDown === incident.isDown) return;
+  incident.outageMs = outageMsOf(incident, nowMs);
+  incident.isDown = isDown;
+  incident.switchedAtMs = nowMs;
+}
+
+/** The text of a failure is kept current, as when a lost node is confirmed off. */
+function noteCause(incident: Incident, key: string, finding: Finding): void {
+  const rank = rankOf(finding);
+  if (rank > incident.cause.rank || (rank === RANK.failure && key === incident.cause.key))
+    incident.cause = { key, text: finding.text, rank };
+}
+
+function duePhase(incident: Incident, nowMs: number): IncidentNews['phase'] | undefined {
+  const { reported, entries } = incident;
+  if (reported === 'exempt') return undefined;
+  if (reported === 'nothing') return hasBegun(incident, nowMs) ? 'began' : undefined;
+  if (entries.length === 0) return 'ended';
+  return isLastMessageWrong(incident, nowMs) ? 'updated' : undefined;
+}
+
+function hasBegun(incident: Incident, nowMs: number): boolean {
+  const { beganAtMs, cause, entries } = incident;
+  if (cause.rank === RANK.failure) return hasPassed(WAIT_MS.urgent, beganAtMs, nowMs);
+  if (outageMsOf(incident, nowMs) >= WAIT_MS.urgent) return true;
+  return (
+    entries.some(({ goneAtMs }) => goneAtMs === null) && hasPassed(WAIT_MS.other, beganAtMs, nowMs)
+  );
+}
+
+/** Good news waits longer, because the incident may end in the meantime. */
+function isLastMessageWrong(
+  { reported, entries, isDown, switchedAtMs, changedAtMs }: Incident,
+  nowMs: number,
+): boolean {
+  if (entries.every(({ goneAtMs }) => goneAtMs !== null)) return false;
+  if (isDown !== (reported === 'down'))
+    return hasPassed(isDown ? WAIT_MS.urgent : WAIT_MS.settled, switchedAtMs, nowMs);
+  return (
+    !entries.some(({ isReported }) => isReported) && hasPassed(WAIT_MS.settled, changedAtMs, nowMs)
+  );
+}

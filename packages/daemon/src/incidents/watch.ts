@@ -1,0 +1,169 @@
+/** Feeds the findings of a running node to its incident reporter, for as long as an alert asks for incidents. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { receivesIncidents } from '@holdfast/alerts';
+import {
+  errorStack,
+  monotonicNow,
+  nodeName,
+  note,
+  redactSecretValues,
+  wallClockNow,
+} from '@holdfast/base';
+import { cibSecretValues } from '@holdfast/cib';
+import type { Finding } from '@holdfast/ipc';
+import type { Runners } from '@holdfast/runners';
+import { PrivateParameters } from '../api/access/private-parameters.ts';
+import { currentFindings } from '../api/status/findings.ts';
+import { parseReport } from '../members/report-values.ts';
+import { publishMemberReport, readMemberReports } from '../members/reports.ts';
+import type { RelayedIncident } from '../node/alert-caller.ts';
+import type { NodeDriver } from '../node/driver.ts';
+import { within } from '../readiness/tracker.ts';
+import { readSituation } from '../rehearsal/placement.ts';
+import { INCIDENTS_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
+import { type IncidentRecord, IncidentReporter } from './reporter.ts';
+
+const PAUSE = { leastMs: 500, mostMs: 5000, perMsOfWork: 20, afterErrorMs: 60_000 };
+/** By then, a node without quorum has usually been fenced, or has joined the others. */
+const INQUORATE_MS = 60_000;
+const RESPONSE_MS = 2000;
+const TEXT_MAX = 400;
+
+/** Runs until the node has left the cluster. Its timers do not keep the process alive. */
+export class IncidentWatch {
+  readonly #world: NodeDriver;
+  readonly #reporter: IncidentReporter;
+  readonly #privateParameters: PrivateParameters;
+  #loadedRoot: unknown;
+  #stored: IncidentRecord | undefined;
+  #quorateAt = monotonicNow();
+  #hasLeft = false;
+
+  constructor(world: NodeDriver, runners: Pick<Runners, 'queryMetadata'>) {
+    const { alerts, disk, left } = world.parts;
+    this.#world = world;
+    this.#privateParameters = new PrivateParameters(runners);
+    this.#reporter = new IncidentReporter({
+      alerts,
+      relay: this.#relay.bind(this),
+      share: this.#share.bind(this),
+      isQuorate: this.#isQuorate.bind(this),
+      nowMs: wallClockNow,
+    });
+    this.#reporter.adopt(parseReport(readAdvisoryRecord(disk.directory, INCIDENTS_FILE)));
+    void left.then(() => (this.#hasLeft = true));
+  }
+
+  async run(): Promise<void> {
+    const { changes, parts } = this.#world;
+    while (!this.#hasLeft) {
+      const [revision, startedAt] = [changes.revision(), monotonicNow()];
+      try {
+        await this.#observe();
+      } catch (cause) {
+        // A report is only advice, so its failure must not terminate the daemon.
+        parts.log.write(
+          note('error', 'alert-failed', `cannot report incidents: ${errorStack(cause)}`),
+        );
+        await sleep(PAUSE.afterErrorMs, undefined, { ref: false });
+      }
+      const pauseMs = Math.max(PAUSE.leastMs, (monotonicNow() - startedAt) * PAUSE.perMsOfWork);
+      await sleep(Math.min(PAUSE.mostMs, pauseMs), undefined, { ref: false });
+      await changes.next(revision, PAUSE.mostMs);
+    }
+  }
+
+  async #observe(): Promise<void> {
+    const { node, confFile, alerts } = this.#world.parts;
+    const configured = node.controller.store.configuration.alerts;
+    const ids = configured
+      .filter((each) => receivesIncidents(each, wallClockNow()))
+      .map(({ id }) => id);
+    if (this.#isQuorate()) this.#quorateAt = monotonicNow();
+    if (ids.length === 0) {
+      if (this.#isQuorate() && this.#isReporter()) await this.#reporter.clear();
+      return;
+    }
+    alerts.configure(configured);
+    const { findings, found } = await currentFindings(this.#world, 0);
+    for (const report of readMemberReports(node, 'incidents').values())
+      this.#reporter.adopt(report);
+    const { leader, result } = this.#world.rehearsal.current();
+    const observation = {
+      // A message that cannot be delivered must not prolong its own incident.
+      findings: this.#redacted(
+        findings.filter(({ code, subject }) => code !== 'alert-failed' || !ids.includes(subject)),
+      ),
+      nowMs: wallClockNow(),
+      isReporter: this.#isReporter(),
+      isPlanned: leader !== null && result === null && !this.#isCutOff(),
+    };
+    await this.#reporter.observe(observation, () => ({
+      site: confFile.running.totem.clusterName ?? 'cluster',
+      node: nodeName(confFile.configured.self.name),
+      placements: readSituation(found).placements,
+    }));
+  }
+
+  #isQuorate(): boolean {
+    return this.#world.parts.node.controller.quorum.kind === 'quorate';
+  }
+
+  #isCutOff(): boolean {
+    return monotonicNow() - this.#quorateAt >= INQUORATE_MS;
+  }
+
+  #isReporter(): boolean {
+    const { view, replica, config } = this.#world.parts.node.controller;
+    return (
+      view.kind === 'agreed' &&
+      replica.seniority[0] === config.self &&
+      (this.#isQuorate() || this.#isCutOff())
+    );
+  }
+
+  /** A finding may quote parameters, and the message leaves the site. */
+  #redacted(findings: readonly Finding[]): readonly Finding[] {
+    const { root } = this.#world.parts.node.controller.store;
+    if (root !== this.#loadedRoot) void this.#privateParameters.load(root);
+    this.#loadedRoot = root;
+    const secrets = cibSecretValues(root, this.#privateParameters.namesIn(root));
+    const clean = (text: string): string => redactSecretValues(text, secrets).slice(0, TEXT_MAX);
+    return findings.map((each) => ({
+      ...each,
+      text: clean(each.text),
+      fix: each.fix && clean(each.fix),
+    }));
+  }
+
+  async #share(record: IncidentRecord): Promise<void> {
+    const { node, disk, confFile } = this.#world.parts;
+    if (this.#hasLeft || record.major + record.minor === 0) return;
+    if (record !== this.#stored) disk.keep(INCIDENTS_FILE, `${JSON.stringify(record)}\n`);
+    this.#stored = record;
+    const { view, safeMode } = node.controller;
+    if (view.kind !== 'agreed' || safeMode.own !== undefined) return;
+    const { major, minor } =
+      readMemberReports(node, 'incidents').get(confFile.configured.self.name) ?? {};
+    if (major === record.major && minor === record.minor) return;
+    await within(
+      publishMemberReport(this.#world, 'incidents', record).then(() => undefined),
+      RESPONSE_MS,
+    );
+  }
+
+  /** The incident may be that this node has lost its uplink. */
+  async #relay(params: RelayedIncident, timeoutMs: number): Promise<boolean> {
+    const { view, config } = this.#world.parts.node.controller;
+    const others = view.kind === 'agreed' ? view.members.filter((id) => id !== config.self) : [];
+    for (const member of others.flatMap((id) => config.names.get(id) ?? [])) {
+      const sent = await this.#world.diagnostics.call(
+        { method: 'alert.relay', params },
+        member,
+        timeoutMs + RESPONSE_MS,
+      );
+      if (sent.ok && sent.value) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,178 @@
+/** Runs the incident reporters and alert queues of two members in virtual time. */
+import { setImmediate } from 'node:timers/promises';
+import { nodeName } from '@holdfast/base';
+import { parseXml, readConfiguration } from '@holdfast/cib';
+import {
+  alarmingFindings,
+  FINDING_CODES,
+  type FindingCode,
+  newFinding,
+} from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
+import t from 'tap';
+import { type Incident, stepIncidents } from '#src/incidents/grouping.js';
+import { type IncidentRecord, IncidentReporter } from '#src/incidents/reporter.js';
+import { AlertCaller } from '#src/node/alert-caller.js';
+
+const parsed =
+  parseXml(`<cib><configuration><alerts><alert id="old" path="/old"/><alert id="new" path="/new">
+  <meta_attributes id="m"><nvpair id="i" name="incidents" value="true"/></meta_attributes></alert></alerts></configuration></cib>`);
+if (!parsed.ok) throw new Error(parsed.fault.what);
+const ALERTS = readConfiguration(parsed.value).configuration.alerts;
+
+const START_MS = Date.UTC(2027, 0, 1);
+const DOWN = newFinding('resource-down', 'web is stopped');
+const NO_PEER = { subject: 'haone', fix: 'crm cluster start (on haone)' };
+const OFFLINE = [
+  newFinding('member-offline', 'haone is offline', NO_PEER),
+  newFinding('node-offline', 'haone is offline', { ...NO_PEER, isCause: true }),
+];
+const WEAK = newFinding('power-loss', 'only a BMC', { isCause: true });
+const LINK = newFinding('link-down', 'link 1 is down');
+
+type Stage = readonly [seconds: number, ...findings: Finding[]];
+type Member = {
+  readonly name: string;
+  readonly alerts: AlertCaller;
+  readonly reporter: IncidentReporter;
+};
+
+class Pair {
+  readonly received: Readonly<Record<string, string>>[] = [];
+  /** The first member is the DC. */
+  readonly members = [this.#member('haone'), this.#member('hatwo')];
+  uplinks = ['haone', 'hatwo'];
+  isPlanned = false;
+  readonly #reports = new Map<string, IncidentRecord>();
+  #nowMs = START_MS;
+
+  /** Returns the phases of all messages so far. */
+  async pass(...stages: readonly Stage[]): Promise<string> {
+    const placements = [{ resource: 'web', task: 'start', nodes: ['hatwo'], count: 1 }] as const;
+    for (const [seconds, ...findings] of stages)
+      for (const until = this.#nowMs + seconds * 1000; this.#nowMs < until; this.#nowMs += 2000)
+        for (const [index, { name, reporter }] of this.members.entries()) {
+          this.#reports.forEach(reporter.adopt.bind(reporter));
+          const observation = {
+            findings,
+            nowMs: this.#nowMs,
+            isReporter: index === 0,
+            isPlanned: this.isPlanned,
+          };
+          await reporter.observe(observation, () => ({
+            site: 'shop',
+            node: nodeName(name),
+            placements,
+          }));
+          await setImmediate();
+        }
+    return this.received.map((each) => each['CRM_alert_phase']).join(' ');
+  }
+
+  #member(name: string): Member {
+    const alerts = new AlertCaller(
+      {
+        callAlert: ({ environment, path }, onEnd) => {
+          const isSent = this.uplinks.includes(name);
+          if (isSent) this.received.push({ ...environment, path });
+          onEnd({ kind: 'exited', code: isSent ? 0 : 75, words: '' });
+        },
+      },
+      { write: () => undefined },
+      () => undefined,
+    );
+    alerts.configure(ALERTS);
+    const reporter = new IncidentReporter({
+      alerts,
+      relay: (incident) =>
+        this.members[1]?.alerts.relayIncident(incident) ?? Promise.resolve(false),
+      share: (record) => Promise.resolve(void this.#reports.set(name, record)),
+      isQuorate: () => true,
+      nowMs: () => this.#nowMs,
+    });
+    return { name, alerts, reporter };
+  }
+}
+
+void t.test('the loss of the DC causes two messages', async (t) => {
+  const pair = new Pair();
+  await pair.pass([120], [2, DOWN]);
+  pair.members.shift();
+  t.equal(
+    await pair.pass([2, DOWN, ...OFFLINE], [300, ...OFFLINE], [30, LINK], [20]),
+    'began ended',
+  );
+  const [began, ended] = pair.received;
+  t.has(began, {
+    path: '/new',
+    CRM_alert_desc: 'shop: incident began (haone is offline); services are being served',
+  });
+  t.match(
+    began?.['CRM_alert_details'],
+    'Outage: about 4s\nRunning: web on hatwo\nWhat to do:\n- haone is offline; fix: crm cluster start (on haone)\nReported by: hatwo',
+  );
+  t.match(ended, {
+    CRM_alert_rc: '0',
+    CRM_alert_incident: began?.['CRM_alert_incident'],
+    CRM_alert_details: /What to do: nothing/,
+  });
+  pair.members[0]?.alerts.tell(
+    { kind: 'node', node: nodeName('haone'), nodeId: '1', state: 'lost' },
+    ALERTS,
+  );
+  t.same(
+    pair.received.map(({ path }) => path),
+    ['/new', '/new', '/old'],
+  );
+});
+
+void t.test('each course of events has its messages', async (t) => {
+  const crash = newFinding('past-failure', 'web failed', { sinceMs: START_MS });
+  // prettier-ignore
+  const rows: readonly [string, string, ...Stage[]][] = [
+    ['a short move', '', [2], [6, DOWN], [90]],
+    ['a quick restart', 'began ended', [2], [90, crash]],
+    ['a flapping link', 'began ended', [2], [50, LINK], [10], [10, LINK], [10], [10, LINK], [20]],
+    ['a slow failover', 'began updated', [2], [30, DOWN, ...OFFLINE], [200, ...OFFLINE]],
+    ['a second failure', 'began began ended', [2], [100, ...OFFLINE], [20, DOWN, ...OFFLINE], [20, ...OFFLINE]],
+    ['an incomplete repair', 'began updated', [2], [100, ...OFFLINE], [200, LINK]],
+    ['an old weakness', 'began ended', [2, WEAK], [100, ...OFFLINE], [100, WEAK]],
+    ['a new weakness', 'began began ended', [2], [100, WEAK], [100, ...OFFLINE], [100, WEAK]],
+    ['an accepted finding', '', [2], [90, { ...WEAK, isAccepted: true }]],
+  ];
+  for (const [name, expected, ...stages] of rows)
+    t.equal(await new Pair().pass(...stages), expected, name);
+  t.equal(
+    await Object.assign(new Pair(), { isPlanned: true }).pass([2], [90, ...OFFLINE]),
+    '',
+    'a rehearsal',
+  );
+});
+
+void t.test('a message is delivered once despite a lost uplink and a new DC', async (t) => {
+  for (const [before, ...uplinks] of [['began', 'haone'], ['began', 'hatwo'], ['']]) {
+    const pair = Object.assign(new Pair(), { uplinks });
+    t.equal(await pair.pass([2], [60, LINK]), before);
+    pair.members.shift()?.alerts.withdrawIncidents();
+    pair.uplinks = ['hatwo'];
+    t.equal(await pair.pass([60, LINK], [20]), 'began ended');
+  }
+});
+
+void t.test('exactly the alarming codes begin an incident if they last', (t) => {
+  const all = Object.keys(FINDING_CODES).map((code) => newFinding(code as FindingCode, code));
+  const reported = all.filter((finding) => {
+    const incidents: Incident[] = [];
+    const observation = { findings: [finding], isReporter: true, isPlanned: false };
+    return [0, 40_000].some(
+      (ms) => stepIncidents(incidents, { ...observation, nowMs: START_MS + ms }).length > 0,
+    );
+  });
+  t.same(
+    reported.map(({ code }) => code).sort(),
+    alarmingFindings(all)
+      .map(({ code }) => code)
+      .sort(),
+  );
+  t.end();
+});

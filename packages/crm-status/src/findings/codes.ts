@@ -32,6 +32,8 @@ export type FindingRule = {
   readonly blocks?: readonly ('rehearsal' | 'power-cycle' | 'takeover' | 'setup')[];
   /** The words in `crm status simple`, if they are not the code. Scripts parse them. */
   readonly label?: string;
+  /** Whether the finding begins an incident, however soon the cluster recovers. */
+  readonly isFailure?: true;
 };
 
 type Options = Omit<FindingRule, 'impact' | 'meaning'>;
@@ -55,6 +57,7 @@ const UNWATCHED: Options = { hidesOutages: true };
 const LATENT: Options = { ...ACCEPTABLE, ...LASTING, isLatent: true, blocks: [] };
 const NO_REBOOT: Options = { blocks: ['power-cycle'] };
 const NO_SETUP: Options = { blocks: ['setup'] };
+const FAILURE: Options = { isFailure: true };
 const NO_MOVE: Options = { blocks: ['rehearsal', 'takeover'] };
 /** A service with a doubtful standby is still better off there, and an outage may be the result of the hanging disk. */
 const DOUBTFUL: Options = { blocks: ['rehearsal'] };
@@ -113,8 +116,8 @@ export const FINDING_CODES = {
   'daemon-unreachable': attention('The daemon is not responding.', UNWATCHED),
   'no-dc': attention('The members have not agreed on a membership.', { label: 'no DC' }),
   'quorum-ignored': attention('This partition has no quorum, and `no-quorum-policy` is `ignore`.', NO_SETUP, { label: 'no quorum' }),
-  'member-offline': attention('A node is offline.', NO_SETUP, { label: 'offline node' }),
-  'member-unclean': attention('A node must be fenced, and is still online.', NO_SETUP),
+  'member-offline': attention('A node is offline.', FAILURE, NO_SETUP, { label: 'offline node' }),
+  'member-unclean': attention('A node must be fenced, and is still online.', FAILURE, NO_SETUP),
   'member-silent': attention('No link reaches a member.', { label: 'silent node' }),
   'member-standby': attention('A node is in standby.', ACCEPTABLE, NO_SETUP, { label: 'standby node' }),
   'standby-on-fail': attention('A node is in standby because an operation with `on-fail=standby` has failed.', NO_SETUP, { label: 'standby node' }),
@@ -154,7 +157,7 @@ export const FINDING_CODES = {
   'power-misreported': attention('A fence device reports the wrong power state.'),
   watchdog: attention('A watchdog is missing, unusable or only simulated, or one of its settings is ignored.', ACCEPTABLE),
   sbd: attention('A node does not watch the shared disks through which it is fenced.'),
-  'resource-failed': attention('An operation has failed, and the resource has not recovered.', { label: 'failed resource' }),
+  'resource-failed': attention('An operation has failed, and the resource has not recovered.', FAILURE, { label: 'failed resource' }),
   'resource-blocked': attention('The cluster can take no further action on a resource.'),
   'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.'),
   'resource-warning': attention("An agent reports a warning, such as a full disk or a failing archive. To accept it, list the agent's code.", ACCEPTABLE),
@@ -164,7 +167,7 @@ export const FINDING_CODES = {
   'forecast-failed': attention('Failover readiness could not be calculated.', { label: 'failover readiness unknown' }),
   'daemon-warning': attention('A daemon of a release before 0.5.0 reports a warning, which has no code.'),
 
-  'past-failure': minor('An operation has failed, and the resource has recovered.', ACCEPTABLE, { label: 'failed resource' }),
+  'past-failure': minor('An operation has failed, and the resource has recovered.', FAILURE, ACCEPTABLE, { label: 'failed resource' }),
   'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', ACCEPTABLE, AGENT),
 
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. For a watchdog, any fencing in the history counts."),

@@ -7,7 +7,7 @@ export { cached } from './systemd-hosts/cache.ts';
 export type { SystemdHost } from './systemd-hosts/host.ts';
 export { type HostLink, type SystemdHosts, withHosts } from './systemd-hosts/hosts.ts';
 export { builtPackages, imageDirectory, missingSystemdHosts } from './systemd-hosts/layers.ts';
-export { bootPair, formPair, untilPairOnline } from './systemd-hosts/pair.ts';
+export { bootPair, formPair, preparedDisks, untilPairOnline } from './systemd-hosts/pair.ts';
 export { HOST_WAIT } from './systemd-hosts/shell.ts';
 export { PDU_ADDRESS } from './systemd-hosts/site.ts';
 

@@ -8,6 +8,7 @@
 #   REPOSITORY  the directory to mount at /srv/debian
 #   PACKAGES    the directory to mount at /srv/holdfast
 #   CLIENT_NET  "true" to connect eth1 to a second network
+#   DATA_DIRECTORY  the mount point of a second disk, or empty
 set -euo pipefail
 . "$(dirname "$0")/cgroup.sh"
 name=$1 address=$2
@@ -22,12 +23,16 @@ echo 0 >"/sys/fs/cgroup/$name/cgroup.procs"
 for path in /run/netns /run/systemd; do mount -t tmpfs tmpfs $path; done
 
 if [ -e "/run/site/$name.wipe" ]; then
-  rm -rf "$disk" "/run/site/$name.wipe"
+  rm -rf "$disk" "$disk.img" "/run/site/$name.wipe"
 elif [ -n "$SNAPSHOT" ] && [ ! -d "$disk" ]; then
-  cp -a "$SNAPSHOT/$name" "$disk"
+  cp -a "$SNAPSHOT/$name"* /run/site/disks
 fi
 mkdir -p "$disk" "$work"
 mount -t overlay -o "lowerdir=$LAYERS,upperdir=$disk,workdir=$work,index=off,redirect_dir=on" overlay $root
+if [ -n "$DATA_DIRECTORY" ]; then
+  [ -e "$disk.img" ] || mkfs.ext4 -q -m 0 -e remount-ro "$disk.img" 1G
+  mount --mkdir -o loop "$disk.img" "$root$DATA_DIRECTORY"
+fi
 
 if [ ! -e $root/etc/hostname ]; then
   tr -d - </proc/sys/kernel/random/uuid >$root/etc/machine-id

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import type { LabStatus } from '@holdfast/lab';
-import { HOST_WAIT, Shell } from './shell.ts';
+import { SCRIPTS } from './layers.ts';
+import { HOST_WAIT, outputOf, Shell } from './shell.ts';
 import { bmcAddress, hostAddress, PDU_ADDRESS, type Site } from './site.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
@@ -120,6 +121,20 @@ export class SystemdHost extends Shell {
   async mend(): Promise<void> {
     rmSync(this.#marker('cut'), { force: true });
     await this.#setLink('master', 'br0');
+  }
+
+  /** Pulls or inserts the cable of eth1, until the next boot. */
+  async setClientLink(state: 'up' | 'down'): Promise<void> {
+    await this.#lab.must(`ip link set ${this.name}-1 ${state}`);
+  }
+
+  /** Blocks all writes to the data disk until the host loses power. */
+  async hangDataDisk(): Promise<void> {
+    const name = `${this.name}.frozen`;
+    await this.#lab.must(`cd /run/site; mount --mkdir -o loop disks/${this.name}.img ${name}`);
+    const [, , cgroup = ''] = this.enter;
+    const words = [join(this.#site.directory, name), join(cgroup, this.name)];
+    outputOf('freeze.sh', await runProgram(['bash', join(SCRIPTS, 'freeze.sh'), ...words]));
   }
 
   /** Enables IP forwarding, also across reboots. The host cannot do this itself, because its /proc/sys is read-only. */

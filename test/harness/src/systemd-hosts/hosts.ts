@@ -21,6 +21,8 @@ export type HostsOptions = {
   readonly devices?: readonly SiteDevice[];
   /** Gives each host the interface eth1 at 10.79.0.N, on a second network that the client is also on. */
   readonly hasClientNetwork?: boolean;
+  /** Gives each host a second disk with ext4, mounted at this path. Needs loop devices. */
+  readonly dataDirectory?: string;
   /** The initial disks, from `saveDisks`. */
   readonly snapshot?: string;
   /** The Debian release, if the test needs a particular one. */
@@ -110,6 +112,7 @@ export async function bootHosts(
     devices = [],
     snapshot = '',
     hasClientNetwork,
+    dataDirectory = '',
     suite,
   }: HostsOptions = {},
   prepare?: (hosts: SystemdHosts) => Promise<unknown>,
@@ -121,6 +124,7 @@ export async function bootHosts(
   const site = await openSite(names, devices, {
     LAYERS: [...(isInstalled ? [await installedLayer(suite)] : []), join(image, 'root')].join(':'),
     CLIENT_NET: String(hasClientNetwork),
+    DATA_DIRECTORY: dataDirectory,
     SNAPSHOT: snapshot,
     REPOSITORY: join(image, 'repository'),
     PACKAGES: resolve(packages ?? (await builtPackages())),

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { CHECKOUT } from '../paths.ts';
 import { cached, hashOfFiles, shortHash } from './cache.ts';
-import { bootHosts, type SystemdHosts, withHosts } from './hosts.ts';
+import { bootHosts, type HostsOptions, type SystemdHosts, withHosts } from './hosts.ts';
 import { installedLayer, SCRIPTS } from './layers.ts';
 
 /** Long enough that a busy machine does not cause fencing. */
@@ -22,16 +22,29 @@ export async function untilPairOnline({ one, two }: SystemdHosts): Promise<void>
   for (const host of [one, two]) await host.until('crm_mon -1', /Online: \[ haone hatwo \]/);
 }
 
-/** Boots the cluster from disks that are prepared once for each build. The caller closes it. */
-export async function bootPair(suite?: string): Promise<SystemdHosts> {
-  const sources = join(CHECKOUT, 'test/harness/src/systemd-hosts');
-  const hash = shortHash(await installedLayer(suite), hashOfFiles(SCRIPTS), hashOfFiles(sources));
-  const snapshot = await cached(`pair-${hash}`, (directory) =>
-    withHosts({ suite }, async (hosts) => {
-      await formPair(hosts);
-      await hosts.each((host) => host.must('systemctl stop holdfast; rm -rf /var/log/journal/*'));
+/** Returns a snapshot of the disks after `prepare`. It is reused until the product or a file in `sources` changes. */
+export async function preparedDisks(
+  name: string,
+  sources: string,
+  options: HostsOptions,
+  prepare: (hosts: SystemdHosts) => Promise<unknown>,
+): Promise<string> {
+  const layer = await installedLayer(options.suite);
+  const hash = shortHash(layer, hashOfFiles(SCRIPTS), hashOfFiles(sources));
+  return cached(`${name}-${hash}`, (directory) =>
+    withHosts(options, async (hosts) => {
+      await prepare(hosts);
       await hosts.saveDisks(directory);
     }),
   );
+}
+
+/** Boots the cluster from disks that are prepared once for each build. The caller closes it. */
+export async function bootPair(suite?: string): Promise<SystemdHosts> {
+  const sources = join(CHECKOUT, 'test/harness/src/systemd-hosts');
+  const snapshot = await preparedDisks('pair', sources, { suite }, async (hosts) => {
+    await formPair(hosts);
+    await hosts.each((host) => host.must('systemctl stop holdfast; rm -rf /var/log/journal/*'));
+  });
   return bootHosts({ snapshot, suite }, untilPairOnline);
 }

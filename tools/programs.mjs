@@ -67,6 +67,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/postgres/faults-main.js',
         'PostgreSQL under random faults, with a check of every acknowledged commit',
       ],
+      served: [
+        'test/dist-test/acceptance/served/accept-main.js',
+        'one fault at a time on a rehearsed pair, with a client as the judge',
+      ],
       blackouts: [
         'test/dist-test/acceptance/postgres/blackouts-main.js',
         'blackouts of a site with PostgreSQL and no operator',
@@ -148,6 +152,10 @@ export const PROGRAM_GROUPS = {
       forecast: [
         'tools/bench/dist/scheduler/forecast-main.js',
         'the failover forecast for a large cluster, compared with one scheduler run',
+      ],
+      keepalived: [
+        'test/dist-test/acceptance/served/bench-main.js',
+        'the outage of nginx behind an address, compared with keepalived',
       ],
       kubernetes: [
         'test/dist-test/acceptance/kubernetes/bench-main.js',

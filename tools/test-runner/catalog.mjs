@@ -95,6 +95,8 @@ export const RELEASE_STEPS = [
   script('accept -- arm64', needs.arm64),
   script('accept -- upgrade', needs.hosts('nginx')),
   script('accept -- install', needs.hosts()),
+  // nginx: client cable and frozen application. PostgreSQL: hang of the standby.
+  script(`accept -- served ${rows(7, 11, 30)}`, needs.hosts('postgresql')),
   onDebian13(script('accept -- install')),
   onDebian13(script('accept -- setup-postgres --row 1')),
   script('accept -- postgres --once', needs.peers),
@@ -156,6 +158,7 @@ export const SEARCH_STEPS = [
   turn(25, 'accept -- setup-etcd', needs.machines),
   turn(15, 'example:nfs', needs.machines),
   onOldestNode(turn(20, 'test:system', needs.hosts())),
+  turn(90, 'accept -- served', needs.hosts('postgresql')),
   turn(92, 'accept -- soak', needs.peers),
   ...filesOf('search'),
   ...FILES.filter(({ source }) => source.startsWith('test/system/hosts/')).map((file) =>

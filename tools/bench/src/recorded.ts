@@ -45,6 +45,7 @@ export const RECORDED_ROWS = {
     idle: { row: 'CPU use of an idle pair (100% is one core)' },
   },
   forecast: {},
+  keepalived: {},
   kubernetes: { pod: { row: "the Deployment's Pod serves" } },
   postgres: {
     switchover: { row: 'PostgreSQL switchover' },

@@ -1,0 +1,115 @@
+/** `npm run bench -- keepalived`: the outage of nginx behind an address, with Holdfast and with Debian's keepalived. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { monotonicNow } from '@holdfast/base';
+import { CHECK_HELP, median, recordedRatios, runBenchmark } from '@holdfast/bench';
+import { runTool } from '@holdfast/harness/command.js';
+import {
+  missingSystemdHosts,
+  type SystemdHost,
+  type SystemdHosts,
+  withHosts,
+} from '@holdfast/harness/systemd-hosts.js';
+import { ADDRESS, NGINX } from './applications.ts';
+import { Client } from './client.ts';
+import { installApplication, rolesOf, withRehearsedPair } from './pair.ts';
+import { lengthOf } from './verdict.ts';
+
+const ROUNDS = 5;
+const REQUEST_INTERVAL_MS = 25;
+const ADVERTISEMENT_INTERVAL_MS = 1000;
+/** Holdfast tests its probes after a boot, and avoids a node whose link has just come up. */
+const REST_MS = 40_000;
+const STEADY_MS = 2000;
+
+const FAULTS = {
+  cable: (host: SystemdHost) => host.setClientLink('down'),
+  power: (host: SystemdHost) => host.powerOff(),
+  hang: (host: SystemdHost) => host.hang(),
+};
+type FaultName = keyof typeof FAULTS;
+
+/** nginx runs on both hosts, as is usual with keepalived. All timers have their defaults. */
+const KEEPALIVED_CONF = `vrrp_instance shop {
+  interface eth1
+  virtual_router_id 79
+  virtual_ipaddress {
+    ${ADDRESS}/24
+  }
+}
+`;
+
+const USAGE = `npm run bench -- keepalived [--check] [--row NAME]… [--rounds N]
+
+  --check     ${CHECK_HELP}
+  --row NAME  measure only this fault of the active node: ${Object.keys(FAULTS).join(', ')}
+  --rounds N  the number of rounds; the median is reported (default: ${ROUNDS})
+`;
+
+const PRODUCTS = {
+  Holdfast: (act: (hosts: SystemdHosts) => Promise<void>) =>
+    withRehearsedPair(NGINX, (hosts) => sleep(REST_MS, hosts).then(act)),
+  keepalived: (act: (hosts: SystemdHosts) => Promise<void>) =>
+    withHosts({ hasClientNetwork: true, isInstalled: false }, async (hosts) => {
+      await installApplication(hosts, { ...NGINX, packages: ['nginx', 'keepalived'] });
+      await hosts.each(async (host) => {
+        await host.write('/etc/keepalived/keepalived.conf', KEEPALIVED_CONF);
+        await host.must('systemctl start nginx keepalived');
+      });
+      await act(hosts);
+    }),
+};
+
+/** Returns the median outage in seconds. The faults are spread evenly over keepalived's advertisement interval. */
+async function measure(
+  product: keyof typeof PRODUCTS,
+  fault: FaultName,
+  rounds: number,
+): Promise<number> {
+  const outages: number[] = [];
+  for (let round = 0; round < rounds; round += 1)
+    await PRODUCTS[product](async (hosts) => {
+      const client = new Client(hosts, REQUEST_INTERVAL_MS);
+      await client.untilServedFor(STEADY_MS);
+      const { active } = await rolesOf(hosts);
+      active.holdBoot();
+      await sleep((round / rounds) * ADVERTISEMENT_INTERVAL_MS);
+      const fromMs = monotonicNow();
+      await FAULTS[fault](active);
+      await sleep(STEADY_MS);
+      await client.untilServedFor(STEADY_MS);
+      const seconds = Math.max(0, ...client.outagesSince(fromMs).map(lengthOf)) / 1000;
+      process.stderr.write(`  ${fault}, ${product}: ${seconds.toFixed(2)} s\n`);
+      outages.push(seconds);
+    });
+  return median(outages);
+}
+
+const OPTIONS = {
+  '--check': 'flag',
+  '--row': { oneOf: Object.keys(FAULTS) },
+  '--rounds': { from: 1, to: 100 },
+} as const;
+
+await runTool(USAGE, OPTIONS, async (options) => {
+  const reason = missingSystemdHosts(['nginx', 'keepalived']);
+  if (reason !== false) {
+    process.stderr.write(`nothing was compared: the benchmark ${reason}\n`);
+    return false;
+  }
+  const chosen = options.has('--row') ? options.texts('--row') : Object.keys(FAULTS);
+  const rounds = options.number('--rounds') ?? ROUNDS;
+  const check = { recorded: recordedRatios('keepalived'), isCheck: options.has('--check') };
+  const { isPassed } = await runBenchmark(check, async (faults: readonly string[] = chosen) => {
+    const ratios: Record<string, number> = {};
+    for (const fault of faults as readonly FaultName[]) {
+      const ours = await measure('Holdfast', fault, rounds);
+      const theirs = await measure('keepalived', fault, rounds);
+      ratios[fault] = ours / theirs;
+      process.stdout.write(
+        `${fault}: Holdfast ${ours.toFixed(2)} s, keepalived ${theirs.toFixed(2)} s, ratio ${(ours / theirs).toFixed(2)}\n`,
+      );
+    }
+    return { ratios };
+  });
+  return isPassed;
+});

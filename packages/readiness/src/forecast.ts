@@ -174,9 +174,14 @@ function powerLossCauses(obstacles: readonly Obstacle[]): readonly Obstacle[] {
  * The fencing of a node without services needs no proof, unless that is true of every node. A standby counts although
  * nothing would move from it: writes to a replicated database, volume or cluster file system wait for its fencing.
  */
-function unprovenSteps({ services }: Situation, forecasts: readonly NodeForecast[]): readonly ForecastCause[] {
+function unprovenSteps(
+  { services }: Situation,
+  forecasts: readonly NodeForecast[],
+): readonly ForecastCause[] {
   const used = new Set<string>([...services.values()].flatMap(({ nodes }) => nodes));
-  const active = forecasts.filter(({ readiness: { node, moves } }) => used.has(node) || moves.length > 0);
+  const active = forecasts.filter(
+    ({ readiness: { node, moves } }) => used.has(node) || moves.length > 0,
+  );
   return mergeCauses(
     (active.length > 0 ? active : forecasts).map(({ readiness, unproven = [] }) => ({
       readiness,

@@ -1,6 +1,12 @@
 /** Passes every code through every output. The impact alone must determine whether an output reports it. */
 import { readFileSync } from 'node:fs';
-import { FINDING_CODES, type FindingCode, type FindingImpact, findingRule, newFinding } from '@holdfast/crm-status';
+import {
+  FINDING_CODES,
+  type FindingCode,
+  type FindingImpact,
+  findingRule,
+  newFinding,
+} from '@holdfast/crm-status';
 import { openCrmOutputs } from '@holdfast/crm/test/support/finding-outputs.js';
 import type { Finding } from '@holdfast/ipc';
 import { formatMetrics, newMetricTotals } from '@holdfast/metrics';
@@ -10,13 +16,20 @@ import t from 'tap';
 import { verdictOf } from '#src/dashboard/views/verdict.js';
 import { heartbeatVerdict } from '#src/heartbeat/message.js';
 
-const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
-const [, RULE = ''] = /alert: HoldfastFinding\s+expr: holdfast_finding\{impact=~"(.*?)"/.exec(read('packaging/monitoring/alerts.yml')) ?? [];
+const read = (path: string): string =>
+  readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
+const [, RULE = ''] =
+  /alert: HoldfastFinding\s+expr: holdfast_finding\{impact=~"(.*?)"/.exec(
+    read('packaging/monitoring/alerts.yml'),
+  ) ?? [];
 const PAGE = read('docs/reference/findings.md');
-const PAIR = settledCluster(['a', 'b'], [
-  'primitive pdu stonith:fence-pdu params pcmk_host_list="a b" pcmk_delay_base=a:15s',
-  'primitive db ocf:holdfast:dummy',
-]);
+const PAIR = settledCluster(
+  ['a', 'b'],
+  [
+    'primitive pdu stonith:fence-pdu params pcmk_host_list="a b" pcmk_delay_base=a:15s',
+    'primitive db ocf:holdfast:dummy',
+  ],
+);
 
 const ALARM = 'simple health heartbeat rule recipe';
 const EXPECTED: Readonly<Record<FindingImpact, string>> = {
@@ -34,8 +47,17 @@ void t.test('every code reaches the outputs of its impact', async (t) => {
   const reactions = async (finding: Finding): Promise<string> => {
     const findings = [finding];
     const { simple, status, health, recipe } = await crmOutputs(findings);
-    const scrape = { findings, status: undefined, failover: undefined, devices: undefined, tookMs: 0 };
-    const [metrics, heartbeat] = [formatMetrics(scrape, newMetricTotals()), heartbeatVerdict(scrape)];
+    const scrape = {
+      findings,
+      status: undefined,
+      failover: undefined,
+      devices: undefined,
+      tookMs: 0,
+    };
+    const [metrics, heartbeat] = [
+      formatMetrics(scrape, newMetricTotals()),
+      heartbeatVerdict(scrape),
+    ];
     const banner = verdictOf(findings, 'proven', true);
     const seen = {
       simple: simple.startsWith('CLUSTER WARN'),
@@ -44,14 +66,18 @@ void t.test('every code reaches the outputs of its impact', async (t) => {
       rule: new RegExp(`^holdfast_finding.*impact="(${RULE})"`, 'm').test(metrics),
       recipe: recipe.includes(finding.text),
       readiness: forecastFailover({ ...PAIR, reported: findings }).state === 'not-ready',
-      status: status.startsWith(`Cluster Summary:\n  * Services: NOT being served: ${finding.text}`),
+      status: status.startsWith(
+        `Cluster Summary:\n  * Services: NOT being served: ${finding.text}`,
+      ),
       banner: banner.text.startsWith('Services are NOT being served'),
       'text-leaves-the-site': JSON.stringify([heartbeat, metrics]).includes(finding.text),
       'not-in-health': !health.out.includes(finding.text),
       'not-in-metrics': !metrics.includes(`code="${finding.code}"`),
       'not-in-the-manual': !PAGE.includes(`| \`${finding.code}\``),
     };
-    return [banner.level, ...Object.entries(seen).flatMap(([name, is]) => (is ? [name] : []))].join(' ');
+    return [banner.level, ...Object.entries(seen).flatMap(([name, is]) => (is ? [name] : []))].join(
+      ' ',
+    );
   };
   for (const code of Object.keys(FINDING_CODES) as FindingCode[]) {
     const finding = newFinding(code, 'a text with a parameter', { subject: 'db' });
@@ -63,7 +89,10 @@ void t.test('every code reaches the outputs of its impact', async (t) => {
 
 void t.test('without findings, the banner is green only if failover is not in doubt', (t) => {
   const verdicts = ['proven', 'not-applicable', 'unproven', 'unknown'] as const;
-  t.same(verdicts.map((each) => verdictOf([], each, true).level), ['ok', 'ok', 'neutral', 'neutral']);
+  t.same(
+    verdicts.map((each) => verdictOf([], each, true).level),
+    ['ok', 'ok', 'neutral', 'neutral'],
+  );
   t.equal(verdictOf([], 'not-applicable', false).level, 'neutral');
   t.end();
 });

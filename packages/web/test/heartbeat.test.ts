@@ -5,7 +5,11 @@ import t from 'tap';
 import { repeatHeartbeat } from '#src/heartbeat/sender.js';
 
 /** Returns the heartbeats that arrive in 200 s, at an interval of a minute. The one at `lostAt` is not delivered. */
-async function beats(code: FindingCode, isActive: (seconds: number) => boolean, lostAt?: number): Promise<string> {
+async function beats(
+  code: FindingCode,
+  isActive: (seconds: number) => boolean,
+  lostAt?: number,
+): Promise<string> {
   let seconds = 0;
   const received: string[] = [];
   await repeatHeartbeat(60_000, {
@@ -28,7 +32,11 @@ void t.test('an outage and its end are sent without waiting for the interval', a
   t.match(await beats('resource-down', outage, 20), /^0 ok, 25 fail/, 'a lost change is repeated');
   t.match(await beats('daemon-unreachable', outage), /^0 ok, 45 fail/);
   t.match(await beats('resource-down', () => true), /^15 fail/, 'an outage from before the start');
-  t.equal(await beats('resource-down', (s) => s % 10 === 5), '0 ok, 35 fail, 95 fail, 155 fail', 'a crash loop');
+  t.equal(
+    await beats('resource-down', (s) => s % 10 === 5),
+    '0 ok, 35 fail, 95 fail, 155 fail',
+    'a crash loop',
+  );
 });
 
 void t.test('a move, a slow daemon and a busy forecast raise no alarm', async (t) => {

@@ -81,7 +81,11 @@ void t.test(
     await eventually('the failover has finished', async () =>
       (await survivor.innerText('h1')).startsWith('Services are being served, but'),
     );
-    t.match((await cluster.node('hatwo').crm('resource status till')).out, 'hatwo', 'no banner hides the outage');
+    t.match(
+      (await cluster.node('hatwo').crm('resource status till')).out,
+      'hatwo',
+      'no banner hides the outage',
+    );
     await survivor.getByRole('link', { name: 'Timeline' }).click();
     await see(survivor, 'Drag to zoom');
     const drawnMs = await survivor.evaluate<number>(DRAWN_OUTAGE);

@@ -31,7 +31,11 @@ void t.test('three hosts join over SSH, each fenced by its BMC', options, async 
   const joining = `cluster join haone --identity id ${await hostKeyOption(one)}`;
   const second = await two.crm(`${joining} ${fence(two)}`, 'secret\n');
   t.match(second, { code: 0, out: /hatwo +by haone +with fence-hatwo +responded/ }, second.err);
-  t.match(second.out, /haone +by hatwo +with fence-haone +responded/, 'the suggested command worked');
+  t.match(
+    second.out,
+    /haone +by hatwo +with fence-haone +responded/,
+    'the suggested command worked',
+  );
 
   const third = `${joining} ${fence(three)}`;
   t.match(await three.crm(third, 'secret\n'), {

@@ -25,7 +25,8 @@ holdfast_rehearsal_outage_seconds 2
 holdfast_diverged_bytes{resource="r0"} 0
 `;
 const OBSTACLE = 'holdfast_failover_obstacle{code="standby",subject="hatwo"} 1\n';
-const finding = (code: string, impact: string): string => `holdfast_finding{code="${code}",impact="${impact}"} 1\n`;
+const finding = (code: string, impact: string): string =>
+  `holdfast_finding{code="${code}",impact="${impact}"} 1\n`;
 
 /** Each kind of site has a state, the alerts that must fire, and the edit that produces it. */
 const KINDS: Readonly<Record<string, readonly [number, string, Edit]>> = {

@@ -11,7 +11,12 @@ export function findingsPage() {
       ['code', 'meaning', 'can be accepted', 'prevents'],
       Object.entries(FINDING_CODES)
         .filter(([, rule]) => rule.impact === impact)
-        .map(([code, rule]) => [`\`${code}\``, rule.meaning, rule.isAcceptable ? 'yes' : '', (rule.blocks ?? []).join(', ')]),
+        .map(([code, rule]) => [
+          `\`${code}\``,
+          rule.meaning,
+          rule.isAcceptable ? 'yes' : '',
+          (rule.blocks ?? []).join(', '),
+        ]),
     ),
   ]);
   return page([

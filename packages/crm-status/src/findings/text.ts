@@ -19,7 +19,11 @@ export const EXPLAINED_CODES = {
 const EXPLAINED: ReadonlySet<string> = new Set(Object.values(EXPLAINED_CODES).flat());
 
 /** The status shows these in its summary, or under "Standby and Maintenance". */
-const SHOWN_ELSEWHERE: ReadonlySet<string> = new Set<FindingCode>(['no-dc', 'member-standby', 'maintenance-mode']);
+const SHOWN_ELSEWHERE: ReadonlySet<string> = new Set<FindingCode>([
+  'no-dc',
+  'member-standby',
+  'maintenance-mode',
+]);
 
 /** Returns true if the finding belongs under "What Is Wrong", which may need a scheduler run. */
 export function isExplainedFinding({ code, agentCode }: Finding): boolean {
@@ -27,7 +31,10 @@ export function isExplainedFinding({ code, agentCode }: Finding): boolean {
 }
 
 /** Returns the daemon's warnings, and every finding that has no other place in the status. */
-export function warningLines(warnings: readonly string[], findings: readonly Finding[]): readonly string[] {
+export function warningLines(
+  warnings: readonly string[],
+  findings: readonly Finding[],
+): readonly string[] {
   const rest = findingsFrom('minor', findings)
     .filter((each) => !isExplainedFinding(each) && !SHOWN_ELSEWHERE.has(each.code))
     .filter(({ impact, isCause }) => impact !== 'no-failover' || isCause !== true)
@@ -36,27 +43,47 @@ export function warningLines(warnings: readonly string[], findings: readonly Fin
 }
 
 export function hasRunningServices({ resources }: Cluster): boolean {
-  return resources.flatMap(primitivesOf).some(({ agent, active }) => agent?.class !== 'stonith' && active.length > 0);
+  return resources
+    .flatMap(primitivesOf)
+    .some(({ agent, active }) => agent?.class !== 'stonith' && active.length > 0);
 }
 
 /** Says whether the services are being served, as the rest of a sentence that begins with "Services are". */
 export function servicesText(findings: readonly Finding[], isAnyRunning: boolean): string {
   const [first, ...rest] = findingsFrom('down', findings);
-  if (first !== undefined) return `NOT being served: ${first.text}${rest.length === 0 ? '' : ` (and ${rest.length} more)`}`;
+  if (first !== undefined)
+    return `NOT being served: ${first.text}${rest.length === 0 ? '' : ` (and ${rest.length} more)`}`;
   if (!isAnyRunning) return 'stopped or not configured';
-  const isUnwatched = findingsFrom('minor', findings).some(({ code }) => findingRule(code).hidesOutages === true);
+  const isUnwatched = findingsFrom('minor', findings).some(
+    ({ code }) => findingRule(code).hidesOutages === true,
+  );
   return isUnwatched ? 'started and not fully monitored' : 'being served';
 }
 
 /** The order in which earlier releases printed these labels. */
-const LABEL_ORDER = ['no DC', 'no quorum', 'offline node', 'standby node', 'failed resource', 'silent node', 'resource down', 'resource warning', 'failed alert', 'not ready for failover'];
+const LABEL_ORDER = [
+  'no DC',
+  'no quorum',
+  'offline node',
+  'standby node',
+  'failed resource',
+  'silent node',
+  'resource down',
+  'resource warning',
+  'failed alert',
+  'not ready for failover',
+];
 
 /** Returns the warnings of `crm status simple`, which contain only codes and IDs. */
 export function briefWarnings(findings: readonly Finding[]): readonly string[] {
   const shown = findingsFrom('minor', findings);
   const causes = new Set(shown.filter(({ isCause }) => isCause).map(({ code }) => code));
-  const all = new Set([...shown.flatMap(briefWarning), ...(causes.size === 0 ? [] : [`not ready for failover (${[...causes].join(' ')})`])]);
-  const rank = (text: string): number => [...LABEL_ORDER, ''].findIndex((label) => text.startsWith(label));
+  const all = new Set([
+    ...shown.flatMap(briefWarning),
+    ...(causes.size === 0 ? [] : [`not ready for failover (${[...causes].join(' ')})`]),
+  ]);
+  const rank = (text: string): number =>
+    [...LABEL_ORDER, ''].findIndex((label) => text.startsWith(label));
   return [...all].sort((a, b) => rank(a) - rank(b));
 }
 

@@ -10,13 +10,18 @@ import { cibText, CONF, GOAL } from './recipe-cluster.js';
 import { valueOf } from './recipe-facts.js';
 
 type Ended = { readonly code: number; readonly out: string };
-type Outputs = Readonly<Record<'simple' | 'status' | 'recipe', string>> & { readonly health: Ended };
+type Outputs = Readonly<Record<'simple' | 'status' | 'recipe', string>> & {
+  readonly health: Ended;
+};
 
-export async function openCrmOutputs(t: Test): Promise<(findings: readonly Finding[]) => Promise<Outputs>> {
+export async function openCrmOutputs(
+  t: Test,
+): Promise<(findings: readonly Finding[]) => Promise<Outputs>> {
   const daemon = await fakeDaemon(t);
   daemon.cib = valueOf(parseXml(cibText({})));
   const shell = await shellFor(daemon, false, '/nonexistent');
-  for (const directory of ['holdfast', 'corosync']) shell.files.set(`/nonexistent/etc/${directory}/corosync.conf`, CONF);
+  for (const directory of ['holdfast', 'corosync'])
+    shell.files.set(`/nonexistent/etc/${directory}/corosync.conf`, CONF);
   const run = async (line: string): Promise<Ended> => {
     shell.said.out = '';
     return { code: await shell.run(line), out: shell.said.out };

@@ -5,11 +5,11 @@ export const NODES = ['haone', 'hatwo'];
 export const CONF = `totem {\nversion: 2\n}\nnodelist {\n${NODES.map((name, index) => `node {\nring0_addr: 192.0.2.${index + 1}\nname: ${name}\nnodeid: ${index + 1}\n}\n`).join('')}}\n`;
 
 export const GOAL: RecipeGoal = {
-    replicated: 'db',
-    clone: 'db-clone',
-    dependents: [],
-    replica: { kind: 'postgres', psql: 'psql' },
-  };
+  replicated: 'db',
+  clone: 'db-clone',
+  dependents: [],
+  replica: { kind: 'postgres', psql: 'psql' },
+};
 
 export type ClusterState = {
   readonly promoted?: string;
@@ -47,4 +47,3 @@ export function cibText(state: ClusterState): string {
       <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></clone></resources>
     <constraints>${state.constraints ?? ''}</constraints></configuration><status>${states.join('')}</status></cib>`;
 }
-

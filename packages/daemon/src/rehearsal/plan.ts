@@ -45,7 +45,10 @@ export function readinessObstacles(
   if (state === 'unknown' || !isCurrent)
     return ['the readiness is unknown; see crm explain readiness'];
   return causes
-    .filter((cause) => findingBlocks(cause, 'rehearsal') || (isRebooting && findingBlocks(cause, 'power-cycle')))
+    .filter(
+      (cause) =>
+        findingBlocks(cause, 'rehearsal') || (isRebooting && findingBlocks(cause, 'power-cycle')),
+    )
     .map((cause) => `failover is NOT ready: ${readinessCauseText(cause)}`);
 }
 

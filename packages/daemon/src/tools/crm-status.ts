@@ -54,6 +54,7 @@ export async function answerCrmStatus(
     now: new Date(now),
   };
   // Explaining problems requires a scheduler run, which must not block the daemon's main thread.
-  if (showsStatusProblems(view) && status.findings.some(isExplainedFinding)) return CRM_STATUS_IN_SHELL;
+  if (showsStatusProblems(view) && status.findings.some(isExplainedFinding))
+    return CRM_STATUS_IN_SHELL;
   return { code: CRM_EXIT.ok, stdout: crmStatusText(status, view), stderr: '' };
 }

@@ -3,7 +3,9 @@ import { newFinding } from '@holdfast/crm-status';
 import type { Client, Finding } from '@holdfast/ipc';
 import { readSnapshot } from './snapshot.ts';
 
-export const UNREACHABLE: readonly Finding[] = [newFinding('daemon-unreachable', 'holdfastd is not responding')];
+export const UNREACHABLE: readonly Finding[] = [
+  newFinding('daemon-unreachable', 'holdfastd is not responding'),
+];
 
 /** Starts no forecast. During an upgrade, the daemon may be too old to collect the findings itself. */
 export async function readFindings(client: Client): Promise<readonly Finding[]> {

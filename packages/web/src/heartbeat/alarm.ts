@@ -12,8 +12,11 @@ import type { Finding } from '@holdfast/ipc';
 export const ALARM_MS = { check: 5000, down: 15_000, other: 40_000, quiet: 15_000 };
 
 /** Returns a function that takes each observation, and returns the findings that fail the heartbeat, if any. */
-export function heartbeatAlarm(intervalMs: number): (findings: readonly Finding[], now: number) => readonly Finding[] {
-  const hasReached = (ms: number, limit: keyof typeof ALARM_MS): boolean => ms >= Math.min(ALARM_MS[limit], intervalMs);
+export function heartbeatAlarm(
+  intervalMs: number,
+): (findings: readonly Finding[], now: number) => readonly Finding[] {
+  const hasReached = (ms: number, limit: keyof typeof ALARM_MS): boolean =>
+    ms >= Math.min(ALARM_MS[limit], intervalMs);
   let last = { at: 0, findings: [] as readonly Finding[] };
   let episode = { downMs: 0, totalMs: 0, quietMs: 0 };
   let raised: readonly Finding[] = [];
@@ -29,7 +32,8 @@ export function heartbeatAlarm(intervalMs: number): (findings: readonly Finding[
       episode = { downMs, totalMs: episode.totalMs + elapsedMs, quietMs: 0 };
     }
     if (findings.length > 0) {
-      if (hasReached(episode.downMs, 'down') || hasReached(episode.totalMs, 'other')) raised = findings;
+      if (hasReached(episode.downMs, 'down') || hasReached(episode.totalMs, 'other'))
+        raised = findings;
     } else if (hasReached(episode.quietMs, 'quiet')) {
       episode = { downMs: 0, totalMs: 0, quietMs: 0 };
       raised = [];

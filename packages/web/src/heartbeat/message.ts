@@ -1,5 +1,10 @@
 /** The verdict of a heartbeat, and the request that carries it to each kind of receiver. */
-import { alarmingFindings, type FailoverVerdict, failoverVerdict, findingsFrom } from '@holdfast/crm-status';
+import {
+  alarmingFindings,
+  type FailoverVerdict,
+  failoverVerdict,
+  findingsFrom,
+} from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import { clusterHealth } from '@holdfast/metrics';
 import type { HeartbeatSettings } from '@holdfast/web-settings';
@@ -25,7 +30,11 @@ export type HeartbeatRequest = {
 const TEXT_LENGTH_MAX = 250;
 const FINDINGS_MAX = 50;
 
-export function heartbeatVerdict({ status, failover, findings }: Pick<Scrape, 'status' | 'failover' | 'findings'>): HeartbeatVerdict {
+export function heartbeatVerdict({
+  status,
+  failover,
+  findings,
+}: Pick<Scrape, 'status' | 'failover' | 'findings'>): HeartbeatVerdict {
   const alarming = alarmingFindings(findings);
   const down = findingsFrom('down', findings).map(({ subject }) => subject);
   return {
@@ -34,7 +43,15 @@ export function heartbeatVerdict({ status, failover, findings }: Pick<Scrape, 's
     failover: failover === undefined ? 'unknown' : failoverVerdict(failover),
     down: [...new Set(down)].filter((id) => id !== ''),
     causes: [...new Set(alarming.map(({ code }) => code))],
-    findings: alarming.slice(0, FINDINGS_MAX).map(({ code, impact, subject, node, agentCode }) => ({ code, impact, subject, node, ...(agentCode !== undefined && { agentCode }) })),
+    findings: alarming
+      .slice(0, FINDINGS_MAX)
+      .map(({ code, impact, subject, node, agentCode }) => ({
+        code,
+        impact,
+        subject,
+        node,
+        ...(agentCode !== undefined && { agentCode }),
+      })),
   };
 }
 

@@ -107,7 +107,10 @@ type HeartbeatDrivers = {
  * Sends a heartbeat at each interval, and whenever the receiver's last `ok` has become wrong. Logs each new error once,
  * and the first success after it.
  */
-export async function repeatHeartbeat(intervalMs: number, drivers: HeartbeatDrivers): Promise<void> {
+export async function repeatHeartbeat(
+  intervalMs: number,
+  drivers: HeartbeatDrivers,
+): Promise<void> {
   const { now, send, log } = drivers;
   const observe = heartbeatAlarm(intervalMs);
   let lastError: string | undefined;

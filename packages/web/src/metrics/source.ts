@@ -38,7 +38,8 @@ export function metricsSource(daemon: Client): MetricsSource {
   const sharedView = batched(readView, PAUSE_MS.view);
   const view = (): Promise<LocalView | undefined> => within(sharedView(), VIEW_MS_MAX);
   const sharedFindings = batched(() => readFindings(client), PAUSE_MS.view);
-  const findings = async (limitMs: number): Promise<readonly Finding[]> => (await within(sharedFindings(), limitMs)) ?? UNREACHABLE;
+  const findings = async (limitMs: number): Promise<readonly Finding[]> =>
+    (await within(sharedFindings(), limitMs)) ?? UNREACHABLE;
   const scrape = batched(async (): Promise<Scrape> => {
     const startedAt = monotonicNow();
     const rest = Promise.all([
@@ -50,7 +51,14 @@ export function metricsSource(daemon: Client): MetricsSource {
     // If the daemon is frozen, waiting longer could exceed the scraper's timeout.
     const [failover, devices, statistics] = status === undefined ? [] : await rest;
     const listed = status === undefined ? UNREACHABLE : await findings(VIEW_MS_MAX);
-    return { status, failover, findings: listed, devices, statistics, tookMs: monotonicNow() - startedAt };
+    return {
+      status,
+      failover,
+      findings: listed,
+      devices,
+      statistics,
+      tookMs: monotonicNow() - startedAt,
+    };
   }, PAUSE_MS.scrape);
   return { view, findings, scrape };
 }

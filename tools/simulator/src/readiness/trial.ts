@@ -75,7 +75,9 @@ export function runReadinessTrial(seed: number): Trial | undefined {
  */
 function withoutOutages(forecast: FailoverForecast, running: readonly string[]): FailoverForecast {
   const outages = forecast.causes.filter(({ code }) => code === 'resource-down');
-  const causes = forecast.causes.filter((cause) => !outages.includes(cause) && cause.code !== 'fence-race');
+  const causes = forecast.causes.filter(
+    (cause) => !outages.includes(cause) && cause.code !== 'fence-race',
+  );
   if (causes.length === forecast.causes.length) return forecast;
   // The cluster cannot know what still runs on an absent node.
   const isComplete = causes.every(({ code }) => !code.startsWith('node-'));

@@ -56,7 +56,9 @@ function monitorWarnings(cib: XmlElement): readonly string[] {
   const { configuration } = readConfiguration(cib);
   return [...everyResource(configuration.resources)]
     .filter((each) => each.kind === 'primitive')
-    .filter(({ operations }) => operations.every((op) => op.name !== 'monitor' || isOperationDisabled(op)))
+    .filter(({ operations }) =>
+      operations.every((op) => op.name !== 'monitor' || isOperationDisabled(op)),
+    )
     .flatMap((each) => unmonitoredFinding(each, false) ?? [])
     .map(findingText);
 }

@@ -119,7 +119,10 @@ function simulateArguments(subject: string, all: boolean, json: boolean): readon
 
 /** Returns the live status, or undefined if a CIB file is in use or the user is allowed to read only the CIB. */
 async function readLiveStatus(shell: CrmShell): Promise<StatusWithFindings | undefined> {
-  const status = shell.cibFile === undefined ? await readStatusWithFindings(shell, { needsForecast: false }) : undefined;
+  const status =
+    shell.cibFile === undefined
+      ? await readStatusWithFindings(shell, { needsForecast: false })
+      : undefined;
   return status?.ok === true ? status.value : undefined;
 }
 

@@ -44,7 +44,9 @@ function findFailoverObstacles({ found, findings }: StatusWithFindings): Cluster
   );
   return {
     errors: [
-      ...findings.filter((each) => findingBlocks(each, 'setup')).map((each) => `${each.node === null ? '' : `${each.node}: `}${findingText(each)}`),
+      ...findings
+        .filter((each) => findingBlocks(each, 'setup'))
+        .map((each) => `${each.node === null ? '' : `${each.node}: `}${findingText(each)}`),
       ...properties,
     ],
     warnings:

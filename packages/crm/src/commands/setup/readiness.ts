@@ -1,6 +1,13 @@
 /** Waits until the resources of a recipe run on one node and could fail over to the other. */
 import type { Result } from '@holdfast/base';
-import { alarmingFindings, findingRule, findingsFrom, findingText, isLatentCause, type StatusWithFindings } from '@holdfast/crm-status';
+import {
+  alarmingFindings,
+  findingRule,
+  findingsFrom,
+  findingText,
+  isLatentCause,
+  type StatusWithFindings,
+} from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -40,7 +47,8 @@ export function waitUntilRedundant(
       goal.replica.kind === 'drbd'
         ? await volumeProgress(pair, goal.replica.resource)
         : await standbyProgress(pair, goal.replica.psql);
-    if (replication.kind === 'done') return resources.kind === 'done' ? examinedProgress(shell, goal) : resources;
+    if (replication.kind === 'done')
+      return resources.kind === 'done' ? examinedProgress(shell, goal) : resources;
     // While no data is being transferred, the cluster's status gives the more specific reason.
     const isIdle = replication.kind === 'pending' && (replication.position ?? 0) === 0;
     return isIdle && resources.kind === 'pending' ? resources : replication;
@@ -51,7 +59,9 @@ export function waitUntilRedundant(
 async function examinedProgress(shell: CrmShell, goal: RecipeGoal): Promise<Progress<string>> {
   await callDaemonFromShell(shell, 'resource.preflight', {});
   const status = await readStatusWithFindings(shell);
-  return status.ok ? resourceProgress(status.value, goal) : { kind: 'failed', error: status.fault.message };
+  return status.ok
+    ? resourceProgress(status.value, goal)
+    : { kind: 'failed', error: status.fault.message };
 }
 
 /** Waits until each primitive runs, and on both nodes if it is in a clone that is not promotable. */
@@ -92,20 +102,33 @@ export function resourceProgress(status: StatusWithFindings, goal: RecipeGoal): 
   const peer =
     nodeWithRole(found, goal.replicated, 'Unpromoted') ??
     nodeWithRole(found, goal.replicated, 'Started');
-  if (primary === undefined) return waiting(withWarning(status, ids, `waiting for ${goal.replicated} to be promoted`));
-  if (peer === undefined) return waiting(withWarning(status, ids, `waiting for ${goal.replicated} to start on both nodes`));
+  if (primary === undefined)
+    return waiting(withWarning(status, ids, `waiting for ${goal.replicated} to be promoted`));
+  if (peer === undefined)
+    return waiting(
+      withWarning(status, ids, `waiting for ${goal.replicated} to start on both nodes`),
+    );
   const obstacle = remainingObstacle(status, goal, primary);
   if (obstacle !== undefined) return waiting(obstacle);
   const { findings } = status;
   const isReady = findingsFrom('no-failover', findings).every(isLatentCause);
   const outlook = isReady ? ` and can fail over to ${peer.name}` : ', but failover is NOT ready';
   const weaknesses = alarmingFindings(findings).map((each) => `WARNING: ${findingText(each)}`);
-  return { kind: 'done', value: [...weaknesses, `The resources run on ${primary.name}${outlook}.`].join('\n') };
+  return {
+    kind: 'done',
+    value: [...weaknesses, `The resources run on ${primary.name}${outlook}.`].join('\n'),
+  };
 }
 
 /** An agent's warning usually says why its instance is not in its role yet. */
-function withWarning({ cluster }: StatusWithFindings, ids: readonly string[], text: string): string {
-  const warning = cluster.resourceWarnings?.find(({ resource, isHarmless }) => ids.includes(resourceIdOf(resource)) && isHarmless !== true);
+function withWarning(
+  { cluster }: StatusWithFindings,
+  ids: readonly string[],
+  text: string,
+): string {
+  const warning = cluster.resourceWarnings?.find(
+    ({ resource, isHarmless }) => ids.includes(resourceIdOf(resource)) && isHarmless !== true,
+  );
   return warning === undefined ? text : `${text}; ${warning.node}: ${warning.message}`;
 }
 
@@ -118,24 +141,40 @@ export function findFailure({ failures }: Cluster, ids: readonly string[]): stri
   return `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}; see crm resource log ${resource.xmlId}`;
 }
 
-function remainingObstacle(status: StatusWithFindings, { replicated, dependents }: RecipeGoal, primary: ClusterNode): string | undefined {
+function remainingObstacle(
+  status: StatusWithFindings,
+  { replicated, dependents }: RecipeGoal,
+  primary: ClusterNode,
+): string | undefined {
   const { found, cluster, failover, findings } = status;
   const stopped = dependents.find((id) => nodeWithRole(found, id, 'Started') !== primary);
   if (stopped !== undefined) return `waiting for ${stopped} to start on ${primary.name}`;
   const awaited = findingsFrom('no-failover', findings).find(
-    (each) => findingRule(each.code).isLasting !== true && concerns(status, each, [replicated, ...dependents]),
+    (each) =>
+      findingRule(each.code).isLasting !== true &&
+      concerns(status, each, [replicated, ...dependents]),
   );
   // The text of an agent's warning states its age, which would pass for progress.
   if (awaited?.agentCode !== undefined) return `${awaited.subject} reports ${awaited.agentCode}`;
   if (awaited !== undefined) return awaited.text;
-  if (cluster.controller !== 'idle' || failover?.isCurrent === false) return 'waiting for the cluster to finish its actions';
+  if (cluster.controller !== 'idle' || failover?.isCurrent === false)
+    return 'waiting for the cluster to finish its actions';
   return undefined;
 }
 
 /** A recipe does not wait for the problems of other services. */
-function concerns({ found, failover }: StatusWithFindings, { subject }: Finding, ids: readonly string[]): boolean {
-  const parts = everyResourcePart(found.resources).filter(({ xmlId }) => xmlId === resourceIdOf(subject));
-  const affected = parts.length > 0 ? parts.flatMap(primitivesOf).map(({ xmlId }) => xmlId) : (failover?.nodes ?? []).flatMap(({ lost }) => lost);
+function concerns(
+  { found, failover }: StatusWithFindings,
+  { subject }: Finding,
+  ids: readonly string[],
+): boolean {
+  const parts = everyResourcePart(found.resources).filter(
+    ({ xmlId }) => xmlId === resourceIdOf(subject),
+  );
+  const affected =
+    parts.length > 0
+      ? parts.flatMap(primitivesOf).map(({ xmlId }) => xmlId)
+      : (failover?.nodes ?? []).flatMap(({ lost }) => lost);
   return affected.some((id) => ids.includes(id));
 }
 

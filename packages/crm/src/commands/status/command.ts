@@ -63,13 +63,20 @@ async function readFileStatusText(
   if (!read.ok) return fail(read.fault);
   const now = shell.io.now();
   const found = readClusterFromXml(read.value.cib, now);
-  const findings = view.isSimple ? (await import('@holdfast/readiness')).cibFileFindings(found) : [];
+  const findings = view.isSimple
+    ? (await import('@holdfast/readiness')).cibFileFindings(found)
+    : [];
   return ok(cibFileStatusText({ found, findings, now: new Date(now) }, view));
 }
 
-export async function readStatusWithFindings(shell: CrmShell, { needsForecast } = { needsForecast: true }): Promise<Result<StatusWithFindings, RpcFault>> {
+export async function readStatusWithFindings(
+  shell: CrmShell,
+  { needsForecast } = { needsForecast: true },
+): Promise<Result<StatusWithFindings, RpcFault>> {
   // The daemon may have to calculate readiness first, so the rest is read afterward.
-  const failover = needsForecast ? await callDaemonFromShell(shell, 'cluster.readiness', {}) : undefined;
+  const failover = needsForecast
+    ? await callDaemonFromShell(shell, 'cluster.readiness', {})
+    : undefined;
   if (failover?.ok === false && failover.fault.code !== 'unknown-method') return failover;
   const read = await readCrmStatus(shell);
   if (!read.ok) return read;

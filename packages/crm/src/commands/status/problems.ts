@@ -1,5 +1,11 @@
 /** Explains the findings, each with its start time, its cause and the command that fixes it. */
-import { EXPLAINED_CODES, failurePolicyNotes, isStatusNodeWrong, type StatusProblem, type StatusWithFindings } from '@holdfast/crm-status';
+import {
+  EXPLAINED_CODES,
+  failurePolicyNotes,
+  isStatusNodeWrong,
+  type StatusProblem,
+  type StatusWithFindings,
+} from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import { afterFixText, explainedFailureText } from '@holdfast/scheduler';
 import {
@@ -27,25 +33,38 @@ type Topic = keyof typeof EXPLAINED_CODES;
 type Explainer = (facts: ClusterFacts, findings: readonly Finding[]) => readonly StatusProblem[];
 
 const EXPLAINERS: Readonly<Record<Topic, Explainer>> = {
-  silence: (facts, findings) => subjectsOf(findings).map((name) => problemOf(explainSilentMember(facts, name))),
+  silence: (facts, findings) =>
+    subjectsOf(findings).map((name) => problemOf(explainSilentMember(facts, name))),
   quorum: (facts) => [problemOf(explainNoQuorum(facts))],
   nodes: (facts) => {
     // If there is no quorum, the quorum explanation already covers the absent nodes.
     const covered = facts.cluster.quorum.quorate ? [] : absentNodes(facts);
-    return facts.found.nodes.filter((node) => isStatusNodeWrong(node) && !covered.includes(node.name)).map((node) => nodeProblem(facts, node));
+    return facts.found.nodes
+      .filter((node) => isStatusNodeWrong(node) && !covered.includes(node.name))
+      .map((node) => nodeProblem(facts, node));
   },
   disks: ({ cluster: { disks = [] } }) => disks.map(explainDiskTrouble).map(problemOf),
-  links: (facts, findings) => downLinks(facts, subjectsOf(findings)).map((link) => problemOf(explainDownLink(facts, link))),
+  links: (facts, findings) =>
+    downLinks(facts, subjectsOf(findings)).map((link) => problemOf(explainDownLink(facts, link))),
   resources: resourceProblems,
   restarts: (_, findings) =>
     findings.map(({ text, subject }) => ({
       ...{ text, sinceMs: null, remedy: null },
       notes: [`to see its output: crm resource log ${subject.replace(/:\d+$/, '')}`],
     })),
-  alerts: (_, findings) => findings.map(({ text, sinceMs, fix: remedy }) => ({ text, sinceMs, remedy, ...(remedy !== null && { advice: afterFixText(remedy) }) })),
+  alerts: (_, findings) =>
+    findings.map(({ text, sinceMs, fix: remedy }) => ({
+      text,
+      sinceMs,
+      remedy,
+      ...(remedy !== null && { advice: afterFixText(remedy) }),
+    })),
 };
 
-export async function findStatusProblems(shell: CrmShell, status: StatusWithFindings): Promise<readonly StatusProblem[]> {
+export async function findStatusProblems(
+  shell: CrmShell,
+  status: StatusWithFindings,
+): Promise<readonly StatusProblem[]> {
   const facts = await readClusterFacts(shell, status);
   const explained = Object.entries(EXPLAINERS).flatMap(([topic, explain]) => {
     const codes: readonly string[] = EXPLAINED_CODES[topic as Topic];
@@ -53,7 +72,10 @@ export async function findStatusProblems(shell: CrmShell, status: StatusWithFind
     return findings.length === 0 ? [] : explain(facts, findings);
   });
   const warnings = status.findings.filter(({ agentCode }) => agentCode !== undefined);
-  return [...explained, ...warnings.map(({ text, sinceMs, fix }) => ({ text, sinceMs, remedy: fix }))];
+  return [
+    ...explained,
+    ...warnings.map(({ text, sinceMs, fix }) => ({ text, sinceMs, remedy: fix })),
+  ];
 }
 
 function subjectsOf(findings: readonly Finding[]): readonly string[] {
@@ -65,8 +87,14 @@ function resourceProblems(facts: ClusterFacts): readonly StatusProblem[] {
   const ledger = facts.ledger();
   const missing = ledger === undefined ? [] : missingProblems(found, ledger);
   const stops = findFailedStops(facts);
-  const failures = found.failures.filter((failure) => !stops.some(({ resource, node }) => resource === failure.resource && node === failure.node));
-  return [...stops.map(problemOf), ...withPolicyNotes(facts, joinFailures(missing, failureProblems(failures)))];
+  const failures = found.failures.filter(
+    (failure) =>
+      !stops.some(({ resource, node }) => resource === failure.resource && node === failure.node),
+  );
+  return [
+    ...stops.map(problemOf),
+    ...withPolicyNotes(facts, joinFailures(missing, failureProblems(failures))),
+  ];
 }
 
 function problemOf({ state, reason, notes, ways, sinceMs }: Answer): StatusProblem {

@@ -43,10 +43,15 @@ void t.test('each problem is reported with its fix', (t) => {
     [second({ hasWatchdog: false }), /no watchdog/],
     [{ ...base, clockOffsetsMs: { hatwo: -2500 } }, /2.5 s behind/],
     [second({ daemon }), /old/],
-    [{ ...base, nodes: base.nodes.map((each) => ({ ...each, daemon: { ...daemon, findings } })) }, /a race/],
+    [
+      { ...base, nodes: base.nodes.map((each) => ({ ...each, daemon: { ...daemon, findings } })) },
+      /a race/,
+    ],
   ];
   for (const [input, wanted] of rows) {
-    const found = healthFindings(compareNodes(input.nodes, input.clockOffsetsMs)).map(({ text }) => text);
+    const found = healthFindings(compareNodes(input.nodes, input.clockOffsetsMs)).map(
+      ({ text }) => text,
+    );
     if (wanted === undefined) t.strictSame(found, []);
     else {
       t.equal(found.length, 1, found.join('; '));

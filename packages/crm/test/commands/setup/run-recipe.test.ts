@@ -225,25 +225,32 @@ void t.test('a setup that was completed by hand is not rolled back', async (t) =
   t.notMatch(commands.join(), 'undo');
 });
 
-void t.test('a setup waits until its peer could take over, and prints lasting weaknesses', async (t) => {
-  const { shell, daemon, setState } = await fixture(t);
-  const progress = async (state: ClusterState, code = 'not-enabled'): Promise<unknown> => {
-    setState(state);
-    const { cib } = readClusterFromXml(daemon.cib, 0);
-    const rebootProblems = [{ code, subject: 'hatwo', text: 'a weakness', fix: null }];
-    const { nodes, causes } = forecastFailover({ ...settledCluster(NODES, []), cib, rebootProblems });
-    daemon.failover = {
-      ...{ state: 'not-ready', nodes, sinceMs: 0, isCurrent: true, overrides: [] },
-      causes: causes.map((each) => ({ ...each, sinceMs: 0, by: null })),
+void t.test(
+  'a setup waits until its peer could take over, and prints lasting weaknesses',
+  async (t) => {
+    const { shell, daemon, setState } = await fixture(t);
+    const progress = async (state: ClusterState, code = 'not-enabled'): Promise<unknown> => {
+      setState(state);
+      const { cib } = readClusterFromXml(daemon.cib, 0);
+      const rebootProblems = [{ code, subject: 'hatwo', text: 'a weakness', fix: null }];
+      const { nodes, causes } = forecastFailover({
+        ...settledCluster(NODES, []),
+        cib,
+        rebootProblems,
+      });
+      daemon.failover = {
+        ...{ state: 'not-ready', nodes, sinceMs: 0, isCurrent: true, overrides: [] },
+        causes: causes.map((each) => ({ ...each, sinceMs: 0, by: null })),
+      };
+      return resourceProgress(valueOf(await readStatusWithFindings(shell.place.shell)), GOAL);
     };
-    return resourceProgress(valueOf(await readStatusWithFindings(shell.place.shell)), GOAL);
-  };
-  const constraints = '<rsc_location id="ban" rsc="db-clone" node="hatwo" score="-INFINITY"/>';
-  t.match(await progress({ constraints }), { kind: 'pending', text: /ban/ });
-  t.match(await progress({ peerScore: '-INFINITY' }), { kind: 'pending', text: /promot/ });
-  t.match(await progress({}), { kind: 'done', value: /a weakness[^]*can fail over to hatwo/ });
-  t.match(await progress({}, 'preflight'), { kind: 'done', value: /a weakness[^]*NOT ready/ });
-});
+    const constraints = '<rsc_location id="ban" rsc="db-clone" node="hatwo" score="-INFINITY"/>';
+    t.match(await progress({ constraints }), { kind: 'pending', text: /ban/ });
+    t.match(await progress({ peerScore: '-INFINITY' }), { kind: 'pending', text: /promot/ });
+    t.match(await progress({}), { kind: 'done', value: /a weakness[^]*can fail over to hatwo/ });
+    t.match(await progress({}, 'preflight'), { kind: 'done', value: /a weakness[^]*NOT ready/ });
+  },
+);
 
 void t.test('an interrupted rollback continues where it stopped', async (t) => {
   const { commands, failing, run } = await fixture(t);

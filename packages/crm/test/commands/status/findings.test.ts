@@ -13,13 +13,26 @@ const RACING = 'primitive pdu stonith:fence-pdu params ip=x pcmk_host_map="a:1;b
 const PDU = `${RACING} pcmk_delay_base=a:15s`;
 const UNWATCHED = 'primitive db ocf:test:db';
 const DB = `${UNWATCHED} op monitor interval=10s`;
-const ROLES = ['node 1: a attributes master-db=10', 'node 2: b attributes master-db=5', 'clone dbs db meta promotable=true'];
+const ROLES = [
+  'node 1: a attributes master-db=10',
+  'node 2: b attributes master-db=5',
+  'clone dbs db meta promotable=true',
+];
 const REPLICATED = [PDU, `${DB} op monitor interval=9s role=Promoted`, ...ROLES];
 
-function list(lines: readonly string[], status: Partial<ClusterStatus> = {}, more: Partial<FindingsInput> = {}): string {
+function list(
+  lines: readonly string[],
+  status: Partial<ClusterStatus> = {},
+  more: Partial<FindingsInput> = {},
+): string {
   const { cib, now } = settledCluster(['a', 'b'], lines);
   const input = { found: readClusterStatus(cib, now), cluster: { ...PAIR_STATUS, ...status } };
-  return collectFindings({ ...input, fencing: { targets: [], paths: [] }, now: new Date(now), ...more })
+  return collectFindings({
+    ...input,
+    fencing: { targets: [], paths: [] },
+    now: new Date(now),
+    ...more,
+  })
     .filter(({ code }) => code !== 'fencing-advice')
     .map((each) => `${each.code} ${effectiveImpact(each)}`)
     .join(', ');
@@ -41,11 +54,21 @@ void t.test('the configuration', (t) => {
     [[PDU, `${UNWATCHED} meta harmless-warnings=no-monitor`], 'no-monitor advice'],
     [[PDU, `${UNWATCHED} meta target-role=Stopped`], ''],
     [[PDU, DB, 'location no pdu rule -inf: not_defined x'], 'fence-device-down attention'],
-    [[PDU, `${DB} meta harmless-warnings=resource-down`, 'location no db rule -inf: not_defined x'], 'resource-down down'],
+    [
+      [
+        PDU,
+        `${DB} meta harmless-warnings=resource-down`,
+        'location no db rule -inf: not_defined x',
+      ],
+      'resource-down down',
+    ],
   ] as const) {
     t.equal(list(lines), expected, lines.join('; '));
     if (!expected.startsWith('fence-device'))
-      t.equal(forecastFailover(settledCluster(['a', 'b'], lines)).state === 'not-ready', / (unsafe|down)$/.test(expected));
+      t.equal(
+        forecastFailover(settledCluster(['a', 'b'], lines)).state === 'not-ready',
+        / (unsafe|down)$/.test(expected),
+      );
   }
   const quorum = { ...PAIR_STATUS.quorum, device: { votes: 1, counted: true } };
   t.equal(list([RACING, DB], { quorum }), '', 'an arbitrator prevents the race');
@@ -54,9 +77,14 @@ void t.test('the configuration', (t) => {
 
 void t.test("an agent's warning is an outage only on the instance that serves", (t) => {
   const warned = (code: string, node: string, ...lines: readonly string[]): string =>
-    list([...REPLICATED, ...lines], { resourceWarnings: [{ resource: 'db', node, code, message: '', sinceMs: 0, isHarmless: true }] });
+    list([...REPLICATED, ...lines], {
+      resourceWarnings: [{ resource: 'db', node, code, message: '', sinceMs: 0, isHarmless: true }],
+    });
   t.equal(warned('disk-space', 'a'), 'resource-warning attention');
-  t.equal(warned('disk-space', 'a', 'rsc_defaults harmless-warnings=disk-space'), 'resource-warning advice');
+  t.equal(
+    warned('disk-space', 'a', 'rsc_defaults harmless-warnings=disk-space'),
+    'resource-warning advice',
+  );
   t.equal(warned('suspended', 'a'), 'suspended down');
   t.equal(warned('suspended', 'b'), 'resource-warning attention');
   t.equal(warned('changed', 'a'), 'resource-warning attention', 'a code that is not for agents');
@@ -67,10 +95,14 @@ void t.test('the fencing paths', (t) => {
   const targets = [{ node: 'a', levels: [], attempts: null, isHeld: false, budgetMs: 1 }];
   const path = { target: 'a', device: 'pdu', executor: 'b', goodAtMs: null, last: null };
   const last = { kind: 'asked', isGood: false, words: '', tookMs: 0, atMs: 0 } as const;
-  const fenced = (device: string, ...paths: readonly FencePath[]): string => list([device, DB], {}, { fencing: { targets, paths } });
+  const fenced = (device: string, ...paths: readonly FencePath[]): string =>
+    list([device, DB], {}, { fencing: { targets, paths } });
   t.equal(fenced(PDU), 'no-fence-device attention');
   t.equal(fenced(PDU, path), 'fencing-untested unproven');
-  t.equal(fenced(PDU, { ...path, goodAtMs: 0, last }), 'fence-path-failed attention, fencing-test-old advice');
+  t.equal(
+    fenced(PDU, { ...path, goodAtMs: 0, last }),
+    'fence-path-failed attention, fencing-test-old advice',
+  );
   for (const agent of ['fence-watchdog', 'fence_holdfast_manual'])
     t.equal(fenced(`primitive pdu stonith:${agent}`, path), 'fencing-untestable advice', agent);
   t.match(fenced('property stonith-watchdog-timeout=10'), 'fencing-untestable advice');
@@ -78,9 +110,24 @@ void t.test('the fencing paths', (t) => {
 });
 
 void t.test('a forecast that has failed or is out of date', (t) => {
-  const failed = { state: 'unknown', isCurrent: true, sinceMs: 0, nodes: [], causes: [], overrides: [] } as const;
+  const failed = {
+    state: 'unknown',
+    isCurrent: true,
+    sinceMs: 0,
+    nodes: [],
+    causes: [],
+    overrides: [],
+  } as const;
   t.equal(list([PDU, DB], {}, { failover: failed }), 'forecast-failed attention');
-  const causes = ['resource-down', 'constraint'].map((code) => ({ code, subject: 'db', text: '', fix: null, sinceMs: 0, by: null, nodes: [] }));
+  const causes = ['resource-down', 'constraint'].map((code) => ({
+    code,
+    subject: 'db',
+    text: '',
+    fix: null,
+    sinceMs: 0,
+    by: null,
+    nodes: [],
+  }));
   const failover = { ...failed, state: 'not-ready', isCurrent: false, causes } as const;
   t.equal(list([PDU, DB], {}, { failover }), 'constraint no-failover, forecast-pending unproven');
   t.end();
@@ -88,7 +135,9 @@ void t.test('a forecast that has failed or is out of date', (t) => {
 
 void t.test('the fencing of a standby needs a drill, unlike that of an empty node', (t) => {
   const undrilled = (lines: readonly string[]): unknown =>
-    forecastFailover(settledCluster(['a', 'b'], lines)).unproven?.flatMap(({ code, nodes }) => (code === 'not-drilled' ? nodes : []));
+    forecastFailover(settledCluster(['a', 'b'], lines)).unproven?.flatMap(({ code, nodes }) =>
+      code === 'not-drilled' ? nodes : [],
+    );
   t.same(undrilled(REPLICATED), ['a', 'b']);
   t.same(undrilled([PDU, DB, 'location home db 100: a']), ['a']);
   t.end();
@@ -97,6 +146,14 @@ void t.test('the fencing of a standby needs a drill, unlike that of an empty nod
 void t.test('a commit warns once about a resource without a monitor', async (t) => {
   const shell = await shellFor(await fakeDaemon(t), true);
   await shell.runCommand('configure', 'primitive', 'one', 'systemd:one');
-  await shell.runCommand('configure', 'primitive', 'two', 'systemd:two', 'op', 'monitor', 'interval=5s');
+  await shell.runCommand(
+    'configure',
+    'primitive',
+    'two',
+    'systemd:two',
+    'op',
+    'monitor',
+    'interval=5s',
+  );
   t.same(shell.said.err.match(/\w+ has no monitor/g), ['one has no monitor']);
 });

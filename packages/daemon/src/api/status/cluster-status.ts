@@ -25,10 +25,7 @@ type StatusParts = {
 };
 
 /** Returns the cluster summary and the daemon's own findings. The ring status is fetched from the ring thread. */
-export async function readDaemonStatus({
-  world,
-  version,
-}: StatusParts): Promise<{
+export async function readDaemonStatus({ world, version }: StatusParts): Promise<{
   readonly cluster: ClusterStatus;
   readonly reported: readonly Finding[];
 }> {

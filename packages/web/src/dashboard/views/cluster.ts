@@ -12,10 +12,7 @@ import {
   warningLines,
 } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
-import {
-  failedOperationText,
-  type FailedOperation,
-} from '@holdfast/status';
+import { failedOperationText, type FailedOperation } from '@holdfast/status';
 import { readFindings } from '../../daemon/findings.ts';
 import { type ClusterSnapshot, readSnapshot } from '../../daemon/snapshot.ts';
 import type { ClusterView } from '../types.ts';
@@ -57,7 +54,8 @@ export const clusterView: Query<ClusterView> = async (
     [cluster, fences, fencing, arbitrator, cibReadAt, readiness, listed],
     (key, value: unknown) => (key === 'counters' || key === 'rttMs' ? undefined : value),
   );
-  const view = cached?.inputs === inputs ? cached.view : await viewOf(caller, snapshot, readiness, findings);
+  const view =
+    cached?.inputs === inputs ? cached.view : await viewOf(caller, snapshot, readiness, findings);
   if (cached === undefined && byRights.size >= CACHED_RIGHTS_MAX) byRights.clear();
   byRights.set(rights, { snapshot, inputs, view });
   return ok(view);
@@ -74,11 +72,17 @@ async function viewOf(
   const silent = silentMembers(cluster.ring);
   const resources = resourceRows(found, firstChild(snapshot.cib, 'configuration'), down);
   const past = findings.filter(({ code }) => code === 'past-failure');
-  const isPast = ({ resource }: FailedOperation): boolean => past.some(({ subject }) => subject === resource.xmlId);
+  const isPast = ({ resource }: FailedOperation): boolean =>
+    past.some(({ subject }) => subject === resource.xmlId);
   const failures = found.failures.filter((each) => !isPast(each));
   const status = { ...snapshot, found: { ...found, failures }, findings, problems: [] };
   const facts = {
-    ...{ resources, readiness, quorum: cluster.quorum, outages: findingsFrom('down', findings).map(({ text }) => text) },
+    ...{
+      resources,
+      readiness,
+      quorum: cluster.quorum,
+      outages: findingsFrom('down', findings).map(({ text }) => text),
+    },
     nodes: found.nodes.map((node) => nodeRow(node, silent)),
     failover: readiness === null ? 'unknown' : failoverVerdict(readiness),
     isMaintenance: found.options.isMaintenance,
@@ -88,8 +92,18 @@ async function viewOf(
   };
   return {
     ...facts,
-    ...{ cluster: cluster.cluster, node: cluster.node, dc: cluster.dc, warnings: warningLines(cluster.warnings, findings) },
-    ...{ fences, fencing, arbitrator, verdict: verdictOf(findings, facts.failover, hasRunningServices(found)) },
+    ...{
+      cluster: cluster.cluster,
+      node: cluster.node,
+      dc: cluster.dc,
+      warnings: warningLines(cluster.warnings, findings),
+    },
+    ...{
+      fences,
+      fencing,
+      arbitrator,
+      verdict: verdictOf(findings, facts.failover, hasRunningServices(found)),
+    },
     version: configurationVersion(found.cib.version),
     peers: cluster.ring.members
       .filter((node) => node !== cluster.node)

@@ -1,5 +1,11 @@
 /** The sentence at the top of the dashboard. It says whether the services are served, and then the worst finding. */
-import { effectiveImpact, type FailoverVerdict, type FindingImpact, findingsFrom, servicesText } from '@holdfast/crm-status';
+import {
+  effectiveImpact,
+  type FailoverVerdict,
+  type FindingImpact,
+  findingsFrom,
+  servicesText,
+} from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import type { ClusterView } from '../types.ts';
 
@@ -12,17 +18,24 @@ const ALARMS: Partial<Record<FindingImpact, Verdict>> = {
   attention: { level: 'warning', text: ', but the cluster needs attention' },
 };
 
-export function verdictOf(findings: readonly Finding[], failover: FailoverVerdict, isAnyRunning: boolean): Verdict {
+export function verdictOf(
+  findings: readonly Finding[],
+  failover: FailoverVerdict,
+  isAnyRunning: boolean,
+): Verdict {
   const impacts = findingsFrom('unproven', findings).map(effectiveImpact);
   const { level, text } =
     ALARMS[impacts[0] ?? 'advice'] ??
-    (isAnyRunning ? proofOf(failover, impacts.includes('unproven')) : { level: 'neutral', text: '' });
+    (isAnyRunning
+      ? proofOf(failover, impacts.includes('unproven'))
+      : { level: 'neutral', text: '' });
   return { level, text: `Services are ${servicesText(findings, isAnyRunning)}${text}.` };
 }
 
 function proofOf(failover: FailoverVerdict, hasUnproven: boolean): Verdict {
   if (failover === 'not-applicable') return { level: 'ok', text: '' };
-  if (failover === 'unknown' || failover === 'not-ready') return { level: 'neutral', text: '; checking failover readiness' };
+  if (failover === 'unknown' || failover === 'not-ready')
+    return { level: 'neutral', text: '; checking failover readiness' };
   return failover === 'proven' && !hasUnproven
     ? { level: 'ok', text: ', and failover is ready and proven' }
     : { level: 'neutral', text: ', and failover is ready but not proven' };

@@ -28,7 +28,11 @@ export type NodeHealthFacts = HostFacts & {
   readonly hasWatchdog: boolean;
 };
 
-export async function collectHealthFacts(shell: CrmShell, node: string, findings: readonly Finding[] | undefined): Promise<NodeHealthFacts> {
+export async function collectHealthFacts(
+  shell: CrmShell,
+  node: string,
+  findings: readonly Finding[] | undefined,
+): Promise<NodeHealthFacts> {
   const { root } = shell.options;
   const [status, boot, disks, digests, sbd] = await Promise.all([
     callDaemonFromShell(shell, 'cluster.status', {}),

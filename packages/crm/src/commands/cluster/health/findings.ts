@@ -1,5 +1,12 @@
 /** Adds the comparisons between the nodes to the list of findings, and words it for `crm cluster health`. */
-import { alarmingFindings, effectiveImpact, findingsFrom, findingText, newFinding, unprovenStepText } from '@holdfast/crm-status';
+import {
+  alarmingFindings,
+  effectiveImpact,
+  findingsFrom,
+  findingText,
+  newFinding,
+  unprovenStepText,
+} from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import { hostFindings } from '@holdfast/readiness';
 import type { NodeHealthFacts } from './facts.ts';
@@ -19,9 +26,13 @@ const CLOCK_MS_MAX = 1000;
  * Returns the findings of all nodes, the local one first, and those that only a comparison shows. `clockOffsetsMs` has
  * the lower bound of each node's offset from the local clock.
  */
-export function compareNodes(nodes: readonly NodeHealthFacts[], clockOffsetsMs: Readonly<Record<string, number>>): readonly Finding[] {
+export function compareNodes(
+  nodes: readonly NodeHealthFacts[],
+  clockOffsetsMs: Readonly<Record<string, number>>,
+): readonly Finding[] {
   const lists = [...nodes.map(daemonFindings), nodes.flatMap(hostFindings)];
-  const keyOf = ({ code, subject, node, agentCode }: Finding): string => [code, subject, node, agentCode].join();
+  const keyOf = ({ code, subject, node, agentCode }: Finding): string =>
+    [code, subject, node, agentCode].join();
   // Every member reports the findings about the cluster, with texts that may differ in an age.
   const merged = lists.reduce((known, list) => {
     const keys = new Set(known.map(keyOf));
@@ -57,8 +68,16 @@ function sentenceOf(finding: Finding): string {
 }
 
 function daemonFindings({ node, daemon }: NodeHealthFacts): readonly Finding[] {
-  if (daemon === null) return [newFinding('daemon-unreachable', 'holdfastd is not responding', { node, fix: 'crm cluster start' })];
-  return daemon.findings ?? daemon.warnings.map((text) => newFinding('daemon-warning', text, { node }));
+  if (daemon === null)
+    return [
+      newFinding('daemon-unreachable', 'holdfastd is not responding', {
+        node,
+        fix: 'crm cluster start',
+      }),
+    ];
+  return (
+    daemon.findings ?? daemon.warnings.map((text) => newFinding('daemon-warning', text, { node }))
+  );
 }
 
 /** Reports differences in versions, corosync.conf sections and keys, which must be the same on all nodes. */
@@ -66,7 +85,9 @@ function differences(nodes: readonly NodeHealthFacts[]): readonly Finding[] {
   const findings: Finding[] = [];
   if (new Set(nodes.map(({ version }) => version)).size > 1) {
     const list = nodes.map(({ version, node }) => `${version} on ${node}`).join(', ');
-    findings.push(newFinding('versions-differ', `versions differ: ${list}; upgrade the older nodes`));
+    findings.push(
+      newFinding('versions-differ', `versions differ: ${list}; upgrade the older nodes`),
+    );
   }
   const what = [...new Set(nodes.flatMap(({ digests }) => Object.keys(digests)))];
   const parts = what.filter((part) => new Set(nodes.map(({ digests }) => digests[part])).size > 1);
@@ -93,6 +114,7 @@ function clocks(offsetsMs: Readonly<Record<string, number>>): readonly Finding[]
 }
 
 function withoutWatchdog({ node }: NodeHealthFacts): Finding {
-  const text = 'no watchdog: if this node hangs, only its fence device can stop it (docs/operate/watchdog.md)';
+  const text =
+    'no watchdog: if this node hangs, only its fence device can stop it (docs/operate/watchdog.md)';
   return newFinding('no-watchdog', text, { node });
 }

@@ -15,7 +15,7 @@ export type AlertProgramInput = {
  */
 export const ALERT_ANSWER_MS_MAX = 20_000;
 
-/** `EX_TEMPFAIL`, after which the daemon repeats the call. */
+/** `EX_TEMPFAIL`, after which the daemon repeats the call. Other callers expect 1 for every failure. */
 const EXIT_TEMPORARY = 75;
 
 /** An error that another attempt would repeat. */
@@ -32,7 +32,9 @@ export async function runAlertProgram(
   } catch (cause) {
     const words = errorMessage(cause instanceof Error ? causeOf(cause) : cause);
     process.stderr.write(`${words}\n`);
-    process.exitCode = cause instanceof PermanentAlertError ? 1 : EXIT_TEMPORARY;
+    const isRetried =
+      process.env['HOLDFAST_ALERT_RETRY'] === 'true' && !(cause instanceof PermanentAlertError);
+    process.exitCode = isRetried ? EXIT_TEMPORARY : 1;
   }
 }
 

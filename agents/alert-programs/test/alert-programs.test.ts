@@ -22,6 +22,7 @@ const INCIDENT = {
   CRM_alert_desc: 'shop: incident ended',
   CRM_alert_details: 'Outage: about 4s',
 };
+const RETRY = { HOLDFAST_ALERT_RETRY: 'true' };
 const SUMMARY = 'web: monitor on node1: not running';
 
 type Ended = { readonly code: number; readonly stderr: string };
@@ -74,10 +75,16 @@ void t.test('alert_webhook posts JSON', async (t) => {
     'recipient' in (got[0]?.body ?? {}),
     'the URL is omitted because it may contain a secret',
   );
-  const away = await run('alert_webhook', { ...INCIDENT, CRM_alert_recipient: `${hook}/404` });
+  const away = await run('alert_webhook', {
+    ...INCIDENT,
+    ...RETRY,
+    CRM_alert_recipient: `${hook}/404`,
+  });
   t.equal(got[1]?.body['text'], 'shop: incident ended\nOutage: about 4s');
   t.same(away, { code: 1, stderr: `127.0.0.1:${port} returned HTTP 404` });
-  t.match(await run('alert_webhook', { CRM_alert_recipient: `${hook}/503` }), { code: 75 });
+  const busy = { CRM_alert_recipient: `${hook}/503` };
+  t.match(await run('alert_webhook', busy), { code: 1 });
+  t.match(await run('alert_webhook', { ...busy, ...RETRY }), { code: 75 });
   const none = await run('alert_webhook', { CRM_alert_recipient: 'ops' });
   t.match(none.stderr, /set one as the alert recipient/);
 });

@@ -11,6 +11,7 @@ function textOf(event: AlertEvent): string {
       return `${event.node} ${event.state}`;
     case 'fencing':
     case 'failover':
+    case 'incident':
       return event.description;
     case 'resource':
       return `${event.resource} ${event.task} ${event.intervalMs}: ${event.description}`;

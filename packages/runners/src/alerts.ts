@@ -39,7 +39,12 @@ export class AlertProgramRunner {
     const path = call.path.includes('/') ? call.path : join(alertDirectory ?? '', call.path);
     const mark = `${randomUUID()}-alert`;
     journal.beginRun(mark, basename(path), 'alert');
-    const env = { ...agentEnvironment(this.#tools), ...call.parameters, ...call.environment };
+    const env = {
+      ...agentEnvironment(this.#tools),
+      HOLDFAST_ALERT_RETRY: 'true',
+      ...call.parameters,
+      ...call.environment,
+    };
     const user = clusterUser();
     const command = { path, args: [], env, options: childOptions, mark, user, leadsGroup: true };
     const child = startChild(command, (ended) => {

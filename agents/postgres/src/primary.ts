@@ -56,9 +56,12 @@ export async function tendPostgresPrimary(
   await checkPostgresDisks(world);
   const configuration = await readPostgresConfiguration(world, server);
   const problem = world.settings.isSynchronous
-    ? 'cannot update the list of synchronous standbys, so commits may be blocked'
-    : 'cannot record which standbys may take over';
-  await warnOnError(world, ['commits-blocked', problem], async () => {
+    ? ([
+        'commits-blocked',
+        'cannot update the list of synchronous standbys, so commits may be blocked',
+      ] as const)
+    : (['record-failed', 'cannot record which standbys may take over'] as const);
+  await warnOnError(world, problem, async () => {
     if (needsRecording(before))
       await changePostgresRecord(world, facts.system, () => new Map([[world.node, 'complete']]));
     await tendPostgresReplication(world, server, configuration);

@@ -13,7 +13,13 @@ export function findingsPage() {
         .filter(([, rule]) => rule.impact === impact)
         .map(([code, rule]) => [
           `\`${code}\``,
-          rule.meaning,
+          [
+            rule.meaning,
+            rule.failsHealth && '`crm cluster health` exits with 1.',
+            rule.isSetting && '`crm status simple` omits it.',
+          ]
+            .filter(Boolean)
+            .join(' '),
           rule.isAcceptable ? 'yes' : '',
           (rule.blocks ?? []).join(', '),
         ]),

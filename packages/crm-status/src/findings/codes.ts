@@ -32,6 +32,10 @@ export type FindingRule = {
   readonly blocks?: readonly ('rehearsal' | 'power-cycle' | 'takeover' | 'setup')[];
   /** The words in `crm status simple`, if they are not the code. Scripts parse them. */
   readonly label?: string;
+  /** Whether `crm cluster health` fails despite the low impact. Scripts rely on this exit code. */
+  readonly failsHealth?: true;
+  /** Whether the finding restates an explicit setting. Scripts expect "CLUSTER OK" from a cluster that has it. */
+  readonly isSetting?: true;
   /** Whether the finding begins an incident, however soon the cluster recovers. */
   readonly isFailure?: true;
 };
@@ -53,6 +57,8 @@ function withImpact(
 const ACCEPTABLE: Options = { isAcceptable: true };
 const AGENT: Options = { isFromAgent: true };
 const LASTING: Options = { isLasting: true };
+const HEALTH: Options = { failsHealth: true };
+const SETTING: Options = { ...ACCEPTABLE, isSetting: true };
 const UNWATCHED: Options = { hidesOutages: true };
 const LATENT: Options = { ...ACCEPTABLE, ...LASTING, isLatent: true, blocks: [] };
 const NO_REBOOT: Options = { blocks: ['power-cycle'] };
@@ -130,8 +136,8 @@ export const FINDING_CODES = {
   'link-mtu': attention('A link drops large packets.', ACCEPTABLE),
   'arbitrator-unavailable': attention("This node would not get the arbitrator's vote."),
   'arbitrator-placement': attention('The arbitrator is not independent of the nodes.', ACCEPTABLE),
-  unencrypted: attention('Cluster traffic is not encrypted.', ACCEPTABLE),
-  'weak-cipher': attention('`corosync.conf` selects a weak algorithm, which is ignored.', ACCEPTABLE),
+  unencrypted: attention('Cluster traffic is not encrypted.', SETTING),
+  'weak-cipher': attention('`corosync.conf` selects a weak algorithm, which is ignored.', SETTING),
   'conf-differs': attention('The nodes have different `corosync.conf` files or keys.'),
   'conf-unreadable': attention('`crm cluster health` cannot read the list of nodes.'),
   'versions-differ': attention('The nodes run different releases.'),
@@ -146,7 +152,7 @@ export const FINDING_CODES = {
   'log-unwritable': attention('This node cannot write its log.'),
   'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free.", ACCEPTABLE),
   'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE),
-  'fencing-disabled': attention('`stonith-enabled` is false.', ACCEPTABLE),
+  'fencing-disabled': attention('`stonith-enabled` is false.', SETTING),
   'no-fence-device': attention('No device can fence a node.', NO_SETUP),
   'fencing-invalid': attention('A fence device or fencing level has an invalid setting.'),
   'fence-device-down': attention('A fence device is not running.', { label: 'resource down' }),
@@ -168,10 +174,10 @@ export const FINDING_CODES = {
   'daemon-warning': attention('A daemon of a release before 0.5.0 reports a warning, which has no code.'),
 
   'past-failure': minor('An operation has failed, and the resource has recovered.', FAILURE, ACCEPTABLE, { label: 'failed resource' }),
-  'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', ACCEPTABLE, AGENT),
+  'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', HEALTH, ACCEPTABLE, AGENT),
 
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. For a watchdog, any fencing in the history counts."),
-  'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP),
+  'fencing-untested': unproven('No fence device of a node has been used or tested.', HEALTH, NO_SETUP),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
   'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
@@ -185,10 +191,10 @@ export const FINDING_CODES = {
 
   'check-only-rehearsed': advice('A program has passed the `--check` of a rehearsal, but has no service check.'),
   'fencing-advice': advice('`crm verify` has a suggestion, such as a second fencing method.'),
-  'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.'),
+  'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH),
   'fencing-untestable': advice('A node has only a watchdog or manual fencing, which a drill cannot test.'),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
-  'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.'),
+  'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH),
 } satisfies Readonly<Record<string, FindingRule>>;
 
 export type FindingCode = keyof typeof FINDING_CODES;

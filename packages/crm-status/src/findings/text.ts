@@ -76,7 +76,9 @@ const LABEL_ORDER = [
 
 /** Returns the warnings of `crm status simple`, which contain only codes and IDs. */
 export function briefWarnings(findings: readonly Finding[]): readonly string[] {
-  const shown = findingsFrom('minor', findings);
+  const shown = findingsFrom('minor', findings).filter(
+    ({ code }) => findingRule(code).isSetting !== true,
+  );
   const causes = new Set(shown.filter(({ isCause }) => isCause).map(({ code }) => code));
   const all = new Set([
     ...shown.flatMap(briefWarning),

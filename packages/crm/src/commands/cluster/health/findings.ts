@@ -2,6 +2,7 @@
 import {
   alarmingFindings,
   effectiveImpact,
+  findingRule,
   findingsFrom,
   findingText,
   newFinding,
@@ -50,7 +51,8 @@ export function healthFindings(findings: readonly Finding[]): readonly HealthFin
   const [errors, warnings] = [findingsFrom('unsafe', findings), alarmingFindings(findings)];
   return findingsFrom('advice', findings).map((finding) => {
     const { code, subject, impact, isAccepted, node } = finding;
-    const lesser = warnings.includes(finding) ? 'warning' : 'note';
+    const failsHealth = findingRule(code).failsHealth === true && !isAccepted;
+    const lesser = warnings.includes(finding) || failsHealth ? 'warning' : 'note';
     return {
       severity: errors.includes(finding) ? 'error' : lesser,
       ...(node !== null && { node }),

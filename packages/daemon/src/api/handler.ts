@@ -202,8 +202,7 @@ const ANSWERS: Answers = {
   'fence.history': ({ world }) => ok({ entries: apiFenceHistory(world.parts.node) }),
   'cluster.status': async (parts) =>
     ok(await visibleClusterStatus(parts, (await readDaemonStatus(parts)).cluster)),
-  'cluster.findings': async (parts, { waitMs }) =>
-    ok({ findings: await apiFindings(parts, waitMs) }),
+  'cluster.findings': apiFindings,
   'cluster.readiness': async (parts, { waitMs }) => ok(await apiReadiness(parts, waitMs)),
   'node.forecast': apiDepartureCost,
   'cluster.stop': async ({ world }, { shutdown }) => {

@@ -1,6 +1,6 @@
 /** The daemon's current list of findings. */
-import { wallClockNow } from '@holdfast/base';
-import type { Finding } from '@holdfast/ipc';
+import { ok, type Result, wallClockNow } from '@holdfast/base';
+import type { Finding, Methods } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
 import { collectFindings, type HostFacts, hostFindings } from '@holdfast/readiness';
 import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
@@ -63,8 +63,15 @@ function interpretedCib(world: NodeDriver, sources: Sources): Cluster {
   return found;
 }
 
-/** A finding may quote any part of the configuration, so ACLs hide its details unless they concern a readable object. */
 export async function apiFindings(
+  parts: DiagnosticsParts,
+  { waitMs }: Methods['cluster.findings']['params'],
+): Promise<Result<Methods['cluster.findings']['result'], never>> {
+  return ok({ findings: await visibleFindings(parts, waitMs) });
+}
+
+/** A finding may quote any part of the configuration, so ACLs hide its details unless they concern a readable object. */
+async function visibleFindings(
   parts: DiagnosticsParts,
   waitMs: number | undefined,
 ): Promise<readonly Finding[]> {

@@ -38,6 +38,8 @@ async function judge(hosts: SystemdHosts, application: Application, fault: Fault
   if (fault.forbidsRecovery === true) assert.deepEqual(await recoveries(), before);
   const alarms = client.heartbeats().filter(({ ok, atMs }) => !ok && atMs > fromMs);
   if (fault.forbidsAlarm === true) assert.deepEqual(alarms, []);
+  if (fault.alarm !== undefined)
+    assert.match(alarms.map(({ text }) => text).join('\n'), fault.alarm);
   return outages.reduce((sum, each) => sum + lengthOf(each), 0);
 }
 

@@ -17,6 +17,8 @@ export type Fault = {
   readonly forbidsRecovery?: boolean;
   /** Every heartbeat must be ok. */
   readonly forbidsAlarm?: boolean;
+  /** The fault lasts and rules out a failover, so a heartbeat must report it with this text. */
+  readonly alarm?: RegExp | undefined;
   /** No host can send a heartbeat. */
   readonly isSilent?: boolean;
 };
@@ -120,9 +122,15 @@ export function faultsOf({ database }: Application): readonly Fault[] {
       'crashed database': (host) => host.must(`pkill -KILL -x ${database}`),
     }),
   };
+  const alarms: Readonly<Record<string, RegExp>> = {
+    'power loss': /offline/,
+    'client cable': /standby-link-down/,
+    ...(database !== undefined && { 'full data disk': /warning/ }),
+  };
   const onEitherNode = Object.entries(hostFaults).flatMap(([name, inject]) =>
     (['active', 'standby'] as const).map((role) => ({
       name: `${name}, ${role} node`,
+      alarm: alarms[name],
       inject: (scene: Scene) => inject(scene[role], scene),
     })),
   );

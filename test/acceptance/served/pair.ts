@@ -28,7 +28,9 @@ async function setUp(hosts: SystemdHosts, application: Application): Promise<voi
   await application.configure(one);
   await one.until('crm status', /Failover: ready/);
   // The rehearsal outlives this command, whose host loses power.
-  await one.run('crm cluster rehearse --power-cycle --yes');
+  const { standby } = await rolesOf(hosts);
+  const { err } = await standby.crm('cluster rehearse --power-cycle --yes');
+  if (!err.includes(`power-cycling ${standby.name}`)) throw new Error(err);
   for (const host of hosts.all) await host.until('crm status', /Failover: ready and proven/);
   // The first heartbeat fails, because the receiver is not running yet.
   await hosts.each((host) => host.run(`crm web enable && crm web heartbeat ${HEARTBEAT_URL}`));

@@ -153,7 +153,7 @@ export const HARMFUL: readonly Condition[] = [
     id: 'H20',
     title: 'client link is cut',
     source: 'https://github.com/ClusterLabs/resource-agents/pull/1969',
-    setUp: ({ client }) => client.must('ip link set hatwo-1 down'),
+    setUp: ({ two }) => two.setClientLink('down'),
     cause: /eth1/i,
   },
   {

@@ -93,7 +93,10 @@ function withOutages(
   const lost = [...new Set([...readiness.lost, ...outages.map(({ subject }) => subject)])];
   return {
     ...forecast,
-    readiness: { ...readiness, isReady: false, lost, estimate: null },
+    readiness: {
+      ...readiness, isReady: false, lost,
+      // A latent weakness, such as a fence race, does not affect the recovery from a hang.
+      estimate: [...outages, ...standing].every(isLatentCause) ? readiness.estimate : null },
     obstacles: [...outages, ...obstacles, ...standing],
   };
 }

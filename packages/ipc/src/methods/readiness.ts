@@ -45,7 +45,7 @@ const nodeReadiness = record({
   moves: list(record({ resource: text, to: text, task: oneOf('start', 'promote') })),
   /** The primitives that would be left without a running or a promoted instance. */
   lost: texts,
-  /** The estimated time from a hang until the last move has finished. Null if not ready or nothing moves. */
+  /** The estimated time from a hang until the last move has finished. Null if it would fail or nothing moves. */
   estimate: orNull(
     record({
       totalMs: count,

@@ -37,7 +37,7 @@ function coversRole(op: OpEntry, isPromoted: boolean): boolean {
 export function unmonitoredFindings(resources: readonly ClusterResource[]): readonly Finding[] {
   const findings = resources
     .flatMap(primitivesOf)
-    .filter(({ active, isRemoved }) => active.length > 0 && !isRemoved)
+    .filter(({ active, isRemoved }) => active.some(({ isUnclean }) => !isUnclean) && !isRemoved)
     .flatMap(
       ({ primitive, role }) =>
         (primitive && unmonitoredFinding(primitive, role === 'Promoted')) ?? [],

@@ -94,9 +94,12 @@ function withOutages(
   return {
     ...forecast,
     readiness: {
-      ...readiness, isReady: false, lost,
+      ...readiness,
+      isReady: false,
+      lost,
       // A latent weakness, such as a fence race, does not affect the recovery from a hang.
-      estimate: [...outages, ...standing].every(isLatentCause) ? readiness.estimate : null },
+      estimate: [...outages, ...standing].every(isLatentCause) ? readiness.estimate : null,
+    },
     obstacles: [...outages, ...obstacles, ...standing],
   };
 }

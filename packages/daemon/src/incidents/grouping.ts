@@ -103,7 +103,10 @@ function isForecastPending({ findings }: Observation): boolean {
   return findings.some(({ code }) => code === 'forecast-pending');
 }
 
-/** Many findings with one code count as one, which limits the size of the state. */
+/**
+ * Many findings with one code count as one, which limits the size of the state. The node is not part of the key: after a
+ * failover, a lasting finding of the service or of the reporter names another node, and must not prolong that incident.
+ */
 function presentFindings({ findings, nowMs }: Observation): Present {
   const recent = findingsFrom('minor', findings).filter(
     (each) =>
@@ -112,8 +115,8 @@ function presentFindings({ findings, nowMs }: Observation): Present {
   const all = [...new Set([...alarmingFindings(findings), ...recent])];
   const counts = new Map<string, number>();
   for (const { code } of all) counts.set(code, (counts.get(code) ?? 0) + 1);
-  const keyOf = ({ code, subject, node, agentCode }: Finding): string =>
-    (counts.get(code) ?? 0) > SUBJECTS_MAX ? code : [code, subject, node, agentCode].join(' ');
+  const keyOf = ({ code, subject, agentCode }: Finding): string =>
+    (counts.get(code) ?? 0) > SUBJECTS_MAX ? code : [code, subject, agentCode].join(' ');
   return new Map(all.map((each) => [keyOf(each), each]));
 }
 

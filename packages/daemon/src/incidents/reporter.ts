@@ -56,7 +56,7 @@ export class IncidentReporter {
     if (!Array.isArray(outbox) || !Array.isArray(incidents ?? [])) return;
     this.#record = { major, minor, contents };
     // Only `#commit` writes this text.
-    this.#contents = { incidents, outbox } as Contents;
+    this.#contents = { incidents, outbox: outbox as unknown } as Contents;
     this.#drivers.alerts.withdrawIncidents();
   }
 

@@ -1,9 +1,10 @@
 /** Tests real servers that respond to the monitor, but could not serve their clients. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OCF } from '@holdfast/agent';
 import { missing } from '@holdfast/base/test/needs.js';
+import { runProgram } from '@holdfast/base/test/run-program.js';
 import t, { type Test } from 'tap';
 import {
   complaintsOf,
@@ -15,20 +16,6 @@ import {
 } from './real-pair.js';
 
 const skip = missing({ root: true, packages: ['postgresql'] });
-if (!skip && !process.argv.includes('inside')) {
-  const namespaces = ['--mount', '--net', '--pid', '--kill-child', '--mount-proc'];
-  // The shell is the init process, which collects the servers that have exited.
-  const command = [
-    'sh',
-    '-c',
-    '"$@" inside; exit',
-    'sh',
-    process.execPath,
-    ...process.execArgv,
-    import.meta.filename,
-  ];
-  process.exit(spawnSync('unshare', [...namespaces, ...command], { stdio: 'inherit' }).status ?? 1);
-}
 
 const cluster = fakeCluster();
 const sh = (script: string): unknown => execFileSync('sh', ['-ec', script], { stdio: 'pipe' });
@@ -101,7 +88,7 @@ async function readOnlyDisk(t: Test, pair: RealPair): Promise<void> {
   sh(`umount ${data}`);
 }
 
-void t.test('an unfit server', { skip }, async (t) => {
+async function runScenarios(t: Test): Promise<void> {
   const pair = new RealPair({ port: '5571', synchronous: 'true', replication_timeout: '3s' });
   const disks = NODE_NAMES.map((node) => join(pair.folder, node));
   sh('ip link set lo up');
@@ -128,4 +115,20 @@ void t.test('an unfit server', { skip }, async (t) => {
     await t.test(scenario.name, (t) => scenario(t, pair));
     await untilQuiet(pair);
   }
-});
+}
+
+/** The scenarios mount over PostgreSQL's installation, so they need their own namespaces even without the runner. */
+async function runInNamespaces(t: Test): Promise<void> {
+  const unshare = ['unshare', '--mount', '--net', '--pid', '--kill-child', '--mount-proc'];
+  // The shell is the init process, which collects the servers that have exited.
+  const shell = ['sh', '-c', '"$@" inside; exit', 'sh'];
+  const node = [process.execPath, ...process.execArgv, import.meta.filename];
+  const { code, out, err } = await runProgram([...unshare, ...shell, ...node]);
+  t.equal(code, 0, 'every scenario passes', { out, err });
+}
+
+void t.test(
+  'an unfit server',
+  { skip },
+  process.argv.includes('inside') ? runScenarios : runInNamespaces,
+);

@@ -43,15 +43,13 @@ export function heartbeatVerdict({
     failover: failover === undefined ? 'unknown' : failoverVerdict(failover),
     down: [...new Set(down)].filter((id) => id !== ''),
     causes: [...new Set(alarming.map(({ code }) => code))],
-    findings: alarming
-      .slice(0, FINDINGS_MAX)
-      .map(({ code, impact, subject, node, agentCode }) => ({
-        code,
-        impact,
-        subject,
-        node,
-        ...(agentCode !== undefined && { agentCode }),
-      })),
+    findings: alarming.slice(0, FINDINGS_MAX).map(({ code, impact, subject, node, agentCode }) => ({
+      code,
+      impact,
+      subject,
+      node,
+      ...(agentCode !== undefined && { agentCode }),
+    })),
   };
 }
 

@@ -109,6 +109,7 @@ export default defineConfig(
             '@holdfast/base/idle-collection',
             '@holdfast/base/confinement',
             '@holdfast/base/connections',
+            '@holdfast/base/time-limit',
             '@holdfast/base/input-files',
             '@holdfast/base/installation',
             '@holdfast/base/network-check',
@@ -139,7 +140,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{confinement,connections,data/digest,idle-collection,input-files,installation,network-check,processes,replace-file}.ts',
+      'packages/base/src/{confinement,connections,data/digest,idle-collection,input-files,installation,network-check,processes,replace-file,time-limit}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

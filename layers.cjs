@@ -24,7 +24,7 @@ module.exports = {
         pathNot: [
           '^$1/$2/',
           '^(packages|agents)/[^/]+/src/index\\.ts$',
-          '^packages/(agent/src/process|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(confinement|connections|idle-collection|input-files|installation|network-check|processes|replace-file|options))\\.ts$',
+          '^packages/(agent/src/process|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(confinement|connections|idle-collection|input-files|installation|network-check|processes|replace-file|time-limit|options))\\.ts$',
         ],
       },
     },

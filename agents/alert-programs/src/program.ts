@@ -1,5 +1,5 @@
 /** Runs an alert program. A failure is printed as one line on stderr, which the daemon logs. */
-import { errorMessage } from '@holdfast/base';
+import { ALERT_EXIT_TEMPORARY, errorMessage } from '@holdfast/base';
 import { allowSlowConnections } from '@holdfast/base/connections';
 import { readAlertProgramEvent, type AlertProgramEvent } from './event.ts';
 
@@ -14,9 +14,6 @@ export type AlertProgramInput = {
  * killed.
  */
 export const ALERT_ANSWER_MS_MAX = 20_000;
-
-/** `EX_TEMPFAIL`, after which the daemon repeats the call. Other callers expect 1 for every failure. */
-const EXIT_TEMPORARY = 75;
 
 /** An error that another attempt would repeat. */
 export class PermanentAlertError extends Error {}
@@ -34,7 +31,8 @@ export async function runAlertProgram(
     process.stderr.write(`${words}\n`);
     const isRetried =
       process.env['HOLDFAST_ALERT_RETRY'] === 'true' && !(cause instanceof PermanentAlertError);
-    process.exitCode = isRetried ? EXIT_TEMPORARY : 1;
+    // Callers other than the daemon expect 1 for every failure.
+    process.exitCode = isRetried ? ALERT_EXIT_TEMPORARY : 1;
   }
 }
 

@@ -5,7 +5,14 @@
  * After a temporary failure, the recipient's queue pauses. It then runs one call at a time, oldest first, until it is
  * empty, so that the news of a recovery cannot arrive before the news of the failure.
  */
-import { type EpochMs, formatDuration, type NodeName, note, type Note } from '@holdfast/base';
+import {
+  ALERT_EXIT_TEMPORARY,
+  type EpochMs,
+  formatDuration,
+  type NodeName,
+  note,
+  type Note,
+} from '@holdfast/base';
 import type { CibAlert } from '@holdfast/cib';
 import { type AlertCall, alertCallsFor, type AlertMoment, callsOfAlert } from './calls.ts';
 import type { AlertEvent } from './event.ts';
@@ -60,8 +67,6 @@ const WAITING_MAX = 500;
 const PAUSE_MS = { first: 2000, most: 60_000 };
 /** The oldest call is given up after about a day, in case the receiver fails on that event only. */
 const PAUSES_MAX = 1440;
-/** `EX_TEMPFAIL`. Any other failure may have had effects, which a second call would repeat. */
-const EXIT_TEMPORARY = 75;
 /** These programs exceed a timeout only if the receiver is silent. */
 const NETWORK_PROGRAM = /(^|\/)alert_(smtp|webhook)$/;
 
@@ -121,7 +126,7 @@ function enqueue(queue: AlertQueue, call: AlertCall): readonly AlertEffect[] {
 
 export function isTemporaryAlertFailure({ path }: AlertCall, end: AlertCallEnd): boolean {
   return end.kind === 'exited'
-    ? end.code === EXIT_TEMPORARY
+    ? end.code === ALERT_EXIT_TEMPORARY
     : end.kind === 'timed-out' && NETWORK_PROGRAM.test(path);
 }
 

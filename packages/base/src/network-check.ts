@@ -27,7 +27,9 @@ export async function runNetworkCheck(
     await openPort(check, attempt.signal);
     return undefined;
   } catch (cause) {
-    return attempt.signal.aborted ? `no response within ${timeoutMs} ms` : describeError(cause);
+    return attempt.signal.aborted
+      ? `no response within ${timeoutMs} ms`
+      : errorMessage(cause).trim();
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener('abort', abort);
@@ -73,11 +75,4 @@ function requestUrl(
         resolve('the connection was closed without a response');
       });
   });
-}
-
-/** A name with several addresses gives one error for each. */
-function describeError(cause: unknown): string {
-  return cause instanceof AggregateError
-    ? cause.errors.map(describeError).join(', ')
-    : errorMessage(cause).trim();
 }

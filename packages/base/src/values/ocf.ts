@@ -18,6 +18,9 @@ export const OCF = {
   pending: 193,
 } as const;
 
+/** `EX_TEMPFAIL`, with which an alert program asks for another call. Any other failure may have had effects. */
+export const ALERT_EXIT_TEMPORARY = 75;
+
 const OCF_EXIT_CODE_TEXTS: ReadonlyMap<number, string> = new Map<number, string>([
   [OCF.ok, 'ok'],
   [OCF.error, 'error'],

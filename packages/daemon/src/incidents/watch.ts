@@ -9,6 +9,7 @@ import {
   redactSecretValues,
   wallClockNow,
 } from '@holdfast/base';
+import { within } from '@holdfast/base/time-limit';
 import { cibSecretValues } from '@holdfast/cib';
 import type { Finding } from '@holdfast/ipc';
 import type { Runners } from '@holdfast/runners';
@@ -18,7 +19,6 @@ import { parseReport } from '../members/report-values.ts';
 import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { RelayedIncident } from '../node/alert-caller.ts';
 import type { NodeDriver } from '../node/driver.ts';
-import { within } from '../readiness/tracker.ts';
 import { readSituation } from '../rehearsal/placement.ts';
 import { INCIDENTS_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
 import { type IncidentRecord, IncidentReporter } from './reporter.ts';

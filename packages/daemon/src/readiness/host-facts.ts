@@ -2,8 +2,8 @@
 import { readdir, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { monotonicNow } from '@holdfast/base';
+import { within } from '@holdfast/base/time-limit';
 import { diskSpace, HOST_DIRECTORIES, type HostFacts } from '@holdfast/readiness';
-import { within } from './tracker.ts';
 
 const AGE_MS_MAX = 5000;
 const WAIT_MS_MAX = 200;

@@ -3,6 +3,7 @@
  * client asks for an outdated one. Only a settled cluster is reported in the log and to alert programs.
  */
 import { errorStack, monotonicNow, note, type Note, wallClockNow } from '@holdfast/base';
+import { within } from '@holdfast/base/time-limit';
 import { failoverSummary, isLatentCause } from '@holdfast/crm-status';
 import type { FailoverReadiness, OverrideRecord, ReadinessCause } from '@holdfast/ipc';
 import { type FailoverForecast, isSameForecastCause } from '@holdfast/readiness';
@@ -200,10 +201,4 @@ function severityOf(causes: readonly ReadinessCause[]): 'none' | 'latent' | 'acu
 
 function unknownVerdict(sinceMs: number): Verdict {
   return { state: 'unknown', sinceMs, nodes: [], causes: [], isProven: false, unproven: [] };
-}
-
-export async function within(work: Promise<void>, limitMs: number): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  await Promise.race([work, new Promise((resolve) => (timer = setTimeout(resolve, limitMs)))]);
-  clearTimeout(timer);
 }

@@ -3,6 +3,7 @@
  * because a demoted node must stop passing its check before the other node is promoted.
  */
 import { monotonicNow, type Result } from '@holdfast/base';
+import { within } from '@holdfast/base/time-limit';
 import { type Client, type Finding, type NodeServing, sessionClient } from '@holdfast/ipc';
 import type { MetricsInput } from '@holdfast/metrics';
 import { readFindings, UNREACHABLE } from '../daemon/findings.ts';
@@ -82,19 +83,4 @@ function batched<Value>(read: () => Promise<Value>, pauseMs: number): () => Prom
     idle = next.then(pause, pause);
     return next;
   };
-}
-
-async function within<Value>(work: Promise<Value>, limitMs: number): Promise<Value | undefined> {
-  const until = monotonicNow() + limitMs;
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<undefined>((resolve) => {
-    timer = setTimeout(resolve, limitMs, undefined);
-  });
-  try {
-    const value = await Promise.race([work, timeout]);
-    // If this process was frozen, a response from before the freeze can win against the timer.
-    return monotonicNow() <= until ? value : undefined;
-  } finally {
-    clearTimeout(timer);
-  }
 }

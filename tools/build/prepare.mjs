@@ -17,10 +17,7 @@ const OTHERS = [
   'package-lock.json',
   'packages/web/browser/src',
   'packaging/licenses',
-  'tools/build/bundle.mjs',
-  'tools/build/licenses.mjs',
-  'tools/build/validators.mjs',
-  'tools/build/web-assets.mjs',
+  'tools/build',
 ];
 
 function isNewerThanSources(time) {

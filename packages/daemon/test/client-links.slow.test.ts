@@ -20,6 +20,12 @@ const ROWS = [
   ['a flapping preferred node', 'a:800 :10000 a:800 :20000 a:800 :40000', 'ab', PINNED],
   ['a repaired preferred node', 'a:800 :25000', 'aba', PINNED],
   ['a banned peer', 'a:5000 :5000', 'a', { constraints: locationXml('site', 'b', '-INFINITY') }],
+  [
+    'an application that is banned from the peer',
+    'a:800 :2000',
+    'aa',
+    { constraints: locationXml('web', 'b', '-INFINITY') },
+  ],
   ['follow-link=false', 'a:5000', 'a', { meta: { 'follow-link': 'false' } }],
 ] as const;
 

@@ -68,6 +68,6 @@ function assignResources(
   for (const resource of cluster.resources) orderInternally(work, resource);
   scheduleForConfigChanges(work);
   assignAll(work);
-  const futile = futileLinkBans(linkBans);
+  const futile = futileLinkBans(cluster, linkBans);
   return futile.length === 0 ? work : assignResources(input, [...waivedLinkBans, ...futile]);
 }

@@ -37,9 +37,7 @@ type LinkBan = {
 export function findLinkBans(cluster: Cluster, waived: readonly string[]): readonly LinkBan[] {
   if (!cluster.nodes.some(hasLinkProblem)) return [];
   return floatingAddresses(cluster.resources)
-    .filter(
-      (each) => followsLink(each) && each.isManaged && resourceStatusTargetRole(each) !== 'Stopped',
-    )
+    .filter((each) => followsLink(each) && isMeantToRun(each))
     .flatMap((address) => bansOf(cluster, address))
     .filter(({ key }) => !waived.includes(key));
 }
@@ -50,12 +48,24 @@ export function applyLinkBans(bans: readonly LinkBan[]): void {
 }
 
 /** Returns the keys of the bans to waive after an assignment. A link that has returned is better than a dead one. */
-export function futileLinkBans(bans: readonly LinkBan[]): readonly string[] {
-  const futile = bans.filter(
-    ({ address, awaitsRetry }) => address.assigned === undefined && !awaitsRetry,
+export function futileLinkBans(cluster: Cluster, bans: readonly LinkBan[]): readonly string[] {
+  const futile = bans.filter(({ address, awaitsRetry, isDown }) =>
+    isDown ? address.assigned === undefined && !awaitsRetry : hasUnassignedPart(cluster, address),
   );
   const mild = futile.filter(({ isDown }) => !isDown);
   return (mild.length > 0 ? mild : futile).map(({ key }) => key);
+}
+
+/** Returns true if the address, or a resource that is tied to it and should run, has no node. */
+function hasUnassignedPart(cluster: Cluster, address: ClusterResource): boolean {
+  return tiedResources(cluster)(address)
+    .filter(({ variant }) => variant === 'primitive' || variant === 'group')
+    .flatMap(primitivesOf)
+    .some((each) => each.assigned === undefined && isMeantToRun(each));
+}
+
+function isMeantToRun(resource: ClusterResource): boolean {
+  return resource.isManaged && resourceStatusTargetRole(resource) !== 'Stopped';
 }
 
 function hasLinkProblem({ attributes }: ClusterNode): boolean {

@@ -1,9 +1,13 @@
+import { metaXml, primitiveXml } from '@holdfast/node/test/support/failing-resources.js';
 import t from 'tap';
 import { CheckSeries } from '#src/services/check-series.js';
 import { servedPair } from './support/served-pair.ts';
 
 const CHECKED = { meta: { 'service-check': 'http://192.0.2.10/' } };
 const ERROR = 'HTTP status 500';
+
+const helperXml = (meta: Record<string, string>) =>
+  primitiveXml('helper').replace('<operations>', `${metaXml('helper', meta)}$&`);
 
 void t.test('a short failure is tolerated, and a lasting one restarts the service', async (t) => {
   const pair = await servedPair(CHECKED);
@@ -58,6 +62,63 @@ void t.test('a new check that has never passed restarts nothing', async (t) => {
   await pair.pass(60_000);
   t.equal(pair.starts, 'a');
   t.match(pair.records.get('a'), [{ failure: ERROR }]);
+});
+
+void t.test('a check that was added in maintenance mode is still new afterwards', async (t) => {
+  const pair = await servedPair();
+  pair.respond = () => ERROR;
+  pair.configure({ meta: { ...CHECKED.meta, maintenance: 'true' } });
+  await pair.pass(5000);
+  pair.configure(CHECKED);
+  await pair.pass(60_000);
+  t.equal(pair.starts, 'a');
+});
+
+void t.test('a failure is only reported while a dependency is being repaired', async (t) => {
+  const site = (maintenance: string) => ({
+    ...CHECKED,
+    members: helperXml({ maintenance }) + primitiveXml('web'),
+  });
+  const pair = await servedPair(site('false'));
+  pair.configure(site('true'));
+  pair.respond = () => ERROR;
+  await pair.pass(60_000);
+  t.equal(pair.starts, 'a');
+  t.match(pair.records.get('a'), [{ failure: ERROR }]);
+  pair.configure(site('false'));
+  await pair.pass(30_000);
+  t.equal(pair.starts, 'aa');
+});
+
+void t.test('a name that cannot be resolved is only reported', async (t) => {
+  const pair = await servedPair({ meta: { 'service-check': 'http://shop.example/' } });
+  const failure = 'getaddrinfo EAI_AGAIN shop.example';
+  pair.respond = () => failure;
+  await pair.pass(60_000);
+  t.equal(pair.starts, 'a');
+  t.match(pair.records.get('a'), [{ failure }]);
+});
+
+void t.test('without failure-retry, a check does not ban the last node', async (t) => {
+  const policy = { 'failure-retry': '0', 'migration-threshold': '1' };
+  const pair = await servedPair({ meta: { ...CHECKED.meta, ...policy } });
+  pair.respond = () => ERROR;
+  await pair.pass(3_600_000, 60_000);
+  t.same([pair.starts, pair.isRunning], ['ab', true]);
+});
+
+void t.test("a group's check applies without its last member if it passes then", async (t) => {
+  const members = primitiveXml('web') + helperXml({ 'target-role': 'Stopped' });
+  const pair = await servedPair({ members });
+  pair.respond = () => ERROR;
+  pair.configure({ ...CHECKED, members });
+  await pair.pass(40_000);
+  t.same([...pair.records.values()], [[], []]);
+  pair.respond = () => undefined;
+  await pair.pass(10_000);
+  pair.respond = () => ERROR;
+  await pair.pass(40_000);
+  t.equal(pair.starts, 'aa');
 });
 
 void t.test('a check restarts nothing while the switch is down', async (t) => {

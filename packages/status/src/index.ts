@@ -155,4 +155,5 @@ export {
   isUsableClientLink,
   tiedResources,
 } from './service/addresses.ts';
+export { withNeededResources } from './outage/dependencies.ts';
 export { type CheckedService, checkedServices } from './service/checks.ts';

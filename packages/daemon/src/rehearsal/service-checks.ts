@@ -85,6 +85,7 @@ function candidatesOf({
   client,
   isAgentsOwn,
   isLoopback,
+  isSubstitute,
   timeoutMs,
 }: CheckedService): readonly Candidate[] {
   const { xmlId } = resource;
@@ -92,13 +93,14 @@ function candidatesOf({
   const isOptional =
     isLoopback ||
     isAgentsOwn ||
+    isSubstitute ||
     metaList(resource, 'harmless-warnings').includes('service-unreachable');
   const asClient = { target: `${AS_CLIENT}${xmlId}`, label, isOptional, timeoutMs };
   if (isAgentsOwn) return client?.kind === 'url' ? [asClient] : [];
   const onActive = {
     target: `${ON_ACTIVE}${xmlId}`,
     label: `${label} (run on its node)`,
-    isOptional: false,
+    isOptional: isSubstitute,
     timeoutMs,
   };
   return client === undefined ? [onActive] : [onActive, asClient];

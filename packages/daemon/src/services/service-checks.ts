@@ -7,21 +7,25 @@
  */
 import { type CheckTarget, note, type Note } from '@holdfast/base';
 import { configuredTimeoutMs } from '@holdfast/cib';
+import type { Operation } from '@holdfast/executor';
 import type { ServiceCheckRecord } from '@holdfast/readiness';
 import {
   type CheckedService,
   clientLinkState,
   type Cluster,
   type ClusterNode,
+  effectiveFailCount,
+  hasAvailableNodeStatus,
   isUsableClientLink,
+  withNeededResources,
 } from '@holdfast/status';
 import { CheckSeries } from './check-series.ts';
 
 type Drivers = {
   readonly now: () => number;
   readonly run: (target: CheckTarget, timeoutMs: number) => Promise<string | undefined>;
-  /** Returns a value that changes with each start of the resource on this node. */
-  readonly startOf: (resource: string) => string | undefined;
+  /** Returns the operation with which the resource was last started, reloaded or found running on this node. */
+  readonly startOf: (resource: string) => Operation | undefined;
   readonly failMonitor: (resource: string, reason: string) => void;
   readonly log: (entry: Note) => void;
 };
@@ -38,6 +42,7 @@ type Watched = {
   readonly target: string;
   /** Identifies the run of the service that `series` is about. */
   run: string;
+  start: string | undefined;
   series: CheckSeries;
   /** Set if the check was added to a running service. Until it has passed, the check itself may be wrong. */
   isOnTrial: boolean;
@@ -88,18 +93,17 @@ export class ServiceChecks {
     const { now, startOf } = this.#drivers;
     const { resource, nodes } = service;
     const target = JSON.stringify([service.target, service.isAgentsOwn]);
-    const run = [
-      startOf(resource.xmlId),
-      isCheckable(service, self),
-      ...nodes.map(({ name }) => name),
-    ].join();
+    const { task, userData: start } = startOf(resource.xmlId) ?? {};
+    const run = [start, isCheckable(service, self), ...nodes.map(({ name }) => name)].join();
     const known = this.#watched.get(resource.xmlId);
-    if (known?.target === target)
-      return known.run === run
-        ? known
-        : { ...known, run, series: new CheckSeries(now), isOnTrial: false };
+    if (known?.target === target) {
+      if (known.run === run) return known;
+      const hasRestarted = task === 'start' && start !== known.start;
+      const isOnTrial = known.isOnTrial && !known.series.hasPassed && !hasRestarted;
+      return { ...known, run, start, series: new CheckSeries(now), isOnTrial };
+    }
     return {
-      ...{ target, run, series: new CheckSeries(now), isOnTrial: nodes.includes(self) },
+      ...{ target, run, start, series: new CheckSeries(now), isOnTrial: nodes.includes(self) },
       ...{ hasReached: false, excusedAt: -Infinity, recoveries: 0, failure: null },
     };
   }
@@ -111,9 +115,8 @@ export class ServiceChecks {
     const { series } = watched;
     if (service.isAgentsOwn || !isCheckable(service, situation.self)) return false;
     series.attempt(() => run(target, timeoutMs));
-    // A database does not commit while its standby is waiting to be fenced.
-    if (!resource.isManaged || situation.cluster.nodes.some(({ isUnclean }) => isUnclean))
-      watched.excusedAt = now();
+    if (service.isSubstitute && !series.hasPassed) return false;
+    if (isExcused(service, situation, series.failureFor(0))) watched.excusedAt = now();
     const reason = series.failureFor(timeoutMs)?.slice(0, REASON_MAX);
     if (reason === undefined) return series.hasPassed;
     const text = `the service check failed: ${reason}`;
@@ -124,7 +127,9 @@ export class ServiceChecks {
         }),
       );
     watched.failure = reason;
-    const waitMs = recoveryDelayMs(service, watched, situation);
+    const waitMs = wouldStayStopped(service, situation)
+      ? Infinity
+      : recoveryDelayMs(service, watched, situation);
     if (series.failureFor(waitMs) !== undefined && now() - watched.excusedAt >= waitMs) {
       watched.recoveries += 1;
       watched.excusedAt = now();
@@ -134,11 +139,11 @@ export class ServiceChecks {
   }
 
   #checkAsClient(service: CheckedService, watched: Watched, self: ClusterNode): string | null {
-    const { client, timeoutMs, isLoopback, isAgentsOwn } = service;
+    const { client, timeoutMs, isLoopback, isAgentsOwn, isSubstitute } = service;
     if (client === undefined || !isCheckable(service, self)) return null;
     watched.series.attempt(() => this.#drivers.run(client, timeoutMs));
     watched.hasReached ||= watched.series.hasPassed;
-    if ((isLoopback || isAgentsOwn) && !watched.hasReached) return null;
+    if ((isLoopback || isAgentsOwn || isSubstitute) && !watched.hasReached) return null;
     return watched.series.failureFor(timeoutMs)?.slice(0, REASON_MAX) ?? null;
   }
 }
@@ -156,6 +161,34 @@ function isCheckable(
     return false;
   if (address === undefined || (isLoopback && nodes.includes(self))) return true;
   return address.active.length > 0 && isUsableClientLink(clientLinkState(address, self) ?? 'up');
+}
+
+/** Returns true if the failure has a likely cause that restarting or moving the service would not repair. */
+function isExcused(
+  { resource, address = resource, target }: CheckedService,
+  { cluster }: Situation,
+  reason: string | undefined,
+): boolean {
+  // A database does not commit while its standby is waiting to be fenced.
+  if (!resource.isManaged || cluster.nodes.some(({ isUnclean }) => isUnclean)) return true;
+  if (reason === undefined) return false;
+  if (target.kind !== 'command' && reason.startsWith('getaddrinfo ')) return true;
+  // An instance on a peer in maintenance mode is unmanaged too, but that work does not affect this node.
+  return withNeededResources(cluster, [resource, address]).some(
+    ({ variant, isManaged, active }) =>
+      variant === 'primitive' && !isManaged && !active.some(({ isMaintenance }) => isMaintenance),
+  );
+}
+
+/** Returns true if one more failure would ban the service from its last node, and nothing would retry it. */
+function wouldStayStopped({ resource }: CheckedService, { cluster, self }: Situation): boolean {
+  const { threshold, failureRetryMs } = resource;
+  if (threshold <= 0 || failureRetryMs > 0) return false;
+  return cluster.nodes
+    .filter((node) => hasAvailableNodeStatus(node))
+    .every(
+      (node) => effectiveFailCount(cluster, resource, node) + Number(node === self) >= threshold,
+    );
 }
 
 /** Returns how long the check must have been failing before the monitor fails. */

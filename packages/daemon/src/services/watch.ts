@@ -90,7 +90,7 @@ export class ServiceWatch {
     });
     this.#checks = new ServiceChecks({
       ...{ now: monotonicNow, run: runServiceCheck, log: log.write },
-      startOf: (resource) => node.executor.lanes.get(resourceId(resource))?.startedWith?.userData,
+      startOf: (resource) => node.executor.lanes.get(resourceId(resource))?.startedWith,
       failMonitor: (resource, failure) => {
         driver.nodeInput({ kind: 'monitor-due', resource, failure });
       },

@@ -17,7 +17,12 @@ import { checkedServices, readClusterStatus } from '@holdfast/status';
 import { ClientLinks } from '#src/services/client-links.js';
 import { ServiceChecks } from '#src/services/service-checks.js';
 
-type Site = { readonly meta?: Readonly<Record<string, string>>; readonly constraints?: string };
+type Site = {
+  readonly meta?: Readonly<Record<string, string>>;
+  readonly constraints?: string;
+  /** The members of the group that follow the address. */
+  readonly members?: string;
+};
 
 const ADDRESS = `<primitive id="ip" class="ocf" provider="holdfast" type="address"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.10"/></instance_attributes><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>`;
 const LINKED = [
@@ -28,9 +33,10 @@ const UNPLUGGED = [{ ifname: 'eth1', flags: ['NO-CARRIER'] }];
 
 export const designOf = ({
   meta = {},
+  members = primitiveXml('web'),
   constraints = locationXml('site', 'a', 1),
 }: Site): Design => ({
-  resources: `<group id="site">${metaXml('site', meta)}${ADDRESS}${primitiveXml('web')}</group>`,
+  resources: `<group id="site">${metaXml('site', meta)}${ADDRESS}${members}</group>`,
   defaults: { ...RECOMMENDED_FAILURE_POLICY, 'follow-link': 'true' },
   constraints,
 });
@@ -91,7 +97,7 @@ class ServedPair {
       log,
       now: () => this.#now,
       run: () => Promise.resolve(this.respond(node)),
-      startOf: (id) => host.machine.executor.lanes.get(resourceId(id))?.startedWith?.userData,
+      startOf: (id) => host.machine.executor.lanes.get(resourceId(id))?.startedWith,
       failMonitor: (resource, failure) => {
         feed(c, host, { kind: 'monitor-due', resource, failure });
       },

@@ -47,8 +47,8 @@ export function serviceCheckFindings(
     ...running.flatMap((service) => failureOf(service, records) ?? []),
     ...running
       .filter(
-        ({ resource, isAgentsOwn }) =>
-          !isAgentsOwn && wouldMove(resource) && !isRehearsed(resource),
+        ({ resource, isAgentsOwn, isSubstitute }) =>
+          !isAgentsOwn && !isSubstitute && wouldMove(resource) && !isRehearsed(resource),
       )
       .map(({ resource: { xmlId: subject } }) =>
         newFinding(

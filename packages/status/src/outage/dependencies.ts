@@ -31,6 +31,22 @@ export function mandatoryDependencies(cluster: Cluster): readonly Dependency[] {
   ];
 }
 
+/** Returns the resources together with everything that they need, directly or indirectly. */
+export function withNeededResources(
+  cluster: Cluster,
+  resources: readonly ClusterResource[],
+): readonly ClusterResource[] {
+  const dependencies = mandatoryDependencies(cluster).map(({ needed, dependent }) => ({
+    needed: everyResourcePart(needed.resources),
+    dependent: everyResourcePart(dependent.resources),
+  }));
+  const found = new Set(resources);
+  for (const part of found)
+    for (const { needed } of dependencies.filter(({ dependent }) => dependent.includes(part)))
+      for (const each of needed) found.add(each);
+  return [...found];
+}
+
 function sideOf(cluster: Cluster, resources: readonly string[], task = 'start'): Side {
   return { resources: resourcesOfSet(cluster, { resources }) ?? [], task };
 }

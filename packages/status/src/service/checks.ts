@@ -9,7 +9,7 @@ import { metaOption } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
-import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
+import { primitivesOf, resourceStatusTargetRole, topAncestorOf } from '../read/meta-attributes.ts';
 import { instanceParameters } from '../read/parameters.ts';
 import { addressParameters, floatingAddresses, tiedResources } from './addresses.ts';
 
@@ -19,6 +19,8 @@ export type CheckedService = {
   readonly target: CheckTarget;
   /** If true, the agent's own monitor covers the check on the active node. */
   readonly isAgentsOwn: boolean;
+  /** If true, the check is that of a group whose later members were stopped. It may have been meant for those. */
+  readonly isSubstitute: boolean;
   readonly timeoutMs: number;
   /** The nodes on which the service has been started or, if it is promotable, promoted. */
   readonly nodes: readonly ClusterNode[];
@@ -53,6 +55,7 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
       return {
         ...{ resource, target, address, isLoopback },
         isAgentsOwn: configured === undefined,
+        isSubstitute: configured !== undefined && sharingMembers(resource).at(-1) !== resource,
         timeoutMs: timerDelayMs(
           Math.max(TIMEOUT_MS_MIN, metaOption(resource.meta, 'service-check-timeout')),
         ),
@@ -69,15 +72,24 @@ function servingNodes(part: ClusterResource): readonly ClusterNode[] {
   return isInRole && !isChanging ? part.active.filter(({ isOnline }) => isOnline) : [];
 }
 
-/** The members of a group inherit its check, but only the last one is held responsible for it. */
-function configuredTarget(resource: ClusterResource): CheckTarget | undefined {
-  const { meta, parent, agent } = resource;
-  const text = metaOption(meta, 'service-check');
+/** Returns the members of the group if the resource inherits its check from one, and otherwise the resource. */
+function sharingMembers(resource: ClusterResource): readonly ClusterResource[] {
+  const { meta, parent } = resource;
   const isInherited =
-    parent?.variant === 'group' && metaOption(parent.meta, 'service-check') === text;
-  if (agent?.class === 'stonith' || (isInherited && parent.children.at(-1) !== resource))
-    return undefined;
-  return targetOf(text);
+    parent?.variant === 'group' &&
+    metaOption(parent.meta, 'service-check') === metaOption(meta, 'service-check');
+  return isInherited ? parent.children : [resource];
+}
+
+/** Of the members of a group, only the last one that is meant to run is held responsible for its check. */
+function configuredTarget(resource: ClusterResource): CheckTarget | undefined {
+  const target = targetOf(metaOption(resource.meta, 'service-check'));
+  if (target === undefined || resource.agent?.class === 'stonith') return undefined;
+  const members = sharingMembers(resource);
+  const stopped = members.findIndex(
+    (each) => each.active.length === 0 && resourceStatusTargetRole(each) === 'Stopped',
+  );
+  return members.at(stopped > 0 ? stopped - 1 : -1) === resource ? target : undefined;
 }
 
 function agentTarget(cluster: Cluster, resource: ClusterResource): CheckTarget | undefined {

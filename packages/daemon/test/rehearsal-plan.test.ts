@@ -10,7 +10,12 @@ const attribute = (name: string, value: string): string =>
   `<instance_attributes id="${name}"><nvpair id="${name}-0" name="${name}" value="${value}"/></instance_attributes>`;
 
 /** Plans for a pair whose service runs on the second node, and returns each round's node and devices. */
-async function plan({ powerCycle = true, targets = 'one two', mode = 'none' }): Promise<string> {
+async function plan({
+  powerCycle = true,
+  targets = 'one two',
+  mode = 'none',
+  needsPowerCycle = false,
+}): Promise<string> {
   const read =
     readCib(`<cib epoch="1" admin_epoch="0" num_updates="0" have-quorum="1"><configuration>
     <nodes><node id="1" uname="one">${attribute(mode, 'true')}</node><node id="2" uname="two"/></nodes>
@@ -40,7 +45,7 @@ async function plan({ powerCycle = true, targets = 'one two', mode = 'none' }): 
     checkTimeoutMs: 1000,
     isScheduled: false,
   };
-  const rounds = await planRehearsal(context, request, readRehearsalRecord({}));
+  const rounds = await planRehearsal(context, request, readRehearsalRecord({ needsPowerCycle }));
   return rounds.map(({ node, devices }) => [node, ...devices].join(' ')).join(', ');
 }
 
@@ -50,4 +55,11 @@ void t.test('the standby is power-cycled last, unless it is set aside', async (t
   for (const options of [{ mode: 'standby' }, { mode: 'maintenance' }, { targets: 'two' }])
     t.equal(await plan(options), 'two pdu');
   await t.rejects(plan({ targets: 'one' }), /no fence device can power-cycle two/);
+});
+
+void t.test('a failed power cycle must be repeated for as long as that is possible', async (t) => {
+  const plain = { powerCycle: false, needsPowerCycle: true };
+  await t.rejects(plan(plain), /a --power-cycle has failed/);
+  t.equal(await plan({ ...plain, powerCycle: true }), 'two pdu, one pdu');
+  t.equal(await plan({ ...plain, targets: 'one' }), 'two');
 });

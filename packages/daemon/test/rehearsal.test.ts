@@ -79,7 +79,12 @@ async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>) {
     ...fault(pair),
   };
   await runRehearsal(context, JOB);
-  return { ...pair, text: record.last?.text, isProven: withRehearsal(READY, record).isProven };
+  return {
+    ...pair,
+    needsPowerCycle: record.needsPowerCycle,
+    text: record.last?.text,
+    isProven: withRehearsal(READY, record).isProven,
+  };
 }
 
 void t.test('every outcome leaves the service running and no ban', async (t) => {
@@ -109,7 +114,10 @@ void t.test('every outcome leaves the service running and no ban', async (t) => 
     [() => ({}), { text: 'power-cycled one', isProven: true, drills: 1 }],
     [() => ({ check: () => Promise.resolve('refused') }), { text: 'failed from one', drills: 0 }],
     [(pair) => ({ isCanceled: () => pair.host === 'two' }), { text: 'interrupted', drills: 0 }],
-    [() => ({ drill: () => Promise.reject(new Error('no login')) }), { text: 'no login' }],
+    [
+      () => ({ drill: () => Promise.reject(new Error('no login')) }),
+      { text: 'no login', needsPowerCycle: true },
+    ],
     [
       (pair) => ({ drill: () => Promise.resolve(void (pair.available = ['two'])) }),
       { text: /has not rejoined.*could not be moved back/, host: 'two' },

@@ -55,10 +55,11 @@ export function readinessObstacles(
 export async function planRehearsal(
   context: RehearsalCluster & { readonly status: () => Cluster },
   request: RehearsalRequest,
-  { needsCheck }: RehearsalRecord,
+  record: RehearsalRecord,
 ): Promise<readonly RehearsalRound[]> {
-  if (needsCheck && request.checks.length === 0)
-    throw new Error('a --check has failed in an earlier rehearsal; specify it again');
+  const omitted = omittedOption(context.status(), request, record);
+  if (omitted !== undefined)
+    throw new Error(`a ${omitted} has failed in an earlier rehearsal; specify it again`);
   await settledReadiness(context);
   await context.preflight();
   const readiness = await settledReadiness(context);
@@ -106,6 +107,18 @@ export async function planRehearsal(
     });
   }
   return rounds;
+}
+
+/** Returns the option that a rehearsal needs in order to disprove an earlier failure, if the request lacks it. */
+function omittedOption(
+  cluster: Cluster,
+  { checks, powerCycle }: RehearsalRequest,
+  { needsCheck, needsPowerCycle }: RehearsalRecord,
+): string | undefined {
+  if (needsCheck && checks.length === 0) return '--check';
+  if (!needsPowerCycle || powerCycle) return undefined;
+  const isPossible = cluster.nodes.every(({ name }) => drillDevices(cluster, name).length > 0);
+  return isPossible ? '--power-cycle' : undefined;
 }
 
 /** An administrator may be working on a node in standby or maintenance mode. */

@@ -24,6 +24,8 @@ export type RehearsalRecord = {
   readonly outageMs: number | null;
   /** Set after one of the user's checks has failed. The derived checks cannot disprove such a failure. */
   readonly needsCheck: boolean;
+  /** Set after a drill has failed. A rehearsal without a power cycle cannot disprove such a failure. */
+  readonly needsPowerCycle: boolean;
   /** The resources for which the last successful rehearsal has tried more than open ports. */
   readonly checked: readonly string[];
   /** A failure is entered at once, before the services have returned. */
@@ -50,6 +52,7 @@ export function readRehearsalRecord(report: MemberReport): RehearsalRecord {
     steps: textsOf(steps),
     outageMs: reportTime(outageMs),
     needsCheck: report['needsCheck'] === true,
+    needsPowerCycle: report['needsPowerCycle'] === true,
     checked: textsOf(report['checked']),
     result: resultOf(result),
     last: resultOf(last),

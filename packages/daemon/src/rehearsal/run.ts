@@ -175,7 +175,10 @@ async function powerCycle(round: Round, device: string): Promise<void> {
   await untilExpendable(round);
   const before = context.membership();
   supervisor.expectedDown = node;
-  await supervisor.during(context.drill(node, device));
+  await supervisor.during(context.drill(node, device)).catch(async (cause: unknown) => {
+    await context.save({ needsPowerCycle: true });
+    throw cause;
+  });
   await supervisor.until(() => {
     const isNew = (context.membership() ?? before) !== before;
     const isBack = isNew && context.situation().available.includes(node) && context.isIdle();

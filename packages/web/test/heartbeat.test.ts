@@ -32,6 +32,7 @@ void t.test('an outage and its end are sent without waiting for the interval', a
   t.match(await beats('resource-down', outage, 20), /^0 ok, 25 fail/, 'a lost change is repeated');
   t.match(await beats('daemon-unreachable', outage), /^0 ok, 45 fail/);
   t.match(await beats('resource-down', () => true), /^15 fail/, 'an outage from before the start');
+  t.match(await beats('daemon-unreachable', () => true), /^40 fail/, 'no daemon after a boot');
   t.equal(
     await beats('resource-down', (s) => s % 10 === 5),
     '0 ok, 35 fail, 95 fail, 155 fail',
@@ -42,7 +43,7 @@ void t.test('an outage and its end are sent without waiting for the interval', a
 void t.test('a move, a slow daemon and a busy forecast raise no alarm', async (t) => {
   const quiet = '0 ok, 60 ok, 120 ok, 180 ok';
   t.equal(await beats('resource-down', (s) => s > 52 && s < 66), quiet);
-  t.equal(await beats('daemon-unreachable', (s) => s % 60 < 30), quiet);
+  t.equal(await beats('daemon-unreachable', (s) => s > 30 && s % 60 < 30), quiet);
   t.equal(await beats('forecast-pending', () => true), quiet);
   t.equal(await beats('replication-lag', () => true), quiet);
 });

@@ -1,7 +1,7 @@
 /** Sends the heartbeat at its interval. This runs in the web process, so a slow receiver cannot affect the daemon. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorStack, fail, monotonicNow, ok, type Result } from '@holdfast/base';
-import { findingsFrom } from '@holdfast/crm-status';
+import { alarmingFindings } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import { formatMetrics, newMetricTotals } from '@holdfast/metrics';
 import { type HeartbeatSettings, readHeartbeatSettings } from '@holdfast/web-settings';
@@ -128,8 +128,8 @@ export async function repeatHeartbeat(
     const findings = await drivers.findings().catch(() => UNREACHABLE);
     const alarm = observe(findings, now());
     const isOk = alarm.length === 0;
-    // An outage at the start may be hours old, so the first heartbeat waits for the verdict.
-    const isHeld = sentAt === -Infinity && isOk && findingsFrom('down', findings).length > 0;
+    // A finding at the start may be hours old, so the first heartbeat waits for the verdict.
+    const isHeld = sentAt === -Infinity && isOk && alarmingFindings(findings).length > 0;
     if (!isHeld && (isOk !== isOkAtReceiver || now() >= sentAt + intervalMs)) await beat(alarm);
     const dueInMs = isHeld ? intervalMs : Math.max(0, sentAt + intervalMs - now());
     isOpen = await drivers.sleep(Math.min(ALARM_MS.check, dueInMs));

@@ -15,7 +15,8 @@ export function findingsPage() {
           `\`${code}\``,
           [
             rule.meaning,
-            rule.failsHealth && '`crm cluster health` exits with 1.',
+            rule.healthSeverity &&
+              `Its severity in \`crm cluster health\` is \`${rule.healthSeverity}\`.`,
             rule.isSetting && '`crm status simple` omits it.',
           ]
             .filter(Boolean)

@@ -32,8 +32,10 @@ export type FindingRule = {
   readonly blocks?: readonly ('rehearsal' | 'power-cycle' | 'takeover' | 'setup')[];
   /** The words in `crm status simple`, if they are not the code. Scripts parse them. */
   readonly label?: string;
-  /** Whether `crm cluster health` fails despite the low impact. Scripts rely on this exit code. */
-  readonly failsHealth?: true;
+  /** The severity in `crm cluster health`, if it exceeds that of the impact. Scripts rely on it. */
+  readonly healthSeverity?: 'warning' | 'error';
+  /** Whether only the affected node knows the finding. */
+  readonly isLocal?: true;
   /** Whether the finding restates an explicit setting. Scripts expect "CLUSTER OK" from a cluster that has it. */
   readonly isSetting?: true;
   /** Whether the finding begins an incident, however soon the cluster recovers. */
@@ -57,7 +59,9 @@ function withImpact(
 const ACCEPTABLE: Options = { isAcceptable: true };
 const AGENT: Options = { isFromAgent: true };
 const LASTING: Options = { isLasting: true };
-const HEALTH: Options = { failsHealth: true };
+const HEALTH_WARNING: Options = { healthSeverity: 'warning' };
+const HEALTH_ERROR: Options = { healthSeverity: 'error' };
+const LOCAL: Options = { isLocal: true };
 const SETTING: Options = { ...ACCEPTABLE, isSetting: true };
 const UNWATCHED: Options = { hidesOutages: true };
 const LATENT: Options = { ...ACCEPTABLE, ...LASTING, isLatent: true, blocks: [] };
@@ -119,7 +123,7 @@ export const FINDING_CODES = {
   disk: noFailover('The node that would take over cannot write its state.'),
   placement: noFailover('Anything else prevents the scheduler from placing the resource, such as a lack of capacity.'),
 
-  'daemon-unreachable': attention('The daemon is not responding.', UNWATCHED),
+  'daemon-unreachable': attention('The daemon is not responding.', UNWATCHED, HEALTH_ERROR),
   'no-dc': attention('The members have not agreed on a membership.', { label: 'no DC' }),
   'quorum-ignored': attention('This partition has no quorum, and `no-quorum-policy` is `ignore`.', NO_SETUP, { label: 'no quorum' }),
   'member-offline': attention('A node is offline.', FAILURE, NO_SETUP, { label: 'offline node' }),
@@ -133,13 +137,13 @@ export const FINDING_CODES = {
   'running-alone': attention('This node has not seen its peer, is waiting for it, or could not resume without it.'),
   'unlisted-daemon': attention('A daemon that is not in the node list is contacting the cluster.'),
   'link-down': attention('One of the links to a member is down.'),
-  'link-mtu': attention('A link drops large packets.', ACCEPTABLE),
-  'arbitrator-unavailable': attention("This node would not get the arbitrator's vote."),
+  'link-mtu': attention('A link drops large packets.', ACCEPTABLE, LOCAL),
+  'arbitrator-unavailable': attention("This node would not get the arbitrator's vote.", LOCAL),
   'arbitrator-placement': attention('The arbitrator is not independent of the nodes.', ACCEPTABLE),
   unencrypted: attention('Cluster traffic is not encrypted.', SETTING),
   'weak-cipher': attention('`corosync.conf` selects a weak algorithm, which is ignored.', SETTING),
-  'conf-differs': attention('The nodes have different `corosync.conf` files or keys.'),
-  'conf-unreadable': attention('`crm cluster health` cannot read the list of nodes.'),
+  'conf-differs': attention('The nodes have different `corosync.conf` files or keys.', HEALTH_ERROR),
+  'conf-unreadable': attention('`crm cluster health` cannot read the list of nodes.', HEALTH_ERROR),
   'versions-differ': attention('The nodes run different releases.'),
   'ssh-failed': attention('`crm cluster health` cannot query a node over SSH.'),
   'clock-skew': attention('The clocks of the nodes differ.', ACCEPTABLE),
@@ -147,25 +151,25 @@ export const FINDING_CODES = {
   certificate: attention('A certificate of the dashboard or the arbitrator expires soon, or has expired.', ACCEPTABLE),
   'invalid-value': attention('An option has an invalid value.', ACCEPTABLE),
   'unconfirmed-commit': attention('A change will be rolled back unless it is confirmed.'),
-  'discarded-changes': attention("One partition's changes were discarded, and no administrator has viewed them."),
+  'discarded-changes': attention("One partition's changes were discarded, and no administrator has viewed them.", LOCAL),
   'state-unwritable': attention('A member cannot write its state.'),
-  'log-unwritable': attention('This node cannot write its log.'),
-  'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free.", ACCEPTABLE),
-  'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE),
+  'log-unwritable': attention('This node cannot write its log.', LOCAL),
+  'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free.", ACCEPTABLE, LOCAL),
+  'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE, HEALTH_ERROR, LOCAL),
   'fencing-disabled': attention('`stonith-enabled` is false.', SETTING),
-  'no-fence-device': attention('No device can fence a node.', NO_SETUP),
+  'no-fence-device': attention('No device can fence a node.', NO_SETUP, HEALTH_ERROR),
   'fencing-invalid': attention('A fence device or fencing level has an invalid setting.'),
-  'fence-device-down': attention('A fence device is not running.', { label: 'resource down' }),
-  'fence-path-failed': attention('The last use of a fencing path has failed.', NO_SETUP),
+  'fence-device-down': attention('A fence device is not running.', { label: 'resource down' }, HEALTH_ERROR),
+  'fence-path-failed': attention('The last use of a fencing path has failed.', NO_SETUP, HEALTH_ERROR),
   'fencing-failed': attention('The attempts to fence a node have failed.'),
   'fencing-limit': attention('A node has been fenced too often, and a limit applies.'),
-  'power-on-failed': attention('A fenced node has not been switched on again.'),
+  'power-on-failed': attention('A fenced node has not been switched on again.', LOCAL),
   'power-misreported': attention('A fence device reports the wrong power state.'),
-  watchdog: attention('A watchdog is missing, unusable or only simulated, or one of its settings is ignored.', ACCEPTABLE),
+  watchdog: attention('A watchdog is missing, unusable or only simulated, or one of its settings is ignored.', ACCEPTABLE, LOCAL),
   sbd: attention('A node does not watch the shared disks through which it is fenced.'),
   'resource-failed': attention('An operation has failed, and the resource has not recovered.', FAILURE, { label: 'failed resource' }),
   'resource-blocked': attention('The cluster can take no further action on a resource.'),
-  'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.'),
+  'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.', HEALTH_ERROR),
   'resource-warning': attention("An agent reports a warning, such as a full disk or a failing archive. To accept it, list the agent's code.", ACCEPTABLE),
   'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE, UNWATCHED),
   'alert-failed': attention('The last call of an alert program has failed.', { label: 'failed alert' }),
@@ -174,10 +178,10 @@ export const FINDING_CODES = {
   'daemon-warning': attention('A daemon of a release before 0.5.0 reports a warning, which has no code.'),
 
   'past-failure': minor('An operation has failed, and the resource has recovered.', FAILURE, ACCEPTABLE, { label: 'failed resource' }),
-  'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', HEALTH, ACCEPTABLE, AGENT),
+  'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', HEALTH_WARNING, ACCEPTABLE, AGENT),
 
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. For a watchdog, any fencing in the history counts."),
-  'fencing-untested': unproven('No fence device of a node has been used or tested.', HEALTH, NO_SETUP),
+  'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
   'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
@@ -191,10 +195,10 @@ export const FINDING_CODES = {
 
   'check-only-rehearsed': advice('A program has passed the `--check` of a rehearsal, but has no service check.'),
   'fencing-advice': advice('`crm verify` has a suggestion, such as a second fencing method.'),
-  'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH),
+  'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH_WARNING),
   'fencing-untestable': advice('A node has only a watchdog or manual fencing, which a drill cannot test.'),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
-  'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH),
+  'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING),
 } satisfies Readonly<Record<string, FindingRule>>;
 
 export type FindingCode = keyof typeof FINDING_CODES;

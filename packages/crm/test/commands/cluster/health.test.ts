@@ -60,3 +60,13 @@ void t.test('each problem is reported with its fix', (t) => {
   }
   t.end();
 });
+
+void t.test('the errors of earlier releases are still errors', (t) => {
+  const broken = { ...WELL, node: 'hatwo', daemon: null, bootUnits: ['pacemaker.service'] };
+  const found = healthFindings(compareNodes([{ ...WELL, digests: { totem: 'a' } }, broken], {}));
+  t.same(
+    found.map(({ severity }) => severity),
+    ['error', 'error', 'error'],
+  );
+  t.end();
+});

@@ -51,8 +51,8 @@ export function healthFindings(findings: readonly Finding[]): readonly HealthFin
   const [errors, warnings] = [findingsFrom('unsafe', findings), alarmingFindings(findings)];
   return findingsFrom('advice', findings).map((finding) => {
     const { code, subject, impact, isAccepted, node } = finding;
-    const failsHealth = findingRule(code).failsHealth === true && !isAccepted;
-    const lesser = warnings.includes(finding) || failsHealth ? 'warning' : 'note';
+    const raised = isAccepted ? undefined : findingRule(code).healthSeverity;
+    const lesser = raised ?? (warnings.includes(finding) ? 'warning' : 'note');
     return {
       severity: errors.includes(finding) ? 'error' : lesser,
       ...(node !== null && { node }),

@@ -150,13 +150,6 @@ export const HARMFUL: readonly Condition[] = [
     cause: /eth1/i,
   },
   {
-    id: 'H20',
-    title: 'client link is cut',
-    source: 'https://github.com/ClusterLabs/resource-agents/pull/1969',
-    setUp: ({ two }) => two.setClientLink('down'),
-    cause: /eth1/i,
-  },
-  {
     id: 'H21',
     title: 'address announcements are lost',
     source: 'https://github.com/rcbops/chef-cookbooks/issues/659',

@@ -8,6 +8,7 @@ export {
   alertFailureText,
   alertQueueKey,
   eventAlertCalls,
+  isRelayableAlertFailure,
   isTemporaryAlertFailure,
   newAlertState,
   stepAlerts,

@@ -130,6 +130,12 @@ export function isTemporaryAlertFailure({ path }: AlertCall, end: AlertCallEnd):
     : end.kind === 'timed-out' && NETWORK_PROGRAM.test(path);
 }
 
+/** Returns true if another member may repeat the call: its receiver may admit that one, or its disk may work. */
+export function isRelayableAlertFailure(call: AlertCall, end: AlertCallEnd): boolean {
+  if (end.kind === 'failed' || isTemporaryAlertFailure(call, end)) return true;
+  return end.kind === 'exited' && end.code !== 0 && NETWORK_PROGRAM.test(call.path);
+}
+
 function onCallEnded(
   state: AlertState,
   call: AlertCall,

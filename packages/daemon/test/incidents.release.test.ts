@@ -1,9 +1,12 @@
 /** Tests the incident messages of two real daemons. */
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { ocfScript, startDaemonPair } from './support/pair.ts';
+
+const INCIDENT_DELAY_MS = 40_000;
 
 void t.test('the survivor reports the loss and the return of the DC', async (t) => {
   const { cluster, configure, waitFor, install } = await startDaemonPair(t);
@@ -24,4 +27,11 @@ void t.test('the survivor reports the loss and the return of the DC', async (t) 
   dc.start();
   await eventually('the incident ends', () => messages().length > 1);
   t.matchOnly(messages(), [/shop: incident began \(ha/, /shop: incident ended.* are being served/]);
+
+  const units = join(dc.root, 'etc/systemd/system/multi-user.target.wants');
+  mkdirSync(units, { recursive: true });
+  writeFileSync(join(units, 'pacemaker.service'), '');
+  await sleep(INCIDENT_DELAY_MS);
+  await eventually('the new DC reports what only its peer knows', () => messages().length > 2);
+  t.match(messages()[2], `incident began (${dc.name}: pacemaker.service starts at boot`);
 });

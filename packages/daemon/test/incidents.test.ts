@@ -1,5 +1,6 @@
 /** Runs the incident reporters and alert queues of two members in virtual time. */
 import { setImmediate } from 'node:timers/promises';
+import type { AlertCallEnd } from '@holdfast/alerts';
 import { nodeName } from '@holdfast/base';
 import { parseXml, readConfiguration } from '@holdfast/cib';
 import {
@@ -11,6 +12,7 @@ import {
 import type { Finding } from '@holdfast/ipc';
 import t from 'tap';
 import { type Incident, stepIncidents } from '#src/incidents/grouping.js';
+import { changedFindingsReport, PeerFindings } from '#src/incidents/peer-findings.js';
 import { type IncidentRecord, IncidentReporter } from '#src/incidents/reporter.js';
 import { AlertCaller } from '#src/node/alert-caller.js';
 
@@ -42,6 +44,7 @@ class Pair {
   /** The first member is the DC. */
   readonly members = [this.#member('haone'), this.#member('hatwo')];
   uplinks = ['haone', 'hatwo'];
+  failure: AlertCallEnd = { kind: 'exited', code: 75, words: '' };
   isPlanned = false;
   readonly #reports = new Map<string, IncidentRecord>();
   #nowMs = START_MS;
@@ -75,7 +78,7 @@ class Pair {
         callAlert: ({ environment, path }, onEnd) => {
           const isSent = this.uplinks.includes(name);
           if (isSent) this.received.push({ ...environment, path });
-          onEnd({ kind: 'exited', code: isSent ? 0 : 75, words: '' });
+          onEnd(isSent ? { kind: 'exited', code: 0, words: '' } : this.failure);
         },
       },
       { write: () => undefined },
@@ -135,6 +138,7 @@ void t.test('each course of events has its messages', async (t) => {
     ['a flapping link', 'began ended', [2], [50, LINK], [10], [10, LINK], [10], [10, LINK], [20]],
     ['a slow failover', 'began updated', [2], [30, DOWN, ...OFFLINE], [200, ...OFFLINE]],
     ['a second failure', 'began began ended', [2], [100, ...OFFLINE], [20, DOWN, ...OFFLINE], [20, ...OFFLINE]],
+    ['a lost node after a warning', 'began updated', [2], [50, LINK], [200, LINK, ...OFFLINE]],
     ['an incomplete repair', 'began updated', [2], [100, ...OFFLINE], [200, LINK]],
     ['an old weakness', 'began ended', [2, WEAK], [100, ...OFFLINE], [100, WEAK]],
     ['a new weakness', 'began began ended', [2], [100, WEAK], [100, ...OFFLINE], [100, WEAK]],
@@ -157,6 +161,28 @@ void t.test('a message is delivered once despite a lost uplink and a new DC', as
     pair.uplinks = ['hatwo'];
     t.equal(await pair.pass([60, LINK], [20]), 'began ended');
   }
+});
+
+void t.test('the peer sends a message if the DC cannot start the program', async (t) => {
+  const failure = { kind: 'failed', what: 'could not be started' };
+  t.equal(
+    await Object.assign(new Pair(), { failure, uplinks: ['hatwo'] }).pass([2], [60, LINK]),
+    'began',
+  );
+});
+
+void t.test("a peer's local findings last until it withdraws them or is removed", (t) => {
+  const full = newFinding('low-disk-space', '9 MiB free');
+  const report = changedFindingsReport([full, LINK], undefined) ?? {};
+  t.equal(changedFindingsReport([{ ...full, text: '8 MiB free' }], report), undefined);
+  t.same(changedFindingsReport([{ ...full, isAccepted: true }], report), { entries: [] });
+  const peers = new PeerFindings();
+  const expected = [{ ...full, node: 'hatwo', text: 'hatwo: 9 MiB free' }];
+  t.same(peers.read(['hatwo'], new Map([['hatwo', report]])), expected);
+  t.same(peers.read(['hatwo'], new Map()), expected);
+  t.same(peers.read([], new Map()), []);
+  t.same(peers.read(['hatwo'], new Map([['hatwo', { entries: [] }]])), []);
+  t.end();
 });
 
 void t.test('exactly the alarming codes begin an incident if they last', (t) => {

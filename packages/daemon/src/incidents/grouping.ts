@@ -240,6 +240,10 @@ function isLastMessageWrong(
   if (entries.every(({ goneAtMs }) => goneAtMs !== null)) return false;
   if (isDown !== (reported === 'down'))
     return hasPassed(isDown ? WAIT_MS.urgent : WAIT_MS.settled, switchedAtMs, nowMs);
+  const hasLostNode = entries.some(
+    ({ key, isReported }) => !isReported && key.startsWith('member-offline '),
+  );
+  if (hasLostNode && !isDown) return true;
   return (
     !entries.some(({ isReported }) => isReported) && hasPassed(WAIT_MS.settled, changedAtMs, nowMs)
   );

@@ -11,8 +11,10 @@ import {
 } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
 import { cibSecretValues } from '@holdfast/cib';
+import { findingsFrom } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import type { Runners } from '@holdfast/runners';
+import type { Cluster } from '@holdfast/status';
 import { PrivateParameters } from '../api/access/private-parameters.ts';
 import { currentFindings } from '../api/status/findings.ts';
 import { parseReport } from '../members/report-values.ts';
@@ -21,11 +23,14 @@ import type { RelayedIncident } from '../node/alert-caller.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { readSituation } from '../rehearsal/placement.ts';
 import { INCIDENTS_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
+import { changedFindingsReport, PeerFindings } from './peer-findings.ts';
 import { type IncidentRecord, IncidentReporter } from './reporter.ts';
 
 const PAUSE = { leastMs: 500, mostMs: 5000, perMsOfWork: 20, afterErrorMs: 60_000 };
 /** By then, a node without quorum has usually been fenced, or has joined the others. */
 const INQUORATE_MS = 60_000;
+/** A longer outage is an incident even during a rehearsal. */
+const PLANNED_OUTAGE_MS = 60_000;
 const RESPONSE_MS = 2000;
 const TEXT_MAX = 400;
 
@@ -34,9 +39,11 @@ export class IncidentWatch {
   readonly #world: NodeDriver;
   readonly #reporter: IncidentReporter;
   readonly #privateParameters: PrivateParameters;
+  readonly #peers = new PeerFindings();
   #loadedRoot: unknown;
   #stored: IncidentRecord | undefined;
   #quorateAt = monotonicNow();
+  #servedAt = monotonicNow();
   #hasLeft = false;
 
   constructor(world: NodeDriver, runners: Pick<Runners, 'queryMetadata'>) {
@@ -89,20 +96,40 @@ export class IncidentWatch {
     for (const report of readMemberReports(node, 'incidents').values())
       this.#reporter.adopt(report);
     const { leader, result } = this.#world.rehearsal.current();
+    if (findingsFrom('down', findings).length === 0) this.#servedAt = monotonicNow();
+    const isBrief = monotonicNow() - this.#servedAt < PLANNED_OUTAGE_MS;
+    // A message that cannot be delivered must not prolong its own incident.
+    const own = this.#redacted(
+      findings.filter(({ code, subject }) => code !== 'alert-failed' || !ids.includes(subject)),
+    );
     const observation = {
-      // A message that cannot be delivered must not prolong its own incident.
-      findings: this.#redacted(
-        findings.filter(({ code, subject }) => code !== 'alert-failed' || !ids.includes(subject)),
-      ),
+      findings: [...this.#exchangeLocalFindings(own, found), ...own],
       nowMs: wallClockNow(),
       isReporter: this.#isReporter(),
-      isPlanned: leader !== null && result === null && !this.#isCutOff(),
+      isPlanned: leader !== null && result === null && isBrief && !this.#isCutOff(),
     };
     await this.#reporter.observe(observation, () => ({
       site: confFile.running.totem.clusterName ?? 'cluster',
       node: nodeName(confFile.configured.self.name),
       placements: readSituation(found).placements,
     }));
+  }
+
+  /** Publishes what only this node knows, and returns what only the others know. */
+  #exchangeLocalFindings(own: readonly Finding[], { nodes }: Cluster): readonly Finding[] {
+    const { node, confFile } = this.#world.parts;
+    const self: string = confFile.configured.self.name;
+    const reports = readMemberReports(node, 'findings');
+    const report = changedFindingsReport(own, reports.get(self));
+    if (report !== undefined && this.#mayPublish())
+      void publishMemberReport(this.#world, 'findings', report);
+    const peers = nodes.map(({ name }) => name).filter((name) => name !== self);
+    return this.#peers.read(peers, reports);
+  }
+
+  #mayPublish(): boolean {
+    const { view, safeMode } = this.#world.parts.node.controller;
+    return !this.#hasLeft && view.kind === 'agreed' && safeMode.own === undefined;
   }
 
   #isQuorate(): boolean {
@@ -141,15 +168,11 @@ export class IncidentWatch {
     if (this.#hasLeft || record.major + record.minor === 0) return;
     if (record !== this.#stored) disk.keep(INCIDENTS_FILE, `${JSON.stringify(record)}\n`);
     this.#stored = record;
-    const { view, safeMode } = node.controller;
-    if (view.kind !== 'agreed' || safeMode.own !== undefined) return;
+    if (!this.#mayPublish()) return;
     const { major, minor } =
       readMemberReports(node, 'incidents').get(confFile.configured.self.name) ?? {};
     if (major === record.major && minor === record.minor) return;
-    await within(
-      publishMemberReport(this.#world, 'incidents', record).then(() => undefined),
-      RESPONSE_MS,
-    );
+    await within(publishMemberReport(this.#world, 'incidents', record), RESPONSE_MS);
   }
 
   /** The incident may be that this node has lost its uplink. */

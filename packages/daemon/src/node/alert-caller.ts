@@ -8,6 +8,7 @@ import {
   alertQueueKey,
   eventAlertCalls,
   type IncidentEvent,
+  isRelayableAlertFailure,
   isTemporaryAlertFailure,
   newAlertState,
   receivesIncidents,
@@ -160,8 +161,10 @@ export class AlertCaller {
   ): Promise<AlertCallEnd> {
     const to = alertQueueKey(call);
     let end = await this.#run(call);
+    const isRelayed =
+      isRelayableAlertFailure(call, end) && (await relay({ event, at, to }, call.timeoutMs));
     if (isTemporaryAlertFailure(call, end)) {
-      if (!(await relay({ event, at, to }, call.timeoutMs))) return end;
+      if (!isRelayed) return end;
       end = { kind: 'exited', code: 0, words: '' };
     }
     onDone(to);

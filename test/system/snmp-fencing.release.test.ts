@@ -52,7 +52,9 @@ void t.test('the PDU examples work, and a missing level is reported', OPTIONS, a
   });
   const second = example('fencing.md', 'pdu-right', right);
   const level = /^fencing_topology.*/m.exec(second)?.[0] ?? '';
-  const command = `crm configure ${level}`;
+  // The nodes are listed in the order in which they first joined.
+  const swapped = level.replace(/(haone: \S+) (hatwo: \S+)/, '$2 $1');
+  const command = new RegExp(`crm configure (${level}|${swapped})`);
   t.match(await node.crm('configure', second.replace(level, '')), { code: 0, err: command });
   t.match((await node.crm('verify')).err, command);
   t.match((await node.crm('status')).out, command);
@@ -73,7 +75,8 @@ void t.test('fence_ifmib keeps a port disabled until its node rejoins', OPTIONS,
   const [one, two] = [cluster.node('haone'), cluster.node('hatwo')];
   const log = (): string => one.log() + two.log();
   const until = (what: string, check: () => boolean) => eventually(what, check, { describe: log });
-  const service = 'primitive web ocf:holdfast:dummy\nlocation home web 100: hatwo\n';
+  const service =
+    'primitive web ocf:holdfast:dummy op monitor interval=10s\nlocation home web 100: hatwo\n';
   t.match(await one.crm('configure', service + example('fence-switch.md', 'switch', ports)), {
     code: 0,
     err: /^$/,

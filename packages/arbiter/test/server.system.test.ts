@@ -148,8 +148,8 @@ void t.test('after a restart, the vote of node 2 is not given to node 1 at once'
     'shutdown does not change the recorded votes',
   );
 
-  const after = await start(t, directory, ['--tls', 'off']);
   const startedMs = performance.now();
+  const after = await start(t, directory, ['--tls', 'off']);
   const one = await TestNode.connect(after.options.port);
   await one.preinit('ha');
   one.introduce(1);

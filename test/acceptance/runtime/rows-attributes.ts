@@ -113,8 +113,8 @@ async function dampened({ root, client }: OneNode): Promise<void> {
   };
   let last = 0;
   for (const value of ['100', '200', '300']) {
-    told(await callTool(root, `attrd_updater -n pingd -B ${value} -d 8s`));
     last = performance.now();
+    told(await callTool(root, `attrd_updater -n pingd -B ${value} -d 8s`));
     assert.match(told(await callTool(root, 'attrd_updater -n pingd -Q')), new RegExp(`"${value}"`));
     await look();
     if (value !== '300') await sleep(400);

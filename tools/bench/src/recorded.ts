@@ -45,7 +45,7 @@ export const RECORDED_ROWS = {
     idle: { row: 'CPU use of an idle pair (100% is one core)' },
   },
   forecast: {},
-  keepalived: {},
+  keepalived: { cable: { row: "the active node's client cable is pulled" } },
   kubernetes: { pod: { row: "the Deployment's Pod serves" } },
   postgres: {
     switchover: { row: 'PostgreSQL switchover' },

@@ -121,3 +121,9 @@ export {
   postgresContentsScript,
   postgresModuleFile,
 } from './values/postgres-modules.ts';
+export {
+  BUILT_IN_FENCE_AGENTS,
+  fenceAgentFacts,
+  type FenceAgentFacts,
+  type FenceAgentKind,
+} from './values/fence-agents.ts';

@@ -1,55 +1,17 @@
 /** Determines from a fence device's agent and parameters what kind of hardware it operates. */
-import type { NodeName } from '@holdfast/base';
+import { fenceAgentFacts, type FenceAgentKind, type NodeName } from '@holdfast/base';
 import { fenceDeviceParametersFor } from './device.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { deviceKnowsTarget, isListed } from './hosts.ts';
-import { isSbdFenceDevice, isWatchdogFenceDevice } from './proof.ts';
 import { type DeviceLevel, fenceLevelsFor } from './topology.ts';
 
-type DeviceKind =
-  | 'bmc'
-  | 'pdu'
-  /** A hypervisor, cloud or blade chassis, which switches any node and does not share its power. */
-  | 'controller'
-  /** Logs in to the node's operating system, and therefore works only while the node does. */
-  | 'login'
-  /** Cuts the node off from its storage, and leaves it running. */
-  | 'fabric'
-  /** Waits for a person or for a crash kernel. */
-  | 'passive'
-  /** Switches nothing, and only allows the other devices of its level to proceed. */
-  | 'condition'
-  | 'sbd'
-  | 'watchdog'
-  | 'unknown';
-
-/** The patterns match the agent's name without the prefix `fence_`, `fence_holdfast_` or `external/`. */
-const KINDS: readonly (readonly [RegExp, DeviceKind])[] = [
-  [/^(ipmi|ilo(?!_moonshot)|i?drac|imm$|redfish|amt|rsa$|rsb$|alom|riloe|ibmrsa)/, 'bmc'],
-  [
-    /^(pdu|smartplug|console|apc|eaton|wti|raritan|netio|emerson|cyberpower|tripplite|ipdu|eps|powerman|rackpdu|baytech|lindy|servertech)/,
-    'pdu',
-  ],
-  [
-    /^(virsh|virt|xvm|libvirt|vmware|vcenter|vbox|pve|rhevm|ovirt|xen|kubevirt|nutanix|openstack|aws|ec2|azure|gce|aliyun|ibm_|lpar|hmc|zvm|ldom|docker|bladecenter|ibmblade|hpblade|cisco_ucs|ilo_moonshot)/,
-    'controller',
-  ],
-  [/^ssh$/, 'login'],
-  [/^(scsi|mpath|brocade|sanbox|cisco_mds|ifmib|nvme)/, 'fabric'],
-  [/^(manual|meatware|kdump)/, 'passive'],
-  [/^heuristics_/, 'condition'],
-];
-
-export function deviceKindOf(device: FenceDevice): DeviceKind {
-  if (isSbdFenceDevice(device)) return 'sbd';
-  if (isWatchdogFenceDevice(device)) return 'watchdog';
-  const name = device.agent.replaceAll('-', '_').replace(/^(fence_(holdfast_)?|external\/)/, '');
-  return KINDS.find(([pattern]) => pattern.test(name))?.[1] ?? 'unknown';
+export function deviceKindOf({ agent }: Pick<FenceDevice, 'agent'>): FenceAgentKind {
+  return fenceAgentFacts(agent).kind;
 }
 
 /** Returns true for a device that disables ports of an Ethernet or Fibre Channel switch. */
 export function isNetworkSwitch(device: FenceDevice): boolean {
-  return deviceKindOf(device) === 'fabric' && !/scsi|mpath|nvme/.test(device.agent);
+  return deviceKindOf(device) === 'fabric' && fenceAgentFacts(device.agent).variant !== 'storage';
 }
 
 /**

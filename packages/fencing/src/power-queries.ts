@@ -1,8 +1,9 @@
 /** Determines which fence devices can be queried for a node's power status while the cluster is not fencing it. */
+import { BUILT_IN_FENCE_AGENTS, fenceAgentFacts } from '@holdfast/base';
 import { parseBoolean } from '@holdfast/cib';
 import { cutsOnlyAccess } from './device.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
-import { canonicalAgentName, isManualFenceDevice, isSbdFenceDevice, proofKindOf } from './proof.ts';
+import { isManualFenceDevice, isSbdFenceDevice, proofKindOf } from './proof.ts';
 
 /** The parameter that overrides the choice for one device. */
 export const QUERY_POWER = 'pcmk_query_power';
@@ -16,25 +17,13 @@ export const SWITCHES_POWER = 'pcmk_switches_power';
  */
 export type PowerQueryKind = 'plugin' | 'program';
 
-const PLUGINS: readonly string[] = ['fence-pdu', 'fence-smartplug', 'fence-ipmi', 'fence-redfish'];
-
-/**
- * Agents are listed instead of excluded, because the name of an unknown agent does not show whether its device allows
- * several logins, or whether "off" means that the node has no power.
- */
-const PROGRAMS =
-  /^fence_(pdu|smartplug|(apc|eaton|tripplite)_snmp|emerson|ipdu|virt|xvm|ipmi|ipmilan|ipmilanplus|idrac|ilo[345]|imm|redfish)$/;
-
-/** These agents use the only login of their device, or do not report power. */
-const NEVER = /^fence_(console|ssh)$/;
-
 /** Returns how the device is queried, or undefined if it must not be. */
 export function powerQueryKindOf(device: FenceDevice): PowerQueryKind | undefined {
   const choice = parseBoolean(device.parameters[QUERY_POWER]);
-  const name = canonicalAgentName(device.agent);
-  if (choice === false || NEVER.test(name) || !reportsPower(device)) return undefined;
-  if (PLUGINS.includes(device.agent)) return 'plugin';
-  return choice === true || PROGRAMS.test(name) ? 'program' : undefined;
+  const { queries } = fenceAgentFacts(device.agent);
+  if (choice === false || queries === 'never' || !reportsPower(device)) return undefined;
+  if (BUILT_IN_FENCE_AGENTS.includes(device.agent)) return 'plugin';
+  return choice === true || queries === 'safe' ? 'program' : undefined;
 }
 
 function reportsPower(device: FenceDevice): boolean {
@@ -50,7 +39,7 @@ export function withAgentKinds(
   const devices = config.devices.map((device) => {
     const choice = parseBoolean(device.parameters[SWITCHES_POWER]);
     if (choice === false) return { ...device, cuts: 'access' as const };
-    const isPower = choice ?? PROGRAMS.test(canonicalAgentName(device.agent));
+    const isPower = choice ?? fenceAgentFacts(device.agent).queries === 'safe';
     const cuts = isPower ? undefined : kinds.get(device.agent);
     return cuts === undefined ? device : { ...device, cuts };
   });

@@ -1,9 +1,9 @@
 /** Tests a fence agent: selects its device, reads its metadata, runs the trials and builds the report. */
 import { basename } from 'node:path';
-import { fail, milliseconds, ok, type Result } from '@holdfast/base';
+import { fail, fenceAgentFacts, milliseconds, ok, type Result } from '@holdfast/base';
 import { createStandaloneFenceRunner } from '@holdfast/runners';
 import { DEVICE_CHOICES, findTestDevice, type TestDevice } from './devices.ts';
-import { DEVICE_OF_AGENT, whyNoPowerDevice } from './known-agents.ts';
+import { whyNoPowerDevice } from './known-agents.ts';
 import { readFenceMetadata } from './metadata.ts';
 import { whyNotContained } from './parameters.ts';
 import type {
@@ -84,7 +84,7 @@ async function selectTarget(
   const reason = whyNoPowerDevice(executable);
   if (reason !== undefined) return ok({ kind: 'none', name: 'none', reason });
   if (options.isRealDevice) return ok({ kind: 'real', name: 'real' });
-  const name = options.device ?? subject.ownDevice ?? DEVICE_OF_AGENT.get(executable);
+  const name = options.device ?? subject.ownDevice ?? fenceAgentFacts(executable).simulation;
   if (name === undefined)
     return fail(
       `no simulated device is known for ${options.file}, so it was not run: use --device with ${DEVICE_CHOICES}`,

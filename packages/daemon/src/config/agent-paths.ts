@@ -1,5 +1,6 @@
 /** The search paths for agents: the host's directories, and those shipped with this installation. */
 import { existsSync } from 'node:fs';
+import { BUILT_IN_FENCE_AGENTS } from '@holdfast/base';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
 import type { DaemonPaths } from './paths.ts';
 import { prepareToolDirectory } from '../tools/links.ts';
@@ -24,16 +25,7 @@ const PLUGINS = [
   'kine',
   'kubernetes',
   'volume',
-  'fence-ipmi',
-  'fence-redfish',
-  'fence-pdu',
-  'fence-smartplug',
-  'fence-console',
-  'fence-ssh',
-  'fence-heuristics-ping',
-  'fence-sbd',
-  'fence-watchdog',
-  'fence-manual',
+  ...BUILT_IN_FENCE_AGENTS,
 ];
 
 export function agentPaths(paths: DaemonPaths): AgentPlaces {

@@ -1,5 +1,5 @@
 /** Checks the parameters of one fence device for invalid or probably unintended values. */
-import { nearestWord, nodeName } from '@holdfast/base';
+import { fenceAgentFacts, nearestWord, nodeName } from '@holdfast/base';
 import { type CibFault, parseDurationLeniently, optionValueFault } from '@holdfast/cib';
 import { fenceAgentAction, whyFenceActionIsIgnored } from '../actions.ts';
 import type { ConfiguredFenceDevice } from '../configuration.ts';
@@ -10,7 +10,7 @@ import { type HostEntry, splitHostEntries } from '../host-entries.ts';
 import { parseHostList, hasCommaJoinedHosts } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
 import { FENCING_PARAMETERS, findFencingParameter } from '../parameters.ts';
-import { canonicalAgentName, isSbdFenceDevice } from '../proof.ts';
+import { isSbdFenceDevice } from '../proof.ts';
 import { SHARED_SWITCH } from './shared-switch.ts';
 import { PARTIAL_LEVEL } from './supplies.ts';
 
@@ -191,7 +191,7 @@ function smartPlugFaults(
   name: string,
   config: Pick<FencingConfig, 'timeoutMs'>,
 ): readonly Fault[] {
-  if (canonicalAgentName(device.agent) !== 'fence_smartplug') return [];
+  if (fenceAgentFacts(device.agent).variant !== 'smartplug') return [];
   if (name === 'discharge_time') return tooLong(device, name, config);
   const value = device.parameters[name] ?? '';
   const mapped =

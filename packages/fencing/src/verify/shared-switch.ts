@@ -1,13 +1,10 @@
 /** Finds two nodes on the same power switch. Fencing one would power off both, or the wrong one. */
-import { type NodeName, sameNodeName } from '@holdfast/base';
+import { fenceAgentFacts, type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault } from '@holdfast/cib';
 import { haveDifferentRedfishSystems } from '../device.ts';
 import type { FenceDevice } from '../fencer-types.ts';
 import { deviceKnowsTarget, parseHostMap } from '../hosts.ts';
 import { deviceHost, splitPlugs } from '../hardware.ts';
-
-/** BMC agents. Each device controls one machine, and ignores the plug. */
-const BOARD = /^fence[-_](holdfast_)?(ipmi|ipmilan|idrac|ilo\d*|imm|redfish)$/;
 
 export const SHARED_SWITCH = 'shared-power-switch';
 
@@ -33,6 +30,11 @@ export function checkSharedSwitches(
   );
 }
 
+function ignoresPlug({ agent }: FenceDevice): boolean {
+  const { kind, hasBays } = fenceAgentFacts(agent);
+  return kind === 'bmc' && hasBays !== true;
+}
+
 function faultOf(device: FenceDevice, node: NodeName, other: SwitchUser): CibFault {
   const place = {
     code: SHARED_SWITCH,
@@ -40,7 +42,7 @@ function faultOf(device: FenceDevice, node: NodeName, other: SwitchUser): CibFau
     attribute: 'ip',
     value: deviceHost(device) ?? '',
   };
-  return BOARD.test(device.agent)
+  return ignoresPlug(device)
     ? {
         ...place,
         severity: 'error',
@@ -62,7 +64,7 @@ function switchesOf(device: FenceDevice, node: NodeName): readonly string[] {
   if (address === undefined || deviceKnowsTarget(device, node) !== 'yes') return [];
   const { ipport = '', plug, port, pcmk_host_map: map = '' } = device.parameters;
   const place = `${address} ${ipport}`;
-  if (BOARD.test(device.agent)) return [place];
+  if (ignoresPlug(device)) return [place];
   const mapped = [...parseHostMap(map)].find(([name]) => sameNodeName(name, node))?.[1];
   const plugs = plug ?? port ?? mapped;
   return plugs === undefined ? [] : splitPlugs(device, plugs).map((each) => `${place} ${each}`);

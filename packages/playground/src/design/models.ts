@@ -1,5 +1,6 @@
 /** Chooses the simulated counterpart of a fence device. */
-import { deviceKindOf, type FenceDevice } from '@holdfast/fencing';
+import { fenceAgentFacts } from '@holdfast/base';
+import type { FenceDevice } from '@holdfast/fencing';
 
 export type AgentParameters = Readonly<Record<string, string>>;
 
@@ -99,13 +100,14 @@ export const DEVICELESS = {
   manual: { agent: 'fence-manual', description: 'manual fencing' },
 } as const;
 
-const BY_NAME: readonly (readonly [RegExp, DeviceModel | 'kdump'])[] = [
-  [/smartplug/, MODELS.smartplug],
-  [/redfish/, MODELS.redfish],
-  [/[-_](console|apc|wti|netio|raritan|eaton_ssh|cyberpower_ssh)$/, MODELS.console],
-  [/ifmib/, MODELS.network],
-  [/kdump/, 'kdump'],
-];
+/** The variants and protocols that have a model of their own. */
+const SPECIAL: Readonly<Record<string, DeviceModel | 'kdump'>> = {
+  smartplug: MODELS.smartplug,
+  redfish: MODELS.redfish,
+  console: MODELS.console,
+  ethernet: MODELS.network,
+  kdump: 'kdump',
+};
 
 const BY_KIND = {
   pdu: MODELS.pdu,
@@ -121,5 +123,6 @@ const BY_KIND = {
 } as const;
 
 export function modelOf(device: FenceDevice): DeviceModel | keyof typeof DEVICELESS {
-  return BY_NAME.find(([name]) => name.test(device.agent))?.[1] ?? BY_KIND[deviceKindOf(device)];
+  const { kind, variant, protocol } = fenceAgentFacts(device.agent);
+  return SPECIAL[variant ?? protocol ?? kind] ?? BY_KIND[kind];
 }

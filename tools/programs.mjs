@@ -71,6 +71,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/served/accept-main.js',
         'one fault at a time on a rehearsed pair, with a client as the judge',
       ],
+      sites: [
+        'test/dist-test/acceptance/sites/accept-main.js',
+        'a pair for each common kind of fencing hardware, from setup to the power loss of each node',
+      ],
       blackouts: [
         'test/dist-test/acceptance/postgres/blackouts-main.js',
         'blackouts of a site with PostgreSQL and no operator',

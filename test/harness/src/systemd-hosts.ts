@@ -5,7 +5,12 @@ import { bootPair } from './systemd-hosts/pair.ts';
 
 export { cached } from './systemd-hosts/cache.ts';
 export type { SystemdHost } from './systemd-hosts/host.ts';
-export { type HostLink, type SystemdHosts, withHosts } from './systemd-hosts/hosts.ts';
+export {
+  type HostLink,
+  type HostsOptions,
+  type SystemdHosts,
+  withHosts,
+} from './systemd-hosts/hosts.ts';
 export { builtPackages, imageDirectory, missingSystemdHosts } from './systemd-hosts/layers.ts';
 export { bootPair, formPair, preparedDisks, untilPairOnline } from './systemd-hosts/pair.ts';
 export { HOST_WAIT } from './systemd-hosts/shell.ts';

@@ -1,6 +1,15 @@
 /** The fencing methods that setup offers, and the fence device that each one configures. */
 import { splitWatchdogDisks } from '@holdfast/watchdog';
 import { bmcCertificateParameters, bmcCertificateQuestion } from './bmc-certificate.ts';
+import {
+  answersFromHypervisorDevice,
+  type Hypervisor,
+  hypervisorParameters,
+  hypervisorQuestions,
+  LIBVIRT,
+  PROXMOX,
+  VMWARE,
+} from './hypervisors.ts';
 import { pduAnswerKeys, pduParameters, pduQuestions, SECOND_PDU_SUFFIX } from './pdu.ts';
 import { faultOfHost, type SetupAnswers, type SetupQuestion } from './question.ts';
 import { smartPlugParameters, smartPlugQuestions } from './smart-plug.ts';
@@ -131,6 +140,21 @@ const SMART_PLUG: FenceKind = {
     'a plug cannot fence a host that has a battery, or while the plug itself has no power or Wi-Fi; give it a fixed address, and set the host to start when power returns',
 };
 
+function virtualMachine(hypervisor: Hypervisor): FenceKind {
+  const { help, agent } = hypervisor;
+  return {
+    ...IPMI,
+    help,
+    questions: (node, known, answers) => hypervisorQuestions(hypervisor, node, known, answers),
+    devices: (node, answers) => {
+      const parameters = hypervisorParameters(hypervisor, node, answers);
+      return [{ id: ownFenceDeviceId(node), agent, parameters }];
+    },
+    caveat:
+      'a physical host that fails takes its virtual machines with it, and cannot confirm that they are off; to survive that, use two hosts, an arbitrator and watchdogs (docs/operate/fence-vm.md)',
+  };
+}
+
 const MANUAL: FenceKind = {
   help: 'no device: an administrator checks and confirms that a lost node is off',
   questions: () => [],
@@ -216,6 +240,9 @@ export const FENCE_KINDS = {
   manual: MANUAL,
   none: NONE,
   smartplug: SMART_PLUG,
+  libvirt: virtualMachine(LIBVIRT),
+  proxmox: virtualMachine(PROXMOX),
+  vmware: virtualMachine(VMWARE),
 } as const;
 
 export type FenceKindName = keyof typeof FENCE_KINDS;

@@ -46,6 +46,7 @@ export {
   switchingDevicesOf,
   targetsOf,
 } from './hardware.ts';
+export { hypervisorGuests, isOwnHypervisor } from './hypervisors.ts';
 export { completedFenceLevels, fencingTopologyCommand } from './verify/supplies.ts';
 export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
 export { deniedLoginRetryMs } from './login-retry.ts';

@@ -4,6 +4,7 @@ import {
   type FenceDevice,
   type FencingConfig,
   haveDifferentRedfishSystems,
+  isOwnHypervisor,
   isWiredTo,
   deviceAddress,
   deviceKindOf,
@@ -40,7 +41,8 @@ export function deriveFenceHardware(
     const supplied = nodes.filter(
       (node) => !wired.includes(node) && isWiredTo(fencing, device, node),
     );
-    addHardware(draft, device, deviceKindOf(device) === 'pdu' ? supplied : targets);
+    if (isOwnHypervisor(fencing, device, nodes)) addOwnHypervisor(draft, device, targets);
+    else addHardware(draft, device, deviceKindOf(device) === 'pdu' ? supplied : targets);
   }
   for (const node of nodes) if (!wired.includes(node)) deriveSupplies(draft, fencing, node);
   return ok(undefined);
@@ -95,6 +97,18 @@ function nodeOfBmc({ id }: FenceDevice, targets: readonly NodeName[]): NodeName 
     id.toLowerCase().includes(node.toLowerCase().replace(/\..*/, '')),
   );
   return named.sort((a, b) => b.length - a.length)[0] ?? targets[0];
+}
+
+function addOwnHypervisor(
+  draft: LayoutDraft,
+  { id }: FenceDevice,
+  [node]: readonly NodeName[],
+): void {
+  if (node === undefined) return;
+  const name = addPart(draft, newPart('bmc', id, { devices: [id], node }));
+  draft.assumptions.push(
+    `${name} is the hypervisor of ${node} alone and shares its power, so it is simulated as a BMC.`,
+  );
 }
 
 function addHardware(draft: LayoutDraft, device: FenceDevice, targets: readonly NodeName[]): void {

@@ -100,7 +100,7 @@ export const FINDING_CODES = {
   'node-unclean': noFailover('A lost node has not been confirmed off.'),
   quorum: noFailover('The remaining nodes would have no quorum, for example because the arbitrator is unreachable.', LASTING),
   fencing: noFailover('No fencing level would work unattended: a device is disabled or has failed its monitor, its last use or its periodic queries, or only manual fencing is configured.', LASTING),
-  'power-loss': noFailover("Every working fencing level of a node depends on that node's power, as a BMC does, or a PDU or smart plug that is the only supply of that node alone. A hang would be recovered, but a power loss would wait for an operator.", LATENT),
+  'power-loss': noFailover("Every working fencing level of a node depends on that node's power, as a BMC does, a hypervisor that hosts no other node, or a PDU or smart plug that is the only supply of that node alone. A hang would be recovered, but a power loss would wait for an operator.", LATENT),
   standby: noFailover('The node that would take over is in standby.'),
   maintenance: noFailover('The cluster, a node or the resource is in maintenance mode.', UNWATCHED),
   unmanaged: noFailover('The resource is unmanaged.'),
@@ -197,6 +197,7 @@ export const FINDING_CODES = {
   'fencing-advice': advice('`crm verify` has a suggestion, such as a second fencing method.'),
   'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH_WARNING),
   'fencing-untestable': advice('A node has only a watchdog or manual fencing, which a drill cannot test.'),
+  'shared-hypervisor': advice('Several nodes are fenced through one hypervisor or vCenter. The failover verdict does not cover the loss of a physical host.'),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
   'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING),
 } satisfies Readonly<Record<string, FindingRule>>;

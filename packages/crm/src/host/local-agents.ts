@@ -1,7 +1,7 @@
 /** Queries this host's agents directly, for use when no daemon is available. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { callId } from '@holdfast/base';
+import { BUILT_IN_FENCE_AGENTS, callId } from '@holdfast/base';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
 import type { FenceAgentRun } from '@holdfast/fencing';
 import type { Methods } from '@holdfast/ipc';
@@ -58,7 +58,7 @@ export function readLocalAgentMetadata(
   );
 }
 
-/** Runs one action of a built-in fence agent. */
+/** Runs one action of a fence agent. */
 export async function runLocalFenceAgent(
   root: string,
   run: FenceAgentRun,
@@ -70,7 +70,7 @@ export async function runLocalFenceAgent(
       runners.runFence(callId(1), run);
     });
   return withLocalAgents(root, start, {
-    plugins: [installedAgentModule(run.agent)],
+    plugins: BUILT_IN_FENCE_AGENTS.includes(run.agent) ? [installedAgentModule(run.agent)] : [],
     onFenceExit: (_call, end) => {
       onExit(end);
     },

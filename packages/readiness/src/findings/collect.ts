@@ -10,6 +10,7 @@ import type { FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
 import { isSameForecastCause } from '../model.ts';
 import { withAcceptance } from './acceptance.ts';
 import { fencingPathFindings } from './fencing.ts';
+import { sharedHypervisorFindings } from './hypervisors.ts';
 import type { FindingsInput } from './input.ts';
 import { memberFindings, nodeFindings } from './nodes.ts';
 import { failingFindings, resourceFindings } from './resources.ts';
@@ -35,6 +36,7 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
       nowMs: now.getTime(),
     }),
     ...fencingPathFindings(input),
+    ...sharedHypervisorFindings(found),
     ...reported,
   ]);
   return findingsFrom(

@@ -42,6 +42,7 @@ import {
 } from './record.ts';
 import { runSetupUndo } from './rollback.ts';
 import { configureFencing } from './fence/device.ts';
+import { hypervisorDevices, missingHypervisorFiles } from './fence/hypervisor.ts';
 import { testFenceLogins } from './fence/login.ts';
 import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
@@ -126,14 +127,7 @@ async function planFirstNode(
   const node = named.value;
   const obstacle = obstacleToSetup(record, { command: 'init', node });
   if (obstacle !== undefined) return fail([obstacle]);
-  const given = await givenSetupAnswers(shell, input);
-  if (!given.ok) return given;
-  const host = hostAddresses();
-  const asked = await askSetupQuestions(
-    shell,
-    (known) => firstNodeQuestions(host, node, known),
-    withArbitratorAnswer(given.value, input.qnetdHostname),
-  );
+  const asked = await firstNodeAnswers(shell, input, node);
   if (!asked.ok) return asked;
   const answers = asked.value;
   const kind = fenceKindNamed(answers['fence']);
@@ -153,6 +147,25 @@ async function planFirstNode(
   const steps = newNodeSteps({ key: 'new', ...files.value, watchdog: watchdog.value });
   const begun = record ?? { command: 'init', node, isComplete: false, completed: [] };
   return ok({ node, answers, kind, steps, begun });
+}
+
+async function firstNodeAnswers(
+  shell: CrmShell,
+  input: FirstNodeInput,
+  node: string,
+): Promise<Result<SetupAnswers, readonly string[]>> {
+  const given = await givenSetupAnswers(shell, input);
+  if (!given.ok) return given;
+  const host = hostAddresses();
+  const asked = await askSetupQuestions(
+    shell,
+    (known) => firstNodeQuestions(host, node, known),
+    withArbitratorAnswer(given.value, input.qnetdHostname),
+  );
+  if (!asked.ok) return asked;
+  const devices = hypervisorDevices(node, asked.value);
+  const missing = await missingHypervisorFiles(shell.options.root, devices);
+  return missing.length > 0 ? fail(missing) : asked;
 }
 
 function firstNodeName(

@@ -24,19 +24,19 @@ export const NODE_OPTIONS = [
     name: '--fence',
     value: {
       name: 'KIND',
-      kind: ['pdu', 'ipmi', 'redfish', 'smartplug', 'sbd', 'watchdog', 'manual', 'none'],
+      kind: ['pdu', 'ipmi', 'redfish', 'smartplug', 'libvirt', 'proxmox', 'vmware', 'sbd', 'watchdog', 'manual', 'none'],
     },
     help: 'fencing method for this host',
   },
   {
     name: '--fence-address',
     value: { name: 'ADDRESS', kind: 'host' },
-    help: 'address of the fence device; for power supplies on two PDUs, both, separated by a comma',
+    help: 'address of the fence device or hypervisor; for power supplies on two PDUs, both, separated by a comma',
   },
   {
     name: '--fence-plug',
     value: { name: 'OUTLET', kind: 'text' },
-    help: 'outlet that powers this host',
+    help: 'outlet that powers this host, or name of its virtual machine (Proxmox: VM ID)',
   },
   {
     name: '--fence-second-plug',
@@ -51,7 +51,12 @@ export const NODE_OPTIONS = [
   {
     name: '--fence-certificate',
     value: { name: 'TRUST', kind: 'file' },
-    help: 'SHA-256 fingerprint of the certificate of a Redfish BMC or smart plug, path of a CA file, or insecure',
+    help: 'SHA-256 fingerprint of the certificate of a Redfish BMC or smart plug, path of a CA file, or insecure; for Proxmox and VMware, system or insecure',
+  },
+  {
+    name: '--fence-identity',
+    value: { name: 'FILE', kind: 'file' },
+    help: 'private SSH key for a libvirt hypervisor, with the same path on every node; default: /root/.ssh/fence',
   },
   {
     name: '--fence-disk',
@@ -81,6 +86,7 @@ export type NodeOptionsInput = {
   readonly fenceCertificate: string | undefined;
   readonly fenceDisk: readonly string[];
   readonly passwordFile: string | undefined;
+  readonly fenceIdentity?: string | undefined;
   readonly fenceSecondPlug?: string | undefined;
   readonly secondPasswordFile?: string | undefined;
   readonly watchdog?: string | undefined;
@@ -101,6 +107,7 @@ export async function givenSetupAnswers(
     'fence-second-plug': input.fenceSecondPlug,
     'fence-user': input.fenceUser,
     'fence-certificate': input.fenceCertificate,
+    'fence-identity': input.fenceIdentity,
   };
   const answers = Object.fromEntries(
     Object.entries(given).flatMap(([option, answer]) =>

@@ -19,6 +19,8 @@ import {
 } from '../../../../core/shell.ts';
 import type { AdmissionAnswers } from './admission.ts';
 import { configureFencing, drillFencing, fencingDangers } from '../fence/device.ts';
+import { hypervisorDevices, hypervisorLoginAdvice } from '../fence/hypervisor.ts';
+import { testFenceLogins } from '../fence/login.ts';
 import { writeSetupRecord } from '../record.ts';
 
 /** This file is written only during a node's own setup, so it must be copied to existing nodes manually. */
@@ -76,6 +78,7 @@ export async function finishJoin(
   if (dangers.length > 0)
     shell.io.out(`\nRemaining risks:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);
   if (drilled === SHELL_EXIT_OK) await offerFastFailover(shell);
+  else await explainHypervisorFailure(shell, node, answers, cluster.known);
   shell.io.out(`
 To create a first service and check its status:
 
@@ -85,6 +88,19 @@ To create a first service and check its status:
   if (drilled !== SHELL_EXIT_OK)
     printShellInfo(shell, `fix the device (crm configure show), then run: crm fence drill ${node}`);
   return drilled;
+}
+
+/** If the new device works from this host, the login of another node, or that to another hypervisor, has failed. */
+async function explainHypervisorFailure(
+  shell: CrmShell,
+  node: string,
+  answers: SetupAnswers,
+  known: SetupAnswers,
+): Promise<void> {
+  const risks = await testFenceLogins(shell, node, hypervisorDevices(node, answers));
+  if (risks.length > 0) return;
+  const advice = hypervisorDevices(node, known, answers).map(hypervisorLoginAdvice);
+  for (const text of new Set(advice)) shell.io.err(`${text}\n`);
 }
 
 export function oldMachineAdvice(node: string): string {

@@ -23,6 +23,7 @@ import {
   type ShellExitCode,
 } from '../../../../core/shell.ts';
 import type { AdmissionAnswers, NewMember } from './admission.ts';
+import { hypervisorDevices, missingHypervisorFiles } from '../fence/hypervisor.ts';
 import { askSetupQuestions } from '../questions.ts';
 import { carryOutSetup, foreignSetupFiles, stopInterruptedSetup } from '../run-steps.ts';
 import {
@@ -121,6 +122,10 @@ async function joinOver(
   }
   const plan = await planJoin(shell, input, cluster.value);
   if (!plan.ok) return reportSetupFaults(shell, plan.fault);
+  // This host also uses the devices of the other nodes.
+  const devices = hypervisorDevices(plan.value.newcomer.node, cluster.value.known, plan.value.answers);
+  const missing = await missingHypervisorFiles(shell.options.root, devices);
+  if (missing.length > 0) return reportSetupFaults(shell, missing);
   const others = await reachOtherMembers(host, cluster.value, plan.value.newcomer);
   if (!others.ok) return reportShellError(shell, others.fault);
   const beganAt = monotonicNow();

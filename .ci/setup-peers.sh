@@ -78,7 +78,8 @@ build_host_images() {
       containernetworking-plugins busybox-static iptables e2fsprogs nut-server nut-client
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
-      corosync-qnetd corosync-qdevice nut-server nut-client keepalived rpm dnf zypper firewalld qemu-user libstdc++6-arm64-cross
+      corosync-qnetd corosync-qdevice nut-server nut-client keepalived rpm dnf zypper firewalld qemu-user libstdc++6-arm64-cross \
+      fence-agents libvirt-daemon-system qemu-system-x86
     [ "$(uname -m)" != x86_64 ] || bash "$(dirname "$0")/../test/harness/scripts/vm/image.sh" /var/tmp/holdfast-vm/image
   else
     bash "$image" bookworm $offered

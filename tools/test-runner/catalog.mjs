@@ -97,6 +97,8 @@ export const RELEASE_STEPS = [
   script('accept -- install', needs.hosts()),
   // nginx: client cable and frozen application. PostgreSQL: hang of the standby.
   script(`accept -- served ${rows(7, 11, 30)}`, needs.hosts('postgresql')),
+  // BMCs with a watchdog level, and libvirt.
+  script(`accept -- sites ${rows(1, 4)}`, needs.hosts('libvirt-daemon-system')),
   onDebian13(script('accept -- install')),
   onDebian13(script('accept -- setup-postgres --row 1')),
   script('accept -- postgres --once', needs.peers),
@@ -159,6 +161,7 @@ export const SEARCH_STEPS = [
   turn(15, 'example:nfs', needs.machines),
   onOldestNode(turn(20, 'test:system', needs.hosts())),
   turn(90, 'accept -- served', needs.hosts('postgresql')),
+  turn(15, 'accept -- sites', needs.hosts('libvirt-daemon-system')),
   turn(92, 'accept -- soak', needs.peers),
   ...filesOf('search'),
   ...FILES.filter(({ source }) => source.startsWith('test/system/hosts/')).map((file) =>

@@ -296,7 +296,10 @@ export function answersFromFenceDevice(
         ...(devices === undefined ? {} : { 'fence-disk': splitWatchdogDisks(devices).join(',') }),
       };
     default:
-      return definedAnswers({ fence: /^fence-(manual|watchdog|smartplug)$/.exec(name)?.[1] });
+      return definedAnswers({
+        fence: /^fence-(manual|watchdog|smartplug)$/.exec(name)?.[1],
+        ...answersFromHypervisorDevice(agent, parameters),
+      });
   }
 }
 

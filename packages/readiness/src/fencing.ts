@@ -9,6 +9,7 @@ import {
   type FenceDevice,
   fenceDeviceTimeoutMs,
   fencePlanFor,
+  isOwnHypervisor,
   isSbdFenceDevice,
   isWatchdogFenceDevice,
   switchingDevicesOf,
@@ -56,7 +57,7 @@ export function forecastFencing(
   let failingMs = 0;
   for (const level of levels) {
     const unpowered = [
-      ...(failure === 'hang' ? [] : powerLossObstacles(level, name)),
+      ...(failure === 'hang' ? [] : powerLossObstacles(question, level)),
       ...(failure === 'circuit-loss' ? circuitLossObstacles(question, level, executors) : []),
     ];
     const found = executors.map((executor) => [
@@ -72,9 +73,17 @@ export function forecastFencing(
   return fail(levels.length === 0 ? [noDeviceObstacle(cluster, name)] : obstacles);
 }
 
-function powerLossObstacles(level: DeviceLevel, name: NodeName): readonly Obstacle[] {
+function powerLossObstacles(
+  { cluster, config, target: { name } }: FenceQuestion,
+  level: DeviceLevel,
+): readonly Obstacle[] {
+  const nodes = cluster.nodes.map((node) => node.name);
   return level
-    .filter((device) => ['bmc', 'login', 'passive'].includes(deviceKindOf(device)))
+    .filter(
+      (device) =>
+        ['bmc', 'login', 'passive'].includes(deviceKindOf(device)) ||
+        isOwnHypervisor(config, device, nodes),
+    )
     .map(({ id }) => ({
       code: 'power-loss',
       subject: name,

@@ -9,6 +9,8 @@ const PDU = 'primitive pdu stonith:fence-pdu params pcmk_host_list="a b" pcmk_de
 const BMC = 'primitive bmc stonith:fence-ipmi params pcmk_host_list="a b" pcmk_delay_base=a:5s';
 const plug = (node: string, address = node): string =>
   `primitive plug-${node} stonith:fence-smartplug params ip=${address} pcmk_delay_base=a:5s pcmk_host_map=${node}:${node === 'a' ? 1 : 2}`;
+const guest = (node: string, address = node): string =>
+  `primitive vm-${node} stonith:fence_virsh params ip=${address} pcmk_delay_base=a:5s pcmk_host_list=${node}`;
 const WEB = [dummy('web'), 'location home web 100: a'];
 
 const PAIRS: Readonly<Record<string, readonly [readonly string[], ...object[]]>> = {
@@ -24,6 +26,12 @@ const PAIRS: Readonly<Record<string, readonly [readonly string[], ...object[]]>>
     { code: 'power-loss', text: /^if plug-a loses power together with a/, nodes: ['a'] },
     { code: 'power-loss', text: /^if plug-b loses power together with b/, nodes: ['b'] },
   ],
+  'a hypervisor for each node': [
+    [guest('a'), guest('b'), ...WEB],
+    { code: 'power-loss', nodes: ['a'] },
+    { code: 'power-loss', nodes: ['b'] },
+  ],
+  'one hypervisor for both nodes': [[guest('a', 'kvm'), guest('b', 'KVM'), ...WEB]],
   'a PDU for each node': [
     [...[plug('a'), plug('b')].map((line) => line.replace('smartplug', 'pdu')), ...WEB],
     { code: 'power-loss', nodes: ['a'] },

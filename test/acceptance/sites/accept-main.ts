@@ -7,8 +7,9 @@ import { NGINX } from '../served/applications.ts';
 import { judgeSite } from './judge.ts';
 import { saveLogs } from './logs.ts';
 import type { Site } from './site.ts';
+import { VIRTUAL_SITES } from './virtual-machines.ts';
 
-const SITES: readonly Site[] = [];
+const SITES: readonly Site[] = [...VIRTUAL_SITES];
 
 function run(site: Site): Promise<void> {
   const fromMs = monotonicNow();

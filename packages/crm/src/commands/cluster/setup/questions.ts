@@ -31,7 +31,8 @@ export async function askSetupQuestions(
   const checked = hasSecondSupply ? { fence: 'pdu', ...given } : given;
   const unused = unusedOptions(questionsFor(checked), checked);
   if (unused.length > 0) return fail(unused);
-  const faults = questionsFor(checked).flatMap((question) => {
+  const inherited = questionsFor(checked).find(({ option }) => option === 'fence')?.proposal;
+  const faults = questionsFor({ fence: inherited ?? '', ...checked }).flatMap((question) => {
     const answer = given[question.option];
     return answer === undefined ? [] : (checkSetupAnswer(question, answer) ?? []);
   });

@@ -1,4 +1,4 @@
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
+import { joiningNodeQuestions, type SetupAnswers, type SetupQuestion } from '@holdfast/bootstrap';
 import { askSetupQuestions } from '#src/commands/cluster/setup/questions.js';
 import { givenSetupAnswers } from '#src/commands/cluster/setup/options.js';
 import { openShell, type CrmShell } from '#src/core/shell.js';
@@ -91,4 +91,14 @@ void t.test('a password is read from a file with Windows line endings', async (t
     { ...NOTHING_GIVEN, passwordFile: 'p' },
   );
   t.same(answers, { ok: true, value: { 'password-file': 'tea' } });
+});
+
+void t.test('the options of an inherited fencing method are checked', async (t) => {
+  const cluster = { addresses: [], known: { fence: 'proxmox' } };
+  const asked = await askSetupQuestions(
+    personAt([]).shell,
+    (answers) => joiningNodeQuestions([], 'hatwo', cluster, answers),
+    { 'fence-plug': 'hatwo' },
+  );
+  t.match(asked, { fault: [/^--fence-plug hatwo: .*numeric ID/] });
 });

@@ -28,7 +28,7 @@ export async function missingHypervisorFiles(
   if (devices.length === 0) return [];
   const installed = await listLocalAgents(root, { class: 'stonith' });
   const errors = devices.flatMap((device) => [
-    ...(installed.includes(device.agent) ? [] : [missingAgentText(device.agent)]),
+    ...(installed.includes(`stonith:${device.agent}`) ? [] : [missingAgentText(device.agent)]),
     ...missingKey(device),
   ]);
   return [...new Set(errors)];

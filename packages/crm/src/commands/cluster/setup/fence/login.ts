@@ -4,6 +4,7 @@ import type { FenceDeviceSetup } from '@holdfast/bootstrap';
 import { fenceDeviceParametersFor } from '@holdfast/fencing';
 import type { CrmShell } from '../../../../core/shell.ts';
 import { runLocalFenceAgent } from '../../../../host/local-agents.ts';
+import { describeListedMachines, hypervisorLoginAdvice, isHypervisorDevice } from './hypervisor.ts';
 
 const STATUS_MS_MAX = 20_000;
 /** The exit code of the `status` action if the target is off. */
@@ -28,17 +29,9 @@ async function testFenceLogin(
 ): Promise<readonly string[]> {
   const address = device.parameters['ip'];
   if (address === undefined) return [];
-  const { id, agent, parameters } = device;
+  const { id, parameters } = device;
   shell.io.out(`Testing the login to the fence device at ${address} …\n`);
-  const { code, output, timedOut } = await runLocalFenceAgent(shell.options.root, {
-    device: id,
-    agent,
-    action: 'status',
-    target: nodeName(node),
-    ...fenceDeviceParametersFor(device, nodeName(node)),
-    timeoutMs: milliseconds(STATUS_MS_MAX),
-    isDrill: true,
-  });
+  const { code, output, timedOut } = await query(shell, node, device, 'status');
   if (code === 0) {
     shell.io.out(`The login works, and the device reports that ${node} is on.\n`);
     return [];
@@ -49,8 +42,38 @@ async function testFenceLogin(
       ? `${id} reports that ${node} is off, so it controls another host or outlet`
       : `${id} does not work: ${redactSecrets(detail, parameters)}`;
   const fixes = correctingCommands(device, node).map((line) => `    ${line}\n`);
-  shell.io.err(`WARNING: ${problem}\nTo correct a setting, run one of:\n${fixes.join('')}`);
+  const hint = isHypervisorDevice(device) ? `${await hypervisorHint(shell, node, device)}\n` : '';
+  shell.io.err(`WARNING: ${problem}\n${hint}To correct a setting, run one of:\n${fixes.join('')}`);
   return [`${id} failed its test (see above); crm cluster join tests it again from the next node`];
+}
+
+function query(
+  shell: CrmShell,
+  node: string,
+  device: FenceDeviceSetup,
+  action: 'status' | 'list',
+): ReturnType<typeof runLocalFenceAgent> {
+  return runLocalFenceAgent(shell.options.root, {
+    device: device.id,
+    agent: device.agent,
+    action,
+    target: nodeName(node),
+    ...fenceDeviceParametersFor(device, nodeName(node)),
+    timeoutMs: milliseconds(STATUS_MS_MAX),
+    isDrill: true,
+  });
+}
+
+/** Distinguishes a wrong machine from a failed login. */
+async function hypervisorHint(
+  shell: CrmShell,
+  node: string,
+  device: FenceDeviceSetup,
+): Promise<string> {
+  const unfiltered = Object.entries(device.parameters).filter(([name]) => name !== 'filter');
+  const parameters = Object.fromEntries(unfiltered);
+  const { code, output } = await query(shell, node, { ...device, parameters }, 'list');
+  return (code === 0 ? describeListedMachines(output) : undefined) ?? hypervisorLoginAdvice(device);
 }
 
 function correctingCommands(
@@ -63,6 +86,8 @@ function correctingCommands(
     password: 'PASSWORD',
     community: 'COMMUNITY',
     pcmk_host_map: `${node}:OUTLET`,
+    plug: 'MACHINE',
+    identity_file: 'FILE',
     ssl_fingerprint: 'FINGERPRINT',
     ssl_ca_file: 'FILE',
     systems_uri: 'PATH',

@@ -135,3 +135,14 @@ void t.test('a device with a plug_separator switches every outlet of a node', (t
   t.equal(resultOf(plan, 'power:haone'), 'fails over in N s');
   t.end();
 });
+
+void t.test('a hypervisor that hosts only one node loses power with it', (t) => {
+  const afterPowerLoss = (second: string): string => {
+    const crm = `${WEB}primitive one stonith:fence_virsh params ip=kvm1 pcmk_host_list=haone pcmk_delay_base=20s
+primitive two stonith:fence_virsh params ip=${second} pcmk_host_list=hatwo`;
+    return resultOf(planOf({ crm }), 'power:haone');
+  };
+  t.equal(afterPowerLoss('kvm1'), 'fails over in N s');
+  t.match(afterPowerLoss('kvm2'), /operator/);
+  t.end();
+});

@@ -8,6 +8,7 @@ export type Hypervisor = {
   readonly name: string;
   readonly agent: string;
   readonly help: string;
+  /** Describes the server, in front of the node's name. */
   readonly server: string;
   readonly user: Omit<SetupQuestion, 'option'>;
   readonly machine: (node: string) => Omit<SetupQuestion, 'option'>;
@@ -71,7 +72,7 @@ export const LIBVIRT: Hypervisor = {
   name: 'libvirt',
   agent: 'fence_virsh',
   help: 'a virtual machine under libvirt (KVM), over SSH to its hypervisor',
-  server: 'hypervisor',
+  server: 'hypervisor that runs',
   user: {
     text: 'SSH user on the hypervisor: root, or a member of the group libvirt',
     proposal: 'root',
@@ -97,7 +98,7 @@ export const PROXMOX: Hypervisor = {
   name: 'proxmox',
   agent: 'fence_pve',
   help: 'a virtual machine under Proxmox VE (tested against a simulation only)',
-  server: 'Proxmox host',
+  server: 'Proxmox host that runs',
   user: {
     text: 'Proxmox user, such as fence@pve',
     check: matching(
@@ -117,8 +118,8 @@ export const PROXMOX: Hypervisor = {
 export const VMWARE: Hypervisor = {
   name: 'vmware',
   agent: 'fence_vmware_rest',
-  help: 'a virtual machine under VMware vCenter (tested against a simulation only)',
-  server: 'vCenter server',
+  help: 'a virtual machine under VMware vCenter, not ESXi alone (tested against a simulation only)',
+  server: 'vCenter server that manages',
   user: { text: 'vCenter user, such as fence@vsphere.local' },
   machine: (node) => ({
     text: `Name of ${node} in vCenter`,
@@ -143,8 +144,9 @@ export function hypervisorQuestions(
   return [
     {
       option: 'fence-address',
-      text: `Address of the ${server} for ${node}`,
-      proposal: known['fence-address'],
+      text: `Address of the ${server} ${node}`,
+      // Any host of a Proxmox cluster would pass the test, and hide that the nodes run on different ones.
+      proposal: name === PROXMOX.name ? undefined : known['fence-address'],
       check: faultOfAddress,
     },
     { ...machine(node), option: 'fence-plug' },

@@ -38,7 +38,8 @@ void t.test('the next node inherits the settings of its own kind, but not the ma
   t.same(setUp({ fence: 'libvirt' }, first.known).parameters, { ...first.parameters, plug: 'haone' });
   t.same(setUp({ fence: 'vmware' }, first.known).missing, ['fence-address', 'fence-user', 'password-file']);
   const { known } = setUp({ ...LIBVIRT, fence: 'proxmox', 'fence-certificate': 'insecure' });
-  t.has(setUp({ fence: 'proxmox' }, known), {
+  t.equal(setUp({ fence: 'proxmox' }, known).missing[0], 'fence-address');
+  t.has(setUp({ ...LIBVIRT, fence: 'proxmox' }, known), {
     missing: ['fence-plug', 'password-file'],
     parameters: { ip: '[2001:db8::1]', ipport: '2222', ssl_insecure: '1' },
   });

@@ -17,8 +17,8 @@ export function sharedHypervisorFindings({ cib, nodes }: Cluster): readonly Find
     .map(([subject, guests]) =>
       newFinding(
         'shared-hypervisor',
-        `${listOf(guests)} are virtual machines of ${subject}, so the failover verdict covers the loss of a machine, but not of a physical host`,
-        { subject, fix: 'see docs/operate/fence-vm.md' },
+        `${listOf(guests)} are virtual machines of ${subject}, which cannot fence them if their physical host fails; the failover verdict does not cover that failure`,
+        { subject, fix: 'run them on separate hosts, with a watchdog level: crm cluster init watchdog --qnetd-hostname HOST' },
       ),
     );
 }

@@ -32,7 +32,7 @@ void t.test('a forecast is reused, and each change of the verdict raises one ale
       },
       isSettled: () => true,
       overrides: () => [{ kind: 'standby', scope: 'node', id: 'b', by: 'ann', sinceMs: 5 }],
-      rehearsal: () => ({ leader: null, result: null, last: null, needsPowerCycle: false }),
+      rehearsal: () => ({ leader: null, result: null, last: null, failedCycles: [] }),
       log: () => undefined,
       alert: (_, text) => alerts.push(text),
     },
@@ -62,7 +62,7 @@ void t.test('an outdated forecast is never reported as ready', async (t) => {
       calculate: () => (isChanged ? new Promise(() => undefined) : Promise.resolve(forecast)),
       isSettled: () => true,
       overrides: () => [],
-      rehearsal: () => ({ leader: null, result: null, last: null, needsPowerCycle: false }),
+      rehearsal: () => ({ leader: null, result: null, last: null, failedCycles: [] }),
       log: () => undefined,
       alert: () => undefined,
     });

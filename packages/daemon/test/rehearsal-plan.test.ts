@@ -14,7 +14,7 @@ async function plan({
   powerCycle = true,
   targets = 'one two',
   mode = 'none',
-  needsPowerCycle = false,
+  failedCycles = [] as string[],
 }): Promise<string> {
   const read =
     readCib(`<cib epoch="1" admin_epoch="0" num_updates="0" have-quorum="1"><configuration>
@@ -45,7 +45,7 @@ async function plan({
     checkTimeoutMs: 1000,
     isScheduled: false,
   };
-  const rounds = await planRehearsal(context, request, readRehearsalRecord({ needsPowerCycle }));
+  const rounds = await planRehearsal(context, request, readRehearsalRecord({ failedCycles }));
   return rounds.map(({ node, devices }) => [node, ...devices].join(' ')).join(', ');
 }
 
@@ -58,8 +58,10 @@ void t.test('the standby is power-cycled last, unless it is set aside', async (t
 });
 
 void t.test('a failed power cycle must be repeated for as long as that is possible', async (t) => {
-  const plain = { powerCycle: false, needsPowerCycle: true };
+  const plain = { powerCycle: false, failedCycles: ['one'] };
   await t.rejects(plan(plain), /a --power-cycle has failed/);
   t.equal(await plan({ ...plain, powerCycle: true }), 'two pdu, one pdu');
+  await t.rejects(plan({ failedCycles: ['one'], mode: 'standby' }), /for one .*bring that node/);
+  t.equal(await plan({ failedCycles: ['two', 'removed'], mode: 'standby' }), 'two pdu');
   t.equal(await plan({ ...plain, targets: 'one' }), 'two');
 });

@@ -81,7 +81,7 @@ async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>) {
   await runRehearsal(context, JOB);
   return {
     ...pair,
-    needsPowerCycle: record.needsPowerCycle,
+    failedCycles: record.failedCycles,
     text: record.last?.text,
     isProven: withRehearsal(READY, record).isProven,
   };
@@ -116,11 +116,11 @@ void t.test('every outcome leaves the service running and no ban', async (t) => 
     [(pair) => ({ isCanceled: () => pair.host === 'two' }), { text: 'interrupted', drills: 0 }],
     [
       () => ({ drill: () => Promise.reject(new Error('no login')) }),
-      { text: 'no login', needsPowerCycle: true },
+      { text: 'no login', failedCycles: ['one'] },
     ],
     [
       (pair) => ({ drill: () => Promise.resolve(void (pair.available = ['two'])) }),
-      { text: /has not rejoined.*could not be moved back/, host: 'two' },
+      { text: /has not rejoined.*could not be moved back/, host: 'two', failedCycles: ['one'] },
     ],
     [
       () => ({ readiness: () => Promise.resolve({ ...READY, causes: [cause] }) }),
@@ -129,7 +129,7 @@ void t.test('every outcome leaves the service running and no ban', async (t) => 
   ];
   for (const [fault, expected] of rows) {
     const outcome = await rehearse(fault);
-    t.match(outcome, { host: 'one', isProven: false, ...expected });
+    t.match(outcome, { host: 'one', isProven: false, failedCycles: [], ...expected });
     t.same(outcome.banned, []);
   }
 });

@@ -18,7 +18,7 @@ export type ReadinessDrivers = {
   /** Returns false while a transition is in progress. */
   readonly isSettled: () => boolean;
   readonly overrides: () => readonly OverrideRecord[];
-  readonly rehearsal: () => Pick<RehearsalRecord, 'leader' | 'result' | 'last' | 'needsPowerCycle'>;
+  readonly rehearsal: () => Pick<RehearsalRecord, 'leader' | 'result' | 'last' | 'failedCycles'>;
   readonly log: (entry: Note) => void;
   readonly alert: (isReady: boolean, description: string) => void;
 };

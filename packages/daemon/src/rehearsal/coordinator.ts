@@ -250,7 +250,7 @@ export class RehearsalCoordinator {
 
   #conclude(isGood: boolean, text: string): Promise<void> {
     const { log, alerts, node } = this.#driver.parts;
-    const { last, outageMs, needsCheck, needsPowerCycle, steps } = this.#record;
+    const { last, outageMs, needsCheck, failedCycles, steps } = this.#record;
     const description = `the rehearsal ${isGood ? 'passed' : 'failed'}: ${text}`;
     log.write(
       isGood
@@ -267,7 +267,7 @@ export class RehearsalCoordinator {
       result,
       last: result,
       needsCheck: needsCheck && !isGood,
-      needsPowerCycle: needsPowerCycle && !isGood,
+      failedCycles: isGood ? [] : failedCycles,
       steps: isGood ? steps : [...steps, `giving up: ${text}`],
     });
   }

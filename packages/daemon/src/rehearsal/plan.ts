@@ -57,9 +57,8 @@ export async function planRehearsal(
   request: RehearsalRequest,
   record: RehearsalRecord,
 ): Promise<readonly RehearsalRound[]> {
-  const omitted = omittedOption(context.status(), request, record);
-  if (omitted !== undefined)
-    throw new Error(`a ${omitted} has failed in an earlier rehearsal; specify it again`);
+  if (record.needsCheck && request.checks.length === 0)
+    throw new Error('a --check has failed in an earlier rehearsal; specify it again');
   await settledReadiness(context);
   await context.preflight();
   const readiness = await settledReadiness(context);
@@ -106,19 +105,26 @@ export async function planRehearsal(
       ],
     });
   }
+  requireFailedCycles(cluster, rounds, record);
   return rounds;
 }
 
-/** Returns the option that a rehearsal needs in order to disprove an earlier failure, if the request lacks it. */
-function omittedOption(
+/** Throws unless the rounds repeat every failed power cycle that the fence devices still allow. */
+function requireFailedCycles(
   cluster: Cluster,
-  { checks, powerCycle }: RehearsalRequest,
-  { needsCheck, needsPowerCycle }: RehearsalRecord,
-): string | undefined {
-  if (needsCheck && checks.length === 0) return '--check';
-  if (!needsPowerCycle || powerCycle) return undefined;
-  const isPossible = cluster.nodes.every(({ name }) => drillDevices(cluster, name).length > 0);
-  return isPossible ? '--power-cycle' : undefined;
+  rounds: readonly RehearsalRound[],
+  { failedCycles }: RehearsalRecord,
+): void {
+  const canCycle = (node: string): boolean =>
+    cluster.nodeByName.has(node) && drillDevices(cluster, node).length > 0;
+  const cycled = rounds.filter(({ devices }) => devices.length > 0).map(({ node }) => node);
+  const omitted = failedCycles.find((node) => canCycle(node) && !cycled.includes(node));
+  if (omitted === undefined || !rounds.every(({ node }) => canCycle(node))) return;
+  const fix =
+    cycled.length === 0
+      ? 'specify it again'
+      : 'bring that node online and out of maintenance mode first';
+  throw new Error(`a --power-cycle has failed for ${omitted} in an earlier rehearsal; ${fix}`);
 }
 
 /** An administrator may be working on a node in standby or maintenance mode. */

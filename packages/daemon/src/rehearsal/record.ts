@@ -24,8 +24,8 @@ export type RehearsalRecord = {
   readonly outageMs: number | null;
   /** Set after one of the user's checks has failed. The derived checks cannot disprove such a failure. */
   readonly needsCheck: boolean;
-  /** Set after a drill has failed. A rehearsal without a power cycle cannot disprove such a failure. */
-  readonly needsPowerCycle: boolean;
+  /** The nodes whose last power cycle did not end with their return. Only another one can disprove such a failure. */
+  readonly failedCycles: readonly string[];
   /** The resources for which the last successful rehearsal has tried more than open ports. */
   readonly checked: readonly string[];
   /** A failure is entered at once, before the services have returned. */
@@ -52,7 +52,7 @@ export function readRehearsalRecord(report: MemberReport): RehearsalRecord {
     steps: textsOf(steps),
     outageMs: reportTime(outageMs),
     needsCheck: report['needsCheck'] === true,
-    needsPowerCycle: report['needsPowerCycle'] === true,
+    failedCycles: textsOf(report['failedCycles']),
     checked: textsOf(report['checked']),
     result: resultOf(result),
     last: resultOf(last),

@@ -56,6 +56,7 @@ async function runRound(planned: Round): Promise<Round['checks']> {
   // This records the starts, together with the files that they used.
   await supervisor.during(context.preflight());
   for (const device of devices) await powerCycle(round, device);
+  if (devices.length > 0) await context.save({ failedCycles: otherFailedCycles(round) });
   await untilServing(round, node);
   await moveBack(round);
   await supervisor.during(context.preflight());
@@ -175,10 +176,9 @@ async function powerCycle(round: Round, device: string): Promise<void> {
   await untilExpendable(round);
   const before = context.membership();
   supervisor.expectedDown = node;
-  await supervisor.during(context.drill(node, device)).catch(async (cause: unknown) => {
-    await context.save({ needsPowerCycle: true });
-    throw cause;
-  });
+  // The entry comes first, so that it also remains if the leader fails.
+  await context.save({ failedCycles: [...otherFailedCycles(round), node] });
+  await supervisor.during(context.drill(node, device));
   await supervisor.until(() => {
     const isNew = (context.membership() ?? before) !== before;
     const isBack = isNew && context.situation().available.includes(node) && context.isIdle();
@@ -187,6 +187,10 @@ async function powerCycle(round: Round, device: string): Promise<void> {
   supervisor.expectedDown = undefined;
   await context.report(`${node} has rejoined`);
   await supervisor.during(context.preflight());
+}
+
+function otherFailedCycles({ context, node }: Round): readonly string[] {
+  return context.record().failedCycles.filter((each) => each !== node);
 }
 
 function summaryOf(rounds: readonly RehearsalRound[]): string {

@@ -4,7 +4,7 @@ import type { RehearsalRecord } from './record.ts';
 
 export function withRehearsal<Verdict extends Omit<FailoverReadiness, 'isCurrent' | 'overrides'>>(
   verdict: Verdict,
-  { leader, last, needsPowerCycle }: Pick<RehearsalRecord, 'leader' | 'last' | 'needsPowerCycle'>,
+  { leader, last, failedCycles }: Pick<RehearsalRecord, 'leader' | 'last' | 'failedCycles'>,
 ): Verdict {
   const known = last === null ? verdict : { ...verdict, rehearsal: last };
   const about = { subject: 'rehearsal', nodes: verdict.nodes.map(({ node }) => node) };
@@ -16,7 +16,7 @@ export function withRehearsal<Verdict extends Omit<FailoverReadiness, 'isCurrent
       ...about,
       code: 'rehearsal-failed',
       text: `the last rehearsal failed: ${last.text}`,
-      fix: `crm cluster rehearse${needsPowerCycle ? ' --power-cycle' : ''}`,
+      fix: `crm cluster rehearse${failedCycles.length > 0 ? ' --power-cycle' : ''}`,
     });
   if (steps.length === 0 || verdict.nodes.length === 0) return known;
   return { ...known, isProven: false, unproven: [...steps, ...(verdict.unproven ?? [])] };

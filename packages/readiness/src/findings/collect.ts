@@ -86,7 +86,8 @@ function proofFindings(failover: FailoverReadiness): readonly Finding[] {
       ...(step.code === 'start-failed' && { code: 'start-unproven' }),
     }));
   if (rehearsal?.isGood === false) {
-    const details = { fix: 'crm cluster rehearse', sinceMs: rehearsal.atMs };
+    const step = unproven.find(({ code }) => code === 'rehearsal-failed');
+    const details = { fix: step?.fix ?? 'crm cluster rehearse', sinceMs: rehearsal.atMs };
     findings.push(
       newFinding('rehearsal-failed', `the last rehearsal failed: ${rehearsal.text}`, details),
     );

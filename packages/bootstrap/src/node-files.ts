@@ -2,6 +2,7 @@
  * The files that a new node needs, relative to its root directory, and the steps that write them and start the node.
  */
 import { HOLDFAST_CONF_PATH } from '@holdfast/corosync-conf';
+import { watchdogFileText } from '@holdfast/watchdog';
 import type { SetupStep } from './steps.ts';
 
 const CLUSTER_KEY_PATH = 'etc/holdfast/authkey';
@@ -53,11 +54,6 @@ export type NodeWatchdog = {
   readonly disks: readonly string[];
 };
 
-function watchdogConf({ device, disks }: NodeWatchdog): string {
-  const shared = disks.length === 0 ? '' : `SBD_DEVICE="${disks.join(';')}"\n`;
-  return `SBD_WATCHDOG_DEV=${device}\nSBD_WATCHDOG_TIMEOUT=5\n${shared}`;
-}
-
 export type NewNodeInput = {
   /** The cluster key. `new` generates a random one, and undefined means that the cluster has no key. */
   readonly key: Uint8Array | 'new' | undefined;
@@ -77,7 +73,7 @@ export type NewNodeInput = {
 export function newNodeSteps(input: NewNodeInput): readonly SetupStep[] {
   const { key, keyPath = CLUSTER_KEY_PATH, conf, confMode = 0o644, watchdog } = input;
   const keyFile = { kind: 'file', path: keyPath, mode: 0o400 } as const;
-  const armed = watchdog === undefined ? undefined : watchdogConf(watchdog);
+  const armed = watchdog === undefined ? undefined : watchdogFileText(watchdog);
   return [
     { kind: 'empty-folder', path: CLUSTER_STATE_PATH },
     ...(key === undefined ? [] : [key === 'new' ? keyFile : { ...keyFile, content: key }]),

@@ -7,6 +7,7 @@ export { attributesHere } from './attributes/accepted-changes.ts';
 export { cibSnapshot } from './dc/cib-snapshot.ts';
 export { CONFIGURATION_CHANGED } from './dc/scheduler-calls.ts';
 export { fenceDevicesFor } from './fencing/fence-drills.ts';
+export { promisedResetMs } from './fencing/watchdog-promises.ts';
 export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
 export { withImpliedUnfencing } from './fencing/unfencing.ts';
 export { isLocalNodeBeingFenced } from './fencing/fences-across-views.ts';

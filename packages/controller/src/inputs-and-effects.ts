@@ -244,6 +244,8 @@ export type ControllerInput =
    * them.
    */
   | { readonly kind: 'clock'; readonly wall: EpochMs }
+  /** The daemon has armed a watchdog after its start. */
+  | { readonly kind: 'watchdog-armed'; readonly timeoutMs: Milliseconds }
   /** A configuration reload has changed the ring timeouts. */
   | { readonly kind: 'ring-times'; readonly ringTimes: FencingRingTimes }
   /** The fence agents whose metadata marks the "on" action as `automatic`. */

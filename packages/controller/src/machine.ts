@@ -160,6 +160,9 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
     case 'request':
       onOperatorRequest(state, input.id, input.request, now);
       return;
+    case 'watchdog-armed':
+      state.config = { ...state.config, watchdogMs: input.timeoutMs };
+      return;
     case 'resume-stored':
       onResumeRecordStored(state, input, now);
       return;

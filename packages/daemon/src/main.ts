@@ -262,7 +262,7 @@ function openWorld(
     alerts: new AlertCaller(drivers.runners, life.log, () => life.world?.diagnostics.update()),
     log: life.log,
     confFile: new ConfFile(configured, (conf) =>
-      timeConflicts({ ...drivers, node }, node.controller.store.configuration, conf),
+      timeConflicts(life.world?.parts ?? { ...drivers, node }, node.controller.store.configuration, conf),
     ),
     onTakenOver: () => {
       void reloadRing(world.parts);
@@ -307,7 +307,7 @@ async function closeDrivers({ guard, ring, runners, scheduler }: Drivers): Promi
 async function endPolitely({ world, server, log }: Running, drivers: Drivers): Promise<void> {
   world.close();
   await Promise.all([world.parts.disk.close(), world.parts.resumeFile.close()]);
-  await closeDrivers(drivers);
+  await closeDrivers(world.parts);
   await drivers.runners.releaseUnits();
   await server.close();
   log.write(note('notice', 'end', 'this node has left the cluster'));

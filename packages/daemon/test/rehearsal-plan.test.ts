@@ -14,6 +14,7 @@ async function plan({
   powerCycle = true,
   targets = 'one two',
   mode = 'none',
+  hasWatchdog = false,
   failedCycles = [] as string[],
 }): Promise<string> {
   const read =
@@ -32,6 +33,7 @@ async function plan({
   ];
   const context = {
     now: () => 0,
+    watchdogOf: () => (hasWatchdog ? 'dog' : undefined),
     isIdle: () => true,
     preflight: () => Promise.resolve(),
     readiness: () => Promise.resolve({ state: 'ready', isCurrent: true, causes: [], nodes }),
@@ -64,4 +66,9 @@ void t.test('a failed power cycle must be repeated for as long as that is possib
   await t.rejects(plan({ failedCycles: ['one'], mode: 'standby' }), /for one .*bring that node/);
   t.equal(await plan({ failedCycles: ['two', 'removed'], mode: 'standby' }), 'two pdu');
   t.equal(await plan({ ...plain, targets: 'one' }), 'two');
+});
+
+void t.test('a watchdog is drilled after the devices, or alone', async (t) => {
+  t.equal(await plan({ hasWatchdog: true, targets: 'one' }), 'two dog, one pdu dog');
+  t.equal(await plan({ hasWatchdog: true, powerCycle: false }), 'two');
 });

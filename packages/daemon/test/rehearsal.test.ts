@@ -52,6 +52,7 @@ async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>) {
   const done = () => Promise.resolve();
   const context: RehearsalContext = {
     ...{ self: 'two', preflight: done, report: done, handOver: done },
+    ...{ watchdogOf: () => undefined, drillWatchdog: done, queryUntestedPaths: done },
     now: () => pair.now,
     sleep: (ms) => setImmediate().then(() => void (pair.now += ms)),
     situation: () => ({

@@ -89,11 +89,14 @@ export function aim(turn: StepContext, job: FenceJob, device: FenceDevice): void
   const waitMs = fenceJobDelayMs(turn, job, device);
   const distrusted = distrustedDeviceOf(currentFenceLevel(job), job.order);
   if (distrusted !== undefined) {
+    const finding = isWatchdogFenceDevice(distrusted)
+      ? `it did not reset ${job.target} in a drill`
+      : `it has shown no power for ${job.target} while that node was running`;
     const earlier = job.lastFailure === '' ? '' : `; ${job.lastFailure}`;
     giveUpDevice(
       turn,
       job,
-      `it cannot confirm fencing, because it has shown no power for ${job.target} while that node was running${earlier}`,
+      `it cannot confirm fencing, because ${finding}${earlier}`,
       distrusted,
     );
   } else if (isWatchdogFenceDevice(device)) waitForWatchdog(turn, job, waitMs);

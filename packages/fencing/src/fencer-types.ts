@@ -176,6 +176,8 @@ export type FencerResult =
       readonly isOff?: boolean;
       /** Identifies the path if the check has shown that it does not control the target. */
       readonly wrongPath?: string | undefined;
+      /** Identifies the watchdog that has reset the target. */
+      readonly drilledPath?: string;
       /** Whether that was shown by switching it off. */
       readonly hasSwitched?: boolean;
       readonly isProvisional?: boolean | undefined;

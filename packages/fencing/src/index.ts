@@ -70,6 +70,7 @@ export {
   type DeviceLevel,
   fenceLevelsFor,
   fencePlanFor,
+  IMPLIED_WATCHDOG,
   withUntrustedSbdLast,
 } from './topology.ts';
 export {

@@ -10,6 +10,7 @@ import {
   type FenceOrder,
   fencePlanFor,
   type FencerResult,
+  IMPLIED_WATCHDOG,
   isPowerSwitch,
   powerQueryKindOf,
   cutsOnlyAccess,
@@ -26,7 +27,7 @@ import type { NodeMachine } from './state.ts';
 type Check = FencerResult & { kind: 'drilled' };
 
 function keyOf({ fencer }: NodeMachine, id: string, target: NodeName): string | undefined {
-  const device = fencer.config.devices.find((each) => each.id === id);
+  const device = [...fencer.config.devices, IMPLIED_WATCHDOG].find((each) => each.id === id);
   return device && pathKey(device, target);
 }
 
@@ -44,8 +45,19 @@ export function distrustedPaths(state: NodeMachine): readonly ReplicatedFencePro
 export function drilledPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
   return state.controller.replica.proofs.filter(
     ({ isGood, drilledPath, device, target }) =>
-      isGood && drilledPath !== undefined && drilledPath === keyOf(state, device, target),
+      isGood && drilledPath !== undefined && drilledPath === keyOf(state, device, target) && !hasLastDrillFailed(state, device, target),
   );
+}
+
+/** A device that responds to queries may still refuse to switch, so only another power cycle disproves the failure. */
+function hasLastDrillFailed({ controller }: NodeMachine, id: string, node: NodeName): boolean {
+  const last = controller.replica.fences.findLast(
+    ({ target, action, state, device, devices, lastDevice }) =>
+      target === node &&
+      action !== 'on' &&
+      (state === 'failed' ? device !== null && lastDevice === id : devices.includes(id)),
+  );
+  return last?.state === 'failed';
 }
 
 function distrustedDevicesOf(state: NodeMachine, target: NodeName): readonly string[] {

@@ -10,9 +10,11 @@ import {
   membersBeingFenced,
   type HostStopReading,
   readHostStop,
+  promisedResetMs,
 } from '@holdfast/controller';
 import { yieldToPeerMs } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
+import { lastWatchdogDrill, watchdogDeviceOf } from './watchdog-drills.ts';
 import { fenceBudgetMs, fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 
 /** A fencing path: a device, the node that uses it, and the target. `proof` is undefined if the path is untested. */
@@ -38,17 +40,14 @@ export type FencingReading = {
   readonly paths: readonly FencePathReading[];
 };
 
-export function readNodeFencing({
-  controller,
-  fenceAgentKinds,
-  power,
-}: NodeMachine): FencingReading {
+export function readNodeFencing(state: NodeMachine): FencingReading {
+  const { controller, fenceAgentKinds, power } = state;
   const config = readFencingConfig(controller.store.configuration);
   const names = [...controller.config.names.values()];
   const { replica } = controller;
   const held = membersBeingFenced(controller);
   const targets = names.map((node): FenceTargetReading => {
-    const order = { target: node, action: 'off' } as const;
+    const order = { target: node, action: 'off', watchdogMs: promisedResetMs(controller, node) } as const;
     return {
       node,
       levels: fencePlanFor(config, order).map((level) => level.map(({ id }) => id)),
@@ -61,20 +60,40 @@ export function readNodeFencing({
       }),
     };
   });
-  const paths = names.flatMap((target) =>
-    fenceDevicesFor(controller, target).flatMap((device) =>
-      names
-        .filter((executor) => executor !== target)
-        .map((executor): FencePathReading => ({
-          target,
-          device,
-          executor,
-          proof: replica.proofs.find(
-            (each) =>
-              each.target === target && each.device === device && each.executor === executor,
-          ),
-        })),
-    ),
+  return { targets, paths: names.flatMap((target) => pathsTo(state, target)) };
+}
+
+function pathsTo(state: NodeMachine, target: NodeName): readonly FencePathReading[] {
+  const { controller } = state;
+  const watchdog = watchdogDeviceOf(state, target)?.id;
+  const executors = [...controller.config.names.values()].filter((name) => name !== target);
+  return [...new Set(fenceDevicesFor(controller, target).concat(watchdog ?? []))].flatMap((device) =>
+    executors.map((executor) => ({
+      target,
+      device,
+      executor,
+      proof:
+        device === watchdog
+          ? lastWatchdogDrill(state, target)
+          : controller.replica.proofs.find(
+              (each) => each.target === target && each.device === device && each.executor === executor,
+            ),
+    })),
   );
-  return { targets, paths };
+}
+
+export type UntestedFencePath = Pick<FencePathReading, 'target' | 'device'> & {
+  readonly isWatchdog: boolean;
+};
+
+/** Returns one entry for each target and device with a path that has never passed a test. */
+export function untestedFencePaths(state: NodeMachine): readonly UntestedFencePath[] {
+  return [...state.controller.config.names.values()].flatMap((target) => {
+    const untested = pathsTo(state, target).filter(({ proof }) => (proof?.goodAtMs ?? null) === null);
+    return [...new Set(untested.map(({ device }) => device))].map((device) => ({
+      target,
+      device,
+      isWatchdog: device === watchdogDeviceOf(state, target)?.id,
+    }));
+  });
 }

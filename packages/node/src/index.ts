@@ -3,7 +3,7 @@ export { nodeDeadline } from './deadline.ts';
 export { stepNode } from './machine.ts';
 export { newNodeMachine, type NodeMachine } from './state.ts';
 export type { NodeConfig, NodeDisk, NodeEffect, NodeInput } from './protocol.ts';
-export { readNodeFencing } from './fencing-status.ts';
+export { readNodeFencing, type UntestedFencePath, untestedFencePaths } from './fencing-status.ts';
 export { hasNodeQdeviceGraceEnded, readNodeQdevice } from './quorum-device.ts';
 export { type MemberLossFacts, type NodeLossFacts, readNodeLossFacts } from './node-loss.ts';
 export { readNodeFenceRace } from './race.ts';
@@ -19,3 +19,4 @@ export {
 } from './reading.ts';
 export { checkNodeInvariants, checkNodeRuntimeInvariants } from './invariants.ts';
 export { pauseWatch } from './pause-watch.ts';
+export { lastWatchdogDrill, watchdogDeviceOf, watchdogDrillInput, type WatchdogDrillResult } from './watchdog-drills.ts';

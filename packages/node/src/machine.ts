@@ -90,6 +90,8 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
     case 'secret-file-end':
     case 'member-message':
     case 'unfencing-agents':
+    case 'watchdog-armed':
+    case 'drilled':
     case 'scheduled':
     case 'request':
       toController(state, input, now, effects);

@@ -19,8 +19,6 @@ export type MemberLossFacts = {
   readonly watchdogWaitMs: Milliseconds | undefined;
   /** The reasons why SBD messages would not reach it. */
   readonly sbdProblems: readonly string[];
-  /** The devices that have fenced it, according to the fencing history. */
-  readonly fencedBy?: readonly string[];
 };
 
 export type NodeLossFacts = {
@@ -54,13 +52,6 @@ export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined
             ? undefined
             : watchdogFencingWaitMs(store.configuration, milliseconds(armedMs), ringTimes(config)),
         sbdProblems: sbd.get(name)?.problems ?? [],
-        fencedBy: [
-          ...new Set(
-            replica.fences
-              .filter((each) => each.target === name && each.state === 'done')
-              .flatMap(({ devices }) => devices),
-          ),
-        ],
       };
     });
   return {

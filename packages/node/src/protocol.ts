@@ -105,6 +105,8 @@ type QdeviceConnectionInput = Extract<
 >;
 
 export type NodeInput =
+  /** The daemon has armed its watchdog, or has drilled that of another member. */
+  | Extract<ControllerInput, { kind: 'watchdog-armed' | 'drilled' }>
   /**
    * The wall clock time at `now`. Must be the first input, and is sent again whenever the clock shifts by more than a
    * second.

@@ -23,17 +23,13 @@ export function deviceObstacle(
   device: FenceDevice,
   executor: NodeName,
 ): Obstacle | undefined {
-  const { name, watchdogWaitMs, sbdProblems } = question.target;
+  const { name, sbdProblems } = question.target;
   const about = { code: 'fencing', subject: device.id };
   if (isManualFenceDevice(device)) {
     const text = `${device.id} waits for an administrator to confirm that ${name} is off`;
     return { ...about, text, fix: 'add a fence device that works unattended' };
   }
-  if (isWatchdogFenceDevice(device)) {
-    const text = `the cluster cannot rely on the watchdog of ${name} to reset it`;
-    const fix = 'check the requirements in docs/operate/watchdog.md';
-    return watchdogWaitMs === undefined ? { ...about, text, fix } : undefined;
-  }
+  if (isWatchdogFenceDevice(device)) return watchdogObstacle(question, device);
   const [problem] = isSbdFenceDevice(device) ? sbdProblems : [];
   if (problem !== undefined) return { ...about, text: problem, fix: null };
   const { cluster, missingFiles } = question;
@@ -47,6 +43,18 @@ export function deviceObstacle(
     removed ??
     queryFailure(question, device, executor)
   );
+}
+
+function watchdogObstacle(question: FenceQuestion, device: FenceDevice): Obstacle | undefined {
+  const { name, watchdogWaitMs } = question.target;
+  if (watchdogWaitMs === undefined) {
+    const text = `the cluster cannot rely on the watchdog of ${name} to reset it`;
+    const fix = 'run crm cluster init watchdog, or check the requirements in docs/operate/watchdog.md';
+    return { code: 'fencing', subject: device.id, text, fix };
+  }
+  const failed = distrust(question, device);
+  const fix = `repair or replace the watchdog, then run crm fence drill ${name} --really --device ${device.id}`;
+  return failed && { ...failed, text: `the watchdog of ${name} did not reset it in a drill`, fix };
 }
 
 function distrust(

@@ -17,7 +17,7 @@ import {
 } from '@holdfast/fencing';
 import { type Cluster, priorityFencingDelay } from '@holdfast/status';
 import { deviceObstacle, type FenceQuestion } from './fence-devices.ts';
-import type { Obstacle } from './model.ts';
+import type { ForecastCause, Obstacle, ReadinessInput } from './model.ts';
 
 export type FencingOutcome = {
   /** The level that would succeed. It is empty if fencing is disabled. */
@@ -32,8 +32,6 @@ export type FencingOutcome = {
 const UNTESTED_DEVICE_MS = 2000;
 /** The usual `msgwait` of a shared disk, assumed until a drill has measured it. */
 const UNTESTED_SBD_MS = 10_000;
-const INDEPENDENT_LEVEL =
-  'add a fencing level that does not depend on the power of the node (see crm analyze)';
 
 /** In a `circuit-loss`, the power fails before it reaches the node's outlet. */
 type NodeFailure = 'hang' | 'power-loss' | 'circuit-loss';
@@ -73,10 +71,15 @@ export function forecastFencing(
   return fail(levels.length === 0 ? [noDeviceObstacle(cluster, name)] : obstacles);
 }
 
-function powerLossObstacles(
-  { cluster, config, target: { name } }: FenceQuestion,
-  level: DeviceLevel,
-): readonly Obstacle[] {
+function powerLossFix({ facts }: FenceQuestion): string {
+  const needsArbitrator = facts.configuredNodes < 3 && facts.arbitrator === undefined;
+  const option = needsArbitrator ? ' --qnetd-hostname HOST (a third host that runs holdfast-arbiter)' : '';
+  return `crm cluster init watchdog${option}, or add another fencing level that does not depend on the power of the node (see crm analyze)`;
+}
+
+function powerLossObstacles(question: FenceQuestion, level: DeviceLevel): readonly Obstacle[] {
+  const { name } = question.target;
+  const { cluster, config } = question;
   const nodes = cluster.nodes.map((node) => node.name);
   return level
     .filter(
@@ -88,22 +91,20 @@ function powerLossObstacles(
       code: 'power-loss',
       subject: name,
       text: `if ${name} loses power, ${id} cannot confirm that it is off, and recovery waits for an operator`,
-      fix: INDEPENDENT_LEVEL,
+      fix: powerLossFix(question),
     }));
 }
 
-function circuitLossObstacles(
-  { config, target: { name } }: FenceQuestion,
-  level: DeviceLevel,
-  others: readonly NodeName[],
-): readonly Obstacle[] {
+function circuitLossObstacles(question: FenceQuestion, level: DeviceLevel, others: readonly NodeName[]): readonly Obstacle[] {
+  const { config } = question;
+  const { name } = question.target;
   return level
     .filter((device) => failsTogetherWith(config, device, name, others))
     .map(({ id }) => ({
       code: 'power-loss',
       subject: name,
       text: `if ${id} loses power together with ${name}, it cannot confirm that ${name} is off, and recovery waits for an operator`,
-      fix: `${INDEPENDENT_LEVEL}; if all nodes share one circuit, run crm configure rsc_defaults harmless-warnings=power-loss`,
+      fix: `${powerLossFix(question)}; if all nodes share one circuit, run crm configure rsc_defaults harmless-warnings=power-loss`,
     }));
 }
 
@@ -142,7 +143,7 @@ export function unprovenFencing(
   question: FenceQuestion,
   { level }: FencingOutcome,
 ): Obstacle | undefined {
-  const { name, fencedBy = [] } = question.target;
+  const { name } = question.target;
   if (level.length === 0) {
     const text = 'fencing is disabled, so a resource can run on two nodes';
     return {
@@ -152,10 +153,9 @@ export function unprovenFencing(
       fix: 'configure fencing (docs/operate/fencing.md)',
     };
   }
-  // A watchdog cannot be drilled, so any use of it counts.
   const untested = switchingDevicesOf(level).filter((device) =>
     isWatchdogFenceDevice(device)
-      ? !fencedBy.includes(device.id)
+      ? question.provenWatchdogs?.includes(name) !== true
       : drilledMs(question, device) === undefined,
   );
   if (untested.length === 0) return undefined;
@@ -164,8 +164,22 @@ export function unprovenFencing(
     code: 'not-drilled',
     subject: `${devices} for ${name}`,
     text: `no drill has switched ${name} off with the current settings of ${devices}`,
-    fix: untested.some(isWatchdogFenceDevice)
-      ? `crm node fence ${name}`
-      : 'crm cluster rehearse --power-cycle',
+    fix: 'crm cluster rehearse --power-cycle',
   };
+}
+
+/** Adds the paths that have never been tested. A rehearsal tests them, so they are left out while one is due anyway. */
+export function withUntestedPaths(
+  steps: readonly ForecastCause[],
+  { untestedPaths = [] }: ReadinessInput,
+): readonly ForecastCause[] {
+  if (steps.some(({ code }) => code === 'not-drilled' || code === 'no-fencing')) return steps;
+  const added = untestedPaths.map(({ target, device, isWatchdog }) => ({
+    code: 'path-untested',
+    subject: `${device} for ${target}`,
+    text: `a fencing path to ${target} through ${device} has never passed a test`,
+    fix: `crm fence drill ${target}${isWatchdog ? ` --really --device ${device}` : ''}`,
+    nodes: [target],
+  }));
+  return [...steps, ...added];
 }

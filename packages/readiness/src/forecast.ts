@@ -6,7 +6,7 @@ import type { MemberLossFacts } from '@holdfast/node';
 import { scheduleRecheckAt } from '@holdfast/scheduler';
 import { type Cluster, readClusterStatus } from '@holdfast/status';
 import { estimateOutage } from './estimate.ts';
-import { forecastFencing, unprovenFencing } from './fencing.ts';
+import { forecastFencing, unprovenFencing, withUntestedPaths } from './fencing.ts';
 import { withAcceptance } from './findings/acceptance.ts';
 import { standingFindings } from './findings/standing.ts';
 import {
@@ -61,7 +61,7 @@ export function forecastFailover(
       fix,
       nodes: nodes.map(({ node }) => node),
     }));
-  const unproven = [...unprovenSteps(situation, forecasts), ...doubts];
+  const unproven = [...withUntestedPaths(unprovenSteps(situation, forecasts), input), ...doubts];
   return { state, nodes, causes, unproven, recheckAtMs };
 }
 
@@ -148,7 +148,7 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
     readiness: { node, isReady, moves, lost, estimate },
     obstacles: [...obstacles, ...latent],
     unproven: [
-      ...Object.values(outcomes).flatMap((each) => (each && unprovenFencing(question, each)) ?? []),
+      ...[fencing, unpowered, disconnected].flatMap((each) => each.ok ? (unprovenFencing(question, each.value) ?? []) : []),
       ...recovery.unproven,
     ],
   };

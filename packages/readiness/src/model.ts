@@ -11,7 +11,7 @@ import type {
   UnprovenStep,
   ResourceWarningRecord,
 } from '@holdfast/ipc';
-import type { NodeLossFacts } from '@holdfast/node';
+import type { NodeLossFacts, UntestedFencePath } from '@holdfast/node';
 import type { ServiceCheckFacts } from './findings/service-checks.ts';
 
 /** An agent or a secret parameter that a member has reported as missing, regardless of what its probes found. */
@@ -43,6 +43,9 @@ export type ReadinessInput = {
   readonly disks: readonly DiskTroubleRecord[];
   readonly missingFiles: readonly MissingFile[];
   readonly failingQueries: readonly FailingQuery[];
+  /** The members whose watchdog has passed a drill with its current settings. */
+  readonly provenWatchdogs?: readonly string[];
+  readonly untestedPaths?: readonly UntestedFencePath[];
   readonly checks?: ServiceCheckFacts;
   readonly shortcuts?: readonly FencingShortcuts[];
   readonly preflights?: readonly PreflightRecord[];

@@ -48,6 +48,12 @@ export function setWatchdogTimeout(
   return ok({ identity: facts.identity, warnings });
 }
 
+/** Returns an error message if the kernel reports that the device is open. */
+export function watchdogInUse(path: string): string | undefined {
+  const isActive = readEntry(path, CLASS_DIRECTORY, 'state') === 'active';
+  return isActive ? `${path} is in use; ${WATCHDOG_HELD}` : undefined;
+}
+
 type Facts = {
   readonly timeout: number | undefined;
   readonly identity: string;

@@ -77,6 +77,16 @@ const FIXED: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
 const OPTIONS_KEY = 'SBD_OPTS';
 const KEYS = [...READERS.keys(), ...FIXED.keys(), OPTIONS_KEY];
 
+/** Returns the settings file that a setup writes. */
+export function watchdogFileText(watchdog: {
+  readonly device: string;
+  readonly disks: readonly string[];
+}): string {
+  const { device, disks } = watchdog;
+  const shared = disks.length === 0 ? '' : `SBD_DEVICE="${disks.join(';')}"\n`;
+  return `SBD_WATCHDOG_DEV=${device}\nSBD_WATCHDOG_TIMEOUT=5\n${shared}`;
+}
+
 /** Splits a list of disks such as `a;b;c`. */
 export function splitWatchdogDisks(text: string): readonly string[] {
   return text.split(/[;,\s]+/).filter((each) => each !== '');

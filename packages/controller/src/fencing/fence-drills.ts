@@ -23,6 +23,7 @@ import {
   deviceKnowsTarget,
   fenceLevelsFor,
   fencePlanFor,
+  isWatchdogFenceDevice,
   readFencingConfig,
 } from '@holdfast/fencing';
 
@@ -59,12 +60,22 @@ export function onFenceDrillRequest(
   }
   const waiting = state.waiting.get(id);
   if (from !== localNodeName(state) || waiting?.kind !== 'drilling') return;
-  for (const executor of executors)
-    for (const each of devices) waiting.open.add(`${each} ${executor}`);
+  // A requester that runs 0.4.0 or earlier waits for a result for the watchdog too, so the executors still send one.
+  const queried = devices.filter((each) => !isWatchdog(state, each));
+  for (const key of executors.flatMap((executor) => queried.map((each) => `${each} ${executor}`)))
+    waiting.open.add(key);
   if (waiting.open.size > 0) return;
-  const nobody = `there is no other member that could fence ${target}`;
-  const text = devices.length > 0 ? nobody : noFenceDeviceText(target, device);
+  const obstacle =
+    queried.length > 0
+      ? `there is no other member that could fence ${target}`
+      : `a watchdog cannot be queried; to let it reset the node, run crm fence drill ${target} --really`;
+  const text = devices.length > 0 ? obstacle : noFenceDeviceText(target, device);
   refuseOperatorRequest(state, id, 'refused', text);
+}
+
+function isWatchdog({ store }: ControllerState, id: string): boolean {
+  const { devices } = readFencingConfig(store.configuration);
+  return devices.some((each) => each.id === id && isWatchdogFenceDevice(each));
 }
 
 export function noFenceDeviceText(target: NodeName, device: string | null): string {
@@ -87,6 +98,7 @@ export function onFencerDrillResult(
     executor: localNodeName(state),
     kind: input.hasSwitched === true ? 'cycled' : 'asked',
     wrongPath: input.wrongPath,
+    ...(input.drilledPath !== undefined && { drilledPath: input.drilledPath }),
     isProvisional: input.isProvisional,
     isGood,
     words,
@@ -101,6 +113,7 @@ export function onFenceDrillEnd(
   state: ControllerState,
   { id, proof }: ClusterCommand & { kind: 'drill-end' },
 ): void {
+  if (proof.kind === 'cycled' || !isWatchdog(state, proof.device))
   recordFenceProof(state.replica, proof, state.protocol);
   const waiting = state.waiting.get(id);
   if (waiting?.kind !== 'drilling') return;

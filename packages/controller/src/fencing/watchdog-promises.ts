@@ -94,8 +94,9 @@ export function onOfferedPromise(state: ControllerState, from: NodeId, offer: Vi
 export function onWatchdogPromise(
   { witness, replica }: ControllerState,
   from: NodeName,
-  { isGiven }: ClusterCommand & { kind: 'watchdog-promise' },
+  { isGiven, timeoutMs: armedMs }: ClusterCommand & { kind: 'watchdog-promise' },
 ): void {
+  if (armedMs !== undefined) replica.watchdogs.set(from, armedMs);
   const timeoutMs = replica.watchdogs.get(from);
   witness.secondHand.delete(from);
   if (isGiven && timeoutMs !== undefined) witness.watchdogs.set(from, timeoutMs);
@@ -167,7 +168,9 @@ function announceOwnPromise(state: ControllerState): void {
   const promise = ownPromise(state);
   if (promise === state.witness.announced || promise === 'pending') return;
   state.witness.announced = promise;
-  multicastClusterCommand(state, { kind: 'watchdog-promise', isGiven: promise === 'given' });
+  const { watchdogMs: timeoutMs, self } = state.config;
+  const isNew = timeoutMs !== undefined && !state.replica.watchdogs.has(nodeNameOf(state, self));
+  multicastClusterCommand(state, { kind: 'watchdog-promise', isGiven: promise === 'given', ...(isNew && { timeoutMs }) });
 }
 
 /**

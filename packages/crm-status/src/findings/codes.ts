@@ -180,7 +180,8 @@ export const FINDING_CODES = {
   'past-failure': minor('An operation has failed, and the resource has recovered.', FAILURE, ACCEPTABLE, { label: 'failed resource' }),
   'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', HEALTH_WARNING, ACCEPTABLE, AGENT),
 
-  'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. For a watchdog, any fencing in the history counts."),
+  'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. A watchdog must have reset the node with its current timeout."),
+  'path-untested': unproven('A fencing path has never passed a test.'),
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
   'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
@@ -196,8 +197,8 @@ export const FINDING_CODES = {
   'check-only-rehearsed': advice('A program has passed the `--check` of a rehearsal, but has no service check.'),
   'fencing-advice': advice('`crm verify` has a suggestion, such as a second fencing method.'),
   'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH_WARNING),
-  'fencing-untestable': advice('A node has only a watchdog or manual fencing, which a drill cannot test.'),
   'shared-hypervisor': advice('Several nodes are fenced through one hypervisor or vCenter. The failover verdict does not cover the loss of a physical host.'),
+  'fencing-untestable': advice('A node has only manual fencing or an inactive watchdog, which a drill cannot test.'),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
   'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING),
 } satisfies Readonly<Record<string, FindingRule>>;

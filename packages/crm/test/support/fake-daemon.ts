@@ -237,6 +237,7 @@ function answersOf(daemon: FakeDaemon): Answers {
         : fail({ code: 'unsupported', message: 'nothing is sealed' }),
     'resource.log': () => ok({ parts: [] }),
     'rehearsal.plan': () => ok({ rounds: [] }),
+    'watchdog.arm': () => ok({ outcome: 'armed' }),
     'rehearsal.start': () => ok({ id: null }),
     'rehearsal.follow': () => ok({ steps: [], result: null }),
     'alert.test': () => ok({ results: [] }),

@@ -1,23 +1,27 @@
 /** The client API for fencing: the status of fencing paths, the outcome of a network split, and drills. */
 import { nodeName } from '@holdfast/base';
-import type { OperatorAnswer } from '@holdfast/controller';
 import type { FenceRecord, FencingStatus, Methods } from '@holdfast/ipc';
-import { type NodeMachine, readNodeFencing, readNodeMachine } from '@holdfast/node';
+import { type NodeMachine, readNodeFencing, readNodeMachine, watchdogDeviceOf } from '@holdfast/node';
 import { neighborEvidenceRecord, powerEvidenceRecord } from '../members/power-reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
+import { outcome } from './errors.ts';
+import { type OutcomeResponse, watchdogOutcome } from './watchdog.ts';
+
+const BOOT_MS_MAX = 10 * 60_000;
 
 /**
  * Runs a drill. With `really`, the node is fenced using only the given device; otherwise the devices are only
  * queried.
  */
-export function serveFenceDrill(
+export async function serveFenceDrill(
   world: NodeDriver,
   { node, device, really }: Methods['fence.drill']['params'],
-): Promise<OperatorAnswer> {
+): Promise<OutcomeResponse> {
   const target = nodeName(node);
-  return really
-    ? world.request({ kind: 'fence', node: target, action: 'reboot', device })
-    : world.request({ kind: 'drill', node: target, device });
+  if (!really) return outcome(await world.request({ kind: 'drill', node: target, device }));
+  if (device !== undefined && device === watchdogDeviceOf(world.parts.node, target)?.id)
+    return watchdogOutcome(world.watchdogs.drill(target, BOOT_MS_MAX));
+  return outcome(await world.request({ kind: 'fence', node: target, action: 'reboot', device }));
 }
 
 export function apiFencingStatus(node: NodeMachine): FencingStatus {

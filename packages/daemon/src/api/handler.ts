@@ -49,6 +49,7 @@ import { apiNodeStatistics } from './status/node-statistics.ts';
 import { examineMembers } from '../members/preflight.ts';
 import { recordTransientOverride } from '../readiness/transient-overrides.ts';
 import { apiDepartureCost, apiReadiness } from './status/readiness.ts';
+import { apiArmWatchdog } from './watchdog.ts';
 import { REHEARSAL_ANSWERS } from './rehearsal.ts';
 import { apiDecision } from './decisions.ts';
 import { verifyChange } from './configuration/check-changes.ts';
@@ -184,7 +185,8 @@ const ANSWERS: Answers = {
   'alert.test': apiAlertTest,
   'fence.request': async (parts, { node, action }) =>
     outcome(await parts.world.request({ kind: 'fence', node: nodeName(node), action })),
-  'fence.drill': async (parts, params) => outcome(await serveFenceDrill(parts.world, params)),
+  'fence.drill': (parts, params) => serveFenceDrill(parts.world, params),
+  'watchdog.arm': apiArmWatchdog,
   'fence.status': ({ world }) => ok(apiFencingStatus(world.parts.node)),
   'fence.race': ({ world }) => {
     const { tokenMs, consensusMs } = ringTimeoutsFromConf(world.parts.confFile.running);

@@ -23,6 +23,7 @@ import type { AlertCaller, RelayedIncident } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { type PreflightDriver, PreflightWatch } from '../preflight/watch.ts';
 import type { RehearsalCall } from '../rehearsal/context.ts';
+import type { WatchdogCall } from '../watchdog/service.ts';
 import { StandbyLog } from './standby-log.ts';
 import { MemberCalls } from './calls.ts';
 import { type MissingFilePublisher, openMissingFilePublisher } from './missing-files.ts';
@@ -51,6 +52,7 @@ type Driver = PreflightDriver & {
   };
   readonly nodeInput: (input: NodeInput) => void;
   readonly rehearsal: { readonly serve: (call: RehearsalCall) => Promise<unknown> };
+  readonly watchdogs: { readonly serve: (call: WatchdogCall) => Promise<unknown> };
   readonly now: () => Instant;
 };
 
@@ -60,6 +62,7 @@ type Request =
       readonly params: Methods['resource.preflight']['params'];
     }
   | { readonly method: 'rehearsal'; readonly params: RehearsalCall }
+  | { readonly method: 'watchdog'; readonly params: WatchdogCall }
   | { readonly method: 'agent.units'; readonly params: object }
   | { readonly method: 'dc.wait'; readonly params: object }
   | { readonly method: 'clock.read'; readonly params: object }
@@ -78,6 +81,7 @@ type Request =
 type Responses = {
   readonly 'resource.preflight': Methods['resource.preflight']['result']['records'];
   readonly rehearsal: unknown;
+  readonly watchdog: unknown;
   readonly 'agent.units': readonly UnitWarning[];
   readonly 'dc.wait': Methods['cluster.waiting']['result']['wait'];
   readonly 'clock.read': number;
@@ -178,6 +182,7 @@ export class NodeDiagnostics {
     if (request.method === 'dc.wait') return ok(dcWaitAt(node.controller, this.#driver.now()));
     if (request.method === 'rehearsal')
       return ok(await this.#driver.rehearsal.serve(request.params));
+    if (request.method === 'watchdog') return ok(await this.#driver.watchdogs.serve(request.params));
     if (request.method === 'agent.units') return ok(await this.#units.survey());
     if (request.method === 'resource.preflight') {
       await this.#missingFiles.refresh();

@@ -28,6 +28,7 @@ type ReportName =
   | 'preflight'
   | 'rehearsal'
   | 'standby'
+  | 'watchdog'
   | 'unlisted'
   | 'maintenance';
 

@@ -44,6 +44,7 @@ import { performConfFileEffect } from './conf-file-effects.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import { ServiceWatch } from '../services/watch.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
+import { WatchdogService } from '../watchdog/service.ts';
 import { UnfencingAgents } from './unfencing-agents.ts';
 import type { ResumeFile } from '../storage/resume-file.ts';
 
@@ -63,8 +64,8 @@ type NodeDriverParts = {
   readonly runners: Runners;
   readonly scheduler: SchedulerWorker;
   readonly decisions: DecisionRecorder;
-  /** Undefined if this host has no watchdog. */
-  readonly guard: WatchdogGuard | undefined;
+  /** Undefined until a watchdog is armed. */
+  guard: WatchdogGuard | undefined;
   readonly log: DaemonLog;
   readonly confFile: ConfFile;
   readonly disk: StateDisk;
@@ -96,6 +97,7 @@ export class NodeDriver {
   readonly rehearsal: RehearsalCoordinator;
   readonly diagnostics: NodeDiagnostics;
   readonly services: ServiceWatch;
+  readonly watchdogs: WatchdogService = new WatchdogService(this);
   readonly #unfencingAgents: UnfencingAgents;
   readonly neighbors = new NeighborProbe(this.nodeInput.bind(this));
   readonly #wasPaused: (now: Instant) => boolean;
@@ -212,6 +214,7 @@ export class NodeDriver {
     this.changes.onStep(input, effects);
     this.readiness.update();
     this.rehearsal.update();
+    this.watchdogs.update();
   }
 
   #onNodeEffect(effect: Exclude<NodeEffect, ProcessEffect>): void {

@@ -26,6 +26,7 @@ import {
   newLeaseState,
   type LeaseState,
   renewLease,
+  type WatchdogSettings,
 } from '@holdfast/watchdog';
 import { bootId } from '../process/boot-id.ts';
 import type { ConfFile } from '../config/conf-file.ts';
@@ -43,6 +44,8 @@ const LOOKS = 10;
  * several consecutive checks could each coincide with a ring re-forming.
  */
 const LOOK_EVERY_MS_MAX = 1000;
+/** How long after its timeout a watchdog fails a drill. Some devices count in steps of about a second. */
+const DRILL_MARGIN_MS = 2000;
 
 type GuardParts = {
   readonly paths: DaemonPaths;
@@ -62,19 +65,25 @@ type GuardParts = {
 export async function openWatchdogGuard(
   parts: GuardParts,
 ): Promise<Result<WatchdogGuard | undefined, StartFault>> {
-  const { paths, log, node, onLeave } = parts;
-  const settings = readWatchdogFile(paths.guard);
+  const settings = readWatchdogFile(parts.paths.guard);
   if (!settings.ok) return refusal(settings.fault, HOLDFASTD_EXIT.config);
-  if (settings.value === undefined) return ok(undefined);
+  return settings.value === undefined ? ok(undefined) : armWatchdog(settings.value, parts);
+}
+
+export async function armWatchdog(
+  settings: WatchdogSettings,
+  parts: GuardParts,
+): Promise<Result<WatchdogGuard, StartFault>> {
+  const { paths, log, node, onLeave } = parts;
   const marker = `${paths.run}/watchdog-armed`;
   const boot = bootId();
   if (existsSync(marker) && readFileSync(marker, 'utf8') === boot)
     return refusal(
-      `the previous daemon exited without leaving the cluster, and the watchdog is about to reset this machine; start again after the reset, or reboot manually if none occurs within ${formatDuration(settings.value.timeoutMs)}`,
+      `the previous daemon exited without leaving the cluster, and the watchdog is about to reset this machine; start again after the reset, or reboot manually if none occurs within ${formatDuration(settings.timeoutMs)}`,
       HOLDFASTD_EXIT.unavailable,
     );
   const options = {
-    settings: settings.value,
+    settings,
     node,
     daemon: process.pid,
     marker,
@@ -82,7 +91,7 @@ export async function openWatchdogGuard(
   };
   const keeper = await startKeeper(options, { onNote: log.write, onLeave });
   if (!keeper.ok) return refusal(`${paths.guard}: ${keeper.fault}`, HOLDFASTD_EXIT.unavailable);
-  const guard = new WatchdogGuard(keeper.value, parts, { marker, boot }, settings.value.warnings);
+  const guard = new WatchdogGuard(keeper.value, parts, { marker, boot }, settings);
   const [clash] = watchdogFencingTimeConflicts(guard, parts.configuration);
   if (clash !== undefined) {
     await guard.disarm();
@@ -97,7 +106,7 @@ export async function openWatchdogGuard(
   );
   for (const sentence of [...guard.warnings, ...tooShort])
     log.write(note('warning', 'watchdog', sentence));
-  if (guard.timeoutMs !== settings.value.timeoutMs) {
+  if (guard.timeoutMs !== settings.timeoutMs) {
     const text = `the watchdog timeout is ${formatDuration(guard.timeoutMs)}, as set in the shared disk header; SBD_WATCHDOG_TIMEOUT applies only to diskless SBD`;
     log.write(note('notice', 'watchdog', text));
   }
@@ -109,7 +118,7 @@ function refusal(sentence: string, code: number): Result<never, StartFault> {
 }
 
 /** The parts of a running node that the health check inspects. */
-type Guarded = {
+export type Guarded = {
   readonly node: NodeMachine;
   readonly ring: RingThread;
   readonly confFile: ConfFile;
@@ -123,18 +132,32 @@ export class WatchdogGuard {
   readonly #parts: GuardParts;
   readonly #mark: Mark;
   readonly #lease: LeaseState;
-  readonly #ignoredSettings: readonly string[];
+  readonly settings: WatchdogSettings;
+  #starvedUntil = 0;
   #timer: NodeJS.Timeout | undefined;
   #node: NodeMachine | undefined;
   #isLooking = false;
   #isMarked = false;
 
-  constructor(keeper: Keeper, parts: GuardParts, mark: Mark, ignored: readonly string[]) {
-    this.#ignoredSettings = ignored;
+  constructor(keeper: Keeper, parts: GuardParts, mark: Mark, settings: WatchdogSettings) {
+    this.settings = settings;
     this.#keeper = keeper;
     this.#parts = parts;
     this.#mark = mark;
     this.#lease = newLeaseState();
+  }
+
+  get name(): string {
+    return this.#keeper.armed.name;
+  }
+
+  /** A drill proves the watchdog for as long as this value stays the same. */
+  get identity(): string {
+    return `${this.name} ${this.timeoutMs}`;
+  }
+
+  get isStarving(): boolean {
+    return monotonicNow() < this.#starvedUntil;
   }
 
   get timeoutMs(): Milliseconds {
@@ -162,7 +185,7 @@ export class WatchdogGuard {
   /** Warning messages for the operator. */
   get warnings(): readonly string[] {
     const { name, isStandIn } = this.#keeper.armed;
-    const warnings = [...this.#ignoredSettings];
+    const warnings = [...this.settings.warnings];
     if (isStandIn)
       warnings.push(
         `${this.#parts.node} is using a test watchdog, which kills processes instead of resetting the machine and does not protect data`,
@@ -193,6 +216,13 @@ export class WatchdogGuard {
     );
   }
 
+  /** Withholds the leases for a drill, until the watchdog should have fired. */
+  starve(): void {
+    this.#starvedUntil = monotonicNow() + this.timeoutMs + DRILL_MARGIN_MS;
+    const text = `drill: ${this.name} is no longer being fed, and should reset this machine within ${formatDuration(this.timeoutMs)}`;
+    this.#parts.log.write(note('warning', 'watchdog', text));
+  }
+
   /** Call this before running an agent. */
   beforeRunning(task: string): void {
     this.#carryOut(endIdleLease(this.#lease, task));
@@ -221,7 +251,7 @@ export class WatchdogGuard {
   #carryOut(effects: readonly LeaseEffect[]): void {
     for (const effect of effects) {
       if (effect.kind === 'note') this.#parts.log.write(effect);
-      else {
+      else if (!this.isStarving) {
         this.#keeper.lease(effect.lease);
         if (effect.lease !== 'idle') this.#leaveMark();
       }

@@ -3,7 +3,7 @@ import { wallClockNow } from '@holdfast/base';
 import { cibSnapshot, hasMemberBefore } from '@holdfast/controller';
 import { newFinding } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
-import { type NodeMachine, readNodeLossFacts } from '@holdfast/node';
+import { lastWatchdogDrill, type NodeMachine, readNodeLossFacts, untestedFencePaths } from '@holdfast/node';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { ReadinessInput } from '@holdfast/readiness';
 import type { ConfFile } from '../config/conf-file.ts';
@@ -22,6 +22,7 @@ import type { WatchdogGuard } from '../node/watchdog.ts';
 import { readPreflightReports } from '../preflight/report.ts';
 import { withoutRehearsalBans } from '../rehearsal/bans.ts';
 import { serviceCheckFacts } from '../services/check-reports.ts';
+import { reportedWatchdog } from '../watchdog/service.ts';
 
 export type ReadinessReading = {
   readonly input: ReadinessInput;
@@ -67,6 +68,11 @@ export function readReadinessInput(sources: ReadinessSources): ReadinessReading 
       power: powerEvidenceRecord(node, name)?.state,
       isDelayWaived: neighborEvidenceRecord(node, name)?.isAvailable === true,
     })),
+    provenWatchdogs: members.filter((name) => {
+      const drill = lastWatchdogDrill(node, name);
+      return drill?.isGood === true && drill.drilledPath === reportedWatchdog(node, name);
+    }),
+    untestedPaths: untestedFencePaths(node),
     suspensions: clusterSuspensions(node, cib.dc),
     reported: timeoutFindings(sources),
     detectMs: tokenMs + consensusMs,

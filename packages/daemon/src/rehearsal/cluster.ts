@@ -4,7 +4,7 @@ import { monotonicNow, nodeName, type Result, wallClockNow } from '@holdfast/bas
 import { formatCibVersion } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
 import type { FailoverReadiness, RpcFault } from '@holdfast/ipc';
-import { readNodeActivity, readNodeMachine } from '@holdfast/node';
+import { readNodeActivity, readNodeMachine, untestedFencePaths, watchdogDeviceOf } from '@holdfast/node';
 import type { RingThread } from '@holdfast/ring-thread';
 import { type Cluster, readClusterStatus } from '@holdfast/status';
 import { outcome } from '../api/errors.ts';
@@ -15,6 +15,7 @@ import { readPreflightReports } from '../preflight/report.ts';
 import type { PreflightDriver } from '../preflight/watch.ts';
 import type { NodeReadinessWatch } from '../readiness/open.ts';
 import type { ServiceWatch } from '../services/watch.ts';
+import { watchdogDrillObstacle, type WatchdogService } from '../watchdog/service.ts';
 import { type Ban, hasRehearsalBans, replaceRehearsalBans } from './bans.ts';
 import { isUrlCheck, runClientCheck } from './client-check.ts';
 import type { RehearsalCall, RehearsalCluster } from './context.ts';
@@ -26,6 +27,7 @@ export type RehearsalDriver = PreflightDriver & {
   readonly parts: { readonly ring: Pick<RingThread, 'status'>; readonly alerts: AlertCaller };
   readonly diagnostics: NodeDiagnostics;
   readonly services: ServiceWatch;
+  readonly watchdogs: WatchdogService;
   readonly readiness: NodeReadinessWatch;
 };
 
@@ -98,13 +100,7 @@ export function openRehearsalCluster(
         throw new Error(`${silent.node} could not be examined: ${silent.reason}`);
     },
     setBans: (bans, lifetimeMs) => setBans(driver, bans, lifetimeMs),
-    drill: async (target, device) => {
-      valueOf(
-        outcome(
-          await driver.request({ kind: 'fence', node: nodeName(target), action: 'reboot', device }),
-        ),
-      );
-    },
+    ...drills(driver),
     check: (client, target, timeoutMs) =>
       callMember(driver, activeNodeFor(driver.services.checked(), target) ?? client, {
         kind: 'check',
@@ -116,6 +112,29 @@ export function openRehearsalCluster(
       readPreflightReports(driver.parts.node, [host])
         .preflights.flatMap(({ learned = [] }) => learned)
         .flatMap((fact) => /^tcp \S+ (\d+)/.exec(fact)?.[1] ?? []),
+  };
+}
+
+function drills(
+  driver: RehearsalDriver,
+): Pick<RehearsalCluster, 'drill' | 'watchdogOf' | 'drillWatchdog' | 'queryUntestedPaths'> {
+  const { node } = driver.parts;
+  return {
+    drill: async (target, device) => {
+      const request = { kind: 'fence', node: nodeName(target), action: 'reboot', device } as const;
+      valueOf(outcome(await driver.request(request)));
+    },
+    watchdogOf: (target) =>
+      watchdogDrillObstacle(node, target) === undefined
+        ? watchdogDeviceOf(node, nodeName(target))?.id
+        : undefined,
+    drillWatchdog: async (target, limitMs) => {
+      await driver.watchdogs.drill(nodeName(target), limitMs);
+    },
+    queryUntestedPaths: async () => {
+      for (const { target, device, isWatchdog } of untestedFencePaths(node))
+        if (!isWatchdog) await driver.request({ kind: 'drill', node: target, device });
+    },
   };
 }
 

@@ -35,6 +35,11 @@ export type RehearsalCluster = {
   /** Replaces all bans. They expire by themselves in case no node can remove them. */
   readonly setBans: (bans: readonly Ban[], lifetimeMs: number) => Promise<void>;
   readonly drill: (node: string, device: string) => Promise<void>;
+  /** Returns the fence device that represents the node's watchdog, if that can be drilled. */
+  readonly watchdogOf: (node: string) => string | undefined;
+  readonly drillWatchdog: (node: string, limitMs: number) => Promise<void>;
+  /** Queries the devices of the fencing paths that have never been tested. The results appear as findings. */
+  readonly queryUntestedPaths: () => Promise<void>;
   /** Resolves with the reason why the check failed on that node, or with null. */
   readonly check: (node: string, target: string, timeoutMs: number) => Promise<string | null>;
   /** Returns a `tcp:` URL for each port on which the node would accept connections to one of the addresses. */

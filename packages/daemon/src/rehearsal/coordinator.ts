@@ -232,6 +232,7 @@ export class RehearsalCoordinator {
       sleep: asLeader(cluster.sleep),
       setBans: asLeader(cluster.setBans),
       drill: asLeader(cluster.drill),
+      drillWatchdog: asLeader(cluster.drillWatchdog),
       save: asLeader(this.#save.bind(this)),
       conclude: asLeader(this.#conclude.bind(this)),
       report: asLeader((step: string) => {

@@ -72,16 +72,16 @@ export async function planRehearsal(
       'no resource would move if a node failed; to test the fencing, add --power-cycle',
     );
   const rounds: RehearsalRound[] = [];
+  const canCycle = (node: string): boolean => drillsOf(context, cluster, node).devices.length > 0;
   const standbys = routes.filter(
     (route) =>
       request.powerCycle &&
       !active.includes(route) &&
-      (active.length === 0 || mayCycleStandby(cluster, route.node)),
+      (active.length === 0 || (mayCycleStandby(cluster, route.node) && canCycle(route.node))),
   );
   for (const route of [...active, ...standbys]) {
     const { node, moves } = route;
-    const devices = request.powerCycle ? drillDevices(cluster, node) : [];
-    if (request.powerCycle && devices.length === 0)
+    if (request.powerCycle && !canCycle(node))
       throw new Error(`no fence device can power-cycle ${node}; omit --power-cycle`);
     const local = primitivesOn(cluster, node);
     const leaving = local.filter((each) =>
@@ -91,7 +91,7 @@ export async function planRehearsal(
     );
     rounds.push({
       ...route,
-      devices,
+      ...(request.powerCycle ? drillsOf(context, cluster, node) : { devices: [] }),
       remaining: local.filter((each) => !leaving.includes(each)).map(({ xmlId }) => xmlId),
       checks: [
         ...(await planServiceChecks(context, cluster, route)),
@@ -105,18 +105,16 @@ export async function planRehearsal(
       ],
     });
   }
-  requireFailedCycles(cluster, rounds, record);
+  requireFailedCycles(rounds, record, (node) => cluster.nodeByName.has(node) && canCycle(node));
   return rounds;
 }
 
 /** Throws unless the rounds repeat every failed power cycle that the fence devices still allow. */
 function requireFailedCycles(
-  cluster: Cluster,
   rounds: readonly RehearsalRound[],
   { failedCycles }: RehearsalRecord,
+  canCycle: (node: string) => boolean,
 ): void {
-  const canCycle = (node: string): boolean =>
-    cluster.nodeByName.has(node) && drillDevices(cluster, node).length > 0;
   const cycled = rounds.filter(({ devices }) => devices.length > 0).map(({ node }) => node);
   const omitted = failedCycles.find((node) => canCycle(node) && !cycled.includes(node));
   if (omitted === undefined || !rounds.every(({ node }) => canCycle(node))) return;
@@ -131,8 +129,7 @@ function requireFailedCycles(
 function mayCycleStandby(cluster: Cluster, node: string): boolean {
   return (
     readSituation(cluster).available.includes(node) &&
-    cluster.nodeByName.get(node)?.isMaintenance !== true &&
-    drillDevices(cluster, node).length > 0
+    cluster.nodeByName.get(node)?.isMaintenance !== true
   );
 }
 
@@ -179,6 +176,16 @@ function routeOf(
   const moves = [...new Map(all.map((move) => [`${move.task} ${move.resource}`, move])).values()];
   const peer = moves[0]?.to ?? members.find((each) => each.node !== node)?.node ?? node;
   return { node, peer, moves };
+}
+
+function drillsOf(
+  { watchdogOf }: RehearsalCluster,
+  cluster: Cluster,
+  node: string,
+): Pick<RehearsalRound, 'devices' | 'watchdog'> {
+  const devices = drillDevices(cluster, node);
+  const watchdog = cluster.options.isFencing ? watchdogOf(node) : undefined;
+  return watchdog === undefined ? { devices } : { devices: [...devices, watchdog], watchdog };
 }
 
 /** A drill uses the first level that contains the named device. */

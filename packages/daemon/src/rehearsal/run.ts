@@ -36,6 +36,7 @@ export async function runRehearsal(context: RehearsalContext, job: RehearsalJob)
         checks: await runRound({ ...round, context, request, supervisor }),
       };
     }
+    await context.queryUntestedPaths();
     await context.save({ checked: checkedResources(job) });
     await context.conclude(true, summaryOf(rounds));
   } catch (cause) {
@@ -178,7 +179,7 @@ async function powerCycle(round: Round, device: string): Promise<void> {
   supervisor.expectedDown = node;
   // The entry comes first, so that it also remains if the leader fails.
   await context.save({ failedCycles: [...otherFailedCycles(round), node] });
-  await supervisor.during(context.drill(node, device));
+  await supervisor.during(device === round.watchdog ? context.drillWatchdog(node, round.request.timeoutMs) : context.drill(node, device));
   await supervisor.until(() => {
     const isNew = (context.membership() ?? before) !== before;
     const isBack = isNew && context.situation().available.includes(node) && context.isIdle();

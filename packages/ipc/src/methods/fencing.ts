@@ -179,6 +179,11 @@ export const FENCING_METHODS = {
     params: record({ node: word, device: optional(word), really: flag, user: word }),
     result: outcome,
   },
+  /** Arms the watchdog of a running member, also for its later starts. With `dry`, it only checks the device. */
+  'watchdog.arm': {
+    params: record({ node: word, device: optional(word), dry: flag, user: word }),
+    result: outcome,
+  },
   /** Returns each node's fencing levels, and the last test of each path. */
   'fence.status': { params: nothing, result: fencingStatus },
   /** Predicts which side would survive each network split. */

@@ -4,6 +4,7 @@ import {
   integer,
   list,
   oneOf,
+  optional,
   orNull,
   record,
   text,
@@ -41,6 +42,8 @@ const rehearsalRound = record({
   checks: list(record({ target: text, label: text, isTentative: flag })),
   /** One device of each fencing level that is drilled. */
   devices: texts,
+  /** The one of `devices` that represents the node's watchdog. */
+  watchdog: optional(text),
   /** The resources that stay on the node, and that a power cycle therefore interrupts. */
   remaining: texts,
 });

@@ -3,6 +3,7 @@ import { type CibFault, clusterOption, type Configuration, describeCibFault } fr
 import { FINDING_CODES, type FindingCode, newFinding } from '@holdfast/crm-status';
 import {
   cibFaultsWithArbitrator,
+  IMPLIED_WATCHDOG,
   isManualFenceDevice,
   isWatchdogFenceDevice,
   readFencingConfig,
@@ -40,28 +41,29 @@ export function fencingPathFindings({
 }: Pick<FindingsInput, 'fencing' | 'found' | 'now'>): readonly Finding[] {
   const { configuration } = found.cib;
   if (!clusterOption(configuration, 'stonith-enabled') || found.nodes.length < 2) return [];
-  const untestable = readFencingConfig(configuration)
-    .devices.filter((each) => isManualFenceDevice(each) || isWatchdogFenceDevice(each))
-    .map(({ id }) => id);
+  const devices = [...readFencingConfig(configuration).devices, IMPLIED_WATCHDOG];
+  const deviceOf = ({ device }: FencePath) => devices.find(({ id }) => id === device) ?? { agent: '' };
   const isTimed = clusterOption(configuration, 'stonith-watchdog-timeout') !== 0;
   return fencing.targets.flatMap(({ node, attempts }) => {
     const all = fencing.paths.filter(({ target }) => target === node);
-    const paths = all.filter(({ device }) => !untestable.includes(device));
+    const testable = all.filter((path) => !isManualFenceDevice(deviceOf(path)));
+    // A watchdog has no password that could change, and the forecast asks for its first drill.
+    const queried = testable.filter((path) => !isWatchdogFenceDevice(deviceOf(path)));
     const failed = { subject: node, fix: `see crm explain fence ${node}` };
     return [
       ...(attempts === null
         ? []
         : [newFinding('fencing-failed', `the fencing of ${node} has failed`, failed)]),
-      ...(paths.length > 0
-        ? testFindings(node, paths, now.getTime())
-        : [withoutDevice(node, all.length > 0 || isTimed)]),
+      ...testable.flatMap((path) => failureFindings(path, !queried.includes(path))),
+      ...(queried.length > 0 ? ageFindings(node, queried, now.getTime()) : []),
+      ...(testable.length > 0 ? [] : [withoutDevice(node, all.length > 0 || isTimed)]),
     ];
   });
 }
 
 function withoutDevice(node: string, hasOtherMeans: boolean): Finding {
   const text =
-    'only a watchdog or manual fencing is available, and neither can be tested with a drill (docs/operate/watchdog.md)';
+    'only manual fencing or an inactive watchdog is available, and neither can be tested with a drill (docs/operate/watchdog.md)';
   return hasOtherMeans
     ? newFinding('fencing-untestable', text, { node })
     : newFinding('no-fence-device', `no fence device can fence ${node}`, {
@@ -70,28 +72,23 @@ function withoutDevice(node: string, hasOtherMeans: boolean): Finding {
       });
 }
 
-function testFindings(
-  node: string,
-  paths: readonly FencePath[],
-  nowMs: number,
+function failureFindings(
+  { target: node, device, executor, last }: FencePath,
+  isWatchdog: boolean,
 ): readonly Finding[] {
-  const fix = `crm fence drill ${node}`;
-  const findings = paths.flatMap(({ device, executor, last }) =>
-    last?.isGood === false
-      ? newFinding(
-          'fence-path-failed',
-          `the last use of ${device} from ${executor} failed: ${last.words}`,
-          { subject: device, node, sinceMs: last.atMs, fix: `remove the cause, then run ${fix}` },
-        )
-      : [],
-  );
+  if (last?.isGood !== false) return [];
+  const text = `the last use of ${device} from ${executor} failed: ${last.words}`;
+  const fix = `remove the cause, then run crm fence drill ${node}${isWatchdog ? ` --really --device ${device}` : ''}`;
+  return [newFinding('fence-path-failed', text, { subject: device, node, sinceMs: last.atMs, fix })];
+}
+
+function ageFindings(node: string, paths: readonly FencePath[], nowMs: number): readonly Finding[] {
+  const details = { node, fix: `crm fence drill ${node}` };
   const goodMs = Math.max(...paths.map(({ goodAtMs }) => goodAtMs ?? -Infinity));
   const days = Math.floor((nowMs - goodMs) / DAY_MS);
   if (goodMs === -Infinity)
-    findings.push(newFinding('fencing-untested', 'fencing has never been tested', { node, fix }));
-  else if (days > TEST_DAYS_MAX)
-    findings.push(
-      newFinding('fencing-test-old', `fencing was last tested ${days} days ago`, { node, fix }),
-    );
-  return findings;
+    return [newFinding('fencing-untested', 'fencing has never been tested', details)];
+  return days > TEST_DAYS_MAX
+    ? [newFinding('fencing-test-old', `fencing was last tested ${days} days ago`, details)]
+    : [];
 }

@@ -51,7 +51,7 @@ export const fenceShellLevel: ShellLevel = {
       names: 'drill',
       help: 'Test every fencing path of a node.',
       details:
-        'Each device is queried for the status of the node. With --really, each fencing level power-cycles the node.',
+        'Each device is queried for the status of the node. With --really, each fencing level power-cycles the node, and a watchdog resets it.',
       arguments: [NODE],
       options: [
         {

@@ -17,6 +17,7 @@ function stepsOf({
   checks,
   devices,
   remaining,
+  watchdog,
 }: RehearsalRound): readonly string[] {
   const moved = moves.map(
     ({ resource, task, to }) =>
@@ -24,7 +25,7 @@ function stepsOf({
   );
   const stopped = remaining.length === 0 ? '' : ` This interrupts ${listOf(remaining)} on ${node}.`;
   const cycles = devices.map(
-    (device) => `Power ${node} OFF and on with ${device}, and wait until it rejoins.${stopped}`,
+    (device) => `${device === watchdog ? `Let the watchdog RESET ${node}` : `Power ${node} OFF and on with ${device}`}, and wait until it rejoins.${stopped}`,
   );
   if (moves.length === 0) return cycles;
   return [

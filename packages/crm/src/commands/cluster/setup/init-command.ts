@@ -18,9 +18,9 @@ import { defineShellCommand, type ShellInput } from '../../../core/level.ts';
 
 const STAGE = {
   name: 'STAGE',
-  kind: ['qdevice'],
+  kind: ['qdevice', 'watchdog'],
   isOptional: true,
-  help: 'qdevice: add an arbitrator to an existing cluster',
+  help: 'qdevice: add an arbitrator to an existing cluster; watchdog: also add the watchdog as its last fencing level',
 } as const;
 
 const QDEVICE_OPTIONS = [
@@ -110,8 +110,23 @@ const INIT_OPTIONS = [
 
 type InitInput = ShellInput<readonly [typeof STAGE], typeof INIT_OPTIONS>;
 
+async function initWatchdog(shell: CrmShell, input: InitInput): Promise<ShellExitCode> {
+  const { qnetdHostname: host, watchdog: device, dryRun: isDryRun } = input;
+  const options = arbitratorOptions(input);
+  if (host === undefined && Object.values(options).some((value) => value !== undefined))
+    return refuseWithoutHost(shell, 'init watchdog');
+  if (input.undo) {
+    const text = 'init watchdog: --undo does not apply; see docs/operate/watchdog.md for the steps';
+    return reportShellError(shell, text, SHELL_EXIT_USAGE);
+  }
+  const { setUpWatchdogLevel } = await import('../watchdog/configure.ts');
+  const arbitrator = host === undefined ? undefined : { host, ...options };
+  return setUpWatchdogLevel(shell, { arbitrator, device, isDryRun });
+}
+
 async function runInit(shell: CrmShell, input: InitInput): Promise<ShellExitCode> {
   if (input.stage === 'qdevice') return initQdevice(shell, input);
+  if (input.stage === 'watchdog') return initWatchdog(shell, input);
   const { fromPacemaker, backToPacemaker, undo, dryRun } = input;
   if ([fromPacemaker, backToPacemaker, undo].filter(Boolean).length > 1) {
     const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker are mutually exclusive';
@@ -150,6 +165,7 @@ export const clusterInitCommand = withCrmshAlternatives(
 To resume an interrupted setup, run the command again. --undo rolls the setup back and restores any replaced files, as long as this is the only node in the cluster.
 --from-pacemaker reads the corosync.conf and CIB of a Pacemaker installation on this host, reports what will change, and compares what Pacemaker and Holdfast would do with them. Once Pacemaker is stopped on every node, it migrates this host's configuration, CIB, key and boot-time services. With --dry-run it only prints the report, which also works while Pacemaker is running.
 With --qnetd-hostname, the cluster is created with an arbitrator (docs/operate/arbiter.md). If you also use --fence watchdog, two nodes need no power fencing. The qdevice stage adds an arbitrator to a running cluster or changes its settings. Every node must be able to reach the arbitrator and receives a certificate from it, and corosync.conf is then updated on all nodes and reloaded.
+The watchdog stage lets a running cluster recover when a node loses power together with its BMC, smart plug or hypervisor. It adds the arbitrator that two nodes need, arms the watchdog of every node, and makes it the last fencing level. No service is interrupted. With --dry-run it only checks the watchdogs and the fencing configuration.
 --back-to-pacemaker reverts the migration. --changes determines whether CIB changes made since then are written to Pacemaker's CIB or dropped.`,
     arguments: [STAGE],
     options: INIT_OPTIONS,

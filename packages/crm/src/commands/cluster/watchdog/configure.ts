@@ -1,0 +1,96 @@
+/**
+ * Implements `cluster init watchdog`. The arbitrator comes first, so that no watchdog resets the survivor of a failure,
+ * and the fencing levels come last. Every step can be repeated, and leaves a cluster that fences with its devices.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ConfArbitrator } from '@holdfast/corosync-conf';
+import { changeCib, fetchCibConfiguration } from '../../../core/cib/change.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import { readOwnCorosyncConf, SHELL_EXIT_NO_INPUT } from '../../../host/corosync-file.ts';
+import { setUpArbitrator } from '../arbitrator/configure.ts';
+import { withWatchdogLevels } from './levels.ts';
+
+type WatchdogRequest = {
+  readonly arbitrator: ConfArbitrator | undefined;
+  readonly device: string | undefined;
+  readonly isDryRun: boolean;
+};
+
+/** A new arbitrator needs some time to give its vote. */
+const VOTE_WAIT = { tries: 120, pauseMs: 500 };
+
+export async function setUpWatchdogLevel(
+  shell: CrmShell,
+  { arbitrator, device, isDryRun }: WatchdogRequest,
+): Promise<ShellExitCode> {
+  const own = await readOwnCorosyncConf(shell);
+  if (!own.ok) return reportShellError(shell, own.fault, SHELL_EXIT_NO_INPUT);
+  const { conf } = own.value;
+  const nodes = conf.nodes.map(({ name }) => name);
+  if (nodes.length < 3 && (arbitrator ?? conf.quorum.device?.net?.host) === undefined) {
+    const text =
+      'init watchdog: two nodes need an arbitrator; run "systemctl enable --now holdfast-arbiter" on a third host, and add --qnetd-hostname HOST';
+    return reportShellError(shell, text, SHELL_EXIT_USAGE);
+  }
+  const checked = await checkCluster(shell, nodes, device);
+  if (checked !== SHELL_EXIT_OK || isDryRun) return checked;
+  const added = arbitrator === undefined ? SHELL_EXIT_OK : await setUpArbitrator(shell, arbitrator);
+  return added === SHELL_EXIT_OK ? addLevels(shell, nodes, device) : added;
+}
+
+async function checkCluster(
+  shell: CrmShell,
+  nodes: readonly string[],
+  device: string | undefined,
+): Promise<ShellExitCode> {
+  const read = await fetchCibConfiguration(shell);
+  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const planned = withWatchdogLevels(read.value.cib, nodes);
+  let code = planned.ok ? SHELL_EXIT_OK : reportShellError(shell, planned.fault);
+  for (const node of nodes) code = (await arm(shell, node, device, true)) || code;
+  return code === SHELL_EXIT_OK ? code : reportShellError(shell, 'nothing was changed');
+}
+
+async function addLevels(
+  shell: CrmShell,
+  nodes: readonly string[],
+  device: string | undefined,
+): Promise<ShellExitCode> {
+  let code = SHELL_EXIT_OK;
+  for (const node of nodes) code ||= await arm(shell, node, device, false);
+  code ||= await changeCib(shell, (cib) => withWatchdogLevels(cib, nodes));
+  if (code !== SHELL_EXIT_OK)
+    return reportShellError(shell, 'the setup is incomplete; fix the cause and repeat it', code);
+  shell.io.out(
+    'The watchdog is the last fencing level. It resets a node that loses quorum or whose daemon fails.\nTest it with: crm cluster rehearse --power-cycle\n',
+  );
+  return code;
+}
+
+async function arm(
+  shell: CrmShell,
+  node: string,
+  device: string | undefined,
+  dry: boolean,
+): Promise<ShellExitCode> {
+  const params = { node, dry, user: shell.options.user, ...(device !== undefined && { device }) };
+  for (let tries = 1; ; tries += 1) {
+    const answer = await callDaemonFromShell(shell, 'watchdog.arm', params);
+    if (answer.ok) {
+      shell.io.out(`${node}: ${answer.value.outcome}\n`);
+      return SHELL_EXIT_OK;
+    }
+    const { fault } = answer;
+    if (fault.code !== 'not-ready' || tries >= VOTE_WAIT.tries)
+      return reportShellDaemonFault(shell, { ...fault, message: `${node}: ${fault.message}` });
+    await sleep(VOTE_WAIT.pauseMs);
+  }
+}

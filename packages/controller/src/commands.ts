@@ -436,9 +436,13 @@ export type ClusterCommand =
    * The sender gives or withdraws its promise to self-fence by watchdog. If `isLeaving` is true, a `goodbye` command
    * will follow.
    */
-  | { readonly kind: 'watchdog-promise'; readonly isGiven: boolean; readonly isLeaving?: boolean;
-/** Set if the watchdog was armed after the sender's offer. */
- readonly timeoutMs?: number }
+  | {
+      readonly kind: 'watchdog-promise';
+      readonly isGiven: boolean;
+      readonly isLeaving?: boolean;
+      /** Set if the watchdog was armed after the sender's offer. */
+      readonly timeoutMs?: number;
+    }
   /**
    * The node is leaving. `active` lists the resources that may still be active on it. Older members omit this field.
    */

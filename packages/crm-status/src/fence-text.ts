@@ -71,8 +71,8 @@ export function formatAge(atMs: number, now: number): string {
  * Summarizes all fencing paths in one sentence, with either the oldest successful test or the number of unverified
  * paths. Returns an empty string if there are no devices.
  */
-export function fenceProofSentence(paths: readonly FencePath[], now: number): string {
-  if (paths.length === 0) return '';
+export function fenceProofSentence(all: readonly FencePath[], now: number): string {
+  const paths = all.filter(({ isManual }) => isManual !== true);
   const never = paths.filter(({ goodAtMs }) => goodAtMs === null).length;
   const failing = paths.filter(({ last }) => last?.isGood === false).length;
   const proven = paths.flatMap((path) =>

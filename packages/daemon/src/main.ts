@@ -262,7 +262,11 @@ function openWorld(
     alerts: new AlertCaller(drivers.runners, life.log, () => life.world?.diagnostics.update()),
     log: life.log,
     confFile: new ConfFile(configured, (conf) =>
-      timeConflicts(life.world?.parts ?? { ...drivers, node }, node.controller.store.configuration, conf),
+      timeConflicts(
+        life.world?.parts ?? { ...drivers, node },
+        node.controller.store.configuration,
+        conf,
+      ),
     ),
     onTakenOver: () => {
       void reloadRing(world.parts);

@@ -93,12 +93,7 @@ export function aim(turn: StepContext, job: FenceJob, device: FenceDevice): void
       ? `it did not reset ${job.target} in a drill`
       : `it has shown no power for ${job.target} while that node was running`;
     const earlier = job.lastFailure === '' ? '' : `; ${job.lastFailure}`;
-    giveUpDevice(
-      turn,
-      job,
-      `it cannot confirm fencing, because ${finding}${earlier}`,
-      distrusted,
-    );
+    giveUpDevice(turn, job, `it cannot confirm fencing, because ${finding}${earlier}`, distrusted);
   } else if (isWatchdogFenceDevice(device)) waitForWatchdog(turn, job, waitMs);
   else prepareOff(turn, job, waitMs);
 }

@@ -14,7 +14,11 @@ import {
 export type DeviceLevel = readonly FenceDevice[];
 
 /** The implicit device for a watchdog that has no configured resource. */
-export const IMPLIED_WATCHDOG: FenceDevice = { id: 'watchdog', agent: 'fence_watchdog', parameters: {} };
+export const IMPLIED_WATCHDOG: FenceDevice = {
+  id: 'watchdog',
+  agent: 'fence_watchdog',
+  parameters: {},
+};
 
 /**
  * Returns the devices to use for a request, level by level. Without a topology, each device that may be able to fence

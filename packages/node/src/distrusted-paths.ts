@@ -45,7 +45,10 @@ export function distrustedPaths(state: NodeMachine): readonly ReplicatedFencePro
 export function drilledPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
   return state.controller.replica.proofs.filter(
     ({ isGood, drilledPath, device, target }) =>
-      isGood && drilledPath !== undefined && drilledPath === keyOf(state, device, target) && !hasLastDrillFailed(state, device, target),
+      isGood &&
+      drilledPath !== undefined &&
+      drilledPath === keyOf(state, device, target) &&
+      !hasLastDrillFailed(state, device, target),
   );
 }
 

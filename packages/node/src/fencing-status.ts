@@ -15,7 +15,12 @@ import {
 import { yieldToPeerMs } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
 import { lastWatchdogDrill, watchdogDeviceOf } from './watchdog-drills.ts';
-import { fenceBudgetMs, fencePlanFor, readFencingConfig } from '@holdfast/fencing';
+import {
+  fenceBudgetMs,
+  fencePlanFor,
+  isManualFenceDevice,
+  readFencingConfig,
+} from '@holdfast/fencing';
 
 /** A fencing path: a device, the node that uses it, and the target. `proof` is undefined if the path is untested. */
 export type FencePathReading = {
@@ -23,6 +28,8 @@ export type FencePathReading = {
   readonly device: string;
   readonly executor: NodeName;
   readonly proof: ReplicatedFenceProof | undefined;
+  /** A manual device waits for a person, so no query can test it. */
+  readonly isManual: boolean;
 };
 
 type FenceTargetReading = HostStopReading & {
@@ -47,7 +54,11 @@ export function readNodeFencing(state: NodeMachine): FencingReading {
   const { replica } = controller;
   const held = membersBeingFenced(controller);
   const targets = names.map((node): FenceTargetReading => {
-    const order = { target: node, action: 'off', watchdogMs: promisedResetMs(controller, node) } as const;
+    const order = {
+      target: node,
+      action: 'off',
+      watchdogMs: promisedResetMs(controller, node),
+    } as const;
     return {
       node,
       levels: fencePlanFor(config, order).map((level) => level.map(({ id }) => id)),
@@ -67,18 +78,23 @@ function pathsTo(state: NodeMachine, target: NodeName): readonly FencePathReadin
   const { controller } = state;
   const watchdog = watchdogDeviceOf(state, target)?.id;
   const executors = [...controller.config.names.values()].filter((name) => name !== target);
-  return [...new Set(fenceDevicesFor(controller, target).concat(watchdog ?? []))].flatMap((device) =>
-    executors.map((executor) => ({
-      target,
-      device,
-      executor,
-      proof:
-        device === watchdog
-          ? lastWatchdogDrill(state, target)
-          : controller.replica.proofs.find(
-              (each) => each.target === target && each.device === device && each.executor === executor,
-            ),
-    })),
+  return [...new Set(fenceDevicesFor(controller, target).concat(watchdog ?? []))].flatMap(
+    (device) =>
+      executors.map((executor) => ({
+        target,
+        device,
+        executor,
+        isManual: state.fencer.config.devices.some(
+          (each) => each.id === device && isManualFenceDevice(each),
+        ),
+        proof:
+          device === watchdog
+            ? lastWatchdogDrill(state, target)
+            : controller.replica.proofs.find(
+                (each) =>
+                  each.target === target && each.device === device && each.executor === executor,
+              ),
+      })),
   );
 }
 
@@ -89,7 +105,9 @@ export type UntestedFencePath = Pick<FencePathReading, 'target' | 'device'> & {
 /** Returns one entry for each target and device with a path that has never passed a test. */
 export function untestedFencePaths(state: NodeMachine): readonly UntestedFencePath[] {
   return [...state.controller.config.names.values()].flatMap((target) => {
-    const untested = pathsTo(state, target).filter(({ proof }) => (proof?.goodAtMs ?? null) === null);
+    const untested = pathsTo(state, target).filter(
+      ({ proof, isManual }) => !isManual && (proof?.goodAtMs ?? null) === null,
+    );
     return [...new Set(untested.map(({ device }) => device))].map((device) => ({
       target,
       device,

@@ -19,4 +19,9 @@ export {
 } from './reading.ts';
 export { checkNodeInvariants, checkNodeRuntimeInvariants } from './invariants.ts';
 export { pauseWatch } from './pause-watch.ts';
-export { lastWatchdogDrill, watchdogDeviceOf, watchdogDrillInput, type WatchdogDrillResult } from './watchdog-drills.ts';
+export {
+  lastWatchdogDrill,
+  watchdogDeviceOf,
+  watchdogDrillInput,
+  type WatchdogDrillResult,
+} from './watchdog-drills.ts';

@@ -49,7 +49,8 @@ function watchdogObstacle(question: FenceQuestion, device: FenceDevice): Obstacl
   const { name, watchdogWaitMs } = question.target;
   if (watchdogWaitMs === undefined) {
     const text = `the cluster cannot rely on the watchdog of ${name} to reset it`;
-    const fix = 'run crm cluster init watchdog, or check the requirements in docs/operate/watchdog.md';
+    const fix =
+      'run crm cluster init watchdog, or check the requirements in docs/operate/watchdog.md';
     return { code: 'fencing', subject: device.id, text, fix };
   }
   const failed = distrust(question, device);

@@ -73,7 +73,9 @@ export function forecastFencing(
 
 function powerLossFix({ facts }: FenceQuestion): string {
   const needsArbitrator = facts.configuredNodes < 3 && facts.arbitrator === undefined;
-  const option = needsArbitrator ? ' --qnetd-hostname HOST (a third host that runs holdfast-arbiter)' : '';
+  const option = needsArbitrator
+    ? ' --qnetd-hostname HOST (a third host that runs holdfast-arbiter)'
+    : '';
   return `crm cluster init watchdog${option}, or add another fencing level that does not depend on the power of the node (see crm analyze)`;
 }
 
@@ -95,7 +97,11 @@ function powerLossObstacles(question: FenceQuestion, level: DeviceLevel): readon
     }));
 }
 
-function circuitLossObstacles(question: FenceQuestion, level: DeviceLevel, others: readonly NodeName[]): readonly Obstacle[] {
+function circuitLossObstacles(
+  question: FenceQuestion,
+  level: DeviceLevel,
+  others: readonly NodeName[],
+): readonly Obstacle[] {
   const { config } = question;
   const { name } = question.target;
   return level

@@ -148,7 +148,9 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
     readiness: { node, isReady, moves, lost, estimate },
     obstacles: [...obstacles, ...latent],
     unproven: [
-      ...[fencing, unpowered, disconnected].flatMap((each) => each.ok ? (unprovenFencing(question, each.value) ?? []) : []),
+      ...[fencing, unpowered, disconnected].flatMap((each) =>
+        each.ok ? (unprovenFencing(question, each.value) ?? []) : [],
+      ),
       ...recovery.unproven,
     ],
   };

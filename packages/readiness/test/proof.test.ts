@@ -1,5 +1,5 @@
 /** How preflight results, warnings, drills and earlier starts affect the verdict and the estimates. */
-import { assert, nodeName } from '@holdfast/base';
+import { assert, milliseconds, nodeName } from '@holdfast/base';
 import type { PreflightRecord, StartRecord } from '@holdfast/ipc';
 import { readClusterStatus } from '@holdfast/status';
 import t from 'tap';
@@ -61,6 +61,10 @@ const NOT_ENABLED = { code: 'not-enabled', subject: 'b', text: '', fix: null };
 const CASES: Readonly<Record<string, readonly [Changes, string]>> = {
   nothing: [{}, 'ready'],
   'no drill': [{ isDrilled: false }, 'ready not-drilled'],
+  'an untested path to the standby': [
+    { untestedPaths: [{ target: nodeName('b'), device: 'pdu', isWatchdog: false }] },
+    'ready path-untested',
+  ],
   'no report': [{ preflights: [] }, 'ready not-examined'],
   'a report about earlier parameters': [
     { b: { settings: 'old', ...problem('port') } },
@@ -120,5 +124,30 @@ void t.test('a clone needs one other instance without warnings', (t) => {
     forecastFailover({ ...settledCluster(nodes, lines), warnings: [warning] }).causes;
   t.match(causes(['a', 'b']), [{ code: 'standby-warning', nodes: ['a'] }]);
   t.same(causes(['a', 'b', 'c']), []);
+  t.end();
+});
+
+void t.test('smart plugs need a watchdog level, and that needs a drill of its own', (t) => {
+  const lines = [
+    'primitive pdu stonith:fence-smartplug params ip=a pcmk_host_list=a pcmk_delay_base=15s',
+    'primitive pdu-b stonith:fence-smartplug params ip=b pcmk_host_list=b',
+    'primitive web ocf:holdfast:dummy',
+    'location home web 100: a',
+  ];
+  t.match(forecastFailover(settledCluster(['a', 'b'], lines)).causes, [
+    { code: 'power-loss', fix: /^crm cluster init watchdog --qnetd-hostname HOST/ },
+  ]);
+  lines.push('primitive dog stonith:fence-watchdog', 'fencing_topology a: pdu dog b: pdu-b dog');
+  const input = settledCluster(['a', 'b'], lines);
+  const members = input.facts.members.map((each) => ({
+    ...each,
+    watchdogWaitMs: milliseconds(15_000),
+  }));
+  const facts = { ...input.facts, members, drilled: [DRILL] };
+  const undrilled = (provenWatchdogs: string[]) =>
+    forecastFailover({ ...input, facts, provenWatchdogs }).unproven?.flatMap(({ code, subject }) =>
+      code === 'not-drilled' ? subject : [],
+    );
+  t.same([undrilled([]), undrilled(['a'])], [['dog for a'], []]);
   t.end();
 });

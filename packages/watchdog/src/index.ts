@@ -17,7 +17,12 @@ export {
   renewLease,
   type WatchdogPartitionRights,
 } from './lease.ts';
-export { type WatchdogSettings, readWatchdogSettings, splitWatchdogDisks, watchdogFileText } from './settings.ts';
+export {
+  type WatchdogSettings,
+  readWatchdogSettings,
+  splitWatchdogDisks,
+  watchdogFileText,
+} from './settings.ts';
 export {
   type WatchdogTimes,
   impossibleTimes,

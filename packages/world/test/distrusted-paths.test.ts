@@ -1,7 +1,7 @@
 /** A path that is known not to control its node confirms nothing. */
 import { nodeName } from '@holdfast/base';
 import type { OperatorRequest } from '@holdfast/controller';
-import { distrustedPaths } from '@holdfast/node';
+import { readNodeLossFacts, distrustedPaths } from '@holdfast/node';
 import t from 'tap';
 import { type PairOptions, simulatedPair } from './support/pair.ts';
 
@@ -94,5 +94,23 @@ void t.test('a drill fails if a device that is not queried reports a member as o
   t.match([ask(DRILL), isDistrusted()], ['FAILED', true]);
   world.hardware.switch('outlet-1', true);
   t.match([ask(DRILL), isDistrusted()], ['good', false]);
+  t.end();
+});
+
+void t.test('a failed real drill voids an earlier one, even if the device responds again', (t) => {
+  const { world, hatwo, ask } = site();
+  const drilled = () => hatwo.daemon && readNodeLossFacts(hatwo.daemon.node)?.drilled?.length;
+  const drill = () => {
+    ask(REAL_DRILL);
+    world.run(80_000);
+  };
+  drill();
+  t.equal(drilled(), 1);
+  world.network.cut('hatwo', 'pdu', 80_000);
+  drill();
+  t.match(ask(DRILL), 'good');
+  t.equal(drilled(), 0);
+  drill();
+  t.equal(drilled(), 1);
   t.end();
 });

@@ -8,8 +8,9 @@ import { judgeSite } from './judge.ts';
 import { saveLogs } from './logs.ts';
 import type { Site } from './site.ts';
 import { VIRTUAL_SITES } from './virtual-machines.ts';
+import { WATCHDOG_SITES } from './watchdog-sites.ts';
 
-const SITES: readonly Site[] = [...VIRTUAL_SITES];
+const SITES: readonly Site[] = [...WATCHDOG_SITES, ...VIRTUAL_SITES];
 
 function run(site: Site): Promise<void> {
   const fromMs = monotonicNow();

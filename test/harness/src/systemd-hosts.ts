@@ -14,6 +14,7 @@ export {
 export { builtPackages, imageDirectory, missingSystemdHosts } from './systemd-hosts/layers.ts';
 export { bootPair, formPair, preparedDisks, untilPairOnline } from './systemd-hosts/pair.ts';
 export { HOST_WAIT } from './systemd-hosts/shell.ts';
+export { installWatchdog } from './systemd-hosts/watchdog.ts';
 export { PDU_ADDRESS } from './systemd-hosts/site.ts';
 
 /** Boots hosts that are not in a cluster. They are closed when the test ends. */

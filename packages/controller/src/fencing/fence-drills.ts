@@ -114,7 +114,7 @@ export function onFenceDrillEnd(
   { id, proof }: ClusterCommand & { kind: 'drill-end' },
 ): void {
   if (proof.kind === 'cycled' || !isWatchdog(state, proof.device))
-  recordFenceProof(state.replica, proof, state.protocol);
+    recordFenceProof(state.replica, proof, state.protocol);
   const waiting = state.waiting.get(id);
   if (waiting?.kind !== 'drilling') return;
   if (!waiting.open.delete(`${proof.device} ${proof.executor}`)) return;

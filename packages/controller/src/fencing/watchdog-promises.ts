@@ -170,7 +170,11 @@ function announceOwnPromise(state: ControllerState): void {
   state.witness.announced = promise;
   const { watchdogMs: timeoutMs, self } = state.config;
   const isNew = timeoutMs !== undefined && !state.replica.watchdogs.has(nodeNameOf(state, self));
-  multicastClusterCommand(state, { kind: 'watchdog-promise', isGiven: promise === 'given', ...(isNew && { timeoutMs }) });
+  multicastClusterCommand(state, {
+    kind: 'watchdog-promise',
+    isGiven: promise === 'given',
+    ...(isNew && { timeoutMs }),
+  });
 }
 
 /**

@@ -61,6 +61,8 @@ export type FakeDaemon = {
   decisions: readonly Methods['decision.query']['result'][];
   /** Called before a change is checked, so that a test can simulate a concurrent change. */
   beforeReplace: () => void;
+  /** Returns the reason why the request fails. */
+  armWatchdog?: (params: Methods['watchdog.arm']['params']) => string | undefined;
   readonly asked: { readonly method: string; readonly params: unknown }[];
   refusals: Methods['cib.refusals']['result']['refusals'];
   arbitrator?: Methods['quorum.device']['result']['device'];
@@ -237,7 +239,10 @@ function answersOf(daemon: FakeDaemon): Answers {
         : fail({ code: 'unsupported', message: 'nothing is sealed' }),
     'resource.log': () => ok({ parts: [] }),
     'rehearsal.plan': () => ok({ rounds: [] }),
-    'watchdog.arm': () => ok({ outcome: 'armed' }),
+    'watchdog.arm': (params) => {
+      const message = daemon.armWatchdog?.(params);
+      return message === undefined ? ok({ outcome: 'armed' }) : fail({ code: 'failed', message });
+    },
     'rehearsal.start': () => ok({ id: null }),
     'rehearsal.follow': () => ok({ steps: [], result: null }),
     'alert.test': () => ok({ results: [] }),

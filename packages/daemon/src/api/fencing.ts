@@ -1,7 +1,12 @@
 /** The client API for fencing: the status of fencing paths, the outcome of a network split, and drills. */
 import { nodeName } from '@holdfast/base';
 import type { FenceRecord, FencingStatus, Methods } from '@holdfast/ipc';
-import { type NodeMachine, readNodeFencing, readNodeMachine, watchdogDeviceOf } from '@holdfast/node';
+import {
+  type NodeMachine,
+  readNodeFencing,
+  readNodeMachine,
+  watchdogDeviceOf,
+} from '@holdfast/node';
 import { neighborEvidenceRecord, powerEvidenceRecord } from '../members/power-reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { outcome } from './errors.ts';
@@ -37,10 +42,11 @@ export function apiFencingStatus(node: NodeMachine): FencingStatus {
         ...(neighborEvidence && { neighborEvidence }),
       };
     }),
-    paths: paths.map(({ target, device, executor, proof }) => ({
+    paths: paths.map(({ target, device, executor, proof, isManual }) => ({
       target,
       device,
       executor,
+      ...(isManual && { isManual }),
       goodAtMs: proof?.goodAtMs ?? null,
       last:
         proof === undefined

@@ -182,7 +182,8 @@ export class NodeDiagnostics {
     if (request.method === 'dc.wait') return ok(dcWaitAt(node.controller, this.#driver.now()));
     if (request.method === 'rehearsal')
       return ok(await this.#driver.rehearsal.serve(request.params));
-    if (request.method === 'watchdog') return ok(await this.#driver.watchdogs.serve(request.params));
+    if (request.method === 'watchdog')
+      return ok(await this.#driver.watchdogs.serve(request.params));
     if (request.method === 'agent.units') return ok(await this.#units.survey());
     if (request.method === 'resource.preflight') {
       await this.#missingFiles.refresh();

@@ -44,7 +44,10 @@ const LOOKS = 10;
  * several consecutive checks could each coincide with a ring re-forming.
  */
 const LOOK_EVERY_MS_MAX = 1000;
-/** How long after its timeout a watchdog fails a drill. Some devices count in steps of about a second. */
+/**
+ * How long after its timeout a watchdog fails a drill. Some devices count in steps of about a second. The margin never
+ * exceeds the timeout, and the other nodes wait for at least twice the timeout.
+ */
 const DRILL_MARGIN_MS = 2000;
 
 type GuardParts = {

@@ -3,7 +3,12 @@ import { wallClockNow } from '@holdfast/base';
 import { cibSnapshot, hasMemberBefore } from '@holdfast/controller';
 import { newFinding } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
-import { lastWatchdogDrill, type NodeMachine, readNodeLossFacts, untestedFencePaths } from '@holdfast/node';
+import {
+  lastWatchdogDrill,
+  type NodeMachine,
+  readNodeLossFacts,
+  untestedFencePaths,
+} from '@holdfast/node';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { ReadinessInput } from '@holdfast/readiness';
 import type { ConfFile } from '../config/conf-file.ts';

@@ -4,7 +4,12 @@ import { monotonicNow, nodeName, type Result, wallClockNow } from '@holdfast/bas
 import { formatCibVersion } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
 import type { FailoverReadiness, RpcFault } from '@holdfast/ipc';
-import { readNodeActivity, readNodeMachine, untestedFencePaths, watchdogDeviceOf } from '@holdfast/node';
+import {
+  readNodeActivity,
+  readNodeMachine,
+  untestedFencePaths,
+  watchdogDeviceOf,
+} from '@holdfast/node';
 import type { RingThread } from '@holdfast/ring-thread';
 import { type Cluster, readClusterStatus } from '@holdfast/status';
 import { outcome } from '../api/errors.ts';

@@ -27,6 +27,8 @@ export type WatchdogDrillDrivers = {
 type Verdict = Omit<WatchdogDrillResult, 'target' | 'device'>;
 
 const POLL_MS = 250;
+/** A node that falls silent earlier in the timeout was lost for another reason, and a device may have rebooted it. */
+const EARLIEST_SHARE = 0.7;
 
 /** Rejects if the drill has shown neither a reset nor a failure of the watchdog. */
 export async function runWatchdogDrill(
@@ -42,6 +44,8 @@ export async function runWatchdogDrill(
     await sleep(POLL_MS);
     const seen = await call('read').catch(() => undefined);
     if (seen === undefined) continue;
+    if (seen.boot !== boot && tookMs < timeoutMs * EARLIEST_SHARE - 2 * POLL_MS)
+      throw new Error(`${node} stopped responding before its watchdog was due; repeat the drill`);
     if (seen.boot !== boot)
       return { isGood: true, words: `${node} was reset by ${name}`, tookMs, settings };
     if (seen.incarnation !== incarnation)

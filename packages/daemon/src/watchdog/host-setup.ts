@@ -3,11 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fail, type Result } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
-import {
-  readWatchdogSettings,
-  watchdogFileText,
-  type WatchdogSettings,
-} from '@holdfast/watchdog';
+import { readWatchdogSettings, watchdogFileText, type WatchdogSettings } from '@holdfast/watchdog';
 import { notAWatchdog, watchdogInUse } from '@holdfast/watchdog-keeper';
 import type { DaemonPaths } from '../config/paths.ts';
 import { readWatchdogFile } from '../config/watchdog-file.ts';
@@ -18,6 +14,8 @@ export type WatchdogSetup = {
   readonly settings: WatchdogSettings;
   /** The contents of the settings file, or undefined if the host already has one. */
   readonly text: string | undefined;
+  /** Whether the user has named the device. */
+  readonly isChosen: boolean;
 };
 
 export const HAS_SHARED_DISK =
@@ -35,9 +33,15 @@ export function planWatchdogSetup(paths: Paths, wanted: string | undefined): Wat
   requireSameDevice(paths, settings, wanted && chosen);
   const { device } = settings;
   const trouble =
-    device.kind === 'device' ? (notAWatchdog(device.path) ?? watchdogInUse(device.path)) : undefined;
+    device.kind === 'device'
+      ? (notAWatchdog(device.path) ?? watchdogInUse(device.path))
+      : undefined;
   if (trouble !== undefined) throw new Error(trouble);
-  return { settings, text: existing === undefined ? text : undefined };
+  return {
+    settings,
+    text: existing === undefined ? text : undefined,
+    isChosen: (existing ?? wanted) !== undefined,
+  };
 }
 
 export function requireSameDevice(
@@ -61,11 +65,17 @@ function readNewSettings(text: string, device: string): Result<WatchdogSettings,
 /** Call this only after the watchdog has been armed, because a daemon that cannot arm it does not start. */
 export async function storeWatchdogSetup(
   paths: Paths,
-  { text }: WatchdogSetup,
+  { text, isChosen }: WatchdogSetup,
   name: string,
 ): Promise<void> {
-  // The kernel loads the driver of a hardware watchdog by itself.
-  if (name.includes('Software Watchdog')) await write(join(paths.root, MODULES_FILE), 'softdog\n');
+  if (name.includes('Software Watchdog')) {
+    if (!isChosen)
+      throw new Error(
+        `${name} does not fire in a hung kernel or a paused virtual machine, so a service could run twice; add a hardware or emulated watchdog, or accept the risk with --watchdog /dev/watchdog`,
+      );
+    // The kernel loads only the drivers of hardware by itself.
+    await write(join(paths.root, MODULES_FILE), 'softdog\n');
+  }
   if (text !== undefined) await write(paths.guard, text);
 }
 

@@ -1,6 +1,8 @@
 /** Arms and drills the watchdogs of running members. A request that fails rejects with a message for the user. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, type NodeName, nodeName, type Result } from '@holdfast/base';
+import { clusterOption } from '@holdfast/cib';
+import { effectiveFenceAction, fencePlanFor, isPowerSwitch } from '@holdfast/fencing';
 import type { RpcFault } from '@holdfast/ipc';
 import {
   type NodeInput,
@@ -67,9 +69,22 @@ export function watchdogDrillObstacle(node: NodeMachine, target: string): string
     return `the cluster cannot rely on the watchdog of ${target}; run crm cluster init watchdog`;
   if (members.length < 2 || !member.keepsQuorum)
     return `the cluster would lose quorum without ${target}; start the other nodes and the arbitrator first`;
-  return reportedWatchdog(node, target) === ''
-    ? `a watchdog drill requires 0.5.0 or later; upgrade ${target}`
+  const older = members.find(
+    ({ name, watchdogWaitMs }) =>
+      watchdogWaitMs !== undefined && reportedWatchdog(node, name) === '',
+  );
+  if (older !== undefined) return `a watchdog drill requires 0.5.0 or later; upgrade ${older.name}`;
+  return isLeftOff(node, member.name)
+    ? `the fencing that follows the reset would leave ${target} off; set stonith-action and pcmk_reboot_action to reboot for the drill`
     : undefined;
+}
+
+function isLeftOff({ controller, fencer }: NodeMachine, target: NodeName): boolean {
+  const isReboot = clusterOption(controller.store.configuration, 'stonith-action') === 'reboot';
+  const action = isReboot ? 'reboot' : 'off';
+  return fencePlanFor(fencer.config, { target, action })
+    .flat()
+    .some((device) => isPowerSwitch(device) && effectiveFenceAction(device, action) === 'off');
 }
 
 export class WatchdogService {

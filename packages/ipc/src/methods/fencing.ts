@@ -18,6 +18,8 @@ const fencePath = record({
   target: text,
   device: text,
   executor: text,
+  /** Set if the device waits for a person, so that no query can test it. */
+  isManual: optional(flag),
   /** The time at which the path last worked, or null if it never has. */
   goodAtMs: orNull(count),
   /** The most recent attempt, or null if there was none. */

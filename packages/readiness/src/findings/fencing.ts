@@ -42,7 +42,8 @@ export function fencingPathFindings({
   const { configuration } = found.cib;
   if (!clusterOption(configuration, 'stonith-enabled') || found.nodes.length < 2) return [];
   const devices = [...readFencingConfig(configuration).devices, IMPLIED_WATCHDOG];
-  const deviceOf = ({ device }: FencePath) => devices.find(({ id }) => id === device) ?? { agent: '' };
+  const deviceOf = ({ device }: FencePath) =>
+    devices.find(({ id }) => id === device) ?? { agent: '' };
   const isTimed = clusterOption(configuration, 'stonith-watchdog-timeout') !== 0;
   return fencing.targets.flatMap(({ node, attempts }) => {
     const all = fencing.paths.filter(({ target }) => target === node);
@@ -79,7 +80,9 @@ function failureFindings(
   if (last?.isGood !== false) return [];
   const text = `the last use of ${device} from ${executor} failed: ${last.words}`;
   const fix = `remove the cause, then run crm fence drill ${node}${isWatchdog ? ` --really --device ${device}` : ''}`;
-  return [newFinding('fence-path-failed', text, { subject: device, node, sinceMs: last.atMs, fix })];
+  return [
+    newFinding('fence-path-failed', text, { subject: device, node, sinceMs: last.atMs, fix }),
+  ];
 }
 
 function ageFindings(node: string, paths: readonly FencePath[], nowMs: number): readonly Finding[] {

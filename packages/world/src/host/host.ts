@@ -191,6 +191,19 @@ export class Host extends Machine {
     daemon.start();
   }
 
+  /** Writes the watchdog's file, and lets a running daemon arm the watchdog. */
+  armWatchdog(): void {
+    const { daemon, watchdog } = this;
+    this.watchdogFile ??= {};
+    daemon?.later(0, () => {
+      if (watchdog?.isArmed() !== false) return;
+      this.log('the running daemon arms the watchdog');
+      this.loadedWatchdogFile = this.watchdogFile;
+      watchdog.arm(daemon, undefined);
+      daemon.input({ kind: 'watchdog-armed', timeoutMs: watchdog.timeoutMs });
+    });
+  }
+
   /** Kills only the daemon. Its services and agents keep running. */
   crashDaemon(): void {
     this.#endDaemon('crashed');

@@ -3,7 +3,7 @@ import type { Prng } from '@holdfast/base';
 import { between, pick } from '@holdfast/world';
 import { type ClusterDesign, nodeNames, type Scenario, type Step } from '../scenario/scenario.ts';
 
-const EPISODES = 5;
+const EPISODES = 6;
 const EPISODE_MS = 50_000;
 /** The time at which a stopped daemon returns. It is then blocked, so that its peers cannot agree on a view. */
 const RETURN_MS = 15_000;
@@ -27,6 +27,8 @@ export function drawLeaseExpiries(
     const add = (kind: string, afterMs: number, forMs: number): void => {
       steps.push({ atMs: fromMs + afterMs, kind, node, forMs });
     };
+    if (fromMs === (EPISODES - 1) * EPISODE_MS)
+      add('arm-watchdog-late', 0, RETURN_MS + between(random, 0, 10_000));
     add('stop-daemon', 0, RETURN_MS);
     add('stall', RETURN_MS + 1, between(random, 1000, 6000));
     add(

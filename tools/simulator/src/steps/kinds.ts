@@ -10,6 +10,7 @@ import { SITE_FAULTS } from './site-faults.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
 import { TICKET_ACTIONS } from './ticket-actions.ts';
 import { VOLUME_FAULTS } from './volume-faults.ts';
+import { WATCHDOG_ACTIONS } from './watchdog-actions.ts';
 
 export const FAULTS: StepKinds = {
   ...HOST_FAULTS,
@@ -25,6 +26,7 @@ export const OPERATOR_ACTIONS: StepKinds = {
   ...CONFIGURATION_ACTIONS,
   ...CLUSTER_ACTIONS,
   ...TICKET_ACTIONS,
+  ...WATCHDOG_ACTIONS,
 };
 
 export const STEP_KINDS: StepKinds = { ...FAULTS, ...OPERATOR_ACTIONS };

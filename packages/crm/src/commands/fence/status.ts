@@ -101,8 +101,9 @@ function targetLines({ levels, isHeld, budgetMs, node }: Target): readonly strin
 }
 
 /** Formats a fencing path, such as `via pdu2 from haone: verified 3 days ago by a drill (status: on, 40 ms)`. */
-function pathLine({ device, executor, goodAtMs, last }: FencePath, now: number): string {
+function pathLine({ device, executor, goodAtMs, last, isManual }: FencePath, now: number): string {
   const way = `  via ${device} from ${executor}`;
+  if (isManual === true && goodAtMs === null) return `${way}: waits for an administrator`;
   if (last === null) return `${way}: NEVER TESTED`;
   const { kind, isGood, words, tookMs, atMs } = last;
   const how = kind === 'cycled' ? 'by real fencing' : 'by a drill';

@@ -103,8 +103,11 @@ void t.test('the fencing paths', (t) => {
     fenced(PDU, { ...path, goodAtMs: 0, last }),
     'fence-path-failed attention, fencing-test-old advice',
   );
-  for (const agent of ['fence-watchdog', 'fence_holdfast_manual'])
-    t.equal(fenced(`primitive pdu stonith:${agent}`, path), 'fencing-untestable advice', agent);
+  t.equal(fenced('primitive pdu stonith:fence_holdfast_manual', path), 'fencing-untestable advice');
+  t.equal(
+    fenced('primitive pdu stonith:fence-watchdog', { ...path, last }),
+    'fence-path-failed attention',
+  );
   t.match(fenced('property stonith-watchdog-timeout=10'), 'fencing-untestable advice');
   t.end();
 });

@@ -25,7 +25,8 @@ function stepsOf({
   );
   const stopped = remaining.length === 0 ? '' : ` This interrupts ${listOf(remaining)} on ${node}.`;
   const cycles = devices.map(
-    (device) => `${device === watchdog ? `Let the watchdog RESET ${node}` : `Power ${node} OFF and on with ${device}`}, and wait until it rejoins.${stopped}`,
+    (device) =>
+      `${device === watchdog ? `Let the watchdog RESET ${node}` : `Power ${node} OFF and on with ${device}`}, and wait until it rejoins.${stopped}`,
   );
   if (moves.length === 0) return cycles;
   return [

@@ -150,7 +150,10 @@ const INSTEAD: readonly (readonly [spellings: string, instead: string])[] = [
   ['ocfs2 gfs2 vgfs', SHARED_FILESYSTEM],
   ['ssh ssh_merge', '"crm cluster join" exchanges SSH keys; "crm cluster trust" repeats this'],
   ['csync2', 'csync2 is not used; "crm cluster copy FILE" copies a file to all nodes'],
-  ['sbd', 'use -s DISK without a stage; for a running cluster, see docs/operate/watchdog.md'],
+  [
+    'sbd',
+    'use -s DISK without a stage; for a running cluster, use the stage watchdog or see docs/operate/watchdog.md',
+  ],
   ['corosync cluster firewalld', ONE_STEP],
 ];
 

@@ -24,6 +24,10 @@ type WatchdogRequest = {
   readonly isDryRun: boolean;
 };
 
+const CONSEQUENCES = `A watchdog resets its node if the daemon fails, or if the node loses both its peers and the arbitrator.
+A watchdog level also turns off some shortcuts of a failover; see docs/operate/watchdog.md.
+`;
+
 /** A new arbitrator needs some time to give its vote. */
 const VOTE_WAIT = { tries: 120, pauseMs: 500 };
 
@@ -41,7 +45,9 @@ export async function setUpWatchdogLevel(
     return reportShellError(shell, text, SHELL_EXIT_USAGE);
   }
   const checked = await checkCluster(shell, nodes, device);
-  if (checked !== SHELL_EXIT_OK || isDryRun) return checked;
+  if (checked !== SHELL_EXIT_OK) return checked;
+  shell.io.out(CONSEQUENCES);
+  if (isDryRun) return SHELL_EXIT_OK;
   const added = arbitrator === undefined ? SHELL_EXIT_OK : await setUpArbitrator(shell, arbitrator);
   return added === SHELL_EXIT_OK ? addLevels(shell, nodes, device) : added;
 }
@@ -70,7 +76,7 @@ async function addLevels(
   if (code !== SHELL_EXIT_OK)
     return reportShellError(shell, 'the setup is incomplete; fix the cause and repeat it', code);
   shell.io.out(
-    'The watchdog is the last fencing level. It resets a node that loses quorum or whose daemon fails.\nTest it with: crm cluster rehearse --power-cycle\n',
+    'The watchdog is the last fencing level. Test it with: crm cluster rehearse --power-cycle\n',
   );
   return code;
 }

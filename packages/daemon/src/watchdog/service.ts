@@ -79,6 +79,13 @@ export function watchdogDrillObstacle(node: NodeMachine, target: string): string
     : undefined;
 }
 
+/** Returns the ID of the last fencing operation that was not a reaction to the node's silence. */
+function lastFenceOfMember({ controller }: NodeMachine, node: NodeName): string | undefined {
+  return controller.replica.fences.findLast(
+    ({ target, byHand, failure }) => target === node && (byHand || failure !== undefined),
+  )?.id;
+}
+
 function isLeftOff({ controller, fencer }: NodeMachine, target: NodeName): boolean {
   const isReboot = clusterOption(controller.store.configuration, 'stonith-action') === 'reboot';
   const action = isReboot ? 'reboot' : 'off';
@@ -127,7 +134,10 @@ export class WatchdogService {
       now: monotonicNow,
       sleep: (ms: number) => sleep(ms, undefined, { ref: false }),
     };
+    const earlier = lastFenceOfMember(node, target);
     const verdict = await this.#exclusively(() => runWatchdogDrill(drivers, target, limitMs));
+    if (verdict.isGood && lastFenceOfMember(node, target) !== earlier)
+      throw new Error(`${target} was fenced for another reason during the drill; repeat the drill`);
     this.#driver.nodeInput(watchdogDrillInput({ ...verdict, target, device }));
     if (verdict.isGood) return verdict.words;
     throw new Error(`${verdict.words}; the cluster does not rely on it until a drill passes`);

@@ -4,8 +4,8 @@ import { emptyCib, readConfiguration, type XmlElement } from '@holdfast/cib';
 import { parseCrmObject, putCrmObject } from '@holdfast/crm-language';
 import { fenceLevelsFor, readFencingConfig } from '@holdfast/fencing';
 import t from 'tap';
-import { withWatchdogLevels } from '#src/commands/cluster/watchdog/levels.js';
-import { CONF, nodesBench } from '../../support/several-nodes.js';
+import { withInheritedWatchdogLevel, withWatchdogLevels } from '#src/commands/cluster/watchdog/levels.js';
+import { CONF, nodesBench, nodesCib } from '../../support/several-nodes.js';
 
 const BMC = 'primitive ipmi stonith:fence-ipmi params pcmk_host_list=a';
 const PLUG = 'primitive plug stonith:fence-smartplug params pcmk_host_map=a:1';
@@ -69,4 +69,12 @@ void t.test('the levels come last, and an interrupted setup can be repeated', as
   shell.files.set(path, CONF.replace(/node \{[^}]*hathree[^}]*\}/, ''));
   t.not(await init(), 0);
   t.match(shell.said.err, 'two nodes need an arbitrator');
+});
+
+void t.test('a joining node gets a watchdog level only if the cluster uses one', (t) => {
+  const joined = (cib: XmlElement) => levelsOf(withInheritedWatchdogLevel(cib, 'hatwo'), 'hatwo');
+  const armed = withWatchdogLevels(nodesCib(true), ['haone']);
+  t.equal(armed.ok && joined(armed.value), 'off-hatwo fence-watchdog');
+  t.equal(joined(nodesCib(true)), '');
+  t.end();
 });

@@ -49,6 +49,15 @@ export function withWatchdogLevels(
   return found === undefined ? withDevice(next) : ok(next);
 }
 
+/** Gives a joining node a watchdog level if another node has one. Without levels, its devices are tried by name. */
+export function withInheritedWatchdogLevel(cib: XmlElement, node: string): XmlElement {
+  const { devices, levels } = readFencingConfig(readConfiguration(cib).configuration);
+  const watchdog = devices.find(isWatchdogFenceDevice)?.id;
+  if (!levels.some((level) => level.devices.join() === watchdog)) return cib;
+  const extended = withWatchdogLevels(cib, [node]);
+  return extended.ok ? extended.value : cib;
+}
+
 function propertyObstacle(configuration: Configuration): string | undefined {
   if (!clusterOption(configuration, 'stonith-enabled'))
     return 'fencing is disabled; run crm configure property stonith-enabled=true';

@@ -25,6 +25,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../../core/shell.ts';
+import { withInheritedWatchdogLevel } from '../../watchdog/levels.ts';
 import { configuredFenceDeviceId } from './configured-fencing.ts';
 import { withFenceDelay } from './delay.ts';
 import { localTimeZone } from '../../../../host/time-zone.ts';
@@ -59,6 +60,7 @@ export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<Sh
       if (!delayed.ok) return reportShellError(shell, delayed.fault);
       draft.cib = delayed.value;
     }
+    draft.cib = withInheritedWatchdogLevel(draft.cib, node);
     return commitDraft(shell, false);
   });
 }

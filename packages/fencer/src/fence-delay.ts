@@ -13,7 +13,9 @@ import {
   type FenceDevice,
   fenceDeviceTimeoutMs,
   fenceDeviceTries,
+  firstFenceWait,
   isRetryableFencingFailure,
+  isWatchdogFenceDevice,
   powerQueryKindOf,
   randomFenceDelay,
   waitOfFenceLevel,
@@ -46,7 +48,7 @@ export function fenceJobDelayMs(turn: StepContext, job: FenceJob, device: FenceD
   const laterMs = waitOfFenceLevel(current.slice(job.device + 1), job.target).leastMs;
   job.longestDelayMs = Math.max(job.longestDelayMs, waitMs + laterMs);
   if (job.device === 0 && current.some(isPowerSwitch)) waitMs = job.longestDelayMs - laterMs;
-  return waitMs;
+  return isWatchdogFenceDevice(device) ? arbitratedDelayMs(turn, job, waitMs) : waitMs;
 }
 
 function deviceDelayMs(turn: StepContext, job: FenceJob, device: FenceDevice): number {
@@ -62,9 +64,32 @@ function deviceDelayMs(turn: StepContext, job: FenceJob, device: FenceDevice): n
   return waitMs + fenceAgentDelayMs(device);
 }
 
+/**
+ * The first node to have the arbitrator's vote is in no race. A later one may be the target of an "off" that was sent
+ * without a delay, so it waits even if it is the node that the delay protects.
+ */
+function arbitratedDelayMs(turn: StepContext, job: FenceJob, configuredMs: number): number {
+  const { cluster, config } = turn.state;
+  const { vote, self, members } = cluster;
+  const { target, order } = job;
+  if (vote === undefined || self === undefined) return configuredMs;
+  if (order.isManual === true || members.includes(target)) return configuredMs;
+  if (vote.order === 'later') {
+    const ownMs = firstFenceWait(config, self).mostMs + vote.priorityDelayMs;
+    return job.device === 0 ? Math.max(configuredMs, ownMs) : configuredMs;
+  }
+  job.owedDelayMs = 0;
+  if (configuredMs > 0) {
+    const text = `skipping the fencing delay of ${configuredMs} ms, because ${target} cannot fence without the arbitrator's vote`;
+    turn.effects.push(note('info', 'fence-delay-ended', text, { node: target, tookMs: 0 }));
+  }
+  return 0;
+}
+
 /** Makes "off" the job's next step, after the delay and once the level's devices are known to respond. */
-export function beginFenceDelay(turn: StepContext, job: FenceJob, waitMs: number): void {
+export function beginFenceDelay(turn: StepContext, job: FenceJob, configuredMs: number): void {
   const { now, effects } = turn;
+  const waitMs = arbitratedDelayMs(turn, job, configuredMs);
   const probed = currentFenceLevel(job).slice(job.device).filter(isPowerSwitch);
   const paths = probed.map(({ id }) => pathOf(turn, id, job.target));
   const isDoubtful =
@@ -87,10 +112,11 @@ export function beginFenceDelay(turn: StepContext, job: FenceJob, waitMs: number
     restarts: 0,
   };
   const { id } = activeFenceDevice(job);
+  const reason = waitMs > configuredMs ? ", which may have had the arbitrator's vote first" : '';
   const text =
     waitMs === 0
       ? `${id} was unreachable; waiting for it to respond before fencing ${job.target}`
-      : `${id} is waiting ${waitMs} ms before fencing ${job.target}`;
+      : `${id} is waiting ${waitMs} ms before fencing ${job.target}${reason}`;
   effects.push(note('notice', 'fence-delay', text, { node: job.target }));
 }
 

@@ -2,6 +2,9 @@
 import type { CallId, NodeName, Note } from '@holdfast/base';
 import type { FenceAgentRun, FenceOrder, FencingConfig, FencerResult } from '@holdfast/fencing';
 
+/** Whether a node of a pair is the first to have the arbitrator's vote without its peer, or may be a later one. */
+export type VoteOrder = 'first' | 'later';
+
 /** The part of the cluster's state that decides which devices are probed, and whether power may be restored. */
 export type FencerCluster = {
   readonly self: NodeName | undefined;
@@ -9,6 +12,8 @@ export type FencerCluster = {
   readonly members: readonly NodeName[];
   readonly nodeCount: number;
   readonly isQuorate: boolean;
+  /** Set while the arbitrator's vote keeps the peer from fencing this node. */
+  readonly vote?: { readonly order: VoteOrder; readonly priorityDelayMs: number } | undefined;
   /** The nodes that have left cleanly. */
   readonly departed: readonly NodeName[];
   /** The nodes that another member is fencing. */

@@ -48,7 +48,7 @@ export {
 } from './hardware.ts';
 export { hypervisorGuests, isOwnHypervisor } from './hypervisors.ts';
 export { completedFenceLevels, fencingTopologyCommand } from './verify/supplies.ts';
-export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
+export { fenceHeadStartMs, firstFenceWait, waitOfFenceLevel } from './level-wait.ts';
 export { deniedLoginRetryMs } from './login-retry.ts';
 export { type PowerQueryKind, powerQueryKindOf, withAgentKinds } from './power-queries.ts';
 export {

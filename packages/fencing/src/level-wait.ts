@@ -39,14 +39,14 @@ export function fenceHeadStartMs(
   other: NodeName,
 ): number {
   const fencer = withoutManualFencing(readFencingConfig(configuration));
-  return firstWait(fencer, node).leastMs - firstWait(fencer, other).mostMs;
+  return firstFenceWait(fencer, node).leastMs - firstFenceWait(fencer, other).mostMs;
 }
 
 /**
  * Returns the delay range over all levels up to the first that is known to be able to fence the target. Earlier levels
  * must be queried first and may be skipped.
  */
-function firstWait(fencer: FencingConfig, target: NodeName): FenceWait {
+export function firstFenceWait(fencer: FencingConfig, target: NodeName): FenceWait {
   const levels = fencePlanFor(fencer, { target, action: 'off' });
   const isCertain = (level: readonly FenceDevice[]): boolean =>
     fenceLevelsFor(fencer, target).length > 0 ||

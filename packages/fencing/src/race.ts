@@ -40,6 +40,8 @@ export type RaceCluster = {
   readonly fencer: FencingConfig;
   /** True if `stonith-enabled` is false. */
   readonly isFencingDisabled?: boolean;
+  /** True if the side with the arbitrator's vote fences without a delay. */
+  readonly skipsDelays?: boolean;
   /** Time from a split to the new membership: the token and consensus timeouts plus a small margin. */
   readonly detectMs: number;
   /** Returns true if the side has quorum immediately after a split of the full cluster. */
@@ -109,7 +111,7 @@ function withoutFencing(a: readonly NodeName[], b: readonly NodeName[]): RaceCut
 }
 
 function shotAt(
-  { detectMs, fencer, executorOf, priorityDelayMs }: RaceCluster,
+  { detectMs, fencer, executorOf, priorityDelayMs, skipsDelays = false }: RaceCluster,
   side: readonly NodeName[],
   target: NodeName,
 ): ForecastFence | undefined {
@@ -119,8 +121,8 @@ function shotAt(
   if (by === undefined || level.length === 0) return undefined;
   const wait = waitOfFenceLevel(level, target);
   const beforeMs = detectMs + priorityDelayMs(target, side);
-  const leastMs = beforeMs + wait.leastMs;
-  const mostMs = beforeMs + wait.mostMs;
+  const leastMs = skipsDelays ? detectMs : beforeMs + wait.leastMs;
+  const mostMs = skipsDelays ? detectMs : beforeMs + wait.mostMs;
   const timeoutMs = level.reduce(
     (total, each) => total + fenceDeviceTimeoutMs(each, 'off', fencer),
     0,

@@ -1,4 +1,5 @@
 /** Derives the fencer's view of the cluster from the controller's state. */
+import { clusterOption } from '@holdfast/cib';
 import {
   type ControllerState,
   type FenceHistoryEntry,
@@ -8,6 +9,7 @@ import {
 } from '@holdfast/controller';
 import type { FencerCluster } from '@holdfast/fencer';
 import type { NodeMachine } from './state.ts';
+import { voteOrder } from './vote-order.ts';
 
 /** Returns the current view, or undefined if it has not changed. Called in every step, so the usual case is cheap. */
 export function changedFencerCluster(state: NodeMachine): FencerCluster | undefined {
@@ -26,6 +28,7 @@ export function changedFencerCluster(state: NodeMachine): FencerCluster | undefi
     replica.fences,
     replica.departed,
     replica.attempts.size,
+    voteOrder(state),
   ];
   if (sources.every((each, index) => each === before[index])) return undefined;
   state.fencerClusterSources = sources;
@@ -33,17 +36,23 @@ export function changedFencerCluster(state: NodeMachine): FencerCluster | undefi
   return JSON.stringify(cluster) === JSON.stringify(fencer.cluster) ? undefined : cluster;
 }
 
-function fencerCluster({ controller, config, fencer, trust }: NodeMachine): FencerCluster {
+function fencerCluster(state: NodeMachine): FencerCluster {
+  const { controller, config, fencer, trust } = state;
   const { replica, view, quorum } = controller;
   const self = config.names.get(config.self);
   const isValid = view.kind === 'agreed' && trust.kind === 'sure';
   const attempts = [...replica.attempts];
   const failed = resourcesWithFailCount(controller);
+  const order = voteOrder(state);
   return {
     self,
     members: isValid ? view.members.flatMap((id) => config.names.get(id) ?? []) : [],
     nodeCount: config.names.size,
     isQuorate: isValid && quorum.kind === 'quorate',
+    vote: order && {
+      order,
+      priorityDelayMs: clusterOption(controller.store.configuration, 'priority-fencing-delay'),
+    },
     departed: replica.departed,
     fencedByOthers: pendingFences(replica)
       .filter(({ origin, action }) => origin !== self && action !== 'on')

@@ -13,6 +13,7 @@ import { controllerInputFor } from './ring-events.ts';
 import { ringTimesAfterReload } from './ring-times.ts';
 import type { NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
+import { recordPeerFencing } from './vote-order.ts';
 import {
   askQuorum,
   REFUSED,
@@ -135,6 +136,7 @@ function onHostFact(
 function afterInput(state: NodeMachine, now: Instant, effects: NodeEffect[]): void {
   trustAgain(state, now, effects);
   exchangeResumeFacts(state, now, effects);
+  recordPeerFencing(state);
   for (const input of state.trust.kind === 'sure' ? delayUpdates(state, now) : [])
     toFencer(state, input, now, effects);
   updateFencerCluster(state, now, effects);

@@ -10,6 +10,7 @@ import { currentPartitionRules, wouldKeepQuorum } from '@holdfast/quorum';
 import { distrustedPaths, drilledPaths } from './distrusted-paths.ts';
 import { ringTimes } from './ring-times.ts';
 import type { NodeMachine } from './state.ts';
+import { voteOrder } from './vote-order.ts';
 
 export type MemberLossFacts = {
   readonly name: NodeName;
@@ -30,7 +31,10 @@ export type NodeLossFacts = {
   /** The paths that have passed a real drill with their current settings. */
   readonly drilled?: readonly ReplicatedFenceProof[];
   /** Undefined if there is no arbitrator. */
-  readonly arbitrator: { readonly isCounted: boolean; readonly heartbeatMs: number } | undefined;
+  readonly arbitrator: {
+ readonly isCounted: boolean; readonly heartbeatMs: number;
+ /** Whether its vote lets the remaining node fence without a delay. */
+ readonly skipsDelays?: boolean } | undefined;
 };
 
 /** Returns plain data, or undefined while the members have not agreed on a view and counted its votes. */
@@ -66,6 +70,7 @@ export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined
     arbitrator: config.qdevice && {
       isCounted: view.members.every((id) => quorum.casts.get(id) === 'yes'),
       heartbeatMs: config.qdevice.heartbeatMs,
+      skipsDelays: voteOrder(state) === 'first',
     },
   };
 }

@@ -33,6 +33,8 @@ export type NodeMachine = ViewTrust & {
   qdevice: QdeviceClientState | undefined;
   /** The arbitrator configuration from the file that was read for a reload. */
   stagedQdevice: NodeConfig['qdevice'];
+  /** What was known about the peer's fencing of this node when both were last members. See vote-order.ts. */
+  peerFencing: 'needs-vote' | 'needs-no-vote' | 'may-have-begun';
   readonly controller: ControllerState;
   readonly executor: ExecutorState;
   readonly fencer: FencerState;
@@ -99,6 +101,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     quorum: quorum(config.quorum, disk.quorum),
     qdevice: config.qdevice && newQdeviceClient(config.qdevice, config.seed),
     stagedQdevice: undefined,
+    peerFencing: 'may-have-begun',
     controller: control,
     executor: executor(config.outputWaitMs),
     fencer: fencer(fencing, config.seed, disk.powerOn),

@@ -1,3 +1,4 @@
+export { hasExclusiveQdeviceVote } from './client/grace.ts';
 export { stepQdeviceClient } from './client/machine.ts';
 export type {
   QdeviceCast,

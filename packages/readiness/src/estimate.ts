@@ -21,7 +21,7 @@ export function estimateOutage(
   const shortcuts = question.shortcuts?.find(({ node }) => node === question.target.name);
   const detectMs = detectionMs(question, question.detectMs);
   const fenceMs =
-    (shortcuts?.isDelayWaived === true ? 0 : hang.delayMs) + hang.failingMs + hang.switchMs;
+    (shortcuts?.isDelayWaived === true ? 0 : delayMs(question, hang)) + hang.failingMs + hang.switchMs;
   const powerLossMs =
     powerLoss === undefined
       ? null
@@ -31,16 +31,21 @@ export function estimateOutage(
 
 function powerLossFencedMs(
   question: FenceQuestion,
-  { level, delayMs, failingMs, switchMs }: FencingOutcome,
+  outcome: FencingOutcome,
   evidence: FencingShortcuts['power'] = 'unavailable',
 ): number {
+  const { level, failingMs, switchMs } = outcome;
   // The evidence may come from a BMC, which a power loss silences.
   const isQueried = switchingDevicesOf(level).every((each) => powerQueryKindOf(each) !== undefined);
   if (evidence === 'unavailable' || !isQueried)
-    return detectionMs(question, question.detectMs) + delayMs + failingMs + switchMs;
+    return detectionMs(question, question.detectMs) + delayMs(question, outcome) + failingMs + switchMs;
   return (
     detectionMs(question, evidence === 'verified' ? SILENCE_MS : question.detectMs) + CONFIRM_MS
   );
+}
+
+function delayMs({ facts }: FenceQuestion, outcome: FencingOutcome): number {
+  return facts.arbitrator?.skipsDelays === true ? 0 : outcome.delayMs;
 }
 
 function detectionMs({ facts }: FenceQuestion, ringMs: number): number {

@@ -105,6 +105,8 @@ function onInitReply(
   state.doesServerExtendHold = options.includes(EXTENDED_HOLD_OPTION);
   if (state.doesServerRemember) state.trustedFrom = instant(0);
   state.isVoteCarriedOver = isVoteStillHeld(state, options.includes(VOTE_RESERVED_OPTION), now);
+  // This node's clock may have been stopped, so only the server can confirm that the vote has not moved.
+  state.isVoteUnbroken &&= state.isVoteCarriedOver && options.includes(VOTE_RESERVED_OPTION);
   if (!state.doesServerRemember && state.grace !== undefined)
     state.grace = { ...state.grace, vote: undefined };
   beginSession(state, now, out);
@@ -178,6 +180,7 @@ function takeVote(
     state.grace = undefined;
     state.listing = undefined;
     state.isVoteCarriedOver = false;
+    state.isVoteUnbroken = false;
   }
   if (report !== undefined || ringId.seq !== ring?.id.seq || ringId.nodeId !== ring.id.nodeId)
     return;

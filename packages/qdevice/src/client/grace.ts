@@ -59,6 +59,11 @@ export function isVoteStillHeld(
   return doesServerRemember && until !== undefined && now < until;
 }
 
+/** Returns true if this node has a vote that the server cannot give to another partition without this node finding out. */
+export function hasExclusiveQdeviceVote(state: QdeviceClientState): boolean {
+  return state.told?.cast === 'yes' && isHoldExtended(state) && isVoteHeld(state);
+}
+
 function isHoldExtended({ doesServerExtendHold, sentIdentity }: QdeviceClientState): boolean {
   return doesServerExtendHold && sentIdentity !== undefined;
 }

@@ -48,6 +48,7 @@ export function stepQdeviceClient(
       out,
     );
   renewGrace(state);
+  state.isVoteUnbroken ||= state.vote === 'ack' && isWholeCluster(state);
   // Give up the vote before closing the connection.
   const last = out.filter(({ kind }) => kind === 'disconnect');
   return [...out.filter(({ kind }) => kind !== 'disconnect'), ...tellVote(state, now), ...last];

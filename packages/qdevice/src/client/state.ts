@@ -108,6 +108,8 @@ export type QdeviceClientState = {
   grace: QdeviceGrace | undefined;
   /** Whether this connection was accepted while the server still held the vote from the previous connection. */
   isVoteCarriedOver: boolean;
+  /** Whether the vote has stayed with this node since the whole cluster last had it. */
+  isVoteUnbroken: boolean;
   /** The cluster identity that was sent on this connection. */
   sentIdentity: string | undefined;
   /** The server's vote for the current ring. */
@@ -155,6 +157,7 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
     isReplaced: false,
     grace: undefined,
     isVoteCarriedOver: false,
+    isVoteUnbroken: false,
     sentIdentity: undefined,
     vote: undefined,
     wasGranted: false,

@@ -65,6 +65,7 @@ export {
 } from './proof.ts';
 export { type RaceCut, forecastRace, type RaceForecast } from './race.ts';
 export { deriveSafeFenceDelay, type SafeFenceDelay } from './safe-delay.ts';
+export { withSafeFenceDelay } from './set-delay.ts';
 export {
   fenceBudgetMs,
   type DeviceLevel,

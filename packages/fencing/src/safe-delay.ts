@@ -3,8 +3,8 @@ import { type NodeName, shellLine } from '@holdfast/base';
 import { fenceDeviceTimeoutMs } from './device.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { deviceKnowsTarget } from './hosts.ts';
-import { waitOfFenceLevel, withoutManualFencing } from './level-wait.ts';
-import { isWatchdogFenceDevice } from './proof.ts';
+import { firstFenceWait, waitOfFenceLevel, withoutManualFencing } from './level-wait.ts';
+import { isPowerSwitch, isWatchdogFenceDevice } from './proof.ts';
 import { RACE_SKEW_MS } from './race.ts';
 import { fenceLevelsFor, fencePlanFor } from './topology.ts';
 
@@ -15,12 +15,24 @@ export type SafeDelayQuestion = {
   readonly priorityDelayMs: number;
   /** Returns the slowest real drill of the device's level, without delays. */
   readonly drilledMs: (target: NodeName, device: string) => number | undefined;
+  /** Returns the time that the device currently needs for a status query. */
+  readonly queriedMs?: (target: NodeName, device: string) => number;
+  /** Returns true if a drill has ever measured a device of the target, even one that has since been replaced. */
+  readonly wasDrilled?: (target: NodeName) => boolean;
+};
+
+/** Sets a parameter of a device, or a cluster property if `device` is null. A null value deletes it. */
+export type FenceDelayChange = {
+  readonly device: string | null;
+  readonly name: string;
+  readonly value: string | null;
 };
 
 type MeasuredLevel = {
   readonly target: NodeName;
   readonly devices: readonly string[];
   readonly drilledMs: number | null;
+  readonly queriedMs: number;
   /** The timeouts of the earlier levels, and the delays that the winner itself must wait for. */
   readonly beforeMs: number;
 };
@@ -33,6 +45,8 @@ export type SafeFenceDelay = {
   readonly skewMs: number;
   readonly levels: readonly MeasuredLevel[];
   readonly commands: readonly string[];
+  readonly changes: readonly FenceDelayChange[];
+  readonly risk: 'too-short' | 'unmeasured' | null;
 };
 
 /** A device can be slower than in any drill. */
@@ -46,8 +60,8 @@ export function deriveSafeFenceDelay(question: SafeDelayQuestion): SafeFenceDela
   if (nodes.some((node) => levelsOf(fencer, node).length === 0)) return undefined;
   if (priorityDelayMs > 0) {
     const levels = nodes.flatMap((target) => measure(question, target, []));
-    const set = (delay: string): string[][] => [
-      ['configure', 'property', `priority-fencing-delay=${delay}`],
+    const set = (delay: string): FenceDelayChange[] => [
+      { device: null, name: 'priority-fencing-delay', value: delay },
     ];
     return { protects: null, configuredMs: priorityDelayMs, ...conclude(question, levels, set) };
   }
@@ -61,8 +75,8 @@ export function deriveSafeFenceDelay(question: SafeDelayQuestion): SafeFenceDela
     fenceLevelsFor(fencer, protects).length > 0 ? 1 : undefined,
   );
   const levels = measure(question, target, delayed.flat());
-  const set = (delay: string): string[][] =>
-    delayed.flatMap((level) => delayCommands(level, `${protects}:${delay}`));
+  const set = (delay: string): FenceDelayChange[] =>
+    delayed.flatMap((level) => delayChanges(level, `${protects}:${delay}`));
   return { protects, configuredMs: waitMs(protects), ...conclude(question, levels, set) };
 }
 
@@ -79,7 +93,7 @@ function levelsOf(fencer: FencingConfig, target: NodeName): readonly (readonly F
 
 /** The commands remove the target's delays from the devices in `rewritten`. */
 function measure(
-  { fencer, drilledMs }: SafeDelayQuestion,
+  { fencer, drilledMs, queriedMs }: SafeDelayQuestion,
   target: NodeName,
   rewritten: readonly FenceDevice[],
 ): readonly MeasuredLevel[] {
@@ -100,44 +114,82 @@ function measure(
       target,
       devices,
       drilledMs: times.length < devices.length ? null : Math.max(...times),
+      queriedMs: devices.reduce((sum, id) => sum + (queriedMs?.(target, id) ?? 0), 0),
       beforeMs,
     };
   });
 }
 
 function conclude(
-  { detectMs }: SafeDelayQuestion,
+  question: SafeDelayQuestion,
   levels: readonly MeasuredLevel[],
-  set: (delay: string) => readonly (readonly string[])[],
+  set: (delay: string) => readonly FenceDelayChange[],
 ): Omit<SafeFenceDelay, 'protects' | 'configuredMs'> {
   // An idle ring holds the token for about a tenth of the detection time, which matters with long timeouts.
-  const skewMs = Math.max(RACE_SKEW_MS, 2000 + Math.ceil(detectMs / 10));
+  const skewMs = Math.max(RACE_SKEW_MS, 2000 + Math.ceil(question.detectMs / 10));
   const untested = new Set(
     levels.filter(({ drilledMs }) => drilledMs === null).map(({ target }) => target),
   );
   const slowestMs = Math.max(
-    ...levels.map(({ beforeMs, drilledMs }) => beforeMs + MARGIN * (drilledMs ?? 0)),
+    ...levels.map((level) => level.beforeMs + MARGIN * switchingMs(level)),
   );
   const seconds = Math.floor((skewMs + slowestMs) / 1000) + 1;
-  const commands =
-    untested.size > 0
-      ? [...untested].map((node) => ['fence', 'drill', node, '--really'])
-      : set(`${seconds}s`);
+  const changes = untested.size > 0 ? [] : set(`${seconds}s`);
+  const drills = [...untested].map((node) => ['fence', 'drill', node, '--really']);
   return {
     shortestMs: untested.size > 0 ? null : 1000 * seconds,
     skewMs,
     levels,
-    commands: commands.map((words) => shellLine('crm', ...words)),
+    commands: [...drills, ...changes.map(commandFor)].map((words) => shellLine('crm', ...words)),
+    changes,
+    risk: riskOf(question, levels, skewMs),
   };
 }
 
+/** A device that has become slow since its drill needs at least as long for "off" as for a query. */
+function switchingMs({ drilledMs, queriedMs }: MeasuredLevel): number {
+  return Math.max(drilledMs ?? 0, queriedMs);
+}
+
+/**
+ * Judges the configured delay against a split alone, in which every level works. The margin is left out, because it
+ * exists to absorb a slightly slower drill.
+ */
+function riskOf(
+  { nodes: [one, two], fencer, priorityDelayMs, wasDrilled }: SafeDelayQuestion,
+  levels: readonly MeasuredLevel[],
+  skewMs: number,
+): SafeFenceDelay['risk'] {
+  const automatic = withoutManualFencing(fencer);
+  const switches = fencer.devices.filter(isPowerSwitch).map(({ id }) => id);
+  const risks = [one, two].map((target) => {
+    const first = levels.find(
+      (each) => each.target === target && each.devices.some((id) => switches.includes(id)),
+    );
+    const headStartMs =
+      priorityDelayMs +
+      firstFenceWait(automatic, target === one ? two : one).leastMs -
+      firstFenceWait(automatic, target).mostMs;
+    // Without any head start, crm verify reports the race.
+    if (first === undefined || headStartMs <= 0) return null;
+    if (first.drilledMs === null) return wasDrilled?.(target) === true ? 'unmeasured' : null;
+    return headStartMs <= skewMs + switchingMs(first) ? 'too-short' : null;
+  });
+  return risks.includes('too-short') ? 'too-short' : (risks.find((each) => each !== null) ?? null);
+}
+
+function commandFor({ device, name, value }: FenceDelayChange): readonly string[] {
+  if (device === null) return ['configure', 'property', `${name}=${value ?? ''}`];
+  return ['resource', 'param', device, ...(value === null ? ['delete', name] : ['set', name, value])];
+}
+
 /** Sets the delay on one device of the level before it removes the other delays, which would add to it or cap it. */
-function delayCommands(level: readonly FenceDevice[], value: string): string[][] {
+function delayChanges(level: readonly FenceDevice[], value: string): FenceDelayChange[] {
   const [first] = level;
   const deletions = level.flatMap((device) =>
     DELAY_PARAMETERS.filter(
       (name) => device.parameters[name] !== undefined && (device !== first || name !== BASE),
-    ).map((name) => ['resource', 'param', device.id, 'delete', name]),
+    ).map((name) => ({ device: device.id, name, value: null })),
   );
-  return [['resource', 'param', first?.id ?? '', 'set', BASE, value], ...deletions];
+  return [{ device: first?.id ?? '', name: BASE, value }, ...deletions];
 }

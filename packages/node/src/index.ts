@@ -6,7 +6,7 @@ export type { NodeConfig, NodeDisk, NodeEffect, NodeInput } from './protocol.ts'
 export { readNodeFencing, type UntestedFencePath, untestedFencePaths } from './fencing-status.ts';
 export { hasNodeQdeviceGraceEnded, readNodeQdevice } from './quorum-device.ts';
 export { type MemberLossFacts, type NodeLossFacts, readNodeLossFacts } from './node-loss.ts';
-export { readNodeFenceRace } from './race.ts';
+export { type FenceQueryTime, readNodeFenceDelay, readNodeFenceRace } from './race.ts';
 export {
   readNodeActivity,
   readNodeFencerActivity,

@@ -1,5 +1,5 @@
 /** Predicts the outcome of a network partition for the current cluster state. */
-import type { NodeId, NodeName } from '@holdfast/base';
+import type { NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { chooseFenceExecutorAmong, priorityFencingDelayMs } from '@holdfast/controller';
 import {
@@ -14,6 +14,10 @@ import { wouldWinArbitration } from '@holdfast/qdevice';
 import { wouldBeQuorateAfterSplit } from '@holdfast/quorum';
 import { drilledPaths } from './distrusted-paths.ts';
 import type { NodeMachine } from './state.ts';
+import { voteOrder } from './vote-order.ts';
+
+/** The time that a device needs for a status query about a target. */
+export type FenceQueryTime = { readonly target: string; readonly device: string; readonly tookMs: number };
 
 /**
  * Returns the fence race forecast. `detectMs` is the time from the partition to the new membership: the token and
@@ -23,62 +27,71 @@ export function readNodeFenceRace(
   state: NodeMachine,
   detectMs: number,
   atMs: number,
+  queries: readonly FenceQueryTime[] = [],
 ): RaceForecast & { readonly delay?: SafeFenceDelay } {
-  const { names, quorum } = state.config;
-  const idsOf = (side: readonly NodeName[]): readonly NodeId[] =>
-    [...names].flatMap(([id, name]) => (side.includes(name) ? [id] : []));
-  const arbitrator = state.qdevice?.config;
   const { configuration } = state.controller.store;
+  const skipsDelays = voteOrder(state) === 'first';
   const forecast = forecastRace({
-    nodes: [...names.values()],
+    nodes: [...state.config.names.values()],
     fencer: readFencingConfig(configuration),
     isFencingDisabled: !clusterOption(configuration, 'stonith-enabled'),
+    skipsDelays,
     detectMs,
-    isQuorate: (side) => {
-      const ids = idsOf(side);
-      const hasVote = arbitrator !== undefined && wouldWinArbitration(arbitrator, ids);
-      return wouldBeQuorateAfterSplit(quorum, ids, hasVote);
-    },
+    isQuorate: (side) => wouldFence(state, side),
     executorOf: (order, side) => chooseFenceExecutorAmong(state.controller, order, side),
     priorityDelayMs: (target, side) =>
       priorityFencingDelayMs(state.controller, target, atMs, (each) => side.includes(each)),
   });
-  const delay = safeDelay(state, forecast, detectMs);
-  return arbitrator === undefined
-    ? {
-        ...forecast,
-        notes: [...forecast.notes, ...waiverRaceNotes(state.power)],
-        ...(delay && { delay }),
-      }
-    : { ...forecast, notes: [...forecast.notes, ARBITRATOR_NOTE] };
+  const delay = readNodeFenceDelay(state, detectMs, queries);
+  const notes = [
+    ...forecast.notes,
+    ...(state.qdevice === undefined ? waiverRaceNotes(state.power) : [ARBITRATOR_NOTE]),
+    ...(skipsDelays ? [SKIP_NOTE] : []),
+  ];
+  return { ...forecast, notes, ...(delay && { delay }) };
 }
 
-/** Only two nodes that fence each other need a delay. */
-function safeDelay(
+function wouldFence({ config, qdevice, controller }: NodeMachine, side: readonly NodeName[]): boolean {
+  if (clusterOption(controller.store.configuration, 'no-quorum-policy') === 'ignore') return true;
+  const ids = [...config.names].flatMap(([id, name]) => (side.includes(name) ? [id] : []));
+  const hasVote = qdevice !== undefined && wouldWinArbitration(qdevice.config, ids);
+  return wouldBeQuorateAfterSplit(config.quorum, ids, hasVote);
+}
+
+/** Returns the shortest safe delay, or undefined unless the cluster consists of two nodes that would fence each other. */
+export function readNodeFenceDelay(
   state: NodeMachine,
-  { cuts }: RaceForecast,
   detectMs: number,
+  queries: readonly FenceQueryTime[] = [],
 ): SafeFenceDelay | undefined {
-  const {
-    controller: { store },
-    config,
-  } = state;
-  const [one, two] = cuts[0]?.shots ?? [];
-  if (config.names.size !== 2 || one === undefined || two === undefined) return undefined;
+  const { store: { configuration }, replica } = state.controller;
+  const [one, two, third] = state.config.names.values();
+  if (one === undefined || two === undefined || third !== undefined) return undefined;
+  if (!clusterOption(configuration, 'stonith-enabled')) return undefined;
+  if (!wouldFence(state, [one]) || !wouldFence(state, [two])) return undefined;
+  const fencer = readFencingConfig(configuration);
+  const drilled = drilledPaths(state).filter(
+    ({ target, executor }) => executor === (target === one ? two : one),
+  );
+  const times = [...queries, ...drilled.filter(({ kind }) => kind === 'asked')];
   return deriveSafeFenceDelay({
-    nodes: [two.target, one.target],
-    fencer: readFencingConfig(store.configuration),
+    nodes: [one, two],
+    fencer,
     detectMs,
-    priorityDelayMs: clusterOption(store.configuration, 'priority-fencing-delay'),
+    priorityDelayMs: clusterOption(configuration, 'priority-fencing-delay'),
     drilledMs: (target, device) =>
-      drilledPaths(state).find(
-        (each) =>
-          each.target === target &&
-          each.device === device &&
-          each.executor === (target === one.target ? two : one).target,
-      )?.drilledMs,
+      drilled.find((each) => each.target === target && each.device === device)?.drilledMs,
+    queriedMs: (target, device) =>
+      times
+        .filter((each) => each.target === target && each.device === device)
+        .reduce((slowest, { tookMs }) => Math.max(slowest, Math.ceil(tookMs)), 0),
+    wasDrilled: (target) =>
+      replica.proofs.some((each) => each.target === target && each.drilledMs !== undefined),
   });
 }
+
+const SKIP_NOTE =
+  "the first node to get the arbitrator's vote skips the fencing delay; if the vote then changes sides, the other node waits for it";
 
 const ARBITRATOR_NOTE =
   'this assumes that both sides can reach the arbitrator and have the same heuristics result; otherwise the arbitrator prefers the side with the better result';

@@ -92,6 +92,7 @@ export const FINDING_CODES = {
   suspended: down('The I/O of the promoted volume is suspended.', AGENT),
 
   'fence-race': unsafe('The fencing delays of a pair without an arbitrator let both nodes fence each other.'),
+  'fence-delay-short': unsafe('According to its drills or status queries, a fence device is too slow for the fencing delay of a pair.'),
   'partial-fencing-level': unsafe('A fencing level leaves a power supply or storage path of its target connected.'),
   'shared-power-switch': unsafe('Two nodes are assigned to the same outlet or BMC.', NO_REBOOT),
   'watchdog-timeouts': unsafe('The timeouts of a watchdog conflict with those of fencing or of the arbitrator.'),
@@ -183,6 +184,7 @@ export const FINDING_CODES = {
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. A watchdog must have reset the node with its current timeout."),
   'path-untested': unproven('A fencing path has never passed a test.'),
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
+  'fence-delay-unmeasured': unproven('The device that must act within the fencing delay has been replaced, reconfigured or has failed since a drill measured it.', ACCEPTABLE),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
   'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
@@ -195,6 +197,7 @@ export const FINDING_CODES = {
   'forecast-pending': unproven('Failover readiness is being recalculated.'),
 
   'check-only-rehearsed': advice('A program has passed the `--check` of a rehearsal, but has no service check.'),
+  'fence-delay': advice('The fencing delay differs from the shortest safe one that `crm fence race` derives from the drills.'),
   'fencing-advice': advice('`crm verify` has a suggestion, such as a second fencing method.'),
   'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH_WARNING),
   'shared-hypervisor': advice('Several nodes are fenced through one hypervisor or vCenter. The failover verdict does not cover the loss of a physical host.'),

@@ -65,6 +65,7 @@ import { maskMetadataSecrets, redactApiAnswer } from './access/secrets.ts';
 import { apiRefusals, recordRefusal } from './configuration/rejected-changes.ts';
 import { checkInline, type RequestChecker } from './request-checks.ts';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
+import { slowQueryRecords } from '../members/power-reports.ts';
 import { readLogPart } from './log-part.ts';
 import { WEB_ANSWERS } from '../web/answers.ts';
 import type { WebService } from '../web/service.ts';
@@ -190,7 +191,8 @@ const ANSWERS: Answers = {
   'fence.status': ({ world }) => ok(apiFencingStatus(world.parts.node)),
   'fence.race': ({ world }) => {
     const { tokenMs, consensusMs } = ringTimeoutsFromConf(world.parts.confFile.running);
-    return ok(readNodeFenceRace(world.parts.node, tokenMs + consensusMs, wallClockNow()));
+    const { node } = world.parts;
+    return ok(readNodeFenceRace(node, tokenMs + consensusMs, wallClockNow(), slowQueryRecords(node)));
   },
   'fence.confirm': async (parts, { node, user }) =>
     outcome(await parts.world.request({ kind: 'confirm-fenced', node: nodeName(node), by: user })),

@@ -1,15 +1,17 @@
 /** Shares what this node's power monitor has found, so that every member can show it. */
 import type { NodeName } from '@holdfast/base';
 import type { PowerEvidenceRecord } from '@holdfast/ipc';
-import { distrustedPaths, type NodeMachine } from '@holdfast/node';
+import { distrustedPaths, type FenceQueryTime, type NodeMachine } from '@holdfast/node';
 import { type PowerFinding, powerMonitorStatus } from '@holdfast/power-monitor';
 import type { FailingQuery } from '@holdfast/readiness';
-import { type MemberReport, reportEntries, reportText } from './report-values.ts';
+import { trackSlowQueries } from './slow-queries.ts';
+import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
 
 /** Returns a function that publishes the findings if they have changed. */
 export function openPowerReportPublisher(driver: MemberReportPublisher): () => void {
   const { node } = driver.parts;
+  const slowQueries = trackSlowQueries();
   let revision = 0;
   let published = '[]';
   return () => {
@@ -18,6 +20,7 @@ export function openPowerReportPublisher(driver: MemberReportPublisher): () => v
     const entries = powerMonitorStatus(node.power).map((finding) => ({
       ...finding,
       failures: failingQueries(node.power, finding.target),
+      slow: slowQueries(node.power.peers.get(finding.target)?.paths ?? []),
     }));
     const text = JSON.stringify(entries);
     if (text === published) return;
@@ -55,6 +58,17 @@ export function failingQueryRecords(
         failure: reportText(failure),
       })),
     ),
+  );
+}
+
+/** Returns the devices whose periodic queries are slow. */
+export function slowQueryRecords(node: NodeMachine): readonly FenceQueryTime[] {
+  return findings(node).flatMap(({ target, slow }) =>
+    reportEntries({ entries: slow }).map(({ device, tookMs }) => ({
+      target: reportText(target),
+      device: reportText(device),
+      tookMs: reportTime(tookMs) ?? 0,
+    })),
   );
 }
 

@@ -28,6 +28,7 @@ import { readPreflightReports } from '../preflight/report.ts';
 import { withoutRehearsalBans } from '../rehearsal/bans.ts';
 import { serviceCheckFacts } from '../services/check-reports.ts';
 import { reportedWatchdog } from '../watchdog/service.ts';
+import { fenceDelayFindings, measuredFenceDelay } from './fence-delay.ts';
 
 export type ReadinessReading = {
   readonly input: ReadinessInput;
@@ -43,9 +44,10 @@ export type ReadinessSources = {
 
 export function timeoutFindings(sources: ReadinessSources): readonly Finding[] {
   const { configuration } = sources.node.controller.store;
-  return timeConflicts(sources, configuration, sources.confFile.running).map((text) =>
+  const conflicts = timeConflicts(sources, configuration, sources.confFile.running).map((text) =>
     newFinding('watchdog-timeouts', text),
   );
+  return [...conflicts, ...fenceDelayFindings(measuredFenceDelay(sources))];
 }
 
 /** Returns undefined while the node has no membership. */

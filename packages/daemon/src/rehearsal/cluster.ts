@@ -1,8 +1,9 @@
 /** Implements the operations of a rehearsal on a running node. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, nodeName, type Result, wallClockNow } from '@holdfast/base';
-import { formatCibVersion } from '@holdfast/cib';
+import { type Cib, formatCibVersion, type XmlElement } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
+import { type SafeFenceDelay, withSafeFenceDelay } from '@holdfast/fencing';
 import type { FailoverReadiness, RpcFault } from '@holdfast/ipc';
 import {
   readNodeActivity,
@@ -18,6 +19,7 @@ import { examineMembers } from '../members/preflight.ts';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import { readPreflightReports } from '../preflight/report.ts';
 import type { PreflightDriver } from '../preflight/watch.ts';
+import { measuredFenceDelay } from '../readiness/fence-delay.ts';
 import type { NodeReadinessWatch } from '../readiness/open.ts';
 import type { ServiceWatch } from '../services/watch.ts';
 import { watchdogDrillObstacle, type WatchdogService } from '../watchdog/service.ts';
@@ -104,6 +106,8 @@ export function openRehearsalCluster(
       if (silent !== undefined)
         throw new Error(`${silent.node} could not be examined: ${silent.reason}`);
     },
+    fenceDelay: () => measuredFenceDelay(driver.parts),
+    setFenceDelay: (delay) => setFenceDelay(driver, delay),
     setBans: (bans, lifetimeMs) => setBans(driver, bans, lifetimeMs),
     ...drills(driver),
     check: (client, target, timeoutMs) =>
@@ -162,21 +166,40 @@ function situationReader(
   };
 }
 
-async function setBans(
+function setFenceDelay(driver: RehearsalDriver, delay: SafeFenceDelay): Promise<void> {
+  return changeConfiguration(driver, (root) => {
+    const changed = withSafeFenceDelay(root, delay);
+    if (!changed.ok) throw new Error(changed.fault);
+    return changed.value;
+  });
+}
+
+function setBans(
   driver: RehearsalDriver,
   bans: readonly Ban[],
   lifetimeMs: number,
 ): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    const { root, cib } = readNodeMachine(driver.parts.node);
-    if (bans.length === 0 && !hasRehearsalBans(cib.configuration)) return;
+  return changeConfiguration(driver, (root, cib) => {
+    if (bans.length === 0 && !hasRehearsalBans(cib.configuration)) return undefined;
     const at = wallClockNow();
     const endMs = at + driver.diagnostics.clocks.aheadMs(cib.dc) + lifetimeMs;
     const until = new Date(endMs).toISOString().replace(/\.\d+/, '');
-    const next = replaceRehearsalBans(root, bans, {
+    return replaceRehearsalBans(root, bans, {
       until,
       manual: { by: USER, at, isUntilDone: false },
     });
+  });
+}
+
+/** `edit` returns undefined if there is nothing to change. */
+async function changeConfiguration(
+  driver: RehearsalDriver,
+  edit: (root: XmlElement, cib: Cib) => XmlElement | undefined,
+): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    const { root, cib } = readNodeMachine(driver.parts.node);
+    const next = edit(root, cib);
+    if (next === undefined) return;
     const base = formatCibVersion(cib.version);
     const answer = await driver.request({
       kind: 'replace-configuration',

@@ -1,4 +1,5 @@
 /** What a rehearsal needs from the node that runs it. */
+import type { SafeFenceDelay } from '@holdfast/fencing';
 import type { FailoverReadiness, RehearsalRequest, RehearsalRound } from '@holdfast/ipc';
 import type { Ban } from './bans.ts';
 import type { ClusterSituation } from './placement.ts';
@@ -32,6 +33,8 @@ export type RehearsalCluster = {
   /** Returns the verdict of a member, by default of this one. */
   readonly readiness: (node?: string) => Promise<FailoverReadiness>;
   readonly preflight: () => Promise<void>;
+  readonly fenceDelay: () => SafeFenceDelay | undefined;
+  readonly setFenceDelay: (delay: SafeFenceDelay) => Promise<void>;
   /** Replaces all bans. They expire by themselves in case no node can remove them. */
   readonly setBans: (bans: readonly Ban[], lifetimeMs: number) => Promise<void>;
   readonly drill: (node: string, device: string) => Promise<void>;

@@ -3,6 +3,7 @@ import { errorMessage, listOf } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
 import { checkedHost, isUrlCheck } from './client-check.ts';
 import type { RehearsalContext, RehearsalJob } from './context.ts';
+import { reviewFenceDelay } from './fence-delay.ts';
 import { placementOf, resourceList } from './placement.ts';
 import { readinessObstacles } from './plan.ts';
 import { abandonRehearsal, returnHome } from './return-home.ts';
@@ -38,7 +39,8 @@ export async function runRehearsal(context: RehearsalContext, job: RehearsalJob)
     }
     await context.queryUntestedPaths();
     await context.save({ checked: checkedResources(job) });
-    await context.conclude(true, summaryOf(rounds));
+    const remarks = await reviewFenceDelay(context, request);
+    await context.conclude(true, [summaryOf(rounds), ...remarks].join('; '));
   } catch (cause) {
     if (cause instanceof CheckFailure && request.checks.length > 0)
       await context.save({ needsCheck: true });

@@ -122,10 +122,17 @@ const fenceRace = record({
       skewMs: count,
       /** `beforeMs` consists of the earlier levels' timeouts and the winner's own delays. */
       levels: list(
-        record({ target: text, devices: texts, drilledMs: orNull(count), beforeMs: count }),
+        record({
+target: text, devices: texts, drilledMs: orNull(count),
+/** The time of recent status queries, which counts if it exceeds the drill's. Since 0.5.0. */
+queriedMs: optional(count), beforeMs: count }),
       ),
       /** The commands that set the delay, or else those that run the missing drills. */
       commands: texts,
+      /** The same changes as data. A null device means a cluster property, and a null value a deletion. Since 0.5.0. */
+      changes: optional(list(record({ device: orNull(text), name: text, value: orNull(text) }))),
+      /** Set if the first level is too slow for the configured delay, or has changed since its drill. Since 0.5.0. */
+      risk: optional(orNull(oneOf('too-short', 'unmeasured'))),
     }),
   ),
   /** Notes on omissions, and remarks that apply to all splits. */

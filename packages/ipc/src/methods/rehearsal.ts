@@ -28,6 +28,8 @@ const rehearsalRequest = record({
   checkTimeoutMs: timeout,
   /** Records a refusal as a failure, and skips the rehearsal if another node's timer was first. */
   isScheduled: flag,
+  /** Sets the shortest safe fencing delay if the rehearsal passes. Since 0.5.0. */
+  setDelay: optional(flag),
 });
 
 export type RehearsalRequest = ValueOf<typeof rehearsalRequest>;

@@ -9,7 +9,7 @@ import {
   type CrmShell,
 } from '../../core/shell.ts';
 import { runFenceDrillCommand } from './drill.ts';
-import { showFenceRace } from './race.ts';
+import { setFenceDelay, showFenceRace } from './race.ts';
 import { showFenceStatus } from './status.ts';
 import {
   defineShellCommand,
@@ -44,8 +44,8 @@ export const fenceShellLevel: ShellLevel = {
       help: 'Show which node would fence which after a network split, and which would survive.',
       details:
         'For two nodes, also show the shortest safe fencing delay, based on the times of crm fence drill --really, and the command that sets it.',
-      options: [JSON_OPTION],
-      run: (shell, { json }) => showFenceRace(shell, json),
+      options: [{ name: '--set', help: 'first set the shortest safe delay' }, JSON_OPTION],
+      run: (shell, { set, json }) => (set ? setFenceDelay : showFenceRace)(shell, json),
     }),
     defineShellCommand({
       names: 'drill',

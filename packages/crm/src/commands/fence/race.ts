@@ -3,13 +3,18 @@
  * it does so, and which node survives.
  */
 import { formatDuration, milliseconds } from '@holdfast/base';
+import { withSafeFenceDelay } from '@holdfast/fencing';
 import type { FenceCut, FenceRace } from '@holdfast/ipc';
+import { changeCib } from '../../core/cib/change.ts';
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
   type ShellExitCode,
   SHELL_EXIT_FAILED,
   reportShellDaemonFault,
+  reportShellError,
+  printShellInfo,
+  SHELL_EXIT_USAGE,
   type CrmShell,
 } from '../../core/shell.ts';
 
@@ -23,6 +28,30 @@ export async function showFenceRace(shell: CrmShell, isJson: boolean): Promise<S
   return answer.value.cuts.every(({ isSafe }) => isSafe) ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
+/** Sets the shortest safe delay, and then prints the new analysis. */
+export async function setFenceDelay(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {
+  if (shell.cibFile !== undefined)
+    return reportShellError(shell, '--set needs the live cluster, but a CIB file is in use', SHELL_EXIT_USAGE);
+  const answer = await callDaemonFromShell(shell, 'fence.race', {});
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  const { delay } = answer.value;
+  if (delay === undefined) {
+    printShellInfo(shell, 'nothing was changed: only two nodes that would fence each other need a delay');
+    return showFenceRace(shell, isJson);
+  }
+  const { changes } = delay;
+  if (changes === undefined)
+    return reportShellError(shell, '--set needs a daemon of 0.5.0 or later; run the commands that crm fence race prints');
+  const code = await changeCib(shell, (cib) => withSafeFenceDelay(cib, { ...delay, changes }));
+  return code === SHELL_EXIT_OK ? showFenceRace(shell, isJson) : code;
+}
+
+/** Returns undefined if the nodes do not race, or if the daemon does not respond. */
+export async function fetchFenceDelay(shell: CrmShell): Promise<FenceRace['delay']> {
+  const answer = await callDaemonFromShell(shell, 'fence.race', {});
+  return answer.ok ? answer.value.delay : undefined;
+}
+
 function raceText({ cuts, delay, notes }: FenceRace): string {
   return [
     ...cuts.flatMap(cutLines),
@@ -33,22 +62,30 @@ function raceText({ cuts, delay, notes }: FenceRace): string {
 
 function delayLines(delay: FenceRace['delay']): readonly string[] {
   if (delay === undefined) return [];
-  const { protects, configuredMs, shortestMs, skewMs, levels, commands } = delay;
+  const { protects, configuredMs, shortestMs, skewMs, levels, risk } = delay;
   const value = shortestMs === null ? 'unknown' : seconds(shortestMs);
-  const remark = configuredMs < (shortestMs ?? 0) ? ', which is TOO SHORT' : '';
+  const remark = risk === 'too-short' || configuredMs < (shortestMs ?? 0) ? ', which is TOO SHORT' : '';
   return [
     `Shortest safe delay for ${protects ?? 'the node with the higher priority'}: ${value} (now ${seconds(configuredMs)}${remark})`,
     `  the nodes may react to the split up to ${seconds(skewMs)} apart`,
-    ...levels.map(({ target, devices, drilledMs, beforeMs }) => {
+    ...levels.map(({ target, devices, drilledMs, queriedMs = 0, beforeMs }) => {
       const time =
         drilledMs === null
           ? 'has not been measured by a real drill'
           : `took ${seconds(drilledMs)} in the slowest drill`;
+      const slowed = queriedMs > (drilledMs ?? Infinity) ? `, but a query now takes ${seconds(queriedMs)}` : '';
       const before =
         beforeMs === 0 ? '' : `, and may follow ${seconds(beforeMs)} of timeouts and delays`;
-      return `  fencing ${target} with ${devices.join(' and ')} ${time}${before}`;
+      return `  fencing ${target} with ${devices.join(' and ')} ${time}${slowed}${before}`;
     }),
-    shortestMs === null ? '  To measure it, which reboots the node:' : '  To set it:',
+    ...commandLines(delay),
+  ];
+}
+
+function commandLines({ configuredMs, shortestMs, commands, risk }: NonNullable<FenceRace['delay']>): readonly string[] {
+  if (shortestMs === configuredMs && risk !== 'too-short') return [];
+  return [
+    shortestMs === null ? '  To measure it, which reboots the node:' : '  To set it, add --set, or run:',
     ...commands.map((command) => `    ${command}`),
   ];
 }

@@ -76,7 +76,8 @@ export function warningTexts(sources: Sources, reported: readonly Finding[]): re
   const { configuration } = reading.cib;
   const { isTwoNode } = runningRingLayout(world, reading.quorum.flags);
   return [
-    ...reported.map(({ text, fix }) => (fix === null ? text : `${text}; ${fix}`)),
+    // The offer of another delay is not a warning.
+...reported.filter(({ code }) => code !== 'fence-delay').map(({ text, fix }) => (fix === null ? text : `${text}; ${fix}`)),
     ...(disk.warning === undefined ? [] : [disk.warning]),
     ...peersDiskWarnings(reading.cib, confFile.configured.self.name),
     ...downLinkWarnings(sources),

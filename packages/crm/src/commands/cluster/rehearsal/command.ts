@@ -17,6 +17,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
+import { fetchFenceDelay } from '../../fence/race.ts';
 import { confirmPlan } from '../../setup/confirm.ts';
 import { followRehearsal } from './follow.ts';
 import { rehearsalPlanText } from './plan-text.ts';
@@ -26,6 +27,7 @@ const TIME = { name: 'TIME', kind: 'duration' } as const;
 
 const OPTIONS = [
   { name: '--power-cycle', help: 'also power-cycle each node in turn with each fencing level' },
+  { name: '--set-delay', help: 'with --power-cycle: afterward, set the shortest safe fencing delay of a pair' },
   {
     name: '--check',
     value: { name: 'CHECK', kind: 'text' },
@@ -64,10 +66,8 @@ export const clusterRehearseCommand: ShellCommand = defineShellCommand({
     for (const [name, ms] of Object.entries({ timeout, 'check-timeout': checkTimeout }))
       if (ms < REHEARSAL_TIMEOUT_MS.min || ms > REHEARSAL_TIMEOUT_MS.max)
         return refuse(`--${name} must be between 1s and 1h, not ${ms / 1000}s`);
-    if (checks.some((each) => each.trim() === ''))
-      return refuse('--check is empty; specify a URL or a command');
-    if (shell.cibFile !== undefined)
-      return refuse('a rehearsal needs the live cluster, but a CIB file is in use');
+    const problem = usageProblem(shell, input);
+    if (problem !== undefined) return refuse(problem);
     const times = { timeoutMs: timeout, checkTimeoutMs: checkTimeout };
     const request = {
       user: shell.options.user,
@@ -75,12 +75,28 @@ export const clusterRehearseCommand: ShellCommand = defineShellCommand({
       checks,
       ...times,
       isScheduled: scheduled !== undefined,
+      ...(input.setDelay && { setDelay: true }),
     };
     return request.isScheduled && !input.dryRun
       ? startScheduled(shell, request, input)
       : planAndStart(shell, request, input);
   },
 });
+
+function usageProblem(shell: CrmShell, { check, setDelay, powerCycle }: Input): string | undefined {
+  if (check.some((each) => each.trim() === '')) return '--check is empty; specify a URL or a command';
+  if (setDelay && !powerCycle)
+    return '--set-delay needs the times of real drills; add --power-cycle, or run crm fence race --set to use earlier ones';
+  return shell.cibFile === undefined ? undefined : 'a rehearsal needs the live cluster, but a CIB file is in use';
+}
+
+/** The offer comes before the rehearsal, because the power cycles end the user's session. */
+async function delayPlanText(shell: CrmShell, { powerCycle, setDelay }: RehearsalRequest): Promise<string> {
+  if (!powerCycle || (await fetchFenceDelay(shell)) === undefined) return '';
+  return setDelay === true
+    ? 'If the rehearsal passes, the fencing delay is set to the shortest safe value.\n'
+    : 'The power cycles measure the shortest safe fencing delay. To set it too, add --set-delay.\n';
+}
 
 async function planAndStart(
   shell: CrmShell,
@@ -91,7 +107,7 @@ async function planAndStart(
   if (!plan.ok) return reportShellDaemonFault(shell, plan.fault);
   const { rounds } = plan.value;
   if (json && dryRun) shell.io.out(`${JSON.stringify({ rounds }, undefined, 2)}\n`);
-  else shell.io[json ? 'err' : 'out'](rehearsalPlanText(rounds));
+  else shell.io[json ? 'err' : 'out'](rehearsalPlanText(rounds) + (await delayPlanText(shell, request)));
   if (dryRun) return SHELL_EXIT_OK;
   const consent = await confirmPlan(shell, [], { yes, overwrite: [] });
   if (!consent.ok) return reportShellError(shell, consent.fault.join(' '), SHELL_EXIT_UNSAFE);

@@ -13,6 +13,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../core/shell.ts';
+import { fetchFenceDelay } from '../../fence/race.ts';
 
 type Output = { readonly rounds?: readonly RehearsalRound[]; readonly json: boolean };
 
@@ -65,7 +66,8 @@ async function printResult(
   const readiness = await callDaemonFromShell(shell, 'cluster.readiness', {});
   const failover = readiness.ok ? readiness.value : undefined;
   const { isGood, text, outageMs } = result;
-  if (json) shell.io.out(`${JSON.stringify({ rounds, result, failover }, undefined, 2)}\n`);
+  const delay = json ? await fetchFenceDelay(shell) : undefined;
+  if (json) shell.io.out(`${JSON.stringify({ rounds, result, failover, delay }, undefined, 2)}\n`);
   if (json || !isGood) return;
   shell.io.out(`The rehearsal passed: ${text}.\n`);
   if (outageMs !== null) shell.io.out(`Longest outage: ${(outageMs / 1000).toFixed(1)}s\n`);

@@ -1,0 +1,45 @@
+/** Compares the fencing delay of a pair with the measured speed of its devices. */
+import { formatDuration, milliseconds } from '@holdfast/base';
+import { newFinding } from '@holdfast/crm-status';
+import type { SafeFenceDelay } from '@holdfast/fencing';
+import type { Finding } from '@holdfast/ipc';
+import { type NodeMachine, readNodeFenceDelay } from '@holdfast/node';
+import { ringTimeoutsFromConf } from '@holdfast/node-settings';
+import type { ConfFile } from '../config/conf-file.ts';
+import { slowQueryRecords } from '../members/power-reports.ts';
+
+type Sources = { readonly node: NodeMachine; readonly confFile: ConfFile };
+
+export const SET_DELAY_COMMAND = 'crm fence race --set';
+
+/** Returns undefined if the nodes do not race, or if no device has ever been drilled. */
+export function measuredFenceDelay({ node, confFile }: Sources): SafeFenceDelay | undefined {
+  if (node.controller.replica.proofs.every(({ drilledMs }) => drilledMs === undefined)) return undefined;
+  const { tokenMs, consensusMs } = ringTimeoutsFromConf(confFile.running);
+  return readNodeFenceDelay(node, tokenMs + consensusMs, slowQueryRecords(node));
+}
+
+export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly Finding[] {
+  if (delay === undefined) return [];
+  const { risk, configuredMs, shortestMs } = delay;
+  const current = `the fencing delay of ${delayText(configuredMs)}`;
+  const fix = shortestMs === null ? 'crm cluster rehearse --power-cycle --set-delay' : SET_DELAY_COMMAND;
+  if (risk === 'too-short') {
+    const text = `${current} is too short for the measured speed of the devices, so a network split may switch off both nodes`;
+    return [newFinding('fence-delay-short', text, { fix })];
+  }
+  if (risk === 'unmeasured') {
+    const text = `a fence device has changed or failed since its drill, so ${current} may be too short`;
+    return [newFinding('fence-delay-unmeasured', text, { fix })];
+  }
+  if (shortestMs === null || shortestMs === configuredMs) return [];
+  const text =
+    shortestMs < configuredMs
+      ? `${current} can be shortened to ${delayText(shortestMs)}`
+      : `${current} would have to be ${delayText(shortestMs)} to allow for a slower device or a failed level`;
+  return [newFinding('fence-delay', text, { fix })];
+}
+
+export function delayText(ms: number): string {
+  return formatDuration(milliseconds(ms));
+}

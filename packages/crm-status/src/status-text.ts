@@ -212,7 +212,15 @@ function summaryLines({
     `* ${plural(found.nodes.length, 'node')} configured`,
     `* ${instancesText(found)}`,
     ...failoverLines(failover, now.getTime()).map(statusBulletLine),
+    ...(failover?.rehearsal?.isGood === true ? delayOfferLines(findings) : []),
   ];
+}
+
+/** The user does not see the end of a rehearsal that has power-cycled both nodes. */
+function delayOfferLines(findings: StatusWithFindings['findings']): readonly string[] {
+  return findings
+    .filter(({ code, isAccepted }) => code === 'fence-delay-long' && !isAccepted)
+    .map(({ text, fix }) => statusBulletLine(`Faster failover: ${text} (${fix ?? ''})`));
 }
 
 function instancesText(found: Cluster): string {

@@ -41,7 +41,7 @@ const JOB = {
 type Pair = { host: string; banned: string[]; available: string[]; drills: number; now: number };
 
 /** Rehearses in virtual time on a pair whose service moves only if it is banned. */
-async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>) {
+async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>, setDelay = false) {
   const nodes = ['one', 'two'];
   const pair: Pair = { host: 'one', banned: [], available: nodes, drills: 0, now: 0 };
   let record = readRehearsalRecord({
@@ -61,6 +61,8 @@ async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>) {
       available: pair.available,
       failures: new Map(),
     }),
+    fenceDelay: () => undefined,
+    setFenceDelay: done,
     isIdle: () => true,
     isCanceled: () => false,
     membership: () => String(pair.drills),
@@ -79,7 +81,7 @@ async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>) {
     conclude: (isGood, text) => context.save({ last: { atMs: 0, isGood, text, outageMs: null } }),
     ...fault(pair),
   };
-  await runRehearsal(context, JOB);
+  await runRehearsal(context, { ...JOB, request: { ...JOB.request, setDelay } });
   return {
     ...pair,
     failedCycles: record.failedCycles,
@@ -132,6 +134,25 @@ void t.test('every outcome leaves the service running and no ban', async (t) => 
     const outcome = await rehearse(fault);
     t.match(outcome, { host: 'one', isProven: false, failedCycles: [], ...expected });
     t.same(outcome.banned, []);
+  }
+});
+
+void t.test('the shortest delay is offered, and set only on request after a pass', async (t) => {
+  const delay = { protects: null, configuredMs: 10_000, shortestMs: 4000, skewMs: 3000, levels: [], commands: [], changes: [], risk: null };
+  const refuse = () => Promise.reject(new Error('refused'));
+  for (const [setDelay, measured, fault, text, expected] of [
+    [false, {}, {}, 'race --set would change the fencing delay from 10s to 4s', 0],
+    [true, {}, {}, 'changed the fencing delay from 10s to 4s', 1],
+    [true, { shortestMs: 64_000 }, {}, '10s cannot be shortened', 0],
+    [true, { shortestMs: 16_000, risk: 'too-short' }, {}, 'from 10s to 16s', 1],
+    [true, { shortestMs: null }, {}, 'has not been measured', 0],
+    [true, {}, { setFenceDelay: refuse }, 'NOT changed: refused', 0],
+    [true, {}, { drill: refuse }, 'refused', 0],
+  ] as const) {
+    let commits = 0;
+    const setFenceDelay = () => Promise.resolve(void (commits += 1));
+    const outcome = await rehearse(() => ({ fenceDelay: () => ({ ...delay, ...measured }), setFenceDelay, ...fault }), setDelay);
+    t.match({ ...outcome, commits }, { text, commits: expected, isProven: !('drill' in fault) });
   }
 });
 

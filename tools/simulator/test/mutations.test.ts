@@ -10,6 +10,7 @@ import { applyEdits, loadMutations, mutatedSources } from '#src/mutants/mutation
 const AREAS = [
   'arbitrator',
   'controller',
+  'delays',
   'executor',
   'fencer',
   'leases',

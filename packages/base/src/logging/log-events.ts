@@ -143,7 +143,7 @@ export const LOG_EVENTS = {
     'fence-started': 'A node has started to fence another node.',
     'fence-delay': 'Fencing is waiting for its configured delay.',
     'fence-delay-ended':
-      'A fencing delay has expired, or was skipped because the target has no power.',
+      'A fencing delay has expired, or was skipped because the target has no power or cannot fence first.',
     'fence-delay-capped': '`pcmk_delay_base` is longer than `pcmk_delay_max`.',
     'fence-delay-unreadable': 'The delay of a fence device is invalid.',
     'fence-metadata-missing':

@@ -197,7 +197,8 @@ export const FINDING_CODES = {
   'forecast-pending': unproven('Failover readiness is being recalculated.'),
 
   'check-only-rehearsed': advice('A program has passed the `--check` of a rehearsal, but has no service check.'),
-  'fence-delay': advice('The fencing delay differs from the shortest safe one that `crm fence race` derives from the drills.'),
+  'fence-delay-long': advice('The drills allow a shorter fencing delay, and thus a faster recovery from a hang.', ACCEPTABLE),
+  'fence-delay-tight': advice('The fencing delay suffices for the measured devices, but not for slower ones or for a failed first level.'),
   'fencing-advice': advice('`crm verify` has a suggestion, such as a second fencing method.'),
   'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH_WARNING),
   'shared-hypervisor': advice('Several nodes are fenced through one hypervisor or vCenter. The failover verdict does not cover the loss of a physical host.'),

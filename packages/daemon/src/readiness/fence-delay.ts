@@ -33,11 +33,11 @@ export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly 
     return [newFinding('fence-delay-unmeasured', text, { fix })];
   }
   if (shortestMs === null || shortestMs === configuredMs) return [];
-  const text =
-    shortestMs < configuredMs
-      ? `${current} can be shortened to ${delayText(shortestMs)}`
-      : `${current} would have to be ${delayText(shortestMs)} to allow for a slower device or a failed level`;
-  return [newFinding('fence-delay', text, { fix })];
+  const shortest = delayText(shortestMs);
+  if (shortestMs < configuredMs)
+    return [newFinding('fence-delay-long', `${current} can be shortened to ${shortest}`, { fix })];
+  const text = `${current} would have to be ${shortest} to allow for a slower device or a failed level`;
+  return [newFinding('fence-delay-tight', text, { fix: 'see crm fence race' })];
 }
 
 export function delayText(ms: number): string {

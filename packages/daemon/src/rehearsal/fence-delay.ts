@@ -1,5 +1,6 @@
 /** The last step of a rehearsal with power cycles. The daemon takes it, because the user's session has ended by then. */
 import { errorMessage } from '@holdfast/base';
+import type { SafeFenceDelay } from '@holdfast/fencing';
 import type { RehearsalRequest } from '@holdfast/ipc';
 import { delayText, SET_DELAY_COMMAND } from '../readiness/fence-delay.ts';
 import type { RehearsalContext } from './context.ts';
@@ -12,22 +13,30 @@ export async function reviewFenceDelay(
 ): Promise<readonly string[]> {
   const delay = powerCycle ? context.fenceDelay() : undefined;
   if (delay === undefined) return setDelay ? ['the nodes need no fencing delay'] : [];
-  const { configuredMs, shortestMs } = delay;
+  const { configuredMs, shortestMs, risk } = delay;
   const before = delayText(configuredMs);
-  if (shortestMs === configuredMs && delay.risk === null) return setDelay ? [`the fencing delay remains ${before}`] : [];
-  const after = delayText(shortestMs ?? 0);
-  if (!setDelay)
-    return shortestMs === null
-      ? []
-      : [`the shortest safe fencing delay was ${after} instead of ${before} (${SET_DELAY_COMMAND})`];
+  if (shortestMs === null)
+    return setDelay ? ['the fencing delay was NOT changed: a level has not been measured (see crm fence race)'] : [];
+  // To outlast the timeout of a first level, the delay may need a minute. That is the user's decision.
+  if (shortestMs >= configuredMs && risk === null)
+    return setDelay ? [`the fencing delay of ${before} cannot be shortened`] : [];
+  const change = `from ${before} to ${delayText(shortestMs)}`;
+  return [
+    setDelay
+      ? await changeDelay(context, delay, change)
+      : `${SET_DELAY_COMMAND} would change the fencing delay ${change}`,
+  ];
+}
+
+async function changeDelay(context: RehearsalContext, delay: SafeFenceDelay, change: string): Promise<string> {
   try {
     await context.setFenceDelay(delay);
   } catch (cause) {
     // The failover has been proven all the same.
-    return [`the fencing delay was NOT changed: ${errorMessage(cause)}`];
+    return `the fencing delay was NOT changed: ${errorMessage(cause)}`;
   }
-  const step = `changed the fencing delay from ${before} to ${after}`;
+  const step = `changed the fencing delay ${change}`;
   await context.report(step);
   await new Supervisor(context).untilIdle();
-  return [step];
+  return step;
 }

@@ -113,14 +113,22 @@ async function survivesNodeFailures(t: Test, hosts: SystemdHosts) {
 
 async function cyclesOwnNode(t: Test, hosts: SystemdHosts) {
   const { one, two } = hosts;
-  t.match((await one.crm(`${REHEARSE} --power-cycle`)).err, 'power-cycling haone');
+  t.match((await one.crm(`${REHEARSE} --power-cycle --set-delay`)).err, 'power-cycling haone');
   await two.until('cat /var/lib/holdfast/rehearsal.json', /haone has rejoined/);
   t.match((await untilEnded(one)).rehearsal, {
     isGood: true,
-    text: /power-cycled haone.*power-cycled hatwo/,
+    text: /power-cycled haone.*power-cycled hatwo.*changed the fencing delay from 10s to \ds/,
     outageMs: Number,
   });
   t.match((await one.crm('status')).out, 'Failover: ready and proven');
+  const setDelay = (delay: string) =>
+    one.must(`crm --wait resource param $(crm configure show type:primitive | awk '/stonith:/ { print $2; exit }') set pcmk_delay_base haone:${delay}`);
+  await setDelay('2s');
+  await readinessOn(two, ({ causes }) => causes.some(({ code }) => code === 'fence-delay-short'));
+  await setDelay('10s');
+  await two.until('crm status', /ready and proven.*10s can be shortened to \ds.*race --set/s);
+  t.match(await two.must('crm fence race --set'), /for haone: (\d)s \(now \1s\)/);
+  t.match((await two.crm('status')).out, 'Failover: ready and proven');
 }
 
 void t.test('a rehearsal', { skip: missingSystemdHosts() }, async (t) => {

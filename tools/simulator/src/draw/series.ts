@@ -3,6 +3,7 @@ import type { Prng } from '@holdfast/base';
 import type { Scenario } from '../scenario/scenario.ts';
 import { drawLeaseExpiries } from './leases.ts';
 import { drawLoneStarts } from './lone-starts.ts';
+import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
 
@@ -13,4 +14,5 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['ticket-merges', drawTicketMerges],
   ['lease-expiry', drawLeaseExpiries],
   ['lone-starts', drawLoneStarts],
+  ['short-delays', drawShortDelays],
 ]);

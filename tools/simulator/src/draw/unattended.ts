@@ -19,17 +19,17 @@ import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawHang, withNeighborProbes } from './hangs.ts';
 import { longestFailoverMs } from './single-failures.ts';
 
-type Run = Pick<Scenario, 'cluster' | 'steps' | 'lengthMs'>;
+export type Run = Pick<Scenario, 'cluster' | 'steps' | 'lengthMs'>;
 type Site = { readonly random: Prng; readonly cluster: ClusterDesign; readonly node: string };
 
 /** Returns steps whose times count from the start of the episode. */
-type Episode = (site: Site) => readonly Step[];
+export type Episode = (site: Site) => readonly Step[];
 
 /** Time for the nodes to boot and for the resources to start after an episode. */
 const RECOVERY_MS = 45_000;
 
 /** Half of the outages end at about the same time as the fencing delay would. */
-const switchReboot: Episode = ({ random, cluster, node }) => {
+export const switchReboot: Episode = ({ random, cluster, node }) => {
   const delayEndMs = Math.min(110_000, (cluster.delay?.ms ?? 0) + 2 * cluster.tokenMs);
   const forMs = drawFrom(random, [1000, 120_000], [delayEndMs - 1000, delayEndMs + 5000]);
   return [{ atMs: 0, kind: 'switch-reboot', node, forMs, value: String(between(random, 0, 1500)) }];
@@ -177,7 +177,7 @@ export function drawHangs(random: Prng, choice: ClusterChoice, count: number): R
   );
 }
 
-function runOfEpisodes(random: Prng, cluster: ClusterDesign, episodes: readonly Episode[]): Run {
+export function runOfEpisodes(random: Prng, cluster: ClusterDesign, episodes: readonly Episode[]): Run {
   const steps: Step[] = [];
   // If the first level fails, the second one has its own delay.
   const failoverMs = longestFailoverMs(cluster) * (cluster.fencing.includes('then') ? 2 : 1);

@@ -42,7 +42,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
     exercise: {
       type: 'string',
       nullable: true,
-      enum: ['technician', 'ticket-merges', 'lease-expiry', 'lone-starts'],
+      enum: ['technician', 'ticket-merges', 'lease-expiry', 'lone-starts', 'short-delays'],
     },
     edits: {
       type: 'array',

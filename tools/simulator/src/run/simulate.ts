@@ -34,6 +34,7 @@ import { AttributeAgents } from './attribute-agents.ts';
 import { watchFenceLimits } from './fence-limits.ts';
 import { Operator } from './operator.ts';
 import { Player } from './player.ts';
+import { rehearse } from './rehearsal.ts';
 import { Repairs } from './repairs.ts';
 import { Waivers } from './waivers.ts';
 import { watchFailureAges } from '../checks/failure-ages.ts';
@@ -169,9 +170,11 @@ class Run {
   }
 
   #exercise(): boolean {
-    const { exercises, interruption, moves } = this.#scenario;
-    if ((exercises ?? interruption ?? moves) === undefined) return true;
+    const { exercises, interruption, moves, cluster } = this.#scenario;
+    const { rehearsedRelayMs: relayMs } = cluster;
+    if ((exercises ?? interruption ?? moves ?? relayMs) === undefined) return true;
     this.#availability.onExercises();
+    if (relayMs !== undefined && !rehearse(this.stage, relayMs, this.fencing.requested)) return false;
     if (moves !== undefined) {
       this.#repairs.isPaused = true;
       if (!runTechnician(this.stage, moves, this.#volume)) return false;

@@ -17,6 +17,7 @@ import { stepKind } from '../steps/kinds.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
+  isPlainPair,
   nodeNames,
   primitivesOf,
   type Scenario,
@@ -119,9 +120,17 @@ function* problemsOf(scenario: Scenario): Problems {
   yield* clusterProblems(scenario.cluster);
   yield* resourceProblems(scenario.cluster);
   yield* moveProblems(scenario);
+  yield rehearsalProblem(cluster);
   const rules = fieldRules(scenario.cluster);
   for (const [index, step] of scenario.steps.entries())
     yield* stepProblems(`steps/${index}`, step, scenario, rules[step.kind] ?? {});
+}
+
+function rehearsalProblem(cluster: ClusterDesign): string | undefined {
+  const isPossible = isPlainPair(cluster) && cluster.watchdogMs === undefined;
+  return cluster.rehearsedRelayMs === undefined || isPossible
+    ? undefined
+    : 'cluster/rehearsedRelayMs is set, but needs two nodes with power fencing and no arbitrator; remove it';
 }
 
 function* moveProblems({ moves = [], cluster }: Scenario): Problems {

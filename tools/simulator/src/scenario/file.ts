@@ -92,6 +92,7 @@ const CLUSTER = object(
       isUnattended: FLAG,
       fenceAgents: { enum: FENCE_AGENT_KINDS },
       isDrilled: FLAG,
+      rehearsedRelayMs: TIME,
       hasNeighborProbes: FLAG,
       meterLagMs: TIME,
       hasClockFaults: FLAG,

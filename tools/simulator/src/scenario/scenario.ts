@@ -103,6 +103,8 @@ export type ClusterDesign = {
   readonly hasLauncher?: boolean;
   /** Whether a drill has verified every fencing level, so that a power loss ends the membership timeouts. */
   readonly isDrilled?: boolean;
+  /** If set, both nodes are drilled with relays this slow before the steps, and get the shortest safe delay. */
+  readonly rehearsedRelayMs?: number;
   /** Whether the nodes can probe each other with ARP on the network of the fence devices. */
   readonly hasNeighborProbes?: boolean;
   /** If set, the outlets are metered, and a meter needs this long to show that the load is gone. */

@@ -11,6 +11,16 @@ function controllersOf({ hardware }: World): readonly string[] {
   return [...new Set(hardware.wiring.plugs.map(({ controller }) => controller))];
 }
 
+export function setRelayTime(world: World, relayMs: number): void {
+    world.log('world', `the relays need ${relayMs} ms`);
+    const behavior = {
+      ...DEVICE_BEHAVIORS.good,
+      workMs: [10, 100],
+      relayMs,
+    } as const;
+    for (const name of controllersOf(world)) world.devices.setBehavior(name, behavior);
+}
+
 export const SITE_FAULTS: StepKinds = {
   /** One switch carries the ring and the devices. The port of the step's node returns `value` milliseconds late. */
   'switch-reboot': siteFault(({ world, host, step: { forMs = 0, value = '0' } }) => {
@@ -47,13 +57,7 @@ export const SITE_FAULTS: StepKinds = {
   }),
   /** The devices respond promptly, but switch only after `value` milliseconds. */
   'slow-relays': siteFault(({ world, step: { value = '0' } }) => {
-    world.log('world', `the relays need ${value} ms`);
-    const behavior = {
-      ...DEVICE_BEHAVIORS.good,
-      workMs: [10, 100],
-      relayMs: Number(value),
-    } as const;
-    for (const name of controllersOf(world)) world.devices.setBehavior(name, behavior);
+    setRelayTime(world, Number(value));
   }),
   /** The node's cords are moved to a wall socket. With the value `off`, its old outlets are switched off. */
   'move-cords': siteFault(({ world: { hardware }, host, step }) => {

@@ -76,8 +76,7 @@ export function warningTexts(sources: Sources, reported: readonly Finding[]): re
   const { configuration } = reading.cib;
   const { isTwoNode } = runningRingLayout(world, reading.quorum.flags);
   return [
-    // The offer of another delay is not a warning.
-...reported.filter(({ code }) => code !== 'fence-delay').map(({ text, fix }) => (fix === null ? text : `${text}; ${fix}`)),
+    ...reported.filter(({ code }) => !DELAY_ADVICE.has(code)).map(({ text, fix }) => (fix === null ? text : `${text}; ${fix}`)),
     ...(disk.warning === undefined ? [] : [disk.warning]),
     ...peersDiskWarnings(reading.cib, confFile.configured.self.name),
     ...downLinkWarnings(sources),
@@ -89,6 +88,8 @@ export function warningTexts(sources: Sources, reported: readonly Finding[]): re
     ...readNodeResourceRetries(node, world.now()),
   ];
 }
+
+const DELAY_ADVICE: ReadonlySet<string> = new Set(['fence-delay-long', 'fence-delay-tight']);
 
 const DISPLAYED_SETTINGS: ReadonlySet<string> = new Set([
   'fencing-invalid',

@@ -25,3 +25,4 @@ export {
   watchdogDrillInput,
   type WatchdogDrillResult,
 } from './watchdog-drills.ts';
+export { voteOrder } from './vote-order.ts';

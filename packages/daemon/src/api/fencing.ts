@@ -5,6 +5,7 @@ import {
   type NodeMachine,
   readNodeFencing,
   readNodeMachine,
+  voteOrder,
   watchdogDeviceOf,
 } from '@holdfast/node';
 import { neighborEvidenceRecord, powerEvidenceRecord } from '../members/power-reports.ts';
@@ -40,6 +41,7 @@ export function apiFencingStatus(node: NodeMachine): FencingStatus {
         attempts,
         ...(powerEvidence && { powerEvidence }),
         ...(neighborEvidence && { neighborEvidence }),
+        ...(voteOrder(node) === 'first' && { isDelayArbitrated: true }),
       };
     }),
     paths: paths.map(({ target, device, executor, proof, isManual }) => ({

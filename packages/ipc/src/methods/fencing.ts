@@ -73,6 +73,8 @@ const fencingStatus = record({
       powerEvidence: optional(powerEvidence),
       /** Whether a hang of the node would skip its fencing delay, with the probed addresses or the reason why not. */
       neighborEvidence: optional(record({ isAvailable: flag, detail: text })),
+      /** Set if the arbitrator's vote would let the peer fence this node without a delay. Since 0.5.0. */
+      isDelayArbitrated: optional(flag),
       /** Versions up to 0.3.0 do not set it. */
       isMember: optional(flag),
       /** The fencing operation that ended every process on the host, if this daemon has not seen the node since. */

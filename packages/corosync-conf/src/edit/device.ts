@@ -42,6 +42,7 @@ export function setConfArbitrator(
   const settings: readonly Setting[] = [
     ...pairSettings(text),
     ['quorum.device.model', 'net'],
+    ...timeoutSettings(text),
     ...(algorithm === 'ffsplit' ? [['quorum.device.votes', '1'] as const] : []),
     ...Object.entries(net).flatMap(([key, value]) =>
       value === undefined ? [] : [[`quorum.device.net.${key}`, String(value)] as const],
@@ -60,6 +61,12 @@ export function setConfArbitrator(
     changed = edited.value.text;
   }
   return ok(changed);
+}
+
+/** A hung node keeps the vote for up to 1.2 times this timeout, which makes it the largest part of the failover. */
+function timeoutSettings(text: string): readonly Setting[] {
+  const isNew = ['model', 'timeout'].every((key) => lastValue(text, `quorum.device.${key}`) === undefined);
+  return isNew ? [['quorum.device.timeout', '8000']] : [];
 }
 
 function pairSettings(text: string): readonly Setting[] {

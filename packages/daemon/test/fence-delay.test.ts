@@ -1,16 +1,17 @@
+import { nodeName } from '@holdfast/base';
 import t from 'tap';
 import { trackSlowQueries } from '#src/members/slow-queries.js';
 import { fenceDelayFindings } from '#src/readiness/fence-delay.js';
 
 void t.test('only a delay that is at risk affects the verdict', (t) => {
-  const delay = { protects: null, configuredMs: 5000, skewMs: 3000, levels: [], commands: [], changes: [] };
+  const delay = { protects: null, configuredMs: 5000, skewMs: 3000, levels: [{ target: nodeName('b'), devices: ['pdu'], drilledMs: null, queriedMs: 0, beforeMs: 0 }], commands: [], changes: [] };
   for (const [shortestMs, risk, expected] of [
     [5000, null, ''],
     [null, null, ''],
     [4000, null, 'fence-delay-long advice'],
     [6000, null, 'fence-delay-tight advice'],
-    [8000, 'too-short', 'fence-delay-short unsafe'],
-    [null, 'unmeasured', 'fence-delay-unmeasured unproven'],
+    [8000, 'too-short', 'fence-delay-short unproven'],
+    [null, 'unmeasured', 'not-drilled unproven'],
   ] as const) {
     const findings = fenceDelayFindings({ ...delay, shortestMs, risk });
     t.equal(findings.map(({ code, impact }) => `${code} ${impact}`).join(), expected);

@@ -61,7 +61,8 @@ export function forecastFailover(
       fix,
       nodes: nodes.map(({ node }) => node),
     }));
-  const unproven = [...withUntestedPaths(unprovenSteps(situation, forecasts), input), ...doubts];
+  const steps = withUntestedPaths(unprovenSteps(situation, forecasts), input);
+  const unproven = [...steps, ...doubts.filter((doubt) => !steps.some((step) => isSameForecastCause(step, doubt)))];
   return { state, nodes, causes, unproven, recheckAtMs };
 }
 

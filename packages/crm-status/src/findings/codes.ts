@@ -92,7 +92,6 @@ export const FINDING_CODES = {
   suspended: down('The I/O of the promoted volume is suspended.', AGENT),
 
   'fence-race': unsafe('The fencing delays of a pair without an arbitrator let both nodes fence each other.'),
-  'fence-delay-short': unsafe('According to its drills or status queries, a fence device is too slow for the fencing delay of a pair.'),
   'partial-fencing-level': unsafe('A fencing level leaves a power supply or storage path of its target connected.'),
   'shared-power-switch': unsafe('Two nodes are assigned to the same outlet or BMC.', NO_REBOOT),
   'watchdog-timeouts': unsafe('The timeouts of a watchdog conflict with those of fencing or of the arbitrator.'),
@@ -184,7 +183,7 @@ export const FINDING_CODES = {
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. A watchdog must have reset the node with its current timeout."),
   'path-untested': unproven('A fencing path has never passed a test.'),
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
-  'fence-delay-unmeasured': unproven('The device that must act within the fencing delay has been replaced, reconfigured or has failed since a drill measured it.', ACCEPTABLE),
+  'fence-delay-short': unproven('According to its drills or status queries, a fence device is too slow for the fencing delay of a pair.', ACCEPTABLE),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
   'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),

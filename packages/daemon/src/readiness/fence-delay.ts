@@ -1,5 +1,5 @@
 /** Compares the fencing delay of a pair with the measured speed of its devices. */
-import { formatDuration, milliseconds } from '@holdfast/base';
+import { formatDuration, listOf, milliseconds } from '@holdfast/base';
 import { newFinding } from '@holdfast/crm-status';
 import type { SafeFenceDelay } from '@holdfast/fencing';
 import type { Finding } from '@holdfast/ipc';
@@ -28,9 +28,12 @@ export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly 
     const text = `${current} is too short for the measured speed of the devices, so a network split may switch off both nodes`;
     return [newFinding('fence-delay-short', text, { fix })];
   }
-  if (risk === 'unmeasured') {
-    const text = `a fence device has changed or failed since its drill, so ${current} may be too short`;
-    return [newFinding('fence-delay-unmeasured', text, { fix })];
+  const unmeasured = delay.levels.find(({ drilledMs }) => drilledMs === null);
+  // The forecast asks for this drill too, but only if the target runs a service.
+  if (risk === 'unmeasured' && unmeasured !== undefined) {
+    const subject = `${listOf(unmeasured.devices)} for ${unmeasured.target}`;
+    const text = `no drill has measured the current settings of ${subject}, so ${current} may be too short`;
+    return [newFinding('not-drilled', text, { subject, fix: 'crm cluster rehearse --power-cycle' })];
   }
   if (shortestMs === null || shortestMs === configuredMs) return [];
   const shortest = delayText(shortestMs);

@@ -89,7 +89,8 @@ export function warningTexts(sources: Sources, reported: readonly Finding[]): re
   ];
 }
 
-const DELAY_ADVICE: ReadonlySet<string> = new Set(['fence-delay-long', 'fence-delay-tight']);
+/** The failover lines of the status show these. */
+const DELAY_ADVICE: ReadonlySet<string> = new Set(['not-drilled', 'fence-delay-long', 'fence-delay-tight']);
 
 const DISPLAYED_SETTINGS: ReadonlySet<string> = new Set([
   'fencing-invalid',

@@ -24,11 +24,17 @@ const EVIDENCE_EFFECTS = {
 } as const;
 
 /** Describes how the target's power devices, and probes of its kernel, would shorten a failover. */
-export function powerEvidenceLines({ powerEvidence, neighborEvidence, isDelayArbitrated }: Target): readonly string[] {
+export function powerEvidenceLines({
+  powerEvidence,
+  neighborEvidence,
+  isDelayArbitrated,
+}: Target): readonly string[] {
   if (powerEvidence === undefined) return [];
   return [
     `  after a power loss, failover ${EVIDENCE_EFFECTS[powerEvidence.state]}: ${powerEvidence.detail}`,
-    ...(isDelayArbitrated === true ? ["  failover waits for the arbitrator's vote instead of the fencing delay"] : neighborEvidenceLines(neighborEvidence)),
+    ...(isDelayArbitrated === true
+      ? ["  failover waits for the arbitrator's vote instead of the fencing delay"]
+      : neighborEvidenceLines(neighborEvidence)),
   ];
 }
 

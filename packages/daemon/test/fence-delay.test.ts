@@ -4,7 +4,16 @@ import { trackSlowQueries } from '#src/members/slow-queries.js';
 import { fenceDelayFindings } from '#src/readiness/fence-delay.js';
 
 void t.test('only a delay that is at risk affects the verdict', (t) => {
-  const delay = { protects: null, configuredMs: 5000, skewMs: 3000, levels: [{ target: nodeName('b'), devices: ['pdu'], drilledMs: null, queriedMs: 0, beforeMs: 0 }], commands: [], changes: [] };
+  const delay = {
+    protects: null,
+    configuredMs: 5000,
+    skewMs: 3000,
+    levels: [
+      { target: nodeName('b'), devices: ['pdu'], drilledMs: null, queriedMs: 0, beforeMs: 0 },
+    ],
+    commands: [],
+    changes: [],
+  };
   for (const [shortestMs, risk, expected] of [
     [5000, null, ''],
     [null, null, ''],

@@ -138,7 +138,16 @@ void t.test('every outcome leaves the service running and no ban', async (t) => 
 });
 
 void t.test('the shortest delay is offered, and set only on request after a pass', async (t) => {
-  const delay = { protects: null, configuredMs: 10_000, shortestMs: 4000, skewMs: 3000, levels: [], commands: [], changes: [], risk: null };
+  const delay = {
+    protects: null,
+    configuredMs: 10_000,
+    shortestMs: 4000,
+    skewMs: 3000,
+    levels: [],
+    commands: [],
+    changes: [],
+    risk: null,
+  };
   const refuse = () => Promise.reject(new Error('refused'));
   for (const [setDelay, measured, fault, text, expected] of [
     [false, {}, {}, 'race --set would change the fencing delay from 10s to 4s', 0],
@@ -151,7 +160,10 @@ void t.test('the shortest delay is offered, and set only on request after a pass
   ] as const) {
     let commits = 0;
     const setFenceDelay = () => Promise.resolve(void (commits += 1));
-    const outcome = await rehearse(() => ({ fenceDelay: () => ({ ...delay, ...measured }), setFenceDelay, ...fault }), setDelay);
+    const outcome = await rehearse(
+      () => ({ fenceDelay: () => ({ ...delay, ...measured }), setFenceDelay, ...fault }),
+      setDelay,
+    );
     t.match({ ...outcome, commits }, { text, commits: expected, isProven: !('drill' in fault) });
   }
 });

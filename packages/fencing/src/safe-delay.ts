@@ -180,7 +180,12 @@ function riskOf(
 
 function commandFor({ device, name, value }: FenceDelayChange): readonly string[] {
   if (device === null) return ['configure', 'property', `${name}=${value ?? ''}`];
-  return ['resource', 'param', device, ...(value === null ? ['delete', name] : ['set', name, value])];
+  return [
+    'resource',
+    'param',
+    device,
+    ...(value === null ? ['delete', name] : ['set', name, value]),
+  ];
 }
 
 /** Sets the delay on one device of the level before it removes the other delays, which would add to it or cap it. */

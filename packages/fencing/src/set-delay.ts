@@ -49,7 +49,9 @@ function withParameter(element: XmlElement, change: FenceDelayChange): XmlElemen
   if (element.name !== 'primitive')
     return withChildren(
       element,
-      element.children.map((each) => (each.kind === 'element' ? withParameter(each, change) : each)),
+      element.children.map((each) =>
+        each.kind === 'element' ? withParameter(each, change) : each,
+      ),
     );
   if (id !== change.device) return element;
   const set = childElements(element, SET).find((each) => firstChild(each, 'rule') === undefined);

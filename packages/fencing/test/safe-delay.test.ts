@@ -72,7 +72,12 @@ void t.test("a priority delay covers both directions and the devices' delays", (
 
 void t.test('a delay is at risk once the first level has used up the head start', (t) => {
   const risk = (delay: string, ms: number, priorityMs = 0) =>
-    derive([`bmc pcmk_delay_base=${delay}`, 'pdu'], ['bmc', 'pdu'], { 'b bmc': ms, 'b pdu': 100 }, priorityMs)?.risk;
+    derive(
+      [`bmc pcmk_delay_base=${delay}`, 'pdu'],
+      ['bmc', 'pdu'],
+      { 'b bmc': ms, 'b pdu': 100 },
+      priorityMs,
+    )?.risk;
   t.equal(risk('a:5s', 1900), null);
   t.equal(risk('a:5s', 2000), 'too-short');
   t.equal(risk('a:20s;b:15s', 2000), 'too-short');

@@ -31,10 +31,14 @@ export type NodeLossFacts = {
   /** The paths that have passed a real drill with their current settings. */
   readonly drilled?: readonly ReplicatedFenceProof[];
   /** Undefined if there is no arbitrator. */
-  readonly arbitrator: {
- readonly isCounted: boolean; readonly heartbeatMs: number;
- /** Whether its vote lets the remaining node fence without a delay. */
- readonly skipsDelays?: boolean } | undefined;
+  readonly arbitrator:
+    | {
+        readonly isCounted: boolean;
+        readonly heartbeatMs: number;
+        /** Whether its vote lets the remaining node fence without a delay. */
+        readonly skipsDelays?: boolean;
+      }
+    | undefined;
 };
 
 /** Returns plain data, or undefined while the members have not agreed on a view and counted its votes. */

@@ -17,7 +17,11 @@ import type { NodeMachine } from './state.ts';
 import { voteOrder } from './vote-order.ts';
 
 /** The time that a device needs for a status query about a target. */
-export type FenceQueryTime = { readonly target: string; readonly device: string; readonly tookMs: number };
+export type FenceQueryTime = {
+  readonly target: string;
+  readonly device: string;
+  readonly tookMs: number;
+};
 
 /**
  * Returns the fence race forecast. `detectMs` is the time from the partition to the new membership: the token and
@@ -51,7 +55,10 @@ export function readNodeFenceRace(
   return { ...forecast, notes, ...(delay && { delay }) };
 }
 
-function wouldFence({ config, qdevice, controller }: NodeMachine, side: readonly NodeName[]): boolean {
+function wouldFence(
+  { config, qdevice, controller }: NodeMachine,
+  side: readonly NodeName[],
+): boolean {
   if (clusterOption(controller.store.configuration, 'no-quorum-policy') === 'ignore') return true;
   const ids = [...config.names].flatMap(([id, name]) => (side.includes(name) ? [id] : []));
   const hasVote = qdevice !== undefined && wouldWinArbitration(qdevice.config, ids);
@@ -64,7 +71,10 @@ export function readNodeFenceDelay(
   detectMs: number,
   queries: readonly FenceQueryTime[] = [],
 ): SafeFenceDelay | undefined {
-  const { store: { configuration }, replica } = state.controller;
+  const {
+    store: { configuration },
+    replica,
+  } = state.controller;
   const [one, two, third] = state.config.names.values();
   if (one === undefined || two === undefined || third !== undefined) return undefined;
   if (!clusterOption(configuration, 'stonith-enabled')) return undefined;

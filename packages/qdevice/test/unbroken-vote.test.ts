@@ -1,7 +1,11 @@
 /** Tests when a node knows that no other partition has had the vote. */
 import { hasExclusiveQdeviceVote, type QdeviceClientConfig } from '@holdfast/qdevice';
 import t from 'tap';
-import { EXTENDED_HOLD_OPTION, REMEMBERS_VOTES_OPTION, VOTE_RESERVED_OPTION } from '#src/server/introduction.js';
+import {
+  EXTENDED_HOLD_OPTION,
+  REMEMBERS_VOTES_OPTION,
+  VOTE_RESERVED_OPTION,
+} from '#src/server/introduction.js';
 import { type TestClient, testClient } from './support/client.js';
 
 const CURRENT = [REMEMBERS_VOTES_OPTION, EXTENDED_HOLD_OPTION];

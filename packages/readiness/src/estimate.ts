@@ -21,7 +21,9 @@ export function estimateOutage(
   const shortcuts = question.shortcuts?.find(({ node }) => node === question.target.name);
   const detectMs = detectionMs(question, question.detectMs);
   const fenceMs =
-    (shortcuts?.isDelayWaived === true ? 0 : delayMs(question, hang)) + hang.failingMs + hang.switchMs;
+    (shortcuts?.isDelayWaived === true ? 0 : delayMs(question, hang)) +
+    hang.failingMs +
+    hang.switchMs;
   const powerLossMs =
     powerLoss === undefined
       ? null
@@ -38,7 +40,9 @@ function powerLossFencedMs(
   // The evidence may come from a BMC, which a power loss silences.
   const isQueried = switchingDevicesOf(level).every((each) => powerQueryKindOf(each) !== undefined);
   if (evidence === 'unavailable' || !isQueried)
-    return detectionMs(question, question.detectMs) + delayMs(question, outcome) + failingMs + switchMs;
+    return (
+      detectionMs(question, question.detectMs) + delayMs(question, outcome) + failingMs + switchMs
+    );
   return (
     detectionMs(question, evidence === 'verified' ? SILENCE_MS : question.detectMs) + CONFIRM_MS
   );

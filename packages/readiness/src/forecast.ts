@@ -62,7 +62,10 @@ export function forecastFailover(
       nodes: nodes.map(({ node }) => node),
     }));
   const steps = withUntestedPaths(unprovenSteps(situation, forecasts), input);
-  const unproven = [...steps, ...doubts.filter((doubt) => !steps.some((step) => isSameForecastCause(step, doubt)))];
+  const unproven = [
+    ...steps,
+    ...doubts.filter((doubt) => !steps.some((step) => isSameForecastCause(step, doubt))),
+  ];
   return { state, nodes, causes, unproven, recheckAtMs };
 }
 

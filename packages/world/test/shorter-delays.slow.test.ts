@@ -13,7 +13,12 @@ function nodeOf({ daemon }: Host) {
 }
 
 function pairWith(options: PairOptions) {
-  const pair = simulatedPair({ level: 'memberships', hasArbitrator: true, pdu: { pcmk_delay_base: 'hatwo:20s' }, ...options });
+  const pair = simulatedPair({
+    level: 'memberships',
+    hasArbitrator: true,
+    pdu: { pcmk_delay_base: 'hatwo:20s' },
+    ...options,
+  });
   pair.world.run(10_000);
   return pair;
 }
@@ -80,7 +85,14 @@ void t.test('the forecasts agree', (t) => {
   ] as const) {
     const node = nodeOf(pairWith(options).hatwo);
     const [split] = readNodeFenceRace(node, 2200, 0).cuts;
-    t.same([split?.shots[0]?.mostMs, split?.survivors.join(), readNodeLossFacts(node)?.arbitrator?.skipsDelays], expected);
+    t.same(
+      [
+        split?.shots[0]?.mostMs,
+        split?.survivors.join(),
+        readNodeLossFacts(node)?.arbitrator?.skipsDelays,
+      ],
+      expected,
+    );
   }
   t.end();
 });
@@ -104,7 +116,10 @@ void t.test('setting the delay keeps the drill, and a slower or other device is 
   commit(read());
   t.hasStrict(read(), { configuredMs: shortestMs, shortestMs, risk: null });
   const slow = [{ target: 'haone', device: 'fence', tookMs: 4000 }];
-  t.hasStrict(readNodeFenceRace(nodeOf(hatwo), 2200, 0, slow).delay, { shortestMs: 10_000, risk: 'too-short' });
+  t.hasStrict(readNodeFenceRace(nodeOf(hatwo), 2200, 0, slow).delay, {
+    shortestMs: 10_000,
+    risk: 'too-short',
+  });
   world.devices.setBehavior('pdu', { ...DEVICE_BEHAVIORS.good, workMs: [4000, 4000] });
   hatwo.request('slower', { kind: 'fence', action: 'reboot', ...drill });
   world.run(120_000);

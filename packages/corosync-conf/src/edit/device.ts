@@ -65,7 +65,9 @@ export function setConfArbitrator(
 
 /** A hung node keeps the vote for up to 1.2 times this timeout, which makes it the largest part of the failover. */
 function timeoutSettings(text: string): readonly Setting[] {
-  const isNew = ['model', 'timeout'].every((key) => lastValue(text, `quorum.device.${key}`) === undefined);
+  const isNew = ['model', 'timeout'].every(
+    (key) => lastValue(text, `quorum.device.${key}`) === undefined,
+  );
   return isNew ? [['quorum.device.timeout', '8000']] : [];
 }
 

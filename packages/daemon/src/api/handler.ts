@@ -192,7 +192,9 @@ const ANSWERS: Answers = {
   'fence.race': ({ world }) => {
     const { tokenMs, consensusMs } = ringTimeoutsFromConf(world.parts.confFile.running);
     const { node } = world.parts;
-    return ok(readNodeFenceRace(node, tokenMs + consensusMs, wallClockNow(), slowQueryRecords(node)));
+    return ok(
+      readNodeFenceRace(node, tokenMs + consensusMs, wallClockNow(), slowQueryRecords(node)),
+    );
   },
   'fence.confirm': async (parts, { node, user }) =>
     outcome(await parts.world.request({ kind: 'confirm-fenced', node: nodeName(node), by: user })),

@@ -1,7 +1,10 @@
 /** Detects fence devices that have become slow, from the power monitor's periodic queries. */
 
 type Response = { readonly sentAt: number; readonly receivedAt: number };
-type QueriedPath = { readonly device: { readonly id: string }; readonly baseline: Response | undefined };
+type QueriedPath = {
+  readonly device: { readonly id: string };
+  readonly baseline: Response | undefined;
+};
 type SlowQuery = { readonly device: string; readonly tookMs: number };
 
 /** The fastest of this many responses counts, so that a retransmission or a busy moment does not. */

@@ -14,7 +14,8 @@ export const SET_DELAY_COMMAND = 'crm fence race --set';
 
 /** Returns undefined if the nodes do not race, or if no device has ever been drilled. */
 export function measuredFenceDelay({ node, confFile }: Sources): SafeFenceDelay | undefined {
-  if (node.controller.replica.proofs.every(({ drilledMs }) => drilledMs === undefined)) return undefined;
+  if (node.controller.replica.proofs.every(({ drilledMs }) => drilledMs === undefined))
+    return undefined;
   const { tokenMs, consensusMs } = ringTimeoutsFromConf(confFile.running);
   return readNodeFenceDelay(node, tokenMs + consensusMs, slowQueryRecords(node));
 }
@@ -23,7 +24,8 @@ export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly 
   if (delay === undefined) return [];
   const { risk, configuredMs, shortestMs } = delay;
   const current = `the fencing delay of ${delayText(configuredMs)}`;
-  const fix = shortestMs === null ? 'crm cluster rehearse --power-cycle --set-delay' : SET_DELAY_COMMAND;
+  const fix =
+    shortestMs === null ? 'crm cluster rehearse --power-cycle --set-delay' : SET_DELAY_COMMAND;
   if (risk === 'too-short') {
     const text = `${current} is too short for the measured speed of the devices, so a network split may switch off both nodes`;
     return [newFinding('fence-delay-short', text, { fix })];
@@ -33,7 +35,9 @@ export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly 
   if (risk === 'unmeasured' && unmeasured !== undefined) {
     const subject = `${listOf(unmeasured.devices)} for ${unmeasured.target}`;
     const text = `no drill has measured the current settings of ${subject}, so ${current} may be too short`;
-    return [newFinding('not-drilled', text, { subject, fix: 'crm cluster rehearse --power-cycle' })];
+    return [
+      newFinding('not-drilled', text, { subject, fix: 'crm cluster rehearse --power-cycle' }),
+    ];
   }
   if (shortestMs === null || shortestMs === configuredMs) return [];
   const shortest = delayText(shortestMs);

@@ -174,11 +174,7 @@ function setFenceDelay(driver: RehearsalDriver, delay: SafeFenceDelay): Promise<
   });
 }
 
-function setBans(
-  driver: RehearsalDriver,
-  bans: readonly Ban[],
-  lifetimeMs: number,
-): Promise<void> {
+function setBans(driver: RehearsalDriver, bans: readonly Ban[], lifetimeMs: number): Promise<void> {
   return changeConfiguration(driver, (root, cib) => {
     if (bans.length === 0 && !hasRehearsalBans(cib.configuration)) return undefined;
     const at = wallClockNow();

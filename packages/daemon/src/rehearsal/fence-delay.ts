@@ -16,7 +16,9 @@ export async function reviewFenceDelay(
   const { configuredMs, shortestMs, risk } = delay;
   const before = delayText(configuredMs);
   if (shortestMs === null)
-    return setDelay ? ['the fencing delay was NOT changed: a level has not been measured (see crm fence race)'] : [];
+    return setDelay
+      ? ['the fencing delay was NOT changed: a level has not been measured (see crm fence race)']
+      : [];
   // To outlast the timeout of a first level, the delay may need a minute. That is the user's decision.
   if (shortestMs >= configuredMs && risk === null)
     return setDelay ? [`the fencing delay of ${before} cannot be shortened`] : [];
@@ -28,7 +30,11 @@ export async function reviewFenceDelay(
   ];
 }
 
-async function changeDelay(context: RehearsalContext, delay: SafeFenceDelay, change: string): Promise<string> {
+async function changeDelay(
+  context: RehearsalContext,
+  delay: SafeFenceDelay,
+  change: string,
+): Promise<string> {
   try {
     await context.setFenceDelay(delay);
   } catch (cause) {

@@ -125,9 +125,13 @@ const fenceRace = record({
       /** `beforeMs` consists of the earlier levels' timeouts and the winner's own delays. */
       levels: list(
         record({
-target: text, devices: texts, drilledMs: orNull(count),
-/** The time of recent status queries, which counts if it exceeds the drill's. Since 0.5.0. */
-queriedMs: optional(count), beforeMs: count }),
+          target: text,
+          devices: texts,
+          drilledMs: orNull(count),
+          /** The time of recent status queries, which counts if it exceeds the drill's. Since 0.5.0. */
+          queriedMs: optional(count),
+          beforeMs: count,
+        }),
       ),
       /** The commands that set the delay, or else those that run the missing drills. */
       commands: texts,

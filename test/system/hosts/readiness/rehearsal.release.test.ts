@@ -122,9 +122,13 @@ async function cyclesOwnNode(t: Test, hosts: SystemdHosts) {
   });
   t.match((await one.crm('status')).out, 'Failover: ready and proven');
   const setDelay = (delay: string) =>
-    one.must(`crm --wait resource param $(crm configure show type:primitive | awk '/stonith:/ { print $2; exit }') set pcmk_delay_base haone:${delay}`);
+    one.must(
+      `crm --wait resource param $(crm configure show type:primitive | awk '/stonith:/ { print $2; exit }') set pcmk_delay_base haone:${delay}`,
+    );
   await setDelay('2s');
-  await readinessOn(two, ({ unproven = [] }) => unproven.some(({ code }) => code === 'fence-delay-short'));
+  await readinessOn(two, ({ unproven = [] }) =>
+    unproven.some(({ code }) => code === 'fence-delay-short'),
+  );
   await setDelay('10s');
   await two.until('crm status', /ready and proven.*10s can be shortened to \ds.*race --set/s);
   t.match(await two.must('crm fence race --set'), /for haone: (\d)s \(now \1s\)/);

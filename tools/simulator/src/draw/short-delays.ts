@@ -11,14 +11,22 @@ const EPISODES = 6;
 
 /** The relays may be half as slow again as in the drills, which is the margin of the derived delay. */
 function drawPair(random: Prng, relayMs: number): ClusterDesign {
-  const fencing = pick(random, ['shared-pdu', 'shared-pdu', 'pdu-per-node', 'bmc', 'dual-pdu', 'bmc-then-pdu'] as const);
+  const fencing = pick(random, [
+    'shared-pdu',
+    'shared-pdu',
+    'pdu-per-node',
+    'bmc',
+    'dual-pdu',
+    'bmc-then-pdu',
+  ] as const);
   const slowestDeviceMs = Math.round(1.5 * relayMs) + 100;
   const holdUpMs = drawFrom(random, [0, 50], [0, 2000]);
   const node = pick(random, nodeNames({ nodes: 2 }));
   const hasReplica = random.chance(2, 3);
   // This is close to the derived delay, so that the faults can be aimed at its end.
   const ms =
-    4000 + holdUpMs +
+    4000 +
+    holdUpMs +
     slowestDeviceMs * (fencing === 'dual-pdu' ? 2 : 1) +
     (fencing === 'bmc-then-pdu' ? bmcTimeoutMs({ slowestDeviceMs }) : 0);
   return {
@@ -29,7 +37,11 @@ function drawPair(random: Prng, relayMs: number): ClusterDesign {
     properties: { 'fence-delay-waiver': 'true', 'stonith-timeout': '600s' },
     resourceDefaults: { 'resource-stickiness': '0' },
     resources: [
-      { id: 'db', monitorS: 20, ...(hasReplica ? { kind: 'promotable' } : { kind: 'service', prefers: node }) },
+      {
+        id: 'db',
+        monitorS: 20,
+        ...(hasReplica ? { kind: 'promotable' } : { kind: 'service', prefers: node }),
+      },
     ],
   };
 }
@@ -49,7 +61,12 @@ const arbitratorOutage: Episode = (site) => {
   const timeoutMs = arbitratorTimeoutMs(cluster);
   const outage = (): Step => ({
     atMs: between(random, 0, 3 * cluster.tokenMs + 2 * timeoutMs),
-    kind: pick(random, ['restart-arbitrator', 'restart-arbitrator', 'cut-from-arbitrator', 'reset-arbitrator-connection']),
+    kind: pick(random, [
+      'restart-arbitrator',
+      'restart-arbitrator',
+      'cut-from-arbitrator',
+      'reset-arbitrator-connection',
+    ]),
     node: pick(random, nodeNames(cluster)),
     forMs: drawFrom(random, [10, 500], [500, timeoutMs], [timeoutMs, 3 * timeoutMs]),
   });
@@ -61,30 +78,51 @@ const arbitratorOutage: Episode = (site) => {
 const totalOutage: Episode = (site) =>
   switchReboot(site).flatMap((step) => [
     step,
-    ...nodeNames(site.cluster).map((node) => ({ atMs: 0, kind: 'cut-from-arbitrator', node, forMs: (step.forMs ?? 0) + between(site.random, 0, 1500) })),
+    ...nodeNames(site.cluster).map((node) => ({
+      atMs: 0,
+      kind: 'cut-from-arbitrator',
+      node,
+      forMs: (step.forMs ?? 0) + between(site.random, 0, 1500),
+    })),
   ]);
 
 /** A node loses the vote just after it has sent "off". Its target may have been unreachable until about then. */
 const changeOfSides: Episode = (site) => {
   const { random, cluster, node } = site;
   const kinds = ['crash-daemon', 'cut-from-arbitrator', 'reset-arbitrator-connection'];
-  const loss = cluster.heuristics === undefined ? { kind: pick(random, kinds) } : { kind: 'heuristics', value: 'fail' };
+  const loss =
+    cluster.heuristics === undefined
+      ? { kind: pick(random, kinds) }
+      : { kind: 'heuristics', value: 'fail' };
   const aim = { atMs: 0, when: 'fence', node: '@actor', delayMs: between(random, 0, 300) } as const;
   const grantMs = Math.round(Math.max(2.2 * cluster.tokenMs, 1.2 * arbitratorTimeoutMs(cluster)));
   const absence = {
     ...{ atMs: 0, kind: pick(random, ['pause', 'freeze', 'cut-from-arbitrator']), node },
     forMs: between(random, grantMs - 2000, grantMs + 1000),
   };
-  return [...cut(site), { ...aim, ...loss, forMs: 20_000 }, ...(random.chance(1, 2) ? [absence] : [])];
+  return [
+    ...cut(site),
+    { ...aim, ...loss, forMs: 20_000 },
+    ...(random.chance(1, 2) ? [absence] : []),
+  ];
 };
 
 export function drawShortDelays(random: Prng): Run {
   const relayMs = drawFrom(random, [0, 200], [200, 1500], [1500, 4000]);
   const pair = drawPair(random, relayMs);
   const run = (cluster: ClusterDesign, episodes: readonly Episode[]): Run =>
-    runOfEpisodes(random, cluster, Array.from({ length: EPISODES }, () => pick(random, episodes)));
+    runOfEpisodes(
+      random,
+      cluster,
+      Array.from({ length: EPISODES }, () => pick(random, episodes)),
+    );
   if (random.chance(1, 2))
-    return run({ ...pair, rehearsedRelayMs: relayMs }, [drawHang, drawHang, switchReboot, lateReaction]);
+    return run({ ...pair, rehearsedRelayMs: relayMs }, [
+      drawHang,
+      drawHang,
+      switchReboot,
+      lateReaction,
+    ]);
   const arbitrated: ClusterDesign = {
     ...pair,
     arbitrator: pick(random, ['ffsplit', 'ffsplit', 'lms']),
@@ -92,5 +130,12 @@ export function drawShortDelays(random: Prng): Run {
     quorum: { wait_for_all: pick(random, ['0', '1']) },
     ...(random.chance(1, 3) && { heuristics: 'on' }),
   };
-  return run(arbitrated, [drawHang, totalOutage, arbitratorOutage, arbitratorOutage, changeOfSides, changeOfSides]);
+  return run(arbitrated, [
+    drawHang,
+    totalOutage,
+    arbitratorOutage,
+    arbitratorOutage,
+    changeOfSides,
+    changeOfSides,
+  ]);
 }

@@ -177,7 +177,11 @@ export function drawHangs(random: Prng, choice: ClusterChoice, count: number): R
   );
 }
 
-export function runOfEpisodes(random: Prng, cluster: ClusterDesign, episodes: readonly Episode[]): Run {
+export function runOfEpisodes(
+  random: Prng,
+  cluster: ClusterDesign,
+  episodes: readonly Episode[],
+): Run {
   const steps: Step[] = [];
   // If the first level fails, the second one has its own delay.
   const failoverMs = longestFailoverMs(cluster) * (cluster.fencing.includes('then') ? 2 : 1);

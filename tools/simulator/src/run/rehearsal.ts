@@ -28,8 +28,15 @@ export function rehearse(stage: Stage, relayMs: number, expendable: Set<string>)
 function drill(bench: Bench, target: Host, peer: Host): void {
   for (const [device] of fencingLevels(bench.stage.cluster, target.name)) {
     const before = target.daemon;
-    bench.request({ kind: 'fence', node: target.name, action: 'reboot', device: device?.id ?? '' }, peer);
-    bench.eventually(`${target.name} reboots`, () => (target.daemon ?? before) !== before, FAILOVER_MS);
+    bench.request(
+      { kind: 'fence', node: target.name, action: 'reboot', device: device?.id ?? '' },
+      peer,
+    );
+    bench.eventually(
+      `${target.name} reboots`,
+      () => (target.daemon ?? before) !== before,
+      FAILOVER_MS,
+    );
     bench.settle();
   }
 }

@@ -174,7 +174,8 @@ class Run {
     const { rehearsedRelayMs: relayMs } = cluster;
     if ((exercises ?? interruption ?? moves ?? relayMs) === undefined) return true;
     this.#availability.onExercises();
-    if (relayMs !== undefined && !rehearse(this.stage, relayMs, this.fencing.requested)) return false;
+    if (relayMs !== undefined && !rehearse(this.stage, relayMs, this.fencing.requested))
+      return false;
     if (moves !== undefined) {
       this.#repairs.isPaused = true;
       if (!runTechnician(this.stage, moves, this.#volume)) return false;

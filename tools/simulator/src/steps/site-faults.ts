@@ -12,13 +12,13 @@ function controllersOf({ hardware }: World): readonly string[] {
 }
 
 export function setRelayTime(world: World, relayMs: number): void {
-    world.log('world', `the relays need ${relayMs} ms`);
-    const behavior = {
-      ...DEVICE_BEHAVIORS.good,
-      workMs: [10, 100],
-      relayMs,
-    } as const;
-    for (const name of controllersOf(world)) world.devices.setBehavior(name, behavior);
+  world.log('world', `the relays need ${relayMs} ms`);
+  const behavior = {
+    ...DEVICE_BEHAVIORS.good,
+    workMs: [10, 100],
+    relayMs,
+  } as const;
+  for (const name of controllersOf(world)) world.devices.setBehavior(name, behavior);
 }
 
 export const SITE_FAULTS: StepKinds = {

@@ -31,17 +31,27 @@ export async function showFenceRace(shell: CrmShell, isJson: boolean): Promise<S
 /** Sets the shortest safe delay, and then prints the new analysis. */
 export async function setFenceDelay(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {
   if (shell.cibFile !== undefined)
-    return reportShellError(shell, '--set needs the live cluster, but a CIB file is in use', SHELL_EXIT_USAGE);
+    return reportShellError(
+      shell,
+      '--set needs the live cluster, but a CIB file is in use',
+      SHELL_EXIT_USAGE,
+    );
   const answer = await callDaemonFromShell(shell, 'fence.race', {});
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
   const { delay } = answer.value;
   if (delay === undefined) {
-    printShellInfo(shell, 'nothing was changed: only two nodes that would fence each other need a delay');
+    printShellInfo(
+      shell,
+      'nothing was changed: only two nodes that would fence each other need a delay',
+    );
     return showFenceRace(shell, isJson);
   }
   const { changes } = delay;
   if (changes === undefined)
-    return reportShellError(shell, '--set needs a daemon of 0.5.0 or later; run the commands that crm fence race prints');
+    return reportShellError(
+      shell,
+      '--set needs a daemon of 0.5.0 or later; run the commands that crm fence race prints',
+    );
   const code = await changeCib(shell, (cib) => withSafeFenceDelay(cib, { ...delay, changes }));
   return code === SHELL_EXIT_OK ? showFenceRace(shell, isJson) : code;
 }
@@ -64,7 +74,8 @@ function delayLines(delay: FenceRace['delay']): readonly string[] {
   if (delay === undefined) return [];
   const { protects, configuredMs, shortestMs, skewMs, levels, risk } = delay;
   const value = shortestMs === null ? 'unknown' : seconds(shortestMs);
-  const remark = risk === 'too-short' || configuredMs < (shortestMs ?? 0) ? ', which is TOO SHORT' : '';
+  const remark =
+    risk === 'too-short' || configuredMs < (shortestMs ?? 0) ? ', which is TOO SHORT' : '';
   return [
     `Shortest safe delay for ${protects ?? 'the node with the higher priority'}: ${value} (now ${seconds(configuredMs)}${remark})`,
     `  the nodes may react to the split up to ${seconds(skewMs)} apart`,
@@ -73,7 +84,8 @@ function delayLines(delay: FenceRace['delay']): readonly string[] {
         drilledMs === null
           ? 'has not been measured by a real drill'
           : `took ${seconds(drilledMs)} in the slowest drill`;
-      const slowed = queriedMs > (drilledMs ?? Infinity) ? `, but a query now takes ${seconds(queriedMs)}` : '';
+      const slowed =
+        queriedMs > (drilledMs ?? Infinity) ? `, but a query now takes ${seconds(queriedMs)}` : '';
       const before =
         beforeMs === 0 ? '' : `, and may follow ${seconds(beforeMs)} of timeouts and delays`;
       return `  fencing ${target} with ${devices.join(' and ')} ${time}${slowed}${before}`;
@@ -82,10 +94,17 @@ function delayLines(delay: FenceRace['delay']): readonly string[] {
   ];
 }
 
-function commandLines({ configuredMs, shortestMs, commands, risk }: NonNullable<FenceRace['delay']>): readonly string[] {
+function commandLines({
+  configuredMs,
+  shortestMs,
+  commands,
+  risk,
+}: NonNullable<FenceRace['delay']>): readonly string[] {
   if (shortestMs === configuredMs && risk !== 'too-short') return [];
   return [
-    shortestMs === null ? '  To measure it, which reboots the node:' : '  To set it, add --set, or run:',
+    shortestMs === null
+      ? '  To measure it, which reboots the node:'
+      : '  To set it, add --set, or run:',
     ...commands.map((command) => `    ${command}`),
   ];
 }

@@ -3,7 +3,14 @@ import t from 'tap';
 import { crm } from '../../support/crm.js';
 import { fakeDaemon } from '../../support/fake-daemon.js';
 
-const OLD = { protects: 'haone', configuredMs: 10_000, shortestMs: 4000, skewMs: 3000, levels: [], commands: [] };
+const OLD = {
+  protects: 'haone',
+  configuredMs: 10_000,
+  shortestMs: 4000,
+  skewMs: 3000,
+  levels: [],
+  commands: [],
+};
 const changesOf = (device: string) => [
   { device, name: 'pcmk_delay_base', value: 'haone:4s' },
   { device, name: 'pcmk_delay_max', value: null },
@@ -20,9 +27,18 @@ primitive derived @common`;
   for (const [delay, expected] of [
     [undefined, { code: 0, err: 'nothing was changed' }],
     [OLD, { code: 1, err: '0.5.0 or later' }],
-    [{ ...OLD, shortestMs: null, changes: [], commands: ['a drill'] }, { code: 1, err: 'first run a drill' }],
-    [{ ...OLD, changes: changesOf('derived') }, { code: 1, err: 'pcmk_delay_max of derived comes from a template' }],
-    [{ ...OLD, changes: changesOf('pdu') }, { code: 0, out: /^\{.*\}\n$/s }],
+    [
+      { ...OLD, shortestMs: null, changes: [], commands: ['a drill'] },
+      { code: 1, err: 'first run a drill' },
+    ],
+    [
+      { ...OLD, changes: changesOf('derived') },
+      { code: 1, err: 'pcmk_delay_max of derived comes from a template' },
+    ],
+    [
+      { ...OLD, changes: changesOf('pdu') },
+      { code: 0, out: /^\{.*\}\n$/s },
+    ],
   ] as const) {
     daemon.race = { cuts: [], notes: [], ...(delay && { delay }) };
     t.match(await crm(daemon, ['fence', 'race', '--set', '--json']), expected);
@@ -30,5 +46,8 @@ primitive derived @common`;
   t.equal(daemon.epoch, epoch + 1);
   const { out } = await crm(daemon, ['configure', 'show', 'pdu']);
   t.match(out, /ip=192.0.2.1 pcmk_delay_base="?haone:4s"?\n/);
-  t.match(await crm(daemon, ['cluster', 'rehearse', '--set-delay']), { code: 64, err: 'add --power-cycle' });
+  t.match(await crm(daemon, ['cluster', 'rehearse', '--set-delay']), {
+    code: 64,
+    err: 'add --power-cycle',
+  });
 });

@@ -76,7 +76,9 @@ export function warningTexts(sources: Sources, reported: readonly Finding[]): re
   const { configuration } = reading.cib;
   const { isTwoNode } = runningRingLayout(world, reading.quorum.flags);
   return [
-    ...reported.filter(({ code }) => !DELAY_ADVICE.has(code)).map(({ text, fix }) => (fix === null ? text : `${text}; ${fix}`)),
+    ...reported
+      .filter(({ code }) => !DELAY_ADVICE.has(code))
+      .map(({ text, fix }) => (fix === null ? text : `${text}; ${fix}`)),
     ...(disk.warning === undefined ? [] : [disk.warning]),
     ...peersDiskWarnings(reading.cib, confFile.configured.self.name),
     ...downLinkWarnings(sources),
@@ -90,7 +92,11 @@ export function warningTexts(sources: Sources, reported: readonly Finding[]): re
 }
 
 /** The failover lines of the status show these. */
-const DELAY_ADVICE: ReadonlySet<string> = new Set(['not-drilled', 'fence-delay-long', 'fence-delay-tight']);
+const DELAY_ADVICE: ReadonlySet<string> = new Set([
+  'not-drilled',
+  'fence-delay-long',
+  'fence-delay-tight',
+]);
 
 const DISPLAYED_SETTINGS: ReadonlySet<string> = new Set([
   'fencing-invalid',

@@ -27,7 +27,10 @@ const TIME = { name: 'TIME', kind: 'duration' } as const;
 
 const OPTIONS = [
   { name: '--power-cycle', help: 'also power-cycle each node in turn with each fencing level' },
-  { name: '--set-delay', help: 'with --power-cycle: afterward, set the shortest safe fencing delay of a pair' },
+  {
+    name: '--set-delay',
+    help: 'with --power-cycle: afterward, set the shortest safe fencing delay of a pair',
+  },
   {
     name: '--check',
     value: { name: 'CHECK', kind: 'text' },
@@ -84,14 +87,20 @@ export const clusterRehearseCommand: ShellCommand = defineShellCommand({
 });
 
 function usageProblem(shell: CrmShell, { check, setDelay, powerCycle }: Input): string | undefined {
-  if (check.some((each) => each.trim() === '')) return '--check is empty; specify a URL or a command';
+  if (check.some((each) => each.trim() === ''))
+    return '--check is empty; specify a URL or a command';
   if (setDelay && !powerCycle)
     return '--set-delay needs the times of real drills; add --power-cycle, or run crm fence race --set to use earlier ones';
-  return shell.cibFile === undefined ? undefined : 'a rehearsal needs the live cluster, but a CIB file is in use';
+  return shell.cibFile === undefined
+    ? undefined
+    : 'a rehearsal needs the live cluster, but a CIB file is in use';
 }
 
 /** The offer comes before the rehearsal, because the power cycles end the user's session. */
-async function delayPlanText(shell: CrmShell, { powerCycle, setDelay }: RehearsalRequest): Promise<string> {
+async function delayPlanText(
+  shell: CrmShell,
+  { powerCycle, setDelay }: RehearsalRequest,
+): Promise<string> {
   if (!powerCycle || (await fetchFenceDelay(shell)) === undefined) return '';
   return setDelay === true
     ? 'If the rehearsal passes, the fencing delay is set to the shortest safe value.\n'
@@ -107,7 +116,10 @@ async function planAndStart(
   if (!plan.ok) return reportShellDaemonFault(shell, plan.fault);
   const { rounds } = plan.value;
   if (json && dryRun) shell.io.out(`${JSON.stringify({ rounds }, undefined, 2)}\n`);
-  else shell.io[json ? 'err' : 'out'](rehearsalPlanText(rounds) + (await delayPlanText(shell, request)));
+  else
+    shell.io[json ? 'err' : 'out'](
+      rehearsalPlanText(rounds) + (await delayPlanText(shell, request)),
+    );
   if (dryRun) return SHELL_EXIT_OK;
   const consent = await confirmPlan(shell, [], { yes, overwrite: [] });
   if (!consent.ok) return reportShellError(shell, consent.fault.join(' '), SHELL_EXIT_UNSAFE);

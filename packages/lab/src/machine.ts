@@ -19,6 +19,8 @@ export type MachineConfig = WorkloadConfig & {
    * `on`.
    */
   readonly restore?: 'on' | 'off' | 'last';
+  /** The time for which the machine keeps running after its last outlet has been switched off. Defaults to 0. */
+  readonly holdUpMs?: number;
 };
 
 type MachineParts = {
@@ -72,6 +74,8 @@ export class LabMachine {
   #button: MachinePower = 'on';
   #power: MachinePower = 'off';
   #pid: number | undefined;
+  /** Set while the machine runs on the energy in its power supplies. */
+  #draining: NodeJS.Timeout | undefined;
   #queue: Promise<void> = Promise.resolve();
 
   constructor(parts: MachineParts) {
@@ -88,7 +92,9 @@ export class LabMachine {
 
   /** A machine that is not connected to any outlet always has mains power. */
   get hasStandbyPower(): boolean {
-    return this.#supplies.length === 0 || this.#supplies.some(isLive);
+    return (
+      this.#supplies.length === 0 || this.#supplies.some(isLive) || this.#draining !== undefined
+    );
   }
 
   get pid(): number | undefined {
@@ -144,6 +150,7 @@ export class LabMachine {
   /** Kills all processes of the machine, regardless of its power supplies. */
   end(): Promise<void> {
     return this.#then(async () => {
+      this.#stopDraining();
       if (this.#power === 'on') await this.#cut();
     });
   }
@@ -151,10 +158,26 @@ export class LabMachine {
   async #changeSupply(supply: Supply, change: Partial<Supply>): Promise<void> {
     const hadPower = this.hasStandbyPower;
     Object.assign(supply, change);
+    if (this.#supplies.some(isLive)) this.#stopDraining();
+    else if (hadPower && change.input === 'off') this.#drain();
     const returns = !hadPower && isLive(supply);
     const { restore = 'on' } = this.#parts.config;
     if (returns && restore !== 'last') this.#button = restore;
     await this.#settle();
+  }
+
+  #drain(): void {
+    const { holdUpMs = 0 } = this.#parts.config;
+    if (holdUpMs === 0) return;
+    this.#draining ??= setTimeout(() => {
+      this.#stopDraining();
+      void this.#then(() => this.#settle());
+    }, holdUpMs);
+  }
+
+  #stopDraining(): void {
+    clearTimeout(this.#draining);
+    this.#draining = undefined;
   }
 
   async #settle(): Promise<void> {

@@ -18,7 +18,7 @@ type OutletParts = {
 
 /**
  * An outlet that executes commands sequentially. It reports "off" only after all processes that were powered solely by
- * this outlet have terminated.
+ * this outlet have terminated, unless the machine has a `holdUpMs`.
  */
 export class Outlet {
   readonly number: number;

@@ -117,6 +117,7 @@ function readMachine(value: unknown, place: string): Result<MachineConfig, strin
     forgets: { check: field.textListField, default: undefined },
     stateFile: { check: field.textField, default: undefined },
     restore: { check: field.oneOfField('on', 'off', 'last'), default: 'on' },
+    holdUpMs: { check: field.integerField(0, 600_000), default: undefined },
   });
   if (!read.ok) return read;
   const { command, stateFile } = read.value;

@@ -74,3 +74,16 @@ void t.test('a meter reports the load after its lag', async (t) => {
     /meterLagMs requires "metered": true/,
   );
 });
+
+void t.test('a power supply bridges an interruption that is shorter than holdUpMs', async (t) => {
+  const made = await bench([{ name: 'haone', holdUpMs: 50, restore: 'off' }], [PDU]);
+  t.teardown(made.close);
+  const [pdu, machine] = [made.lab.bank('pdu'), made.lab.machine('haone')];
+  await machine.press('on');
+  await pdu.switch(1, 'off');
+  t.same([pdu.outlets[0]?.power, machine.power], ['off', 'on']);
+  await pdu.switch(1, 'on');
+  t.equal(machine.power, 'on');
+  await pdu.switch(1, 'off');
+  await eventually('the supply drains', () => machine.power === 'off', { intervalMs: 10 });
+});

@@ -12,6 +12,8 @@ export type WiringElement = {
   readonly kind: ElementKind;
   /** The element works as long as any of these does. An element with an empty list needs no power from the graph. */
   readonly poweredBy: readonly string[];
+  /** The time for which the element keeps working after it has lost its last supply. */
+  readonly holdUpMs?: number | undefined;
 };
 
 /**

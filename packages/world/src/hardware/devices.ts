@@ -84,6 +84,8 @@ export class FenceDevices {
   readonly models = new Map<string, (caller: string, run: FenceAgentRun) => ModelReply>();
   /** The devices whose resources fail to start, whether or not the device responds. */
   readonly failingResources = new Set<string>();
+  /** The nodes that draw too little for a meter, which then shows 0 W. */
+  readonly idleNodes = new Set<string>();
   readonly #context: Context;
   readonly #hardware: Hardware;
   readonly #network: Network;
@@ -227,7 +229,8 @@ export class FenceDevices {
     const watts = plugs.flatMap(({ switches, meterLagMs }) => {
       if (meterLagMs === undefined) return [];
       const isLoaded = (node: string): boolean =>
-        hardware.isWorking(node) || hardware.unchangedForMs(node) < meterLagMs;
+        !this.idleNodes.has(node) &&
+        (hardware.isWorking(node) || hardware.unchangedForMs(node) < meterLagMs);
       return hardware.isWorking(switches) && hardware.nodesPoweredBy(switches).some(isLoaded)
         ? LOAD_WATTS
         : 0;

@@ -19,6 +19,9 @@ export class Hardware {
   readonly #working = new Map<string, boolean>();
   /** The time at which each element last started or stopped working, unless that has never happened. */
   readonly #changedAt = new Map<string, number>();
+  /** The elements that are running on stored energy, each with the interruption that it is bridging. */
+  readonly #bridging = new Map<string, symbol>();
+  readonly #unsupplied = new Set<string>();
 
   constructor(context: Context, wiring: Wiring) {
     this.#context = context;
@@ -100,8 +103,7 @@ export class Hardware {
   isWorking(name: string): boolean {
     let isWorking = this.#working.get(name);
     if (isWorking === undefined) {
-      const supplies = this.suppliesOf(name);
-      const hasPower = supplies.length === 0 || supplies.some((each) => this.isWorking(each));
+      const hasPower = this.#isSupplied(name) || this.#bridging.has(name);
       isWorking = hasPower && !this.#failed.has(name) && this.isSwitchedOn(name);
       this.#working.set(name, isWorking);
     }
@@ -136,10 +138,33 @@ export class Hardware {
       .map((element) => element.name);
   }
 
+  #isSupplied(name: string): boolean {
+    const supplies = this.suppliesOf(name);
+    return supplies.length === 0 || supplies.some((each) => this.isWorking(each));
+  }
+
+  #bridge({ name, holdUpMs = 0 }: WiringElement, cause: 'supply' | 'fence'): void {
+    if (holdUpMs === 0) return;
+    if (this.#isSupplied(name)) {
+      this.#bridging.delete(name);
+      this.#unsupplied.delete(name);
+    } else if (!this.#unsupplied.has(name)) {
+      const interruption = Symbol(name);
+      this.#unsupplied.add(name);
+      this.#bridging.set(name, interruption);
+      this.#context.queue.after(holdUpMs, () => {
+        if (this.#bridging.get(name) !== interruption) return;
+        this.#bridging.delete(name);
+        this.#changed(`the power supply of ${name} has drained`, cause);
+      });
+    }
+  }
+
   #changed(text: string, cause: 'supply' | 'fence'): void {
     this.#context.log('hardware', text);
     const before = new Map(this.#working);
     this.#working.clear();
+    for (const element of this.#elements.values()) this.#bridge(element, cause);
     for (const [name, wasWorking] of before)
       if (this.isWorking(name) !== wasWorking) this.#changedAt.set(name, this.#context.now());
     for (const listener of this.#listeners) listener(cause);

@@ -51,6 +51,7 @@ const wishes = new WeakMap<Asked, PowerState>();
 export const agent = defineFenceAgent({
   name: 'fence-heuristics-ping',
   version: '1.0.0',
+  switchesMains: false,
   shortdesc: 'Ping heuristic: lets a fencing level proceed only if the network is reachable',
   longdesc:
     'Succeeds if enough ping_targets reply, and does not switch power. Place it before a power device in the same fencing level, so that a node that has lost its uplink does not fence other nodes. NEVER USE IT ALONE IN A LEVEL: it would report a running node as off.',

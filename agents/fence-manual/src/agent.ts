@@ -16,6 +16,7 @@ function unproven(node: string): Promise<DeviceAnswer<never>> {
 export const agent = defineFenceAgent({
   name: 'fence-manual',
   version: '1.0.0',
+  switchesMains: false,
   shortdesc: 'Manual fencing: an administrator confirms that a node is off',
   longdesc:
     'For clusters without power switches. When a node is lost, the other nodes keep running their own resources. They do not recover the resources of the lost node until an administrator has verified that it is off and has run crm fence confirm NODE.',

@@ -22,6 +22,7 @@ const PARAMETERS = {
 export const agent = defineFenceAgent({
   name: 'fence-sbd',
   version: '1.0.0',
+  switchesMains: false,
   shortdesc: 'Fence agent for shared disks in SBD format',
   longdesc:
     "Writes a message to the node's slot on one to three shared disks and waits for msgwait. By then the node has acted on the message or has been reset by its own watchdog. Every node needs a watchdog and the same disks in /etc/holdfast/sbd. stonith-timeout must be more than 1.2 times msgwait. The plug is the node name.",
@@ -50,6 +51,7 @@ const EXTERNAL_PARAMETERS = {
 export const externalAgent = defineFenceAgent({
   name: 'external/sbd',
   version: '1.0.0',
+  switchesMains: false,
   shortdesc: 'fence-sbd with the parameters of the cluster-glue plugin',
   longdesc:
     'Works like fence-sbd. If sbd_device is not set, it uses the disks that the executing node monitors.',

@@ -13,8 +13,6 @@ const CONSEQUENCES: Readonly<Record<UnsafeSetting['code'], string>> = {
   locked: 'is locked, and cannot be switched off',
 };
 
-/** The actions that have sent "on". All steps of one action share a context. */
-const switchingOn = new WeakSet<PlugContext>();
 const warnings = new WeakMap<PlugContext, readonly Warning[]>();
 
 export const agent = defineFenceAgent({
@@ -30,14 +28,8 @@ export const agent = defineFenceAgent({
         // This verifies the plug and the relay's number. For Tasmota, relay 0 would mean all relays.
         await readRelay(plug, relay);
         await plug.firmware.set(plug.client, Number(relay), wanted);
-        if (wanted === 'off') return;
-        switchingOn.add(context);
-        plug.memory.offPeriods.delete(relay);
       }),
-    status: (context, relay) =>
-      withPlug(context, async (plug) =>
-        switchingOn.has(context) ? (await readRelay(plug, relay)).state : readState(plug, relay),
-      ),
+    status: (context, relay) => withPlug(context, (plug) => readState(plug, relay)),
     measure: (context, relay) =>
       withPlug(context, (plug) => measure(plug, relay), { retries: false }),
     list: (context) =>

@@ -23,8 +23,6 @@ const FIRMWARES = { auto: undefined, shelly: SHELLY, 'shelly-gen1': SHELLY_GEN1,
 
 type PlugMemory = {
   readonly nonces: DigestNonce[];
-  /** When each relay was seen to be off. */
-  readonly offPeriods: Map<string, { readonly sinceMs: number; readonly untilMs: number }>;
   detected?: Firmware | undefined;
   certificateValidUntilMs?: number;
   usedAtMs: number;
@@ -73,7 +71,6 @@ function recallPlug(key: string, nowMs: number): PlugMemory {
     if (nowMs - usedAtMs > FORGOTTEN_AFTER_MS) memories.delete(each);
   const memory: PlugMemory = memories.get(key) ?? {
     nonces: [],
-    offPeriods: new Map(),
     usedAtMs: nowMs,
   };
   memory.usedAtMs = nowMs;

@@ -33,12 +33,6 @@ export const PLUG_PARAMETERS = {
     pattern: '^([0-9A-Fa-f]{2}[:-]?){6}$',
     shortdesc: 'MAC address of the plug; another plug at the same IP address is then not used',
   },
-  discharge_time: {
-    type: 'duration',
-    default: '3',
-    shortdesc:
-      'How long the relay must stay off before the node counts as off, because a power supply stores energy',
-  },
   shell_timeout: {
     type: 'duration',
     default: '10',

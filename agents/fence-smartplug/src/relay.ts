@@ -5,8 +5,6 @@ import type { PlugStatus } from './firmware.ts';
 
 /** The reading of an open relay can be slightly above zero. */
 const NOISE_WATTS = 1;
-/** A relay counts as having stayed off if it was not observed for at most this long. */
-const OBSERVATION_GAP_MS = 2000;
 
 export async function readPlug({ client, firmware }: Plug): Promise<PlugStatus> {
   const status = await firmware.read(client);
@@ -30,7 +28,6 @@ export async function readRelay(plug: Plug, relay: string): Promise<PlugMeasurem
   }
   const { state, watts } = found;
   if (state === undefined) throw new Error(`relay ${relay} is neither on nor off`);
-  if (state === 'on') plug.memory.offPeriods.delete(relay);
   return {
     state,
     // A meter that is wired in reverse reports negative values.
@@ -39,26 +36,9 @@ export async function readRelay(plug: Plug, relay: string): Promise<PlugMeasurem
   };
 }
 
-/** Every status action waits, because the fencer also accepts one as proof after it has canceled an "off". */
-async function readAfterDischarge(plug: Plug, relay: string): Promise<PlugMeasurement> {
-  const { monotonicNow, parameters, sleep } = plug.client.context;
-  const { offPeriods } = plug.memory;
-  let measured = await readRelay(plug, relay);
-  const known = offPeriods.get(relay);
-  const isRecent = known !== undefined && monotonicNow() - known.untilMs <= OBSERVATION_GAP_MS;
-  const sinceMs = isRecent ? known.sinceMs : monotonicNow();
-  const leftMs = parameters.discharge_time - (isRecent ? monotonicNow() - sinceMs : 0);
-  if (measured.state === 'off' && leftMs > 0) {
-    await sleep(leftMs);
-    measured = await readRelay(plug, relay);
-  }
-  if (measured.state === 'off') offPeriods.set(relay, { sinceMs, untilMs: monotonicNow() });
-  return measured;
-}
-
 /** A plug reports the state that it has commanded. Only its meter can show that the contacts have not opened. */
 export async function readState(plug: Plug, relay: string): Promise<PowerState> {
-  const { state, watts = 0 } = await readAfterDischarge(plug, relay);
+  const { state, watts = 0 } = await readRelay(plug, relay);
   if (state === 'off' && watts > NOISE_WATTS)
     throw new Error(
       `relay ${relay} reports off, but delivers ${watts} W; if this persists, its contacts are welded and the plug must be replaced`,

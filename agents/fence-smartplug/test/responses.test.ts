@@ -96,14 +96,6 @@ void t.test('the monitor names unsafe settings', async (t) => {
   }
 });
 
-void t.test('a relay that switches itself on again is not off', async (t) => {
-  const states = [true, true, false];
-  const act = await serve(t, 'shelly-gen1', () => ({ relays: [{ ison: states.shift() ?? true }] }));
-  t.match(await act('off'), { code: 1, output: /reports on/ });
-  states.push(false);
-  t.match(await act('status'), { code: 0 }, 'a separate status action waits too');
-});
-
 void t.test('an unknown server does not receive the password', async (t) => {
   const urls: string[] = [];
   const act = await serve(t, 'auto', (url) => {

@@ -13,7 +13,7 @@ export function plugAgent(device: Readonly<Record<string, string>>): PlugAgent {
     stateFolder: '/nonexistent',
     log: () => undefined,
   });
-  const defaults = { password: PASSWORD, plug: '1', discharge_time: '1ms' };
+  const defaults = { password: PASSWORD, plug: '1', discharge_time: '0' };
   return (action: string, more = {}) =>
     agent.perform({ ...defaults, ...device, action, ...more }, context);
 }

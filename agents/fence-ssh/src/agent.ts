@@ -39,6 +39,7 @@ const WARNING =
 export const agent = defineFenceAgent({
   name: 'fence-ssh',
   version: '1.0.0',
+  switchesMains: false,
   shortdesc: 'For test clusters only: tells the node over SSH to power itself off',
   longdesc:
     'FOR TEST CLUSTERS ONLY. Tells the node over SSH to power itself off. The node is considered off if it accepted the command within the last minute and has stopped responding. If the node is not responding and has not accepted a command, the agent reports an error. This agent cannot fence a node that is hung or has lost network connectivity, and cannot power a node on.',

@@ -11,6 +11,7 @@ const MUTE =
 export const agent = defineFenceAgent({
   name: 'fence-watchdog',
   version: '1.0.0',
+  switchesMains: false,
   shortdesc: 'Marks nodes that are fenced by their own watchdog',
   longdesc:
     "Represents the node's own watchdog in a fencing level. The watchdog resets a node that has lost quorum, so the node counts as off after stonith-watchdog-timeout, provided that it had reported an armed watchdog. In a two-node cluster, this does not confirm that a node is off. pcmk_host_list selects the nodes.",

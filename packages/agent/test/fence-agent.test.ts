@@ -94,7 +94,38 @@ void t.test('fence actions return the standard fence agent exit codes', async (t
   t.match(await act({ action: 'monitor' }), { code: 0 });
   log.length = 0;
   t.match(await act({ plug: '1,2' }), { code: 0 }, 'the default is reboot');
-  t.same(log, ['off 1', 'off 2', 'ask 1', 'ask 2', 'on 1', 'on 2', 'ask 1', 'ask 2']);
+  t.same(log, [
+    'off 1',
+    'off 2',
+    'ask 1',
+    'ask 2',
+    'ask 1',
+    'ask 2',
+    'on 1',
+    'on 2',
+    'ask 1',
+    'ask 2',
+  ]);
+});
+
+void t.test('outlets stay off until the power supplies have drained', async (t) => {
+  for (const [given, tookMs] of [
+    [{ action: 'off' }, 3000],
+    [{ action: 'reboot' }, 3000],
+    [{ action: 'off', discharge_time: '1' }, 1000],
+    [{ action: 'reboot', discharge_time: '1' }, 3000],
+    [{ action: 'reboot', discharge_time: '0' }, 0],
+  ] as const) {
+    const clock = world();
+    const { code } = await device().agent.perform({ ip: 'x', plug: '1,2', ...given }, clock);
+    t.same([code, clock.clock], [0, tookMs], JSON.stringify(given));
+  }
+  const { agent, states } = device();
+  const sleep = (): Promise<void> => Promise.resolve(void states.set('1', 'on'));
+  t.match(await agent.perform({ ip: 'x', action: 'off', plug: '1,2' }, { ...world(), sleep }), {
+    code: 1,
+    output: /outlet 1 was not confirmed off after discharge_time: the device reports on/,
+  });
 });
 
 void t.test('off fails unless the outlet is confirmed off', async (t) => {
@@ -132,7 +163,7 @@ void t.test(
     const slow = device();
     slow.slowBy = 2500;
     const clock = world();
-    const given = { ip: 'x', action: 'off', plug: '1', power_wait: '1' };
+    const given = { ip: 'x', action: 'off', plug: '1', power_wait: '1', discharge_time: '0' };
     t.match(await slow.agent.perform(given, clock), { code: 0 });
     t.ok(clock.clock >= 2500 && clock.clock < 3600, `${clock.clock} ms`);
     const asked = slow.log.filter((line) => line.startsWith('ask')).length;

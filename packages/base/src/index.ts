@@ -22,6 +22,12 @@ export {
   postgresInstallAdvice,
   RED_HAT_POSTGRES,
 } from './values/distribution.ts';
+export {
+  DEFAULT_DISCHARGE_MS,
+  DISCHARGE_MS_MIN,
+  type OutletTimes,
+  outletTimes,
+} from './values/discharge.ts';
 export { formatDuration, parseDuration, parseDurationLeniently } from './time/duration.ts';
 export {
   type CallId,

@@ -2,7 +2,7 @@
  * Defines a fence agent. The author implements querying and switching the device, and this module confirms the
  * result.
  */
-import { errorMessage, ok } from '@holdfast/base';
+import { errorMessage, ok, outletTimes } from '@holdfast/base';
 import { readActionParameters } from '../agent-request.ts';
 import type { Given, Parametrised } from '../check.ts';
 import { findFenceAgentDefinitionFaults } from '../definition-faults.ts';
@@ -15,6 +15,7 @@ import {
   provePowerOff,
   provePowerOn,
   type PowerSwitch,
+  restorePower,
 } from './power.ts';
 import {
   callDevice,
@@ -23,7 +24,7 @@ import {
   checkedPowerState,
   queryDevice,
 } from './guards.ts';
-import { STANDARD_FENCE_PARAMETERS } from './parameters.ts';
+import { STANDARD_FENCE_PARAMETERS, standardParametersFor } from './parameters.ts';
 import { readPowerStatus } from './power-status.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from '../agent-context.ts';
 import { type Warning, warningLine } from '../outcome.ts';
@@ -76,6 +77,8 @@ export type FenceAgentDefinition<Specs extends ParameterSpecs> = {
    * to false.
    */
   readonly isSingle?: boolean;
+  /** Whether "off" must wait for a power supply to drain. Defaults to true, unless `isSingle` or `unfencing` is set. */
+  readonly switchesMains?: boolean;
   /** If set, a fenced node must be unfenced with an `on` action before it may run resources. */
   readonly unfencing?: { readonly isAutomatic: boolean; readonly onTarget: boolean };
 };
@@ -96,10 +99,6 @@ export type FenceAgent = Parametrised &
     readonly perform: (given: Given, world: AgentContext) => Promise<FenceOutcome>;
   };
 
-const WITHOUT_PLUG: ParameterSpecs = Object.fromEntries(
-  Object.entries(STANDARD_FENCE_PARAMETERS).filter(([name]) => name !== 'plug'),
-);
-
 /** The plug name used by an agent without outlets. */
 const MACHINE = 'the machine';
 
@@ -116,7 +115,7 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
   const { name, version, shortdesc, longdesc } = definition;
   const { isSingle = false } = definition;
   const parameters: ParameterSpecs = {
-    ...(isSingle ? WITHOUT_PLUG : STANDARD_FENCE_PARAMETERS),
+    ...standardParametersFor(definition),
     ...definition.parameters,
   };
   const facts: Facts = {
@@ -147,6 +146,7 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
       try {
         return await act(definition.actions, context, {
           ...standard.value.parameters,
+          ...(!('discharge_time' in parameters) && { discharge_time: 0 }),
           plugs,
           isDetailed,
         });
@@ -249,6 +249,7 @@ async function power<Specs>(
     nameOf: (plug) => (plug === MACHINE ? plug : `outlet ${plug}`),
     set: (plug, wanted) => callDevice(context.signal, () => actions.set(context, plug, wanted)),
     status: (plug) => powerState(actions, context, plug),
+    ...outletTimes(standard.discharge_time),
     waitMs: standard.power_wait,
     timeoutMs: standard.power_timeout,
     retryOn: standard.retry_on,
@@ -266,7 +267,7 @@ async function power<Specs>(
   const off = await provePowerOff(device);
   if (!off.ok) return error(off.fault);
   if (standard.action === 'off') return done('Success: powered off');
-  const on = await provePowerOn(device);
+  const on = await restorePower(device);
   return done(on.ok ? 'Success: powered off and on again' : `Success: powered off. ${on.fault}`);
 }
 

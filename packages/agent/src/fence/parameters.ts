@@ -1,3 +1,4 @@
+import { DEFAULT_DISCHARGE_MS } from '@holdfast/base';
 import type { ParameterSpecs } from '../parameters.ts';
 
 /** The parameters that every power fence agent accepts in addition to its own. */
@@ -29,6 +30,12 @@ export const STANDARD_FENCE_PARAMETERS = {
     default: '20',
     shortdesc: 'How long to wait for the device to report the new power state',
   },
+  discharge_time: {
+    type: 'duration',
+    default: `${DEFAULT_DISCHARGE_MS / 1000}`,
+    shortdesc:
+      'How long the outlets must stay off before the node counts as off, because a power supply stores energy',
+  },
   delay: { type: 'duration', default: '0', shortdesc: 'How long to wait before powering off' },
   retry_on: {
     type: 'integer',
@@ -38,3 +45,21 @@ export const STANDARD_FENCE_PARAMETERS = {
     shortdesc: 'Number of times to retry powering on',
   },
 } as const satisfies ParameterSpecs;
+
+type DeviceShape = {
+  readonly isSingle?: boolean;
+  readonly switchesMains?: boolean;
+  readonly unfencing?: object;
+};
+
+/** Returns the standard parameters that apply to an agent's device. */
+export function standardParametersFor({
+  isSingle = false,
+  unfencing,
+  switchesMains = !isSingle && unfencing === undefined,
+}: DeviceShape): ParameterSpecs {
+  const omitted = [isSingle && 'plug', !switchesMains && 'discharge_time'];
+  return Object.fromEntries(
+    Object.entries(STANDARD_FENCE_PARAMETERS).filter(([name]) => !omitted.includes(name)),
+  );
+}

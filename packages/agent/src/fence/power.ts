@@ -2,7 +2,7 @@
  * Switches power and confirms the result. Success depends on the state that the device reports; accepting the command
  * is not enough.
  */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type OutletTimes, type Result } from '@holdfast/base';
 import type { TimedAgentContext } from '../agent-context.ts';
 
 export type PowerState = 'on' | 'off';
@@ -19,7 +19,7 @@ export type PlugMeasurement = {
 /** A device's response, or an error if it could not or did not respond. An error must never be treated as "off". */
 export type DeviceAnswer<Value> = Result<Value, string>;
 
-export type PowerSwitch = {
+export type PowerSwitch = OutletTimes & {
   readonly plugs: readonly string[];
   /** Returns the name of a plug for use in messages. */
   readonly nameOf: (plug: string) => string;
@@ -39,10 +39,27 @@ const POLL_MAX_MS = 1000;
 
 /**
  * Switches all outlets off and then confirms each one. A machine with two power supplies is off only when both
- * supplies are off.
+ * supplies are off and have drained. The outlets are then read again, because a timer may have switched one on.
  */
-export function provePowerOff(device: PowerSwitch): Promise<DeviceAnswer<void>> {
-  return prove(device, 'off');
+export async function provePowerOff(device: PowerSwitch): Promise<DeviceAnswer<void>> {
+  const off = await prove(device, 'off');
+  if (!off.ok || device.dischargeMs === 0) return off;
+  await device.world.sleep(device.dischargeMs);
+  if (device.world.signal.aborted) return fail('the action was canceled');
+  for (const plug of device.plugs) {
+    const state = await device.status(plug);
+    if (state.ok && state.value === 'off') continue;
+    const said = state.ok ? 'the device reports on' : state.fault;
+    return fail(`${device.nameOf(plug)} was not confirmed off after discharge_time: ${said}`);
+  }
+  return off;
+}
+
+/** Completes a reboot after `provePowerOff`. */
+export async function restorePower(device: PowerSwitch): Promise<DeviceAnswer<void>> {
+  if (device.offMs > device.dischargeMs)
+    await device.world.sleep(device.offMs - device.dischargeMs);
+  return provePowerOn(device);
 }
 
 export async function provePowerOn(device: PowerSwitch): Promise<DeviceAnswer<void>> {

@@ -167,7 +167,7 @@ export const LOG_EVENTS = {
       'ARP and neighbor discovery do not shorten the wait before a lost node is fenced.',
     'power-lost': 'A power device reports that a node that has stopped responding has no power.',
     'power-unknown': 'No power device shows that a lost node has no power.',
-    'power-misreported': 'A power device reports a running node as off.',
+    'power-misreported': 'A power device reports a running node as off, or measures 0 W for it.',
     'power-query-denied': 'A power device has rejected the login, and is no longer queried.',
     'power-path-verified':
       'A fencing drill has shown whether a fencing level cuts the power of its node.',

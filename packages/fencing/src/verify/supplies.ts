@@ -1,6 +1,6 @@
 /**
- * Finds fencing levels that cut only some of a node's redundant connections: one of two power supplies, or one of two
- * storage paths. Such a level confirms fencing while the node keeps writing.
+ * Finds fencing levels that cut only some of a node's redundant connections: one of two power supplies, storage
+ * paths or sets of disks. Such a level confirms fencing while the node keeps writing.
  */
 import { listOf, type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault } from '@holdfast/cib';
@@ -20,13 +20,30 @@ export const PARTIAL_LEVEL = 'partial-fencing-level';
 /** A kind of connection of which a node may have several, any one of which is enough for it to continue. */
 type Redundancy = {
   readonly name: string;
+  readonly verb: string;
   readonly isCutBy: (device: FenceDevice) => boolean;
 };
 
 const REDUNDANCIES: readonly Redundancy[] = [
-  { name: 'power supplies', isCutBy: (device) => deviceKindOf(device) === 'pdu' },
-  { name: 'storage paths', isCutBy: isNetworkSwitch },
+  {
+    name: 'power supplies',
+    verb: 'switched off',
+    isCutBy: (device) => deviceKindOf(device) === 'pdu',
+  },
+  { name: 'storage paths', verb: 'switched off', isCutBy: isNetworkSwitch },
+  { name: 'shared disks', verb: 'cut off', isCutBy: usesReservations },
 ];
+
+function usesReservations(device: FenceDevice): boolean {
+  return deviceKindOf(device) === 'fabric' && !isNetworkSwitch(device);
+}
+
+/** A reservation agent without `devices` finds its disks itself, and these need not include those of another device. */
+function connectionsOf(device: FenceDevice, node: NodeName): readonly string[] {
+  if (usesReservations(device))
+    return device.parameters['devices']?.match(/[^\s,]+/g) ?? [`found by ${device.agent}`];
+  return outletsOf(device, node).map((outlet) => `${deviceAddress(device)} ${outlet}`);
+}
 
 /** The IDs of the devices in each of a node's levels. */
 type LevelIds = readonly (readonly string[])[];
@@ -54,7 +71,7 @@ export function checkSupplies(
       nodes,
       (node) => affected.find((each) => each.node === node)?.levels,
     );
-    const what = `the ${redundancy.name} of ${names} are not switched off together, so fencing can succeed while the node keeps writing, and resources can run twice; limit each device to the nodes that are connected to it (pcmk_host_map), or put the devices in one level: ${command}`;
+    const what = `the ${redundancy.name} of ${names} are not ${redundancy.verb} together, so fencing can succeed while the node keeps writing, and resources can run twice; limit each device to the nodes that are connected to it (pcmk_host_map), or put the devices in one level: ${command}`;
     return [
       {
         code: PARTIAL_LEVEL,
@@ -98,11 +115,9 @@ function withAllConnections(
   node: NodeName,
   wired: readonly FenceDevice[],
 ): DeviceLevel {
-  const connectionsOf = (device: FenceDevice): readonly string[] =>
-    outletsOf(device, node).map((outlet) => `${deviceAddress(device)} ${outlet}`);
   return wired.reduce((devices, device) => {
-    const cut = devices.flatMap(connectionsOf);
-    return connectionsOf(device).every((each) => cut.includes(each))
+    const cut = devices.flatMap((each) => connectionsOf(each, node));
+    return connectionsOf(device, node).every((each) => cut.includes(each))
       ? devices
       : [...devices, device];
   }, level);

@@ -9,9 +9,13 @@ export function completeFencing(turn: StepContext, job: FenceJob, by: ProvenBy):
   const devices = currentFenceLevel(job).map(({ id }) => id);
   const tookMs = milliseconds(turn.now - job.startedAt);
   const provingSince = by === 'device' ? job.provingSince : undefined;
-  const { order, offAt } = job;
+  const { order, offAt, offSince = turn.now } = job;
   const drill = order.device !== undefined &&
-    offAt !== undefined && { drillOffAt: offAt, drilledMs: Math.ceil(tookMs - job.delayedMs) };
+    offAt !== undefined && {
+      drillOffAt: offAt,
+      drillWait: { since: offSince, until: turn.now },
+      drilledMs: Math.ceil(tookMs - job.delayedMs),
+    };
   turn.effects.push({
     kind: 'fenced',
     ids,

@@ -1,6 +1,7 @@
 /** Starts fence agents, and shares a device's `pcmk_action_limit` between jobs and background tasks. */
 import { assert, callId, instantAfter, milliseconds, type NodeName } from '@holdfast/base';
 import {
+  agentDischargeParameters,
   fenceAgentAction,
   fenceAgentDelayMs,
   type FenceDevice,
@@ -55,7 +56,10 @@ export function startDeviceRun(turn: StepContext, request: RunRequest): Backgrou
       action: fenceAgentAction(device, action),
       target,
       plug: action === 'list' ? target : plug,
-      parameters: Object.fromEntries(Object.entries(parameters).filter(isPassed)),
+      parameters: {
+        ...Object.fromEntries(Object.entries(parameters).filter(isPassed)),
+        ...(action === 'off' && agentDischargeParameters(device)),
+      },
       ...(request.isDrill && { isDrill: true }),
       timeoutMs,
     },

@@ -5,7 +5,8 @@
  * waits for the delay, sends "off", and confirms that the status is off. If a device fails and its retries are
  * exhausted, the job moves to the next level, or fails if there is none.
  *
- * When all devices of a level are off, the target is fenced. The job ends there, and `power-on.ts` completes a reboot.
+ * When all devices of a level have been off for the discharge time, the target is fenced. The job ends there, and
+ * `power-on.ts` completes a reboot.
  */
 import { assert, type CallId, type Instant, type NodeName } from '@holdfast/base';
 import type { FenceAction, FenceDevice, FenceOrder, DeviceLevel } from '@holdfast/fencing';
@@ -39,6 +40,8 @@ export type FenceJobPhase =
   | { readonly kind: 'storing'; readonly revision: number; readonly until: Instant }
   /** The device accepted the command but still reports "on". Its status is polled again at `until`. */
   | { readonly kind: 'proving'; readonly until: Instant }
+  /** All devices of the level are off, but the target may still be running. See `discharge.ts`. */
+  | { readonly kind: 'discharging'; readonly until: Instant }
   /** Waiting for the target's own watchdog to reset it. */
   | { readonly kind: 'watchdog'; readonly until: Instant }
   | {
@@ -76,8 +79,8 @@ export type FenceJob = {
   askingSince: Instant | undefined;
   /** Whether all devices have reported "off" and are being queried again. */
   isReproving: boolean;
-  /** Whether a device was switched off during the current pass over the level's devices. */
-  hasSwitched: boolean;
+  /** The time since which all devices of the level have been off. Another command, or the status "on", resets it. */
+  offSince: Instant | undefined;
   /**
    * Requests that differ from this job's request or that arrived after its result. They are handled by a separate job.
    */
@@ -140,7 +143,7 @@ export function newFenceJob(
     provingSince: undefined,
     askingSince: undefined,
     isReproving: false,
-    hasSwitched: false,
+    offSince: undefined,
     later: [],
     ...plan,
     level: 0,

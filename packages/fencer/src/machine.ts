@@ -18,7 +18,7 @@ import type { FencerEffect, FencerInput } from './protocol.ts';
 import { type DeviceRunEnd, FENCE_DEVICE_TIMED_OUT } from './run-results.ts';
 import { recordStepEnd, runNextFenceStep } from './runs.ts';
 import type { BackgroundTask, FencerState, StepContext } from './state.ts';
-import { afterFenceStep, proveNextDeviceOff } from './step-results.ts';
+import { afterDischarge, afterFenceStep, proveNextDeviceOff } from './step-results.ts';
 import { beginFencing, giveUpDevice } from './steps.ts';
 import { withdraw } from './withdrawal.ts';
 import { reportFencingProgress } from './view.ts';
@@ -129,6 +129,7 @@ function dueOf(state: FencerState, job: FenceJob): Instant | undefined {
       return fenceDelayDeadline(state, job, phase);
     case 'storing':
     case 'proving':
+    case 'discharging':
     case 'watchdog':
       return phase.until;
     case 'running':
@@ -219,6 +220,9 @@ function expirePhase(turn: StepContext, job: FenceJob): void {
       break;
     case 'proving':
       job.phase = { kind: 'ready', step: 'status' };
+      break;
+    case 'discharging':
+      afterDischarge(turn, job);
       break;
     case 'watchdog':
       proveNextDeviceOff(turn, job, 'watchdog');

@@ -15,9 +15,9 @@ import {
   effectiveFenceAction,
   FENCE_DEVICE_STATUS_EXIT,
   type FenceDevice,
-  type FenceOrder,
   fenceDeviceTimeoutMs,
   isRetryableFencingFailure,
+  outletTimesOf,
   plugsOf,
   proofKindOf,
   cutsOnlyAccess,
@@ -30,6 +30,7 @@ import {
   tasksToInterrupt,
 } from './device-use.ts';
 import { currentFenceLevel, type FenceJob, type FenceJobOutcome, RELAY_MS_MAX } from './job.ts';
+import { hasLaterManualOff, knowsManualOffs } from './manual-offs.ts';
 import { findPath } from './paths.ts';
 import { formatPowerOnRecords, pendingPowerOn } from './power-on-records.ts';
 import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
@@ -108,22 +109,6 @@ export function powerOnOtherLevels(turn: StepContext, job: FenceJob): void {
   if (records.length > 0) store(turn, [...state.powerOns, ...records]);
 }
 
-/** Returns the manual "off" operations that a request follows. One that is in effect outranks an automatic reboot. */
-export function manualOffsBefore({ cluster }: FencerState, order: FenceOrder): readonly string[] {
-  return cluster.manualOffs
-    .filter(({ target, isInEffect }) => target === order.target && (!isInEffect || order.isManual))
-    .map(({ id }) => id);
-}
-
-function hasLaterManualOff(
-  { cluster }: FencerState,
-  { target, earlierManualOffs }: FenceJob | PendingPowerOn,
-): boolean {
-  return cluster.manualOffs.some(
-    (each) => each.target === target && !earlierManualOffs.includes(each.id),
-  );
-}
-
 function store(turn: StepContext, records: PendingPowerOn[]): void {
   const { state, effects } = turn;
   for (const each of state.powerOns) if (!records.includes(each)) killBackgroundRun(turn, each);
@@ -142,6 +127,11 @@ function recordsOf({ powerOns }: FencerState, target: NodeName): readonly Pendin
   return powerOns.filter((each) => each.target === target);
 }
 
+function offMsOf(state: FencerState, record: PendingPowerOn): number {
+  const device = findDevice(state, record.device);
+  return device === undefined ? 0 : outletTimesOf(device).offMs;
+}
+
 /** Schedules the pending commands of a job that has ended. */
 export function releasePowerOn(turn: StepContext, job: FenceJob, outcome: FenceJobOutcome): void {
   const { state, now } = turn;
@@ -151,7 +141,8 @@ export function releasePowerOn(turn: StepContext, job: FenceJob, outcome: FenceJ
     if (outcome === 'failed' && !isTouched) continue;
     record.releasedAt = now;
     record.step = 'on';
-    record.dueAt = instant(now + (outcome === 'failed' ? AFTER_FAILURE_MS : 0));
+    const offUntil = (job.offSince ?? now) + offMsOf(state, record);
+    record.dueAt = instant(Math.max(offUntil, now + (outcome === 'failed' ? AFTER_FAILURE_MS : 0)));
     if (isTouched && job.unsettled.has(record.device))
       record.unsettledUntil = instant(now + UNSETTLED_MS);
   }
@@ -203,12 +194,6 @@ export function whyPowerOnWaits(state: FencerState, record: PendingPowerOn): str
     : `an administrator may have switched off ${target} from a node that is absent`;
 }
 
-/** Returns true if enough of the other nodes are members. The survivor of a pair needs no other node. */
-function knowsManualOffs({ cluster }: FencerState, target: NodeName): boolean {
-  const present = cluster.members.filter((name) => name !== target);
-  return cluster.isQuorate || 2 * present.length > cluster.nodeCount - 1;
-}
-
 function whyCanceled(state: FencerState, record: PendingPowerOn): string | undefined {
   const device = findDevice(state, record.device);
   if (hasLaterManualOff(state, record))
@@ -241,7 +226,7 @@ export function reviewPowerOns(turn: StepContext): void {
       remove(turn, record);
     } else if (whyPowerOnWaits(state, record) !== undefined) killBackgroundRun(turn, record);
     else if (record.dueAt === undefined) {
-      record.dueAt = instant(now + POSTPONE_MS);
+      record.dueAt = instant(now + Math.max(POSTPONE_MS, offMsOf(state, record)));
       record.unsettledUntil = instant(now + UNSETTLED_MS);
     }
   }

@@ -61,6 +61,7 @@ export function recordStepEnd(
   const isOff = ACTIONS[step] === 'status' && code === FENCE_DEVICE_STATUS_EXIT.off;
   if (ended.failure === undefined && (code === 0 || isOff)) recordPathResponse(path, turn.now);
   else recordPathFailure(turn, path, { startedAt, failure: deviceRunText(ended), isProbe: false });
+  if (code === FENCE_DEVICE_STATUS_EXIT.on) job.offSince = undefined;
   if (step !== 'off') return;
   job.unsettled.set(device.id, turn.now);
   path.attemptedAt = turn.now;
@@ -95,6 +96,7 @@ function aimed(job: FenceJob, device: FenceDevice): void {
     job.askingSince = undefined;
   }
   job.isReproving = false;
+  job.offSince = undefined;
 }
 
 /** Returns the deadline of a step. All attempts of one "off" share a timeout; every other step has its own. */

@@ -11,6 +11,7 @@ import {
 } from './job.ts';
 import { type DeviceRunEnd, deviceRunFailure, deviceRunText, lateRequests } from './run-results.ts';
 import { completeFencing, waitAgain } from './confirmation.ts';
+import { beginDischarge } from './discharge.ts';
 import { pathOf } from './paths.ts';
 import type { StepContext } from './state.ts';
 import {
@@ -22,7 +23,6 @@ import {
   isTargetListed,
   isRetryableFencingFailure,
   fenceDeviceOffCommand,
-  powerQueryKindOf,
   type ProvenBy,
   fenceDeviceTries,
 } from '@holdfast/fencing';
@@ -31,9 +31,6 @@ import { aim, approach, finishJob, giveUpDevice, prepareOff, withdrawn } from '.
 
 /** Pauses between status queries while the device still reports "on", before the next "off" attempt. */
 const PROVE_PAUSES_MS = [1000, 2000] as const;
-
-/** The pause between "off" and the status query of a drill, which shows whether the target stops responding. */
-const DRILL_PAUSE_MS = milliseconds(1000);
 
 export function afterFenceStep(
   turn: StepContext,
@@ -51,13 +48,13 @@ export function afterFenceStep(
       return;
     case 'off':
       job.polls = 0;
-      if (failure === undefined) afterShot(turn, job);
+      if (failure === undefined) proveOnce(turn, job, activeFenceDevice(job));
       else tryAgain(turn, job, failure);
       return;
     case 'status':
-      if (failure === undefined) afterOffStatus(turn, job);
+      if (failure === undefined) proveNextDeviceOff(turn, job, 'device');
       else if (job.recalled !== undefined) awaitRelay(turn, job, failure);
-      else if (ended.failure === undefined && ended.code === 0) askAgain(turn, job, failure);
+      else if (isWorthPolling(job, ended, failure)) askAgain(turn, job, failure);
       else tryAgain(turn, job, failure);
       return;
     case 'on':
@@ -89,26 +86,6 @@ function afterPowerQuery(turn: StepContext, job: FenceJob, ended: DeviceRunEnd):
   else withdrawn(turn, job);
 }
 
-/** Continues after the agent has reported that the "off" command succeeded. */
-function afterShot(turn: StepContext, job: FenceJob): void {
-  const device = currentFenceDevice(job);
-  if (device === undefined) return;
-  job.hasSwitched = true;
-  if (job.order.device !== undefined && powerQueryKindOf(device) !== undefined)
-    job.phase = { kind: 'proving', until: instantAfter(turn.now, DRILL_PAUSE_MS) };
-  else proveOnce(turn, job, device);
-}
-
-/** If the relay has only just switched, a drill pauses again to see whether the target stops responding. */
-function afterOffStatus(turn: StepContext, job: FenceJob): void {
-  const isLate =
-    job.order.device !== undefined && job.polls > 0 && job.polls <= PROVE_PAUSES_MS.length;
-  if (isLate) {
-    job.polls = PROVE_PAUSES_MS.length + 1;
-    afterShot(turn, job);
-  } else proveNextDeviceOff(turn, job, 'device');
-}
-
 /**
  * Handles a `list` or `check` result. A device without a list may fall back to a status query, and one that cannot
  * fence the target is skipped.
@@ -131,6 +108,12 @@ function afterAsking(
   }
   if (hasAnswered && (ended.code === 0 || ended.code === 2)) aim(turn, job, device);
   else giveUpDevice(turn, job, `it does not recognize ${job.target}: ${deviceRunText(ended)}`);
+}
+
+/** A level that has been off needs no further command merely because one query has failed. */
+function isWorthPolling(job: FenceJob, ended: DeviceRunEnd, failure: string): boolean {
+  if (ended.failure !== undefined) return false;
+  return ended.code === 0 || (job.offSince !== undefined && isRetryableFencingFailure(failure));
 }
 
 /** Polls the status again before the next "off" attempt, because relays can be slow. */
@@ -186,8 +169,8 @@ export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenB
   job.device += 1;
   const next = currentFenceDevice(job);
   if (next !== undefined) {
-    if (job.recalled !== undefined) withdrawn(turn, job);
-    else if (job.isReproving) proveOnce(turn, job, next);
+    if (job.isReproving) proveOnce(turn, job, next);
+    else if (job.recalled !== undefined) withdrawn(turn, job);
     else approach(turn, job);
     return;
   }
@@ -205,17 +188,28 @@ export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenB
 }
 
 /**
- * Queries the devices once more after several of them have been switched off. A node with two power supplies is off
- * only while both outlets are, and an operator or another partition may have switched the first one on again in the
- * meantime. Returns false if no further query is needed.
+ * Queries the devices once more after the discharge time, or after several of them have been switched off. A node with
+ * two power supplies is off only while both outlets are, and a timer, an operator or another partition may have
+ * switched one on again in the meantime. Returns false if the target can be confirmed off now.
  */
 function recheckLevel(turn: StepContext, job: FenceJob): boolean {
-  const queried = currentFenceLevel(job).filter(
-    (device) => fenceDeviceOffCommand(device, job.action).worth === 'status',
-  );
-  if (!job.hasSwitched || queried.length < 2) return false;
+  if (job.offSince !== undefined) return false;
+  job.offSince = turn.now;
+  if (beginDischarge(turn, job)) return true;
+  if (queriedDevices(job).length < 2) return false;
   queryLevelAgain(turn, job);
   return true;
+}
+
+export function afterDischarge(turn: StepContext, job: FenceJob): void {
+  if (queriedDevices(job).length > 0) queryLevelAgain(turn, job);
+  else proveNextDeviceOff(turn, job, 'device');
+}
+
+function queriedDevices(job: FenceJob): readonly FenceDevice[] {
+  return currentFenceLevel(job).filter(
+    (device) => fenceDeviceOffCommand(device, job.action).worth === 'status',
+  );
 }
 
 /**
@@ -224,6 +218,7 @@ function recheckLevel(turn: StepContext, job: FenceJob): boolean {
  */
 function proveAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   job.ids = late;
+  job.polls = 0;
   job.tries = 0;
   job.triesEnd = undefined;
   queryLevelAgain(turn, job);
@@ -231,8 +226,6 @@ function proveAgain(turn: StepContext, job: FenceJob, late: string[]): void {
 
 function queryLevelAgain(turn: StepContext, job: FenceJob): void {
   job.device = 0;
-  job.polls = 0;
-  job.hasSwitched = false;
   job.provingSince = undefined;
   job.askingSince = undefined;
   job.isReproving = true;

@@ -14,8 +14,9 @@ import {
 import { noDeviceText } from './run-results.ts';
 import { beginFenceDelay, fenceJobDelayMs } from './fence-delay.ts';
 import { distrustedDeviceOf, orderLevels } from './level-order.ts';
+import { manualOffsBefore } from './manual-offs.ts';
 import { findPath, forgetPaths, nextOffAt, pathOf, recordUnreachable } from './paths.ts';
-import { manualOffsBefore, releasePowerOn } from './power-on.ts';
+import { releasePowerOn } from './power-on.ts';
 import type { StepContext } from './state.ts';
 import {
   type FenceDevice,
@@ -139,6 +140,7 @@ export function giveUpDevice(
   job.level += 1;
   job.device = 0;
   job.isReproving = false;
+  job.offSince = undefined;
   const next = currentFenceDevice(job);
   if (next !== undefined) {
     if (failure !== '') {

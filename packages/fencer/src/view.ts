@@ -1,6 +1,12 @@
 /** The fencer's current activity, for status output. */
 import type { Instant, NodeName } from '@holdfast/base';
-import { currentFenceDevice, fencingInFlight, type FenceDelay, type FenceJob } from './job.ts';
+import {
+  currentFenceDevice,
+  fencingInFlight,
+  type FenceDelay,
+  type FenceJob,
+  type FenceStep,
+} from './job.ts';
 import { whyPowerOnWaits } from './power-on.ts';
 import type { FencerState, StepContext } from './state.ts';
 import type { FencerProgress } from '@holdfast/fencing';
@@ -62,6 +68,13 @@ function progressOf(job: FenceJob): FencerProgress {
         words: `${device} will be queried again shortly${last}${recalled}`,
         until: phase.until,
       };
+    case 'discharging':
+      return {
+        ...base,
+        phase: 'proving',
+        words: `${device} reports off; waiting for the power supply of ${job.target} to drain`,
+        until: phase.until,
+      };
     case 'watchdog':
       return {
         ...base,
@@ -70,19 +83,22 @@ function progressOf(job: FenceJob): FencerProgress {
         until: phase.until,
       };
     case 'running': {
-      const { step, killAt } = phase;
-      const isAsking = step === 'list' || step === 'check' || step === 'power';
-      const tried = isAsking
-        ? `${device}: checking whether it can fence ${job.target}`
-        : `${device}: ${step}, attempt ${job.tries}`;
-      return {
-        ...base,
-        phase: isAsking ? 'asking' : step === 'on' ? 'switching-on' : 'running',
-        words: `${tried}${last}${recalled}`,
-        until: killAt,
-      };
+      const running = runningProgress(job, phase.step, device);
+      const words = `${running.words}${last}${recalled}`;
+      return { ...base, phase: running.phase, words, until: phase.killAt };
     }
   }
+}
+
+function runningProgress(
+  { target, tries }: FenceJob,
+  step: FenceStep,
+  device: string,
+): Pick<FencerProgress, 'phase' | 'words'> {
+  if (step === 'list' || step === 'check' || step === 'power')
+    return { phase: 'asking', words: `${device}: checking whether it can fence ${target}` };
+  const words = `${device}: ${step}, attempt ${tries}`;
+  return { phase: step === 'on' ? 'switching-on' : 'running', words };
 }
 
 function delayText({ silent }: FenceDelay, device: string): string {

@@ -29,7 +29,7 @@ export function withdraw(turn: StepContext, target: NodeName, why: string): void
   if (turn.state.cluster.members.includes(target)) requirePowerOn(turn, target);
   if (job.touched.length > 0) {
     if (job.phase.kind === 'running') stopSwitchingOff(turn, job, job.phase);
-    else if (job.phase.kind !== 'proving' && job.phase.kind !== 'watchdog') askOnce(job);
+    else if (!['proving', 'discharging', 'watchdog'].includes(job.phase.kind)) askOnce(job);
     return;
   }
   if (job.phase.kind === 'running')
@@ -49,7 +49,6 @@ function stopSwitchingOff(
   if (phase.step !== 'off' || !isPowerSwitch(device)) return;
   effects.push({ kind: 'kill-device', call: phase.call });
   job.unsettled.set(device.id, now);
-  job.hasSwitched = true;
   job.phase = { kind: 'proving', until: instantAfter(now, AGENT_EXIT_MS) };
 }
 

@@ -125,7 +125,7 @@ export type FencerResult =
       readonly action: FenceAction;
       readonly devices: readonly string[];
       readonly tookMs: Milliseconds;
-      /** For a real drill, the duration without the delays. */
+      /** For a real drill, the time until the target was down, without the delays. */
       readonly drilledMs?: number;
       /** Identifies the settings with which each of `devices` was drilled. */
       readonly drilledPaths?: readonly string[];
@@ -134,6 +134,8 @@ export type FencerResult =
       readonly provingSince: Instant | undefined;
       /** In a drill, the time of the last "off" command. */
       readonly drillOffAt?: Instant;
+      /** In a drill, the period from the report that all devices are off until this result. */
+      readonly drillWait?: { readonly since: Instant; readonly until: Instant };
     }
   /** The attempt ended without a confirmation. The requester decides whether to retry. */
   | {
@@ -178,7 +180,9 @@ export type FencerResult =
       readonly wrongPath?: string | undefined;
       /** Identifies the watchdog that has reset the target. */
       readonly drilledPath?: string;
-      /** Whether that was shown by switching it off. */
+      /** Identifies the path if its meter shows no load for the running target. */
+      readonly unloadedPath?: string | undefined;
+      /** Whether `wrongPath` was shown by switching it off. */
       readonly hasSwitched?: boolean;
       readonly isProvisional?: boolean | undefined;
       readonly words: string;

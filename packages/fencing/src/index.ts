@@ -79,6 +79,7 @@ export {
   watchdogFencingWarnings,
   watchdogFencingWaitMs,
 } from './watchdog.ts';
+export { agentDischargeParameters, levelDischargeMs, outletTimesOf } from './discharge.ts';
 export { FENCING_PARAMETERS, type FencingParameter } from './parameters.ts';
 export {
   isMissingFenceMeans,

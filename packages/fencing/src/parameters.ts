@@ -1,5 +1,6 @@
 /** The table of all fence device parameters that the cluster itself reads, regardless of the agent. */
 import type { OptionType } from '@holdfast/cib';
+import { DISCHARGE_TIME } from './discharge.ts';
 import { HOST_CHECKS } from './hosts.ts';
 import { QUERY_POWER, SWITCHES_POWER } from './power-queries.ts';
 import { TRUST_EXIT_CODE } from './proof.ts';
@@ -72,6 +73,12 @@ export const FENCING_PARAMETERS: readonly FencingParameter[] = [
     'boolean',
     '',
     "whether a reboot may switch the device on again; default: if the agent's metadata shows that it switches power",
+  ),
+  parameter(
+    DISCHARGE_TIME,
+    'duration',
+    '',
+    'how long a node can run on the energy in its power supply; at least 1s, or 0 if it has none; default: 3s for outlets and unknown agents, otherwise 0',
   ),
   ...ACTIONS.flatMap((action) => [
     parameter(`pcmk_${action}_action`, 'text', action, `agent action to run for ${action}`),

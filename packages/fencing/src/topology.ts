@@ -2,6 +2,7 @@
 import { milliseconds, type Milliseconds, type NodeName, sameNodeName } from '@holdfast/base';
 import { delayBounds } from './delays.ts';
 import { fenceAgentDelayMs, fenceDeviceTimeoutMs } from './device.ts';
+import { outletTimesOf } from './discharge.ts';
 import { deviceKnowsTarget } from './hosts.ts';
 import type { FenceDevice, FenceLevel, FenceOrder, FencingConfig } from './fencer-types.ts';
 import {
@@ -92,14 +93,14 @@ function byId(a: FenceDevice, b: FenceDevice): number {
 const BUDGET_FACTOR = 1.2;
 
 /**
- * Returns the maximum duration of a request in milliseconds: the timeouts and delays of every device in the plan,
+ * Returns the maximum duration of a request in milliseconds: the timeouts and waits of every device in the plan,
  * plus 20%. For a reboot only the "off" counts, because nothing waits for the "on" after the confirmation.
  */
 export function fenceBudgetMs(config: FencingConfig, order: FenceOrder): Milliseconds {
   const devices = fencePlanFor(config, order).flat();
   const spent = devices.reduce((sum, device) => {
     const { mostMs } = delayBounds(device, order.target);
-    const delayMs = mostMs + fenceAgentDelayMs(device);
+    const delayMs = mostMs + fenceAgentDelayMs(device) + outletTimesOf(device).dischargeMs;
     const action =
       order.action === 'on' ? 'on' : fenceDeviceOffCommand(device, order.action).action;
     return sum + fenceDeviceTimeoutMs(device, action, config) + (action === 'on' ? 0 : delayMs);

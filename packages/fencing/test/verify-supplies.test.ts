@@ -1,6 +1,7 @@
 /** Tests the warning about levels that leave one of a node's power supplies or storage paths connected. */
 import { nodeName } from '@holdfast/base';
 import type { FenceDevice, FenceLevel } from '@holdfast/fencing';
+import { checkFenceDeviceParameters } from '#src/verify/device-parameters.js';
 import { checkSupplies } from '#src/verify/supplies.js';
 import t from 'tap';
 import { config, device, level } from './support/device.js';
@@ -16,6 +17,11 @@ const BOTH = 'a: left,right';
 const pair = (agent: string, more = {}): FenceDevice[] => [
   at('left', 1, agent, more),
   at('right', 2, agent, more),
+];
+
+const shelves = (left: string, right: string, agent = 'fence_scsi'): FenceDevice[] => [
+  at('left', 1, 'fence_scsi', { devices: left }),
+  at('right', 1, agent, { devices: right }),
 ];
 
 const ROWS: readonly (readonly [why: string, FenceDevice[], FenceLevel[], topology?: string])[] = [
@@ -37,6 +43,13 @@ const ROWS: readonly (readonly [why: string, FenceDevice[], FenceLevel[], topolo
     [level('a', 1, 'ping', 'left')],
     'a: ping,left,right',
   ],
+  ['two disk shelves', shelves('/dev/a', '/dev/b'), [], BOTH],
+  ['a multipath shelf', shelves('/dev/a', '/dev/mapper/b', 'fence_mpath'), [], BOTH],
+  ['overlapping disks', shelves('/dev/a,/dev/b', '/dev/b,/dev/c'), [], BOTH],
+  ['disks that the agent finds', shelves('', '/dev/b'), [], BOTH],
+  ['a shelf in no level', shelves('/dev/a', '/dev/b'), [level('a', 1, 'left')], BOTH],
+  ['two shelves in one level', shelves('/dev/a', '/dev/b'), [level('a', 1, 'left', 'right')]],
+  ['the same disks', shelves('/dev/a,/dev/b', '/dev/b, /dev/a'), []],
   ['one level', PAIR, [level('A', 1, 'right', 'left')]],
   ['a BMC in the level', [...PAIR, BMC], [level('a', 1, 'left', 'bmc')]],
   ['a PDU and a BMC', [LEFT, BMC], []],
@@ -48,6 +61,24 @@ void t.test('a partial level is reported with the command that completes it', (t
   for (const [why, devices, levels, topology] of ROWS) {
     const [fault] = checkSupplies(config(devices, levels), [nodeName('a'), nodeName('b')]);
     t.equal(fault?.what.replace(/.*crm configure fencing_topology /, ''), topology, why);
+  }
+  t.end();
+});
+
+void t.test('settings that defeat the discharge time are reported', (t) => {
+  for (const [agent, parameters, expected] of [
+    ['fence_apc_snmp', { discharge_time: '2.5s' }, /^$/],
+    ['fence-pdu', { discharge_time: 'soon' }, /^error: expected a duration.*3s is used/],
+    ['fence-pdu', { discharge_time: '0.5' }, /^warning: .*1s is used/],
+    ['fence-pdu', { discharge_time: '3000' }, /^warning: .*check the unit/],
+    ['fence-sbd', { discharge_time: '3' }, /^warning: this is ignored/],
+    ['fence_apc', { pcmk_off_action: 'reboot', pcmk_trust_exit_code: 'true' }, /may bridge/],
+  ] as const) {
+    const faults = checkFenceDeviceParameters(
+      { device: at('d', 1, agent, parameters) },
+      config([]),
+    );
+    t.match(faults.map(({ severity, what }) => `${severity}: ${what}`).join(), expected);
   }
   t.end();
 });

@@ -1,5 +1,5 @@
 /** Estimates the outage after a hang and after a power loss. */
-import { powerQueryKindOf, switchingDevicesOf } from '@holdfast/fencing';
+import { levelDischargeMs, powerQueryKindOf, switchingDevicesOf } from '@holdfast/fencing';
 import type { NodeReadiness } from '@holdfast/ipc';
 import type { FenceQuestion } from './fence-devices.ts';
 import type { FencingOutcome } from './fencing.ts';
@@ -44,7 +44,9 @@ function powerLossFencedMs(
       detectionMs(question, question.detectMs) + delayMs(question, outcome) + failingMs + switchMs
     );
   return (
-    detectionMs(question, evidence === 'verified' ? SILENCE_MS : question.detectMs) + CONFIRM_MS
+    detectionMs(question, evidence === 'verified' ? SILENCE_MS : question.detectMs) +
+    CONFIRM_MS +
+    levelDischargeMs(level)
   );
 }
 

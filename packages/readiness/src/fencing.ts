@@ -12,6 +12,7 @@ import {
   isOwnHypervisor,
   isSbdFenceDevice,
   isWatchdogFenceDevice,
+  levelDischargeMs,
   switchingDevicesOf,
   waitOfFenceLevel,
 } from '@holdfast/fencing';
@@ -136,12 +137,13 @@ function drilledMs({ facts, target }: FenceQuestion, { id }: FenceDevice): numbe
 
 function levelMs(question: FenceQuestion, level: DeviceLevel): number {
   const measured = level.flatMap((device) => drilledMs(question, device) ?? []);
-  if (measured.length === level.length) return Math.max(...measured);
+  const dischargeMs = levelDischargeMs(level);
+  if (measured.length === level.length) return Math.max(...measured) + dischargeMs;
   const assumed = level.map((device): number => {
     if (isWatchdogFenceDevice(device)) return question.target.watchdogWaitMs ?? 0;
     return isSbdFenceDevice(device) ? UNTESTED_SBD_MS : UNTESTED_DEVICE_MS;
   });
-  return assumed.reduce((sum, each) => sum + each, 0);
+  return assumed.reduce((sum, each) => sum + each, dischargeMs);
 }
 
 /** Returns what remains to be shown about a level that is expected to work. */

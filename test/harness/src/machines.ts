@@ -135,7 +135,7 @@ function writeDisk(disk: string, options: ConfOptions): void {
 }
 
 function fencing(network: SwitchNetwork): string {
-  const pdu = `ip=${network.outside} ipport=${PDU_PORT} community=private power_timeout=1s`;
+  const pdu = `ip=${network.outside} ipport=${PDU_PORT} community=private power_timeout=1s discharge_time=0`;
   return `primitive fence-haone stonith:fence-pdu params pcmk_host_map="haone:1" pcmk_delay_base=2s ${pdu}
 primitive fence-hatwo stonith:fence-pdu params pcmk_host_map="hatwo:2" ${pdu}
 property stonith-enabled=true

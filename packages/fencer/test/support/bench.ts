@@ -11,9 +11,15 @@ import {
   fencerActivity,
   stepFencer,
 } from '@holdfast/fencer';
-import type { FenceAction, FenceOrder, FencingConfig } from '@holdfast/fencing';
+import type { FenceAction, FenceDevice, FenceOrder, FencingConfig } from '@holdfast/fencing';
+import { device as pdu } from '@holdfast/fencing/test/support/device.js';
 
-export { config, device, level } from '@holdfast/fencing/test/support/device.js';
+export { config, level } from '@holdfast/fencing/test/support/device.js';
+
+/** Returns a PDU whose node stops at once. `discharge.test.ts` covers power supplies that store energy. */
+export function device(id: string, parameters: Record<string, string> = {}): FenceDevice {
+  return pdu(id, { discharge_time: '0', ...parameters });
+}
 
 export const ON = 0;
 export const OFF = 2;

@@ -1,11 +1,13 @@
 /** Checks the parameters of one fence device for invalid or probably unintended values. */
-import { fenceAgentFacts, nearestWord, nodeName } from '@holdfast/base';
+import { fenceAgentFacts, nearestWord, nodeName, parseDuration } from '@holdfast/base';
 import { type CibFault, parseDurationLeniently, optionValueFault } from '@holdfast/cib';
 import { fenceAgentAction, whyFenceActionIsIgnored } from '../actions.ts';
 import type { ConfiguredFenceDevice } from '../configuration.ts';
+import { RESTARTS } from '../configured-actions.ts';
 import { delayEntries, readDelayEntry, UNREADABLE_DELAY_MS } from '../delays.ts';
 import { fenceDeviceTimeoutMs } from '../device.ts';
-import { isSentPerPlug, plugsOf, splitPlugs } from '../hardware.ts';
+import { DISCHARGE_TIME, outletTimesOf } from '../discharge.ts';
+import { deviceKindOf, isSentPerPlug, plugsOf, splitPlugs } from '../hardware.ts';
 import { type HostEntry, splitHostEntries } from '../host-entries.ts';
 import { parseHostList, hasCommaJoinedHosts } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
@@ -25,7 +27,7 @@ function warning(what: string): Fault {
 }
 
 export function checkFenceDeviceParameters(
-  { device }: ConfiguredFenceDevice,
+  { device }: Pick<ConfiguredFenceDevice, 'device'>,
   config: Pick<FencingConfig, 'timeoutMs'>,
 ): readonly CibFault[] {
   return Object.entries(device.parameters).flatMap(([attribute, value]) =>
@@ -33,13 +35,14 @@ export function checkFenceDeviceParameters(
       ...faultsIn(device, attribute, value),
       ...misfits(device, attribute, config),
       ...plugListFaults(device, attribute),
-      ...smartPlugFaults(device, attribute, config),
+      ...smartPlugFaults(device, attribute),
     ].map((fault): CibFault => ({ ...fault, element: device.id, attribute, value })),
   );
 }
 
 /** Returns the problems with the syntax and the contents of one value. */
 function faultsIn(device: FenceDevice, name: string, value: string): readonly Fault[] {
+  if (name === DISCHARGE_TIME) return dischargeFaults(device, value);
   const parameter = findFencingParameter(name);
   if (parameter === undefined) return name.startsWith('pcmk_') ? [unknown(name)] : [];
   const { type } = parameter;
@@ -186,13 +189,8 @@ function plugListFaults(device: FenceDevice, name: string): readonly Fault[] {
 }
 
 /** The monitor of a smart plug does not know the targets, so it succeeds even if no relay is assigned to them. */
-function smartPlugFaults(
-  device: FenceDevice,
-  name: string,
-  config: Pick<FencingConfig, 'timeoutMs'>,
-): readonly Fault[] {
+function smartPlugFaults(device: FenceDevice, name: string): readonly Fault[] {
   if (fenceAgentFacts(device.agent).variant !== 'smartplug') return [];
-  if (name === 'discharge_time') return tooLong(device, name, config);
   const value = device.parameters[name] ?? '';
   const mapped =
     name === 'pcmk_host_map' ? splitHostEntries(value).flatMap((entry) => entry.name ?? []) : [];
@@ -202,9 +200,31 @@ function smartPlugFaults(
     .map((node) => error(`${node} needs a relay number from 1, as in pcmk_host_map=${node}:1`));
 }
 
+/** A longer time is probably a number of milliseconds without its unit. */
+const PLAUSIBLE_DISCHARGE_MS_MAX = 60_000;
+
+function dischargeFaults(device: FenceDevice, value: string): readonly Fault[] {
+  const { dischargeMs } = outletTimesOf(device);
+  const used = `${dischargeMs / 1000}s`;
+  const given = parseDuration(value);
+  if (!given.ok)
+    return [error(`expected a duration such as 3s; until this is fixed, ${used} is used`)];
+  if (dischargeMs >= PLAUSIBLE_DISCHARGE_MS_MAX)
+    return [warning(`every failover will wait ${used}; check the unit, as in 3s`)];
+  if (dischargeMs === given.value) return [];
+  return dischargeMs === 0
+    ? [warning(`this is ignored because ${device.agent} does not switch power; remove it`)]
+    : [warning(`a drill cannot verify so short a time, so ${used} is used; set it to ${used}`)];
+}
+
 function actionFaults(device: FenceDevice, name: string): readonly Fault[] {
   const action = /^pcmk_(\w+)_action$/.exec(name)?.[1];
   if (action === undefined || findFencingParameter(name) === undefined) return [];
+  const isCycled = action === 'off' && RESTARTS.test(fenceAgentAction(device, action));
+  if (isCycled && deviceKindOf(device) === 'pdu')
+    return [
+      warning(`the PDU then chooses the off time, which a power supply may bridge; remove ${name}`),
+    ];
   const why = whyFenceActionIsIgnored(device, action);
   return why === undefined ? [] : [warning(`this is ignored because ${why}; remove ${name}`)];
 }

@@ -211,6 +211,8 @@ export type ReplicatedFenceProof = {
   readonly wrongPath?: string | undefined;
   /** Whether that finding lapses if the device reports power again, because the device may just have started. */
   readonly isProvisional?: boolean | undefined;
+  /** Like `wrongPath`, if the path's meter merely shows no load. The path is then tried last. */
+  readonly unloadedPath?: string | undefined;
 };
 
 /** An operation that a member was told to run and that has not finished. */

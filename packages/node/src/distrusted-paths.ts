@@ -21,6 +21,8 @@ import {
   misreportText,
   pathKey,
   type PowerMonitorEffect,
+  silentSince,
+  SURVIVAL_ADVICE,
 } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
 
@@ -31,14 +33,25 @@ function keyOf({ fencer }: NodeMachine, id: string, target: NodeName): string | 
   return device && pathKey(device, target);
 }
 
-/** Returns the checks that have found a path to be wrong and still apply. */
-export function distrustedPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
+/** Returns the checks that have found a path to be wrong, or its meter at 0 W, and still apply. */
+function suspectPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
   const { proofs } = state.controller.replica;
   return proofs
-    .filter(({ wrongPath, device, target }) => {
-      return wrongPath !== undefined && wrongPath === keyOf(state, device, target);
+    .filter(({ wrongPath, unloadedPath, device, target }) => {
+      const key = wrongPath ?? unloadedPath;
+      return key !== undefined && key === keyOf(state, device, target);
     })
     .filter((check) => !hasFencePathCycledSince(proofs, check));
+}
+
+/** Release 0.4.0 records 0 W as a wrong path, and only its message distinguishes the two. */
+function isOnlyUnloaded({ wrongPath, device, words }: ReplicatedFenceProof): boolean {
+  return wrongPath === undefined || words.startsWith(`${device} measures no power for `);
+}
+
+/** Returns the checks that forbid the use of their paths. */
+export function distrustedPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
+  return suspectPaths(state).filter((check) => !isOnlyUnloaded(check));
 }
 
 /** Returns the working paths that have passed a real drill with their current settings. */
@@ -76,7 +89,10 @@ export function distrustAdvice(
     return {};
   return {
     distrustedDevices: distrustedDevicesOf(state, target),
-    doubtedDevices: doubtedDevices(state.power, target),
+    doubtedDevices: [
+      ...doubtedDevices(state.power, target),
+      ...suspectPaths(state).flatMap((each) => (each.target === target ? each.device : [])),
+    ],
   };
 }
 
@@ -86,7 +102,7 @@ export function checkForFinding(
   finding: PowerMonitorEffect & { kind: 'path-finding' },
 ): Check | undefined {
   const { target, device, verdict, text: words } = finding;
-  const own = distrustedPaths(state).find(
+  const own = suspectPaths(state).find(
     (each) =>
       each.target === target && each.device === device && each.executor === state.power.self,
   );
@@ -98,17 +114,31 @@ export function checkForFinding(
     words,
     tookMs: milliseconds(0),
   } as const;
-  if (verdict === 'power')
-    return own !== undefined && isExplained(state, own) ? { ...check, isGood: true } : undefined;
+  if (verdict === 'power' || verdict === 'no-load') {
+    const unloadedPath = verdict === 'power' ? undefined : keyOf(state, device, target);
+    const good = { ...check, isGood: true, unloadedPath };
+    return replaces(state, good, own) ? good : undefined;
+  }
   const wrong = { ...check, isGood: false, wrongPath: keyOf(state, device, target) };
   if (verdict === 'survived') return { ...wrong, hasSwitched: true };
   const isProvisional = verdict === 'starting';
-  const isNews = own === undefined || (own.isProvisional === true && !isProvisional);
+  const isNews =
+    own === undefined || isOnlyUnloaded(own) || (own.isProvisional === true && !isProvisional);
   // An operation that failed or was withdrawn may have left one of two supplies off.
   const isOwnDoing = state.fencer.powerOns.some(
     (each) => each.target === target && each.device === device && !each.isOnlySupply,
   );
   return isNews && !isOwnDoing ? { ...wrong, isProvisional } : undefined;
+}
+
+/** Returns true if a report of "on" changes this node's finding about the path. */
+function replaces(
+  state: NodeMachine,
+  { unloadedPath }: Check,
+  own: ReplicatedFenceProof | undefined,
+): boolean {
+  if (own?.wrongPath === undefined) return own?.unloadedPath !== unloadedPath;
+  return isOnlyUnloaded(own) || isExplained(state, own);
 }
 
 /** Returns true if a restart or a second supply explains why the node kept running while the device reported no power. */
@@ -130,9 +160,23 @@ export function checkedAgainstTarget(state: NodeMachine, result: FencerResult): 
   if (result.kind !== 'fenced' || result.drillOffAt === undefined) return result;
   const { ids, target, action, devices } = result;
   if (!devices.some((id) => isPeerResponding(state.power, target, id)))
-    return { ...result, drilledPaths: devices.map((id) => keyOf(state, id, target) ?? '') };
-  const reason = `${target} kept responding after it was switched off with ${devices.join(' and ')}; check pcmk_host_map, and that the fencing level covers every power supply`;
+    return {
+      ...result,
+      drilledMs: timeUntilDown(state, result),
+      drilledPaths: devices.map((id) => keyOf(state, id, target) ?? ''),
+    };
+  const reason = `${target} kept responding after it was switched off with ${devices.join(' and ')}; ${SURVIVAL_ADVICE}`;
   return { kind: 'fence-failed', ids, target, action, reason, isHopeless: true };
+}
+
+/** A fence race is decided when the loser stops, so the part of the wait after its last datagram does not count. */
+function timeUntilDown(
+  { power }: NodeMachine,
+  { target, drilledMs = 0, drillWait }: FencerResult & { kind: 'fenced' },
+): number {
+  const lastHeardAt = silentSince(power, target);
+  if (lastHeardAt === undefined || drillWait === undefined) return drilledMs;
+  return Math.ceil(drilledMs - (drillWait.until - Math.max(drillWait.since, lastHeardAt)));
 }
 
 function checkedQuery(state: NodeMachine, check: Check): Check {

@@ -41,14 +41,23 @@ export function powerMonitorUpdates(state: NodeMachine): readonly PowerMonitorIn
   const { power, fencer, controller } = state;
   if (power.watched.length === 0) return [];
   const inputs: PowerMonitorInput[] = [];
-  for (const { name, isMember } of power.peers.values())
+  for (const { name, isMember, incarnation } of power.peers.values())
     if (!isMember && isNodeProvenDown(controller.replica, name))
-      inputs.push({ kind: 'down', target: name });
+      inputs.push({ kind: 'down', target: name, drilled: drilledDevices(state, incarnation) });
   const devices = fenceDevicesInUse(fencer);
   const targets = pendingFences(controller.replica).map(({ target }) => target);
   if (devices.join() !== power.busyDevices.join() || targets.join() !== power.fenceTargets.join())
     inputs.push({ kind: 'fencing', devices, targets });
   return inputs;
+}
+
+/** Returns the devices with which a drill has ended this run of a daemon. */
+function drilledDevices({ controller }: NodeMachine, incarnation: string): readonly string[] {
+  return controller.replica.fences
+    .filter(
+      ({ life, state, device }) => life === incarnation && state === 'done' && device !== null,
+    )
+    .flatMap(({ devices }) => devices);
 }
 
 /** Returns what the power monitor adds to a fencing request, and the messages that explain it. */

@@ -75,6 +75,8 @@ export function whyPathIsUnusable(state: PowerMonitorState, path: PowerPath): st
   const { device, target, key, baseline, failure } = path;
   if (state.records.distrusted.includes(key))
     return `${device.id} has reported ${target} as off while it was running (crm fence drill ${target} --really)`;
+  if (state.records.unloaded.includes(key))
+    return `${device.id} has measured 0 W while ${target} was running (crm fence drill ${target} --really)`;
   if (baseline !== undefined) return undefined;
   return failure === undefined
     ? `${device.id} has not reported ${target} as on yet`

@@ -7,6 +7,8 @@ export {
   isPeerResponding,
   misreportText,
   recordsWithVerifiedLevels,
+  silentSince,
+  SURVIVAL_ADVICE,
 } from './verification.ts';
 export type { PowerMonitorState } from './state.ts';
 export { type PowerFinding, powerMonitorStatus } from './status.ts';

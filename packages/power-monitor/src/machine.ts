@@ -10,7 +10,7 @@ import { runQueries } from './queries.ts';
 import { parsePowerRecords } from './records.ts';
 import { expireQueries, onQueryResult, onSilenceEnded } from './results.ts';
 import type { PowerMonitorState, StepContext } from './state.ts';
-import { checkReturnedMembers, onDrillConfirmed } from './verification.ts';
+import { checkReturnedMembers, onDrillConfirmed, onPeerDown } from './verification.ts';
 
 /** `stored` is the text of the last `persist-power-records` effect, if there was one. */
 export function powerMonitor(
@@ -70,7 +70,7 @@ function take(turn: StepContext, input: PowerMonitorInput): void {
       onNeighborView(turn);
       return;
     case 'down':
-      state.peers.delete(input.target);
+      onPeerDown(turn, input);
       return;
     case 'silent': {
       const since = instant(now - input.silentMs);

@@ -97,6 +97,7 @@ const NEW_PATH = {
   baseline: undefined,
   doubtedAt: undefined,
   misreport: undefined,
+  hasLoadVanished: false,
   excusedUntil: 0,
   latest: undefined,
   failures: 0,

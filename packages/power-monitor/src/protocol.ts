@@ -15,8 +15,8 @@ export type PowerMonitorInput =
   | { readonly kind: 'configure'; readonly config: FencingConfig }
   /** The members of a new view, including this node, in the order of their IDs. */
   | { readonly kind: 'members'; readonly members: readonly PowerMember[] }
-  /** A node that has left the membership is known to be down. */
-  | { readonly kind: 'down'; readonly target: NodeName }
+  /** A node that has left the membership is known to be down, possibly by a drill of these devices. */
+  | { readonly kind: 'down'; readonly target: NodeName; readonly drilled?: readonly string[] }
   /** Nothing has arrived from the peer for `silentMs`. `silence` numbers the periods of silence. */
   | {
       readonly kind: 'silent';
@@ -58,13 +58,14 @@ export type PowerMonitorEffect =
   | { readonly kind: 'exclude-peer'; readonly peer: NodeId; readonly silence: number }
   /**
    * What a device has shown while its target was running: `power`; `no-power`; `starting`, which is no power from a
-   * device or meter that may soon correct itself; or `survived`, if a drill has switched it off.
+   * device that may soon correct itself; `no-load`, which is "on" with 0 W; or `survived`, if a drill has switched
+   * it off.
    */
   | {
       readonly kind: 'path-finding';
       readonly target: NodeName;
       readonly device: string;
-      readonly verdict: 'power' | 'no-power' | 'starting' | 'survived';
+      readonly verdict: 'power' | 'no-power' | 'starting' | 'no-load' | 'survived';
       readonly text: string;
     }
   /** Store this text, and pass it to the next daemon. */

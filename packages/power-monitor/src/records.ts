@@ -8,9 +8,9 @@ export type PowerRecords = {
   readonly verified: readonly string[];
   /** The paths that have reported a running node as off since their last drill. */
   readonly distrusted: readonly string[];
-  /** The paths whose meter has shown the load of their node, so that 0 W means that the node is not connected. */
-  readonly loaded: readonly string[];
-  /** The paths that have passed a drill although their meter showed 0 W, as some do for a small load. */
+  /** The paths whose meter has shown 0 W for a running node, which may therefore be plugged in elsewhere. */
+  readonly unloaded: readonly string[];
+  /** The paths that have shown a load or passed a drill after that. Their meters miss small loads, and are ignored. */
   readonly unmetered: readonly string[];
 };
 
@@ -36,7 +36,7 @@ export function levelKey(target: NodeName, pathKeys: readonly string[]): string 
 export const NO_POWER_RECORDS: PowerRecords = {
   verified: [],
   distrusted: [],
-  loaded: [],
+  unloaded: [],
   unmetered: [],
 };
 
@@ -53,11 +53,11 @@ export function parsePowerRecords(text: string | undefined): PowerRecords {
     const {
       verified,
       distrusted,
-      loaded = [],
+      unloaded = [],
       unmetered = [],
     } = JSON.parse(text ?? '') as Readonly<Record<string, unknown>>;
-    if (isKeyList(verified) && isKeyList(distrusted) && isKeyList(loaded) && isKeyList(unmetered))
-      return { verified, distrusted, loaded, unmetered };
+    if (isKeyList(verified) && isKeyList(distrusted) && isKeyList(unloaded) && isKeyList(unmetered))
+      return { verified, distrusted, unloaded, unmetered };
   } catch {
     // Handled like a file with the wrong fields.
   }

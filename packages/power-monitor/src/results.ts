@@ -2,6 +2,7 @@
 import {
   type CallId,
   formatDuration,
+  type Instant,
   milliseconds,
   type NodeId,
   note,
@@ -11,6 +12,7 @@ import {
   deniedLoginRetryMs,
   FENCE_DEVICE_STATUS_EXIT,
   isRetryableFencingFailure,
+  outletTimesOf,
 } from '@holdfast/fencing';
 import { QUERY_TIMEOUT_MS, RECHECK_MS } from './queries.ts';
 import {
@@ -21,7 +23,7 @@ import {
   showsNoPower,
 } from './reading.ts';
 import type { PowerPath, PowerPeer, StepContext } from './state.ts';
-import { distrustPath, misreportText, recordLoad } from './verification.ts';
+import { ignoreUnloadedMeters, misreportText, recordMisreport } from './verification.ts';
 
 /** The longest time for which a device that has just started may report wrong values. */
 const STARTING_MS_MAX = 180_000;
@@ -42,6 +44,7 @@ export function onQueryResult(turn: StepContext, { call, code, output }: QueryRe
         receivedAt: turn.now,
         isOff,
         ...parsePowerDetails(output),
+        ...(turn.state.records.unmetered.includes(path.key) && { watts: undefined }),
       });
     else {
       const lastLine =
@@ -98,27 +101,30 @@ function onReading(
 }
 
 /**
- * A node that has just lost power is not silent yet. A report of no power is therefore considered wrong only if the
- * node still responds when the device repeats it.
+ * A node that has just lost power runs until its supply has drained, and its silence is noticed later still. A report of
+ * no power is therefore considered wrong only if the node responds when the device repeats it after that time.
  */
 function onBaseline(turn: StepContext, path: PowerPath, reading: PowerReading): void {
-  const { state, now } = turn;
-  const isUnloaded = state.records.loaded.includes(path.key) && measuresNoLoad(reading);
-  const misreport = reading.isOff ? 'off' : isUnloaded ? 'no-load' : undefined;
-  const isNew =
-    path.misreport === undefined && (isUnloaded || showsNoPower(reading, path.baseline));
+  const misreport = reading.isOff ? 'off' : measuresNoLoad(reading) ? 'no-load' : undefined;
+  const isNew = misreport !== undefined && misreport !== path.misreport;
   if (isNew) {
-    path.doubtedAt ??= reading.receivedAt;
-    if (reading.sentAt < path.doubtedAt + RECHECK_MS) return;
-    path.excusedUntil = mayBeStarting(path, reading) ? now + STARTING_MS_MAX : 0;
+    doubt(path, reading, reading.receivedAt);
+    const waitMs = outletTimesOf(path.device).dischargeMs + RECHECK_MS;
+    if (reading.sentAt < (path.doubtedAt ?? Infinity) + waitMs) return;
+    path.excusedUntil = mayBeStarting(path, reading) ? turn.now + STARTING_MS_MAX : 0;
   }
   recordBaseline(turn, path, misreport, reading);
-  if (isNew && misreport !== undefined) distrustPath(turn, path);
+  if (isNew) recordMisreport(turn, path);
 }
 
-/** A meter lags and has dropouts. The state of an outlet is wrong only while the device starts. */
+function doubt(path: PowerPath, reading: PowerReading, at: Instant): void {
+  path.doubtedAt ??= at;
+  path.hasLoadVanished ||= !reading.isOff && showsNoPower(reading, path.baseline);
+}
+
+/** The state of an outlet is wrong only while the device starts. */
 function mayBeStarting({ baseline }: PowerPath, reading: PowerReading): boolean {
-  return !reading.isOff || baseline === undefined || hasRestarted(reading, baseline) === true;
+  return baseline === undefined || hasRestarted(reading, baseline) === true;
 }
 
 function recordBaseline(
@@ -127,18 +133,22 @@ function recordBaseline(
   misreport: PowerPath['misreport'],
   reading: PowerReading,
 ): void {
+  if (misreport === undefined && reading.watts !== undefined) ignoreUnloadedMeters(turn, [path]);
+  // A response without a reading does not show that the load is back.
+  const isUnloaded = turn.state.records.unloaded.includes(path.key);
+  path.misreport = misreport ?? (isUnloaded ? 'no-load' : undefined);
   path.doubtedAt = undefined;
+  path.hasLoadVanished = false;
   path.failures = 0;
-  path.misreport = misreport;
-  path.baseline = misreport === undefined ? reading : undefined;
-  const finding = { kind: 'path-finding', target: path.target, device: path.device.id } as const;
-  if (misreport === undefined) {
-    turn.effects.push({ ...finding, verdict: 'power', text: 'status: on' });
-    if (reading.watts !== undefined && !measuresNoLoad(reading)) recordLoad(turn, path);
-  } else {
-    const verdict = turn.now < path.excusedUntil ? 'starting' : 'no-power';
-    turn.effects.push({ ...finding, verdict, text: misreportText(path) });
-  }
+  path.baseline = reading.isOff ? undefined : reading;
+  const offVerdict = turn.now < path.excusedUntil ? 'starting' : 'no-power';
+  turn.effects.push({
+    kind: 'path-finding',
+    target: path.target,
+    device: path.device.id,
+    verdict: path.misreport === 'off' ? offVerdict : (path.misreport ?? 'power'),
+    text: path.misreport === undefined ? 'status: on' : misreportText(path),
+  });
 }
 
 /** Discards the responses from a period of silence that has ended, and queries the devices again. */
@@ -147,7 +157,7 @@ export function onSilenceEnded({ state, now }: StepContext, id: NodeId): void {
   const peer = [...state.peers.values()].find((each) => each.id === id);
   for (const path of peer === undefined ? [] : [...peer.paths, ...peer.ownPaths]) {
     if (path.latest !== undefined && showsNoPower(path.latest, path.baseline))
-      path.doubtedAt ??= now;
+      doubt(path, path.latest, now);
     path.latest = undefined;
     if (path.baseline === undefined) continue;
     // The device may have restarted, and queries during the silence have not renewed the baseline.

@@ -21,7 +21,9 @@ export type PowerPath = {
   doubtedAt: Instant | undefined;
   /** What the device reports although the node is running, if that is wrong. */
   misreport: 'off' | 'no-load' | undefined;
-  /** If the current wrong reports end by this time, they are attributed to a restart of the device or its meter. */
+  /** Whether the meter has gone from a load to 0 W since the baseline. */
+  hasLoadVanished: boolean;
+  /** If the current wrong reports end by this time, they are attributed to a restart of the device. */
   excusedUntil: number;
   /** The last response to a query that was sent during the node's current silence. */
   latest: PowerReading | undefined;

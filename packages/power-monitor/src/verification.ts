@@ -2,16 +2,18 @@
  * Decides which devices are trusted. A fencing level is verified if, in a drill, its node responded until the last "off"
  * command, was silent when the level confirmed that it was off, and then returned with another boot ID.
  */
-import { type NodeName, note } from '@holdfast/base';
+import { type Instant, type NodeName, note } from '@holdfast/base';
 import { type FencingConfig, powerQueryKindOf } from '@holdfast/fencing';
 import { configuredLevels } from './peers.ts';
 import type { PowerMember, PowerMonitorInput } from './protocol.ts';
-import { measuresNoLoad } from './reading.ts';
 import { formatPowerRecords, NO_POWER_RECORDS, type PowerRecords } from './records.ts';
 import type { PowerLevel, PowerMonitorState, PowerPath, StepContext } from './state.ts';
 
 /** The longest time for which a running node is not heard from. */
 const QUIET_MS_MAX = 500;
+
+export const SURVIVAL_ADVICE =
+  'check pcmk_host_map, and that the fencing level covers every power supply; if the supply outlasts discharge_time, increase it';
 
 export function onDrillConfirmed(
   turn: StepContext,
@@ -48,13 +50,9 @@ export function checkReturnedMembers(turn: StepContext, members: readonly PowerM
       rejectLevel(turn, name, level, 'did not reboot');
       continue;
     }
-    const { verified, distrusted, loaded, unmetered } = state.records;
-    const blind = level.paths.flatMap((path) =>
-      path.misreport === 'no-load' || measuresNoLoad(path.baseline) ? path.key : [],
-    );
+    ignoreUnloadedMeters(turn, level.paths);
+    const { verified, distrusted } = state.records;
     storeRecords(turn, {
-      loaded: loaded.filter((key) => !blind.includes(key)),
-      unmetered: [...new Set([...unmetered, ...blind])],
       verified: [...verified.filter((key) => key !== level.key), level.key],
       distrusted: distrusted.filter((key) => level.paths.every((path) => path.key !== key)),
     });
@@ -67,21 +65,53 @@ export function checkReturnedMembers(turn: StepContext, members: readonly PowerM
 function rejectLevel(turn: StepContext, target: NodeName, level: PowerLevel, what: string): string {
   const { verified } = turn.state.records;
   storeRecords(turn, { verified: verified.filter((key) => key !== level.key) });
-  const text = `${target} ${what} after it was switched off with ${deviceNames(level)}; check pcmk_host_map, and that the fencing level covers every power supply`;
+  const text = `${target} ${what} after it was switched off with ${deviceNames(level)}; ${SURVIVAL_ADVICE}`;
   turn.effects.push(note('error', 'power-path-verified', text, { node: target }));
   return text;
 }
 
-export function distrustPath(turn: StepContext, path: PowerPath): void {
-  const { distrusted } = turn.state.records;
-  if (!distrusted.includes(path.key)) storeRecords(turn, { distrusted: [...distrusted, path.key] });
-  turn.effects.push(note('error', 'power-misreported', misreportText(path), { node: path.target }));
+export function recordMisreport(turn: StepContext, path: PowerPath): void {
+  const isOff = path.misreport === 'off';
+  const list = isOff ? 'distrusted' : 'unloaded';
+  const keys = turn.state.records[list];
+  if (!keys.includes(path.key)) storeRecords(turn, { [list]: [...keys, path.key] });
+  const severity = isOff ? 'error' : 'warning';
+  turn.effects.push(
+    note(severity, 'power-misreported', misreportText(path), { node: path.target }),
+  );
 }
 
-export function recordLoad(turn: StepContext, { key }: PowerPath): void {
-  const { loaded, unmetered } = turn.state.records;
-  if (!loaded.includes(key) && !unmetered.includes(key))
-    storeRecords(turn, { loaded: [...loaded, key] });
+/** Records that the paths do supply their node. If their meters have shown 0 W, they cannot measure its load. */
+export function ignoreUnloadedMeters(turn: StepContext, paths: readonly PowerPath[]): void {
+  const { unloaded, unmetered } = turn.state.records;
+  const blind = paths.flatMap(({ key, hasLoadVanished }) =>
+    hasLoadVanished || unloaded.includes(key) ? key : [],
+  );
+  if (blind.length === 0) return;
+  storeRecords(turn, {
+    unloaded: unloaded.filter((key) => !blind.includes(key)),
+    unmetered: [...new Set([...unmetered, ...blind])],
+  });
+}
+
+/** Forgets the peer. A drill shows that its outlets supply it, whichever member has run the drill. */
+export function onPeerDown(
+  turn: StepContext,
+  { target, drilled = [] }: PowerMonitorInput & { kind: 'down' },
+): void {
+  const paths = turn.state.peers.get(target)?.paths ?? [];
+  const proven = paths.filter(({ device }) => drilled.includes(device.id));
+  ignoreUnloadedMeters(turn, proven);
+  turn.state.peers.delete(target);
+}
+
+/** Returns the time of a silent peer's last datagram, or undefined if the peer is not known to be silent. */
+export function silentSince(
+  { peers, silences }: PowerMonitorState,
+  target: NodeName,
+): Instant | undefined {
+  const peer = peers.get(target);
+  return peer && silences.get(peer.id)?.since;
 }
 
 /** Returns true if the target is a responding member, and the device is in a level that a drill can verify. */
@@ -103,10 +133,10 @@ export function doubtedDevices(
   const peer = peers.get(target);
   if (peer === undefined) return [];
   const heardAt = silences.get(peer.id)?.since ?? Infinity;
-  const isDoubted = ({ key, baseline, doubtedAt }: PowerPath): boolean =>
+  const isDoubted = ({ key, doubtedAt }: PowerPath): boolean =>
     records.distrusted.includes(key) ||
     (doubtedAt ?? Infinity) < heardAt ||
-    (measuresNoLoad(baseline) && !records.unmetered.includes(key));
+    records.unloaded.includes(key);
   return peer.paths.filter(isDoubted).map(({ device }) => device.id);
 }
 
@@ -117,10 +147,10 @@ export function misreportText({
 }: Pick<PowerPath, 'device' | 'target'> & Partial<Pick<PowerPath, 'misreport'>>): string {
   const map = device.parameters['pcmk_host_map'];
   const setting = map === undefined ? 'its parameters' : `pcmk_host_map="${map}"`;
-  const report =
-    misreport === 'no-load' ? `measures no power for ${target}` : `reports that ${target} is off`;
+  if (misreport === 'no-load')
+    return `${device.id} measures 0 W for ${target}, which is running: either the load is too small for the meter, or fencing would not stop the node; check ${setting} and the cabling, then run crm fence drill ${target} --really`;
   const option = powerQueryKindOf(device) === undefined ? '' : ' --really';
-  return `${device.id} ${report}, but ${target} is running; check ${setting} and the cabling, then run crm fence drill ${target}${option}`;
+  return `${device.id} reports that ${target} is off, but ${target} is running; check ${setting} and the cabling, then run crm fence drill ${target}${option}`;
 }
 
 export function deviceNames({ paths }: PowerLevel): string {

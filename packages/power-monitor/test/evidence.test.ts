@@ -226,3 +226,17 @@ void t.test('a harmless silence with failed queries does not cost later evidence
   t.equal(verdictAfterLoss(monitor), 'evidence');
   t.end();
 });
+
+void t.test('a meter that has once shown 0 W under the running node gives no evidence', (t) => {
+  for (const [response, verdict] of [
+    [watts('0'), /has power/],
+    [OFF, /excluded/],
+  ] as const) {
+    const monitor = withBaseline(watts('80'));
+    const readings = ['0'];
+    monitor.responses.set('pdu hatwo', () => watts(readings.pop() ?? '80'));
+    monitor.run(15_000);
+    t.match(verdictAfterLoss(monitor, response), verdict);
+  }
+  t.end();
+});

@@ -56,15 +56,6 @@ void t.test('an outlet that was off under its node stays distrusted when it is o
   t.end();
 });
 
-void t.test('an outlet at 0 W is distrusted, even if the cord was moved during a reboot', (t) => {
-  const { world, haone, hatwo, moveCord, isDistrusted, takesOver } = site({ meterLagMs: 500 });
-  for (const host of [haone, hatwo]) host.reset();
-  moveCord();
-  world.run(90_000);
-  t.same([isDistrusted(), takesOver()], [true, false]);
-  t.end();
-});
-
 void t.test('a PDU that misreports briefly after its restart can fence again', (t) => {
   const { world, isDistrusted, takesOver } = site();
   world.devices.restart('pdu', 2000, 30_000);

@@ -99,6 +99,7 @@ export function onFencerDrillResult(
     kind: input.hasSwitched === true ? 'cycled' : 'asked',
     wrongPath: input.wrongPath,
     ...(input.drilledPath !== undefined && { drilledPath: input.drilledPath }),
+    unloadedPath: input.unloadedPath,
     isProvisional: input.isProvisional,
     isGood,
     words,

@@ -28,6 +28,7 @@ export type PairOptions = {
   readonly pdu?: Readonly<Record<string, string>>;
   readonly isOwnershipChecked?: boolean;
   readonly meterLagMs?: number;
+  readonly holdUpMs?: number;
   readonly properties?: Readonly<Record<string, string>>;
 };
 
@@ -149,7 +150,13 @@ export function simulatedPair(options: PairOptions = {}): Pair {
         { name: 'pdu', kind: 'pdu', poweredBy: [] },
         ...outlets.map((name) => ({ name, kind: 'outlet', poweredBy: ['pdu'] }) as const),
         ...namesOf(options).map(
-          (name, index) => ({ name, kind: 'node', poweredBy: [`outlet-${index + 1}`] }) as const,
+          (name, index) =>
+            ({
+              name,
+              kind: 'node',
+              poweredBy: [`outlet-${index + 1}`],
+              holdUpMs: options.holdUpMs,
+            }) as const,
         ),
       ],
       routes: [],

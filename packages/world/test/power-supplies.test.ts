@@ -1,0 +1,120 @@
+/** Fencing with power supplies that bridge an interruption, and with meters that miss a small load. */
+import { assert, nodeName } from '@holdfast/base';
+import { distrustedPaths, drilledPaths } from '@holdfast/node';
+import { doubtedDevices, powerMonitorStatus } from '@holdfast/power-monitor';
+import t from 'tap';
+import { type PairOptions, simulatedPair } from './support/pair.ts';
+
+const node = nodeName('haone');
+
+function site(options: PairOptions) {
+  const pair = simulatedPair({ level: 'memberships', ...options });
+  const { world, haone, hatwo } = pair;
+  const machineOf = (name = 'hatwo') => {
+    const machine = world.host(name).daemon?.node;
+    assert(machine !== undefined, `${name} has a daemon`);
+    return machine;
+  };
+  const offs: string[] = [];
+  world.on('fence-ordered', ({ run }) => offs.push(run.target));
+  return {
+    ...pair,
+    machineOf,
+    offs,
+    finding: (name?: string) => powerMonitorStatus(machineOf(name).power).find(({ target }) => target === node),
+    drill: () => {
+      hatwo.request('drill', { kind: 'fence', node, action: 'reboot', device: 'fence' });
+      world.run(90_000);
+    },
+    idle: (isIdle: boolean) => {
+      world.devices.idleNodes[isIdle ? 'add' : 'delete'](node);
+      world.run(20_000);
+    },
+    takesOver: () => {
+      haone.freeze(20_000);
+      world.run(25_000);
+      return hatwo.services.running().includes('web') && world.violation === undefined;
+    },
+  };
+}
+
+void t.test('a hung node does not outlast its fencing', (t) => {
+  for (const agent of ['fence-pdu', 'fence_apc_snmp'])
+    t.ok(site({ holdUpMs: 2900, pdu: { agent } }).takesOver(), agent);
+  t.end();
+});
+
+void t.test('a drill measures how long the node keeps running, and fails if that is too long', (t) => {
+  const { drill, machineOf, finding, offs } = site({ holdUpMs: 1500 });
+  drill();
+  const drilledMs = drilledPaths(machineOf())[0]?.drilledMs ?? 0;
+  t.ok(drilledMs > 1200 && drilledMs < 2300, `${drilledMs} ms`);
+  t.same([finding()?.evidence, offs], ['verified', [node]]);
+  const large = site({ holdUpMs: 6000 });
+  large.drill();
+  t.match(distrustedPaths(large.machineOf()), [{ words: /kept responding.*discharge_time/ }]);
+  t.end();
+});
+
+void t.test('a node that leaves the ring during the wait is not switched off twice', (t) => {
+  const { drill, offs } = site({});
+  drill();
+  t.same(offs, [node]);
+  t.end();
+});
+
+void t.test('an outlet that is off while the supply drains is not distrusted', (t) => {
+  const { world, hatwo, runUntil, machineOf } = site({ holdUpMs: 2900 });
+  runUntil('a query is sent', () => machineOf().power.peers.get(node)?.paths[0]?.query !== undefined);
+  world.hardware.switch('outlet-1', false);
+  world.run(20_000);
+  t.ok(hatwo.services.running().includes('web'));
+  t.end();
+});
+
+void t.test('0 W raises a finding and disables the evidence, but the node can be fenced', (t) => {
+  const { idle, finding, machineOf, takesOver } = site({ meterLagMs: 500 });
+  idle(true);
+  t.match(finding(), { evidence: 'unavailable', errors: [/fence measures 0 W for haone/] });
+  t.same(doubtedDevices(machineOf().power, node), ['fence']);
+  t.match(machineOf(node).controller.replica.proofs, [{ unloadedPath: String }], 'all members know');
+  t.ok(takesOver());
+  t.end();
+});
+
+void t.test('the finding ends for good when the load shows again', (t) => {
+  const { idle, finding, machineOf, hatwo } = site({ meterLagMs: 500 });
+  for (const isIdle of [true, false]) idle(isIdle);
+  hatwo.crashDaemon();
+  hatwo.startDaemon();
+  idle(true);
+  t.match(finding(), { evidence: 'unverified', errors: [] });
+  t.same(doubtedDevices(machineOf().power, node), []);
+  t.notOk(machineOf().controller.replica.proofs.some(({ unloadedPath }) => unloadedPath !== undefined));
+  t.end();
+});
+
+void t.test('a drill ends the finding on every member', (t) => {
+  const larger = { names: ['hathree'], quorum: 'wait_for_all: 1' };
+  const { idle, drill, finding } = site({ meterLagMs: 500, larger });
+  const counts = () => ['hatwo', 'hathree'].map((name) => finding(name)?.errors.length);
+  idle(true);
+  t.same(counts(), [1, 1]);
+  drill();
+  t.same(counts(), [0, 0]);
+  t.end();
+});
+
+void t.test('"off" forbids fencing after 0 W too, but the 0 W that 0.4.0 has recorded does not', (t) => {
+  const { world, idle, machineOf } = site({ meterLagMs: 500 });
+  world.hardware.rewire(['outlet-1'], 'disk');
+  idle(true);
+  world.hardware.switch('outlet-1', false);
+  world.run(20_000);
+  t.equal(distrustedPaths(machineOf()).length, 1);
+  const { replica } = machineOf().controller;
+  const words = 'fence measures no power for haone, but haone is running';
+  replica.proofs = replica.proofs.map((proof) => ({ ...proof, words }));
+  t.same(distrustedPaths(machineOf()), []);
+  t.end();
+});

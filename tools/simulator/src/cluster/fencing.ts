@@ -53,6 +53,7 @@ function powerParameters(
   return {
     pcmk_off_timeout: timeout,
     pcmk_status_timeout: timeout,
+    ...(cluster.holdUpMs === undefined && { discharge_time: '0' }),
     ...(kind === 'bmc' && { pcmk_off_retries: '1' }),
     ...(delay?.node === node &&
       delay.style !== 'priority' && { pcmk_delay_base: `${node}:${delay.ms}ms` }),
@@ -111,7 +112,10 @@ export function clusterWiring(cluster: ClusterDesign): Wiring {
     );
     const supplies = outlets.map(({ name }) => name);
     const cables = switches.map((name) => element(`${node}/${name}`, 'cable'));
-    elements.push(...outlets, ...cables, element(node, 'node', ...supplies));
+    elements.push(...outlets, ...cables, {
+      ...element(node, 'node', ...supplies),
+      holdUpMs: cluster.holdUpMs,
+    });
     for (const peer of names.slice(0, index))
       routes.push(
         ...switches.map((name, link) => ({

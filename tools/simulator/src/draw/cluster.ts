@@ -17,6 +17,7 @@ import {
 export type ClusterChoice = {
   readonly level: Level;
   readonly nodes?: number | undefined;
+  readonly holdUpMs?: number | undefined;
   /** Restricts the design to what the check of the explanations understands. */
   readonly isExplainable?: boolean;
   /** Draws a pair without an arbitrator, whose fence devices are often slow. */
@@ -131,8 +132,8 @@ function drawQuorumOptions(
 function drawFencing(
   random: Prng,
   voting: Voting,
-  { isForSplits }: ClusterChoice,
-): Pick<ClusterDesign, 'fencing' | 'watchdogMs' | 'delay' | 'slowestDeviceMs'> {
+  { isForSplits, holdUpMs }: ClusterChoice,
+): Pick<ClusterDesign, 'fencing' | 'holdUpMs' | 'watchdogMs' | 'delay' | 'slowestDeviceMs'> {
   const withDevices = FENCING_DESIGNS.filter(
     (fencing) => !isFencedByWatchdog({ fencing }) && !usesSbd({ fencing }),
   );
@@ -146,26 +147,27 @@ function drawFencing(
   const fencing = pick(random, byWatchdog ? watchdogDesigns : withDevices);
   const slowestDeviceMs = isForSplits === true ? pick(random, SLOWEST_DEVICES_MS) : 600;
   const hasWatchdog = byWatchdog || (isForSplits !== true && random.chance(1, 10));
+  const devices = { fencing, slowestDeviceMs, ...(holdUpMs !== undefined && { holdUpMs }) };
   return {
-    ...{ fencing, slowestDeviceMs },
+    ...devices,
     ...(hasWatchdog && { watchdogMs: pick(random, [3000, 5000, 10_000]) }),
-    ...(isPlainPair(voting) && { delay: drawDelay(random, { fencing, slowestDeviceMs }) }),
+    ...(isPlainPair(voting) && { delay: drawDelay(random, devices) }),
   };
 }
 
 /** Draws a delay that is longer than the slowest fencing operation of the protected node. */
 export function drawDelay(
   random: Prng,
-  devices: Pick<ClusterDesign, 'fencing' | 'slowestDeviceMs'>,
+  devices: Pick<ClusterDesign, 'fencing' | 'slowestDeviceMs' | 'holdUpMs'>,
 ): FenceDelay {
-  const { fencing, slowestDeviceMs } = devices;
+  const { fencing, slowestDeviceMs, holdUpMs = 0 } = devices;
   const hasLevels = fencing.includes('then');
   const outlets = fencing.includes('dual') ? 2 : 1;
   const enoughMs =
     outlets * slowestDeviceMs + SKEW_MS + (hasLevels ? bmcTimeoutMs(devices) + slowestDeviceMs : 0);
   return {
     node: pick(random, nodeNames({ nodes: 2 })),
-    ms: enoughMs + between(random, 1000, 4000),
+    ms: enoughMs + holdUpMs + between(random, 1000, 4000),
     style: pick(random, ['base', 'base', 'range', hasLevels ? 'base' : 'priority']),
   };
 }

@@ -160,7 +160,11 @@ export function drawScenario(choice: ScenarioChoice): Scenario {
     return { seed, level, ...series(randomStream(seed, 'series'), nodeCount) };
   const hangs = drawHangCount(choice);
   if (hangs !== undefined)
-    return { seed, level, ...drawHangs(randomStream(seed, 'hangs'), { level }, hangs) };
+    return {
+      seed,
+      level,
+      ...drawHangs(randomStream(seed, 'hangs'), { level, holdUpMs: drawHoldUpMs(seed) }, hangs),
+    };
   if (exercise !== undefined || isExercised(choice))
     return {
       seed,
@@ -199,13 +203,23 @@ function withVariations(scenario: Scenario): Scenario {
   return { ...scenario, cluster };
 }
 
+/** In half of the clusters, the power supplies bridge an interruption. The longest still pass a drill. */
+function drawHoldUpMs(seed: number): number | undefined {
+  const random = randomStream(seed, 'hold-up');
+  return random.chance(1, 2) ? pick(random, [20, 300, between(random, 300, 2500)]) : undefined;
+}
+
 /** Half of the clusters have been drilled, and half have metered outlets. */
 function drawSite(choice: ScenarioChoice): Scenario {
   const { seed, level = 'packets', nodeCount: nodes, outages, isUnattended } = choice;
   const site = randomStream(seed, 'unattended');
   const isDrawn = site.chance(1, UNATTENDED_ONE_IN) && (choice.cuts ?? choice.ticks) === undefined;
   if (isDrawn || isUnattended === true || outages !== undefined)
-    return { seed, level, ...drawUnattended(site, { level, nodes }, outages) };
+    return {
+      seed,
+      level,
+      ...drawUnattended(site, { level, nodes, holdUpMs: drawHoldUpMs(seed) }, outages),
+    };
   const scenario = withTicket(randomStream(choice.seed, 'ticket'), drawDesignAndSteps(choice));
   const random = randomStream(choice.seed, 'power');
   const power = {
@@ -228,6 +242,7 @@ function drawDesignAndSteps({
   const choice = {
     level,
     nodes: nodeCount,
+    holdUpMs: drawHoldUpMs(seed),
     isExplainable,
     isForSplits: style === 'splits',
     isForWalk: style === 'walk',

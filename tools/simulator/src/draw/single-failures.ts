@@ -1,4 +1,5 @@
 /** Draws scenarios in which the cluster settles between failures, so that the cost of each one can be checked. */
+import { DEFAULT_DISCHARGE_MS } from '@holdfast/base';
 import { between, drawFrom, pick } from '@holdfast/world';
 import { HARMLESS_KINDS, NODE_FAILURES } from '../checks/availability.ts';
 import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
@@ -34,6 +35,7 @@ export function longestFailoverMs(cluster: ClusterDesign): number {
   return (
     (cluster.delay?.ms ?? 0) +
     4 * cluster.slowestDeviceMs +
+    (cluster.holdUpMs === undefined ? 0 : DEFAULT_DISCHARGE_MS + cluster.slowestDeviceMs) +
     2 * (cluster.watchdogMs ?? 0) +
     3 * (cluster.arbitratorTimeoutMs ?? 0) +
     8000

@@ -79,21 +79,28 @@ const failedStops: Episode = ({ random, cluster }) => {
   ];
 };
 
-/** The move is noticed only by a device that is queried, and without a meter only if the old outlet is off. */
+/** The move is noticed only by a device that is queried, and 0 W only gives precedence to another level. */
 const movedCords: Episode = (site) => {
   const { random, cluster, node } = site;
   if (cluster.fenceAgents !== 'plugin') return switchReboot(site);
-  const value = cluster.meterLagMs === undefined ? 'off' : pick(random, ['off', 'on']);
+  const drawn = cluster.meterLagMs === undefined ? 'off' : pick(random, ['off', 'on']);
+  const value = cluster.fencing === 'pdu-then-watchdog' ? drawn : 'off';
   return [
     { atMs: 15_000, kind: 'move-cords', node, value },
     { atMs: 40_000, kind: 'freeze', node, forMs: between(random, 10_000, 50_000) },
   ];
 };
 
-const deadNode: Episode = (site) => [
-  deviceFault(site, between(site.random, 5000, 150_000)),
-  { atMs: 1, kind: 'destroy', node: site.node },
-];
+/** Behind a meter, the node idles at 0 W before it dies. */
+const deadNode: Episode = (site) => {
+  const { random, cluster, node } = site;
+  const atMs = cluster.meterLagMs === undefined ? 0 : 20_000;
+  return [
+    ...(atMs > 0 ? [{ atMs: 0, kind: 'idle', node }] : []),
+    { ...deviceFault(site, between(random, 5000, 150_000)), atMs },
+    { atMs: atMs + 1, kind: 'destroy', node },
+  ];
+};
 
 /** A service fails on every node for a while, and often stays broken on one of them. */
 function brokenService({ random, cluster, node }: Site, mayLast: boolean): readonly Step[] {
@@ -136,6 +143,7 @@ function drawSite(random: Prng, choice: ClusterChoice, isOnlyOutages: boolean): 
   const isForSplits = isOnlyOutages || (nodes === 2 && random.chance(1, 2));
   const drawn = drawCluster(random, {
     level: choice.level,
+    holdUpMs: choice.holdUpMs,
     nodes,
     isForSplits,
     isExplainable: true,

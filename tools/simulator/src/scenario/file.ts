@@ -95,6 +95,7 @@ const CLUSTER = object(
       rehearsedRelayMs: TIME,
       hasNeighborProbes: FLAG,
       meterLagMs: TIME,
+      holdUpMs: TIME,
       hasClockFaults: FLAG,
       hasAttributeAgents: FLAG,
       isExplained: FLAG,

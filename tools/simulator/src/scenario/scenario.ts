@@ -109,6 +109,8 @@ export type ClusterDesign = {
   readonly hasNeighborProbes?: boolean;
   /** If set, the outlets are metered, and a meter needs this long to show that the load is gone. */
   readonly meterLagMs?: number;
+  /** The time for which a node runs without mains power. If unset, it stops at once, and `discharge_time` is 0. */
+  readonly holdUpMs?: number;
   /** Whether the wall clocks of the nodes differ widely, and are set during the run. */
   readonly hasClockFaults?: boolean;
   /** Whether agents keep setting transient node attributes. */

@@ -86,6 +86,7 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'hasLauncher',
     'isDrilled',
     'meterLagMs',
+    'holdUpMs',
     'hasBlankNode',
     'olderProtocol',
     'heuristics',

@@ -65,6 +65,11 @@ export const SITE_FAULTS: StepKinds = {
     hardware.rewire(outlets, 'feed-0');
     for (const name of step.value === 'off' ? outlets : []) hardware.switch(name, false);
   }),
+  /** From now on, the node draws too little for the meters of its outlets. */
+  idle: siteFault(({ world, host }) => {
+    host.log('idles below the range of its meters');
+    world.devices.idleNodes.add(host.name);
+  }),
   /** The operation `value` of the resource fails on the step's node until the step ends, or forever. */
   'break-service': siteFault(
     ({ world, host, step: { target, value = 'start', forMs }, afterward }) => {

@@ -78,7 +78,7 @@ export class Rack {
       ...designed.flat().map(({ id }) => targetRole(id, 'Stopped')),
       ...designed.map((_, index) => putObject('fencing-topology', `${name}-${index + 1}`)),
       ...devices.map(({ id, agent, parameters }) =>
-        put(fenceDevice(id, agent, { password: PASSWORD, ...parameters })),
+        put(fenceDevice(id, agent, { password: PASSWORD, discharge_time: '0', ...parameters })),
       ),
       ...edits,
     );

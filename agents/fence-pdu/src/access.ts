@@ -26,9 +26,9 @@ export const ACCESS_PARAMETERS = {
   },
   snmp_version: {
     type: 'string',
-    default: '2c',
-    values: ['1', '2c', '3'],
-    shortdesc: 'SNMP version',
+    default: 'auto',
+    values: ['auto', '1', '2c', '3'],
+    shortdesc: 'SNMP version; auto tries 2c, and 1 if there is no response',
   },
   username: {
     type: 'string',
@@ -81,7 +81,7 @@ type AccessValues = {
   readonly ip: string;
   readonly ipport: number;
   readonly community: string;
-  readonly snmp_version: '1' | '2c' | '3';
+  readonly snmp_version: 'auto' | '1' | '2c' | '3';
   readonly username: string | undefined;
   readonly password: string | undefined;
   readonly snmp_auth_prot: keyof typeof AUTH;
@@ -115,6 +115,8 @@ export function snmpTargetOf(
     ip: values.ip,
     udpPort: values.ipport,
     credentials: credentials.value,
+    // A user name shows that version 3 was intended.
+    mayUseVersion1: values.snmp_version === 'auto' && values.username === undefined,
     timeoutMs: values.snmp_timeout,
     retries: values.snmp_retries,
     signal,
@@ -123,6 +125,7 @@ export function snmpTargetOf(
 
 function credentialsOf(values: AccessValues): Result<SnmpCredentials, string> {
   const { snmp_version: version, community, username: name, password, snmp_priv_passwd } = values;
+  if (version === 'auto') return ok({ version: '2c', community });
   if (version !== '3') return ok({ version, community });
   if (name === undefined) return fail('snmp_version=3 needs a username');
   const level =

@@ -7,23 +7,12 @@ import {
 } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { ACCESS_PARAMETERS, snmpTargetOf } from './access.ts';
-import {
-  outletOidPrefix,
-  AUTO_FAMILY,
-  GENERIC_FAMILY,
-  PDU_FAMILIES,
-  FAMILY_WORDS,
-  type PduFamily,
-  familyCalled,
-  FIRST_BANK,
-  oidOf,
-  type OutletPosition,
-  outletStateOf,
-} from './families.ts';
+import { detectPdu, NOT_SWITCHABLE, type Pdu } from './detect.ts';
+import { AUTO_FAMILY, FAMILY_WORDS, GENERIC_FAMILY, PDU_FAMILIES } from './families.ts';
 import { type LocatedOutlet, measureOutlet } from './measure.ts';
-import { type SnmpTarget, getColumn, getInteger, getOid, nextOid, setInteger } from './snmp.ts';
+import { oidOf, outletOidPrefix, outletStateOf, type PduFamily, placeOf, plugOfRow } from './outlet-table.ts';
+import { getColumn, getInteger, readObjects, setInteger } from './snmp.ts';
 
-const SYS_OBJECT_ID = '1.3.6.1.2.1.1.2.0';
 const OID_PATTERN = '^\\.?\\d+(\\.(\\d+|\\{(u|b|n|n-1|n\\+1)\\}))+$';
 
 const PARAMETERS = {
@@ -64,15 +53,12 @@ const PARAMETERS = {
 
 type Asked = FenceContext<typeof PARAMETERS>;
 
-/** The device as detected for one invocation of the agent. */
-type Device = LocatedOutlet['device'];
-
 export const agent = defineFenceAgent({
   name: 'fence-pdu',
   version: '2.0.0',
   shortdesc: 'Fence agent for rack PDUs over SNMP',
   longdesc:
-    'Switches outlets of APC, CyberPower, Eaton, Emerson (Liebert, Vertiv), Raritan, Server Technology and Tripp Lite PDUs, and of other PDUs if you specify their OIDs. A plug is an outlet name or number. If there are several units or banks, prefix the number with them (2:5, 1:2:5). An outlet counts as off only if the PDU confirms it. A nonexistent outlet, a response of the wrong type, an unknown state and a timeout are all errors.',
+    'Switches outlets of APC, Avocent, BayTech, CyberPower, Eaton, Emerson (Liebert, Vertiv), Geist, HPE, NETIO, Raritan, Server Technology and Tripp Lite PDUs, and of other PDUs if you specify their OIDs. A plug is an outlet name or number. If there are several units or banks, prefix the number with them (2:5, 1:2:5). An outlet counts as off only if the PDU confirms it. A nonexistent outlet, a response of the wrong type, an unknown state and a timeout are all errors.',
   parameters: PARAMETERS,
   actions: {
     set: async (context, plug, wanted) => {
@@ -80,15 +66,9 @@ export const agent = defineFenceAgent({
       if (!found.ok) return found;
       const { device, place } = found.value;
       const { oid, value } = device.family[wanted];
-      return setInteger(device.access, oidOf(oid, place), value);
+      return setInteger(device.access, oidOf(oid, place), value, device.family.isGauge);
     },
-    status: async (context, plug) => {
-      const found = await locate(context, plug);
-      if (!found.ok) return found;
-      const { device, place } = found.value;
-      const state = await getInteger(device.access, oidOf(device.family.state.oid, place));
-      return state.ok ? outletStateOf(device.family, plug, state.value) : state;
-    },
+    status,
     measure: (context, plug) => measureOutlet(context, plug, () => locate(context, plug)),
     list,
     monitor: async (context) => {
@@ -96,49 +76,51 @@ export const agent = defineFenceAgent({
       if (!device.ok) return device;
       const { access, family } = device.value;
       const column = outletOidPrefix(family.state.oid);
-      const next = await nextOid(access, column);
+      const next = await readObjects(access, 'getNext', [column]);
       if (!next.ok) return next;
-      if (next.value.startsWith(`${column}.`)) return ok(undefined);
+      if (next.value[0]?.oid.startsWith(`${column}.`) === true) return ok(undefined);
       return fail(`the device is responding, but reports no outlets for PDU family ${family.name}`);
     },
   },
 });
 
+async function status(context: Asked, plug: string): Promise<DeviceAnswer<'on' | 'off'>> {
+  const found = await locate(context, plug);
+  if (!found.ok) return found;
+  const { device, place } = found.value;
+  const { access, family } = device;
+  const state = await getInteger(access, oidOf(family.state.oid, place));
+  if (!state.ok) return state;
+  if (state.value !== family.state.off && family.switchable !== undefined) {
+    const flag = await getInteger(access, oidOf(family.switchable, place));
+    if (flag.ok && flag.value === NOT_SWITCHABLE)
+      return fail(`the PDU cannot switch outlet ${plug}; unlock it, or use another outlet`);
+  }
+  return outletStateOf(family, plug, state.value);
+}
+
 async function list(context: Asked): Promise<DeviceAnswer<readonly Outlet[]>> {
   const device = await deviceOf(context);
   if (!device.ok) return device;
   const { access, family } = device.value;
-  const column = family.names ?? outletOidPrefix(family.state.oid);
-  const rows = await getColumn(access, column);
+  const named = await namedOutlets(device.value);
+  if (!named.ok || named.value.length > 0) return named;
+  const rows = await getColumn(access, outletOidPrefix(family.state.oid));
   if (!rows.ok) return rows;
-  const isNamed = family.names !== undefined;
+  return ok([...rows.value.keys()].map((row) => ({ plug: plugOfRow(family, row), name: '' })));
+}
+
+async function namedOutlets({ access, family }: Pdu): Promise<DeviceAnswer<readonly Outlet[]>> {
+  if (family.names === undefined) return ok([]);
+  const rows = await getColumn(access, family.names);
+  if (!rows.ok) return rows;
   return ok(
-    [...rows.value].map(([plug, name]) => outletOf(family, plug, isNamed ? name : undefined)),
+    [...rows.value].map(([row, name]) => ({
+      plug: plugOfRow(family, row),
+      // Some PDUs pad names with NUL characters.
+      name: name.replaceAll(/\p{Cc}/gu, ' ').trim(),
+    })),
   );
-}
-
-/**
- * Converts the index of a table row to an outlet. Its plug is `2`, or `1:2` or `1:2:3` if there are several units or
- * banks.
- */
-function outletOf(family: PduFamily, row: string, name = ''): Outlet {
-  const numbers = row.split('.').map(Number);
-  const [first = 0, second = 0] = numbers;
-  const { oid } = family.state;
-  if (oid.includes('{n-1}')) return { plug: String(first + 1), name };
-  if (!oid.includes('{u}')) return { plug: String(first), name };
-  const bank = hasBanks(family) ? second : FIRST_BANK;
-  return { plug: plugOf(family, { unit: first, bank, outlet: numbers.at(-1) ?? 0 }), name };
-}
-
-/** Formats an outlet position as a plug, omitting the unit and bank if both are the defaults. */
-function plugOf(family: PduFamily, { unit, bank, outlet }: OutletPosition): string {
-  if (unit === family.unit && bank === FIRST_BANK) return String(outlet);
-  return (hasBanks(family) ? [unit, bank, outlet] : [unit, outlet]).join(':');
-}
-
-function hasBanks({ state }: PduFamily): boolean {
-  return state.oid.includes('{b}');
 }
 
 /**
@@ -156,58 +138,35 @@ async function locate(context: Asked, plug: string): Promise<DeviceAnswer<Locate
       `${plug} is not a valid outlet number, and PDU family ${family.name} does not support outlet names`,
     );
   }
-  const outlets = await list(context);
+  const outlets = await namedOutlets(device.value);
   if (!outlets.ok) return outlets;
   const named = outlets.value.filter(({ name }) => name === plug);
   const [outlet] = named;
   if (outlet === undefined) return fail(`the PDU has no outlet named ${plug}`);
   if (named.length > 1) return fail(`the PDU has ${named.length} outlets named ${plug}`);
-  return locate(context, outlet.plug);
+  const numbered = placeOf(family, outlet.plug);
+  if (numbered === undefined) return fail(`outlet ${plug} has the unsupported number ${outlet.plug}`);
+  return ok({ device: device.value, place: numbered });
 }
 
-/**
- * Parses a numeric plug. Returns undefined if the plug is not numeric or has more components than the family
- * supports.
- */
-function placeOf(family: PduFamily, plug: string): OutletPosition | undefined {
-  const numbered =
-    /^(?:(\d{1,4}):)?(?:(\d{1,4}):)?([1-9]\d{0,3})$/.exec(plug) ??
-    // Also accept dots as separators, as OIDs and other agents do. Dots are easier to read in a host map.
-    /^(\d{1,4})\.(\d{1,4})\.([1-9]\d{0,3})$/.exec(plug);
-  if (numbered === null) return undefined;
-  const [, unit, bank, outlet] = numbered;
-  if (bank !== undefined && !hasBanks(family)) return undefined;
-  return {
-    unit: unit === undefined ? family.unit : Number(unit),
-    bank: bank === undefined ? FIRST_BANK : Number(bank),
-    outlet: Number(outlet),
-  };
-}
-
-const known = new WeakMap<Asked, Device>();
+const known = new WeakMap<Asked, Pdu>();
 
 /** Detects the device's family. The result is cached for one invocation of the agent. */
-async function deviceOf(context: Asked): Promise<DeviceAnswer<Device>> {
+async function deviceOf(context: Asked): Promise<DeviceAnswer<Pdu>> {
   const before = known.get(context);
   if (before !== undefined) return ok(before);
   const access = snmpTargetOf(context.parameters, context.signal);
   if (!access.ok) return access;
-  const family = await familyOf(context, access.value);
+  const family = configuredFamily(context.parameters);
   if (!family.ok) return family;
-  const device = { access: access.value, family: family.value };
-  known.set(context, device);
-  return ok(device);
+  const device = await detectPdu(access.value, family.value);
+  if (device.ok) known.set(context, device.value);
+  return device;
 }
 
-async function familyOf(
-  { parameters }: Asked,
-  access: SnmpTarget,
-): Promise<DeviceAnswer<PduFamily>> {
-  if (parameters.family === GENERIC_FAMILY) return genericFamily(parameters);
-  const named = PDU_FAMILIES.find(({ name }) => name === parameters.family);
-  if (named !== undefined) return ok(named);
-  const said = await getOid(access, SYS_OBJECT_ID);
-  return said.ok ? familyCalled(said.value) : said;
+function configuredFamily(values: Asked['parameters']): DeviceAnswer<PduFamily | undefined> {
+  if (values.family === GENERIC_FAMILY) return genericFamily(values);
+  return ok(PDU_FAMILIES.find(({ name }) => name === values.family));
 }
 
 function genericFamily(values: Asked['parameters']): DeviceAnswer<PduFamily> {
@@ -222,7 +181,6 @@ function genericFamily(values: Asked['parameters']): DeviceAnswer<PduFamily> {
   }
   return ok({
     name: GENERIC_FAMILY,
-    calls: [],
     state: { oid: state, on, off },
     on: { oid: control, value: values.control_on },
     off: { oid: control, value: values.control_off },

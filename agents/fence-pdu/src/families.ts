@@ -1,12 +1,5 @@
-/**
- * The supported PDU families: how each identifies itself, which OIDs report the power state of its outlets, and which
- * OIDs switch them.
- *
- * In an OID template, `{n}` is the outlet number, `{n-1}` and `{n+1}` are that number minus and plus one, `{u}` is
- * the unit, and `{b}` is the bank within the unit (a branch, infeed or input cord). Unit and bank are the leading
- * components of a plug such as `2:5` or `1:2:5`.
- */
-import { fail, ok, type Result } from '@holdfast/base';
+/** The outlet tables of the supported PDUs. If a device has several tables of its vendor, the first one is used. */
+import type { PduFamily } from './outlet-table.ts';
 
 const ENTERPRISES = '1.3.6.1.4.1';
 const APC = `${ENTERPRISES}.318`;
@@ -15,36 +8,31 @@ const RARITAN = `${ENTERPRISES}.13742.6`;
 const EMERSON = `${ENTERPRISES}.476.1.42`;
 const TRIPPLITE = `${ENTERPRISES}.850`;
 const SERVERTECH = `${ENTERPRISES}.1718`;
-const CYBERPOWER = `${ENTERPRISES}.3808.1.1.3`;
-
-type Order = { readonly oid: string; readonly value: number };
-
-export type PduFamily = {
-  readonly name: string;
-  /** The sysObjectID prefixes that identify devices of this family. */
-  readonly calls: readonly string[];
-  readonly state: {
-    readonly oid: string;
-    readonly on: number;
-    readonly off: number;
-    /** Values that mean the outlet is still switching, and so is neither on nor off. */
-    readonly switching?: readonly number[];
-  };
-  readonly on: Order;
-  readonly off: Order;
-  /** OID of the column of outlet names, without the outlet index, or undefined if none is known. */
-  readonly names?: string;
-  /** OID of the active power of an outlet. Only metered models have it. */
-  readonly meter?: string;
-  /** OIDs of the meter's "available" flag and of its state. The value of an unavailable meter is meaningless. */
-  readonly sensor?: { readonly available: string; readonly state: string };
-  /** The default unit, used if a plug does not specify one. */
-  readonly unit: number;
-};
+const CYBERPOWER = `${ENTERPRISES}.3808.1.1`;
+const GEIST = `${ENTERPRISES}.21239`;
+const HPE = `${ENTERPRISES}.232.165.7`;
+const AVOCENT = `${ENTERPRISES}.10418.17`;
+const BAYTECH = `${ENTERPRISES}.4779`;
+const NETIO = `${ENTERPRISES}.47952`;
+const RARITAN_PX = `${ENTERPRISES}.13742.4`;
 
 const RPDU_CONTROL = `${APC}.1.1.12.3.3.1.1.4.{n}`;
 const APC_METER = `${APC}.1.1.26.9.4.3.1.7.{n}`;
 const MASTERSWITCH = `${APC}.1.1.4.4.2.1.3.{n}`;
+
+/** The LX card has the same table for PDUs and for transfer switches, at different OIDs. */
+function trippLiteLx(entry: string): Omit<PduFamily, 'name'> {
+  return {
+    calls: [`${TRIPPLITE}.1.1.1`],
+    state: { oid: `${entry}.4.{u}.{n}`, on: 2, off: 1 },
+    on: { oid: `${entry}.6.{u}.{n}`, value: 2 },
+    off: { oid: `${entry}.6.{u}.{n}`, value: 1 },
+    names: `${entry}.2`,
+    switchable: `${entry}.5.{u}.{n}`,
+    hasOneUnit: true,
+    unit: 1,
+  };
+}
 
 export const PDU_FAMILIES = [
   {
@@ -54,6 +42,15 @@ export const PDU_FAMILIES = [
     on: { oid: RPDU_CONTROL, value: 1 },
     off: { oid: RPDU_CONTROL, value: 2 },
     names: `${APC}.1.1.12.3.5.1.1.2`,
+    meter: APC_METER,
+    unit: 1,
+  },
+  {
+    name: 'apc-rpdu2',
+    state: { oid: `${APC}.1.1.26.9.2.3.1.5.{n}`, on: 2, off: 1 },
+    on: { oid: `${APC}.1.1.26.9.2.4.1.5.{n}`, value: 1 },
+    off: { oid: `${APC}.1.1.26.9.2.4.1.5.{n}`, value: 2 },
+    names: `${APC}.1.1.26.9.2.3.1.3`,
     meter: APC_METER,
     unit: 1,
   },
@@ -72,6 +69,7 @@ export const PDU_FAMILIES = [
     state: { oid: `${APC}.1.1.6.7.1.1.5.{u}.1.{n}`, on: 1, off: 2 },
     on: { oid: `${APC}.1.1.6.5.1.1.5.{u}.1.{n}`, value: 1 },
     off: { oid: `${APC}.1.1.6.5.1.1.5.{u}.1.{n}`, value: 3 },
+    names: `${APC}.1.1.6.7.1.1.4`,
     unit: 1,
   },
   {
@@ -90,6 +88,7 @@ export const PDU_FAMILIES = [
     state: { oid: `${EATON}.6.1.2.2.1.3.{n-1}`, on: 1, off: 0, switching: [2] },
     on: { oid: `${EATON}.6.1.2.2.1.3.{n-1}`, value: 1 },
     off: { oid: `${EATON}.6.1.2.2.1.3.{n-1}`, value: 0 },
+    names: `${EATON}.6.1.2.2.1.2`,
     unit: 0,
   },
   {
@@ -100,6 +99,7 @@ export const PDU_FAMILIES = [
     on: { oid: `${EATON}.7.6.6.1.4.{u}.{n}`, value: 0 },
     off: { oid: `${EATON}.7.6.6.1.3.{u}.{n}`, value: 0 },
     names: `${EATON}.7.6.1.1.3`,
+    switchable: `${EATON}.7.6.6.1.9.{u}.{n}`,
     meter: `${EATON}.7.6.5.1.3.{u}.{n}`,
     unit: 0,
   },
@@ -109,6 +109,7 @@ export const PDU_FAMILIES = [
     state: { oid: `${ENTERPRISES}.20677.2.6.3.{n}.0`, on: 1, off: 2 },
     on: { oid: `${ENTERPRISES}.20677.2.6.2.{n+1}.0`, value: 1 },
     off: { oid: `${ENTERPRISES}.20677.2.6.2.{n+1}.0`, value: 2 },
+    mayHideCommands: true,
     unit: 1,
   },
   {
@@ -123,6 +124,16 @@ export const PDU_FAMILIES = [
       available: `${RARITAN}.5.4.3.1.2.{u}.{n}.5`,
       state: `${RARITAN}.5.4.3.1.3.{u}.{n}.5`,
     },
+    unit: 1,
+  },
+  {
+    name: 'raritan-px',
+    calls: [RARITAN_PX],
+    state: { oid: `${RARITAN_PX}.1.2.2.1.3.{n}`, on: 1, off: 0, switching: [2] },
+    on: { oid: `${RARITAN_PX}.1.2.2.1.3.{n}`, value: 1 },
+    off: { oid: `${RARITAN_PX}.1.2.2.1.3.{n}`, value: 0 },
+    names: `${RARITAN_PX}.1.2.2.1.2`,
+    meter: `${RARITAN_PX}.1.2.2.1.7.{n}`,
     unit: 1,
   },
   {
@@ -142,6 +153,7 @@ export const PDU_FAMILIES = [
     on: { oid: `${SERVERTECH}.3.2.3.1.11.{u}.{b}.{n}`, value: 1 },
     off: { oid: `${SERVERTECH}.3.2.3.1.11.{u}.{b}.{n}`, value: 2 },
     names: `${SERVERTECH}.3.2.3.1.3`,
+    meter: `${SERVERTECH}.3.2.3.1.14.{u}.{b}.{n}`,
     unit: 1,
   },
   {
@@ -151,31 +163,107 @@ export const PDU_FAMILIES = [
     on: { oid: `${SERVERTECH}.4.1.8.5.1.2.{u}.{b}.{n}`, value: 1 },
     off: { oid: `${SERVERTECH}.4.1.8.5.1.2.{u}.{b}.{n}`, value: 2 },
     names: `${SERVERTECH}.4.1.8.2.1.3`,
+    meter: `${SERVERTECH}.4.1.8.3.1.7.{u}.{b}.{n}`,
     unit: 1,
   },
   {
     name: 'cyberpower',
-    calls: [CYBERPOWER],
-    state: { oid: `${CYBERPOWER}.3.5.1.1.4.{n}`, on: 1, off: 2 },
-    on: { oid: `${CYBERPOWER}.3.3.1.1.4.{n}`, value: 1 },
-    off: { oid: `${CYBERPOWER}.3.3.1.1.4.{n}`, value: 2 },
-    names: `${CYBERPOWER}.3.5.1.1.2`,
+    calls: [`${CYBERPOWER}.3`],
+    state: { oid: `${CYBERPOWER}.3.3.5.1.1.4.{n}`, on: 1, off: 2 },
+    on: { oid: `${CYBERPOWER}.3.3.3.1.1.4.{n}`, value: 1 },
+    off: { oid: `${CYBERPOWER}.3.3.3.1.1.4.{n}`, value: 2 },
+    names: `${CYBERPOWER}.3.3.5.1.1.2`,
     unit: 1,
   },
   {
-    name: 'tripplite-lx',
-    calls: [`${TRIPPLITE}.1.1.1`],
-    state: { oid: `${TRIPPLITE}.1.1.3.2.3.3.1.1.4.{u}.{n}`, on: 2, off: 1 },
-    on: { oid: `${TRIPPLITE}.1.1.3.2.3.3.1.1.6.{u}.{n}`, value: 2 },
-    off: { oid: `${TRIPPLITE}.1.1.3.2.3.3.1.1.6.{u}.{n}`, value: 1 },
+    name: 'cyberpower-epdu2',
+    state: { oid: `${CYBERPOWER}.6.6.1.4.1.5.{n}`, on: 1, off: 2 },
+    on: { oid: `${CYBERPOWER}.6.6.1.5.1.5.{n}`, value: 1 },
+    off: { oid: `${CYBERPOWER}.6.6.1.5.1.5.{n}`, value: 2 },
+    names: `${CYBERPOWER}.6.6.1.4.1.3`,
     unit: 1,
   },
+  {
+    name: 'cyberpower-ats',
+    state: { oid: `${CYBERPOWER}.5.6.3.1.3.{n}`, on: 1, off: 2 },
+    on: { oid: `${CYBERPOWER}.5.6.5.1.3.{n}`, value: 2 },
+    off: { oid: `${CYBERPOWER}.5.6.5.1.3.{n}`, value: 3 },
+    names: `${CYBERPOWER}.5.6.3.1.2`,
+    unit: 1,
+  },
+  { name: 'tripplite-lx', ...trippLiteLx(`${TRIPPLITE}.1.1.3.2.3.3.1.1`) },
+  { name: 'tripplite-ats', ...trippLiteLx(`${TRIPPLITE}.1.1.3.4.3.3.1.1`) },
   {
     name: 'tripplite',
     calls: [`${TRIPPLITE}.1`],
     state: { oid: `${TRIPPLITE}.10.2.3.5.1.2.{u}.{n}`, on: 2, off: 1 },
     on: { oid: `${TRIPPLITE}.10.2.3.5.1.4.{u}.{n}`, value: 2 },
     off: { oid: `${TRIPPLITE}.10.2.3.5.1.4.{u}.{n}`, value: 1 },
+    mayHideCommands: true,
+    unit: 1,
+  },
+  {
+    name: 'tripplite-webcard',
+    state: { oid: `${TRIPPLITE}.100.1.10.2.1.2.{n}`, on: 2, off: 1 },
+    on: { oid: `${TRIPPLITE}.100.1.10.2.1.4.{n}`, value: 2 },
+    off: { oid: `${TRIPPLITE}.100.1.10.2.1.4.{n}`, value: 1 },
+    names: `${TRIPPLITE}.100.1.10.2.1.5`,
+    unit: 1,
+  },
+  {
+    name: 'geist-v5',
+    state: { oid: `${GEIST}.5.2.3.5.1.4.{n}`, on: 1, off: 2, switching: [3, 4, 5, 6] },
+    on: { oid: `${GEIST}.5.2.3.5.1.6.{n}`, value: 2 },
+    off: { oid: `${GEIST}.5.2.3.5.1.6.{n}`, value: 4 },
+    names: `${GEIST}.5.2.3.5.1.3`,
+    unit: 1,
+  },
+  {
+    name: 'geist-v4',
+    state: { oid: `${GEIST}.6.1.99.7.1.1.{u}.{n}`, on: 1, off: 0 },
+    on: { oid: `${GEIST}.6.1.99.7.1.10.{u}.{n}`, value: 2 },
+    off: { oid: `${GEIST}.6.1.99.7.1.10.{u}.{n}`, value: 4 },
+    unit: 1,
+  },
+  {
+    name: 'geist-v3',
+    state: { oid: `${GEIST}.2.16.1.3.{n}`, on: 1, off: 0 },
+    on: { oid: `${GEIST}.2.16.1.3.{n}`, value: 1 },
+    off: { oid: `${GEIST}.2.16.1.3.{n}`, value: 3 },
+    names: `${GEIST}.2.16.1.2`,
+    isGauge: true,
+    unit: 1,
+  },
+  {
+    name: 'avocent',
+    state: { oid: `${AVOCENT}.2.5.5.1.5.{u}.{b}.{n}`, on: 2, off: 1 },
+    on: { oid: `${AVOCENT}.2.5.5.1.6.{u}.{b}.{n}`, value: 2 },
+    off: { oid: `${AVOCENT}.2.5.5.1.6.{u}.{b}.{n}`, value: 3 },
+    names: `${AVOCENT}.2.5.5.1.4`,
+    unit: 1,
+  },
+  {
+    name: 'baytech',
+    state: { oid: `${BAYTECH}.1.3.5.3.1.3.{u}.{n}`, on: 1, off: 0, switching: [2] },
+    on: { oid: `${BAYTECH}.1.3.5.3.1.3.{u}.{n}`, value: 1 },
+    off: { oid: `${BAYTECH}.1.3.5.3.1.3.{u}.{n}`, value: 0 },
+    names: `${BAYTECH}.1.3.5.3.1.4`,
+    unit: 1,
+  },
+  {
+    name: 'hpe',
+    state: { oid: `${HPE}.5.2.1.1.{u}.{n}`, on: 2, off: 1, switching: [3, 4] },
+    on: { oid: `${HPE}.5.2.1.3.{u}.{n}`, value: 0 },
+    off: { oid: `${HPE}.5.2.1.2.{u}.{n}`, value: 0 },
+    names: `${HPE}.5.1.1.2`,
+    unit: 0,
+  },
+  {
+    name: 'netio',
+    state: { oid: `${NETIO}.1.1.1.3.{n}`, on: 1, off: 0 },
+    on: { oid: `${NETIO}.1.1.1.5.{n}`, value: 1 },
+    off: { oid: `${NETIO}.1.1.1.5.{n}`, value: 0 },
+    names: `${NETIO}.1.1.1.2`,
     unit: 1,
   },
 ] as const satisfies readonly PduFamily[];
@@ -189,57 +277,3 @@ export const FAMILY_WORDS = [
   GENERIC_FAMILY,
   ...PDU_FAMILIES.map(({ name }) => name),
 ] as const;
-
-/** Returns the family with the longest prefix that matches `sysObjectId`. */
-export function familyCalled(sysObjectId: string): Result<PduFamily, string> {
-  const fits = PDU_FAMILIES.flatMap((family: PduFamily) =>
-    family.calls
-      .filter((call) => sysObjectId === call || sysObjectId.startsWith(`${call}.`))
-      .map((call) => ({ family, length: call.length })),
-  ).sort((left, right) => right.length - left.length);
-  const [best] = fits;
-  if (best !== undefined) return ok(best.family);
-  return fail(
-    `the device reports ${sysObjectId}, which belongs to no known family; set family=NAME, or family=generic and the device's OIDs`,
-  );
-}
-
-/** Interprets the value of an outlet's state object. */
-export function outletStateOf(
-  { state }: PduFamily,
-  plug: string,
-  value: number,
-): Result<'on' | 'off', string> {
-  if (value === state.on) return ok('on');
-  if (value === state.off) return ok('off');
-  const meaning = state.switching?.includes(value) === true ? ' (still switching)' : '';
-  return fail(`outlet ${plug} is in state ${value}${meaning}, which is neither on nor off`);
-}
-
-/** The position of an outlet. Numbering usually starts at 1. */
-export type OutletPosition = {
-  readonly unit: number;
-  readonly bank: number;
-  readonly outlet: number;
-};
-
-/** The default bank, used if a plug does not specify one. */
-export const FIRST_BANK = 1;
-
-/** Substitutes an outlet position into an OID template. If the template has no `{n}`, the outlet number is appended. */
-export function oidOf(template: string, { unit, bank, outlet }: OutletPosition): string {
-  const whole = /\{n/.test(template) ? template : `${template}.{n}`;
-  return whole
-    .replace('{u}', String(unit))
-    .replace('{b}', String(bank))
-    .replace('{n}', String(outlet))
-    .replace('{n-1}', String(outlet - 1))
-    .replace('{n+1}', String(outlet + 1))
-    .replace(/^\./, '');
-}
-
-/** Returns the prefix that the OIDs of all outlets share for a template. */
-export function outletOidPrefix(template: string): string {
-  const at = template.indexOf('.{');
-  return (at === -1 ? template : template.slice(0, at)).replace(/^\./, '');
-}

@@ -1,8 +1,9 @@
 /** Reads an outlet's state, its meter and the PDU's uptime in a single request, for the cluster's frequent queries. */
 import type { DeviceAnswer, PlugMeasurement } from '@holdfast/agent';
 import { ok } from '@holdfast/base';
-import { oidOf, type OutletPosition, outletStateOf, type PduFamily } from './families.ts';
-import { getNumbers, isMissingObject, type SnmpTarget } from './snmp.ts';
+import type { Pdu } from './detect.ts';
+import { oidOf, type OutletPosition, outletStateOf } from './outlet-table.ts';
+import { getNumbers, isMissingObject } from './snmp.ts';
 
 const SYS_UPTIME = '1.3.6.1.2.1.1.3.0';
 const TICK_MS = 10;
@@ -13,7 +14,7 @@ const SENSOR_UNAVAILABLE = -1;
 const CACHED_MS = 600_000;
 
 export type LocatedOutlet = {
-  readonly device: { readonly access: SnmpTarget; readonly family: PduFamily };
+  readonly device: Pdu;
   readonly place: OutletPosition;
 };
 

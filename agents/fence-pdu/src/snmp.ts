@@ -13,6 +13,8 @@ export type SnmpTarget = {
   readonly ip: string;
   readonly udpPort: number;
   readonly credentials: SnmpCredentials;
+  /** Whether version 1 is tried if version 2c gets no response. */
+  readonly mayUseVersion1: boolean;
   /** Timeout for each attempt. */
   readonly timeoutMs: number;
   readonly retries: number;
@@ -23,6 +25,8 @@ export type SnmpTarget = {
 /** Maximum number of rows to read from an outlet column. No rack PDU has more. */
 const ROWS_MAX = 1024;
 const ROWS_AT_ONCE = 20;
+
+const INTEGER_TYPES = [snmp.ObjectType.Integer, snmp.ObjectType.Gauge];
 
 /** Returns the integer at `oid`, or an error if the object does not exist or has another type. */
 export function getInteger(access: SnmpTarget, oid: string): Promise<DeviceAnswer<number>> {
@@ -61,28 +65,19 @@ export function isMissingObject(failure: string): boolean {
   return /nosuchname/i.test(failure);
 }
 
-/** Returns the value of an object of type OID, such as sysObjectID. */
-export function getOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<string>> {
+/**
+ * Reads the objects at or after the OIDs. An object that the device lacks is undefined. With SNMPv1, all of them are
+ * then undefined.
+ */
+export function readObjects(
+  access: SnmpTarget,
+  request: 'get' | 'getNext',
+  oids: readonly string[],
+): Promise<DeviceAnswer<readonly (Varbind | undefined)[]>> {
   return ask(access, (session, done) => {
-    session.get([oid], (error, varbinds) => {
-      const [varbind] = varbinds ?? [];
-      if (error !== null) done(fail(describe(error, access)));
-      else if (varbind?.type === snmp.ObjectType.OID && typeof varbind.value === 'string')
-        done(ok(varbind.value));
-      else done(fail(`the device did not report its type (${oid})`));
-    });
-  });
-}
-
-/** Returns the OID that follows `oid`, which shows whether the device has any objects in that subtree. */
-export function nextOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<string>> {
-  return ask(access, (session, done) => {
-    session.getNext([oid], (error, varbinds) => {
-      const next = varbinds?.[0];
-      if (error !== null) done(fail(describe(error, access)));
-      else if (next === undefined || snmp.isVarbindError(next))
-        done(fail(`the device has no object after ${oid}`));
-      else done(ok(next.oid));
+    session[request]([...oids], (error, varbinds = []) => {
+      if (error === null) done(ok(varbinds.map((each) => (snmp.isVarbindError(each) ? undefined : each))));
+      else done(isMissingObject(error.message) ? ok([]) : fail(describe(error, access)));
     });
   });
 }
@@ -91,9 +86,11 @@ export function setInteger(
   access: SnmpTarget,
   oid: string,
   value: number,
+  isGauge = false,
 ): Promise<DeviceAnswer<void>> {
+  const type = isGauge ? snmp.ObjectType.Gauge : snmp.ObjectType.Integer;
   return ask(access, (session, done) => {
-    session.set([{ oid, type: snmp.ObjectType.Integer, value }], (error, varbinds) => {
+    session.set([{ oid, type, value }], (error, varbinds) => {
       if (error !== null) {
         done(fail(describe(error, access)));
         return;
@@ -128,7 +125,7 @@ function integerOf(varbind: Varbind | undefined, oid: string): DeviceAnswer<numb
   if (snmp.isVarbindError(varbind))
     return fail(`the device has no object ${oid} (${snmp.varbindError(varbind)})`);
   if (varbind.oid !== oid) return fail(`the device returned ${varbind.oid} instead of ${oid}`);
-  if (varbind.type !== snmp.ObjectType.Integer || typeof varbind.value !== 'number') {
+  if (!INTEGER_TYPES.includes(varbind.type) || typeof varbind.value !== 'number') {
     return fail(`the device returned a non-integer value for ${oid}`);
   }
   return ok(varbind.value);

@@ -18,11 +18,16 @@ const MODELS = {
   apc: '318.1.3.4.5',
   apcms6: '318.1.3.4.6',
   apcms: '318.1.3.4.1',
+  unlisted: '318.1.3.4.99',
   eaton: '534.6.6.6',
   raritan: '13742.6',
 } as const;
 const CONFIGURATION = `rocommunity public 127.0.0.0/8
 rwcommunity private 127.0.0.0/8
+com2sec old 127.0.0.0/8 version1
+group old v1 old
+view everything included .1
+access old "" v1 noauth exact everything everything none
 createUser lab-shaaes SHA authpass1 AES privpass1
 createUser lab-sha256 SHA-256 authpass1 AES privpass1
 createUser lab-sha512 SHA-512 authpass1 AES privpass1
@@ -71,6 +76,7 @@ async function snmpd(model: keyof typeof MODELS): Promise<Peer> {
 
 const USERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'version 1': { snmp_version: '1' },
+  'version 1, detected': { community: 'version1', snmp_timeout: '500ms', snmp_retries: '10' },
   'version 2c': { snmp_version: '2c' },
   'version 3, SHA and AES': user('lab-shaaes', {}),
   'version 3, SHA-256': user('lab-sha256', { snmp_auth_prot: 'SHA-256' }),
@@ -132,6 +138,7 @@ void t.test(
 for (const [kind, family] of [
   ['apcms6', 'auto'],
   ['apcms', 'auto'],
+  ['unlisted', 'auto'],
   ['eaton', 'auto'],
   ['eaton', 'eaton-g3'],
   ['raritan', 'auto'],

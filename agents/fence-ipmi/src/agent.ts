@@ -15,11 +15,13 @@ import {
   readIpmiLogin,
   type IpmiSession,
   CHASSIS_STATUS_COMMAND,
-  withIpmiSession,
 } from '@holdfast/ipmi';
+import { bmcClient } from './client.ts';
 import { IPMI_PARAMETERS } from './parameters.ts';
 
 type Asked = FenceContext<typeof IPMI_PARAMETERS>;
+
+type Purpose = 'fence' | 'monitor' | 'poll';
 
 /** Cipher suites for `cipher=auto`, strongest first. Suites weaker than 3 must be configured explicitly. */
 const SUITES_AUTO: readonly number[] = [17, 3];
@@ -34,7 +36,7 @@ export const agent = defineFenceAgent({
   isSingle: true,
   actions: {
     set: (context, _plug, wanted) =>
-      ask(context, async (session) => {
+      ask(context, 'fence', async (session) => {
         const told = await session.ask(chassisPowerCommand(wanted), true);
         if (told.ok) return ok(undefined);
         if (!isUndecided(told.fault))
@@ -44,24 +46,31 @@ export const agent = defineFenceAgent({
         context.log('warning', `${tell(context, told.fault)}; checking the power status`);
         return ok(undefined);
       }),
-    status: (context) =>
-      ask(context, async (session) => {
-        const answer = await session.ask(CHASSIS_STATUS_COMMAND, true);
-        if (!answer.ok) return answer;
-        const status = readChassisStatus(answer.value);
-        if (status === undefined)
-          return fail({ kind: 'useless-answer', what: 'the chassis status response is too short' });
-        if (status.troubles.length > 0)
-          context.log('warning', `${where(context)} reports ${status.troubles.join(', ')}`);
-        return ok(status.power);
-      }),
+    status: (context) => status(context, 'fence'),
+    measure: async (context) => {
+      const state = await status(context, 'poll');
+      return state.ok ? ok({ state: state.value }) : state;
+    },
     monitor: (context) =>
-      ask(context, async (session) => {
+      ask(context, 'monitor', async (session) => {
         const answer = await session.ask(CHASSIS_STATUS_COMMAND, true);
         return answer.ok ? ok(undefined) : answer;
       }),
   },
 });
+
+function status(context: Asked, purpose: Purpose): Promise<DeviceAnswer<'on' | 'off'>> {
+  return ask(context, purpose, async (session) => {
+    const answer = await session.ask(CHASSIS_STATUS_COMMAND, true);
+    if (!answer.ok) return answer;
+    const chassis = readChassisStatus(answer.value);
+    if (chassis === undefined)
+      return fail({ kind: 'useless-answer', what: 'the chassis status response is too short' });
+    if (chassis.troubles.length > 0)
+      context.log('warning', `${where(context)} reports ${chassis.troubles.join(', ')}`);
+    return ok(chassis.power);
+  });
+}
 
 /** A BMC that responds with one of these codes is not ready, so its power status may be outdated. */
 const NOT_READY: readonly number[] = [
@@ -98,12 +107,9 @@ function isUndecided(fault: IpmiFault): boolean {
   return fault.kind === 'no-answer' && fault.step === 'command';
 }
 
-/**
- * Runs `work` in a new IPMI session. Each request gets its own session, because a BMC supports only a few and a
- * broken session must not affect later requests.
- */
 async function ask<Value>(
   context: Asked,
+  purpose: Purpose,
   work: (session: IpmiSession) => Promise<Result<Value, IpmiFault>>,
 ): Promise<DeviceAnswer<Value>> {
   const { parameters } = context;
@@ -120,7 +126,8 @@ async function ask<Value>(
   });
   if (!login.ok) return fail(tell(context, login.fault));
   const address = { host: parameters.ip, port: parameters.ipport };
-  const request = withIpmiSession(address, login.value, work, context.signal).then((answer) =>
+  const client = bmcClient(address, login.value, context.monotonicNow());
+  const request = client[purpose](work, context).then((answer) =>
     answer.ok ? answer : fail(tell(context, answer.fault)),
   );
   // A canceled session logs out in the background.

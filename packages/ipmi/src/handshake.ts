@@ -1,8 +1,8 @@
 /** The session handshake: Open Session, RAKP messages 1 to 4, and the privilege request. */
-import { assert, type Instant } from '@holdfast/base';
-import { ipmiBytes, padBytes, readUint32, encodeUtf8 } from './bytes.ts';
+import type { Instant } from '@holdfast/base';
+import { ipmiBytes, padBytes, encodeUtf8 } from './bytes.ts';
 import { isEqualConstantTime } from './crypto.ts';
-import type { IpmiFault, LoginStep } from './fault.ts';
+import type { LoginStep } from './fault.ts';
 import {
   rakp3Proof,
   type RakpExchange,
@@ -13,19 +13,17 @@ import {
   ipmiUserKey,
 } from './keys.ts';
 import { beginCommand, sendCommand } from './session-command.ts';
+import { type Handshake, handshakeMessage, onRefused, rejectSuite, tagOf } from './login-attempts.ts';
 import { PRIVILEGE_LEVEL } from './login.ts';
 import { IPMI_COMMAND } from './message.ts';
-import { encodeRmcpPlusPacket, IPMI_PAYLOAD_TYPE, type RmcpPlusPacket } from './packet.ts';
+import { IPMI_PAYLOAD_TYPE, type RmcpPlusPacket } from './packet.ts';
 import * as rakp from './rakp.ts';
 import { RMCP_STATUS } from './rakp.ts';
 import {
   type LoginAttempt,
   drawRandomBytes,
-  deadlineAfter,
   endSession,
   type OpenSession,
-  type PendingHandshake,
-  type SessionPhase,
   type SessionEffect,
   type SessionState,
 } from './session-state.ts';
@@ -33,42 +31,6 @@ import { makeIpmiSequenceWindow } from './window.ts';
 
 /** Role flag that makes the BMC look up the user by name only. */
 const NAME_ONLY = 0x10;
-/** Number of failed handshake attempts after which the login counts as refused. */
-const ATTEMPTS_MAX = 3;
-/** Number of times that a message is sent before the login is restarted. */
-const SENT_MAX = 3;
-const REST_MS = 500;
-
-type Handshake<Kind extends SessionPhase['kind']> = Extract<SessionPhase, { readonly kind: Kind }>;
-
-/** Starts the first login attempt. */
-export function startLogin(state: SessionState, now: Instant): SessionEffect[] {
-  assert(state.phase.kind === 'new', 'a session is opened once');
-  const giveUpAt = deadlineAfter(now, state.login.loginMs);
-  return attempt(state, { number: 1, suiteIndex: 0, startedAt: now, giveUpAt }, now);
-}
-
-type Begun = Pick<LoginAttempt, 'number' | 'suiteIndex' | 'startedAt' | 'giveUpAt'> & {
-  readonly furthest?: LoginStep;
-};
-
-function attempt(state: SessionState, begun: Begun, now: Instant): SessionEffect[] {
-  const suite = state.login.suites[begun.suiteIndex];
-  assert(suite !== undefined, 'an attempt has a suite');
-  // Session ID zero means no session.
-  const consoleId = readUint32(drawRandomBytes(state, 4), 0) || 1;
-  const { furthest = 'opening' } = begun;
-  const made: LoginAttempt = { ...begun, suite, consoleId, furthest, wasRepeated: false };
-  const payload = rakp.encodeOpenRequest({
-    tag: tagOf(made),
-    privilege: 0,
-    consoleId,
-    algorithms: suite,
-  });
-  const pending = handshakeMessage(state, IPMI_PAYLOAD_TYPE.openRequest, payload, now);
-  state.phase = { kind: 'opening', attempt: made, pending };
-  return [{ kind: 'send', bytes: pending.bytes }];
-}
 
 export function onHandshake(
   state: SessionState,
@@ -88,14 +50,17 @@ export function onHandshake(
 
 function onOpenResponse(
   state: SessionState,
-  { attempt: made }: Handshake<'opening'>,
+  { attempt: latest, unanswered }: Handshake<'opening'>,
   payload: Uint8Array,
   now: Instant,
 ): SessionEffect[] {
   const answered = rakp.decodeOpenResponse(payload);
   if (answered?.kind === 'refused')
-    return answered.tag === tagOf(made) ? onRefused(state, made, answered.status, now) : [];
-  if (answered === undefined || !isMine(made, answered.answer)) return [];
+    return answered.tag === tagOf(latest) ? onRefused(state, latest, answered.status, now) : [];
+  if (answered === undefined) return [];
+  // A slow BMC may accept a suite after the next one has been offered.
+  const made = [latest, ...unanswered].find((each) => isMine(each, answered.answer));
+  if (made === undefined) return [];
   const { algorithms, managedId } = answered.answer;
   const { suite } = made;
   const isAsAsked =
@@ -103,7 +68,7 @@ function onOpenResponse(
     algorithms.integrity === suite.integrity &&
     algorithms.confidentiality === suite.confidentiality;
   // Some BMCs respond with the only suite that they support, regardless of the request.
-  if (!isAsAsked) return nextSuite(state, made, now);
+  if (!isAsAsked) return rejectSuite(state, made, now);
   made.furthest = furthestOf(made.furthest, 'name');
   const consoleRandom = drawRandomBytes(state, rakp.RANDOM_BYTES);
   const one = rakp.encodeRakp1({
@@ -207,108 +172,8 @@ function raise(
   return [sendCommand(state, link, current)];
 }
 
-function onRefused(
-  state: SessionState,
-  made: LoginAttempt,
-  status: number,
-  now: Instant,
-): SessionEffect[] {
-  switch (status) {
-    case RMCP_STATUS.badAuthentication:
-    case RMCP_STATUS.badIntegrity:
-    case RMCP_STATUS.badConfidentiality:
-    case RMCP_STATUS.noSuchSuite:
-      return nextSuite(state, made, now);
-    case RMCP_STATUS.noResources:
-    case RMCP_STATUS.noResourcesForRole:
-      state.phase = { kind: 'resting', attempt: made, until: deadlineAfter(now, REST_MS) };
-      return [];
-    case RMCP_STATUS.unknownName:
-    case RMCP_STATUS.badNameLength:
-      return endSession(state, { kind: 'unknown-user' });
-    case RMCP_STATUS.roleNotAllowed:
-    case RMCP_STATUS.badRole:
-      return endSession(state, { kind: 'not-allowed', what: 'privilege' });
-    default:
-      return onDisagreement(state, made, status, now);
-  }
-}
-
-/**
- * Handles a status code that does not conclusively reject the user. After a retransmission, the two sides may simply
- * be out of sync.
- */
-function onDisagreement(
-  state: SessionState,
-  made: LoginAttempt,
-  status: number,
-  now: Instant,
-): SessionEffect[] {
-  if (made.wasRepeated && made.number < ATTEMPTS_MAX) return retryLogin(state, made, now);
-  if (status === RMCP_STATUS.badProof) return endSession(state, { kind: 'wrong-password' });
-  return endSession(state, { kind: 'login-refused', step: made.furthest, status });
-}
-
-function nextSuite(state: SessionState, made: LoginAttempt, now: Instant): SessionEffect[] {
-  const suiteIndex = made.suiteIndex + 1;
-  if (suiteIndex < state.login.suites.length)
-    return attempt(state, { ...made, number: made.number + 1, suiteIndex }, now);
-  return endSession(state, { kind: 'no-suite', tried: state.login.suites.map(({ id }) => id) });
-}
-
-/** Restarts the login with the same deadline. */
-function retryLogin(state: SessionState, made: LoginAttempt, now: Instant): SessionEffect[] {
-  return attempt(state, { ...made, number: made.number + 1 }, now);
-}
-
-/** Handles a timer tick during the login: retransmits, starts a new attempt, or gives up. */
-export function onHandshakeTick(
-  state: SessionState,
-  phase: Handshake<'opening' | 'greeting' | 'proving' | 'resting'>,
-  now: Instant,
-): SessionEffect[] {
-  const { attempt: made } = phase;
-  if (now >= made.giveUpAt) return endSession(state, silence(state, phase, now));
-  if (phase.kind === 'resting') return now >= phase.until ? retryLogin(state, made, now) : [];
-  const { pending } = phase;
-  if (now < pending.repeatAt) return [];
-  if (phase.kind !== 'opening' && pending.sent >= SENT_MAX) return retryLogin(state, made, now);
-  pending.sent += 1;
-  pending.repeatAt = deadlineAfter(now, state.login.repeatMs);
-  made.wasRepeated = true;
-  return [{ kind: 'send', bytes: pending.bytes }];
-}
-
-function silence(state: SessionState, phase: SessionPhase, now: Instant): IpmiFault {
-  const made = 'attempt' in phase ? phase.attempt : undefined;
-  const waitedMs = Math.round(now - (made?.startedAt ?? now));
-  if (phase.kind === 'resting') return { kind: 'busy', waitedMs };
-  return { kind: 'no-answer', step: made?.furthest ?? 'opening', waitedMs, cause: state.cause };
-}
-
-function handshakeMessage(
-  state: SessionState,
-  payloadType: number,
-  payload: Uint8Array,
-  now: Instant,
-): PendingHandshake {
-  return {
-    bytes: encodeRmcpPlusPacket({ payloadType, sessionId: 0, sequence: 0, payload }),
-    repeatAt: deadlineAfter(now, state.login.repeatMs),
-    sent: 1,
-  };
-}
-
 function isMine(made: LoginAttempt, answer: rakp.RakpAnswerHeader): boolean {
   return answer.tag === tagOf(made) && answer.consoleId === made.consoleId;
-}
-
-/**
- * Returns the attempt's message tag. Each attempt has its own, so that late responses to earlier attempts are
- * ignored.
- */
-function tagOf({ number }: LoginAttempt): number {
-  return number & 0xff;
 }
 
 function roleOf({ login }: SessionState): number {

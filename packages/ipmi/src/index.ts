@@ -9,7 +9,7 @@ export {
   rakp4Proof,
   ipmiUserKey,
 } from './keys.ts';
-export { PRIVILEGE_LEVEL, type IpmiLoginOptions, readIpmiLogin } from './login.ts';
+export { PRIVILEGE_LEVEL, type IpmiLogin, type IpmiLoginOptions, readIpmiLogin } from './login.ts';
 export {
   IPMI_COMMAND,
   COMPLETION_CODE,
@@ -49,7 +49,7 @@ export {
 export { openIpmiPacket, type IpmiProtection, sealIpmiPacket } from './seal.ts';
 export { makeIpmiSession, stepIpmiSession } from './session.ts';
 export { type IpmiCipherSuite, suiteById, suiteOf, IPMI_CIPHER_SUITES } from './suites.ts';
-export { IpmiSession, withIpmiSession } from './udp.ts';
+export { type BmcAddress, IpmiSession, openIpmiSession, withIpmiSession } from './udp.ts';
 export {
   isFreshIpmiSequence,
   makeIpmiSequenceWindow,

@@ -53,6 +53,8 @@ export type SessionPhase =
   | { readonly kind: 'new' }
   | {
       readonly kind: 'opening';
+      /** Earlier attempts whose Open Session Request got no response. */
+      readonly unanswered: readonly LoginAttempt[];
       readonly attempt: LoginAttempt;
       readonly pending: PendingHandshake;
     }
@@ -93,8 +95,10 @@ export type SessionPhase =
 /** One login attempt. Several may be made before `giveUpAt`. */
 export type LoginAttempt = {
   readonly number: number;
-  /** Index into the login's list of cipher suites. */
-  readonly suiteIndex: number;
+  /** The suites that the BMC has not rejected, starting with that of this attempt. */
+  readonly suites: readonly IpmiCipherSuite[];
+  /** The reason why an earlier suite was rejected, unless the BMC only lacks its algorithms. */
+  readonly refusal?: IpmiFault | undefined;
   readonly suite: IpmiCipherSuite;
   readonly consoleId: number;
   readonly startedAt: Instant;

@@ -4,7 +4,8 @@
  */
 import { assert, type Instant } from '@holdfast/base';
 import type { IpmiFault } from './fault.ts';
-import { onHandshake, onHandshakeTick, startLogin } from './handshake.ts';
+import { onHandshake } from './handshake.ts';
+import { onHandshakeTick, rejectSuite, retryLogin, SENT_MAX, startLogin } from './login-attempts.ts';
 import {
   retryBusyCommand,
   beginCommand,
@@ -123,7 +124,7 @@ function onRaised(
     return [];
   }
   const fault = raiseFault(response);
-  if (fault !== undefined) return [goodbye(state, link, now), ...endSession(state, fault)];
+  if (fault !== undefined) return [goodbye(state, link, now), ...rejectSuite(state, attempt, now, fault)];
   state.phase = { kind: 'ready', link, current: undefined };
   return [{ kind: 'opened', suite: attempt.suite.id }, ...askNext(state, now)];
 }
@@ -240,6 +241,11 @@ function onCurrentTick(
 ): SessionEffect[] {
   if (now >= current.giveUpAt) return onSilence(state, current, now);
   if (now < current.repeatAt) return [];
+  const { phase } = state;
+  // A BMC with a faulty suite completes the handshake, and then drops every protected packet.
+  const isIgnored = link.sent >= SENT_MAX && current.refusal === undefined;
+  if (phase.kind === 'raising' && isIgnored && phase.attempt.number < phase.attempt.suites.length)
+    return [goodbye(state, link, now), ...retryLogin(state, phase.attempt, now)];
   const isOnce = !current.ask.isRepeatable;
   current.repeatAt = isOnce ? current.giveUpAt : deadlineAfter(now, state.login.repeatMs);
   return [sendCommand(state, link, current)];

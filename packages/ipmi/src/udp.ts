@@ -31,21 +31,24 @@ export async function withIpmiSession<Value>(
   work: (session: IpmiSession) => Promise<Result<Value, IpmiFault>>,
   signal?: AbortSignal,
 ): Promise<Result<Value, IpmiFault>> {
+  const opened = await openIpmiSession(address, login);
+  if (!opened.ok) return opened;
+  try {
+    return await opened.value.run(work, signal);
+  } finally {
+    await opened.value.close();
+  }
+}
+
+/** Logs in. The caller must close the session. */
+export async function openIpmiSession(address: BmcAddress, login: IpmiLogin): Promise<Result<IpmiSession, IpmiFault>> {
   const connected = await connect(address);
   if (!connected.ok) return connected;
   const session = new IpmiSession(connected.value, login);
-  const cancel = (): void => {
-    session.cancel();
-  };
-  if (signal?.aborted === true) cancel();
-  signal?.addEventListener('abort', cancel);
-  try {
-    const opened = await session.open();
-    return opened.ok ? await work(session) : opened;
-  } finally {
-    signal?.removeEventListener('abort', cancel);
-    await session.close();
-  }
+  const opened = await session.open();
+  if (opened.ok) return ok(session);
+  await session.close();
+  return opened;
 }
 
 /** An IPMI session. Owns its socket until `close` is called. */
@@ -53,6 +56,8 @@ export class IpmiSession {
   readonly #socket: Socket;
   readonly #state: SessionState;
   readonly #asks = new Map<number, (answer: Answer) => void>();
+  /** The cipher suite that the BMC has accepted. */
+  suite: number | undefined;
   #asked = 0;
   #isCanceled = false;
   #timer: NodeJS.Timeout | undefined;
@@ -60,7 +65,8 @@ export class IpmiSession {
   #onEnded: () => void = () => undefined;
 
   constructor(socket: Socket, login: IpmiLogin) {
-    this.#socket = socket;
+    // An idle session does not keep the process alive. A pending request does, through its timer.
+    this.#socket = socket.unref();
     this.#state = makeIpmiSession(login, randomBytes(SEED_BYTES));
     socket.on('message', (bytes) => {
       this.#take({ kind: 'datagram', bytes });
@@ -85,6 +91,20 @@ export class IpmiSession {
       this.#asks.set(this.#asked, resolve);
       this.#take({ kind: 'ask', ask: { number: this.#asked, command, isRepeatable } });
     });
+  }
+
+  /** Calls `work`, and cancels the session if `signal` is aborted before it has finished. */
+  async run<Value>(work: (session: IpmiSession) => Promise<Value>, signal?: AbortSignal): Promise<Value> {
+    const cancel = (): void => {
+      this.cancel();
+    };
+    if (signal?.aborted === true) cancel();
+    signal?.addEventListener('abort', cancel);
+    try {
+      return await work(this);
+    } finally {
+      signal?.removeEventListener('abort', cancel);
+    }
   }
 
   /** Fails all current and future commands. */
@@ -125,6 +145,7 @@ export class IpmiSession {
         });
         return;
       case 'opened':
+        this.suite = effect.suite;
         this.#onOpened(ok(undefined));
         return;
       case 'answered':

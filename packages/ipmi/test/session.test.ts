@@ -139,7 +139,7 @@ void t.test('after a refused suite the next one is tried', (t) => {
 
 void t.test('the session is closed cleanly if the privilege level is refused after login', (t) => {
   for (const completion of [0x80, 0x81, 0xd4]) {
-    const story = play({}, { complete: () => completion }, [], 10_000);
+    const story = play({ suites: [17] }, { complete: () => completion }, [], 10_000);
     t.same(story.slice(-2, -1), ['0 sends 6/3c 01100000 as 2'], 'Close Session frees the session');
     t.match(
       story.at(-1),
@@ -220,11 +220,11 @@ void t.test('the login restarts if a message gets no response', (t) => {
     '0 names itself',
     '1000 names itself',
     '2000 names itself',
-    '3000 asks for suite 17',
+    '3000 asks for suite 3',
     '3000 names itself',
     '3000 proves itself',
     '3000 sends 6/3b 04 as 1',
-    '3000 opened with suite 17',
+    '3000 opened with suite 3',
   ]);
   t.end();
 });

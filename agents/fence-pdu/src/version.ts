@@ -1,9 +1,11 @@
 /** Finds out whether a device speaks SNMP version 2c or only version 1. */
 import type { DeviceAnswer } from '@holdfast/agent';
-import { ok, timerDelayMs } from '@holdfast/base';
+import { ok } from '@holdfast/base';
 import type { SnmpTarget } from './snmp.ts';
 
-/** Version 2c keeps a head start even then, so that one lost datagram does not select version 1 for good. */
+/** The head start of version 2c. It is short because it may be part of a fencing race. */
+const VERSION_1_DELAY_MS = 300;
+/** The head start after version 1 has worked. Some remains, so that one lost datagram does not select version 1 for good. */
 const KNOWN_VERSION_1_DELAY_MS = 30;
 
 type Contact<Value> = { readonly access: SnmpTarget; readonly response: Value };
@@ -17,7 +19,7 @@ export async function readWithAnyVersion<Value>(
   wasVersion1: boolean,
   read: (access: SnmpTarget) => Promise<DeviceAnswer<Value>>,
 ): Promise<DeviceAnswer<Contact<Value>>> {
-  const { credentials, timeoutMs, retries } = access;
+  const { credentials, timeoutMs } = access;
   const finished = new AbortController();
   const signal = AbortSignal.any([access.signal, finished.signal]);
   const attempt = async (tried: SnmpTarget): Promise<DeviceAnswer<Contact<Value>>> => {
@@ -26,10 +28,10 @@ export async function readWithAnyVersion<Value>(
   };
   if (!access.mayUseVersion1 || credentials.version !== '2c') return attempt(access);
   const preferred = attempt(access);
-  const silenceMs = retries === 0 ? timeoutMs / 2 : timeoutMs;
+  const silenceMs = wasVersion1 ? KNOWN_VERSION_1_DELAY_MS : VERSION_1_DELAY_MS;
   let timer: NodeJS.Timeout | undefined;
   const fallback = new Promise((resolve) => {
-    timer = setTimeout(resolve, wasVersion1 ? KNOWN_VERSION_1_DELAY_MS : timerDelayMs(silenceMs));
+    timer = setTimeout(resolve, Math.min(silenceMs, timeoutMs / 2));
   })
     .then(() => attempt({ ...access, credentials: { ...credentials, version: '1' } }))
     .then((contact) => (contact.ok ? contact : preferred));

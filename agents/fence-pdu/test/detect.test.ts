@@ -84,7 +84,7 @@ void t.test('a lost probe does not select another table', async (t) => {
   t.match(await pdu.act('status', IMPATIENT), { code: 1, output: /no response/ });
 });
 
-void t.test('version 1 is used if 2c is silent, and the wait is not repeated', async (t) => {
+void t.test('version 1 is used if 2c is silent, without waiting for the timeout', async (t) => {
   for (const family of ['auto', 'apc-rpdu']) {
     const pdu = await scriptedPdu(t, { ...APC, model: '850.1' });
     pdu.ignores = (version) => version !== 0;

@@ -10,7 +10,7 @@ import {
   PROXMOX,
   VMWARE,
 } from './hypervisors.ts';
-import { pduAnswerKeys, pduParameters, pduQuestions, SECOND_PDU_SUFFIX } from './pdu.ts';
+import { answersFromPdu, pduParameters, pduQuestions, SECOND_PDU_SUFFIX } from './pdu.ts';
 import { faultOfHost, type SetupAnswers, type SetupQuestion } from './question.ts';
 import { smartPlugParameters, smartPlugQuestions } from './smart-plug.ts';
 
@@ -267,7 +267,6 @@ export function answersFromFenceDevice(
   const {
     ip,
     ipaddr,
-    community,
     username,
     login,
     sbd_device: legacy,
@@ -275,12 +274,11 @@ export function answersFromFenceDevice(
   } = parameters;
   const address = ip ?? ipaddr;
   const user = username ?? login;
-  const pdu = pduAnswerKeys(id);
   // Our agents can also be configured under the names of their executables.
   const name = agent.replace(/^fence_(holdfast_)?/, 'fence-');
   switch (name) {
     case 'fence-pdu':
-      return definedAnswers({ fence: 'pdu', [pdu.address]: address, [pdu.community]: community });
+      return definedAnswers(answersFromPdu(id, address, parameters));
     case 'fence-ipmi':
       return definedAnswers({ fence: 'ipmi', 'fence-user': user });
     case 'fence-redfish':

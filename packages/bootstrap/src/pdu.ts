@@ -3,6 +3,7 @@
  * given in one answer, so a node with one PDU needs no additional input.
  */
 import { SECRET_IN_FILE } from '@holdfast/base';
+import { inheritedFenceParameters } from './inherited-parameters.ts';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
 /** The suffix of the ID of the device for a node's second PDU. */
@@ -33,19 +34,45 @@ export function pduQuestions(
       proposal,
       check: faultOfAddresses,
     },
-    plugQuestion(FIRST.plug, second === undefined ? node : `${node} on ${first}`),
-    communityQuestion(FIRST.community, '', known[FIRST.community]),
+    ...withAccess(first, known, answers, [
+      communityQuestion(FIRST.community, '', known[FIRST.community]),
+      plugQuestion(FIRST.plug, second === undefined ? node : `${node} on ${first}`),
+    ]),
   ];
   if (second === undefined) return questions;
   return [
     ...questions,
-    plugQuestion(SECOND.plug, `the second power supply of ${node} on ${second}`),
-    communityQuestion(
-      SECOND.community,
-      ` to ${second}`,
-      known[SECOND.community] ?? answers[FIRST.community],
-    ),
+    ...withAccess(second, known, answers, [
+      communityQuestion(SECOND.community, ` to ${second}`, known[SECOND.community] ?? answers[FIRST.community]),
+      plugQuestion(SECOND.plug, `the second power supply of ${node} on ${second}`),
+    ]),
   ];
+}
+
+/** Completes the questions about one PDU with the settings that the cluster already uses for it. */
+function withAccess(
+  ip: string,
+  known: SetupAnswers,
+  answers: SetupAnswers,
+  [login, plug]: readonly [SetupQuestion, SetupQuestion],
+): readonly SetupQuestion[] {
+  const prefix = parameterKey(ip, '');
+  const inherited = Object.fromEntries(
+    Object.entries(known)
+      .filter(([key]) => key.startsWith(prefix))
+      .map(([key, value]) => [key.slice(prefix.length), value]),
+  );
+  const community = answers[login.option];
+  const outletsOf =
+    ip === '' || community === undefined
+      ? undefined
+      : { agent: 'fence-pdu', parameters: { ...inherited, ip, community } };
+  const isSettled = inherited['snmp_version'] === '3' && login.proposal !== undefined;
+  return [{ ...login, isSettled }, { ...plug, outletsOf }];
+}
+
+function parameterKey(ip: string, name: string): string {
+  return `pdu ${ip.toLowerCase()} ${name}`;
 }
 
 /** Returns the parameters of the fence device for each of the node's PDUs. */
@@ -63,9 +90,16 @@ export function pduParameters(
   });
 }
 
-/** Returns the keys under which the settings of an existing PDU device are proposed to the next node. */
-export function pduAnswerKeys(id: string): typeof FIRST {
-  return id.endsWith(SECOND_PDU_SUFFIX) ? SECOND : FIRST;
+/** Returns the settings of an existing PDU device that are proposed to the next node, or needed to list its outlets. */
+export function answersFromPdu(id: string, ip: string | undefined, parameters: SetupAnswers): Partial<SetupAnswers> {
+  const keys = id.endsWith(SECOND_PDU_SUFFIX) ? SECOND : FIRST;
+  const inherited = Object.entries(inheritedFenceParameters('fence-pdu', parameters, true));
+  return {
+    fence: 'pdu',
+    [keys.address]: ip,
+    [keys.community]: parameters['community'],
+    ...Object.fromEntries(inherited.map(([name, value]) => [parameterKey(ip ?? '', name), value])),
+  };
 }
 
 /** Returns a remaining risk if the answers name only one outlet, because setup cannot count a host's power supplies. */

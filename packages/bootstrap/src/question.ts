@@ -19,6 +19,8 @@ export type SetupQuestion = {
   readonly isSecret?: boolean;
   /** The option that names an HTTPS server. If there is no default, the user is shown that server's fingerprint. */
   readonly certificateOf?: string;
+  /** The device whose outlets the user is shown before this question. */
+  readonly outletsOf?: { readonly agent: string; readonly parameters: SetupAnswers } | undefined;
   /** Returns an error message if the answer is invalid, or undefined if it is valid. */
   readonly check?: (answer: string) => string | undefined;
 };

@@ -4,7 +4,7 @@ import { pduParameters, pduQuestions, singleOutletRisks } from '#src/pdu.js';
 import t from 'tap';
 
 void t.test('one PDU needs three answers, and leaves a reminder', (t) => {
-  const answers = { 'fence-address': 'left', 'fence-plug': '1', 'password-file': 'x' };
+  const answers = { 'fence-address': 'left', 'password-file': 'x', 'fence-plug': '1' };
   const questions = pduQuestions('haone', {}, answers);
   t.same(
     questions.map(({ option }) => option),

@@ -12,6 +12,7 @@ import {
 } from '@holdfast/bootstrap';
 import type { CrmShell } from '../../../core/shell.ts';
 import { readPresentedFingerprint } from '../../../host/presented-certificate.ts';
+import { printOutlets } from './fence/outlets.ts';
 
 type QuestionsFor = (answers: SetupAnswers) => readonly SetupQuestion[];
 
@@ -42,6 +43,7 @@ export async function askSetupQuestions(
   for (;;) {
     const next = questionsFor(answers).find(({ option }) => answers[option] === undefined);
     if (next === undefined) return ok(answers);
+    await printOutlets(shell, next);
     const answer =
       next.isSettled === true
         ? next.proposal
@@ -74,6 +76,7 @@ async function unattended(
 ): Promise<Result<SetupAnswers, readonly string[]>> {
   const { answers, missing } = answerSetupUnattended(questionsFor, given);
   if (missing.length === 0) return ok(answers);
+  for (const question of missing) await printOutlets(shell, question);
   // The fingerprint is only shown. Without a terminal, the user cannot confirm it.
   for (const question of missing) await withPresentedCertificate(shell, question, answers);
   return fail([

@@ -28,6 +28,7 @@ import {
 import { withInheritedWatchdogLevel } from '../../watchdog/levels.ts';
 import { configuredFenceDeviceId } from './configured-fencing.ts';
 import { withFenceDelay } from './delay.ts';
+import { withInheritedParameters } from './inherited.ts';
 import { localTimeZone } from '../../../../host/time-zone.ts';
 
 export type FenceSetup = {
@@ -47,7 +48,8 @@ export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<Sh
   return withDraft(shell, async (draft) => {
     const shared =
       kind.isShared && others.length > 0 ? configuredFenceDeviceId(draft.cib, kind) : undefined;
-    const devices = shared === undefined ? kind.devices(node, answers) : [];
+    const answered = shared === undefined ? kind.devices(node, answers) : [];
+    const devices = answered.map((device) => withInheritedParameters(shell, draft.cib, device));
     for (const words of fencingCommands(kind, devices, others.length === 0)) {
       const put = await putObjectInDraft(shell, draft, words, true);
       if (put !== SHELL_EXIT_OK) return put;

@@ -9,7 +9,14 @@
  */
 import { ok, type Result } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
-import { type BmcAddress, type IpmiFault, type IpmiLogin, type IpmiSession, openIpmiSession, withIpmiSession } from '@holdfast/ipmi';
+import {
+  type BmcAddress,
+  type IpmiFault,
+  type IpmiLogin,
+  type IpmiSession,
+  openIpmiSession,
+  withIpmiSession,
+} from '@holdfast/ipmi';
 
 /** After this time, a new login notices a changed password, fewer free slots or a stronger cipher suite. */
 const RENEWAL_MS = 900_000;
@@ -68,7 +75,8 @@ class BmcClient {
   async monitor<Value>(work: Work<Value>, { signal }: Caller): Outcome<Value> {
     const kept = this.#kept;
     const outcome = this.#runOnce(work, signal);
-    if (kept !== undefined && (await within(outcome, kept.patienceMs))?.ok !== true) this.#release(kept);
+    if (kept !== undefined && (await within(outcome, kept.patienceMs))?.ok !== true)
+      this.#release(kept);
     return outcome;
   }
 

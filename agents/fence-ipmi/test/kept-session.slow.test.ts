@@ -12,10 +12,20 @@ async function setUp(t: Test, bmc: Readonly<Record<string, unknown>> = {}, more:
   t.teardown(bench.close);
   const clock = { aheadMs: 0 };
   const context = {
-    ...hostAgentContext(processHost, { env: {}, stateFolder: '/nonexistent', log: () => undefined }),
+    ...hostAgentContext(processHost, {
+      env: {},
+      stateFolder: '/nonexistent',
+      log: () => undefined,
+    }),
     monotonicNow: () => performance.now() + clock.aheadMs,
   };
-  const given = { ip: bench.address, ipport: String(PORT), username: 'admin', password: 'secret', ...more };
+  const given = {
+    ip: bench.address,
+    ipport: String(PORT),
+    username: 'admin',
+    password: 'secret',
+    ...more,
+  };
   const act = async (action: string, other = {}) =>
     (await agent.perform({ ...given, action, ...other }, context)).code;
   const count = (what: string) => story(bench).filter((line) => line.startsWith(what)).length;
@@ -33,21 +43,24 @@ async function setUp(t: Test, bmc: Readonly<Record<string, unknown>> = {}, more:
   return { bench, act, count, poll, settled };
 }
 
-void t.test('periodic queries share a session, which is renewed and ends with fencing', async (t) => {
-  const { bench, act, poll, settled } = await setUp(t);
-  await poll(1);
-  await settled(1, 1);
-  await poll(80);
-  await settled(3, 2);
-  await poll(20);
-  await settled(5, 4);
-  t.equal(await act('monitor'), 0);
-  await settled(6, 5);
-  t.equal(await act('status', { pcmk_details: 'true', password: 'other' }), 1);
-  t.equal(await act('off'), 0);
-  t.equal(bench.power(), 'off');
-  await settled(8, 8);
-});
+void t.test(
+  'periodic queries share a session, which is renewed and ends with fencing',
+  async (t) => {
+    const { bench, act, poll, settled } = await setUp(t);
+    await poll(1);
+    await settled(1, 1);
+    await poll(80);
+    await settled(3, 2);
+    await poll(20);
+    await settled(5, 4);
+    t.equal(await act('monitor'), 0);
+    await settled(6, 5);
+    t.equal(await act('status', { pcmk_details: 'true', password: 'other' }), 1);
+    t.equal(await act('off'), 0);
+    t.equal(bench.power(), 'off');
+    await settled(8, 8);
+  },
+);
 
 void t.test('a session that the BMC has forgotten causes no timeout', async (t) => {
   for (const action of ['off', 'status']) {
@@ -62,7 +75,10 @@ void t.test('a session that the BMC has forgotten causes no timeout', async (t) 
 });
 
 void t.test('the last slot of a BMC or of a user is not kept', async (t) => {
-  for (const [bmc, user] of [[{ sessions: 1 }, {}], [{}, { username: 'onlyone', password: 'one' }]] as const) {
+  for (const [bmc, user] of [
+    [{ sessions: 1 }, {}],
+    [{}, { username: 'onlyone', password: 'one' }],
+  ] as const) {
     const { bench, count, poll } = await setUp(t, bmc, user);
     await poll(2);
     await eventually('the session is closed', () => count('opened') === count('closed'));

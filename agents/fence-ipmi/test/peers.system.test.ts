@@ -181,16 +181,25 @@ function pyghmiTests(): void {
   });
 }
 
-for (const [start, user] of [[ipmiSim, {}], [ipmiSim, { username: 'onlyone', password: 'one' }], [pyghmi, {}]] as const)
-  void t.test(`${start.name}: a kept session does not hinder another client`, { skip }, async (t) => {
-    const peer = await start();
-    t.teardown(peer.stop);
-    const poll = async () => (await peer.act({ ...user, action: 'status', pcmk_details: 'true' })).code;
-    // Message numbers wrap around after 64 commands.
-    const codes = new Set<number>();
-    for (let round = 0; round < 70; round += 1) codes.add(await poll());
-    t.same([...codes], [0]);
-    t.match(await peer.run({ ...user, action: 'off' }), { code: 0 });
-    t.equal(await poll(), 2);
-    t.match(await peer.act({ ...user, action: 'on' }), { code: 0 });
-  });
+for (const [start, user] of [
+  [ipmiSim, {}],
+  [ipmiSim, { username: 'onlyone', password: 'one' }],
+  [pyghmi, {}],
+] as const)
+  void t.test(
+    `${start.name}: a kept session does not hinder another client`,
+    { skip },
+    async (t) => {
+      const peer = await start();
+      t.teardown(peer.stop);
+      const poll = async () =>
+        (await peer.act({ ...user, action: 'status', pcmk_details: 'true' })).code;
+      // Message numbers wrap around after 64 commands.
+      const codes = new Set<number>();
+      for (let round = 0; round < 70; round += 1) codes.add(await poll());
+      t.same([...codes], [0]);
+      t.match(await peer.run({ ...user, action: 'off' }), { code: 0 });
+      t.equal(await poll(), 2);
+      t.match(await peer.act({ ...user, action: 'on' }), { code: 0 });
+    },
+  );

@@ -10,7 +10,14 @@ import { ACCESS_PARAMETERS, snmpTargetOf } from './access.ts';
 import { detectPdu, NOT_SWITCHABLE, type Pdu } from './detect.ts';
 import { AUTO_FAMILY, FAMILY_WORDS, GENERIC_FAMILY, PDU_FAMILIES } from './families.ts';
 import { type LocatedOutlet, measureOutlet } from './measure.ts';
-import { oidOf, outletOidPrefix, outletStateOf, type PduFamily, placeOf, plugOfRow } from './outlet-table.ts';
+import {
+  oidOf,
+  outletOidPrefix,
+  outletStateOf,
+  type PduFamily,
+  placeOf,
+  plugOfRow,
+} from './outlet-table.ts';
 import { getColumn, getInteger, readObjects, setInteger } from './snmp.ts';
 
 const OID_PATTERN = '^\\.?\\d+(\\.(\\d+|\\{(u|b|n|n-1|n\\+1)\\}))+$';
@@ -145,7 +152,8 @@ async function locate(context: Asked, plug: string): Promise<DeviceAnswer<Locate
   if (outlet === undefined) return fail(`the PDU has no outlet named ${plug}`);
   if (named.length > 1) return fail(`the PDU has ${named.length} outlets named ${plug}`);
   const numbered = placeOf(family, outlet.plug);
-  if (numbered === undefined) return fail(`outlet ${plug} has the unsupported number ${outlet.plug}`);
+  if (numbered === undefined)
+    return fail(`outlet ${plug} has the unsupported number ${outlet.plug}`);
   return ok({ device: device.value, place: numbered });
 }
 

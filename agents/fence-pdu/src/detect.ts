@@ -25,7 +25,8 @@ export async function detectPdu(
   target: SnmpTarget,
   configured: PduFamily | undefined,
 ): Promise<DeviceAnswer<Pdu>> {
-  if (configured !== undefined && !target.mayUseVersion1) return ok({ access: target, family: configured });
+  if (configured !== undefined && !target.mayUseVersion1)
+    return ok({ access: target, family: configured });
   const key = JSON.stringify([target.ip, target.udpPort, configured?.name]);
   const { family, isVersion1 = false } = previous.get(key) ?? {};
   const found =
@@ -40,14 +41,24 @@ export async function detectPdu(
   return found;
 }
 
-async function recognize(target: SnmpTarget, wasVersion1: boolean, expected: PduFamily): Promise<DeviceAnswer<Pdu>> {
-  const contact = await readWithAnyVersion(target, wasVersion1, (access) => probe(access, expected));
+async function recognize(
+  target: SnmpTarget,
+  wasVersion1: boolean,
+  expected: PduFamily,
+): Promise<DeviceAnswer<Pdu>> {
+  const contact = await readWithAnyVersion(target, wasVersion1, (access) =>
+    probe(access, expected),
+  );
   if (!contact.ok) return contact;
   const { access, response: family } = contact.value;
   return family === undefined ? identify(access, wasVersion1) : ok({ access, family });
 }
 
-async function identify(target: SnmpTarget, wasVersion1: boolean, configured?: PduFamily): Promise<DeviceAnswer<Pdu>> {
+async function identify(
+  target: SnmpTarget,
+  wasVersion1: boolean,
+  configured?: PduFamily,
+): Promise<DeviceAnswer<Pdu>> {
   const contact = await readWithAnyVersion(target, wasVersion1, (access) =>
     readObjects(access, 'get', [SYS_OBJECT_ID]),
   );
@@ -62,7 +73,9 @@ async function identify(target: SnmpTarget, wasVersion1: boolean, configured?: P
     if (!found.ok) return found;
     if (found.value === undefined) continue;
     if (await isUnswitched(access, found.value))
-      return fail(`${access.ip} reports that none of its outlets can be switched; unlock them, or use a switched PDU instead of a metered one`);
+      return fail(
+        `${access.ip} reports that none of its outlets can be switched; unlock them, or use a switched PDU instead of a metered one`,
+      );
     return ok({ access, family: found.value });
   }
   return fail(
@@ -78,7 +91,10 @@ function likelihood({ calls = [], state }: PduFamily, sysObjectId: string): numb
 }
 
 /** Returns the family if the device has its state and command columns, with the expected kind of index and value. */
-async function probe(access: SnmpTarget, family: PduFamily): Promise<DeviceAnswer<PduFamily | undefined>> {
+async function probe(
+  access: SnmpTarget,
+  family: PduFamily,
+): Promise<DeviceAnswer<PduFamily | undefined>> {
   const { state, off, mayHideCommands, hasOneUnit } = family;
   const templates = [...new Set(mayHideCommands === true ? [state.oid] : [state.oid, off.oid])];
   const read = await readObjects(access, 'getNext', templates.map(outletOidPrefix));

@@ -9,7 +9,7 @@ export {
   sharedFenceDisks,
 } from './fence-kinds.ts';
 export { type HostAddress, isPossibleMemberAddress, isSameAddress } from './host-network.ts';
-export { inheritedFenceParameters } from './inherited-parameters.ts';
+export { inheritedPduParameters } from './inherited-parameters.ts';
 export { formatJoinCode, JOIN_SECRET_BYTES, type JoinCode, parseJoinCode } from './join-code.ts';
 export {
   CLUSTER_STATE_PATH,

@@ -3,7 +3,7 @@
  * given in one answer, so a node with one PDU needs no additional input.
  */
 import { SECRET_IN_FILE } from '@holdfast/base';
-import { inheritedFenceParameters } from './inherited-parameters.ts';
+import { inheritedPduParameters } from './inherited-parameters.ts';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
 /** The suffix of the ID of the device for a node's second PDU. */
@@ -93,7 +93,7 @@ export function pduParameters(
 /** Returns the settings of an existing PDU device that are proposed to the next node, or needed to list its outlets. */
 export function answersFromPdu(id: string, ip: string | undefined, parameters: SetupAnswers): Partial<SetupAnswers> {
   const keys = id.endsWith(SECOND_PDU_SUFFIX) ? SECOND : FIRST;
-  const inherited = Object.entries(inheritedFenceParameters('fence-pdu', parameters, true));
+  const inherited = Object.entries(inheritedPduParameters(parameters, true));
   return {
     fence: 'pdu',
     [keys.address]: ip,

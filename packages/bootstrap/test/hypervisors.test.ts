@@ -12,7 +12,10 @@ function questionsOf(answers: SetupAnswers, known: SetupAnswers = {}): readonly 
   return fenceKindNamed(answers['fence'])?.questions('haone', known, answers) ?? [];
 }
 
-function setUp(given: SetupAnswers, known?: SetupAnswers): { missing: string[]; parameters: SetupAnswers; known: SetupAnswers } {
+function setUp(
+  given: SetupAnswers,
+  known?: SetupAnswers,
+): { missing: string[]; parameters: SetupAnswers; known: SetupAnswers } {
   const { answers, missing } = answerSetupUnattended((each) => questionsOf(each, known), given);
   const [device] = fenceKindNamed(given['fence'])?.devices('haone', answers) ?? [];
   const { agent = '', parameters = {} } = device ?? {};
@@ -25,7 +28,12 @@ const LIBVIRT = { fence: 'libvirt', 'fence-address': '[2001:db8::1]:2222' };
 void t.test('libvirt uses a key unless a password is given', (t) => {
   t.has(setUp(LIBVIRT), {
     missing: [],
-    parameters: { ip: '2001:db8::1', ipport: '2222', plug: 'haone', identity_file: '/root/.ssh/fence' },
+    parameters: {
+      ip: '2001:db8::1',
+      ipport: '2222',
+      plug: 'haone',
+      identity_file: '/root/.ssh/fence',
+    },
   });
   const { parameters, known } = setUp({ ...LIBVIRT, 'password-file': 'tea' });
   t.same([parameters['password'], parameters['identity_file']], ['tea', undefined]);
@@ -34,9 +42,21 @@ void t.test('libvirt uses a key unless a password is given', (t) => {
 });
 
 void t.test('the next node inherits the settings of its own kind, but not the machine', (t) => {
-  const first = setUp({ ...LIBVIRT, 'fence-user': 'anna', 'fence-identity': '/k', 'fence-plug': 'a' });
-  t.same(setUp({ fence: 'libvirt' }, first.known).parameters, { ...first.parameters, plug: 'haone' });
-  t.same(setUp({ fence: 'vmware' }, first.known).missing, ['fence-address', 'fence-user', 'password-file']);
+  const first = setUp({
+    ...LIBVIRT,
+    'fence-user': 'anna',
+    'fence-identity': '/k',
+    'fence-plug': 'a',
+  });
+  t.same(setUp({ fence: 'libvirt' }, first.known).parameters, {
+    ...first.parameters,
+    plug: 'haone',
+  });
+  t.same(setUp({ fence: 'vmware' }, first.known).missing, [
+    'fence-address',
+    'fence-user',
+    'password-file',
+  ]);
   const { known } = setUp({ ...LIBVIRT, fence: 'proxmox', 'fence-certificate': 'insecure' });
   t.equal(setUp({ fence: 'proxmox' }, known).missing[0], 'fence-address');
   t.has(setUp({ ...LIBVIRT, fence: 'proxmox' }, known), {

@@ -11,7 +11,10 @@ export const LOGIN = { user: 'fence@site', password: 'tea & $cake=1' } as const;
 export const MACHINE_NAME = 'shop one';
 
 type Machine = { isOn: boolean };
-type Request = { route: string; query: URLSearchParams; body: string } & Pick<IncomingMessage, 'headers'>;
+type Request = { route: string; query: URLSearchParams; body: string } & Pick<
+  IncomingMessage,
+  'headers'
+>;
 type Response = readonly [status: number, body?: unknown];
 export type HypervisorApi = (request: Request, machine: Machine) => Response;
 
@@ -52,7 +55,10 @@ export const vcenterApi: HypervisorApi = ({ route, headers, query }, machine) =>
     case 'GET /rest/vcenter/vm': {
       const state = machine.isOn ? 'POWERED_ON' : 'POWERED_OFF';
       const all = [{ vm: 'vm-7', name: MACHINE_NAME, power_state: state }];
-      return [200, { value: all.filter(({ name }) => name === (query.get('filter.names') ?? name)) }];
+      return [
+        200,
+        { value: all.filter(({ name }) => name === (query.get('filter.names') ?? name)) },
+      ];
     }
     case 'POST /rest/vcenter/vm/vm-7/power/start':
     case 'POST /rest/vcenter/vm/vm-7/power/stop':

@@ -18,7 +18,10 @@ export function sharedHypervisorFindings({ cib, nodes }: Cluster): readonly Find
       newFinding(
         'shared-hypervisor',
         `${listOf(guests)} are virtual machines of ${subject}, which cannot fence them if their physical host fails; the failover verdict does not cover that failure`,
-        { subject, fix: 'run them on separate hosts, with a watchdog level: crm cluster init watchdog --qnetd-hostname HOST' },
+        {
+          subject,
+          fix: 'run them on separate hosts, with a watchdog level: crm cluster init watchdog --qnetd-hostname HOST',
+        },
       ),
     );
 }

@@ -5,20 +5,36 @@ import { missing } from '@holdfast/base/test/needs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import type { FenceDeviceSetup, SetupAnswers } from '@holdfast/bootstrap';
 import { fenceDeviceParametersFor } from '@holdfast/fencing';
-import { hypervisorDevices, missingHypervisorFiles } from '#src/commands/cluster/setup/fence/hypervisor.js';
+import {
+  hypervisorDevices,
+  missingHypervisorFiles,
+} from '#src/commands/cluster/setup/fence/hypervisor.js';
 import { testFenceLogins } from '#src/commands/cluster/setup/fence/login.js';
 import type { CrmShell } from '#src/core/shell.js';
 import { runLocalFenceAgent } from '#src/host/local-agents.js';
 import t from 'tap';
-import { LOGIN, MACHINE_NAME, proxmoxApi, serveHypervisor, vcenterApi } from '../../../support/hypervisor-apis.js';
+import {
+  LOGIN,
+  MACHINE_NAME,
+  proxmoxApi,
+  serveHypervisor,
+  vcenterApi,
+} from '../../../support/hypervisor-apis.js';
 
 const target = nodeName('haone');
 const root = t.testdir();
 const skip = missing({ packages: ['fence-agents'], root: true });
 
 async function exitCodeOf(device: FenceDeviceSetup, action: string): Promise<number> {
-  const run = { device: device.id, agent: device.agent, action, target, timeoutMs: milliseconds(60_000) };
-  return (await runLocalFenceAgent(root, { ...run, ...fenceDeviceParametersFor(device, target) })).code;
+  const run = {
+    device: device.id,
+    agent: device.agent,
+    action,
+    target,
+    timeoutMs: milliseconds(60_000),
+  };
+  return (await runLocalFenceAgent(root, { ...run, ...fenceDeviceParametersFor(device, target) }))
+    .code;
 }
 
 async function loginReport(device: FenceDeviceSetup): Promise<string> {

@@ -123,7 +123,11 @@ async function joinOver(
   const plan = await planJoin(shell, input, cluster.value);
   if (!plan.ok) return reportSetupFaults(shell, plan.fault);
   // This host also uses the devices of the other nodes.
-  const devices = hypervisorDevices(plan.value.newcomer.node, cluster.value.known, plan.value.answers);
+  const devices = hypervisorDevices(
+    plan.value.newcomer.node,
+    cluster.value.known,
+    plan.value.answers,
+  );
   const missing = await missingHypervisorFiles(shell.options.root, devices);
   if (missing.length > 0) return reportSetupFaults(shell, missing);
   const others = await reachOtherMembers(host, cluster.value, plan.value.newcomer);

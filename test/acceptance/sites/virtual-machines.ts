@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { SystemdHost, SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { domainOf, LIBVIRT_PACKAGES, startLibvirt } from './libvirt.ts';
 import { initAndJoin, type Site } from './site.ts';
+import { addWatchdogLevel } from './watchdog-sites.ts';
 
 const COMMON = { options: { count: 3 }, packages: ['fence-agents', ...LIBVIRT_PACKAGES] } as const;
 
@@ -74,6 +75,7 @@ const TWO_HYPERVISORS: Site = {
         `--fence libvirt --fence-address ${ownHypervisor(node)} --fence-user anna --fence-plug ${domainOf(node)}`,
     );
   },
+  complete: addWatchdogLevel,
   losePower: (node, { three }) =>
     three.must(`ip address delete ${ownHypervisor(node)}/32 dev eth0
       virsh destroy ${domainOf(node)}`),

@@ -76,7 +76,8 @@ export function readObjects(
 ): Promise<DeviceAnswer<readonly (Varbind | undefined)[]>> {
   return ask(access, (session, done) => {
     session[request]([...oids], (error, varbinds = []) => {
-      if (error === null) done(ok(varbinds.map((each) => (snmp.isVarbindError(each) ? undefined : each))));
+      if (error === null)
+        done(ok(varbinds.map((each) => (snmp.isVarbindError(each) ? undefined : each))));
       else done(isMissingObject(error.message) ? ok([]) : fail(describe(error, access)));
     });
   });

@@ -25,7 +25,9 @@ const TABLES = `
 
 for (const line of TABLES.trim().split('\n')) {
   const [model = '', base = '', index = '', name = '', ...columns] = line.split(/ +/);
-  const [isOn = '', isOff = '', on = '', off = ''] = columns.map((each) => `${base}.${each.replace('=', `.${index}=`)}`);
+  const [isOn = '', isOff = '', on = '', off = ''] = columns.map(
+    (each) => `${base}.${each.replace('=', `.${index}=`)}`,
+  );
   const object = (cell: string): Objects => {
     const [oid = '', value = ''] = cell.split('=');
     return { [oid]: Number.parseInt(value, 10) };
@@ -45,7 +47,12 @@ const STATE = '318.1.1.12.3.5.1.1.4.2';
 const COMMAND = '318.1.1.12.3.3.1.1.4.2';
 const APC = { model: '318.1.3.4.5', [STATE]: 1, [COMMAND]: 1 };
 const LX = '850.1.1.3.2.3.3.1.1';
-const UNSWITCHED = { model: '850.1.1.1', [`${LX}.4.1.2`]: 2, [`${LX}.5.1.2`]: 2, [`${LX}.6.1.2`]: 0 };
+const UNSWITCHED = {
+  model: '850.1.1.1',
+  [`${LX}.4.1.2`]: 2,
+  [`${LX}.5.1.2`]: 2,
+  [`${LX}.6.1.2`]: 0,
+};
 
 void t.test('nothing is written to a metered PDU or to a table of another shape', async (t) => {
   for (const objects of [
@@ -88,8 +95,12 @@ void t.test('version 1 is used if 2c is silent, without waiting for the timeout'
   for (const family of ['auto', 'apc-rpdu']) {
     const pdu = await scriptedPdu(t, { ...APC, model: '850.1' });
     pdu.ignores = (version) => version !== 0;
-    t.match(await pdu.act('on', { family, snmp_timeout: '100ms', snmp_retries: '20' }), { code: 0 });
-    t.match(await pdu.act('status', { family, snmp_timeout: '1h', pcmk_details: 'true' }), { code: 0 });
+    t.match(await pdu.act('on', { family, snmp_timeout: '100ms', snmp_retries: '20' }), {
+      code: 0,
+    });
+    t.match(await pdu.act('status', { family, snmp_timeout: '1h', pcmk_details: 'true' }), {
+      code: 0,
+    });
     pdu.ignores = () => false;
     await pdu.act('status', { family });
     t.equal(pdu.versions.at(-1), 1, 'version 2c is used again when it works');
@@ -98,7 +109,11 @@ void t.test('version 1 is used if 2c is silent, without waiting for the timeout'
 
 void t.test('a configured version or user rules out version 1', async (t) => {
   const user = { username: 'fence', password: 'authpass1' };
-  for (const [given, version] of [[{ snmp_version: '2c' }, 1], [user, 1], [{ ...user, snmp_version: '3' }, 3]] as const) {
+  for (const [given, version] of [
+    [{ snmp_version: '2c' }, 1],
+    [user, 1],
+    [{ ...user, snmp_version: '3' }, 3],
+  ] as const) {
     const pdu = await scriptedPdu(t, APC);
     pdu.ignores = (each) => each !== 0;
     t.match(await pdu.act('status', { ...IMPATIENT, ...given }), { code: 1 });

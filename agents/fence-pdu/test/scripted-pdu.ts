@@ -40,8 +40,19 @@ export async function scriptedPdu(t: Test, objects: Objects): Promise<ScriptedPd
   t.teardown(() => {
     server.close();
   });
-  const context = hostAgentContext(processHost, { env: {}, stateFolder: '/nonexistent', log: () => undefined });
-  const given = { ip: '127.0.0.1', ipport: String(port), plug: '2', power_timeout: '0', retry_on: '0', discharge_time: '0' };
+  const context = hostAgentContext(processHost, {
+    env: {},
+    stateFolder: '/nonexistent',
+    log: () => undefined,
+  });
+  const given = {
+    ip: '127.0.0.1',
+    ipport: String(port),
+    plug: '2',
+    power_timeout: '0',
+    retry_on: '0',
+    discharge_time: '0',
+  };
   const pdu: ScriptedPdu = {
     objects,
     ignores: () => false,
@@ -80,15 +91,24 @@ function respond(pdu: ScriptedPdu, { type }: SnmpPdu, asked: Varbind): Varbind {
   }
   const all = Object.entries(pdu.objects).map(varbindOf);
   if (type === PduType.GetRequest)
-    return all.find((each) => each.oid === oid) ?? { oid, type: ObjectType.NoSuchObject, value: null };
+    return (
+      all.find((each) => each.oid === oid) ?? { oid, type: ObjectType.NoSuchObject, value: null }
+    );
   const later = all.filter((each) => compare(each.oid, oid) > 0);
-  return later.sort((a, b) => compare(a.oid, b.oid))[0] ?? { oid, type: ObjectType.EndOfMibView, value: null };
+  return (
+    later.sort((a, b) => compare(a.oid, b.oid))[0] ?? {
+      oid,
+      type: ObjectType.EndOfMibView,
+      value: null,
+    }
+  );
 }
 
 const { compare } = new Intl.Collator('en', { numeric: true });
 
 function varbindOf([key, value]: [string, number | string]): Varbind {
-  if (key === 'model') return { oid: '1.3.6.1.2.1.1.2.0', type: ObjectType.OID, value: `${ENTERPRISES}${value}` };
+  if (key === 'model')
+    return { oid: '1.3.6.1.2.1.1.2.0', type: ObjectType.OID, value: `${ENTERPRISES}${value}` };
   const type = typeof value === 'number' ? ObjectType.Integer : ObjectType.OctetString;
   return { oid: `${ENTERPRISES}${key}`, type, value };
 }

@@ -13,6 +13,7 @@ void t.test('every built-in fence agent is known under both of its names', (t) =
 void t.test('a similar name does not get the trust of a known agent', (t) => {
   t.same(fenceAgentFacts('external/kdumpcheck'), { kind: 'passive' });
   t.same(fenceAgentFacts('fence_ilo4_ssh'), { kind: 'bmc' });
-  for (const agent of ['watchdog', 'fence_sbd2']) t.same(fenceAgentFacts(agent), { kind: 'unknown' });
+  for (const agent of ['watchdog', 'fence_sbd2'])
+    t.same(fenceAgentFacts(agent), { kind: 'unknown' });
   t.end();
 });

@@ -264,14 +264,7 @@ export function answersFromFenceDevice(
   parameters: Readonly<Record<string, string>>,
   id = '',
 ): SetupAnswers {
-  const {
-    ip,
-    ipaddr,
-    username,
-    login,
-    sbd_device: legacy,
-    devices = legacy,
-  } = parameters;
+  const { ip, ipaddr, username, login, sbd_device: legacy, devices = legacy } = parameters;
   const address = ip ?? ipaddr;
   const user = username ?? login;
   // Our agents can also be configured under the names of their executables.

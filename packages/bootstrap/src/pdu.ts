@@ -43,7 +43,11 @@ export function pduQuestions(
   return [
     ...questions,
     ...withAccess(second, known, answers, [
-      communityQuestion(SECOND.community, ` to ${second}`, known[SECOND.community] ?? answers[FIRST.community]),
+      communityQuestion(
+        SECOND.community,
+        ` to ${second}`,
+        known[SECOND.community] ?? answers[FIRST.community],
+      ),
       plugQuestion(SECOND.plug, `the second power supply of ${node} on ${second}`),
     ]),
   ];
@@ -68,7 +72,10 @@ function withAccess(
       ? undefined
       : { agent: 'fence-pdu', parameters: { ...inherited, ip, community } };
   const isSettled = inherited['snmp_version'] === '3' && login.proposal !== undefined;
-  return [{ ...login, isSettled }, { ...plug, outletsOf }];
+  return [
+    { ...login, isSettled },
+    { ...plug, outletsOf },
+  ];
 }
 
 function parameterKey(ip: string, name: string): string {
@@ -91,7 +98,11 @@ export function pduParameters(
 }
 
 /** Returns the settings of an existing PDU device that are proposed to the next node, or needed to list its outlets. */
-export function answersFromPdu(id: string, ip: string | undefined, parameters: SetupAnswers): Partial<SetupAnswers> {
+export function answersFromPdu(
+  id: string,
+  ip: string | undefined,
+  parameters: SetupAnswers,
+): Partial<SetupAnswers> {
   const keys = id.endsWith(SECOND_PDU_SUFFIX) ? SECOND : FIRST;
   const inherited = Object.entries(inheritedPduParameters(parameters, true));
   return {

@@ -13,7 +13,13 @@ import {
   ipmiUserKey,
 } from './keys.ts';
 import { beginCommand, sendCommand } from './session-command.ts';
-import { type Handshake, handshakeMessage, onRefused, rejectSuite, tagOf } from './login-attempts.ts';
+import {
+  type Handshake,
+  handshakeMessage,
+  onRefused,
+  rejectSuite,
+  tagOf,
+} from './login-attempts.ts';
 import { PRIVILEGE_LEVEL } from './login.ts';
 import { IPMI_COMMAND } from './message.ts';
 import { IPMI_PAYLOAD_TYPE, type RmcpPlusPacket } from './packet.ts';

@@ -10,7 +10,16 @@ import { readUint32 } from './bytes.ts';
 import type { IpmiFault } from './fault.ts';
 import { encodeRmcpPlusPacket, IPMI_PAYLOAD_TYPE } from './packet.ts';
 import { encodeOpenRequest, RMCP_STATUS } from './rakp.ts';
-import { deadlineAfter, drawRandomBytes, endSession, type LoginAttempt, type PendingHandshake, type SessionEffect, type SessionPhase, type SessionState } from './session-state.ts';
+import {
+  deadlineAfter,
+  drawRandomBytes,
+  endSession,
+  type LoginAttempt,
+  type PendingHandshake,
+  type SessionEffect,
+  type SessionPhase,
+  type SessionState,
+} from './session-state.ts';
 
 /** Number of failed handshake attempts after which the login counts as refused. */
 const ATTEMPTS_MAX = 3;
@@ -20,18 +29,30 @@ export const SENT_MAX = 3;
 const SENT_PER_SUITE = 2;
 const REST_MS = 500;
 
-export type Handshake<Kind extends SessionPhase['kind']> = Extract<SessionPhase, { readonly kind: Kind }>;
+export type Handshake<Kind extends SessionPhase['kind']> = Extract<
+  SessionPhase,
+  { readonly kind: Kind }
+>;
 
 /** Starts the first login attempt. */
 export function startLogin(state: SessionState, now: Instant): SessionEffect[] {
   assert(state.phase.kind === 'new', 'a session is opened once');
   const giveUpAt = deadlineAfter(now, state.login.loginMs);
-  return attempt(state, { number: 1, suites: state.login.suites, furthest: 'opening', startedAt: now, giveUpAt }, now);
+  return attempt(
+    state,
+    { number: 1, suites: state.login.suites, furthest: 'opening', startedAt: now, giveUpAt },
+    now,
+  );
 }
 
 type Begun = Omit<LoginAttempt, 'suite' | 'consoleId' | 'wasRepeated'>;
 
-function attempt(state: SessionState, begun: Begun, now: Instant, unanswered: readonly LoginAttempt[] = []): SessionEffect[] {
+function attempt(
+  state: SessionState,
+  begun: Begun,
+  now: Instant,
+  unanswered: readonly LoginAttempt[] = [],
+): SessionEffect[] {
   const [suite] = begun.suites;
   assert(suite !== undefined, 'an attempt has a suite');
   // Session ID zero means no session.
@@ -85,15 +106,22 @@ function onDisagreement(
   status: number,
   now: Instant,
 ): SessionEffect[] {
-  if (made.wasRepeated && made.number < ATTEMPTS_MAX) return attempt(state, { ...made, number: made.number + 1 }, now);
+  if (made.wasRepeated && made.number < ATTEMPTS_MAX)
+    return attempt(state, { ...made, number: made.number + 1 }, now);
   if (status === RMCP_STATUS.badProof) return endSession(state, { kind: 'wrong-password' });
   return rejectSuite(state, made, now, { kind: 'login-refused', step: made.furthest, status });
 }
 
 /** Continues without the attempt's suite, or ends the login if it was the last one. */
-export function rejectSuite(state: SessionState, made: LoginAttempt, now: Instant, refusal = made.refusal): SessionEffect[] {
+export function rejectSuite(
+  state: SessionState,
+  made: LoginAttempt,
+  now: Instant,
+  refusal = made.refusal,
+): SessionEffect[] {
   const suites = made.suites.slice(1);
-  if (suites.length > 0) return attempt(state, { ...made, number: made.number + 1, suites, refusal }, now);
+  if (suites.length > 0)
+    return attempt(state, { ...made, number: made.number + 1, suites, refusal }, now);
   const tried = state.login.suites.map(({ id }) => id);
   return endSession(state, refusal ?? { kind: 'no-suite', tried });
 }
@@ -107,7 +135,12 @@ export function retryLogin(state: SessionState, made: LoginAttempt, now: Instant
 }
 
 /** Returns true if a message that was sent this often without a response should be followed by another suite. */
-function isNextSuiteDue({ login }: SessionState, made: LoginAttempt, sent: number, now: Instant): boolean {
+function isNextSuiteDue(
+  { login }: SessionState,
+  made: LoginAttempt,
+  sent: number,
+  now: Instant,
+): boolean {
   const isLastChance = made.giveUpAt - now <= login.repeatMs;
   return made.suites.length > 1 && (sent >= SENT_PER_SUITE || (isLastChance && made.number === 1));
 }
@@ -123,7 +156,10 @@ export function onHandshakeTick(
   if (phase.kind === 'resting') return now >= phase.until ? retryLogin(state, made, now) : [];
   const { pending } = phase;
   if (now < pending.repeatAt) return [];
-  const isOver = phase.kind === 'opening' ? isNextSuiteDue(state, made, pending.sent, now) : pending.sent >= SENT_MAX;
+  const isOver =
+    phase.kind === 'opening'
+      ? isNextSuiteDue(state, made, pending.sent, now)
+      : pending.sent >= SENT_MAX;
   if (isOver) return retryLogin(state, made, now);
   pending.sent += 1;
   pending.repeatAt = deadlineAfter(now, state.login.repeatMs);
@@ -158,4 +194,3 @@ export function handshakeMessage(
 export function tagOf({ number }: LoginAttempt): number {
   return number & 0xff;
 }
-

@@ -5,7 +5,13 @@
 import { assert, type Instant } from '@holdfast/base';
 import type { IpmiFault } from './fault.ts';
 import { onHandshake } from './handshake.ts';
-import { onHandshakeTick, rejectSuite, retryLogin, SENT_MAX, startLogin } from './login-attempts.ts';
+import {
+  onHandshakeTick,
+  rejectSuite,
+  retryLogin,
+  SENT_MAX,
+  startLogin,
+} from './login-attempts.ts';
 import {
   retryBusyCommand,
   beginCommand,
@@ -124,7 +130,8 @@ function onRaised(
     return [];
   }
   const fault = raiseFault(response);
-  if (fault !== undefined) return [goodbye(state, link, now), ...rejectSuite(state, attempt, now, fault)];
+  if (fault !== undefined)
+    return [goodbye(state, link, now), ...rejectSuite(state, attempt, now, fault)];
   state.phase = { kind: 'ready', link, current: undefined };
   return [{ kind: 'opened', suite: attempt.suite.id }, ...askNext(state, now)];
 }

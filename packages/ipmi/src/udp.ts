@@ -41,7 +41,10 @@ export async function withIpmiSession<Value>(
 }
 
 /** Logs in. The caller must close the session. */
-export async function openIpmiSession(address: BmcAddress, login: IpmiLogin): Promise<Result<IpmiSession, IpmiFault>> {
+export async function openIpmiSession(
+  address: BmcAddress,
+  login: IpmiLogin,
+): Promise<Result<IpmiSession, IpmiFault>> {
   const connected = await connect(address);
   if (!connected.ok) return connected;
   const session = new IpmiSession(connected.value, login);
@@ -94,7 +97,10 @@ export class IpmiSession {
   }
 
   /** Calls `work`, and cancels the session if `signal` is aborted before it has finished. */
-  async run<Value>(work: (session: IpmiSession) => Promise<Value>, signal?: AbortSignal): Promise<Value> {
+  async run<Value>(
+    work: (session: IpmiSession) => Promise<Value>,
+    signal?: AbortSignal,
+  ): Promise<Value> {
     const cancel = (): void => {
       this.cancel();
     };

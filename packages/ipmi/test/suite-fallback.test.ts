@@ -12,7 +12,9 @@ const ignoring = (...lost: readonly number[]): Habits => ({
 void t.test('suite 3 follows any refusal or silence, unless the suite was chosen', (t) => {
   let commands = 0;
   const bmcs: readonly Habits[] = [
-    ...[0x01, 0x07, 0x09, 0x0a, 0x0b, 0x12, 0xff].flatMap((status) => [1, 2, 3].map((at) => refusing(at, status))),
+    ...[0x01, 0x07, 0x09, 0x0a, 0x0b, 0x12, 0xff].flatMap((status) =>
+      [1, 2, 3].map((at) => refusing(at, status)),
+    ),
     ignoring(1, 2),
     ignoring(2, 3, 4),
     ignoring(4, 5, 6),

@@ -30,12 +30,26 @@ void t.test('everything is inherited that does not identify the other node', asy
     const kind = fenceKindNamed(word);
     if (!resources.ok || kind === undefined) throw new Error(word);
     const cib = withNodes(emptyCib(), 'haone', 'hatwo');
-    const daemon = await fakeDaemon(t, changeCibSection(cib, 'resources', () => resources.value));
+    const daemon = await fakeDaemon(
+      t,
+      changeCibSection(cib, 'resources', () => resources.value),
+    );
     const { place, said } = await shellFor(daemon, true);
-    const answers = { 'fence-address': 'b', 'fence-plug': '2', 'fence-user': 'user', 'password-file': 'new' };
-    t.equal(await configureFencing(place.shell, { kind, node: 'hatwo', answers, others: ['haone'] }), 0);
+    const answers = {
+      'fence-address': 'b',
+      'fence-plug': '2',
+      'fence-user': 'user',
+      'password-file': 'new',
+    };
+    t.equal(
+      await configureFencing(place.shell, { kind, node: 'hatwo', answers, others: ['haone'] }),
+      0,
+    );
     if (word === 'pdu') t.match(said.err, 'run: crm resource secret fence-hatwo set password');
     const device = findResourceElement(daemon.cib, 'fence-hatwo');
-    t.same(device && nvpairValues(device, 'instance_attributes'), Object.fromEntries(pairsOf(`ip=b ${expected}`)));
+    t.same(
+      device && nvpairValues(device, 'instance_attributes'),
+      Object.fromEntries(pairsOf(`ip=b ${expected}`)),
+    );
   }
 });

@@ -12,7 +12,11 @@ void t.test('the outlets are listed with the inherited port and the typed commun
     [{ name: 'pdu', kind: 'snmp', port: 1161, writeCommunity: 'tea', feeds }],
   );
   t.teardown(made.close);
-  const known = answersFromFenceDevice('fence-pdu', { ip: made.address, ipport: '1161', snmp_retries: '0' });
+  const known = answersFromFenceDevice('fence-pdu', {
+    ip: made.address,
+    ipport: '1161',
+    snmp_retries: '0',
+  });
   for (const [community, shown] of [
     ['tea', /\n {3}1 {2}haone\n.*\n {2}48 {2}hatwo\nPDU outlets for hatwo/s],
     ['coffee', /cannot be listed: no response.*\nPDU outlets for hatwo/],

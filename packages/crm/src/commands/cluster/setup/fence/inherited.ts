@@ -6,7 +6,11 @@ import { deviceHost, readFencingConfig } from '@holdfast/fencing';
 import type { CrmShell } from '../../../../core/shell.ts';
 
 /** Prefers a device with the same address, and among those the node's own from an earlier setup. */
-export function withInheritedParameters(shell: CrmShell, cib: XmlElement, device: FenceDeviceSetup): FenceDeviceSetup {
+export function withInheritedParameters(
+  shell: CrmShell,
+  cib: XmlElement,
+  device: FenceDeviceSetup,
+): FenceDeviceSetup {
   const { id, agent, parameters } = device;
   // Other agents have further parameters that select a machine, such as a UUID.
   if (agent !== 'fence-pdu') return device;
@@ -22,7 +26,9 @@ export function withInheritedParameters(shell: CrmShell, cib: XmlElement, device
   if (names.length > 0) shell.io.out(`${id} inherits from ${source.id}: ${names.join(', ')}\n`);
   for (const name of names.filter((each) => inherited[each] === SECRET_IN_FILE)) {
     const command = shellLine('crm', 'resource', 'secret', id, 'set', name);
-    shell.io.err(`WARNING: ${id} does not work until it has its own copy of the secret ${name}; run: ${command}\n`);
+    shell.io.err(
+      `WARNING: ${id} does not work until it has its own copy of the secret ${name}; run: ${command}\n`,
+    );
   }
   return { ...device, parameters: { ...inherited, ...parameters } };
 }

@@ -21,7 +21,7 @@ const pairsOf = (text: string) => text.split(' ').map((each) => each.split('='))
 
 void t.test('everything is inherited that does not identify the other node', async (t) => {
   for (const [word, existing, expected] of ROWS) {
-    const pairs = pairsOf(`pcmk_host_list=haone pcmk_delay_base=20s ${existing}`).map(
+    const pairs = pairsOf(`pcmk_host_map=haone:1 pcmk_delay_base=20s ${existing}`).map(
       ([name = '', value = '']) => `<nvpair id="p-${name}" name="${name}" value="${value}"/>`,
     );
     const resources = parseXml(

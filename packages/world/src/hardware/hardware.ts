@@ -19,6 +19,8 @@ export class Hardware {
   readonly #working = new Map<string, boolean>();
   /** The time at which each element last started or stopped working, unless that has never happened. */
   readonly #changedAt = new Map<string, number>();
+  /** Shortens the time that the power supplies bridge, as a high load does. */
+  holdUpLimitMs = Infinity;
   /** The elements that are running on stored energy, each with the interruption that it is bridging. */
   readonly #bridging = new Map<string, symbol>();
   readonly #unsupplied = new Set<string>();
@@ -152,7 +154,7 @@ export class Hardware {
       const interruption = Symbol(name);
       this.#unsupplied.add(name);
       this.#bridging.set(name, interruption);
-      this.#context.queue.after(holdUpMs, () => {
+      this.#context.queue.after(Math.min(holdUpMs, this.holdUpLimitMs), () => {
         if (this.#bridging.get(name) !== interruption) return;
         this.#bridging.delete(name);
         this.#changed(`the power supply of ${name} has drained`, cause);

@@ -116,13 +116,17 @@ export function drawShortDelays(random: Prng): Run {
       cluster,
       Array.from({ length: EPISODES }, () => pick(random, episodes)),
     );
-  if (random.chance(1, 2))
-    return run({ ...pair, rehearsedRelayMs: relayMs }, [
-      drawHang,
-      drawHang,
-      switchReboot,
-      lateReaction,
-    ]);
+  if (random.chance(1, 2)) {
+    const rehearsed = { ...pair, rehearsedRelayMs: relayMs };
+    const faults = [drawHang, drawHang, switchReboot];
+    // A host that was busy in its drill may be idle in the race.
+    if (random.chance(1, 3)) {
+      const holdUpMs = between(random, 500, 2900);
+      return run({ ...rehearsed, holdUpMs, rehearsedHoldUpMs: 20 }, [...faults, cut]);
+    }
+    const rehearsedHoldUpMs = Math.ceil((pair.holdUpMs ?? 0) / 1.5);
+    return run({ ...rehearsed, rehearsedHoldUpMs }, [...faults, lateReaction]);
+  }
   const arbitrated: ClusterDesign = {
     ...pair,
     arbitrator: pick(random, ['ffsplit', 'ffsplit', 'lms']),

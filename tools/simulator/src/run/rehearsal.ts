@@ -11,7 +11,9 @@ import type { Stage } from '../steps/step-kind.ts';
 /** Returns false after a violation. */
 export function rehearse(stage: Stage, relayMs: number, expendable: Set<string>): boolean {
   const bench = new Bench(stage, 'rehearsal', expendable);
+  const { hardware } = stage.world;
   try {
+    hardware.holdUpLimitMs = stage.cluster.rehearsedHoldUpMs ?? Infinity;
     setRelayTime(stage.world, relayMs);
     drill(bench, bench.one, bench.other);
     drill(bench, bench.other, bench.one);
@@ -20,6 +22,7 @@ export function rehearse(stage: Stage, relayMs: number, expendable: Set<string>)
     if (cause instanceof ExerciseFailure) return false;
     throw cause;
   }
+  hardware.holdUpLimitMs = Infinity;
   bench.end();
   expendable.clear();
   return true;

@@ -93,6 +93,7 @@ const CLUSTER = object(
       fenceAgents: { enum: FENCE_AGENT_KINDS },
       isDrilled: FLAG,
       rehearsedRelayMs: TIME,
+      rehearsedHoldUpMs: TIME,
       hasNeighborProbes: FLAG,
       meterLagMs: TIME,
       holdUpMs: TIME,

@@ -105,6 +105,8 @@ export type ClusterDesign = {
   readonly isDrilled?: boolean;
   /** If set, both nodes are drilled with relays this slow before the steps, and get the shortest safe delay. */
   readonly rehearsedRelayMs?: number;
+  /** Replaces `holdUpMs` during those drills, if it is shorter. */
+  readonly rehearsedHoldUpMs?: number;
   /** Whether the nodes can probe each other with ARP on the network of the fence devices. */
   readonly hasNeighborProbes?: boolean;
   /** If set, the outlets are metered, and a meter needs this long to show that the load is gone. */

@@ -45,10 +45,12 @@ function sshLogin(known: SetupAnswers, answers: SetupAnswers): readonly SetupQue
  * any new host key, wait for a dead host until it is killed, and take a translated "running" for "off". Without the
  * URI, a user other than root sees only the machines of their own session.
  */
-function sshOptions(user: string | undefined): string {
+function sshOptions(user: string | undefined, hasKey: boolean): string {
+  // After a rejected login, the agent would wait at the next password prompt.
+  const login = hasKey ? 'PreferredAuthentications=publickey' : 'NumberOfPasswordPrompts=1';
   const uri = user === 'root' ? '' : ' LIBVIRT_DEFAULT_URI=qemu:///system';
   const shell = `env LC_ALL=C HISTFILE=${uri} PS1="[EXPECT]# " /bin/bash --noprofile --norc`;
-  return `-o StrictHostKeyChecking=yes -o ConnectTimeout=5 -t '${shell}'`;
+  return `-o StrictHostKeyChecking=yes -o ConnectTimeout=5 -o ${login} -t '${shell}'`;
 }
 
 function httpsLogin(known: SetupAnswers): readonly SetupQuestion[] {
@@ -90,7 +92,7 @@ export const LIBVIRT: Hypervisor = {
   login: sshLogin,
   parameters: ({ 'fence-identity': key = NO_KEY, 'fence-user': user }) => ({
     ...(key !== NO_KEY && { identity_file: key }),
-    ssh_options: sshOptions(user),
+    ssh_options: sshOptions(user, key !== NO_KEY),
   }),
 };
 

@@ -22,7 +22,7 @@ export type HypervisorApi = (request: Request, machine: Machine) => Response;
 export const proxmoxApi: HypervisorApi = ({ route, headers, body }, machine) => {
   const path = route.replace('/api2/json', '');
   if (path === 'POST /access/ticket') return proxmoxLogin(new URLSearchParams(body));
-  if (headers.cookie !== 'PVEAuthCookie=ticket') return [401];
+  if (!String(headers.cookie).split(/; ?/).includes('PVEAuthCookie=ticket')) return [401];
   const [, action] = /^POST \/nodes\/pve2\/qemu\/101\/status\/(start|stop)$/.exec(path) ?? [];
   if (action !== undefined && headers['csrfpreventiontoken'] === 'token') {
     machine.isOn = action === 'start';

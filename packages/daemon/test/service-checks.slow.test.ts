@@ -1,4 +1,8 @@
-import { metaXml, primitiveXml } from '@holdfast/node/test/support/failing-resources.js';
+import {
+  locationXml,
+  metaXml,
+  primitiveXml,
+} from '@holdfast/node/test/support/failing-resources.js';
 import t from 'tap';
 import { CheckSeries } from '#src/services/check-series.js';
 import { servedPair } from './support/served-pair.ts';
@@ -119,6 +123,17 @@ void t.test("a group's check applies without its last member if it passes then",
   pair.respond = () => ERROR;
   await pair.pass(40_000);
   t.equal(pair.starts, 'aa');
+});
+
+void t.test('such a check still applies after a move to a node where it fails', async (t) => {
+  const members = primitiveXml('web') + helperXml({ 'target-role': 'Stopped' });
+  const pair = await servedPair({ ...CHECKED, members });
+  await pair.pass(10_000);
+  pair.respond = () => ERROR;
+  pair.configure({ ...CHECKED, members, constraints: locationXml('site', 'b', 'INFINITY') });
+  await pair.pass(40_000);
+  t.match(pair.starts, /^ab/);
+  t.equal(pair.records.get('b')?.[0]?.failure, ERROR);
 });
 
 void t.test('a check restarts nothing while the switch is down', async (t) => {

@@ -39,6 +39,19 @@ void t.test('a failover is proven only with a followed link and a rehearsed chec
   t.end();
 });
 
+void t.test('a check that passes without the last member needs a rehearsal too', (t) => {
+  const lines = [
+    'primitive api systemd:api op monitor interval=10s',
+    'primitive mail systemd:mail op monitor interval=10s meta target-role=Stopped',
+    'group office api mail meta service-check=81',
+  ];
+  const passing = { isPassing: true, recoveries: 0, failure: null, clientFailure: null };
+  const records = [{ node: 'a', resource: 'api', ...passing }];
+  t.same(codes(CHECKED, { rehearsed }, ...lines), []);
+  t.same(codes(CHECKED, { rehearsed, records }, ...lines), ['check-not-rehearsed']);
+  t.end();
+});
+
 void t.test('failed checks and dead links are causes', (t) => {
   const quiet = {
     node: 'b',

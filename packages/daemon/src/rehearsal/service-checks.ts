@@ -65,7 +65,7 @@ export async function planServiceChecks(
     if ((await check(member, SCHEME, OPTIONAL_MS_MAX)) !== null) return [];
   const checks: Checks[number][] = [];
   for (const { target, label, isOptional, timeoutMs } of candidates) {
-    const failure = await check(peer, target, isOptional ? OPTIONAL_MS_MAX : timeoutMs);
+    const failure = await check(peer, target, timeoutMs);
     if (failure === null) checks.push({ target, label, isTentative: false });
     else if (!isOptional) throw new Error(`${label} already fails: ${failure}`);
   }
@@ -95,7 +95,8 @@ function candidatesOf({
     isAgentsOwn ||
     isSubstitute ||
     metaList(resource, 'harmless-warnings').includes('service-unreachable');
-  const asClient = { target: `${AS_CLIENT}${xmlId}`, label, isOptional, timeoutMs };
+  const clientMs = isOptional ? OPTIONAL_MS_MAX : timeoutMs;
+  const asClient = { target: `${AS_CLIENT}${xmlId}`, label, isOptional, timeoutMs: clientMs };
   if (isAgentsOwn) return client?.kind === 'url' ? [asClient] : [];
   const onActive = {
     target: `${ON_ACTIVE}${xmlId}`,

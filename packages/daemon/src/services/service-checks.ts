@@ -47,6 +47,8 @@ type Watched = {
   /** Set if the check was added to a running service. Until it has passed, the check itself may be wrong. */
   isOnTrial: boolean;
   hasReached: boolean;
+  /** Set once any member has seen the check pass. From then on, it counts even if it is a substitute. */
+  hasEverPassed: boolean;
   /** The time of the last recovery, or of the last event that explains a failure. */
   excusedAt: number;
   recoveries: number;
@@ -75,6 +77,8 @@ export class ServiceChecks {
     return pairs.flatMap(([service, watched]) => {
       const resource = service.resource.xmlId;
       const records = situation.records.filter((each) => each.resource === resource);
+      // A member reports nothing about a substitute before it has passed.
+      watched.hasEverPassed ||= watched.series.hasPassed || records.length > 0;
       const isHere = service.nodes.includes(self);
       const isPassing = isHere && this.#checkHere(service, watched, { ...situation, records });
       if (isPassing || (!isHere && records.some((each) => each.isPassing))) {
@@ -104,7 +108,8 @@ export class ServiceChecks {
     }
     return {
       ...{ target, run, start, series: new CheckSeries(now), isOnTrial: nodes.includes(self) },
-      ...{ hasReached: false, excusedAt: -Infinity, recoveries: 0, failure: null },
+      ...{ hasReached: false, hasEverPassed: false },
+      ...{ excusedAt: -Infinity, recoveries: 0, failure: null },
     };
   }
 
@@ -115,7 +120,7 @@ export class ServiceChecks {
     const { series } = watched;
     if (service.isAgentsOwn || !isCheckable(service, situation.self)) return false;
     series.attempt(() => run(target, timeoutMs));
-    if (service.isSubstitute && !series.hasPassed) return false;
+    if (service.isSubstitute && !watched.hasEverPassed) return false;
     if (isExcused(service, situation, series.failureFor(0))) watched.excusedAt = now();
     const reason = series.failureFor(timeoutMs)?.slice(0, REASON_MAX);
     if (reason === undefined) return series.hasPassed;

@@ -42,13 +42,16 @@ export function serviceCheckFindings(
   const services = checkedServices(found);
   const isRehearsed = (part: ClusterResource): boolean =>
     rehearsed.includes(part.xmlId) || rehearsed.includes(topAncestorOf(part).xmlId);
+  const isReported = (part: ClusterResource): boolean =>
+    records.some(({ resource }) => resource === part.xmlId);
   const running = services.filter(({ nodes }) => nodes.length > 0);
   return [
     ...running.flatMap((service) => failureOf(service, records) ?? []),
     ...running
+      .filter(({ resource, isSubstitute }) => !isSubstitute || isReported(resource))
       .filter(
-        ({ resource, isAgentsOwn, isSubstitute }) =>
-          !isAgentsOwn && !isSubstitute && wouldMove(resource) && !isRehearsed(resource),
+        ({ resource, isAgentsOwn }) =>
+          !isAgentsOwn && wouldMove(resource) && !isRehearsed(resource),
       )
       .map(({ resource: { xmlId: subject } }) =>
         newFinding(

@@ -67,6 +67,10 @@ export async function withClient<Value>(
  */
 export function outageSeconds(requests: readonly ClientRequest[]): number {
   if (requests.every(({ server }) => isSameServer(server, requests[0]?.server))) return 0;
+  return longestPauseSeconds(requests);
+}
+
+export function longestPauseSeconds(requests: readonly ClientRequest[]): number {
   const times = requests.flatMap(({ atMs, server }) => (server === undefined ? [] : [atMs]));
   const gaps = times.slice(1).map((atMs, index) => atMs - (times[index] ?? atMs));
   return gaps.length === 0 ? NaN : Math.max(...gaps) / 1000;

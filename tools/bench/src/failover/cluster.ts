@@ -6,6 +6,7 @@ import { fenceKindNamed } from '@holdfast/bootstrap';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
 import { createDatabases, databaseConfiguration, untilReplicating } from '../postgres/cluster.ts';
+import { tellProgress } from '../runtime/comparison.ts';
 import {
   type BenchmarkedPair,
   type BenchmarkedProduct,
@@ -14,6 +15,7 @@ import {
 import { SERVICE_ADDRESS, SERVICE_PORT, withClient } from './client.ts';
 
 export const MONITOR_INTERVAL_MS = 10_000;
+const INIT_DELAY = fenceKindNamed('pdu')?.delay ?? '0';
 const SWITCH_MS = 100;
 const METER_LAG_MS = 2000;
 const SERVER = '/media/tools/bench/src/failover/server.pl';
@@ -29,14 +31,19 @@ export type ClusterSettings = {
   readonly needsProbes?: boolean;
   /** Runs `crm fence drill --really` against the first node. Pacemaker has no such command. */
   readonly isDrilled?: boolean;
+  /** Lets Holdfast's rehearsal power-cycle both nodes and set the delay. Pacemaker keeps the delay of `init`. */
+  readonly isRehearsed?: boolean;
+  /** Gives Holdfast an arbitrator. Both products keep the delay of `init`. */
+  readonly hasArbitrator?: boolean;
 };
 
 export function startCluster(
   product: BenchmarkedProduct,
-  { hasShortTimers = false, isMetered = false }: ClusterSettings,
+  { hasShortTimers = false, isMetered = false, hasArbitrator = false }: ClusterSettings,
 ): BenchmarkedPair {
   return startBenchmarkedPair(product, {
     totem: ['secauth: on', ...(hasShortTimers ? ['token: 1000'] : [])],
+    hasArbitrator: hasArbitrator && product === 'holdfast',
     pdu: isMetered ? { metered: true, meterLagMs: METER_LAG_MS } : {},
   });
 }
@@ -52,17 +59,42 @@ export async function configureCluster(
   await pair.settled();
   if (settings.isDrilled === true && pair.product === 'holdfast')
     await pair.run(second, `crm --force fence drill ${first} --really`);
-  if (settings.isDatabase === true) await startDatabase(pair);
-  else await untilServiceIsOnFirstNode(pair, settings);
+  if (settings.isDatabase === true) await startDatabase(pair, settings);
+  await untilServiceIsOnFirstNode(pair, settings);
 }
 
-async function startDatabase(pair: BenchmarkedPair): Promise<void> {
+async function startDatabase(pair: BenchmarkedPair, settings: ClusterSettings): Promise<void> {
   await pair.settled();
   await createDatabases(pair);
   await pair.configure(databaseConfiguration(pair));
+  if (settings.isRehearsed === true && pair.product === 'holdfast') await rehearse(pair);
+}
+
+async function untilPrimaryIsOnFirstNode(pair: BenchmarkedPair): Promise<void> {
+  const [first, second] = pair.machines;
+  if ((await untilReplicating(pair)) === first) return;
+  await pair.run(first, `crm_resource --ban --promoted -r databases -N ${second}`);
+  await pair.settled();
+  await pair.run(first, 'crm_resource --clear -r databases');
+  if ((await untilReplicating(pair)) !== first) throw new Error(`${first} was not promoted`);
+}
+
+/** The power cycle ends the command's session, so the result is read from the configuration. */
+async function rehearse(pair: BenchmarkedPair): Promise<void> {
   const primary = await untilReplicating(pair);
-  if (primary !== pair.machines[0])
-    throw new Error(`${primary} was promoted instead of the first node`);
+  const run = (command: string): Promise<string> => pair.run(primary, command).catch(String);
+  const output = await run('crm cluster rehearse --yes --power-cycle --set-delay');
+  await eventually(
+    'the rehearsal has set the fencing delay',
+    async () => {
+      const [, delay = INIT_DELAY] =
+        /pcmk_delay_base=(\S+)/.exec(await run('crm configure show')) ?? [];
+      if (delay === INIT_DELAY) return `${output}\n${await run('crm status')}`;
+      tellProgress(`  the rehearsal has set a delay of ${delay}`);
+      return true;
+    },
+    { ...MACHINE_WAIT, intervalMs: 3000 },
+  );
 }
 
 /** Each product uses the agents that it ships, except that Pacemaker gets a faster fence agent than `fence_apc_snmp`. */
@@ -83,7 +115,7 @@ function configuration(
     },
   }[product];
   const [first, second] = machines;
-  const delay = settings.hasShortTimers === true ? '0' : (fenceKindNamed('pdu')?.delay ?? '0');
+  const delay = settings.hasShortTimers === true ? '0' : INIT_DELAY;
   const monitor = `op monitor interval=${MONITOR_INTERVAL_MS / 1000}s`;
   const base = `primitive fence-${first} stonith:${agents.fence} pcmk_host_map="${first}:1" pcmk_delay_base=${delay}
 primitive fence-${second} stonith:${agents.fence} pcmk_host_map="${second}:2"
@@ -99,8 +131,9 @@ location shop-on-first shop 1000: ${first}`;
 
 export async function untilServiceIsOnFirstNode(
   pair: BenchmarkedPair,
-  { needsProbes = false }: ClusterSettings,
+  { needsProbes = false, isDatabase = false }: ClusterSettings,
 ): Promise<void> {
+  if (isDatabase) return untilPrimaryIsOnFirstNode(pair);
   const [first] = pair.machines;
   await pair.settled();
   await withClient(pair.enterOutside, ({ served }) =>
@@ -127,32 +160,38 @@ export function resumeBoot({ folder }: BenchmarkedPair): void {
   rmSync(join(folder, 'postpone-boot'), { force: true });
 }
 
-/** Makes the switch drop all traffic of the first node, until that node boots again. */
-export async function disconnectFirstNode({
-  enterOutside,
-  machines,
-}: BenchmarkedPair): Promise<void> {
+/** Makes the switch drop all traffic of a node, until that node boots again. */
+export async function disconnect(
+  { enterOutside, machines }: BenchmarkedPair,
+  machine: string = machines[0],
+): Promise<void> {
   const { code, err } = await runProgram([
     ...enterOutside,
     'ip',
     'link',
     'set',
-    machines[0],
+    machine,
     'nomaster',
   ]);
-  if (code !== 0) throw new Error(`could not disconnect ${machines[0]}: ${err}`);
+  if (code !== 0) throw new Error(`could not disconnect ${machine}: ${err}`);
 }
 
 /** Drops the ring's datagrams in both directions until the second node reboots, and waits until it is fenced. */
-export async function cutRing({ run, machines, lab }: BenchmarkedPair): Promise<void> {
-  const [first, second] = machines;
-  const pid = await lab.pidOf(second);
+export function cutRing(pair: BenchmarkedPair): Promise<void> {
+  const [first] = pair.machines;
   const chain = (hook: string, field: string): string =>
     `chain ${hook} { type filter hook ${hook} priority 0; ip ${field} ${first} drop; };`;
-  await run(
-    second,
-    `nft 'table ip cut { ${chain('input', 'saddr')} ${chain('output', 'daddr')} }'`,
-  );
+  const table = `table ip cut { ${chain('input', 'saddr')} ${chain('output', 'daddr')} }`;
+  return failSecondNode(pair, (second) => pair.run(second, `nft '${table}'`));
+}
+
+/** Injects a failure of the second node, and waits until that node is fenced. */
+export async function failSecondNode(
+  { machines: [, second], lab }: BenchmarkedPair,
+  inject: (machine: string) => Promise<unknown>,
+): Promise<void> {
+  const pid = await lab.pidOf(second);
+  await inject(second);
   await eventually(`${second} is fenced`, async () => (await lab.pidOf(second)) !== pid, {
     ...MACHINE_WAIT,
     intervalMs: 2000,

@@ -15,7 +15,7 @@ import type { BenchmarkedPair, BenchmarkedProduct } from '../runtime/pair.ts';
 import { FOR_EVERY_PAIR, FOR_FAILOVER, FOR_PACEMAKER, missingPeers } from '../runtime/peers.ts';
 import { configureCluster, startCluster } from './cluster.ts';
 import { type BootPeriod, type IdleFigures, measureIdle } from './idle.ts';
-import { FAILOVER_ROWS, type FailoverRow } from './rows.ts';
+import { FAILOVER_ROWS, type FailoverRow, keepsServer } from './rows.ts';
 import { FailoverSeries } from './series.ts';
 import {
   failoverFindings,
@@ -148,12 +148,16 @@ function report(
   return { ...failoverFindings(verdicts), verdicts, rounds, idle: { holdfast, pacemaker } };
 }
 
+function chosenRows(chosen: readonly string[]): readonly [string, FailoverRow][] {
+  return Object.entries<FailoverRow>(FAILOVER_ROWS).filter(([name]) => chosen.includes(name));
+}
+
 async function measureRows(chosen: readonly string[], rounds: number): Promise<FailoverRun> {
-  const rows = Object.entries<FailoverRow>(FAILOVER_ROWS).filter(([name]) => chosen.includes(name));
+  const rows = chosenRows(chosen);
   // Pacemaker is first, because its clusters take longer to form.
   const all = PRODUCTS.toReversed().flatMap((product) =>
     rows
-      .filter(([, row]) => product === 'holdfast' || row.forbidsOutage !== true)
+      .filter(([, row]) => product === 'holdfast' || !keepsServer(row))
       .map(([name, row]) => new FailoverSeries(name, row, product)),
   );
   const idlePairs = chosen.includes('idle')
@@ -175,9 +179,10 @@ async function measureRows(chosen: readonly string[], rounds: number): Promise<F
 
 await runTool(USAGE, OPTIONS, async (words) => {
   const chosen = words.has('--row') ? words.texts('--row') : ROW_NAMES;
+  const needsPostgres = chosenRows(chosen).some(([, row]) => row.isDatabase === true);
   const missing = missingPeers({
     ...PEERS,
-    ...(chosen.includes('postgres') && FOR_POSTGRES),
+    ...(needsPostgres && FOR_POSTGRES),
     ...(chosen.includes('ring') && { nftables: '/usr/sbin/nft' }),
   });
   if (missing !== undefined) {

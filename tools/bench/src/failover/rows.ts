@@ -1,14 +1,16 @@
-/** The failures that the benchmark injects. They all affect the first node. */
+/** The failures that the benchmark injects. The service runs on the first node. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { signalLabProcess } from '@holdfast/lab';
 import type { BenchmarkedPair } from '../runtime/pair.ts';
 import { machineProcesses } from '../runtime/usage.ts';
-import { type ClusterSettings, cutRing, disconnectFirstNode } from './cluster.ts';
+import { type ClusterSettings, cutRing, disconnect, failSecondNode } from './cluster.ts';
 
 export type FailoverRow = ClusterSettings & {
   readonly what: string;
   /** The failure must not interrupt the service. Pacemaker is not measured. */
   readonly forbidsOutage?: boolean;
+  /** The service stays on its node, but may pause. Pacemaker is not measured. */
+  readonly isPause?: boolean;
   /** Spreads the failures of the rounds evenly over the monitor interval. */
   readonly dependsOnMonitor?: boolean;
   readonly inject: (pair: BenchmarkedPair) => Promise<unknown>;
@@ -28,11 +30,25 @@ function setSupply(pair: BenchmarkedPair, condition: 'dead' | 'working'): Promis
   return pair.lab.request({ do: 'supply', device: 'pdu', outlet: 1, condition });
 }
 
-/** Signals the processes of the first node whose command line contains `text`. */
-async function signal(pair: BenchmarkedPair, name: NodeJS.Signals, text = ''): Promise<void> {
-  const pids = machineProcesses(await pair.processNamespaces([pair.machines[0]]), text);
+/** Signals the processes of a node whose command line contains `text`. */
+async function signal(
+  pair: BenchmarkedPair,
+  name: NodeJS.Signals,
+  text: string,
+  machine: string = pair.machines[0],
+): Promise<void> {
+  const pids = machineProcesses(await pair.processNamespaces([machine]), text);
   if (pids.length === 0) throw new Error(`no process matches "${text}"`);
   for (const pid of pids) signalLabProcess(pid, name);
+}
+
+/** The kernel of a simulated machine is the host's, and would still respond to ARP and accept connections. */
+function hang(pair: BenchmarkedPair, machine: string = pair.machines[0]): Promise<unknown> {
+  return Promise.all([signal(pair, 'SIGSTOP', '', machine), disconnect(pair, machine)]);
+}
+
+export function keepsServer({ forbidsOutage = false, isPause = false }: FailoverRow): boolean {
+  return forbidsOutage || isPause;
 }
 
 export const FAILOVER_ROWS = {
@@ -62,14 +78,13 @@ export const FAILOVER_ROWS = {
     what: 'kernel hang',
     needsProbes: true,
     isDrilled: true,
-    // The kernel of a simulated machine is the host's, and would still respond to ARP and accept connections.
-    inject: (pair) => Promise.all([signal(pair, 'SIGSTOP'), disconnectFirstNode(pair)]),
+    inject: hang,
   },
   cut: {
     what: 'active node unplugged from all networks',
     needsProbes: true,
     isDrilled: true,
-    inject: disconnectFirstNode,
+    inject: disconnect,
   },
   unmetered: {
     what: 'power supply dead, outlet without a meter',
@@ -90,6 +105,25 @@ export const FAILOVER_ROWS = {
     isDrilled: true,
     isDatabase: true,
     inject: switchOutletOff,
+  },
+  'primary-hang': {
+    what: "PostgreSQL's primary hangs, after a rehearsal",
+    isDatabase: true,
+    isRehearsed: true,
+    inject: hang,
+  },
+  arbitrator: {
+    what: "PostgreSQL's primary hangs, with an arbitrator",
+    isDatabase: true,
+    isDrilled: true,
+    hasArbitrator: true,
+    inject: hang,
+  },
+  'standby-hang': {
+    what: "PostgreSQL's standby hangs: pause in commits",
+    isDatabase: true,
+    isPause: true,
+    inject: (pair) => failSecondNode(pair, (second) => hang(pair, second)),
   },
   service: {
     what: 'service crash, monitor every 10 s',

@@ -6,7 +6,13 @@ import { POSTGRES_CLIENT } from '../postgres/cluster.ts';
 import { figureText, tellProgress } from '../runtime/comparison.ts';
 import type { BenchmarkedPair, BenchmarkedProduct } from '../runtime/pair.ts';
 import { TICKS_PER_SECOND } from '../runtime/usage.ts';
-import { isSameServer, outageSeconds, type Server, withClient } from './client.ts';
+import {
+  isSameServer,
+  longestPauseSeconds,
+  outageSeconds,
+  type Server,
+  withClient,
+} from './client.ts';
 import {
   configureCluster,
   MONITOR_INTERVAL_MS,
@@ -16,7 +22,7 @@ import {
   startCluster,
   untilServiceIsOnFirstNode,
 } from './cluster.ts';
-import type { FailoverRow } from './rows.ts';
+import { type FailoverRow, keepsServer } from './rows.ts';
 
 /** How long the client runs before the failure and after the recovery. */
 const STEADY_MS = 200;
@@ -41,7 +47,7 @@ export class FailoverSeries {
   prepare(): Promise<void> {
     return this.#reportingErrors(async () => {
       // PAF leaves the repair of a crashed primary to an administrator.
-      if (this.row.isDatabase === true) await this.close();
+      if (this.row.isDatabase === true && this.product === 'pacemaker') await this.close();
       if (this.#pair === undefined) {
         this.#pair = startCluster(this.product, this.row);
         await configureCluster(this.#pair, this.row);
@@ -98,10 +104,10 @@ function measureOutage(pair: BenchmarkedPair, row: FailoverRow, phase: number): 
       if (row.dependsOnMonitor === true) await sleep(msUntilMonitorPhase(before, phase));
       const from = requests.findLastIndex(({ server }) => server !== undefined);
       await row.inject(pair);
-      const mayBeSame = row.forbidsOutage === true;
+      const mayBeSame = keepsServer(row);
       await served('the service recovers', (server) => mayBeSame || !isSameServer(server, before));
       await sleep(STEADY_MS);
-      return outageSeconds(requests.slice(from));
+      return (row.isPause === true ? longestPauseSeconds : outageSeconds)(requests.slice(from));
     },
     isDatabase ? POSTGRES_CLIENT : undefined,
   );

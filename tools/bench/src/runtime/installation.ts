@@ -19,10 +19,17 @@ import { networkAddress } from '@holdfast/harness/switch-network.js';
 export const RUNTIME_SOURCES = join(CHECKOUT, 'tools/bench/src/runtime');
 const KEY_BYTES = 256;
 
+export type RingSettings = {
+  /** The settings in the `totem` section of corosync.conf, besides the name and the transport. */
+  readonly totem: readonly string[];
+  /** The address of an arbitrator without TLS, which replaces `two_node`. */
+  readonly arbitrator?: string | undefined;
+};
+
 export function writeMachineDisks(
   folder: string,
   machines: readonly string[],
-  totem: readonly string[],
+  settings: RingSettings,
 ): void {
   // Agents and daemons that run as other users need access to this directory.
   chmodSync(folder, 0o755);
@@ -37,7 +44,7 @@ export function writeMachineDisks(
     for (const path of ['etc/corosync', 'var/lib', 'var/log', 'tmp'])
       mkdirSync(join(disk, path), { recursive: true });
     chmodSync(join(disk, 'tmp'), 0o1777);
-    writeFileSync(join(disk, 'etc/corosync/corosync.conf'), corosyncConf(machines, totem));
+    writeFileSync(join(disk, 'etc/corosync/corosync.conf'), corosyncConf(machines, settings));
     writeFileSync(join(disk, 'etc/corosync/authkey'), key, { mode: 0o400 });
   }
 }
@@ -72,8 +79,23 @@ function buildHoldfast(): string {
   return directory;
 }
 
+/** Apart from TLS, these are the settings of `crm cluster init qdevice`. */
+function quorumDevice(host: string): string {
+  return `wait_for_all: 1
+  device {
+    model: net
+    votes: 1
+    timeout: 8000
+    net {
+      host: ${host}
+      algorithm: ffsplit
+      tls: off
+    }
+  }`;
+}
+
 /** Returns the corosync.conf that both products use. */
-function corosyncConf(machines: readonly string[], totem: readonly string[]): string {
+function corosyncConf(machines: readonly string[], { totem, arbitrator }: RingSettings): string {
   const nodes = machines.map(
     (name, index) =>
       `  node {\n    ring0_addr: ${networkAddress(index + 1)}\n    name: ${name}\n    nodeid: ${index + 1}\n  }\n`,
@@ -87,7 +109,7 @@ nodelist {
 ${nodes.join('')}}
 quorum {
   provider: corosync_votequorum
-  two_node: 1
+  ${arbitrator === undefined ? 'two_node: 1' : quorumDevice(arbitrator)}
 }
 logging {
   to_syslog: no

@@ -2,6 +2,7 @@
  * Two simulated machines with a standard installation of either product. Each has its own network, processes, host
  * name and disk, and is powered by a simulated PDU. Both products are driven with the same Pacemaker commands.
  */
+import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +12,12 @@ import { enterMachine, type MachineLab, startMachineLab } from '@holdfast/harnes
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
 import { makeSwitchNetwork, type SwitchNetwork } from '@holdfast/harness/switch-network.js';
 import { type LabProcess, readLabProcess } from '@holdfast/lab';
-import { installHoldfast, RUNTIME_SOURCES, writeMachineDisks } from './installation.ts';
+import {
+  installHoldfast,
+  type RingSettings,
+  RUNTIME_SOURCES,
+  writeMachineDisks,
+} from './installation.ts';
 
 const MONITOR = 'crm_mon --one-shot --output-as=xml';
 const PDU_PORT = 1161;
@@ -67,11 +73,12 @@ type Place = {
   readonly machines: readonly [string, string];
   readonly folder: string;
   readonly network: SwitchNetwork;
+  readonly arbitrator: ChildProcess | undefined;
 };
 
-export type PairOptions = {
-  /** The settings in the `totem` section of corosync.conf, besides the name and the transport. */
-  readonly totem: readonly string[];
+export type PairOptions = Pick<RingSettings, 'totem'> & {
+  /** Runs `holdfast arbiter` on the host outside the cluster. For Holdfast only. */
+  readonly hasArbitrator?: boolean;
   /** Additional scenario fields of the lab's PDU. */
   readonly pdu?: object;
 };
@@ -83,25 +90,35 @@ const UNENCRYPTED: PairOptions = {
 /** Powers on two machines with an empty cluster configuration. The caller must call `close`. */
 export function startBenchmarkedPair(
   product: BenchmarkedProduct,
-  { totem, pdu }: PairOptions,
+  { totem, pdu, hasArbitrator = false }: PairOptions,
 ): BenchmarkedPair {
   const machines = [`${product}1`, `${product}2`] as const;
   const folder = mkdtempSync(join(tmpdir(), 'hf-runtime-'));
   try {
-    writeMachineDisks(folder, machines, totem);
     if (product === 'holdfast') installHoldfast(folder);
     const network = makeSwitchNetwork();
+    writeMachineDisks(folder, machines, {
+      totem,
+      arbitrator: hasArbitrator ? network.outside : undefined,
+    });
     const lab = startMachineLab({
       ...{ name: 'bench', folder, network, machines, pduPort: PDU_PORT, pdu },
       script: join(RUNTIME_SOURCES, 'machine.sh'),
       words: () => [product, folder],
       environment: { PATH: SYSTEM_PATH },
     });
-    return pairAt({ product, machines, folder, network }, lab);
+    const arbitrator = hasArbitrator ? startArbitrator(folder, network) : undefined;
+    return pairAt({ product, machines, folder, network, arbitrator }, lab);
   } catch (cause) {
     rmSync(folder, { recursive: true, force: true });
     throw cause;
   }
+}
+
+function startArbitrator(folder: string, { enter }: SwitchNetwork): ChildProcess {
+  const [program = '', ...words] = [...enter, join(folder, 'holdfast/sbin/holdfast'), 'arbiter'];
+  const paths = ['--folder', join(folder, 'arbiter'), '--socket', join(folder, 'arbiter.sock')];
+  return spawn(program, [...words, '--tls', 'off', ...paths], { stdio: 'ignore' });
 }
 
 /**
@@ -155,7 +172,8 @@ function machinePidFinder(lab: MachineLab): (machine: string) => Promise<number>
   };
 }
 
-function pairAt({ product, machines, folder, network }: Place, lab: MachineLab): BenchmarkedPair {
+function pairAt(place: Place, lab: MachineLab): BenchmarkedPair {
+  const { product, machines, folder, network, arbitrator } = place;
   const pidOf = machinePidFinder(lab);
   const run: BenchmarkedPair['run'] = async (machine, command) => {
     const enter = enterMachine(await pidOf(machine));
@@ -192,6 +210,7 @@ function pairAt({ product, machines, folder, network }: Place, lab: MachineLab):
       return new Set(pids.map((pid) => readlinkSync(`/proc/${pid}/ns/pid_for_children`)));
     },
     close: async () => {
+      arbitrator?.kill('SIGKILL');
       await lab.end();
       network.close();
       rmSync(folder, { recursive: true, force: true });

@@ -76,6 +76,7 @@ function arbitratedDelayMs(turn: StepContext, job: FenceJob, configuredMs: numbe
   if (order.isManual === true || members.includes(target)) return configuredMs;
   if (vote.order === 'later') {
     const ownMs = firstFenceWait(config, self).mostMs + vote.priorityDelayMs;
+    job.longestDelayMs = Math.max(job.longestDelayMs, ownMs);
     return job.device === 0 ? Math.max(configuredMs, ownMs) : configuredMs;
   }
   job.owedDelayMs = 0;

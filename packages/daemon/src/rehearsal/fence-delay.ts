@@ -12,7 +12,7 @@ export async function reviewFenceDelay(
   { powerCycle, setDelay = false }: RehearsalRequest,
 ): Promise<readonly string[]> {
   const delay = powerCycle ? context.fenceDelay() : undefined;
-  if (delay === undefined) return setDelay ? ['the nodes need no fencing delay'] : [];
+  if (delay === undefined) return setDelay ? ['the fencing delays stay as configured'] : [];
   const { configuredMs, shortestMs, risk } = delay;
   const before = delayText(configuredMs);
   if (shortestMs === null)

@@ -42,7 +42,7 @@ export async function setFenceDelay(shell: CrmShell, isJson: boolean): Promise<S
   if (delay === undefined) {
     printShellInfo(
       shell,
-      'nothing was changed: only two nodes that would fence each other need a delay',
+      'nothing was changed: a delay is derived only for two nodes that would fence each other; with an arbitrator, keep the configured one',
     );
     return showFenceRace(shell, isJson);
   }

@@ -2,7 +2,7 @@
  * The files that a new node needs, relative to its root directory, and the steps that write them and start the node.
  */
 import { HOLDFAST_CONF_PATH } from '@holdfast/corosync-conf';
-import { watchdogFileText } from '@holdfast/watchdog';
+import { SOFTDOG, watchdogFileText } from '@holdfast/watchdog';
 import type { SetupStep } from './steps.ts';
 
 const CLUSTER_KEY_PATH = 'etc/holdfast/authkey';
@@ -50,6 +50,7 @@ quorum {
 /** The watchdog that resets this node when it can no longer be trusted. */
 export type NodeWatchdog = {
   readonly device: string;
+  readonly isSoftdog?: boolean;
   /** The shared disks through which other nodes can fence this one: none, one or three. */
   readonly disks: readonly string[];
 };
@@ -81,6 +82,7 @@ export function newNodeSteps(input: NewNodeInput): readonly SetupStep[] {
     ...(armed === undefined
       ? []
       : [{ kind: 'file', path: WATCHDOG_CONF_PATH, mode: 0o644, content: armed } as const]),
+    ...(watchdog?.isSoftdog === true ? [{ kind: 'file', mode: 0o644, ...SOFTDOG.file } as const] : []),
     ...(input.certificates ?? []).map((file) => ({ kind: 'file', mode: 0o600, ...file }) as const),
     { kind: 'boot' },
     { kind: 'start' },

@@ -29,7 +29,8 @@ void t.test(
     t.match(await drill(8000, 9000), { isGood: false, words: 'dog did not reset one within 5s' });
     t.match(await drill(5000, 20_000, {}), { isGood: false }, 'it was only unreachable');
     await t.rejects(drill(500, 20_000), /before its watchdog was due/);
-    await t.rejects(drill(5000, 6000, { incarnation: 'b' }), /was restarted/);
+    await t.rejects(drill(5000, 6000, { incarnation: 'b' }), /was stopped/);
+  await t.rejects(drill(4000, 4000, { isLeaving: true }), /was stopped/);
     await t.rejects(drill(5000, Infinity), /has not rejoined/);
   },
 );

@@ -10,7 +10,6 @@ import {
   type FenceOrder,
   fencePlanFor,
   type FencerResult,
-  IMPLIED_WATCHDOG,
   isPowerSwitch,
   powerQueryKindOf,
   cutsOnlyAccess,
@@ -25,11 +24,12 @@ import {
   SURVIVAL_ADVICE,
 } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
+import { failedWatchdogDrills } from './watchdog-drills.ts';
 
 type Check = FencerResult & { kind: 'drilled' };
 
 function keyOf({ fencer }: NodeMachine, id: string, target: NodeName): string | undefined {
-  const device = [...fencer.config.devices, IMPLIED_WATCHDOG].find((each) => each.id === id);
+  const device = fencer.config.devices.find((each) => each.id === id);
   return device && pathKey(device, target);
 }
 
@@ -51,7 +51,7 @@ function isOnlyUnloaded({ wrongPath, device, words }: ReplicatedFenceProof): boo
 
 /** Returns the checks that forbid the use of their paths. */
 export function distrustedPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
-  return suspectPaths(state).filter((check) => !isOnlyUnloaded(check));
+  return suspectPaths(state).filter((check) => !isOnlyUnloaded(check)).concat(failedWatchdogDrills(state));
 }
 
 /** Returns the working paths that have passed a real drill with their current settings. */

@@ -1,18 +1,23 @@
-/** The results of watchdog drills. They are stored like those of any other fencing path. */
+/**
+ * The results of watchdog drills. They are stored like those of any other fencing path, but under a fixed ID, because
+ * the hardware stays the same when the resource that represents it is added, renamed or deleted.
+ */
 import type { Milliseconds, NodeName } from '@holdfast/base';
 import { promisedResetMs, type ReplicatedFenceProof } from '@holdfast/controller';
 import {
   type FenceDevice,
   fencePlanFor,
   type FencerResult,
+  IMPLIED_WATCHDOG,
   isWatchdogFenceDevice,
 } from '@holdfast/fencing';
-import { pathKey } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
+
+/** No resource can have this ID. */
+const STORED_ID = '#watchdog';
 
 export type WatchdogDrillResult = {
   readonly target: NodeName;
-  readonly device: FenceDevice;
   readonly isGood: boolean;
   readonly words: string;
   readonly tookMs: Milliseconds;
@@ -30,14 +35,13 @@ export function watchdogDeviceOf(state: NodeMachine, target: NodeName): FenceDev
 
 /** A watchdog that has not fired is distrusted, because waiting for it would confirm a running node as off. */
 export function watchdogDrillInput({
-  device,
   settings,
   ...result
 }: WatchdogDrillResult): FencerResult & { kind: 'drilled' } {
   const path = result.isGood
     ? { drilledPath: settings }
-    : { wrongPath: pathKey(device, result.target) };
-  return { kind: 'drilled', id: '', device: device.id, hasSwitched: true, ...result, ...path };
+    : { wrongPath: settings };
+  return { kind: 'drilled', id: '', device: STORED_ID, hasSwitched: true, ...result, ...path };
 }
 
 /** A watchdog works without an executor, so the drill of any member counts. */
@@ -45,9 +49,16 @@ export function lastWatchdogDrill(
   state: NodeMachine,
   target: NodeName,
 ): ReplicatedFenceProof | undefined {
-  const id = watchdogDeviceOf(state, target)?.id;
   return state.controller.replica.proofs
-    .filter((each) => each.target === target && each.device === id && each.kind === 'cycled')
+    .filter((each) => each.target === target && each.device === STORED_ID)
     .sort((a, b) => (a.order ?? a.atMs) - (b.order ?? b.atMs))
     .at(-1);
+}
+
+/** Returns the failed drills, once for each device that represents a watchdog. */
+export function failedWatchdogDrills(state: NodeMachine): readonly ReplicatedFenceProof[] {
+  const configured = state.fencer.config.devices.filter(isWatchdogFenceDevice);
+  return state.controller.replica.proofs
+    .filter((each) => !each.isGood && each === lastWatchdogDrill(state, each.target))
+    .flatMap((drill) => [...configured, IMPLIED_WATCHDOG].map(({ id }) => ({ ...drill, device: id })));
 }

@@ -54,7 +54,7 @@ function watchdogObstacle(question: FenceQuestion, device: FenceDevice): Obstacl
     return { code: 'fencing', subject: device.id, text, fix };
   }
   const failed = distrust(question, device);
-  const fix = `repair or replace the watchdog, then run crm fence drill ${name} --really --device ${device.id}`;
+  const fix = `repair or replace the watchdog, then run crm node standby ${name}, crm fence drill ${name} --really --device ${device.id}, and crm node online ${name}`;
   return failed && { ...failed, text: `the watchdog of ${name} did not reset it in a drill`, fix };
 }
 

@@ -167,12 +167,13 @@ export function unprovenFencing(
       : drilledMs(question, device) === undefined,
   );
   if (untested.length === 0) return undefined;
+  const obstacle = untested.some(isWatchdogFenceDevice) ? question.watchdogObstacles?.find(({ node }) => node === name)?.text : undefined;
   const devices = listOf(untested.map(({ id }) => id));
   return {
     code: 'not-drilled',
     subject: `${devices} for ${name}`,
     text: `no drill has switched ${name} off with the current settings of ${devices}`,
-    fix: 'crm cluster rehearse --power-cycle',
+    fix: obstacle ?? 'crm cluster rehearse --power-cycle',
   };
 }
 

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, formatDuration, type Milliseconds, ok, type Result } from '@holdfast/base';
+import { SOFTDOG } from '@holdfast/watchdog';
 
 export const WATCHDOG_HELD =
   'only one program can use a watchdog at a time: stop the other program (sbd, watchdog, or RuntimeWatchdogSec in systemd)';
@@ -52,6 +53,17 @@ export function setWatchdogTimeout(
 export function watchdogInUse(path: string): string | undefined {
   const isActive = readEntry(path, CLASS_DIRECTORY, 'state') === 'active';
   return isActive ? `${path} is in use; ${WATCHDOG_HELD}` : undefined;
+}
+
+export function isSoftdog(path: string, classDirectory = CLASS_DIRECTORY): boolean {
+  return readEntry(path, classDirectory, 'identity') === SOFTDOG.identity;
+}
+
+/** Returns the reason why a setup should use the device only if the user has named it. The device is not opened. */
+export function watchdogRisk(path: string, classDirectory = CLASS_DIRECTORY): string | undefined {
+  if (readEntry(path, classDirectory, 'nowayout') === '1')
+    return `${path} cannot be disarmed, so a clean stop or a failed setup would reset this machine; load its driver with nowayout=0, or accept that with --watchdog ${path}`;
+  return isSoftdog(path, classDirectory) ? SOFTDOG.risk : undefined;
 }
 
 type Facts = {

@@ -20,7 +20,7 @@ export {
 export {
   type WatchdogSettings,
   readWatchdogSettings,
-  splitWatchdogDisks,
+  SOFTDOG, splitWatchdogDisks,
   watchdogFileText,
 } from './settings.ts';
 export {

@@ -77,6 +77,13 @@ const FIXED: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
 const OPTIONS_KEY = 'SBD_OPTS';
 const KEYS = [...READERS.keys(), ...FIXED.keys(), OPTIONS_KEY];
 
+/** The kernel's software watchdog. Unlike the drivers of hardware, it is not loaded at boot without this file. */
+export const SOFTDOG = {
+  identity: 'Software Watchdog',
+  file: { path: 'etc/modules-load.d/holdfast-watchdog.conf', content: 'softdog\n' },
+  risk: 'softdog does not fire in a hung kernel or a paused virtual machine, so a service could run twice; add a hardware or emulated watchdog, or accept the risk with --watchdog /dev/watchdog',
+} as const;
+
 /** Returns the settings file that a setup writes. */
 export function watchdogFileText(watchdog: {
   readonly device: string;

@@ -3,7 +3,7 @@ import { assert, milliseconds, nodeName } from '@holdfast/base';
 import {
   type NodeMachine,
   untestedFencePaths,
-  watchdogDeviceOf,
+  distrustedPaths,
   watchdogDrillInput,
 } from '@holdfast/node';
 import t from 'tap';
@@ -18,9 +18,7 @@ function survivor({ hatwo }: Pair): NodeMachine {
 }
 
 function recordDrill(pair: Pair, isGood: boolean): void {
-  const device = watchdogDeviceOf(survivor(pair), target);
-  assert(device !== undefined, 'haone has a watchdog level');
-  const result = { target, device, isGood, words: '', tookMs: milliseconds(0), settings: 'dog' };
+  const result = { target, isGood, words: '', tookMs: milliseconds(0), settings: 'dog' };
   pair.hatwo.daemon?.input(watchdogDrillInput(result));
   pair.world.run(1000);
 }
@@ -69,7 +67,7 @@ void t.test('a query neither fails a watchdog nor erases its drill', (t) => {
   pair.hatwo.request('query', { kind: 'drill', node: target, device: undefined });
   pair.world.run(1000);
   t.match(survivor(pair).controller.replica.proofs, [
-    { device: 'dog', isGood: true, drilledPath: 'dog' },
+    { isGood: true, drilledPath: 'dog' },
   ]);
   t.end();
 });

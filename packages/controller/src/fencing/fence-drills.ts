@@ -114,7 +114,7 @@ export function onFenceDrillEnd(
   state: ControllerState,
   { id, proof }: ClusterCommand & { kind: 'drill-end' },
 ): void {
-  if (proof.kind === 'cycled' || !isWatchdog(state, proof.device))
+  if (!isWatchdog(state, proof.device))
     recordFenceProof(state.replica, proof, state.protocol);
   const waiting = state.waiting.get(id);
   if (waiting?.kind !== 'drilling') return;

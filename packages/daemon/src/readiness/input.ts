@@ -27,7 +27,7 @@ import type { WatchdogGuard } from '../node/watchdog.ts';
 import { readPreflightReports } from '../preflight/report.ts';
 import { withoutRehearsalBans } from '../rehearsal/bans.ts';
 import { serviceCheckFacts } from '../services/check-reports.ts';
-import { reportedWatchdog } from '../watchdog/service.ts';
+import { reportedWatchdog, watchdogDrillObstacle } from '../watchdog/service.ts';
 import { fenceDelayFindings, measuredFenceDelay } from './fence-delay.ts';
 
 export type ReadinessReading = {
@@ -79,6 +79,9 @@ export function readReadinessInput(sources: ReadinessSources): ReadinessReading 
       const drill = lastWatchdogDrill(node, name);
       return drill?.isGood === true && drill.drilledPath === reportedWatchdog(node, name);
     }),
+    watchdogObstacles: facts.members
+      .filter(({ watchdogWaitMs }) => watchdogWaitMs !== undefined)
+      .map(({ name }) => ({ node: name, text: watchdogDrillObstacle(node, name) })),
     untestedPaths: untestedFencePaths(node),
     suspensions: clusterSuspensions(node, cib.dc),
     reported: timeoutFindings(sources),

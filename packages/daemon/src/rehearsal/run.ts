@@ -196,6 +196,18 @@ async function powerCycle(round: Round, device: string): Promise<void> {
   await supervisor.during(context.preflight());
 }
 
+/** The reset cannot be called off, so the services must not return to the node while it is still due. */
+async function drillWatchdog({ context, supervisor, node, request }: Round): Promise<void> {
+  const drill = context.drillWatchdog(node, request.timeoutMs);
+  const ended = Promise.allSettled([drill]).then(() => true);
+  try {
+    await supervisor.during(drill);
+  } finally {
+    while (context.situation().available.includes(node))
+      if ((await Promise.race([ended, context.sleep(100)])) === true) break;
+  }
+}
+
 function otherFailedCycles({ context, node }: Round): readonly string[] {
   return context.record().failedCycles.filter((each) => each !== node);
 }

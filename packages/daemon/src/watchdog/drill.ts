@@ -16,6 +16,7 @@ export type DrilledWatchdog = {
   readonly boot: string;
   readonly incarnation: string;
   readonly isStarving: boolean;
+  readonly isLeaving?: boolean;
 };
 
 export type WatchdogDrillDrivers = {
@@ -24,11 +25,11 @@ export type WatchdogDrillDrivers = {
   readonly sleep: (ms: number) => Promise<void>;
 };
 
-type Verdict = Omit<WatchdogDrillResult, 'target' | 'device'>;
+type Verdict = Omit<WatchdogDrillResult, 'target'>;
 
 const POLL_MS = 250;
-/** A node that falls silent earlier in the timeout was lost for another reason, and a device may have rebooted it. */
-const EARLIEST_SHARE = 0.7;
+/** A node that falls silent still earlier was lost for another reason, and a device may have rebooted it. */
+const EARLY_MS_MAX = 2500;
 
 /** Rejects if the drill has shown neither a reset nor a failure of the watchdog. */
 export async function runWatchdogDrill(
@@ -44,12 +45,12 @@ export async function runWatchdogDrill(
     await sleep(POLL_MS);
     const seen = await call('read').catch(() => undefined);
     if (seen === undefined) continue;
-    if (seen.boot !== boot && tookMs < timeoutMs * EARLIEST_SHARE - 2 * POLL_MS)
+    if (seen.boot !== boot && tookMs < timeoutMs - EARLY_MS_MAX)
       throw new Error(`${node} stopped responding before its watchdog was due; repeat the drill`);
     if (seen.boot !== boot)
       return { isGood: true, words: `${node} was reset by ${name}`, tookMs, settings };
-    if (seen.incarnation !== incarnation)
-      throw new Error(`holdfastd on ${node} was restarted during the drill; repeat the drill`);
+    if (seen.incarnation !== incarnation || seen.isLeaving === true)
+      throw new Error(`holdfastd on ${node} was stopped during the drill; repeat the drill`);
     tookMs = milliseconds(now() - startedAt);
     const words = `${name} did not reset ${node} within ${timeout}`;
     if (!seen.isStarving) return { isGood: false, words, tookMs, settings };

@@ -3,8 +3,8 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fail, type Result } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
-import { readWatchdogSettings, watchdogFileText, type WatchdogSettings } from '@holdfast/watchdog';
-import { notAWatchdog, watchdogInUse } from '@holdfast/watchdog-keeper';
+import { readWatchdogSettings, SOFTDOG, watchdogFileText, type WatchdogSettings } from '@holdfast/watchdog';
+import { notAWatchdog, watchdogInUse, watchdogRisk } from '@holdfast/watchdog-keeper';
 import type { DaemonPaths } from '../config/paths.ts';
 import { readWatchdogFile } from '../config/watchdog-file.ts';
 
@@ -20,7 +20,6 @@ export type WatchdogSetup = {
 
 export const HAS_SHARED_DISK =
   'this node watches a shared disk, so its watchdog does not fire when it loses quorum; add a fencing level with fence-sbd instead';
-const MODULES_FILE = 'etc/modules-load.d/holdfast-watchdog.conf';
 
 /** Opens no device and changes nothing. Throws if the watchdog cannot be used. */
 export function planWatchdogSetup(paths: Paths, wanted: string | undefined): WatchdogSetup {
@@ -31,17 +30,14 @@ export function planWatchdogSetup(paths: Paths, wanted: string | undefined): Wat
   const settings = existing ?? valueOf(readNewSettings(text, chosen));
   if (settings.disks.length > 0) throw new Error(HAS_SHARED_DISK);
   requireSameDevice(paths, settings, wanted && chosen);
-  const { device } = settings;
-  const trouble =
-    device.kind === 'device'
-      ? (notAWatchdog(device.path) ?? watchdogInUse(device.path))
-      : undefined;
+  const isChosen = (existing ?? wanted) !== undefined;
+  if (settings.device.kind === 'device') requireUsable(settings.device.path, isChosen);
+  return { settings, text: existing === undefined ? text : undefined, isChosen };
+}
+
+function requireUsable(path: string, isChosen: boolean): void {
+  const trouble = notAWatchdog(path) ?? watchdogInUse(path) ?? (isChosen ? undefined : watchdogRisk(path));
   if (trouble !== undefined) throw new Error(trouble);
-  return {
-    settings,
-    text: existing === undefined ? text : undefined,
-    isChosen: (existing ?? wanted) !== undefined,
-  };
 }
 
 export function requireSameDevice(
@@ -50,7 +46,8 @@ export function requireSameDevice(
   wanted: string | undefined,
 ): void {
   const used = device.kind === 'device' ? device.path : device.kind;
-  if (wanted !== undefined && wanted !== used)
+  const numbered = (path: string): string => (path === '/dev/watchdog' ? `${path}0` : path);
+  if (wanted !== undefined && numbered(wanted) !== numbered(used))
     throw new Error(
       `${guard} selects ${used}, not ${wanted}; omit --watchdog, or edit that file and run crm cluster restart`,
     );
@@ -68,13 +65,10 @@ export async function storeWatchdogSetup(
   { text, isChosen }: WatchdogSetup,
   name: string,
 ): Promise<void> {
-  if (name.includes('Software Watchdog')) {
-    if (!isChosen)
-      throw new Error(
-        `${name} does not fire in a hung kernel or a paused virtual machine, so a service could run twice; add a hardware or emulated watchdog, or accept the risk with --watchdog /dev/watchdog`,
-      );
-    // The kernel loads only the drivers of hardware by itself.
-    await write(join(paths.root, MODULES_FILE), 'softdog\n');
+  if (name.includes(SOFTDOG.identity)) {
+    // Some kernels reveal the identity only after the device has been opened.
+    if (!isChosen) throw new Error(SOFTDOG.risk);
+    await write(join(paths.root, SOFTDOG.file.path), SOFTDOG.file.content);
   }
   if (text !== undefined) await write(paths.guard, text);
 }

@@ -8,7 +8,6 @@ import {
   type NodeInput,
   type NodeMachine,
   readNodeLossFacts,
-  watchdogDeviceOf,
   watchdogDrillInput,
 } from '@holdfast/node';
 import { pathsUnder } from '../config/paths.ts';
@@ -53,6 +52,7 @@ type Driver = MemberReportPublisher & {
   };
 };
 
+const SETTLE_MS_MAX = 10_000;
 const RESPONSE_MS_MAX = { arm: 25_000, starve: 5000, read: 2000 };
 
 /** Identifies a member's watchdog and timeout. The result is empty if it has none, or runs 0.4.0 or earlier. */
@@ -122,10 +122,12 @@ export class WatchdogService {
   /** Resolves when the target has been reset and has rejoined, which may take `limitMs`. */
   async drill(target: NodeName, limitMs: number): Promise<string> {
     const { node, confFile } = this.#driver.parts;
-    const obstacle = watchdogDrillObstacle(node, target);
-    const device = watchdogDeviceOf(node, target);
-    if (obstacle !== undefined || device === undefined)
-      throw new Error(obstacle ?? `no fencing level of ${target} uses its watchdog`);
+    // A node that has just rejoined needs a moment for its vote and its promise.
+    for (const until = monotonicNow() + SETTLE_MS_MAX; ; await sleep(250)) {
+      const obstacle = watchdogDrillObstacle(node, target);
+      if (obstacle === undefined) break;
+      if (monotonicNow() >= until) throw new Error(obstacle);
+    }
     const peer = readNodeLossFacts(node)?.members.find(({ name }) => name !== target);
     if (target === confFile.configured.self.name && peer !== undefined)
       return this.#call(peer.name, { kind: 'drill', target, limitMs }) as Promise<string>;
@@ -138,7 +140,7 @@ export class WatchdogService {
     const verdict = await this.#exclusively(() => runWatchdogDrill(drivers, target, limitMs));
     if (verdict.isGood && lastFenceOfMember(node, target) !== earlier)
       throw new Error(`${target} was fenced for another reason during the drill; repeat the drill`);
-    this.#driver.nodeInput(watchdogDrillInput({ ...verdict, target, device }));
+    this.#driver.nodeInput(watchdogDrillInput({ ...verdict, target }));
     if (verdict.isGood) return verdict.words;
     throw new Error(`${verdict.words}; the cluster does not rely on it until a drill passes`);
   }
@@ -186,7 +188,7 @@ export class WatchdogService {
     const { name, timeoutMs, identity: settings, isStarving } = guard;
     const { incarnation } = node.config;
     const boot = guard.settings.device.kind === 'stand-in' ? incarnation : bootId();
-    return { name, timeoutMs, settings, boot, incarnation, isStarving };
+    return { name, timeoutMs, settings, boot, incarnation, isStarving, isLeaving: node.controller.leavingSince !== undefined };
   }
 
   async #armHere({ device, dry }: ArmCall): Promise<string> {

@@ -11,9 +11,10 @@ import {
   sharedFenceDisks,
 } from '@holdfast/bootstrap';
 import { openSbdDisk } from '@holdfast/sbd';
+import { isSoftdog, watchdogRisk } from '@holdfast/watchdog-keeper';
 import { hostProcessesNamed } from '../../../host/processes.ts';
 import { nothingRunsInCibFile } from '../../../core/cib/file.ts';
-import type { CrmShell } from '../../../core/shell.ts';
+import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
 
 export function hostAddresses(): readonly HostAddress[] {
   return Object.entries(networkInterfaces()).flatMap(([name, list]) =>
@@ -51,7 +52,7 @@ type WatchdogWishes = {
  * cluster needs a watchdog.
  */
 export async function findNodeWatchdog(
-  { options: { root } }: CrmShell,
+  shell: CrmShell,
   kind: FenceKind | undefined,
   answers: SetupAnswers,
   { isNeededByCluster = false, path: given }: WatchdogWishes = {},
@@ -61,7 +62,7 @@ export async function findNodeWatchdog(
     return given === undefined
       ? ok(undefined)
       : fail('--watchdog applies only to --fence sbd and --fence watchdog');
-  const device = watchdogDevice(root, given);
+  const device = watchdogDevice(shell.options.root, given);
   if (device === undefined) return fail(noWatchdogText(given, isNeededByCluster));
   const disks = sharedFenceDisks(answers);
   for (const path of disks) {
@@ -69,7 +70,15 @@ export async function findNodeWatchdog(
     if (!disk.ok) return disk;
     await disk.value.close();
   }
-  return ok({ device, disks });
+  return ok({ ...inspectWatchdog(shell, device, given), disks });
+}
+
+/** Only warns, because earlier releases accepted any watchdog. */
+function inspectWatchdog(shell: CrmShell, device: string, given: string | undefined): Omit<NodeWatchdog, 'disks'> {
+  if (device === 'stand-in') return { device };
+  const risk = given === undefined ? watchdogRisk(device) : undefined;
+  if (risk !== undefined) printShellWarning(shell, risk);
+  return { device, isSoftdog: isSoftdog(device) };
 }
 
 function noWatchdogText(given: string | undefined, isNeededByCluster: boolean): string {

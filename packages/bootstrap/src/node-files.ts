@@ -82,7 +82,9 @@ export function newNodeSteps(input: NewNodeInput): readonly SetupStep[] {
     ...(armed === undefined
       ? []
       : [{ kind: 'file', path: WATCHDOG_CONF_PATH, mode: 0o644, content: armed } as const]),
-    ...(watchdog?.isSoftdog === true ? [{ kind: 'file', mode: 0o644, ...SOFTDOG.file } as const] : []),
+    ...(watchdog?.isSoftdog === true
+      ? [{ kind: 'file', mode: 0o644, ...SOFTDOG.file } as const]
+      : []),
     ...(input.certificates ?? []).map((file) => ({ kind: 'file', mode: 0o600, ...file }) as const),
     { kind: 'boot' },
     { kind: 'start' },

@@ -171,14 +171,17 @@ void t.test('the shortest delay is offered, and set only on request after a pass
 void t.test('an interruption returns no service to a node whose reset is due', async (t) => {
   const hosts: string[] = [];
   const rounds = JOB.rounds.map((round) => ({ ...round, watchdog: 'pdu' }));
-  const outcome = await rehearse((pair) => ({
-    isCanceled: () => pair.drills > 0,
-    drillWatchdog: async () => {
-      pair.drills += 1;
-      for (let turn = 0; turn < 50; turn += 1) await setImmediate();
-      hosts.push(pair.host);
-    },
-  }), { ...JOB, rounds });
+  const outcome = await rehearse(
+    (pair) => ({
+      isCanceled: () => pair.drills > 0,
+      drillWatchdog: async () => {
+        pair.drills += 1;
+        for (let turn = 0; turn < 50; turn += 1) await setImmediate();
+        hosts.push(pair.host);
+      },
+    }),
+    { ...JOB, rounds },
+  );
   t.same([...hosts, outcome.host], ['two', 'one']);
 });
 

@@ -30,7 +30,7 @@ void t.test(
     t.match(await drill(5000, 20_000, {}), { isGood: false }, 'it was only unreachable');
     await t.rejects(drill(500, 20_000), /before its watchdog was due/);
     await t.rejects(drill(5000, 6000, { incarnation: 'b' }), /was stopped/);
-  await t.rejects(drill(4000, 4000, { isLeaving: true }), /was stopped/);
+    await t.rejects(drill(4000, 4000, { isLeaving: true }), /was stopped/);
     await t.rejects(drill(5000, Infinity), /has not rejoined/);
   },
 );

@@ -51,7 +51,9 @@ function isOnlyUnloaded({ wrongPath, device, words }: ReplicatedFenceProof): boo
 
 /** Returns the checks that forbid the use of their paths. */
 export function distrustedPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
-  return suspectPaths(state).filter((check) => !isOnlyUnloaded(check)).concat(failedWatchdogDrills(state));
+  return suspectPaths(state)
+    .filter((check) => !isOnlyUnloaded(check))
+    .concat(failedWatchdogDrills(state));
 }
 
 /** Returns the working paths that have passed a real drill with their current settings. */

@@ -38,9 +38,7 @@ export function watchdogDrillInput({
   settings,
   ...result
 }: WatchdogDrillResult): FencerResult & { kind: 'drilled' } {
-  const path = result.isGood
-    ? { drilledPath: settings }
-    : { wrongPath: settings };
+  const path = result.isGood ? { drilledPath: settings } : { wrongPath: settings };
   return { kind: 'drilled', id: '', device: STORED_ID, hasSwitched: true, ...result, ...path };
 }
 
@@ -60,5 +58,7 @@ export function failedWatchdogDrills(state: NodeMachine): readonly ReplicatedFen
   const configured = state.fencer.config.devices.filter(isWatchdogFenceDevice);
   return state.controller.replica.proofs
     .filter((each) => !each.isGood && each === lastWatchdogDrill(state, each.target))
-    .flatMap((drill) => [...configured, IMPLIED_WATCHDOG].map(({ id }) => ({ ...drill, device: id })));
+    .flatMap((drill) =>
+      [...configured, IMPLIED_WATCHDOG].map(({ id }) => ({ ...drill, device: id })),
+    );
 }

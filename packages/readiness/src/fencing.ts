@@ -167,7 +167,9 @@ export function unprovenFencing(
       : drilledMs(question, device) === undefined,
   );
   if (untested.length === 0) return undefined;
-  const obstacle = untested.some(isWatchdogFenceDevice) ? question.watchdogObstacles?.find(({ node }) => node === name)?.text : undefined;
+  const obstacle = untested.some(isWatchdogFenceDevice)
+    ? question.watchdogObstacles?.find(({ node }) => node === name)?.text
+    : undefined;
   const devices = listOf(untested.map(({ id }) => id));
   return {
     code: 'not-drilled',

@@ -46,7 +46,10 @@ export type ReadinessInput = {
   /** The members whose watchdog has passed a drill with its current settings. */
   readonly provenWatchdogs?: readonly string[];
   /** The reasons why a rehearsal would leave out a member's watchdog. */
-  readonly watchdogObstacles?: readonly { readonly node: string; readonly text: string | undefined }[];
+  readonly watchdogObstacles?: readonly {
+    readonly node: string;
+    readonly text: string | undefined;
+  }[];
   readonly untestedPaths?: readonly UntestedFencePath[];
   readonly checks?: ServiceCheckFacts;
   readonly shortcuts?: readonly FencingShortcuts[];

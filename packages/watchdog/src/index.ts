@@ -20,7 +20,8 @@ export {
 export {
   type WatchdogSettings,
   readWatchdogSettings,
-  SOFTDOG, splitWatchdogDisks,
+  SOFTDOG,
+  splitWatchdogDisks,
   watchdogFileText,
 } from './settings.ts';
 export {

@@ -66,8 +66,6 @@ void t.test('a query neither fails a watchdog nor erases its drill', (t) => {
   recordDrill(pair, true);
   pair.hatwo.request('query', { kind: 'drill', node: target, device: undefined });
   pair.world.run(1000);
-  t.match(survivor(pair).controller.replica.proofs, [
-    { isGood: true, drilledPath: 'dog' },
-  ]);
+  t.match(survivor(pair).controller.replica.proofs, [{ isGood: true, drilledPath: 'dog' }]);
   t.end();
 });

@@ -82,7 +82,9 @@ export async function planRehearsal(
   for (const route of [...active, ...standbys]) {
     const { node, moves } = route;
     if (request.powerCycle && !canCycle(node))
-      throw new Error(`no fence device can power-cycle ${node}; omit --power-cycle, or see crm explain readiness`);
+      throw new Error(
+        `no fence device can power-cycle ${node}; omit --power-cycle, or see crm explain readiness`,
+      );
     const local = primitivesOn(cluster, node);
     const leaving = local.filter((each) =>
       moves.some(

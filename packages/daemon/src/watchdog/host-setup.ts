@@ -3,7 +3,12 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fail, type Result } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
-import { readWatchdogSettings, SOFTDOG, watchdogFileText, type WatchdogSettings } from '@holdfast/watchdog';
+import {
+  readWatchdogSettings,
+  SOFTDOG,
+  watchdogFileText,
+  type WatchdogSettings,
+} from '@holdfast/watchdog';
 import { notAWatchdog, watchdogInUse, watchdogRisk } from '@holdfast/watchdog-keeper';
 import type { DaemonPaths } from '../config/paths.ts';
 import { readWatchdogFile } from '../config/watchdog-file.ts';
@@ -36,7 +41,8 @@ export function planWatchdogSetup(paths: Paths, wanted: string | undefined): Wat
 }
 
 function requireUsable(path: string, isChosen: boolean): void {
-  const trouble = notAWatchdog(path) ?? watchdogInUse(path) ?? (isChosen ? undefined : watchdogRisk(path));
+  const trouble =
+    notAWatchdog(path) ?? watchdogInUse(path) ?? (isChosen ? undefined : watchdogRisk(path));
   if (trouble !== undefined) throw new Error(trouble);
 }
 

@@ -188,7 +188,15 @@ export class WatchdogService {
     const { name, timeoutMs, identity: settings, isStarving } = guard;
     const { incarnation } = node.config;
     const boot = guard.settings.device.kind === 'stand-in' ? incarnation : bootId();
-    return { name, timeoutMs, settings, boot, incarnation, isStarving, isLeaving: node.controller.leavingSince !== undefined };
+    return {
+      name,
+      timeoutMs,
+      settings,
+      boot,
+      incarnation,
+      isStarving,
+      isLeaving: node.controller.leavingSince !== undefined,
+    };
   }
 
   async #armHere({ device, dry }: ArmCall): Promise<string> {

@@ -4,7 +4,10 @@ import { emptyCib, readConfiguration, type XmlElement } from '@holdfast/cib';
 import { parseCrmObject, putCrmObject } from '@holdfast/crm-language';
 import { fenceLevelsFor, readFencingConfig } from '@holdfast/fencing';
 import t from 'tap';
-import { withInheritedWatchdogLevel, withWatchdogLevels } from '#src/commands/cluster/watchdog/levels.js';
+import {
+  withInheritedWatchdogLevel,
+  withWatchdogLevels,
+} from '#src/commands/cluster/watchdog/levels.js';
 import { CONF, nodesBench, nodesCib } from '../../support/several-nodes.js';
 
 const BMC = 'primitive ipmi stonith:fence-ipmi params pcmk_host_list=a';

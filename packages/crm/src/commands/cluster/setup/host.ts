@@ -74,7 +74,11 @@ export async function findNodeWatchdog(
 }
 
 /** Only warns, because earlier releases accepted any watchdog. */
-function inspectWatchdog(shell: CrmShell, device: string, given: string | undefined): Omit<NodeWatchdog, 'disks'> {
+function inspectWatchdog(
+  shell: CrmShell,
+  device: string,
+  given: string | undefined,
+): Omit<NodeWatchdog, 'disks'> {
   if (device === 'stand-in') return { device };
   const risk = given === undefined ? watchdogRisk(device) : undefined;
   if (risk !== undefined) printShellWarning(shell, risk);

@@ -44,8 +44,8 @@ function missingKey(device: FenceDeviceSetup): readonly string[] {
   if (key === undefined || existsSync(key)) return [];
   return [
     `the SSH key ${key} (--fence-identity) does not exist on this host; create and authorize it, then repeat the command:
-    ${shellLine(['ssh-keygen', '-t', 'ed25519', '-N', '', '-f', key])}
-    ${shellLine(['ssh-copy-id', ...sshArguments(device)])}`,
+    ${shellLine('ssh-keygen', '-t', 'ed25519', '-N', '', '-f', key)}
+    ${shellLine('ssh-copy-id', ...sshArguments(device))}`,
   ];
 }
 
@@ -63,7 +63,7 @@ export function hypervisorLoginAdvice(device: FenceDeviceSetup): string {
   const { ip = '', ssl_secure: isVerified, ssh_options: usesSsh } = device.parameters;
   if (usesSsh !== undefined)
     return `Run this as root on every node. It records the host key of ${ip}, and must list the machine:
-    ${shellLine(['ssh', ...sshArguments(device), 'virsh', '-c', 'qemu:///system', 'list'])}`;
+    ${shellLine('ssh', ...sshArguments(device), 'virsh', '-c', 'qemu:///system', 'list')}`;
   const trust =
     isVerified === undefined
       ? ''

@@ -40,7 +40,7 @@ export type ViewOffer = {
   readonly quorum: JoinOfferQuorum;
   /** The nodes that may still be powered off by fencing operations that this member has in progress. */
   readonly shooting: readonly NodeName[];
-  /** The IDs of this member's finished fencing operations whose results have not been delivered yet. */
+  /** The IDs of this member's fencing operations whose results are imminent or have not been delivered yet. */
   readonly ended: readonly string[];
   /** The timeout of this node's armed watchdog in milliseconds, or null if it has none. */
   readonly watchdogMs: number | null;

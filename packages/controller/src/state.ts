@@ -127,7 +127,11 @@ type LocalState = {
   /** The targets that the local fencer is working on, and whether a device may still power them off. */
   readonly jobs: Map<
     NodeName,
-    { readonly progress: ReplicatedFenceProgress; readonly fencingInFlight: boolean }
+    {
+      readonly progress: ReplicatedFenceProgress;
+      readonly fencingInFlight: boolean;
+      readonly endingIds?: readonly string[] | undefined;
+    }
   >;
   /** Local records that are missing from the snapshot of the view being agreed on. */
   unsharedFenceRecords: {

@@ -121,6 +121,8 @@ export function reportFencingProgress(
     const words = `${progress.words} ${progress.until ?? ''} ${progress.fencingInFlight}`;
     if (words === job.told) continue;
     job.told = words;
-    effects.push({ kind: 'fence-progress', target, progress });
+    const isEnding = job.order.isManual === true && job.offSince !== undefined;
+    const ending = isEnding && { endingIds: [...job.ids] };
+    effects.push({ kind: 'fence-progress', target, progress: { ...progress, ...ending } });
   }
 }

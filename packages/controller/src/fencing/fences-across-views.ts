@@ -38,6 +38,15 @@ export function targetsBeingFenced({ local }: ControllerState): readonly NodeNam
     .map(([target]) => target);
 }
 
+/**
+ * Returns the local operations for whose results the next DC must wait. The target of a drill or a manual "off" can leave
+ * the ring during the discharge time, and would otherwise be fenced a second time, possibly with another action.
+ */
+export function endingFenceIds({ local }: ControllerState): readonly string[] {
+  const imminent = [...local.jobs.values()].flatMap(({ endingIds = [] }) => endingIds);
+  return [...local.fenceEnds.flatMap(({ ids }) => ids), ...imminent];
+}
+
 /** Returns true while this member may yet be reported as fenced, even by an operation from an earlier view. */
 export function isLocalNodeBeingFenced(state: ControllerState): boolean {
   const pending = pendingFences(state.replica).filter(({ action }) => action !== 'on');
@@ -189,7 +198,8 @@ export function onFencerProgress(
   else {
     const untilMs = progress.until === undefined ? null : wallClockMs(state, progress.until);
     const told = { words: progress.words, untilMs };
-    jobs.set(target, { progress: told, fencingInFlight: progress.fencingInFlight });
+    const { fencingInFlight, endingIds } = progress;
+    jobs.set(target, { progress: told, fencingInFlight, endingIds });
     const isWaiting = progress.phase === 'queued' || progress.phase === 'delaying';
     const device = isWaiting ? null : progress.device;
     if (progress.fencingInFlight)

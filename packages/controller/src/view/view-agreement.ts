@@ -14,7 +14,7 @@ import { repeatAcceptedChanges } from '../attributes/accepted-changes.ts';
 import { joinOfferAttributes } from '../attributes/kept-attributes.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
 import { takeOverOperations, joinOfferOperations } from '../operations/operations-under-way.ts';
-import { restoreFences, targetsBeingFenced } from '../fencing/fences-across-views.ts';
+import { endingFenceIds, restoreFences, targetsBeingFenced } from '../fencing/fences-across-views.ts';
 import { recordSbdAnnouncements } from '../fencing/sbd-announcements.ts';
 import { recordAbsentNode } from './lost-node.ts';
 import { markMember, markNodeDown, wasFenced } from './replica.ts';
@@ -89,7 +89,7 @@ export function onViewMembership(
     version: formatCibVersion(replicatedCibVersion(state.store)),
     quorum: news,
     shooting: targetsBeingFenced(state),
-    ended: state.local.fenceEnds.flatMap(({ ids }) => ids),
+    ended: endingFenceIds(state),
     watchdogMs: state.config.watchdogMs ?? null,
     ...eventAgesOffer(state, now),
     history: state.local.own.history,

@@ -65,7 +65,7 @@ void t.test("the fencer waits for the agent's delay parameter and does not pass 
   );
   t.same(
     runs.map(({ run }) => run.parameters),
-    [{ ip: '10.0.0.9', plug: 'n1' }],
+    [{ ip: '10.0.0.9', discharge_time: '0', plug: 'n1' }],
   );
   fencer.answer(1, ON, 500);
   t.equal(offTime(fencer, 500), 7500);

@@ -71,6 +71,7 @@ void t.test('settings that defeat the discharge time are reported', (t) => {
     ['fence-pdu', { discharge_time: 'soon' }, /^error: expected a duration.*3s is used/],
     ['fence-pdu', { discharge_time: '0.5' }, /^warning: .*1s is used/],
     ['fence-pdu', { discharge_time: '3000' }, /^warning: .*check the unit/],
+    ['fence-pdu', { discharge_time: '0' }, /^warning: .*can run twice/],
     ['fence-sbd', { discharge_time: '3' }, /^warning: this is ignored/],
     ['fence_apc', { pcmk_off_action: 'reboot', pcmk_trust_exit_code: 'true' }, /may bridge/],
   ] as const) {

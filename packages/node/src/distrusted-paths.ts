@@ -16,6 +16,7 @@ import {
 } from '@holdfast/fencing';
 import {
   doubtedDevices,
+  drillKey,
   isPeerResponding,
   misreportText,
   pathKey,
@@ -28,9 +29,9 @@ import { failedWatchdogDrills } from './watchdog-drills.ts';
 
 type Check = FencerResult & { kind: 'drilled' };
 
-function keyOf({ fencer }: NodeMachine, id: string, target: NodeName): string | undefined {
+function keyOf({ fencer }: NodeMachine, id: string, target: NodeName, key = pathKey): string | undefined {
   const device = fencer.config.devices.find((each) => each.id === id);
-  return device && pathKey(device, target);
+  return device && key(device, target);
 }
 
 /** Returns the checks that have found a path to be wrong, or its meter at 0 W, and still apply. */
@@ -58,11 +59,13 @@ export function distrustedPaths(state: NodeMachine): readonly ReplicatedFencePro
 
 /** Returns the working paths that have passed a real drill with their current settings. */
 export function drilledPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
+  const suspects = suspectPaths(state);
   return state.controller.replica.proofs.filter(
     ({ isGood, drilledPath, device, target }) =>
       isGood &&
       drilledPath !== undefined &&
-      drilledPath === keyOf(state, device, target) &&
+      drilledPath === keyOf(state, device, target, drillKey) &&
+      !suspects.some((each) => each.device === device && each.target === target) &&
       !hasLastDrillFailed(state, device, target),
   );
 }
@@ -165,7 +168,7 @@ export function checkedAgainstTarget(state: NodeMachine, result: FencerResult): 
     return {
       ...result,
       drilledMs: timeUntilDown(state, result),
-      drilledPaths: devices.map((id) => keyOf(state, id, target) ?? ''),
+      drilledPaths: devices.map((id) => keyOf(state, id, target, drillKey) ?? ''),
     };
   const reason = `${target} kept responding after it was switched off with ${devices.join(' and ')}; ${SURVIVAL_ADVICE}`;
   return { kind: 'fence-failed', ids, target, action, reason, isHopeless: true };

@@ -16,7 +16,7 @@ const CONFIGURATION = `
   <crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="o1" name="stonith-enabled" value="true"/></cluster_property_set></crm_config>
   <nodes/>
   <resources>
-    <primitive id="kill" class="stonith" type="fence-pdu"/>
+    <primitive id="kill" class="stonith" type="fence-pdu"><instance_attributes id="kill-i"><nvpair id="kill-dt" name="discharge_time" value="0"/></instance_attributes></primitive>
     <primitive id="web" class="ocf" provider="holdfast" type="dummy"><operations><op id="m" name="monitor" interval="10s"/></operations></primitive>
   </resources>
   <constraints><rsc_location id="l" rsc="web" node="a" score="10"/></constraints>`;

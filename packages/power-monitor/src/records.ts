@@ -1,5 +1,5 @@
 /** What a node has learned about the power devices of its peers, and keeps across restarts. */
-import { isSecretName, type NodeName, sha256 } from '@holdfast/base';
+import { fenceAgentFacts, isSecretName, type NodeName, sha256 } from '@holdfast/base';
 import { type FenceDevice, fenceDeviceParametersFor } from '@holdfast/fencing';
 
 /** The lists contain keys, so an entry no longer applies if its device, plugs or level are reconfigured. */
@@ -20,7 +20,16 @@ const ENTRIES_MAX = 1024;
 /** Parameters that affect neither which device is used nor which outlet it switches. */
 const INCIDENTAL = /^(delay|retry_on|.*_(timeout|wait))$/;
 
+/** Identifies the outlet. Another discharge time must not make a wrong outlet trusted again. */
 export function pathKey(device: FenceDevice, target: NodeName): string {
+  // The keys that 0.4.0 has stored for smart plugs include that time.
+  if (fenceAgentFacts(device.agent).variant === 'smartplug') return drillKey(device, target);
+  const others = Object.entries(device.parameters).filter(([name]) => name !== 'discharge_time');
+  return drillKey({ ...device, parameters: Object.fromEntries(others) }, target);
+}
+
+/** Identifies the settings that a drill proves. */
+export function drillKey(device: FenceDevice, target: NodeName): string {
   const { plug, parameters } = fenceDeviceParametersFor(device, target);
   const settings = Object.entries(parameters)
     .filter(([name]) => !isSecretName(name) && !INCIDENTAL.test(name))

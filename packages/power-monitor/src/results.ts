@@ -119,7 +119,8 @@ function onBaseline(turn: StepContext, path: PowerPath, reading: PowerReading): 
 
 function doubt(path: PowerPath, reading: PowerReading, at: Instant): void {
   path.doubtedAt ??= at;
-  path.hasLoadVanished ||= !reading.isOff && showsNoPower(reading, path.baseline);
+  if (!reading.isOff && !mayBeStarting(path, reading))
+    path.hasLoadVanished ||= showsNoPower(reading, path.baseline);
 }
 
 /** The state of an outlet is wrong only while the device starts. */

@@ -13,7 +13,7 @@ import type { PowerLevel, PowerMonitorState, PowerPath, StepContext } from './st
 const QUIET_MS_MAX = 500;
 
 export const SURVIVAL_ADVICE =
-  'check pcmk_host_map, and that the fencing level covers every power supply; if the supply outlasts discharge_time, increase it';
+  'check pcmk_host_map, and that the fencing level covers every power supply; if the supply outlasts discharge_time, increase it and repeat the drill at once';
 
 export function onDrillConfirmed(
   turn: StepContext,

@@ -19,14 +19,16 @@ function drill({ world, haone, hatwo, runUntil }: Pair): void {
   world.run(80_000);
 }
 
-/** Returns the time from the failure until haone considers hatwo fenced. */
+/** Returns the time from the failure until haone reports that the outlet of hatwo is off. */
 function timeToFence({ world, runUntil }: Pair, failure: () => void): number {
   const startedAt = world.now();
   let isFenced = false;
+  let offAt = Infinity;
+  world.on('confirmed-off', ({ at }) => (offAt = Math.min(offAt, at)));
   world.on('note', ({ note }) => (isFenced ||= note.event === 'fence-confirmed'));
   failure();
   runUntil('hatwo is fenced', () => isFenced);
-  return world.now() - startedAt;
+  return offAt - startedAt;
 }
 
 for (const level of ['packets', 'memberships'] as const) {

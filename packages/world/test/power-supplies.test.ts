@@ -118,3 +118,17 @@ void t.test('"off" forbids fencing after 0 W too, but the 0 W that 0.4.0 has rec
   t.same(distrustedPaths(machineOf()), []);
   t.end();
 });
+
+void t.test('another discharge time needs a new drill, and does not end the distrust', (t) => {
+  const { world, drill, idle, machineOf } = site({ meterLagMs: 500 });
+  const { fencer } = site({ pdu: { discharge_time: '9s' } }).machineOf();
+  drill();
+  t.equal(drilledPaths(machineOf()).length, 1);
+  t.same(drilledPaths({ ...machineOf(), fencer }), []);
+  world.hardware.rewire(['outlet-1'], 'disk');
+  idle(true);
+  t.same(drilledPaths(machineOf()), [], 'a path at 0 W is not proven');
+  drill();
+  t.equal(distrustedPaths({ ...machineOf(), fencer }).length, 1);
+  t.end();
+});

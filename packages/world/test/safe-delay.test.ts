@@ -54,6 +54,6 @@ for (const workMs of [100, 2000, 5000])
   });
 
 void t.test('the delay that a drill waits for is not part of the measurement', (t) => {
-  t.equal(derived('hatwo:20s;haone:8s', 100).after?.shortestMs, 5000);
+  t.equal(derived('hatwo:20s;haone:8s', 100).after?.shortestMs, 4000);
   t.end();
 });

@@ -2,7 +2,7 @@
  * Defines a fence agent. The author implements querying and switching the device, and this module confirms the
  * result.
  */
-import { errorMessage, ok, outletTimes } from '@holdfast/base';
+import { errorMessage, milliseconds, ok, outletTimes } from '@holdfast/base';
 import { readActionParameters } from '../agent-request.ts';
 import type { Given, Parametrised } from '../check.ts';
 import { findFenceAgentDefinitionFaults } from '../definition-faults.ts';
@@ -146,7 +146,7 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
       try {
         return await act(definition.actions, context, {
           ...standard.value.parameters,
-          ...(!('discharge_time' in parameters) && { discharge_time: 0 }),
+          ...(!('discharge_time' in parameters) && { discharge_time: milliseconds(0) }),
           plugs,
           isDetailed,
         });

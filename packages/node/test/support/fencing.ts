@@ -18,7 +18,7 @@ type Options = {
 };
 
 export function device(id: string, more = ''): string {
-  return `<primitive id="${id}" class="stonith" type="fence-pdu"><instance_attributes id="${id}-i"><nvpair id="${id}-l" name="pcmk_host_list" value="a b c"/>${more}</instance_attributes></primitive>`;
+  return `<primitive id="${id}" class="stonith" type="fence-pdu"><instance_attributes id="${id}-i"><nvpair id="${id}-l" name="pcmk_host_list" value="a b c"/><nvpair id="${id}-dt" name="discharge_time" value="0"/>${more}</instance_attributes></primitive>`;
 }
 
 /** Returns the content of a configuration with the given nodes and devices, and a service that prefers node a. */

@@ -17,7 +17,7 @@ type ShopOptions = {
 
 /** Returns the lines of a `crm configure` script. */
 export function shopConfiguration(net: DemoNetwork, options: ShopOptions): string[] {
-  const pdu = `${deviceAddressOptions(net, 'rack-pdu')} community=${DEVICE_LOGINS.writeCommunity} power_timeout=1s discharge_time=0`;
+  const pdu = `${deviceAddressOptions(net, 'rack-pdu')} community=${DEVICE_LOGINS.writeCommunity} power_timeout=1s discharge_time=1s`;
   const ip = `${net.prefix}.${HOST_NUMBERS.service}`;
   const command = shellLine(
     ...[process.execPath, '--import', pathToFileURL(PRELOAD_MAIN).href, TILL_MAIN],

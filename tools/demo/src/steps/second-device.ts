@@ -96,7 +96,7 @@ function configurationFor({ net }: DemoCluster): string {
     ),
     ...NODE_NAMES.map(
       (name) =>
-        `primitive second-${name} stonith:fence-pdu params pcmk_host_map="${name}:${outletOf(name)}" pcmk_off_retries=1 discharge_time=0 ${deviceAddressOptions(net, 'second-pdu')} community=${writeCommunity} snmp_timeout=500ms`,
+        `primitive second-${name} stonith:fence-pdu params pcmk_host_map="${name}:${outletOf(name)}" pcmk_off_retries=1 discharge_time=1s ${deviceAddressOptions(net, 'second-pdu')} community=${writeCommunity} snmp_timeout=500ms`,
     ),
     FENCING_TOPOLOGY,
     'commit',

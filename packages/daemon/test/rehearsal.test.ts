@@ -41,7 +41,7 @@ const JOB = {
 type Pair = { host: string; banned: string[]; available: string[]; drills: number; now: number };
 
 /** Rehearses in virtual time on a pair whose service moves only if it is banned. */
-async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>, setDelay = false) {
+async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>, setDelay = false, rounds = JOB.rounds) {
   const nodes = ['one', 'two'];
   const pair: Pair = { host: 'one', banned: [], available: nodes, drills: 0, now: 0 };
   let record = readRehearsalRecord({
@@ -81,7 +81,7 @@ async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>, setDel
     conclude: (isGood, text) => context.save({ last: { atMs: 0, isGood, text, outageMs: null } }),
     ...fault(pair),
   };
-  await runRehearsal(context, { ...JOB, request: { ...JOB.request, setDelay } });
+  await runRehearsal(context, { ...JOB, rounds, request: { ...JOB.request, setDelay } });
   return {
     ...pair,
     failedCycles: record.failedCycles,
@@ -180,7 +180,7 @@ void t.test('an interruption returns no service to a node whose reset is due', a
         hosts.push(pair.host);
       },
     }),
-    { ...JOB, rounds },
+    false, rounds,
   );
   t.same([...hosts, outcome.host], ['two', 'one']);
 });

@@ -66,6 +66,9 @@ void t.test('a query neither fails a watchdog nor erases its drill', (t) => {
   recordDrill(pair, true);
   pair.hatwo.request('query', { kind: 'drill', node: target, device: undefined });
   pair.world.run(1000);
-  t.match(survivor(pair).controller.replica.proofs, [{ isGood: true, drilledPath: 'dog' }]);
+  const { proofs } = survivor(pair).controller.replica;
+  t.same(proofs.map(({ isGood }) => isGood), [true]);
+  recordDrill(pair, false);
+  t.same(distrustedPaths(survivor(pair)).map(({ device }) => device), ['dog', 'watchdog']);
   t.end();
 });

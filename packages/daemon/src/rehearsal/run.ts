@@ -181,11 +181,8 @@ async function powerCycle(round: Round, device: string): Promise<void> {
   supervisor.expectedDown = node;
   // The entry comes first, so that it also remains if the leader fails.
   await context.save({ failedCycles: [...otherFailedCycles(round), node] });
-  await supervisor.during(
-    device === round.watchdog
-      ? context.drillWatchdog(node, round.request.timeoutMs)
-      : context.drill(node, device),
-  );
+  if (device === round.watchdog) await drillWatchdog(round);
+  else await supervisor.during(context.drill(node, device));
   await supervisor.until(() => {
     const isNew = (context.membership() ?? before) !== before;
     const isBack = isNew && context.situation().available.includes(node) && context.isIdle();

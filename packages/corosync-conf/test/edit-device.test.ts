@@ -47,6 +47,12 @@ void t.test('adding an arbitrator removes two_node and keeps wait_for_all', (t) 
   t.end();
 });
 
+void t.test('only a new device gets the shorter timeout', (t) => {
+  t.match(setConfArbitrator(conf(''), ARBITRATOR), { value: /timeout: 8000/ });
+  t.match(setConfArbitrator(conf('device {\nmodel: net\n}\n'), ARBITRATOR), { value: /^(?!.*timeout)/s });
+  t.end();
+});
+
 void t.test('a reload keeps the wait_for_all implied by two_node, and needs no restart', (t) => {
   const before = conf('  two_node: 1\n');
   const after = setConfArbitrator(before, ARBITRATOR);

@@ -64,6 +64,7 @@ function byHand({ haone, hatwo }: Pair) {
   haone.request('fence', { kind: 'fence', node: hatwo.name, action: 'reboot' });
 }
 
+const BY_PRIORITY = { pdu: { pcmk_delay_base: '0' }, properties: { 'priority-fencing-delay': '20s' } };
 const IGNORED = { properties: { 'no-quorum-policy': 'ignore' } };
 
 void t.test('only the first holder of a vote that excludes the peer skips the delay', (t) => {
@@ -72,6 +73,7 @@ void t.test('only the first holder of a vote that excludes the peer skips the de
   t.equal(orders(outage(500)), 'haone early');
   t.equal(orders(outage(6000)), 'haone late');
   t.equal(orders(changeOfSides, { heuristics: 'on' }), 'haone early');
+  t.equal(orders(changeOfSides, { heuristics: 'on', ...BY_PRIORITY }), 'haone early');
   t.equal(orders(byHand), 'haone late');
   t.equal(orders(hang, { hasArbitrator: false }), 'haone late');
   t.equal(orders(cut, IGNORED), 'hatwo early');

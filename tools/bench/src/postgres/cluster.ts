@@ -29,7 +29,7 @@ function asPostgres(command: string): string {
 export async function createDatabases({ run, machines, product }: BenchmarkedPair): Promise<void> {
   const [first, second] = machines;
   for (const name of machines)
-    await run(name, 'install -d -o postgres -g postgres /var/lib/postgresql /run/postgresql');
+    await run(name, 'install -d -o postgres -g postgres /var/lib/postgresql');
   await run(first, asPostgres(`initdb --no-sync --auth=trust -D ${DATA}`));
   await run(
     first,

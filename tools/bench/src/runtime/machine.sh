@@ -24,6 +24,7 @@ mount -t tmpfs tmpfs /dev/shm
 cat /proc/sys/kernel/random/uuid >/run/boot_id
 mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
 install -d /run/lock /run/resource-agents
+! id postgres >/dev/null 2>&1 || install -d -o postgres -g postgres /run/postgresql
 mount -t overlay agents -o lowerdir=/mnt/agents/sbin:/usr/sbin /usr/sbin
 mount -t overlay agents -o lowerdir=/mnt/agents/ocf:/usr/lib/ocf/resource.d /usr/lib/ocf/resource.d
 for place in etc/corosync var/lib var/log tmp; do

@@ -116,7 +116,7 @@ export function startBenchmarkedPair(
 }
 
 function startArbitrator(folder: string, { enter }: SwitchNetwork): ChildProcess {
-  const [program = '', ...words] = [...enter, join(folder, 'holdfast/sbin/holdfast'), 'arbiter'];
+  const [program, ...words] = [...enter, join(folder, 'holdfast/sbin/holdfast'), 'arbiter'];
   const paths = ['--folder', join(folder, 'arbiter'), '--socket', join(folder, 'arbiter.sock')];
   return spawn(program, [...words, '--tls', 'off', ...paths], { stdio: 'ignore' });
 }

@@ -195,9 +195,11 @@ void t.test('fencing by one of two supplies switches off both before it succeeds
   const devices = [device('left', MAP), device('right', MAP)];
   const { ask, answer, tick } = bench(config(devices, [level('hatwo', 1, 'left', 'right')]));
   t.same(ask('f1', 'hatwo', { action: 'off', device: 'right' }, 0), ['run left off hatwo(2) #1']);
-  t.same(answer(1, DONE, 10), [], 'a drill pauses to see whether the target stops responding');
-  tick(1010);
-  t.same(answer(2, OFF, 1020), ['run right off hatwo(2) #3']);
+  answer(1, DONE, 10);
+  t.same(answer(2, OFF, 20), ['run right off hatwo(2) #3']);
+  answer(3, DONE, 30);
+  t.same(answer(4, OFF, 40), [], 'a drill pauses to see whether the target stops responding');
+  t.same(tick(1040), ['run left status hatwo(2) #5']);
   t.end();
 });
 

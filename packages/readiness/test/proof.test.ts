@@ -104,9 +104,9 @@ for (const [name, [changes, expected]] of Object.entries(CASES)) {
 }
 
 for (const [power, isDelayWaived, totalMs, powerLossMs] of [
-  [undefined, false, 19_000, 19_000],
-  ['unverified', false, 19_000, 3800],
-  ['verified', true, 4000, 1200],
+  [undefined, false, 22_000, 22_000],
+  ['unverified', false, 22_000, 6800],
+  ['verified', true, 7000, 4200],
 ] as const)
   t.match(
     forecast({ shortcuts: [{ node: 'a', power, isDelayWaived }] }).nodes[0]?.estimate,

@@ -29,7 +29,7 @@ function sshLogin(known: SetupAnswers, answers: SetupAnswers): readonly SetupQue
   const identity = {
     option: 'fence-identity',
     text: `Private SSH key, with the same path on every node, or the word ${NO_KEY}`,
-    proposal: hasPassword ? NO_KEY : (known['fence-identity'] ?? DEFAULT_KEY),
+    proposal: known['fence-identity'] ?? (hasPassword ? NO_KEY : DEFAULT_KEY),
     isSettled: hasPassword,
     check: matching(
       /^(password|\/[\w./@+-]+)(?<!\.pub)$/,
@@ -136,6 +136,8 @@ export const VMWARE: Hypervisor = {
   }),
 };
 
+export const HYPERVISORS = [LIBVIRT, PROXMOX, VMWARE];
+
 export function hypervisorQuestions(
   { name, server, user, machine, login }: Hypervisor,
   node: string,
@@ -143,15 +145,21 @@ export function hypervisorQuestions(
   answers: SetupAnswers = {},
 ): readonly SetupQuestion[] {
   const known = inherited['fence'] === name ? inherited : {};
+  // Any host of a Proxmox cluster would pass the test, and hide that the nodes run on different ones.
+  const proposal = name === PROXMOX.name ? undefined : known['fence-address'];
+  const isSameServer = (answers['fence-address'] ?? proposal) === known['fence-address'];
+  const check = (answer: string): string | undefined =>
+    isSameServer && answer === known['fence-plug']
+      ? `that machine is another node; enter the one that runs ${node}`
+      : machine(node).check?.(answer);
   return [
     {
       option: 'fence-address',
       text: `Address of the ${server} ${node}`,
-      // Any host of a Proxmox cluster would pass the test, and hide that the nodes run on different ones.
-      proposal: name === PROXMOX.name ? undefined : known['fence-address'],
+      proposal,
       check: faultOfAddress,
     },
-    { ...machine(node), option: 'fence-plug' },
+    { ...machine(node), option: 'fence-plug', check },
     { ...user, option: 'fence-user', proposal: known['fence-user'] ?? user.proposal },
     ...login(known, answers),
   ];
@@ -183,7 +191,7 @@ export function answersFromHypervisorDevice(
   agent: string,
   parameters: Parameters,
 ): Readonly<Record<string, string | undefined>> | undefined {
-  const hypervisor = [LIBVIRT, PROXMOX, VMWARE].find((each) => each.agent === agent);
+  const hypervisor = HYPERVISORS.find((each) => each.agent === agent);
   if (hypervisor === undefined) return undefined;
   const { ipaddr, ip = ipaddr, ipport, login, username = login } = parameters;
   const isInsecure = /^(1|yes|on|true)$/i.test(String(parameters['ssl_insecure']));
@@ -191,6 +199,7 @@ export function answersFromHypervisorDevice(
     fence: hypervisor.name,
     'fence-address': ip === undefined || ipport === undefined ? ip : `${bracketed(ip)}:${ipport}`,
     'fence-user': username,
+    'fence-plug': parameters['plug'],
     ...(hypervisor === LIBVIRT && { 'fence-identity': parameters['identity_file'] ?? NO_KEY }),
     ...(isInsecure && { 'fence-certificate': 'insecure' }),
   };

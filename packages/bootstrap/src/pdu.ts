@@ -4,6 +4,7 @@
  */
 import { SECRET_IN_FILE } from '@holdfast/base';
 import { inheritedPduParameters } from './inherited-parameters.ts';
+import { HYPERVISORS } from './hypervisors.ts';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
 /** The suffix of the ID of the device for a node's second PDU. */
@@ -115,6 +116,7 @@ export function answersFromPdu(
 
 /** Returns a remaining risk if the answers name only one outlet, because setup cannot count a host's power supplies. */
 export function singleOutletRisks(node: string, answers: SetupAnswers): readonly string[] {
+  if (HYPERVISORS.some(({ name }) => name === answers['fence'])) return [];
   if (answers[FIRST.plug]?.includes(',') !== false || SECOND.plug in answers) return [];
   return [
     `fencing switches only one outlet of ${node}; if it has a second power supply, add that outlet, or a device for its PDU in the same level (fencing_topology)`,

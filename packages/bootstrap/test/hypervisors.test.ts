@@ -66,6 +66,15 @@ void t.test('the next node inherits the settings of its own kind, but not the ma
   t.end();
 });
 
+void t.test("another node's machine is rejected on the same hypervisor only", (t) => {
+  const { known } = setUp(LIBVIRT);
+  const errorFor = (given: SetupAnswers): string | undefined =>
+    questionsOf({ fence: 'libvirt', ...given }, known)[1]?.check?.('haone');
+  t.match(errorFor({}), /another node/);
+  t.equal(errorFor({ 'fence-address': 'kvm2' }), undefined);
+  t.end();
+});
+
 void t.test('answers that the agent would misread are rejected', (t) => {
   const rows = [
     ['libvirt', 'fence-plug', 'shop one', /UUID/],

@@ -47,7 +47,7 @@ async function formOnOneHypervisor(hosts: SystemdHosts): Promise<void> {
   await two.authorizeOn(one);
   await refuses(two, join, /ssh-copy-id -i \/root\/\.ssh\/fence anna@/);
   await authorize(two, three.address);
-  await two.must(`crm ${join}`);
+  assert.doesNotMatch(await two.must(`crm ${join}`), /outlet/);
 }
 
 const ONE_HYPERVISOR: Site = {

@@ -33,14 +33,31 @@ export async function askSetupQuestions(
   const unused = unusedOptions(questionsFor(checked), checked);
   if (unused.length > 0) return fail(unused);
   const inherited = questionsFor(checked).find(({ option }) => option === 'fence')?.proposal;
-  const faults = questionsFor({ fence: inherited ?? '', ...checked }).flatMap((question) => {
+  const faults = invalidOptions(questionsFor({ fence: inherited ?? '', ...checked }), given);
+  if (faults.length > 0) return fail(faults);
+  return (shell.io.ask === undefined ? unattended : prompted)(shell, questionsFor, given);
+}
+
+function invalidOptions(
+  questions: readonly SetupQuestion[],
+  given: SetupAnswers,
+): readonly string[] {
+  return questions.flatMap((question) => {
     const answer = given[question.option];
     return answer === undefined ? [] : (checkSetupAnswer(question, answer) ?? []);
   });
-  if (faults.length > 0) return fail(faults);
-  if (shell.io.ask === undefined) return unattended(shell, questionsFor, given);
+}
+
+async function prompted(
+  shell: CrmShell,
+  questionsFor: QuestionsFor,
+  given: SetupAnswers,
+): Promise<Result<SetupAnswers, readonly string[]>> {
   let answers = given;
   for (;;) {
+    // An answer, such as the fencing method, can change the meaning of the options.
+    const faults = invalidOptions(questionsFor(answers), given);
+    if (faults.length > 0) return fail(faults);
     const next = questionsFor(answers).find(({ option }) => answers[option] === undefined);
     if (next === undefined) return ok(answers);
     await printOutlets(shell, next);

@@ -102,3 +102,12 @@ void t.test('the options of an inherited fencing method are checked', async (t) 
   );
   t.match(asked, { fault: [/^--fence-plug hatwo: .*numeric ID/] });
 });
+
+void t.test('the options are checked against a method from the menu', async (t) => {
+  const asked = await askSetupQuestions(
+    personAt(['libvirt']).shell,
+    (answers) => joiningNodeQuestions([], 'hatwo', { addresses: [], known: {} }, answers).slice(1),
+    { 'fence-plug': 'web 1' },
+  );
+  t.match(asked, { fault: [/^--fence-plug web 1: .*UUID/] });
+});

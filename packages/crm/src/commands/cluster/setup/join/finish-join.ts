@@ -69,6 +69,7 @@ export async function finishJoin(
   const dangers = [
     ...describeFenceKind(way, cluster, others),
     ...singleOutletRisks(node, answers),
+    ...replacedMachineRisks(node, kind, cluster.known),
     // Purely manual fencing needs no delays.
     ...([way, there].every((each) => each?.isProvable === false)
       ? []
@@ -88,6 +89,17 @@ To create a first service and check its status:
   if (drilled !== SHELL_EXIT_OK)
     printShellInfo(shell, `fix the device (crm configure show), then run: crm fence drill ${node}`);
   return drilled;
+}
+
+function replacedMachineRisks(
+  node: string,
+  kind: JoinedNode['kind'],
+  known: SetupAnswers,
+): readonly string[] {
+  return (kind === undefined ? hypervisorDevices(node, known) : []).map(
+    ({ id }) =>
+      `the fence device still names the old virtual machine; if this one has another name or ID, run now: crm resource param ${id} set plug MACHINE`,
+  );
 }
 
 /** If the new device works from this host, the login of another node, or that to another hypervisor, has failed. */

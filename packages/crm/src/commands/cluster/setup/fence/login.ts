@@ -58,7 +58,7 @@ function query(
     agent: device.agent,
     action,
     target: nodeName(node),
-    ...fenceDeviceParametersFor(device, nodeName(node)),
+    ...fenceDeviceParametersFor(device, action === 'list' ? undefined : nodeName(node)),
     timeoutMs: milliseconds(STATUS_MS_MAX),
     isDrill: true,
   });
@@ -70,7 +70,7 @@ async function hypervisorHint(
   node: string,
   device: FenceDeviceSetup,
 ): Promise<string> {
-  const unfiltered = Object.entries(device.parameters).filter(([name]) => name !== 'filter');
+  const unfiltered = Object.entries(device.parameters).filter(([name]) => !/^(filter|plug|pve_node_auto)$/.test(name));
   const parameters = Object.fromEntries(unfiltered);
   const { code, output } = await query(shell, node, { ...device, parameters }, 'list');
   return (code === 0 ? describeListedMachines(output) : undefined) ?? hypervisorLoginAdvice(device);

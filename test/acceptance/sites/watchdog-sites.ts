@@ -30,13 +30,16 @@ export async function addWatchdogLevel(hosts: SystemdHosts): Promise<void> {
   assert.deepEqual(await pids(), before, 'a daemon or the service was restarted');
 }
 
-/** A watchdog that does not fire fails its drill, although the BMC could reset the node. */
+/** A watchdog that does not fire fails its drill, although the BMC could reset the node. The fix of its finding works. */
 async function drillBrokenWatchdog({ one, two }: SystemdHosts): Promise<void> {
   await two.must('touch /etc/watchdog-broken');
   const { err } = await two.crm('--force fence drill hatwo --really --device fence-watchdog');
   assert.match(err, /did not reset hatwo within 5s/);
   await one.until('sleep 1; crm status', /NOT ready.*watchdog of hatwo did not reset it/s);
   await two.must('rm /etc/watchdog-broken');
+  await one.must(`crm --wait node standby hatwo
+    crm --force fence drill hatwo --really --device fence-watchdog
+    crm node online hatwo`);
 }
 
 async function powerPlug(node: SystemdHost, { site }: SystemdHosts, isOn: boolean): Promise<void> {
@@ -60,7 +63,7 @@ export const WATCHDOG_SITES: readonly Site[] = [
         (node) =>
           `--fence ipmi --fence-address ${node.bmcAddress} --fence-user admin --password-file -`,
       ),
-    complete: async (hosts) => {
+    complete: async (hosts: SystemdHosts): Promise<void> => {
       await addWatchdogLevel(hosts);
       await drillBrokenWatchdog(hosts);
     },
@@ -77,7 +80,7 @@ export const WATCHDOG_SITES: readonly Site[] = [
         feeds: [node],
       })),
     },
-    form: async (hosts) => {
+    form: async (hosts: SystemdHosts): Promise<void> => {
       // The standard PDU would be a second power supply.
       for (const node of [hosts.one, hosts.two]) await node.powerOff();
       await initAndJoin(
@@ -92,7 +95,7 @@ export const WATCHDOG_SITES: readonly Site[] = [
   {
     name: 'no device, but a third host',
     options: { count: 3 },
-    form: async (hosts) => {
+    form: async (hosts: SystemdHosts): Promise<void> => {
       await prepareHosts(hosts);
       await initAndJoin(hosts, (node) =>
         node === hosts.one ? `--fence watchdog --qnetd-hostname ${hosts.three.address}` : '',

@@ -254,7 +254,7 @@ function openWorld(
     sbd,
     bootId: nodeBootId(paths.run),
   });
-  const world = new NodeDriver({
+  const world: NodeDriver = new NodeDriver({
     root: paths.root,
     node,
     ...drivers,
@@ -262,11 +262,7 @@ function openWorld(
     alerts: new AlertCaller(drivers.runners, life.log, () => life.world?.diagnostics.update()),
     log: life.log,
     confFile: new ConfFile(configured, (conf) =>
-      timeConflicts(
-        life.world?.parts ?? { ...drivers, node },
-        node.controller.store.configuration,
-        conf,
-      ),
+      timeConflicts(world.parts, node.controller.store.configuration, conf),
     ),
     onTakenOver: () => {
       void reloadRing(world.parts);

@@ -104,7 +104,6 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
       break;
     case 'tick':
       tick(state, now, effects);
-      break;
   }
 }
 

@@ -90,7 +90,7 @@ void t.test('the example in the manual is accepted', (t) => {
     new URL('../../../docs/operate/watchdog.md', import.meta.url),
     'utf8',
   );
-  const settings = settingsOf(/```sh\n([^`]*)```/.exec(manual)?.[1] ?? '');
+  const settings = settingsOf(/```sh\n(SBD_[^`]*)```/.exec(manual)?.[1] ?? '');
   t.same([settings.disks, settings.warnings], [['/dev/disk/by-id/a'], []]);
   t.end();
 });

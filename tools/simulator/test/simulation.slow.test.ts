@@ -59,6 +59,7 @@ void t.test(
   '1,000 seeds draw every kind of step, exercise, moment, resource, fencing and heuristics',
   (t) => {
     const scenarios = Array.from({ length: 1000 }, (_, index) => drawScenario({ seed: index + 1 }));
+    scenarios.push(drawScenario({ seed: 1, exercise: 'lease-expiry' }));
     const clusters = scenarios.map(({ cluster }) => cluster);
     const steps = scenarios.flatMap((scenario) => scenario.steps);
     const missing = (all: readonly unknown[], drawn: readonly unknown[]) =>

@@ -1,14 +1,20 @@
 /** The client API for fencing: the status of fencing paths, the outcome of a network split, and drills. */
-import { nodeName } from '@holdfast/base';
-import type { FenceRecord, FencingStatus, Methods } from '@holdfast/ipc';
+import { nodeName, wallClockNow } from '@holdfast/base';
+import type { FenceRace, FenceRecord, FencingStatus, Methods } from '@holdfast/ipc';
 import {
   type NodeMachine,
+  readNodeFenceRace,
   readNodeFencing,
   readNodeMachine,
   voteOrder,
   watchdogDeviceOf,
 } from '@holdfast/node';
-import { neighborEvidenceRecord, powerEvidenceRecord } from '../members/power-reports.ts';
+import { ringTimeoutsFromConf } from '@holdfast/node-settings';
+import {
+  neighborEvidenceRecord,
+  powerEvidenceRecord,
+  slowQueryRecords,
+} from '../members/power-reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { outcome } from './errors.ts';
 import { type OutcomeResponse, watchdogOutcome } from './watchdog.ts';
@@ -28,6 +34,11 @@ export async function serveFenceDrill(
   if (device !== undefined && device === watchdogDeviceOf(world.parts.node, target)?.id)
     return watchdogOutcome(world.watchdogs.drill(target, BOOT_MS_MAX));
   return outcome(await world.request({ kind: 'fence', node: target, action: 'reboot', device }));
+}
+
+export function apiFenceRace({ parts: { node, confFile } }: NodeDriver): FenceRace {
+  const { tokenMs, consensusMs } = ringTimeoutsFromConf(confFile.running);
+  return readNodeFenceRace(node, tokenMs + consensusMs, wallClockNow(), slowQueryRecords(node));
 }
 
 export function apiFencingStatus(node: NodeMachine): FencingStatus {

@@ -2,15 +2,7 @@
  * Serves client requests. Queries are answered directly from the node's state; changes are multicast in the agreed
  * order.
  */
-import {
-  fail,
-  formatAgentName,
-  instant,
-  nodeName,
-  ok,
-  type Result,
-  wallClockNow,
-} from '@holdfast/base';
+import { fail, formatAgentName, instant, nodeName, ok, type Result } from '@holdfast/base';
 import {
   firstChild,
   formatCib,
@@ -20,7 +12,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import type { Caller, Handler, MethodName, Methods, RpcFault } from '@holdfast/ipc';
-import { readNodeFenceRace, readNodeMachine, readNodeShutdown } from '@holdfast/node';
+import { readNodeMachine, readNodeShutdown } from '@holdfast/node';
 import { type Runners, unitsAtBoot } from '@holdfast/runners';
 import {
   type ApiAccess,
@@ -60,12 +52,10 @@ import { apiFindings } from './status/findings.ts';
 import { outcome } from './errors.ts';
 import { PrivateParameters } from './access/private-parameters.ts';
 import { apiQuorumDevice, reloadCorosyncConf } from './quorum.ts';
-import { apiFenceHistory, apiFencingStatus, serveFenceDrill } from './fencing.ts';
+import { apiFenceHistory, apiFenceRace, apiFencingStatus, serveFenceDrill } from './fencing.ts';
 import { maskMetadataSecrets, redactApiAnswer } from './access/secrets.ts';
 import { apiRefusals, recordRefusal } from './configuration/rejected-changes.ts';
 import { checkInline, type RequestChecker } from './request-checks.ts';
-import { ringTimeoutsFromConf } from '@holdfast/node-settings';
-import { slowQueryRecords } from '../members/power-reports.ts';
 import { readLogPart } from './log-part.ts';
 import { WEB_ANSWERS } from '../web/answers.ts';
 import type { WebService } from '../web/service.ts';
@@ -189,13 +179,7 @@ const ANSWERS: Answers = {
   'fence.drill': (parts, params) => serveFenceDrill(parts.world, params),
   'watchdog.arm': apiArmWatchdog,
   'fence.status': ({ world }) => ok(apiFencingStatus(world.parts.node)),
-  'fence.race': ({ world }) => {
-    const { tokenMs, consensusMs } = ringTimeoutsFromConf(world.parts.confFile.running);
-    const { node } = world.parts;
-    return ok(
-      readNodeFenceRace(node, tokenMs + consensusMs, wallClockNow(), slowQueryRecords(node)),
-    );
-  },
+  'fence.race': ({ world }) => ok(apiFenceRace(world)),
   'fence.confirm': async (parts, { node, user }) =>
     outcome(await parts.world.request({ kind: 'confirm-fenced', node: nodeName(node), by: user })),
   'fence.cleanup': async ({ world }, { node }) =>

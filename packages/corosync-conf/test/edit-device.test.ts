@@ -49,7 +49,9 @@ void t.test('adding an arbitrator removes two_node and keeps wait_for_all', (t) 
 
 void t.test('only a new device gets the shorter timeout', (t) => {
   t.match(setConfArbitrator(conf(''), ARBITRATOR), { value: /timeout: 8000/ });
-  t.match(setConfArbitrator(conf('device {\nmodel: net\n}\n'), ARBITRATOR), { value: /^(?!.*timeout)/s });
+  t.match(setConfArbitrator(conf('device {\nmodel: net\n}\n'), ARBITRATOR), {
+    value: /^(?!.*timeout)/s,
+  });
   t.end();
 });
 

@@ -64,7 +64,10 @@ function byHand({ haone, hatwo }: Pair) {
   haone.request('fence', { kind: 'fence', node: hatwo.name, action: 'reboot' });
 }
 
-const BY_PRIORITY = { pdu: { pcmk_delay_base: '0' }, properties: { 'priority-fencing-delay': '20s' } };
+const BY_PRIORITY = {
+  pdu: { pcmk_delay_base: '0' },
+  properties: { 'priority-fencing-delay': '20s' },
+};
 const IGNORED = { properties: { 'no-quorum-policy': 'ignore' } };
 
 void t.test('only the first holder of a vote that excludes the peer skips the delay', (t) => {

@@ -18,7 +18,8 @@ import {
   type CrmShell,
 } from '../../core/shell.ts';
 
-export const DELAY_ASSUMPTION = 'This assumes that a power supply bridges at most 1.5 times as long as in the drill. If the host is busy in the drill, add discharge_time (default 3s) to the delay.';
+export const DELAY_ASSUMPTION =
+  'This assumes that a power supply bridges at most 1.5 times as long as in the drill. If the host is busy in the drill, add discharge_time (default 3s) to the delay.';
 
 /** Prints the analysis. Exits with 0 only if every split has a clear survivor. */
 export async function showFenceRace(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {

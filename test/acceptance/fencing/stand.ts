@@ -28,9 +28,9 @@ import {
 
 type Parameters = Readonly<Record<string, string>>;
 
-/** Returns a fake device as `crm configure` would define it. Actions are not retried by default. */
+/** Returns a fake device as `crm configure` would define it. By default, it neither retries nor waits. */
 export function device(id: string, parameters: Parameters = {}, variant?: Variant): FenceDevice {
-  const once = { pcmk_off_retries: '1', pcmk_on_retries: '1' };
+  const once = { pcmk_off_retries: '1', pcmk_on_retries: '1', discharge_time: '0' };
   const lists = Object.keys(parameters).some((name) => name.startsWith('pcmk_host_'));
   return {
     id,

@@ -121,8 +121,7 @@ export function reportFencingProgress(
     const words = `${progress.words} ${progress.until ?? ''} ${progress.fencingInFlight}`;
     if (words === job.told) continue;
     job.told = words;
-    const isEnding = job.order.isManual === true && job.offSince !== undefined;
-    const ending = isEnding && { endingIds: [...job.ids] };
+    const ending = job.offSince !== undefined && { endingIds: [...job.ids] };
     effects.push({ kind: 'fence-progress', target, progress: { ...progress, ...ending } });
   }
 }

@@ -113,7 +113,7 @@ export type FencerProgress = {
   readonly until: Instant | undefined;
   /** Whether the operation may still power off the target. False once the target is confirmed off. */
   readonly fencingInFlight: boolean;
-  /** The requests of a manual operation whose devices are all off, and that only awaits its confirmation. */
+  /** The requests of an operation whose devices are all off, and that only awaits its confirmation. */
   readonly endingIds?: readonly string[] | undefined;
 };
 

@@ -39,7 +39,7 @@ export function targetsBeingFenced({ local }: ControllerState): readonly NodeNam
 }
 
 /**
- * Returns the local operations for whose results the next DC must wait. The target of a drill or a manual "off" can leave
+ * Returns the local operations for whose results the next DC must wait. A member that is being fenced can leave
  * the ring during the discharge time, and would otherwise be fenced a second time, possibly with another action.
  */
 export function endingFenceIds({ local }: ControllerState): readonly string[] {

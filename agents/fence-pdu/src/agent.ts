@@ -7,7 +7,7 @@ import {
 } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { ACCESS_PARAMETERS, snmpTargetOf } from './access.ts';
-import { detectPdu, NOT_SWITCHABLE, type Pdu } from './detect.ts';
+import { detectPdu, type Pdu } from './detect.ts';
 import { AUTO_FAMILY, FAMILY_WORDS, GENERIC_FAMILY, PDU_FAMILIES } from './families.ts';
 import { type LocatedOutlet, measureOutlet } from './measure.ts';
 import {
@@ -98,12 +98,11 @@ async function status(context: Asked, plug: string): Promise<DeviceAnswer<'on' |
   const { access, family } = device;
   const state = await getInteger(access, oidOf(family.state.oid, place));
   if (!state.ok) return state;
-  if (state.value !== family.state.off && family.switchable !== undefined) {
-    const flag = await getInteger(access, oidOf(family.switchable, place));
-    if (flag.ok && flag.value === NOT_SWITCHABLE)
-      return fail(`the PDU cannot switch outlet ${plug}; unlock it, or use another outlet`);
-  }
-  return outletStateOf(family, plug, state.value);
+  const flag =
+    state.value === family.state.off || family.switchable === undefined
+      ? undefined
+      : await getInteger(access, oidOf(family.switchable, place));
+  return outletStateOf(family, plug, state.value, flag?.ok === true ? flag.value : undefined);
 }
 
 async function list(context: Asked): Promise<DeviceAnswer<readonly Outlet[]>> {

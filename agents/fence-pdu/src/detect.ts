@@ -6,16 +6,13 @@
 import type { DeviceAnswer } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { PDU_FAMILIES } from './families.ts';
-import { outletOidPrefix, type PduFamily } from './outlet-table.ts';
+import { NOT_SWITCHABLE, outletOidPrefix, type PduFamily } from './outlet-table.ts';
 import { getColumn, readObjects, type SnmpTarget } from './snmp.ts';
 import { readWithAnyVersion } from './version.ts';
 
 export type Pdu = { readonly access: SnmpTarget; readonly family: PduFamily };
 
 const SYS_OBJECT_ID = '1.3.6.1.2.1.1.2.0';
-
-/** The value of a family's `switchable` flag for an outlet that has no relay or is locked. */
-export const NOT_SWITCHABLE = 2;
 
 /** The last result for each address. It is tried first, but never used without a probe. */
 const previous = new Map<string, { readonly family: PduFamily; readonly isVersion1: boolean }>();
@@ -25,14 +22,15 @@ export async function detectPdu(
   target: SnmpTarget,
   configured: PduFamily | undefined,
 ): Promise<DeviceAnswer<Pdu>> {
-  if (configured !== undefined && !target.mayUseVersion1)
+  if (configured !== undefined && !target.mayUseVersion1 && configured.hasOneUnit !== true)
     return ok({ access: target, family: configured });
   const key = JSON.stringify([target.ip, target.udpPort, configured?.name]);
   const { family, isVersion1 = false } = previous.get(key) ?? {};
+  const expected = configured ?? family;
   const found =
-    family === undefined || configured !== undefined
-      ? await identify(target, isVersion1, configured)
-      : await recognize(target, isVersion1, family);
+    expected === undefined
+      ? await identify(target, isVersion1)
+      : await recognize(target, isVersion1, expected, configured);
   if (found.ok)
     previous.set(key, {
       family: found.value.family,
@@ -45,30 +43,25 @@ async function recognize(
   target: SnmpTarget,
   wasVersion1: boolean,
   expected: PduFamily,
+  configured: PduFamily | undefined,
 ): Promise<DeviceAnswer<Pdu>> {
   const contact = await readWithAnyVersion(target, wasVersion1, (access) =>
     probe(access, expected),
   );
   if (!contact.ok) return contact;
-  const { access, response: family } = contact.value;
+  const { access, response: family = configured } = contact.value;
   return family === undefined ? identify(access, wasVersion1) : ok({ access, family });
 }
 
-async function identify(
-  target: SnmpTarget,
-  wasVersion1: boolean,
-  configured?: PduFamily,
-): Promise<DeviceAnswer<Pdu>> {
+async function identify(target: SnmpTarget, wasVersion1: boolean): Promise<DeviceAnswer<Pdu>> {
   const contact = await readWithAnyVersion(target, wasVersion1, (access) =>
     readObjects(access, 'get', [SYS_OBJECT_ID]),
   );
   if (!contact.ok) return contact;
   const { access, response } = contact.value;
-  if (configured !== undefined) return ok({ access, family: configured });
   const value = response[0]?.value;
   const model = typeof value === 'string' ? value : 'unknown';
-  const candidates = PDU_FAMILIES.toSorted((a, b) => likelihood(b, model) - likelihood(a, model));
-  for (const candidate of candidates) {
+  for (const candidate of candidateFamilies(model)) {
     const found = await probe(access, candidate);
     if (!found.ok) return found;
     if (found.value === undefined) continue;
@@ -81,6 +74,10 @@ async function identify(
   return fail(
     `${access.ip} (sysObjectID ${model}) has no known table of switched outlets; a PDU that is only metered cannot fence; if it is switched, allow this community or user to access its outlets, or set family=generic and the device's OIDs`,
   );
+}
+
+export function candidateFamilies(sysObjectId: string): readonly PduFamily[] {
+  return PDU_FAMILIES.toSorted((a, b) => likelihood(b, sysObjectId) - likelihood(a, sysObjectId));
 }
 
 /** Ranks the tables of the model above those of its vendor, and those above all others. */

@@ -153,7 +153,6 @@ export const PDU_FAMILIES = [
     on: { oid: `${SERVERTECH}.3.2.3.1.11.{u}.{b}.{n}`, value: 1 },
     off: { oid: `${SERVERTECH}.3.2.3.1.11.{u}.{b}.{n}`, value: 2 },
     names: `${SERVERTECH}.3.2.3.1.3`,
-    meter: `${SERVERTECH}.3.2.3.1.14.{u}.{b}.{n}`,
     unit: 1,
   },
   {
@@ -163,7 +162,6 @@ export const PDU_FAMILIES = [
     on: { oid: `${SERVERTECH}.4.1.8.5.1.2.{u}.{b}.{n}`, value: 1 },
     off: { oid: `${SERVERTECH}.4.1.8.5.1.2.{u}.{b}.{n}`, value: 2 },
     names: `${SERVERTECH}.4.1.8.2.1.3`,
-    meter: `${SERVERTECH}.4.1.8.3.1.7.{u}.{b}.{n}`,
     unit: 1,
   },
   {

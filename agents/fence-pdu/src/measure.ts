@@ -20,7 +20,7 @@ export type LocatedOutlet = {
 
 type CachedOutlet = LocatedOutlet & {
   readonly untilMs: number;
-  /** The uptime, the meter and its sensor's flag and state, without those that an SNMPv1 device has turned out to lack. */
+  /** The uptime, the meter, its sensor and the `switchable` flag, without those that an SNMPv1 device has turned out to lack. */
   readonly optionalOids: string[];
 };
 
@@ -44,8 +44,8 @@ export async function measureOutlet(
     const located = await locate();
     if (!located.ok) return located;
     const { device, place } = located.value;
-    const { meter, sensor } = device.family;
-    const templates = [meter, sensor?.available, sensor?.state].filter(
+    const { meter, sensor, switchable } = device.family;
+    const templates = [meter, sensor?.available, sensor?.state, switchable].filter(
       (each) => each !== undefined,
     );
     const optionalOids = [SYS_UPTIME, ...templates.map((each) => oidOf(each, place))];
@@ -70,15 +70,20 @@ async function readOutlet(
     return isMissingObject(read.fault) && optionalOids.pop() !== undefined
       ? readOutlet(outlet, plug, signal)
       : read;
-  const state = outletStateOf(device.family, plug, read.value.integer);
+  const { meter, sensor, switchable } = device.family;
+  const valueOf = (template: string | undefined): number | undefined =>
+    template === undefined
+      ? undefined
+      : read.value.others[optionalOids.indexOf(oidOf(template, place))];
+  const state = outletStateOf(device.family, plug, read.value.integer, valueOf(switchable));
   if (!state.ok) return state;
-  const [ticks, watts, available, sensorState] = read.value.others;
+  const [ticks] = read.value.others;
   const isMetered =
-    device.family.sensor === undefined ||
-    (available === SNMP_TRUE && sensorState !== SENSOR_UNAVAILABLE);
+    sensor === undefined ||
+    (valueOf(sensor.available) === SNMP_TRUE && valueOf(sensor.state) !== SENSOR_UNAVAILABLE);
   return ok({
     state: state.value,
-    watts: isMetered ? watts : undefined,
+    watts: isMetered ? valueOf(meter) : undefined,
     uptimeMs: ticks === undefined ? undefined : ticks * TICK_MS,
   });
 }

@@ -40,12 +40,18 @@ export type PduFamily = {
   readonly mayHideCommands?: true;
 };
 
-/** Interprets the value of an outlet's state object. */
+/** The value of a family's `switchable` flag for an outlet that has no relay or is locked. */
+export const NOT_SWITCHABLE = 2;
+
+/** Interprets the values of an outlet's state object and of its `switchable` flag. */
 export function outletStateOf(
   { state }: PduFamily,
   plug: string,
   value: number,
+  flag: number | undefined,
 ): Result<'on' | 'off', string> {
+  if (flag === NOT_SWITCHABLE && value !== state.off)
+    return fail(`the PDU cannot switch outlet ${plug}; unlock it, or use another outlet`);
   if (value === state.on) return ok('on');
   if (value === state.off) return ok('off');
   const meaning = state.switching?.includes(value) === true ? ' (still switching)' : '';

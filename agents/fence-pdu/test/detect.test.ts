@@ -70,7 +70,15 @@ void t.test('nothing is written to a metered PDU or to a table of another shape'
 
 void t.test('an outlet without a relay fails its status query', async (t) => {
   const pdu = await scriptedPdu(t, { ...UNSWITCHED, [`${LX}.5.1.3`]: 1 });
-  t.match(await pdu.act('status'), { code: 1, output: /cannot switch outlet 2/ });
+  for (const more of [{}, { pcmk_details: 'true' }])
+    t.match(await pdu.act('status', more), { code: 1, output: /cannot switch outlet 2/ });
+});
+
+void t.test('a configured family reads only its own table, and finds its unit', async (t) => {
+  const pdu = await scriptedPdu(t, { [`${LX}.4.3.2`]: 2, [`${LX}.6.3.2`]: 0 });
+  pdu.ignores = (_version, oid) => !oid.includes(LX);
+  for (const snmp_version of ['auto', '2c'])
+    t.match(await pdu.act('status', { family: 'tripplite-lx', snmp_version }), { code: 0 });
 });
 
 void t.test('a plug never selects an outlet of another unit in a chain', async (t) => {

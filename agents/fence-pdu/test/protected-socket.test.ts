@@ -1,5 +1,7 @@
 import t from 'tap';
-import { GENERIC_FAMILY, PDU_FAMILIES, familyCalled, oidOf } from '#src/families.js';
+import { candidateFamilies } from '#src/detect.js';
+import { GENERIC_FAMILY, PDU_FAMILIES } from '#src/families.js';
+import { oidOf } from '#src/outlet-table.js';
 import { isAsProtected } from '#src/protected-socket.js';
 
 function element(tag: number, ...parts: Buffer[]): Buffer {
@@ -68,14 +70,10 @@ void t.test("the family is detected from the device's sysObjectID", (t) => {
     ['1.3.6.1.4.1.850.1.1.1', 'tripplite-lx'],
     ['1.3.6.1.4.1.476.1.42.3', 'emerson'],
   ];
-  for (const [called, name] of rows) {
-    const found = familyCalled(called);
-    t.equal(found.ok ? found.value.name : found.fault, name);
-  }
-  const unknown = familyCalled('1.3.6.1.4.1.318.1.3.4.50');
-  t.match(
-    unknown.ok ? '' : unknown.fault,
-    /318\.1\.3\.4\.50.*no known family/,
+  for (const [called, name] of rows) t.equal(candidateFamilies(called)[0]?.name, name);
+  t.equal(
+    candidateFamilies('1.3.6.1.4.1.318.1.3.4.40')[0]?.name,
+    'apc-rpdu',
     'OID components must match completely, not by prefix',
   );
   t.equal(oidOf('1.2.{n-1}', { unit: 1, bank: 1, outlet: 3 }), '1.2.2');

@@ -18,7 +18,7 @@ import {
   withIpmiSession,
 } from '@holdfast/ipmi';
 
-/** After this time, a new login notices a changed password, fewer free slots or a stronger cipher suite. */
+/** After this time, the second login is repeated, to notice a changed password or fewer free slots. */
 const RENEWAL_MS = 900_000;
 /** An unused session is closed well before the 60 s after which IPMI lets it expire. */
 const IDLE_MS = 25_000;
@@ -87,7 +87,6 @@ class BmcClient {
     if (isRenewal) {
       this.#renewAtMs = nowMs + RENEWAL_MS;
       this.#mayKeep = true;
-      this.#release(this.#kept);
     }
     const kept = this.#kept;
     if (kept !== undefined) {
@@ -96,11 +95,12 @@ class BmcClient {
       if (outcome?.ok === true) {
         this.#polledAtMs = nowMs;
         this.#mayKeep = true;
+        if (isRenewal) void this.#checkSpareSlot(kept);
         return outcome;
       }
       this.#release(kept);
     }
-    return this.#runAndKeep(work, caller, isRenewal ? this.#login : this.#fastestLogin());
+    return this.#runAndKeep(work, caller);
   }
 
   #runOnce<Value>(work: Work<Value>, signal: AbortSignal): Outcome<Value> {
@@ -111,9 +111,9 @@ class BmcClient {
     return withIpmiSession(this.#address, this.#fastestLogin(), noteSuite, signal);
   }
 
-  async #runAndKeep<Value>(work: Work<Value>, caller: Caller, login: IpmiLogin): Outcome<Value> {
+  async #runAndKeep<Value>(work: Work<Value>, caller: Caller): Outcome<Value> {
     const startedAtMs = caller.monotonicNow();
-    const opened = await openIpmiSession(this.#address, login);
+    const opened = await openIpmiSession(this.#address, this.#fastestLogin());
     if (!opened.ok) return opened;
     const session = opened.value;
     this.#suite = session.suite;
@@ -123,22 +123,26 @@ class BmcClient {
       const isPeriodic = startedAtMs - this.#polledAtMs < IDLE_MS;
       this.#polledAtMs = startedAtMs;
       if (outcome.ok && isPeriodic && this.#mayKeep && this.#kept === undefined)
-        void this.#keep(session, MIN_PATIENCE_MS + 2 * (caller.monotonicNow() - startedAtMs));
+        this.#keep(session, MIN_PATIENCE_MS + 2 * (caller.monotonicNow() - startedAtMs));
       return outcome;
     } finally {
       if (this.#kept?.session !== session) await session.close();
     }
   }
 
-  async #keep(session: IpmiSession, patienceMs: number): Promise<void> {
+  #keep(session: IpmiSession, patienceMs: number): void {
     const idleTimer = setTimeout(() => {
       this.#release(kept);
     }, IDLE_MS).unref();
     const kept: KeptSession = { session, idleTimer, patienceMs };
     this.#kept = kept;
     this.#mayKeep = false;
+    void this.#checkSpareSlot(kept);
+  }
+
+  async #checkSpareSlot(kept: KeptSession): Promise<void> {
     const login = this.#fastestLogin();
-    const brief = { ...login, suites: login.suites.slice(0, 1), loginMs: patienceMs };
+    const brief = { ...login, suites: login.suites.slice(0, 1), loginMs: kept.patienceMs };
     const spare = await withIpmiSession(this.#address, brief, () => Promise.resolve(ok(undefined)));
     if (spare.ok) return;
     this.#mayKeep = false;

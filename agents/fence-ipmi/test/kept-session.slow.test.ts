@@ -44,7 +44,7 @@ async function setUp(t: Test, bmc: Readonly<Record<string, unknown>> = {}, more:
 }
 
 void t.test(
-  'periodic queries share a session, which is renewed and ends with fencing',
+  'periodic queries share a session, which is rechecked and ends with fencing',
   async (t) => {
     const { bench, act, poll, settled } = await setUp(t);
     await poll(1);
@@ -52,13 +52,13 @@ void t.test(
     await poll(80);
     await settled(3, 2);
     await poll(20);
-    await settled(5, 4);
+    await settled(4, 3);
     t.equal(await act('monitor'), 0);
-    await settled(6, 5);
+    await settled(5, 4);
     t.equal(await act('status', { pcmk_details: 'true', password: 'other' }), 1);
     t.equal(await act('off'), 0);
     t.equal(bench.power(), 'off');
-    await settled(8, 8);
+    await settled(7, 7);
   },
 );
 

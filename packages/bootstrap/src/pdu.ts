@@ -61,22 +61,27 @@ function withAccess(
   answers: SetupAnswers,
   [login, plug]: readonly [SetupQuestion, SetupQuestion],
 ): readonly SetupQuestion[] {
-  const prefix = parameterKey(ip, '');
-  const inherited = Object.fromEntries(
-    Object.entries(known)
-      .filter(([key]) => key.startsWith(prefix))
-      .map(([key, value]) => [key.slice(prefix.length), value]),
-  );
-  const community = answers[login.option];
+  const inherited =
+    knownParameters(known, ip) ??
+    inheritedPduParameters(knownParameters(known, known[FIRST.address] ?? '') ?? {}, false);
+  const community = answers[login.option] ?? login.proposal;
   const outletsOf =
     ip === '' || community === undefined
       ? undefined
       : { agent: 'fence-pdu', parameters: { ...inherited, ip, community } };
   const isSettled = inherited['snmp_version'] === '3' && login.proposal !== undefined;
   return [
-    { ...login, isSettled },
     { ...plug, outletsOf },
+    { ...login, isSettled },
   ];
+}
+
+/** Returns the inheritable parameters of the cluster's PDU at this address, or undefined if there is none. */
+function knownParameters(known: SetupAnswers, ip: string): SetupAnswers | undefined {
+  const prefix = parameterKey(ip, '');
+  const entries = Object.entries(known).filter(([key]) => key.startsWith(prefix));
+  if (entries.length === 0 && ip !== known[SECOND.address]) return undefined;
+  return Object.fromEntries(entries.map(([key, value]) => [key.slice(prefix.length), value]));
 }
 
 function parameterKey(ip: string, name: string): string {

@@ -4,7 +4,7 @@ import { pduParameters, pduQuestions, singleOutletRisks } from '#src/pdu.js';
 import t from 'tap';
 
 void t.test('one PDU needs three answers, and leaves a reminder', (t) => {
-  const answers = { 'fence-address': 'left', 'password-file': 'x', 'fence-plug': '1' };
+  const answers = { 'fence-address': 'left', 'fence-plug': '1', 'password-file': 'x' };
   const questions = pduQuestions('haone', {}, answers);
   t.same(
     questions.map(({ option }) => option),
@@ -34,5 +34,17 @@ void t.test('a joining node inherits both PDUs, but never an outlet', (t) => {
     { pcmk_host_map: 'hatwo:2', ip: 'left', community: 'x' },
     { pcmk_host_map: 'hatwo:7', ip: 'right', community: 'y' },
   ]);
+  t.end();
+});
+
+void t.test('another PDU is listed with the login that its device will inherit', (t) => {
+  const known = answersFromFenceDevice('fence-pdu', {
+    ip: 'left',
+    snmp_version: '3',
+    family: 'raritan',
+  });
+  const [, plug, community] = pduQuestions('hatwo', known, { 'fence-address': 'right' });
+  t.same(plug?.outletsOf?.parameters, { ip: 'right', snmp_version: '3', community: 'private' });
+  t.ok(community?.isSettled);
   t.end();
 });

@@ -12,7 +12,7 @@ import {
 } from '@holdfast/bootstrap';
 import type { CrmShell } from '../../../core/shell.ts';
 import { readPresentedFingerprint } from '../../../host/presented-certificate.ts';
-import { printOutlets } from './fence/outlets.ts';
+import { outletPrinter, printOutlets } from './fence/outlets.ts';
 
 type QuestionsFor = (answers: SetupAnswers) => readonly SetupQuestion[];
 
@@ -54,13 +54,15 @@ async function prompted(
   given: SetupAnswers,
 ): Promise<Result<SetupAnswers, readonly string[]>> {
   let answers = given;
+  const showOutlets = outletPrinter(shell);
   for (;;) {
     // An answer, such as the fencing method, can change the meaning of the options.
     const faults = invalidOptions(questionsFor(answers), given);
     if (faults.length > 0) return fail(faults);
-    const next = questionsFor(answers).find(({ option }) => answers[option] === undefined);
+    const questions = questionsFor(answers);
+    const next = questions.find(({ option }) => answers[option] === undefined);
+    await showOutlets(questions, next);
     if (next === undefined) return ok(answers);
-    await printOutlets(shell, next);
     const answer =
       next.isSettled === true
         ? next.proposal

@@ -7,13 +7,17 @@ import t from 'tap';
 import { shellFor } from '../../../support/crm.js';
 import { fakeDaemon, withNodes } from '../../../support/fake-daemon.js';
 
-const V3 = 'ipport=1161 snmp_version=3 username=v3 password=lrm:// pcmk_off_timeout=90s';
+const V3 = 'snmp_version=3 username=v3 password=lrm:// pcmk_off_timeout=90s';
 const PDU = 'pcmk_host_map=hatwo:2 community=new';
 
 /** The kind, the parameters of the first node's device, and those of the new device at address `b`. */
 const ROWS = [
-  ['pdu', `ipaddr=b plug=1 family=raritan community=old ${V3}`, `${PDU} family=raritan ${V3}`],
-  ['pdu', `ip=a family=raritan delay=5 ${V3}`, `${PDU} ${V3}`],
+  [
+    'pdu',
+    `ipaddr=b plug=1 ipport=1161 family=raritan community=old ${V3}`,
+    `${PDU} ipport=1161 family=raritan ${V3}`,
+  ],
+  ['pdu', `ip=a ipport=1161 family=generic oid_state=1.3.6 delay=5 ${V3}`, `${PDU} ${V3}`],
   ['smartplug', 'ip=a mac=02:00:00:00:00:01', 'pcmk_host_map=hatwo:2 username=user password=new'],
 ] as const;
 

@@ -19,9 +19,9 @@ void t.test('the outlets are listed with the inherited port and the typed commun
   });
   for (const [community, shown] of [
     ['tea', /\n {3}1 {2}haone\n.*\n {2}48 {2}hatwo\nPDU outlets for hatwo/s],
-    ['coffee', /cannot be listed: no response.*\nPDU outlets for hatwo/],
+    ['coffee', /cannot be listed: no response.*\nPDU outlets for hatwo.*48 {2}hatwo\n$/s],
   ] as const) {
-    const typed = ['', community, '48'];
+    const typed = ['', '48', 'tea'];
     let screen = '';
     const print = (text: string) => (screen += text);
     const ask = (prompt: string) => {
@@ -32,7 +32,12 @@ void t.test('the outlets are listed with the inherited port and the typed commun
     const options = { socket: '', root: made.folder, user: 'root', isForced: false, isJson: false };
     const answers = await askSetupQuestions(
       openShell(io, options),
-      (given) => fenceKindNamed('pdu')?.questions('hatwo', known, given) ?? [],
+      (given) =>
+        fenceKindNamed('pdu')?.questions(
+          'hatwo',
+          { ...known, 'password-file': community },
+          given,
+        ) ?? [],
       {},
     );
     t.match(answers, { value: { 'fence-plug': '48' } });

@@ -6,6 +6,23 @@ import { runLocalFenceAgent } from '../../../../host/local-agents.ts';
 
 const LIST_MS_MAX = 20_000;
 
+/**
+ * Returns a function to call before each prompt and after the last one. It lists the outlets for the questions that
+ * have been reached. The community is asked for after the outlet, so a PDU is listed again if that answer changes it.
+ */
+export function outletPrinter(
+  shell: CrmShell,
+): (questions: readonly SetupQuestion[], next: SetupQuestion | undefined) => Promise<void> {
+  const listed = new Map<string, string>();
+  return async (questions, next) => {
+    for (const question of questions.filter((each) => each === next || listed.has(each.option))) {
+      const access = JSON.stringify(question.outletsOf ?? null);
+      if (listed.get(question.option) !== access) await printOutlets(shell, question);
+      listed.set(question.option, access);
+    }
+  };
+}
+
 /** A failure is only a warning, because the PDU may need parameters that are set after the setup. */
 export async function printOutlets(shell: CrmShell, { outletsOf }: SetupQuestion): Promise<void> {
   if (outletsOf === undefined) return;

@@ -29,7 +29,12 @@ import { failedWatchdogDrills } from './watchdog-drills.ts';
 
 type Check = FencerResult & { kind: 'drilled' };
 
-function keyOf({ fencer }: NodeMachine, id: string, target: NodeName, key = pathKey): string | undefined {
+function keyOf(
+  { fencer }: NodeMachine,
+  id: string,
+  target: NodeName,
+  key = pathKey,
+): string | undefined {
   const device = fencer.config.devices.find((each) => each.id === id);
   return device && key(device, target);
 }

@@ -21,7 +21,8 @@ function site(options: PairOptions) {
     ...pair,
     machineOf,
     offs,
-    finding: (name?: string) => powerMonitorStatus(machineOf(name).power).find(({ target }) => target === node),
+    finding: (name?: string) =>
+      powerMonitorStatus(machineOf(name).power).find(({ target }) => target === node),
     drill: () => {
       hatwo.request('drill', { kind: 'fence', node, action: 'reboot', device: 'fence' });
       world.run(90_000);
@@ -44,17 +45,20 @@ void t.test('a hung node does not outlast its fencing', (t) => {
   t.end();
 });
 
-void t.test('a drill measures how long the node keeps running, and fails if that is too long', (t) => {
-  const { drill, machineOf, finding, offs } = site({ holdUpMs: 1500 });
-  drill();
-  const drilledMs = drilledPaths(machineOf())[0]?.drilledMs ?? 0;
-  t.ok(drilledMs > 1200 && drilledMs < 2300, `${drilledMs} ms`);
-  t.same([finding()?.evidence, offs], ['verified', [node]]);
-  const large = site({ holdUpMs: 6000 });
-  large.drill();
-  t.match(distrustedPaths(large.machineOf()), [{ words: /kept responding.*discharge_time/ }]);
-  t.end();
-});
+void t.test(
+  'a drill measures how long the node keeps running, and fails if that is too long',
+  (t) => {
+    const { drill, machineOf, finding, offs } = site({ holdUpMs: 1500 });
+    drill();
+    const drilledMs = drilledPaths(machineOf())[0]?.drilledMs ?? 0;
+    t.ok(drilledMs > 1200 && drilledMs < 2300, `${drilledMs} ms`);
+    t.same([finding()?.evidence, offs], ['verified', [node]]);
+    const large = site({ holdUpMs: 6000 });
+    large.drill();
+    t.match(distrustedPaths(large.machineOf()), [{ words: /kept responding.*discharge_time/ }]);
+    t.end();
+  },
+);
 
 void t.test('a node that leaves the ring during the wait is not switched off twice', (t) => {
   const { drill, offs } = site({});
@@ -65,7 +69,10 @@ void t.test('a node that leaves the ring during the wait is not switched off twi
 
 void t.test('an outlet that is off while the supply drains is not distrusted', (t) => {
   const { world, hatwo, runUntil, machineOf } = site({ holdUpMs: 2900 });
-  runUntil('a query is sent', () => machineOf().power.peers.get(node)?.paths[0]?.query !== undefined);
+  runUntil(
+    'a query is sent',
+    () => machineOf().power.peers.get(node)?.paths[0]?.query !== undefined,
+  );
   world.hardware.switch('outlet-1', false);
   world.run(20_000);
   t.ok(hatwo.services.running().includes('web'));
@@ -77,7 +84,11 @@ void t.test('0 W raises a finding and disables the evidence, but the node can be
   idle(true);
   t.match(finding(), { evidence: 'unavailable', errors: [/fence measures 0 W for haone/] });
   t.same(doubtedDevices(machineOf().power, node), ['fence']);
-  t.match(machineOf(node).controller.replica.proofs, [{ unloadedPath: String }], 'all members know');
+  t.match(
+    machineOf(node).controller.replica.proofs,
+    [{ unloadedPath: String }],
+    'all members know',
+  );
   t.ok(takesOver());
   t.end();
 });
@@ -90,7 +101,9 @@ void t.test('the finding ends for good when the load shows again', (t) => {
   idle(true);
   t.match(finding(), { evidence: 'unverified', errors: [] });
   t.same(doubtedDevices(machineOf().power, node), []);
-  t.notOk(machineOf().controller.replica.proofs.some(({ unloadedPath }) => unloadedPath !== undefined));
+  t.notOk(
+    machineOf().controller.replica.proofs.some(({ unloadedPath }) => unloadedPath !== undefined),
+  );
   t.end();
 });
 
@@ -105,19 +118,22 @@ void t.test('a drill ends the finding on every member', (t) => {
   t.end();
 });
 
-void t.test('"off" forbids fencing after 0 W too, but the 0 W that 0.4.0 has recorded does not', (t) => {
-  const { world, idle, machineOf } = site({ meterLagMs: 500 });
-  world.hardware.rewire(['outlet-1'], 'disk');
-  idle(true);
-  world.hardware.switch('outlet-1', false);
-  world.run(20_000);
-  t.equal(distrustedPaths(machineOf()).length, 1);
-  const { replica } = machineOf().controller;
-  const words = 'fence measures no power for haone, but haone is running';
-  replica.proofs = replica.proofs.map((proof) => ({ ...proof, words }));
-  t.same(distrustedPaths(machineOf()), []);
-  t.end();
-});
+void t.test(
+  '"off" forbids fencing after 0 W too, but the 0 W that 0.4.0 has recorded does not',
+  (t) => {
+    const { world, idle, machineOf } = site({ meterLagMs: 500 });
+    world.hardware.rewire(['outlet-1'], 'disk');
+    idle(true);
+    world.hardware.switch('outlet-1', false);
+    world.run(20_000);
+    t.equal(distrustedPaths(machineOf()).length, 1);
+    const { replica } = machineOf().controller;
+    const words = 'fence measures no power for haone, but haone is running';
+    replica.proofs = replica.proofs.map((proof) => ({ ...proof, words }));
+    t.same(distrustedPaths(machineOf()), []);
+    t.end();
+  },
+);
 
 void t.test('another discharge time needs a new drill, and does not end the distrust', (t) => {
   const { world, drill, idle, machineOf } = site({ meterLagMs: 500 });

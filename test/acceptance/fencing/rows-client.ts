@@ -20,9 +20,12 @@ export const CLIENT: readonly Row[] = [
 
 /** Adds a fence device for hatwo whose actions take one second. */
 async function register({ clients: [client] }: Pair): Promise<void> {
-  const pairs = Object.entries({ id: 'kill', pcmk_host_list: 'hatwo', work: '1', discharge_time: '0' }).map(
-    ([name, value]) => `<nvpair id="kill-${name}" name="${name}" value="${value}"/>`,
-  );
+  const pairs = Object.entries({
+    id: 'kill',
+    pcmk_host_list: 'hatwo',
+    work: '1',
+    discharge_time: '0',
+  }).map(([name, value]) => `<nvpair id="kill-${name}" name="${name}" value="${value}"/>`);
   const device = `<primitive id="kill" class="stonith" type="fence_dummy"><instance_attributes id="kill-i">${pairs.join('')}</instance_attributes></primitive>`;
   // Retry on a stale version, because a newly formed cluster concurrently adds its nodes to the configuration.
   for (let attempt = 1; ; attempt += 1) {

@@ -14,7 +14,11 @@ import { repeatAcceptedChanges } from '../attributes/accepted-changes.ts';
 import { joinOfferAttributes } from '../attributes/kept-attributes.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
 import { takeOverOperations, joinOfferOperations } from '../operations/operations-under-way.ts';
-import { endingFenceIds, restoreFences, targetsBeingFenced } from '../fencing/fences-across-views.ts';
+import {
+  endingFenceIds,
+  restoreFences,
+  targetsBeingFenced,
+} from '../fencing/fences-across-views.ts';
 import { recordSbdAnnouncements } from '../fencing/sbd-announcements.ts';
 import { recordAbsentNode } from './lost-node.ts';
 import { markMember, markNodeDown, wasFenced } from './replica.ts';

@@ -212,7 +212,11 @@ function dischargeFaults(device: FenceDevice, value: string): readonly Fault[] {
   if (dischargeMs >= PLAUSIBLE_DISCHARGE_MS_MAX)
     return [warning(`every failover will wait ${used}; check the unit, as in 3s`)];
   if (dischargeMs === 0 && deviceKindOf(device) === 'pdu')
-    return [warning('a physical machine can outlast such a reboot, even after a successful drill, and resources can run twice; use at least 1s')];
+    return [
+      warning(
+        'a physical machine can outlast such a reboot, even after a successful drill, and resources can run twice; use at least 1s',
+      ),
+    ];
   if (dischargeMs === given.value) return [];
   return dischargeMs === 0
     ? [warning(`this is ignored because ${device.agent} does not switch power; remove it`)]

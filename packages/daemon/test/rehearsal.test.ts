@@ -41,7 +41,11 @@ const JOB = {
 type Pair = { host: string; banned: string[]; available: string[]; drills: number; now: number };
 
 /** Rehearses in virtual time on a pair whose service moves only if it is banned. */
-async function rehearse(fault: (pair: Pair) => Partial<RehearsalContext>, setDelay = false, rounds = JOB.rounds) {
+async function rehearse(
+  fault: (pair: Pair) => Partial<RehearsalContext>,
+  setDelay = false,
+  rounds = JOB.rounds,
+) {
   const nodes = ['one', 'two'];
   const pair: Pair = { host: 'one', banned: [], available: nodes, drills: 0, now: 0 };
   let record = readRehearsalRecord({
@@ -180,7 +184,8 @@ void t.test('an interruption returns no service to a node whose reset is due', a
         hosts.push(pair.host);
       },
     }),
-    false, rounds,
+    false,
+    rounds,
   );
   t.same([...hosts, outcome.host], ['two', 'one']);
 });

@@ -67,8 +67,14 @@ void t.test('a query neither fails a watchdog nor erases its drill', (t) => {
   pair.hatwo.request('query', { kind: 'drill', node: target, device: undefined });
   pair.world.run(1000);
   const { proofs } = survivor(pair).controller.replica;
-  t.same(proofs.map(({ isGood }) => isGood), [true]);
+  t.same(
+    proofs.map(({ isGood }) => isGood),
+    [true],
+  );
   recordDrill(pair, false);
-  t.same(distrustedPaths(survivor(pair)).map(({ device }) => device), ['dog', 'watchdog']);
+  t.same(
+    distrustedPaths(survivor(pair)).map(({ device }) => device),
+    ['dog', 'watchdog'],
+  );
   t.end();
 });

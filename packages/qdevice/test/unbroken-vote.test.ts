@@ -61,3 +61,18 @@ void t.test('a reconnection must be prompt and find the reservation', (t) => {
   }
   t.end();
 });
+
+void t.test('after an interruption, a vote for the same ring must last before it counts', (t) => {
+  const client = member();
+  client.give(2, { kind: 'closed', connection: client.connection(), why: 'reset' });
+  client.give(3000, { kind: 'tick' });
+  client.connect(3000, CURRENT);
+  vote(client, 3000, 1);
+  for (let seq = 1; seq <= 11; seq += 1) {
+    t.notOk(client.state.isVoteUnbroken);
+    client.give(3000 + 4000 * seq, { kind: 'tick' });
+    client.hear(3000 + 4000 * seq, { kind: 'echo-reply', seq });
+  }
+  t.ok(client.state.isVoteUnbroken);
+  t.end();
+});

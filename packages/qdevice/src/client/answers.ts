@@ -27,6 +27,7 @@ import {
   sendRequest,
 } from './requests.ts';
 import { mayVoteCount, type QdeviceClientState } from './state.ts';
+import { recordVoteInterruption } from './unbroken-vote.ts';
 
 /** The option number for `keepsActivePartition` (T7.3). */
 const KEEP_ACTIVE_OPTION = 23;
@@ -106,7 +107,8 @@ function onInitReply(
   if (state.doesServerRemember) state.trustedFrom = instant(0);
   state.isVoteCarriedOver = isVoteStillHeld(state, options.includes(VOTE_RESERVED_OPTION), now);
   // This node's clock may have been stopped, so only the server can confirm that the vote has not moved.
-  state.isVoteUnbroken &&= state.isVoteCarriedOver && options.includes(VOTE_RESERVED_OPTION);
+  const hasStayed = state.isVoteCarriedOver && options.includes(VOTE_RESERVED_OPTION);
+  if (!hasStayed && state.connection > 1) recordVoteInterruption(state);
   if (!state.doesServerRemember && state.grace !== undefined)
     state.grace = { ...state.grace, vote: undefined };
   beginSession(state, now, out);
@@ -180,7 +182,7 @@ function takeVote(
     state.grace = undefined;
     state.listing = undefined;
     state.isVoteCarriedOver = false;
-    state.isVoteUnbroken = false;
+    recordVoteInterruption(state);
   }
   if (report !== undefined || ringId.seq !== ring?.id.seq || ringId.nodeId !== ring.id.nodeId)
     return;

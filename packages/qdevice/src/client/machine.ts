@@ -30,6 +30,7 @@ import {
   serverPatienceMs,
   wordAt,
 } from './state.ts';
+import { recordWholeClusterVote } from './unbroken-vote.ts';
 import { readQdeviceFrames } from '../wire/frames.ts';
 import { isSameCluster } from '../wire/values.ts';
 
@@ -48,7 +49,7 @@ export function stepQdeviceClient(
       out,
     );
   renewGrace(state);
-  state.isVoteUnbroken ||= state.vote === 'ack' && isWholeCluster(state);
+  recordWholeClusterVote(state);
   // Give up the vote before closing the connection.
   const last = out.filter(({ kind }) => kind === 'disconnect');
   return [...out.filter(({ kind }) => kind !== 'disconnect'), ...tellVote(state, now), ...last];

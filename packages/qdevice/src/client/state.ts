@@ -110,6 +110,8 @@ export type QdeviceClientState = {
   isVoteCarriedOver: boolean;
   /** Whether the vote has stayed with this node since the whole cluster last had it. */
   isVoteUnbroken: boolean;
+  /** The ring in which the vote was last interrupted. See unbroken-vote.ts. */
+  doubtedRing: { readonly seq: number; readonly until: number } | undefined;
   /** The cluster identity that was sent on this connection. */
   sentIdentity: string | undefined;
   /** The server's vote for the current ring. */
@@ -158,6 +160,7 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
     grace: undefined,
     isVoteCarriedOver: false,
     isVoteUnbroken: false,
+    doubtedRing: undefined,
     sentIdentity: undefined,
     vote: undefined,
     wasGranted: false,

@@ -70,7 +70,9 @@ async function hypervisorHint(
   node: string,
   device: FenceDeviceSetup,
 ): Promise<string> {
-  const unfiltered = Object.entries(device.parameters).filter(([name]) => !/^(filter|plug|pve_node_auto)$/.test(name));
+  const unfiltered = Object.entries(device.parameters).filter(
+    ([name]) => !/^(filter|plug|pve_node_auto)$/.test(name),
+  );
   const parameters = Object.fromEntries(unfiltered);
   const { code, output } = await query(shell, node, { ...device, parameters }, 'list');
   return (code === 0 ? describeListedMachines(output) : undefined) ?? hypervisorLoginAdvice(device);

@@ -55,9 +55,10 @@ async function statusTrusting(directory: string, device: FenceDeviceSetup): Prom
   return out + err;
 }
 
-for (const [fence, api, plug] of [
-  ['proxmox', proxmoxApi, '101'],
-  ['vmware', vcenterApi, MACHINE_NAME],
+for (const [fence, api, plug, hint] of [
+  // The action `list` of fence_pve 4.12 fails if the API returns the IDs as numbers.
+  ['proxmox', proxmoxApi, '101', /does not work[^]*the machine 999/],
+  ['vmware', vcenterApi, MACHINE_NAME, /does not work[^]*these machines: shop one/],
 ] as const) {
   void t.test(fence, { skip }, async (t) => {
     const { address, cert, machine, routes } = await serveHypervisor(t, api);
@@ -80,7 +81,7 @@ for (const [fence, api, plug] of [
     t.match(denied, /Check the user, its password/);
     t.notMatch(denied, /mistyped|Traceback/);
     const unknown = device({ 'fence-plug': '999' });
-    t.match(await loginReport(unknown), /does not work[^]*these machines: .*shop one/);
+    t.match(await loginReport(unknown), hint);
     t.equal(await exitCodeOf(unknown, 'off'), 1, 'an unknown machine does not count as off');
 
     t.match(await loginReport(device()), /reports that haone is on/);

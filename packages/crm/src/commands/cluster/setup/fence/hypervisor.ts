@@ -60,7 +60,7 @@ function sshArguments({ parameters }: FenceDeviceSetup): readonly string[] {
 
 /** Returns the steps that find the reason for a failed login. */
 export function hypervisorLoginAdvice(device: FenceDeviceSetup): string {
-  const { ip = '', ssl_secure: isVerified, ssh_options: usesSsh } = device.parameters;
+  const { ip = '', plug = '', ssl_secure: isVerified, ssh_options: usesSsh } = device.parameters;
   if (usesSsh !== undefined)
     return `Run this as root on every node. It records the host key of ${ip}, and must list the machine:
     ${shellLine('ssh', ...sshArguments(device), 'virsh', '-c', 'qemu:///system', 'list')}`;
@@ -68,7 +68,7 @@ export function hypervisorLoginAdvice(device: FenceDeviceSetup): string {
     isVerified === undefined
       ? ''
       : ` The certificate must be issued for ${ip}, by a CA that every node trusts.`;
-  return `Check the user, its password and its privileges on ${ip} (docs/operate/fence-vm.md).${trust}`;
+  return `Check the user, its password and its privileges for the machine ${plug} on ${ip} (docs/operate/fence-vm.md).${trust}`;
 }
 
 /** Formats the output of the action `list`, whose lines are `PLUG,ALIAS`. Returns undefined if it names no machine. */

@@ -71,7 +71,7 @@ async function hypervisorHint(
   device: FenceDeviceSetup,
 ): Promise<string> {
   const unfiltered = Object.entries(device.parameters).filter(
-    ([name]) => !/^(filter|plug|pve_node_auto)$/.test(name),
+    ([name]) => !/^(filter|plug)$/.test(name),
   );
   const parameters = Object.fromEntries(unfiltered);
   const { code, output } = await query(shell, node, { ...device, parameters }, 'list');

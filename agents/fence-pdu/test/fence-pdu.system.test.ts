@@ -52,6 +52,7 @@ function asked(pdu: Device, act: Act, more: Readonly<Record<string, string>> = {
     udpport: String(pdu.port),
     snmp_timeout: '200ms',
     snmp_retries: '1',
+    discharge_time: '0',
     ...more,
   };
   return (given) => act({ ...base, ...given });

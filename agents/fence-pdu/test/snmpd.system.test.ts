@@ -63,7 +63,13 @@ async function snmpd(model: keyof typeof MODELS): Promise<Peer> {
   let log = '';
   child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
   await eventually('snmpd has started', () => log.includes('NET-SNMP version') || log);
-  const base = { ip: '127.0.0.1', ipport: port, snmp_timeout: '3s', snmp_retries: '1' };
+  const base = {
+    ip: '127.0.0.1',
+    ipport: port,
+    snmp_timeout: '3s',
+    snmp_retries: '1',
+    discharge_time: '0',
+  };
   return {
     act: (given) => agent.perform({ ...base, ...given }, world),
     stop: async () => {

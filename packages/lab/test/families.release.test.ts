@@ -37,7 +37,12 @@ void t.test('the agent detects every simulated PDU family by querying the device
         .map((outlet) => outlet.power)
         .join(' ');
     const act = (given: Readonly<Record<string, string>>) =>
-      runAgent('fence_holdfast_pdu', { ip: made.address, ipport: port, ...given });
+      runAgent('fence_holdfast_pdu', {
+        ip: made.address,
+        ipport: port,
+        discharge_time: 0,
+        ...given,
+      });
     t.equal((await act({ action: 'monitor' })).code, 0, name);
     const off = await act({ action: 'off', plug: '2', ...V3 });
     t.equal(off.code, 0, `${name}: off over SNMPv3: ${off.out}`);
@@ -144,7 +149,13 @@ void t.test('an outlet in the second bank of a unit can be switched', async (t) 
   t.teardown(made.close);
   for (const { name, port } of devices) {
     const act = (action: string, plug: string) =>
-      runAgent('fence_holdfast_pdu', { ip: made.address, ipport: port, action, plug });
+      runAgent('fence_holdfast_pdu', {
+        ip: made.address,
+        ipport: port,
+        discharge_time: 0,
+        action,
+        plug,
+      });
     const bank = made.lab.bank(name);
     const power = (outlet: number): string | undefined => bank.shown()[outlet - 1]?.power;
     t.match(await act('off', '1:2:2'), { code: 0 }, name);

@@ -53,6 +53,8 @@ function installQueried(rack: Rack, { random }: Bench): void {
   const { first, second, third } = rack;
   for (const device of [second, third]) device.parameters = { pcmk_query_power: 'true' };
   third.relayMs = pick(random, [0, 2150]);
+  // Slow responses would give the target time to fall silent even if the drill did not pause.
+  for (const device of [second, third]) device.replyMs = 10;
   rack.install([[first], [second, third]]);
 }
 

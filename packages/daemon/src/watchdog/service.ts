@@ -123,10 +123,11 @@ export class WatchdogService {
   async drill(target: NodeName, limitMs: number): Promise<string> {
     const { node, confFile } = this.#driver.parts;
     // A node that has just rejoined needs a moment for its vote and its promise.
-    for (const until = monotonicNow() + SETTLE_MS_MAX; ; await sleep(250)) {
+    for (const until = monotonicNow() + SETTLE_MS_MAX; ;) {
       const obstacle = watchdogDrillObstacle(node, target);
       if (obstacle === undefined) break;
       if (monotonicNow() >= until) throw new Error(obstacle);
+      await sleep(250);
     }
     const peer = readNodeLossFacts(node)?.members.find(({ name }) => name !== target);
     if (target === confFile.configured.self.name && peer !== undefined)

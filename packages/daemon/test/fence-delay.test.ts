@@ -9,7 +9,14 @@ void t.test('only a delay that is at risk affects the verdict', (t) => {
     configuredMs: 5000,
     skewMs: 3000,
     levels: [
-      { target: nodeName('b'), devices: ['pdu'], drilledMs: null, queriedMs: 0, beforeMs: 0 },
+      {
+        target: nodeName('b'),
+        devices: ['pdu'],
+        drilledMs: null,
+        queriedMs: 0,
+        dischargeMs: 0,
+        beforeMs: 0,
+      },
     ],
     commands: [],
     changes: [],

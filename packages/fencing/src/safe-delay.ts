@@ -1,6 +1,7 @@
 /** Derives the shortest fencing delay with which one node of a pair wins a race, from the times of real drills. */
 import { type NodeName, shellLine } from '@holdfast/base';
 import { fenceDeviceTimeoutMs } from './device.ts';
+import { levelDischargeMs } from './discharge.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { deviceKnowsTarget } from './hosts.ts';
 import { firstFenceWait, waitOfFenceLevel, withoutManualFencing } from './level-wait.ts';
@@ -33,6 +34,8 @@ type MeasuredLevel = {
   readonly devices: readonly string[];
   readonly drilledMs: number | null;
   readonly queriedMs: number;
+  /** The loser can send "off" until its supply has drained, which may take much longer than in the drill. */
+  readonly dischargeMs: number;
   /** The timeouts of the earlier levels, and the delays that the winner itself must wait for. */
   readonly beforeMs: number;
 };
@@ -115,6 +118,7 @@ function measure(
       devices,
       drilledMs: times.length < devices.length ? null : Math.max(...times),
       queriedMs: devices.reduce((sum, id) => sum + (queriedMs?.(target, id) ?? 0), 0),
+      dischargeMs: levelDischargeMs(level),
       beforeMs,
     };
   });
@@ -131,7 +135,7 @@ function conclude(
     levels.filter(({ drilledMs }) => drilledMs === null).map(({ target }) => target),
   );
   const slowestMs = Math.max(
-    ...levels.map((level) => level.beforeMs + MARGIN * switchingMs(level)),
+    ...levels.map((level) => level.beforeMs + MARGIN * switchingMs(level) + level.dischargeMs),
   );
   const seconds = Math.floor((skewMs + slowestMs) / 1000) + 1;
   const changes = untested.size > 0 ? [] : set(`${seconds}s`);
@@ -173,7 +177,7 @@ function riskOf(
     // Without any head start, crm verify reports the race.
     if (first === undefined || headStartMs <= 0) return null;
     if (first.drilledMs === null) return wasDrilled?.(target) === true ? 'unmeasured' : null;
-    return headStartMs <= skewMs + switchingMs(first) ? 'too-short' : null;
+    return headStartMs <= skewMs + switchingMs(first) + first.dischargeMs ? 'too-short' : null;
   });
   return risks.includes('too-short') ? 'too-short' : (risks.find((each) => each !== null) ?? null);
 }

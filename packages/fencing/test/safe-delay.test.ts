@@ -44,7 +44,7 @@ void t.test('every device must be measured, and a later level adds the earlier t
   const times = { 'b bmc': 4000, 'b p1': 3000 };
   t.equal(derive(...layout, times)?.shortestMs, null);
   t.same(derive(...layout, { ...times, 'b p2': 3000 })?.commands, [
-    'crm resource param bmc set pcmk_delay_base a:18s',
+    'crm resource param bmc set pcmk_delay_base a:21s',
   ]);
   t.end();
 });
@@ -52,7 +52,7 @@ void t.test('every device must be measured, and a later level adds the earlier t
 void t.test('other delays of the level are removed', (t) => {
   const devices = ['p1 pcmk_delay_max=2s', 'p2 pcmk_delay_base=b:9s delay=3'];
   t.same(derive(devices, ['p1,p2'], { 'a p1': 1000, 'a p2': 1000 })?.commands, [
-    'crm resource param p1 set pcmk_delay_base b:5s',
+    'crm resource param p1 set pcmk_delay_base b:8s',
     'crm resource param p1 delete pcmk_delay_max',
     'crm resource param p2 delete pcmk_delay_base',
     'crm resource param p2 delete delay',
@@ -65,7 +65,7 @@ void t.test("a priority delay covers both directions and the devices' delays", (
     derive(['pdu pcmk_delay_max=4s'], [], times, 20_000)?.commands;
   t.same(commands({ 'b pdu': 1000 }), ['crm fence drill a --really']);
   t.same(commands({ 'b pdu': 1000, 'a pdu': 3000 }), [
-    'crm configure property priority-fencing-delay=12s',
+    'crm configure property priority-fencing-delay=15s',
   ]);
   t.end();
 });
@@ -78,10 +78,10 @@ void t.test('a delay is at risk once the first level has used up the head start'
       { 'b bmc': ms, 'b pdu': 100 },
       priorityMs,
     )?.risk;
-  t.equal(risk('a:5s', 1900), null);
-  t.equal(risk('a:5s', 2000), 'too-short');
-  t.equal(risk('a:20s;b:15s', 2000), 'too-short');
-  t.equal(risk('10s', 2000, 6000), null);
-  t.equal(risk('b:1s', 2000, 6000), 'too-short');
+  t.equal(risk('a:8s', 1900), null);
+  t.equal(risk('a:8s', 2000), 'too-short');
+  t.equal(risk('a:20s;b:12s', 2000), 'too-short');
+  t.equal(risk('10s', 2000, 9000), null);
+  t.equal(risk('b:1s', 2000, 9000), 'too-short');
   t.end();
 });

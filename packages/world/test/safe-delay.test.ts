@@ -4,8 +4,8 @@ import { DEVICE_BEHAVIORS } from '@holdfast/world';
 import t from 'tap';
 import { simulatedPair } from './support/pair.js';
 
-function pairWith(delay: string, workMs: number) {
-  const pair = simulatedPair({ level: 'memberships', pdu: { pcmk_delay_base: delay } });
+function pairWith(delay: string, workMs: number, holdUpMs = 0) {
+  const pair = simulatedPair({ level: 'memberships', holdUpMs, pdu: { pcmk_delay_base: delay } });
   pair.world.devices.setBehavior('pdu', {
     ...DEVICE_BEHAVIORS.good,
     workMs: [0.8 * workMs, workMs],
@@ -28,8 +28,8 @@ function derived(delay: string, workMs: number) {
 }
 
 /** Returns the nodes that lose power if the protected node stalls just before it would notice the split. */
-function losers(delay: string, workMs: number, stallMs: number) {
-  const { world, hatwo } = pairWith(delay, workMs);
+function losers(delay: string, workMs: number, stallMs: number, holdUpMs = 0) {
+  const { world, hatwo } = pairWith(delay, workMs, holdUpMs);
   const off: string[] = [];
   world.on('powered-off', ({ node }) => off.push(node));
   world.network.partition([['haone'], ['hatwo']]);
@@ -49,11 +49,18 @@ for (const workMs of [100, 2000, 5000])
       t.same(losers(`hatwo:${ms}ms`, 1.4 * workMs, stallMs), ['haone']);
     // The status query that precedes a delay extends it, and the slowest device needs 4 s for that.
     if (workMs < 5000)
-      t.ok(losers(`hatwo:${ms / 10}ms`, workMs, 2800).includes('hatwo'), `${ms / 10} ms`);
+      t.ok(losers(`hatwo:${ms / 20}ms`, workMs, 2800).includes('hatwo'), `${ms / 20} ms`);
     t.end();
   });
 
+void t.test('the delay covers a late winner and a supply that outlasts its drill', (t) => {
+  const ms = derived('hatwo:20s', 100).after?.shortestMs;
+  t.same(losers(`hatwo:${ms}ms`, 100, 2800, 2900), ['haone']);
+  t.ok(losers('hatwo:4s', 100, 2800, 2900).includes('hatwo'));
+  t.end();
+});
+
 void t.test('the delay that a drill waits for is not part of the measurement', (t) => {
-  t.equal(derived('hatwo:20s;haone:8s', 100).after?.shortestMs, 4000);
+  t.equal(derived('hatwo:20s;haone:8s', 100).after?.shortestMs, 7000);
   t.end();
 });

@@ -122,7 +122,7 @@ void t.test('setting the delay keeps the drill, and a slower or other device is 
   t.hasStrict(read(), { configuredMs: shortestMs, shortestMs, risk: null });
   const slow = [{ target: 'haone', device: 'fence', tookMs: 4000 }];
   t.hasStrict(readNodeFenceRace(nodeOf(hatwo), 2200, 0, slow).delay, {
-    shortestMs: 10_000,
+    shortestMs: 13_000,
     risk: 'too-short',
   });
   world.devices.setBehavior('pdu', { ...DEVICE_BEHAVIORS.good, workMs: [4000, 4000] });

@@ -42,13 +42,7 @@ export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly 
   if (shortestMs === null || shortestMs === configuredMs) return [];
   const shortest = delayText(shortestMs);
   if (shortestMs < configuredMs)
-    return [
-      newFinding(
-        'fence-delay-long',
-        `${current} can be shortened to ${shortest} if the hosts were idle in their drills`,
-        { fix },
-      ),
-    ];
+    return [newFinding('fence-delay-long', `${current} can be shortened to ${shortest}`, { fix })];
   const text = `${current} would have to be ${shortest} to allow for a slower device or a failed level`;
   return [newFinding('fence-delay-tight', text, { fix: 'see crm fence race' })];
 }

@@ -130,6 +130,8 @@ const fenceRace = record({
           drilledMs: orNull(count),
           /** The time of recent status queries, which counts if it exceeds the drill's. Since 0.5.0. */
           queriedMs: optional(count),
+          /** How long the target may keep running after the level is off. Since 0.5.0. */
+          dischargeMs: optional(count),
           beforeMs: count,
         }),
       ),

@@ -25,7 +25,7 @@ function drawPair(random: Prng, relayMs: number): ClusterDesign {
   const hasReplica = random.chance(2, 3);
   // This is close to the derived delay, so that the faults can be aimed at its end.
   const ms =
-    4000 +
+    (fencing === 'bmc' ? 4000 : 7000) +
     holdUpMs +
     slowestDeviceMs * (fencing === 'dual-pdu' ? 2 : 1) +
     (fencing === 'bmc-then-pdu' ? bmcTimeoutMs({ slowestDeviceMs }) : 0);
@@ -117,15 +117,12 @@ export function drawShortDelays(random: Prng): Run {
       Array.from({ length: EPISODES }, () => pick(random, episodes)),
     );
   if (random.chance(1, 2)) {
-    const rehearsed = { ...pair, rehearsedRelayMs: relayMs };
-    const faults = [drawHang, drawHang, switchReboot];
     // A host that was busy in its drill may be idle in the race.
-    if (random.chance(1, 3)) {
-      const holdUpMs = between(random, 500, 2900);
-      return run({ ...rehearsed, holdUpMs, rehearsedHoldUpMs: 20 }, [...faults, cut]);
-    }
-    const rehearsedHoldUpMs = Math.ceil((pair.holdUpMs ?? 0) / 1.5);
-    return run({ ...rehearsed, rehearsedHoldUpMs }, [...faults, lateReaction]);
+    const supply = random.chance(1, 3)
+      ? { holdUpMs: between(random, 500, 2900), rehearsedHoldUpMs: 20 }
+      : { rehearsedHoldUpMs: Math.ceil((pair.holdUpMs ?? 0) / 1.5) };
+    const faults = [drawHang, drawHang, switchReboot, lateReaction];
+    return run({ ...pair, ...supply, rehearsedRelayMs: relayMs }, faults);
   }
   const arbitrated: ClusterDesign = {
     ...pair,

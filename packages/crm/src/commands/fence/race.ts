@@ -18,9 +18,6 @@ import {
   type CrmShell,
 } from '../../core/shell.ts';
 
-export const DELAY_ASSUMPTION =
-  'This assumes that a power supply bridges at most 1.5 times as long as in the drill. If the host is busy in the drill, add discharge_time (default 3s) to the delay.';
-
 /** Prints the analysis. Exits with 0 only if every split has a clear survivor. */
 export async function showFenceRace(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {
   const answer = await callDaemonFromShell(shell, 'fence.race', {});
@@ -77,6 +74,7 @@ function delayLines(delay: FenceRace['delay']): readonly string[] {
   if (delay === undefined) return [];
   const { protects, configuredMs, shortestMs, skewMs, levels, risk } = delay;
   const value = shortestMs === null ? 'unknown' : seconds(shortestMs);
+  const dischargeMs = Math.max(0, ...levels.map((level) => level.dischargeMs ?? 0));
   const remark =
     risk === 'too-short' || configuredMs < (shortestMs ?? 0) ? ', which is TOO SHORT' : '';
   return [
@@ -93,7 +91,9 @@ function delayLines(delay: FenceRace['delay']): readonly string[] {
         beforeMs === 0 ? '' : `, and may follow ${seconds(beforeMs)} of timeouts and delays`;
       return `  fencing ${target} with ${devices.join(' and ')} ${time}${slowed}${before}`;
     }),
-    ...(shortestMs === null ? [] : [`  ${DELAY_ASSUMPTION}`]),
+    ...(dischargeMs === 0
+      ? []
+      : [`  the loser may keep running for ${seconds(dischargeMs)} (discharge_time)`]),
     ...commandLines(delay),
   ];
 }

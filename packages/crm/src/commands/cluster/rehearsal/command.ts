@@ -17,7 +17,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { DELAY_ASSUMPTION, fetchFenceDelay } from '../../fence/race.ts';
+import { fetchFenceDelay } from '../../fence/race.ts';
 import { confirmPlan } from '../../setup/confirm.ts';
 import { followRehearsal } from './follow.ts';
 import { rehearsalPlanText } from './plan-text.ts';
@@ -103,7 +103,7 @@ async function delayPlanText(
 ): Promise<string> {
   if (!powerCycle || (await fetchFenceDelay(shell)) === undefined) return '';
   return setDelay === true
-    ? `If the rehearsal passes, the fencing delay is set to the shortest safe value.\n${DELAY_ASSUMPTION}\n`
+    ? 'If the rehearsal passes, the fencing delay is set to the shortest safe value.\n'
     : 'The power cycles measure the shortest safe fencing delay. To set it too, add --set-delay.\n';
 }
 

@@ -15,6 +15,11 @@ void t.test('a disk is hung only if the server flushes nothing either', async (t
   const file = { write: () => blocked, close: () => Promise.resolve() };
   const opened = t.capture(files, 'open', () => Promise.resolve(file));
   syncBuiltinESMExports();
+  // Later test files share this process.
+  t.teardown(() => {
+    opened.restore();
+    syncBuiltinESMExports();
+  });
   const world = { settings: { data: '/data' }, monotonicNow: () => now } as PostgresWorld;
   const monitors: Promise<void>[] = [];
   const faultAt = (seconds: number, location: bigint): string | undefined => {

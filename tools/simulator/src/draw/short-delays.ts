@@ -8,6 +8,7 @@ import { drawHang } from './hangs.ts';
 import { type Episode, type Run, runOfEpisodes, switchReboot } from './unattended.ts';
 
 const EPISODES = 6;
+const LOSS_MS = 20_000;
 
 /** The relays may be half as slow again as in the drills, which is the margin of the derived delay. */
 function drawPair(random: Prng, relayMs: number): ClusterDesign {
@@ -102,7 +103,7 @@ const changeOfSides: Episode = (site) => {
   };
   return [
     ...cut(site),
-    { ...aim, ...loss, forMs: 20_000 },
+    { ...aim, ...loss, forMs: LOSS_MS },
     ...(random.chance(1, 2) ? [absence] : []),
   ];
 };
@@ -131,7 +132,7 @@ export function drawShortDelays(random: Prng): Run {
     quorum: { wait_for_all: pick(random, ['0', '1']) },
     ...(random.chance(1, 3) && { heuristics: 'on' }),
   };
-  return run(arbitrated, [
+  const drawn = run(arbitrated, [
     drawHang,
     totalOutage,
     arbitratorOutage,
@@ -139,4 +140,6 @@ export function drawShortDelays(random: Prng): Run {
     changeOfSides,
     changeOfSides,
   ]);
+  // The loss of the vote waits for an "off", which can come late. A daemon is restarted only before the run ends.
+  return { ...drawn, lengthMs: drawn.lengthMs + 2 * LOSS_MS };
 }

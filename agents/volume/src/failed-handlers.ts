@@ -16,7 +16,7 @@ import {
   type DrbdStatus,
   isDrbdAwaitingFence,
   isDrbdConnected,
-  isDrbdInSync,
+  isDrbdUpToDate,
 } from '@holdfast/drbd';
 import {
   addOwnConstraint,
@@ -113,12 +113,12 @@ async function removeStaleConstraint(
 ): Promise<void> {
   const constraints = await readConstraints(context);
   const { original, copy } = constraints.owners;
-  if (original === context.node && isDrbdInSync(status)) {
+  if (original === context.node && isDrbdUpToDate(status)) {
     await createConstraint(context, constraints, 'copy');
     await deleteConstraint(context, constraints, 'original');
   } else if (copy !== context.node) return;
   const after = await readCopyStatus(context, resource);
-  const isStale = after !== undefined && isDrbdInSync(after);
+  const isStale = after !== undefined && isDrbdUpToDate(after);
   if (!isStale) await addOwnConstraint(context);
   await deleteConstraint(context, await readConstraints(context), 'copy');
   if (isStale)

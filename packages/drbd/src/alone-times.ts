@@ -3,6 +3,7 @@
  * other disk.
  */
 import { type DrbdStatus, isDrbdConnected } from './status.ts';
+import { isDrbdUpToDate } from './sync.ts';
 
 /** A period with ISO 8601 timestamps. `to` is the last time that the copy was seen in this state. */
 export type DrbdAloneTime = {
@@ -35,7 +36,7 @@ export function noteDrbdAloneTime(
   status: DrbdStatus | undefined,
   nowMs: number,
 ): readonly DrbdAloneTime[] {
-  if (status !== undefined && isReplicated(status)) return times.length === 0 ? times : [];
+  if (status !== undefined && isDrbdUpToDate(status)) return times.length === 0 ? times : [];
   const isAlone = status?.role === 'Primary' && !isDrbdConnected(status);
   const last = times.at(-1);
   const isSame = last?.isOver === false;
@@ -43,13 +44,6 @@ export function noteDrbdAloneTime(
   const to = new Date(nowMs).toISOString();
   if (isSame) return [...times.slice(0, -1), { ...last, to }];
   return [...times, { from: to, to, isOver: false }].slice(-TIMES_MAX);
-}
-
-function isReplicated(status: DrbdStatus): boolean {
-  const disks = [...status.volumes, ...status.peers.flatMap(({ volumes }) => volumes)];
-  return (
-    isDrbdConnected(status) && disks.every(({ disk, isClient }) => isClient || disk === 'UpToDate')
-  );
 }
 
 /** Parses the record. A damaged file is treated as empty, because no decision depends on these times. */

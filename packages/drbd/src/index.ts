@@ -30,5 +30,18 @@ export {
 } from './copies.ts';
 export { compareGenerations, type DrbdGenerations, parseGenerations } from './generations.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';
-export { type DrbdStatus, isDrbdAwaitingFence, isDrbdConnected, isDrbdInSync } from './status.ts';
+export {
+  type DrbdProgress,
+  type DrbdStatus,
+  isDrbdAwaitingFence,
+  isDrbdConnected,
+} from './status.ts';
+export {
+  type DrbdProblem,
+  findDrbdProblems,
+  isDrbdDiskLost,
+  isDrbdInSync,
+  isDrbdUpToDate,
+  isDrbdVerifying,
+} from './sync.ts';
 export { readDrbdVolumeFacts } from './volume-facts.ts';

@@ -1,6 +1,13 @@
 /** Parses a resource's status from DRBD 8.4's /proc/drbd, which lists devices by minor number. */
 import type { DrbdResource } from './conf.ts';
-import { type DrbdConnection, type DrbdStatus, readConnection } from './status.ts';
+import {
+  type DrbdConnection,
+  type DrbdIo,
+  type DrbdProgress,
+  type DrbdStatus,
+  type PeerVolume,
+  readConnection,
+} from './status.ts';
 
 type Minor = {
   readonly connection: DrbdConnection;
@@ -8,10 +15,12 @@ type Minor = {
   readonly peerRole: string;
   readonly disk: string;
   readonly peerDisk: string;
-  readonly outOfSyncBytes: number;
+  readonly io: DrbdIo;
+  readonly link: Omit<PeerVolume, 'volume' | 'disk' | 'isClient'>;
   readonly isSuspended: boolean;
 };
 
+const KIB = 1024;
 const STATES = /^ *(\d+): cs:(\S+) ro:([^/\s]+)\/(\S+) ds:([^/\s]+)\/(\S+)/;
 /** Ordered from worst to best. The worst state of any volume applies to the whole resource. */
 const CONNECTIONS: readonly DrbdConnection[] = ['StandAlone', 'Connecting', 'Connected'];
@@ -40,6 +49,7 @@ export function parseProcDrbd(
       minor: number,
       disk: minor?.disk ?? 'Diskless',
       isClient: false,
+      ...(minor !== undefined && { io: minor.io }),
     })),
     peers: [
       {
@@ -49,7 +59,7 @@ export function parseProcDrbd(
         volumes: found.map(({ volume, minor }) => ({
           ...{ volume, disk: minor?.peerDisk ?? 'DUnknown' },
           isClient: false,
-          outOfSyncBytes: minor?.outOfSyncBytes ?? 0,
+          ...(minor?.link ?? { outOfSyncBytes: 0 }),
         })),
       },
     ],
@@ -63,14 +73,48 @@ function readMinors(text: string): ReadonlyMap<number, Minor> {
     const [, minor, connection = '', role = '', peerRole = '', disk = '', peerDisk = ''] =
       STATES.exec(part) ?? [];
     if (minor === undefined) continue;
-    const [, kibibytes = '0'] = / oos:(\d+)/.exec(part) ?? [];
     minors.set(Number(minor), {
       connection: readConnection(connection),
       ...{ role, peerRole, disk, peerDisk },
-      outOfSyncBytes: Number(kibibytes) * 1024,
+      ...readCounters(part, connection),
       // The I/O flags follow the protocol field, which is blank if there is no connection.
       isSuspended: / ds:\S+ +(?:[ABC] +)?s[-a-z]{4}/.test(part),
     });
   }
   return minors;
+}
+
+function readCounters(part: string, state: string): Pick<Minor, 'io' | 'link'> {
+  const counters = new Map(
+    [...part.matchAll(/ ([a-z]+):(\d+)/g)].map(([, name, value]) => [name, Number(value)]),
+  );
+  const count = (name: string): number => counters.get(name) ?? 0;
+  const progress = readProgress(part);
+  const replication = state === 'Connected' ? 'Established' : state;
+  return {
+    io: {
+      readBytes: count('dr') * KIB,
+      writtenBytes: count('dw') * KIB,
+      metadataWrites: count('al') + count('bm'),
+      lowerPending: count('lo'),
+      upperPending: count('ap'),
+    },
+    link: {
+      outOfSyncBytes: count('oos') * KIB,
+      replication: readConnection(state) === 'Connected' ? replication : 'Off',
+      ...(progress !== undefined && { progress }),
+      pending: count('pe'),
+      unacknowledged: count('ua'),
+    },
+  };
+}
+
+function readProgress(part: string): DrbdProgress | undefined {
+  const [, done] = /(?:sync'ed|verified): *([\d.]+)%/.exec(part) ?? [];
+  if (done === undefined) return undefined;
+  const percent = Number(done);
+  const [, time] = /finish: (\d+:\d+:\d+)/.exec(part) ?? [];
+  if (time === undefined || part.includes('stalled')) return { percent };
+  const remainingSeconds = time.split(':').reduce((sum, each) => sum * 60 + Number(each), 0);
+  return { percent, remainingSeconds };
 }

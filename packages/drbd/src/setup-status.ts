@@ -2,10 +2,13 @@
 import type { DrbdResource } from './conf.ts';
 import {
   DRBD_SUSPENSION_CAUSES,
+  type DrbdProgress,
   type PeerStatus,
+  type PeerVolume,
   type DrbdStatus,
   type DrbdSuspension,
   readConnection,
+  type VolumeStatus,
 } from './status.ts';
 
 /** The JSON output. Missing fields default to the most restrictive value. */
@@ -18,14 +21,24 @@ type Told = {
   readonly 'suspended-fencing'?: boolean;
   readonly 'suspended-user'?: boolean;
   readonly 'force-io-failures'?: boolean;
-  readonly devices?: readonly {
-    readonly volume?: number;
-    readonly minor?: number;
-    readonly 'disk-state'?: string;
-    readonly client?: boolean;
-    readonly quorum?: boolean;
-  }[];
+  readonly devices?: readonly ToldDevice[];
   readonly connections?: readonly ToldPeer[];
+};
+
+/** Sizes and amounts of data are in KiB. */
+type ToldDevice = {
+  readonly volume?: number;
+  readonly minor?: number;
+  readonly 'disk-state'?: string;
+  readonly client?: boolean;
+  readonly quorum?: boolean;
+  readonly size?: number;
+  readonly read?: number;
+  readonly written?: number;
+  readonly 'al-writes'?: number;
+  readonly 'bm-writes'?: number;
+  readonly 'upper-pending'?: number;
+  readonly 'lower-pending'?: number;
 };
 
 type ToldPeer = {
@@ -33,14 +46,24 @@ type ToldPeer = {
   readonly name?: string;
   readonly 'connection-state'?: string;
   readonly 'peer-role'?: string;
-  readonly peer_devices?: readonly {
-    readonly volume?: number;
-    readonly 'peer-disk-state'?: string;
-    readonly 'peer-client'?: boolean;
-    /** In KiB. */
-    readonly 'out-of-sync'?: number;
-  }[];
+  readonly peer_devices?: readonly ToldPeerDevice[];
 };
+
+type ToldPeerDevice = {
+  readonly volume?: number;
+  readonly 'replication-state'?: string;
+  readonly 'peer-disk-state'?: string;
+  readonly 'peer-client'?: boolean;
+  readonly 'out-of-sync'?: number;
+  readonly pending?: number;
+  readonly unacked?: number;
+  readonly 'percent-resync-done'?: number | null;
+  readonly 'estimated-seconds-to-finish'?: number | null;
+};
+
+const KIB = 1024;
+/** A longer estimate only means that no data is being copied. */
+const ESTIMATE_SECONDS_MAX = 365 * 86_400;
 
 /** Placeholder for a host that has a copy but that DRBD is not even trying to connect to. */
 const MISSING: PeerStatus = {
@@ -48,12 +71,17 @@ const MISSING: PeerStatus = {
   volumes: [],
 };
 
+/** drbdsetup formats its rates with printf, so a division by zero yields a word that JSON does not allow. */
+export function parseDrbdJson(text: string): unknown {
+  return JSON.parse(text.replace(/": -?(?:nan|inf)\b/g, '": null'));
+}
+
 /** Returns the resource's status, or undefined if it is not up. Throws if the text is not valid JSON. */
 export function parseDrbdSetupStatus(
   text: string,
   resource: Pick<DrbdResource, 'name' | 'hosts' | 'nodeIds'>,
 ): DrbdStatus | undefined {
-  const told = (JSON.parse(text) as readonly Told[]).find(({ name }) => name === resource.name);
+  const told = (parseDrbdJson(text) as readonly Told[]).find(({ name }) => name === resource.name);
   if (told === undefined) return undefined;
   const { role = 'Unknown', devices = [], connections = [] } = told;
   const { hosts, nodeIds = [] } = resource;
@@ -69,14 +97,27 @@ export function parseDrbdSetupStatus(
     role,
     ...(devices.some(({ quorum }) => quorum === false) ? { lacksQuorum: true } : {}),
     ...(suspended === undefined ? {} : { suspended }),
-    volumes: devices.map(
-      ({ volume = 0, minor, 'disk-state': disk = 'DUnknown', client = false }) => ({
-        ...{ volume, disk },
-        ...(minor !== undefined && { minor }),
-        isClient: client,
-      }),
-    ),
+    volumes: devices.map(readDevice),
     peers: peers.length < expected ? [...peers, MISSING] : peers,
+  };
+}
+
+function readDevice(device: ToldDevice): VolumeStatus {
+  const { volume = 0, minor, 'disk-state': disk = 'DUnknown', client = false, size } = device;
+  const count = (name: keyof ToldDevice): number => Number(device[name] ?? 0);
+  const io = {
+    readBytes: count('read') * KIB,
+    writtenBytes: count('written') * KIB,
+    metadataWrites: count('al-writes') + count('bm-writes'),
+    lowerPending: count('lower-pending'),
+    upperPending: count('upper-pending'),
+  };
+  return {
+    ...{ volume, disk },
+    ...(minor !== undefined && { minor }),
+    isClient: client,
+    ...(size !== undefined && { sizeBytes: size * KIB }),
+    ...(device.written !== undefined && { io }),
   };
 }
 
@@ -91,11 +132,28 @@ function readPeer(peer: ToldPeer): PeerStatus {
     name: peer.name ?? 'its peer',
     connection: readConnection(peer['connection-state'] ?? ''),
     role: peer['peer-role'] ?? 'Unknown',
-    volumes: (peer.peer_devices ?? []).map((each) => ({
-      volume: each.volume ?? 0,
-      disk: each['peer-disk-state'] ?? 'DUnknown',
-      isClient: each['peer-client'] ?? false,
-      outOfSyncBytes: (each['out-of-sync'] ?? 0) * 1024,
-    })),
+    volumes: (peer.peer_devices ?? []).map(readPeerDevice),
   };
+}
+
+function readPeerDevice(device: ToldPeerDevice): PeerVolume {
+  const replication = device['replication-state'];
+  const progress = readProgress(device);
+  return {
+    volume: device.volume ?? 0,
+    disk: device['peer-disk-state'] ?? 'DUnknown',
+    isClient: device['peer-client'] ?? false,
+    outOfSyncBytes: (device['out-of-sync'] ?? 0) * KIB,
+    ...(replication !== undefined && { replication }),
+    ...(progress !== undefined && { progress }),
+    pending: device.pending ?? 0,
+    unacknowledged: device.unacked ?? 0,
+  };
+}
+
+function readProgress(device: ToldPeerDevice): DrbdProgress | undefined {
+  const percent = device['percent-resync-done'];
+  if (typeof percent !== 'number') return undefined;
+  const remainingSeconds = device['estimated-seconds-to-finish'] ?? Infinity;
+  return remainingSeconds < ESTIMATE_SECONDS_MAX ? { percent, remainingSeconds } : { percent };
 }

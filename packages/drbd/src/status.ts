@@ -2,6 +2,21 @@
 
 export type DrbdConnection = 'Connected' | 'Connecting' | 'StandAlone';
 
+/** The counters of one volume on this node. */
+export type DrbdIo = {
+  readonly readBytes: number;
+  readonly writtenBytes: number;
+  /** Updates of the activity log and of the bitmap. */
+  readonly metadataWrites: number;
+  /** Requests that the backing device has not completed. */
+  readonly lowerPending: number;
+  /** Requests from applications that DRBD has not completed. */
+  readonly upperPending: number;
+};
+
+/** DRBD's own estimate for a resynchronization or a verification. */
+export type DrbdProgress = { readonly percent: number; readonly remainingSeconds?: number };
+
 export type VolumeStatus = {
   readonly volume: number;
   readonly minor?: number;
@@ -9,6 +24,9 @@ export type VolumeStatus = {
   readonly disk: string;
   /** Whether the node is intentionally diskless and uses its peers' disks. */
   readonly isClient: boolean;
+  /** Only DRBD 9 reports the size. */
+  readonly sizeBytes?: number;
+  readonly io?: DrbdIo;
 };
 
 export type PeerVolume = {
@@ -16,8 +34,15 @@ export type PeerVolume = {
   /** `DUnknown` while disconnected, unless the peer was already known to be outdated. */
   readonly disk: string;
   readonly isClient: boolean;
-  /** Bytes written locally that the peer may not have. */
+  /** Bytes written locally that the peer may not have, and bytes in which a verification has found differences. */
   readonly outOfSyncBytes: number;
+  /** `Off`, `Established`, `SyncSource`, `PausedSyncT`, `VerifyS`, `Ahead`, … */
+  readonly replication?: string;
+  readonly progress?: DrbdProgress;
+  /** Requests that the peer has not answered. */
+  readonly pending?: number;
+  /** Requests from the peer that this node has not answered. */
+  readonly unacknowledged?: number;
 };
 
 export type PeerStatus = {
@@ -62,12 +87,6 @@ export function readConnection(word: string): DrbdConnection {
 
 export function isDrbdConnected({ peers }: DrbdStatus): boolean {
   return peers.every(({ connection }) => connection === 'Connected');
-}
-
-/** Returns true if every copy is connected and up to date. */
-export function isDrbdInSync(status: DrbdStatus): boolean {
-  const disks = [status, ...status.peers].flatMap(({ volumes }) => volumes.map(({ disk }) => disk));
-  return isDrbdConnected(status) && disks.every((disk) => disk === 'UpToDate');
 }
 
 /** Returns true if a primary with current data has suspended I/O only because its peer has not been fenced. */

@@ -1,5 +1,5 @@
 /** A model of how the volume agent completes the work of handlers that have failed. */
-import { type DrbdStatus, isDrbdAwaitingFence, isDrbdInSync } from '@holdfast/drbd';
+import { type DrbdStatus, isDrbdAwaitingFence, isDrbdUpToDate } from '@holdfast/drbd';
 import { topIdOf } from '../scenario/scenario.ts';
 import {
   allowedNode,
@@ -44,10 +44,10 @@ function* resumeIo(replica: Replica, untilMs: number): Procedure<void> {
 
 function* removeStaleConstraint(replica: Replica, untilMs: number): Procedure<void> {
   const { name } = replica.host;
-  if (isOwn(replica, 'original') && hasStatus(replica, isDrbdInSync)) {
+  if (isOwn(replica, 'original') && hasStatus(replica, isDrbdUpToDate)) {
     if (!(yield* create(replica, 'copy', untilMs))) return;
     if (!(yield { words: deleteWords('original', name), untilMs })) return;
   } else if (!isOwn(replica, 'copy')) return;
-  if (hasStatus(replica, isDrbdInSync) || (yield* create(replica, 'original', untilMs)))
+  if (hasStatus(replica, isDrbdUpToDate) || (yield* create(replica, 'original', untilMs)))
     yield { words: deleteWords('copy', name), untilMs };
 }

@@ -1,5 +1,5 @@
 /** A volume that is replicated between two hosts, and the checks of its data: `writes-lost` and `split-brain`. */
-import { isDrbdInSync } from '@holdfast/drbd';
+import { isDrbdUpToDate } from '@holdfast/drbd';
 import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd';
 import type { World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
@@ -97,7 +97,7 @@ export class Volume {
       const status = replica.status();
       if (status?.isSuspended === true) return `I/O is suspended on ${host.name}`;
       const allowed = allowedNode(host, 'original') ?? allowedNode(host, 'copy');
-      if (status !== undefined && isDrbdInSync(agentStatusOf(status)) && allowed !== undefined)
+      if (status !== undefined && isDrbdUpToDate(agentStatusOf(status)) && allowed !== undefined)
         return `the copies are in sync, but only ${allowed} may be promoted`;
     }
     return undefined;

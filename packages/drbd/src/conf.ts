@@ -1,5 +1,5 @@
 /** Parses a resource's settings from `drbdadm dump`, which has validated drbd.conf and expanded the shared settings. */
-import { findOption, readStatements, type Statement } from './dump.ts';
+import { findOption, findResource, readStatements, type Statement } from './dump.ts';
 import { assessSafety, type DrbdSafety } from './safety.ts';
 
 export type DrbdConfVolume = {
@@ -96,9 +96,7 @@ function floatingAddress(words: readonly string[]): string {
 
 /** Returns a resource's active volumes under DRBD 8.4, parsed from `drbdsetup show`. */
 export function parseKernelVolumes(text: string, name: string): readonly DrbdConfVolume[] {
-  const resource = readStatements(text).find(
-    ({ words }) => words[0] === 'resource' && words[1] === name,
-  );
+  const resource = findResource(text, name);
   return volumesOf(resource?.block.find(({ words }) => words[0] === '_this_host')?.block ?? []);
 }
 

@@ -28,6 +28,9 @@ export {
   judgeDrbdPair,
   planDrbdRecovery,
 } from './copies.ts';
+export { formatDrbdEndpoint, setDrbdAddress, setDrbdDiskPath, setDrbdNetOption } from './edit.ts';
+export { DRBD_DIGEST, DRBD_LINK_OPTIONS, type DrbdLink, parseDrbdLink } from './link.ts';
+export { hasDrbdSecret, HIDDEN_DRBD_SECRET, hideDrbdSecrets } from './secret.ts';
 export { compareGenerations, type DrbdGenerations, parseGenerations } from './generations.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';
 export {

@@ -7,6 +7,7 @@ import {
   OS_RELEASE,
   type Result,
 } from '@holdfast/base';
+import { hideDrbdSecrets } from '@holdfast/drbd';
 import type { CrmShell } from '../../core/shell.ts';
 import {
   type ClusterHost,
@@ -106,7 +107,7 @@ export async function runScript(
   if (code === 0) return ok(stdout.toString('utf8'));
   // If a local command fails without a message, `stderr` contains the text of the whole script instead.
   const output = stderr.includes(PRELUDE) ? stdout.toString('utf8') : stderr;
-  const message = output.trim().split('\n').slice(-ERROR_LINES_MAX).join('\n  ');
+  const message = hideDrbdSecrets(output).trim().split('\n').slice(-ERROR_LINES_MAX).join('\n  ');
   return fail(`${name}: ${message === '' ? `exit code ${code}` : message}`);
 }
 

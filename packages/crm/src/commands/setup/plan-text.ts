@@ -1,5 +1,6 @@
 /** Formats the steps of a plan for the user to review. */
 import { assertNever } from '@holdfast/base';
+import { hideDrbdSecrets } from '@holdfast/drbd';
 import type { RecipeStep, SynchronizeStep } from './plan.ts';
 import { copiesInBackground } from './service/synchronize.ts';
 
@@ -48,7 +49,7 @@ function stepDetails(step: RecipeStep): readonly string[] {
     case 'commands':
       return step.commands;
     case 'file':
-      return step.content.trimEnd().split('\n');
+      return hideDrbdSecrets(step.content).trimEnd().split('\n');
     case 'synchronize':
       return synchronizeDetails(step);
     case 'copy':

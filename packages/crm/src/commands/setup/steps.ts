@@ -1,5 +1,6 @@
 /** Runs and rolls back the individual steps of a plan. */
 import { assertNever, fail, ok, type Result } from '@holdfast/base';
+import { hasDrbdSecret } from '@holdfast/drbd';
 import { type CrmShell, printShellWarning } from '../../core/shell.ts';
 import { deleteSecretFiles, writeSecretFiles } from '../../host/secret-files.ts';
 import {
@@ -15,6 +16,7 @@ import { scramVerifier } from './postgres/password.ts';
 import { addResources, removeResources } from './resources.ts';
 import { isUnverifiedWipe } from './service/disk-metadata.ts';
 import { verifyDiskUnchanged } from './service/disk.ts';
+import { fillLinkSecret } from './service/link-secret.ts';
 import { synchronizeDisks } from './service/synchronize.ts';
 import { stepTitle } from './plan-text.ts';
 import { waitUntilStarted } from './readiness.ts';
@@ -51,7 +53,7 @@ export async function runStep(
     case 'commands':
       return runCommands(node, step.commands);
     case 'file':
-      return writeFile(shell, node, step);
+      return writeFile(shell, [node, peer], step);
     case 'verify-disk':
       return verifyDiskUnchanged(node, step);
     case 'synchronize':
@@ -126,9 +128,13 @@ function nodesOfStep({ nodes }: Pick<StepContext, 'nodes'>, step: RecipeStep): N
 
 async function writeFile(
   shell: CrmShell,
-  node: RecipeNode,
-  { path, content }: FileStep,
+  [node, peer]: NodePair,
+  step: FileStep,
 ): Promise<StepResult> {
+  const filled = await fillLinkSecret([peer, node], step);
+  if (!filled.ok) return filled;
+  const { path } = step;
+  const content = filled.value;
   const args = [path, `${path}.before-${backupStamp()}`];
   const saved = printWarnings(
     shell,
@@ -136,18 +142,21 @@ async function writeFile(
     await runScript(node, SAVE_OTHER_CONTENT, { args, input: content }),
   );
   if (!saved.ok) return saved;
-  const written = await node.access.writeFile(path, content, 0o644);
+  const written = await node.access.writeFile(path, content, hasDrbdSecret(content) ? 0o600 : 0o644);
   return written.ok ? written : fail(`${node.name}: ${written.fault}`);
 }
 
 async function removeFile(
   shell: CrmShell,
   node: RecipeNode,
-  { path, content }: FileStep,
+  step: FileStep,
 ): Promise<StepResult> {
+  const filled = await fillLinkSecret([node], step);
+  if (!filled.ok) return filled;
+  const { path } = step;
   const args = [path, `${path}.undone-${backupStamp()}`];
   const script = `${SAVE_OTHER_CONTENT}\nrm -f -- "$1"`;
-  return printWarnings(shell, node, await runScript(node, script, { args, input: content }));
+  return printWarnings(shell, node, await runScript(node, script, { args, input: filled.value }));
 }
 
 async function undoCommands(

@@ -1,7 +1,7 @@
 /** Inspects a node's DRBD installation, and writes the definition of a new resource that does not collide with it. */
-import { isIPv6 } from 'node:net';
 import { type DistributionFamily, installAdvice, ok, type Result } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
+import { DRBD_DIGEST, formatDrbdEndpoint, HIDDEN_DRBD_SECRET } from '@holdfast/drbd';
 import {
   LIST_DISTRIBUTION,
   probedFamily,
@@ -169,7 +169,7 @@ export function chooseMinorAndPort(
   };
 }
 
-/** Returns the resource file for the node described by `local`. */
+/** Returns the resource file for the node described by `local`, with a placeholder for the secret. */
 export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts): string {
   const { name, minor, port, hosts } = definition;
   const { version = 8, launcher } = local;
@@ -177,11 +177,15 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
   const [fence, unfence] = handlerScripts(version).map(
     (script) => `"${launcher} ${HANDLER_DIRECTORY}/${script}"`,
   );
-  const settings = isNine
-    ? ['net { protocol C; fencing resource-and-stonith; }', 'options { auto-promote no; }']
-    : ['net { protocol C; }', 'disk { fencing resource-and-stonith; }'];
   const body = [
-    ...settings,
+    'net {',
+    '  protocol C;',
+    ...(isNine ? ['  fencing resource-and-stonith;'] : []),
+    `  cram-hmac-alg ${DRBD_DIGEST};`,
+    `  ${HIDDEN_DRBD_SECRET};`,
+    `  verify-alg ${DRBD_DIGEST};`,
+    '}',
+    isNine ? 'options { auto-promote no; }' : 'disk { fencing resource-and-stonith; }',
     'handlers {',
     `  fence-peer ${fence ?? ''};`,
     `  ${isNine ? 'unfence-peer' : 'after-resync-target'} ${unfence ?? ''};`,
@@ -191,7 +195,7 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
       ...(isNine ? [`  node-id ${index};`] : []),
       `  device /dev/drbd${minor};`,
       `  disk "${disk}";`,
-      `  address ${isIPv6(address) ? `ipv6 [${address}]` : address}:${port};`,
+      `  address ${formatDrbdEndpoint(address, port)};`,
       '  meta-disk internal;',
       '}',
     ]),

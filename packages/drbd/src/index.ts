@@ -48,3 +48,22 @@ export {
   isDrbdVerifying,
 } from './sync.ts';
 export { readDrbdVolumeFacts } from './volume-facts.ts';
+export {
+  drbdAttachDelayMs,
+  type DrbdFailedDisk,
+  drbdFailedDiskPath,
+  hasDrbdGoodPeer,
+  hasDrbdOutlivedPeerDisk,
+  isDrbdServingPrimary,
+  mayAttachDrbdFailedDisk,
+  noteDrbdFailedDisk,
+  parseDrbdFailedDisk,
+} from './failed-disk.ts';
+export {
+  chooseDrbdStallAction,
+  DRBD_DISK_TIMEOUT_MS,
+  DRBD_STALL_REPORT_MS,
+  type DrbdDiskTest,
+  type DrbdWait,
+  watchDrbdProgress,
+} from './stall.ts';

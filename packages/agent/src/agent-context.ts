@@ -6,6 +6,8 @@ export type RunOptions = {
   readonly env?: Readonly<Record<string, string>>;
   /** Timeout in milliseconds, after which the command is killed. By default only the operation's timeout applies. */
   readonly timeoutMs?: number;
+  /** Return at `timeoutMs` even if the command cannot be killed, because it waits for a disk. It may still take effect. */
+  readonly abandonsOnTimeout?: boolean;
 };
 
 /** The result of a command. `failure` explains why it could not be started or was killed. */

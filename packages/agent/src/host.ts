@@ -128,6 +128,9 @@ function run(
         : host.setTimeout(() => {
             failure = `${program} did not finish within ${timeoutMs} ms`;
             child.kill('SIGKILL');
+            if (options.abandonsOnTimeout !== true) return;
+            child.unref();
+            end(undefined);
           }, timerDelayMs(timeoutMs));
     const end = (code: number | undefined): void => {
       if (timer !== undefined) host.clearTimeout(timer);

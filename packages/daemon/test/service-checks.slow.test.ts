@@ -157,3 +157,13 @@ void t.test('one request that hangs is not a failure, but two are', async (t) =>
   }
   t.strictSame(verdicts, [undefined, 'no response']);
 });
+
+void t.test('a service is not restarted while its volume recovers from a stall', async (t) => {
+  const pair = await servedPair({ ...CHECKED, members: helperXml({}) + primitiveXml('web') });
+  pair.respond = () => (pair.starts === 'a' ? ERROR : undefined);
+  pair.warn('helper', 'peer-stalled');
+  await pair.pass(240_000, 30_000);
+  t.equal(pair.starts, 'a');
+  await pair.pass(150_000, 30_000);
+  t.equal(pair.starts, 'aa', 'the wait is limited');
+});

@@ -26,6 +26,8 @@ type Drivers = {
   readonly run: (target: CheckTarget, timeoutMs: number) => Promise<string | undefined>;
   /** Returns the operation with which the resource was last started, reloaded or found running on this node. */
   readonly startOf: (resource: string) => Operation | undefined;
+  /** Returns the warnings that the resource has on this node. */
+  readonly warningsOf: (resource: string) => readonly { readonly code: string; readonly since: number }[];
   readonly failMonitor: (resource: string, reason: string) => void;
   readonly log: (entry: Note) => void;
 };
@@ -60,6 +62,9 @@ const PROMPT_RECOVERIES_MAX = 10;
 const FIRST_DELAY_MS = 5 * 60_000;
 const LONGEST_DELAY_MS = 24 * 60 * 60_000;
 const REASON_MAX = 200;
+/** The warnings with which a replicated volume reports that its I/O is blocked. */
+const BLOCKED_STORAGE = ['disk-stalled', 'peer-stalled', 'suspended'];
+const STORAGE_WAIT_MS = 5 * 60_000;
 
 export class ServiceChecks {
   readonly #drivers: Drivers;
@@ -121,7 +126,7 @@ export class ServiceChecks {
     if (service.isAgentsOwn || !isCheckable(service, situation.self)) return false;
     series.attempt(() => run(target, timeoutMs));
     if (service.isSubstitute && !watched.hasEverPassed) return false;
-    if (isExcused(service, situation, series.failureFor(0))) watched.excusedAt = now();
+    if (this.#isExcused(service, situation, series.failureFor(0))) watched.excusedAt = now();
     const reason = series.failureFor(timeoutMs)?.slice(0, REASON_MAX);
     if (reason === undefined) return series.hasPassed;
     const text = `the service check failed: ${reason}`;
@@ -141,6 +146,16 @@ export class ServiceChecks {
       failMonitor(resource.xmlId, text);
     }
     return false;
+  }
+
+  /** A service whose I/O is blocked cannot be stopped, so its volume gets time to continue on one disk. */
+  #isExcused(service: CheckedService, situation: Situation, reason: string | undefined): boolean {
+    const { now, warningsOf } = this.#drivers;
+    if (isExcused(service, situation, reason)) return true;
+    if (reason === undefined) return false;
+    return withNeededResources(situation.cluster, [service.resource])
+      .flatMap(({ xmlId }) => warningsOf(xmlId))
+      .some(({ code, since }) => BLOCKED_STORAGE.includes(code) && now() - since < STORAGE_WAIT_MS);
   }
 
   #checkAsClient(service: CheckedService, watched: Watched, self: ClusterNode): string | null {

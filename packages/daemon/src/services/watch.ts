@@ -91,6 +91,7 @@ export class ServiceWatch {
     this.#checks = new ServiceChecks({
       ...{ now: monotonicNow, run: runServiceCheck, log: log.write },
       startOf: (resource) => node.executor.lanes.get(resourceId(resource))?.startedWith,
+      warningsOf: (resource) => node.executor.warnings.get(resourceId(resource))?.active ?? [],
       failMonitor: (resource, failure) => {
         driver.nodeInput({ kind: 'monitor-due', resource, failure });
       },

@@ -46,6 +46,7 @@ class ServedPair {
   readonly records = new Map<string, readonly ServiceCheckRecord[]>();
   /** Returns the result of a check that the node runs. */
   respond: (node: string) => string | undefined = () => undefined;
+  readonly #warnings: { resource: string; code: string; since: number }[] = [];
   readonly #pair: ReturnType<typeof startDesign>;
   readonly #reviews: readonly (() => void)[];
   #now = 0;
@@ -64,6 +65,10 @@ class ServedPair {
     return (
       this.#pair.c.log.filter((line) => line.startsWith('web stop')).length < this.starts.length
     );
+  }
+
+  warn(resource: string, code: string): void {
+    this.#warnings.push({ resource, code, since: this.#now });
   }
 
   configure(site: Site): void {
@@ -98,6 +103,7 @@ class ServedPair {
       now: () => this.#now,
       run: () => Promise.resolve(this.respond(node)),
       startOf: (id) => host.machine.executor.lanes.get(resourceId(id))?.startedWith,
+      warningsOf: (id) => this.#warnings.filter(({ resource }) => resource === id),
       failMonitor: (resource, failure) => {
         feed(c, host, { kind: 'monitor-due', resource, failure });
       },

@@ -51,6 +51,8 @@ export const agent = defineAgent({
       operations: [{ interval: '11s', role: 'Unpromoted' }],
       run: (context) => withKnownResource(context, monitorCopy),
     },
+    // Each monitor reads disk_timeout again.
+    'reload-agent': { timeout: '20s', run: () => success },
     'validate-all': {
       timeout: '5s',
       run: (context) =>

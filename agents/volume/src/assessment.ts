@@ -11,6 +11,7 @@ import { tendDivergence } from './divergence.ts';
 import type { VolumeContext } from './parameters.ts';
 import { readResumedTrust, resumptionWarnings } from './resumption.ts';
 import { savedCopyWarnings } from './saved-copy.ts';
+import { isStalled, sampleProgress } from './stalled-disk.ts';
 
 export type Assessment = {
   readonly score: Result<number, string>;
@@ -28,6 +29,9 @@ export async function assessCopy(
     isGuarded: resource.isGuarded,
     allowsDataLoss: context.parameters.allow_data_loss,
   };
+  // A primary keeps its score, because its demotion would hang.
+  if (status.role !== 'Primary' && isStalled(context, await sampleProgress(context, status)))
+    return { score: fail('its disk hangs'), warnings: [] };
   try {
     const { isCandidate, loss } = await tendDivergence(context, resource, status);
     if (loss !== undefined)

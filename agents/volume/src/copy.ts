@@ -2,45 +2,63 @@
 import {
   errorMessage,
   failed,
+  type Identity,
   notRunning,
   type Outcome,
   promoted,
+  resourceIdentity,
   success,
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
-import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
+import { type DrbdFailedDisk, type DrbdResource, type DrbdStatus, isDrbdDiskLost } from '@holdfast/drbd';
 import { assessCopy } from './assessment.ts';
 import { findRenamedResource, rememberDevice } from './device-identity.ts';
+import { publishDiskReport } from './disk-report.ts';
 import { forgetDivergence } from './divergence.ts';
+import { bringUp, describeFailedDisk, isAttachDue, mayAttach, noteFailedDisk } from './failed-disk.ts';
 import { completeHandlers } from './failed-handlers.ts';
-import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
+import { noteAloneTime, readCopyStatus } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { releaseCopy } from './role.ts';
+import { abandonedDiskWarnings, tendStall } from './stalled-disk.ts';
+import { hasPendingRequests, takeDown } from './take-down.ts';
 import { pacer, readSettledStatus, readStatusAfter } from './wait.ts';
 import { volumeWarnings } from './warnings.ts';
 
 /** How long a start waits for the peer, because promotion may depend on the peer's state. */
 const CONNECT_MS = 10_000;
 
+/**
+ * Records whether the instance is running if the kernel's state does not show it. An instance `without-disk` runs even
+ * if DRBD is down. An instance that was `left` is stopped, although DRBD could not be taken down.
+ */
+function presence(context: VolumeContext): Identity<{ readonly state: 'without-disk' | 'left' }> {
+  return resourceIdentity(context, 'presence');
+}
+
 export async function startCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
+  await presence(context).forget();
   const before = await readCopyStatus(context, resource);
-  if (before === undefined || describeLostDisk(before) !== undefined) {
-    const failure = await runDrbdadm(context, before === undefined ? 'up' : 'adjust', resource);
-    if (failure !== undefined) return failed(`${failure}${describeWayOut(failure, resource)}`);
+  const known = await noteFailedDisk(context, before);
+  if (before === undefined && (known === undefined || (await mayAttach(context, resource, known)))) {
+    const failure = await bringUp(context, resource, { isRetry: false });
+    if (failure !== undefined) return failed(failure);
   }
   const status = await readStatusAfter(context, resource, isComingUp, pacer(context, CONNECT_MS));
-  if (status === undefined) return failed(`${resource.name} did not stay up`);
+  const record = await noteFailedDisk(context, status);
+  if (status === undefined)
+    return record === undefined ? failed(`${resource.name} did not stay up`) : runWithoutDisk(context, resource, record);
   await rememberDevice(context, resource);
-  const lost = describeLostDisk(status);
-  if (lost !== undefined) return failed(lost);
   return withWarnings(success, await rate(context, resource, status));
 }
 
-function describeWayOut(failure: string, { name }: DrbdResource): string {
-  return failure.includes('No valid meta data')
-    ? `: on a new disk, create the metadata with drbdadm create-md ${name}; the data is then copied from the other node`
-    : '';
+async function runWithoutDisk(context: VolumeContext, resource: DrbdResource, record: DrbdFailedDisk): Promise<Outcome> {
+  await presence(context).remember({ state: 'without-disk' });
+  await tellScore(context, undefined);
+  // A device that is only late gets until the first retry before the peer continues without it.
+  if (record.isAbsent !== true || (await isAttachDue(context))) await publishDiskReport(context, 'failed');
+  return withWarnings(success, [describeFailedDisk(context, resource, record)]);
 }
 
 function isComingUp({ peers, volumes }: DrbdStatus): boolean {
@@ -55,24 +73,51 @@ export async function monitorCopy(
   resource: DrbdResource,
 ): Promise<Outcome> {
   const found = await readSettledStatus(context, resource);
-  if (found === undefined) {
-    const renamed = await findRenamedResource(context, resource);
-    return renamed === undefined
-      ? notRunning()
-      : failed(
-          `${resource.name} was renamed to ${renamed.name}; set drbd_resource=${renamed.name}`,
-        );
-  }
+  const { state } = (await presence(context).recall()) ?? {};
+  if (state === 'left' && found?.role === 'Secondary') return notRunning();
+  if (found === undefined && state !== 'without-disk') return monitorAbsentCopy(context, resource);
+  const status = (await retryDisk(context, resource, found)) ? await readCopyStatus(context, resource) : found;
+  const record = await noteFailedDisk(context, status);
+  if (status === undefined) return record === undefined ? notRunning() : runWithoutDisk(context, resource, record);
+  // An administrator may take DRBD down to repair the disk.
+  await (record === undefined ? presence(context).forget() : presence(context).remember({ state: 'without-disk' }));
+  return monitorRunningCopy(context, resource, status);
+}
+
+async function monitorAbsentCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
+  const renamed = await findRenamedResource(context, resource);
+  return renamed === undefined
+    ? notRunning()
+    : failed(`${resource.name} was renamed to ${renamed.name}; set drbd_resource=${renamed.name}`);
+}
+
+/** Attaches a failed disk again if it may hold the only good copy. Returns whether it has tried. */
+async function retryDisk(context: VolumeContext, resource: DrbdResource, status: DrbdStatus | undefined): Promise<boolean> {
+  if (context.isProbe || (status !== undefined && !isIdleWithoutDisk(status))) return false;
+  const record = await noteFailedDisk(context, status);
+  if (record === undefined || !(await isAttachDue(context)) || !(await mayAttach(context, resource, record))) return false;
+  // DRBD compares the generations of two disks reliably only when they connect.
+  if (status !== undefined) await takeDown(context, resource, status);
+  const failure = await bringUp(context, resource, { isRetry: true });
+  if (failure !== undefined) context.log('warning', failure);
+  return true;
+}
+
+function isIdleWithoutDisk(status: DrbdStatus): boolean {
+  const isInUse = [status, ...status.peers].some(({ role }) => role === 'Primary');
+  return status.volumes.some(isDrbdDiskLost) && !isInUse && !hasPendingRequests(status);
+}
+
+async function monitorRunningCopy(context: VolumeContext, resource: DrbdResource, sampled: DrbdStatus): Promise<Outcome> {
+  const { status: found, warnings: ofStall, isGivenUp } = await tendStall(context, resource, sampled);
   await rememberDevice(context, resource);
   await noteAloneTime(context, resource, found);
   const { status, warnings: ofHandlers } = context.isProbe
     ? { status: found, warnings: [] }
     : await completeHandlers(context, resource, found, { isMonitor: true });
-  const warnings = [...ofHandlers, ...(await rate(context, resource, status))];
+  const warnings = [...ofStall, ...abandonedDiskWarnings(context, resource, status), ...ofHandlers, ...(await rate(context, resource, status, isGivenUp))];
   // A primary that has lost its disk keeps using the peer's disk until the peer is promoted.
-  if (status.role === 'Primary') return withWarnings(promoted, warnings);
-  const lost = describeLostDisk(status);
-  return lost === undefined ? withWarnings(success, warnings) : failed(lost);
+  return withWarnings(status.role === 'Primary' ? promoted : success, warnings);
 }
 
 export async function rateCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
@@ -89,15 +134,19 @@ export async function rateCopy(context: VolumeContext, resource: DrbdResource): 
 
 export async function stopCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
   await forgetDivergence(context);
+  await publishDiskReport(context, undefined);
+  await presence(context).forget();
   const status = await readCopyStatus(context, resource);
   if (status !== undefined) {
-    const isPrimary = status.role === 'Primary';
-    const failure =
-      (isPrimary ? await releaseCopy(context, resource, status) : undefined) ??
-      (await runDrbdsetup(context, 'down', resource, status));
+    await noteFailedDisk(context, status);
+    const failure = status.role === 'Primary' ? await releaseCopy(context, resource, status) : undefined;
     if (failure !== undefined) return failed(failure);
-    if ((await readCopyStatus(context, resource)) !== undefined)
-      return failed(`${resource.name} is still up even though drbdsetup down succeeded`);
+    const obstacle = await takeDown(context, resource, status);
+    if (!obstacle.ok) return failed(obstacle.fault);
+    if (obstacle.value !== undefined) {
+      context.log('warning', `${resource.name} stays in the kernel as a secondary: ${obstacle.value}`);
+      await presence(context).remember({ state: 'left' });
+    }
     await noteAloneTime(context, resource, undefined);
   } else {
     const renamed = await findRenamedResource(context, resource);
@@ -114,9 +163,10 @@ async function rate(
   context: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
+  isGivenUp = false,
 ): Promise<readonly Warning[]> {
   const { score, warnings } = await assessCopy(context, resource, status);
-  await tellScore(context, score.ok ? score.value : undefined);
+  await tellScore(context, score.ok && !isGivenUp ? score.value : undefined);
   return [...warnings, ...volumeWarnings(context, resource, status, score.ok)];
 }
 
@@ -133,9 +183,4 @@ async function tellScore(
   } catch (cause) {
     log('warning', errorMessage(cause));
   }
-}
-
-function describeLostDisk({ volumes }: DrbdStatus): string | undefined {
-  const lost = volumes.find(({ disk, isClient }) => !isClient && /^(Diskless|Failed)$/.test(disk));
-  return lost && `the disk of volume ${lost.volume} is ${lost.disk}; see the kernel log`;
 }

@@ -29,12 +29,12 @@ export async function runDrbdadm(
   context: VolumeContext,
   command:
     | 'up'
-    | 'adjust'
     | 'primary'
     | 'primary --force'
     | 'connect'
     | 'connect --discard-my-data'
-    | 'disconnect',
+    | 'disconnect'
+    | 'disconnect --force',
   { name }: DrbdResource,
 ): Promise<string | undefined> {
   const words = ['drbdadm', ...command.split(' '), name];
@@ -48,23 +48,35 @@ export async function runDrbdadm(
  */
 export async function runDrbdsetup(
   context: VolumeContext,
-  command: 'secondary' | 'down' | 'resume-io',
+  command: 'secondary' | 'down' | 'resume-io' | 'detach --force',
   { name }: DrbdResource,
   { volumes }: DrbdStatus,
 ): Promise<string | undefined> {
+  const [verb = '', ...options] = command.split(' ');
   const run = async (target: string): Promise<string | undefined> => {
-    const words = ['drbdsetup', command, target];
+    const words = ['drbdsetup', verb, target, ...options];
     const ran = await context.run(words);
     return ran.code === 0 ? undefined : describeDrbdFailure(words, ran);
   };
-  const failure = await run(name);
-  if (failure?.includes('minor device number') !== true) return failure;
+  if (verb !== 'detach') {
+    const failure = await run(name);
+    if (failure?.includes('minor device number') !== true) return failure;
+  }
   // Some commands apply to devices, not to resources. In DRBD 8.4, that includes a demotion.
   for (const minor of volumes.flatMap((each) => each.minor ?? [])) {
     const ofDevice = await run(String(minor));
     if (ofDevice !== undefined) return ofDevice;
   }
   return undefined;
+}
+
+/** Closes the connections without the peers' consent. If drbd.conf is unreadable, DRBD 9 needs the peers' node IDs. */
+export async function disconnectByForce(context: VolumeContext, resource: DrbdResource): Promise<void> {
+  if ((await runDrbdadm(context, 'disconnect --force', resource)) === undefined) return;
+  const { stdout } = await context.run(['drbdsetup', 'show', resource.name]);
+  const shown = [...stdout.matchAll(/_peer_node_id\s+(\d+)/g)].map(([, id]) => Number(id));
+  for (const id of shown.length > 0 ? shown : (resource.nodeIds ?? []))
+    await context.run(['drbdsetup', 'disconnect', resource.name, String(id), '--force']);
 }
 
 /** Returns the daemon's root directory, which contains the log directory, or `/` under another cluster manager. */

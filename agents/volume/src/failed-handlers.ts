@@ -7,15 +7,17 @@
 import {
   errorMessage,
   hasNodeStartedAlone,
-  operationBudgetMs,
   readNodeStates,
   type Warning,
 } from '@holdfast/agent';
 import {
   type DrbdResource,
   type DrbdStatus,
+  hasDrbdGoodPeer,
+  hasDrbdOutlivedPeerDisk,
   isDrbdAwaitingFence,
   isDrbdConnected,
+  isDrbdDiskLost,
   isDrbdUpToDate,
 } from '@holdfast/drbd';
 import {
@@ -28,12 +30,12 @@ import {
 } from './constraint.ts';
 import { readCopyStatus, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
+import { withTimeLimit } from './wait.ts';
 
 type Completion = { readonly status: DrbdStatus; readonly warnings: readonly Warning[] };
 
 /** A change waits for as long as a dead peer counts as a member. The operation must not time out meanwhile. */
 const BUDGET_SHARE = 0.5;
-const LIMIT_MS_MAX = 60_000;
 
 /** Returns the status afterward. An error is only a warning, because demoting a suspended device would hang. */
 export async function completeHandlers(
@@ -45,25 +47,34 @@ export async function completeHandlers(
   // With more copies, the constraint names several nodes.
   if (resource.safety?.hasConstraintHandler !== true || resource.hosts.length !== 2)
     return { status, warnings: [] };
-  const limited = withTimeLimit(context);
+  const limited = withTimeLimit(context, BUDGET_SHARE);
   try {
     if (isDrbdAwaitingFence(status))
       return { status: (await resumeIo(limited, resource)) ?? status, warnings: [] };
-    if (isMonitor && (await mayHaveConstraints(limited)))
-      await removeStaleConstraint(limited, resource, status);
-    else if (isMonitor) await recordForcedPromotion(limited, status);
+    // The lost disk may work again after a blackout, with metadata that does not show what it has missed.
+    if (hasDrbdOutlivedPeerDisk(status)) await addOwnConstraint(limited);
+    else if (isHandingOver(status)) await removeOwnConstraint(limited);
+    else if (isMonitor) await reviewConstraint(limited, resource, status);
     return { status, warnings: [] };
   } catch (cause) {
     return { status, warnings: [{ code: 'recovery', message: errorMessage(cause) }] };
   }
 }
 
-function withTimeLimit(context: VolumeContext): VolumeContext {
-  const limitMs = Math.min(LIMIT_MS_MAX, operationBudgetMs(context) * BUDGET_SHARE);
-  const end = context.monotonicNow() + limitMs;
-  const run: VolumeContext['run'] = (command) =>
-    context.run(command, { timeoutMs: Math.max(1, Math.ceil(end - context.monotonicNow())) });
-  return { ...context, run };
+function isHandingOver(status: DrbdStatus): boolean {
+  return status.role === 'Primary' && status.volumes.some(isDrbdDiskLost) && hasDrbdGoodPeer(status);
+}
+
+/** A constraint that is left from the last resynchronization would keep the only good copy from being promoted. */
+async function removeOwnConstraint(context: VolumeContext): Promise<void> {
+  const constraints = await readConstraints(context);
+  for (const kind of ['original', 'copy'] as const)
+    if (constraints.owners[kind] === context.node) await deleteConstraint(context, constraints, kind);
+}
+
+async function reviewConstraint(context: VolumeContext, resource: DrbdResource, status: DrbdStatus): Promise<void> {
+  if (await mayHaveConstraints(context)) await removeStaleConstraint(context, resource, status);
+  else await recordForcedPromotion(context, status);
 }
 
 /** Resumes I/O once the peer cannot be promoted. Returns the new status, or undefined if that is not proven yet. */

@@ -1,5 +1,6 @@
 /** The agent's parameters and the context type of its actions. */
 import type { Context } from '@holdfast/agent';
+import { DRBD_DISK_TIMEOUT_MS } from '@holdfast/drbd';
 
 export const VOLUME_PARAMETERS = {
   // DRBD's own handlers look for this parameter name in the cluster configuration.
@@ -18,6 +19,14 @@ export const VOLUME_PARAMETERS = {
     shortdesc: 'Take over even if the other node may have newer data',
     longdesc:
       'A failover can lose acknowledged writes unless drbd.conf uses protocol C, no on-congestion policy, and either "fencing resource-and-stonith" with a fence-peer handler or a majority quorum. By default, a resource without these settings is not started. If set to yes, it is started and can fail over.',
+  },
+  disk_timeout: {
+    type: 'duration',
+    default: `${DRBD_DISK_TIMEOUT_MS / 1000}s`,
+    reloadable: true,
+    shortdesc: 'How long a disk may complete no request before it is given up',
+    longdesc:
+      'After this time, the primary detaches its own disk or disconnects its peer, provided that the other copy is up to date. Choose a value above the longest pause of the storage, such as a multipath failover. With 0, a disk that hangs is only reported.',
   },
 } as const;
 

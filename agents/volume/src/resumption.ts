@@ -6,6 +6,7 @@ import {
   type DrbdTrust,
   isDrbdConnected,
 } from '@holdfast/drbd';
+import { readPeerDiskReport } from './disk-report.ts';
 import type { VolumeContext } from './parameters.ts';
 
 /**
@@ -18,13 +19,20 @@ export async function readResumedTrust(
   status: DrbdStatus,
 ): Promise<DrbdTrust | undefined> {
   const isInDoubt = status.volumes.some(({ disk }) => disk === 'Consistent' || disk === 'Outdated');
-  if (!isInDoubt || isDrbdConnected(status)) return undefined;
-  const resumption = await readNodeResumption(context);
+  if (!isInDoubt) return undefined;
+  const resumption = await readResumption(context, resource, status);
   if (resumption === 'forced')
     return findUnacceptedDiscard(context, resource) === undefined ? 'forced' : undefined;
   const isRecorded = resource.isGuarded && resource.safety?.hasConstraintHandler === true;
   const isAccepted = isRecorded || context.parameters.allow_data_loss;
   return resumption === 'current' && isAccepted ? 'current' : undefined;
+}
+
+/** A member whose disk has failed has contributed its configuration, and has no data to wait for. */
+async function readResumption(context: VolumeContext, resource: DrbdResource, status: DrbdStatus): Promise<DrbdTrust | undefined> {
+  const resumption = isDrbdConnected(status) ? undefined : await readNodeResumption(context);
+  if (resumption === 'current' || resumption === 'forced') return resumption;
+  return resource.hosts.length === 2 && (await readPeerDiskReport(context)) === 'failed' ? 'current' : undefined;
 }
 
 /** DRBD applies such a setting as soon as the copies connect, before the losing one can be saved. */

@@ -1,8 +1,12 @@
 /** Waits for DRBD to leave transient states, within the operation's timeout. */
+import { operationBudgetMs } from '@holdfast/agent';
 import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
 import { readCopyStatus } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 
+const DEFAULT_LIMIT_MS = 60_000;
+/** A timer can fire slightly before the monotonic clock has reached its time. */
+const TIMER_SLACK_MS = 100;
 const FIRST_PAUSE_MS = 10;
 const PAUSE_MS_MAX = 500;
 /**
@@ -52,4 +56,13 @@ export function readSettledStatus(
   resource: DrbdResource,
 ): Promise<DrbdStatus | undefined> {
   return readStatusAfter(context, resource, isConsistentOnly, pacer(context, CONSISTENT_MS));
+}
+
+/** Returns a context whose commands together take at most `share` of the operation's time, even if they hang on a disk. */
+export function withTimeLimit(context: VolumeContext, share: number): VolumeContext & { readonly isExpired: () => boolean } {
+  const budgetMs = operationBudgetMs(context);
+  const end = context.monotonicNow() + (budgetMs === Infinity ? DEFAULT_LIMIT_MS : budgetMs * share);
+  const run: VolumeContext['run'] = (command) =>
+    context.run(command, { timeoutMs: Math.max(1, Math.ceil(end - context.monotonicNow())), abandonsOnTimeout: true });
+  return { ...context, run, isExpired: () => context.monotonicNow() >= end - TIMER_SLACK_MS };
 }

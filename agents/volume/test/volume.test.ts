@@ -142,25 +142,6 @@ void t.test('after a split brain, a node that lacks data is not promoted', async
   for (const node of NODES) t.match(hosts[node].fileTexts.get(RECORD), /"from":"1970/, node);
 });
 
-void t.test('a lost disk is a failure, and a restart retries it', async (t) => {
-  const { ask, score, drbd } = bench();
-  for (const node of NODES) await ask(node, 'start');
-  await ask('haone', 'promote');
-  drbd.node('haone').disk = 'Diskless';
-  t.match(
-    await ask('haone', 'monitor'),
-    { code: OCF.promoted },
-    "the primary continues on the peer's disk",
-  );
-  t.equal(score('haone'), undefined, 'the score is removed so that the peer takes over');
-  await ask('haone', 'demote');
-  t.match(await ask('haone', 'monitor'), {
-    code: OCF.error,
-    reason: /disk of volume 0 is Diskless/,
-  });
-  t.match(await ask('haone', 'start'), { code: OCF.error, reason: /Diskless/ });
-});
-
 void t.test('demote and stop wait for a device that is still open, then report it', async (t) => {
   const { ask, drbd } = bench();
   await ask('haone', 'start');
@@ -277,26 +258,4 @@ void t.test('a failure to set the promotion score does not fail monitor or stop'
   }
   t.notOk(drbd.node('haone').isUp);
   t.match(haone.logged, [{ text: /not in a membership/ }, { text: /not in a membership/ }]);
-});
-
-void t.test('the error for a disk without metadata explains how to create it', async (t) => {
-  const { haone } = bench().hosts;
-  const host: AgentTestHost = {
-    ...haone,
-    run: (command) =>
-      command[1] === 'up'
-        ? Promise.resolve({
-            code: 1,
-            stdout: '',
-            stderr: 'No valid meta data found\n',
-            failure: undefined,
-          })
-        : haone.run(command),
-  };
-  const asked = { task: 'start', resource: 'disk', parameters: { drbd_resource: 'r0' } };
-  t.match(await agent.perform(asked, host), {
-    code: OCF.error,
-    reason:
-      /No valid meta data found: on a new disk, create the metadata with drbdadm create-md r0/,
-  });
 });

@@ -1,0 +1,38 @@
+/** Exchanges the condition of the backing disks through a private attribute. Nodes with healthy disks publish nothing. */
+import { errorMessage, resourceIdentity } from '@holdfast/agent';
+import type { DrbdDiskTest } from '@holdfast/drbd';
+import type { VolumeContext } from './parameters.ts';
+
+/** A primary publishes `waiting` to have its peer test its disk and publish the result. */
+export type DiskReport = 'failed' | 'waiting' | DrbdDiskTest;
+
+/** Ordered by precedence, in case there are several peers. */
+const REPORTS: readonly DiskReport[] = ['waiting', 'working', 'stalled', 'failed'];
+const PRIVATE = { isPrivate: true } as const;
+
+function attributeOf({ resource }: VolumeContext): string {
+  return `volume-${resource}-disk`;
+}
+
+/** An error is only logged, because the next monitor publishes the report again. */
+export async function publishDiskReport(context: VolumeContext, report: DiskReport | undefined): Promise<void> {
+  const published = resourceIdentity<{ readonly report: DiskReport }>(context, 'disk-report');
+  try {
+    if (report !== undefined) {
+      await published.remember({ report });
+      await context.attributes.set(attributeOf(context), report, PRIVATE);
+    } else if ((await published.recall()) !== undefined) {
+      await context.attributes.remove(attributeOf(context), PRIVATE);
+      await published.forget();
+    }
+  } catch (cause) {
+    context.log('warning', errorMessage(cause));
+  }
+}
+
+/** Returns undefined if the peer has published nothing, or if the cluster does not respond. */
+export async function readPeerDiskReport(context: VolumeContext): Promise<DiskReport | undefined> {
+  const all = await context.attributes.getAll(attributeOf(context)).catch(() => []);
+  const reports = [...all].filter(([node]) => node !== context.node).map(([, report]) => report);
+  return REPORTS.find((each) => reports.includes(each));
+}

@@ -10,6 +10,7 @@ import {
 } from '@holdfast/agent';
 import { type DrbdResource, readDrbdResources } from '@holdfast/drbd';
 import { monitorCopy, rateCopy, startCopy, stopCopy } from './copy.ts';
+import { withHostWarnings } from './host-warnings.ts';
 import { keepKnownResource, readKnownResource } from './known-resource.ts';
 import { VOLUME_PARAMETERS, type VolumeContext } from './parameters.ts';
 import { demoteCopy, promoteCopy } from './role.ts';
@@ -49,7 +50,7 @@ export const agent = defineAgent({
       interval: '10s',
       role: 'Promoted',
       operations: [{ interval: '11s', role: 'Unpromoted' }],
-      run: (context) => withKnownResource(context, monitorCopy),
+      run: (context) => withKnownResource(context, withHostWarnings(monitorCopy)),
     },
     // Each monitor reads disk_timeout again.
     'reload-agent': { timeout: '20s', run: () => success },

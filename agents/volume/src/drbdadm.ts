@@ -5,6 +5,7 @@ import {
   drbdAloneTimesPath,
   type DrbdResource,
   type DrbdStatus,
+  explainDrbdFailure,
   noteDrbdAloneTime,
   parseDrbdAloneTimes,
   readDrbdStatus,
@@ -39,7 +40,7 @@ export async function runDrbdadm(
 ): Promise<string | undefined> {
   const words = ['drbdadm', ...command.split(' '), name];
   const ran = await context.run(words);
-  return ran.code === 0 ? undefined : describeDrbdFailure(words, ran);
+  return ran.code === 0 ? undefined : explainDrbdFailure(context, words, ran);
 }
 
 /**

@@ -67,6 +67,7 @@ export {
   ZERO_SCORE,
 } from './values/score.ts';
 export {
+  DRBD_SECRET_SETTING,
   isSecretName,
   maskSecretsInText,
   maskSecretValue,

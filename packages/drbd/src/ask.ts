@@ -4,21 +4,14 @@ import { drbdAloneTimesPath, parseDrbdAloneTimes } from './alone-times.ts';
 import { type HostFacts, type DrbdResource, parseDrbdConf, parseKernelVolumes } from './conf.ts';
 import type { DrbdCopy } from './copies.ts';
 import { type DrbdGenerations, parseGenerations } from './generations.ts';
+import type { DrbdCommandEnd, DrbdHost } from './host.ts';
+import { findModuleProblem } from './module.ts';
 import { parseProcDrbd } from './proc-status.ts';
+import { hideDrbdSecrets } from './secret.ts';
 import { parseDrbdSetupStatus } from './setup-status.ts';
 import { DRBD_SUSPENSION_CAUSES, type DrbdStatus, type DrbdSuspension } from './status.ts';
 
-export type DrbdCommandEnd = {
-  /** The exit code, or undefined if the command could not be started or was killed. */
-  readonly code: number | undefined;
-  readonly stdout: string;
-  readonly stderr: string;
-  readonly failure?: string | undefined;
-};
-
-export type DrbdHost = {
-  readonly run: (command: readonly string[]) => Promise<DrbdCommandEnd>;
-};
+export type { DrbdCommandEnd, DrbdHost };
 
 const PROC = '/proc/drbd';
 const ALL = ['drbdadm', 'dump', 'all'];
@@ -30,7 +23,7 @@ export async function readDrbdResources(
 ): Promise<Result<readonly DrbdResource[], string>> {
   const command = ['drbdadm', 'dump', name];
   const dumped = await host.run(command);
-  if (dumped.code !== 0) return fail(describeDrbdFailure(command, dumped));
+  if (dumped.code !== 0) return fail(await explainDrbdFailure(host, command, dumped));
   const hostName = (await host.run(['uname', '-n'])).stdout.trim();
   // drbdadm prints the common section only when it dumps all resources.
   const all = name === 'all' ? dumped : await host.run(ALL);
@@ -39,8 +32,8 @@ export async function readDrbdResources(
     (each) => name === 'all' || each.name === name,
   );
   if (name === 'all') return ok(resources);
-  const common = all.code === 0 ? {} : { commonFault: describeDrbdFailure(ALL, all) };
-  return ok(resources.map((resource) => ({ ...resource, ...common, definition: dumped.stdout })));
+  const common = all.code === 0 ? {} : { commonFault: describeDrbdFailure(ALL, all), linkAdvice: undefined };
+  return ok(resources.map((resource) => ({ ...resource, ...common, definition: hideDrbdSecrets(dumped.stdout) })));
 }
 
 /** Queries only the facts that this configuration depends on. */
@@ -188,7 +181,7 @@ export function describeDrbdFailure(
   command: readonly string[],
   { code, stdout, stderr, failure }: DrbdCommandEnd,
 ): string {
-  const lines = `${stdout}\n${stderr}`.split('\n').map((line) => line.trim());
+  const lines = hideDrbdSecrets(`${stdout}\n${stderr}`).split('\n').map((line) => line.trim());
   const messages = lines.filter((line) => line !== '' && !/^Command '|:$/.test(line));
   // drbdadm calls modinfo first and continues if that fails, so its error would hide the real one.
   const own = messages.filter((line) => !line.startsWith('modinfo: '));
@@ -196,4 +189,17 @@ export function describeDrbdFailure(
   // The message may continue on the next line with the expected value, so drop its trailing comma.
   const reason = said.find((line) => /fail|error/i.test(line))?.replace(/,$/, '') ?? said.at(-1);
   return `${command.join(' ')} failed: ${failure ?? reason ?? `exit code ${code ?? '?'}`}`;
+}
+
+/** Describes why a command failed, beginning with the cause if that is the kernel module or a lack of privileges. */
+export async function explainDrbdFailure(host: DrbdHost, command: readonly string[], end: DrbdCommandEnd): Promise<string> {
+  const output = `${end.stdout}\n${end.stderr}`;
+  const isDenied =
+    /Failed to open include file|Permission denied/.test(output) &&
+    Number((await host.run(['id', '-u'])).stdout) > 0;
+  const cause = isDenied
+    ? "only root can read DRBD's configuration; run the command with sudo"
+    : await findModuleProblem(host, output);
+  const failure = describeDrbdFailure(command, end);
+  return cause === undefined ? failure : `${cause} (${failure})`;
 }

@@ -1,5 +1,6 @@
 /** Parses a resource's settings from `drbdadm dump`, which has validated drbd.conf and expanded the shared settings. */
 import { findOption, findResource, readStatements, type Statement } from './dump.ts';
+import { describeLinkGaps, linkOf } from './link.ts';
 import { assessSafety, type DrbdSafety } from './safety.ts';
 
 export type DrbdConfVolume = {
@@ -24,9 +25,11 @@ export type DrbdResource = {
   /** The DRBD 9 node IDs of `hosts`. Like `safety`, absent from data cached by version 0.2.0. */
   readonly nodeIds?: readonly number[];
   readonly safety?: DrbdSafety;
+  /** Set if the replication link is known to lack authentication or `verify-alg`. */
+  readonly linkAdvice?: string | undefined;
   /** The reason why the common section is missing. drbdadm omits it while any resource's local address is missing. */
   readonly commonFault?: string;
-  /** The text of the resource without the common section, if it was read by name. */
+  /** The text of the resource without the common section and the secret, if it was read by name. */
   readonly definition?: string;
 };
 
@@ -77,6 +80,7 @@ export function parseDrbdConf(
         isGuarded,
         nodeIds,
         safety,
+        linkAdvice: describeLinkGaps(name, linkOf(block, common)),
       },
     ];
   });

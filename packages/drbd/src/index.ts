@@ -10,6 +10,7 @@ export {
   type DrbdCommandEnd,
   type DrbdGenerationsByResource,
   type DrbdHost,
+  explainDrbdFailure,
   readDrbdCopies,
   readDrbdGenerations,
   readDrbdHostRoot,
@@ -30,6 +31,7 @@ export {
 } from './copies.ts';
 export { formatDrbdEndpoint, setDrbdAddress, setDrbdDiskPath, setDrbdNetOption } from './edit.ts';
 export { DRBD_DIGEST, DRBD_LINK_OPTIONS, type DrbdLink, parseDrbdLink } from './link.ts';
+export { checkNextKernelForDrbd, describeDrbdModuleProblem } from './module.ts';
 export { hasDrbdSecret, HIDDEN_DRBD_SECRET, hideDrbdSecrets } from './secret.ts';
 export { compareGenerations, type DrbdGenerations, parseGenerations } from './generations.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';

@@ -1,5 +1,5 @@
 /** The settings that authenticate a replication link and allow an online verification. */
-import { everyStatement, findOption, findResource, readStatements } from './dump.ts';
+import { everyStatement, findOption, findResource, readStatements, type Statement } from './dump.ts';
 
 /** DRBD refuses a connection unless these options are equal on both hosts. */
 export const DRBD_LINK_OPTIONS = ['cram-hmac-alg', 'shared-secret', 'verify-alg'] as const;
@@ -20,11 +20,15 @@ export type DrbdLink = {
 
 /** Reads a resource's link from the output of `drbdadm dump` or `drbdsetup show`. */
 export function parseDrbdLink(text: string, name: string): DrbdLink {
-  const block = findResource(text, name)?.block ?? [];
+  const common = readStatements(text).filter(({ words }) => words[0] === 'common');
+  return linkOf(findResource(text, name)?.block ?? [], common);
+}
+
+export function linkOf(block: readonly Statement[], common: readonly Statement[]): DrbdLink {
   const byPrecedence = [
     ...block.filter(({ words }) => words[0]?.startsWith('connection') === true),
     ...block,
-    ...readStatements(text).filter(({ words }) => words[0] === 'common'),
+    ...common,
   ];
   const options = DRBD_LINK_OPTIONS.map((option) => [option, findOption(byPrecedence, option) ?? ''] as const);
   const lines = everyStatement(block).map(({ words }) => words.join(' '));

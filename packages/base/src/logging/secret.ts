@@ -100,8 +100,12 @@ function replaceInValue(name: string, value: string, replacer: Replacer): string
 // Repetitions before a required character are bounded, so that the search takes linear time.
 const KEY_BLOCK =
   /-----BEGIN [A-Z ]{0,32}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,32}PRIVATE KEY-----|$)/g;
+/** Matches the secret in drbd.conf and in the output of DRBD's programs. Its groups are those of `PREFIXED`. */
+export const DRBD_SECRET_SETTING =
+  /((?<![\w-])shared-secret(?:\s|#.{0,256}\n){0,64})("(?:[^"\\]|\\.){0,256}"|\\+".{0,256}?"(?=;)|(?<=\s)[^\s;"#]{1,256}(?=\s{0,64}[;#]))/g;
 /** Each pattern has two groups: the text before the secret, and the secret. */
 const PREFIXED: readonly RegExp[] = [
+  DRBD_SECRET_SETTING,
   /(:\/\/[^\s/:@"']{0,256}:)([^\s/"']{1,1024})(?=@)/g,
   // A generated password may contain slashes that were not escaped. Digits before a slash are a port.
   /(:\/\/[^\s/:@"'[]{1,256}:)(?!\d*\/)([^\s/"'@]{1,256}\/[^\s"'@]{0,256})(?=@)/g,

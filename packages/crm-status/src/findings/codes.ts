@@ -171,6 +171,7 @@ export const FINDING_CODES = {
   'resource-blocked': attention('The cluster can take no further action on a resource.'),
   'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.', HEALTH_ERROR),
   'resource-warning': attention("An agent reports a warning, such as a full disk or a failing archive. To accept it, list the agent's code.", ACCEPTABLE),
+  'kernel-module': attention("A node's newest installed kernel has no DRBD module, or another major version than the one in use, so a volume would not start after a reboot.", ACCEPTABLE, AGENT, NO_REBOOT),
   'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE, UNWATCHED),
   'alert-failed': attention('The last call of an alert program has failed.', { label: 'failed alert' }),
   'rehearsal-failed': attention('The last rehearsal has failed.'),
@@ -202,6 +203,7 @@ export const FINDING_CODES = {
   'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH_WARNING),
   'shared-hypervisor': advice('Several nodes are fenced through one hypervisor or vCenter. The failover verdict does not cover the loss of a physical host.'),
   'fencing-untestable': advice('A node has only manual fencing or an inactive watchdog, which a drill cannot test.'),
+  'volume-link': advice('A volume does not authenticate its peer, or has no `verify-alg`. `crm volume secure` adds both.', ACCEPTABLE, AGENT),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
   'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING),
 } satisfies Readonly<Record<string, FindingRule>>;

@@ -11,19 +11,19 @@ export type ClusterFindings = {
   readonly warnings: readonly string[];
 };
 
-/** With `testsFencing`, the fence devices are queried first, and the cluster records the result. No node is fenced. */
-export async function checkCluster(
-  shell: CrmShell,
-  { testsFencing }: { readonly testsFencing: boolean },
-): Promise<ClusterFindings> {
+/**
+ * The fence devices are queried first, and the cluster records the result. No node is fenced, so a dry run does this
+ * too, and reaches the same verdict as the real run.
+ */
+export async function checkCluster(shell: CrmShell): Promise<ClusterFindings> {
   const status = await readStatusWithFindings(shell, { needsForecast: false });
   if (!status.ok) return { errors: [status.fault.message], warnings: [] };
-  if (!testsFencing) return findFailoverObstacles(status.value);
   const { user } = shell.options;
   // The result of each drill is read from the fencing status.
   for (const { name: node } of status.value.found.nodes.filter(({ isOnline }) => isOnline))
     await callDaemonFromShell(shell, 'fence.drill', { node, really: false, user });
-  return checkCluster(shell, { testsFencing: false });
+  const tested = await readStatusWithFindings(shell, { needsForecast: false });
+  return tested.ok ? findFailoverObstacles(tested.value) : { errors: [tested.fault.message], warnings: [] };
 }
 
 function findFailoverObstacles({ found, findings }: StatusWithFindings): ClusterFindings {

@@ -136,7 +136,12 @@ async function restartSetup(session: Session, record: RecipeRecord): Promise<She
     'An earlier setup was interrupted. It is rolled back before the setup starts again.\n',
   );
   const code = await confirmAndRollBack(session, record, true);
-  return code !== SHELL_EXIT_OK || input.dryRun ? code : startSetup(session, answers);
+  if (code !== SHELL_EXIT_OK) return code;
+  if (!input.dryRun) return startSetup(session, answers);
+  const { errors } = await checkCluster(shell);
+  if (errors.length > 0) return reportObstacles(shell, errors);
+  shell.io.out('The new plan can be made only after the rollback.\n');
+  return reportDryRun(shell);
 }
 
 /** A record can be weeks old, and its resources may be in production by now. */
@@ -162,7 +167,7 @@ async function confirmAndRollBack(
 /** `earlier` holds the answers of an interrupted setup, which the command line can override. */
 async function startSetup(session: Session, earlier: SetupAnswers): Promise<ShellExitCode> {
   const { shell, nodes, definition, input } = session;
-  const cluster = await checkCluster(shell, { testsFencing: !input.dryRun });
+  const cluster = await checkCluster(shell);
   if (cluster.errors.length > 0) return reportObstacles(shell, cluster.errors);
   const answers = await collectAnswers(session, earlier);
   if (!answers.ok) return reportObstacles(shell, answers.fault, SHELL_EXIT_USAGE);
@@ -207,7 +212,7 @@ async function resumeSetup(session: Session, record: RecipeRecord): Promise<Shel
       `an unfinished setup has a different value of --${option} (${answers[option] ?? 'none'}); resume it with crm setup ${recipe}, or roll it back with crm setup ${recipe} --undo`,
       SHELL_EXIT_USAGE,
     );
-  const cluster = await checkCluster(shell, { testsFencing: !input.dryRun });
+  const cluster = await checkCluster(shell);
   if (cluster.errors.length > 0) return reportObstacles(shell, cluster.errors);
   shell.io.out(`Resuming the unfinished setup:\n${formatSteps(steps, record.started - 1)}\n`);
   if (input.dryRun) return reportDryRun(shell);

@@ -113,14 +113,14 @@ void t.test('a plan is printed, applied and verified, and leaves no record', asy
   t.equal(files.size, 0);
 });
 
-void t.test('a dry run changes nothing on the nodes or in the cluster', async (t) => {
+void t.test('a dry run tests fencing as the real run does, and changes nothing', async (t) => {
   const { shell, daemon, commands, files, run } = await fixture(t);
   t.equal(await run({ dryRun: true }), 0);
   t.match(shell.said.err, 'contains photos');
   t.same([commands, files.size], [[], 0]);
-  t.same(
+  t.matchOnly(
     daemon.asked.filter(({ method }) => !/query|status|history|findings/.test(method)),
-    [],
+    NODES.map((node) => ({ method: 'fence.drill', params: { node, really: false, user: String } })),
   );
 });
 

@@ -37,12 +37,15 @@ type RestoreInput = RestoreSource & {
 };
 
 export async function restoreNode(shell: CrmShell, input: RestoreInput): Promise<ShellExitCode> {
-  const obstacle = input.dryRun ? undefined : await checkHost(shell);
-  if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
+  const obstacle = await checkHost(shell);
+  if (obstacle !== undefined && !input.dryRun) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
   const plan = await catchHostFault(() => planRestore(shell, input));
   if (!plan.ok) return reportShellError(shell, plan.fault);
   describePlan(shell, plan.value, input.dryRun);
   if (!input.dryRun) return applyPlan(shell, plan.value, input);
+  // A dry run also serves to list a backup on a running node, so it still succeeds.
+  const refusal = obstacle ?? describeConflicts(shell, plan.value, input);
+  if (refusal !== undefined) printShellWarning(shell, `the restore would be refused: ${refusal}`);
   if (isNewHost(plan.value))
     await releaseUnits(shell, findSingleResources(plan.value.cib).units, true);
   return SHELL_EXIT_OK;
@@ -53,11 +56,8 @@ async function applyPlan(
   plan: RestorePlan,
   input: RestoreInput,
 ): Promise<ShellExitCode> {
-  const conflicts = plan.conflicts.map((path) => join(shell.options.root, path));
-  if (conflicts.length > 0 && !input.force && !shell.options.isForced) {
-    const text = `this host already has different files: ${conflicts.join(', ')}; use --force to move them aside and restore the backup`;
-    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
-  }
+  const refusal = describeConflicts(shell, plan, input);
+  if (refusal !== undefined) return reportShellError(shell, refusal, SHELL_EXIT_UNSAFE);
   const restored = await catchHostFault(() => installFiles(shell, plan));
   if (!restored.ok)
     return reportShellError(shell, `${restored.fault}; repeat the command to continue`);
@@ -70,6 +70,13 @@ async function applyPlan(
     );
   printNextSteps(shell, plan, input.noStart);
   return SHELL_EXIT_OK;
+}
+
+function describeConflicts(shell: CrmShell, plan: RestorePlan, { force }: RestoreInput): string | undefined {
+  const conflicts = plan.conflicts.map((path) => join(shell.options.root, path));
+  return conflicts.length === 0 || force || shell.options.isForced
+    ? undefined
+    : `this host already has different files: ${conflicts.join(', ')}; use --force to move them aside and restore the backup`;
 }
 
 async function checkHost(shell: CrmShell): Promise<string | undefined> {

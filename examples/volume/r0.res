@@ -1,7 +1,8 @@
 # Install as /etc/drbd.d/r0.res on both nodes. Substitute your own disks and addresses.
+# When the volume runs, crm volume secure r0 adds a generated secret and verify-alg.
 resource r0 {
   # These settings are for DRBD 8.4, which is included in Debian's kernel. For DRBD 9, see docs/operate/volumes.md.
-  disk { fencing resource-and-stonith; }
+  disk { on-io-error detach; fencing resource-and-stonith; }
   handlers {
     fence-peer "/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd/crm-fence-peer.sh";
     after-resync-target "/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd/crm-unfence-peer.sh";

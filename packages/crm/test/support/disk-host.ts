@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { HIDDEN_DRBD_SECRET } from '@holdfast/drbd';
 import { type RecipeNode, runScript } from '#src/commands/setup/nodes.js';
 import type { RecipeStep } from '#src/commands/setup/plan.js';
 import { type DiskFacts, inspectDisk } from '#src/commands/setup/service/disk.js';
@@ -58,7 +59,7 @@ export function resourceText(device: string, version: number): string {
     disk: device,
   }));
   const local = serviceNode('haone', { drbd: { version } }).drbd;
-  return formatDrbdResource({ name: 'shop', minor: 93, port: 7790, hosts }, local);
+  return formatDrbdResource({ name: 'shop', minor: 93, port: 7790, hosts }, local).replace(HIDDEN_DRBD_SECRET, 'shared-secret "example"');
 }
 
 export function commandsOf(steps: readonly RecipeStep[], list: 'commands' | 'undo'): string {

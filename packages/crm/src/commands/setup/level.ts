@@ -2,7 +2,7 @@
 import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../core/shell.ts';
 import { kubernetesCommand } from './kubernetes/command.ts';
-import { DISK_OPTION, PLAN_OPTIONS, PROCEDURE, RECIPE_OPTIONS } from './options.ts';
+import { DISK_OPTION, PLAN_OPTIONS, PROCEDURE, RECIPE_OPTIONS, REPLICATION_NETWORK_OPTION } from './options.ts';
 
 const ADDRESS_OPTION = {
   name: '--address',
@@ -16,6 +16,7 @@ const serviceCommand = defineShellCommand({
   details: `${PROCEDURE} It succeeds when the service runs and both copies of the disk are up to date. Both nodes need DRBD.`,
   options: [
     DISK_OPTION,
+    REPLICATION_NETWORK_OPTION,
     {
       name: '--data',
       value: { name: 'new|NODE', kind: 'text' },
@@ -55,7 +56,7 @@ const serviceCommand = defineShellCommand({
     const { SERVICE_RECIPE } = await import('./service/recipe.ts');
     const { data, mount, address, service, user, check, ready, name } = input;
     const disk = input.disk.length === 0 ? undefined : input.disk.join(',');
-    const options = { disk, data, mount, address, service, user, check, ready, name };
+    const options = { ...{ disk, data, mount, address, service, user, check, ready, name }, 'replication-network': input.replicationNetwork };
     return runRecipe(shell, SERVICE_RECIPE, { ...input, options });
   },
 });

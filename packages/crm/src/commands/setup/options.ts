@@ -7,6 +7,12 @@ export const DISK_OPTION = {
   help: 'block device to replicate; use NODE=DISK for each node if the paths differ',
 } as const;
 
+export const REPLICATION_NETWORK_OPTION = {
+  name: '--replication-network',
+  value: { name: 'CIDR', kind: 'text' },
+  help: 'dedicated subnet for replicating the disk, or NODE=ADDRESS,NODE=ADDRESS',
+} as const;
+
 export const PLAN_OPTIONS = [
   {
     name: '--overwrite',

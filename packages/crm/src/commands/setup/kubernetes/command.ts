@@ -1,7 +1,7 @@
 /** Defines `crm setup kubernetes`. */
 import { defineShellCommand } from '../../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../../core/shell.ts';
-import { DISK_OPTION, PROCEDURE, RECIPE_OPTIONS } from '../options.ts';
+import { DISK_OPTION, PROCEDURE, RECIPE_OPTIONS, REPLICATION_NETWORK_OPTION } from '../options.ts';
 
 export const kubernetesCommand = defineShellCommand({
   names: 'kubernetes',
@@ -24,6 +24,7 @@ export const kubernetesCommand = defineShellCommand({
       help: 'unused IP address for etcd or PostgreSQL',
     },
     DISK_OPTION,
+    REPLICATION_NETWORK_OPTION,
     {
       name: '--data',
       value: { name: 'new|NODE', kind: 'text' },
@@ -101,6 +102,7 @@ export const kubernetesCommand = defineShellCommand({
       ...{ address, datastore, data, port, distribution, kubeconfig, name },
       disk: input.disk.length === 0 ? undefined : input.disk.join(','),
       'datastore-address': input.datastoreAddress,
+      'replication-network': input.replicationNetwork,
       'run-kubeadm': input.runKubeadm ? 'yes' : undefined,
       'kubeadm-patches': input.kubeadmPatches,
       'ignore-preflight-errors': input.ignorePreflightErrors,

@@ -6,6 +6,7 @@ import { nameQuestion } from '../objects.ts';
 import { PASSWORD_OPTION } from '../plan.ts';
 import { POSTGRES_RECIPE } from '../postgres/recipe.ts';
 import { serviceQuestions } from '../service/questions.ts';
+import { NETWORK_OPTION } from '../service/replication-network.ts';
 
 export const KUBERNETES_NAME = /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/;
 /** The names of the datastore's resources have a suffix. */
@@ -85,7 +86,7 @@ function datastoreQuestions(
   const inherited =
     answers['datastore'] === 'kine'
       ? POSTGRES_RECIPE.questions(nodes, {})
-      : serviceQuestions(nodes, {});
+      : serviceQuestions(nodes, answers);
   return [
     {
       option: 'datastore-address',
@@ -96,7 +97,7 @@ function datastoreQuestions(
           : ADDRESS_QUESTION.check?.(answer),
     },
     ...inherited
-      .filter(({ option }) => ['disk', 'data', 'port', PASSWORD_OPTION].includes(option))
+      .filter(({ option }) => ['disk', 'data', 'port', NETWORK_OPTION, PASSWORD_OPTION].includes(option))
       .map((each) =>
         each.option === 'data' ? { ...each, proposal: 'new', isSettled: true } : each,
       ),

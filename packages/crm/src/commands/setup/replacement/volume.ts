@@ -13,7 +13,7 @@ import {
   usableBytes,
 } from '../service/disk-plan.ts';
 import { type DiskFacts, inspectDisk } from '../service/disk.ts';
-import { type DrbdFacts, findDrbdErrors, inspectDrbd, resourceFile } from '../service/drbd.ts';
+import { type DrbdFacts, findDrbdErrors, findVersionErrors, inspectDrbd, resourceFile } from '../service/drbd.ts';
 import { checkMountPoint } from '../service/mount-point.ts';
 import {
   findProgramErrors,
@@ -83,6 +83,10 @@ async function inspectVolume(
   if (!target.ok) return fail(`${target.fault}, and name the new one with --disk ${name}=DISK`);
   const drbd = await inspectDrbd(node, name);
   if (!drbd.ok) return drbd;
+  const peer = await inspectDrbd(survivor, name);
+  if (!peer.ok) return peer;
+  const [mismatch] = findVersionErrors([peer.value, drbd.value]);
+  if (mismatch !== undefined) return fail(mismatch);
   const size = await probeNode(
     survivor,
     'blockdev --getsize64 "$(drbdadm sh-dev "$1")" | emit size',

@@ -1,7 +1,8 @@
 /** Inspects a node's DRBD installation, and writes the definition of a new resource that does not collide with it. */
 import { type DistributionFamily, installAdvice, ok, type Result } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
-import { DRBD_DIGEST, formatDrbdEndpoint, HIDDEN_DRBD_SECRET } from '@holdfast/drbd';
+import { checkNextKernelForDrbd, describeDrbdModuleProblem, DRBD_DIGEST, formatDrbdEndpoint, HIDDEN_DRBD_SECRET } from '@holdfast/drbd';
+import { drbdHostOf } from '../../volume/copies.ts';
 import {
   LIST_DISTRIBUTION,
   probedFamily,
@@ -21,6 +22,10 @@ export type DrbdFacts = {
   readonly version: number | undefined;
   /** The error from reading the existing configuration, or an empty string. */
   readonly configurationError: string;
+  /** Set if the kernel module is the cause of that error. */
+  readonly moduleError?: string | undefined;
+  /** Set if the newest installed kernel lacks this version of the module. */
+  readonly kernelWarning?: string | undefined;
   readonly resources: readonly string[];
   /** The backing and metadata devices of the existing resources, with symbolic links resolved. */
   readonly disks: readonly string[];
@@ -77,7 +82,9 @@ export async function inspectDrbd(
 ): Promise<Result<DrbdFacts, string>> {
   const launcher = `${installedFolder('libexec')}/holdfast-exec`;
   const output = await probeNode(node, INSPECT, [resourceFile(name), launcher]);
-  return output.ok ? ok(readDrbdFacts(node.name, output.value)) : output;
+  if (!output.ok) return output;
+  const kernelWarning = await checkNextKernelForDrbd(drbdHostOf(node.access));
+  return ok({ ...readDrbdFacts(node.name, output.value), kernelWarning });
 }
 
 export function readDrbdFacts(node: string, { first, all }: ProbeOutput): DrbdFacts {
@@ -91,6 +98,7 @@ export function readDrbdFacts(node: string, { first, all }: ProbeOutput): DrbdFa
     hasTools: first('tools') !== '',
     version: first('version') === '' ? undefined : Number.parseInt(first('version'), 10),
     configurationError: first('error'),
+    moduleError: describeDrbdModuleProblem(all('error').join('\n'), all('version')[0]),
     resources: matches(/^resource "?([^\s"]+)/gm),
     disks: all('disk'),
     minors: [...matches(/(?:\bminor |\/dev\/drbd)(\d+)/g), ...all('minor')].map(Number),
@@ -110,6 +118,7 @@ export function findDrbdErrors(drbd: DrbdFacts, disk: DiskFacts, name: string): 
   const { node, hostName, version, resources, configurationError } = drbd;
   if (!drbd.hasTools)
     return [`${node}: drbdadm is not installed; ${installAdvice(drbd.family, 'drbd')}`];
+  if (drbd.moduleError !== undefined) return [`${node}: ${drbd.moduleError}`];
   if (version === undefined)
     return [
       `${node}: the running kernel has no drbd module; install it, or boot a kernel that does`,
@@ -149,6 +158,14 @@ export function findDrbdErrors(drbd: DrbdFacts, disk: DiskFacts, name: string): 
   return checks.filter(([applies]) => applies).map(([, error]) => `${node}: ${error}`);
 }
 
+/** Neither the resource file nor the metadata of one major version works with the other. */
+export function findVersionErrors(nodes: readonly DrbdFacts[]): readonly string[] {
+  const versions = new Set(nodes.flatMap(({ version }) => version ?? []));
+  return versions.size > 1
+    ? [`the nodes have DRBD ${[...versions].join(' and ')} (${nodes.map(({ node }) => node).join(' and ')}); install the same version on both`]
+    : [];
+}
+
 /** Returns the lowest minor number and port that are free on both nodes. */
 export function chooseMinorAndPort(
   nodes: readonly DrbdFacts[],
@@ -185,7 +202,7 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
     `  ${HIDDEN_DRBD_SECRET};`,
     `  verify-alg ${DRBD_DIGEST};`,
     '}',
-    isNine ? 'options { auto-promote no; }' : 'disk { fencing resource-and-stonith; }',
+    ...(isNine ? ['disk { on-io-error detach; }', 'options { auto-promote no; }'] : ['disk { on-io-error detach; fencing resource-and-stonith; }']),
     'handlers {',
     `  fence-peer ${fence ?? ''};`,
     `  ${isNine ? 'unfence-peer' : 'after-resync-target'} ${unfence ?? ''};`,

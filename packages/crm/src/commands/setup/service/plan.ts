@@ -2,6 +2,7 @@
 import { fail, installAdvice, ok, type Result, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
+import { drbdFailedDiskPath } from '@holdfast/drbd';
 import {
   addressObject,
   type CrmObject,
@@ -29,6 +30,7 @@ import {
   type DrbdDefinition,
   type DrbdFacts,
   findDrbdErrors,
+  findVersionErrors,
   formatDrbdResource,
   resourceFile,
 } from './drbd.ts';
@@ -93,7 +95,7 @@ export function planService(facts: ServiceFacts): Result<RecipePlan, readonly st
       { kind: 'configure', objects },
     ],
     losses: findDiskLosses(disks),
-    warnings: findDiskWarnings(disks),
+    warnings: [...findDiskWarnings(disks), ...nodes.flatMap(({ drbd: { node, kernelWarning } }) => kernelWarning === undefined ? [] : [`${node}: ${kernelWarning}`])],
     goal: {
       replicated: `${name}-volume`,
       clone: `${name}-volumes`,
@@ -112,12 +114,9 @@ function findErrors({ cib, settings, nodes }: ServiceFacts, disks: DiskPair): re
   const { name, directory, address, program, keepsData } = settings;
   const [source, target] = nodes;
   const isOnVolume = keepsData && programName(program).startsWith(`${directory}/`);
-  const versions = new Set(nodes.flatMap(({ drbd }) => drbd.version ?? []));
   return [
     ...nodes.flatMap(({ drbd, disk }) => findDrbdErrors(drbd, disk, name)),
-    ...(versions.size > 1
-      ? [`the nodes have DRBD ${[...versions].join(' and ')}; install the same version on both`]
-      : []),
+    ...findVersionErrors(nodes.map(({ drbd }) => drbd)),
     // Without these programs, the facts about an existing filesystem are incomplete.
     ...(lacksExtTools(disks, source.disk)
       ? [
@@ -149,7 +148,9 @@ function drbdSteps(definition: DrbdDefinition, drbd: DrbdFacts): readonly Recipe
       kind: 'commands',
       node,
       title: 'load the DRBD module and validate the file',
-      commands: ['[ -e /proc/drbd ] || modprobe drbd', `drbdadm dump ${name} >/dev/null`],
+      commands: ['[ -e /proc/drbd ] || modprobe drbd', `drbdadm dump ${name} >/dev/null`,
+// An earlier volume of this name may have left the record of a failed disk.
+shellLine('rm', '-f', drbdFailedDiskPath(name, '/'))],
       undo: [],
     },
   ];

@@ -6,6 +6,7 @@ import { ADDRESS_QUESTION } from '../address.ts';
 import { nameQuestion } from '../objects.ts';
 import { serviceCheckQuestions } from './checks.ts';
 import { checkServiceAnswer, parseServiceProgram } from './program.ts';
+import { NETWORK_OPTION, networkQuestion } from './replication-network.ts';
 
 const SYSTEM_DIRECTORY =
   /^\/((boot|etc|home|root|tmp|usr|var|var\/lib)?$|(dev|proc|run|sys)(\/|$))/;
@@ -36,6 +37,7 @@ export function serviceQuestions(
         })),
       ],
     },
+    ...(answers[NETWORK_OPTION] === undefined ? [] : [networkQuestion(nodes)]),
     { option: 'mount', text: 'Mount point', check: checkMountAnswer },
     ADDRESS_QUESTION,
     {

@@ -10,6 +10,7 @@ import { checkMountPoint } from './mount-point.ts';
 import { planService, type ServiceNodeFacts, type ServiceSettings } from './plan.ts';
 import { inspectProgram, parseServiceProgram } from './program.ts';
 import { normalizeMountPoint, parseDisks, serviceQuestions } from './questions.ts';
+import { findNetworkAddresses, NETWORK_OPTION } from './replication-network.ts';
 
 export const SERVICE_RECIPE: Recipe = {
   name: 'service',
@@ -32,7 +33,7 @@ async function inspectAndPlan(
   context: PlanningContext,
 ): Promise<Result<RecipePlan, readonly string[]>> {
   const { cib, answers } = context;
-  const { disk = '', data = '' } = answers;
+  const { disk = '', data = '', [NETWORK_OPTION]: network } = answers;
   const nodes = startingWith(context.nodes, data);
   const disks = parseDisks(
     nodes.map(({ name }) => name),
@@ -40,7 +41,7 @@ async function inspectAndPlan(
   );
   if (!disks.ok) return fail([disks.fault]);
   const settings = readSettings(answers);
-  const addresses = await findReplicationAddresses(nodes);
+  const addresses = await (network === undefined ? findReplicationAddresses(nodes) : findNetworkAddresses(nodes, cib, network));
   if (!addresses.ok) return fail([addresses.fault]);
   const facts = await onBothNodes(nodes, (node) =>
     inspectNode(node, settings, {

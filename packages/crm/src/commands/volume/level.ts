@@ -1,6 +1,7 @@
 /** The `volume` level: status of DRBD-replicated disks, and split-brain recovery. */
 import { reportShellError, SHELL_EXIT_USAGE } from '../../core/shell.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
+import { secureCommand } from './secure/command.ts';
 
 const RESOURCE = {
   name: 'RESOURCE',
@@ -51,5 +52,6 @@ export const volumeShellLevel: ShellLevel = {
         return resolveSplitBrain(shell, { resource, keep, isAgreed: yes, ...copy });
       },
     }),
+    secureCommand,
   ],
 };

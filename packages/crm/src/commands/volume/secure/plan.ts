@@ -1,0 +1,143 @@
+/** Decides which settings both ends of a replication link get, and how each node activates them. */
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  compareGenerations, DRBD_DIGEST, DRBD_LINK_OPTIONS, type DrbdLink, isDrbdConnected, isDrbdDiskLost, isDrbdInSync, isDrbdVerifying, setDrbdAddress, setDrbdNetOption,
+} from '@holdfast/drbd';
+import type { LinkFacts } from './inspect.ts';
+
+export type LinkRequest = {
+  readonly resource: string;
+  /** Used only if neither node has a secret. */
+  readonly newSecret: string;
+  /** The new address of each node. Empty if the network stays. */
+  readonly addresses: ReadonlyMap<string, string>;
+};
+
+/**
+ * How a node activates its new file.
+ *
+ * - `none`: the resource is down.
+ * - `options`: the connection stays open.
+ * - `listen`: the node is disconnected, and its peer's resource is down.
+ * - `reconnect`: both nodes are disconnected.
+ * - `lead` and `follow`: the standby closes a working connection, and the primary waits for that.
+ */
+export type Activation = 'none' | 'options' | 'listen' | 'reconnect' | 'lead' | 'follow';
+
+export type LinkChange = Pick<LinkFacts, 'node' | 'file' | 'exposedFiles'> & {
+  readonly text: string;
+  /** The statements that change. They may include the secret. */
+  readonly settings: readonly string[];
+  readonly activation: Activation;
+};
+
+type Pair = readonly [LinkFacts, LinkFacts];
+type Options = DrbdLink['options'];
+
+/** Returns a change for each node, or none if files and kernels already agree. */
+export function planLink([one, other]: Pair, request: LinkRequest): Result<readonly LinkChange[], string> {
+  const { resource } = request;
+  const pair: Pair = other.status?.role === 'Primary' ? [other, one] : [one, other];
+  const unfit = findUnfitDefinition(pair, request);
+  if (unfit !== undefined) return fail(unfit);
+  const options = chooseOptions(pair, request.newSecret);
+  const reconnects = pair.some((each) => needsNewConnection(each, request));
+  const obstacle = reconnects ? findReconnectionObstacle(pair) : undefined;
+  if (obstacle !== undefined)
+    return fail(`${resource} needs a new connection, but ${obstacle}; see crm volume status ${resource}`);
+  const changes: LinkChange[] = [];
+  for (const facts of pair) {
+    const { node, file, exposedFiles } = facts;
+    const edited = editFile(facts, pair, options, request);
+    if (!edited.ok) return fail(`${node}: ${file.path}: ${edited.fault}; edit the file by hand`);
+    changes.push({ node, file, exposedFiles, ...edited.value, activation: activationOf(facts, pair, reconnects) });
+  }
+  const isComplete =
+    changes.every(({ settings, exposedFiles }) => settings.length + exposedFiles.length === 0) &&
+    pair.every(({ status, active }) => status === undefined || missingOptions(active, options).length === 0);
+  return ok(isComplete && !reconnects ? [] : changes);
+}
+
+function findUnfitDefinition(pair: Pair, { resource, addresses }: LinkRequest): string | undefined {
+  if (pair.some(({ configured }) => !configured.isDirectPair))
+    return `${resource} involves more hosts than the two nodes, and a change would lock them out; edit the files of all hosts by hand`;
+  const [own = '', peer = ''] = pair.map(({ configured }) => [...new Set(configured.endpoints)].sort().join(' and '));
+  return own === peer || addresses.size > 0
+    ? undefined
+    : `${resource} has the addresses ${own} on ${pair[0].node}, but ${peer} on ${pair[1].node}; choose with --replication-network`;
+}
+
+/** An existing value is kept, so a repeated run completes an interrupted one with the same secret. */
+function chooseOptions(pair: Pair, newSecret: string): Options {
+  const links = [...pair.map(({ configured }) => configured), ...pair.map(({ active }) => active)];
+  return new Map(
+    DRBD_LINK_OPTIONS.map((option) => [
+      option,
+      links.flatMap(({ options }) => options.get(option) ?? [])[0] ?? (option === 'shared-secret' ? newSecret : DRBD_DIGEST),
+    ]),
+  );
+}
+
+function missingOptions(link: DrbdLink, wanted: Options): readonly (readonly [string, string])[] {
+  return [...wanted].filter(([option, value]) => link.options.get(option) !== value);
+}
+
+function needsNewConnection({ status, active, configured }: LinkFacts, { addresses }: LinkRequest): boolean {
+  if (status === undefined) return false;
+  const inUse = active.endpoints.map((each) => each.replace(/:\d+$/, ''));
+  return (
+    status.peers.some(({ connection }) => connection === 'StandAlone') ||
+    [...addresses.values()].some((each) => !inUse.includes(each)) ||
+    (addresses.size === 0 && configured.endpoints.length > 0 && !configured.endpoints.some((each) => active.endpoints.includes(each)))
+  );
+}
+
+function findReconnectionObstacle(pair: Pair): string | undefined {
+  if (pair.every(({ status }) => status?.role === 'Primary')) return 'both nodes are primary';
+  // With an after-sb policy, connecting would discard the writes of one node.
+  if (compareGenerations(pair[0].generations, pair[1].generations) === 'diverged') return 'the copies are in split brain';
+  for (const { node, status } of pair) {
+    if (status === undefined) continue;
+    // drbdadm adjust would attach the disk again.
+    if (status.volumes.some(isDrbdDiskLost)) return `${node} has lost its disk`;
+    if (status.suspended !== undefined) return `I/O is suspended on ${node}`;
+    if (isDrbdVerifying(status)) return 'a verification is in progress';
+    if (isDrbdConnected(status) && !isDrbdInSync(status)) return 'the copies are not in sync';
+  }
+  return undefined;
+}
+
+function activationOf(facts: LinkFacts, pair: Pair, reconnects: boolean): Activation {
+  if (facts.status === undefined) return 'none';
+  if (!reconnects) return 'options';
+  const statuses = pair.flatMap(({ status }) => status ?? []);
+  if (statuses.length < pair.length) return 'listen';
+  if (!statuses.every(isDrbdConnected)) return 'reconnect';
+  return facts === pair[0] ? 'follow' : 'lead';
+}
+
+function editFile(
+  { file, configured }: LinkFacts,
+  pair: Pair,
+  options: Options,
+  { resource, addresses }: LinkRequest,
+): Result<Pick<LinkChange, 'text' | 'settings'>, string> {
+  let { text } = file;
+  const settings: string[] = [];
+  // Each new option becomes the first one of its section.
+  for (const [option, value] of missingOptions(configured, options).toReversed()) {
+    const edited = setDrbdNetOption(text, resource, option, value);
+    if (!edited.ok) return edited;
+    settings.unshift(`${option} "${value}";`);
+    text = edited.value;
+  }
+  for (const { node, host } of pair) {
+    const address = addresses.get(node);
+    if (address === undefined) continue;
+    const edited = setDrbdAddress(text, { resource, host }, address);
+    if (!edited.ok) return edited;
+    if (edited.value !== text) settings.push(`address ${address};  # of ${host}, with the same port`);
+    text = edited.value;
+  }
+  return ok({ text, settings });
+}

@@ -1,19 +1,7 @@
 /** Warnings for the operator about a running volume. */
 import type { Warning } from '@holdfast/agent';
-import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
+import { type DrbdResource, type DrbdStatus, drbdSyncWarnings, findDrbdProblems } from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';
-
-type Peer = DrbdStatus['peers'][number];
-
-const SUSPENSIONS: Readonly<Record<NonNullable<DrbdStatus['suspended']>, string>> = {
-  quorum: 'is suspended until DRBD has quorum again',
-  'no-data': 'is suspended because no up-to-date copy is reachable',
-  'io-failures': 'is failing because the device was forcibly demoted; close the device',
-  fencing:
-    'is suspended until the peer can no longer be promoted; see crm status and the kernel log',
-  user: 'was suspended manually; resume it with drbdadm resume-io',
-  unknown: 'is suspended; see the kernel log',
-};
 
 export function describeRisks({ name, safety }: DrbdResource): string {
   const fixes = safety?.risks.join('; ') ?? 'use protocol C with fencing or quorum';
@@ -21,7 +9,7 @@ export function describeRisks({ name, safety }: DrbdResource): string {
 }
 
 export function volumeWarnings(
-  { parameters }: VolumeContext,
+  { parameters, node }: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
   isPromotable: boolean,
@@ -41,31 +29,9 @@ export function volumeWarnings(
       'common-unread',
       `the common section of drbd.conf was not checked: ${resource.commonFault}`,
     );
-  if (status.lacksQuorum === true)
-    warn(
-      'no-quorum',
-      `${name} has no DRBD quorum and is not accepting writes; reconnect its peers`,
-    );
-  if (status.suspended !== undefined)
-    warn('suspended', `I/O on ${name} ${SUSPENSIONS[status.suspended]}`);
-  const disk = findStaleDisk(status.volumes);
-  if (disk !== undefined && !isPromotable)
-    warn('not-up-to-date', `the local disk of ${name} is ${disk}, so this node cannot take over`);
-  const problems = status.peers.flatMap(describePeerProblem);
-  if (problems.length > 0) warn('not-replicating', `${name} is degraded: ${problems.join('; ')}`);
-  return warnings;
-}
-
-function describePeerProblem({ name, connection, volumes }: Peer): readonly string[] {
-  if (connection === 'StandAlone')
-    return [
-      `the connection to ${name} is StandAlone, possibly after a split brain (see crm volume status)`,
-    ];
-  if (connection === 'Connecting') return [`${name} is not connected`];
-  const disk = findStaleDisk(volumes);
-  return disk === undefined ? [] : [`the disk of ${name} is ${disk}`];
-}
-
-function findStaleDisk(volumes: DrbdStatus['volumes'] | Peer['volumes']): string | undefined {
-  return volumes.find((each) => !each.isClient && each.disk !== 'UpToDate')?.disk;
+  // The cluster can know that a disk is current although DRBD does not.
+  const problems = findDrbdProblems(status).filter(
+    ({ kind, peer }) => !(isPromotable && kind === 'not-up-to-date' && peer === undefined),
+  );
+  return [...warnings, ...drbdSyncWarnings({ resource: name, node, status }, problems)];
 }

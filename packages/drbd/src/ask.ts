@@ -3,6 +3,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { drbdAloneTimesPath, parseDrbdAloneTimes } from './alone-times.ts';
 import { type HostFacts, type DrbdResource, parseDrbdConf, parseKernelVolumes } from './conf.ts';
 import type { DrbdCopy } from './copies.ts';
+import { drbdFailedDiskPath } from './failed-disk.ts';
 import { type DrbdGenerations, parseGenerations } from './generations.ts';
 import type { DrbdCommandEnd, DrbdHost } from './host.ts';
 import { findModuleProblem } from './module.ts';
@@ -10,6 +11,7 @@ import { parseProcDrbd } from './proc-status.ts';
 import { hideDrbdSecrets } from './secret.ts';
 import { parseDrbdSetupStatus } from './setup-status.ts';
 import { DRBD_SUSPENSION_CAUSES, type DrbdStatus, type DrbdSuspension } from './status.ts';
+import { isDrbdDiskLost } from './sync.ts';
 
 export type { DrbdCommandEnd, DrbdHost };
 
@@ -125,12 +127,22 @@ export async function readDrbdCopies(
     const status = await readDrbdStatus(host, resource);
     if (!status.ok) return status;
     const generations =
-      status.value === undefined ? [] : await readDrbdResourceGenerations(host, resource);
+      isAttached(status.value) ? await readDrbdResourceGenerations(host, resource) : [];
     const times = await host.run(['cat', drbdAloneTimesPath(resource.name, root)]);
     const aloneTimes = parseDrbdAloneTimes(times.code === 0 ? times.stdout : undefined);
-    copies.push({ node, resource, status: status.value, generations, aloneTimes });
+    const hasFailedDisk =
+      status.value === undefined && (await host.run(['cat', drbdFailedDiskPath(resource.name, root)])).code === 0;
+    copies.push({ node, resource, status: status.value, generations, aloneTimes, hasFailedDisk });
   }
   return ok(copies);
+}
+
+/**
+ * Without an attached disk, `drbdadm get-gi` opens the backing device. That could block on a broken disk, or make a
+ * concurrent start fail.
+ */
+function isAttached(status: DrbdStatus | undefined): boolean {
+  return status !== undefined && !status.volumes.some(isDrbdDiskLost);
 }
 
 export type DrbdGenerationsByResource = Readonly<Record<string, readonly DrbdGenerations[]>>;
@@ -144,9 +156,8 @@ export async function readDrbdGenerations(
   const found: Record<string, readonly DrbdGenerations[]> = {};
   for (const resource of resources.ok ? resources.value : []) {
     if (!names.includes(resource.name) || !resource.hosts.includes(resource.host)) continue;
-    // For a resource that is down, drbdadm opens the backing device, which could make a concurrent start fail.
     const status = await readDrbdStatus(host, resource);
-    if (status.ok && status.value !== undefined)
+    if (status.ok && isAttached(status.value))
       found[resource.name] = await readDrbdResourceGenerations(host, resource);
   }
   return found;

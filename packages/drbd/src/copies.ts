@@ -12,6 +12,8 @@ export type DrbdCopy = {
   readonly status: DrbdStatus | undefined;
   readonly generations: readonly DrbdGenerations[];
   readonly aloneTimes: readonly DrbdAloneTime[];
+  /** Whether the resource is down and the agent has recorded the failure of its disk. */
+  readonly hasFailedDisk?: boolean;
 };
 
 export type DrbdPairState =

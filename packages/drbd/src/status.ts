@@ -2,7 +2,7 @@
 
 export type DrbdConnection = 'Connected' | 'Connecting' | 'StandAlone';
 
-/** The counters of one volume on this node. */
+/** The counters of one volume on this node. They restart when the disk is attached, and can wrap around. */
 export type DrbdIo = {
   readonly readBytes: number;
   readonly writtenBytes: number;

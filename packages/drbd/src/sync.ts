@@ -1,9 +1,13 @@
 /** The rule that decides whether a volume is in sync. Every status output, finding and wait is derived from it. */
 import type { DrbdProgress, DrbdStatus, PeerStatus, PeerVolume, VolumeStatus } from './status.ts';
 
-/** Ordered from worst to best. */
-export const DRBD_PROBLEM_KINDS = [
+/** Ordered from worst to best. One status cannot show the four kinds after the first; see copy-problems.ts. */
+const DRBD_PROBLEM_KINDS = [
   'disk-lost',
+  'disk-stalled',
+  'peer-stalled',
+  'unreachable',
+  'down',
   'disconnected',
   'no-quorum',
   'suspended',
@@ -41,6 +45,10 @@ export function findDrbdProblems(status: DrbdStatus): readonly DrbdProblem[] {
   if (volumes.length === 0) problems.push({ kind: 'not-up-to-date', state: 'DUnknown' });
   if (lacksQuorum === true) problems.push({ kind: 'no-quorum' });
   if (suspended !== undefined) problems.push({ kind: 'suspended', state: suspended });
+  return sortDrbdProblems(problems);
+}
+
+export function sortDrbdProblems<Problem extends DrbdProblem>(problems: readonly Problem[]): readonly Problem[] {
   return DRBD_PROBLEM_KINDS.flatMap((each) => problems.filter(({ kind }) => kind === each));
 }
 

@@ -1,6 +1,9 @@
 /** The state and statistics of every volume that is up, for metrics. */
 import { type DrbdHost, readDrbdResources, readDrbdStatus } from './ask.ts';
-import type { DrbdStatus } from './status.ts';
+import type { DrbdResource } from './conf.ts';
+import { parseDrbdJson, parseDrbdSetupStatus } from './setup-status.ts';
+import type { DrbdIo, DrbdStatus } from './status.ts';
+import { findDrbdProblems } from './sync.ts';
 
 type Statistics = Readonly<Record<string, number>>;
 type Fields = Readonly<Record<string, unknown>>;
@@ -11,6 +14,7 @@ export type DrbdVolumeFacts = {
   readonly role: string;
   readonly disk: string;
   readonly hasQuorum: boolean;
+  readonly isInSync: boolean;
   readonly statistics: Statistics;
   readonly peers: readonly {
     readonly id: string;
@@ -26,9 +30,9 @@ export async function readDrbdVolumeFacts(
   host: DrbdHost,
 ): Promise<readonly DrbdVolumeFacts[] | undefined> {
   const { code, stdout } = await host.run(['drbdsetup', 'status', '--json']);
-  // DRBD 8.4 does not support this command.
-  if (code === 0 && stdout.trimStart().startsWith('[')) return parseVolumes(stdout);
   const resources = await readDrbdResources(host);
+  // DRBD 8.4 does not support this command.
+  if (code === 0 && stdout.trimStart().startsWith('[')) return parseVolumes(stdout, resources.ok ? resources.value : []);
   if (!resources.ok) return undefined;
   const facts: DrbdVolumeFacts[] = [];
   for (const resource of resources.value) {
@@ -40,8 +44,10 @@ export async function readDrbdVolumeFacts(
 }
 
 function volumesOfStatus(resource: string, status: DrbdStatus): readonly DrbdVolumeFacts[] {
-  return status.volumes.map(({ volume, disk }) => ({
-    ...{ resource, volume, disk, role: status.role, hasQuorum: true, statistics: {} },
+  return status.volumes.map(({ volume, disk, io }) => ({
+    ...{ resource, volume, disk, role: status.role, hasQuorum: true },
+    isInSync: isVolumeInSync(status, volume),
+    statistics: io === undefined ? {} : statisticsOf(io),
     peers: status.peers.flatMap(({ name, connection, role, volumes }) =>
       volumes
         .filter((each) => each.volume === volume)
@@ -53,17 +59,37 @@ function volumesOfStatus(resource: string, status: DrbdStatus): readonly DrbdVol
   }));
 }
 
-function parseVolumes(json: string): readonly DrbdVolumeFacts[] | undefined {
+function isVolumeInSync(status: DrbdStatus, volume: number): boolean {
+  return !findDrbdProblems(status).some((problem) => (problem.volume ?? volume) === volume);
+}
+
+function statisticsOf(io: DrbdIo): Statistics {
+  return {
+    read: io.readBytes / 1024,
+    written: io.writtenBytes / 1024,
+    'lower-pending': io.lowerPending,
+    'upper-pending': io.upperPending,
+  };
+}
+
+/** `defined` shows which peers have a copy. */
+function parseVolumes(json: string, defined: readonly DrbdResource[]): readonly DrbdVolumeFacts[] | undefined {
   try {
-    return listOf(JSON.parse(json)).flatMap((resource) =>
-      listOf(resource['devices']).map((device) => volumeOf(resource, device)),
-    );
+    return listOf(parseDrbdJson(json)).flatMap((resource) => {
+      const name = String(resource['name']);
+      const definition = defined.find((each) => each.name === name) ?? { name, hosts: [] };
+      const status = parseDrbdSetupStatus(JSON.stringify([resource]), definition);
+      return listOf(resource['devices']).map((device) => ({
+        ...volumeOf(resource, device),
+        isInSync: status !== undefined && isVolumeInSync(status, Number(device['volume'])),
+      }));
+    });
   } catch {
     return undefined;
   }
 }
 
-function volumeOf(resource: Fields, device: Fields): DrbdVolumeFacts {
+function volumeOf(resource: Fields, device: Fields): Omit<DrbdVolumeFacts, 'isInSync'> {
   return {
     resource: String(resource['name']),
     volume: Number(device['volume']),

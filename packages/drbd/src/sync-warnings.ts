@@ -1,0 +1,36 @@
+/** Converts the problems that one node sees into resource warnings, from which the cluster derives its findings. */
+import { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
+import type { DrbdNotice } from './safety.ts';
+import type { DrbdStatus } from './status.ts';
+import type { DrbdProblem } from './sync.ts';
+
+type Observer = { readonly resource: string; readonly node: string; readonly status: DrbdStatus };
+
+/** Returns one warning for each code. Only the node with a lost disk names the replacement, because it knows its name. */
+export function drbdSyncWarnings(observer: Observer, problems: readonly DrbdProblem[]): readonly DrbdNotice[] {
+  return [...new Set(problems.map(codeOf))].map((code) => {
+    const own = problems.filter((each) => codeOf(each) === code);
+    const text = [...new Set(own.map((each) => describe(observer, each)))].join('; ');
+    if (code === 'not-replicating')
+      return { code, message: `${observer.resource} is degraded: ${text} (see crm volume status)` };
+    return { code, message: code === 'not-up-to-date' ? `${text}, so this node cannot take over` : text };
+  });
+}
+
+/** A resynchronization uses the two codes that daemons of every release accept as an obstacle to a promotion. */
+function codeOf({ kind, peer }: DrbdProblem): string {
+  if (kind === 'differences') return 'copies-differ';
+  if (peer !== undefined) return 'not-replicating';
+  return kind === 'resynchronizing' ? 'not-up-to-date' : kind;
+}
+
+function describe({ resource, node, status }: Observer, problem: DrbdProblem): string {
+  const place = { resource, node: problem.peer ?? node, volumeCount: status.volumes.length };
+  const text = describeDrbdProblem(problem, place);
+  if (codeOf(problem) === 'not-replicating') return text;
+  const hasGoodCopy = status.peers.some(({ volumes }) =>
+    volumes.some(({ volume, disk }) => volume === problem.volume && disk === 'UpToDate'),
+  );
+  const repair = describeDrbdRepair(problem, place, hasGoodCopy);
+  return repair === undefined ? text : `${text}; ${repair}`;
+}

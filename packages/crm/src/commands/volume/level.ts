@@ -16,7 +16,7 @@ export const volumeShellLevel: ShellLevel = {
       names: 'status',
       help: 'Shows the copies of replicated disks on all nodes, and how much unreplicated data each copy has.',
       details:
-        'Queries all nodes over SSH. The exit code is 0 if all copies are connected, otherwise 1.',
+        'Queries all nodes over SSH. The exit code is 0 if all copies are in sync. It is 1 if a copy is unreachable, disconnected or resynchronizing, if a disk has failed or is stalled, or if a verification has found differences. Confirming a stall takes 15 seconds.',
       arguments: [{ ...RESOURCE, isOptional: true }],
       options: [JSON_OPTION],
       run: async (shell, { resource, json }) =>

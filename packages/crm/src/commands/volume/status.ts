@@ -1,8 +1,13 @@
 /** `crm volume status`: compares the copies of each replicated disk. */
+import { ok, type Result } from '@holdfast/base';
 import {
   type DrbdCopy,
+  type DrbdCopyProblem,
+  type DrbdObservedCopy,
   type DrbdPairState,
   drbdUnsyncedBytes,
+  findDrbdCopyProblems,
+  isDrbdVerifying,
   judgeDrbdPair,
 } from '@holdfast/drbd';
 import {
@@ -12,34 +17,64 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { askVolumeCopies } from './copies.ts';
-import { describeVolumeCopy, describeVolumeState } from './text.ts';
+import { askVolumeCopies, drbdHostOf, onVolumeNode } from './copies.ts';
+import { needsObservation, type ObservationClock, observeCopy } from './observation.ts';
+import { describeVolumeCopy, describeVolumeProblem, describeVolumeProgress, describeVolumeState } from './text.ts';
 
 type Volume = {
   readonly name: string;
   readonly state: DrbdPairState;
   readonly copies: readonly DrbdCopy[];
+  readonly problems: readonly DrbdCopyProblem[];
 };
 
 export async function showVolumeStatus(
   shell: CrmShell,
   resource: string | undefined,
   isJson: boolean,
+  clock?: ObservationClock,
 ): Promise<ShellExitCode> {
   const asked = await askVolumeCopies(shell, resource);
   if (!asked.ok) return reportShellError(shell, asked.fault);
-  const { copies, faults } = asked.value;
+  const { copies, errors } = await observeCopies(shell, asked.value.copies, clock);
+  const faults = [...asked.value.faults, ...errors];
   const names = [...new Set(copies.map((copy) => copy.resource.name))].sort();
   const volumes = names.map((name) => {
     const own = copies.filter((copy) => copy.resource.name === name);
-    return { name, state: judgeCopies(own), copies: own };
+    return { name, state: judgeCopies(own), copies: own, problems: findDrbdCopyProblems(own) };
   });
   if (isJson)
     shell.io.out(`${JSON.stringify({ volumes: volumes.map(toJson), faults }, undefined, 2)}\n`);
   else for (const volume of volumes) shell.io.out(describeVolume(volume));
   for (const fault of faults) reportShellError(shell, fault);
-  const isWell = volumes.every(({ state }) => state.kind === 'connected') && faults.length === 0;
+  const isWell = volumes.every(({ problems }) => problems.length === 0) && faults.length === 0;
   return isWell ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+/** Uses one connection for each node. A node that stops responding counts as unreachable. */
+async function observeCopies(
+  shell: CrmShell,
+  copies: readonly DrbdCopy[],
+  clock: ObservationClock | undefined,
+): Promise<{ readonly copies: readonly DrbdObservedCopy[]; readonly errors: readonly string[] }> {
+  const observe = async (node: string): Promise<Result<readonly DrbdObservedCopy[], string>> => {
+    const own = copies.filter((copy) => copy.node === node);
+    if (!own.some(needsObservation)) return ok(own);
+    return onVolumeNode(shell, node, async (access) => {
+      const observed: DrbdObservedCopy[] = [];
+      for (const copy of own) {
+        const result = needsObservation(copy) ? await observeCopy(drbdHostOf(access), copy, clock) : ok(copy);
+        if (!result.ok) return result;
+        observed.push(result.value);
+      }
+      return ok(observed);
+    });
+  };
+  const results = await Promise.all([...new Set(copies.map(({ node }) => node))].map(observe));
+  return {
+    copies: results.flatMap((each) => (each.ok ? each.value : [])),
+    errors: results.flatMap((each) => (each.ok ? [] : [each.fault])),
+  };
 }
 
 /** Returns the state of the copies. With more than two, returns the state of the first pair that is not connected. */
@@ -53,19 +88,35 @@ function judgeCopies(copies: readonly DrbdCopy[]): DrbdPairState {
   return pairs.find(({ kind }) => kind !== 'connected') ?? { kind: 'connected' };
 }
 
-function describeVolume({ name, state, copies }: Volume): string {
+function describeVolume({ name, state, copies, problems }: Volume): string {
   const nodes = copies.map(({ node }) => node).join('|');
   const help =
     state.kind === 'diverged'
       ? `  Choose the node whose data to keep: crm volume resolve ${name} --keep ${nodes}\n`
       : '';
-  return `${name}: ${describeVolumeState(state)}\n${copies.map(describeVolumeCopy).join('')}${help}`;
+  return [
+    `${name}: ${problems.length === 0 ? 'replicated' : describeVolumeState(state)}\n`,
+    ...copies.map(describeVolumeCopy),
+    // The lines above already show which copies are down or disconnected.
+    ...problems.filter(({ kind }) => kind !== 'disconnected' && kind !== 'down').map(describeVolumeProblem),
+    describeVerification(copies),
+    help,
+  ].join('');
 }
 
-function toJson({ name, state, copies }: Volume): object {
+function describeVerification(copies: readonly DrbdCopy[]): string {
+  const status = copies.flatMap((copy) => copy.status ?? []).find(isDrbdVerifying);
+  if (status === undefined) return '';
+  const [progress] = status.peers.flatMap(({ volumes }) => volumes.flatMap((each) => each.progress ?? []));
+  return `  A verification is running${describeVolumeProgress(progress)}\n`;
+}
+
+function toJson({ name, state, copies, problems }: Volume): object {
   return {
     name,
     state: state.kind,
+    inSync: problems.length === 0,
+    problems,
     copies: copies.map((copy) => ({
       node: copy.node,
       role: copy.status?.role ?? 'Down',

@@ -1,8 +1,11 @@
 /** Describes replicated disks as text: the state of each copy and its unreplicated data. */
+import { formatDuration, milliseconds } from '@holdfast/base';
 import {
   type DrbdAloneTime,
   type DrbdCopy,
+  type DrbdCopyProblem,
   type DrbdPairState,
+  type DrbdProgress,
   drbdUnsyncedBytes,
 } from '@holdfast/drbd';
 
@@ -16,10 +19,23 @@ export function formatVolumeBytes(bytes: number): string {
   return `${Number(value.toFixed(value < 10 ? 1 : 0))} ${units[unit] ?? ''}`;
 }
 
+export function describeVolumeProblem({ text, fix, progress }: DrbdCopyProblem): string {
+  const repair = fix === null ? '' : `    ${fix}\n`;
+  return `  Problem: ${text}${describeVolumeProgress(progress)}\n${repair}`;
+}
+
+export function describeVolumeProgress(progress: DrbdProgress | undefined): string {
+  if (progress === undefined) return '';
+  const { percent, remainingSeconds = 0 } = progress;
+  const time = formatDuration(milliseconds(remainingSeconds * 1000));
+  return ` (${Math.floor(percent)}% done${remainingSeconds > 0 ? `, about ${time} remaining` : ''})`;
+}
+
+/** Describes a volume that is not in sync. */
 export function describeVolumeState(state: DrbdPairState): string {
   switch (state.kind) {
     case 'connected':
-      return 'replicated';
+      return 'DEGRADED';
     case 'equal':
       return 'not connected; the copies are identical';
     case 'ahead':

@@ -11,7 +11,9 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   type DrbdStatus,
+  findDrbdProblems,
   isDrbdConnected,
+  isDrbdUpToDate,
   readDrbdResources,
   readDrbdStatus,
 } from '@holdfast/drbd';
@@ -79,7 +81,7 @@ async function verifyMark(
   return runScript(node, `${hasMarkCommand(disk)} || { echo "$1" >&2; exit 1; }`, { args });
 }
 
-/** Returns `done` if the primary's copy and its peer's copy are both up to date. */
+/** Returns `done` if the primary's copy and its peer's copy are in sync. */
 export async function volumeProgress(
   [primary]: NodePair,
   resource: string,
@@ -132,12 +134,13 @@ blkid -p "$2" >/dev/null
 /** `totalBytes` is the size of the device, or 0 if it is unknown. */
 function syncProgress(status: Result<DrbdStatus, string>, totalBytes: number): Progress<undefined> {
   if (!status.ok) return { kind: 'failed', error: status.fault };
-  const states = diskStates(status.value);
-  if (states.includes('Diskless'))
+  const [worst] = findDrbdProblems(status.value);
+  if (worst === undefined) return { kind: 'done', value: undefined };
+  if (worst.kind === 'disk-lost')
     return { kind: 'failed', error: 'DRBD has detached a disk; see dmesg on both nodes' };
-  if (!isDrbdConnected(status.value))
-    return { kind: 'pending', text: 'waiting for DRBD to reconnect' };
-  if (states.every((state) => state === 'UpToDate')) return { kind: 'done', value: undefined };
+  if (worst.kind === 'disconnected') return { kind: 'pending', text: 'waiting for DRBD to reconnect' };
+  if (isDrbdUpToDate(status.value))
+    return { kind: 'pending', text: `the volume is not in sync (${worst.kind}); see crm volume status` };
   const remaining = status.value.peers
     .flatMap(({ volumes }) => volumes)
     .reduce((sum, { outOfSyncBytes }) => sum + outOfSyncBytes, 0);

@@ -77,6 +77,13 @@ export function drbdMetrics(all: readonly DrbdVolumeFacts[]): readonly Metric[] 
         isSplitBrain === undefined ? [] : [[labels, isSplitBrain]],
       ),
     ),
+    gauge(
+      'holdfast_drbd_in_sync',
+      'Whether all copies of a volume are connected, working and identical.',
+      volumes.flatMap(({ labels, isInSync }): readonly Sample[] =>
+        isInSync === undefined ? [] : [[labels, isInSync]],
+      ),
+    ),
     ...statisticMetrics(VOLUME_STATISTICS, volumes),
     ...statisticMetrics(PEER_STATISTICS, peers),
     gauge(

@@ -22,7 +22,7 @@ import {
   runningServices,
   type Service,
 } from './services.ts';
-import { standbyWarnings, warningsAgainst } from './warnings.ts';
+import { missingDataWarnings, standbyWarnings, warningsAgainst } from './warnings.ts';
 
 export type RecoveryQuestion = {
   readonly input: ReadinessInput;
@@ -101,6 +101,7 @@ export function forecastRecovery(situation: RecoveryQuestion, loss: Loss): Recov
       ...explainLost(input, outcome, { lost, nodes: loss.nodes }),
       ...moves.flatMap((move) => moveObstacles(situation, move)),
       ...volumeObstacles(input, moves),
+      ...lastCopyObstacles(situation, loss.nodes),
       ...loss.nodes.flatMap((node) => cloneObstacles(situation, node)),
     ],
     unproven: moves.flatMap((move) => unprovenStart(situation.preflights, move) ?? []),
@@ -165,6 +166,18 @@ function cloneObstacles(
           ...preflightObstacles(preflights, move),
         ]);
       return found.every(({ length }) => length > 0) ? found.flat() : [];
+    });
+}
+
+/** A primary without a usable disk keeps its role when its peer leaves, but loses access to the data. */
+function lastCopyObstacles({ input, services }: RecoveryQuestion, leaving: readonly NodeName[]): readonly Obstacle[] {
+  return [...services.values()]
+    .filter(({ task, nodes }) => task === 'promote' && !nodes.some((node) => leaving.includes(node)))
+    .flatMap(({ resource }) => {
+      const hosts = primitivesOf(topAncestorOf(resource)).flatMap(({ active }) => active.map(({ name }) => name));
+      const remaining = hosts.filter((node) => !leaving.includes(node));
+      const found = remaining.map((node) => missingDataWarnings(input.warnings, resource.xmlId, node));
+      return remaining.length < hosts.length && found.every(({ length }) => length > 0) ? found.flat() : [];
     });
 }
 

@@ -6,6 +6,8 @@ import { isDeclaredHarmless, type Move } from './services.ts';
 /** The codes by which an agent reports that the instance on its own node could not be promoted. */
 const NOT_PROMOTABLE: ReadonlySet<string> = new Set([
   'cannot-query',
+  'disk-lost',
+  'disk-stalled',
   'no-quorum',
   'not-promotable',
   'not-ready',
@@ -21,6 +23,9 @@ const NO_STANDBY = 'no-standby';
 
 /** The code that explains a missing promotion score. */
 const DISK_SPACE = 'disk-space';
+
+/** The codes by which a promoted volume reports that it serves the data of a peer. */
+const NEEDS_PEER: ReadonlySet<string> = new Set(['disk-lost', 'not-up-to-date']);
 
 type Promotion = { readonly resource: string; readonly from: string; readonly to: string };
 
@@ -60,6 +65,15 @@ export function warningsExplaining(
     ({ node, code }) => node === promotion.to && code === DISK_SPACE,
   );
   return [...full.map(obstacleOf), ...warningsAgainst(warnings, promotion)];
+}
+
+/** Returns the warnings that show that the instance on this node has no usable data of its own. */
+export function missingDataWarnings(
+  warnings: readonly ResourceWarningRecord[],
+  resource: string,
+  node: string,
+): readonly Obstacle[] {
+  return warningsOf(warnings, resource).filter((each) => each.node === node && NEEDS_PEER.has(each.code)).map(obstacleOf);
 }
 
 function warningsOf(

@@ -22,6 +22,7 @@ const MORE_SERIES = `
 holdfast_rehearsal_success 1
 holdfast_rehearsal_timestamp_seconds 1700000000
 holdfast_rehearsal_outage_seconds 2
+holdfast_drbd_in_sync{resource="r0"} 1
 holdfast_diverged_bytes{resource="r0"} 0
 `;
 const OBSTACLE = 'holdfast_failover_obstacle{code="standby",subject="hatwo"} 1\n';

@@ -1,4 +1,5 @@
 /** Finds resources that use a DRBD device without being tied to the promotion of its volume. */
+import type { AgentName } from '@holdfast/base';
 import type { CibFault } from '../fault.ts';
 import { everyResource } from '../model/every-resource.ts';
 import type { Configuration, Resource } from '../model/model.ts';
@@ -12,7 +13,7 @@ export type UntiedVolumeUser = {
   readonly commands: readonly string[];
 };
 
-type Volume = { readonly clone: string; readonly primitive: string; readonly name: string };
+type Volume = { readonly clone: string; readonly primitive: string; readonly agent: AgentName; readonly name: string };
 
 const DEVICE = /^\/dev\/drbd(?:\/by-res\/([^/]+))?/;
 
@@ -28,7 +29,7 @@ export function verifyVolumeUsers(configuration: Configuration): readonly CibFau
 
 /** A device without a promotable clone is not reported, because DRBD 9 can promote it automatically. */
 export function untiedVolumeUsers(configuration: Configuration): readonly UntiedVolumeUser[] {
-  const volumes = configuration.resources.flatMap(volumesIn);
+  const volumes = configuredVolumes(configuration);
   if (volumes.length === 0) return [];
   return configuration.resources.flatMap((top) =>
     [...everyResource([top])].flatMap((user) => {
@@ -60,11 +61,17 @@ export function untiedVolumeUsers(configuration: Configuration): readonly Untied
   );
 }
 
+/** Returns the promotable resources that manage a DRBD resource. `name` is the name in drbd.conf. */
+export function configuredVolumes({ resources }: Configuration): readonly Volume[] {
+  return resources.flatMap(volumesIn);
+}
+
 function volumesIn(top: Resource): readonly Volume[] {
   if (top.kind !== 'clone' || !top.promotable) return [];
   return [...everyResource([top.child])].flatMap((each) => {
     const name = parameterOf(each, 'drbd_resource');
-    return name === undefined ? [] : { clone: top.id, primitive: each.id, name };
+    if (name === undefined || each.kind !== 'primitive') return [];
+    return { clone: top.id, primitive: each.id, agent: each.agent, name };
   });
 }
 

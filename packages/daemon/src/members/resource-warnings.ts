@@ -9,14 +9,17 @@ import {
 } from '@holdfast/base';
 import type { ExecutorState } from '@holdfast/executor';
 import type { ResourceWarningRecord } from '@holdfast/ipc';
+import { localDrbdHost } from '../api/status/drbd-facts.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import { type VolumeWarning, VolumeWatch } from './volume-warnings.ts';
 
 type Entry = Omit<ResourceWarningRecord, 'node'>;
 
 type ResourceWarningDrivers = {
   readonly executor: Pick<ExecutorState, 'warnings' | 'warningsRevision'>;
+  readonly volumes?: Pick<VolumeWatch, 'update' | 'warnings'>;
   /** Returns this node's report as currently replicated in the cluster. */
   readonly read: () => MemberReport | undefined;
   readonly publish: (report: MemberReport | null) => void;
@@ -42,6 +45,14 @@ export function openResourceWarningPublisher(
   const { config } = node.controller;
   return new ResourceWarningPublisher({
     executor: node.executor,
+    volumes: new VolumeWatch({
+      host: localDrbdHost,
+      read: () => ({
+        node: config.names.get(config.self) ?? '',
+        configuration: node.controller.store.configuration,
+        history: node.controller.local.own.history,
+      }),
+    }),
     read: () => readMemberReports(node, 'warnings').get(config.names.get(config.self) ?? ''),
     publish: (report) => void publishMemberReport(driver, 'warnings', report),
     log: (entry) => {
@@ -54,6 +65,7 @@ export function openResourceWarningPublisher(
 export class ResourceWarningPublisher {
   readonly #drivers: ResourceWarningDrivers;
   #revision = 0;
+  #ofVolumes: readonly VolumeWarning[] = [];
   #refreshAt: Instant | undefined;
   #entries: readonly Entry[] = [];
   /** The start times in the previous daemon's report. */
@@ -67,8 +79,9 @@ export class ResourceWarningPublisher {
   /** Call this after each input to the node. Also corrects the replicated report if it is missing or stale. */
   update(now: Instant): void {
     const { executor, read, publish } = this.#drivers;
+    const haveVolumesChanged = this.#updateVolumes(now);
     const isDue = this.#refreshAt === undefined || this.#refreshAt <= now;
-    if (!isDue && executor.warningsRevision === this.#revision) return;
+    if (!isDue && !haveVolumesChanged && executor.warningsRevision === this.#revision) return;
     this.#revision = executor.warningsRevision;
     const published = entriesOf(read());
     this.#inherit(published, now);
@@ -81,6 +94,14 @@ export class ResourceWarningPublisher {
       publish(entries.length === 0 ? null : { entries });
   }
 
+  #updateVolumes(now: Instant): boolean {
+    const { volumes } = this.#drivers;
+    volumes?.update(now);
+    if (volumes === undefined || volumes.warnings === this.#ofVolumes) return false;
+    this.#ofVolumes = volumes.warnings;
+    return true;
+  }
+
   #inherit(published: readonly Entry[], now: Instant): void {
     if (this.#inheritUntil === undefined) {
       this.#inheritUntil = instantAfter(now, INHERIT_FOR);
@@ -91,15 +112,17 @@ export class ResourceWarningPublisher {
   #currentEntries(now: Instant): readonly Entry[] {
     const { executor, wallClockNow } = this.#drivers;
     const known = new Map(this.#entries.map((entry) => [keyOf(entry), entry.sinceMs]));
-    const entries = [...executor.warnings].flatMap(([resource, { active }]) =>
-      active.map(({ code, message, since, harmless }) => {
-        const key = keyOf({ resource, code });
-        const earlier = known.get(key) ?? this.#inherited.get(key);
-        this.#inherited.delete(key);
-        const sinceMs = earlier ?? Math.round(wallClockNow() - (now - since));
-        return { resource, code, message, sinceMs, ...(harmless === true && { isHarmless: true }) };
-      }),
-    );
+    const warnings = [
+      ...[...executor.warnings].flatMap(([resource, { active }]) => active.map((each) => ({ ...each, resource }))),
+      ...this.#ofVolumes.map((each) => ({ ...each, since: now, harmless: false })),
+    ];
+    const entries = warnings.map(({ resource, code, message, since, harmless }) => {
+      const key = keyOf({ resource, code });
+      const earlier = known.get(key) ?? this.#inherited.get(key);
+      this.#inherited.delete(key);
+      const sinceMs = earlier ?? Math.round(wallClockNow() - (now - since));
+      return { resource, code, message, sinceMs, ...(harmless === true && { isHarmless: true }) };
+    });
     return entries.slice(0, ENTRIES_MAX);
   }
 

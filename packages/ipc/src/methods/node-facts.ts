@@ -23,7 +23,7 @@ const nodeServing = record({
 
 export type NodeServing = ValueOf<typeof nodeServing>;
 
-/** DRBD 9's statistics under the names that `drbdsetup` uses. DRBD 8.4 provides only `out-of-sync`. */
+/** DRBD 9's statistics under the names that `drbdsetup` uses. DRBD 8.4 provides only some of them. */
 const statistics = dictionary(number);
 
 const drbdVolume = record({
@@ -32,6 +32,8 @@ const drbdVolume = record({
   role: text,
   disk: text,
   hasQuorum: flag,
+  /** Absent if the daemon runs a release before 0.5.0. */
+  isInSync: optional(flag),
   /** Absent if the volume is disconnected and no other copy could be examined. */
   isSplitBrain: optional(flag),
   statistics,

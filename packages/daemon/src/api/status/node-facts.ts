@@ -3,8 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, wallClockNow } from '@holdfast/base';
 import type { NodeDevices, NodeServing } from '@holdfast/ipc';
 import { openSbdDisk } from '@holdfast/sbd';
+import { readMemberReports } from '../../members/reports.ts';
+import { resourceWarningRecords } from '../../members/resource-warnings.ts';
 import type { NodeDriver } from '../../node/driver.ts';
-import { readDrbdFacts } from './drbd-facts.ts';
+import { readDrbdFacts, withReportedProblems } from './drbd-facts.ts';
 import { withSplitBrains } from './drbd-splits.ts';
 
 const LEAVING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
@@ -37,8 +39,11 @@ export function apiNodeDevices(world: NodeDriver): Promise<NodeDevices> {
 
 async function readDevices(world: NodeDriver): Promise<NodeDevices> {
   const { guard, node } = world.parts;
-  const drbd = readDrbdFacts(node.controller.store.configuration).then(
-    (volumes) => volumes && withSplitBrains(world, volumes),
+  const { configuration } = node.controller.store;
+  const members = node.power.members.map(({ name }) => name);
+  const warnings = resourceWarningRecords(readMemberReports(node, 'warnings'), members);
+  const drbd = readDrbdFacts(configuration).then(
+    (volumes) => volumes && withSplitBrains(world, withReportedProblems(volumes, configuration, warnings)),
   );
   const sbd = [];
   for (const { path } of guard?.disks ?? []) sbd.push({ path, isReadable: await isReadable(path) });

@@ -73,9 +73,10 @@ export function describeDrbdRepair(
     ...(volume === undefined ? [] : ['--volume', String(volume)]),
     ...['--disk', 'DISK'],
   ]);
+  const attach = `if the disk is intact, run ${shellLine(['drbdadm', 'adjust', resource])} on ${node}`;
   return hasGoodCopy
-    ? `to replace it, run ${command}`
-    : `keep it, because it may hold the only current copy; once another node is up to date, run ${command}`;
+    ? `${attach}; to replace it, run ${command}`
+    : `it may hold the only current copy; ${attach}; replace it only when another node is up to date, with ${command}`;
 }
 
 function namedVolume({ volume }: DrbdProblem, { volumeCount }: DrbdProblemPlace): number | undefined {

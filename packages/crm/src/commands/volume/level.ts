@@ -1,13 +1,8 @@
-/** The `volume` level: status of DRBD-replicated disks, and split-brain recovery. */
+/** The `volume` level: status and maintenance of DRBD-replicated disks, and split-brain recovery. */
 import { reportShellError, SHELL_EXIT_USAGE } from '../../core/shell.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
 import { secureCommand } from './secure/command.ts';
-
-const RESOURCE = {
-  name: 'RESOURCE',
-  kind: 'text',
-  help: 'the resource name in drbd.conf',
-} as const;
+import { RESOURCE, VOLUME_MAINTENANCE_COMMANDS } from './maintenance/commands.ts';
 
 export const volumeShellLevel: ShellLevel = {
   name: 'volume',
@@ -53,5 +48,6 @@ export const volumeShellLevel: ShellLevel = {
       },
     }),
     secureCommand,
+    ...VOLUME_MAINTENANCE_COMMANDS,
   ],
 };

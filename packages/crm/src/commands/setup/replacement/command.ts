@@ -109,7 +109,7 @@ async function readReplacement(
   });
 }
 
-function listPrimitives(cluster: Cluster, node: string): readonly ConfiguredPrimitive[] {
+export function listPrimitives(cluster: Cluster, node: string): readonly ConfiguredPrimitive[] {
   const parts = new Map(everyResourcePart(cluster.resources).map((part) => [part.xmlId, part]));
   return [...parts].flatMap(([id, part]) => {
     const parameters = Object.fromEntries(

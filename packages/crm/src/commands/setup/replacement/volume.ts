@@ -1,5 +1,6 @@
 /** Plans the preparation of a replacement node for a volume of `crm setup service`. DRBD copies the data itself. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { drbdFailedDiskPath } from '@holdfast/drbd';
 import { formatVolumeBytes } from '../../volume/text.ts';
 import { LIST_ADDRESSES, onBothNodes, probeNode } from '../nodes.ts';
 import type { RecipeStep } from '../plan.ts';
@@ -37,6 +38,8 @@ export type VolumeFacts = {
   /** The addresses of the new node. */
   readonly addresses: readonly string[];
 };
+
+const BLOCK_BYTES = 4096;
 
 /** A section of the file that `formatDrbdResource` writes. */
 const HOST_SECTION =
@@ -127,8 +130,13 @@ export function planVolume(facts: VolumeFacts): Preparation {
     return ok({ steps, losses: [], warnings: [warning] });
   }
   const pair = { source, target, keepsData: true };
+  // The agent attaches no disk while it has a record of the old one's failure.
+  const forget = shellLine('rm', '-f', drbdFailedDiskPath(name));
+  const preparation = diskSteps(pair, name, [target]).map((step) =>
+    step.kind === 'commands' ? { ...step, commands: [...step.commands, forget] } : step,
+  );
   return ok({
-    steps: [...steps, ...diskSteps(pair, name, [target])],
+    steps: [...steps, ...preparation],
     losses: findDiskLosses(pair),
     warnings: findWarningsOfDisk(target),
   });
@@ -143,7 +151,7 @@ function findVolumeErrors({
   volumeBytes,
   addresses,
 }: VolumeFacts): readonly string[] {
-  const { node, path, sizeBytes, aliases } = target;
+  const { node, aliases } = target;
   const { address } = hostSection(files[0], node);
   // A restored backup already defines this resource. DRBD lists the disks of both hosts, which may have one path.
   const ownCount = [node, source.node].filter((each) =>
@@ -158,22 +166,36 @@ function findVolumeErrors({
     resources: drbd.resources.filter((each) => each !== name),
     disks: drbd.disks.filter((_, index) => !own.includes(index)),
   };
-  const fits =
-    sizeBytes >= source.sizeBytes || (volumeBytes > 0 && usableBytes(sizeBytes) >= volumeBytes);
   return [
     ...findDrbdErrors(others, target, name),
-    ...findDiskErrors({ source: { ...source, uses: [] }, target, keepsData: false }),
-    ...(fits
-      ? []
-      : [
-          `${node}: ${path} has only ${formatVolumeBytes(sizeBytes)}; use a disk of at least ${formatVolumeBytes(source.sizeBytes)}`,
-        ]),
+    ...findReplacementErrors({ source, target, volumeBytes }),
     ...(addresses.includes(address)
       ? []
       : [
           `${node} does not have the address ${address}; on ${source.node}, replace it in ${resourceFile(name)} and run drbdadm adjust ${name}`,
         ]),
   ];
+}
+
+/** Returns the reasons why `target` cannot take a copy of the running volume on `source`. */
+export function findReplacementErrors({
+  source,
+  target,
+  volumeBytes,
+}: Pick<VolumeFacts, 'source' | 'target' | 'volumeBytes'>): readonly string[] {
+  const { node, path, sizeBytes } = target;
+  const errors = findDiskErrors({ source: { ...source, uses: [] }, target, keepsData: false });
+  const missing = volumeBytes > 0 ? volumeBytes - volumeCapacityBytes(sizeBytes) : source.sizeBytes - sizeBytes;
+  if (sizeBytes >= source.sizeBytes || missing <= 0) return errors;
+  return [
+    ...errors,
+    `${node}: ${path} has only ${formatVolumeBytes(sizeBytes)}, which is ${formatVolumeBytes(missing)} too little; use a disk of at least ${formatVolumeBytes(sizeBytes + missing)}`,
+  ];
+}
+
+/** Returns the exact size of a volume that fills the disk. An aligned size needs no margin for alignment. */
+export function volumeCapacityBytes(diskBytes: number): number {
+  return usableBytes(diskBytes - (diskBytes % BLOCK_BYTES)) + 2 * BLOCK_BYTES;
 }
 
 /** Repeats the recipe's checks of the mount point, the program and its user. */

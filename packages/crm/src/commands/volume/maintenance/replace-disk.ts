@@ -1,0 +1,213 @@
+/**
+ * Plans `crm volume replace-disk`. The copies stay connected throughout, so the fence-peer handler is not called. In
+ * each pair, the copy that gets the new disk comes first.
+ */
+import { fail, ok, quoteShellWord, type Result, shellLine } from '@holdfast/base';
+import {
+  drbdFailedDiskPath,
+  isDrbdConnected,
+  isDrbdDiskLost,
+  setDrbdDiskPath,
+} from '@holdfast/drbd';
+import type { CrmShell } from '../../../core/shell.ts';
+import type { NodePair } from '../../setup/nodes.ts';
+import { removeMetadataCommands } from '../../setup/service/disk-metadata.ts';
+import {
+  diskSteps,
+  findDiskLosses,
+  findWarningsOfDisk,
+  markedDisk,
+} from '../../setup/service/disk-plan.ts';
+import { readResourceFile } from '../resource-file.ts';
+import { cleanupStep, type Instance, readInstance } from './cluster.ts';
+import { inspectNewDisk, type NewDisk } from './new-disk.ts';
+import {
+  type Copy,
+  type CopyPair,
+  isPrimary,
+  onBothCopies,
+  readPair,
+  selectVolume,
+  volumeStatus,
+} from './pair.ts';
+import { commandsStep, type MaintenanceStep, type Planned } from './procedure.ts';
+import { differingBytes, followResync } from './resync.ts';
+
+type ReplaceRequest = {
+  readonly resource: string;
+  readonly node: string;
+  readonly disk: string | undefined;
+  readonly volume: number | undefined;
+  readonly noWait: boolean;
+};
+
+type Replacement = {
+  readonly pair: CopyPair;
+  readonly volume: number;
+  readonly noWait: boolean;
+};
+
+export async function planDiskReplacement(
+  shell: CrmShell,
+  nodes: NodePair,
+  request: ReplaceRequest,
+): Promise<Planned> {
+  const read = await readPair(nodes, request.resource, request.node);
+  if (!read.ok) return fail([read.fault]);
+  const pair = read.value;
+  const selected = selectVolume(pair[0], request.volume);
+  if (!selected.ok) return fail([selected.fault]);
+  const { volume } = selected.value;
+  const obstacle = findReplacementObstacle(pair, volume);
+  if (obstacle !== undefined) return fail([obstacle]);
+  const path = request.disk ?? selected.value.disk;
+  const wanted = { path, hasDisk: hasDisk(pair[0], volume) };
+  const disk = await inspectNewDisk(shell, pair, selected.value, wanted);
+  if (!disk.ok) return disk;
+  const replacement = { pair, volume, noWait: request.noWait };
+  if (disk.value !== undefined) return planNewDisk(shell, replacement, disk.value);
+  shell.io.out(`${pair[0].node.name} already uses ${path}; --disk names another disk.\n`);
+  return ok({
+    ...{ pair, steps: [], losses: [], warnings: [] },
+    finish: () => followResync(shell, pair[1], replacement),
+  });
+}
+
+/** Returns the reason why the first copy must not be given up, or undefined if the second one has all of its data. */
+function findReplacementObstacle(pair: CopyPair, volume: number): string | undefined {
+  const [target, source] = pair;
+  const { name } = source.resource;
+  const state = volumeStatus(source, volume)?.disk ?? 'down';
+  if (state !== 'UpToDate')
+    return `${name} is ${state} on ${source.node.name}, so ${target.node.name} may have the only good copy; check --node, and see crm volume status ${name}`;
+  if (source.status?.suspended !== undefined)
+    return `I/O on ${name} is suspended on ${source.node.name}; see crm volume status ${name}`;
+  if (!pair.every(isConnected)) return findUnconnectedObstacle(pair, volume);
+  return pair.some((copy) => differingBytes(copy, volume) > 0)
+    ? `the copies of ${name} differ, and ${target.node.name} may have the correct data; first run crm volume verify ${name} --repair-from NODE`
+    : findHungDisk(target, volume);
+}
+
+/** Without a connection, only its promotion shows that the remaining copy is the current one. */
+function findUnconnectedObstacle([target, source]: CopyPair, volume: number): string | undefined {
+  const { name } = source.resource;
+  if (hasDisk(target, volume) && volumeStatus(target, volume)?.disk !== 'Inconsistent')
+    return `the copies of ${name} are not connected, so ${target.node.name} may have data that ${source.node.name} lacks; see crm volume status ${name}`;
+  return isPrimary(source) && !isPrimary(target)
+    ? findHungDisk(target, volume)
+    : `the copy of ${name} on ${source.node.name} may be stale, because it is neither connected nor promoted; start the service there first`;
+}
+
+function findHungDisk(copy: Copy, volume: number): string | undefined {
+  const { name } = copy.node;
+  const local = volumeStatus(copy, volume);
+  if (local === undefined || !isDrbdDiskLost(local)) return undefined;
+  return local.disk === 'Diskless' && (local.io?.lowerPending ?? 0) === 0
+    ? undefined
+    : `${name}: DRBD cannot release the old disk while requests to it hang; remove that disk, or reboot ${name}`;
+}
+
+function hasDisk(copy: Copy, volume: number): boolean {
+  const local = volumeStatus(copy, volume);
+  return local !== undefined && !isDrbdDiskLost(local);
+}
+
+function isConnected({ status }: Copy): boolean {
+  return status !== undefined && isDrbdConnected(status);
+}
+
+async function planNewDisk(
+  shell: CrmShell,
+  replacement: Replacement,
+  disk: NewDisk,
+): Promise<Planned> {
+  const { pair } = replacement;
+  const [copy, source] = pair;
+  const files = await fileSteps(replacement, disk.target.stablePath);
+  if (!files.ok) return fail([files.fault]);
+  const instance = await readInstance(shell, copy);
+  if (!instance.ok) return fail([instance.fault]);
+  // A copy that the cluster regards as stopped must be started by the cluster.
+  const stopped =
+    copy.status === undefined && instance.value?.isRunning === false ? instance.value : undefined;
+  const later = `The disk is prepared, and will be synchronized when the cluster starts it on ${copy.node.name}; see crm status`;
+  return ok({
+    pair,
+    steps: replacementSteps(replacement, disk, files.value, stopped),
+    losses: disk.isPrepared ? [] : findDiskLosses({ ...disk, keepsData: true }),
+    warnings: [...findWarningsOfDisk(disk.target), ...findWarnings(replacement)],
+    finish: async () =>
+      stopped?.isAvailable === false ? ok(later) : followResync(shell, source, replacement),
+  });
+}
+
+async function fileSteps(
+  { pair, volume }: Replacement,
+  disk: string,
+): Promise<Result<readonly MaintenanceStep[], string>> {
+  const { name: resource, host } = pair[0].resource;
+  const steps = await onBothCopies<readonly MaintenanceStep[]>(pair, async ({ node }) => {
+    const file = await readResourceFile(node, resource);
+    if (!file.ok) return file;
+    const { path, text } = file.value;
+    const edited = setDrbdDiskPath(text, { resource, host, volume }, disk);
+    if (!edited.ok) return fail(`${node.name}: ${path}: ${edited.fault}`);
+    const content = edited.value;
+    return ok(content === text ? [] : [{ kind: 'file', node: node.name, path, content }]);
+  });
+  return steps.ok ? ok(steps.value.flat()) : steps;
+}
+
+/**
+ * The disk is erased, initialized and attached in one step, which finishes even if crm is interrupted. Old metadata
+ * is removed before the configuration names the disk, because a reboot would otherwise attach unrelated data.
+ */
+function replacementSteps(
+  replacement: Replacement,
+  disk: NewDisk,
+  files: readonly MaintenanceStep[],
+  stopped: Instance | undefined,
+): readonly MaintenanceStep[] {
+  const { pair, volume } = replacement;
+  const [copy] = pair;
+  const { name } = copy.resource;
+  const { target } = disk;
+  const object = quoteShellWord(`${name}/${volume}`);
+  const findObstacle = (now: CopyPair): string | undefined => findReplacementObstacle(now, volume);
+  const before: MaintenanceStep[] = [];
+  if (files.length > 0 && target.signatures.some(({ type }) => type === 'drbd')) {
+    const commands = removeMetadataCommands(markedDisk(target));
+    before.push(commandsStep(copy, `remove the old metadata from ${target.path}`, ...commands));
+  }
+  if (hasDisk(copy, volume))
+    before.push(commandsStep(copy, 'detach the old disk', `drbdadm detach ${object}`));
+  const attach = isConnected(copy)
+    ? `drbdadm attach ${object}`
+    : shellLine('drbdadm', 'adjust', name);
+  const after = [
+    ...(stopped === undefined ? [attach] : []),
+    shellLine('rm', '-f', drbdFailedDiskPath(name)),
+  ];
+  const steps = diskSteps({ ...disk, keepsData: true }, object, [target]).flatMap(
+    (step): readonly MaintenanceStep[] =>
+      step.kind === 'commands'
+        ? [
+            ...[...before, ...files].map((each) => ({ ...each, findObstacle })),
+            { ...step, commands: [...step.commands, ...after], findObstacle },
+          ]
+        : [step],
+  );
+  return stopped === undefined ? steps : [...steps, cleanupStep(copy, stopped)];
+}
+
+function findWarnings({ pair: [target, source], volume }: Replacement): readonly string[] {
+  const { name } = source.node;
+  return [
+    ...(volumeStatus(target, volume)?.disk === 'UpToDate'
+      ? [`${name} will have the only current copy until the new disk is synchronized; keep the old disk until then`]
+      : []),
+    ...(isPrimary(target)
+      ? [`${target.node.name} is the primary, so the cluster may move the service to ${name}, which interrupts it briefly`]
+      : []),
+  ];
+}

@@ -39,7 +39,7 @@ cp -a "%{staged}/." "%{buildroot}"
 [ "$1" = 0 ] || exit 0
 /usr/lib/holdfast/lifecycle remove || exit
 systemctl --quiet --no-reload disable holdfast.service holdfast-arbiter.service holdfast-web.service \
-  holdfast-rehearsal.timer || true
+  holdfast-rehearsal.timer holdfast-volume-verify.timer || true
 
 %postun
 [ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload || true

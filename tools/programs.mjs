@@ -99,6 +99,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/services/accept-main.js',
         "Debian's units of five services through a reboot, a power cut and a reinstallation",
       ],
+      disks: [
+        'test/dist-test/acceptance/vm/disks-main.js',
+        'disks that fail, hang, grow and are replaced under a service, on two virtual machines',
+      ],
       'setup-etcd': [
         'test/dist-test/acceptance/vm/etcd-main.js',
         'the etcd of `crm setup kubernetes` through three power cuts, on two virtual machines',

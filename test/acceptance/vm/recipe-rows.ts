@@ -1,26 +1,15 @@
 /** Acceptance rows for `crm setup service` with real DRBD. They run sequentially. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import {
-  auditReceipts,
-  CUSTOMER_MAIN,
-  describeAudit,
-  LEDGER_FILE,
-  parseReceipts,
-} from '@holdfast/demo';
 import { MACHINE_NAMES, otherMachine } from '@holdfast/harness/machines.js';
 import type { Row } from '../row.ts';
-import { IN_LAB_NETWORK, type Tell, untilSeen, type VirtualLab } from './lab.ts';
+import { startLabCustomer, TILL_ADDRESS, TILL_DIRECTORY } from './customer.ts';
+import type { Tell, VirtualLab } from './lab.ts';
 import { findPrimary, untilResynchronized } from './recipe-pair.ts';
 
 export const RECIPE_ROWS_COUNT = 4;
 
-const ADDRESS = '10.77.0.100';
-const MOUNT_POINT = '/srv/shop';
-const OPTIONS = `--disk /dev/vdb --mount ${MOUNT_POINT} --address ${ADDRESS} --yes`;
+const OPTIONS = `--disk /dev/vdb --mount ${TILL_DIRECTORY} --address ${TILL_ADDRESS} --yes`;
 const SETUP_MS = 20 * 60_000;
-const RECEIPTS_PER_PHASE = 50;
 
 export function recipeRows(lab: VirtualLab, log: Tell): readonly Row[] {
   return [
@@ -62,31 +51,17 @@ async function setsUpTill(lab: VirtualLab, log: Tell): Promise<void> {
 
 async function survivesPowerCut(lab: VirtualLab, log: Tell): Promise<void> {
   const active = await findPrimary(lab);
-  const [program, ...args] = IN_LAB_NETWORK;
-  const customer = spawn(program, [...args, process.execPath, CUSTOMER_MAIN, `${ADDRESS}:8080`], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const exited = once(customer, 'close');
-  let receipts = '';
-  customer.stdout.setEncoding('utf8').on('data', (text: string) => (receipts += text));
-  const untilMoreReceipts = (what: string): Promise<void> => {
-    const wanted = parseReceipts(receipts).length + RECEIPTS_PER_PHASE;
-    return untilSeen(what, () => Promise.resolve(parseReceipts(receipts).length >= wanted));
-  };
+  // At this rate, a sale is usually in progress when the power fails.
+  const customer = startLabCustomer(lab, 20);
   try {
-    await untilMoreReceipts('the till sells');
+    await customer.untilServed();
     log(`cutting the power of ${active}`);
     await lab.cutPower(active);
-    await untilMoreReceipts('the till sells again');
+    await customer.untilServed();
+    log(await customer.audit(otherMachine(active)));
   } finally {
-    customer.kill();
-    await exited;
+    customer.stop();
   }
-  // `must` trims the output, and the audit treats a last line without a newline as incomplete.
-  const ledger = await lab.must(otherMachine(active), `cat ${MOUNT_POINT}/${LEDGER_FILE}`);
-  const audit = auditReceipts(parseReceipts(receipts), `${ledger}\n`);
-  log(describeAudit(audit));
-  assert.ok(audit.isCorrect, describeAudit(audit));
   await untilResynchronized(lab, active);
 }
 
@@ -128,10 +103,10 @@ async function skipsFirstCopy(lab: VirtualLab, log: Tell): Promise<void> {
   const active = await findPrimary(lab);
   await lab.must(
     active,
-    `echo kept >${MOUNT_POINT}/note && crm --wait resource move shop ${otherMachine(active)}`,
+    `echo kept >${TILL_DIRECTORY}/note && crm --wait resource move shop ${otherMachine(active)}`,
     SETUP_MS,
   );
-  assert.equal(await lab.must(otherMachine(active), `cat ${MOUNT_POINT}/note`), 'kept');
+  assert.equal(await lab.must(otherMachine(active), `cat ${TILL_DIRECTORY}/note`), 'kept');
 }
 
 /** Deletes the resources of the earlier rows, and their data. */

@@ -72,7 +72,10 @@ export async function runDrbdsetup(
 }
 
 /** Closes the connections without the peers' consent. If drbd.conf is unreadable, DRBD 9 needs the peers' node IDs. */
-export async function disconnectByForce(context: VolumeContext, resource: DrbdResource): Promise<void> {
+export async function disconnectByForce(
+  context: VolumeContext,
+  resource: DrbdResource,
+): Promise<void> {
   if ((await runDrbdadm(context, 'disconnect --force', resource)) === undefined) return;
   const { stdout } = await context.run(['drbdsetup', 'show', resource.name]);
   const shown = [...stdout.matchAll(/_peer_node_id\s+(\d+)/g)].map(([, id]) => Number(id));

@@ -16,10 +16,15 @@ export function withHostWarnings(monitor: Monitor): Monitor {
   return async (context, resource) => {
     const outcome = await monitor(context, resource);
     if (outcome.code !== OCF.ok && outcome.code !== promoted.code) return outcome;
-    const messages = { 'kernel-module': await checkKernel(context), 'volume-link': resource.linkAdvice };
+    const messages = {
+      'kernel-module': await checkKernel(context),
+      'volume-link': resource.linkAdvice,
+    };
     return withWarnings(
       outcome,
-      Object.entries(messages).flatMap(([code, message]) => (message === undefined ? [] : [{ code, message, harmless: true }])),
+      Object.entries(messages).flatMap(([code, message]) =>
+        message === undefined ? [] : [{ code, message, harmless: true }],
+      ),
     );
   };
 }
@@ -29,7 +34,8 @@ async function checkKernel(context: VolumeContext): Promise<string | undefined> 
   const last = await cache.recall();
   const atMs = context.now();
   if (Math.abs(atMs - (last?.atMs ?? -Infinity)) < KERNEL_CHECK_INTERVAL_MS) return last?.message;
-  const run: VolumeContext['run'] = (command) => context.run(command, { timeoutMs: COMMAND_MS_MAX });
+  const run: VolumeContext['run'] = (command) =>
+    context.run(command, { timeoutMs: COMMAND_MS_MAX });
   const message = await checkNextKernelForDrbd({ run }, nodeRoot(context));
   await cache.remember({ atMs, message });
   return message;

@@ -6,12 +6,16 @@ import t from 'tap';
 
 const LINK = 'cram-hmac-alg sha1; shared-secret s3cr3t; verify-alg md5;';
 
-async function monitor(nextModule: string, edit: (output: string) => string): Promise<{ readonly warnings: unknown; readonly written: string }> {
+async function monitor(
+  nextModule: string,
+  edit: (output: string) => string,
+): Promise<{ readonly warnings: unknown; readonly written: string }> {
   const answers = recordedAnswers('n2', '01-in-sync');
   const host = createAgentTestHost({
     node: 'n2',
     run: (words) => {
-      if (words[2]?.includes('vmlinuz') === true) return 'version: 9.2.12\nkernel: 6.1.0-30-amd64\n';
+      if (words[2]?.includes('vmlinuz') === true)
+        return 'version: 9.2.12\nkernel: 6.1.0-30-amd64\n';
       if (words[0] === 'modinfo') return nextModule;
       const answer = answers.get(words.join(' '));
       return answer && { code: answer.code, stdout: edit(answer.output) };
@@ -23,7 +27,10 @@ async function monitor(nextModule: string, edit: (output: string) => string): Pr
     return host.files.write(path, text);
   };
   const asked = { task: 'monitor', resource: 'disk', parameters: { drbd_resource: 'shop' } };
-  const { warnings = [] } = await agent.perform(asked, { ...host, files: { ...host.files, write } });
+  const { warnings = [] } = await agent.perform(asked, {
+    ...host,
+    files: { ...host.files, write },
+  });
   return { warnings, written };
 }
 
@@ -35,11 +42,19 @@ void t.test('an open link and a kernel without DRBD 9 do not prevent a failover'
   ]);
 });
 
-void t.test('settings in the resource or in common count, and the secret is not cached', async (t) => {
-  for (const [section, text] of [['net {', LINK], ['common {', `net { ${LINK} }`]] as const) {
-    const { warnings, written } = await monitor('9.2.13', (output) => output.replace(section, `$& ${text}`));
-    t.same(warnings, []);
-    t.match(written, /definition/);
-    t.notMatch(written, /s3cr3t/);
-  }
-});
+void t.test(
+  'settings in the resource or in common count, and the secret is not cached',
+  async (t) => {
+    for (const [section, text] of [
+      ['net {', LINK],
+      ['common {', `net { ${LINK} }`],
+    ] as const) {
+      const { warnings, written } = await monitor('9.2.13', (output) =>
+        output.replace(section, `$& ${text}`),
+      );
+      t.same(warnings, []);
+      t.match(written, /definition/);
+      t.notMatch(written, /s3cr3t/);
+    }
+  },
+);

@@ -34,8 +34,15 @@ export async function readDrbdResources(
     (each) => name === 'all' || each.name === name,
   );
   if (name === 'all') return ok(resources);
-  const common = all.code === 0 ? {} : { commonFault: describeDrbdFailure(ALL, all), linkAdvice: undefined };
-  return ok(resources.map((resource) => ({ ...resource, ...common, definition: hideDrbdSecrets(dumped.stdout) })));
+  const common =
+    all.code === 0 ? {} : { commonFault: describeDrbdFailure(ALL, all), linkAdvice: undefined };
+  return ok(
+    resources.map((resource) => ({
+      ...resource,
+      ...common,
+      definition: hideDrbdSecrets(dumped.stdout),
+    })),
+  );
 }
 
 /** Queries only the facts that this configuration depends on. */
@@ -126,12 +133,14 @@ export async function readDrbdCopies(
     if (!resource.hosts.includes(resource.host)) continue;
     const status = await readDrbdStatus(host, resource);
     if (!status.ok) return status;
-    const generations =
-      isAttached(status.value) ? await readDrbdResourceGenerations(host, resource) : [];
+    const generations = isAttached(status.value)
+      ? await readDrbdResourceGenerations(host, resource)
+      : [];
     const times = await host.run(['cat', drbdAloneTimesPath(resource.name, root)]);
     const aloneTimes = parseDrbdAloneTimes(times.code === 0 ? times.stdout : undefined);
     const hasFailedDisk =
-      status.value === undefined && (await host.run(['cat', drbdFailedDiskPath(resource.name, root)])).code === 0;
+      status.value === undefined &&
+      (await host.run(['cat', drbdFailedDiskPath(resource.name, root)])).code === 0;
     copies.push({ node, resource, status: status.value, generations, aloneTimes, hasFailedDisk });
   }
   return ok(copies);
@@ -192,7 +201,9 @@ export function describeDrbdFailure(
   command: readonly string[],
   { code, stdout, stderr, failure }: DrbdCommandEnd,
 ): string {
-  const lines = hideDrbdSecrets(`${stdout}\n${stderr}`).split('\n').map((line) => line.trim());
+  const lines = hideDrbdSecrets(`${stdout}\n${stderr}`)
+    .split('\n')
+    .map((line) => line.trim());
   const messages = lines.filter((line) => line !== '' && !/^Command '|:$/.test(line));
   // drbdadm calls modinfo first and continues if that fails, so its error would hide the real one.
   const own = messages.filter((line) => !line.startsWith('modinfo: '));
@@ -203,7 +214,11 @@ export function describeDrbdFailure(
 }
 
 /** Describes why a command failed, beginning with the cause if that is the kernel module or a lack of privileges. */
-export async function explainDrbdFailure(host: DrbdHost, command: readonly string[], end: DrbdCommandEnd): Promise<string> {
+export async function explainDrbdFailure(
+  host: DrbdHost,
+  command: readonly string[],
+  end: DrbdCommandEnd,
+): Promise<string> {
   const output = `${end.stdout}\n${end.stderr}`;
   const isDenied =
     /Failed to open include file|Permission denied/.test(output) &&

@@ -7,19 +7,29 @@ type Edited = Result<string, string>;
 type HostOfResource = { readonly resource: string; readonly host: string };
 
 /** Sets an option for all connections of the resource. This overrides the `common` section. */
-export function setDrbdNetOption(text: string, resource: string, option: string, value: string): Edited {
+export function setDrbdNetOption(
+  text: string,
+  resource: string,
+  option: string,
+  value: string,
+): Edited {
   const section = findResource(text, resource);
   if (section === undefined) return fail(`the file does not define the resource ${resource}`);
   // Like the parser's words, the value already has DRBD's escapes.
   const line = `${option} "${value}";`;
   const present = named(everyStatement(section.block), option);
-  if (present.length > 0) return ok(present.reduceRight((edited, each) => replace(edited, each, line), text));
+  if (present.length > 0)
+    return ok(present.reduceRight((edited, each) => replace(edited, each, line), text));
   const [net] = named(section.block, 'net');
   return ok(net === undefined ? insert(text, section, `net { ${line} }`) : insert(text, net, line));
 }
 
 /** Sets one host's backing disk. If the hosts have inherited a common path, the others keep it. */
-export function setDrbdDiskPath(text: string, target: HostOfResource & { readonly volume: number }, path: string): Edited {
+export function setDrbdDiskPath(
+  text: string,
+  target: HostOfResource & { readonly volume: number },
+  path: string,
+): Edited {
   const found = findHost(text, target);
   if (!found.ok) return found;
   const { resource, host } = found.value;
@@ -43,21 +53,32 @@ export function setDrbdAddress(text: string, target: HostOfResource, address: st
     ({ words }) => words[1] === target.host && words[2] === 'address',
   );
   const [only, other] = explicit.length > 0 ? explicit : named(found.value.host.block, 'address');
-  const [, kind, port] = /^((?:host \S+ )?address) (?:ipv[46] )?\S+ ?: ?(\d+)$/.exec(only?.words.join(' ') ?? '') ?? [];
+  const [, kind, port] =
+    /^((?:host \S+ )?address) (?:ipv[46] )?\S+ ?: ?(\d+)$/.exec(only?.words.join(' ') ?? '') ?? [];
   if (only === undefined || other !== undefined || kind === undefined)
     return fail(`${target.resource} does not have exactly one IP address for ${target.host}`);
   const endpoint = formatDrbdEndpoint(address, Number(port));
-  return ok(only.words.join(' ').endsWith(` ${endpoint}`) ? text : replace(text, only, `${kind} ${endpoint};`));
+  return ok(
+    only.words.join(' ').endsWith(` ${endpoint}`)
+      ? text
+      : replace(text, only, `${kind} ${endpoint};`),
+  );
 }
 
 export function formatDrbdEndpoint(address: string, port: number): string {
   return `${address.includes(':') ? `ipv6 [${address}]` : address}:${port}`;
 }
 
-function findHost(text: string, target: HostOfResource): Result<{ readonly resource: Statement; readonly host: Statement }, string> {
+function findHost(
+  text: string,
+  target: HostOfResource,
+): Result<{ readonly resource: Statement; readonly host: Statement }, string> {
   const resource = findResource(text, target.resource);
-  if (resource === undefined) return fail(`the file does not define the resource ${target.resource}`);
-  const host = named(resource.block, 'on').find(({ words }) => words.length === 2 && words[1] === target.host);
+  if (resource === undefined)
+    return fail(`the file does not define the resource ${target.resource}`);
+  const host = named(resource.block, 'on').find(
+    ({ words }) => words.length === 2 && words[1] === target.host,
+  );
   return host === undefined
     ? fail(`${target.resource} has no section "on ${target.host}"`)
     : ok({ resource, host });

@@ -33,7 +33,12 @@ export { formatDrbdEndpoint, setDrbdAddress, setDrbdDiskPath, setDrbdNetOption }
 export { DRBD_DIGEST, DRBD_LINK_OPTIONS, type DrbdLink, parseDrbdLink } from './link.ts';
 export { checkNextKernelForDrbd, describeDrbdModuleProblem } from './module.ts';
 export { hasDrbdSecret, HIDDEN_DRBD_SECRET, hideDrbdSecrets } from './secret.ts';
-export { type DrbdCopyProblem, type DrbdObservedCopy, findDrbdCopyProblems, findDrbdStalls } from './copy-problems.ts';
+export {
+  type DrbdCopyProblem,
+  type DrbdObservedCopy,
+  findDrbdCopyProblems,
+  findDrbdStalls,
+} from './copy-problems.ts';
 export { compareGenerations, type DrbdGenerations, parseGenerations } from './generations.ts';
 export { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';

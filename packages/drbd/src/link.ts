@@ -1,5 +1,11 @@
 /** The settings that authenticate a replication link and allow an online verification. */
-import { everyStatement, findOption, findResource, readStatements, type Statement } from './dump.ts';
+import {
+  everyStatement,
+  findOption,
+  findResource,
+  readStatements,
+  type Statement,
+} from './dump.ts';
 
 /** DRBD refuses a connection unless these options are equal on both hosts. */
 export const DRBD_LINK_OPTIONS = ['cram-hmac-alg', 'shared-secret', 'verify-alg'] as const;
@@ -30,11 +36,15 @@ export function linkOf(block: readonly Statement[], common: readonly Statement[]
     ...block,
     ...common,
   ];
-  const options = DRBD_LINK_OPTIONS.map((option) => [option, findOption(byPrecedence, option) ?? ''] as const);
+  const options = DRBD_LINK_OPTIONS.map(
+    (option) => [option, findOption(byPrecedence, option) ?? ''] as const,
+  );
   const lines = everyStatement(block).map(({ words }) => words.join(' '));
   return {
     options: new Map(options.filter(([, value]) => value !== '')),
-    endpoints: lines.flatMap((line) => / ipv[46] (\S+:\d+)$/.exec(line)?.[1]?.replace(/[[\]]/g, '') ?? []),
+    endpoints: lines.flatMap(
+      (line) => / ipv[46] (\S+:\d+)$/.exec(line)?.[1]?.replace(/[[\]]/g, '') ?? [],
+    ),
     isDirectPair:
       lines.filter((line) => /^(on|floating) /.test(line)).length === 2 &&
       !lines.some((line) => /^(proxy|stacked-on-top-of) | via proxy /.test(line)),
@@ -42,11 +52,18 @@ export function linkOf(block: readonly Statement[], common: readonly Statement[]
 }
 
 /** Returns what the link lacks and how to add it, or undefined if it lacks nothing. */
-export function describeLinkGaps(name: string, { options, isDirectPair }: DrbdLink): string | undefined {
+export function describeLinkGaps(
+  name: string,
+  { options, isDirectPair }: DrbdLink,
+): string | undefined {
   const gaps = [
-    ...(options.has('cram-hmac-alg') && options.has('shared-secret') ? [] : ['does not authenticate its peer']),
+    ...(options.has('cram-hmac-alg') && options.has('shared-secret')
+      ? []
+      : ['does not authenticate its peer']),
     ...(options.has('verify-alg') ? [] : ['has no verify-alg']),
   ];
-  const fix = isDirectPair ? `run crm volume secure ${name}` : `set ${DRBD_LINK_OPTIONS.join(', ')} on all of its hosts`;
+  const fix = isDirectPair
+    ? `run crm volume secure ${name}`
+    : `set ${DRBD_LINK_OPTIONS.join(', ')} on all of its hosts`;
   return gaps.length === 0 ? undefined : `${name} ${gaps.join(' and ')}; ${fix}`;
 }

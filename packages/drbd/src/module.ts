@@ -6,12 +6,16 @@ const ONLY_NINE =
   /but got '(fencing|node-id|auto-promote\S*|connection\S*|quorum\S*|on-no-quorum|on-suspended-primary-outdated|unfence-peer|template-file|transport|require-drbd-module-version\S*)'/;
 /** DRBD 9 has moved `fencing` from the section `disk` to `net`. */
 const ONLY_EIGHT = /resync-rate[^]*but got 'fencing'/;
-const NOT_LOADED = /Module drbd not found|could not insert 'drbd'|Failed to modprobe|Could not connect to 'drbd'/;
+const NOT_LOADED =
+  /Module drbd not found|could not insert 'drbd'|Failed to modprobe|Could not connect to 'drbd'/;
 
 /** Returns the version of the loaded module or, if none is loaded, of the one that would be. */
 async function readModuleVersion(host: DrbdHost): Promise<string | undefined> {
   const proc = await host.run(['cat', '/proc/drbd']);
-  return /^version: (\S+)/m.exec(proc.stdout)?.[1] ?? versionOf(await host.run(['modinfo', '-F', 'version', 'drbd']));
+  return (
+    /^version: (\S+)/m.exec(proc.stdout)?.[1] ??
+    versionOf(await host.run(['modinfo', '-F', 'version', 'drbd']))
+  );
 }
 
 function versionOf({ stdout }: DrbdCommandEnd): string | undefined {
@@ -23,13 +27,19 @@ function familyOf(version: string): string {
 }
 
 /** Returns the cause and its fix if the module explains the output of a failed command. */
-export async function findModuleProblem(host: DrbdHost, output: string): Promise<string | undefined> {
+export async function findModuleProblem(
+  host: DrbdHost,
+  output: string,
+): Promise<string | undefined> {
   if (!ONLY_NINE.test(output) && !NOT_LOADED.test(output)) return undefined;
   return describeDrbdModuleProblem(output, await readModuleVersion(host));
 }
 
 /** drbdadm chooses its grammar by the module's `version`, so the wrong module appears as a syntax error. */
-export function describeDrbdModuleProblem(output: string, version: string | undefined): string | undefined {
+export function describeDrbdModuleProblem(
+  output: string,
+  version: string | undefined,
+): string | undefined {
   const needed = ONLY_EIGHT.test(output) ? '8.4' : ONLY_NINE.test(output) ? '9' : undefined;
   if (needed === undefined) {
     if (version === undefined)
@@ -41,7 +51,10 @@ export function describeDrbdModuleProblem(output: string, version: string | unde
       : undefined;
   }
   if (version !== undefined && familyOf(version) === needed) return undefined;
-  const found = version === undefined ? 'the running kernel has no DRBD module' : `the kernel module is DRBD ${version}`;
+  const found =
+    version === undefined
+      ? 'the running kernel has no DRBD module'
+      : `the kernel module is DRBD ${version}`;
   const fix =
     version !== undefined && needed === '8.4'
       ? `remove the DRBD ${familyOf(version)} module and reboot, or convert the configuration and the metadata`
@@ -60,7 +73,10 @@ done`;
  * Returns a warning if the newest installed kernel would not provide the DRBD version that is loaded. modinfo selects
  * the module as modprobe will, including those of DKMS, weak updates and compressed files.
  */
-export async function checkNextKernelForDrbd(host: DrbdHost, root = '/'): Promise<string | undefined> {
+export async function checkNextKernelForDrbd(
+  host: DrbdHost,
+  root = '/',
+): Promise<string | undefined> {
   const { stdout } = await host.run(['sh', '-c', LIST_KERNELS, 'sh', root]);
   const [, loaded] = /^version: (\S+)/m.exec(stdout) ?? [];
   const kernel = [...stdout.matchAll(/^kernel: (\d\S*)$/gm)]
@@ -70,7 +86,10 @@ export async function checkNextKernelForDrbd(host: DrbdHost, root = '/'): Promis
   if (loaded === undefined || kernel === undefined) return undefined;
   const info = await host.run(['modinfo', '-b', root, '-k', kernel, '-F', 'version', 'drbd']);
   const next = versionOf(info);
-  const differs = next === undefined ? /drbd not found|No such file/.test(info.stderr) && info.code === 1 : familyOf(next) !== familyOf(loaded);
+  const differs =
+    next === undefined
+      ? /drbd not found|No such file/.test(info.stderr) && info.code === 1
+      : familyOf(next) !== familyOf(loaded);
   if (!differs) return undefined;
   return `the newest installed kernel, ${kernel}, has ${next === undefined ? 'no DRBD module' : `DRBD ${next}`}, but DRBD ${loaded} is in use; provide DRBD ${familyOf(loaded)} for that kernel before the next reboot`;
 }
@@ -78,6 +97,8 @@ export async function checkNextKernelForDrbd(host: DrbdHost, root = '/'): Promis
 /** The numbers come first, because `5.14.0-427.el9` is older than `5.14.0-427.13.1.el9_4`. */
 function compareKernels(one: string, other: string): number {
   const key = (name: string): string =>
-    `${/^\d+([.-]\d+)*/.exec(name)?.[0] ?? ''} ${name}`.replace(/\d+/g, (digits) => digits.padStart(10, '0'));
+    `${/^\d+([.-]\d+)*/.exec(name)?.[0] ?? ''} ${name}`.replace(/\d+/g, (digits) =>
+      digits.padStart(10, '0'),
+    );
   return key(one) < key(other) ? -1 : 1;
 }

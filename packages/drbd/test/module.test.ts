@@ -1,5 +1,9 @@
 /** Tests the errors and warnings about a kernel module that is missing or has the wrong version. */
-import { checkNextKernelForDrbd, describeDrbdModuleProblem, readDrbdResources } from '@holdfast/drbd';
+import {
+  checkNextKernelForDrbd,
+  describeDrbdModuleProblem,
+  readDrbdResources,
+} from '@holdfast/drbd';
 import t from 'tap';
 import { recordedHost } from './recordings.js';
 
@@ -30,7 +34,8 @@ void t.test('the newest kernel is chosen by its numbers', async (t) => {
   ] as const) {
     const list = ['version: 9.2.12', ...kernels].join('\nkernel: ');
     const warning = await checkNextKernelForDrbd({
-      run: ([program]) => Promise.resolve({ code: 0, stdout: program === 'sh' ? list : '8.4.11\n', stderr: '' }),
+      run: ([program]) =>
+        Promise.resolve({ code: 0, stdout: program === 'sh' ? list : '8.4.11\n', stderr: '' }),
     });
     t.match(warning, `${kernels[0]}, has DRBD 8.4.11, but DRBD 9.2.12 is in use`);
   }

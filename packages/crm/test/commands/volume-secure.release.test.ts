@@ -10,7 +10,9 @@ import { fakeDaemon } from '../support/fake-daemon.js';
 import { createLinkPair, type LinkPair } from '../support/link-pair.js';
 import { serviceFacts, valueOf } from '../support/recipe-facts.js';
 
-const skip = missing({ root: true, packages: ['drbd-utils'] }) || (existsSync('/proc/drbd') && 'a DRBD module is loaded');
+const skip =
+  missing({ root: true, packages: ['drbd-utils'] }) ||
+  (existsSync('/proc/drbd') && 'a DRBD module is loaded');
 const SECRET = /[0-9a-f]{48}/;
 const FILE = `# The shop; shared-secret is still to do }
 resource shop {
@@ -20,56 +22,78 @@ resource shop {
 }
 `;
 
-type Fixture = LinkPair & Pick<InProcess, 'said'> & {
-  readonly secure: (input?: Partial<SecureInput>) => Promise<number>;
-  readonly files: () => readonly string[];
-};
+type Fixture = LinkPair &
+  Pick<InProcess, 'said'> & {
+    readonly secure: (input?: Partial<SecureInput>) => Promise<number>;
+    readonly files: () => readonly string[];
+  };
 
 async function runningPair(t: Test, version: '8.4.11' | '9.2.12' = '8.4.11'): Promise<Fixture> {
   const pair = createLinkPair(t, version);
-  await pair.onBoth(`mkdir site; cat >site/a.conf; echo 'include "site/*";' >site.res; drbdadm adjust shop`, FILE);
+  await pair.onBoth(
+    `mkdir site; cat >site/a.conf; echo 'include "site/*";' >site.res; drbdadm adjust shop`,
+    FILE,
+  );
   const { place, said } = await shellFor(await fakeDaemon(t));
   return {
     ...pair,
     said,
-    secure: (input) => secureVolume(place.shell, pair.nodes, { resource: 'shop', yes: true, dryRun: false, ...input }),
+    secure: (input) =>
+      secureVolume(place.shell, pair.nodes, {
+        resource: 'shop',
+        yes: true,
+        dryRun: false,
+        ...input,
+      }),
     files: () => pair.nodes.map(({ name }) => pair.read(`${name}/site/a.conf`)),
   };
 }
 
 for (const version of ['8.4.11', '9.2.12'] as const) {
-  void t.test(`DRBD ${version}: an included file is secured without a disconnection`, { skip }, async (t) => {
-    const { secure, files, said, read, argv, directory } = await runningPair(t, version);
-    t.equal(await secure({ dryRun: true }), 0, said.err);
-    t.equal(await secure({ yes: false }), 107);
-    t.same(files(), [FILE, FILE]);
-    t.equal(await secure(), 0, said.err);
-    const [text = ''] = files();
-    t.equal(text.replace(/\tnet .*\n/, ''), FILE);
-    t.match(read('haone.active'), SECRET);
-    t.equal(statSync(`${directory}/hatwo/site/a.conf`).mode & 0o777, 0o600);
-    t.equal(await secure(), 0);
-    t.match(said.out, /Nothing needs to be changed.\n$/);
-    t.same([files(), read('disconnections'), readdirSync(`${directory}/haone/site`)], [[text, text], '', ['a.conf']]);
-    t.notMatch([said.out, said.err, ...argv].join(' '), SECRET);
-  });
+  void t.test(
+    `DRBD ${version}: an included file is secured without a disconnection`,
+    { skip },
+    async (t) => {
+      const { secure, files, said, read, argv, directory } = await runningPair(t, version);
+      t.equal(await secure({ dryRun: true }), 0, said.err);
+      t.equal(await secure({ yes: false }), 107);
+      t.same(files(), [FILE, FILE]);
+      t.equal(await secure(), 0, said.err);
+      const [text = ''] = files();
+      t.equal(text.replace(/\tnet .*\n/, ''), FILE);
+      t.match(read('haone.active'), SECRET);
+      t.equal(statSync(`${directory}/hatwo/site/a.conf`).mode & 0o777, 0o600);
+      t.equal(await secure(), 0);
+      t.match(said.out, /Nothing needs to be changed.\n$/);
+      t.same(
+        [files(), read('disconnections'), readdirSync(`${directory}/haone/site`)],
+        [[text, text], '', ['a.conf']],
+      );
+      t.notMatch([said.out, said.err, ...argv].join(' '), SECRET);
+    },
+  );
 
-  void t.test(`DRBD ${version}: the recipe writes one secret, and removes it again`, { skip }, async (t) => {
-    const { nodes, read, onBoth, directory } = createLinkPair(t, version);
-    const { shell } = (await shellFor(await fakeDaemon(t))).place;
-    const drbd = { version: Number.parseInt(version, 10) };
-    const plan = valueOf(planService(serviceFacts({ drbd }, { drbd })));
-    const steps = plan.steps.filter(({ kind }) => kind === 'file');
-    valueOf(await runSteps(shell, nodes, steps.slice(0, 1)));
-    const text = read('haone/shop.res');
-    valueOf(await runSteps(shell, nodes, steps));
-    t.match(text, SECRET);
-    t.same([read('haone/shop.res'), read('hatwo/shop.res')], [text, text]);
-    t.equal(statSync(`${directory}/hatwo/shop.res`).mode & 0o777, 0o600);
-    await onBoth('drbdadm dump shop');
-    for (const step of steps) valueOf(await undoStep({ shell, nodes, plan, password: undefined }, step));
-    t.same(readdirSync(`${directory}/haone`), ['global_common.conf']);
-  });
+  void t.test(
+    `DRBD ${version}: the recipe writes one secret, and removes it again`,
+    { skip },
+    async (t) => {
+      const { nodes, read, onBoth, directory } = createLinkPair(t, version);
+      const { shell } = (await shellFor(await fakeDaemon(t))).place;
+      const drbd = { version: Number.parseInt(version, 10) };
+      const plan = valueOf(planService(serviceFacts({ drbd }, { drbd })));
+      const steps = plan.steps.filter(({ kind }) => kind === 'file');
+      valueOf(await runSteps(shell, nodes, steps.slice(0, 1)));
+      const text = read('haone/shop.res');
+      valueOf(await runSteps(shell, nodes, steps));
+      t.match(text, SECRET);
+      t.same([read('haone/shop.res'), read('hatwo/shop.res')], [text, text]);
+      t.equal(statSync(`${directory}/hatwo/shop.res`).mode & 0o777, 0o600);
+      await onBoth('drbdadm dump shop');
+      for (const step of steps)
+        valueOf(await undoStep({ shell, nodes, plan, password: undefined }, step));
+      t.same(readdirSync(`${directory}/haone`), ['global_common.conf']);
+    },
+  );
 }
 
 void t.test('if one node refuses the settings, both are rolled back', { skip }, async (t) => {
@@ -81,19 +105,25 @@ void t.test('if one node refuses the settings, both are rolled back', { skip }, 
   t.notMatch(said.err + read('haone.active') + read('hatwo.active'), SECRET);
 });
 
-void t.test('a pair that is apart gets the secret of one node, unless it is in split brain', { skip }, async (t) => {
-  const { secure, said, read, onBoth, directory } = await runningPair(t);
-  const common = 'common { net { cram-hmac-alg sha1; shared-secret "my $& \\"own; one"; } }';
-  await onBoth('[ $NODE = hatwo ] || cat >>global_common.conf; drbdadm disconnect shop', common);
-  await onBoth(`printf '%016X:%016X:%016X:%016X:1:1:0:0:0:0:0\\n' $(($$ * 32)) 16 0 0 >"$PAIR/$NODE.generations"`);
-  t.equal(await secure(), 1);
-  t.match(said.err, /split brain/);
-  await onBoth('rm "$PAIR/$NODE.generations"');
-  t.equal(await secure(), 0, said.err);
-  t.match(read('hatwo.active'), /sha1;[^]*own; one/);
-  t.notMatch(said.out, /own; one/);
-  t.equal(statSync(`${directory}/haone/global_common.conf`).mode & 0o007, 0);
-});
+void t.test(
+  'a pair that is apart gets the secret of one node, unless it is in split brain',
+  { skip },
+  async (t) => {
+    const { secure, said, read, onBoth, directory } = await runningPair(t);
+    const common = 'common { net { cram-hmac-alg sha1; shared-secret "my $& \\"own; one"; } }';
+    await onBoth('[ $NODE = hatwo ] || cat >>global_common.conf; drbdadm disconnect shop', common);
+    await onBoth(
+      `printf '%016X:%016X:%016X:%016X:1:1:0:0:0:0:0\\n' $(($$ * 32)) 16 0 0 >"$PAIR/$NODE.generations"`,
+    );
+    t.equal(await secure(), 1);
+    t.match(said.err, /split brain/);
+    await onBoth('rm "$PAIR/$NODE.generations"');
+    t.equal(await secure(), 0, said.err);
+    t.match(read('hatwo.active'), /sha1;[^]*own; one/);
+    t.notMatch(said.out, /own; one/);
+    t.equal(statSync(`${directory}/haone/global_common.conf`).mode & 0o007, 0);
+  },
+);
 
 void t.test('the network changes only if the nodes can connect over it', { skip }, async (t) => {
   const { secure, files, said, read, directory } = await runningPair(t);

@@ -59,7 +59,10 @@ export function resourceText(device: string, version: number): string {
     disk: device,
   }));
   const local = serviceNode('haone', { drbd: { version } }).drbd;
-  return formatDrbdResource({ name: 'shop', minor: 93, port: 7790, hosts }, local).replace(HIDDEN_DRBD_SECRET, 'shared-secret "example"');
+  return formatDrbdResource({ name: 'shop', minor: 93, port: 7790, hosts }, local).replace(
+    HIDDEN_DRBD_SECRET,
+    'shared-secret "example"',
+  );
 }
 
 export function commandsOf(steps: readonly RecipeStep[], list: 'commands' | 'undo'): string {

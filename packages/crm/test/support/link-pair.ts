@@ -58,8 +58,14 @@ export type LinkPair = {
 
 export function createLinkPair(t: Test, version: '8.4.11' | '9.2.12'): LinkPair {
   const directory = t.testdir({ bin: {}, disconnections: '' });
-  const programs = { drbdadm: DRBD, drbdsetup: DRBD, sleep: '#!/bin/sh\nexec /bin/sleep 0.03\n', modinfo: `#!/bin/sh\necho ${version}\n` };
-  for (const [name, text] of Object.entries(programs)) writeFileSync(join(directory, 'bin', name), text, { mode: 0o755 });
+  const programs = {
+    drbdadm: DRBD,
+    drbdsetup: DRBD,
+    sleep: '#!/bin/sh\nexec /bin/sleep 0.03\n',
+    modinfo: `#!/bin/sh\necho ${version}\n`,
+  };
+  for (const [name, text] of Object.entries(programs))
+    writeFileSync(join(directory, 'bin', name), text, { mode: 0o755 });
   const argv: string[] = [];
   const createNode = (name: string, number: number): RecipeNode => {
     const outside = (path: string): string => path.replace('/etc/drbd.d', join(directory, name));
@@ -85,7 +91,8 @@ export function createLinkPair(t: Test, version: '8.4.11' | '9.2.12'): LinkPair 
     ...{ nodes, directory, argv },
     read: (path) => readFileSync(join(directory, path), 'utf8'),
     onBoth: async (script, input = '') => {
-      for (const node of nodes) valueOf(await runScript(node, `set -e; cd /etc/drbd.d; ${script}`, { input }));
+      for (const node of nodes)
+        valueOf(await runScript(node, `set -e; cd /etc/drbd.d; ${script}`, { input }));
     },
   };
 }

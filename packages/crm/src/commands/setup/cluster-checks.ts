@@ -23,7 +23,9 @@ export async function checkCluster(shell: CrmShell): Promise<ClusterFindings> {
   for (const { name: node } of status.value.found.nodes.filter(({ isOnline }) => isOnline))
     await callDaemonFromShell(shell, 'fence.drill', { node, really: false, user });
   const tested = await readStatusWithFindings(shell, { needsForecast: false });
-  return tested.ok ? findFailoverObstacles(tested.value) : { errors: [tested.fault.message], warnings: [] };
+  return tested.ok
+    ? findFailoverObstacles(tested.value)
+    : { errors: [tested.fault.message], warnings: [] };
 }
 
 function findFailoverObstacles({ found, findings }: StatusWithFindings): ClusterFindings {

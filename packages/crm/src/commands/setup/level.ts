@@ -2,7 +2,13 @@
 import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../core/shell.ts';
 import { kubernetesCommand } from './kubernetes/command.ts';
-import { DISK_OPTION, PLAN_OPTIONS, PROCEDURE, RECIPE_OPTIONS, REPLICATION_NETWORK_OPTION } from './options.ts';
+import {
+  DISK_OPTION,
+  PLAN_OPTIONS,
+  PROCEDURE,
+  RECIPE_OPTIONS,
+  REPLICATION_NETWORK_OPTION,
+} from './options.ts';
 
 const ADDRESS_OPTION = {
   name: '--address',
@@ -56,7 +62,10 @@ const serviceCommand = defineShellCommand({
     const { SERVICE_RECIPE } = await import('./service/recipe.ts');
     const { data, mount, address, service, user, check, ready, name } = input;
     const disk = input.disk.length === 0 ? undefined : input.disk.join(',');
-    const options = { ...{ disk, data, mount, address, service, user, check, ready, name }, 'replication-network': input.replicationNetwork };
+    const options = {
+      ...{ disk, data, mount, address, service, user, check, ready, name },
+      'replication-network': input.replicationNetwork,
+    };
     return runRecipe(shell, SERVICE_RECIPE, { ...input, options });
   },
 });

@@ -142,15 +142,15 @@ async function writeFile(
     await runScript(node, SAVE_OTHER_CONTENT, { args, input: content }),
   );
   if (!saved.ok) return saved;
-  const written = await node.access.writeFile(path, content, hasDrbdSecret(content) ? 0o600 : 0o644);
+  const written = await node.access.writeFile(
+    path,
+    content,
+    hasDrbdSecret(content) ? 0o600 : 0o644,
+  );
   return written.ok ? written : fail(`${node.name}: ${written.fault}`);
 }
 
-async function removeFile(
-  shell: CrmShell,
-  node: RecipeNode,
-  step: FileStep,
-): Promise<StepResult> {
+async function removeFile(shell: CrmShell, node: RecipeNode, step: FileStep): Promise<StepResult> {
   const filled = await fillLinkSecret([node], step);
   if (!filled.ok) return filled;
   const { path } = step;

@@ -11,7 +11,10 @@ const LOCATE = String.raw`file=$(drbdadm dump "$1" 2>/dev/null | sed -n 's/^# de
 [ -n "$file" ] || file=$2
 cd /etc && readlink -m -- "$file"`;
 
-export async function readResourceFile(node: RecipeNode, resource: string): Promise<Result<ResourceFile, string>> {
+export async function readResourceFile(
+  node: RecipeNode,
+  resource: string,
+): Promise<Result<ResourceFile, string>> {
   const located = await runScript(node, LOCATE, { args: [resource, resourceFile(resource)] });
   if (!located.ok) return located;
   const path = located.value.trimEnd().split('\n').at(-1) ?? '';

@@ -18,16 +18,26 @@ function nodeWith(name: string, addresses: string): RecipeNode {
 }
 
 void t.test('a network selects one fixed address of each node', async (t) => {
-  const nodes = [nodeWith('a', '10.0.0.9 10.0.0.1 10.1.0.1 fd00::1'), nodeWith('b', '10.0.0.2 10.1.0.1 fd00::2')] as const;
-  const cib = cibWith('<primitive class="ocf"><instance_attributes><nvpair name="ip" value="10.0.0.9"/></instance_attributes></primitive>');
+  const nodes = [
+    nodeWith('a', '10.0.0.9 10.0.0.1 10.1.0.1 fd00::1'),
+    nodeWith('b', '10.0.0.2 10.1.0.1 fd00::2'),
+  ] as const;
+  const cib = cibWith(
+    '<primitive class="ocf"><instance_attributes><nvpair name="ip" value="10.0.0.9"/></instance_attributes></primitive>',
+  );
   t.same(await findNetworkAddresses(nodes, cib, '10.0.0.0/24'), ok(['10.0.0.1', '10.0.0.2']));
-  t.same(await findNetworkAddresses(nodes, cib, 'b=FD00:0::2,a=fd00::1'), ok(['fd00::1', 'fd00::2']));
+  t.same(
+    await findNetworkAddresses(nodes, cib, 'b=FD00:0::2,a=fd00::1'),
+    ok(['fd00::1', 'fd00::2']),
+  );
   for (const [answer, fault] of [
     ['10.0.0.0/8', /a has 10.0.0.1 and 10.1.0.1; choose/],
     ['10.1.0.0/16', /two different addresses/],
     ['a=10.0.0.1,b=fd00::2', /same family/],
     ['a=10.0.0.9,b=10.0.0.2', /a has no such fixed address/],
-    ...['', 'eth1', '10.0.0.1', '10.0.0.0/33', 'a=10.0.0.1', 'a=10.0.0.1,c=10.0.0.2'].map((each) => [each, /expected a subnet/] as const),
+    ...['', 'eth1', '10.0.0.1', '10.0.0.0/33', 'a=10.0.0.1', 'a=10.0.0.1,c=10.0.0.2'].map(
+      (each) => [each, /expected a subnet/] as const,
+    ),
   ] as const)
     t.match(await findNetworkAddresses(nodes, cib, answer), { fault }, answer);
 });
@@ -55,7 +65,11 @@ function recorded(node: string, state: string): LinkFacts {
 
 function plan(state: string, subnet: string, changes: Partial<LinkFacts> = {}): string {
   const addresses = new Map([1, 2].map((n) => [`n${n}`, `${subnet}.${n}`]));
-  const planned = planLink([recorded('n1', state), { ...recorded('n2', state), ...changes }], { resource: 'shop', newSecret: 's', addresses });
+  const planned = planLink([recorded('n1', state), { ...recorded('n2', state), ...changes }], {
+    resource: 'shop',
+    newSecret: 's',
+    addresses,
+  });
   return planned.ok ? planned.value.map(({ activation }) => activation).join(' ') : planned.fault;
 }
 

@@ -38,7 +38,8 @@ type RestoreInput = RestoreSource & {
 
 export async function restoreNode(shell: CrmShell, input: RestoreInput): Promise<ShellExitCode> {
   const obstacle = await checkHost(shell);
-  if (obstacle !== undefined && !input.dryRun) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
+  if (obstacle !== undefined && !input.dryRun)
+    return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
   const plan = await catchHostFault(() => planRestore(shell, input));
   if (!plan.ok) return reportShellError(shell, plan.fault);
   describePlan(shell, plan.value, input.dryRun);
@@ -72,7 +73,11 @@ async function applyPlan(
   return SHELL_EXIT_OK;
 }
 
-function describeConflicts(shell: CrmShell, plan: RestorePlan, { force }: RestoreInput): string | undefined {
+function describeConflicts(
+  shell: CrmShell,
+  plan: RestorePlan,
+  { force }: RestoreInput,
+): string | undefined {
   const conflicts = plan.conflicts.map((path) => join(shell.options.root, path));
   return conflicts.length === 0 || force || shell.options.isForced
     ? undefined

@@ -97,7 +97,9 @@ function datastoreQuestions(
           : ADDRESS_QUESTION.check?.(answer),
     },
     ...inherited
-      .filter(({ option }) => ['disk', 'data', 'port', NETWORK_OPTION, PASSWORD_OPTION].includes(option))
+      .filter(({ option }) =>
+        ['disk', 'data', 'port', NETWORK_OPTION, PASSWORD_OPTION].includes(option),
+      )
       .map((each) =>
         each.option === 'data' ? { ...each, proposal: 'new', isSettled: true } : each,
       ),

@@ -14,7 +14,13 @@ import {
   usableBytes,
 } from '../service/disk-plan.ts';
 import { type DiskFacts, inspectDisk } from '../service/disk.ts';
-import { type DrbdFacts, findDrbdErrors, findVersionErrors, inspectDrbd, resourceFile } from '../service/drbd.ts';
+import {
+  type DrbdFacts,
+  findDrbdErrors,
+  findVersionErrors,
+  inspectDrbd,
+  resourceFile,
+} from '../service/drbd.ts';
 import { checkMountPoint } from '../service/mount-point.ts';
 import {
   findProgramErrors,
@@ -185,7 +191,8 @@ export function findReplacementErrors({
 }: Pick<VolumeFacts, 'source' | 'target' | 'volumeBytes'>): readonly string[] {
   const { node, path, sizeBytes } = target;
   const errors = findDiskErrors({ source: { ...source, uses: [] }, target, keepsData: false });
-  const missing = volumeBytes > 0 ? volumeBytes - volumeCapacityBytes(sizeBytes) : source.sizeBytes - sizeBytes;
+  const missing =
+    volumeBytes > 0 ? volumeBytes - volumeCapacityBytes(sizeBytes) : source.sizeBytes - sizeBytes;
   if (sizeBytes >= source.sizeBytes || missing <= 0) return errors;
   return [
     ...errors,

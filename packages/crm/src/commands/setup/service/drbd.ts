@@ -1,7 +1,13 @@
 /** Inspects a node's DRBD installation, and writes the definition of a new resource that does not collide with it. */
 import { type DistributionFamily, installAdvice, ok, type Result } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
-import { checkNextKernelForDrbd, describeDrbdModuleProblem, DRBD_DIGEST, formatDrbdEndpoint, HIDDEN_DRBD_SECRET } from '@holdfast/drbd';
+import {
+  checkNextKernelForDrbd,
+  describeDrbdModuleProblem,
+  DRBD_DIGEST,
+  formatDrbdEndpoint,
+  HIDDEN_DRBD_SECRET,
+} from '@holdfast/drbd';
 import { drbdHostOf } from '../../volume/copies.ts';
 import {
   LIST_DISTRIBUTION,
@@ -162,7 +168,9 @@ export function findDrbdErrors(drbd: DrbdFacts, disk: DiskFacts, name: string): 
 export function findVersionErrors(nodes: readonly DrbdFacts[]): readonly string[] {
   const versions = new Set(nodes.flatMap(({ version }) => version ?? []));
   return versions.size > 1
-    ? [`the nodes have DRBD ${[...versions].join(' and ')} (${nodes.map(({ node }) => node).join(' and ')}); install the same version on both`]
+    ? [
+        `the nodes have DRBD ${[...versions].join(' and ')} (${nodes.map(({ node }) => node).join(' and ')}); install the same version on both`,
+      ]
     : [];
 }
 
@@ -202,7 +210,9 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
     `  ${HIDDEN_DRBD_SECRET};`,
     `  verify-alg ${DRBD_DIGEST};`,
     '}',
-    ...(isNine ? ['disk { on-io-error detach; }', 'options { auto-promote no; }'] : ['disk { on-io-error detach; fencing resource-and-stonith; }']),
+    ...(isNine
+      ? ['disk { on-io-error detach; }', 'options { auto-promote no; }']
+      : ['disk { on-io-error detach; fencing resource-and-stonith; }']),
     'handlers {',
     `  fence-peer ${fence ?? ''};`,
     `  ${isNine ? 'unfence-peer' : 'after-resync-target'} ${unfence ?? ''};`,

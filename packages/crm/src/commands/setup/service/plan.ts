@@ -95,7 +95,12 @@ export function planService(facts: ServiceFacts): Result<RecipePlan, readonly st
       { kind: 'configure', objects },
     ],
     losses: findDiskLosses(disks),
-    warnings: [...findDiskWarnings(disks), ...nodes.flatMap(({ drbd: { node, kernelWarning } }) => kernelWarning === undefined ? [] : [`${node}: ${kernelWarning}`])],
+    warnings: [
+      ...findDiskWarnings(disks),
+      ...nodes.flatMap(({ drbd: { node, kernelWarning } }) =>
+        kernelWarning === undefined ? [] : [`${node}: ${kernelWarning}`],
+      ),
+    ],
     goal: {
       replicated: `${name}-volume`,
       clone: `${name}-volumes`,
@@ -148,9 +153,12 @@ function drbdSteps(definition: DrbdDefinition, drbd: DrbdFacts): readonly Recipe
       kind: 'commands',
       node,
       title: 'load the DRBD module and validate the file',
-      commands: ['[ -e /proc/drbd ] || modprobe drbd', `drbdadm dump ${name} >/dev/null`,
-// An earlier volume of this name may have left the record of a failed disk.
-shellLine('rm', '-f', drbdFailedDiskPath(name, '/'))],
+      commands: [
+        '[ -e /proc/drbd ] || modprobe drbd',
+        `drbdadm dump ${name} >/dev/null`,
+        // An earlier volume of this name may have left the record of a failed disk.
+        shellLine('rm', '-f', drbdFailedDiskPath(name, '/')),
+      ],
       undo: [],
     },
   ];

@@ -41,7 +41,9 @@ async function inspectAndPlan(
   );
   if (!disks.ok) return fail([disks.fault]);
   const settings = readSettings(answers);
-  const addresses = await (network === undefined ? findReplicationAddresses(nodes) : findNetworkAddresses(nodes, cib, network));
+  const addresses = await (network === undefined
+    ? findReplicationAddresses(nodes)
+    : findNetworkAddresses(nodes, cib, network));
   if (!addresses.ok) return fail([addresses.fault]);
   const facts = await onBothNodes(nodes, (node) =>
     inspectNode(node, settings, {

@@ -28,7 +28,10 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
 }
 
 /** Returns the addresses that each node may use, or undefined if the answer is invalid. */
-function parseNetwork(nodes: readonly string[], answer: string): ReadonlyMap<string, BlockList> | undefined {
+function parseNetwork(
+  nodes: readonly string[],
+  answer: string,
+): ReadonlyMap<string, BlockList> | undefined {
   const entries = answer.includes('=')
     ? answer.split(',').map((entry) => /^([^=]+)=([\da-f.:]+)$/i.exec(entry.trim())?.slice(1) ?? [])
     : nodes.map((node) => [node, ...(/^([\da-f.:]+)\/(\d+)$/i.exec(answer)?.slice(1) ?? [])]);
@@ -62,23 +65,33 @@ export async function findNetworkAddresses(
   const floating = [...everyElement(cib)]
     .filter(({ name, attributes }) => name === 'primitive' && attributes['class'] === 'ocf')
     .flatMap((primitive) => [...everyElement(primitive)])
-    .flatMap(({ attributes: { name, value } }) => (name === 'ip' || name === 'ipv6addr' ? [value?.toLowerCase()] : []));
+    .flatMap(({ attributes: { name, value } }) =>
+      name === 'ip' || name === 'ipv6addr' ? [value?.toLowerCase()] : [],
+    );
   const found = await onBothNodes(nodes, async (node) => {
     const output = await probeNode(node, `require ip\n${LIST_ADDRESSES}`);
     if (!output.ok) return output;
     const fixed = output.value
       .all('address')
       .filter((each) => !/^(127\.|::1$|fe80:)/.test(each) && !floating.includes(each));
-    const [only, ...more] = fixed.filter((each) => lists.get(node.name)?.check(each, familyOf(each)) === true);
+    const [only, ...more] = fixed.filter(
+      (each) => lists.get(node.name)?.check(each, familyOf(each)) === true,
+    );
     if (only === undefined)
-      return fail(`${place}: ${node.name} has no such fixed address (it has ${fixed.join(', ') || 'none'}); configure one first`);
+      return fail(
+        `${place}: ${node.name} has no such fixed address (it has ${fixed.join(', ') || 'none'}); configure one first`,
+      );
     return more.length === 0
       ? ok(only)
-      : fail(`${place}: ${node.name} has ${[only, ...more].join(' and ')}; choose with ${byNode(names)}`);
+      : fail(
+          `${place}: ${node.name} has ${[only, ...more].join(' and ')}; choose with ${byNode(names)}`,
+        );
   });
   if (!found.ok) return found;
   const [one, other] = found.value;
   return one === other || isIP(one) !== isIP(other)
-    ? fail(`${place}: ${one} cannot connect to ${other}; use two different addresses of the same family`)
+    ? fail(
+        `${place}: ${one} cannot connect to ${other}; use two different addresses of the same family`,
+      )
     : found;
 }

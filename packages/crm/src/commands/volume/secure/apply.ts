@@ -77,10 +77,18 @@ type End = {
 };
 
 /** Returns the errors. */
-export async function applyLinkChanges(nodes: NodePair, resource: string, changes: readonly LinkChange[]): Promise<readonly string[]> {
+export async function applyLinkChanges(
+  nodes: NodePair,
+  resource: string,
+  changes: readonly LinkChange[],
+): Promise<readonly string[]> {
   const ends = changes.map((change): End => {
     const stem = `${posix.dirname(change.file.path)}/.holdfast-${randomUUID()}`;
-    return { node: startingWith(nodes, change.node)[0], change, staged: [`${stem}.new`, `${stem}.old`] };
+    return {
+      node: startingWith(nodes, change.node)[0],
+      change,
+      staged: [`${stem}.new`, `${stem}.old`],
+    };
   });
   const ignore = (): void => undefined;
   for (const signal of SIGNALS) process.on(signal, ignore);
@@ -88,14 +96,20 @@ export async function applyLinkChanges(nodes: NodePair, resource: string, change
     const errors = errorsOf(await Promise.all(ends.map(stage)));
     return errors.length > 0 ? errors : await switchEnds(ends, resource);
   } finally {
-    await Promise.all(ends.map(({ node, staged }) => runScript(node, 'flock "${1%/*}" rm -f -- "$@"', { args: staged })));
+    await Promise.all(
+      ends.map(({ node, staged }) =>
+        runScript(node, 'flock "${1%/*}" rm -f -- "$@"', { args: staged }),
+      ),
+    );
     for (const signal of SIGNALS) process.off(signal, ignore);
   }
 }
 
 async function stage({ node, change, staged }: End): Promise<Result<unknown, string>> {
   const first = await node.access.writeFile(staged[0], change.text, 0o600);
-  const written = first.ok ? await node.access.writeFile(staged[1], change.file.text, 0o600) : first;
+  const written = first.ok
+    ? await node.access.writeFile(staged[1], change.file.text, 0o600)
+    : first;
   return written.ok ? ok(undefined) : fail(`${node.name}: ${written.fault}`);
 }
 

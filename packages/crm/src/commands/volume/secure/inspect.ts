@@ -1,6 +1,14 @@
 /** Reads the settings of a replication link from a node's files and from its kernel. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { type DrbdGenerations, type DrbdLink, type DrbdStatus, parseDrbdLink, readDrbdResourceGenerations, readDrbdResources, readDrbdStatus } from '@holdfast/drbd';
+import {
+  type DrbdGenerations,
+  type DrbdLink,
+  type DrbdStatus,
+  parseDrbdLink,
+  readDrbdResourceGenerations,
+  readDrbdResources,
+  readDrbdStatus,
+} from '@holdfast/drbd';
 import { probeNode, type RecipeNode } from '../../setup/nodes.ts';
 import { drbdHostOf } from '../copies.ts';
 import { readResourceFile, type ResourceFile } from '../resource-file.ts';
@@ -26,12 +34,16 @@ flock --nonblock "\${2%/*}" true || echo busy=yes
 [ -z "$3" ] || drbdsetup show "$1" | emit show
 find -L /etc/drbd.conf /etc/drbd.d "$2" -type f -perm -o=r -exec grep -l '^[^#]*shared-secret' {} + | sort -u | emit exposed`;
 
-export async function inspectLink(node: RecipeNode, name: string): Promise<Result<LinkFacts, string>> {
+export async function inspectLink(
+  node: RecipeNode,
+  name: string,
+): Promise<Result<LinkFacts, string>> {
   const host = drbdHostOf(node.access);
   const resources = await readDrbdResources(host, name);
   if (!resources.ok) return fail(`${node.name}: ${resources.fault}`);
   const resource = resources.value.find((each) => each.name === name);
-  if (resource === undefined) return fail(`${node.name} has no copy of ${name}; see crm volume status`);
+  if (resource === undefined)
+    return fail(`${node.name} has no copy of ${name}; see crm volume status`);
   const file = await readResourceFile(node, name);
   if (!file.ok) return file;
   const status = await readDrbdStatus(host, resource);
@@ -40,12 +52,15 @@ export async function inspectLink(node: RecipeNode, name: string): Promise<Resul
   if (!output.ok) return output;
   const { first, all } = output.value;
   if (first('busy') !== '')
-    return fail(`${node.name}: an earlier crm volume secure is still running; repeat the command in a minute`);
+    return fail(
+      `${node.name}: an earlier crm volume secure is still running; repeat the command in a minute`,
+    );
   return ok({
     ...{ node: node.name, host: resource.host, file: file.value, status: status.value },
     configured: parseDrbdLink(all('dump').join('\n'), name),
     active: parseDrbdLink(all('show').join('\n'), name),
-    generations: status.value === undefined ? [] : await readDrbdResourceGenerations(host, resource),
+    generations:
+      status.value === undefined ? [] : await readDrbdResourceGenerations(host, resource),
     exposedFiles: all('exposed'),
   });
 }

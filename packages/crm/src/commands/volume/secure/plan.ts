@@ -1,7 +1,16 @@
 /** Decides which settings both ends of a replication link get, and how each node activates them. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
-  compareGenerations, DRBD_DIGEST, DRBD_LINK_OPTIONS, type DrbdLink, isDrbdConnected, isDrbdDiskLost, isDrbdInSync, isDrbdVerifying, setDrbdAddress, setDrbdNetOption,
+  compareGenerations,
+  DRBD_DIGEST,
+  DRBD_LINK_OPTIONS,
+  type DrbdLink,
+  isDrbdConnected,
+  isDrbdDiskLost,
+  isDrbdInSync,
+  isDrbdVerifying,
+  setDrbdAddress,
+  setDrbdNetOption,
 } from '@holdfast/drbd';
 import type { LinkFacts } from './inspect.ts';
 
@@ -35,7 +44,10 @@ type Pair = readonly [LinkFacts, LinkFacts];
 type Options = DrbdLink['options'];
 
 /** Returns a change for each node, or none if files and kernels already agree. */
-export function planLink([one, other]: Pair, request: LinkRequest): Result<readonly LinkChange[], string> {
+export function planLink(
+  [one, other]: Pair,
+  request: LinkRequest,
+): Result<readonly LinkChange[], string> {
   const { resource } = request;
   const pair: Pair = other.status?.role === 'Primary' ? [other, one] : [one, other];
   const unfit = findUnfitDefinition(pair, request);
@@ -44,24 +56,36 @@ export function planLink([one, other]: Pair, request: LinkRequest): Result<reado
   const reconnects = pair.some((each) => needsNewConnection(each, request));
   const obstacle = reconnects ? findReconnectionObstacle(pair) : undefined;
   if (obstacle !== undefined)
-    return fail(`${resource} needs a new connection, but ${obstacle}; see crm volume status ${resource}`);
+    return fail(
+      `${resource} needs a new connection, but ${obstacle}; see crm volume status ${resource}`,
+    );
   const changes: LinkChange[] = [];
   for (const facts of pair) {
     const { node, file, exposedFiles } = facts;
     const edited = editFile(facts, pair, options, request);
     if (!edited.ok) return fail(`${node}: ${file.path}: ${edited.fault}; edit the file by hand`);
-    changes.push({ node, file, exposedFiles, ...edited.value, activation: activationOf(facts, pair, reconnects) });
+    changes.push({
+      node,
+      file,
+      exposedFiles,
+      ...edited.value,
+      activation: activationOf(facts, pair, reconnects),
+    });
   }
   const isComplete =
     changes.every(({ settings, exposedFiles }) => settings.length + exposedFiles.length === 0) &&
-    pair.every(({ status, active }) => status === undefined || missingOptions(active, options).length === 0);
+    pair.every(
+      ({ status, active }) => status === undefined || missingOptions(active, options).length === 0,
+    );
   return ok(isComplete && !reconnects ? [] : changes);
 }
 
 function findUnfitDefinition(pair: Pair, { resource, addresses }: LinkRequest): string | undefined {
   if (pair.some(({ configured }) => !configured.isDirectPair))
     return `${resource} involves more hosts than the two nodes, and a change would lock them out; edit the files of all hosts by hand`;
-  const [own = '', peer = ''] = pair.map(({ configured }) => [...new Set(configured.endpoints)].sort().join(' and '));
+  const [own = '', peer = ''] = pair.map(({ configured }) =>
+    [...new Set(configured.endpoints)].sort().join(' and '),
+  );
   return own === peer || addresses.size > 0
     ? undefined
     : `${resource} has the addresses ${own} on ${pair[0].node}, but ${peer} on ${pair[1].node}; choose with --replication-network`;
@@ -73,7 +97,8 @@ function chooseOptions(pair: Pair, newSecret: string): Options {
   return new Map(
     DRBD_LINK_OPTIONS.map((option) => [
       option,
-      links.flatMap(({ options }) => options.get(option) ?? [])[0] ?? (option === 'shared-secret' ? newSecret : DRBD_DIGEST),
+      links.flatMap(({ options }) => options.get(option) ?? [])[0] ??
+        (option === 'shared-secret' ? newSecret : DRBD_DIGEST),
     ]),
   );
 }
@@ -82,20 +107,26 @@ function missingOptions(link: DrbdLink, wanted: Options): readonly (readonly [st
   return [...wanted].filter(([option, value]) => link.options.get(option) !== value);
 }
 
-function needsNewConnection({ status, active, configured }: LinkFacts, { addresses }: LinkRequest): boolean {
+function needsNewConnection(
+  { status, active, configured }: LinkFacts,
+  { addresses }: LinkRequest,
+): boolean {
   if (status === undefined) return false;
   const inUse = active.endpoints.map((each) => each.replace(/:\d+$/, ''));
   return (
     status.peers.some(({ connection }) => connection === 'StandAlone') ||
     [...addresses.values()].some((each) => !inUse.includes(each)) ||
-    (addresses.size === 0 && configured.endpoints.length > 0 && !configured.endpoints.some((each) => active.endpoints.includes(each)))
+    (addresses.size === 0 &&
+      configured.endpoints.length > 0 &&
+      !configured.endpoints.some((each) => active.endpoints.includes(each)))
   );
 }
 
 function findReconnectionObstacle(pair: Pair): string | undefined {
   if (pair.every(({ status }) => status?.role === 'Primary')) return 'both nodes are primary';
   // With an after-sb policy, connecting would discard the writes of one node.
-  if (compareGenerations(pair[0].generations, pair[1].generations) === 'diverged') return 'the copies are in split brain';
+  if (compareGenerations(pair[0].generations, pair[1].generations) === 'diverged')
+    return 'the copies are in split brain';
   for (const { node, status } of pair) {
     if (status === undefined) continue;
     // drbdadm adjust would attach the disk again.
@@ -136,7 +167,8 @@ function editFile(
     if (address === undefined) continue;
     const edited = setDrbdAddress(text, { resource, host }, address);
     if (!edited.ok) return edited;
-    if (edited.value !== text) settings.push(`address ${address};  # of ${host}, with the same port`);
+    if (edited.value !== text)
+      settings.push(`address ${address};  # of ${host}, with the same port`);
     text = edited.value;
   }
   return ok({ text, settings });

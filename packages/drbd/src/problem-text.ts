@@ -65,15 +65,15 @@ export function describeDrbdRepair(
 ): string | undefined {
   const { resource, node } = place;
   if (problem.kind === 'differences')
-    return `name the node with the correct data: ${shellLine(['crm', 'volume', 'verify', resource, '--repair-from', 'NODE'])}`;
+    return `name the node with the correct data: ${shellLine('crm', 'volume', 'verify', resource, '--repair-from', 'NODE')}`;
   if (problem.kind !== 'disk-lost') return undefined;
   const volume = namedVolume(problem, place);
-  const command = shellLine([
+  const command = shellLine(
     ...['crm', 'volume', 'replace-disk', resource, '--node', node],
     ...(volume === undefined ? [] : ['--volume', String(volume)]),
     ...['--disk', 'DISK'],
-  ]);
-  const attach = `if the disk is intact, run ${shellLine(['drbdadm', 'adjust', resource])} on ${node}`;
+  );
+  const attach = `if the disk is intact, run ${shellLine('drbdadm', 'adjust', resource)} on ${node}`;
   return hasGoodCopy
     ? `${attach}; to replace it, run ${command}`
     : `it may hold the only current copy; ${attach}; replace it only when another node is up to date, with ${command}`;

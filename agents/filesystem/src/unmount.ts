@@ -90,11 +90,24 @@ export async function stopFilesystem(
 }
 
 /** A killed process exits only when its I/O ends. A mirror needs a while to drop a disk that hangs, even on another node. */
-async function awaitBlockedUsers(context: FilesystemContext, settings: StopSettings, first: Obstacle | undefined, deadline: number): Promise<Obstacle | undefined> {
-  if (first === undefined || first.hasNewUsers === true || !settings.endsUsers || deadline === Infinity) return first;
+async function awaitBlockedUsers(
+  context: FilesystemContext,
+  settings: StopSettings,
+  first: Obstacle | undefined,
+  deadline: number,
+): Promise<Obstacle | undefined> {
+  if (
+    first === undefined ||
+    first.hasNewUsers === true ||
+    !settings.endsUsers ||
+    deadline === Infinity
+  )
+    return first;
   const users = await findUsers(context, first.holders);
   const canEnd = users.length > 0 && !users.some(({ isProtected }) => isProtected);
-  return canEnd ? retryUnmount(context, settings, first, { signal: 'SIGKILL', until: deadline }) : first;
+  return canEnd
+    ? retryUnmount(context, settings, first, { signal: 'SIGKILL', until: deadline })
+    : first;
 }
 
 /** Rejects if a process remains. */

@@ -6,7 +6,11 @@ import { fakeMounts } from './fake-mounts.js';
 const parameters = { device: '/dev/drbd0', directory: '/srv/data', CRM_meta_timeout: '60000' };
 
 void t.test('a restart recovers a filesystem that has stopped writing', async (t) => {
-  for (const [type, options] of [['ext4', 'ro'], ['ext4', 'rw,emergency_ro'], ['btrfs', 'ro']] as const) {
+  for (const [type, options] of [
+    ['ext4', 'ro'],
+    ['ext4', 'rw,emergency_ro'],
+    ['btrfs', 'ro'],
+  ] as const) {
     const fake = fakeMounts();
     fake.mount('/dev/drbd0', '/srv/data', options, type);
     const codes = [];
@@ -17,7 +21,10 @@ void t.test('a restart recovers a filesystem that has stopped writing', async (t
 });
 
 void t.test('a stop waits for a killed process whose I/O is blocked', async (t) => {
-  for (const [blockedMs, code] of [[45_000, 0], [Infinity, 1]] as const) {
+  for (const [blockedMs, code] of [
+    [45_000, 0],
+    [Infinity, 1],
+  ] as const) {
     const { host, users } = fakeMounts();
     await agent.perform({ task: 'start', resource: 'data', parameters }, host);
     users.set(7, 'never');
@@ -25,7 +32,10 @@ void t.test('a stop waits for a killed process whose I/O is blocked', async (t) 
       if (host.monotonicNow() >= blockedMs) users.delete(7);
       return host.sleep(ms);
     };
-    t.match(await agent.perform({ task: 'stop', resource: 'data', parameters }, { ...host, sleep }), { code });
+    t.match(
+      await agent.perform({ task: 'stop', resource: 'data', parameters }, { ...host, sleep }),
+      { code },
+    );
     t.ok(host.monotonicNow() < 60_000);
   }
 });

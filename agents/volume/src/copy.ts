@@ -11,12 +11,23 @@ import {
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
-import { type DrbdFailedDisk, type DrbdResource, type DrbdStatus, isDrbdDiskLost } from '@holdfast/drbd';
+import {
+  type DrbdFailedDisk,
+  type DrbdResource,
+  type DrbdStatus,
+  isDrbdDiskLost,
+} from '@holdfast/drbd';
 import { assessCopy } from './assessment.ts';
 import { findRenamedResource, rememberDevice } from './device-identity.ts';
 import { publishDiskReport } from './disk-report.ts';
 import { forgetDivergence } from './divergence.ts';
-import { bringUp, describeFailedDisk, isAttachDue, mayAttach, noteFailedDisk } from './failed-disk.ts';
+import {
+  bringUp,
+  describeFailedDisk,
+  isAttachDue,
+  mayAttach,
+  noteFailedDisk,
+} from './failed-disk.ts';
 import { completeHandlers } from './failed-handlers.ts';
 import { noteAloneTime, readCopyStatus } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
@@ -41,23 +52,33 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
   await presence(context).forget();
   const before = await readCopyStatus(context, resource);
   const known = await noteFailedDisk(context, before);
-  if (before === undefined && (known === undefined || (await mayAttach(context, resource, known)))) {
+  if (
+    before === undefined &&
+    (known === undefined || (await mayAttach(context, resource, known)))
+  ) {
     const failure = await bringUp(context, resource, { isRetry: false });
     if (failure !== undefined) return failed(failure);
   }
   const status = await readStatusAfter(context, resource, isComingUp, pacer(context, CONNECT_MS));
   const record = await noteFailedDisk(context, status);
   if (status === undefined)
-    return record === undefined ? failed(`${resource.name} did not stay up`) : runWithoutDisk(context, resource, record);
+    return record === undefined
+      ? failed(`${resource.name} did not stay up`)
+      : runWithoutDisk(context, resource, record);
   await rememberDevice(context, resource);
   return withWarnings(success, await rate(context, resource, status));
 }
 
-async function runWithoutDisk(context: VolumeContext, resource: DrbdResource, record: DrbdFailedDisk): Promise<Outcome> {
+async function runWithoutDisk(
+  context: VolumeContext,
+  resource: DrbdResource,
+  record: DrbdFailedDisk,
+): Promise<Outcome> {
   await presence(context).remember({ state: 'without-disk' });
   await tellScore(context, undefined);
   // A device that is only late gets until the first retry before the peer continues without it.
-  if (record.isAbsent !== true || (await isAttachDue(context))) await publishDiskReport(context, 'failed');
+  if (record.isAbsent !== true || (await isAttachDue(context)))
+    await publishDiskReport(context, 'failed');
   return withWarnings(success, [describeFailedDisk(context, resource, record)]);
 }
 
@@ -76,11 +97,16 @@ export async function monitorCopy(
   const { state } = (await presence(context).recall()) ?? {};
   if (state === 'left' && found?.role === 'Secondary') return notRunning();
   if (found === undefined && state !== 'without-disk') return monitorAbsentCopy(context, resource);
-  const status = (await retryDisk(context, resource, found)) ? await readCopyStatus(context, resource) : found;
+  const status = (await retryDisk(context, resource, found))
+    ? await readCopyStatus(context, resource)
+    : found;
   const record = await noteFailedDisk(context, status);
-  if (status === undefined) return record === undefined ? notRunning() : runWithoutDisk(context, resource, record);
+  if (status === undefined)
+    return record === undefined ? notRunning() : runWithoutDisk(context, resource, record);
   // An administrator may take DRBD down to repair the disk.
-  await (record === undefined ? presence(context).forget() : presence(context).remember({ state: 'without-disk' }));
+  await (record === undefined
+    ? presence(context).forget()
+    : presence(context).remember({ state: 'without-disk' }));
   return monitorRunningCopy(context, resource, status);
 }
 
@@ -92,10 +118,19 @@ async function monitorAbsentCopy(context: VolumeContext, resource: DrbdResource)
 }
 
 /** Attaches a failed disk again if it may hold the only good copy. Returns whether it has tried. */
-async function retryDisk(context: VolumeContext, resource: DrbdResource, status: DrbdStatus | undefined): Promise<boolean> {
+async function retryDisk(
+  context: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus | undefined,
+): Promise<boolean> {
   if (context.isProbe || (status !== undefined && !isIdleWithoutDisk(status))) return false;
   const record = await noteFailedDisk(context, status);
-  if (record === undefined || !(await isAttachDue(context)) || !(await mayAttach(context, resource, record))) return false;
+  if (
+    record === undefined ||
+    !(await isAttachDue(context)) ||
+    !(await mayAttach(context, resource, record))
+  )
+    return false;
   // DRBD compares the generations of two disks reliably only when they connect.
   if (status !== undefined) await takeDown(context, resource, status);
   const failure = await bringUp(context, resource, { isRetry: true });
@@ -108,14 +143,27 @@ function isIdleWithoutDisk(status: DrbdStatus): boolean {
   return status.volumes.some(isDrbdDiskLost) && !isInUse && !hasPendingRequests(status);
 }
 
-async function monitorRunningCopy(context: VolumeContext, resource: DrbdResource, sampled: DrbdStatus): Promise<Outcome> {
-  const { status: found, warnings: ofStall, isGivenUp } = await tendStall(context, resource, sampled);
+async function monitorRunningCopy(
+  context: VolumeContext,
+  resource: DrbdResource,
+  sampled: DrbdStatus,
+): Promise<Outcome> {
+  const {
+    status: found,
+    warnings: ofStall,
+    isGivenUp,
+  } = await tendStall(context, resource, sampled);
   await rememberDevice(context, resource);
   await noteAloneTime(context, resource, found);
   const { status, warnings: ofHandlers } = context.isProbe
     ? { status: found, warnings: [] }
     : await completeHandlers(context, resource, found, { isMonitor: true });
-  const warnings = [...ofStall, ...abandonedDiskWarnings(context, resource, status), ...ofHandlers, ...(await rate(context, resource, status, isGivenUp))];
+  const warnings = [
+    ...ofStall,
+    ...abandonedDiskWarnings(context, resource, status),
+    ...ofHandlers,
+    ...(await rate(context, resource, status, isGivenUp)),
+  ];
   // A primary that has lost its disk keeps using the peer's disk until the peer is promoted.
   return withWarnings(status.role === 'Primary' ? promoted : success, warnings);
 }
@@ -139,12 +187,16 @@ export async function stopCopy(context: VolumeContext, resource: DrbdResource): 
   const status = await readCopyStatus(context, resource);
   if (status !== undefined) {
     await noteFailedDisk(context, status);
-    const failure = status.role === 'Primary' ? await releaseCopy(context, resource, status) : undefined;
+    const failure =
+      status.role === 'Primary' ? await releaseCopy(context, resource, status) : undefined;
     if (failure !== undefined) return failed(failure);
     const obstacle = await takeDown(context, resource, status);
     if (!obstacle.ok) return failed(obstacle.fault);
     if (obstacle.value !== undefined) {
-      context.log('warning', `${resource.name} stays in the kernel as a secondary: ${obstacle.value}`);
+      context.log(
+        'warning',
+        `${resource.name} stays in the kernel as a secondary: ${obstacle.value}`,
+      );
       await presence(context).remember({ state: 'left' });
     }
     await noteAloneTime(context, resource, undefined);

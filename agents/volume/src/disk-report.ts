@@ -15,7 +15,10 @@ function attributeOf({ resource }: VolumeContext): string {
 }
 
 /** An error is only logged, because the next monitor publishes the report again. */
-export async function publishDiskReport(context: VolumeContext, report: DiskReport | undefined): Promise<void> {
+export async function publishDiskReport(
+  context: VolumeContext,
+  report: DiskReport | undefined,
+): Promise<void> {
   const published = resourceIdentity<{ readonly report: DiskReport }>(context, 'disk-report');
   try {
     if (report !== undefined) {

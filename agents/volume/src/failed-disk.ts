@@ -22,7 +22,8 @@ import type { VolumeContext } from './parameters.ts';
 import { withTimeLimit } from './wait.ts';
 
 /** Other errors of `drbdadm up`, such as a missing module or a disk that is mounted, fail the start. */
-const DISK_ERROR = /Input\/output error|IO error|No valid meta.?data|open\(.*\) failed: No (such|medium)|Can not open (backing|meta)/i;
+const DISK_ERROR =
+  /Input\/output error|IO error|No valid meta.?data|open\(.*\) failed: No (such|medium)|Can not open (backing|meta)/i;
 const START_SHARE = 0.7;
 const RETRY_SHARE = 0.4;
 const CLEANUP_SHARE = 0.1;
@@ -36,7 +37,9 @@ function unsaved(context: VolumeContext): Identity<{ readonly text: string }> {
   return resourceIdentity(context, 'failed-disk');
 }
 
-function attemptsOf(context: VolumeContext): Identity<{ readonly count: number; readonly atMs: number }> {
+function attemptsOf(
+  context: VolumeContext,
+): Identity<{ readonly count: number; readonly atMs: number }> {
   return resourceIdentity(context, 'attach');
 }
 
@@ -46,13 +49,20 @@ export async function readFailedDisk(context: VolumeContext): Promise<DrbdFailed
 }
 
 /** Writes the record, or removes it. Does not reject, because it is also called by a stop. */
-export async function writeFailedDisk(context: VolumeContext, record: DrbdFailedDisk | undefined): Promise<void> {
+export async function writeFailedDisk(
+  context: VolumeContext,
+  record: DrbdFailedDisk | undefined,
+): Promise<void> {
   const path = pathOf(context);
   const text = record && `${JSON.stringify(record)}\n`;
   await unsaved(context).forget();
   try {
     await (text === undefined ? context.files.remove(path) : context.files.write(path, text));
-    await withTimeLimit(context, CLEANUP_SHARE).run(['sync', dirname(path), ...(text === undefined ? [] : [path])]);
+    await withTimeLimit(context, CLEANUP_SHARE).run([
+      'sync',
+      dirname(path),
+      ...(text === undefined ? [] : [path]),
+    ]);
   } catch (cause) {
     context.log('warning', `could not update ${path}: ${errorMessage(cause)}`);
     if (text !== undefined) await unsaved(context).remember({ text });
@@ -60,18 +70,27 @@ export async function writeFailedDisk(context: VolumeContext, record: DrbdFailed
 }
 
 /** Updates the record from DRBD's state, and returns it. A disk that an administrator has attached clears it. */
-export async function noteFailedDisk(context: VolumeContext, status: DrbdStatus | undefined): Promise<DrbdFailedDisk | undefined> {
+export async function noteFailedDisk(
+  context: VolumeContext,
+  status: DrbdStatus | undefined,
+): Promise<DrbdFailedDisk | undefined> {
   const before = await readFailedDisk(context);
   const after = status === undefined ? before : noteDrbdFailedDisk(before, status);
   if (after !== before) await writeFailedDisk(context, after);
   return after;
 }
 
-export async function mayAttach(context: VolumeContext, resource: DrbdResource, record: DrbdFailedDisk): Promise<boolean> {
+export async function mayAttach(
+  context: VolumeContext,
+  resource: DrbdResource,
+  record: DrbdFailedDisk,
+): Promise<boolean> {
   if (record.isAbsent === true) return !(await isAbsent(context, resource));
-  const constraints = resource.hosts.length === 2 ? await readConstraints(context).catch(() => undefined) : undefined;
+  const constraints =
+    resource.hosts.length === 2 ? await readConstraints(context).catch(() => undefined) : undefined;
   const owner = constraints?.owners.original;
-  if (owner === undefined) return mayAttachDrbdFailedDisk(record, undefined) && !(await isPeerPromotable(context));
+  if (owner === undefined)
+    return mayAttachDrbdFailedDisk(record, undefined) && !(await isPeerPromotable(context));
   return mayAttachDrbdFailedDisk(record, owner === context.node ? 'self' : 'peer');
 }
 
@@ -91,7 +110,11 @@ async function isAbsent({ run }: VolumeContext, { volumes }: DrbdResource): Prom
 }
 
 /** Runs `drbdadm up`. If the disk is the obstacle, records that and leaves DRBD down. Returns any other error. */
-export async function bringUp(context: VolumeContext, resource: DrbdResource, { isRetry }: { readonly isRetry: boolean }): Promise<string | undefined> {
+export async function bringUp(
+  context: VolumeContext,
+  resource: DrbdResource,
+  { isRetry }: { readonly isRetry: boolean },
+): Promise<string | undefined> {
   const limited = withTimeLimit(context, isRetry ? RETRY_SHARE : START_SHARE);
   const failure = await runDrbdadm(limited, 'up', resource);
   if (failure !== undefined || isRetry) {
@@ -99,12 +122,20 @@ export async function bringUp(context: VolumeContext, resource: DrbdResource, { 
     await attemptsOf(context).remember({ count: count + 1, atMs: context.monotonicNow() });
   }
   if (failure === undefined || !(DISK_ERROR.test(failure) || limited.isExpired())) return failure;
-  await writeFailedDisk(context, { reason: failure, isSuperseded: false, isAbsent: await isAbsent(context, resource) });
+  await writeFailedDisk(context, {
+    reason: failure,
+    isSuperseded: false,
+    isAbsent: await isAbsent(context, resource),
+  });
   await withTimeLimit(context, CLEANUP_SHARE).run(['drbdsetup', 'down', resource.name]);
   return undefined;
 }
 
-export function describeFailedDisk({ node }: VolumeContext, { name }: DrbdResource, { reason }: DrbdFailedDisk): Warning {
+export function describeFailedDisk(
+  { node }: VolumeContext,
+  { name }: DrbdResource,
+  { reason }: DrbdFailedDisk,
+): Warning {
   const replace = `crm volume replace-disk ${name} --node ${node} --disk DISK`;
   const cause = reason.replace(`drbdadm up ${name} failed: `, '');
   const message = `the disk of ${name} on ${node} is not in use; run ${replace}, or drbdadm up ${name} after a repair (${cause})`;

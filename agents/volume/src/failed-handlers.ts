@@ -4,12 +4,7 @@
  *
  * Each step is also safe while the handler is still running.
  */
-import {
-  errorMessage,
-  hasNodeStartedAlone,
-  readNodeStates,
-  type Warning,
-} from '@holdfast/agent';
+import { errorMessage, hasNodeStartedAlone, readNodeStates, type Warning } from '@holdfast/agent';
 import {
   type DrbdResource,
   type DrbdStatus,
@@ -62,17 +57,24 @@ export async function completeHandlers(
 }
 
 function isHandingOver(status: DrbdStatus): boolean {
-  return status.role === 'Primary' && status.volumes.some(isDrbdDiskLost) && hasDrbdGoodPeer(status);
+  return (
+    status.role === 'Primary' && status.volumes.some(isDrbdDiskLost) && hasDrbdGoodPeer(status)
+  );
 }
 
 /** A constraint that is left from the last resynchronization would keep the only good copy from being promoted. */
 async function removeOwnConstraint(context: VolumeContext): Promise<void> {
   const constraints = await readConstraints(context);
   for (const kind of ['original', 'copy'] as const)
-    if (constraints.owners[kind] === context.node) await deleteConstraint(context, constraints, kind);
+    if (constraints.owners[kind] === context.node)
+      await deleteConstraint(context, constraints, kind);
 }
 
-async function reviewConstraint(context: VolumeContext, resource: DrbdResource, status: DrbdStatus): Promise<void> {
+async function reviewConstraint(
+  context: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus,
+): Promise<void> {
   if (await mayHaveConstraints(context)) await removeStaleConstraint(context, resource, status);
   else await recordForcedPromotion(context, status);
 }

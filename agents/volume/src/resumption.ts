@@ -29,10 +29,16 @@ export async function readResumedTrust(
 }
 
 /** A member whose disk has failed has contributed its configuration, and has no data to wait for. */
-async function readResumption(context: VolumeContext, resource: DrbdResource, status: DrbdStatus): Promise<DrbdTrust | undefined> {
+async function readResumption(
+  context: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus,
+): Promise<DrbdTrust | undefined> {
   const resumption = isDrbdConnected(status) ? undefined : await readNodeResumption(context);
   if (resumption === 'current' || resumption === 'forced') return resumption;
-  return resource.hosts.length === 2 && (await readPeerDiskReport(context)) === 'failed' ? 'current' : undefined;
+  return resource.hosts.length === 2 && (await readPeerDiskReport(context)) === 'failed'
+    ? 'current'
+    : undefined;
 }
 
 /** DRBD applies such a setting as soon as the copies connect, before the losing one can be saved. */

@@ -1,6 +1,11 @@
 /** Removes a secondary from the kernel, in any state of its disk. */
 import { fail, ok, type Result } from '@holdfast/agent';
-import { type DrbdResource, type DrbdStatus, isDrbdDiskLost, isDrbdServingPrimary } from '@holdfast/drbd';
+import {
+  type DrbdResource,
+  type DrbdStatus,
+  isDrbdDiskLost,
+  isDrbdServingPrimary,
+} from '@holdfast/drbd';
 import { disconnectByForce, readCopyStatus, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { isStalled, sampleProgress } from './stalled-disk.ts';
@@ -14,7 +19,11 @@ const DOWN_SHARE = 0.4;
  * Returns undefined if the resource is down, or the reason why it stays in the kernel. That is not an error: a secondary
  * accepts no local writes, so fencing its node would protect nothing.
  */
-export async function takeDown(context: VolumeContext, resource: DrbdResource, status: DrbdStatus): Promise<Result<string | undefined, string>> {
+export async function takeDown(
+  context: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus,
+): Promise<Result<string | undefined, string>> {
   if (isDrbdServingPrimary(status)) return ok('the primary has no other good copy');
   if (await isHanging(context, resource, status)) return ok('its disk hangs');
   const limited = withTimeLimit(context, DOWN_SHARE);
@@ -31,7 +40,11 @@ export async function takeDown(context: VolumeContext, resource: DrbdResource, s
     : fail(`${resource.name} is still up even though drbdsetup down succeeded`);
 }
 
-async function isHanging(context: VolumeContext, resource: DrbdResource, first: DrbdStatus): Promise<boolean> {
+async function isHanging(
+  context: VolumeContext,
+  resource: DrbdResource,
+  first: DrbdStatus,
+): Promise<boolean> {
   const pause = pacer(context, DRAIN_MS);
   const wait = await sampleProgress(context, first);
   let status: DrbdStatus | undefined = first;

@@ -59,10 +59,17 @@ export function readSettledStatus(
 }
 
 /** Returns a context whose commands together take at most `share` of the operation's time, even if they hang on a disk. */
-export function withTimeLimit(context: VolumeContext, share: number): VolumeContext & { readonly isExpired: () => boolean } {
+export function withTimeLimit(
+  context: VolumeContext,
+  share: number,
+): VolumeContext & { readonly isExpired: () => boolean } {
   const budgetMs = operationBudgetMs(context);
-  const end = context.monotonicNow() + (budgetMs === Infinity ? DEFAULT_LIMIT_MS : budgetMs * share);
+  const end =
+    context.monotonicNow() + (budgetMs === Infinity ? DEFAULT_LIMIT_MS : budgetMs * share);
   const run: VolumeContext['run'] = (command) =>
-    context.run(command, { timeoutMs: Math.max(1, Math.ceil(end - context.monotonicNow())), abandonsOnTimeout: true });
+    context.run(command, {
+      timeoutMs: Math.max(1, Math.ceil(end - context.monotonicNow())),
+      abandonsOnTimeout: true,
+    });
   return { ...context, run, isExpired: () => context.monotonicNow() >= end - TIMER_SLACK_MS };
 }

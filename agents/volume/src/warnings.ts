@@ -1,6 +1,11 @@
 /** Warnings for the operator about a running volume. */
 import type { Warning } from '@holdfast/agent';
-import { type DrbdResource, type DrbdStatus, drbdSyncWarnings, findDrbdProblems } from '@holdfast/drbd';
+import {
+  type DrbdResource,
+  type DrbdStatus,
+  drbdSyncWarnings,
+  findDrbdProblems,
+} from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';
 
 export function describeRisks({ name, safety }: DrbdResource): string {

@@ -11,7 +11,9 @@ const DOWN = 'drbdsetup down shop';
 const DETACH = 'drbdsetup detach 0 --force';
 const DISCONNECT = 'drbdadm disconnect --force shop';
 const LOST = { code: OCF.ok, warnings: /crm volume replace-disk shop --node n2/ };
-const [REFUSED, , , UNREADABLE] = readRecording('12-stopping-a-diskless-secondary.n2').map(({ code, output }) => ({ code, stderr: output }));
+const [REFUSED, , , UNREADABLE] = readRecording('12-stopping-a-diskless-secondary.n2').map(
+  ({ code, output }) => ({ code, stderr: output }),
+);
 
 void t.test('a primary without a disk hands over, and stays up', async (t) => {
   const node = new RecordedNode('n2', '04-primary-disk-failed');
@@ -34,26 +36,29 @@ void t.test('a refused stop disconnects by force, even without drbd.conf', async
   }
 });
 
-void t.test('a failed disk is not attached after a reboot, until an administrator attaches it', async (t) => {
-  const node = new RecordedNode('n2', FAILED);
-  await node.monitor();
-  node.isUp = false;
-  t.match(await node.monitor(), LOST, 'DRBD can be taken down for a repair');
-  node.reboot();
-  t.match(await node.perform('monitor'), { code: OCF.notRunning });
-  t.match(await node.perform('start'), { code: OCF.ok });
-  t.match(await node.monitor(10), LOST);
-  t.same([node.changes, node.report], [[], 'failed']);
-  await node.perform('stop');
-  t.match(await node.perform('monitor'), { code: OCF.notRunning });
-  await node.perform('start');
-  Object.assign(node, { isUp: true, fields: { 'disk-state': 'UpToDate' } });
-  await node.monitor();
-  t.same([node.score, node.report], ['10000', undefined]);
-  node.reboot();
-  await node.perform('start');
-  t.ok(node.isUp);
-});
+void t.test(
+  'a failed disk is not attached after a reboot, until an administrator attaches it',
+  async (t) => {
+    const node = new RecordedNode('n2', FAILED);
+    await node.monitor();
+    node.isUp = false;
+    t.match(await node.monitor(), LOST, 'DRBD can be taken down for a repair');
+    node.reboot();
+    t.match(await node.perform('monitor'), { code: OCF.notRunning });
+    t.match(await node.perform('start'), { code: OCF.ok });
+    t.match(await node.monitor(10), LOST);
+    t.same([node.changes, node.report], [[], 'failed']);
+    await node.perform('stop');
+    t.match(await node.perform('monitor'), { code: OCF.notRunning });
+    await node.perform('start');
+    Object.assign(node, { isUp: true, fields: { 'disk-state': 'UpToDate' } });
+    await node.monitor();
+    t.same([node.score, node.report], ['10000', undefined]);
+    node.reboot();
+    await node.perform('start');
+    t.ok(node.isUp);
+  },
+);
 
 void t.test('the last good copy is attached again, ever more rarely', async (t) => {
   const node = new RecordedNode('n2', FAILED);
@@ -67,45 +72,61 @@ void t.test('the last good copy is attached again, ever more rarely', async (t) 
   t.equal(node.score, '10000');
 });
 
-void t.test('a disk that is unusable at the start is tried once if the peer can serve', async (t) => {
-  const hang = (node: RecordedNode) => {
-    void node.host.sleep(60_000);
-    return { code: undefined, failure: 'drbdadm did not finish' };
-  };
-  for (const fault of [() => UNREADABLE, () => ({ code: 1, stderr: 'No valid meta data found' }), hang]) {
+void t.test(
+  'a disk that is unusable at the start is tried once if the peer can serve',
+  async (t) => {
+    const hang = (node: RecordedNode) => {
+      void node.host.sleep(60_000);
+      return { code: undefined, failure: 'drbdadm did not finish' };
+    };
+    for (const fault of [
+      () => UNREADABLE,
+      () => ({ code: 1, stderr: 'No valid meta data found' }),
+      hang,
+    ]) {
+      const node = new RecordedNode('n2', '01-in-sync');
+      node.reboot();
+      node.host.nodeAttributes.set('master-disk', new Map([['n1', '10000']]));
+      node.answer = (line) => (line === UP ? fault(node) : undefined);
+      t.match(await node.perform('start'), { code: OCF.ok });
+      t.match(await node.monitor(8), LOST);
+      t.same(node.changes, [UP, DOWN]);
+    }
+  },
+);
+
+void t.test(
+  'a device that appears late is attached, and other errors fail the start',
+  async (t) => {
     const node = new RecordedNode('n2', '01-in-sync');
     node.reboot();
-    node.host.nodeAttributes.set('master-disk', new Map([['n1', '10000']]));
-    node.answer = (line) => (line === UP ? fault(node) : undefined);
-    t.match(await node.perform('start'), { code: OCF.ok });
-    t.match(await node.monitor(8), LOST);
-    t.same(node.changes, [UP, DOWN]);
-  }
-});
-
-void t.test('a device that appears late is attached, and other errors fail the start', async (t) => {
-  const node = new RecordedNode('n2', '01-in-sync');
-  node.reboot();
-  const stderr = 'open(/dev/mapper/d1) failed: No such file or directory';
-  node.answer = (line) => (line === UP || line.startsWith('test -e /dev') ? { code: 1, stderr } : undefined);
-  await node.perform('start');
-  t.equal(node.report, undefined, 'the peer waits at first');
-  await node.monitor(8);
-  t.same([node.changes, node.report], [[UP, DOWN], 'failed']);
-  node.answer = () => undefined;
-  await node.monitor();
-  t.equal(node.score, '10000');
-  node.reboot();
-  node.answer = (line) => (line === UP ? { code: 20, stderr: 'Failed to modprobe drbd' } : undefined);
-  t.match(await node.perform('start'), { code: OCF.error });
-});
+    const stderr = 'open(/dev/mapper/d1) failed: No such file or directory';
+    node.answer = (line) =>
+      line === UP || line.startsWith('test -e /dev') ? { code: 1, stderr } : undefined;
+    await node.perform('start');
+    t.equal(node.report, undefined, 'the peer waits at first');
+    await node.monitor(8);
+    t.same([node.changes, node.report], [[UP, DOWN], 'failed']);
+    node.answer = () => undefined;
+    await node.monitor();
+    t.equal(node.score, '10000');
+    node.reboot();
+    node.answer = (line) =>
+      line === UP ? { code: 20, stderr: 'Failed to modprobe drbd' } : undefined;
+    t.match(await node.perform('start'), { code: OCF.error });
+  },
+);
 
 void t.test('a stop leaves a secondary that hangs, or that the primary depends on', async (t) => {
   const hung = ['UpToDate', 'Failed'].map((disk) =>
-    Object.assign(new RecordedNode('n2', HANGS), { fields: { 'lower-pending': 1, 'disk-state': disk } }));
+    Object.assign(new RecordedNode('n2', HANGS), {
+      fields: { 'lower-pending': 1, 'disk-state': disk },
+    }),
+  );
   for (const node of [...hung, new RecordedNode('n1', '04-primary-disk-failed')]) {
     const codes = [];
-    for (const task of ['stop', 'monitor', 'start', 'monitor']) codes.push((await node.perform(task)).code);
+    for (const task of ['stop', 'monitor', 'start', 'monitor'])
+      codes.push((await node.perform(task)).code);
     t.same([codes, node.changes], [[OCF.ok, OCF.notRunning, OCF.ok, OCF.ok], []]);
   }
 });
@@ -168,19 +189,22 @@ void t.test('an idle standby tests its disk for a primary that is waiting', asyn
   t.equal(node.report, 'stalled');
 });
 
-void t.test("the primary drops a standby that hangs, which cannot take over until it recovers", async (t) => {
-  const standby = new RecordedNode('n2', HANGS);
-  standby.fields = { 'lower-pending': 3 };
-  t.match(await standby.monitor(8), { code: OCF.ok, warnings: /disk-stalled/ });
-  t.same([standby.changes, standby.score, standby.report], [[], undefined, 'stalled']);
-  standby.fields = {};
-  await standby.monitor();
-  t.equal(standby.score, '10000');
-  for (const queued of [0, 3]) {
-    const primary = new RecordedNode('n1', HANGS);
-    primary.fields = { 'lower-pending': queued, pending: 3 };
-    primary.setPeerReport('stalled');
-    await primary.monitor(6);
-    t.same([primary.changes, primary.score], [[DISCONNECT, 'drbdadm connect shop'], '10000']);
-  }
-});
+void t.test(
+  'the primary drops a standby that hangs, which cannot take over until it recovers',
+  async (t) => {
+    const standby = new RecordedNode('n2', HANGS);
+    standby.fields = { 'lower-pending': 3 };
+    t.match(await standby.monitor(8), { code: OCF.ok, warnings: /disk-stalled/ });
+    t.same([standby.changes, standby.score, standby.report], [[], undefined, 'stalled']);
+    standby.fields = {};
+    await standby.monitor();
+    t.equal(standby.score, '10000');
+    for (const queued of [0, 3]) {
+      const primary = new RecordedNode('n1', HANGS);
+      primary.fields = { 'lower-pending': queued, pending: 3 };
+      primary.setPeerReport('stalled');
+      await primary.monitor(6);
+      t.same([primary.changes, primary.score], [[DISCONNECT, 'drbdadm connect shop'], '10000']);
+    }
+  },
+);

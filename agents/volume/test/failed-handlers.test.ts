@@ -192,27 +192,33 @@ void t.test('the constraint follows the good disk, although DRBD calls no handle
   t.same(node.constraints(), [], 'a diskless primary does not block the handover');
 });
 
-void t.test("after a blackout, a copy is promoted if the peer's disk has died, unless the peer wrote alone", async (t) => {
-  for (const owner of [undefined, 'hatwo']) {
-    const node = primary({ constraints: owner === undefined ? '' : constraint(ORIGINAL, owner) });
-    node.drbd.cutPower('hatwo');
-    Object.assign(node.drbd.node('haone'), { role: 'Secondary', disk: 'Consistent' });
-    const isForced = async (): Promise<boolean> => {
-      await node.perform('promote', { CRM_meta_timeout: '10' });
-      return node.host.commands.includes('drbdadm primary --force r0');
-    };
-    t.notOk(await isForced());
-    node.host.nodeAttributes.set('volume-disk-disk', new Map([['hatwo', 'failed']]));
-    t.equal(await isForced(), owner === undefined);
-  }
-});
+void t.test(
+  "after a blackout, a copy is promoted if the peer's disk has died, unless the peer wrote alone",
+  async (t) => {
+    for (const owner of [undefined, 'hatwo']) {
+      const node = primary({ constraints: owner === undefined ? '' : constraint(ORIGINAL, owner) });
+      node.drbd.cutPower('hatwo');
+      Object.assign(node.drbd.node('haone'), { role: 'Secondary', disk: 'Consistent' });
+      const isForced = async (): Promise<boolean> => {
+        await node.perform('promote', { CRM_meta_timeout: '10' });
+        return node.host.commands.includes('drbdadm primary --force r0');
+      };
+      t.notOk(await isForced());
+      node.host.nodeAttributes.set('volume-disk-disk', new Map([['hatwo', 'failed']]));
+      t.equal(await isForced(), owner === undefined);
+    }
+  },
+);
 
-void t.test("a disk that failed while disconnected is retried unless the peer has the constraint", async (t) => {
-  for (const owner of ['haone', 'hatwo']) {
-    const node = primary({ constraints: constraint(ORIGINAL, owner) });
-    node.drbd.cutLink();
-    Object.assign(node.drbd.node('haone'), { role: 'Secondary', disk: 'Diskless' });
-    await node.monitor();
-    t.equal(node.host.commands.includes('drbdadm up r0'), owner === 'haone');
-  }
-});
+void t.test(
+  'a disk that failed while disconnected is retried unless the peer has the constraint',
+  async (t) => {
+    for (const owner of ['haone', 'hatwo']) {
+      const node = primary({ constraints: constraint(ORIGINAL, owner) });
+      node.drbd.cutLink();
+      Object.assign(node.drbd.node('haone'), { role: 'Secondary', disk: 'Diskless' });
+      await node.monitor();
+      t.equal(node.host.commands.includes('drbdadm up r0'), owner === 'haone');
+    }
+  },
+);

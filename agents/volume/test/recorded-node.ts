@@ -1,6 +1,10 @@
 /** Runs the agent on recordings of DRBD 9, which a test can vary. */
 import type { Outcome } from '@holdfast/agent';
-import { type AgentTestHost, createAgentTestHost, type TestHostAnswer } from '@holdfast/agent/test-host';
+import {
+  type AgentTestHost,
+  createAgentTestHost,
+  type TestHostAnswer,
+} from '@holdfast/agent/test-host';
 import { recordedAnswers } from '@holdfast/drbd/test/recordings.js';
 import { agent } from '@holdfast/volume';
 
@@ -57,7 +61,8 @@ export class RecordedNode {
 
   reboot(): void {
     this.isUp = false;
-    for (const path of this.host.fileTexts.keys()) if (path.startsWith('/run/')) this.host.fileTexts.delete(path);
+    for (const path of this.host.fileTexts.keys())
+      if (path.startsWith('/run/')) this.host.fileTexts.delete(path);
   }
 
   #replay(line: string, output: string): string {
@@ -65,6 +70,8 @@ export class RecordedNode {
     if (line === 'drbdsetup down shop') this.isUp = false;
     if (line === 'drbdsetup secondary shop') this.fields['role'] = 'Secondary';
     if (line !== 'drbdsetup status --json') return output;
-    return this.isUp ? JSON.stringify(JSON.parse(output), (key, value: unknown) => this.fields[key] ?? value) : '[]';
+    return this.isUp
+      ? JSON.stringify(JSON.parse(output), (key, value: unknown) => this.fields[key] ?? value)
+      : '[]';
   }
 }

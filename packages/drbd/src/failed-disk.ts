@@ -37,7 +37,11 @@ export function parseDrbdFailedDisk(text: string | undefined): DrbdFailedDisk | 
 }
 
 function isGoodPeer({ connection, volumes }: PeerStatus): boolean {
-  return connection === 'Connected' && volumes.length > 0 && volumes.every(({ disk }) => disk === 'UpToDate');
+  return (
+    connection === 'Connected' &&
+    volumes.length > 0 &&
+    volumes.every(({ disk }) => disk === 'UpToDate')
+  );
 }
 
 /** Returns true if a connected peer has current data for every volume. */
@@ -48,11 +52,17 @@ export function hasDrbdGoodPeer({ peers }: DrbdStatus): boolean {
 /** Returns true if this copy is current and a connected peer has lost its disk. DRBD calls no handler in that case. */
 export function hasDrbdOutlivedPeerDisk({ volumes, peers }: DrbdStatus): boolean {
   const isCurrent = volumes.length > 0 && volumes.every(({ disk }) => disk === 'UpToDate');
-  return isCurrent && peers.some((peer) => peer.connection === 'Connected' && peer.volumes.some(isDrbdDiskLost));
+  return (
+    isCurrent &&
+    peers.some((peer) => peer.connection === 'Connected' && peer.volumes.some(isDrbdDiskLost))
+  );
 }
 
 /** Returns the updated record, the same object if nothing has changed, or undefined if all disks are attached. */
-export function noteDrbdFailedDisk(before: DrbdFailedDisk | undefined, status: DrbdStatus): DrbdFailedDisk | undefined {
+export function noteDrbdFailedDisk(
+  before: DrbdFailedDisk | undefined,
+  status: DrbdStatus,
+): DrbdFailedDisk | undefined {
   const lost = status.volumes.find(isDrbdDiskLost);
   if (lost === undefined) return status.volumes.length === 0 ? before : undefined;
   if (before === undefined)
@@ -63,7 +73,10 @@ export function noteDrbdFailedDisk(before: DrbdFailedDisk | undefined, status: D
 }
 
 /** `owner` is the node that the fence-peer constraint allows to be promoted. It overrides the record. */
-export function mayAttachDrbdFailedDisk({ isSuperseded }: DrbdFailedDisk, owner: 'self' | 'peer' | undefined): boolean {
+export function mayAttachDrbdFailedDisk(
+  { isSuperseded }: DrbdFailedDisk,
+  owner: 'self' | 'peer' | undefined,
+): boolean {
   return owner === undefined ? !isSuperseded : owner === 'self';
 }
 

@@ -25,17 +25,26 @@ export type DrbdWait = {
 
 /** The result of a test read from a backing disk. */
 export type DrbdDiskTest = 'working' | 'stalled';
-export type DrbdDiskTests = { readonly own?: DrbdDiskTest | undefined; readonly peer?: DrbdDiskTest | undefined };
+export type DrbdDiskTests = {
+  readonly own?: DrbdDiskTest | undefined;
+  readonly peer?: DrbdDiskTest | undefined;
+};
 export type DrbdStallAction = 'wait' | 'detach' | 'disconnect';
 
 /** Returns the volumes that are waiting, the longest wait first. `before` is the result of the previous call. */
-export function watchDrbdProgress(before: readonly DrbdWait[], status: DrbdStatus, nowMs: number): readonly DrbdWait[] {
+export function watchDrbdProgress(
+  before: readonly DrbdWait[],
+  status: DrbdStatus,
+  nowMs: number,
+): readonly DrbdWait[] {
   if (status.suspended !== undefined) return [];
   const waits = status.volumes.flatMap((volume) => {
     const wait = findWait(status, volume, nowMs);
     if (wait === undefined) return [];
     const last = before.find((each) => each.volume === wait.volume);
-    return last === undefined || hasProgressed(last, wait) ? wait : { ...wait, sinceMs: last.sinceMs };
+    return last === undefined || hasProgressed(last, wait)
+      ? wait
+      : { ...wait, sinceMs: last.sinceMs };
   });
   return waits.sort((one, other) => one.sinceMs - other.sinceMs);
 }
@@ -47,8 +56,14 @@ function findWait({ peers }: DrbdStatus, own: VolumeStatus, sinceMs: number): Dr
     .filter(({ connection }) => connection === 'Connected')
     .flatMap(({ volumes }) => volumes.filter((each) => each.volume === volume));
   const local = io.lowerPending;
-  const remote = io.upperPending > 0 ? copies.reduce((sum, { pending = 0 }) => sum + pending, 0) : 0;
-  const counters = [io.readBytes, io.writtenBytes, io.metadataWrites, ...copies.flatMap(resyncCounter)].join();
+  const remote =
+    io.upperPending > 0 ? copies.reduce((sum, { pending = 0 }) => sum + pending, 0) : 0;
+  const counters = [
+    io.readBytes,
+    io.writtenBytes,
+    io.metadataWrites,
+    ...copies.flatMap(resyncCounter),
+  ].join();
   return local + remote === 0 ? undefined : { volume, sinceMs, counters, local, remote };
 }
 
@@ -68,19 +83,28 @@ function hasProgressed(last: DrbdWait, wait: DrbdWait): boolean {
  * Only the primary acts, so the nodes cannot give up both disks. A secondary could not help anyway: detaching its disk
  * does not answer the requests that the primary is waiting for.
  */
-export function chooseDrbdStallAction(status: DrbdStatus, wait: DrbdWait, tests: DrbdDiskTests): DrbdStallAction {
+export function chooseDrbdStallAction(
+  status: DrbdStatus,
+  wait: DrbdWait,
+  tests: DrbdDiskTests,
+): DrbdStallAction {
   if (status.role !== 'Primary') return 'wait';
   const culprit = findCulprit(wait, tests);
   if (culprit === 'own') return hasDrbdGoodPeer(status) ? 'detach' : 'wait';
   const isSelfSufficient = status.volumes.every(({ disk }) => disk === 'UpToDate');
-  return culprit === 'peer' && isSelfSufficient && status.peers.length === 1 ? 'disconnect' : 'wait';
+  return culprit === 'peer' && isSelfSufficient && status.peers.length === 1
+    ? 'disconnect'
+    : 'wait';
 }
 
 /**
  * Returns undefined if both disks may be stalled. The counters alone are ambiguous if both sides have requests pending,
  * because a write that is queued behind the peer's unanswered writes counts as pending on the local disk.
  */
-function findCulprit({ local, remote }: DrbdWait, { own, peer }: DrbdDiskTests): 'own' | 'peer' | undefined {
+function findCulprit(
+  { local, remote }: DrbdWait,
+  { own, peer }: DrbdDiskTests,
+): 'own' | 'peer' | undefined {
   if (local === 0) return 'peer';
   if (remote === 0) return peer === 'stalled' ? undefined : 'own';
   if (own === 'stalled' && peer === 'working') return 'own';

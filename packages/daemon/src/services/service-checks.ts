@@ -27,7 +27,9 @@ type Drivers = {
   /** Returns the operation with which the resource was last started, reloaded or found running on this node. */
   readonly startOf: (resource: string) => Operation | undefined;
   /** Returns the warnings that the resource has on this node. */
-  readonly warningsOf: (resource: string) => readonly { readonly code: string; readonly since: number }[];
+  readonly warningsOf: (
+    resource: string,
+  ) => readonly { readonly code: string; readonly since: number }[];
   readonly failMonitor: (resource: string, reason: string) => void;
   readonly log: (entry: Note) => void;
 };

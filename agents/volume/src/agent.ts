@@ -14,6 +14,7 @@ import { withHostWarnings } from './host-warnings.ts';
 import { keepKnownResource, readKnownResource } from './known-resource.ts';
 import { VOLUME_PARAMETERS, type VolumeContext } from './parameters.ts';
 import { demoteCopy, promoteCopy } from './role.ts';
+import { withDeadline } from './wait.ts';
 import { describeRisks } from './warnings.ts';
 
 type Act = (context: VolumeContext, resource: DrbdResource) => Promise<Outcome> | Outcome;
@@ -27,7 +28,10 @@ export const agent = defineAgent({
     'Brings up a DRBD 8.4 or 9 resource on each node and promotes the copy with the newest data. Configure it as a clone with promotable=true and notify=true. Colocate the resources that use the disk with the promoted instance, and order them after the promotion. A copy that is outdated, inconsistent or in a split brain is not promoted, except that resume-policy=always accepts the loss of writes. Use crm volume status to find such copies and crm volume resolve to resolve a split brain.',
   parameters: VOLUME_PARAMETERS,
   actions: {
-    start: { timeout: '60s', run: (context) => withResource(context, ifSafe(startCopy)) },
+    start: {
+      timeout: '60s',
+      run: (context) => withResource(withDeadline(context), ifSafe(startCopy)),
+    },
     stop: {
       timeout: '100s',
       ignoresInvalidParameters: true,
@@ -35,7 +39,7 @@ export const agent = defineAgent({
       run: (context) =>
         isAll(context) || context.parameters.drbd_resource === ''
           ? success
-          : withKnownResource(context, stopCopy),
+          : withKnownResource(withDeadline(context), stopCopy),
     },
     promote: { timeout: '90s', run: (context) => withResource(context, promoteCopy) },
     demote: { timeout: '90s', run: (context) => withCachedResource(context, demoteCopy) },
@@ -50,7 +54,7 @@ export const agent = defineAgent({
       interval: '10s',
       role: 'Promoted',
       operations: [{ interval: '11s', role: 'Unpromoted' }],
-      run: (context) => withKnownResource(context, withHostWarnings(monitorCopy)),
+      run: (context) => withKnownResource(withDeadline(context), withHostWarnings(monitorCopy)),
     },
     // Each monitor reads disk_timeout again.
     'reload-agent': { timeout: '20s', run: () => success },

@@ -11,7 +11,7 @@ import { tendDivergence } from './divergence.ts';
 import type { VolumeContext } from './parameters.ts';
 import { readResumedTrust, resumptionWarnings } from './resumption.ts';
 import { savedCopyWarnings } from './saved-copy.ts';
-import { isStalled, sampleProgress } from './stalled-disk.ts';
+import { isDisqualifiedByStall } from './stalled-disk.ts';
 
 export type Assessment = {
   readonly score: Result<number, string>;
@@ -29,8 +29,7 @@ export async function assessCopy(
     isGuarded: resource.isGuarded,
     allowsDataLoss: context.parameters.allow_data_loss,
   };
-  // A primary keeps its score, because its demotion would hang.
-  if (status.role !== 'Primary' && isStalled(context, await sampleProgress(context, status)))
+  if (await isDisqualifiedByStall(context, status))
     return { score: fail('its disk hangs'), warnings: [] };
   try {
     const { isCandidate, loss } = await tendDivergence(context, resource, status);

@@ -26,15 +26,17 @@ import {
   describeFailedDisk,
   isAttachDue,
   mayAttach,
+  mayStartWith,
   noteFailedDisk,
 } from './failed-disk.ts';
 import { completeHandlers } from './failed-handlers.ts';
 import { noteAloneTime, readCopyStatus } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
+import { reconnectIfScheduled } from './reconnect.ts';
 import { releaseCopy } from './role.ts';
-import { abandonedDiskWarnings, tendStall } from './stalled-disk.ts';
-import { hasPendingRequests, takeDown } from './take-down.ts';
-import { pacer, readSettledStatus, readStatusAfter } from './wait.ts';
+import { abandonedDiskWarnings, hasAbandonedDisk, tendStall } from './stalled-disk.ts';
+import { DOWN_SHARE, takeDown } from './take-down.ts';
+import { pacer, readSettledStatus, readStatusAfter, withTimeLimit } from './wait.ts';
 import { volumeWarnings } from './warnings.ts';
 
 /** How long a start waits for the peer, because promotion may depend on the peer's state. */
@@ -52,10 +54,7 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
   await presence(context).forget();
   const before = await readCopyStatus(context, resource);
   const known = await noteFailedDisk(context, before);
-  if (
-    before === undefined &&
-    (known === undefined || (await mayAttach(context, resource, known)))
-  ) {
+  if (before === undefined && (await mayStartWith(context, resource, known))) {
     const failure = await bringUp(context, resource, { isRetry: false });
     if (failure !== undefined) return failed(failure);
   }
@@ -79,7 +78,7 @@ async function runWithoutDisk(
   // A device that is only late gets until the first retry before the peer continues without it.
   if (record.isAbsent !== true || (await isAttachDue(context)))
     await publishDiskReport(context, 'failed');
-  return withWarnings(success, [describeFailedDisk(context, resource, record)]);
+  return withWarnings(success, [await describeFailedDisk(context, resource, record)]);
 }
 
 function isComingUp({ peers, volumes }: DrbdStatus): boolean {
@@ -117,7 +116,7 @@ async function monitorAbsentCopy(context: VolumeContext, resource: DrbdResource)
     : failed(`${resource.name} was renamed to ${renamed.name}; set drbd_resource=${renamed.name}`);
 }
 
-/** Attaches a failed disk again if it may hold the only good copy. Returns whether it has tried. */
+/** Attaches a failed disk again if it may hold the only good copy. Returns whether DRBD's state may have changed. */
 async function retryDisk(
   context: VolumeContext,
   resource: DrbdResource,
@@ -125,14 +124,10 @@ async function retryDisk(
 ): Promise<boolean> {
   if (context.isProbe || (status !== undefined && !isIdleWithoutDisk(status))) return false;
   const record = await noteFailedDisk(context, status);
-  if (
-    record === undefined ||
-    !(await isAttachDue(context)) ||
-    !(await mayAttach(context, resource, record))
-  )
-    return false;
-  // DRBD compares the generations of two disks reliably only when they connect.
+  if (record === undefined || !(await mayAttach(context, resource, record))) return false;
+  // A stale peer that connected meanwhile would find no newer data, and could take its own for current.
   if (status !== undefined) await takeDown(context, resource, status);
+  if (!(await isAttachDue(context))) return true;
   const failure = await bringUp(context, resource, { isRetry: true });
   if (failure !== undefined) context.log('warning', failure);
   return true;
@@ -140,7 +135,7 @@ async function retryDisk(
 
 function isIdleWithoutDisk(status: DrbdStatus): boolean {
   const isInUse = [status, ...status.peers].some(({ role }) => role === 'Primary');
-  return status.volumes.some(isDrbdDiskLost) && !isInUse && !hasPendingRequests(status);
+  return status.volumes.some(isDrbdDiskLost) && !isInUse && !hasAbandonedDisk(status);
 }
 
 async function monitorRunningCopy(
@@ -148,11 +143,8 @@ async function monitorRunningCopy(
   resource: DrbdResource,
   sampled: DrbdStatus,
 ): Promise<Outcome> {
-  const {
-    status: found,
-    warnings: ofStall,
-    isGivenUp,
-  } = await tendStall(context, resource, sampled);
+  await reconnectIfScheduled(context, resource, sampled);
+  const { status: found, warnings: ofStall } = await tendStall(context, resource, sampled);
   await rememberDevice(context, resource);
   await noteAloneTime(context, resource, found);
   const { status, warnings: ofHandlers } = context.isProbe
@@ -162,7 +154,7 @@ async function monitorRunningCopy(
     ...ofStall,
     ...abandonedDiskWarnings(context, resource, status),
     ...ofHandlers,
-    ...(await rate(context, resource, status, isGivenUp)),
+    ...(await rate(context, resource, status)),
   ];
   // A primary that has lost its disk keeps using the peer's disk until the peer is promoted.
   return withWarnings(status.role === 'Primary' ? promoted : success, warnings);
@@ -204,7 +196,7 @@ export async function stopCopy(context: VolumeContext, resource: DrbdResource): 
     const renamed = await findRenamedResource(context, resource);
     if (renamed !== undefined) return stopCopy(context, renamed);
     // DRBD 8.4 does not list a resource that has no device yet, for example after a partially failed start.
-    await context.run(['drbdsetup', 'down', resource.name]);
+    await withTimeLimit(context, DOWN_SHARE).run(['drbdsetup', 'down', resource.name]);
   }
   await tellScore(context, undefined);
   return success;
@@ -215,10 +207,9 @@ async function rate(
   context: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
-  isGivenUp = false,
 ): Promise<readonly Warning[]> {
   const { score, warnings } = await assessCopy(context, resource, status);
-  await tellScore(context, score.ok && !isGivenUp ? score.value : undefined);
+  await tellScore(context, score.ok ? score.value : undefined);
   return [...warnings, ...volumeWarnings(context, resource, status, score.ok)];
 }
 

@@ -3,7 +3,7 @@
  * device is identified by its disk sequence number as well, which needs Linux 5.15.
  */
 import { type Identity, resourceIdentity } from '@holdfast/agent';
-import type { DrbdResource } from '@holdfast/drbd';
+import { type DrbdResource, parseDrbdJson } from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';
 
 type Device = { readonly minor: number; readonly sequence: string };
@@ -57,5 +57,5 @@ function readSequence({ system }: VolumeContext, minor: number): string | undefi
 
 async function listKernelResources({ run }: VolumeContext): Promise<readonly KernelResource[]> {
   const { code, stdout } = await run(['drbdsetup', 'status', '--json']);
-  return code === 0 ? (JSON.parse(stdout) as readonly KernelResource[]) : [];
+  return code === 0 ? (parseDrbdJson(stdout) as readonly KernelResource[]) : [];
 }

@@ -11,6 +11,7 @@ import {
   type DrbdResource,
   type DrbdStatus,
   isDrbdConnected,
+  isDrbdDiskLost,
   readDrbdResourceGenerations,
 } from '@holdfast/drbd';
 import { runDrbdadm } from './drbdadm.ts';
@@ -75,7 +76,12 @@ export async function tendDivergence(
   status: DrbdStatus,
 ): Promise<Divergence> {
   const isApart = !isDrbdConnected(status) && resource.hosts.length === 2;
-  if (!isApart || (await readResumePolicy(context)) !== 'always') {
+  // Without an attached disk, drbdadm would read the generations from a device that may hang.
+  if (
+    !isApart ||
+    status.volumes.some(isDrbdDiskLost) ||
+    (await readResumePolicy(context)) !== 'always'
+  ) {
     await forgetDivergence(context);
     return {};
   }

@@ -7,25 +7,31 @@
 import { dirname } from 'node:path';
 import { errorMessage, type Identity, resourceIdentity, type Warning } from '@holdfast/agent';
 import {
+  describeDrbdProblem,
+  describeDrbdRepair,
   drbdAttachDelayMs,
   type DrbdFailedDisk,
   drbdFailedDiskPath,
   type DrbdResource,
   type DrbdStatus,
+  isNewGeneration,
   mayAttachDrbdFailedDisk,
   noteDrbdFailedDisk,
   parseDrbdFailedDisk,
+  readDrbdResourceGenerations,
 } from '@holdfast/drbd';
 import { readConstraints } from './constraint.ts';
 import { nodeRoot, runDrbdadm } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
+import { scheduleReconnect } from './reconnect.ts';
 import { withTimeLimit } from './wait.ts';
 
 /** Other errors of `drbdadm up`, such as a missing module or a disk that is mounted, fail the start. */
 const DISK_ERROR =
-  /Input\/output error|IO error|No valid meta.?data|open\(.*\) failed: No (such|medium)|Can not open (backing|meta)/i;
+  /Input\/output error|IO error|open\(.*\) failed: No (such|medium)|Can not open (backing|meta)/i;
+const NO_METADATA = /No valid meta.?data/;
 const START_SHARE = 0.7;
-const RETRY_SHARE = 0.4;
+const RETRY_SHARE = 0.6;
 const CLEANUP_SHARE = 0.1;
 
 function pathOf(context: VolumeContext): string {
@@ -94,6 +100,23 @@ export async function mayAttach(
   return mayAttachDrbdFailedDisk(record, owner === context.node ? 'self' : 'peer');
 }
 
+/** A start also accepts a disk that an administrator has replaced. New metadata cannot pass for current data. */
+export async function mayStartWith(
+  context: VolumeContext,
+  resource: DrbdResource,
+  record: DrbdFailedDisk | undefined,
+): Promise<boolean> {
+  if (
+    record === undefined ||
+    record.lacksMetadata === true ||
+    (await mayAttach(context, resource, record))
+  )
+    return true;
+  return (await readDrbdResourceGenerations(withTimeLimit(context, CLEANUP_SHARE), resource)).some(
+    isNewGeneration,
+  );
+}
+
 async function isPeerPromotable({ attributes, resource, node }: VolumeContext): Promise<boolean> {
   const scores = await attributes.getAll(`master-${resource}`).catch(() => []);
   return [...scores].some(([holder]) => holder !== node);
@@ -121,23 +144,37 @@ export async function bringUp(
     const { count = 0 } = (await attemptsOf(context).recall()) ?? {};
     await attemptsOf(context).remember({ count: count + 1, atMs: context.monotonicNow() });
   }
-  if (failure === undefined || !(DISK_ERROR.test(failure) || limited.isExpired())) return failure;
+  if (failure === undefined) return undefined;
+  const record = { reason: failure, isSuperseded: false };
+  if (limited.isExpired()) {
+    // The kernel may still complete the attachment of a disk that is only slow.
+    await scheduleReconnect(context);
+    await writeFailedDisk(context, (await readFailedDisk(context)) ?? record);
+    return undefined;
+  }
+  // A device that is left without its disk would later be mistaken for one whose disk has failed.
+  await withTimeLimit(context, CLEANUP_SHARE).run(['drbdsetup', 'down', resource.name]);
+  const lacksMetadata = NO_METADATA.test(failure);
+  if (!lacksMetadata && !DISK_ERROR.test(failure)) return failure;
   await writeFailedDisk(context, {
-    reason: failure,
-    isSuperseded: false,
+    ...record,
+    lacksMetadata,
     isAbsent: await isAbsent(context, resource),
   });
-  await withTimeLimit(context, CLEANUP_SHARE).run(['drbdsetup', 'down', resource.name]);
   return undefined;
 }
 
-export function describeFailedDisk(
-  { node }: VolumeContext,
-  { name }: DrbdResource,
-  { reason }: DrbdFailedDisk,
-): Warning {
-  const replace = `crm volume replace-disk ${name} --node ${node} --disk DISK`;
-  const cause = reason.replace(`drbdadm up ${name} failed: `, '');
-  const message = `the disk of ${name} on ${node} is not in use; run ${replace}, or drbdadm up ${name} after a repair (${cause})`;
-  return { code: 'disk-lost', message };
+export async function describeFailedDisk(
+  context: VolumeContext,
+  { name, volumes }: DrbdResource,
+  { reason, lacksMetadata }: DrbdFailedDisk,
+): Promise<Warning> {
+  const problem = { kind: 'disk-lost' } as const;
+  const place = { resource: name, node: context.node, volumeCount: volumes.length };
+  const cause =
+    lacksMetadata === true
+      ? `the disk of ${name} on ${context.node} has no valid metadata, which drbdadm create-md ${name} creates`
+      : describeDrbdProblem(problem, place);
+  const repair = describeDrbdRepair(problem, place, await isPeerPromotable(context));
+  return { code: problem.kind, message: `${[cause, repair].join('; ')} (${reason})` };
 }

@@ -24,6 +24,7 @@ import {
   readConstraints,
 } from './constraint.ts';
 import { readCopyStatus, runDrbdsetup } from './drbdadm.ts';
+import { readFailedDisk } from './failed-disk.ts';
 import type { VolumeContext } from './parameters.ts';
 import { withTimeLimit } from './wait.ts';
 
@@ -48,7 +49,7 @@ export async function completeHandlers(
       return { status: (await resumeIo(limited, resource)) ?? status, warnings: [] };
     // The lost disk may work again after a blackout, with metadata that does not show what it has missed.
     if (hasDrbdOutlivedPeerDisk(status)) await addOwnConstraint(limited);
-    else if (isHandingOver(status)) await removeOwnConstraint(limited);
+    else if (await isHandingOver(context, status)) await removeOwnConstraint(limited);
     else if (isMonitor) await reviewConstraint(limited, resource, status);
     return { status, warnings: [] };
   } catch (cause) {
@@ -56,10 +57,9 @@ export async function completeHandlers(
   }
 }
 
-function isHandingOver(status: DrbdStatus): boolean {
-  return (
-    status.role === 'Primary' && status.volumes.some(isDrbdDiskLost) && hasDrbdGoodPeer(status)
-  );
+async function isHandingOver(context: VolumeContext, status: DrbdStatus): Promise<boolean> {
+  if (!status.volumes.some(isDrbdDiskLost) || !hasDrbdGoodPeer(status)) return false;
+  return status.role === 'Primary' || (await readFailedDisk(context))?.isSuperseded === true;
 }
 
 /** A constraint that is left from the last resynchronization would keep the only good copy from being promoted. */

@@ -30,4 +30,7 @@ export const VOLUME_PARAMETERS = {
   },
 } as const;
 
-export type VolumeContext = Context<typeof VOLUME_PARAMETERS>;
+export type VolumeContext = Context<typeof VOLUME_PARAMETERS> & {
+  /** The monotonic time at which every time limit of the operation ends. */
+  readonly deadline?: number;
+};

@@ -2,11 +2,12 @@
 import { type Identity, resourceIdentity, type Warning } from '@holdfast/agent';
 import {
   chooseDrbdStallAction,
-  DRBD_STALL_REPORT_MS,
+  describeDrbdProblem,
   type DrbdDiskTest,
   type DrbdResource,
   type DrbdStatus,
   type DrbdWait,
+  findDrbdStalls,
   isDrbdDiskLost,
   watchDrbdProgress,
 } from '@holdfast/drbd';
@@ -14,15 +15,13 @@ import { type DiskReport, publishDiskReport, readPeerDiskReport } from './disk-r
 import { readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import { writeFailedDisk } from './failed-disk.ts';
 import type { VolumeContext } from './parameters.ts';
+import { scheduleReconnect } from './reconnect.ts';
 import { withTimeLimit } from './wait.ts';
 
 type Tended = {
   readonly status: DrbdStatus;
   readonly warnings: readonly Warning[];
-  /** The service must move even if the disk could not be detached. Its stop then fails, and the node is fenced. */
-  readonly isGivenUp?: boolean;
 };
-type Recovery = { readonly failure?: string | undefined; readonly isGivenUp?: boolean };
 
 const TEST_MS = 3000;
 const LOCKED = 75;
@@ -34,19 +33,45 @@ function watchOf(context: VolumeContext): Identity<{ readonly waits: readonly Dr
   return resourceIdentity(context, 'progress');
 }
 
+function givenUp(context: VolumeContext): Identity<{ readonly sinceMs: number }> {
+  return resourceIdentity(context, 'given-up');
+}
+
 /** Records a sample, and returns the longest wait. */
 export async function sampleProgress(
   context: VolumeContext,
   status: DrbdStatus,
 ): Promise<DrbdWait | undefined> {
   const { waits: before = [] } = (await watchOf(context).recall()) ?? {};
-  const waits = watchDrbdProgress(before, status, context.monotonicNow());
+  const waits = watchDrbdProgress(before, status, context.monotonicNow(), ({ minor }) =>
+    isWriting(context, minor),
+  );
   if (waits.length + before.length > 0) await watchOf(context).remember({ waits });
   return waits[0];
 }
 
+function isWriting({ system }: VolumeContext, minor: number | undefined): boolean {
+  const inFlight =
+    minor === undefined ? undefined : system?.read(`/sys/block/drbd${minor}/inflight`);
+  const [, writes] = inFlight?.trim().split(/\s+/) ?? [];
+  return Number(writes) > 0;
+}
+
+/**
+ * Returns true if a stall rules out the promoted role. A primary keeps that role, because its demotion would hang,
+ * unless its disk should have been detached and was not. The move then ends with fencing.
+ */
+export async function isDisqualifiedByStall(
+  context: VolumeContext,
+  status: DrbdStatus,
+): Promise<boolean> {
+  const wait = await sampleProgress(context, status);
+  if (!isStalled(context, wait)) return false;
+  return status.role !== 'Primary' || (await givenUp(context).recall())?.sinceMs === wait?.sinceMs;
+}
+
 export function isStalled(context: VolumeContext, wait: DrbdWait | undefined): boolean {
-  return wait !== undefined && context.monotonicNow() - wait.sinceMs >= DRBD_STALL_REPORT_MS;
+  return wait !== undefined && findDrbdStalls([wait], context.monotonicNow()).length > 0;
 }
 
 /** Returns the status afterward. A stall never fails the monitor, because the stop that follows would hang too. */
@@ -57,18 +82,17 @@ export async function tendStall(
 ): Promise<Tended> {
   const wait = await sampleProgress(context, status);
   await publishDiskReport(context, await chooseReport(context, resource, status, wait));
-  if (wait === undefined || !isStalled(context, wait)) return { status, warnings: [] };
-  const warning = describeStall(context, resource, wait);
-  if (status.role !== 'Primary' || !isOverdue(context, wait))
-    return { status, warnings: [warning] };
-  const { failure, isGivenUp = false } = await recover(context, resource, wait);
-  return {
-    isGivenUp,
-    status: (await readCopyStatus(context, resource)) ?? status,
-    warnings: [
-      failure === undefined ? warning : { ...warning, message: `${warning.message}; ${failure}` },
-    ],
-  };
+  if (wait === undefined) return { status, warnings: [] };
+  const [stall] = findDrbdStalls([wait], context.monotonicNow());
+  if (stall === undefined) return { status, warnings: [] };
+  const place = { resource: resource.name, node: context.node, volumeCount: status.volumes.length };
+  const clauses = [describeDrbdProblem(stall, place)];
+  if (wait.local > 0 && wait.remote > 0) clauses.push("the cause may be the peer's disk");
+  const mustAct = status.role === 'Primary' && isOverdue(context, wait);
+  const failure = mustAct ? await recover(context, resource, wait) : undefined;
+  const after = mustAct ? await readCopyStatus(context, resource) : undefined;
+  const message = clauses.concat(failure ?? []).join('; ');
+  return { status: after ?? status, warnings: [{ code: stall.kind, message }] };
 }
 
 function isOverdue(
@@ -115,23 +139,25 @@ async function testDisks(
   return volumes.length === 0 ? undefined : 'working';
 }
 
+/** Returns the reason why the stall continues, if it does. */
 async function recover(
   context: VolumeContext,
   resource: DrbdResource,
   first: DrbdWait,
-): Promise<Recovery> {
+): Promise<string | undefined> {
   const own = first.local > 0 && first.remote > 0 ? await testDisks(context, resource) : undefined;
   const report = await readPeerDiskReport(context);
   const peer = report === 'working' || report === 'stalled' ? report : undefined;
   await context.sleep(CONFIRM_MS);
   const status = await readCopyStatus(context, resource);
-  if (status === undefined) return {};
+  if (status === undefined) return undefined;
   const wait = await sampleProgress(context, status);
-  if (wait === undefined || !isOverdue(context, wait)) return {};
+  if (wait === undefined || !isOverdue(context, wait)) return undefined;
   const action = chooseDrbdStallAction(status, wait, { own, peer });
-  if (action === 'wait') return { failure: 'no other working copy is available' };
-  if (action === 'disconnect') return { failure: await dropPeer(context, resource) };
-  return { failure: await detachDisk(context, resource, status, wait), isGivenUp: true };
+  if (action === 'wait') return 'waiting, because no other copy is known to work';
+  if (action === 'disconnect') return dropPeer(context, resource);
+  await givenUp(context).remember({ sinceMs: wait.sinceMs });
+  return detachDisk(context, resource, status, wait);
 }
 
 async function detachDisk(
@@ -159,40 +185,21 @@ async function dropPeer(
   resource: DrbdResource,
 ): Promise<string | undefined> {
   context.log('warning', `disconnecting ${resource.name} from its peer, which completes no writes`);
-  const failure = await runDrbdadm(
-    withTimeLimit(context, ACTION_SHARE),
-    'disconnect --force',
-    resource,
-  );
-  const ofConnect = await runDrbdadm(withTimeLimit(context, ACTION_SHARE), 'connect', resource);
-  return failure ?? ofConnect;
-}
-
-function describeStall(
-  { node, monotonicNow }: VolumeContext,
-  { name }: DrbdResource,
-  { local, remote, sinceMs }: DrbdWait,
-): Warning {
-  const time = `${Math.round((monotonicNow() - sinceMs) / 1000)} s`;
-  if (local === 0)
-    return {
-      code: 'peer-stalled',
-      message: `writes to ${name} are stalled: the peer has completed none for ${time}; check its disk`,
-    };
-  const disk = `the disk of ${name} on ${node}${remote > 0 ? ' or on its peer' : ''}`;
-  return {
-    code: 'disk-stalled',
-    message: `${disk} hangs: no request has completed for ${time}; see the kernel log`,
-  };
+  await scheduleReconnect(context);
+  return runDrbdadm(withTimeLimit(context, ACTION_SHARE), 'disconnect --force', resource);
 }
 
 /** DRBD keeps a detached disk in the state `Failed` until its last request has ended. */
+export function hasAbandonedDisk({ volumes }: DrbdStatus): boolean {
+  return volumes.some(({ disk, io }) => disk === 'Failed' && (io?.lowerPending ?? 0) > 0);
+}
+
 export function abandonedDiskWarnings(
   { node }: VolumeContext,
   { name }: DrbdResource,
-  { volumes }: DrbdStatus,
+  status: DrbdStatus,
 ): readonly Warning[] {
-  if (!volumes.some(({ disk, io }) => disk === 'Failed' && (io?.lowerPending ?? 0) > 0)) return [];
+  if (!hasAbandonedDisk(status)) return [];
   const message = `the detached disk of ${name} still hangs; reboot ${node}, because its kernel can panic if the disk responds again`;
   return [{ code: 'reboot-required', message }];
 }

@@ -64,12 +64,17 @@ export function withTimeLimit(
   share: number,
 ): VolumeContext & { readonly isExpired: () => boolean } {
   const budgetMs = operationBudgetMs(context);
-  const end =
-    context.monotonicNow() + (budgetMs === Infinity ? DEFAULT_LIMIT_MS : budgetMs * share);
+  const limitMs = budgetMs === Infinity ? DEFAULT_LIMIT_MS : budgetMs * share;
+  const end = Math.min(context.monotonicNow() + limitMs, context.deadline ?? Infinity);
   const run: VolumeContext['run'] = (command) =>
     context.run(command, {
       timeoutMs: Math.max(1, Math.ceil(end - context.monotonicNow())),
       abandonsOnTimeout: true,
     });
   return { ...context, run, isExpired: () => context.monotonicNow() >= end - TIMER_SLACK_MS };
+}
+
+/** Keeps the time limits of an operation's steps from adding up to more than its timeout. */
+export function withDeadline(context: VolumeContext): VolumeContext {
+  return { ...context, deadline: context.monotonicNow() + operationBudgetMs(context) };
 }

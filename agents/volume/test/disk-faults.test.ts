@@ -90,7 +90,7 @@ void t.test(
       node.answer = (line) => (line === UP ? fault(node) : undefined);
       t.match(await node.perform('start'), { code: OCF.ok });
       t.match(await node.monitor(8), LOST);
-      t.same(node.changes, [UP, DOWN]);
+      t.same(node.changes, fault === hang ? [UP] : [UP, DOWN]);
     }
   },
 );
@@ -114,6 +114,7 @@ void t.test(
     node.answer = (line) =>
       line === UP ? { code: 20, stderr: 'Failed to modprobe drbd' } : undefined;
     t.match(await node.perform('start'), { code: OCF.error });
+    t.equal(node.changes.at(-1), DOWN, 'no diskless device is left behind');
   },
 );
 
@@ -124,6 +125,8 @@ void t.test('a stop leaves a secondary that hangs, or that the primary depends o
     }),
   );
   for (const node of [...hung, new RecordedNode('n1', '04-primary-disk-failed')]) {
+    await node.monitor(2);
+    await node.host.sleep(10_000);
     const codes = [];
     for (const task of ['stop', 'monitor', 'start', 'monitor'])
       codes.push((await node.perform(task)).code);
@@ -137,6 +140,8 @@ void t.test("a primary's disk that hangs is reported, and then detached", async 
   t.match(await node.monitor(3), { code: OCF.promoted, warnings: /disk-stalled/ });
   t.same([node.changes, node.score, node.report], [[], '10000', 'waiting']);
   await node.monitor();
+  node.parameters = { CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'start' };
+  await node.perform('notify');
   t.same([node.changes, node.score], [[DETACH], undefined]);
   node.fields['disk-state'] = 'Failed';
   t.match(await node.monitor(), { warnings: /reboot n1/ });
@@ -204,7 +209,31 @@ void t.test(
       primary.fields = { 'lower-pending': queued, pending: 3 };
       primary.setPeerReport('stalled');
       await primary.monitor(6);
+      primary.fields = { 'lower-pending': 0, 'connection-state': 'StandAlone' };
+      await primary.monitor(2);
       t.same([primary.changes, primary.score], [[DISCONNECT, 'drbdadm connect shop'], '10000']);
     }
   },
 );
+
+void t.test('a start attaches a disk that was replaced by hand', async (t) => {
+  const node = new RecordedNode('n2', FAILED);
+  await node.monitor();
+  node.reboot();
+  node.answer = (line) =>
+    line.includes('get-gi') ? `0000000000000004${':0000000000000000'.repeat(3)}:0\n` : undefined;
+  await node.perform('start');
+  t.same(node.changes, [UP]);
+});
+
+void t.test('reads that complete do not hide writes that hang', async (t) => {
+  const node = new RecordedNode('n1', HANGS);
+  const read = (path: string) =>
+    path === '/sys/block/drbd0/inflight' ? '       1        3\n' : undefined;
+  Object.assign(node.host, { system: { read, readLink: () => undefined, list: () => [] } });
+  for (let step = 0; step < 6; step += 1) {
+    node.fields = { read: step, 'lower-pending': 3 + (step % 2) };
+    await node.monitor();
+  }
+  t.same(node.changes, [DETACH]);
+});

@@ -5,7 +5,7 @@
  * recorded on the node's system disk, until the disk is seen attached again.
  */
 import { drbdRecordsDirectory } from './alone-times.ts';
-import type { DrbdStatus, PeerStatus } from './status.ts';
+import type { DrbdStatus, PeerStatus, PeerVolume } from './status.ts';
 import { isDrbdDiskLost } from './sync.ts';
 
 export type DrbdFailedDisk = {
@@ -14,6 +14,8 @@ export type DrbdFailedDisk = {
   readonly isSuperseded: boolean;
   /** Set if the device did not exist at the start. It may only be late, like an iSCSI or encrypted disk. */
   readonly isAbsent?: boolean;
+  /** Set if the disk was readable but had no metadata for this version of DRBD. Every start tries it again. */
+  readonly lacksMetadata?: boolean;
 };
 
 const FIRST_RETRY_MS = 60_000;
@@ -28,9 +30,17 @@ export function parseDrbdFailedDisk(text: string | undefined): DrbdFailedDisk | 
   if (text === undefined) return undefined;
   const unknown = { reason: 'see the kernel log', isSuperseded: false };
   try {
-    const { reason, isSuperseded, isAbsent } = JSON.parse(text) as Record<string, unknown>;
+    const { reason, isSuperseded, isAbsent, lacksMetadata } = JSON.parse(text) as Record<
+      string,
+      unknown
+    >;
     if (typeof reason !== 'string') return unknown;
-    return { reason, isSuperseded: isSuperseded === true, ...(isAbsent === true && { isAbsent }) };
+    return {
+      reason,
+      isSuperseded: isSuperseded === true,
+      ...(isAbsent === true && { isAbsent }),
+      ...(lacksMetadata === true && { lacksMetadata }),
+    };
   } catch {
     return unknown;
   }
@@ -54,7 +64,14 @@ export function hasDrbdOutlivedPeerDisk({ volumes, peers }: DrbdStatus): boolean
   const isCurrent = volumes.length > 0 && volumes.every(({ disk }) => disk === 'UpToDate');
   return (
     isCurrent &&
-    peers.some((peer) => peer.connection === 'Connected' && peer.volumes.some(isDrbdDiskLost))
+    peers.some((peer) => peer.connection === 'Connected' && peer.volumes.some(hasMissedWrites))
+  );
+}
+
+/** With `on-io-error pass_on`, a failed disk stays attached and becomes inconsistent. */
+function hasMissedWrites(copy: PeerVolume): boolean {
+  return (
+    isDrbdDiskLost(copy) || (copy.disk === 'Inconsistent' && copy.replication === 'Established')
   );
 }
 
@@ -64,7 +81,8 @@ export function noteDrbdFailedDisk(
   status: DrbdStatus,
 ): DrbdFailedDisk | undefined {
   const lost = status.volumes.find(isDrbdDiskLost);
-  if (lost === undefined) return status.volumes.length === 0 ? before : undefined;
+  const isUndecided = status.volumes.every(({ disk }) => /^(Attach|Negotiat)ing$/.test(disk));
+  if (lost === undefined) return isUndecided ? before : undefined;
   if (before === undefined)
     return { reason: `volume ${lost.volume} was detached`, isSuperseded: hasDrbdGoodPeer(status) };
   // A peer that connects later has had no data to compare its own with, so it counts only once it is promoted.

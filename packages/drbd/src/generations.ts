@@ -27,6 +27,11 @@ export function parseGenerations(text: string): readonly DrbdGenerations[] {
   });
 }
 
+/** Returns true if the metadata is as `drbdadm create-md` has left it. */
+export function isNewGeneration({ current }: DrbdGenerations): boolean {
+  return NO_DATA.has(current);
+}
+
 function generationOf(word: string): string {
   const even = (Number.parseInt(word.slice(-1), 16) & ~1).toString(16).toUpperCase();
   const uuid = word.slice(0, -1).toUpperCase() + even;

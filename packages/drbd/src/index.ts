@@ -39,7 +39,7 @@ export {
   findDrbdCopyProblems,
   findDrbdStalls,
 } from './copy-problems.ts';
-export { compareGenerations, type DrbdGenerations, parseGenerations } from './generations.ts';
+export { compareGenerations, type DrbdGenerations, isNewGeneration, parseGenerations } from './generations.ts';
 export { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';
 export {
@@ -77,3 +77,4 @@ export {
   type DrbdWait,
   watchDrbdProgress,
 } from './stall.ts';
+export { parseDrbdJson } from './setup-status.ts';

@@ -17,6 +17,7 @@ export type DrbdWait = {
   readonly volume: number;
   readonly sinceMs: number;
   readonly counters: string;
+  readonly readBytes: number;
   /** The number of requests that wait for the local disk. */
   readonly local: number;
   /** The number of requests that wait for a peer. */
@@ -31,18 +32,22 @@ export type DrbdDiskTests = {
 };
 export type DrbdStallAction = 'wait' | 'detach' | 'disconnect';
 
-/** Returns the volumes that are waiting, the longest wait first. `before` is the result of the previous call. */
+/**
+ * Returns the volumes that are waiting, the longest wait first. `before` is the result of the previous call.
+ * `isWriting` tells whether a volume has writes in flight, which DRBD's counters do not show.
+ */
 export function watchDrbdProgress(
   before: readonly DrbdWait[],
   status: DrbdStatus,
   nowMs: number,
+  isWriting: (volume: VolumeStatus) => boolean = () => false,
 ): readonly DrbdWait[] {
   if (status.suspended !== undefined) return [];
   const waits = status.volumes.flatMap((volume) => {
     const wait = findWait(status, volume, nowMs);
     if (wait === undefined) return [];
     const last = before.find((each) => each.volume === wait.volume);
-    return last === undefined || hasProgressed(last, wait)
+    return last === undefined || hasProgressed(last, wait, isWriting(volume))
       ? wait
       : { ...wait, sinceMs: last.sinceMs };
   });
@@ -58,13 +63,10 @@ function findWait({ peers }: DrbdStatus, own: VolumeStatus, sinceMs: number): Dr
   const local = io.lowerPending;
   const remote =
     io.upperPending > 0 ? copies.reduce((sum, { pending = 0 }) => sum + pending, 0) : 0;
-  const counters = [
-    io.readBytes,
-    io.writtenBytes,
-    io.metadataWrites,
-    ...copies.flatMap(resyncCounter),
-  ].join();
-  return local + remote === 0 ? undefined : { volume, sinceMs, counters, local, remote };
+  const counters = [io.writtenBytes, io.metadataWrites, ...copies.flatMap(resyncCounter)].join();
+  return local + remote === 0
+    ? undefined
+    : { volume, sinceMs, counters, readBytes: io.readBytes, local, remote };
 }
 
 function resyncCounter({ replication = '', outOfSyncBytes }: PeerVolume): readonly number[] {
@@ -72,8 +74,10 @@ function resyncCounter({ replication = '', outOfSyncBytes }: PeerVolume): readon
 }
 
 /** A flush moves no counter, so a shorter queue is progress too. A longer queue is not. */
-function hasProgressed(last: DrbdWait, wait: DrbdWait): boolean {
+function hasProgressed(last: DrbdWait, wait: DrbdWait, isWriting: boolean): boolean {
   if (wait.counters !== last.counters) return true;
+  // A full thin pool, for example, still completes reads.
+  if (wait.readBytes !== last.readBytes) return !isWriting || wait.remote < last.remote;
   return last.local > 0 ? wait.local < last.local : wait.remote < last.remote;
 }
 

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { type Instant, nodeName } from '@holdfast/base';
 import { readDrbdVolumeFacts } from '@holdfast/drbd';
 import { recordedHost } from '@holdfast/drbd/test/recordings.js';
-import { forecastDeparture, forecastFailover } from '@holdfast/readiness';
+import { forecastDeparture, forecastFailover, type ReadinessInput } from '@holdfast/readiness';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import t from 'tap';
 import { withReportedProblems } from '#src/api/status/drbd-facts.js';
@@ -12,6 +12,11 @@ import { ResourceWarningPublisher, resourceWarningRecords } from '#src/members/r
 import { VolumeWatch } from '#src/members/volume-warnings.js';
 
 const NODES = ['n1', 'n2'];
+
+/** The recorded resource has no shared secret, so it always has the advice `volume-link`. */
+function codesOf({ warnings }: ReadinessInput): readonly string[] {
+  return [...new Set(warnings.map(({ code }) => code))];
+}
 
 function pair(primary: string, agent = 'ocf:linbit:drbd') {
   const input = settledCluster(NODES, [
@@ -61,7 +66,7 @@ void t.test('a volume of ocf:linbit:drbd is not ready until it is repaired', asy
     const departure = { nodes: [nodeName('n1')], action: 'standby', isQuorate: true } as const;
     t.match(forecastDeparture(input, departure), { causes: [{ text: cause }] });
     t.same((await survey()).warnings, input.warnings, 'a failed query changes nothing');
-    t.same((await survey('01-in-sync')).warnings, []);
+    t.same(codesOf(await survey('01-in-sync')), ['volume-link']);
   }
   t.not(forecastFailover(await survey('01-in-sync')).state, 'not-ready');
 });
@@ -70,7 +75,7 @@ void t.test("a stall is reported when it lasts, also in the peer's metrics", asy
   const survey = pair('n1');
   const state = '14-primary-disk-hangs';
   await survey(state);
-  t.same((await survey(state)).warnings, []);
+  t.same(codesOf(await survey(state)), ['volume-link']);
   const input = await survey(state);
   t.match(forecastFailover(input), { causes: [{ code: 'disk-stalled' }] });
   const facts = (await readDrbdVolumeFacts(recordedHost('n2', state))) ?? [];

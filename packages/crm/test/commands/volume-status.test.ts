@@ -81,6 +81,12 @@ void t.test('a slow disk, a transient count and a verification are in sync', asy
   t.match(await statusIn('01-in-sync', change(0, /Established/, 'VerifyS')), { code: 0, text: /A verification is running/ });
 });
 
+void t.test('a closed connection without a split brain names the way to reconnect', async (t) => {
+  const edit: Options['edit'] = (output) => output?.replace('Connecting', 'StandAlone');
+  t.match(await statusIn('10-link-cut-resumed', { edit }), { text: /drbdadm adjust shop/ });
+  t.notMatch(await statusIn('11-split-brain'), { text: /drbdadm adjust/ });
+});
+
 void t.test('a copy that stays down because of its disk names the replacement', async (t) => {
   const edit: Options['edit'] = (output, { line }) => {
     if (line === 'n2: drbdsetup status --json') return '[]';

@@ -114,7 +114,7 @@ export class ResourceWarningPublisher {
     const known = new Map(this.#entries.map((entry) => [keyOf(entry), entry.sinceMs]));
     const warnings = [
       ...[...executor.warnings].flatMap(([resource, { active }]) => active.map((each) => ({ ...each, resource }))),
-      ...this.#ofVolumes.map((each) => ({ ...each, since: now, harmless: false })),
+      ...this.#ofVolumes.map((each) => ({ ...each, since: now })),
     ];
     const entries = warnings.map(({ resource, code, message, since, harmless }) => {
       const key = keyOf({ resource, code });

@@ -7,17 +7,19 @@ import {
   type ResourceHistory,
 } from '@holdfast/cib';
 import {
+  checkNextKernelForDrbd,
   type DrbdHost,
   drbdSyncWarnings,
   type DrbdWait,
   findDrbdProblems,
   findDrbdStalls,
+  readDrbdHostRoot,
   readDrbdResources,
   readDrbdStatus,
   watchDrbdProgress,
 } from '@holdfast/drbd';
 
-export type VolumeWarning = { readonly resource: string; readonly code: string; readonly message: string };
+export type VolumeWarning = { readonly resource: string; readonly code: string; readonly message: string; readonly harmless?: boolean };
 
 type Sources = {
   readonly host: DrbdHost;
@@ -31,12 +33,14 @@ type Sources = {
 type Observation = { readonly waits: readonly DrbdWait[]; readonly warnings: readonly VolumeWarning[] };
 
 const SURVEY_EVERY = milliseconds(10_000);
+const KERNEL_CHECK_EVERY = milliseconds(30_000);
 const NOTHING: Observation = { waits: [], warnings: [] };
 
 export class VolumeWatch {
   readonly #sources: Sources;
   #dueAt: Instant | undefined;
   #isSurveying = false;
+  #kernel: { readonly dueAt: Instant; readonly message: string | undefined } | undefined;
   #observations = new Map<string, Observation>();
   #warnings: readonly VolumeWarning[] = [];
 
@@ -82,15 +86,28 @@ export class VolumeWatch {
     const before = this.#observations.get(id) ?? NOTHING;
     const defined = await readDrbdResources(host, place.resource);
     // The agent can be given a configuration file of its own. The kernel still knows the resource by name.
-    const [definition = { name: place.resource, hosts: [], host: '', volumes: [], isGuarded: false }] =
-      defined.ok ? defined.value : [];
-    const read = await readDrbdStatus(host, definition);
+    const [definition] = defined.ok ? defined.value : [];
+    const byName = { name: place.resource, hosts: [], host: '', volumes: [], isGuarded: false };
+    const read = await readDrbdStatus(host, definition ?? byName);
     if (!read.ok) return before;
     const status = read.value;
     if (status === undefined) return NOTHING;
     const waits = watchDrbdProgress(before.waits, status, now);
     const problems = [...findDrbdStalls(waits, now), ...findDrbdProblems(status)];
-    const warnings = drbdSyncWarnings({ ...place, status }, problems);
-    return { waits, warnings: warnings.map(({ code, message }) => ({ resource: id, code, message })) };
+    const advice = { 'kernel-module': await this.#checkKernel(now), 'volume-link': definition?.linkAdvice };
+    const warnings = [
+      ...drbdSyncWarnings({ ...place, status }, problems),
+      ...Object.entries(advice).flatMap(([code, message]) => (message === undefined ? [] : { code, message, harmless: true })),
+    ];
+    return { waits, warnings: warnings.map((each) => ({ ...each, resource: id })) };
+  }
+
+  async #checkKernel(now: Instant): Promise<string | undefined> {
+    const { host } = this.#sources;
+    if (this.#kernel === undefined || this.#kernel.dueAt <= now) {
+      const message = await checkNextKernelForDrbd(host, await readDrbdHostRoot(host));
+      this.#kernel = { dueAt: instantAfter(now, KERNEL_CHECK_EVERY), message };
+    }
+    return this.#kernel.message;
   }
 }

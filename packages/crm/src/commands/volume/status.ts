@@ -101,7 +101,16 @@ function describeVolume({ name, state, copies, problems }: Volume): string {
     ...problems.filter(({ kind }) => kind !== 'disconnected' && kind !== 'down').map(describeVolumeProblem),
     describeVerification(copies),
     help,
+    describeReconnection(name, state, problems),
   ].join('');
+}
+
+/** DRBD does not leave the state StandAlone by itself. */
+function describeReconnection(name: string, { kind }: DrbdPairState, problems: Volume['problems']): string {
+  const isSafe = kind === 'equal' || kind === 'ahead';
+  return isSafe && problems.some(({ state }) => state === 'StandAlone')
+    ? `  To connect the copies, run drbdadm adjust ${name} on both nodes. If their secrets differ, run crm volume secure ${name}\n`
+    : '';
 }
 
 function describeVerification(copies: readonly DrbdCopy[]): string {

@@ -8,7 +8,10 @@ import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import t from 'tap';
 import { withReportedProblems } from '#src/api/status/drbd-facts.js';
 import type { MemberReport } from '#src/members/report-values.js';
-import { ResourceWarningPublisher, resourceWarningRecords } from '#src/members/resource-warnings.js';
+import {
+  ResourceWarningPublisher,
+  resourceWarningRecords,
+} from '#src/members/resource-warnings.js';
 import { VolumeWatch } from '#src/members/volume-warnings.js';
 
 const NODES = ['n1', 'n2'];
@@ -21,7 +24,9 @@ function codesOf({ warnings }: ReadinessInput): readonly string[] {
 function pair(primary: string, agent = 'ocf:linbit:drbd') {
   const input = settledCluster(NODES, [
     'primitive pdu stonith:fence-pdu params ip=x pcmk_host_map="n1:1;n2:2" pcmk_delay_base=n1:15s',
-    ...NODES.map((name, at) => `node ${at + 1}: ${name} attributes master-disk=${name === primary ? 10 : 5}`),
+    ...NODES.map(
+      (name, at) => `node ${at + 1}: ${name} attributes master-disk=${name === primary ? 10 : 5}`,
+    ),
     `primitive disk ${agent} params drbd_resource=shop`,
     'clone disks disk meta promotable=true',
   ]);
@@ -79,12 +84,18 @@ void t.test("a stall is reported when it lasts, also in the peer's metrics", asy
   const input = await survey(state);
   t.match(forecastFailover(input), { causes: [{ code: 'disk-stalled' }] });
   const facts = (await readDrbdVolumeFacts(recordedHost('n2', state))) ?? [];
-  t.match(withReportedProblems(facts, input.cib.configuration, input.warnings), [{ isInSync: false }]);
+  t.match(withReportedProblems(facts, input.cib.configuration, input.warnings), [
+    { isInSync: false },
+  ]);
 });
 
 void t.test('the standby cannot be spared if it has the only disk', async (t) => {
   const causes = async (primary: string, standby: string, state: string) =>
-    forecastDeparture(await pair(primary)(state), { nodes: [nodeName(standby)], action: 'stop', isQuorate: true }).causes;
+    forecastDeparture(await pair(primary)(state), {
+      nodes: [nodeName(standby)],
+      action: 'stop',
+      isQuorate: true,
+    }).causes;
   t.match(await causes('n2', 'n1', '04-primary-disk-failed'), [{ text: /on n2 has failed/ }]);
   t.same(await causes('n1', 'n2', '05-secondary-disk-failed'), []);
 });

@@ -21,7 +21,9 @@ export function findDrbdStalls(waits: readonly DrbdWait[], nowMs: number): reado
 }
 
 /** Returns each problem of one resource once, the worst first. A copy that has not reported is not in sync. */
-export function findDrbdCopyProblems(copies: readonly DrbdObservedCopy[]): readonly DrbdCopyProblem[] {
+export function findDrbdCopyProblems(
+  copies: readonly DrbdObservedCopy[],
+): readonly DrbdCopyProblem[] {
   const found = new Map<string, DrbdCopyProblem>();
   for (const copy of copies)
     for (const seen of [...problemsSeenBy(copy), ...findSilentPeers(copies, copy)]) {
@@ -32,19 +34,30 @@ export function findDrbdCopyProblems(copies: readonly DrbdObservedCopy[]): reado
   return sortDrbdProblems([...found.values()]);
 }
 
-function problemsSeenBy({ status, hasFailedDisk, stalls = [] }: DrbdObservedCopy): readonly DrbdProblem[] {
+function problemsSeenBy({
+  status,
+  hasFailedDisk,
+  stalls = [],
+}: DrbdObservedCopy): readonly DrbdProblem[] {
   if (status === undefined) return [{ kind: hasFailedDisk === true ? 'disk-lost' : 'down' }];
   return [...stalls, ...findDrbdProblems(status)];
 }
 
-function findSilentPeers(copies: readonly DrbdCopy[], { resource }: DrbdCopy): readonly DrbdProblem[] {
+function findSilentPeers(
+  copies: readonly DrbdCopy[],
+  { resource }: DrbdCopy,
+): readonly DrbdProblem[] {
   if (copies.length >= resource.hosts.length) return [];
   return resource.hosts
     .filter((host) => !copies.some((each) => each.resource.host === host))
     .map((peer) => ({ kind: 'unreachable', peer }));
 }
 
-function locate(copies: readonly DrbdCopy[], observer: DrbdCopy, { peer, ...problem }: DrbdProblem): DrbdCopyProblem {
+function locate(
+  copies: readonly DrbdCopy[],
+  observer: DrbdCopy,
+  { peer, ...problem }: DrbdProblem,
+): DrbdCopyProblem {
   const { name, volumes } = observer.resource;
   const node = peer === undefined ? observer.node : nodeOfPeer(copies, observer, peer);
   const place = { resource: name, node, volumeCount: (observer.status?.volumes ?? volumes).length };
@@ -66,5 +79,8 @@ function locate(copies: readonly DrbdCopy[], observer: DrbdCopy, { peer, ...prob
 /** DRBD calls a peer by its host name or address, which can differ from the name of the node. */
 function nodeOfPeer(copies: readonly DrbdCopy[], observer: DrbdCopy, peer: string): string {
   const isPair = observer.resource.hosts.length === 2;
-  return copies.find((each) => each !== observer && (isPair || each.resource.host === peer))?.node ?? peer;
+  return (
+    copies.find((each) => each !== observer && (isPair || each.resource.host === peer))?.node ??
+    peer
+  );
 }

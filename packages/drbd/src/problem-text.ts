@@ -79,6 +79,9 @@ export function describeDrbdRepair(
     : `it may hold the only current copy; ${attach}; replace it only when another node is up to date, with ${command}`;
 }
 
-function namedVolume({ volume }: DrbdProblem, { volumeCount }: DrbdProblemPlace): number | undefined {
+function namedVolume(
+  { volume }: DrbdProblem,
+  { volumeCount }: DrbdProblemPlace,
+): number | undefined {
   return volumeCount > 1 ? volume : undefined;
 }

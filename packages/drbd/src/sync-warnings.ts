@@ -7,13 +7,19 @@ import type { DrbdProblem } from './sync.ts';
 type Observer = { readonly resource: string; readonly node: string; readonly status: DrbdStatus };
 
 /** Returns one warning for each code. Only the node with a lost disk names the replacement, because it knows its name. */
-export function drbdSyncWarnings(observer: Observer, problems: readonly DrbdProblem[]): readonly DrbdNotice[] {
+export function drbdSyncWarnings(
+  observer: Observer,
+  problems: readonly DrbdProblem[],
+): readonly DrbdNotice[] {
   return [...new Set(problems.map(codeOf))].map((code) => {
     const own = problems.filter((each) => codeOf(each) === code);
     const text = [...new Set(own.map((each) => describe(observer, each)))].join('; ');
     if (code === 'not-replicating')
       return { code, message: `${observer.resource} is degraded: ${text} (see crm volume status)` };
-    return { code, message: code === 'not-up-to-date' ? `${text}, so this node cannot take over` : text };
+    return {
+      code,
+      message: code === 'not-up-to-date' ? `${text}, so this node cannot take over` : text,
+    };
   });
 }
 

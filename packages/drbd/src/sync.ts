@@ -48,7 +48,9 @@ export function findDrbdProblems(status: DrbdStatus): readonly DrbdProblem[] {
   return sortDrbdProblems(problems);
 }
 
-export function sortDrbdProblems<Problem extends DrbdProblem>(problems: readonly Problem[]): readonly Problem[] {
+export function sortDrbdProblems<Problem extends DrbdProblem>(
+  problems: readonly Problem[],
+): readonly Problem[] {
   return DRBD_PROBLEM_KINDS.flatMap((each) => problems.filter(({ kind }) => kind === each));
 }
 

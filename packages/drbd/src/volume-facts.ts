@@ -32,7 +32,8 @@ export async function readDrbdVolumeFacts(
   const { code, stdout } = await host.run(['drbdsetup', 'status', '--json']);
   const resources = await readDrbdResources(host);
   // DRBD 8.4 does not support this command.
-  if (code === 0 && stdout.trimStart().startsWith('[')) return parseVolumes(stdout, resources.ok ? resources.value : []);
+  if (code === 0 && stdout.trimStart().startsWith('['))
+    return parseVolumes(stdout, resources.ok ? resources.value : []);
   if (!resources.ok) return undefined;
   const facts: DrbdVolumeFacts[] = [];
   for (const resource of resources.value) {
@@ -73,7 +74,10 @@ function statisticsOf(io: DrbdIo): Statistics {
 }
 
 /** `defined` shows which peers have a copy. */
-function parseVolumes(json: string, defined: readonly DrbdResource[]): readonly DrbdVolumeFacts[] | undefined {
+function parseVolumes(
+  json: string,
+  defined: readonly DrbdResource[],
+): readonly DrbdVolumeFacts[] | undefined {
   try {
     return listOf(parseDrbdJson(json)).flatMap((resource) => {
       const name = String(resource['name']);

@@ -2,14 +2,30 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import {
-  type DrbdHost, type DrbdStatus, drbdSyncWarnings, findDrbdCopyProblems, findDrbdProblems, isDrbdInSync, isDrbdUpToDate,
-  readDrbdCopies, readDrbdResources, readDrbdStatus, readDrbdVolumeFacts,
+  type DrbdHost,
+  type DrbdStatus,
+  drbdSyncWarnings,
+  findDrbdCopyProblems,
+  findDrbdProblems,
+  isDrbdInSync,
+  isDrbdUpToDate,
+  readDrbdCopies,
+  readDrbdResources,
+  readDrbdStatus,
+  readDrbdVolumeFacts,
 } from '@holdfast/drbd';
 import t from 'tap';
 import { parseProcDrbd } from '#src/proc-status.js';
 import { parseDrbdSetupStatus } from '#src/setup-status.js';
 import { readRecording, recordedHost, recordedStatus, RECORDINGS } from './recordings.js';
-import { DUMP_TIEBREAKER, PROC_RESYNC, procDrbd, RESOURCE, SETUP_STATUS, statusOf } from './samples.js';
+import {
+  DUMP_TIEBREAKER,
+  PROC_RESYNC,
+  procDrbd,
+  RESOURCE,
+  SETUP_STATUS,
+  statusOf,
+} from './samples.js';
 
 /** The problems and the warning codes. One reading does not show the stall of state 14. */
 const RECORDED: Readonly<Record<string, readonly [string, string]>> = {
@@ -37,7 +53,9 @@ const RECORDED: Readonly<Record<string, readonly [string, string]>> = {
 
 function problemsOf(status: DrbdStatus | undefined): string {
   assert(status !== undefined);
-  return findDrbdProblems(status).map(({ kind, peer = '' }) => `${kind} ${peer}`.trim()).join();
+  return findDrbdProblems(status)
+    .map(({ kind, peer = '' }) => `${kind} ${peer}`.trim())
+    .join();
 }
 
 function warningsOf(status: DrbdStatus, node = 'n2') {
@@ -54,7 +72,13 @@ void t.test('the rule, the warnings and the metrics agree on every recorded stat
     const status = recordedStatus(node, state);
     const facts = await readDrbdVolumeFacts(recordedHost(node, state));
     t.strictSame(
-      [problemsOf(status), warningsOf(status).map(({ code }) => code).join(), facts?.[0]?.isInSync],
+      [
+        problemsOf(status),
+        warningsOf(status)
+          .map(({ code }) => code)
+          .join(),
+        facts?.[0]?.isInSync,
+      ],
       [problems, codes, problems === ''],
       name,
     );
@@ -63,8 +87,13 @@ void t.test('the rule, the warnings and the metrics agree on every recorded stat
 
 void t.test('the recordings in which the resource is not up', async (t) => {
   for (const state of ['06-kernel-fell-back-to-8.4', '13-new-disk'])
-    t.same(await readDrbdStatus(recordedHost('n2', state), { ...RESOURCE, name: 'shop' }), { ok: true, value: undefined });
-  t.match(await readDrbdResources(recordedHost('n2', '07-file-for-8.4-under-9'), 'old'), { fault: /old\.res:4/ });
+    t.same(await readDrbdStatus(recordedHost('n2', state), { ...RESOURCE, name: 'shop' }), {
+      ok: true,
+      value: undefined,
+    });
+  t.match(await readDrbdResources(recordedHost('n2', '07-file-for-8.4-under-9'), 'old'), {
+    fault: /old\.res:4/,
+  });
 });
 
 void t.test('the states of DRBD 8.4', (t) => {
@@ -104,45 +133,73 @@ void t.test('the warning about a lost disk has the arguments of the replacement'
   const status = parseProcDrbd(text, { ...RESOURCE, volumes });
   assert(status !== undefined);
   t.match(warningsOf(status, 'a;b'), [
-    { message: /shop\/3 .*to replace it, run crm volume replace-disk shop --node 'a;b' --volume 3 --disk DISK$/ },
+    {
+      message:
+        /shop\/3 .*to replace it, run crm volume replace-disk shop --node 'a;b' --volume 3 --disk DISK$/,
+    },
   ]);
-  t.match(warningsOf(statusOf('Connected Primary/Secondary Diskless/Inconsistent')), [{ message: /only current copy/ }]);
+  t.match(warningsOf(statusOf('Connected Primary/Secondary Diskless/Inconsistent')), [
+    { message: /only current copy/ },
+  ]);
   t.end();
 });
 
 void t.test('a diskless third node does not count, whether or not it is connected', async (t) => {
-  const json = SETUP_STATUS.replace('StandAlone', 'Connected').replace('"Off"', '"Established"').replace('DUnknown', 'UpToDate')
-    .replace('"out-of-sync": 0', '"out-of-sync": 8').replace('512', '0');
+  const json = SETUP_STATUS.replace('StandAlone', 'Connected')
+    .replace('"Off"', '"Established"')
+    .replace('DUnknown', 'UpToDate')
+    .replace('"out-of-sync": 0', '"out-of-sync": 8')
+    .replace('512', '0');
   t.equal(problemsOf(parseDrbdSetupStatus(json, { name: 'r0', hosts: [] })), '');
   const outputs = new Map([
     ['drbdsetup', json.replace(/("hathree",\s+"connection-state": )"Connected"/, '$1"Connecting"')],
     ['drbdadm', DUMP_TIEBREAKER],
     ['uname', 'haone'],
   ]);
-  const run: DrbdHost['run'] = ([program = '']) => Promise.resolve({ code: 0, stdout: outputs.get(program) ?? '', stderr: '' });
-  t.match(await readDrbdVolumeFacts({ run }), [{ isInSync: true, peers: [{ id: '1' }, { connection: 'Connecting' }] }]);
+  const run: DrbdHost['run'] = ([program = '']) =>
+    Promise.resolve({ code: 0, stdout: outputs.get(program) ?? '', stderr: '' });
+  t.match(await readDrbdVolumeFacts({ run }), [
+    { isInSync: true, peers: [{ id: '1' }, { connection: 'Connecting' }] },
+  ]);
 });
 
-void t.test('a lost disk is not read, and is reported once under the name of its node', async (t) => {
-  const copies = [];
-  for (const host of ['n1', 'n2']) {
-    const read = await readDrbdCopies(recordedHost(host, '05-secondary-disk-failed'), `node-${host}`);
-    assert(read.ok);
-    copies.push(...read.value);
-  }
-  t.same(copies.map(({ generations }) => generations.length), [1, 0]);
-  t.same(findDrbdCopyProblems(copies).map(({ node }) => node), ['node-n2']);
-});
+void t.test(
+  'a lost disk is not read, and is reported once under the name of its node',
+  async (t) => {
+    const copies = [];
+    for (const host of ['n1', 'n2']) {
+      const read = await readDrbdCopies(
+        recordedHost(host, '05-secondary-disk-failed'),
+        `node-${host}`,
+      );
+      assert(read.ok);
+      copies.push(...read.value);
+    }
+    t.same(
+      copies.map(({ generations }) => generations.length),
+      [1, 0],
+    );
+    t.same(
+      findDrbdCopyProblems(copies).map(({ node }) => node),
+      ['node-n2'],
+    );
+  },
+);
 
 void t.test('both versions report counters and progress', (t) => {
   t.match(recordedStatus('n1', '08-resync-after-resize'), {
-    volumes: [{ sizeBytes: 98_264 * 1024, io: { writtenBytes: 19_993 * 1024, metadataWrites: 17 } }],
+    volumes: [
+      { sizeBytes: 98_264 * 1024, io: { writtenBytes: 19_993 * 1024, metadataWrites: 17 } },
+    ],
     peers: [{ volumes: [{ pending: 1, progress: { percent: 19.06, remainingSeconds: 66 } }] }],
   });
-  t.match(parseProcDrbd(PROC_RESYNC.replace('lo:0', 'lo:2').replace('0:00:09', '1:02:09'), RESOURCE), {
-    volumes: [{ io: { writtenBytes: 18_300 * 1024, lowerPending: 2 } }],
-    peers: [{ volumes: [{ progress: { percent: 33.4, remainingSeconds: 3729 } }] }],
-  });
+  t.match(
+    parseProcDrbd(PROC_RESYNC.replace('lo:0', 'lo:2').replace('0:00:09', '1:02:09'), RESOURCE),
+    {
+      volumes: [{ io: { writtenBytes: 18_300 * 1024, lowerPending: 2 } }],
+      peers: [{ volumes: [{ progress: { percent: 33.4, remainingSeconds: 3729 } }] }],
+    },
+  );
   const json = readRecording('08-resync-after-resize.n1')[0]?.output.replace(': 66,', ': -nan,');
   const status = parseDrbdSetupStatus(json ?? '', { name: 'shop', hosts: [] });
   t.strictSame(status?.peers[0]?.volumes[0]?.progress, { percent: 19.06 });

@@ -170,14 +170,25 @@ function cloneObstacles(
 }
 
 /** A primary without a usable disk keeps its role when its peer leaves, but loses access to the data. */
-function lastCopyObstacles({ input, services }: RecoveryQuestion, leaving: readonly NodeName[]): readonly Obstacle[] {
+function lastCopyObstacles(
+  { input, services }: RecoveryQuestion,
+  leaving: readonly NodeName[],
+): readonly Obstacle[] {
   return [...services.values()]
-    .filter(({ task, nodes }) => task === 'promote' && !nodes.some((node) => leaving.includes(node)))
+    .filter(
+      ({ task, nodes }) => task === 'promote' && !nodes.some((node) => leaving.includes(node)),
+    )
     .flatMap(({ resource }) => {
-      const hosts = primitivesOf(topAncestorOf(resource)).flatMap(({ active }) => active.map(({ name }) => name));
+      const hosts = primitivesOf(topAncestorOf(resource)).flatMap(({ active }) =>
+        active.map(({ name }) => name),
+      );
       const remaining = hosts.filter((node) => !leaving.includes(node));
-      const found = remaining.map((node) => missingDataWarnings(input.warnings, resource.xmlId, node));
-      return remaining.length < hosts.length && found.every(({ length }) => length > 0) ? found.flat() : [];
+      const found = remaining.map((node) =>
+        missingDataWarnings(input.warnings, resource.xmlId, node),
+      );
+      return remaining.length < hosts.length && found.every(({ length }) => length > 0)
+        ? found.flat()
+        : [];
     });
 }
 

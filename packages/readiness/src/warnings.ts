@@ -73,7 +73,9 @@ export function missingDataWarnings(
   resource: string,
   node: string,
 ): readonly Obstacle[] {
-  return warningsOf(warnings, resource).filter((each) => each.node === node && NEEDS_PEER.has(each.code)).map(obstacleOf);
+  return warningsOf(warnings, resource)
+    .filter((each) => each.node === node && NEEDS_PEER.has(each.code))
+    .map(obstacleOf);
 }
 
 function warningsOf(

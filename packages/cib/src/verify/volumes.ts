@@ -13,7 +13,12 @@ export type UntiedVolumeUser = {
   readonly commands: readonly string[];
 };
 
-type Volume = { readonly clone: string; readonly primitive: string; readonly agent: AgentName; readonly name: string };
+type Volume = {
+  readonly clone: string;
+  readonly primitive: string;
+  readonly agent: AgentName;
+  readonly name: string;
+};
 
 const DEVICE = /^\/dev\/drbd(?:\/by-res\/([^/]+))?/;
 

@@ -12,10 +12,16 @@ type Options = {
   readonly isJson?: boolean;
   readonly absent?: string;
   /** Returns the output of a command in place of the recorded one. */
-  readonly edit?: (output: string | undefined, call: { line: string; nowMs: number }) => string | undefined;
+  readonly edit?: (
+    output: string | undefined,
+    call: { line: string; nowMs: number },
+  ) => string | undefined;
 };
 
-async function statusIn(state: string, { isJson = false, absent, edit = (text) => text }: Options = {}) {
+async function statusIn(
+  state: string,
+  { isJson = false, absent, edit = (text) => text }: Options = {},
+) {
   let [text, nowMs] = ['', 0];
   const connect: ShellIo['connect'] = (host) => {
     if (host === absent) return Promise.resolve(fail('no route to host'));
@@ -26,7 +32,13 @@ async function statusIn(state: string, { isJson = false, absent, edit = (text) =
         run: (words) => {
           const command = words.slice(4).join(' ');
           const output = edit(answers.get(command)?.output, { line: `${host}: ${command}`, nowMs });
-          return Promise.resolve(ok({ code: output === undefined ? 1 : 0, stdout: Buffer.from(output ?? ''), stderr: '' }));
+          return Promise.resolve(
+            ok({
+              code: output === undefined ? 1 : 0,
+              stdout: Buffer.from(output ?? ''),
+              stderr: '',
+            }),
+          );
         },
         readFile: () => Promise.resolve(ok(undefined)),
         writeFile: () => Promise.resolve(ok(undefined)),
@@ -42,7 +54,12 @@ async function statusIn(state: string, { isJson = false, absent, edit = (text) =
     resolves: () => Promise.resolve(true),
   };
   const clock = { now: () => nowMs, sleep: (ms: number) => Promise.resolve((nowMs += ms)) };
-  const code = await showVolumeStatus({ options: { root: '/nowhere' }, io } as CrmShell, undefined, isJson, clock);
+  const code = await showVolumeStatus(
+    { options: { root: '/nowhere' }, io } as CrmShell,
+    undefined,
+    isJson,
+    clock,
+  );
   return { code, text, nowMs };
 }
 
@@ -67,7 +84,9 @@ void t.test('a node that does not respond is not in sync, whatever its peer repo
   for (const state of ['01-in-sync', '02-promoted-after-power-cut', '15-resync-source-lost']) {
     const { text } = await statusIn(state, { absent: 'n1', isJson: true });
     t.match(JSON.parse(text) as object, {
-      volumes: [{ state: 'unknown', inSync: false, problems: [{ kind: 'unreachable', node: 'n1' }] }],
+      volumes: [
+        { state: 'unknown', inSync: false, problems: [{ kind: 'unreachable', node: 'n1' }] },
+      ],
     });
   }
 });
@@ -76,9 +95,16 @@ void t.test('a slow disk, a transient count and a verification are in sync', asy
   const change = (afterMs: number, from: RegExp, to: string): Options => ({
     edit: (output, { nowMs }) => (nowMs < afterMs ? output : output?.replace(from, to)),
   });
-  t.match(await statusIn('14-primary-disk-hangs', change(12_000, /"written": /, '$&1')), { code: 0 });
-  t.match(await statusIn('03-verify-found-differences', change(1, /(-sync": )1024/, '$1 0')), { code: 0 });
-  t.match(await statusIn('01-in-sync', change(0, /Established/, 'VerifyS')), { code: 0, text: /A verification is running/ });
+  t.match(await statusIn('14-primary-disk-hangs', change(12_000, /"written": /, '$&1')), {
+    code: 0,
+  });
+  t.match(await statusIn('03-verify-found-differences', change(1, /(-sync": )1024/, '$1 0')), {
+    code: 0,
+  });
+  t.match(await statusIn('01-in-sync', change(0, /Established/, 'VerifyS')), {
+    code: 0,
+    text: /A verification is running/,
+  });
 });
 
 void t.test('a closed connection without a split brain names the way to reconnect', async (t) => {
@@ -92,5 +118,8 @@ void t.test('a copy that stays down because of its disk names the replacement', 
     if (line === 'n2: drbdsetup status --json') return '[]';
     return line === 'n2: cat /var/lib/holdfast-volumes/shop.failed' ? '{}' : output;
   };
-  t.match(await statusIn('10-link-cut-resumed', { edit }), { code: 1, text: /to replace it, run crm volume replace-disk shop --node n2/ });
+  t.match(await statusIn('10-link-cut-resumed', { edit }), {
+    code: 1,
+    text: /to replace it, run crm volume replace-disk shop --node n2/,
+  });
 });

@@ -113,7 +113,9 @@ export class ResourceWarningPublisher {
     const { executor, wallClockNow } = this.#drivers;
     const known = new Map(this.#entries.map((entry) => [keyOf(entry), entry.sinceMs]));
     const warnings = [
-      ...[...executor.warnings].flatMap(([resource, { active }]) => active.map((each) => ({ ...each, resource }))),
+      ...[...executor.warnings].flatMap(([resource, { active }]) =>
+        active.map((each) => ({ ...each, resource })),
+      ),
       ...this.#ofVolumes.map((each) => ({ ...each, since: now })),
     ];
     const entries = warnings.map(({ resource, code, message, since, harmless }) => {

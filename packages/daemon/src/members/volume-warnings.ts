@@ -19,7 +19,12 @@ import {
   watchDrbdProgress,
 } from '@holdfast/drbd';
 
-export type VolumeWarning = { readonly resource: string; readonly code: string; readonly message: string; readonly harmless?: boolean };
+export type VolumeWarning = {
+  readonly resource: string;
+  readonly code: string;
+  readonly message: string;
+  readonly harmless?: boolean;
+};
 
 type Sources = {
   readonly host: DrbdHost;
@@ -30,7 +35,10 @@ type Sources = {
   };
 };
 
-type Observation = { readonly waits: readonly DrbdWait[]; readonly warnings: readonly VolumeWarning[] };
+type Observation = {
+  readonly waits: readonly DrbdWait[];
+  readonly warnings: readonly VolumeWarning[];
+};
 
 const SURVEY_EVERY = milliseconds(10_000);
 const KERNEL_CHECK_EVERY = milliseconds(30_000);
@@ -94,10 +102,15 @@ export class VolumeWatch {
     if (status === undefined) return NOTHING;
     const waits = watchDrbdProgress(before.waits, status, now);
     const problems = [...findDrbdStalls(waits, now), ...findDrbdProblems(status)];
-    const advice = { 'kernel-module': await this.#checkKernel(now), 'volume-link': definition?.linkAdvice };
+    const advice = {
+      'kernel-module': await this.#checkKernel(now),
+      'volume-link': definition?.linkAdvice,
+    };
     const warnings = [
       ...drbdSyncWarnings({ ...place, status }, problems),
-      ...Object.entries(advice).flatMap(([code, message]) => (message === undefined ? [] : { code, message, harmless: true })),
+      ...Object.entries(advice).flatMap(([code, message]) =>
+        message === undefined ? [] : { code, message, harmless: true },
+      ),
     ];
     return { waits, warnings: warnings.map((each) => ({ ...each, resource: id })) };
   }

@@ -44,7 +44,9 @@ export async function observeCopy(
     if (!read.ok) return read;
     const status = read.value;
     if (status === undefined) return ok({ ...copy, status });
-    waits = watchDrbdProgress(waits, status, clock.now()).filter(({ sinceMs }) => sinceMs === startMs);
+    waits = watchDrbdProgress(waits, status, clock.now()).filter(
+      ({ sinceMs }) => sinceMs === startMs,
+    );
     const stalls = findDrbdStalls(waits, clock.now());
     if (stalls.length === waits.length) return ok({ ...copy, status, stalls });
   }

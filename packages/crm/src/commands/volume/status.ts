@@ -19,7 +19,12 @@ import {
 } from '../../core/shell.ts';
 import { askVolumeCopies, drbdHostOf, onVolumeNode } from './copies.ts';
 import { needsObservation, type ObservationClock, observeCopy } from './observation.ts';
-import { describeVolumeCopy, describeVolumeProblem, describeVolumeProgress, describeVolumeState } from './text.ts';
+import {
+  describeVolumeCopy,
+  describeVolumeProblem,
+  describeVolumeProgress,
+  describeVolumeState,
+} from './text.ts';
 
 type Volume = {
   readonly name: string;
@@ -63,7 +68,9 @@ async function observeCopies(
     return onVolumeNode(shell, node, async (access) => {
       const observed: DrbdObservedCopy[] = [];
       for (const copy of own) {
-        const result = needsObservation(copy) ? await observeCopy(drbdHostOf(access), copy, clock) : ok(copy);
+        const result = needsObservation(copy)
+          ? await observeCopy(drbdHostOf(access), copy, clock)
+          : ok(copy);
         if (!result.ok) return result;
         observed.push(result.value);
       }
@@ -98,7 +105,9 @@ function describeVolume({ name, state, copies, problems }: Volume): string {
     `${name}: ${problems.length === 0 ? 'replicated' : describeVolumeState(state)}\n`,
     ...copies.map(describeVolumeCopy),
     // The lines above already show which copies are down or disconnected.
-    ...problems.filter(({ kind }) => kind !== 'disconnected' && kind !== 'down').map(describeVolumeProblem),
+    ...problems
+      .filter(({ kind }) => kind !== 'disconnected' && kind !== 'down')
+      .map(describeVolumeProblem),
     describeVerification(copies),
     help,
     describeReconnection(name, state, problems),
@@ -106,7 +115,11 @@ function describeVolume({ name, state, copies, problems }: Volume): string {
 }
 
 /** DRBD does not leave the state StandAlone by itself. */
-function describeReconnection(name: string, { kind }: DrbdPairState, problems: Volume['problems']): string {
+function describeReconnection(
+  name: string,
+  { kind }: DrbdPairState,
+  problems: Volume['problems'],
+): string {
   const isSafe = kind === 'equal' || kind === 'ahead';
   return isSafe && problems.some(({ state }) => state === 'StandAlone')
     ? `  To connect the copies, run drbdadm adjust ${name} on both nodes. If their secrets differ, run crm volume secure ${name}\n`
@@ -116,7 +129,9 @@ function describeReconnection(name: string, { kind }: DrbdPairState, problems: V
 function describeVerification(copies: readonly DrbdCopy[]): string {
   const status = copies.flatMap((copy) => copy.status ?? []).find(isDrbdVerifying);
   if (status === undefined) return '';
-  const [progress] = status.peers.flatMap(({ volumes }) => volumes.flatMap((each) => each.progress ?? []));
+  const [progress] = status.peers.flatMap(({ volumes }) =>
+    volumes.flatMap((each) => each.progress ?? []),
+  );
   return `  A verification is running${describeVolumeProgress(progress)}\n`;
 }
 

@@ -45,9 +45,15 @@ export function withReportedProblems(
   configuration: Configuration,
   warnings: readonly ResourceWarningRecord[],
 ): readonly DrbdVolumeFacts[] {
-  const ids = warnings.filter(({ code }) => REPORTED.has(code)).map(({ resource }) => resource.replace(/:\d+$/, ''));
-  const names = configuredVolumes(configuration).filter(({ primitive }) => ids.includes(primitive)).map(({ name }) => name);
-  return volumes.map((each) => (names.includes(each.resource) ? { ...each, isInSync: false } : each));
+  const ids = warnings
+    .filter(({ code }) => REPORTED.has(code))
+    .map(({ resource }) => resource.replace(/:\d+$/, ''));
+  const names = configuredVolumes(configuration)
+    .filter(({ primitive }) => ids.includes(primitive))
+    .map(({ name }) => name);
+  return volumes.map((each) =>
+    names.includes(each.resource) ? { ...each, isInSync: false } : each,
+  );
 }
 
 export function readLocalDrbdGenerations(

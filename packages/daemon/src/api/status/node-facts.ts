@@ -43,7 +43,8 @@ async function readDevices(world: NodeDriver): Promise<NodeDevices> {
   const members = node.power.members.map(({ name }) => name);
   const warnings = resourceWarningRecords(readMemberReports(node, 'warnings'), members);
   const drbd = readDrbdFacts(configuration).then(
-    (volumes) => volumes && withSplitBrains(world, withReportedProblems(volumes, configuration, warnings)),
+    (volumes) =>
+      volumes && withSplitBrains(world, withReportedProblems(volumes, configuration, warnings)),
   );
   const sbd = [];
   for (const { path } of guard?.disks ?? []) sbd.push({ path, isReadable: await isReadable(path) });

@@ -138,9 +138,13 @@ function syncProgress(status: Result<DrbdStatus, string>, totalBytes: number): P
   if (worst === undefined) return { kind: 'done', value: undefined };
   if (worst.kind === 'disk-lost')
     return { kind: 'failed', error: 'DRBD has detached a disk; see dmesg on both nodes' };
-  if (worst.kind === 'disconnected') return { kind: 'pending', text: 'waiting for DRBD to reconnect' };
+  if (worst.kind === 'disconnected')
+    return { kind: 'pending', text: 'waiting for DRBD to reconnect' };
   if (isDrbdUpToDate(status.value))
-    return { kind: 'pending', text: `the volume is not in sync (${worst.kind}); see crm volume status` };
+    return {
+      kind: 'pending',
+      text: `the volume is not in sync (${worst.kind}); see crm volume status`,
+    };
   const remaining = status.value.peers
     .flatMap(({ volumes }) => volumes)
     .reduce((sum, { outOfSyncBytes }) => sum + outOfSyncBytes, 0);

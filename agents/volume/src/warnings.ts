@@ -14,7 +14,7 @@ export function describeRisks({ name, safety }: DrbdResource): string {
 }
 
 export function volumeWarnings(
-  { parameters, node }: VolumeContext,
+  { parameters, node = 'NODE' }: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
   isPromotable: boolean,

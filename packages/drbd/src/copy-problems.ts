@@ -2,7 +2,7 @@
 import type { DrbdCopy } from './copies.ts';
 import { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 import { DRBD_STALL_REPORT_MS, type DrbdWait } from './stall.ts';
-import { type DrbdProblem, findDrbdProblems, sortDrbdProblems } from './sync.ts';
+import { type DrbdProblem, findDrbdProblems, hasCurrentPeer, sortDrbdProblems } from './sync.ts';
 
 export type DrbdCopyProblem = Omit<DrbdProblem, 'peer'> & {
   /** Null for differences, because either copy may be the damaged one. */
@@ -61,19 +61,22 @@ function locate(
   const { name, volumes } = observer.resource;
   const node = peer === undefined ? observer.node : nodeOfPeer(copies, observer, peer);
   const place = { resource: name, node, volumeCount: (observer.status?.volumes ?? volumes).length };
-  const hasGoodCopy = copies.some(
-    (copy) =>
-      copy.node !== node &&
-      copy.status?.volumes.some(
-        ({ volume, disk }) => (problem.volume ?? volume) === volume && disk === 'UpToDate',
-      ) === true,
-  );
   return {
     ...problem,
     node: problem.kind === 'differences' ? null : node,
     text: describeDrbdProblem(problem, place),
-    fix: describeDrbdRepair(problem, place, hasGoodCopy) ?? null,
+    fix: describeDrbdRepair(problem, place, hasGoodCopy(copies, node, problem)) ?? null,
   };
+}
+
+/** A disconnected secondary does not count, because it reports `UpToDate` however many writes it has missed. */
+function hasGoodCopy(copies: readonly DrbdCopy[], node: string, problem: DrbdProblem): boolean {
+  return copies.some(({ node: each, status }) => {
+    if (status === undefined) return false;
+    if (each === node) return hasCurrentPeer(status, problem.volume);
+    const isCurrent = status.volumes.every(({ disk }) => disk === 'UpToDate');
+    return problem.kind !== 'not-up-to-date' && status.role === 'Primary' && isCurrent;
+  });
 }
 
 /** DRBD calls a peer by its host name or address, which can differ from the name of the node. */

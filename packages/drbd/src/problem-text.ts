@@ -66,13 +66,18 @@ export function describeDrbdRepair(
   const { resource, node } = place;
   if (problem.kind === 'differences')
     return `name the node with the correct data: ${shellLine('crm', 'volume', 'verify', resource, '--repair-from', 'NODE')}`;
-  if (problem.kind !== 'disk-lost') return undefined;
   const volume = namedVolume(problem, place);
   const command = shellLine(
     ...['crm', 'volume', 'replace-disk', resource, '--node', node],
     ...(volume === undefined ? [] : ['--volume', String(volume)]),
     ...['--disk', 'DISK'],
   );
+  if (hasGoodCopy && problem.kind === 'disk-stalled')
+    return `if the disk does not recover, reboot ${node} and run ${command}`;
+  // With `on-io-error pass_on`, a failed disk stays attached and is never resynchronized.
+  if (hasGoodCopy && problem.state === 'Inconsistent')
+    return `if the kernel log shows I/O errors, run ${command}`;
+  if (problem.kind !== 'disk-lost') return undefined;
   const attach = `if the disk is intact, run ${shellLine('drbdadm', 'adjust', resource)} on ${node}`;
   return hasGoodCopy
     ? `${attach}; to replace it, run ${command}`

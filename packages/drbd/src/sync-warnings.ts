@@ -2,7 +2,7 @@
 import { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 import type { DrbdNotice } from './safety.ts';
 import type { DrbdStatus } from './status.ts';
-import type { DrbdProblem } from './sync.ts';
+import { type DrbdProblem, hasCurrentPeer } from './sync.ts';
 
 type Observer = { readonly resource: string; readonly node: string; readonly status: DrbdStatus };
 
@@ -16,10 +16,7 @@ export function drbdSyncWarnings(
     const text = [...new Set(own.map((each) => describe(observer, each)))].join('; ');
     if (code === 'not-replicating')
       return { code, message: `${observer.resource} is degraded: ${text} (see crm volume status)` };
-    return {
-      code,
-      message: code === 'not-up-to-date' ? `${text}, so this node cannot take over` : text,
-    };
+    return { code, message: text };
   });
 }
 
@@ -32,11 +29,9 @@ function codeOf({ kind, peer }: DrbdProblem): string {
 
 function describe({ resource, node, status }: Observer, problem: DrbdProblem): string {
   const place = { resource, node: problem.peer ?? node, volumeCount: status.volumes.length };
-  const text = describeDrbdProblem(problem, place);
+  const effect = codeOf(problem) === 'not-up-to-date' ? ', so this node cannot take over' : '';
+  const text = `${describeDrbdProblem(problem, place)}${effect}`;
   if (codeOf(problem) === 'not-replicating') return text;
-  const hasGoodCopy = status.peers.some(({ volumes }) =>
-    volumes.some(({ volume, disk }) => volume === problem.volume && disk === 'UpToDate'),
-  );
-  const repair = describeDrbdRepair(problem, place, hasGoodCopy);
+  const repair = describeDrbdRepair(problem, place, hasCurrentPeer(status, problem.volume));
   return repair === undefined ? text : `${text}; ${repair}`;
 }

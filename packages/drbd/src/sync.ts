@@ -73,6 +73,14 @@ export function isDrbdDiskLost({ disk, isClient }: VolumeStatus | PeerVolume): b
   return !isClient && /^(Diskless|Failed|Detaching)$/.test(disk);
 }
 
+/** Returns true if a connected peer has current data for this volume. */
+export function hasCurrentPeer({ peers }: DrbdStatus, volume: number | undefined): boolean {
+  return peers
+    .filter(({ connection }) => connection === 'Connected')
+    .flatMap(({ volumes }) => volumes)
+    .some((each) => each.volume === volume && each.disk === 'UpToDate');
+}
+
 export function isDrbdVerifying({ peers }: DrbdStatus): boolean {
   return peers.some(({ volumes }) =>
     volumes.some(({ replication = '' }) => VERIFYING.test(replication)),

@@ -138,6 +138,9 @@ void t.test('the warning about a lost disk has the arguments of the replacement'
         /shop\/3 .*to replace it, run crm volume replace-disk shop --node 'a;b' --volume 3 --disk DISK$/,
     },
   ]);
+  t.match(warningsOf(statusOf('Connected Primary/Secondary Inconsistent/UpToDate')), [
+    { message: /I\/O errors, run crm volume replace-disk/ },
+  ]);
   t.match(warningsOf(statusOf('Connected Primary/Secondary Diskless/Inconsistent')), [
     { message: /only current copy/ },
   ]);

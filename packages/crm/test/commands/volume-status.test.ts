@@ -113,6 +113,18 @@ void t.test('a closed connection without a split brain names the way to reconnec
   t.notMatch(await statusIn('11-split-brain'), { text: /drbdadm adjust/ });
 });
 
+void t.test('a stalled disk is found after its peer has dropped the connection', async (t) => {
+  const edit: Options['edit'] = (output, { line }) =>
+    line.startsWith('n2') ? output?.replace('"lower-pending": 0', '"lower-pending": 1') : output;
+  t.match(await statusIn('10-link-cut-resumed', { edit }), { text: /n2 is stalled.*reboot n2/s });
+});
+
+void t.test('a disconnected secondary is no substitute for a lost disk', async (t) => {
+  const edit: Options['edit'] = (output, { line }) =>
+    line.startsWith('n1') ? output?.replace('UpToDate', 'Diskless') : output;
+  t.match(await statusIn('10-link-cut-resumed', { edit }), { text: /only current copy/ });
+});
+
 void t.test('a copy that stays down because of its disk names the replacement', async (t) => {
   const edit: Options['edit'] = (output, { line }) => {
     if (line === 'n2: drbdsetup status --json') return '[]';

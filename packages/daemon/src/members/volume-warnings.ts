@@ -66,7 +66,12 @@ export class VolumeWatch {
     if (this.#isSurveying || (this.#dueAt !== undefined && now < this.#dueAt)) return;
     this.#dueAt = instantAfter(now, SURVEY_EVERY);
     this.#isSurveying = true;
-    void this.#survey(now);
+    // Output that cannot be parsed counts as a failed query, and must not terminate the daemon.
+    void this.#survey(now)
+      .catch(() => undefined)
+      .finally(() => {
+        this.#isSurveying = false;
+      });
   }
 
   async #survey(now: Instant): Promise<void> {
@@ -81,7 +86,6 @@ export class VolumeWatch {
     }
     this.#observations = observations;
     this.#warnings = [...observations.values()].flatMap(({ warnings }) => warnings);
-    this.#isSurveying = false;
   }
 
   /** A query that fails shows no repair, so the previous warnings remain. */

@@ -7,7 +7,6 @@ import {
   type DrbdObservedCopy,
   findDrbdProblems,
   findDrbdStalls,
-  isDrbdUpToDate,
   readDrbdStatus,
   watchDrbdProgress,
 } from '@holdfast/drbd';
@@ -22,11 +21,11 @@ const PAUSE_MS_MAX = 1000;
 
 /** Pending requests may be a stall, and DRBD can count blocks as out of sync just before it changes its state. */
 export function needsObservation({ status }: DrbdCopy): boolean {
-  if (status === undefined || !isDrbdUpToDate(status)) return false;
-  return (
-    watchDrbdProgress([], status, 0).length > 0 ||
-    findDrbdProblems(status).some(({ kind }) => kind === 'differences')
-  );
+  if (status === undefined) return false;
+  const kinds = findDrbdProblems(status).map(({ kind }) => kind);
+  // A resynchronization nearly always has requests pending, and shows its own progress.
+  if (kinds.includes('resynchronizing')) return false;
+  return kinds.includes('differences') || watchDrbdProgress([], status, 0).length > 0;
 }
 
 /** Reads the status again, until every volume that had requests pending has made progress or counts as stalled. */

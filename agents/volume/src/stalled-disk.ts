@@ -4,10 +4,12 @@ import {
   chooseDrbdStallAction,
   describeDrbdProblem,
   type DrbdDiskTest,
+  drbdInFlightPath,
   type DrbdResource,
   type DrbdStatus,
   type DrbdWait,
   findDrbdStalls,
+  hasDrbdWritesInFlight,
   isDrbdDiskLost,
   watchDrbdProgress,
 } from '@holdfast/drbd';
@@ -51,10 +53,7 @@ export async function sampleProgress(
 }
 
 function isWriting({ system }: VolumeContext, minor: number | undefined): boolean {
-  const inFlight =
-    minor === undefined ? undefined : system?.read(`/sys/block/drbd${minor}/inflight`);
-  const [, writes] = inFlight?.trim().split(/\s+/) ?? [];
-  return Number(writes) > 0;
+  return minor !== undefined && hasDrbdWritesInFlight(system?.read(drbdInFlightPath(minor)));
 }
 
 /**

@@ -40,6 +40,7 @@ export {
   findDrbdStalls,
 } from './copy-problems.ts';
 export { compareGenerations, type DrbdGenerations, isNewGeneration, parseGenerations } from './generations.ts';
+export { drbdInFlightPath, hasDrbdWritesInFlight, watchDrbdHostProgress } from './in-flight.ts';
 export { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';
 export {

@@ -172,7 +172,9 @@ clone disks disk meta promotable=true notify=true\ncommit\n`;
     /Failover: NOT ready/,
   );
   await untilSplit(0);
+  await web.until('/metrics', /^holdfast_drbd_in_sync{resource="r0",volume="0"} 0/m);
   setDrbdLink(roots, 'up');
+  await web.until('/metrics', /^holdfast_drbd_in_sync{resource="r0",volume="0"} 1/m);
   await untilVerdict(haone, /^ready/);
 
   t.match(await haone.crm('--wait maintenance on'), { code: 0 });

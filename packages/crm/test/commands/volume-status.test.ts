@@ -125,6 +125,15 @@ void t.test('a disconnected secondary is no substitute for a lost disk', async (
   t.match(await statusIn('10-link-cut-resumed', { edit }), { text: /only current copy/ });
 });
 
+void t.test('reads that complete do not hide writes that hang', async (t) => {
+  const reading = (inFlight: string): Options => ({
+    edit: (output, { line, nowMs }) =>
+      line.endsWith('/inflight') ? inFlight : output?.replace(/"read": \d+/, `"read": ${nowMs}`),
+  });
+  t.match(await statusIn('14-primary-disk-hangs', reading(' 1 2')), { code: 1, text: /stalled/ });
+  t.match(await statusIn('14-primary-disk-hangs', reading(' 3 0')), { code: 0 });
+});
+
 void t.test('a copy that stays down because of its disk names the replacement', async (t) => {
   const edit: Options['edit'] = (output, { line }) => {
     if (line === 'n2: drbdsetup status --json') return '[]';

@@ -16,7 +16,7 @@ import {
   readDrbdHostRoot,
   readDrbdResources,
   readDrbdStatus,
-  watchDrbdProgress,
+  watchDrbdHostProgress,
 } from '@holdfast/drbd';
 
 export type VolumeWarning = {
@@ -104,7 +104,7 @@ export class VolumeWatch {
     if (!read.ok) return before;
     const status = read.value;
     if (status === undefined) return NOTHING;
-    const waits = watchDrbdProgress(before.waits, status, now);
+    const waits = await watchDrbdHostProgress(host, before.waits, status, now);
     const problems = [...findDrbdStalls(waits, now), ...findDrbdProblems(status)];
     const advice = {
       'kernel-module': await this.#checkKernel(now),

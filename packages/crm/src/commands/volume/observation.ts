@@ -8,6 +8,7 @@ import {
   findDrbdProblems,
   findDrbdStalls,
   readDrbdStatus,
+  watchDrbdHostProgress,
   watchDrbdProgress,
 } from '@holdfast/drbd';
 
@@ -43,7 +44,7 @@ export async function observeCopy(
     if (!read.ok) return read;
     const status = read.value;
     if (status === undefined) return ok({ ...copy, status });
-    waits = watchDrbdProgress(waits, status, clock.now()).filter(
+    waits = (await watchDrbdHostProgress(host, waits, status, clock.now())).filter(
       ({ sinceMs }) => sinceMs === startMs,
     );
     const stalls = findDrbdStalls(waits, clock.now());

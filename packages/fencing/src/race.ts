@@ -4,6 +4,7 @@
  */
 import { formatDuration, listOf, milliseconds, type NodeName } from '@holdfast/base';
 import { fenceDeviceTimeoutMs } from './device.ts';
+import { levelDischargeMs } from './discharge.ts';
 import type { FenceOrder, FencingConfig } from './fencer-types.ts';
 import { waitOfFenceLevel, withoutManualFencing } from './level-wait.ts';
 import { fencePlanFor } from './topology.ts';
@@ -17,6 +18,8 @@ export type ForecastFence = {
   readonly mostMs: number;
   /** The timeout of the level's devices. */
   readonly timeoutMs: number;
+  /** How long the target may keep running, and fencing, after the level is off. */
+  readonly dischargeMs: number;
 };
 
 export type RaceCut = {
@@ -127,7 +130,8 @@ function shotAt(
     (total, each) => total + fenceDeviceTimeoutMs(each, 'off', fencer),
     0,
   );
-  return { by, target, devices: level.map(({ id }) => id), leastMs, mostMs, timeoutMs };
+  const devices = level.map(({ id }) => id);
+  return { by, target, devices, leastMs, mostMs, timeoutMs, dischargeMs: levelDischargeMs(level) };
 }
 
 type Verdict = Pick<RaceCut, 'survivors' | 'verdict' | 'isSafe'>;
@@ -169,14 +173,18 @@ function duel(left: Side, right: Side): Verdict {
     const verdict = `both sides keep running, and no device can fence ${missing.join(', ')}, so that side fences the other and survives`;
     return { survivors: missing, verdict, isSafe: false };
   }
-  const lastA = Math.max(...shotsA.map((shot) => shot?.mostMs ?? 0));
-  const firstA = Math.min(...shotsA.map((shot) => shot?.leastMs ?? 0));
-  const lastB = Math.max(...shotsB.map((shot) => shot?.mostMs ?? 0));
-  const firstB = Math.min(...shotsB.map((shot) => shot?.leastMs ?? 0));
-  if (firstB - lastA > RACE_SKEW_MS) return won(a, firstB - lastA, shotsA);
-  if (firstA - lastB > RACE_SKEW_MS) return won(b, firstA - lastB, shotsB);
-  const verdict = `both sides fence each other within ${text(RACE_SKEW_MS)}: BOTH MAY GO DOWN; set pcmk_delay_base to more than this interval on the device that fences the more important node`;
+  const [byA, byB] = [shotsA.flatMap((shot) => shot ?? []), shotsB.flatMap((shot) => shot ?? [])];
+  if (timeToActMs(byA, byB) > 0) return won(a, timeToActMs(byA, byB), byA);
+  if (timeToActMs(byB, byA) > 0) return won(b, timeToActMs(byB, byA), byB);
+  const windowMs = RACE_SKEW_MS + Math.max(...[...byA, ...byB].map((shot) => shot.dischargeMs));
+  const verdict = `both sides fence each other within ${text(windowMs)}: BOTH MAY GO DOWN; set pcmk_delay_base to more than this interval on the device that fences the more important node`;
   return { survivors: [], verdict, isSafe: false };
+}
+
+/** Returns how long one side's devices may take, if its targets are to be dead before they send their own commands. */
+function timeToActMs(own: readonly ForecastFence[], other: readonly ForecastFence[]): number {
+  const deadMs = Math.max(...own.map(({ mostMs, dischargeMs }) => mostMs + dischargeMs));
+  return Math.min(...other.map(({ leastMs }) => leastMs)) - deadMs - RACE_SKEW_MS;
 }
 
 /** With a shorter timeout, fencing would fail on devices that work normally. */
@@ -184,12 +192,11 @@ const USABLE_TIMEOUT_MS_MIN = 10_000;
 
 function won(
   winners: readonly NodeName[],
-  marginMs: number,
-  shots: readonly (ForecastFence | undefined)[],
+  roomMs: number,
+  shots: readonly ForecastFence[],
 ): Verdict {
-  const roomMs = marginMs - RACE_SKEW_MS;
-  const timeoutMs = Math.max(...shots.map((shot) => shot?.timeoutMs ?? 0));
-  const devices = [...new Set(shots.flatMap((shot) => shot?.devices ?? []))].join(', ');
+  const timeoutMs = Math.max(...shots.map((shot) => shot.timeoutMs));
+  const devices = [...new Set(shots.flatMap((shot) => shot.devices))].join(', ');
   const who = listOf(winners);
   const survives = `${who} survive${winners.length === 1 ? 's' : ''}`;
   const fix =

@@ -69,14 +69,20 @@ void t.test(
       { why: 'no delay', a: {}, survivors: [], says: /BOTH MAY GO DOWN/ },
       { why: 'a delay below the skew', a: { base: '2s' }, survivors: [], says: /BOTH MAY GO DOWN/ },
       {
+        why: 'a delay that ends before the supply of the loser has drained',
+        a: { base: '6s' },
+        survivors: [],
+        says: /within 6s: BOTH MAY GO DOWN/,
+      },
+      {
         why: 'too little time for a usable timeout',
-        a: { base: '4s' },
+        a: { base: '7s' },
         survivors: ['a'],
         says: /within 1s; to make this certain, increase the delay by 19s$/,
       },
       {
-        why: 'fifteen seconds',
-        a: { base: '15s' },
+        why: 'enough time for a usable timeout',
+        a: { base: '18s' },
         survivors: ['a'],
         says: /^a survives if fence-b acts within 12s.*pcmk_off_timeout \(now 20s\)/,
       },

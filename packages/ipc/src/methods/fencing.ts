@@ -100,6 +100,8 @@ const fenceCut = record({
       mostMs: count,
       /** The total timeout of the devices. */
       timeoutMs: count,
+      /** How long the target may keep running after the devices have acted. Since 0.5.0. */
+      dischargeMs: optional(count),
     }),
   ),
   survivors: texts,

@@ -16,6 +16,7 @@ import {
   firstFenceWait,
   isRetryableFencingFailure,
   isWatchdogFenceDevice,
+  offInFlightMs,
   powerQueryKindOf,
   randomFenceDelay,
   waitOfFenceLevel,
@@ -75,7 +76,10 @@ function arbitratedDelayMs(turn: StepContext, job: FenceJob, configuredMs: numbe
   if (vote === undefined || self === undefined) return configuredMs;
   if (order.isManual === true || members.includes(target)) return configuredMs;
   if (vote.order === 'later') {
-    const ownMs = firstFenceWait(config, self).mostMs + vote.priorityDelayMs;
+    const ownMs = Math.max(
+      firstFenceWait(config, self).mostMs + vote.priorityDelayMs,
+      offInFlightMs(config, self),
+    );
     job.longestDelayMs = Math.max(job.longestDelayMs, ownMs);
     return job.device === 0 ? Math.max(configuredMs, ownMs) : configuredMs;
   }

@@ -64,7 +64,7 @@ export {
   TRUST_EXIT_CODE,
 } from './proof.ts';
 export { type RaceCut, forecastRace, type RaceForecast } from './race.ts';
-export { deriveSafeFenceDelay, type SafeFenceDelay } from './safe-delay.ts';
+export { deriveSafeFenceDelay, offInFlightMs, type SafeFenceDelay } from './safe-delay.ts';
 export { withSafeFenceDelay } from './set-delay.ts';
 export {
   fenceBudgetMs,

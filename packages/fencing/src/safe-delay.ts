@@ -83,6 +83,15 @@ export function deriveSafeFenceDelay(question: SafeDelayQuestion): SafeFenceDela
   return { protects, configuredMs: waitMs(protects), ...conclude(question, levels, set) };
 }
 
+/** The time allowed for an "off" that has already been sent to take effect, if no configured delay allows more. */
+const OFF_IN_FLIGHT_MS = 4000;
+
+/** Returns how long a node must stay alive to conclude that no "off" was on its way to a fast device. */
+export function offInFlightMs(fencer: FencingConfig, node: NodeName): number {
+  const switches = levelsOf(fencer, node).flat().filter(isPowerSwitch);
+  return switches.length === 0 ? 0 : OFF_IN_FLIGHT_MS + levelDischargeMs(switches);
+}
+
 /** A watchdog sends no command, and therefore takes no part in a race. */
 function levelsOf(fencer: FencingConfig, target: NodeName): readonly (readonly FenceDevice[])[] {
   const hasTopology = fenceLevelsFor(fencer, target).length > 0;

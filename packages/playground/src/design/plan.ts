@@ -115,7 +115,7 @@ function withFenceDevice({ cib, nodes }: Design, agent: string): XmlElement {
   const id = new ElementCopier(cib).freshId('fencing');
   const parameters = {
     pcmk_host_map: nodes.map((node, index) => `${node}:${index + 1}`).join(';'),
-    ...(nodes.length === 2 && { pcmk_delay_base: `${nodes[0] ?? ''}:5s` }),
+    ...(nodes.length === 2 && { pcmk_delay_base: `${nodes[0] ?? ''}:10s` }),
   };
   const monitor = newXmlElement('op', {
     id: `${id}-monitor-10s`,

@@ -17,7 +17,7 @@ const NAME = '2 configure';
 const FIRST_RECEIPTS = 50;
 
 /** Delay before the passive node fences the node that should survive a split. See `crm fence race`. */
-export const PROTECTING_DELAY_MS = 4000;
+export const PROTECTING_DELAY_MS = 5000;
 
 const OBJECTS = ['fence-haone', 'fence-hatwo', 'disks', 'files', 'address', 'till', 'shop'];
 

@@ -40,6 +40,8 @@ export const RECORDED_ROWS = {
     cut: { row: 'active node cut off' },
     unmetered: { row: 'power supply dead, outlet without a meter' },
     postgres: { row: 'PostgreSQL (Pacemaker: with PAF), outlet off, after a drill' },
+    'primary-hang': { row: "the primary's node, after a rehearsal" },
+    arbitrator: { row: "the primary's node, with an arbitrator" },
     service: { row: 'service crash, monitor every 10 s' },
     move: { row: 'planned move' },
     idle: { row: 'CPU use of an idle pair (100% is one core)' },

@@ -1,6 +1,7 @@
 /** Tests that setup shows the outlets of a simulated PDU before it asks for one. */
 import { answersFromFenceDevice, fenceKindNamed } from '@holdfast/bootstrap';
 import { bench } from '@holdfast/lab/test/bench.js';
+import { testFenceLogins } from '#src/commands/cluster/setup/fence/login.js';
 import { askSetupQuestions } from '#src/commands/cluster/setup/questions.js';
 import { type CrmShell, openShell } from '#src/core/shell.js';
 import t from 'tap';
@@ -43,4 +44,26 @@ void t.test('the outlets are listed with the inherited port and the typed commun
     t.match(answers, { value: { 'fence-plug': '48' } });
     t.match(screen, shown);
   }
+});
+
+void t.test('the outlets are listed if the chosen one does not exist', async (t) => {
+  const made = await bench(
+    [{ name: 'haone' }],
+    [{ name: 'pdu', kind: 'snmp', port: 1162, writeCommunity: 'tea', feeds: ['haone'] }],
+  );
+  t.teardown(made.close);
+  let screen = '';
+  const print = (text: string) => (screen += text);
+  const io = { out: print, err: print } as unknown as CrmShell['io'];
+  const options = { socket: '', root: made.folder, user: 'root', isForced: false, isJson: false };
+  const parameters = {
+    ip: made.address,
+    ipport: '1162',
+    community: 'tea',
+    pcmk_host_map: 'haone:99',
+  };
+  await testFenceLogins(openShell(io, options), 'haone', [
+    { id: 'pdu', agent: 'fence-pdu', parameters },
+  ]);
+  t.match(screen, /pdu does not work.*Outlets of .* 1 {2}haone\n/s);
 });

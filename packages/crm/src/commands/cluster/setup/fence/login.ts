@@ -5,6 +5,7 @@ import { fenceDeviceParametersFor } from '@holdfast/fencing';
 import type { CrmShell } from '../../../../core/shell.ts';
 import { runLocalFenceAgent } from '../../../../host/local-agents.ts';
 import { describeListedMachines, hypervisorLoginAdvice, isHypervisorDevice } from './hypervisor.ts';
+import { printOutlets } from './outlets.ts';
 
 const STATUS_MS_MAX = 20_000;
 /** The exit code of the `status` action if the target is off. */
@@ -44,7 +45,13 @@ async function testFenceLogin(
   const fixes = correctingCommands(device, node).map((line) => `    ${line}\n`);
   const hint = isHypervisorDevice(device) ? `${await hypervisorHint(shell, node, device)}\n` : '';
   shell.io.err(`WARNING: ${problem}\n${hint}To correct a setting, run one of:\n${fixes.join('')}`);
+  if (isWrongOutlet(device, code, detail)) await printOutlets(shell, { outletsOf: device });
   return [`${id} failed its test (see above); crm cluster join tests it again from the next node`];
+}
+
+/** A PDU that has responded can also be listed. */
+function isWrongOutlet({ agent }: FenceDeviceSetup, code: number | null, detail: string): boolean {
+  return agent === 'fence-pdu' && (code === STATUS_OFF || !detail.includes('no response'));
 }
 
 function query(

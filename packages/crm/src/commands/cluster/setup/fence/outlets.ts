@@ -24,7 +24,10 @@ export function outletPrinter(
 }
 
 /** A failure is only a warning, because the PDU may need parameters that are set after the setup. */
-export async function printOutlets(shell: CrmShell, { outletsOf }: SetupQuestion): Promise<void> {
+export async function printOutlets(
+  shell: CrmShell,
+  { outletsOf }: Pick<SetupQuestion, 'outletsOf'>,
+): Promise<void> {
   if (outletsOf === undefined) return;
   const { agent, parameters } = outletsOf;
   if (Object.values(parameters).includes(SECRET_IN_FILE)) return;

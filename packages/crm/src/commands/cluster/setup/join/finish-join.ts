@@ -87,7 +87,10 @@ To create a first service and check its status:
     crm status
 `);
   if (drilled !== SHELL_EXIT_OK)
-    printShellInfo(shell, `fix the device (crm configure show), then run: crm fence drill ${node}`);
+    printShellInfo(
+      shell,
+      'fix the device (crm configure show), then run crm fence drill NODE for each node that cannot be fenced',
+    );
   return drilled;
 }
 

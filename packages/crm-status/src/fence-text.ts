@@ -87,7 +87,7 @@ export function fenceProofSentence(all: readonly FencePath[], now: number): stri
   const [oldest] = proven.sort((a, b) => a.at - b.at);
   const bad = failing === 0 ? '' : `; ${failing} FAILED the last test`;
   if (never > 0)
-    return `Fencing: ${never} of ${paths.length} paths were NEVER TESTED${bad} (crm fence drill)`;
+    return `Fencing: ${never} of ${paths.length} paths were NEVER TESTED${bad} (crm fence drill NODE)`;
   if (oldest === undefined) return '';
   return `Fencing: the oldest successful test was ${formatAge(oldest.at, now)} (${oldest.target} via ${oldest.device} from ${oldest.executor})${bad}`;
 }

@@ -206,7 +206,7 @@ function won(
   const verdict =
     roomMs >= timeoutMs
       ? `${survives}, even if ${devices} takes the full timeout of ${text(timeoutMs)}`
-      : `${survives} if ${devices} acts within ${text(roomMs)}; to make this certain, ${fix}`;
+      : `${survives} if ${devices} acts within ${text(roomMs)}; to cover its full timeout, ${fix}`;
   return { survivors: winners, verdict, isSafe: true };
 }
 

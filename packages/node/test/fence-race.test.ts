@@ -78,7 +78,7 @@ void t.test(
         why: 'too little time for a usable timeout',
         a: { base: '7s' },
         survivors: ['a'],
-        says: /within 1s; to make this certain, increase the delay by 19s$/,
+        says: /within 1s; to cover its full timeout, increase the delay by 19s$/,
       },
       {
         why: 'enough time for a usable timeout',

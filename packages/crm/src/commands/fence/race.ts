@@ -53,7 +53,10 @@ export async function setFenceDelay(shell: CrmShell, isJson: boolean): Promise<S
       '--set needs a daemon of 0.5.0 or later; run the commands that crm fence race prints',
     );
   const code = await changeCib(shell, (cib) => withSafeFenceDelay(cib, { ...delay, changes }));
-  return code === SHELL_EXIT_OK ? showFenceRace(shell, isJson) : code;
+  if (code !== SHELL_EXIT_OK) return code;
+  const [from, to] = [seconds(delay.configuredMs), seconds(delay.shortestMs ?? 0)];
+  if (from !== to) printShellInfo(shell, `changed the fencing delay from ${from} to ${to}`);
+  return showFenceRace(shell, isJson);
 }
 
 /** Returns undefined if the nodes do not race, or if the daemon does not respond. */

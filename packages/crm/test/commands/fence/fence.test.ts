@@ -82,7 +82,7 @@ void t.test('fence status shows levels, path checks, failures and held nodes', a
     '  via pdu1 from haone: FAILED when tested 1 day ago by real fencing (no answer); it last worked 40 days ago',
     '  via pdu2 from haone: NEVER TESTED',
     '  2 consecutive fencing attempts FAILED: no answer; retrying in 4s',
-    'Fencing: 1 of 3 paths were NEVER TESTED; 1 FAILED the last test (crm fence drill)',
+    'Fencing: 1 of 3 paths were NEVER TESTED; 1 FAILED the last test (crm fence drill NODE)',
   ]) {
     t.ok(lines.includes(line), `${line}\nin\n${shell.said.out}`);
   }

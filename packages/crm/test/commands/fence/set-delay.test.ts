@@ -37,7 +37,7 @@ primitive derived @common`;
     ],
     [
       { ...OLD, changes: changesOf('pdu') },
-      { code: 0, out: /^\{.*\}\n$/s },
+      { code: 0, err: 'changed the fencing delay from', out: /^\{.*\}\n$/s },
     ],
   ] as const) {
     daemon.race = { cuts: [], notes: [], ...(delay && { delay }) };

@@ -11,7 +11,11 @@ import { createHost, resourceText } from '../support/disk-host.js';
 import { errorsOf, MIB, valueOf } from '../support/recipe-facts.js';
 import { volumeNodes } from '../support/volume-nodes.js';
 
-const skip = missing({ root: true, loopDevices: true, packages: ['drbd-utils', 'xfsprogs', 'btrfs-progs'] });
+const skip = missing({
+  root: true,
+  loopDevices: true,
+  packages: ['drbd-utils', 'xfsprogs', 'btrfs-progs'],
+});
 
 void t.test('only unused metadata counts as the rest of a replacement', { skip }, async (t) => {
   const { node, directory, device, sh } = createHost(t);
@@ -21,7 +25,12 @@ void t.test('only unused metadata counts as the rest of a replacement', { skip }
   const [resource = source.resource] = valueOf(await findResources(node, 'shop'));
   const pair = [{ node, resource, status: undefined }, source] as const;
   const inspect = (disk = device) =>
-    inspectNewDisk(shell.place.shell, pair, { volume: 0, minor: 93, disk }, { path: device, hasDisk: false });
+    inspectNewDisk(
+      shell.place.shell,
+      pair,
+      { volume: 0, minor: 93, disk },
+      { path: device, hasDisk: false },
+    );
   t.match(valueOf(await inspect()), { isPrepared: false, target: { scan: 'blank' } });
   await sh('drbdadm create-md --force shop/0');
   t.match(valueOf(await inspect()), { isPrepared: true });
@@ -37,7 +46,9 @@ for (const type of ['ext4', 'xfs', 'btrfs']) {
     const { node, directory, device, sh } = createHost(t, '320M');
     const target = `"$2/it's wär"`;
     const mount = `mount "$1" ${target}`;
-    await sh(`mkdir ${target}; mkfs.${type} -q "$1"; truncate --size=400M "$2/disk"; losetup --set-capacity "$1"`);
+    await sh(
+      `mkdir ${target}; mkfs.${type} -q "$1"; truncate --size=400M "$2/disk"; losetup --set-capacity "$1"`,
+    );
     const measure = async (options = '') => {
       const script = `${mount} ${options} || exit; device=$1\n${PROBE_FILESYSTEM}`;
       return readFilesystem(valueOf(await probeNode(node, script, [device, directory])), device);
@@ -49,3 +60,14 @@ for (const type of ['ext4', 'xfs', 'btrfs']) {
     t.match(await measure('-o ro'), { isWritable: false });
   });
 }
+
+void t.test('a disk that hangs is neither detached nor used as the source', async (t) => {
+  const replace = async (node: string): Promise<object> => {
+    const { run, log } = await volumeNodes(t, '14-primary-disk-hangs');
+    return { ...(await run(`replace-disk shop --yes --node ${node}`)), log };
+  };
+  t.match(await Promise.all(['n1', 'n2'].map(replace)), [
+    { code: 1, err: /reboot n1/, log: [] },
+    { code: 1, err: /n2 may have the only good copy/, log: [] },
+  ]);
+});

@@ -16,7 +16,9 @@ void t.test('each layer grows once, wherever the command is interrupted', async 
     const { n1, n2, effects, run, enter } = nodes;
     for (const { name, facts } of [n1, n2]) {
       facts['lvm'] = logicalVolume(32);
-      effects.set(`${name}: lvextend`, () => Object.assign(facts, { disk: 96 * MIB, lvm: logicalVolume(0) }));
+      effects.set(`${name}: lvextend`, () =>
+        Object.assign(facts, { disk: 96 * MIB, lvm: logicalVolume(0) }),
+      );
     }
     effects.set('drbdadm resize', () => {
       n1.facts['bytes'] = GROWN_KIB * 1024;
@@ -64,7 +66,12 @@ void t.test('a volume grows only while it is in sync', async (t) => {
   const { n1, n2, run, enter, log } = await volumeNodes(t, '01-in-sync');
   for (const { facts } of [n1, n2]) Object.assign(facts, { disk: 128 * MIB, type: '' });
   t.match(await run('grow shop --dry-run'), { code: 0, err: /grow its content yourself/ });
-  for (const state of ['03-verify-found-differences', '05-secondary-disk-failed', '08-resync-after-resize', '11-split-brain']) {
+  for (const state of [
+    '03-verify-found-differences',
+    '05-secondary-disk-failed',
+    '08-resync-after-resize',
+    '11-split-brain',
+  ]) {
     enter(state);
     t.match(await run('grow shop --yes'), { code: 1, err: /only while it is in sync/ }, state);
   }

@@ -9,10 +9,13 @@ const FAILED = '05-secondary-disk-failed';
 function withEffects(nodes: VolumeNodes): VolumeNodes {
   const attach = (): void => {
     nodes.n2.facts['attached'] = '/dev/sdc';
-    nodes.enter('08-resync-after-resize', '01-in-sync');
+    nodes.enter('01-in-sync');
+    nodes.n1.statuses.unshift(statusOf('n1', '08-resync-after-resize'));
   };
   nodes.effects.set('attach', attach).set('adjust', attach);
-  nodes.effects.set('detach', () => { nodes.enter(FAILED); });
+  nodes.effects.set('detach', () => {
+    nodes.enter(FAILED);
+  });
   return nodes;
 }
 
@@ -54,6 +57,12 @@ void t.test('a copy that may have unique data is never given up', async (t) => {
   }
   nodes.n2.statuses = [statusOf('n2', FAILED, { 'disk-state': 'Failed' })];
   t.match(await nodes.run(`${REPLACE} --yes`), { code: 1, err: /reboot n2/ });
+  nodes.enter(FAILED);
+  nodes.n1.statuses = [statusOf('n1', FAILED, { role: 'Secondary' })];
+  t.match(await nodes.run(`${REPLACE} --yes`), { code: 1, err: /may be stale/ });
+  nodes.enter('11-split-brain');
+  nodes.n2.statuses = ['[]'];
+  t.match(await nodes.run(`${REPLACE} --yes`), { code: 1, err: /run drbdadm connect shop/ });
   t.same(nodes.log, []);
 });
 
@@ -109,6 +118,7 @@ void t.test('a copy that is down is brought up, if the other one is promoted', a
   t.match(await run(`${REPLACE} --yes`), { code: 1, err: /start the service there first/ });
   n1.statuses = [statusOf('n1', '10-link-cut-resumed')];
   t.match(await run(`${REPLACE} --yes`), { code: 0 });
+  t.match(log, [/"isSuperseded":true/, /n2: write/]);
   t.match(log.slice(-2), ['n2: drbdadm adjust shop', /rm -f/]);
 });
 
@@ -118,4 +128,13 @@ void t.test('the wait ends if the source loses its disk', async (t) => {
     n1.statuses = [statusOf('n1', '08-resync-after-resize', { 'disk-state': 'Diskless' })];
   });
   t.match(await run(`${REPLACE} --yes`), { code: 1, err: /synchronization has stopped/ });
+});
+
+void t.test('a primary keeps its working disk until the service has moved', async (t) => {
+  const nodes = Object.assign(await volumeNodes(t, '01-in-sync'), { stepsLeft: 0 });
+  t.match(await nodes.run('replace-disk shop --node n1 --disk /dev/sdc --yes'), {
+    code: 1,
+    err: /crm resource move db n2 --until-done failed/,
+  });
+  t.same(nodes.log, []);
 });

@@ -16,7 +16,11 @@ void t.test('only a complete comparison without differences succeeds', async (t)
   const rows = [
     [0, standby(VOLUME_KIB), { code: 0, out: /identical/ }],
     [2 ** 31 - 100, standby(VOLUME_KIB - 100), { code: 0, out: /identical/ }],
-    [0, standby(VOLUME_KIB, { 'out-of-sync': 4 }), { code: 1, out: /differ in 4 KiB[^]*--repair-from/ }],
+    [
+      0,
+      standby(VOLUME_KIB, { 'out-of-sync': 4 }),
+      { code: 1, out: /differ in 4 KiB[^]*--repair-from/ },
+    ],
     [0, standby(VOLUME_KIB / 2), { code: 1, err: /incomplete: DRBD stopped after 32 MiB/ }],
     [VOLUME_KIB, standby(8), { code: 1, err: /incomplete/ }],
     [0, standby(VOLUME_KIB, { 'connection-state': 'Connecting' }), { code: 1, err: /incomplete/ }],
@@ -40,7 +44,10 @@ void t.test('no comparison is started if one is running or none is possible', as
   t.match(await run('verify --repair-from n1'), { err: /needs a RESOURCE/ });
   for (const state of ['05-secondary-disk-failed', '08-resync-after-resize', '11-split-brain']) {
     enter(state);
-    t.match(await run('verify shop --repair-from n2 --yes'), { code: 1, err: /cannot be compared/ });
+    t.match(await run('verify shop --repair-from n2 --yes'), {
+      code: 1,
+      err: /cannot be compared/,
+    });
   }
   t.same(log, []);
 });
@@ -48,12 +55,19 @@ void t.test('no comparison is started if one is running or none is possible', as
 void t.test("exactly one node's timer compares a volume", async (t) => {
   const { shell, n1, n2, log, enter } = await volumeNodes(t, '01-in-sync');
   const request = { resource: undefined, yes: false, dryRun: false };
-  const fire = () => Promise.all([n1, n2].map((node) => verifyOnSchedule(shell.place.shell, node, request)));
-  for (const [primary, expected] of [[n1, 'n2'], [n2, 'n1'], [undefined, 'n1']] as const) {
+  const fire = () =>
+    Promise.all([n1, n2].map((node) => verifyOnSchedule(shell.place.shell, node, request)));
+  for (const [primary, expected] of [
+    [n1, 'n2'],
+    [n2, 'n1'],
+    [undefined, 'n1'],
+  ] as const) {
     const roleOf = (node: object): string => (node === primary ? 'Primary' : 'Secondary');
     for (const node of [n1, n2]) {
       const roles = { role: roleOf(node), 'peer-role': roleOf(node === n1 ? n2 : n1) };
-      node.statuses = [0, VOLUME_KIB].map((read) => statusOf(node.name, '01-in-sync', { ...roles, read }));
+      node.statuses = [0, VOLUME_KIB].map((read) =>
+        statusOf(node.name, '01-in-sync', { ...roles, read }),
+      );
     }
     t.same(await fire(), [0, 0]);
     t.same(log.splice(0), [`${expected}: drbdadm verify --start=0 shop/0`]);
@@ -64,7 +78,9 @@ void t.test("exactly one node's timer compares a volume", async (t) => {
 
 void t.test('a repair copies as little as the version of DRBD allows', async (t) => {
   const { n1, effects, run, log, enter } = await volumeNodes(t, DIFFERENT);
-  effects.set('drbdadm', () => { enter('01-in-sync'); });
+  effects.set('drbdadm', () => {
+    enter('01-in-sync');
+  });
   const rows = [
     ['9.2.12', /^$/, 'invalidate --reset-bitmap=no shop/0'],
     ['9.0.9', /whole disk/, 'invalidate shop/0'],
@@ -75,7 +91,10 @@ void t.test('a repair copies as little as the version of DRBD allows', async (t)
     n1.facts['version'] = version;
     t.match(await run('verify shop --repair-from n2'), { err: /add --yes/ });
     t.match(await run('verify shop --repair-from n2 --yes'), { code: 0, err });
-    t.same(log.splice(0).slice(1), commands.map((command) => `n1: drbdadm ${command}`));
+    t.same(
+      log.splice(0).slice(1),
+      commands.map((command) => `n1: drbdadm ${command}`),
+    );
   }
 });
 
@@ -89,9 +108,12 @@ void t.test('a primary is overwritten only after the service has left it', async
   t.match(await run(repair), { code: 1, err: /nothing was overwritten/ });
   t.same(log.splice(0), [move]);
   effects.set('move', () => {
-    for (const node of [n1, n2]) node.statuses = [statusOf(node.name, '01-in-sync', { 'out-of-sync': 1024 })];
+    for (const node of [n1, n2])
+      node.statuses = [statusOf(node.name, '01-in-sync', { 'out-of-sync': 1024 })];
   });
-  effects.set('invalidate', () => { enter('01-in-sync'); });
+  effects.set('invalidate', () => {
+    enter('01-in-sync');
+  });
   t.match(await run(repair), { code: 0, err: /service is interrupted/ });
   t.matchOnly(log, [move, /n2: drbdadm role/, /n2: drbdadm invalidate/]);
 });
@@ -99,7 +121,9 @@ void t.test('a primary is overwritten only after the service has left it', async
 void t.test('an interrupted repair is completed', async (t) => {
   const { n2, effects, run, log, enter } = await volumeNodes(t, '10-link-cut-resumed');
   n2.statuses = [standby(0, { 'connection-state': 'StandAlone', 'disk-state': 'Outdated' })];
-  effects.set('connect', () => { enter('01-in-sync'); });
+  effects.set('connect', () => {
+    enter('01-in-sync');
+  });
   t.match(await run('verify shop --repair-from n1 --yes'), { code: 0 });
   enter('08-resync-after-resize', '01-in-sync');
   t.match(await run('verify shop --repair-from n1'), { code: 0, out: /in sync/ });

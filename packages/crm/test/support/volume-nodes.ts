@@ -40,7 +40,11 @@ export type VolumeNodes = {
 };
 
 /** Returns a recorded status in which the given JSON fields are replaced. */
-export function statusOf(node: string, state: string, fields: Record<string, unknown> = {}): string {
+export function statusOf(
+  node: string,
+  state: string,
+  fields: Record<string, unknown> = {},
+): string {
   const text = recordedAnswers(node, state).get('drbdsetup status --json')?.output ?? '';
   return JSON.stringify(JSON.parse(text), (key, value: unknown) => fields[key] ?? value);
 }
@@ -53,11 +57,18 @@ function answerQuery(node: VolumeNode, command: string): string {
   return (node.statuses.length > 1 ? node.statuses.shift() : node.statuses[0]) ?? '[]';
 }
 
-function createNode(name: string, change: (lines: string[]) => Result<undefined, string>): VolumeNode {
+function createNode(
+  name: string,
+  change: (lines: string[]) => Result<undefined, string>,
+): VolumeNode {
   const answer = ([, , script = '', , ...args]: readonly string[]): Result<string, string> => {
     if (script.endsWith('exec "$@"')) return ok(answerQuery(node, args.join(' ')));
     if (script.includes('emit()'))
-      return ok(Object.entries(node.facts).map((entry) => entry.join('=')).join('\n'));
+      return ok(
+        Object.entries(node.facts)
+          .map((entry) => entry.join('='))
+          .join('\n'),
+      );
     if (args.length > 0) return ok('/etc/drbd.d/shop.res\n');
     const lines = script.split('\n').filter((line) => !/^(export|trap|drbdmeta) /.test(line));
     const changed = change(lines.map((line) => `${name}: ${line}`));
@@ -70,12 +81,20 @@ function createNode(name: string, change: (lines: string[]) => Result<undefined,
       ...{ version: '9.2.12', metadata: 'internal', algorithm: 'crc32c', bytes: VOLUME_KIB * 1024 },
       ...{ device: '/dev/sdc', link: '/dev/disk/by-id/new', configured: '/dev/dm-0' },
       ...{ size: 64 * MIB, disk: 64 * MIB, sector: 512, scan: 'blank', generation: '00' },
-      ...{ checksum: '1-2-3', type: 'ext4', directory: '/srv/shop', blocks: VOLUME_KIB, blocksize: 1024 },
+      ...{
+        checksum: '1-2-3',
+        type: 'ext4',
+        directory: '/srv/shop',
+        blocks: VOLUME_KIB,
+        blocksize: 1024,
+      },
     },
     access: {
       run: (words) => {
         const text = answer(words);
-        return Promise.resolve(text.ok ? ok({ code: 0, stdout: Buffer.from(text.value), stderr: '' }) : text);
+        return Promise.resolve(
+          text.ok ? ok({ code: 0, stdout: Buffer.from(text.value), stderr: '' }) : text,
+        );
       },
       readFile: () => Promise.resolve(ok(Buffer.from(node.file))),
       writeFile: (path, content) => {
@@ -98,20 +117,28 @@ function renamed(text: string): string {
     .replace('provider="pacemaker" type="Stateful"/>', volume);
 }
 
-export async function volumeNodes(t: Test, state: string, io: Partial<ShellIo> = {}): Promise<VolumeNodes> {
+export async function volumeNodes(
+  t: Test,
+  state: string,
+  io: Partial<ShellIo> = {},
+): Promise<VolumeNodes> {
   const change = (lines: readonly string[]): Result<undefined, string> => {
     nodes.stepsLeft -= 1;
     if (nodes.stepsLeft === -1) return fail('the connection was lost');
     nodes.log.push(...lines);
-    for (const [key, effect] of nodes.effects) if (lines.some((line) => line.includes(key))) effect();
+    for (const [key, effect] of nodes.effects)
+      if (lines.some((line) => line.includes(key))) effect();
     return ok(undefined);
   };
   const [n1, n2] = [createNode('n1', change), createNode('n2', change)];
   const connect: ShellIo['connect'] = (host) =>
-    Promise.resolve(ok({ ...(host.endsWith('1') ? n1 : n2).access, target: { host, port: 22, user: 'root' } }));
+    Promise.resolve(
+      ok({ ...(host.endsWith('1') ? n1 : n2).access, target: { host, port: 22, user: 'root' } }),
+    );
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon, false, '/', { connect, ...io });
-  shell.place.shell.runCommandIn = (_, words) => Promise.resolve(change([`crm ${words.join(' ')}`]).ok ? 0 : 1);
+  shell.place.shell.runCommandIn = (_, words) =>
+    Promise.resolve(change([`crm ${words.join(' ')}`]).ok ? 0 : 1);
   for (const directory of ['holdfast', 'corosync'])
     shell.files.set(`/etc/${directory}/corosync.conf`, renamed(CONF));
   const nodes: VolumeNodes = {

@@ -41,7 +41,10 @@ void t.test("a disk with another path changes the survivor's file, but not its d
     { kind: 'file', node: 'haone', content: /on haone[^}]*"\/dev\/sdb".*on hatwo[^}]*by-id\/new/s },
     { kind: 'file', node: 'hatwo' },
     { kind: 'verify-disk', node: 'hatwo' },
-    { node: 'hatwo', commands: ['drbdadm create-md --force shop', /drbdmeta/, /rm -f .*shop.failed/] },
+    {
+      node: 'hatwo',
+      commands: ['drbdadm create-md --force shop', /drbdmeta/, /rm -f .*shop.failed/],
+    },
   ]);
   t.same([steps.length, losses], [4, []]);
   t.end();

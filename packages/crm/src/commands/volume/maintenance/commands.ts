@@ -113,7 +113,10 @@ export const VOLUME_MAINTENANCE_COMMANDS: readonly ShellCommand[] = [
             );
       if (!scheduled) return withNodes(shell, (nodes) => verifyVolumes(shell, nodes, input));
       if (shell.cibFile !== undefined || shell.options.root !== '/')
-        return refuse(shell, '--scheduled acts on this host, so it cannot be used with --root or with a copy of the configuration');
+        return refuse(
+          shell,
+          '--scheduled acts on this host, so it cannot be used with --root or with a copy of the configuration',
+        );
       const { THIS_HOST: access } = await import('../../../host/cluster-hosts.ts');
       const node = { name: hostname(), address: '', isLocal: true, access };
       return verifyOnSchedule(shell, node, input);

@@ -10,8 +10,7 @@ export type Layers = ConfiguredVolume & {
   readonly hasInternalMetadata: boolean;
   /** Undefined if the disk is not a logical volume. */
   readonly lvm:
-    | { readonly path: string; readonly extentBytes: number; readonly freeBytes: number }
-    | undefined;
+    { readonly path: string; readonly extentBytes: number; readonly freeBytes: number } | undefined;
   /** Undefined unless a filesystem that can grow online is mounted from the device. */
   readonly filesystem:
     | { readonly bytes: number; readonly isWritable: boolean; readonly growCommand: string }
@@ -71,7 +70,10 @@ export function readFilesystem({ first }: ProbeOutput, device: string): Layers['
     ['ext3', shellLine('resize2fs', device)],
     ['ext4', shellLine('resize2fs', device)],
     ['xfs', shellLine('xfs_growfs', '-d', directory)],
-    ['btrfs', shellLine('btrfs', 'filesystem', 'resize', `${first('member') || '1'}:max`, directory)],
+    [
+      'btrfs',
+      shellLine('btrfs', 'filesystem', 'resize', `${first('member') || '1'}:max`, directory),
+    ],
   ]).get(first('type'));
   if (growCommand === undefined) return undefined;
   const bytes = Number(first('blocks')) * Number(first('blocksize'));

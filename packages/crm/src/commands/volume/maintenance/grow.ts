@@ -97,7 +97,9 @@ function planDiskSize(layers: Layers, sizeBytes = 0): Result<Side, string> {
 
 function findLayerError(sides: Sides, sizeBytes = Infinity): string | undefined {
   const [{ filesystem, copy }] = sides;
-  if (sides.every(({ diskBytes, lvm }) => diskBytes - sizeBytes >= (lvm?.extentBytes ?? SLACK_BYTES)))
+  if (
+    sides.every(({ diskBytes, lvm }) => diskBytes - sizeBytes >= (lvm?.extentBytes ?? SLACK_BYTES))
+  )
     return `--size is less than both disks have (${sides.map(describeDisk).join(', ')}), and a volume cannot shrink; omit --size to fill the disks`;
   return filesystem?.isWritable === false
     ? `${copy.node.name}: the filesystem of ${copy.resource.name} is read-only and cannot grow; see dmesg there`
@@ -108,7 +110,11 @@ function describeDisk({ copy, disk, diskBytes }: Layers): string {
   return `${disk} on ${copy.node.name} has ${formatVolumeBytes(diskBytes)}`;
 }
 
-function planLayers(pair: CopyPair, sides: Sides, { resource, noWait }: GrowRequest): Planned {
+function planLayers(
+  pair: CopyPair,
+  sides: Sides,
+  { resource, noWait, sizeBytes }: GrowRequest,
+): Planned {
   const [primary] = sides;
   const { volume, volumeBytes } = primary;
   const capacity = Math.min(
@@ -124,11 +130,12 @@ function planLayers(pair: CopyPair, sides: Sides, { resource, noWait }: GrowRequ
     ...(grows ? [...sides.flatMap(extendSteps), resizeStep(primary, bytes)] : []),
     ...filesystemSteps(primary, bytes),
   ];
-  const limits = findLimits(sides);
+  const limits = findLimits(sides, sizeBytes);
   const isIdle = steps.length === 0 && problemsOf(pair[0]).length === 0;
   if (isIdle && limits.length > 0) return fail(limits);
   const hint = `${resource} already fills its disks; to grow it, enlarge both disks or use a larger --size`;
   const warnings = isIdle ? [hint] : [...limits, ...findFilesystemWarnings(primary)];
+  if (grows) warnings.push('no failover is possible until the new space is synchronized');
   const finish = (shell: CrmShell): Promise<Result<string, string>> => {
     shell.io.out(`${resource} has ${formatVolumeBytes(bytes)}.\n`);
     return followResync(shell, pair[0], { volume, noWait: noWait && !isIdle });
@@ -136,10 +143,12 @@ function planLayers(pair: CopyPair, sides: Sides, { resource, noWait }: GrowRequ
   return ok({ pair, steps, losses: [], warnings, finish });
 }
 
-function findLimits([one, other]: Sides): readonly string[] {
+function findLimits([one, other]: Sides, sizeBytes: number | undefined): readonly string[] {
   const [small, large] = one.newBytes < other.newBytes ? [one, other] : [other, one];
-  if (large.newBytes - small.newBytes < SLACK_BYTES || small.newBytes > small.diskBytes) return [];
-  return [`${describeDisk(large)}, but ${describeDisk(small)} and limits the volume; enlarge it too`];
+  if (large.newBytes - small.newBytes < SLACK_BYTES || sizeBytes !== undefined) return [];
+  return [
+    `${describeDisk(large)}, but ${describeDisk(small)} and limits the volume; enlarge it too`,
+  ];
 }
 
 function findFilesystemWarnings({ filesystem, copy, minor }: Side): readonly string[] {

@@ -3,12 +3,7 @@
  * each pair, the copy that gets the new disk comes first.
  */
 import { fail, ok, quoteShellWord, type Result, shellLine } from '@holdfast/base';
-import {
-  drbdFailedDiskPath,
-  isDrbdConnected,
-  isDrbdDiskLost,
-  setDrbdDiskPath,
-} from '@holdfast/drbd';
+import { drbdFailedDiskPath, type DrbdFailedDisk, setDrbdDiskPath } from '@holdfast/drbd';
 import type { CrmShell } from '../../../core/shell.ts';
 import type { NodePair } from '../../setup/nodes.ts';
 import { removeMetadataCommands } from '../../setup/service/disk-metadata.ts';
@@ -19,7 +14,7 @@ import {
   markedDisk,
 } from '../../setup/service/disk-plan.ts';
 import { readResourceFile } from '../resource-file.ts';
-import { cleanupStep, type Instance, readInstance } from './cluster.ts';
+import { cleanupStep, type Instance, moveStep, readInstance } from './cluster.ts';
 import { inspectNewDisk, type NewDisk } from './new-disk.ts';
 import {
   type Copy,
@@ -31,7 +26,13 @@ import {
   volumeStatus,
 } from './pair.ts';
 import { commandsStep, type MaintenanceStep, type Planned } from './procedure.ts';
-import { differingBytes, followResync } from './resync.ts';
+import {
+  findInitialObstacle,
+  findReplacementObstacle,
+  hasDisk,
+  isConnected,
+} from './replace-checks.ts';
+import { followResync } from './resync.ts';
 
 type ReplaceRequest = {
   readonly resource: string;
@@ -58,7 +59,7 @@ export async function planDiskReplacement(
   const selected = selectVolume(pair[0], request.volume);
   if (!selected.ok) return fail([selected.fault]);
   const { volume } = selected.value;
-  const obstacle = findReplacementObstacle(pair, volume);
+  const obstacle = await findInitialObstacle(pair, volume);
   if (obstacle !== undefined) return fail([obstacle]);
   const path = request.disk ?? selected.value.disk;
   const wanted = { path, hasDisk: hasDisk(pair[0], volume) };
@@ -71,49 +72,6 @@ export async function planDiskReplacement(
     ...{ pair, steps: [], losses: [], warnings: [] },
     finish: () => followResync(shell, pair[1], replacement),
   });
-}
-
-/** Returns the reason why the first copy must not be given up, or undefined if the second one has all of its data. */
-function findReplacementObstacle(pair: CopyPair, volume: number): string | undefined {
-  const [target, source] = pair;
-  const { name } = source.resource;
-  const state = volumeStatus(source, volume)?.disk ?? 'down';
-  if (state !== 'UpToDate')
-    return `${name} is ${state} on ${source.node.name}, so ${target.node.name} may have the only good copy; check --node, and see crm volume status ${name}`;
-  if (source.status?.suspended !== undefined)
-    return `I/O on ${name} is suspended on ${source.node.name}; see crm volume status ${name}`;
-  if (!pair.every(isConnected)) return findUnconnectedObstacle(pair, volume);
-  return pair.some((copy) => differingBytes(copy, volume) > 0)
-    ? `the copies of ${name} differ, and ${target.node.name} may have the correct data; first run crm volume verify ${name} --repair-from NODE`
-    : findHungDisk(target, volume);
-}
-
-/** Without a connection, only its promotion shows that the remaining copy is the current one. */
-function findUnconnectedObstacle([target, source]: CopyPair, volume: number): string | undefined {
-  const { name } = source.resource;
-  if (hasDisk(target, volume) && volumeStatus(target, volume)?.disk !== 'Inconsistent')
-    return `the copies of ${name} are not connected, so ${target.node.name} may have data that ${source.node.name} lacks; see crm volume status ${name}`;
-  return isPrimary(source) && !isPrimary(target)
-    ? findHungDisk(target, volume)
-    : `the copy of ${name} on ${source.node.name} may be stale, because it is neither connected nor promoted; start the service there first`;
-}
-
-function findHungDisk(copy: Copy, volume: number): string | undefined {
-  const { name } = copy.node;
-  const local = volumeStatus(copy, volume);
-  if (local === undefined || !isDrbdDiskLost(local)) return undefined;
-  return local.disk === 'Diskless' && (local.io?.lowerPending ?? 0) === 0
-    ? undefined
-    : `${name}: DRBD cannot release the old disk while requests to it hang; remove that disk, or reboot ${name}`;
-}
-
-function hasDisk(copy: Copy, volume: number): boolean {
-  const local = volumeStatus(copy, volume);
-  return local !== undefined && !isDrbdDiskLost(local);
-}
-
-function isConnected({ status }: Copy): boolean {
-  return status !== undefined && isDrbdConnected(status);
 }
 
 async function planNewDisk(
@@ -130,15 +88,45 @@ async function planNewDisk(
   // A copy that the cluster regards as stopped must be started by the cluster.
   const stopped =
     copy.status === undefined && instance.value?.isRunning === false ? instance.value : undefined;
+  const move = await handoverSteps(shell, replacement);
+  if (!move.ok) return fail([move.fault]);
   const later = `The disk is prepared, and will be synchronized when the cluster starts it on ${copy.node.name}; see crm status`;
   return ok({
     pair,
-    steps: replacementSteps(replacement, disk, files.value, stopped),
+    steps: [...move.value, ...replacementSteps(replacement, disk, files.value, stopped)],
     losses: disk.isPrepared ? [] : findDiskLosses({ ...disk, keepsData: true }),
     warnings: [...findWarningsOfDisk(disk.target), ...findWarnings(replacement)],
     finish: async () =>
       stopped?.isAvailable === false ? ok(later) : followResync(shell, source, replacement),
   });
+}
+
+/** The cluster demotes a primary without a disk, so the other node must first show that it can run the service. */
+async function handoverSteps(
+  shell: CrmShell,
+  { pair: [copy, source], volume }: Replacement,
+): Promise<Result<readonly MaintenanceStep[], string>> {
+  if (!isPrimary(copy) || !hasDisk(copy, volume)) return ok([]);
+  const instance = await readInstance(shell, source);
+  if (!instance.ok) return instance;
+  if (instance.value === undefined) return ok([]);
+  return instance.value.isAvailable
+    ? ok([moveStep(source, instance.value)])
+    : fail(
+        `the service must first move to ${source.node.name}; end any standby or maintenance mode`,
+      );
+}
+
+/** The agent would otherwise try to attach a disk that appears, and take DRBD down again when it finds no metadata. */
+function reserveStep(copy: Copy): MaintenanceStep {
+  const path = quoteShellWord(drbdFailedDiskPath(copy.resource.name));
+  const record: DrbdFailedDisk = { reason: 'it is being replaced', isSuperseded: true };
+  const write = `${shellLine('echo', JSON.stringify(record))} >${path}`;
+  return commandsStep(
+    copy,
+    'keep the cluster from attaching the disk',
+    `[ ! -e ${path} ] || ${write}`,
+  );
 }
 
 async function fileSteps(
@@ -174,7 +162,7 @@ function replacementSteps(
   const { target } = disk;
   const object = quoteShellWord(`${name}/${volume}`);
   const findObstacle = (now: CopyPair): string | undefined => findReplacementObstacle(now, volume);
-  const before: MaintenanceStep[] = [];
+  const before = copy.status === undefined ? [reserveStep(copy)] : [];
   if (files.length > 0 && target.signatures.some(({ type }) => type === 'drbd')) {
     const commands = removeMetadataCommands(markedDisk(target));
     before.push(commandsStep(copy, `remove the old metadata from ${target.path}`, ...commands));
@@ -204,10 +192,19 @@ function findWarnings({ pair: [target, source], volume }: Replacement): readonly
   const { name } = source.node;
   return [
     ...(volumeStatus(target, volume)?.disk === 'UpToDate'
-      ? [`${name} will have the only current copy until the new disk is synchronized; keep the old disk until then`]
+      ? [
+          `${name} will have the only current copy until the new disk is synchronized; keep the old disk until then`,
+        ]
+      : []),
+    ...(target.status === undefined && target.resource.volumes.length > 1
+      ? [
+          'DRBD starts only if all volumes of the resource have a disk; if it does not, replace the others with --volume',
+        ]
       : []),
     ...(isPrimary(target)
-      ? [`${target.node.name} is the primary, so the cluster may move the service to ${name}, which interrupts it briefly`]
+      ? [
+          `${target.node.name} is the primary, so the service moves to ${name}, which interrupts it briefly`,
+        ]
       : []),
   ];
 }

@@ -1,6 +1,11 @@
 /** Describes why a copy is not in sync, and follows a resynchronization. */
 import { ok, type Result } from '@holdfast/base';
-import { describeDrbdProblem, type DrbdProblem, type DrbdProgress, findDrbdProblems } from '@holdfast/drbd';
+import {
+  describeDrbdProblem,
+  type DrbdProblem,
+  type DrbdProgress,
+  findDrbdProblems,
+} from '@holdfast/drbd';
 import type { CrmShell } from '../../../core/shell.ts';
 import { followProgress, type Progress } from '../../setup/progress.ts';
 import { describeVolumeProgress, formatVolumeBytes } from '../text.ts';

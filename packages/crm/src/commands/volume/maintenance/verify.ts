@@ -48,13 +48,16 @@ export function verifyOnSchedule(
   { resource: name, dryRun }: VerifyRequest,
 ): Promise<ShellExitCode> {
   return forEachResource(shell, node, name, async (resource) => {
+    const skip = (reason: string): ShellExitCode => {
+      shell.io.out(`${resource.name}: skipped, because ${reason}\n`);
+      return SHELL_EXIT_OK;
+    };
+    if (resource.hosts.length !== 2) return skip('it does not have two copies');
     const copy = await readCopy({ node, resource });
     if (!copy.ok) return reportShellError(shell, copy.fault);
     const reason = findReasonToSkip(copy.value);
-    if (reason === undefined)
-      return report(shell, await compareCopies(shell, copy.value, dryRun), dryRun);
-    shell.io.out(`${resource.name}: skipped, because ${reason}\n`);
-    return SHELL_EXIT_OK;
+    if (reason !== undefined) return skip(reason);
+    return report(shell, await compareCopies(shell, copy.value, dryRun), dryRun);
   });
 }
 

@@ -2,7 +2,8 @@
 import { startCustomer } from '@holdfast/demo';
 
 const [, , address, interval] = process.argv;
-if (address === undefined || interval === undefined) throw new Error('usage: customer-main.js ADDRESS INTERVAL_MS');
+if (address === undefined || interval === undefined)
+  throw new Error('usage: customer-main.js ADDRESS INTERVAL_MS');
 startCustomer({
   address,
   port: 8080,

@@ -21,7 +21,11 @@ export type LabCustomer = {
 
 export function startLabCustomer(lab: VirtualLab, intervalMs: number): LabCustomer {
   const [program, ...args] = IN_LAB_NETWORK;
-  const child = spawn(program, [...args, process.execPath, MAIN, TILL_ADDRESS, String(intervalMs)], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(
+    program,
+    [...args, process.execPath, MAIN, TILL_ADDRESS, String(intervalMs)],
+    { stdio: ['ignore', 'pipe', 'inherit'] },
+  );
   const stop = (): void => {
     process.off('exit', stop);
     child.kill();
@@ -40,7 +44,9 @@ export function startLabCustomer(lab: VirtualLab, intervalMs: number): LabCustom
     stop,
     untilServed: () => {
       const wanted = parseReceipts(output).length + 3;
-      return untilSeen('the till sells', () => Promise.resolve(parseReceipts(output).length >= wanted));
+      return untilSeen('the till sells', () =>
+        Promise.resolve(parseReceipts(output).length >= wanted),
+      );
     },
     audit: async (name) => {
       const receipts = parseReceipts(output);

@@ -16,7 +16,10 @@ export const standbyFails: Scenario = async ({ pair, customer, primary, standby 
   await expectLostDisk(pair, standby);
   await expectNeverAttached(pair, standby);
   await customer.untilServed();
-  assert.match(await pair.crm(standby, `volume replace-disk shop --node ${primary} --yes`, 1), /only good copy/);
+  assert.match(
+    await pair.crm(standby, `volume replace-disk shop --node ${primary} --yes`, 1),
+    /only good copy/,
+  );
   await replaceWithOtherDisk(pair, standby);
   return { service: 'uninterrupted' };
 };
@@ -115,7 +118,10 @@ export const disksAreSlow: Scenario = async ({ pair, customer, standby }) => {
 
 export const turnsReadOnly: Scenario = async ({ pair, customer, primary }) => {
   const { lab } = pair;
-  await lab.must(primary, 'mount -o remount,errors=remount-ro /dev/drbd0 && echo test >/sys/fs/ext4/drbd0/trigger_fs_error');
+  await lab.must(
+    primary,
+    'mount -o remount,errors=remount-ro /dev/drbd0 && echo test >/sys/fs/ext4/drbd0/trigger_fs_error',
+  );
   assert.match(await lab.must(primary, 'dmesg | tail'), /Remounting filesystem read-only/);
   await customer.untilServed();
   const active = await findPrimary(lab);
@@ -146,7 +152,10 @@ async function replaceWithOtherDisk(pair: DiskPair, name: MachineName): Promise<
   const { number, mib } = await pair.disk(name);
   const path = `/dev/mapper/disk${1 - number}`;
   await pair.lab.must(name, `lab-disk new ${1 - number} ${mib}`);
-  await pair.crm(otherMachine(name), `volume replace-disk shop --node ${name} --disk ${path} --yes`);
+  await pair.crm(
+    otherMachine(name),
+    `volume replace-disk shop --node ${name} --disk ${path} --yes`,
+  );
   assert.match(await pair.lab.must(name, 'cat /proc/drbd'), / ds:UpToDate\/UpToDate /);
   assert.equal((await pair.disk(name)).path, path);
   await pair.lab.must(name, `lab-disk set ${number} failing`);

@@ -5,7 +5,10 @@ import { DiskPair, installDiskPair, type Scenario } from './disks-pair.ts';
 import { runMachineRows } from './machine-rows.ts';
 
 const SCENARIOS: readonly (readonly [name: string, scenario: Scenario])[] = [
-  ["the recipe's volume is authenticated, and its copies are identical", maintenance.startsIdentical],
+  [
+    "the recipe's volume is authenticated, and its copies are identical",
+    maintenance.startsIdentical,
+  ],
   ["the standby's disk returns errors, also after a reboot, and is replaced", faults.standbyFails],
   ["the primary's disk rejects writes, and is replaced", faults.primaryFails],
   ["the standby's disk hangs, and later responds again", faults.standbyHangs],

@@ -2,7 +2,12 @@
 import assert from 'node:assert/strict';
 import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import { TILL_DIRECTORY } from './customer.ts';
-import { type DiskPair, REPLICATION_PREFIX, type Scenario, type ScenarioContext } from './disks-pair.ts';
+import {
+  type DiskPair,
+  REPLICATION_PREFIX,
+  type Scenario,
+  type ScenarioContext,
+} from './disks-pair.ts';
 
 const RESOURCE_FILE = '/etc/drbd.d/shop.res';
 const GROWTH_MIB = 8;
@@ -38,7 +43,10 @@ export const repairsStandby: Scenario = async (context) => {
   const startUnit = 'systemctl start holdfast-volume-verify.service';
   await pair.lab.must(primary, startUnit);
   assert.equal((await pair.lab.run(standby, startUnit)).code, 1);
-  assert.match(await pair.lab.must(standby, 'journalctl -n 10 -u holdfast-volume-verify'), /the copies differ in 4 KiB/);
+  assert.match(
+    await pair.lab.must(standby, 'journalctl -n 10 -u holdfast-volume-verify'),
+    /the copies differ in 4 KiB/,
+  );
   await pair.untilFinding(standby, 'copies-differ: .*--repair-from');
   await pair.crm(standby, 'volume status', 1);
   await pair.crm(standby, `volume verify shop --repair-from ${primary} --yes`);
@@ -67,7 +75,9 @@ export const securesLink: Scenario = async ({ pair, primary, standby }) => {
   const network = `${REPLICATION_PREFIX}.0/24`;
   const change = `volume secure shop --replication-network ${network} --yes`;
   const settings = (): Promise<readonly string[]> =>
-    Promise.all(MACHINE_NAMES.map((name) => lab.must(name, `cat ${RESOURCE_FILE}; drbdsetup show shop`)));
+    Promise.all(
+      MACHINE_NAMES.map((name) => lab.must(name, `cat ${RESOURCE_FILE}; drbdsetup show shop`)),
+    );
   const before = await settings();
   const chain = `chain input { type filter hook input priority 0; ip saddr ${network} ip protocol tcp drop; }`;
   await lab.must(primary, `nft 'table ip blocked { ${chain}; }'`);
@@ -96,13 +106,19 @@ async function expectSecured({ lab }: DiskPair): Promise<string> {
 }
 
 /** Overwrites a sector of a new file on one backing disk. Returns a check that both disks have the original again. */
-async function corruptBlock({ pair, primary }: ScenarioContext, victim: MachineName): Promise<() => Promise<void>> {
+async function corruptBlock(
+  { pair, primary }: ScenarioContext,
+  victim: MachineName,
+): Promise<() => Promise<void>> {
   const { lab } = pair;
   const file = `${TILL_DIRECTORY}/sample`;
-  const original = await lab.must(primary, `head -c 512 /dev/urandom >${file} && sync ${file} && cksum <${file}`);
+  const original = await lab.must(
+    primary,
+    `head -c 512 /dev/urandom >${file} && sync ${file} && cksum <${file}`,
+  );
   const extents = await lab.must(primary, `filefrag -e -b512 ${file}`);
-  const [, sector] = /^ +0: +0\.\. +\d+: +(\d+)\.\./m.exec(extents) ?? [];
-  assert.ok(sector !== undefined, extents);
+  const [, sector = ''] = /^ +0: +0\.\. +\d+: +(\d+)\.\./m.exec(extents) ?? [];
+  assert.notEqual(sector, '', extents);
   const expectOriginal = async (): Promise<void> => {
     for (const name of MACHINE_NAMES) {
       const { path } = await pair.disk(name);

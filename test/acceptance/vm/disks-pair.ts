@@ -39,11 +39,15 @@ export async function installDiskPair(lab: VirtualLab, log: Tell): Promise<void>
   for (const file of ['disks.sh', 'lab-disk.sh'])
     copyFileSync(join(CHECKOUT, 'test/acceptance/vm', file), join(lab.share, file));
   await Promise.all(
-    MACHINE_NAMES.map((name, index) => lab.must(name, `sh /host/disks.sh ${DISK_MIB} ${REPLICATION_PREFIX}.${index + 1}/24`)),
+    MACHINE_NAMES.map((name, index) =>
+      lab.must(name, `sh /host/disks.sh ${DISK_MIB} ${REPLICATION_PREFIX}.${index + 1}/24`),
+    ),
   );
   await installAndJoin(lab, log);
   const options = `--disk /dev/mapper/disk0 --data new --mount ${TILL_DIRECTORY} --address ${TILL_ADDRESS}`;
-  log(await lab.must('haone', `crm setup service ${options} --service till.service --yes`, SETUP_MS));
+  log(
+    await lab.must('haone', `crm setup service ${options} --service till.service --yes`, SETUP_MS),
+  );
 }
 
 export class DiskPair {
@@ -58,7 +62,11 @@ export class DiskPair {
   /** Runs a scenario while a customer buys. It must lose no receipt, and leave the pair able to fail over. */
   async underWriter(scenario: Scenario): Promise<void> {
     const { lab } = this;
-    assert.match(await lab.must('haone', 'cat /proc/drbd'), IN_SYNC, 'an earlier row has left the volume degraded');
+    assert.match(
+      await lab.must('haone', 'cat /proc/drbd'),
+      IN_SYNC,
+      'an earlier row has left the volume degraded',
+    );
     const primary = await findPrimary(lab);
     const standby = otherMachine(primary);
     const resets = (name: MachineName): number => lab.fences(name) + lab.watchdogResets(name);
@@ -96,7 +104,9 @@ export class DiskPair {
   }
 
   /** Returns the backing disk that the machine's resource file names. */
-  async disk(name: MachineName): Promise<{ readonly path: string; readonly number: number; readonly mib: number }> {
+  async disk(
+    name: MachineName,
+  ): Promise<{ readonly path: string; readonly number: number; readonly mib: number }> {
     const path = await this.lab.must(name, 'drbdadm sh-ll-dev shop');
     const bytes = await this.lab.must(name, `blockdev --getsize64 ${path}`);
     return { path, number: Number(path.at(-1)), mib: Number(bytes) / 2 ** 20 };
@@ -121,7 +131,9 @@ export class DiskPair {
     const { findings } = JSON.parse(status) as { readonly findings: readonly Finding[] };
     return findings
       .filter(({ subject }) => subject.startsWith('shop-volume'))
-      .map(({ node, code, agentCode, text }) => `${node ?? 'cluster'} ${agentCode ?? code}: ${text}`)
+      .map(
+        ({ node, code, agentCode, text }) => `${node ?? 'cluster'} ${agentCode ?? code}: ${text}`,
+      )
       .join('\n');
   }
 
@@ -142,7 +154,9 @@ export class DiskPair {
         this.findings('haone'),
         this.lab.must('hatwo', '/usr/lib/holdfast/bin/cibadmin -Q -o constraints'),
       ]);
-      return (findings === '' && !constraints.includes('<rsc_location')) || `${findings}\n${constraints}`;
+      return (
+        (findings === '' && !constraints.includes('<rsc_location')) || `${findings}\n${constraints}`
+      );
     });
   }
 
@@ -151,7 +165,10 @@ export class DiskPair {
     const { lab } = this;
     this.log(`rebooting ${name}`);
     await lab.run(name, 'touch /run/old-boot && systemctl reboot');
-    await untilSeen(`${name} has rebooted`, async () => (await lab.run(name, 'test ! -e /run/old-boot')).code === 0);
+    await untilSeen(
+      `${name} has rebooted`,
+      async () => (await lab.run(name, 'test ! -e /run/old-boot')).code === 0,
+    );
     await this.untilStarted(name);
   }
 

@@ -6,7 +6,7 @@ import type { DrbdCopy } from './copies.ts';
 import { drbdFailedDiskPath } from './failed-disk.ts';
 import { type DrbdGenerations, parseGenerations } from './generations.ts';
 import type { DrbdCommandEnd, DrbdHost } from './host.ts';
-import { findModuleProblem } from './module.ts';
+import { findForeignMetadata, findModuleProblem } from './module.ts';
 import { parseProcDrbd } from './proc-status.ts';
 import { hideDrbdSecrets } from './secret.ts';
 import { parseDrbdSetupStatus } from './setup-status.ts';
@@ -24,7 +24,10 @@ export async function readDrbdResources(
   name = 'all',
 ): Promise<Result<readonly DrbdResource[], string>> {
   const command = ['drbdadm', 'dump', name];
-  const dumped = await host.run(command);
+  const first = await host.run(command);
+  // A failed replication link can lose its address, and the status is then needed most. A dry run does not check it.
+  const lacksAddress = first.code !== 0 && first.stderr.includes('not found on this host');
+  const dumped = lacksAddress ? await host.run(['drbdadm', '--dry-run', 'dump', name]) : first;
   if (dumped.code !== 0) return fail(await explainDrbdFailure(host, command, dumped));
   const hostName = (await host.run(['uname', '-n'])).stdout.trim();
   // drbdadm prints the common section only when it dumps all resources.
@@ -220,6 +223,9 @@ export async function explainDrbdFailure(
   end: DrbdCommandEnd,
 ): Promise<string> {
   const output = `${end.stdout}\n${end.stderr}`;
+  // DRBD's own message is omitted, because it suggests that the disk is empty.
+  const foreign = /No valid meta.?data/.test(output) ? await findForeignMetadata(host, command.at(-1) ?? '') : undefined;
+  if (foreign !== undefined) return foreign;
   const isDenied =
     /Failed to open include file|Permission denied/.test(output) &&
     Number((await host.run(['id', '-u'])).stdout) > 0;

@@ -4,7 +4,7 @@ import { missing } from '@holdfast/base/test/needs.js';
 import { checkNextKernelForDrbd, type DrbdHost } from '@holdfast/drbd';
 import t from 'tap';
 
-const skip = missing({ packages: ['kmod', 'binutils', 'xz-utils'] });
+const skip = missing({ packages: ['kmod', 'gcc'] });
 const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
 const host: DrbdHost = {
   run: ([program = '', ...args]) => {

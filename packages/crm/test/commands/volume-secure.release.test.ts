@@ -1,6 +1,8 @@
 /** Runs `crm volume secure` and the recipe's file steps with the real drbdadm. DRBD's kernel module is not needed. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { missing } from '@holdfast/base/test/needs.js';
+import { explainDrbdFailure, readDrbdResources } from '@holdfast/drbd';
+import { drbdHostOf } from '#src/commands/volume/copies.js';
 import { planService } from '#src/commands/setup/service/plan.js';
 import { runSteps, undoStep } from '#src/commands/setup/steps.js';
 import { type SecureInput, secureVolume } from '#src/commands/volume/secure/run.js';
@@ -100,7 +102,7 @@ void t.test('if one node refuses the settings, both are rolled back', { skip }, 
   const { secure, files, said, read, onBoth } = await runningPair(t);
   await onBoth('touch "$PAIR/haone.refuses"');
   t.equal(await secure(), 1);
-  t.match(said.err, /haone: Command .*net-options[^]*were restored/);
+  t.match(said.err, /haone: Command .*drbdsetup[^]*were restored/);
   t.same(files(), [FILE, FILE]);
   t.notMatch(said.err + read('haone.active') + read('hatwo.active'), SECRET);
 });
@@ -133,4 +135,14 @@ void t.test('the network changes only if the nodes can connect over it', { skip 
   t.equal(await secure({ replicationNetwork: '198.51.100.0/24' }), 0, said.err);
   t.match(read('hatwo.active'), /198.51.100.1:7790[^]*198.51.100.2:7790/);
   t.equal(read('disconnections'), 'Secondary\nSecondary\n');
+});
+
+void t.test('a lost address and the metadata of DRBD 9 under 8.4 are recognized', { skip }, async (t) => {
+  const { nodes, onBoth } = await runningPair(t);
+  const host = drbdHostOf(nodes[0].access);
+  await onBoth(`sed -i 's,/dev/null,/etc/drbd.d/disk,; s/192.0.2/10.9.9/' site/a.conf
+truncate -s 16M disk; drbdmeta --force - v09 disk internal create-md 1`);
+  t.same(valueOf(await readDrbdResources(host)).map(({ name }) => name), ['shop']);
+  const end = await host.run('drbdmeta --force - v08 /etc/drbd.d/disk internal apply-al'.split(' '));
+  t.match(await explainDrbdFailure(host, ['drbdadm', 'up', 'shop'], end), /is DRBD 8.4.11, but the metadata of shop is for DRBD 9/);
 });

@@ -14,20 +14,20 @@ cd "$PAIR"
 settings() { grep -E 'secret|-alg|address' "$1.active" | sort; }
 activate() {
   if [ -e $NODE.refuses ]; then
-    rm $NODE.refuses; echo "Command '$(/usr/sbin/drbdadm --dry-run net-options shop)' terminated" >&2; exit 10
+    rm $NODE.refuses; echo "Command '$(/usr/sbin/drbdadm --dry-run up shop | grep secret)' terminated" >&2; exit 10
   fi
-  /usr/sbin/drbdadm dump all >$NODE.next && mv $NODE.next $NODE.active || exit
+  /usr/sbin/drbdadm --dry-run dump all >$NODE.next && mv $NODE.next $NODE.active || exit
 }
 state=Connecting role=Secondary
 [ ! -e connected ] || state=Connected
 [ -e $NODE.active ] || state=StandAlone
 [ $NODE = haone ] || role=Primary
 case $1 in
-  dump) exec /usr/sbin/drbdadm "$@" ;;
+  dump | sh-md-dev) exec /usr/sbin/drbdadm "$@" ;;
+  --dry-run) [ $2 = adjust ] || exec /usr/sbin/drbdadm "$@" ;;
   show) cat $NODE.active ;;
   cstate) echo $state ;;
   get-gi) cat $NODE.generations ;;
-  net-options) activate ;;
   disconnect) [ $state != Connected ] || echo $role >>disconnections; rm -f connected $NODE.active ;;
   adjust | connect)
     activate

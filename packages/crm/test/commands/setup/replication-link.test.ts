@@ -57,6 +57,7 @@ function recorded(node: string, state: string): LinkFacts {
   const text = output('drbdadm dump all');
   return {
     ...{ node, host: node, file: { path: 'shop.res', text }, exposedFiles: [], generations: [] },
+    pending: [],
     configured: parseDrbdLink(text, 'shop'),
     active: parseDrbdLink(output('drbdsetup show shop --show-defaults'), 'shop'),
     status: recordedStatus(node, state),
@@ -81,6 +82,8 @@ void t.test('a connection is closed only for new addresses, and only if that is 
   t.match(plan('04-primary-disk-failed', '10.78.0'), /n2 has lost its disk/);
   t.match(plan('08-resync-after-resize', '10.78.0'), /not in sync/);
   t.match(plan('09-link-cut-suspended', '10.78.0'), /suspended on n1/);
+  t.match(plan('01-in-sync', '10.77.0', { pending: ['detach'] }), /names other disks/);
+  t.match(plan('11-split-brain', '10.77.0', { status: undefined }), /cannot be ruled out/);
   const configured = parseDrbdLink('resource shop { on n1 {} on n2 {} on n3 {} }', 'shop');
   t.match(plan('01-in-sync', '10.77.0', { configured }), /would lock them out/);
   t.end();

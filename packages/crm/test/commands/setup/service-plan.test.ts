@@ -36,7 +36,7 @@ function planText(facts: ServiceFacts): string {
 void t.test('the plan configures a guarded volume and the whole stack', (t) => {
   const text = planText(serviceFacts({ program: { isEnabled: true, stopSeconds: 300 } }));
   for (const line of [
-    'disk { fencing resource-and-stonith; }',
+    'disk { on-io-error detach; fencing resource-and-stonith; }',
     'fence-peer "/opt/holdfast-exec /usr/lib/drbd/crm-fence-peer.sh";',
     'address 192.0.2.2:7788;',
     'systemctl disable shop.service',

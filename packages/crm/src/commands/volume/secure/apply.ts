@@ -4,6 +4,7 @@
  * DRBD compares the secret and the algorithms only when it connects, so they can change under an open connection. If
  * the nodes differ at the next connection, they stay apart. The new files are therefore staged first, and one script
  * per node, which outlives crm, then replaces the file and updates the kernel. If one fails, both are rolled back.
+ * The script uses `adjust`, because with DRBD 8.4 `drbdadm net-options` ignores the options in the file.
  *
  * New addresses need a new connection. The standby closes the old one and thereby marks its own disk as outdated, so
  * the primary has no reason to call the fence-peer handler. The new connection shows each node that its peer has
@@ -27,7 +28,7 @@ connected() { drbdadm cstate "$resource" 2>/dev/null | grep -Eq '^(Connected|Syn
 switch_to() {
   case $activation in
     none) update=dump ;;
-    options) update=net-options ;;
+    options) update=adjust ;;
     *) update=adjust; connected || drbdadm disconnect "$resource" 2>/dev/null ;;
   esac
   mv -f -- "$1" "$file" && sync -- "\${file%/*}" && drbdadm $update "$resource" >/dev/null

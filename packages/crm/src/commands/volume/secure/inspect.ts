@@ -22,16 +22,19 @@ export type LinkFacts = {
   readonly active: DrbdLink;
   /** Undefined if the resource is down. */
   readonly status: DrbdStatus | undefined;
+  /** The drbdsetup commands, such as `attach`, that `drbdadm adjust` would run for the unchanged files. */
+  readonly pending: readonly string[];
   readonly generations: readonly DrbdGenerations[];
   /** The configuration files with a secret that every user can read. */
   readonly exposedFiles: readonly string[];
 };
 
-/** Only `dump all` has the common section, but it fails while the host lacks the address of any resource. */
+/** Without `--dry-run`, `dump all` fails while the host lacks the address of any resource. */
 const INSPECT = `require flock cmp
 flock --nonblock "\${2%/*}" true || echo busy=yes
-{ drbdadm dump all 2>/dev/null || drbdadm dump "$1"; } | emit dump
+drbdadm --dry-run dump all | emit dump
 [ -z "$3" ] || drbdsetup show "$1" | emit show
+[ -z "$3" ] || drbdadm --dry-run adjust "$1" | cut -d ' ' -f 2 | emit pending
 find -L /etc/drbd.conf /etc/drbd.d "$2" -type f -perm -o=r -exec grep -l '^[^#]*shared-secret' {} + | sort -u | emit exposed`;
 
 export async function inspectLink(
@@ -61,6 +64,7 @@ export async function inspectLink(
     active: parseDrbdLink(all('show').join('\n'), name),
     generations:
       status.value === undefined ? [] : await readDrbdResourceGenerations(host, resource),
+    pending: all('pending'),
     exposedFiles: all('exposed'),
   });
 }

@@ -50,7 +50,7 @@ export function planLink(
 ): Result<readonly LinkChange[], string> {
   const { resource } = request;
   const pair: Pair = other.status?.role === 'Primary' ? [other, one] : [one, other];
-  const unfit = findUnfitDefinition(pair, request);
+  const unfit = findUnfitDefinition(pair, request) ?? findDiskChange(pair, resource);
   if (unfit !== undefined) return fail(unfit);
   const options = chooseOptions(pair, request.newSecret);
   const reconnects = pair.some((each) => needsNewConnection(each, request));
@@ -91,6 +91,21 @@ function findUnfitDefinition(pair: Pair, { resource, addresses }: LinkRequest): 
     : `${resource} has the addresses ${own} on ${pair[0].node}, but ${peer} on ${pair[1].node}; choose with --replication-network`;
 }
 
+/** `drbdadm adjust` would attach a failed disk again, or one that an administrator has entered in the file. */
+function findDiskChange(pair: Pair, resource: string): string | undefined {
+  for (const { node, status, pending, file } of pair) {
+    if (status?.volumes.some(isDrbdDiskLost) === true)
+      return `${node} has lost its disk; first run crm volume replace-disk ${resource} --node ${node}`;
+    if (pending.some((each) => /^(attach|detach|down|(new|del)-minor)$/.test(each)))
+      return `${node}: ${file.path} names other disks than those in use; apply or revert that change first (see drbdadm --dry-run adjust ${resource})`;
+  }
+  return undefined;
+}
+
+function isStandAlone({ status }: Pick<LinkFacts, 'status'>): boolean {
+  return status?.peers.some(({ connection }) => connection === 'StandAlone') === true;
+}
+
 /** An existing value is kept, so a repeated run completes an interrupted one with the same secret. */
 function chooseOptions(pair: Pair, newSecret: string): Options {
   const links = [...pair.map(({ configured }) => configured), ...pair.map(({ active }) => active)];
@@ -108,17 +123,15 @@ function missingOptions(link: DrbdLink, wanted: Options): readonly (readonly [st
 }
 
 function needsNewConnection(
-  { status, active, configured }: LinkFacts,
+  { status, active, pending }: LinkFacts,
   { addresses }: LinkRequest,
 ): boolean {
   if (status === undefined) return false;
   const inUse = active.endpoints.map((each) => each.replace(/:\d+$/, ''));
   return (
-    status.peers.some(({ connection }) => connection === 'StandAlone') ||
+    isStandAlone({ status }) ||
     [...addresses.values()].some((each) => !inUse.includes(each)) ||
-    (addresses.size === 0 &&
-      configured.endpoints.length > 0 &&
-      !configured.endpoints.some((each) => active.endpoints.includes(each)))
+    pending.some((each) => /^(disconnect|(new|del)-(path|peer))$/.test(each))
   );
 }
 
@@ -127,10 +140,10 @@ function findReconnectionObstacle(pair: Pair): string | undefined {
   // With an after-sb policy, connecting would discard the writes of one node.
   if (compareGenerations(pair[0].generations, pair[1].generations) === 'diverged')
     return 'the copies are in split brain';
+  if (pair.some(isStandAlone) && pair.some(({ status }) => status === undefined))
+    return 'one copy is down, so a split brain cannot be ruled out';
   for (const { node, status } of pair) {
     if (status === undefined) continue;
-    // drbdadm adjust would attach the disk again.
-    if (status.volumes.some(isDrbdDiskLost)) return `${node} has lost its disk`;
     if (status.suspended !== undefined) return `I/O is suspended on ${node}`;
     if (isDrbdVerifying(status)) return 'a verification is in progress';
     if (isDrbdConnected(status) && !isDrbdInSync(status)) return 'the copies are not in sync';

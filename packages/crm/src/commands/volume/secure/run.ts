@@ -51,6 +51,8 @@ export async function secureVolume(
   if (!plan.ok) return reportShellError(shell, plan.fault);
   const { changes } = plan.value;
   const warnings = [...new Set(changes.flatMap(({ activation }) => WARNINGS[activation] ?? []))];
+  if (changes.some(({ exposedFiles }) => exposedFiles.length > 0))
+    warnings.push('an existing secret has been readable by all users; to replace it, edit it on the primary and run this command again');
   printPlan(
     shell,
     { steps: changes.map((each) => describeChange(each, resource)), losses: [], warnings },
@@ -140,7 +142,7 @@ function describeChange(
   { node, file, settings, activation, exposedFiles }: LinkChange,
   resource: string,
 ): RecipeStep {
-  const verbs = activation === 'options' ? ['net-options'] : ['disconnect', 'adjust'];
+  const verbs = activation === 'options' ? ['adjust'] : ['disconnect', 'adjust'];
   return {
     kind: 'commands',
     node,

@@ -224,7 +224,9 @@ export async function explainDrbdFailure(
 ): Promise<string> {
   const output = `${end.stdout}\n${end.stderr}`;
   // DRBD's own message is omitted, because it suggests that the disk is empty.
-  const foreign = /No valid meta.?data/.test(output) ? await findForeignMetadata(host, command.at(-1) ?? '') : undefined;
+  const foreign = /No valid meta.?data/.test(output)
+    ? await findForeignMetadata(host, command.at(-1) ?? '')
+    : undefined;
   if (foreign !== undefined) return foreign;
   const isDenied =
     /Failed to open include file|Permission denied/.test(output) &&

@@ -39,7 +39,12 @@ export {
   findDrbdCopyProblems,
   findDrbdStalls,
 } from './copy-problems.ts';
-export { compareGenerations, type DrbdGenerations, isNewGeneration, parseGenerations } from './generations.ts';
+export {
+  compareGenerations,
+  type DrbdGenerations,
+  isNewGeneration,
+  parseGenerations,
+} from './generations.ts';
 export { drbdInFlightPath, hasDrbdWritesInFlight, watchDrbdHostProgress } from './in-flight.ts';
 export { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';

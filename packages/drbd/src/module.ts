@@ -36,13 +36,27 @@ export async function findModuleProblem(
 }
 
 /** Returns the cause and its fix if a disk of the resource has the metadata of another version than the module. */
-export async function findForeignMetadata(host: DrbdHost, resource: string): Promise<string | undefined> {
+export async function findForeignMetadata(
+  host: DrbdHost,
+  resource: string,
+): Promise<string | undefined> {
   const disks = (await host.run(['drbdadm', 'sh-md-dev', resource])).stdout.match(/^\/.+/gm);
   if (disks === null) return undefined;
-  const probe = await host.run(['blkid', '-p', '-n', 'drbd', '-s', 'VERSION', '-o', 'value', ...disks]);
+  const probe = await host.run([
+    'blkid',
+    '-p',
+    '-n',
+    'drbd',
+    '-s',
+    'VERSION',
+    '-o',
+    'value',
+    ...disks,
+  ]);
   const [, format] = /^v0(\d)$/m.exec(probe.stdout) ?? [];
   const version = await readModuleVersion(host);
-  if (format === undefined || version === undefined || version.startsWith(`${format}.`)) return undefined;
+  if (format === undefined || version === undefined || version.startsWith(`${format}.`))
+    return undefined;
   const needed = familyOf(`${format}.`);
   return `the kernel module is DRBD ${version}, but the metadata of ${resource} is for DRBD ${needed}; keep the disk, and boot a kernel with DRBD ${needed}`;
 }

@@ -137,12 +137,24 @@ void t.test('the network changes only if the nodes can connect over it', { skip 
   t.equal(read('disconnections'), 'Secondary\nSecondary\n');
 });
 
-void t.test('a lost address and the metadata of DRBD 9 under 8.4 are recognized', { skip }, async (t) => {
-  const { nodes, onBoth } = await runningPair(t);
-  const host = drbdHostOf(nodes[0].access);
-  await onBoth(`sed -i 's,/dev/null,/etc/drbd.d/disk,; s/192.0.2/10.9.9/' site/a.conf
+void t.test(
+  'a lost address and the metadata of DRBD 9 under 8.4 are recognized',
+  { skip },
+  async (t) => {
+    const { nodes, onBoth } = await runningPair(t);
+    const host = drbdHostOf(nodes[0].access);
+    await onBoth(`sed -i 's,/dev/null,/etc/drbd.d/disk,; s/192.0.2/10.9.9/' site/a.conf
 truncate -s 16M disk; drbdmeta --force - v09 disk internal create-md 1`);
-  t.same(valueOf(await readDrbdResources(host)).map(({ name }) => name), ['shop']);
-  const end = await host.run('drbdmeta --force - v08 /etc/drbd.d/disk internal apply-al'.split(' '));
-  t.match(await explainDrbdFailure(host, ['drbdadm', 'up', 'shop'], end), /is DRBD 8.4.11, but the metadata of shop is for DRBD 9/);
-});
+    t.same(
+      valueOf(await readDrbdResources(host)).map(({ name }) => name),
+      ['shop'],
+    );
+    const end = await host.run(
+      'drbdmeta --force - v08 /etc/drbd.d/disk internal apply-al'.split(' '),
+    );
+    t.match(
+      await explainDrbdFailure(host, ['drbdadm', 'up', 'shop'], end),
+      /is DRBD 8.4.11, but the metadata of shop is for DRBD 9/,
+    );
+  },
+);

@@ -52,7 +52,9 @@ export async function secureVolume(
   const { changes } = plan.value;
   const warnings = [...new Set(changes.flatMap(({ activation }) => WARNINGS[activation] ?? []))];
   if (changes.some(({ exposedFiles }) => exposedFiles.length > 0))
-    warnings.push('an existing secret has been readable by all users; to replace it, edit it on the primary and run this command again');
+    warnings.push(
+      'an existing secret has been readable by all users; to replace it, edit it on the primary and run this command again',
+    );
   printPlan(
     shell,
     { steps: changes.map((each) => describeChange(each, resource)), losses: [], warnings },

@@ -3,8 +3,11 @@
 export const DRBDADM_COMMANDS = [
   ...['dump', 'get-gi', 'role', 'cstate', 'dstate', 'create-md', 'up', 'adjust', 'down'],
   ...['primary', 'secondary', 'connect', 'disconnect', 'outdate', 'resume-io'],
+  ...['attach', 'detach', 'verify'],
 ] as const;
-export const DRBDSETUP_COMMANDS = ['status', 'show', 'secondary', 'down', 'resume-io'] as const;
+export const DRBDSETUP_COMMANDS = [
+  ...['status', 'show', 'secondary', 'down', 'resume-io', 'detach', 'disconnect'],
+] as const;
 
 export type Command = {
   readonly kind: (typeof DRBDADM_COMMANDS)[number] | (typeof DRBDSETUP_COMMANDS)[number];

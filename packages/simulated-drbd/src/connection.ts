@@ -1,4 +1,6 @@
 /** Establishes the connection to the peer, monitors it, and handles its loss. */
+import { isDiskBlocking } from './backing.ts';
+import { finishRead } from './device.ts';
 import { callFencePeer, needsFencing } from './fencing.ts';
 import { compareReports, divergeFromPeer, randomIdentifier } from './generations.ts';
 import { becomeResyncTarget, finishAsUpToDate, startResyncAsSource } from './resync.ts';
@@ -9,6 +11,7 @@ import {
   metadataOf,
   sendPacket,
   type Session,
+  setDisk,
   setPeerDisk,
   type Step,
   unionOfBlocks,
@@ -23,6 +26,8 @@ export const PING_INTERVAL_MS = 1000;
 export const WRITE_TIMEOUT_MS = 500;
 /** DRBD's `ping-timeout`. */
 export const PING_TIMEOUT_MS = 500;
+/** DRBD's default `ko-count` times its default `timeout`. */
+const UNCONFIRMED_WRITE_MS_MAX = 42_000;
 
 export function startConnecting({ state, now }: Step): void {
   state.connection = 'WFConnection';
@@ -33,11 +38,16 @@ export function startConnecting({ state, now }: Step): void {
 /** Responds to a hello. A hello that repeats this node's nonce proves that the link works in both directions. */
 export function onHello(step: Step, from: string, to: string): void {
   const { state, now } = step;
-  if (state.connection !== 'WFConnection') return;
+  if (state.connection !== 'WFConnection' || isDiskBlocking(state)) return;
   step.effects.push({ kind: 'send', message: { kind: 'hello', from: state.nonce, to: from } });
   if (to !== state.nonce) return;
   const counters = { sent: 0, received: 0 };
   state.session = { peerNonce: from, ...counters, lastReceivedAt: now, pingDeadline: undefined };
+  sendReport(step);
+}
+
+export function sendReport(step: Step): void {
+  const { state } = step;
   // Writes and commands wait in this state, so both nodes base their decision on the same two reports.
   state.connection = 'WFReportParams';
   state.fenceCall = undefined;
@@ -55,6 +65,8 @@ function ownReport(state: DrbdState): Report {
 
 export function onReport(step: Step, peer: Report): void {
   const { state } = step;
+  // A peer that has attached its disk reports again.
+  if (state.connection !== 'WFReportParams') sendReport(step);
   const own = ownReport(state);
   const comparison = compareReports(own, peer);
   state.discardsData = false;
@@ -66,6 +78,10 @@ export function onReport(step: Step, peer: Report): void {
   }
   state.peerRole = peer.role;
   state.isSuspended = false;
+  if (comparison.kind === 'diskless') {
+    connectDiskless(state, peer);
+    return;
+  }
   if (comparison.kind === 'equal') {
     state.connection = 'Connected';
     if (own.disk === 'Inconsistent') setPeerDisk(state, peer.disk);
@@ -79,6 +95,22 @@ export function onReport(step: Step, peer: Report): void {
     updateMetadata(state, { marked: blocks });
     becomeResyncTarget(step);
   }
+}
+
+/** No generations can be compared. The model of DRBD 8.4 assumes the worst: any intact disk then counts as current. */
+function connectDiskless(state: DrbdState, peer: Report): void {
+  const isUpgraded = (disk: Report['disk']): boolean =>
+    state.config.version !== 9 && (disk === 'Consistent' || disk === 'Outdated');
+  state.connection = 'Connected';
+  if (isUpgraded(state.disk)) setDisk(state, 'UpToDate');
+  setPeerDisk(state, isUpgraded(peer.disk) ? 'UpToDate' : peer.disk);
+}
+
+/** Drops a peer that responds to pings, but does not complete a write. */
+export function onPong(step: Step): void {
+  const oldest = step.state.writes.find(({ phase }) => phase === 'sent');
+  if (oldest !== undefined && step.now - oldest.sendAt > UNCONFIRMED_WRITE_MS_MAX)
+    loseConnection(step, 'the peer did not complete a write');
 }
 
 /** Handles a connection that has failed, or that the peer has closed, and waits for a new one. */
@@ -98,7 +130,14 @@ function endSession(step: Step, peerDisk: DrbdState['peerDisk']): void {
   setPeerDisk(state, peerDisk);
   // A write that the peer has not confirmed is repeated, either alone or on the next connection.
   for (const write of state.writes) write.phase = 'queued';
-  if (state.role !== 'Primary') return;
+  for (const id of state.remoteReads) finishRead(step, id, undefined);
+  continueAlone(step);
+}
+
+/** A primary without current data does not fence its peer. Its requests fail instead. */
+export function continueAlone(step: Step): void {
+  const { state } = step;
+  if (state.role !== 'Primary' || state.disk !== 'UpToDate') return;
   state.isSuspended = needsFencing(state);
   if (state.isSuspended) callFencePeer(step);
   else divergeFromPeer(state);

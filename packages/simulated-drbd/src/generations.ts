@@ -1,25 +1,9 @@
 /** Creates generation identifiers, and decides from the reports of two nodes which one has the newer data. */
 import type { Prng } from '@holdfast/base';
-import { type DrbdState, metadataOf, updateMetadata } from './state.ts';
+import { type DrbdState, JUST_CREATED, metadataOf, NEW_METADATA, updateMetadata } from './state.ts';
 import type { Generations, Metadata, Report } from './types.ts';
 
-/** The generation of a disk that has never had data. */
-export const JUST_CREATED = '0000000000000004';
 const HISTORY_MAX = 2;
-
-export const NEW_METADATA: Metadata = {
-  current: JUST_CREATED,
-  base: '',
-  history: [],
-  isConsistent: false,
-  wasUpToDate: false,
-  isPrimary: false,
-  isCrashedPrimary: false,
-  isPeerOutdated: false,
-  isCurrentShared: false,
-  marked: [],
-  active: [],
-};
 
 /** Returns an identifier. Its lowest bit is clear, because DRBD uses that bit for the role. */
 export function randomIdentifier(random: Prng): string {
@@ -44,6 +28,7 @@ export function withHistory({ history }: Generations, generation: string): reado
  * same identifier, and they would connect without a resynchronization.
  */
 export function divergeFromPeer(state: DrbdState): void {
+  if (state.disk !== 'UpToDate') return;
   const metadata = metadataOf(state);
   if (metadata.base !== '' && !metadata.isCurrentShared) return;
   updateMetadata(state, {
@@ -57,16 +42,23 @@ export function divergeFromPeer(state: DrbdState): void {
 
 export type Comparison =
   | { readonly kind: 'equal' }
+  | { readonly kind: 'diskless' }
   /** `isFull` means that the bitmaps do not cover all differences. */
   | { readonly kind: 'resync'; readonly source: string; readonly isFull: boolean }
   | { readonly kind: 'refused'; readonly reason: string };
 
-type Relation = Exclude<Comparison, { kind: 'refused' }> | { readonly kind: 'split' | 'unrelated' };
+type Relation =
+  Exclude<Comparison, { kind: 'refused' | 'diskless' }> | { readonly kind: 'split' | 'unrelated' };
 
 /** Decides what two nodes do when they connect. The result does not depend on the order of the arguments. */
 export function compareReports(one: Report, other: Report): Comparison {
   if (one.role === 'Primary' && other.role === 'Primary' && relate(one, other).kind !== 'split')
     return { kind: 'refused', reason: 'both nodes are primary' };
+  if ([one.disk, other.disk].includes('Diskless')) return { kind: 'diskless' };
+  return compareDisks(one, other);
+}
+
+function compareDisks(one: Report, other: Report): Comparison {
   const relation = resolve(one, other, relate(one, other));
   switch (relation.kind) {
     case 'equal':
@@ -78,7 +70,7 @@ export function compareReports(one: Report, other: Report): Comparison {
     case 'resync': {
       const [source, target] = relation.source === one.name ? [one, other] : [other, one];
       if (source.disk === 'Inconsistent') return { kind: 'equal' };
-      return target.role === 'Primary'
+      return target.role === 'Primary' && target.disk !== 'Inconsistent'
         ? { kind: 'refused', reason: `${target.name} has the older data, but is primary` }
         : relation;
     }

@@ -8,6 +8,7 @@ export {
   type CommandResult,
   type DeviceErrorCode,
   type DeviceRequest,
+  type DiskCondition,
   type DrbdConfig,
   type DrbdEffect,
   type DrbdInput,

@@ -20,13 +20,13 @@ export function checkDrbdInvariants(state: DrbdState): void {
 }
 
 function checkPrimary({ isUp, disk, peerRole, metadata, connection }: DrbdState): void {
-  if (!isUp || disk !== 'UpToDate')
+  if (!isUp || disk === 'Outdated' || disk === 'Consistent')
     throw new InvariantError(
-      `a primary is up and has current data: disk ${disk}, resource ${isUp ? 'up' : 'down'}`,
+      `a primary is up and has current data, unless it has lost its disk: disk ${disk}, resource ${isUp ? 'up' : 'down'}`,
     );
   if (peerRole === 'Primary')
     throw new InvariantError(`two primaries are never connected: connection ${connection}`);
-  if (metadata?.isPrimary !== true)
+  if (disk !== 'Diskless' && metadata?.isPrimary !== true)
     throw new InvariantError(
       `the primary role is stored, so that a crash can be detected: connection ${connection}`,
     );

@@ -1,5 +1,7 @@
 /** The state machine of one simulated DRBD node. */
 import { instant, type Instant } from '@holdfast/base';
+import { onDiskCondition } from './attachment.ts';
+import { completeDiskRequests, diskDeadline } from './backing.ts';
 import { onCommand, runCommands } from './commands.ts';
 import { checkConnection, connectionDeadline } from './connection.ts';
 import { onDeviceRequest, submitWrites, writeDeadline } from './device.ts';
@@ -13,8 +15,12 @@ export function stepDrbd(state: DrbdState, input: DrbdInput, now: Instant): read
   const step: Step = { state, now, effects: [] };
   const before = state.metadata;
   applyInput(step, input);
+  completeDiskRequests(step);
   submitWrites(step);
+  const { disk, session } = state;
   runCommands(step);
+  // A command may have removed the disk or the peer for which a write was waiting.
+  if (state.disk !== disk || state.session !== session) submitWrites(step);
   const { metadata } = state;
   // The metadata is stored first, so neither the disk nor the peer ever gets ahead of it.
   if (metadata !== before && metadata !== undefined)
@@ -24,7 +30,11 @@ export function stepDrbd(state: DrbdState, input: DrbdInput, now: Instant): read
 
 /** Returns the time at which the driver must send the next `tick`, or undefined if none is needed. */
 export function nextDrbdDeadline(state: DrbdState): Instant | undefined {
-  const at = Math.min(connectionDeadline(state) ?? Infinity, writeDeadline(state) ?? Infinity);
+  const at = Math.min(
+    connectionDeadline(state) ?? Infinity,
+    writeDeadline(state) ?? Infinity,
+    diskDeadline(state) ?? Infinity,
+  );
   return at === Infinity ? undefined : instant(at);
 }
 
@@ -44,6 +54,9 @@ function applyInput(step: Step, input: DrbdInput): void {
       break;
     case 'fence-peer-exited':
       onFencePeerExited(step, input.id, input.code);
+      break;
+    case 'disk':
+      onDiskCondition(step, input.condition);
       break;
     case 'configure':
       step.state.config = { ...step.state.config, fencing: input.fencing };

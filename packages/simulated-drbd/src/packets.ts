@@ -1,8 +1,9 @@
 /** Handles the messages from the peer. */
-import { loseConnection, onHello, onReport } from './connection.ts';
-import { completeWrite } from './device.ts';
+import { onPeerDetached } from './attachment.ts';
+import { loseConnection, onHello, onPong, onReport } from './connection.ts';
+import { finishRead, onPeerWrite, onWritten, readDisk } from './device.ts';
 import { onSyncBlock, onSyncConfirmed, onSyncEnd, onSyncNext, onSyncStart } from './resync.ts';
-import { sendPacket, setDisk, type Step, writeDisk } from './state.ts';
+import { isReplicating, sendPacket, setDisk, type Step } from './state.ts';
 import type { DrbdMessage, Packet } from './types.ts';
 
 export function onMessage(step: Step, message: DrbdMessage): void {
@@ -20,7 +21,14 @@ export function onMessage(step: Step, message: DrbdMessage): void {
   session.received = message.sequence;
   session.lastReceivedAt = step.now;
   session.pingDeadline = undefined;
-  onPacket(step, message.packet);
+  if (!isObsolete(step, message.packet)) onPacket(step, message.packet);
+}
+
+/** The loss of a disk ends a resynchronization, whose packets may still be in transit. */
+function isObsolete({ state }: Step, { kind }: Packet): boolean {
+  if (!kind.startsWith('sync-')) return false;
+  if (!isReplicating(state) || state.peerDisk === 'Diskless') return true;
+  return state.disk === 'Diskless' && kind !== 'sync-confirmed';
 }
 
 function onPacket(step: Step, packet: Packet): void {
@@ -31,7 +39,19 @@ function onPacket(step: Step, packet: Packet): void {
     case 'ping':
       sendPacket(step, { kind: 'pong' });
       break;
+    case 'detached':
+      onPeerDetached(step);
+      break;
+    case 'read': {
+      const data = readDisk(step.state, packet.offset, packet.length);
+      sendPacket(step, { kind: 'read-result', id: packet.id, ...(data && { data }) });
+      break;
+    }
+    case 'read-result':
+      finishRead(step, packet.id, packet.data);
+      break;
     case 'pong':
+      onPong(step);
       break;
     case 'promote':
       onPromotionRequest(step);
@@ -49,11 +69,10 @@ function onPacket(step: Step, packet: Packet): void {
       loseConnection(step, 'the peer has disconnected', packet.isOutdated);
       break;
     case 'write':
-      writeDisk(step, packet.offset, packet.data);
-      sendPacket(step, { kind: 'written', id: packet.id });
+      onPeerWrite(step, packet);
       break;
     case 'written':
-      completeWrite(step, packet.id);
+      onWritten(step, packet.id);
       break;
     case 'sync-start':
       onSyncStart(step, packet.generation, packet.blocks);
@@ -79,7 +98,7 @@ function onPromotionRequest(step: Step): void {
   const [own] = state.commands;
   const isCompeting = own?.command.kind === 'primary' && own.request === 'sent';
   const wins = isCompeting && state.config.local.name < state.config.peer.name;
-  const isGranted = state.role === 'Secondary' && !wins;
+  const isGranted = state.role === 'Secondary' && !wins && isReplicating(state);
   if (isGranted) state.peerRole = 'Primary';
   sendPacket(step, { kind: 'promote-result', isGranted });
 }

@@ -5,6 +5,7 @@
  * resynchronization therefore starts again with the same blocks. Application writes use the same ordered connection,
  * so a copied block never overwrites a newer write.
  */
+import { submitToDisk } from './backing.ts';
 import { randomIdentifier, withHistory } from './generations.ts';
 import {
   log,
@@ -81,10 +82,11 @@ function countBlock({ state }: Step): void {
 export function onSyncBlock(step: Step, block: number, data: Uint8Array): void {
   writeDisk(step, block * BLOCK_BYTES, data);
   countBlock(step);
-  sendPacket(step, { kind: 'sync-next' });
+  submitToDisk(step, { bytes: data.length, reply: { kind: 'sync-next' } });
 }
 
 export function onSyncNext(step: Step): void {
+  if (step.state.connection !== 'SyncSource') return;
   if (step.state.resyncedBlocks === 0) setPeerDisk(step.state, 'Inconsistent');
   countBlock(step);
   if (step.state.missingBlocks === 0) sendEnd(step);

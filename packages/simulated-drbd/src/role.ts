@@ -21,20 +21,19 @@ import type { CommandResult } from './types.ts';
 export function promote(step: Step, pending: PendingCommand): CommandResult | undefined {
   const { state } = step;
   if (state.role === 'Primary') return success();
+  if (state.disk === 'Diskless' && pending.request === 'none')
+    return refusal(state.config, pending.command, 'no-current-data');
   return isReplicating(state) ? promoteConnected(step, pending) : promoteAlone(step, pending);
 }
 
 function promoteConnected(step: Step, pending: PendingCommand): CommandResult | undefined {
   const { state } = step;
   const { command } = pending;
-  // Real DRBD promotes the target at once and reads from the peer. The simulation reads only from the local disk.
+  // Real DRBD promotes the target at once and reads from the peer. The simulation waits.
   if (state.connection === 'SyncTarget' && pending.request === 'none') return undefined;
   if (pending.request === 'refused') return refusal(state.config, command, 'two-primaries');
   if (pending.request === 'granted') {
-    if (state.disk !== 'UpToDate') {
-      forceUpToDate(step);
-      startResyncAsSource(step, allBlocks(state));
-    }
+    if (command.hasOption) overwritePeer(step);
     return becomePrimary(step);
   }
   if (pending.request === 'sent') return undefined;
@@ -45,6 +44,13 @@ function promoteConnected(step: Step, pending: PendingCommand): CommandResult | 
   sendPacket(step, { kind: 'promote' });
   pingPeer(step);
   return undefined;
+}
+
+function overwritePeer(step: Step): void {
+  const { state } = step;
+  if (state.disk === 'UpToDate' || state.disk === 'Diskless') return;
+  forceUpToDate(step);
+  if (state.peerDisk !== 'Diskless') startResyncAsSource(step, allBlocks(state));
 }
 
 function promoteAlone(step: Step, pending: PendingCommand): CommandResult | undefined {

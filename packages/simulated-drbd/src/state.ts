@@ -4,6 +4,7 @@ import {
   BLOCK_BYTES,
   type ConnectionState,
   DISK_BYTES_MAX,
+  type DiskCondition,
   type DiskState,
   type DrbdConfig,
   type DrbdEffect,
@@ -13,6 +14,23 @@ import {
   type Role,
 } from './types.ts';
 import type { Command } from './command.ts';
+
+/** The generation of a disk that has never had data. */
+export const JUST_CREATED = '0000000000000004';
+
+export const NEW_METADATA: Metadata = {
+  current: JUST_CREATED,
+  base: '',
+  history: [],
+  isConsistent: false,
+  wasUpToDate: false,
+  isPrimary: false,
+  isCrashedPrimary: false,
+  isPeerOutdated: false,
+  isCurrentShared: false,
+  marked: [],
+  active: [],
+};
 
 export type Session = {
   readonly peerNonce: string;
@@ -27,10 +45,30 @@ export type PendingWrite = {
   readonly id: number;
   readonly offset: number;
   readonly data: Uint8Array;
-  phase: 'queued' | 'delayed' | 'sent';
+  /** A `replicated` write waits only for the local disk. */
+  phase: 'queued' | 'delayed' | 'sent' | 'replicated';
   /** Used only by the injected bug `acknowledge-early`. */
   isAcknowledged: boolean;
   sendAt: number;
+};
+
+export type DiskRequest = {
+  readonly bytes: number;
+  /** The local write that waits for this request. */
+  readonly write?: PendingWrite;
+  /** The packet that is sent on completion, if `session` still exists. */
+  readonly reply?: Packet;
+  readonly session: Session | undefined;
+};
+
+type BackingDisk = {
+  condition: DiskCondition;
+  readonly requests: DiskRequest[];
+  /** The time at which the disk started its first pending request. */
+  busySince: number;
+  writtenBytes: number;
+  /** The IDs of the commands that wait for a hanging disk outside the kernel. They do not block other commands. */
+  readonly blockedCommands: number[];
 };
 
 export type PendingCommand = {
@@ -47,6 +85,11 @@ export type DrbdState = {
   /** The content of the disk. The driver's copy is kept equal to it through `write-disk` effects. */
   readonly image: Uint8Array;
   metadata: Metadata | undefined;
+  readonly backing: BackingDisk;
+  /** True if this node has sent writes to its peer since it detached its disk. */
+  hasMissedWrites: boolean;
+  /** The IDs of the reads that wait for the peer's disk. */
+  readonly remoteReads: Set<number>;
   /** The roles, disk states and connection state are meaningful only while the resource is up. */
   isUp: boolean;
   fencing: FencingPolicy;
@@ -94,11 +137,20 @@ export function bootDrbd(options: BootOptions): DrbdState {
   assert(isValidDiskSize(options.image.length), 'the size of the disk is not supported');
   return {
     ...options,
+    backing: {
+      condition: 'healthy',
+      requests: [],
+      busySince: 0,
+      writtenBytes: 0,
+      blockedCommands: [],
+    },
+    hasMissedWrites: false,
+    remoteReads: new Set(),
     isUp: false,
     fencing: options.config.fencing,
     role: 'Secondary',
     peerRole: 'Unknown',
-    disk: 'Inconsistent',
+    disk: 'Diskless',
     peerDisk: 'DUnknown',
     connection: 'StandAlone',
     discardsData: false,
@@ -126,17 +178,24 @@ export function isReplicating({ session, connection }: DrbdState): boolean {
   return session !== undefined && connection !== 'WFReportParams';
 }
 
-export function metadataOf({ metadata }: DrbdState): Metadata {
+export function hasCurrentPeer(state: DrbdState): boolean {
+  return isReplicating(state) && state.peerDisk === 'UpToDate';
+}
+
+export function metadataOf({ metadata, disk }: DrbdState): Metadata {
+  if (disk === 'Diskless') return NEW_METADATA;
   assert(metadata !== undefined, 'an attached disk has metadata');
   return metadata;
 }
 
-/** Changes the metadata. The change is stored before any other effect of the same step. */
+/** Changes the metadata if the disk is attached. The change is stored before any other effect of the same step. */
 export function updateMetadata(state: DrbdState, change: Partial<Metadata>): void {
-  state.metadata = { ...metadataOf(state), ...change };
+  if (state.disk !== 'Diskless') state.metadata = { ...metadataOf(state), ...change };
 }
 
-export function setDisk(state: DrbdState, disk: DiskState): void {
+/** Changes the state of the disk if it is attached. */
+export function setDisk(state: DrbdState, disk: Exclude<DiskState, 'Diskless'>): void {
+  if (state.disk === 'Diskless') return;
   state.disk = disk;
   const isConsistent = disk !== 'Inconsistent';
   updateMetadata(state, { isConsistent, wasUpToDate: isConsistent && disk !== 'Outdated' });

@@ -1,10 +1,17 @@
-/** Reports the state of a node, as a value and in the formats of DRBD 8.4. */
-import type { DrbdState } from './state.ts';
+/** Reports the state of a node, as a value and in the formats of DRBD 8.4 and 9. */
+import { peerNodeId } from './results.ts';
+import { type DrbdState, metadataOf } from './state.ts';
 import { BLOCK_BYTES, type DrbdConfig, type HostConfig } from './types.ts';
 
 export type DrbdNodeStatus = Readonly<
-  Pick<DrbdState, 'role' | 'peerRole' | 'disk' | 'peerDisk' | 'connection' | 'isSuspended'>
+  Pick<DrbdState, 'role' | 'peerRole' | 'peerDisk' | 'connection' | 'isSuspended'>
 > & {
+  /** A detached disk is `Failed` until its last request has returned. */
+  readonly disk: DrbdState['disk'] | 'Failed';
+  /** The completed writes, and the requests that wait for the disk, for the peer, and for DRBD as a whole. */
+  readonly io: Readonly<
+    Record<'writtenBytes' | 'lowerPending' | 'peerPending' | 'upperPending', number>
+  >;
   readonly outOfSyncBytes: number;
   /** The bytes that the current or latest resynchronization has copied. */
   readonly resyncedBytes: number;
@@ -14,27 +21,77 @@ export type DrbdNodeStatus = Readonly<
 /** Returns the status, or undefined if the resource is down. */
 export function drbdStatus(state: DrbdState): DrbdNodeStatus | undefined {
   if (!state.isUp) return undefined;
-  const { role, peerRole, disk, peerDisk, connection, isSuspended } = state;
+  const { role, peerRole, disk, peerDisk, connection, isSuspended, backing, writes } = state;
   const isResyncing = connection === 'SyncSource' || connection === 'SyncTarget';
-  const blocks = isResyncing ? state.missingBlocks : (state.metadata?.marked.length ?? 0);
+  const blocks = isResyncing ? state.missingBlocks : metadataOf(state).marked.length;
   return {
-    ...{ role, peerRole, disk, peerDisk, connection, isSuspended },
+    ...{ role, peerRole, peerDisk, connection, isSuspended },
+    disk: disk === 'Diskless' && backing.requests.length > 0 ? 'Failed' : disk,
+    io: {
+      writtenBytes: backing.writtenBytes,
+      lowerPending: backing.requests.length,
+      peerPending: writes.filter(({ phase }) => phase === 'sent').length,
+      upperPending: writes.length,
+    },
     outOfSyncBytes: blocks * BLOCK_BYTES,
     resyncedBytes: state.resyncedBlocks * BLOCK_BYTES,
     holders: [...state.holders],
   };
 }
 
-/** Returns the content of /proc/drbd. The traffic counters are always zero. */
-export function formatProcDrbd(status: DrbdNodeStatus | undefined): string {
+/** Returns the content of /proc/drbd. The counters that `io` lacks are always zero. */
+export function formatProcDrbd(status: DrbdNodeStatus | undefined, config?: DrbdConfig): string {
+  if (config?.version === 9) return 'version: 9.2.12 (api:2/proto:118-122)\nGIT-hash: simulated\n';
   const version = 'version: 8.4.11 (api:1/proto:86-101)\nsrcversion: simulated\n';
   if (status === undefined) return version;
-  const { connection, role, peerRole, disk, peerDisk } = status;
+  const { connection, role, peerRole, disk, peerDisk, io } = status;
+  if (connection === 'StandAlone' && role === 'Secondary' && disk === 'Diskless')
+    return `${version} 0: cs:Unconfigured\n`;
   const protocol = connection === 'StandAlone' ? ' ' : 'C';
   const flags = `${status.isSuspended ? 's' : 'r'}-----`;
   return `${version} 0: cs:${connection} ro:${role}/${peerRole} ds:${disk}/${peerDisk} ${protocol} ${flags}
-    ns:0 nr:0 dw:0 dr:0 al:0 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:${status.outOfSyncBytes / 1024}
+    ns:0 nr:0 dw:${io.writtenBytes / 1024} dr:0 al:0 bm:0 lo:${io.lowerPending} pe:${io.peerPending} ua:0 ap:${io.upperPending} ep:1 wo:f oos:${status.outOfSyncBytes / 1024}
 `;
+}
+
+/** DRBD 9's states of the connection and of the replication. */
+const LINK_STATES = {
+  StandAlone: ['StandAlone', 'Off'],
+  WFConnection: ['Connecting', 'Off'],
+  WFReportParams: ['Connecting', 'Off'],
+  Connected: ['Connected', 'Established'],
+  SyncSource: ['Connected', 'SyncSource'],
+  SyncTarget: ['Connected', 'SyncTarget'],
+} as const;
+
+/** Returns the modeled fields of DRBD 9's `drbdsetup status --json`. */
+export function formatJsonStatus(state: DrbdState): string {
+  const status = drbdStatus(state);
+  if (status === undefined) return '[\n]\n\n';
+  const { io, isSuspended, role } = status;
+  const [link, replication] = LINK_STATES[status.connection];
+  const device = {
+    ...{ volume: 0, minor: 0, 'disk-state': status.disk, client: false, quorum: true },
+    ...{ size: state.image.length / 1024, read: 0, written: io.writtenBytes / 1024 },
+    ...{ 'upper-pending': io.upperPending, 'lower-pending': io.lowerPending },
+  };
+  const peerDevice = {
+    ...{ volume: 0, 'replication-state': replication, 'peer-disk-state': status.peerDisk },
+    ...{
+      'peer-client': false,
+      'out-of-sync': status.outOfSyncBytes / 1024,
+      pending: io.peerPending,
+    },
+  };
+  const connection = {
+    ...{ 'peer-node-id': peerNodeId(state.config), name: state.config.peer.name },
+    ...{ 'connection-state': link, 'peer-role': status.peerRole, peer_devices: [peerDevice] },
+  };
+  const resource = {
+    ...{ name: state.config.resource, role, devices: [device], connections: [connection] },
+    ...{ suspended: isSuspended, 'suspended-fencing': isSuspended },
+  };
+  return `${JSON.stringify([resource])}\n`;
 }
 
 /** Returns the output of `drbdadm get-gi`: four identifiers, followed by the flags of the metadata. */
@@ -51,7 +108,10 @@ export function formatGenerations({ metadata, session }: DrbdState): string {
 }
 
 /** Returns the output of `drbdadm dump`. */
-export function formatDump({ resource, local, peer, port, fencing }: DrbdConfig): string {
+export function formatDump(config: DrbdConfig): string {
+  const { resource, local, peer, port, fencing } = config;
+  const isNine = config.version === 9;
+  const policy = `fencing          ${fencing};`;
   const section = ({ name, address, disk }: HostConfig): string => `    on ${name} {
         device           /dev/drbd0 minor 0;
         disk             ${JSON.stringify(disk)};
@@ -64,13 +124,17 @@ export function formatDump({ resource, local, peer, port, fencing }: DrbdConfig)
 resource ${resource} {
 ${hosts.map(section).join('')}    net {
         protocol         C;
+        cram-hmac-alg    sha256;
+        shared-secret    simulated;
+        ${config.lacksVerifyAlgorithm === true ? '' : 'verify-alg       sha256;'}
+        ${isNine ? policy : ''}
     }
-    disk {
-        fencing          ${fencing};
+    ${isNine ? 'options' : 'disk'} {
+        ${isNine ? 'auto-promote     no;' : policy}
     }
     handlers {
-        fence-peer       simulated-crm-fence-peer.sh;
-        unfence-peer     simulated-crm-unfence-peer.sh;
+        fence-peer       simulated-crm-fence-peer${isNine ? '.9' : ''}.sh;
+        unfence-peer     simulated-crm-unfence-peer${isNine ? '.9' : ''}.sh;
     }
 }
 `;

@@ -4,7 +4,9 @@ export const BLOCK_BYTES = 4096;
 export const DISK_BYTES_MAX = 4 * 1024 * 1024;
 
 export type Role = 'Primary' | 'Secondary';
-export type DiskState = 'Inconsistent' | 'Outdated' | 'Consistent' | 'UpToDate';
+export type DiskState = 'Diskless' | 'Inconsistent' | 'Outdated' | 'Consistent' | 'UpToDate';
+/** A failing disk returns errors, and a hanging disk completes no request. */
+export type DiskCondition = 'healthy' | 'slow' | 'hanging' | 'failing';
 export type ConnectionState =
   'StandAlone' | 'WFConnection' | 'WFReportParams' | 'Connected' | 'SyncSource' | 'SyncTarget';
 export type FencingPolicy = 'resource-and-stonith' | 'dont-care';
@@ -25,6 +27,10 @@ export type DrbdConfig = {
   readonly peer: HostConfig;
   readonly port: number;
   readonly fencing: FencingPolicy;
+  /** The version whose refusals, messages and status format are used. The default is 8, for DRBD 8.4. */
+  readonly version?: 8 | 9 | undefined;
+  /** Whether `verify-alg` is missing. */
+  readonly lacksVerifyAlgorithm?: boolean | undefined;
   readonly injectedBug?: InjectedBug | undefined;
 };
 
@@ -78,7 +84,9 @@ export type Packet =
   | { readonly kind: 'written'; readonly id: number }
   | { readonly kind: 'sync-start'; readonly generation: string; readonly blocks: number }
   | { readonly kind: 'sync-block'; readonly block: number; readonly data: Uint8Array }
-  | { readonly kind: 'sync-next' }
+  | { readonly kind: 'sync-next' | 'detached' }
+  | { readonly kind: 'read'; readonly id: number; readonly offset: number; readonly length: number }
+  | { readonly kind: 'read-result'; readonly id: number; readonly data?: Uint8Array }
   | { readonly kind: 'sync-end'; readonly generations: Generations };
 
 /**
@@ -117,6 +125,7 @@ export type DrbdInput =
   | { readonly kind: 'command'; readonly id: number; readonly args: readonly string[] }
   | { readonly kind: 'device'; readonly id: number; readonly request: DeviceRequest }
   | { readonly kind: 'fence-peer-exited'; readonly id: number; readonly code: number }
+  | { readonly kind: 'disk'; readonly condition: DiskCondition }
   /** The policy in drbd.conf was edited. It takes effect at the next `up` or `adjust`. */
   | { readonly kind: 'configure'; readonly fencing: FencingPolicy };
 

@@ -111,7 +111,7 @@ void t.test('invalid device requests fail without changing the disk', (t) => {
 
 void t.test('a command that is not simulated fails and lists the supported ones', (t) => {
   const pair = startPair();
-  const lines = ['drbdadm verify r0', 'drbdadm up --dry-run r0', 'drbdadm up', 'drbdsetup events2'];
+  const lines = ['drbdadm resize r0', 'drbdadm up --dry-run r0', 'drbdadm up', 'drbdsetup events2'];
   for (const line of lines) {
     const result = pair.results.get(pair.command(pair.haone, line));
     t.match(result, { code: 99, stderr: /not supported by the simulated DRBD.*secondary/ }, line);

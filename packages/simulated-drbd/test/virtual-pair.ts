@@ -6,6 +6,8 @@ import {
   bootDrbd,
   type CommandResult,
   type DeviceRequest,
+  type DiskCondition,
+  type DrbdConfig,
   type DrbdEffect,
   type DrbdInput,
   type DrbdMessage,
@@ -22,6 +24,7 @@ import type { StoryNode } from './stories.ts';
 export type PairOptions = {
   readonly sizeBytes: number;
   readonly isSynchronized: boolean;
+  readonly config?: Partial<DrbdConfig>;
   readonly seed?: number;
   readonly fencing?: FencingPolicy;
   readonly injectedBug?: InjectedBug | undefined;
@@ -86,6 +89,7 @@ export class VirtualPair {
       config: {
         ...{ resource: 'r0', port: 7788, local: host(node), peer: host(this.peerOf(node)) },
         ...{ fencing: this.#fencing, injectedBug: this.#options.injectedBug },
+        ...this.#options.config,
       },
       image: node.image.slice(),
       metadata: node.metadata,
@@ -103,6 +107,11 @@ export class VirtualPair {
   configure(fencing: FencingPolicy): void {
     this.#fencing = fencing;
     for (const node of this.nodes) this.#step(node, { kind: 'configure', fencing });
+  }
+
+  /** The condition lasts until the node loses power. */
+  setDisk(node: VirtualNode, condition: DiskCondition): void {
+    this.#step(node, { kind: 'disk', condition });
   }
 
   /** Starts a command, and returns the ID of its result. */

@@ -1,13 +1,14 @@
 /** Reads and writes a node's configuration, disk and status. */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { DrbdConfig, DrbdNodeStatus } from '@holdfast/simulated-drbd';
+import type { DiskCondition, DrbdConfig, DrbdNodeStatus } from '@holdfast/simulated-drbd';
 import { drbdPaths } from './paths.ts';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 
 export type NodeConfig = DrbdConfig & {
   /** The absolute path of the peer's root directory. Only the look-alike of `crm` uses it, in place of SSH. */
   readonly peerRoot: string;
+  readonly diskCondition?: DiskCondition;
 };
 
 export type StatusFile = { readonly pid: number; readonly status?: DrbdNodeStatus | undefined };

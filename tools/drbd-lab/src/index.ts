@@ -7,6 +7,7 @@ export {
   drbdMachineCommand,
   type DrbdPairOptions,
   installDrbdPair,
+  setDrbdDisk,
   setDrbdFencing,
   setDrbdLink,
 } from './install.ts';

@@ -5,6 +5,7 @@ import { isIPv4 } from 'node:net';
 import { join, resolve } from 'node:path';
 import { prng } from '@holdfast/base';
 import {
+  type DiskCondition,
   type DrbdConfig,
   type FencingPolicy,
   type InjectedBug,
@@ -35,6 +36,8 @@ export type DrbdPairOptions = {
   readonly fencing?: FencingPolicy;
   /** With `none`, the disks need `drbdadm create-md` and a first synchronization. Default: `synchronized`. */
   readonly metadata?: 'synchronized' | 'none';
+  /** Default: 8, for DRBD 8.4. */
+  readonly version?: DrbdConfig['version'];
   readonly injectedBug?: InjectedBug | undefined;
 };
 
@@ -44,7 +47,7 @@ export type DrbdPairOptions = {
  */
 export function installDrbdPair(options: DrbdPairOptions): void {
   const { port = 7788, resource = 'r0', sizeBytes = 1024 * 1024, injectedBug } = options;
-  const { fencing = 'resource-and-stonith' } = options;
+  const { fencing = 'resource-and-stonith', version } = options;
   const [one, other] = checkNodes(options.nodes);
   const invalid = [resource, one.name, other.name].find((name) => !/^\w[\w.-]*$/.test(name));
   if (invalid !== undefined)
@@ -55,7 +58,7 @@ export function installDrbdPair(options: DrbdPairOptions): void {
   for (const [node, peer] of [[one, other] as const, [other, one] as const]) {
     const paths = drbdPaths(node.root);
     const hosts = { local: hostConfig(node), peer: hostConfig(peer), peerRoot: resolve(peer.root) };
-    const config: NodeConfig = { resource, port, fencing, injectedBug, ...hosts };
+    const config: NodeConfig = { resource, port, fencing, version, injectedBug, ...hosts };
     replaceFile(paths.config, JSON.stringify(config));
     replaceFile(paths.image, new Uint8Array(sizeBytes));
     if (options.metadata === 'none') rmSync(paths.metadata, { force: true });
@@ -110,4 +113,9 @@ export function setDrbdLink(roots: readonly string[], state: 'up' | 'cut'): void
 export function setDrbdFencing(roots: readonly string[], fencing: FencingPolicy): void {
   for (const root of roots)
     replaceFile(drbdPaths(root).config, JSON.stringify({ ...readNodeConfig(root), fencing }));
+}
+
+/** Changes the condition of a node's disk. It takes effect at the node's next request, and lasts across power cycles. */
+export function setDrbdDisk(root: string, diskCondition: DiskCondition): void {
+  replaceFile(drbdPaths(root).config, JSON.stringify({ ...readNodeConfig(root), diskCondition }));
 }

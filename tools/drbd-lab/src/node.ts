@@ -10,6 +10,7 @@ import {
   type DrbdEffect,
   type DrbdInput,
   type DrbdMessage,
+  type DrbdNodeStatus,
   type DrbdState,
   drbdStatus,
   formatProcDrbd,
@@ -39,6 +40,8 @@ export class DrbdNode {
   #requests = 0;
   #timer: NodeJS.Timeout | undefined;
   #published = '';
+  /** The counters are published only at a command, because two more files for each write would slow the device. */
+  #counters: DrbdNodeStatus['io'] | undefined;
   #wasInSync = false;
 
   /** Starts the node. It runs until the process is killed. */
@@ -70,17 +73,22 @@ export class DrbdNode {
     this.#requests += 1;
     const id = this.#requests;
     this.#clients.set(id, respond);
+    const { fencing, diskCondition: condition } = readNodeConfig(this.#root);
+    if (condition !== undefined) this.#step({ kind: 'disk', condition });
     if (args[0] === 'device') {
       this.#step({ kind: 'device', id, request: parseDeviceRequest(args) });
       return;
     }
-    this.#step({ kind: 'configure', fencing: readNodeConfig(this.#root).fencing });
+    this.#step({ kind: 'configure', fencing });
+    if (condition === 'failing' && /^(up|adjust|attach)$/.test(args[1] ?? ''))
+      this.#log('cannot attach the disk');
     this.#step({ kind: 'command', id, args });
   };
 
   #step(input: DrbdInput): void {
     const effects = stepDrbd(this.#state, input, monotonicNow());
     // A client that has received its result must not read an older status.
+    if (input.kind === 'command') this.#counters = drbdStatus(this.#state)?.io;
     this.#publishStatus();
     for (const effect of effects) this.#execute(effect);
     this.#unfenceIfInSync();
@@ -151,11 +159,15 @@ export class DrbdNode {
   }
 
   #publishStatus(): void {
-    const file: StatusFile = { pid: process.pid, status: drbdStatus(this.#state) };
+    const status = drbdStatus(this.#state);
+    const file: StatusFile = {
+      pid: process.pid,
+      status: status && { ...status, io: this.#counters ?? status.io },
+    };
     const text = JSON.stringify(file);
     if (text === this.#published) return;
     this.#published = text;
-    replaceFile(this.#paths.proc, formatProcDrbd(file.status));
+    replaceFile(this.#paths.proc, formatProcDrbd(file.status, this.#state.config));
     replaceFile(this.#paths.status, text);
   }
 }

@@ -2,24 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
-import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
-import {
-  drbdCommandDirectory,
-  readDrbdImage,
-  setDrbdFencing,
-  setDrbdLink,
-} from '@holdfast/drbd-lab';
+import { readDrbdImage, setDrbdFencing, setDrbdLink } from '@holdfast/drbd-lab';
 import { clusterFor } from '@holdfast/harness/cluster.js';
-import type { TestNode } from '@holdfast/harness/node.js';
 import t from 'tap';
-import { startVolumePair, waitForState, write } from './volume-pair.js';
+import { run, startVolumePair, waitForState, write } from './volume-pair.js';
 
 const CONSTRAINT = 'drbd-fence-by-handler-r0-disks';
-
-function run(node: TestNode, line: string): Promise<EndedProgram> {
-  const [program = '', ...args] = line.split(' ');
-  return runProgram([join(drbdCommandDirectory(node.root), program), ...args]);
-}
 
 void t.test('the volume agent and crm volume manage a simulated DRBD', async (t) => {
   const cluster = clusterFor(t);

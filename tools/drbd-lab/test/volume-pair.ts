@@ -1,9 +1,12 @@
 /** Two real daemons that run ocf:holdfast:volume on the simulated DRBD. */
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
+import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import {
   connectDrbdDevice,
+  drbdCommandDirectory,
   drbdLogPath,
   drbdMachineCommand,
   installDrbdPair,
@@ -27,6 +30,11 @@ export function waitForState(node: TestNode, expected: string): Promise<void> {
   });
 }
 
+export function run(node: TestNode, line: string): Promise<EndedProgram> {
+  const [program = '', ...args] = line.split(' ');
+  return runProgram([join(drbdCommandDirectory(node.root), program), ...args]);
+}
+
 export function write(node: TestNode, offset: number, text: string): void {
   const device = connectDrbdDevice(node.root);
   device.write(offset, Buffer.from(text));
@@ -39,9 +47,14 @@ export function boot(node: TestNode): void {
 }
 
 /** Returns when haone is promoted. `fencing` is in crm syntax. */
-export async function startVolumePair(cluster: TestCluster, fencing: string): Promise<void> {
+export async function startVolumePair(
+  cluster: TestCluster,
+  fencing: string,
+  version?: 8 | 9,
+): Promise<void> {
   const haone = cluster.node('haone');
   installDrbdPair({
+    version,
     nodes: cluster.nodes.map(({ name, root }, index) => ({
       name,
       root,

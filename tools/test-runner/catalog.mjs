@@ -130,6 +130,7 @@ export const SEARCH_STEPS = [
   simulation('--fast --seeds 50 --exercise lease-expiry'),
   simulation('--fast --seeds 50 --exercise lone-starts'),
   simulation('--fast --seeds 100 --exercise short-delays'),
+  simulation('--fast --seeds 100 --exercise disk-faults'),
   turn(5, 'accept -- power-cuts --cuts 20 --plant none --seed SEED'),
   turn(15, 'accept -- postgres --faults 48 --pairs 2 --seed SEED', needs.peers),
   turn(

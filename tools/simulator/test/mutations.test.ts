@@ -24,6 +24,7 @@ const AREAS = [
   'tickets',
   'transition',
   'views',
+  'volumes',
   'watchdog',
 ];
 const EDIT = { file: 'packages/quorum/dist/votes.js', find: 'aa', replace: '$&' };

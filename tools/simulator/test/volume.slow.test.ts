@@ -1,5 +1,6 @@
 /** Tests the replicated volume: a correct one loses no write, and the checks find each injected bug. */
 import t from 'tap';
+import { drawScenario } from '#src/draw/scenario.js';
 import { simulate } from '#src/run/simulate.js';
 import { parseScenario } from '#src/scenario/file.js';
 import type { ResourceDesign, Scenario, Step } from '#src/scenario/scenario.js';
@@ -134,3 +135,15 @@ void t.test('a scenario file with a volume must have two nodes', (t) => {
   t.match(parseScenario(text), { fault: 'cluster/nodes is 3, but a volume requires 2' });
   t.end();
 });
+
+void t.test(
+  'the real agent keeps the data through a disk fault, and the run is repeatable',
+  (t) => {
+    const drawn = drawScenario({ seed: 5, level: 'memberships', exercise: 'disk-faults' });
+    const { world, violation } = simulate(drawn);
+    t.equal(violation, undefined);
+    t.ok(world.history.events.some(({ text }) => text.includes('disk is replaced')));
+    t.equal(simulate(drawn).world.history.hash(), world.history.hash());
+    t.end();
+  },
+);

@@ -32,21 +32,22 @@ export function operations(id: string, entries: readonly Values[]): XmlElement {
 
 export function primitiveElement(
   id: string,
-  { kind, monitorS }: Omit<ResourceDesign, 'id'>,
+  { kind, monitorS, hasRecipeTimeouts = false }: Omit<ResourceDesign, 'id'>,
   meta: Values = {},
 ): XmlElement {
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
+  const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type: 'service' }, [
     ...nvSet('meta_attributes', `${id}-meta`, {
       ...meta,
       ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
     }),
     operations(id, [
-      { name: 'monitor', interval: `${monitorS}s`, timeout: '10s' },
+      { name: 'monitor', interval: `${monitorS}s`, timeout: monitor },
       ...(isPromotable({ kind })
-        ? [{ name: 'monitor', interval: `${monitorS + 1}s`, timeout: '10s', role: 'Promoted' }]
+        ? [{ name: 'monitor', interval: `${monitorS + 1}s`, timeout: monitor, role: 'Promoted' }]
         : []),
-      ...tasks.map((name) => ({ name, timeout: '16s' })),
+      ...tasks.map((name) => ({ name, timeout: other })),
     ]),
   ]);
 }

@@ -6,6 +6,7 @@ import { drawLoneStarts } from './lone-starts.ts';
 import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
+import { drawDiskFaults } from './volume.ts';
 
 type Series = (random: Prng, nodes: number | undefined) => Omit<Scenario, 'seed' | 'level'>;
 
@@ -15,4 +16,5 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['lease-expiry', drawLeaseExpiries],
   ['lone-starts', drawLoneStarts],
   ['short-delays', drawShortDelays],
+  ['disk-faults', drawDiskFaults],
 ]);

@@ -1,7 +1,8 @@
 /** Replaces the resources of some two-node clusters with a replicated volume and a resource that writes to it. */
 import type { Prng } from '@holdfast/base';
+import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
 import { between, pick } from '@holdfast/world';
-import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
+import { type ClusterDesign, nodeNames, type Scenario } from '../scenario/scenario.ts';
 
 export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign {
   const { nodes, olderProtocol, delay } = cluster;
@@ -29,4 +30,21 @@ export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign 
       },
     ],
   };
+}
+
+/** Draws the cluster of the exercise `disk-faults`, which resembles one that `crm setup service` has configured. */
+export function drawDiskFaults(random: Prng): Omit<Scenario, 'seed' | 'level'> {
+  const timing = { monitorS: 10, hasRecipeTimeouts: true };
+  const cluster: ClusterDesign = {
+    ...{ nodes: 2, tokenMs: 1000, links: 1, slowestDeviceMs: 600, quorum: { wait_for_all: '1' } },
+    fencing: 'shared-pdu',
+    delay: { node: 'haone', ms: 5000, style: 'base' },
+    properties: { 'resume-policy': pick(random, ['safe', 'safe', 'never']), 'resume-delay': '5s' },
+    resourceDefaults: { 'resource-stickiness': '100', ...RECOMMENDED_FAILURE_POLICY },
+    resources: [
+      { id: 'disk', kind: 'volume', ...timing, diskFaultVersion: pick(random, [8, 9] as const) },
+      { id: 'db', kind: 'service', ...timing, after: 'disk', isColocated: true },
+    ],
+  };
+  return { cluster, steps: [], lengthMs: 0 };
 }

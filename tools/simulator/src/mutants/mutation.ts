@@ -42,7 +42,14 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
     exercise: {
       type: 'string',
       nullable: true,
-      enum: ['technician', 'ticket-merges', 'lease-expiry', 'lone-starts', 'short-delays'],
+      enum: [
+        'technician',
+        'ticket-merges',
+        'lease-expiry',
+        'lone-starts',
+        'short-delays',
+        'disk-faults',
+      ],
     },
     edits: {
       type: 'array',

@@ -29,6 +29,7 @@ import { runExercises } from '../exercises/exercises.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { runTechnician } from '../technician/technician.ts';
+import { runDiskFaults } from '../volume/disk-faults.ts';
 import { attachVolume, type Volume } from '../volume/volume.ts';
 import { AttributeAgents } from './attribute-agents.ts';
 import { watchFenceLimits } from './fence-limits.ts';
@@ -172,6 +173,10 @@ class Run {
   #exercise(): boolean {
     const { exercises, interruption, moves, cluster } = this.#scenario;
     const { rehearsedRelayMs: relayMs } = cluster;
+    if (this.#volume?.hasDiskFaults === true) {
+      this.#availability.onExercises();
+      return runDiskFaults(this.stage, this.#volume, this.fencing.requested);
+    }
     if ((exercises ?? interruption ?? moves ?? relayMs) === undefined) return true;
     this.#availability.onExercises();
     if (relayMs !== undefined && !rehearse(this.stage, relayMs, this.fencing.requested))

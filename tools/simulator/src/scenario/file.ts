@@ -54,7 +54,9 @@ const RESOURCE = object(
     after: ID,
     isColocated: FLAG,
     prefers: NODE,
+    hasRecipeTimeouts: FLAG,
     failingHandlers: FLAG,
+    diskFaultVersion: { enum: [8, 9] },
     injectedBug: { enum: ['acknowledge-early', 'promote-outdated'] },
   },
 );

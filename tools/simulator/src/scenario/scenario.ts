@@ -53,8 +53,12 @@ export type ResourceDesign = {
   /** Whether this resource must run on the same node as the one named by `after`. */
   readonly isColocated?: boolean;
   readonly prefers?: string;
+  /** Whether the operations have about as much time as the recipes give them. */
+  readonly hasRecipeTimeouts?: boolean;
   /** Whether the handlers of a volume's DRBD fail, so that its agent has to do their work. */
   readonly failingHandlers?: boolean;
+  /** If set, a volume has the real agent and this version of DRBD, and the exercise `disk-faults` precedes the steps. */
+  readonly diskFaultVersion?: 8 | 9;
   /** A defect of a volume's simulated DRBD, which the checks must detect. It is never drawn. */
   readonly injectedBug?: InjectedBug;
 };

@@ -1,4 +1,5 @@
-/** Runs the product's `cibadmin` against a simulated daemon, for DRBD's handlers and the volume agent. */
+/** Runs the product's `cibadmin` and attribute commands against a simulated daemon, for DRBD's handlers and the volume agent. */
+import { attributeRecords } from '@holdfast/attributes';
 import { fail, InvariantError, ok, type Result } from '@holdfast/base';
 import {
   cibChangeBetween,
@@ -6,15 +7,16 @@ import {
   parseXml,
   type XmlElement,
 } from '@holdfast/cib';
-import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
+import { attributesHere, type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
 import { readNodeMachine } from '@holdfast/node';
-import { runTool, type ToolRequest } from '@holdfast/pacemaker-tools';
+import { runTool, type ToolRequest, type ToolResult } from '@holdfast/pacemaker-tools';
 import type { Host, World } from '@holdfast/world';
 
 type Daemon = NonNullable<Host['daemon']>;
 type Reply = (answer: unknown) => void;
 
 const WATCH_MS = 100;
+const KILLED: ToolResult = { code: 1, stdout: '', stderr: 'the daemon did not respond' };
 
 export class Cibadmin {
   readonly #world: World;
@@ -31,29 +33,39 @@ export class Cibadmin {
     });
   }
 
-  /** The command fails if the daemon exits, and is killed as soon as `isWanted` returns false. */
   run(words: readonly string[], isWanted: () => boolean, done: (isSuccess: boolean) => void): void {
+    this.execute(['cibadmin', ...words], isWanted, ({ code }) => {
+      done(code === 0);
+    });
+  }
+
+  /** The command fails if the daemon exits, and is killed as soon as `isWanted` returns false. */
+  execute(
+    [program = '', ...words]: readonly string[],
+    isWanted: () => boolean,
+    done: (result: ToolResult) => void,
+  ): void {
     const host = this.#host;
     const { daemon, name } = host;
     let isOver = false;
-    const end = (isSuccess: boolean): void => {
-      if (!isOver) host.later(1, done.bind(undefined, isSuccess));
+    const end = (result: ToolResult): void => {
+      if (!isOver) host.later(1, done.bind(undefined, result));
       isOver = true;
     };
     const watch = (): void => {
-      if (daemon?.isAlive !== true || !isWanted()) end(false);
+      if (daemon?.isAlive !== true || !isWanted()) end(KILLED);
       else if (!isOver) host.later(WATCH_MS, watch);
     };
     watch();
     const steps = runTool({
-      ...{ program: 'cibadmin', words, environment: {}, user: 'root', version: '' },
+      ...{ program, words, environment: {}, user: 'root', version: '' },
       ...{ node: { name, id: 0 }, host: name, nowMs: host.now() },
     });
     const resume: Reply = (answer) => {
       daemon?.later(1, () => {
         if (isOver) return;
         const step = steps.next(answer);
-        if (step.done === true) end(step.value.code === 0);
+        if (step.done === true) end(step.value);
         else this.#perform(daemon, step.value, resume);
       });
     };
@@ -69,7 +81,10 @@ export class Cibadmin {
       host.later(request.params.ms, () => {
         reply({ nowMs: host.now() });
       });
-    else if (request.name === 'cluster.status') {
+    else if (request.name === 'attribute.query') {
+      const all = attributeRecords(attributesHere(daemon.node.controller));
+      reply(ok({ attributes: all.filter(({ name }) => name === request.params.name) }));
+    } else if (request.name === 'cluster.status') {
       // No caller runs the command long after it has last seen the peer as a member.
       const absent = cib.status.nodes.filter(({ inCluster }) => inCluster !== true);
       reply(ok({ lost: absent.map(({ name }) => ({ node: name, sinceMs: host.now() })) }));
@@ -77,13 +92,20 @@ export class Cibadmin {
       this.#requests += 1;
       const id = `cibadmin-${host.name}-${this.#world.now()}-${this.#requests}`;
       this.#replies.set(id, reply);
-      host.request(id, operatorRequest(request));
+      host.request(id, operatorRequest(request, host));
     }
   }
 }
 
-function operatorRequest({ name, params }: ToolRequest): OperatorRequest {
+function operatorRequest({ name, params }: ToolRequest, host: Host): OperatorRequest {
   const user = 'root';
+  if (name === 'attribute.update') {
+    const { name: exact = '', value = null, isPrivate = false } = params;
+    return {
+      kind: 'update-attributes',
+      update: { kind: 'set', name: { exact }, node: host.name, value, isPrivate },
+    };
+  }
   if (name === 'cib.replace')
     return { kind: 'replace-configuration', base: params.base, root: element(params.xml), user };
   if (name !== 'cib.change') throw new InvariantError(`cibadmin has requested ${name}`);

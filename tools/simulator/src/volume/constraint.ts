@@ -8,30 +8,56 @@ import {
 } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
 import type { Host } from '@holdfast/world';
+import { type ResourceDesign, topIdOf } from '../scenario/scenario.ts';
+
+export const DRBD_RESOURCE = 'r0';
+
+type Place = { readonly host: Host; readonly design: ResourceDesign };
 
 /** The agent keeps a `copy` of the handler's constraint while it removes the `original`. */
 export type ConstraintKind = 'original' | 'copy';
 
-export function createWords(kind: ConstraintKind, clone: string, node: string): readonly string[] {
-  const id = DRBD_FENCE_PREFIX + kind;
+/** The real agent needs LINBIT's IDs. */
+function idOf(design: ResourceDesign, kind: ConstraintKind): string {
+  if (design.diskFaultVersion === undefined) return DRBD_FENCE_PREFIX + kind;
+  return `${DRBD_FENCE_PREFIX}${DRBD_RESOURCE}${kind === 'copy' ? '-copy' : ''}-${topIdOf(design)}`;
+}
+
+export function createWords(
+  kind: ConstraintKind,
+  design: ResourceDesign,
+  node: string,
+): readonly string[] {
+  const id = idOf(design, kind);
   const test = { id: `${id}-expr`, attribute: '#uname', operation: 'ne', value: node };
   const rule = { id: `${id}-rule`, role: 'Promoted', score: '-INFINITY' };
-  const constraint = newXmlElement('rsc_location', { id, rsc: clone }, [
+  const constraint = newXmlElement('rsc_location', { id, rsc: topIdOf(design) }, [
     newXmlElement('rule', rule, [newXmlElement('expression', test)]),
   ]);
   return ['--create', '--scope', 'constraints', '--xml-text', formatXml(constraint)];
 }
 
-export function deleteWords(kind: ConstraintKind, node: string): readonly string[] {
-  const id = DRBD_FENCE_PREFIX + kind;
+export function deleteWords(
+  kind: ConstraintKind,
+  design: ResourceDesign,
+  node: string,
+): readonly string[] {
+  const id = idOf(design, kind);
   return ['--delete', '--xpath', `//rsc_location[@id='${id}'][.//expression[@value='${node}']]`];
 }
 
 /** Returns the only node that may be promoted, or undefined if the host's daemon has no such constraint. */
-export function allowedNode({ daemon }: Host, kind: ConstraintKind): string | undefined {
+export function allowedNode(
+  { host: { daemon }, design }: Place,
+  kind: ConstraintKind,
+): string | undefined {
   const elements = daemon === undefined ? [] : [...everyElement(daemon.node.controller.store.root)];
-  const id = `${DRBD_FENCE_PREFIX}${kind}-expr`;
-  return elements.find(({ attributes }) => attributes['id'] === id)?.attributes['value'];
+  const id = idOf(design, kind);
+  const found = elements.find(({ attributes }) => attributes['id'] === id);
+  return (
+    found &&
+    [...everyElement(found)].find(({ attributes }) => 'value' in attributes)?.attributes['value']
+  );
 }
 
 /** Returns the state of the peer as the host's daemon sees it, or undefined unless it is a member or confirmed down. */

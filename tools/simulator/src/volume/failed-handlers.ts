@@ -1,6 +1,5 @@
 /** A model of how the volume agent completes the work of handlers that have failed. */
 import { type DrbdStatus, isDrbdAwaitingFence, isDrbdUpToDate } from '@holdfast/drbd';
-import { topIdOf } from '../scenario/scenario.ts';
 import {
   allowedNode,
   type ConstraintKind,
@@ -24,14 +23,14 @@ function hasStatus(replica: Replica, test: (status: DrbdStatus) => boolean): boo
   return status !== undefined && test(agentStatusOf(status));
 }
 
-function isOwn({ host }: Replica, kind: ConstraintKind): boolean {
-  return allowedNode(host, kind) === host.name;
+function isOwn(replica: Replica, kind: ConstraintKind): boolean {
+  return allowedNode(replica, kind) === replica.host.name;
 }
 
 function* create(replica: Replica, kind: ConstraintKind, untilMs: number): Procedure<boolean> {
   const { host, design } = replica;
-  if (allowedNode(host, kind) !== undefined) return isOwn(replica, kind);
-  return yield { words: createWords(kind, topIdOf(design), host.name), untilMs };
+  if (allowedNode(replica, kind) !== undefined) return isOwn(replica, kind);
+  return yield { words: createWords(kind, design, host.name), untilMs };
 }
 
 function* resumeIo(replica: Replica, untilMs: number): Procedure<void> {
@@ -46,8 +45,8 @@ function* removeStaleConstraint(replica: Replica, untilMs: number): Procedure<vo
   const { name } = replica.host;
   if (isOwn(replica, 'original') && hasStatus(replica, isDrbdUpToDate)) {
     if (!(yield* create(replica, 'copy', untilMs))) return;
-    if (!(yield { words: deleteWords('original', name), untilMs })) return;
+    if (!(yield { words: deleteWords('original', replica.design, name), untilMs })) return;
   } else if (!isOwn(replica, 'copy')) return;
   if (hasStatus(replica, isDrbdUpToDate) || (yield* create(replica, 'original', untilMs)))
-    yield { words: deleteWords('copy', name), untilMs };
+    yield { words: deleteWords('copy', replica.design, name), untilMs };
 }

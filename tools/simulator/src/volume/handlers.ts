@@ -5,7 +5,7 @@
 import type { Prng } from '@holdfast/base';
 import { FENCE_PEER_EXIT } from '@holdfast/simulated-drbd';
 import { between, type Host } from '@holdfast/world';
-import { type ResourceDesign, topIdOf } from '../scenario/scenario.ts';
+import type { ResourceDesign } from '../scenario/scenario.ts';
 import type { Cibadmin } from './cibadmin.ts';
 import { allowedNode, createWords, deleteWords, peerState } from './constraint.ts';
 
@@ -56,17 +56,18 @@ export class Handlers {
   unfencePeer(isNeeded: () => boolean): void {
     const { host, design, cibadmin } = this.#parts;
     this.#enqueue((end) => {
-      if (design.failingHandlers === true || allowedNode(host, 'original') !== host.name) end();
-      else cibadmin.run(deleteWords('original', host.name), isNeeded, end);
+      if (design.failingHandlers === true || allowedNode(this.#parts, 'original') !== host.name)
+        end();
+      else cibadmin.run(deleteWords('original', design, host.name), isNeeded, end);
     });
   }
 
   #addConstraint(success: 'outdated' | 'fenced', isNeeded: () => boolean, exit: Exit): void {
     const { host, peer, design, cibadmin, random } = this.#parts;
-    const allowed = allowedNode(host, 'original');
+    const allowed = allowedNode(this.#parts, 'original');
     const isNew = allowed === undefined;
     // An existing constraint may be left from an attempt whose change is not durable.
-    const words = isNew ? createWords('original', topIdOf(design), host.name) : ['--bump'];
+    const words = isNew ? createWords('original', design, host.name) : ['--bump'];
     const onEnd = (isSuccess: boolean): void => {
       const isProven = isSuccess && (isNew || peerState(host, peer) !== undefined);
       exit(isProven ? FENCE_PEER_EXIT[success] : EXIT_FAILED);

@@ -4,13 +4,16 @@ import {
   BLOCK_BYTES,
   bootDrbd,
   checkDrbdInvariants,
+  type CommandResult,
   type DeviceRequest,
+  type DiskCondition,
   type DrbdEffect,
   type DrbdInput,
   type DrbdMessage,
   type DrbdNodeStatus,
   type DrbdState,
   drbdStatus,
+  formatProcDrbd,
   type Metadata,
   nextDrbdDeadline,
   stepDrbd,
@@ -18,11 +21,10 @@ import {
 import { Alarm, type Host, type World } from '@holdfast/world';
 import type { ResourceDesign } from '../scenario/scenario.ts';
 import { Cibadmin } from './cibadmin.ts';
+import { allowedNode, DRBD_RESOURCE } from './constraint.ts';
 import { Handlers } from './handlers.ts';
 
 export const DISK_BYTES = 2 * BLOCK_BYTES;
-
-const DRBD_RESOURCE = 'r0';
 
 export type ReplicaParts = {
   readonly world: World;
@@ -35,12 +37,14 @@ export type ReplicaParts = {
   readonly onRefusal: () => void;
 };
 
+type Caller = (result: CommandResult) => void;
+
 /** Everything that is lost with the power. */
 type Kernel = {
   readonly state: DrbdState;
   readonly alarm: Alarm;
   readonly handlers: Handlers;
-  readonly callers: Map<number, (isSuccess: boolean) => void>;
+  readonly callers: Map<number, Caller>;
   wasInSync: boolean;
 };
 
@@ -50,6 +54,11 @@ export class Replica {
   readonly design: ResourceDesign;
   readonly cibadmin: Cibadmin;
   readonly image = new Uint8Array(DISK_BYTES);
+  /** The files of the real agent. */
+  readonly files = new Map<string, string>();
+  /** Called before the agent detaches the disk. */
+  onDetach: (() => void) | undefined;
+  #condition: DiskCondition = 'healthy';
   readonly #parts: ReplicaParts;
   readonly #random: Prng;
   #metadata: Metadata;
@@ -84,12 +93,44 @@ export class Replica {
 
   /** Runs `drbdadm`. The command completes even if its caller is killed in the meantime. */
   command(words: string, done?: (isSuccess: boolean) => void): void {
-    const args = ['drbdadm', ...words.split(' '), DRBD_RESOURCE];
+    this.execute(['drbdadm', ...words.split(' '), DRBD_RESOURCE], ({ code }) => done?.(code === 0));
+  }
+
+  execute(args: readonly string[], done: Caller): void {
+    if (args.includes('detach')) this.onDetach?.();
     this.#step({ kind: 'command', id: this.#register(done), args });
   }
 
   request(request: DeviceRequest, done?: (isSuccess: boolean) => void): void {
-    this.#step({ kind: 'device', id: this.#register(done), request });
+    this.#step({ kind: 'device', id: this.#register(({ code }) => done?.(code === 0)), request });
+  }
+
+  readProc(): string {
+    return formatProcDrbd(this.status(), this.#kernel.state.config);
+  }
+
+  get condition(): DiskCondition {
+    return this.#condition;
+  }
+
+  setCondition(condition: DiskCondition): void {
+    if (condition === this.#condition) return;
+    this.host.log(`the volume's disk is now ${condition}`);
+    this.#condition = condition;
+    this.#step({ kind: 'disk', condition });
+  }
+
+  /** Returns true if the metadata or the constraint records that the peer has continued alone. */
+  mayBeBehind(): boolean {
+    return !this.#metadata.wasUpToDate || allowedNode(this, 'original') === this.peer;
+  }
+
+  /** Puts an empty disk in the place of a detached one. */
+  replaceDisk(): void {
+    this.host.log("the volume's disk is replaced");
+    for (const image of [this.image, this.#kernel.state.image]) image.fill(0);
+    this.command('create-md --force');
+    this.command('adjust');
   }
 
   receive(message: DrbdMessage): void {
@@ -99,9 +140,9 @@ export class Replica {
     });
   }
 
-  #register(done: ((isSuccess: boolean) => void) | undefined): number {
+  #register(done: Caller): number {
     this.#requests += 1;
-    if (done !== undefined) this.#kernel.callers.set(this.#requests, done);
+    this.#kernel.callers.set(this.#requests, done);
     return this.#requests;
   }
 
@@ -115,12 +156,15 @@ export class Replica {
         peer: { name: peer, ...place },
         port: 7788,
         fencing: 'resource-and-stonith',
+        version: design.diskFaultVersion,
         injectedBug: design.injectedBug,
       },
       image: this.image.slice(),
       metadata: this.#metadata,
       random: this.#random,
     });
+    state.backing.condition = this.#condition;
+    for (const path of this.files.keys()) if (path.startsWith('/run/')) this.files.delete(path);
     const alarm = new Alarm(world, `DRBD on ${host.name}`, host.later.bind(host), () => {
       this.#step({ kind: 'tick' });
     });
@@ -149,15 +193,17 @@ export class Replica {
   /** Makes the state of DRBD visible to the checks that apply to every resource. */
   #updateService({ isUp, role }: DrbdState): void {
     const { services } = this.host;
-    const { id } = this.#parts.design;
-    if (isUp) services.activate(id, false);
-    else services.deactivate(id);
+    const { id, diskFaultVersion } = this.#parts.design;
+    if (diskFaultVersion === undefined) {
+      if (isUp) services.activate(id, false);
+      else services.deactivate(id);
+    }
     services.setPromoted(id, role === 'Primary');
   }
 
   #perform({ state, handlers, callers }: Kernel, effect: DrbdEffect): void {
-    const respond = (id: number, isSuccess: boolean): void => {
-      callers.get(id)?.(isSuccess);
+    const respond = (id: number, result: CommandResult): void => {
+      callers.get(id)?.(result);
       callers.delete(id);
     };
     switch (effect.kind) {
@@ -171,11 +217,15 @@ export class Replica {
         this.#parts.send(effect.message);
         return;
       case 'command-result':
-        respond(effect.id, effect.result.code === 0);
+        respond(effect.id, effect.result);
         return;
       case 'device-result':
       case 'device-error':
-        respond(effect.id, effect.kind === 'device-result');
+        respond(effect.id, {
+          code: Number(effect.kind === 'device-error'),
+          stdout: '',
+          stderr: '',
+        });
         return;
       case 'fence-peer':
         handlers.fencePeer(

@@ -1,12 +1,13 @@
 /** A volume that is replicated between two hosts, and the checks of its data: `writes-lost` and `split-brain`. */
 import { isDrbdUpToDate } from '@holdfast/drbd';
 import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd';
-import type { World } from '@holdfast/world';
+import type { AgentRun, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
 import { runVolumeAgent } from './agent.ts';
 import { allowedNode, deleteWords } from './constraint.ts';
 import { agentStatusOf } from './procedure.ts';
+import { runRealAgent } from './real-agent.ts';
 import { Replica } from './replica.ts';
 import { Writer } from './writer.ts';
 
@@ -18,6 +19,7 @@ type VolumeParts = {
 
 /** The time that an operator needs to resolve a split brain. */
 const RESOLVE_MS = 5000;
+const UNMOUNT_POLL_MS = 200;
 
 /** Returns the name of a node's replication port. Cutting the path between two ports affects only the replication. */
 export function replicationPort(node: string): string {
@@ -31,9 +33,10 @@ export function attachVolume(parts: VolumeParts): Volume | undefined {
 }
 
 export class Volume {
+  readonly replicas: readonly Replica[];
+  readonly writer: Writer;
+  readonly hasDiskFaults: boolean;
   readonly #parts: VolumeParts;
-  readonly #replicas: readonly Replica[];
-  readonly #writer: Writer;
 
   constructor(parts: VolumeParts, design: ResourceDesign) {
     const { world, cluster } = parts;
@@ -42,7 +45,7 @@ export class Volume {
       .filter(({ after }) => after === design.id)
       .flatMap(primitivesOf);
     this.#parts = parts;
-    this.#replicas = world.hosts.map((host, index) => {
+    this.replicas = world.hosts.map((host, index) => {
       const peer = world.hosts[1 - index]?.name ?? '';
       const send = this.#connect(host.name, peer);
       const onRefusal = (): void => {
@@ -50,10 +53,13 @@ export class Volume {
       };
       return new Replica({ world, host, peer, design, metadata, send, onRefusal });
     });
-    this.#writer = new Writer(world, this.#replicas, user);
+    this.writer = new Writer(world, this.replicas, user);
+    this.hasDiskFaults = design.diskFaultVersion !== undefined;
+    const runAgent = this.hasDiskFaults ? runRealAgent : runVolumeAgent;
+    if (this.hasDiskFaults) world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
     world.agentModels.set(design.id, (run) => {
       if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
-      else runVolumeAgent(run, this.#replicaOn(run.machine.name));
+      else runAgent(run, this.#replicaOn(run.machine.name));
     });
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
@@ -73,14 +79,21 @@ export class Volume {
         });
       });
     };
-    if (allowedNode(replica.host, 'original') !== replica.peer) force();
-    else replica.cibadmin.run(deleteWords('original', replica.peer), () => true, force);
+    if (allowedNode(replica, 'original') !== replica.peer) force();
+    else
+      replica.cibadmin.run(
+        deleteWords('original', replica.design, replica.peer),
+        () => true,
+        force,
+      );
   }
 
   /** Checks that the primary has every write that was ever acknowledged. */
   checkPrimary(): void {
-    for (const replica of this.#replicas) {
-      const missing = replica.status()?.role === 'Primary' ? this.#writer.missingOn(replica) : [];
+    for (const replica of this.replicas) {
+      const { role, disk } = replica.status() ?? {};
+      const missing =
+        role === 'Primary' && disk === 'UpToDate' ? this.writer.missingOn(replica) : [];
       const [first] = missing;
       if (first === undefined || this.#isWaived()) continue;
       this.#parts.world.report(
@@ -92,15 +105,24 @@ export class Volume {
 
   /** Returns what keeps a running primary from writing or from failing over, or undefined if nothing does. */
   findUnfinishedHandler(): string | undefined {
-    for (const replica of this.#replicas) {
+    for (const replica of this.replicas) {
       const { host } = replica;
       const status = replica.status();
       if (status?.isSuspended === true) return `I/O is suspended on ${host.name}`;
-      const allowed = allowedNode(host, 'original') ?? allowedNode(host, 'copy');
+      const allowed = allowedNode(replica, 'original') ?? allowedNode(replica, 'copy');
       if (status !== undefined && isDrbdUpToDate(agentStatusOf(status)) && allowed !== undefined)
         return `the copies are in sync, but only ${allowed} may be promoted`;
     }
     return undefined;
+  }
+
+  /** A file system cannot be unmounted while a write is pending. */
+  #runFilesystemAgent(run: AgentRun): void {
+    const pending = this.#replicaOn(run.machine.name).status()?.io.upperPending ?? 0;
+    const service = run.op.task === 'stop' ? run.services.get(run.op.resource) : undefined;
+    if (service !== undefined) service.isHealthy = false;
+    if (service === undefined || pending === 0) this.#parts.world.serviceModel(run);
+    else run.after(UNMOUNT_POLL_MS, this.#runFilesystemAgent.bind(this, run));
   }
 
   /** An override of quorum may discard the constraint of the fence-peer handler, like any other durable change. */
@@ -110,7 +132,7 @@ export class Volume {
   }
 
   #replicaOn(node: string): Replica {
-    return this.#replicas.find(({ host }) => host.name === node) as Replica;
+    return this.replicas.find(({ host }) => host.name === node) as Replica;
   }
 
   /** Returns the sender for one direction. As with TCP, messages are delayed or cut off, but never reordered. */
@@ -133,8 +155,8 @@ export class Volume {
     if (!this.#isWaived())
       world.report('split-brain', `DRBD on ${node} refuses to connect to its peer`);
     world.queue.after(RESOLVE_MS, () => {
-      const victim = this.#replicas.find((replica) => replica.status()?.role !== 'Primary');
-      for (const replica of this.#replicas)
+      const victim = this.replicas.find((replica) => replica.status()?.role !== 'Primary');
+      for (const replica of this.replicas)
         replica.host.later(0, () => {
           if (replica.status()?.connection !== 'StandAlone' && replica !== victim) return;
           replica.command('disconnect');

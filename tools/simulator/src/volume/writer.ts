@@ -38,6 +38,10 @@ export class Writer {
     }
   }
 
+  count(): number {
+    return this.#acknowledged.length;
+  }
+
   /** Returns the acknowledged writes that the replica's disk lacks. */
   missingOn({ image }: Replica): readonly Acknowledgment[] {
     const disk = new DataView(image.buffer);
@@ -48,23 +52,27 @@ export class Writer {
     const { host } = replica;
     const service = host.services.get(resource);
     const random = this.#world.random(`writer ${host.name} ${this.#records}`);
-    const writeLater = (): void => {
+    // With disk faults, the service fails after an I/O error, as a file system does, and writes only while healthy.
+    const isStrict = replica.design.diskFaultVersion !== undefined;
+    const writeLater = (isSuccess: boolean): void => {
+      if (isStrict && !isSuccess && service !== undefined) service.isHealthy = false;
       host.later(drawFrom(random, [20, 300], [300, 1200]), () => {
-        if (host.services.get(resource) === service && this.#records < RECORDS_MAX)
-          this.#write(replica, writeLater);
+        if (host.services.get(resource) !== service || this.#records >= RECORDS_MAX) return;
+        if (isStrict && service?.isHealthy !== true) writeLater(true);
+        else this.#write(replica, writeLater);
       });
     };
     replica.request({ kind: 'open', holder: resource }, writeLater);
   }
 
-  #write(replica: Replica, done: () => void): void {
+  #write(replica: Replica, done: (isSuccess: boolean) => void): void {
     this.#records += 1;
     const record = this.#records;
     const data = Uint8Array.of(record >> 8, record & 0xff);
     replica.request({ kind: 'write', offset: offsetOf(record), data }, (isSuccess) => {
       if (isSuccess)
         this.#acknowledged.push({ record, node: replica.host.name, at: this.#world.now() });
-      done();
+      done(isSuccess);
     });
   }
 }

@@ -18,10 +18,10 @@ activate() {
   fi
   /usr/sbin/drbdadm --dry-run dump all >$NODE.next && mv $NODE.next $NODE.active || exit
 }
-state=Connecting role=Secondary
+state=Connecting role=Secondary peer=hatwo
 [ ! -e connected ] || state=Connected
 [ -e $NODE.active ] || state=StandAlone
-[ $NODE = haone ] || role=Primary
+[ $NODE = haone ] || role=Primary peer=haone
 case $1 in
   dump | sh-md-dev) exec /usr/sbin/drbdadm "$@" ;;
   --dry-run) [ $2 = adjust ] || exec /usr/sbin/drbdadm "$@" ;;
@@ -34,7 +34,7 @@ case $1 in
     [ "$(settings haone)" != "$(settings hatwo)" ] || grep -q 203.0.113 $NODE.active || touch connected ;;
   status) cat <<END ;;
 [{ "name": "shop", "role": "$role", "devices": [{ "volume": 0, "minor": 93, "disk-state": "UpToDate" }],
-  "connections": [{ "name": "peer", "connection-state": "$state", "peer-role": "Unknown", "peer_devices":
+  "connections": [{ "name": "$peer", "connection-state": "$state", "peer-role": "Unknown", "peer_devices":
     [{ "volume": 0, "replication-state": "Established", "peer-disk-state": "UpToDate", "out-of-sync": 0 }] }] }]
 END
   *) exit 99 ;;

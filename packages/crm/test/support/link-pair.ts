@@ -11,7 +11,7 @@ import { valueOf } from './recipe-facts.js';
 
 const DRBD = String.raw`#!/bin/sh
 cd "$PAIR"
-settings() { grep -E 'secret|-alg|address' "$1.active" | sort; }
+settings() { grep -E 'secret|-alg|address' "$1.active" | sort -u; }
 activate() {
   if [ -e $NODE.refuses ]; then
     rm $NODE.refuses; echo "Command '$(/usr/sbin/drbdadm --dry-run up shop | grep secret)' terminated" >&2; exit 10

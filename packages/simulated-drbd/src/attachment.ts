@@ -56,6 +56,7 @@ function loadDisk(step: Step, metadata: Metadata): void {
   state.resyncedBlocks = 0;
   state.backing.writtenBytes = 0;
   state.hasMissedWrites = false;
+  state.lostGeneration = undefined;
   state.isUp = true;
   log(step, `attached the disk, which is ${state.disk}`);
   if (state.session !== undefined) sendReport(step);
@@ -84,6 +85,7 @@ export function detach(step: Step, command: Command): CommandResult {
 function dropDisk(step: Step, reason: string): void {
   const { state } = step;
   if (state.disk === 'Diskless') return;
+  state.lostGeneration = hasCurrentPeer(state) ? undefined : metadataOf(state).current;
   state.disk = 'Diskless';
   log(step, `detached the disk: ${reason}`);
   if (isReplicating(state)) {

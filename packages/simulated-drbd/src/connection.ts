@@ -60,7 +60,19 @@ function ownReport(state: DrbdState): Report {
   const { current, base, history, isCrashedPrimary, marked } = metadataOf(state);
   const { role, disk, discardsData } = state;
   const name = state.config.local.name;
-  return { name, role, disk, discardsData, current, base, history, isCrashedPrimary, marked };
+  const required = role === 'Primary' ? state.lostGeneration : undefined;
+  return {
+    name,
+    required,
+    role,
+    disk,
+    discardsData,
+    current,
+    base,
+    history,
+    isCrashedPrimary,
+    marked,
+  };
 }
 
 export function onReport(step: Step, peer: Report): void {
@@ -73,7 +85,8 @@ export function onReport(step: Step, peer: Report): void {
   if (comparison.kind === 'refused') {
     log(step, `dropping the connection: ${comparison.reason}`);
     endSession(step, state.peerDisk);
-    state.connection = 'StandAlone';
+    if (peer.required === undefined) state.connection = 'StandAlone';
+    else startConnecting(step);
     return;
   }
   state.peerRole = peer.role;

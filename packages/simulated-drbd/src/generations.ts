@@ -54,8 +54,14 @@ type Relation =
 export function compareReports(one: Report, other: Report): Comparison {
   if (one.role === 'Primary' && other.role === 'Primary' && relate(one, other).kind !== 'split')
     return { kind: 'refused', reason: 'both nodes are primary' };
+  if (lacksRequired(one, other) || lacksRequired(other, one))
+    return { kind: 'refused', reason: 'a diskless primary cannot use older data' };
   if ([one.disk, other.disk].includes('Diskless')) return { kind: 'diskless' };
   return compareDisks(one, other);
+}
+
+function lacksRequired({ current }: Report, { required = current }: Report): boolean {
+  return current !== required;
 }
 
 function compareDisks(one: Report, other: Report): Comparison {

@@ -88,6 +88,8 @@ export type DrbdState = {
   readonly backing: BackingDisk;
   /** True if this node has sent writes to its peer since it detached its disk. */
   hasMissedWrites: boolean;
+  /** The generation of the detached disk, if the peer did not have its data at that time. */
+  lostGeneration: string | undefined;
   /** The IDs of the reads that wait for the peer's disk. */
   readonly remoteReads: Set<number>;
   /** The roles, disk states and connection state are meaningful only while the resource is up. */
@@ -145,6 +147,7 @@ export function bootDrbd(options: BootOptions): DrbdState {
       blockedCommands: [],
     },
     hasMissedWrites: false,
+    lostGeneration: undefined,
     remoteReads: new Set(),
     isUp: false,
     fencing: options.config.fencing,

@@ -66,6 +66,8 @@ export type Report = Generations & {
   readonly disk: DiskState;
   readonly isCrashedPrimary: boolean;
   readonly discardsData: boolean;
+  /** The only generation that a diskless primary accepts. */
+  readonly required: string | undefined;
   readonly marked: readonly number[];
 };
 

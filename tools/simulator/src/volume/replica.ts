@@ -184,7 +184,8 @@ export class Replica {
     checkDrbdInvariants(state);
     for (const effect of effects) this.#perform(kernel, effect);
     this.#updateService(state);
-    if (wasConnecting && state.isUp && state.connection === 'StandAlone') this.#parts.onRefusal();
+    if (wasConnecting && state.disk !== 'Diskless' && state.connection === 'StandAlone')
+      this.#parts.onRefusal();
     if (isInSync(state) && !kernel.wasInSync) kernel.handlers.unfencePeer(() => isInSync(state));
     kernel.wasInSync = isInSync(state);
     kernel.alarm.set(nextDrbdDeadline(state), this.host.now());

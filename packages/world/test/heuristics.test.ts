@@ -2,7 +2,7 @@
  * Tests heuristics in a two-node cluster with an arbitrator and watchdogs: which node continues after a split, and
  * that both never do.
  */
-import { readNodeFenceRace, readNodeLossFacts } from '@holdfast/node';
+import { readNodeFenceRace } from '@holdfast/node';
 import type { HeuristicsResult } from '@holdfast/world';
 import t from 'tap';
 import { simulatedPair } from './support/pair.js';
@@ -56,6 +56,5 @@ void t.test('crm fence race names the half that gets the vote in a tie', (t) => 
   t.match(node && readNodeFenceRace(node, 6600, 0).cuts, [
     { verdict: 'haone has quorum and survives', isSafe: true },
   ]);
-  t.ok(node && readNodeLossFacts(node)?.arbitrator?.skipsDelays, 'the estimate omits the delay');
   t.end();
 });

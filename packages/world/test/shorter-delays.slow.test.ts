@@ -53,9 +53,9 @@ function outage(forMs: number) {
   };
 }
 
-function changeOfSides(pair: Pair) {
+function changeOfSides(pair: Pair, relayMs = 8000) {
   const { world } = pair;
-  world.devices.setBehavior('pdu', { ...DEVICE_BEHAVIORS.good, relayMs: 8000 });
+  world.devices.setBehavior('pdu', { ...DEVICE_BEHAVIORS.good, relayMs });
   world.on('fence-ordered', ({ node }) => world.arbitrator?.heuristics.set(node, 'fail'));
   cut(pair);
 }
@@ -80,6 +80,15 @@ void t.test('only the first holder of a vote that excludes the peer skips the de
   t.equal(orders(byHand), 'haone late');
   t.equal(orders(hang, { hasArbitrator: false }), 'haone late');
   t.equal(orders(cut, IGNORED), 'hatwo early');
+  t.end();
+});
+
+void t.test('the second holder waits for a fast device even if no delay is configured', (t) => {
+  const options = { heuristics: 'on', pdu: { pcmk_delay_base: '0' }, holdUpMs: 2900 } as const;
+  const fault = (pair: Pair) => {
+    changeOfSides(pair, 3900);
+  };
+  t.equal(orders(fault, options), 'haone early');
   t.end();
 });
 

@@ -125,10 +125,8 @@ export function drawShortDelays(random: Prng): Run {
     const faults = [drawHang, drawHang, switchReboot, lateReaction];
     return run({ ...pair, ...supply, rehearsedRelayMs: relayMs }, faults);
   }
-  const { delay: _delay, ...withoutDelay } = pair;
   const arbitrated: ClusterDesign = {
-    // With fast devices, the minimum wait of the vote's second holder must be enough.
-    ...(relayMs < 100 ? withoutDelay : pair),
+    ...pair,
     arbitrator: pick(random, ['ffsplit', 'ffsplit', 'lms']),
     arbitratorTimeoutMs: pick(random, [2500, 5000, 10_000]),
     quorum: { wait_for_all: pick(random, ['0', '1']) },

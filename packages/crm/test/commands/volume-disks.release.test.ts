@@ -42,7 +42,7 @@ void t.test('only unused metadata counts as the rest of a replacement', { skip }
 });
 
 for (const type of ['ext4', 'xfs', 'btrfs']) {
-  void t.test(`a mounted ${type} filesystem is measured and grown`, { skip }, async (t) => {
+  void t.test(`${type} is measured and grown`, { skip }, async (t) => {
     const { node, directory, device, sh } = createHost(t, '320M');
     const target = `"$2/it's wär"`;
     const mount = `mount "$1" ${target}`;
@@ -55,7 +55,9 @@ for (const type of ['ext4', 'xfs', 'btrfs']) {
     };
     const before = await measure();
     t.match(before, { bytes: 320 * MIB, isWritable: true });
-    await sh(`${mount}; ${before?.growCommand ?? 'false'}`);
+    // Containers lack the capability that ext4 needs to grow online. The virtual machines test that.
+    const prepare = type === 'ext4' ? 'e2fsck -fp "$1"' : mount;
+    await sh(`${prepare}; ${before?.growCommand ?? 'false'}`);
     t.match(await measure(), { bytes: 400 * MIB });
     t.match(await measure('-o ro'), { isWritable: false });
   });

@@ -15,6 +15,7 @@ import {
   type DrbdFailedDisk,
   type DrbdResource,
   type DrbdStatus,
+  isDrbdConnected,
   isDrbdDiskLost,
 } from '@holdfast/drbd';
 import { assessCopy } from './assessment.ts';
@@ -28,6 +29,7 @@ import {
   mayAttach,
   mayStartWith,
   noteFailedDisk,
+  postponeAttach,
 } from './failed-disk.ts';
 import { completeHandlers } from './failed-handlers.ts';
 import { noteAloneTime, readCopyStatus } from './drbdadm.ts';
@@ -126,7 +128,11 @@ async function retryDisk(
   const record = await noteFailedDisk(context, status);
   if (record === undefined || !(await mayAttach(context, resource, record))) return false;
   // A stale peer that connected meanwhile would find no newer data, and could take its own for current.
-  if (status !== undefined) await takeDown(context, resource, status);
+  if (status !== undefined) {
+    await takeDown(context, resource, status);
+    // The same holds for this copy, so a diskless peer gets time to go down too.
+    if (isDrbdConnected(status)) await postponeAttach(context);
+  }
   if (!(await isAttachDue(context))) return true;
   const failure = await bringUp(context, resource, { isRetry: true });
   if (failure !== undefined) context.log('warning', failure);

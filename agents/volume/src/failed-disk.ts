@@ -127,6 +127,11 @@ export async function isAttachDue(context: VolumeContext): Promise<boolean> {
   return context.monotonicNow() - atMs >= drbdAttachDelayMs(count);
 }
 
+export async function postponeAttach(context: VolumeContext): Promise<void> {
+  const { count = 0 } = (await attemptsOf(context).recall()) ?? {};
+  await attemptsOf(context).remember({ count: count + 1, atMs: context.monotonicNow() });
+}
+
 async function isAbsent({ run }: VolumeContext, { volumes }: DrbdResource): Promise<boolean> {
   for (const { disk } of volumes) if ((await run(['test', '-e', disk])).code === 1) return true;
   return false;
@@ -140,10 +145,7 @@ export async function bringUp(
 ): Promise<string | undefined> {
   const limited = withTimeLimit(context, isRetry ? RETRY_SHARE : START_SHARE);
   const failure = await runDrbdadm(limited, 'up', resource);
-  if (failure !== undefined || isRetry) {
-    const { count = 0 } = (await attemptsOf(context).recall()) ?? {};
-    await attemptsOf(context).remember({ count: count + 1, atMs: context.monotonicNow() });
-  }
+  if (failure !== undefined || isRetry) await postponeAttach(context);
   if (failure === undefined) return undefined;
   const record = { reason: failure, isSuperseded: false };
   if (limited.isExpired()) {

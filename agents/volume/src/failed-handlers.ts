@@ -59,7 +59,7 @@ export async function completeHandlers(
 
 async function isHandingOver(context: VolumeContext, status: DrbdStatus): Promise<boolean> {
   if (!status.volumes.some(isDrbdDiskLost) || !hasDrbdGoodPeer(status)) return false;
-  return status.role === 'Primary' || (await readFailedDisk(context))?.isSuperseded === true;
+  return (await readFailedDisk(context))?.isSuperseded === true;
 }
 
 /** A constraint that is left from the last resynchronization would keep the only good copy from being promoted. */

@@ -6,7 +6,9 @@ import {
   type DrbdTrust,
   isDrbdConnected,
 } from '@holdfast/drbd';
+import { readConstraints } from './constraint.ts';
 import { readPeerDiskReport } from './disk-report.ts';
+import { readFailedDisk } from './failed-disk.ts';
 import type { VolumeContext } from './parameters.ts';
 
 /**
@@ -28,17 +30,24 @@ export async function readResumedTrust(
   return resumption === 'current' && isAccepted ? 'current' : undefined;
 }
 
-/** A member whose disk has failed has contributed its configuration, and has no data to wait for. */
+/** A member whose disk has failed or hangs has contributed its configuration, and has no data to wait for. */
 async function readResumption(
   context: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
 ): Promise<DrbdTrust | undefined> {
   const resumption = isDrbdConnected(status) ? undefined : await readNodeResumption(context);
-  if (resumption === 'current' || resumption === 'forced') return resumption;
-  return resource.hosts.length === 2 && (await readPeerDiskReport(context)) === 'failed'
-    ? 'current'
-    : undefined;
+  if (resumption === 'forced') return resumption;
+  if (await mayHaveMissedWrites(context)) return undefined;
+  if (resumption === 'current') return resumption;
+  const report = resource.hosts.length === 2 ? await readPeerDiskReport(context) : undefined;
+  return report === 'failed' || report === 'stalled' ? 'current' : undefined;
+}
+
+/** After this node's disk had failed, the peer's disk may have taken writes and failed before any monitor ran. */
+async function mayHaveMissedWrites(context: VolumeContext): Promise<boolean> {
+  if ((await readFailedDisk(context)) === undefined) return false;
+  return (await readConstraints(context)).owners.original !== context.node;
 }
 
 /** DRBD applies such a setting as soon as the copies connect, before the losing one can be saved. */

@@ -65,7 +65,7 @@ void t.test('the last good copy is attached again, ever more rarely', async (t) 
   node.fields = { 'peer-role': 'Secondary', 'peer-disk-state': 'Diskless' };
   node.answer = (line) => (line === UP ? UNREADABLE : undefined);
   t.match(await node.monitor(30), LOST);
-  t.equal(node.changes.filter((line) => line === UP).length, 3);
+  t.equal(node.changes.filter((line) => line === UP).length, 2);
   node.answer = () => undefined;
   node.fields['disk-state'] = 'UpToDate';
   await node.monitor(15);
@@ -237,3 +237,23 @@ void t.test('reads that complete do not hide writes that hang', async (t) => {
   }
   t.same(node.changes, [DETACH]);
 });
+
+void t.test(
+  'a copy in doubt replaces a bad peer only if its own disk has not failed too',
+  async (t) => {
+    for (const [report, hadFailed] of [
+      ['stalled', false],
+      ['failed', false],
+      ['failed', true],
+    ] as const) {
+      const node = new RecordedNode('n2', FAILED);
+      node.answer = (line) => (line.includes('self::clone') ? '<clone id="disks"/>' : undefined);
+      node.fields = { 'connection-state': 'Connecting', 'peer-role': 'Unknown' };
+      if (hadFailed) await node.monitor();
+      node.fields['disk-state'] = 'Consistent';
+      node.setPeerReport(report);
+      await node.monitor();
+      t.same([node.isUp, node.score], [true, hadFailed ? undefined : '1000']);
+    }
+  },
+);

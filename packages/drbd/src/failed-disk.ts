@@ -75,14 +75,20 @@ function hasMissedWrites(copy: PeerVolume): boolean {
   );
 }
 
+/** A disk that was attached in case it is the last good copy stays in doubt until DRBD has compared it with its peer. */
+function isUndecided(record: DrbdFailedDisk | undefined, { volumes }: DrbdStatus): boolean {
+  if (volumes.every(({ disk }) => /^(Attach|Negotiat)ing$/.test(disk))) return true;
+  const isOnTrial = record?.isSuperseded === false && record.isAbsent !== true;
+  return isOnTrial && volumes.some(({ disk }) => disk === 'Consistent');
+}
+
 /** Returns the updated record, the same object if nothing has changed, or undefined if all disks are attached. */
 export function noteDrbdFailedDisk(
   before: DrbdFailedDisk | undefined,
   status: DrbdStatus,
 ): DrbdFailedDisk | undefined {
   const lost = status.volumes.find(isDrbdDiskLost);
-  const isUndecided = status.volumes.every(({ disk }) => /^(Attach|Negotiat)ing$/.test(disk));
-  if (lost === undefined) return isUndecided ? before : undefined;
+  if (lost === undefined) return isUndecided(before, status) ? before : undefined;
   if (before === undefined)
     return { reason: `volume ${lost.volume} was detached`, isSuperseded: hasDrbdGoodPeer(status) };
   // A peer that connects later has had no data to compare its own with, so it counts only once it is promoted.

@@ -172,10 +172,10 @@ export async function describeFailedDisk(
   { reason, lacksMetadata }: DrbdFailedDisk,
 ): Promise<Warning> {
   const problem = { kind: 'disk-lost' } as const;
-  const place = { resource: name, node: context.node, volumeCount: volumes.length };
+  const place = { resource: name, node: context.node ?? 'NODE', volumeCount: volumes.length };
   const cause =
     lacksMetadata === true
-      ? `the disk of ${name} on ${context.node} has no valid metadata, which drbdadm create-md ${name} creates`
+      ? `the disk of ${name} on ${place.node} has no valid metadata, which drbdadm create-md ${name} creates`
       : describeDrbdProblem(problem, place);
   const repair = describeDrbdRepair(problem, place, await isPeerPromotable(context));
   return { code: problem.kind, message: `${[cause, repair].join('; ')} (${reason})` };

@@ -84,7 +84,11 @@ export async function tendStall(
   if (wait === undefined) return { status, warnings: [] };
   const [stall] = findDrbdStalls([wait], context.monotonicNow());
   if (stall === undefined) return { status, warnings: [] };
-  const place = { resource: resource.name, node: context.node, volumeCount: status.volumes.length };
+  const place = {
+    resource: resource.name,
+    node: context.node ?? 'NODE',
+    volumeCount: status.volumes.length,
+  };
   const clauses = [describeDrbdProblem(stall, place)];
   if (wait.local > 0 && wait.remote > 0) clauses.push("the cause may be the peer's disk");
   const mustAct = status.role === 'Primary' && isOverdue(context, wait);
@@ -194,7 +198,7 @@ export function hasAbandonedDisk({ volumes }: DrbdStatus): boolean {
 }
 
 export function abandonedDiskWarnings(
-  { node }: VolumeContext,
+  { node = 'this node' }: VolumeContext,
   { name }: DrbdResource,
   status: DrbdStatus,
 ): readonly Warning[] {

@@ -29,7 +29,7 @@ void t.test('only a complete comparison without differences succeeds', async (t)
     n2.statuses = [standby(before)];
     effects.set('verify', () => (n2.statuses = [standby(before + 4, VERIFYING), end]));
     t.match(await run('verify'), expected);
-    t.same(log.splice(0), ['n2: drbdadm verify --start=0 shop/0']);
+    t.same(log.splice(0), ['n2: drbdadm -- --start=0 verify shop/0']);
   }
 });
 
@@ -70,7 +70,7 @@ void t.test("exactly one node's timer compares a volume", async (t) => {
       );
     }
     t.same(await fire(), [0, 0]);
-    t.same(log.splice(0), [`${expected}: drbdadm verify --start=0 shop/0`]);
+    t.same(log.splice(0), [`${expected}: drbdadm -- --start=0 verify shop/0`]);
   }
   enter('10-link-cut-resumed');
   t.same([await fire(), log], [[1, 1], []]);

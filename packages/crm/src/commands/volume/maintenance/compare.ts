@@ -64,7 +64,8 @@ async function compareVolume(
   const bytes = Number(probed.value.first('bytes'));
   const isRunning = runningVerification(copy, volume) !== undefined;
   // Without a start position, DRBD continues at the point at which an earlier verification was aborted.
-  const start = shellLine('drbdadm', 'verify', '--start=0', `${name}/${volume}`);
+  // The drbdadm of DRBD 8.4 does not know this option, and passes it on only after `--`.
+  const start = shellLine('drbdadm', '--', '--start=0', 'verify', `${name}/${volume}`);
   const how = isRunning ? 'already running' : start;
   shell.io.out(`${node.name}: compare ${formatVolumeBytes(bytes)} of ${name} (${how})\n`);
   if (dryRun) return ok(copy);

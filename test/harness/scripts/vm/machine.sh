@@ -34,7 +34,8 @@ power_on() {
   flock 9
   ! is_on || return 0
   . "$directory/settings"
-  local kernel=(console=ttyS0 quiet loglevel=4 mitigations=off nokaslr init_on_alloc=0 tsc=unstable no_timer_check
+  # QEMU reuses translated code only at the same address, so norandmaps makes programs start much faster.
+  local kernel=(console=ttyS0 quiet loglevel=4 mitigations=off nokaslr norandmaps init_on_alloc=0 tsc=unstable no_timer_check
     cryptomgr.notests net.ifnames=0 panic=3 "lab.name=$name" "lab.address=10.77.0.$number/24" "lab_init=$init")
   local halted=()
   [ ! -e "$directory/broken" ] || halted=(-S)

@@ -22,6 +22,7 @@ export type DrbdLink = {
   readonly endpoints: readonly string[];
   /** Whether exactly two hosts are defined, with neither a proxy nor a lower resource. */
   readonly isDirectPair: boolean;
+  readonly hasNodeIds: boolean;
 };
 
 /** Reads a resource's link from the output of `drbdadm dump` or `drbdsetup show`. */
@@ -45,6 +46,7 @@ export function linkOf(block: readonly Statement[], common: readonly Statement[]
     endpoints: lines.flatMap(
       (line) => / ipv[46] (\S+:\d+)$/.exec(line)?.[1]?.replace(/[[\]]/g, '') ?? [],
     ),
+    hasNodeIds: findOption(block, 'node-id') !== undefined,
     isDirectPair:
       lines.filter((line) => /^(on|floating) /.test(line)).length === 2 &&
       !lines.some((line) => /^(proxy|stacked-on-top-of) | via proxy /.test(line)),

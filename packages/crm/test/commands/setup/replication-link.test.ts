@@ -84,6 +84,8 @@ void t.test('a connection is closed only for new addresses, and only if that is 
   t.match(plan('09-link-cut-suspended', '10.78.0'), /suspended on n1/);
   t.match(plan('01-in-sync', '10.77.0', { pending: ['detach'] }), /names other disks/);
   t.match(plan('11-split-brain', '10.77.0', { status: undefined }), /cannot be ruled out/);
+  const file = { path: 'shop.res', text: 'resource shop { }' };
+  t.match(plan('01-in-sync', '10.78.0', { file }), /has no node-id/);
   const configured = parseDrbdLink('resource shop { on n1 {} on n2 {} on n3 {} }', 'shop');
   t.match(plan('01-in-sync', '10.77.0', { configured }), /would lock them out/);
   t.end();

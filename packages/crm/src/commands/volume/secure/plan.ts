@@ -9,6 +9,7 @@ import {
   isDrbdDiskLost,
   isDrbdInSync,
   isDrbdVerifying,
+  parseDrbdLink,
   setDrbdAddress,
   setDrbdNetOption,
 } from '@holdfast/drbd';
@@ -83,6 +84,12 @@ export function planLink(
 function findUnfitDefinition(pair: Pair, { resource, addresses }: LinkRequest): string | undefined {
   if (pair.some(({ configured }) => !configured.isDirectPair))
     return `${resource} involves more hosts than the two nodes, and a change would lock them out; edit the files of all hosts by hand`;
+  const implicit = pair.find(
+    ({ configured, file }) =>
+      configured.hasNodeIds && !parseDrbdLink(file.text, resource).hasNodeIds,
+  );
+  if (implicit !== undefined && addresses.size > 0)
+    return `${implicit.node}: ${implicit.file.path} has no node-id, so DRBD 9 may assign other IDs to new addresses; first add those that drbdadm dump ${resource} shows`;
   const [own = '', peer = ''] = pair.map(({ configured }) =>
     [...new Set(configured.endpoints)].sort().join(' and '),
   );

@@ -58,6 +58,7 @@ export class Replica {
   readonly files = new Map<string, string>();
   /** Called before the agent detaches the disk. */
   onDetach: (() => void) | undefined;
+  #hasFailed = false;
   #condition: DiskCondition = 'healthy';
   readonly #parts: ReplicaParts;
   readonly #random: Prng;
@@ -117,12 +118,15 @@ export class Replica {
     if (condition === this.#condition) return;
     this.host.log(`the volume's disk is now ${condition}`);
     this.#condition = condition;
+    this.#hasFailed ||= condition === 'failing';
     this.#step({ kind: 'disk', condition });
   }
 
-  /** Returns true if the metadata or the constraint records that the peer has continued alone. */
+  /** Returns true if the peer may have continued alone. A disk that has failed cannot have recorded that. */
   mayBeBehind(): boolean {
-    return !this.#metadata.wasUpToDate || allowedNode(this, 'original') === this.peer;
+    const allowed = allowedNode(this, 'original');
+    if (!this.#metadata.wasUpToDate) return true;
+    return allowed === undefined ? this.#hasFailed : allowed === this.peer;
   }
 
   /** Puts an empty disk in the place of a detached one. */

@@ -13,6 +13,7 @@ import {
   findWarningsOfDisk,
   markedDisk,
 } from '../../setup/service/disk-plan.ts';
+import { runStep } from '../../setup/steps.ts';
 import { readResourceFile } from '../resource-file.ts';
 import { cleanupStep, type Instance, moveStep, readInstance } from './cluster.ts';
 import { inspectNewDisk, type NewDisk } from './new-disk.ts';
@@ -134,16 +135,35 @@ async function fileSteps(
   disk: string,
 ): Promise<Result<readonly MaintenanceStep[], string>> {
   const { name: resource, host } = pair[0].resource;
-  const steps = await onBothCopies<readonly MaintenanceStep[]>(pair, async ({ node }) => {
+  const nodes = [pair[0].node, pair[1].node] as const;
+  const edit = async ({
+    node,
+  }: Copy): Promise<Result<{ path: string; content: string } | undefined, string>> => {
     const file = await readResourceFile(node, resource);
     if (!file.ok) return file;
     const { path, text } = file.value;
     const edited = setDrbdDiskPath(text, { resource, host, volume }, disk);
     if (!edited.ok) return fail(`${node.name}: ${path}: ${edited.fault}`);
-    const content = edited.value;
-    return ok(content === text ? [] : [{ kind: 'file', node: node.name, path, content }]);
+    return ok(edited.value === text ? undefined : { path, content: edited.value });
+  };
+  const stepOf = (copy: Copy, path: string): MaintenanceStep => ({
+    ...commandsStep(copy, `set the disk of ${host} to ${disk} in ${path}`),
+    // The file may have been edited while the user read the plan.
+    perform: async (shell) => {
+      const file = await edit(copy);
+      if (!file.ok || file.value === undefined) return file;
+      const step = { kind: 'file', node: copy.node.name, ...file.value } as const;
+      return runStep({ shell, nodes, password: undefined }, step);
+    },
   });
-  return steps.ok ? ok(steps.value.flat()) : steps;
+  const files = await onBothCopies(pair, edit);
+  if (!files.ok) return files;
+  return ok(
+    pair.flatMap((copy, index) => {
+      const file = files.value[index];
+      return file === undefined ? [] : [stepOf(copy, file.path)];
+    }),
+  );
 }
 
 /**

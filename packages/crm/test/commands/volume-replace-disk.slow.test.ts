@@ -138,3 +138,13 @@ void t.test('a primary keeps its working disk until the service has moved', asyn
   });
   t.same(nodes.log, []);
 });
+
+void t.test('an edit of the resource file during the prompt is kept', async (t) => {
+  const confirm = (): Promise<boolean> => {
+    nodes.n1.file += '# edited\n';
+    return Promise.resolve(true);
+  };
+  const nodes = await volumeNodes(t, FAILED, { confirm });
+  t.match(await nodes.run(`${REPLACE} --no-wait`), { code: 0 });
+  t.match(nodes.n1.file, /by-id\/new.*# edited/s);
+});

@@ -257,3 +257,10 @@ void t.test(
     }
   },
 );
+
+void t.test('the target of a resynchronization reports no stall, and stops', async (t) => {
+  const node = new RecordedNode('n2', '08-resync-after-resize');
+  t.notMatch(await node.monitor(3), { warnings: /stalled/ });
+  await node.perform('stop');
+  t.same(node.changes, [DOWN]);
+});

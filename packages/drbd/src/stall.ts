@@ -54,12 +54,19 @@ export function watchDrbdProgress(
   return waits.sort((one, other) => one.sinceMs - other.sinceMs);
 }
 
-function findWait({ peers }: DrbdStatus, own: VolumeStatus, sinceMs: number): DrbdWait | undefined {
+function findWait(
+  { peers, role }: DrbdStatus,
+  own: VolumeStatus,
+  sinceMs: number,
+): DrbdWait | undefined {
   const { volume, io } = own;
   if (io === undefined || own.isClient || isDrbdDiskLost(own)) return undefined;
   const copies = peers
     .filter(({ connection }) => connection === 'Connected')
     .flatMap(({ volumes }) => volumes.filter((each) => each.volume === volume));
+  // A standby that is catching up cannot be promoted anyway. If it blocks any write, the primary drops it.
+  if (role !== 'Primary' && copies.some(({ replication }) => replication === 'SyncTarget'))
+    return undefined;
   const local = io.lowerPending;
   const remote =
     io.upperPending > 0 ? copies.reduce((sum, { pending = 0 }) => sum + pending, 0) : 0;

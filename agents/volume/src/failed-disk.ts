@@ -173,10 +173,14 @@ export async function describeFailedDisk(
 ): Promise<Warning> {
   const problem = { kind: 'disk-lost' } as const;
   const place = { resource: name, node: context.node ?? 'NODE', volumeCount: volumes.length };
-  const cause =
-    lacksMetadata === true
-      ? `the disk of ${name} on ${place.node} has no valid metadata, which drbdadm create-md ${name} creates`
-      : describeDrbdProblem(problem, place);
-  const repair = describeDrbdRepair(problem, place, await isPeerPromotable(context));
-  return { code: problem.kind, message: `${[cause, repair].join('; ')} (${reason})` };
+  const hasGoodCopy = await isPeerPromotable(context);
+  const clauses =
+    lacksMetadata === true && !hasGoodCopy
+      ? [
+          `the disk of ${name} on ${place.node} has no valid metadata`,
+          'check its path and the version of DRBD',
+          `only if it is new, run drbdadm create-md ${name}`,
+        ]
+      : [describeDrbdProblem(problem, place), describeDrbdRepair(problem, place, hasGoodCopy)];
+  return { code: problem.kind, message: `${clauses.join('; ')} (${reason})` };
 }

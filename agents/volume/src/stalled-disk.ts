@@ -202,7 +202,8 @@ export function abandonedDiskWarnings(
   { name }: DrbdResource,
   status: DrbdStatus,
 ): readonly Warning[] {
-  if (!hasAbandonedDisk(status)) return [];
+  if (!status.volumes.some((each) => isDrbdDiskLost(each) && (each.io?.lowerPending ?? 0) > 0))
+    return [];
   const message = `the detached disk of ${name} still hangs; reboot ${node}, because its kernel can panic if the disk responds again`;
   return [{ code: 'reboot-required', message }];
 }

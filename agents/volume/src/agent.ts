@@ -108,7 +108,7 @@ async function withKnownResource(context: VolumeContext, act: Act): Promise<Outc
     known ?? { name, hosts: [], host: '', volumes: [], isGuarded: false },
   );
   if (known === undefined && outcome.code === OCF.notRunning) return configured;
-  const message = `correct drbd.conf, or the next start or promotion will fail: ${configured.reason}`;
+  const message = `the next start or promotion will fail: ${configured.reason}`;
   return withWarnings(outcome, [{ code: 'configuration-unreadable', message }]);
 }
 

@@ -205,6 +205,8 @@ export function describeDrbdFailure(
   { code, stdout, stderr, failure }: DrbdCommandEnd,
 ): string {
   const lines = hideDrbdSecrets(`${stdout}\n${stderr}`)
+    // A misspelled keyword is on the next line. Other unexpected words may be part of a secret.
+    .replace(/((?:keyword|\|.*)' expected,)\s+(but got '[a-z-]+').*/, '$1 $2')
     .split('\n')
     .map((line) => line.trim());
   const messages = lines.filter((line) => line !== '' && !/^Command '|:$/.test(line));

@@ -9,7 +9,8 @@ import { recordedHost } from './recordings.js';
 
 void t.test('a syntax error that the module causes names both versions', async (t) => {
   t.match(await readDrbdResources(recordedHost('n2', '06-kernel-fell-back-to-8.4'), 'shop'), {
-    fault: /^the kernel module is DRBD 8\.4\.11, but the configuration is for DRBD 9;.*shop.res:2/,
+    fault:
+      /^the kernel module is DRBD 8\.4\.11, but the configuration is for DRBD 9;.*shop.res:2.*but got 'fencing'/,
   });
   t.match(await readDrbdResources(recordedHost('n2', '07-file-for-8.4-under-9'), 'old'), {
     fault: /^the kernel module is DRBD 9\.2\.12, but the configuration is for DRBD 8\.4;/,

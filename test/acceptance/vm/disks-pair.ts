@@ -130,7 +130,7 @@ export class DiskPair {
     const status = await this.lab.must(name, 'crm status --json');
     const { findings } = JSON.parse(status) as { readonly findings: readonly Finding[] };
     return findings
-      .filter(({ subject }) => subject.startsWith('shop-volume'))
+      .filter(({ subject, impact }) => subject.startsWith('shop-volume') && impact !== 'unproven')
       .map(
         ({ node, code, agentCode, text }) => `${node ?? 'cluster'} ${agentCode ?? code}: ${text}`,
       )

@@ -61,7 +61,7 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     load: async () => (await import('./web/level.ts')).webShellLevel,
   },
   volume: {
-    help: 'Shows the status of DRBD-replicated disks and resolves a split brain.',
+    help: 'Shows, maintains and repairs DRBD-replicated disks.',
     load: async () => (await import('./volume/level.ts')).volumeShellLevel,
   },
   maintenance: {

@@ -148,3 +148,11 @@ void t.test('an edit of the resource file during the prompt is kept', async (t) 
   t.match(await nodes.run(`${REPLACE} --no-wait`), { code: 0 });
   t.match(nodes.n1.file, /by-id\/new.*# edited/s);
 });
+
+void t.test('a file that cannot be edited is accepted once it names the disk', async (t) => {
+  const { n2, run } = await volumeNodes(t, FAILED);
+  n2.file = n2.file.replace('on n2 {', 'on n2 spare {');
+  t.match(await run(`${REPLACE} --dry-run`), { code: 1, err: /on both nodes yourself/ });
+  n2.file = n2.file.replaceAll('/dev/mapper/d1', '/dev/disk/by-id/new');
+  t.match(await run(`${REPLACE} --dry-run`), { code: 0 });
+});

@@ -60,7 +60,7 @@ export async function withRecipeNodes(
   if (shell.cibFile !== undefined || shell.options.root !== '/')
     return reportShellError(
       shell,
-      'a recipe changes the hosts themselves, so it cannot be used with --root or with a copy of the configuration',
+      'this command acts on the hosts themselves, so it cannot be used with --root or with a copy of the configuration',
       SHELL_EXIT_USAGE,
     );
   const reachable = await fetchCib(shell);

@@ -96,10 +96,9 @@ function judgeCopies(copies: readonly DrbdCopy[]): DrbdPairState {
 }
 
 function describeVolume({ name, state, copies, problems }: Volume): string {
-  const nodes = copies.map(({ node }) => node).join('|');
   const help =
     state.kind === 'diverged'
-      ? `  Choose the node whose data to keep: crm volume resolve ${name} --keep ${nodes}\n`
+      ? `  Choose the node whose data to keep: ${resolveCommand(name, copies)}\n`
       : '';
   return [
     `${name}: ${problems.length === 0 ? 'replicated' : describeVolumeState(state)}\n`,
@@ -112,6 +111,10 @@ function describeVolume({ name, state, copies, problems }: Volume): string {
     help,
     describeReconnection(name, state, problems),
   ].join('');
+}
+
+function resolveCommand(name: string, copies: readonly DrbdCopy[]): string {
+  return `crm volume resolve ${name} --keep ${copies.map(({ node }) => node).join('|')}`;
 }
 
 /** DRBD does not leave the state StandAlone by itself. */
@@ -140,7 +143,11 @@ function toJson({ name, state, copies, problems }: Volume): object {
     name,
     state: state.kind,
     inSync: problems.length === 0,
-    problems,
+    problems: problems.map((problem) =>
+      state.kind === 'diverged' && problem.kind === 'disconnected'
+        ? { ...problem, fix: `choose the node whose data to keep: ${resolveCommand(name, copies)}` }
+        : problem,
+    ),
     copies: copies.map((copy) => ({
       node: copy.node,
       role: copy.status?.role ?? 'Down',

@@ -37,7 +37,7 @@ export function describeVolumeState(state: DrbdPairState): string {
     case 'connected':
       return 'DEGRADED';
     case 'equal':
-      return 'not connected; the copies are identical';
+      return 'not connected; neither copy has newer data';
     case 'ahead':
       return `not connected; ${state.node} has newer data`;
     case 'diverged':

@@ -39,7 +39,7 @@ export const VOLUME_MAINTENANCE_COMMANDS: readonly ShellCommand[] = [
     details: `The other node must have an up-to-date copy. ${PROCEDURE}`,
     arguments: [RESOURCE],
     options: [
-      { name: '--node', value: NODE, help: 'the node that gets the new disk' },
+      { name: '--node', value: NODE, help: 'the node that gets the new disk; required' },
       {
         name: '--disk',
         value: { name: 'DISK', kind: 'text' },

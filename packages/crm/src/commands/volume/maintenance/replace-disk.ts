@@ -134,7 +134,8 @@ async function fileSteps(
   { pair, volume }: Replacement,
   disk: string,
 ): Promise<Result<readonly MaintenanceStep[], string>> {
-  const { name: resource, host } = pair[0].resource;
+  const { name: resource, host, volumes } = pair[0].resource;
+  const isConfigured = volumes.some((each) => each.volume === volume && each.disk === disk);
   const nodes = [pair[0].node, pair[1].node] as const;
   const edit = async ({
     node,
@@ -143,7 +144,12 @@ async function fileSteps(
     if (!file.ok) return file;
     const { path, text } = file.value;
     const edited = setDrbdDiskPath(text, { resource, host, volume }, disk);
-    if (!edited.ok) return fail(`${node.name}: ${path}: ${edited.fault}`);
+    if (!edited.ok)
+      return isConfigured
+        ? ok(undefined)
+        : fail(
+            `${node.name}: ${path}: ${edited.fault}; set the disk to ${disk} on both nodes yourself, and run the command again`,
+          );
     return ok(edited.value === text ? undefined : { path, content: edited.value });
   };
   const stepOf = (copy: Copy, path: string): MaintenanceStep => ({

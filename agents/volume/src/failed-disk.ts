@@ -21,6 +21,7 @@ import {
   readDrbdResourceGenerations,
 } from '@holdfast/drbd';
 import { readConstraints } from './constraint.ts';
+import { testDisks } from './disk-test.ts';
 import { nodeRoot, runDrbdadm } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { scheduleReconnect } from './reconnect.ts';
@@ -112,9 +113,10 @@ export async function mayStartWith(
     (await mayAttach(context, resource, record))
   )
     return true;
-  return (await readDrbdResourceGenerations(withTimeLimit(context, CLEANUP_SHARE), resource)).some(
-    isNewGeneration,
-  );
+  const limited = withTimeLimit(context, CLEANUP_SHARE);
+  // A drbdmeta that hangs keeps the lock of the DRBD device, so that no new disk could be initialized.
+  if ((await testDisks(limited, resource)) === 'stalled') return false;
+  return (await readDrbdResourceGenerations(limited, resource)).some(isNewGeneration);
 }
 
 async function isPeerPromotable({ attributes, resource, node }: VolumeContext): Promise<boolean> {

@@ -3,7 +3,6 @@ import { type Identity, resourceIdentity, type Warning } from '@holdfast/agent';
 import {
   chooseDrbdStallAction,
   describeDrbdProblem,
-  type DrbdDiskTest,
   drbdInFlightPath,
   type DrbdResource,
   type DrbdStatus,
@@ -14,6 +13,7 @@ import {
   watchDrbdProgress,
 } from '@holdfast/drbd';
 import { type DiskReport, publishDiskReport, readPeerDiskReport } from './disk-report.ts';
+import { testDisks } from './disk-test.ts';
 import { readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import { writeFailedDisk } from './failed-disk.ts';
 import type { VolumeContext } from './parameters.ts';
@@ -25,8 +25,6 @@ type Tended = {
   readonly warnings: readonly Warning[];
 };
 
-const TEST_MS = 3000;
-const LOCKED = 75;
 /** After a pause of the whole machine, the disk gets this much time to catch up. */
 const CONFIRM_MS = 1000;
 const ACTION_SHARE = 0.25;
@@ -120,26 +118,6 @@ async function chooseReport(
   return (await readPeerDiskReport(context)) === 'waiting'
     ? testDisks(context, resource)
     : undefined;
-}
-
-/** A read that hangs cannot be killed. It keeps the lock, so that later tests fail without leaving more processes. */
-async function testDisks(
-  { run, stateFolder }: VolumeContext,
-  { name, volumes }: DrbdResource,
-): Promise<DrbdDiskTest | undefined> {
-  const lock = [
-    'flock',
-    '--nonblock',
-    '--conflict-exit-code',
-    String(LOCKED),
-    `${stateFolder}/volume-${name}.lock`,
-  ];
-  for (const { disk } of volumes) {
-    const read = ['dd', `if=${disk}`, 'of=/dev/null', 'bs=4096', 'count=1', 'iflag=direct'];
-    const { code } = await run([...lock, ...read], { timeoutMs: TEST_MS });
-    if (code !== 0) return code === undefined || code === LOCKED ? 'stalled' : undefined;
-  }
-  return volumes.length === 0 ? undefined : 'working';
 }
 
 /** Returns the reason why the stall continues, if it does. */

@@ -226,6 +226,15 @@ void t.test('a start attaches a disk that was replaced by hand', async (t) => {
   t.same(node.changes, [UP]);
 });
 
+void t.test('a start does not read the metadata of a failed disk that hangs', async (t) => {
+  const node = new RecordedNode('n2', FAILED);
+  await node.monitor();
+  node.reboot();
+  node.answer = (line) => (line.includes(' dd ') ? { code: 75 } : undefined);
+  t.match(await node.perform('start'), { code: OCF.ok });
+  t.same([node.changes, node.host.commands.filter((line) => line.includes('get-gi'))], [[], []]);
+});
+
 void t.test('reads that complete do not hide writes that hang', async (t) => {
   const node = new RecordedNode('n1', HANGS);
   const read = (path: string) =>

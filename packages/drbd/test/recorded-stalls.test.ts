@@ -7,7 +7,13 @@ import { GOLDEN } from '@holdfast/base/test/needs.js';
 import { parseProcDrbd } from '#src/proc-status.js';
 import { chooseDrbdStallAction, watchDrbdProgress } from '#src/stall.js';
 
-const RESOURCE = { name: 'shop', hosts: ['n1', 'n2'], host: 'n1', volumes: [{ volume: 0, minor: 0, disk: '/dev/mapper/disk0' }], isGuarded: true };
+const RESOURCE = {
+  name: 'shop',
+  hosts: ['n1', 'n2'],
+  host: 'n1',
+  volumes: [{ volume: 0, minor: 0, disk: '/dev/mapper/disk0' }],
+  isGuarded: true,
+};
 
 const CASES = [
   ['primary-disk-hangs.primary', { own: 'stalled', peer: 'working' }, 'detach'],
@@ -20,7 +26,10 @@ const CASES = [
 void t.test('a recorded stall is detected, and blamed on the right disk', (t) => {
   for (const [name, tests, action] of CASES) {
     const text = readFileSync(join(GOLDEN, 'drbd8', `${name}.txt`), 'utf8');
-    const [first, second] = text.split(/^@ .*\n/m).slice(1).map((sample) => parseProcDrbd(sample, RESOURCE));
+    const [first, second] = text
+      .split(/^@ .*\n/m)
+      .slice(1)
+      .map((sample) => parseProcDrbd(sample, RESOURCE));
     assert(first !== undefined && second !== undefined, name);
     const waits = watchDrbdProgress(watchDrbdProgress([], first, 0), second, 60_000);
     const stall = waits.find(({ sinceMs }) => sinceMs === 0);

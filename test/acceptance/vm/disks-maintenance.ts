@@ -67,7 +67,8 @@ export const securesLink: Scenario = async ({ pair, primary, standby }) => {
   const { lab } = pair;
   // Release 0.4.0 wrote the file without these settings.
   const remove = `sed -i -E '/cram-hmac-alg|shared-secret|verify-alg/d' ${RESOURCE_FILE} && chmod 644 ${RESOURCE_FILE}`;
-  for (const name of MACHINE_NAMES) await lab.must(name, `${remove} && drbdadm adjust shop && dmesg --clear`);
+  for (const name of MACHINE_NAMES)
+    await lab.must(name, `${remove} && drbdadm adjust shop && dmesg --clear`);
   await pair.untilFinding(primary, 'volume-link: .*crm volume secure shop');
   const output = await pair.crm(standby, 'volume secure shop --yes');
   assert.ok(!output.includes(await expectSecured(pair)), 'the secret was printed');

@@ -11,14 +11,18 @@ const FLOCK = ['flock', '--nonblock', '--conflict-exit-code', String(LOCKED)];
  * disk has its own lock, because a disk can still hang after it was replaced.
  */
 export async function testDisks(
-  { run, stateFolder }: VolumeContext,
+  { run, stateFolder, monotonicNow }: VolumeContext,
   { volumes }: DrbdResource,
 ): Promise<DrbdDiskTest | undefined> {
   for (const { disk } of volumes) {
     const lock = `${stateFolder}/volume${disk.replaceAll('/', '-')}.lock`;
     const read = ['dd', `if=${disk}`, 'of=/dev/null', 'bs=4096', 'count=1', 'iflag=direct'];
+    const from = monotonicNow();
     const { code } = await run([...FLOCK, lock, ...read], { timeoutMs: TEST_MS });
-    if (code !== 0) return code === undefined || code === LOCKED ? 'stalled' : undefined;
+    if (code === LOCKED) return 'stalled';
+    // A program that is not installed has no exit code either.
+    if (code === undefined && monotonicNow() - from >= TEST_MS / 2) return 'stalled';
+    if (code !== 0) return undefined;
   }
   return volumes.length === 0 ? undefined : 'working';
 }

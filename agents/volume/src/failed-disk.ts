@@ -146,11 +146,13 @@ export async function bringUp(
   { isRetry }: { readonly isRetry: boolean },
 ): Promise<string | undefined> {
   const limited = withTimeLimit(context, isRetry ? RETRY_SHARE : START_SHARE);
-  const failure = await runDrbdadm(limited, 'up', resource);
+  // drbdadm up runs drbdmeta too.
+  const hangs = (await testDisks(limited, resource)) === 'stalled';
+  const failure = hangs ? 'the disk does not respond' : await runDrbdadm(limited, 'up', resource);
   if (failure !== undefined || isRetry) await postponeAttach(context);
   if (failure === undefined) return undefined;
   const record = { reason: failure, isSuperseded: false };
-  if (limited.isExpired()) {
+  if (hangs || limited.isExpired()) {
     // The kernel may still complete the attachment of a disk that is only slow.
     await scheduleReconnect(context);
     await writeFailedDisk(context, (await readFailedDisk(context)) ?? record);

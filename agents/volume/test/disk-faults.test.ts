@@ -189,7 +189,7 @@ void t.test('an idle standby tests its disk for a primary that is waiting', asyn
   node.setPeerReport('waiting');
   await node.monitor();
   t.equal(node.report, 'working');
-  node.answer = (line) => (line.includes(' dd if=') ? { code: undefined } : undefined);
+  node.answer = (line) => (line.includes(' dd if=') ? { code: 75 } : undefined);
   await node.monitor();
   t.equal(node.report, 'stalled');
 });
@@ -273,3 +273,19 @@ void t.test('the target of a resynchronization reports no stall, and stops', asy
   await node.perform('stop');
   t.same(node.changes, [DOWN]);
 });
+
+void t.test(
+  'a start skips a disk whose test read hangs, but not if flock is missing',
+  async (t) => {
+    for (const readMs of [60_000, 0]) {
+      const node = new RecordedNode('n2', '01-in-sync');
+      node.reboot();
+      node.answer = (line) => {
+        if (!line.startsWith('flock ')) return undefined;
+        void node.host.sleep(readMs);
+        return { code: undefined };
+      };
+      t.same([(await node.perform('start')).code, node.changes], [OCF.ok, readMs > 0 ? [] : [UP]]);
+    }
+  },
+);

@@ -12,7 +12,8 @@ import { findPrimary, installAndJoin } from './recipe-pair.ts';
 
 export const REPLICATION_PREFIX = '10.78.0';
 
-const DISK_MIB = 32;
+/** An ext4 filesystem of less than 32 MiB has a journal that is too small for online growth. */
+const DISK_MIB = 40;
 const SETUP_MS = 20 * 60_000;
 /** A higher rate would saturate the emulated CPUs. */
 const SALE_INTERVAL_MS = 500;

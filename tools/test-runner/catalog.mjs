@@ -160,7 +160,7 @@ export const SEARCH_STEPS = [
   turn(25, 'accept -- package', needs.machines),
   turn(25, 'accept -- setup-service', needs.machines),
   turn(25, 'accept -- setup-etcd', needs.machines),
-  turn(60, 'accept -- disks', needs.machines),
+  turn(90, 'accept -- disks', needs.machines),
   turn(15, 'example:nfs', needs.machines),
   onOldestNode(turn(20, 'test:system', needs.hosts())),
   turn(90, 'accept -- served', needs.hosts('postgresql')),

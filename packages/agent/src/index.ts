@@ -35,6 +35,7 @@ export {
   errorMessage,
   fail,
   type LogSeverity,
+  MIGRATION_CANCELED,
   type Milliseconds,
   milliseconds,
   OCF,

@@ -53,7 +53,13 @@ export type { LogFields } from './logging/log-fields.ts';
 export { type Note, note, type LogSeverity } from './logging/note.ts';
 export { explainOddCharacter, formatCodePoint } from './text/odd-character.ts';
 export { errorMessage, errorStack, isMissingFileError } from './errors/text.ts';
-export { ALERT_EXIT_TEMPORARY, OCF, OCF_OPERATION_STATUS, ocfExitCodeText } from './values/ocf.ts';
+export {
+  ALERT_EXIT_TEMPORARY,
+  MIGRATION_CANCELED,
+  OCF,
+  OCF_OPERATION_STATUS,
+  ocfExitCodeText,
+} from './values/ocf.ts';
 export { type Prng, prng } from './data/prng.ts';
 export { fail, ok, type Result } from './errors/result.ts';
 export {

@@ -89,3 +89,4 @@ export {
   watchDrbdProgress,
 } from './stall.ts';
 export { parseDrbdJson } from './setup-status.ts';
+export { drbdYieldPath, hasDrbdTwoPrimaries } from './handover.ts';

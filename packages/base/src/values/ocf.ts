@@ -21,6 +21,9 @@ export const OCF = {
 /** `EX_TEMPFAIL`, with which an alert program asks for another call. Any other failure may have had effects. */
 export const ALERT_EXIT_TEMPORARY = 75;
 
+/** The exit code of a `migrate_to` that has left the resource running on the source, and nothing on the target. */
+export const MIGRATION_CANCELED = 75;
+
 const OCF_EXIT_CODE_TEXTS: ReadonlyMap<number, string> = new Map<number, string>([
   [OCF.ok, 'ok'],
   [OCF.error, 'error'],

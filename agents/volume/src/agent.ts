@@ -10,6 +10,7 @@ import {
 } from '@holdfast/agent';
 import { type DrbdResource, readDrbdResources } from '@holdfast/drbd';
 import { monitorCopy, rateCopy, startCopy, stopCopy } from './copy.ts';
+import { prepareHandover } from './handover.ts';
 import { withHostWarnings } from './host-warnings.ts';
 import { keepKnownResource, readKnownResource } from './known-resource.ts';
 import { VOLUME_PARAMETERS, type VolumeContext } from './parameters.ts';
@@ -43,12 +44,7 @@ export const agent = defineAgent({
     },
     promote: { timeout: '90s', run: (context) => withResource(context, promoteCopy) },
     demote: { timeout: '90s', run: (context) => withCachedResource(context, demoteCopy) },
-    notify: {
-      timeout: '20s',
-      // The other copies have changed, so this copy's promotion score may change too.
-      run: (context) =>
-        context.notification?.type === 'post' ? withCachedResource(context, rateCopy) : success,
-    },
+    notify: { timeout: '20s', run: notify },
     monitor: {
       timeout: '20s',
       interval: '10s',
@@ -56,7 +52,7 @@ export const agent = defineAgent({
       operations: [{ interval: '11s', role: 'Unpromoted' }],
       run: (context) => withKnownResource(withDeadline(context), withHostWarnings(monitorCopy)),
     },
-    // Each monitor reads disk_timeout again.
+    // Each monitor reads the reloadable parameters again.
     'reload-agent': { timeout: '20s', run: () => success },
     'validate-all': {
       timeout: '5s',
@@ -68,6 +64,14 @@ export const agent = defineAgent({
     },
   },
 });
+
+async function notify(context: VolumeContext): Promise<Outcome> {
+  const { notification, parameters } = context;
+  // The other copies have changed, so this copy's promotion score may change too.
+  if (notification?.type === 'post') return withCachedResource(context, rateCopy);
+  if (notification?.operation !== 'promote' || !parameters.allow_migration) return success;
+  return withCachedResource(context, (...args) => prepareHandover(...args).then(() => success));
+}
 
 /** Returns whether the resource name is `all`, which DRBD commands interpret as every resource on the host. */
 function isAll({ parameters }: VolumeContext): boolean {

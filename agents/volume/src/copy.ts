@@ -34,6 +34,7 @@ import {
 } from './failed-disk.ts';
 import { completeHandlers } from './failed-handlers.ts';
 import { noteAloneTime, readCopyStatus } from './drbdadm.ts';
+import { offerHandover, settleHandover } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
 import { reconnectIfScheduled } from './reconnect.ts';
 import { releaseCopy } from './role.ts';
@@ -68,7 +69,8 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
       ? failed(`${resource.name} did not stay up`)
       : runWithoutDisk(context, resource, record);
   await rememberDevice(context, resource);
-  return withWarnings(success, await rate(context, resource, status));
+  const ofHandover = await offerHandover(context, resource, status);
+  return withWarnings(success, [...ofHandover, ...(await rate(context, resource, status))]);
 }
 
 async function runWithoutDisk(
@@ -152,6 +154,7 @@ async function monitorRunningCopy(
   resource: DrbdResource,
   sampled: DrbdStatus,
 ): Promise<Outcome> {
+  await settleHandover(context, resource, sampled);
   await reconnectIfScheduled(context, resource, sampled);
   const { status: found, warnings: ofStall } = await tendStall(context, resource, sampled);
   await rememberDevice(context, resource);
@@ -163,6 +166,7 @@ async function monitorRunningCopy(
     ...ofStall,
     ...abandonedDiskWarnings(context, resource, status),
     ...ofHandlers,
+    ...(await offerHandover(context, resource, status)),
     ...(await rate(context, resource, status)),
   ];
   // A primary that has lost its disk keeps using the peer's disk until the peer is promoted.
@@ -172,6 +176,7 @@ async function monitorRunningCopy(
 export async function rateCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
   const found = await readSettledStatus(context, resource);
   if (found === undefined) return success;
+  await settleHandover(context, resource, found);
   // The notification that a fenced peer has stopped arrives sooner than the next monitor.
   const { status, warnings } = await completeHandlers(context, resource, found, {
     isMonitor: false,

@@ -32,6 +32,7 @@ export async function runDrbdadm(
     | 'up'
     | 'primary'
     | 'primary --force'
+    | `net-options --allow-two-primaries=${'yes' | 'no'}`
     | 'connect'
     | 'connect --discard-my-data'
     | 'disconnect'

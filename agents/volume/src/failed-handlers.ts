@@ -25,6 +25,7 @@ import {
 } from './constraint.ts';
 import { readCopyStatus, runDrbdsetup } from './drbdadm.ts';
 import { readFailedDisk } from './failed-disk.ts';
+import { isYielding } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
 import { withTimeLimit } from './wait.ts';
 
@@ -84,7 +85,7 @@ async function resumeIo(
   context: VolumeContext,
   resource: DrbdResource,
 ): Promise<DrbdStatus | undefined> {
-  if (await hasUncleanNode(context)) return undefined;
+  if ((await hasUncleanNode(context)) || (await mustLetPeerResume(context))) return undefined;
   await addOwnConstraint(context);
   await awaitStoredConstraints(context);
   // A node that is still a member has stored the change. If it has rejoined, its configuration may have replaced ours.
@@ -108,6 +109,12 @@ async function resumeIo(
 async function recordForcedPromotion(context: VolumeContext, status: DrbdStatus): Promise<void> {
   const isAlone = status.role === 'Primary' && !isDrbdConnected(status);
   if (isAlone && (await hasNodeStartedAlone(context.attributes))) await addOwnConstraint(context);
+}
+
+/** Of two suspended primaries, the one with the guest should continue, unless its node is gone. */
+async function mustLetPeerResume(context: VolumeContext): Promise<boolean> {
+  if (!(await isYielding(context))) return false;
+  return ![...(await readNodeStates(context)).values()].includes('down');
 }
 
 async function hasUncleanNode(context: VolumeContext): Promise<boolean> {

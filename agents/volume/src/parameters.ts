@@ -20,6 +20,14 @@ export const VOLUME_PARAMETERS = {
     longdesc:
       'A failover can lose acknowledged writes unless drbd.conf uses protocol C, no on-congestion policy, and either "fencing resource-and-stonith" with a fence-peer handler or a majority quorum. By default, a resource without these settings is not started. If set to yes, it is started and can fail over.',
   },
+  allow_migration: {
+    type: 'boolean',
+    default: false,
+    reloadable: true,
+    shortdesc: 'Allow two primaries while a virtual machine migrates',
+    longdesc:
+      'If every resource that is ordered after the promotion has allow-migrate=true, a move promotes the target before the live migration and demotes the source after it. Both copies must be connected and up to date. The guest must use the device directly, with cache=none. Do not set allow-two-primaries in drbd.conf.',
+  },
   disk_timeout: {
     type: 'duration',
     default: `${DRBD_DISK_TIMEOUT_MS / 1000}s`,

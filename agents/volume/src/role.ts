@@ -6,6 +6,7 @@ import { addOwnConstraint } from './constraint.ts';
 import { findRenamedResource } from './device-identity.ts';
 import { forgetDivergence } from './divergence.ts';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
+import { joinHandover } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
 import { isConsistentOnly, pacer, readSettledStatus } from './wait.ts';
 
@@ -13,6 +14,8 @@ import { isConsistentOnly, pacer, readSettledStatus } from './wait.ts';
  * How long to retry a promotion. A peer that has just failed still counts as primary until DRBD detects the failure.
  */
 const PROMOTE_MS = 60_000;
+/** In a handover, only the peer's `allow-two-primaries` may still be on its way. */
+const HANDOVER_MS = 3000;
 /** How long to retry a demotion. A service that has just been stopped may briefly keep the device open. */
 const DEMOTE_MS = 30_000;
 
@@ -20,7 +23,8 @@ export async function promoteCopy(
   context: VolumeContext,
   resource: DrbdResource,
 ): Promise<Outcome> {
-  const pause = pacer(context, PROMOTE_MS);
+  const isHandover = context.meta['handover'] === 'true';
+  const pause = pacer(context, isHandover ? HANDOVER_MS : PROMOTE_MS);
   for (;;) {
     const status = await readSettledStatus(context, resource);
     if (status === undefined) return notRunning(`${resource.name} is not up`);
@@ -32,7 +36,8 @@ export async function promoteCopy(
       await context.promotionScore.remove();
       return failed(`cannot promote ${resource.name}: ${score.fault}`);
     }
-    const failure = await makePrimary(context, resource, trust !== undefined);
+    const obstacle = isHandover ? await joinHandover(context, status) : undefined;
+    const failure = obstacle ?? (await makePrimary(context, resource, trust !== undefined));
     if (failure === undefined) {
       await noteAloneTime(context, resource, await readCopyStatus(context, resource));
       return success;

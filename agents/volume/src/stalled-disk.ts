@@ -18,6 +18,7 @@ import { type DiskReport, publishDiskReport, readPeerDiskReport } from './disk-r
 import { testDisks } from './disk-test.ts';
 import { readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import { writeFailedDisk } from './failed-disk.ts';
+import { isYielding } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
 import { scheduleReconnect } from './reconnect.ts';
 import { countHang, detachIfUnreliable } from './unreliable-disk.ts';
@@ -104,7 +105,9 @@ async function handleStall(
   };
   const clauses = [describeDrbdProblem(stall, place)];
   if (wait.local > 0 && wait.remote > 0) clauses.push("the cause may be the peer's disk");
-  const mustAct = status.role === 'Primary' && isOverdue(context, wait);
+  // Two primaries must not both give up their disks.
+  const mustAct =
+    status.role === 'Primary' && isOverdue(context, wait) && !(await isYielding(context));
   const failure = mustAct ? await recover(context, resource, wait) : undefined;
   const after = mustAct ? await readCopyStatus(context, resource) : undefined;
   const message = clauses.concat(failure ?? []).join('; ');

@@ -34,6 +34,7 @@ export type { ActionFacts, Facts } from './metadata.ts';
 export {
   errorMessage,
   fail,
+  handoverAttribute,
   type LogSeverity,
   MIGRATION_CANCELED,
   type Milliseconds,

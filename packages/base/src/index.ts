@@ -55,6 +55,8 @@ export { explainOddCharacter, formatCodePoint } from './text/odd-character.ts';
 export { errorMessage, errorStack, isMissingFileError } from './errors/text.ts';
 export {
   ALERT_EXIT_TEMPORARY,
+  handoverAttribute,
+  isCanceledMigration,
   MIGRATION_CANCELED,
   OCF,
   OCF_OPERATION_STATUS,

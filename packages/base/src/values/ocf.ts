@@ -21,8 +21,24 @@ export const OCF = {
 /** `EX_TEMPFAIL`, with which an alert program asks for another call. Any other failure may have had effects. */
 export const ALERT_EXIT_TEMPORARY = 75;
 
-/** The exit code of a `migrate_to` that has left the resource running on the source, and nothing on the target. */
+/** The exit code of a `migrate_to` that has left the resource running on the source. */
 export const MIGRATION_CANCELED = 75;
+
+/** With this transient attribute, an agent allows two promoted instances for the duration of a live migration. */
+export function handoverAttribute(primitive: string): string {
+  return `handover-${primitive}`;
+}
+
+type RecordedResult = { readonly task: string; readonly rc: number; readonly opStatus: number };
+
+/** Only Holdfast's agents give the exit code this meaning. Another one may pass it on from any command. */
+export function isCanceledMigration(
+  agent: { readonly provider?: string | undefined } | undefined,
+  { task, rc, opStatus }: RecordedResult,
+): boolean {
+  const isCanceled = rc === MIGRATION_CANCELED && opStatus === OCF_OPERATION_STATUS.done;
+  return isCanceled && task === 'migrate_to' && agent?.provider === 'holdfast';
+}
 
 const OCF_EXIT_CODE_TEXTS: ReadonlyMap<number, string> = new Map<number, string>([
   [OCF.ok, 'ok'],

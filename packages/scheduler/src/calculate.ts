@@ -14,7 +14,13 @@ import { scheduleRemovedCountClearing, createProbes } from './actions/probes.ts'
 import { assignAll } from './assign/assign.ts';
 import { applyNodeCriteria, unpackConstraints } from './constraints/all-constraints.ts';
 import { applyLinkBans, findLinkBans, futileLinkBans } from './constraints/client-links.ts';
+import {
+  applyMigrationPins,
+  type MigrationPins,
+  revisedMigrationPins,
+} from './constraints/migration-pins.ts';
 import { scheduleFencingAndShutdown } from './ordering/fencing.ts';
+import { findHandovers, isHandoverFeasible } from './ordering/handover.ts';
 import { orderInternally } from './ordering/internal.ts';
 import { orderRemote } from './ordering/remote.ts';
 import { resolveOrderings } from './ordering/resolve.ts';
@@ -38,7 +44,18 @@ export type ScheduleCalculation = {
 };
 
 export function calculateSchedule(input: ScheduleCalculationInput): ScheduleCalculation {
-  const work = assignResources(input, []);
+  const work = scheduleActions(input, []);
+  const summary = summarizeSchedule(work);
+  const graph = buildGraph(work);
+  return { cluster: work.cluster, work, graph, summary };
+}
+
+/** Only the resolved orderings show whether a handover is possible, so they are calculated again without it if not. */
+function scheduleActions(
+  input: ScheduleCalculationInput,
+  refused: readonly string[],
+): SchedulerWork {
+  const work = assignResources(input, [], new Map());
   const { cluster } = work;
   for (const check of work.checkLater) check();
   createProbes(work);
@@ -46,15 +63,18 @@ export function calculateSchedule(input: ScheduleCalculationInput): ScheduleCalc
   for (const resource of cluster.resources) createResourceActions(work, resource);
   orderRemote(work);
   scheduleFencingAndShutdown(work);
-  resolveOrderings(work);
-  const summary = summarizeSchedule(work);
-  const graph = buildGraph(work);
-  return { cluster, work, graph, summary };
+  const handovers = findHandovers(work, refused);
+  resolveOrderings(work, handovers);
+  const infeasible = handovers
+    .filter((each) => !isHandoverFeasible(each))
+    .map(({ clone }) => clone.id);
+  return infeasible.length === 0 ? work : scheduleActions(input, [...refused, ...infeasible]);
 }
 
 function assignResources(
   input: ScheduleCalculationInput,
   waivedLinkBans: readonly string[],
+  pins: MigrationPins,
 ): SchedulerWork {
   const { cib, now, wantsScores = false, isExplained = false } = input;
   const cluster = readClusterStatus(cib, now, isExplained);
@@ -62,12 +82,16 @@ function assignResources(
   const work = newSchedulerWork(cluster, wantsScores);
   scheduleForStatus(work);
   const linkBans = findLinkBans(cluster, waivedLinkBans);
-  unpackConstraints(work);
+  unpackConstraints(work, applyMigrationPins(cluster, pins));
   applyNodeCriteria(work);
   applyLinkBans(linkBans);
   for (const resource of cluster.resources) orderInternally(work, resource);
   scheduleForConfigChanges(work);
   assignAll(work);
+  const revised = revisedMigrationPins(cluster, pins);
+  if (revised !== undefined) return assignResources(input, waivedLinkBans, revised);
   const futile = futileLinkBans(cluster, linkBans);
-  return futile.length === 0 ? work : assignResources(input, [...waivedLinkBans, ...futile]);
+  return futile.length === 0
+    ? work
+    : assignResources(input, [...waivedLinkBans, ...futile], new Map());
 }

@@ -3,7 +3,7 @@
  * ends when the move has succeeded or failed, so that a later repair cannot interrupt the service again.
  */
 import type { EpochMs, NodeName } from '@holdfast/base';
-import { type Cib, type LocationConstraint, manualMoveKind } from '@holdfast/cib';
+import type { Cib, LocationConstraint } from '@holdfast/cib';
 import {
   type Cluster,
   type ClusterNode,
@@ -14,6 +14,7 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import type { GraphAction } from '@holdfast/transition';
+import { isManualMove } from './constraints/locations.ts';
 import { schedule } from './schedule.ts';
 
 type Move = {
@@ -44,8 +45,7 @@ export function hasMovesUntilDone({ configuration }: Cib): boolean {
 /** Returns the moves and bans that have not expired. */
 function manualMoves(cluster: Cluster): readonly Move[] {
   return cluster.cib.configuration.constraints.flatMap((constraint) => {
-    if (constraint.kind !== 'location' || constraint.what.kind !== 'resource') return [];
-    if (!constraint.manual && !manualMoveKind(constraint.id, constraint.what.id)) return [];
+    if (constraint.kind !== 'location' || !isManualMove(constraint)) return [];
     return placementPreferences(cluster, constraint).flatMap(({ resource, location }) =>
       [...location.scores].map(([node, score]) => ({
         constraint,

@@ -1,5 +1,5 @@
 /** Applies operation commands and results in the agreed message order, identically on every member. */
-import type { Instant, NodeId, NodeName } from '@holdfast/base';
+import { type Instant, isCanceledMigration, type NodeId, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { describeOperation, type ResourceGraphAction } from '@holdfast/transition';
 import type { ClusterCommand } from '../commands.ts';
@@ -112,7 +112,8 @@ function applyResult(
     node: sender,
     operation: { resource, task, intervalMs, rc: entry.rc },
   });
-  const isGood = !hasFailed || isFailureIgnored(action);
+  const isGood =
+    !hasFailed || (isFailureIgnored(action) && !isCanceledMigration(action.agent, entry));
   const ended = `${what} returned ${entry.rc}`;
   if (!completeDcTransitionAction(state, entry.transitionKey, isGood))
     requestSchedule(state, ended);

@@ -1,5 +1,12 @@
 /** Keeps a journal record of each agent run from before the run starts until all of its processes have exited. */
-import { note, type Note, resourceId, wallClockNow } from '@holdfast/base';
+import {
+  note,
+  isCanceledMigration,
+  type Note,
+  OCF_OPERATION_STATUS,
+  resourceId,
+  wallClockNow,
+} from '@holdfast/base';
 import { isStateChangingOperation, type Operation, type OperationResult } from '@holdfast/executor';
 import { agentLauncherMark } from '../process/launcher.ts';
 import { killProcesses } from '../process/process-tree.ts';
@@ -22,7 +29,9 @@ const WITHOUT_RUN: ReadonlySet<string> = new Set(['not-installed', 'no-secrets']
  * Returns true if a failed operation may still have had an effect. A failed start may have started something, and
  * only a stop resolves the uncertainty.
  */
-function hasUnknownOutcome({ status, rc }: OperationResult): boolean {
+function hasUnknownOutcome({ agent, task }: Operation, { status, rc }: OperationResult): boolean {
+  if (isCanceledMigration(agent, { task, rc, opStatus: OCF_OPERATION_STATUS[status] }))
+    return false;
   return !WITHOUT_RUN.has(status) && rc !== AGENT_RUNNER_EXIT_CODES.unimplemented;
 }
 
@@ -70,7 +79,7 @@ export class AgentRunJournal {
     if (!this.#open.delete(mark)) return;
     const isDone = result.rc === AGENT_RUNNER_EXIT_CODES.ok;
     // A resource that has migrated away must still be stopped on this node, even by a later daemon.
-    const isOpen = isDone ? op.task === 'migrate_to' : hasUnknownOutcome(result);
+    const isOpen = isDone ? op.task === 'migrate_to' : hasUnknownOutcome(op, result);
     if (agentMayChangeService(op) && isOpen) {
       this.#records.interrupt(mark, isDone);
       return;

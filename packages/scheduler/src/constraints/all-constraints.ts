@@ -1,5 +1,6 @@
 /** Unpacks all constraints in document order and applies node-specific criteria (A0.1, steps 4 and 5). */
 import { MINUS_INFINITY } from '@holdfast/base';
+import type { Constraint } from '@holdfast/cib';
 import {
   addNodeScore,
   type ClusterNode,
@@ -20,9 +21,9 @@ import { applyLocations, unpackLocation } from './locations.ts';
 import { unpackOrder } from './orders.ts';
 import { unpackTicket } from './tickets.ts';
 
-export function unpackConstraints(work: SchedulerWork): void {
+export function unpackConstraints(work: SchedulerWork, constraints: readonly Constraint[]): void {
   applyNodeHealth(work);
-  for (const constraint of work.cluster.cib.configuration.constraints) {
+  for (const constraint of constraints) {
     work.constraint = constraint.id;
     switch (constraint.kind) {
       case 'location':

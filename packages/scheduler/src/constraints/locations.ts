@@ -1,5 +1,5 @@
 /** Unpacks (A4.2.4 to A4.2.9) and applies (A4.2.10) location constraints. */
-import type { LocationConstraint } from '@holdfast/cib';
+import { type LocationConstraint, manualMoveKind } from '@holdfast/cib';
 import {
   addAllowedScore,
   type ClusterResource,
@@ -9,6 +9,11 @@ import {
 import type { PlacementPreference, SchedulerWork } from '../work/work.ts';
 
 export { placementAttributeNode, placementPreferences } from '@holdfast/status';
+
+/** Returns true for a constraint of `crm resource move` or `ban`. */
+export function isManualMove({ id, what, manual }: LocationConstraint): boolean {
+  return what.kind === 'resource' && (manual ?? manualMoveKind(id, what.id)) !== undefined;
+}
 
 export function unpackLocation(work: SchedulerWork, constraint: LocationConstraint): void {
   for (const { resource, location } of placementPreferences(work.cluster, constraint)) {

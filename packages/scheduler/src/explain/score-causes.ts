@@ -12,6 +12,7 @@ import {
 import { optionWithout } from './cause-removal.ts';
 import { type CauseRemedy, type DecisionCause, ruleCause, stating } from './cause.ts';
 import { clientLinkCause } from './client-link-cause.ts';
+import { migrationCause } from './migration-cause.ts';
 import { colocationCause } from './colocation-causes.ts';
 import { nodeScoreCause, nodeStateCause, noQuorumCause } from './node-causes.ts';
 import {
@@ -77,6 +78,8 @@ export function explainScoreCause(
       return fenceLimitCause(cause.resource);
     case 'client-link':
       return clientLinkCause(cause.resource, node);
+    case 'migration':
+      return migrationCause(cause.resource);
     case 'promotion-attribute':
       return promotionScoreCause(asked, cause.resource);
   }

@@ -86,6 +86,8 @@ const RULES: Readonly<Record<SchedulerRule, (subject: string) => string>> = {
   'no-connection': (node) => `${node} has no connection resource`,
   'link-down': (place) => `the link of ${place} is down`,
   'link-unsteady': (place) => `the link of ${place} has failed recently`,
+  'migration-canceled': (id) => `the last live migration of ${id} was canceled`,
+  'migration-unfinished': (id) => `the live migration of ${id} must be completed first`,
   'not-a-node': (node) => `${node} is not configured as a node`,
   'being-shut-down': (node) => `${node} is being shut down`,
   removed: () => 'it is no longer configured',

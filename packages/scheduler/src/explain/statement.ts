@@ -50,6 +50,8 @@ export type SchedulerRule =
   | 'no-connection'
   | 'link-down'
   | 'link-unsteady'
+  | 'migration-canceled'
+  | 'migration-unfinished'
   | 'not-a-node'
   | 'being-shut-down'
   | 'removed'

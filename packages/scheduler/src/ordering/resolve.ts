@@ -7,6 +7,7 @@ import {
   FIRST_BEFORE_THEN,
   FIRST_MAKES_THEN,
   GUEST_ORDER,
+  leadsBack,
   relate,
   SERIAL_ORDER,
   TARGET_NODE,
@@ -14,12 +15,14 @@ import {
 import { scheduleAction } from '../work/request.ts';
 import { eachOrdering, type OrderingSide, type SchedulerWork } from '../work/work.ts';
 import { stopDependentsOfFailedInstances } from './failed-instances.ts';
+import { type Handover, orderHandover } from './handover.ts';
 import { restartDependentsOfDemoted } from './implied-demotion.ts';
 import { orderProbes } from './probe-extras.ts';
 import { blockColocated, settleScheduledAction } from './update.ts';
 
-export function resolveOrderings(work: SchedulerWork): void {
+export function resolveOrderings(work: SchedulerWork, handovers: readonly Handover[]): void {
   eachOrdering(work, resolveOne);
+  for (const handover of handovers) orderHandover(work, handover);
   for (const action of work.actions.toReversed()) blockColocated(work, action);
   orderProbes(work);
   for (const action of work.actions.toReversed()) settleScheduledAction(work, action);
@@ -101,19 +104,4 @@ function dropInvalid(then: ScheduledAction): void {
 function runsInside({ node }: ScheduledAction, { resource }: ScheduledAction): boolean {
   const launcher = node?.kind === 'guest' ? node.connection?.launcher : undefined;
   return launcher !== undefined && launcher === resource;
-}
-
-/** Returns true if `then` is ordered before `first`, directly or indirectly. */
-function leadsBack(first: ScheduledAction, then: ScheduledAction): boolean {
-  const seen = new Set<ScheduledAction>();
-  const waiting = [first];
-  for (let action = waiting.pop(); action !== undefined; action = waiting.pop()) {
-    if (action === then) return true;
-    if (seen.has(action)) continue;
-    seen.add(action);
-    for (let each = action.before; each !== undefined; each = each.olderBefore) {
-      if (each.flags !== 0 && !each.first.isOptional) waiting.push(each.first);
-    }
-  }
-  return false;
 }

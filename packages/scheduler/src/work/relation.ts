@@ -105,3 +105,18 @@ function knownFlags(first: ScheduledAction, then: ScheduledAction): number {
   }
   return known;
 }
+
+/** Returns true if `then` is ordered before `first`, directly or indirectly. */
+export function leadsBack(first: ScheduledAction, then: ScheduledAction): boolean {
+  const seen = new Set<ScheduledAction>();
+  const waiting = [first];
+  for (let action = waiting.pop(); action !== undefined; action = waiting.pop()) {
+    if (action === then) return true;
+    if (seen.has(action)) continue;
+    seen.add(action);
+    for (let each = action.before; each !== undefined; each = each.olderBefore) {
+      if (each.flags !== 0 && !each.first.isOptional) waiting.push(each.first);
+    }
+  }
+  return false;
+}

@@ -136,7 +136,7 @@ function operation(resource: string, what: string, call: number): string {
     : `${resource}_${task}_${interval}_${call}`;
   const isPending = end === 'pending';
   const rc = isPending ? '193' : end;
-  const isFine = ['0', '7', expected].includes(end);
+  const isFine = ['0', '7', '75', expected].includes(end);
   const status = isPending ? '-1' : isFine ? '0' : '4';
   return `<lrm_rsc_op id="${id}" operation_key="${resource}_${task}_${interval}" operation="${task}" interval="${interval}" call-id="${isPending ? '-1' : String(call)}" rc-code="${rc}" op-status="${status}" transition-key="${call}:1:${expected}:x"${ends}${digest === '' ? '' : ` op-digest="${digest}"`} last-rc-change="${NOW_SECONDS - 100 + call}"/>`;
 }

@@ -1,5 +1,5 @@
 /** Formats failed operations, one line each, as Pacemaker's status output does. */
-import { ocfExitCodeText } from '@holdfast/base';
+import { MIGRATION_CANCELED, ocfExitCodeText } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type { Cluster, FailedOperation } from '../model/cluster.ts';
 
@@ -22,7 +22,7 @@ const STATUSES: Readonly<Record<number, string>> = {
 
 /** Returns a short description of an agent's exit code. */
 export function historyExitCodeText(rc: number): string {
-  return ocfExitCodeText(rc) ?? 'unknown';
+  return ocfExitCodeText(rc) ?? (rc === MIGRATION_CANCELED ? 'canceled' : 'unknown');
 }
 
 /** Returns the execution status of an operation, which is independent of its exit code. */

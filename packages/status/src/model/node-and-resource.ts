@@ -163,6 +163,8 @@ export type ScoreCause =
    * explanation was requested.
    */
   | { readonly kind: 'capacity'; readonly users: readonly ClusterResource[] }
+  /** A live migration was canceled or must be completed, which keeps the resource off the other nodes. */
+  | { readonly kind: 'migration'; readonly resource: ClusterResource }
   /** The fail count has reached `migration-threshold`, or the resource has caused repeated fencing. */
   | {
       readonly kind: 'failures' | 'fence-limit' | 'client-link';
@@ -302,6 +304,8 @@ export type ClusterResource = {
   unresolvedFailures: readonly UnresolvedFailures[];
   partialSource: ClusterNode | undefined;
   partialTarget: ClusterNode | undefined;
+  /** A `migrate_to` that has left the resource on the source, unless the resource has been stopped since. */
+  canceledMigration: HistoryEntry | undefined;
   /** A pending operation and its node. */
   pending: HistoryEntry | undefined;
   pendingNode: ClusterNode | undefined;

@@ -148,6 +148,7 @@ export function newClusterResource(traits: ResourceTraits): ClusterResource {
     unresolvedFailures: NOBODY,
     partialSource: undefined,
     partialTarget: undefined,
+    canceledMigration: undefined,
     pending: undefined,
     pendingNode: undefined,
     masked: NOTHING,

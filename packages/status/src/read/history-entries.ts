@@ -1,5 +1,5 @@
 /** Interprets one recorded operation: the role that it implies and whether it failed (A2.7). */
-import { MINUS_INFINITY, OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
+import { isCanceledMigration, MINUS_INFINITY, OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import { isHarderOnFail } from '../model/on-fail.ts';
 import { resourceStatusRoleRank } from '../model/resource.ts';
@@ -7,6 +7,7 @@ import { addNodeScore } from './allowed-nodes.ts';
 import { applyFailedHistoryEntry, applySuccessfulHistoryEntry } from './outcomes.ts';
 import { expireIsolatedFailures, hasFailureExpired } from './expiry.ts';
 import { addStopFinding } from './fencing.ts';
+import { canceledMigrateTo } from './migrations.ts';
 import { onFailOf } from './on-fail.ts';
 import {
   activeRole,
@@ -107,6 +108,17 @@ function applyStatus(
     applySuccessfulHistoryEntry(reading, entry, rc, false);
     return;
   }
+  if (isCanceledMigration(resource.agent, entry)) canceledMigrateTo(reading, entry);
+  else applyFailure(reading, entry, status, rc);
+}
+
+function applyFailure(
+  reading: HistoryReading,
+  entry: HistoryEntry,
+  status: number,
+  rc: number,
+): void {
+  const { cluster, resource, node } = reading;
   cluster.failures.push({ resource, node, entry });
   const configured = onFailOf(cluster, resource, entry.task, entry.intervalMs);
   const onFail = onFailWithinLimit(resource, node, entry.task, configured);

@@ -96,12 +96,17 @@ function isOfEarlierMigration(
   );
 }
 
-/** Returns true if the latest start, stop or migration in these histories is a successful start. */
+/**
+ * Returns true if the latest start, stop or migration in these histories is a successful start, or if a cleanup has
+ * erased them and the resource was found running.
+ */
 function isStartedOn(histories: readonly ResourceHistory[]): boolean {
   const [only, second] = histories;
   if (only === undefined || second !== undefined) return false;
   const last = sortHistoryEntries(only.ops).findLast(({ task }) => MOVING.has(task));
-  return last?.task === 'start' && last.rc === OCF.ok && last.opStatus === DONE;
+  if (last === undefined)
+    return only.ops.some(({ rc, opStatus }) => rc === OCF.ok && opStatus === DONE);
+  return last.task === 'start' && last.rc === OCF.ok && last.opStatus === DONE;
 }
 
 /** Returns true if these histories contain no completed operation. */
@@ -181,6 +186,21 @@ function applyUnfinished(
     return;
   }
   if (!isSourceNewer) mustRestart(resource);
+}
+
+/** Applies a `migrate_to` that has left the resource running. It is shown as a failure, but causes no restart. */
+export function canceledMigrateTo(reading: HistoryReading, entry: HistoryEntry): void {
+  const { cluster, resource, node, history } = reading;
+  if (hasNewerMove([history], { entry, isHere: true })) return;
+  cluster.failures.push({ resource, node, entry });
+  resource.role = 'Started';
+  resource.canceledMigration = entry;
+  // A process that waits for the rest of the migration may still hold the target's storage open.
+  const target = cluster.nodeByName.get((entry.migrateTarget ?? '').toLowerCase());
+  if (target?.isOnline !== true) return;
+  const there = historiesOn(cluster, target.name, history.resource);
+  if (!isUnknownOn(there) && !hasNewerState(there, { entry, isHere: false }))
+    addDangling(resource, target);
 }
 
 /** Applies a failed `migrate_to` (A2.7.13). */

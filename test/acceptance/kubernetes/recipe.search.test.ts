@@ -32,7 +32,7 @@ async function completes(t: Test, { one, two }: SystemdHosts) {
   const command = SETUP.replace('--run-kubeadm', '');
   const [, overwrite = ''] = /to confirm, add (.*)/.exec((await one.run(command)).err) ?? [];
   // The mock keeps its state and its data outside the disks that the recipe erases.
-  await one.must('rm /srv/share/drbd/has-data; wipefs --all /srv/share/drbd/device');
+  await one.must('rm /srv/share/drbd/0/has-data; wipefs --all /srv/share/drbd/0/device');
   t.match(await one.must(`${command} ${overwrite}`), 'Kubernetes does not run yet');
   await one.until('crm status', /agent.conf/);
   t.match((await two.crm('setup kubernetes --yes')).err, 'add --run-kubeadm');

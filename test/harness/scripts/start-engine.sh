@@ -1,5 +1,5 @@
 #!/bin/bash
-# Usage: start-engine.sh docker|podman
+# Usage: start-engine.sh docker|podman|libvirt
 #
 # Configures and starts an engine on a test host, whose /proc/sys is read-only and whose cgroups have no controllers.
 # Containers keep their systemd scopes, which decide what happens to them during a shutdown.
@@ -79,5 +79,20 @@ runc = ["/usr/local/sbin/nested-runc"]
 END
     systemctl enable --quiet --now podman.socket
     load_image podman
+    ;;
+  libvirt)
+    put /etc/libvirt/qemu.conf <<'END'
+user = "root"
+group = "root"
+security_driver = "none"
+remember_owner = 0
+namespaces = []
+cgroup_controllers = []
+max_core = 0
+END
+    echo 'host_uuid_source = "machine-id"' >>/etc/libvirt/libvirtd.conf
+    mkdir -p "/srv/share/serial-$HOSTNAME"
+    ln -sfn "/srv/share/serial-$HOSTNAME" /var/log/guests
+    systemctl enable --quiet --now virtlogd.socket libvirtd libvirt-guests
     ;;
 esac

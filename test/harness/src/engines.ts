@@ -1,4 +1,4 @@
-/** Systemd hosts with Debian's Docker, Compose, Podman, MariaDB and HAProxy. See docs/internals/testing.md. */
+/** Systemd hosts with Debian's Docker, Compose, Podman, libvirt, MariaDB and HAProxy. See docs/internals/testing.md. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -23,8 +23,11 @@ export async function bootEnginePair(): Promise<SystemdHosts> {
   return hosts;
 }
 
-/** Configures, enables and starts an engine on all hosts, and loads the image `localhost/shop:1`. */
-export async function startEngine(hosts: SystemdHosts, engine: 'docker' | 'podman'): Promise<void> {
+/** Configures, enables and starts an engine on all hosts. A container engine gets the image `localhost/shop:1`. */
+export async function startEngine(
+  hosts: SystemdHosts,
+  engine: 'docker' | 'podman' | 'libvirt',
+): Promise<void> {
   const script = 'start-engine.sh';
   copyFileSync(join(CHECKOUT, 'test/harness/scripts', script), join(hosts.share, script));
   await hosts.each((host) => host.must(`bash /srv/share/${script} ${engine}`));

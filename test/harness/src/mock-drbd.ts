@@ -11,11 +11,44 @@ const DEVICE_LIST = '/etc/tmpfiles.d/mock-drbd.conf';
 
 /** The blank disk of each host, for the option `--disk` of a recipe. */
 export const MOCK_DISK = '/dev/disk/by-id/test-disk';
+export const SECOND_MOCK_DISK = '/dev/disk/by-id/second-disk';
 
-export async function installMockDrbd(hosts: SystemdHosts): Promise<void> {
-  const names = hosts.all.map(({ name }) => name);
-  await hosts.client.must(shellLine('bash', join(SCRIPTS, 'devices.sh'), 'device', ...names));
-  await hosts.each((host) => host.must(`bash /srv/share/drbd/install.sh ${MOCK_DISK}`));
+/** Each disk has 1 GiB, and allows one resource. */
+export async function installMockDrbd(hosts: SystemdHosts, diskCount: 1 | 2 = 1): Promise<void> {
+  const disks = [MOCK_DISK, SECOND_MOCK_DISK].slice(0, diskCount);
+  const names = ['device', ...hosts.all.map(({ name }) => name)];
+  const devices = disks.flatMap((_, minor) => names.map((name) => `${minor}/${name}`));
+  await hosts.client.must(shellLine('bash', join(SCRIPTS, 'devices.sh'), ...devices));
+  await hosts.each((host) => host.must(shellLine('bash', '/srv/share/drbd/install.sh', ...disks)));
+}
+
+/** Defines a synchronized resource on /dev/drbd0, with the fencing and handlers of the recipes. It is not up. */
+export async function defineMockVolume(hosts: SystemdHosts, name: string): Promise<void> {
+  const launcher = (await hosts.one.must("dpkg -L holdfast | grep -m1 '/holdfast-exec$'")).trim();
+  const sections = hosts.all.map(
+    (host, index) => `  on ${host.name} {
+    node-id ${index};
+    device /dev/drbd0;
+    disk "${MOCK_DISK}";
+    address ${host.address}:7788;
+    meta-disk internal;
+  }`,
+  );
+  const text = `resource "${name}" {
+  net { protocol C; fencing resource-and-stonith; }
+  disk { on-io-error detach; }
+  options { auto-promote no; }
+  handlers {
+    fence-peer "${launcher} /usr/lib/drbd/crm-fence-peer.9.sh";
+    unfence-peer "${launcher} /usr/lib/drbd/crm-unfence-peer.9.sh";
+  }
+${sections.join('\n')}
+}
+`;
+  await hosts.each(async (host) => {
+    await host.write(`/etc/drbd.d/${name}.res`, text);
+    await host.must(`drbdadm create-md ${name}; drbdadm new-current-uuid ${name}`);
+  });
 }
 
 /**
@@ -38,7 +71,7 @@ export async function shutDownWithMockDrbd(hosts: SystemdHosts): Promise<void> {
 export async function restoreMockDrbd(hosts: SystemdHosts, snapshot: string): Promise<void> {
   await hosts.client.must('cp "$(cat)"/drbd/*.img /run/site', snapshot);
   await installMockDrbd(hosts);
-  writeFileSync(join(hosts.share, 'drbd/has-data'), '');
+  writeFileSync(join(hosts.share, 'drbd/0/has-data'), '');
   await hosts.each((host) => host.must('systemctl start --no-block holdfast'));
 }
 

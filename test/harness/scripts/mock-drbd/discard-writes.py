@@ -10,7 +10,7 @@ import sys
 EXT4_IOC_SHUTDOWN = 0x8004587D
 NO_LOG_FLUSH = 2
 
-device = os.stat('/run/site/share/drbd/device').st_rdev
+device = os.stat('/run/site/share/drbd/0/device').st_rdev
 with open(f'/sys/fs/cgroup/{sys.argv[1]}/payload/init.scope/cgroup.procs') as processes:
     init = f'/proc/{processes.readline().strip()}'
 with open(f'{init}/mounts') as mounts:

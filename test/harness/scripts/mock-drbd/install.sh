@@ -1,12 +1,16 @@
 #!/bin/bash
-# Usage: install.sh DISK
+# Usage: install.sh DISK…
 #
-# Installs the mock DRBD on a host, and makes the host's loop device available as DISK.
+# Installs the mock DRBD on a host, and makes the host's loop devices available as the DISKs.
 set -euo pipefail
 state=/srv/share/drbd
-number=$(stat -c %Hr:%Lr "$state/$HOSTNAME")
-device=/dev/$(basename "$(readlink "/sys/dev/block/$number")")
-printf 'b %s 0600 - - - %s\nL %s - - - - %s\n' "$device" "$number" "$1" "$device" >/etc/tmpfiles.d/mock-drbd.conf
+index=0
+for disk; do
+  number=$(stat -c %Hr:%Lr "$state/$index/$HOSTNAME")
+  device=/dev/$(basename "$(readlink "/sys/dev/block/$number")")
+  printf 'b %s 0600 - - - %s\nL %s - - - - %s\n' "$device" "$number" "$disk" "$device"
+  index=$((index + 1))
+done >/etc/tmpfiles.d/mock-drbd.conf
 systemd-tmpfiles --create mock-drbd.conf
 
 mkdir -p /etc/drbd.d /usr/lib/drbd

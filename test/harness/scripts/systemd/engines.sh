@@ -18,4 +18,4 @@ in_root apt-get update -qq
 in_root apt-get install -qy --no-install-recommends "${@:3}"
 rm "$root/usr/sbin/policy-rc.d"
 in_root systemctl disable docker.{service,socket} containerd mariadb.{service,socket} haproxy \
-  podman.{service,socket} podman-{auto-update.{service,timer},clean-transient,restart}
+  podman.{service,socket} podman-{auto-update.{service,timer},clean-transient,restart} libvirtd libvirt-guests virtlogd

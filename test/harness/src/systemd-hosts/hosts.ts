@@ -34,7 +34,7 @@ export type HostsOptions = {
   readonly snapshot?: string;
   /** The Debian release, if the test needs a particular one. */
   readonly suite?: string | undefined;
-  /** Docker, Podman, MariaDB and HAProxy are installed, with their units disabled. Implies Debian 13. */
+  /** Docker, Podman, libvirt, MariaDB and HAProxy are installed, with their units disabled. Implies Debian 13. */
   readonly hasEngines?: boolean;
 };
 

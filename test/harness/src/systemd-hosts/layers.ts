@@ -17,6 +17,8 @@ export const ENGINE_SUITE = 'trixie';
 export const ENGINE_PACKAGES: readonly string[] = [
   ...['docker.io', 'docker-cli', 'docker-compose', 'podman', 'runc', 'systemd-container'],
   ...['mariadb-server', 'haproxy', 'resource-agents'],
+  ...['libvirt-daemon-system', 'libvirt-clients', 'libxml2-utils'],
+  ...['qemu-system-x86', 'qemu-utils', 'ovmf', 'swtpm-tools'],
   ...['acl', 'attr', 'busybox-static', 'e2fsprogs', 'jq'],
 ];
 

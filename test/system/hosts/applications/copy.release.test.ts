@@ -37,7 +37,7 @@ async function removeVolume(t: Test, { one, two }: SystemdHosts): Promise<void> 
   t.notMatch(await one.must('crm configure show'), /mysql/);
   await one.must('touch /var/lib/mysql/file; rm /var/lib/mysql/file');
   // Unlike DRBD, the mock does not write to the backing disk.
-  await two.must(`e2image -ra /srv/share/drbd/device ${MOCK_DISK}`);
+  await two.must(`e2image -ra /srv/share/drbd/0/device ${MOCK_DISK}`);
   t.match(
     await two.must(`${printedCommands(output)} ls /var/lib/mysql/shop; umount /var/lib/mysql`),
     /sales\.ibd/,

@@ -98,7 +98,7 @@ module.exports = {
       to: {
         path: '^(packages|agents)/',
         pathNot: [
-          '^packages/(agent|certificates|compose|device-http|drbd|ipmi|sbd|remote|base)/',
+          '^packages/(agent|certificates|compose|device-http|drbd|guest|ipmi|sbd|remote|base)/',
           '^agents/$1/',
         ],
       },

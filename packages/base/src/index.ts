@@ -47,6 +47,14 @@ export {
   isXmlName,
   resourceFileName,
 } from './values/names.ts';
+export {
+  isSshPeer,
+  parseSshPeers,
+  SSH_NODE_KEY_PATH,
+  SSH_PEERS_PATH,
+  SSH_TRUST_DIRECTORY,
+  type SshPeer,
+} from './values/ssh-peers.ts';
 export { ownValue } from './data/own-value.ts';
 export { LOG_EVENTS, type LogEvent } from './logging/log-events.ts';
 export type { LogFields } from './logging/log-fields.ts';

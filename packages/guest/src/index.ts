@@ -1,0 +1,28 @@
+export {
+  type GuestProblem,
+  type GuestRunner,
+  LIBVIRT_URI,
+  VIRTUAL_DOMAIN_AGENT,
+  virshCommand,
+} from './commands.ts';
+export { guestDefinitionPath, localGuestXml, replicatedGuestXml } from './definition.ts';
+export {
+  type GuestDisk,
+  type GuestDomain,
+  type GuestInterface,
+  parseGuestDomain,
+} from './domain.ts';
+export { examineGuestHost, type GuestHostReport, missingGuestFiles } from './host.ts';
+export { growGuestLayout, type GuestLayout, guestLayoutOf, planGuestLayout } from './layout.ts';
+export { findGuestManagers } from './managers.ts';
+export { checkGuestMemory } from './memory.ts';
+export {
+  checkGuestMigration,
+  checkLibvirtUri,
+  connectGuestPeer,
+  guestMigrationTimeoutSeconds,
+  type GuestPeer,
+  type GuestPeerLogin,
+} from './migration.ts';
+export { guestChangeRefusals, guestMigrationBlockers, guestRefusals } from './refusals.ts';
+export { guestStateCommand, type GuestStateFiles, hasGuestState } from './state-area.ts';

@@ -4,7 +4,16 @@ import { isDiskBlocking, submitToDisk } from './backing.ts';
 import type { Command } from './command.ts';
 import { resumeIo } from './fencing.ts';
 import { parseCommand } from './parse-command.ts';
-import { adjust, connect, createMetadata, disconnect, down, outdate, up } from './resource.ts';
+import {
+  adjust,
+  connect,
+  createMetadata,
+  disconnect,
+  down,
+  outdate,
+  setTwoPrimaries,
+  up,
+} from './resource.ts';
 import {
   failure,
   noMetadata,
@@ -88,8 +97,8 @@ export function runCommands(step: Step): void {
 /** A change of state writes the metadata, and `down` also waits for the requests of a detached disk. */
 function waitsForDisk(step: Step, { kind, hasOption }: Command): boolean {
   const { state } = step;
-  if (!isDiskBlocking(state) || kind === 'resume-io' || (kind === 'detach' && hasOption))
-    return false;
+  const isInMemory = kind === 'resume-io' || kind === 'net-options';
+  if (!isDiskBlocking(state) || isInMemory || (kind === 'detach' && hasOption)) return false;
   if (state.backing.requests.length === 0) submitToDisk(step, { bytes: 0 });
   return state.disk !== 'Diskless' || kind === 'down';
 }
@@ -125,7 +134,7 @@ function execute(step: Step, pending: PendingCommand): CommandResult | undefined
         ? success(formatJsonStatus(state))
         : failure(20, JSON_NOT_SUPPORTED);
     case 'show':
-      return state.isUp ? success(formatShow(state.config)) : failure(20, NO_DEVICE);
+      return state.isUp ? success(formatShow(state)) : failure(20, NO_DEVICE);
     case 'create-md':
       return createMetadata(step, command);
     case 'up':
@@ -150,6 +159,8 @@ function execute(step: Step, pending: PendingCommand): CommandResult | undefined
       return connect(step, command);
     case 'disconnect':
       return disconnect(step, pending);
+    case 'net-options':
+      return setTwoPrimaries(step, command, command.hasOption);
     case 'outdate':
       return outdate(step);
     case 'resume-io':

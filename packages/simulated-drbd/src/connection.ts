@@ -6,7 +6,9 @@ import { compareReports, divergeFromPeer, randomIdentifier } from './generations
 import { becomeResyncTarget, finishAsUpToDate, startResyncAsSource } from './resync.ts';
 import {
   allBlocks,
+  becomeStandAlone,
   type DrbdState,
+  hasTwoPrimaries,
   log,
   metadataOf,
   sendPacket,
@@ -58,7 +60,7 @@ export function sendReport(step: Step): void {
 
 function ownReport(state: DrbdState): Report {
   const { current, base, history, isCrashedPrimary, marked } = metadataOf(state);
-  const { role, disk, discardsData } = state;
+  const { role, disk, discardsData, allowsTwoPrimaries, hasLostSecondPrimary } = state;
   const name = state.config.local.name;
   const required = role === 'Primary' ? state.lostGeneration : undefined;
   return {
@@ -67,6 +69,8 @@ function ownReport(state: DrbdState): Report {
     role,
     disk,
     discardsData,
+    allowsTwoPrimaries,
+    hasLostSecondPrimary,
     current,
     base,
     history,
@@ -82,14 +86,16 @@ export function onReport(step: Step, peer: Report): void {
   const own = ownReport(state);
   const comparison = compareReports(own, peer);
   state.discardsData = false;
+  state.hasDiverged = 'hasDiverged' in comparison;
   if (comparison.kind === 'refused') {
     log(step, `dropping the connection: ${comparison.reason}`);
     endSession(step, state.peerDisk);
-    if (peer.required === undefined) state.connection = 'StandAlone';
+    if (peer.required === undefined) becomeStandAlone(state);
     else startConnecting(step);
     return;
   }
   state.peerRole = peer.role;
+  state.hasLostSecondPrimary = false;
   state.isSuspended = false;
   if (comparison.kind === 'diskless') {
     connectDiskless(state, peer);
@@ -139,6 +145,7 @@ export function loseConnection(step: Step, reason: string, isPeerOutdated = fals
 function endSession(step: Step, peerDisk: DrbdState['peerDisk']): void {
   const { state } = step;
   state.session = undefined;
+  state.hasLostSecondPrimary ||= hasTwoPrimaries(state);
   state.peerRole = 'Unknown';
   setPeerDisk(state, peerDisk);
   // A write that the peer has not confirmed is repeated, either alone or on the next connection.

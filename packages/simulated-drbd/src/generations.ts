@@ -45,14 +45,17 @@ export type Comparison =
   | { readonly kind: 'diskless' }
   /** `isFull` means that the bitmaps do not cover all differences. */
   | { readonly kind: 'resync'; readonly source: string; readonly isFull: boolean }
-  | { readonly kind: 'refused'; readonly reason: string };
+  | { readonly kind: 'refused'; readonly reason: string; readonly hasDiverged?: true };
 
 type Relation =
   Exclude<Comparison, { kind: 'refused' | 'diskless' }> | { readonly kind: 'split' | 'unrelated' };
 
 /** Decides what two nodes do when they connect. The result does not depend on the order of the arguments. */
 export function compareReports(one: Report, other: Report): Comparison {
-  if (one.role === 'Primary' && other.role === 'Primary' && relate(one, other).kind !== 'split')
+  if (one.allowsTwoPrimaries !== other.allowsTwoPrimaries)
+    return { kind: 'refused', reason: 'the settings of allow-two-primaries differ' };
+  const arePrimary = one.role === 'Primary' && other.role === 'Primary';
+  if (arePrimary && !one.allowsTwoPrimaries && relate(one, other).kind !== 'split')
     return { kind: 'refused', reason: 'both nodes are primary' };
   if (lacksRequired(one, other) || lacksRequired(other, one))
     return { kind: 'refused', reason: 'a diskless primary cannot use older data' };
@@ -70,9 +73,9 @@ function compareDisks(one: Report, other: Report): Comparison {
     case 'equal':
       return relation;
     case 'split':
-      return { kind: 'refused', reason: 'split brain detected' };
+      return { kind: 'refused', reason: 'split brain detected', hasDiverged: true };
     case 'unrelated':
-      return { kind: 'refused', reason: 'the copies are unrelated' };
+      return { kind: 'refused', reason: 'the copies are unrelated', hasDiverged: true };
     case 'resync': {
       const [source, target] = relation.source === one.name ? [one, other] : [other, one];
       if (source.disk === 'Inconsistent') return { kind: 'equal' };
@@ -110,7 +113,9 @@ function relateEqual(one: Report, other: Report): Relation {
   const both = one.name < other.name ? [one, other] : [other, one];
   const crashed = both.find(({ isCrashedPrimary }) => isCrashedPrimary);
   if (crashed === undefined) return { kind: 'equal' };
-  return resyncFrom(both.find(({ role }) => role === 'Primary') ?? crashed, false);
+  // The survivor of two primaries takes precedence only once it has resumed, and has thus started a generation.
+  const successor = both.find((each) => each.role === 'Primary' && !each.hasLostSecondPrimary);
+  return resyncFrom(successor ?? crashed, false);
 }
 
 /** Applies the rules that override the generations: an inconsistent disk loses, and so does discarded data. */

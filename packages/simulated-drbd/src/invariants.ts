@@ -19,13 +19,16 @@ export function checkDrbdInvariants(state: DrbdState): void {
     throw new InvariantError(`the target of a resynchronization is inconsistent: disk ${disk}`);
 }
 
-function checkPrimary({ isUp, disk, peerRole, metadata, connection }: DrbdState): void {
+function checkPrimary(state: DrbdState): void {
+  const { isUp, disk, peerRole, metadata, connection } = state;
   if (!isUp || disk === 'Outdated' || disk === 'Consistent')
     throw new InvariantError(
       `a primary is up and has current data, unless it has lost its disk: disk ${disk}, resource ${isUp ? 'up' : 'down'}`,
     );
-  if (peerRole === 'Primary')
-    throw new InvariantError(`two primaries are never connected: connection ${connection}`);
+  if (peerRole === 'Primary' && !state.allowsTwoPrimaries)
+    throw new InvariantError(
+      `two primaries are connected only if that is allowed: connection ${connection}`,
+    );
   if (disk !== 'Diskless' && metadata?.isPrimary !== true)
     throw new InvariantError(
       `the primary role is stored, so that a crash can be detected: connection ${connection}`,

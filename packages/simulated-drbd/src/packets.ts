@@ -3,7 +3,7 @@ import { onPeerDetached } from './attachment.ts';
 import { loseConnection, onHello, onPong, onReport } from './connection.ts';
 import { finishRead, onPeerWrite, onWritten, readDisk } from './device.ts';
 import { onSyncBlock, onSyncConfirmed, onSyncEnd, onSyncNext, onSyncStart } from './resync.ts';
-import { isReplicating, sendPacket, setDisk, type Step } from './state.ts';
+import { hasTwoPrimaries, isReplicating, sendPacket, setDisk, type Step } from './state.ts';
 import type { DrbdMessage, Packet } from './types.ts';
 
 export function onMessage(step: Step, message: DrbdMessage): void {
@@ -59,6 +59,9 @@ function onPacket(step: Step, packet: Packet): void {
     case 'promote-result':
       onPromotionResult(step, packet.isGranted);
       break;
+    case 'net-options':
+      step.state.allowsTwoPrimaries = packet.allowsTwoPrimaries || hasTwoPrimaries(step.state);
+      break;
     case 'demoted':
       step.state.peerRole = 'Secondary';
       break;
@@ -92,13 +95,14 @@ function onPacket(step: Step, packet: Packet): void {
   }
 }
 
-/** Grants a promotion unless this node is primary. If both nodes request one, the node with the lower name wins. */
+/** If only one primary is allowed and both nodes request the role, the node with the lower name wins. */
 function onPromotionRequest(step: Step): void {
   const { state } = step;
   const [own] = state.commands;
   const isCompeting = own?.command.kind === 'primary' && own.request === 'sent';
   const wins = isCompeting && state.config.local.name < state.config.peer.name;
-  const isGranted = state.role === 'Secondary' && !wins && isReplicating(state);
+  const isGranted =
+    (state.allowsTwoPrimaries || (state.role === 'Secondary' && !wins)) && isReplicating(state);
   if (isGranted) state.peerRole = 'Primary';
   sendPacket(step, { kind: 'promote-result', isGranted });
 }
@@ -111,8 +115,8 @@ function onPromotionResult({ state }: Step, isGranted: boolean): void {
 /** Closes the connection in an orderly way. With fencing, a secondary that leaves a primary outdates its own disk. */
 export function closeConnection(step: Step, reason: string): void {
   const { state } = step;
-  const isOutdated =
-    state.fencing !== 'dont-care' && state.peerRole === 'Primary' && state.disk === 'UpToDate';
+  const leavesPrimary = state.role === 'Secondary' && state.peerRole === 'Primary';
+  const isOutdated = state.fencing !== 'dont-care' && leavesPrimary && state.disk === 'UpToDate';
   if (isOutdated) setDisk(state, 'Outdated');
   sendPacket(step, { kind: 'close', isOutdated });
   loseConnection(step, reason);

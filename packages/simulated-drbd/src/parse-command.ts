@@ -11,6 +11,7 @@ const OPTIONS: Partial<Record<Command['kind'], string>> = {
   disconnect: '--force',
   connect: '--discard-my-data',
   status: '--json',
+  'net-options': '--allow-two-primaries',
 };
 
 export function parseCommand(
@@ -21,7 +22,8 @@ export function parseCommand(
   const options = args.filter((each) => each.startsWith('-') && each !== '--');
   const names = program === 'drbdadm' ? DRBDADM_COMMANDS : DRBDSETUP_COMMANDS;
   const kind = names.find((each) => each === name);
-  const isKnown = kind !== undefined && options.every((each) => each === OPTIONS[kind]);
+  const isKnown =
+    kind !== undefined && options.every((each) => each.replace(/=(yes|no)$/, '') === OPTIONS[kind]);
   if (
     !isKnown ||
     extra.join(' ') !== extraArgument(program, kind, config) ||
@@ -30,7 +32,7 @@ export function parseCommand(
     const fix = `use ${program} COMMAND ${config.resource} with one of these commands: ${names.join(', ')}`;
     return fail(notSimulated(args.join(' '), fix));
   }
-  const command = { kind, program, hasOption: options.length > 0 };
+  const command = { kind, program, hasOption: options.some((each) => !each.endsWith('=no')) };
   const error = checkTarget(command, target ?? 'all', config);
   return error === undefined ? ok(command) : fail(error);
 }

@@ -14,7 +14,10 @@ import {
 } from './results.ts';
 import { demote } from './role.ts';
 import {
+  becomeStandAlone,
   type DrbdState,
+  hasTwoPrimaries,
+  log,
   NEW_METADATA,
   type PendingCommand,
   sendPacket,
@@ -40,12 +43,26 @@ export function up(step: Step, command: Command): CommandResult | undefined {
 
 export function adjust(step: Step, command: Command): CommandResult | undefined {
   const { state } = step;
+  const reset = state.allowsTwoPrimaries ? setTwoPrimaries(step, command, false) : success();
+  if (reset.code !== 0) return reset;
   state.fencing = state.config.fencing;
   // DRBD 9 lists the resource even if its disk cannot be attached.
   state.isUp ||= state.config.version === 9;
   const result = state.disk === 'Diskless' ? attach(step, command) : success();
   if (result?.code === 0 && state.connection === 'StandAlone') startConnecting(step);
   return result;
+}
+
+/** Only a connected peer adopts the new value. */
+export function setTwoPrimaries(step: Step, command: Command, isAllowed: boolean): CommandResult {
+  const { state } = step;
+  if (state.connection === 'StandAlone') return refusal(state.config, command, 'no-connection');
+  if (!isAllowed && hasTwoPrimaries(state)) return refusal(state.config, command, 'both-primary');
+  state.allowsTwoPrimaries = isAllowed;
+  log(step, `allow-two-primaries=${isAllowed ? 'yes' : 'no'}`);
+  if (state.session !== undefined)
+    sendPacket(step, { kind: 'net-options', allowsTwoPrimaries: isAllowed });
+  return success();
 }
 
 export function connect(step: Step, command: Command): CommandResult {
@@ -76,15 +93,15 @@ export function disconnect(step: Step, pending: PendingCommand): CommandResult |
   }
   if (isKeptByPeer(state)) return refusal(state.config, pending.command, 'declined');
   if (state.session !== undefined && state.role === 'Primary') {
-    if (state.disk !== 'UpToDate') return refusal(state.config, pending.command, 'no-current-data');
+    if (state.disk !== 'UpToDate' || hasTwoPrimaries(state))
+      return refusal(state.config, pending.command, 'no-current-data');
     if (pending.request === 'none') sendPacket(step, { kind: 'outdate' });
     pending.request = 'sent';
     pingPeer(step);
     return undefined;
   }
   if (state.session !== undefined) closeConnection(step, 'this node is disconnecting');
-  state.connection = 'StandAlone';
-  state.discardsData = false;
+  becomeStandAlone(state);
   return success();
 }
 

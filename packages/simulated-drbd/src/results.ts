@@ -23,6 +23,10 @@ const REFUSALS = {
     11,
     'State change failed: (-14) Need a verify algorithm to start online verify',
   ],
+  'both-primary': [
+    10,
+    'Failure: (164) Can not clear allow_two_primaries as long as\nthere a primaries on both sides',
+  ],
   attached: [10, 'Failure: (124) Device is attached to a disk (use detach first)'],
   'stale-disk': [10, 'Failure: (150) Can only attach to the data we lost last (see kernel log).'],
   connected: [10, 'Failure: (102) Local address(port) already in use.'],
@@ -113,7 +117,8 @@ export function notSimulated(command: string, fix: string): CommandResult {
 }
 
 export function notUp(config: DrbdConfig, command: Command): CommandResult {
-  if (command.kind === 'disconnect') return refusal(config, command, 'no-connection');
+  if (command.kind === 'disconnect' || command.kind === 'net-options')
+    return refusal(config, command, 'no-connection');
   return refusal(config, command, command.kind === 'connect' ? 'no-resource' : 'down');
 }
 

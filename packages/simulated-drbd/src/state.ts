@@ -101,6 +101,12 @@ export type DrbdState = {
   peerDisk: DiskState | 'DUnknown';
   connection: ConnectionState;
   discardsData: boolean;
+  /** The network option `allow-two-primaries`, which is never in drbd.conf. */
+  allowsTwoPrimaries: boolean;
+  /** True if both nodes were primary when the last connection ended. */
+  hasLostSecondPrimary: boolean;
+  /** True if the last comparison has found a split brain or unrelated copies. */
+  hasDiverged: boolean;
   nonce: string;
   nextHelloAt: number;
   session: Session | undefined;
@@ -157,6 +163,9 @@ export function bootDrbd(options: BootOptions): DrbdState {
     peerDisk: 'DUnknown',
     connection: 'StandAlone',
     discardsData: false,
+    allowsTwoPrimaries: false,
+    hasLostSecondPrimary: false,
+    hasDiverged: false,
     nonce: '',
     nextHelloAt: 0,
     session: undefined,
@@ -179,6 +188,17 @@ export function isValidDiskSize(bytes: number): boolean {
 /** Returns true if the nodes have compared their generations and replicate writes. */
 export function isReplicating({ session, connection }: DrbdState): boolean {
   return session !== undefined && connection !== 'WFReportParams';
+}
+
+export function hasTwoPrimaries({ role, peerRole }: DrbdState): boolean {
+  return role === 'Primary' && peerRole === 'Primary';
+}
+
+/** The network options are discarded together with the connection. */
+export function becomeStandAlone(state: DrbdState): void {
+  state.connection = 'StandAlone';
+  state.discardsData = false;
+  state.allowsTwoPrimaries = false;
 }
 
 export function hasCurrentPeer(state: DrbdState): boolean {

@@ -141,9 +141,10 @@ ${hosts.map(section).join('')}    net {
 }
 
 /** Returns the output of `drbdsetup show`. */
-export function formatShow(config: DrbdConfig): string {
+export function formatShow({ config, allowsTwoPrimaries }: DrbdState): string {
+  const net = allowsTwoPrimaries ? '    net {\n        allow-two-primaries\tyes;\n    }\n' : '';
   return `resource ${config.resource} {
-    _this_host {
+${net}    _this_host {
         volume 0 {
             device\t\t\tminor 0;
             disk\t\t\t${JSON.stringify(config.local.disk)};

@@ -66,6 +66,8 @@ export type Report = Generations & {
   readonly disk: DiskState;
   readonly isCrashedPrimary: boolean;
   readonly discardsData: boolean;
+  readonly allowsTwoPrimaries: boolean;
+  readonly hasLostSecondPrimary: boolean;
   /** The only generation that a diskless primary accepts. */
   readonly required: string | undefined;
   readonly marked: readonly number[];
@@ -76,6 +78,7 @@ export type Packet =
   | { readonly kind: 'report'; readonly report: Report }
   | { readonly kind: 'ping' | 'pong' | 'promote' | 'demoted' | 'outdate' | 'sync-confirmed' }
   | { readonly kind: 'promote-result'; readonly isGranted: boolean }
+  | { readonly kind: 'net-options'; readonly allowsTwoPrimaries: boolean }
   | { readonly kind: 'close'; readonly isOutdated: boolean }
   | {
       readonly kind: 'write';

@@ -32,16 +32,22 @@ export function operations(id: string, entries: readonly Values[]): XmlElement {
 
 export function primitiveElement(
   id: string,
-  { kind, monitorS, hasRecipeTimeouts = false }: Omit<ResourceDesign, 'id'>,
+  { kind, monitorS, hasRecipeTimeouts = false, allowsMigration }: Omit<ResourceDesign, 'id'>,
   meta: Values = {},
 ): XmlElement {
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
+  if (kind === 'migratable' && hasRecipeTimeouts) tasks.push('migrate_to', 'migrate_from');
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type: 'service' }, [
     ...nvSet('meta_attributes', `${id}-meta`, {
       ...meta,
       ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
     }),
+    ...nvSet(
+      'instance_attributes',
+      `${id}-parameters`,
+      allowsMigration === true ? { allow_migration: 'true' } : {},
+    ),
     operations(id, [
       { name: 'monitor', interval: `${monitorS}s`, timeout: monitor },
       ...(isPromotable({ kind })

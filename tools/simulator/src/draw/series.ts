@@ -6,7 +6,7 @@ import { drawLoneStarts } from './lone-starts.ts';
 import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
-import { drawDiskFaults } from './volume.ts';
+import { drawDiskFaults, drawLiveMigration } from './volume.ts';
 
 type Series = (random: Prng, nodes: number | undefined) => Omit<Scenario, 'seed' | 'level'>;
 
@@ -17,4 +17,5 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['lone-starts', drawLoneStarts],
   ['short-delays', drawShortDelays],
   ['disk-faults', drawDiskFaults],
+  ['live-migration', drawLiveMigration],
 ]);

@@ -2,7 +2,12 @@
 import type { Prng } from '@holdfast/base';
 import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
 import { between, pick } from '@holdfast/world';
-import { type ClusterDesign, nodeNames, type Scenario } from '../scenario/scenario.ts';
+import {
+  type ClusterDesign,
+  nodeNames,
+  type ResourceDesign,
+  type Scenario,
+} from '../scenario/scenario.ts';
 
 export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign {
   const { nodes, olderProtocol, delay } = cluster;
@@ -47,4 +52,16 @@ export function drawDiskFaults(random: Prng): Omit<Scenario, 'seed' | 'level'> {
     ],
   };
   return { cluster, steps: [], lengthMs: 0 };
+}
+
+/** Draws the cluster of the exercise `live-migration`, which resembles one that `crm setup vm` has configured. */
+export function drawLiveMigration(random: Prng): Omit<Scenario, 'seed' | 'level'> {
+  const { cluster, ...rest } = drawDiskFaults(random);
+  const resources = cluster.resources.map((each): ResourceDesign =>
+    each.kind === 'volume'
+      ? { ...each, allowsMigration: true, ...(random.chance(1, 4) && { failingHandlers: true }) }
+      : { ...each, id: 'guest', kind: 'migratable' },
+  );
+  // The token timeout decides whether DRBD or the cluster notices a failure first.
+  return { ...rest, cluster: { ...cluster, tokenMs: pick(random, [1000, 3000]), resources } };
 }

@@ -49,6 +49,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
         'lone-starts',
         'short-delays',
         'disk-faults',
+        'live-migration',
       ],
     },
     edits: {

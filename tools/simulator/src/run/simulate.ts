@@ -29,7 +29,6 @@ import { runExercises } from '../exercises/exercises.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { runTechnician } from '../technician/technician.ts';
-import { runDiskFaults } from '../volume/disk-faults.ts';
 import { attachVolume, type Volume } from '../volume/volume.ts';
 import { AttributeAgents } from './attribute-agents.ts';
 import { watchFenceLimits } from './fence-limits.ts';
@@ -37,6 +36,7 @@ import { Operator } from './operator.ts';
 import { Player } from './player.ts';
 import { rehearse } from './rehearsal.ts';
 import { Repairs } from './repairs.ts';
+import { runVolumeExercise } from './volume-exercise.ts';
 import { Waivers } from './waivers.ts';
 import { watchFailureAges } from '../checks/failure-ages.ts';
 import { disturbClocks } from './clock-faults.ts';
@@ -173,9 +173,9 @@ class Run {
   #exercise(): boolean {
     const { exercises, interruption, moves, cluster } = this.#scenario;
     const { rehearsedRelayMs: relayMs } = cluster;
-    if (this.#volume?.hasDiskFaults === true) {
+    if (this.#volume?.hasRealAgent === true) {
       this.#availability.onExercises();
-      return runDiskFaults(this.stage, this.#volume, this.fencing.requested);
+      return runVolumeExercise(this.stage, this.#volume, this.fencing.requested);
     }
     if ((exercises ?? interruption ?? moves ?? relayMs) === undefined) return true;
     this.#availability.onExercises();
@@ -263,6 +263,9 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   const limits = new Map(
     ownershipLimits(readCibElement(cibElement(cluster)).cib.configuration),
   ).set(INSTANCE, INSTANCE_LIMIT);
+  // The exercise `live-migration` has its own check of a second primary.
+  for (const { id, allowsMigration } of cluster.resources)
+    if (allowsMigration === true) limits.set(id, { active: 2, promoted: 2 });
   const isOwnershipWaived = (): boolean => waivers.has('one-owner');
   watchOwnership(world, limits, isOwnershipWaived);
   watchRecovery(world, limits, isOwnershipWaived);

@@ -57,6 +57,7 @@ const RESOURCE = object(
     hasRecipeTimeouts: FLAG,
     failingHandlers: FLAG,
     diskFaultVersion: { enum: [8, 9] },
+    allowsMigration: FLAG,
     injectedBug: { enum: ['acknowledge-early', 'promote-outdated'] },
   },
 );

@@ -59,6 +59,8 @@ export type ResourceDesign = {
   readonly failingHandlers?: boolean;
   /** If set, a volume has the real agent and this version of DRBD, and the exercise `disk-faults` precedes the steps. */
   readonly diskFaultVersion?: 8 | 9;
+  /** Whether the real agent has `allow_migration`. The exercise is then `live-migration`. */
+  readonly allowsMigration?: boolean;
   /** A defect of a volume's simulated DRBD, which the checks must detect. It is never drawn. */
   readonly injectedBug?: InjectedBug;
 };

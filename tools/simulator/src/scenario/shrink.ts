@@ -109,8 +109,12 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
 
 function* withSimplerCluster(scenario: Scenario): Iterable<Scenario> {
   const { steps, moves } = scenario;
-  // The checks of a technician's history rely on the design, for example on its stickiness.
-  if (moves !== undefined) return;
+  // The checks of a technician's history and of a migration rely on the design, for example on its stickiness.
+  if (
+    moves !== undefined ||
+    scenario.cluster.resources.some((each) => each.allowsMigration === true)
+  )
+    return;
   for (const cluster of simplerClusters(scenario.cluster, steps)) yield { ...scenario, cluster };
   for (const [index, step] of steps.entries())
     if (step.peer !== undefined && (step.peer === NODE_NAMES[0] || step.kind !== 'cut-one-way'))

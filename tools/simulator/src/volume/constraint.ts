@@ -6,11 +6,14 @@ import {
   isCibNodeDaemonStopped,
   newXmlElement,
 } from '@holdfast/cib';
+import { drbdYieldPath } from '@holdfast/drbd';
 import { readNodeMachine } from '@holdfast/node';
 import type { Host } from '@holdfast/world';
 import { type ResourceDesign, topIdOf } from '../scenario/scenario.ts';
 
 export const DRBD_RESOURCE = 'r0';
+/** While this file exists, the node leaves the constraint to its peer. */
+export const YIELD_PATH = drbdYieldPath(DRBD_RESOURCE);
 
 type Place = { readonly host: Host; readonly design: ResourceDesign };
 

@@ -1,13 +1,12 @@
 /** The exercise `disk-faults`: the disks of a volume fail, hang or slow down, amid other failures, and are replaced. */
 import type { DiskCondition } from '@holdfast/simulated-drbd';
 import { between, drawFrom, type Host, pick } from '@holdfast/world';
-import { Bench, ExerciseFailure, FAILOVER_MS } from '../exercises/bench.ts';
-import type { Stage } from '../steps/step-kind.ts';
+import { type Bench, FAILOVER_MS } from '../exercises/bench.ts';
 import type { Replica } from './replica.ts';
 import { replicationPort, type Volume } from './volume.ts';
 
 /** Enough for a stall, an operation that times out, and the retry of a failed operation or of a failed disk. */
-const RECOVERY_MS = 720_000;
+export const RECOVERY_MS = 720_000;
 /** The service counts as restored once it has completed this many writes. */
 const WRITES = 3;
 const FAULTS: readonly DiskCondition[] = ['failing', 'failing', 'hanging', 'hanging', 'slow'];
@@ -40,18 +39,7 @@ function cutPower({ world, random, expendable }: Bench, { name }: Host): void {
   });
 }
 
-/** Adds the nodes that may be fenced to `expendable`. Returns false after a violation. */
-export function runDiskFaults(stage: Stage, volume: Volume, expendable: Set<string>): boolean {
-  try {
-    diskFaults(new Bench(stage, 'disk-faults', expendable), volume);
-    return true;
-  } catch (cause) {
-    if (cause instanceof ExerciseFailure) return false;
-    throw cause;
-  }
-}
-
-function diskFaults(bench: Bench, volume: Volume): void {
+export function diskFaults(bench: Bench, volume: Volume): void {
   const { replicas } = volume;
   watchDetaches(bench, volume);
   for (const event of drawEvents(bench, replicas)) {
@@ -66,6 +54,12 @@ function diskFaults(bench: Bench, volume: Volume): void {
   for (const replica of replicas) replica.setCondition('healthy');
   expectService(bench, volume, 'the service runs once the disks work again');
   bench.run(FAILOVER_MS);
+  restoreCopies(bench, volume);
+}
+
+/** Replaces each lost disk, and waits until both copies have every write. */
+export function restoreCopies(bench: Bench, volume: Volume): void {
+  const { replicas } = volume;
   for (const replica of replicas)
     if ((replica.status()?.disk ?? 'Diskless') === 'Diskless') replica.replaceDisk();
   const isInSync = (replica: Replica): boolean =>
@@ -102,7 +96,7 @@ function isGood(replica: Replica, { writer }: Volume): boolean {
   return ['healthy', 'slow'].includes(replica.condition) && writer.missingOn(replica).length === 0;
 }
 
-function expectService(
+export function expectService(
   bench: Bench,
   volume: Volume,
   what: string,

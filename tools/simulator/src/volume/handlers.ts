@@ -7,9 +7,10 @@ import { FENCE_PEER_EXIT } from '@holdfast/simulated-drbd';
 import { between, type Host } from '@holdfast/world';
 import type { ResourceDesign } from '../scenario/scenario.ts';
 import type { Cibadmin } from './cibadmin.ts';
-import { allowedNode, createWords, deleteWords, peerState } from './constraint.ts';
+import { allowedNode, createWords, deleteWords, peerState, YIELD_PATH } from './constraint.ts';
 
 const HANDLER_TIMEOUT_MS = 90_000;
+const YIELD_MS = 20_000;
 const POLL_MS = 100;
 const START_MS = 10;
 const EXIT_FAILED = 1;
@@ -19,6 +20,8 @@ type HandlerParts = {
   readonly peer: string;
   readonly design: ResourceDesign;
   readonly cibadmin: Cibadmin;
+  readonly files: ReadonlyMap<string, string>;
+  readonly isLonePrimary: () => boolean;
   readonly random: Prng;
 };
 
@@ -32,7 +35,20 @@ export class Handlers {
     this.#parts = parts;
   }
 
+  /** Like `holdfast-exec`, gives the peer a head start while this node yields to it. */
   fencePeer(isNeeded: () => boolean, onExit: Exit): void {
+    const { host, files, isLonePrimary } = this.#parts;
+    const deadline = host.now() + YIELD_MS;
+    const wait = (): void => {
+      if (files.has(YIELD_PATH) && host.now() < deadline) host.later(POLL_MS, wait);
+      else if (isLonePrimary()) this.#fencePeer(isNeeded, onExit);
+      else onExit(EXIT_FAILED);
+    };
+    if (files.has(YIELD_PATH)) wait();
+    else this.#fencePeer(isNeeded, onExit);
+  }
+
+  #fencePeer(isNeeded: () => boolean, onExit: Exit): void {
     const { host, peer, design } = this.#parts;
     this.#enqueue((end) => {
       const deadline = host.now() + HANDLER_TIMEOUT_MS;

@@ -92,6 +92,14 @@ export class Replica {
     return drbdStatus(this.#kernel.state);
   }
 
+  isInSync(): boolean {
+    return isInSync(this.#kernel.state);
+  }
+
+  allowsTwoPrimaries(): boolean {
+    return this.#kernel.state.allowsTwoPrimaries;
+  }
+
   /** Runs `drbdadm`. The command completes even if its caller is killed in the meantime. */
   command(words: string, done?: (isSuccess: boolean) => void): void {
     this.execute(['drbdadm', ...words.split(' '), DRBD_RESOURCE], ({ code }) => done?.(code === 0));
@@ -175,6 +183,8 @@ export class Replica {
     const handlers = new Handlers({
       ...this.#parts,
       cibadmin: this.cibadmin,
+      files: this.files,
+      isLonePrimary: () => state.role === 'Primary' && state.peerRole === 'Unknown',
       random: this.#random,
     });
     return { state, alarm, handlers, callers: new Map(), wasInSync: false };
@@ -188,7 +198,9 @@ export class Replica {
     checkDrbdInvariants(state);
     for (const effect of effects) this.#perform(kernel, effect);
     this.#updateService(state);
-    if (wasConnecting && state.disk !== 'Diskless' && state.connection === 'StandAlone')
+    // After a handover, the agent has to restore a connection that was refused because of roles or options.
+    const isFinal = this.design.allowsMigration !== true || state.hasDiverged;
+    if (wasConnecting && isFinal && state.disk !== 'Diskless' && state.connection === 'StandAlone')
       this.#parts.onRefusal();
     if (isInSync(state) && !kernel.wasInSync) kernel.handlers.unfencePeer(() => isInSync(state));
     kernel.wasInSync = isInSync(state);

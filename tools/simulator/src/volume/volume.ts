@@ -35,7 +35,10 @@ export function attachVolume(parts: VolumeParts): Volume | undefined {
 export class Volume {
   readonly replicas: readonly Replica[];
   readonly writer: Writer;
-  readonly hasDiskFaults: boolean;
+  readonly hasRealAgent: boolean;
+  readonly allowsMigration: boolean;
+  /** The primitive that writes to the volume. */
+  readonly user: string;
   readonly #parts: VolumeParts;
 
   constructor(parts: VolumeParts, design: ResourceDesign) {
@@ -45,6 +48,8 @@ export class Volume {
       .filter(({ after }) => after === design.id)
       .flatMap(primitivesOf);
     this.#parts = parts;
+    this.user = user;
+    this.allowsMigration = design.allowsMigration === true;
     this.replicas = world.hosts.map((host, index) => {
       const peer = world.hosts[1 - index]?.name ?? '';
       const send = this.#connect(host.name, peer);
@@ -54,12 +59,12 @@ export class Volume {
       return new Replica({ world, host, peer, design, metadata, send, onRefusal });
     });
     this.writer = new Writer(world, this.replicas, user);
-    this.hasDiskFaults = design.diskFaultVersion !== undefined;
-    const runAgent = this.hasDiskFaults ? runRealAgent : runVolumeAgent;
-    if (this.hasDiskFaults) world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
+    this.hasRealAgent = design.diskFaultVersion !== undefined;
+    const runAgent = this.hasRealAgent ? runRealAgent : runVolumeAgent;
+    if (this.hasRealAgent) world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
     world.agentModels.set(design.id, (run) => {
       if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
-      else runAgent(run, this.#replicaOn(run.machine.name));
+      else runAgent(run, this.replicaOn(run.machine.name));
     });
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();
@@ -68,7 +73,7 @@ export class Volume {
 
   /** Makes an old replica promotable, as an administrator does who gives up on its peer's data. */
   acceptLoss(node: string): void {
-    const replica = this.#replicaOn(node);
+    const replica = this.replicaOn(node);
     const status = replica.status();
     if (status?.role !== 'Secondary' || status.disk === 'Inconsistent') return;
     this.#parts.waivers.waive('one-quorum', 'an operator accepts the loss of data');
@@ -118,7 +123,7 @@ export class Volume {
 
   /** A file system cannot be unmounted while a write is pending. */
   #runFilesystemAgent(run: AgentRun): void {
-    const pending = this.#replicaOn(run.machine.name).status()?.io.upperPending ?? 0;
+    const pending = this.replicaOn(run.machine.name).status()?.io.upperPending ?? 0;
     const service = run.op.task === 'stop' ? run.services.get(run.op.resource) : undefined;
     if (service !== undefined) service.isHealthy = false;
     if (service === undefined || pending === 0) this.#parts.world.serviceModel(run);
@@ -131,7 +136,7 @@ export class Volume {
     return waivers.has('one-owner') || waivers.has('one-quorum');
   }
 
-  #replicaOn(node: string): Replica {
+  replicaOn(node: string): Replica {
     return this.replicas.find(({ host }) => host.name === node) as Replica;
   }
 
@@ -144,7 +149,7 @@ export class Volume {
       if (!network.isOpen(from, to) || !network.isOpen(...ports)) return;
       arrivesAt = Math.max(arrivesAt, queue.now() + network.drawDelayMs(from, to));
       queue.at(arrivesAt, () => {
-        this.#replicaOn(to).receive(message);
+        this.replicaOn(to).receive(message);
       });
     };
   }

@@ -89,8 +89,9 @@ export function onReport(step: Step, peer: Report): void {
   state.hasDiverged = 'hasDiverged' in comparison;
   if (comparison.kind === 'refused') {
     log(step, `dropping the connection: ${comparison.reason}`);
-    endSession(step, state.peerDisk);
-    if (peer.required === undefined) becomeStandAlone(state);
+    const isUnaware = comparison.unaware === own.name && peer.hasLostSecondPrimary;
+    endSession(step, isUnaware ? 'DUnknown' : state.peerDisk);
+    if (peer.required === undefined && !isUnaware) becomeStandAlone(state);
     else startConnecting(step);
     return;
   }

@@ -45,7 +45,13 @@ export type Comparison =
   | { readonly kind: 'diskless' }
   /** `isFull` means that the bitmaps do not cover all differences. */
   | { readonly kind: 'resync'; readonly source: string; readonly isFull: boolean }
-  | { readonly kind: 'refused'; readonly reason: string; readonly hasDiverged?: true };
+  | {
+      readonly kind: 'refused';
+      readonly reason: string;
+      readonly hasDiverged?: true;
+      /** The node that does not notice the reason, and keeps trying to connect. */
+      readonly unaware?: string;
+    };
 
 type Relation =
   Exclude<Comparison, { kind: 'refused' | 'diskless' }> | { readonly kind: 'split' | 'unrelated' };
@@ -80,7 +86,11 @@ function compareDisks(one: Report, other: Report): Comparison {
       const [source, target] = relation.source === one.name ? [one, other] : [other, one];
       if (source.disk === 'Inconsistent') return { kind: 'equal' };
       return target.role === 'Primary' && target.disk !== 'Inconsistent'
-        ? { kind: 'refused', reason: `${target.name} has the older data, but is primary` }
+        ? {
+            kind: 'refused',
+            reason: `${target.name} has the older data, but is primary`,
+            unaware: source.name,
+          }
         : relation;
     }
   }

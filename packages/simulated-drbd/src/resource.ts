@@ -44,7 +44,7 @@ export function up(step: Step, command: Command): CommandResult | undefined {
 export function adjust(step: Step, command: Command): CommandResult | undefined {
   const { state } = step;
   const reset = state.allowsTwoPrimaries ? setTwoPrimaries(step, command, false) : success();
-  if (reset.code !== 0) return reset;
+  if (reset.code !== 0) return { ...reset, code: 1 };
   state.fencing = state.config.fencing;
   // DRBD 9 lists the resource even if its disk cannot be attached.
   state.isUp ||= state.config.version === 9;
@@ -114,6 +114,8 @@ export function down(step: Step, pending: PendingCommand): CommandResult {
   state.disk = 'Diskless';
   state.peerDisk = 'DUnknown';
   state.isUp = false;
+  state.isSuspended = false;
+  state.hasLostSecondPrimary = false;
   state.fenceCall = undefined;
   return success();
 }

@@ -93,7 +93,7 @@ export function demote(step: Step, command: Command): CommandResult {
   if (state.holders.size > 0 || state.writes.length > 0)
     return refusal(state.config, command, 'held-open');
   state.role = 'Secondary';
-  state.isSuspended = false;
+  state.isSuspended &&= state.hasLostSecondPrimary;
   // No write is pending, so each written block is either on both disks or in the bitmap.
   updateMetadata(state, { isPrimary: false, active: [] });
   if (state.session !== undefined) sendPacket(step, { kind: 'demoted' });

@@ -39,7 +39,7 @@ void t.test('the option reaches the peer, and can be cleared only after a demoti
   t.equal(withLink(pair, 'up'), 'Primary Connected, Primary Connected');
   t.same(
     [FORBID, 'adjust', 'secondary', FORBID, 'primary'].map((words) => run(pair, pair.haone, words)),
-    [10, 10, 0, 0, 11],
+    [10, 1, 0, 0, 11],
   );
   t.end();
 });
@@ -57,17 +57,17 @@ void t.test('both primaries suspend, and continue if the link returns first', (t
 
 void t.test('after one primary has resumed, its peer needs a demotion and the same option', (t) => {
   for (const [commands, expected] of [
-    [[], 'Primary StandAlone, Primary StandAlone suspended'],
+    [[], 'Primary WFConnection suspended, Primary StandAlone suspended'],
     [['secondary'], 'Primary Connected, Secondary Connected'],
-    [['secondary', FORBID], 'Primary StandAlone, Secondary StandAlone'],
+    [['secondary', FORBID], 'Primary StandAlone, Secondary StandAlone suspended'],
   ] as const) {
     const pair = twoPrimaries();
     withLink(pair, 'cut');
     pair.exitHandlers(pair.haone, FENCE_PEER_EXIT.outdated);
     for (const words of commands) run(pair, pair.hatwo, words);
     t.equal(withLink(pair, 'up'), expected);
+    for (const words of [FORBID, 'connect']) run(pair, pair.haone, words);
     for (const words of ['secondary', 'connect']) run(pair, pair.hatwo, words);
-    run(pair, pair.haone, 'connect');
     t.equal(withLink(pair, 'up'), 'Primary Connected, Secondary Connected');
   }
   t.end();
@@ -76,7 +76,7 @@ void t.test('after one primary has resumed, its peer needs a demotion and the sa
 void t.test('two primaries that both resume have a split brain', (t) => {
   const pair = twoPrimaries();
   withLink(pair, 'cut');
-  for (const node of pair.nodes) run(pair, node, 'resume-io');
+  for (const node of pair.nodes) pair.exitHandlers(node, FENCE_PEER_EXIT.outdated);
   t.equal(withLink(pair, 'up'), 'Primary StandAlone, Primary StandAlone');
   t.ok(pair.haone.state?.hasDiverged);
   t.end();
@@ -89,6 +89,6 @@ void t.test('a primary that has not resumed refuses the data of its crashed peer
   run(pair, pair.haone, FORBID);
   pair.powerOn(pair.hatwo);
   run(pair, pair.hatwo, 'up');
-  t.equal(withLink(pair, 'up'), 'Primary StandAlone suspended, Secondary StandAlone');
+  t.equal(withLink(pair, 'up'), 'Primary StandAlone suspended, Secondary WFConnection');
   t.end();
 });

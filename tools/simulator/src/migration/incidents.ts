@@ -82,8 +82,9 @@ function edit({ bench: { stage } }: Site, host: Host, description: string, chang
 }
 
 function locate(site: Site, host: Host, node: string, score: string): void {
-  const id = 'cli-location';
-  const location = newXmlElement('rsc_location', { id, rsc: site.guest.id, node, score });
+  const rsc = site.guest.id;
+  const id = score === 'INFINITY' ? `cli-prefer-${rsc}` : `cli-ban-${rsc}-on-${node}`;
+  const location = newXmlElement('rsc_location', { id, rsc, node, score });
   edit(site, host, `${score} on ${node}`, putObject('constraints', id, location));
 }
 

@@ -1,0 +1,19 @@
+/** Runs a few seeds of the series `live-migration`. */
+import t from 'tap';
+import { drawScenario } from '#src/draw/scenario.js';
+import { simulate } from '#src/run/simulate.js';
+
+void t.test('a guest keeps its writes through completed, canceled and broken migrations', (t) => {
+  const texts = [1, 2, 3, 4].flatMap((seed) => {
+    const drawn = drawScenario({ seed, level: 'memberships', exercise: 'live-migration' });
+    const { world, violation } = simulate(drawn);
+    t.equal(violation, undefined, `seed ${seed}`);
+    return world.history.events.map(({ text }) => text);
+  });
+  for (const event of ['guest migrates to', 'is canceled', 'replication cut', 'power cut'])
+    t.ok(
+      texts.some((text) => text.includes(event)),
+      event,
+    );
+  t.end();
+});

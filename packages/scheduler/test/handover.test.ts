@@ -162,3 +162,10 @@ for (const [name, situation, expected, later] of [
   if (typeof expected === 'string') t.equal(actual, expected, name);
   else t.match(actual, expected, name);
 }
+
+const notified = decide(pair({ a: { state: STANDBY } })).graph.actions.filter(
+  (each) =>
+    each.kind !== 'pseudo' &&
+    /notify_type":"pre".*notify_operation":"promote/.test(JSON.stringify(each)),
+);
+t.equal(notified.length, 2, 'a source that will stop is notified before the promotion');

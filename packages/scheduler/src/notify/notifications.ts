@@ -57,7 +57,15 @@ function tell(work: SchedulerWork, primitive: ClusterResource, telling: Telling)
     if (primitive.role !== 'Stopped') tellGoing(work, primitive, telling);
   } else if (primitive.nextRole !== 'Stopped') {
     tellComing(work, primitive, telling);
+  } else if (task === 'promote' && isHandover(notice)) {
+    // The source of a handover stops only after the promotion, for which it has to prepare.
+    for (const node of primitive.role === 'Promoted' ? primitive.active : [])
+      createNotice(work, primitive, node, 'pre', telling);
   }
+}
+
+function isHandover({ promote }: NotifiedInstances): boolean {
+  return promote.some(({ resource }) => newestActionOf(resource, 'promote')?.meta.has('handover'));
 }
 
 /** The instance's own actions get the same notify variables. */

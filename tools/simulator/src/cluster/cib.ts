@@ -36,10 +36,9 @@ export function primitiveElement(
   meta: Values = {},
 ): XmlElement {
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
-  const type = kind === 'migratable' && hasRecipeTimeouts ? 'vm' : 'service';
-  if (type === 'vm') tasks.push('migrate_to', 'migrate_from');
+  if (kind === 'migratable' && hasRecipeTimeouts) tasks.push('migrate_to', 'migrate_from');
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
-  return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type }, [
+  return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type: 'service' }, [
     ...nvSet('meta_attributes', `${id}-meta`, {
       ...meta,
       ...(kind === 'migratable' && { 'allow-migrate': 'true' }),

@@ -91,7 +91,8 @@ cgroup_controllers = []
 max_core = 0
 END
     echo 'host_uuid_source = "machine-id"' >>/etc/libvirt/libvirtd.conf
-    mkdir -p "/srv/share/serial-$HOSTNAME"
+    echo "d /srv/share/serial-$HOSTNAME" >/etc/tmpfiles.d/guests.conf
+    systemd-tmpfiles --create guests.conf
     ln -sfn "/srv/share/serial-$HOSTNAME" /var/log/guests
     systemctl enable --quiet --now virtlogd.socket libvirtd libvirt-guests
     ;;

@@ -14,6 +14,8 @@ export type GuestOptions = {
   readonly isShared?: boolean;
   /** The guest fills this much of its 64 MiB when it boots, because zeros migrate in no time. */
   readonly filledMiB?: number;
+  /** The guest serves HTTP at this IPv4 address, on the bridge that `createGuestBridge` creates. */
+  readonly address?: string;
   /** More XML for the `devices` element. */
   readonly devices?: string;
 };
@@ -26,12 +28,26 @@ export async function defineGuest(
 ): Promise<void> {
   const { host = hosts.one, isDeaf = false, isShared = false, filledMiB = 0 } = options;
   const build = join(CHECKOUT, 'test/harness/scripts/guest/build.sh');
-  const settings = [isDeaf, filledMiB].map((each) => String(Number(each)));
+  const settings = [Number(isDeaf), filledMiB, options.address ?? 0].map(String);
   await hosts.client.must(shellLine('bash', build, `/run/site/share/${name}.img`, ...settings));
   const image = `/srv/share/${name}.img`;
   const disk = isShared ? image : `/var/lib/libvirt/images/${name}.qcow2`;
   if (!isShared) await host.must(shellLine('qemu-img', 'convert', '-O', 'qcow2', image, disk));
   await host.must('virsh define <(cat)', domainXml(name, disk, options));
+}
+
+/** Makes an interface of each host a port of the new bridge br0, which takes over its address. This survives a reboot. */
+export async function createGuestBridge(hosts: SystemdHosts, port: 'eth0' | 'eth1'): Promise<void> {
+  const path = '/etc/network/interfaces';
+  const stanza = `auto br0
+iface br0 inet static
+  pre-up ip link add br0 address $(ip -brief link show ${port} | awk '{ print $3 }') type bridge
+  pre-up ip link set ${port} up master br0
+  post-down ip link delete br0`;
+  await hosts.each(async (host) => {
+    const text = (await host.read(path)).replace(`auto ${port}\niface ${port} inet static`, stanza);
+    await host.must(`cat >${path}; ip address flush ${port}; ifup br0`, text);
+  });
 }
 
 /** Returns the guest's output on a host: B for each boot, a dot twice a second, and S for each clean shutdown. */
@@ -46,7 +62,8 @@ export function guestBoots(hosts: SystemdHosts, name: string): number {
 
 /** Without `shareable`, the file locks of the hosts' common kernel would hide a second owner. */
 function domainXml(name: string, disk: string, options: GuestOptions): string {
-  const { isShared = false, devices = '' } = options;
+  const { isShared = false, devices = '', address } = options;
+  const card = `<interface type='bridge'><source bridge='br0'/><model type='ne2k_pci'/><rom enabled='no'/></interface>`;
   return `<domain type='qemu'>
   <name>${name}</name>
   <memory unit='MiB'>64</memory>
@@ -63,6 +80,7 @@ function domainXml(name: string, disk: string, options: GuestOptions): string {
     <serial type='file'><source path='/var/log/guests/${name}' append='on'/></serial>
     <controller type='usb' model='none'/>
     <memballoon model='none'/>
+    ${address === undefined ? '' : card}
     ${devices}
   </devices>
 </domain>`;

@@ -28,6 +28,10 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     help: 'Restores or upgrades the database of a PostgreSQL pair.',
     load: async () => (await import('./postgres/level.ts')).postgresShellLevel,
   },
+  vm: {
+    help: 'Changes the virtual machines of "setup vm".',
+    load: async () => (await import('./vm/level.ts')).vmShellLevel,
+  },
   script: {
     help: 'Lists the recipes of "setup".',
     load: async () => (await import('./setup/level.ts')).scriptShellLevel,

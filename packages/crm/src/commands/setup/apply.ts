@@ -22,7 +22,11 @@ import {
 import { runCrmCommands } from './resources.ts';
 import { runStep, type StepResult, undoStep } from './steps.ts';
 
-export type RecipeRun = RecordLocation & { readonly shell: CrmShell };
+export type RecipeRun = RecordLocation & {
+  readonly shell: CrmShell;
+  /** The directory to which a rollback copies the disks of a guest. */
+  readonly to?: string | undefined;
+};
 
 /** Stores changes to the record on both nodes. */
 type SaveProgress = (changes: Partial<RecipeRecord>) => Promise<StepResult>;
@@ -92,7 +96,7 @@ export async function rollBack(
   record: RecipeRecord,
   isDryRun: boolean,
 ): Promise<ShellExitCode> {
-  const { shell, nodes, recipe } = run;
+  const { shell, recipe } = run;
   const { plan } = record;
   const steps = [...plan.steps.slice(0, record.started).entries()]
     .filter(([, step]) => hasEffectToUndo(step))
@@ -108,7 +112,10 @@ export async function rollBack(
         continue;
       }
       shell.io.out(`rolling back: ${stepTitle(step)}\n`);
-      const undone = await undoStep({ shell, nodes, plan, password: undefined }, step);
+      const undone = await undoStep(
+        { ...run, plan, wasManaged: record.wasManaged, password: undefined },
+        step,
+      );
       const saved = undone.ok ? await save({ started: index }) : undone;
       if (!saved.ok) return saved;
     }

@@ -6,6 +6,7 @@ import { ADDRESS_OPTION, PLAN_OPTIONS, PROCEDURE, RECIPE_OPTIONS } from './optio
 import { removeCommand } from './remove/command.ts';
 import { deployCommand } from './service/compose/command.ts';
 import { serviceCommand } from './service/command.ts';
+import { vmCommand } from './vm/command.ts';
 
 const postgresCommand = defineShellCommand({
   names: 'postgres',
@@ -70,7 +71,7 @@ const nodeCommand = defineShellCommand({
   },
 });
 
-const RECIPE_COMMANDS = [serviceCommand, postgresCommand, kubernetesCommand];
+const RECIPE_COMMANDS = [serviceCommand, postgresCommand, kubernetesCommand, vmCommand];
 
 export const setupShellLevel: ShellLevel = {
   name: 'setup',

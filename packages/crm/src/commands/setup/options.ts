@@ -19,6 +19,14 @@ export const REPLICATION_NETWORK_OPTION = {
   help: 'dedicated subnet for replicating the disk, or NODE=ADDRESS,NODE=ADDRESS',
 } as const;
 
+export const IMAGE_DIRECTORY = '/var/lib/libvirt/images';
+
+export const EXPORT_OPTION = {
+  name: '--to',
+  value: { name: 'DIR', kind: 'directory' },
+  help: `directory for the disks of a guest that leaves the cluster (default: ${IMAGE_DIRECTORY})`,
+} as const;
+
 export const PLAN_OPTIONS = [
   {
     name: '--overwrite',

@@ -5,6 +5,7 @@ import { hideDrbdSecrets } from '@holdfast/drbd';
 import type { RecipeStep, SynchronizeStep } from './plan.ts';
 import { DATA_FUNCTIONS } from './service/data/functions.ts';
 import { copiesFiles, copiesInBackground } from './service/synchronize.ts';
+import { importDetails } from './vm/import.ts';
 
 export type PlanEntry = { readonly title: string; readonly details: readonly string[] };
 
@@ -40,11 +41,9 @@ export function stepTitle(step: RecipeStep): string {
     case 'verify-disk':
       return `${step.node}: verify that ${step.path} has not changed since it was inspected`;
     case 'synchronize':
-      if (copiesFiles(step))
-        return `create the filesystem, and copy the existing files of ${step.node} to it`;
-      return step.isBlank === true
-        ? 'connect the blank disks and create the filesystem'
-        : `copy the disk of ${step.node} to the other node`;
+      return synchronizeTitle(step);
+    case 'guest':
+      return `${step.node}: move the guest ${step.domain} to the volume`;
     case 'copy':
       return `copy ${step.isPartial === true ? 'files in ' : ''}${step.path} from ${step.node} to the other node`;
     case 'images':
@@ -68,6 +67,8 @@ function stepDetails(step: RecipeStep): readonly string[] {
       return hideDrbdSecrets(step.content).trimEnd().split('\n');
     case 'synchronize':
       return synchronizeDetails(step);
+    case 'guest':
+      return importDetails(step);
     case 'copy':
       return step.files;
     case 'images':
@@ -81,6 +82,14 @@ function stepDetails(step: RecipeStep): readonly string[] {
     default:
       return assertNever(step);
   }
+}
+
+function synchronizeTitle(step: SynchronizeStep): string {
+  if (copiesFiles(step))
+    return `create the filesystem, and copy the existing files of ${step.node} to it`;
+  return step.isBlank === true
+    ? `connect the blank disks${step.mkfs === undefined ? '' : ' and create the filesystem'}`
+    : `copy the disk of ${step.node} to the other node`;
 }
 
 function synchronizeDetails(step: SynchronizeStep): readonly string[] {

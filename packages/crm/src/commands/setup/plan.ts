@@ -1,5 +1,5 @@
 /** The plan of a recipe. A plan is plain data without secrets, so that it can be printed, stored and resumed. */
-import { type Result, wallClockNow } from '@holdfast/base';
+import { type Result, shellLine, wallClockNow } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { ComposeEngine } from '@holdfast/compose';
@@ -44,7 +44,7 @@ export type SynchronizeStep = {
   readonly resource: string;
   readonly device: string;
   readonly port: number;
-  /** The command that creates the filesystem. Absent if an existing filesystem is kept. */
+  /** The command that creates the filesystem. Absent if an existing filesystem is kept, or none is needed. */
   readonly mkfs?: string;
   /** Whether both disks were read completely and contain only zeros, so that nothing has to be copied. */
   readonly isBlank?: boolean;
@@ -61,8 +61,35 @@ export type ImagesStep = {
   readonly images: readonly string[];
 };
 
+export type StoppedVolume = Pick<SynchronizeStep, 'resource' | 'device' | 'disks'> & {
+  readonly port?: number;
+};
+
+/** A disk of a guest outside the volume. */
+export type GuestImage = {
+  readonly target: string;
+  readonly path: string;
+  readonly format: string;
+  readonly sizeBytes: number;
+};
+
+/** Moves a libvirt guest to the volume. Its definition may contain passwords, so the step reads it when it runs. */
+export type GuestStep = {
+  readonly kind: 'guest';
+  readonly node: string;
+  readonly domain: string;
+  readonly uuid: string;
+  readonly images: readonly GuestImage[];
+  readonly volume: StoppedVolume;
+  readonly wasActive: boolean;
+  readonly shutdownSeconds: number;
+  /** Receives the original definition, UEFI variables and TPM state. */
+  readonly backupDirectory: string;
+};
+
 export type RecipeStep =
   | CommandsStep
+  | GuestStep
   | ImagesStep
   | SynchronizeStep
   /** Writes a file. A rollback deletes it. In both cases, a file with other content is kept under another name. */
@@ -115,6 +142,8 @@ export type RecipeGoal = {
   readonly clone: string;
   /** The primitives that run on the node with the promoted instance. */
   readonly dependents: readonly string[];
+  /** The additional time that the service check may need for its first pass. */
+  readonly bootMs?: number;
   /** The replicated data. `psql` is the command that connects to the local server. */
   readonly replica:
     | { readonly kind: 'drbd'; readonly resource: string }
@@ -186,4 +215,8 @@ export function isResumable({ kind }: RecipeStep): boolean {
 /** Returns a time stamp that makes the names of backups unique. */
 export function backupStamp(): string {
   return new Date(wallClockNow()).toISOString().replace(/[-:]|\.\d+/g, '');
+}
+
+export function setAsideCommand(path: string, suffix: string): string {
+  return `[ ! -e ${shellLine(path)} ] || ${shellLine('mv', '-T', path, `${path}.${suffix}`)}`;
 }

@@ -43,7 +43,7 @@ export async function followProgress<Value>(
   }
 }
 
-function openProgressLine({ io }: CrmShell): {
+export function openProgressLine({ io }: CrmShell): {
   readonly show: (text: string) => void;
   readonly close: () => void;
 } {

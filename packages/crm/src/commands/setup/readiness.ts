@@ -37,25 +37,29 @@ export function waitUntilRedundant(
   nodes: NodePair,
   goal: RecipeGoal,
 ): Promise<Result<string, string>> {
-  return followProgress(shell, STALL_MS, async (): Promise<Progress<string>> => {
-    const status = await readStatusWithFindings(shell);
-    if (!status.ok) return { kind: 'failed', error: status.fault.message };
-    const resources = resourceProgress(status.value, goal);
-    const primary = nodeWithRole(status.value.found, goal.replicated, 'Promoted');
-    if (resources.kind === 'failed' || primary === undefined) return resources;
-    const pair = startingWith(nodes, primary.name);
-    const replication =
-      goal.replica.kind === 'drbd'
-        ? await volumeProgress(pair, goal.replica.resource)
-        : await standbyProgress(pair, goal.replica.psql);
-    if (replication.kind === 'done')
-      return resources.kind === 'done'
-        ? examinedProgress(shell, (each) => resourceProgress(each, goal))
-        : resources;
-    // While no data is being transferred, the cluster's status gives the more specific reason.
-    const isIdle = replication.kind === 'pending' && (replication.position ?? 0) === 0;
-    return isIdle && resources.kind === 'pending' ? resources : replication;
-  });
+  return followProgress(
+    shell,
+    STALL_MS + (goal.bootMs ?? 0),
+    async (): Promise<Progress<string>> => {
+      const status = await readStatusWithFindings(shell);
+      if (!status.ok) return { kind: 'failed', error: status.fault.message };
+      const resources = resourceProgress(status.value, goal);
+      const primary = nodeWithRole(status.value.found, goal.replicated, 'Promoted');
+      if (resources.kind === 'failed' || primary === undefined) return resources;
+      const pair = startingWith(nodes, primary.name);
+      const replication =
+        goal.replica.kind === 'drbd'
+          ? await volumeProgress(pair, goal.replica.resource)
+          : await standbyProgress(pair, goal.replica.psql);
+      if (replication.kind === 'done')
+        return resources.kind === 'done'
+          ? examinedProgress(shell, (each) => resourceProgress(each, goal))
+          : resources;
+      // While no data is being transferred, the cluster's status gives the more specific reason.
+      const isIdle = replication.kind === 'pending' && (replication.position ?? 0) === 0;
+      return isIdle && resources.kind === 'pending' ? resources : replication;
+    },
+  );
 }
 
 /** Like `waitUntilRedundant`, for primitives that run together and have no replica of their own. */

@@ -34,6 +34,7 @@ import { isOwnerRunning, newRecord, readRecord, type RecipeRecord } from './reco
 import { runSteps } from './steps.ts';
 
 export type RecipeInput = Consent &
+  Pick<RecipeRun, 'to'> &
   GivenAnswers & {
     readonly dryRun: boolean;
     readonly undo: boolean;
@@ -47,7 +48,7 @@ export function runRecipe(
   input: RecipeInput,
 ): Promise<ShellExitCode> {
   return withRecipeNodes(shell, (nodes) =>
-    dispatch({ shell, nodes, recipe: definition.name, definition, input }),
+    dispatch({ shell, nodes, recipe: definition.name, definition, input, to: input.to }),
   );
 }
 

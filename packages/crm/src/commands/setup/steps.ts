@@ -21,6 +21,8 @@ import { fillLinkSecret } from './service/link-secret.ts';
 import { synchronizeDisks } from './service/synchronize.ts';
 import { stepTitle } from './plan-text.ts';
 import { waitUntilStarted } from './readiness.ts';
+import { importGuest } from './vm/import.ts';
+import { type GuestRollback, undoImport } from './vm/undo.ts';
 
 export type StepContext = {
   readonly shell: CrmShell;
@@ -59,6 +61,8 @@ export async function runStep(
       return verifyDiskUnchanged(node, step);
     case 'synchronize':
       return synchronizeDisks(shell, [node, peer], step);
+    case 'guest':
+      return importGuest(shell, [node, peer], step);
     case 'copy':
       return copyDirectory(node, peer, step);
     case 'images':
@@ -88,7 +92,10 @@ export async function runSteps(
   return ok(undefined);
 }
 
-export async function undoStep(context: StepContext, step: RecipeStep): Promise<StepResult> {
+export async function undoStep(
+  context: StepContext & GuestRollback,
+  step: RecipeStep,
+): Promise<StepResult> {
   const { shell, nodes, plan } = context;
   const [node] = nodesOfStep(context, step);
   switch (step.kind) {
@@ -100,6 +107,8 @@ export async function undoStep(context: StepContext, step: RecipeStep): Promise<
       return onBothNodes(nodes, (each) =>
         runScript(each, '[ ! -e /proc/drbd ] || drbdadm down "$1"', { args: [step.resource] }),
       );
+    case 'guest':
+      return undoImport({ ...context, nodes: nodesOfStep(context, step) }, step);
     case 'password':
       return setRolePassword(node, step.psql, 'NULL');
     case 'secret': {

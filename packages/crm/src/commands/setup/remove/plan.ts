@@ -10,6 +10,8 @@ import { readRecord } from '../record.ts';
 import { listPrimitives } from '../replacement/command.ts';
 import type { ConfiguredPrimitive } from '../replacement/plan.ts';
 import { composeRemoval } from '../service/compose/removal.ts';
+import { VM_AGENT } from '../vm/definition.ts';
+import { guestRemoval } from './guest.ts';
 import type { PlannedPart, RemovalContext, RemovalPart } from './part.ts';
 import { postgresRemoval } from './postgres.ts';
 import { findRemovableSetup, resourceIds, type Setup } from './setups.ts';
@@ -29,13 +31,14 @@ const PARTS: Readonly<Record<string, PlanPart>> = {
   'ocf:holdfast:compose': ({ nodes }, primitive) => composeRemoval(nodes, primitive),
   'ocf:holdfast:volume': volumeRemoval,
   'ocf:holdfast:postgres': postgresRemoval,
+  [VM_AGENT]: guestRemoval,
   [KUBERNETES_AGENT]: kubernetesRemoval,
 };
 
 export async function planRemoval(
   shell: CrmShell,
   nodes: NodePair,
-  { name, stamp }: { readonly name: string; readonly stamp: string },
+  { name, stamp, to }: Pick<RemovalContext, 'stamp' | 'to'> & { readonly name: string },
 ): Promise<Result<Removal, readonly string[]>> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail([current.fault.message]);
@@ -54,7 +57,7 @@ export async function planRemoval(
   for (const primitive of primitives) {
     const plan = ownValue(PARTS, formatAgentName(primitive.agent)) ?? otherRemoval;
     const part = await plan(
-      { nodes, cib: current.value.cib, cluster, primitives, stamp },
+      { shell, nodes, cib: current.value.cib, cluster, primitives, stamp, to },
       primitive,
     );
     if (!part.ok) return part;
@@ -67,7 +70,7 @@ async function findUnfinishedSetup(
   nodes: NodePair,
   ids: readonly string[],
 ): Promise<string | undefined> {
-  for (const recipe of ['service', 'postgres', 'kubernetes']) {
+  for (const recipe of ['service', 'postgres', 'kubernetes', 'vm']) {
     const record = await readRecord({ nodes, recipe });
     if (!record.ok) return record.fault;
     const { name, with: host } = record.value?.plan.answers ?? {};

@@ -13,24 +13,30 @@ import {
 import { deleteSecretFiles, secretPath } from '../../../host/secret-files.ts';
 import { confirmPlan } from '../confirm.ts';
 import type { NodePair } from '../nodes.ts';
-import { formatEntries, type PlanEntry, stepEntry } from '../plan-text.ts';
+import { formatEntries, stepEntry } from '../plan-text.ts';
 import { backupStamp, type RecipeStep } from '../plan.ts';
 import { removeRecords, runCrmCommands, stopAndWait } from '../resources.ts';
 import { reportDryRun, reportObstacles, withRecipeNodes } from '../run-recipe.ts';
 import { runStep, type StepResult } from '../steps.ts';
+import type { RemovalAction } from './part.ts';
 import { planRemoval, type Removal } from './plan.ts';
 import { idOf, resourceIds } from './setups.ts';
 
-type RemoveInput = { readonly name: string; readonly yes: boolean; readonly dryRun: boolean };
+type RemoveInput = {
+  readonly name: string;
+  readonly yes: boolean;
+  readonly dryRun: boolean;
+  readonly to?: string | undefined;
+};
 
-type Action = PlanEntry & { readonly run: () => Promise<StepResult>; readonly isCommit?: boolean };
+type Action = RemovalAction & { readonly isCommit?: boolean };
 
 export function removeSetup(
   shell: CrmShell,
-  { name, yes, dryRun }: RemoveInput,
+  { name, yes, dryRun, to }: RemoveInput,
 ): Promise<ShellExitCode> {
   return withRecipeNodes(shell, async (nodes) => {
-    const request = { name, stamp: backupStamp() };
+    const request = { name, to, stamp: backupStamp() };
     const planned = await planRemoval(shell, nodes, request);
     if (!planned.ok) return reportObstacles(shell, planned.fault);
     shell.io.out(`Plan:\n${formatEntries(listActions(shell, nodes, planned.value))}\n`);
@@ -86,7 +92,7 @@ function listActions(shell: CrmShell, nodes: NodePair, removal: Removal): readon
       details: [],
       run: () => stopAndLocate(shell, removal),
     },
-    ...parts.flatMap(({ steps = [] }) => steps.map(onHost)),
+    ...parts.flatMap(({ steps = [], actions = [] }) => [...steps.map(onHost), ...actions]),
     {
       title: 'delete the resources and their constraints from the cluster configuration',
       details: resourceIds(removal),

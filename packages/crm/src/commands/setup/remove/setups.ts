@@ -78,10 +78,12 @@ function listSetups(cib: XmlElement): readonly Setup[] {
 function serviceResources(top: TopLevel, name: string): readonly XmlElement[] {
   const group = top.get(name);
   const members = group?.name === 'group' ? childElements(group, 'primitive').map(idOf) : [];
+  const volume = withAgent(top, `${name}-volumes`, 'volume');
   const isOurs = members.includes(`${name}-service`) || members.includes(`${name}-filesystem`);
   return [
     ...(group !== undefined && isOurs ? [group] : []),
-    ...withAgent(top, `${name}-volumes`, 'volume'),
+    ...(volume.length === 0 ? [] : withAgent(top, name, 'vm')),
+    ...volume,
   ];
 }
 

@@ -10,6 +10,7 @@ import {
 } from '@holdfast/drbd';
 import { drbdHostOf } from '../../volume/copies.ts';
 import { onBothNodes, type RecipeNode, startingWith } from '../nodes.ts';
+import { setAsideCommand } from '../plan.ts';
 import { nodeWithRole } from '../readiness.ts';
 import type { ConfiguredPrimitive } from '../replacement/plan.ts';
 import { unprotectStep } from '../service/data/steps.ts';
@@ -38,18 +39,22 @@ export async function volumeRemoval(
   return ok({
     steps: directory === undefined ? [] : nodes.map((node) => unprotectStep(node.name, directory)),
     lastSteps: stepOnBothNodes(nodes, `set ${file} aside`, [
-      `[ ! -e ${shellLine(file)} ] || ${shellLine('mv', '-T', file, `${file}.removed-${stamp}`)}`,
+      setAsideCommand(file, `removed-${stamp}`),
     ]),
     // With DRBD's signature on the disk, mount cannot detect the type.
-    locateData: () =>
-      locateData(copies.value, writer, (disk) =>
-        shellLine('mount', '-t', fstype, disk, directory ?? '/mnt'),
-      ),
+    locateData: async () =>
+      primitives.some(({ agent }) => agent.type === 'vm')
+        ? copies.value.map(
+            ({ node, disk }) => `${node.name} keeps its copy of the volume on ${disk}.`,
+          )
+        : locateData(copies.value, writer, (disk) =>
+            shellLine('mount', '-t', fstype, disk, directory ?? '/mnt'),
+          ),
   });
 }
 
 /** Returns the primary, or else the node that the fence-peer constraint names. */
-function lastWriter(
+export function lastWriter(
   { cib, cluster }: Pick<RemovalContext, 'cib' | 'cluster'>,
   id: string,
 ): string | undefined {

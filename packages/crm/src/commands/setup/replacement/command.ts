@@ -26,6 +26,7 @@ import { COMPOSE_AGENT } from '../service/compose/host.ts';
 import { inspectProgram } from '../service/program.ts';
 import { runSteps } from '../steps.ts';
 import { releaseUnitSteps } from '../units.ts';
+import { VM_AGENT } from '../vm/definition.ts';
 import {
   type ConfiguredPrimitive,
   copyDifferingFiles,
@@ -33,6 +34,7 @@ import {
   type Replacement,
 } from './plan.ts';
 import { prepareCompose } from './compose.ts';
+import { prepareGuest } from './guest.ts';
 import { prepareKubernetes } from './kubernetes.ts';
 import { preparePostgres } from './postgres.ts';
 import { prepareVolume } from './volume.ts';
@@ -46,6 +48,11 @@ type NodeInput = Consent & {
 const PREPARATIONS: Readonly<Record<string, typeof preparePostgres>> = {
   'ocf:holdfast:postgres': preparePostgres,
   'ocf:holdfast:volume': prepareVolume,
+};
+
+const WORKLOAD_PREPARATIONS: typeof PREPARATIONS = {
+  [COMPOSE_AGENT]: prepareCompose,
+  [VM_AGENT]: prepareGuest,
 };
 
 export function prepareNode(shell: CrmShell, input: NodeInput): Promise<ShellExitCode> {
@@ -169,7 +176,7 @@ async function planNode(shell: CrmShell, replacement: Replacement): Promise<Prep
   ];
   for (const primitive of replacement.primitives) {
     const agent = formatAgentName(primitive.agent);
-    const prepare = agent === COMPOSE_AGENT ? prepareCompose : PREPARATIONS[agent];
+    const prepare = WORKLOAD_PREPARATIONS[agent] ?? PREPARATIONS[agent];
     if (prepare !== undefined) parts.push(await prepare(replacement, primitive));
   }
   const errors = parts.flatMap((part) => (part.ok ? [] : part.fault));

@@ -59,7 +59,7 @@ function proposedCheck({ address = 'ADDRESS', service = '' }: SetupAnswers): str
 }
 
 /** The cluster would report these errors only after the disks have been erased. */
-function findCheckError(answer: string): string | undefined {
+export function findCheckError(answer: string): string | undefined {
   const parsed = parseCheck(answer);
   if (!parsed.ok) return parsed.fault;
   return parsed.value.kind === 'command' ? checkServiceAnswer(answer) : undefined;

@@ -127,10 +127,6 @@ export function findWarningsOfDisk(disk: DiskFacts): readonly string[] {
 export function findDiskWarnings(pair: DiskPair): readonly string[] {
   const { source, target } = pair;
   const warnings = [source, target].flatMap(findWarningsOfDisk);
-  if (lacksExtTools(pair, target))
-    warnings.push(
-      `${target.node}: the filesystem will not be checked before it is mounted there; install e2fsprogs`,
-    );
   if (Math.abs(source.sizeBytes - target.sizeBytes) >= MIB)
     warnings.push(
       `the disks differ in size (${formatVolumeBytes(source.sizeBytes)} on ${source.node}, ${formatVolumeBytes(target.sizeBytes)} on ${target.node}); the volume gets the smaller size`,
@@ -248,6 +244,6 @@ function shrunkBytes(pair: DiskPair): number | undefined {
   return fits ? undefined : Math.floor(available / MIB) * MIB;
 }
 
-function volumeBytes({ source, target }: DiskPair): number {
+export function volumeBytes({ source, target }: DiskPair): number {
   return usableBytes(Math.min(source.sizeBytes, target.sizeBytes));
 }

@@ -1,31 +1,19 @@
 /** The recipe `crm setup service`: inspects both nodes and passes the findings to the planners. */
 import { fail, isBelow, ok, type Result } from '@holdfast/base';
-import {
-  checkFloatingAddress,
-  findKeepalivedWarnings,
-  findReplicationAddresses,
-} from '../address.ts';
-import { type NodePair, onBothNodes, probeNode, type RecipeNode, startingWith } from '../nodes.ts';
+import { checkFloatingAddress, findKeepalivedWarnings } from '../address.ts';
+import { onBothNodes, startingWith } from '../nodes.ts';
 import type { PlanningContext, Recipe, RecipePlan } from '../plan.ts';
 import { findCompanion, planBeside } from './companion.ts';
 import { planComposeCorrections } from './compose/corrections.ts';
 import { planComposeWorkload } from './compose/workload.ts';
 import { planData } from './data/plan.ts';
-import { usableBytes } from './disk-plan.ts';
-import { inspectDisk } from './disk.ts';
-import { inspectDrbd } from './drbd.ts';
+import { diskPairOf, inspectDevice, listDisks } from './device.ts';
+import { volumeBytes } from './disk-plan.ts';
 import { checkMountPoint } from './mount-point.ts';
 import { planService, withoutStorage } from './plan.ts';
 import { planProgramWorkload } from './program-workload.ts';
-import { hasDisk, normalizeMountPoint, parseDisks, serviceQuestions } from './questions.ts';
-import { findNetworkAddresses, NETWORK_OPTION } from './replication-network.ts';
-import {
-  emptyContent,
-  planVolume,
-  type VolumeContent,
-  type VolumeFacts,
-  type VolumeNodeFacts,
-} from './volume.ts';
+import { hasDisk, normalizeMountPoint, serviceQuestions } from './questions.ts';
+import { emptyContent, planVolume, type VolumeContent, type VolumeFacts } from './volume.ts';
 import type { Planned, Workload } from './workload.ts';
 
 export const SERVICE_RECIPE: Recipe = {
@@ -46,16 +34,6 @@ export async function planOnEmptyVolume(context: PlanningContext): Planned<Recip
     workload.ok ? ok(emptyContent(workload.value)) : fail([]),
   );
   return withAddressChecked(context, planService({ ...context, workload, storage }));
-}
-
-async function listDisks(nodes: NodePair): Promise<readonly string[]> {
-  const script = 'lsblk --paths --output NAME,SIZE,FSTYPE,LABEL,MOUNTPOINT | emit line';
-  const listings = await onBothNodes(nodes, async (node) => {
-    const output = await probeNode(node, script);
-    if (!output.ok) return output;
-    return ok([`Disks of ${node.name}:`, ...output.value.all('line').map((line) => `  ${line}`)]);
-  });
-  return listings.ok ? listings.value.flat() : [];
 }
 
 async function withAddressChecked(
@@ -120,7 +98,7 @@ async function planContent(
   volume: VolumeFacts,
   workload: Workload,
 ): Planned<VolumeContent> {
-  const sizeBytes = usableBytes(Math.min(...volume.nodes.map(({ disk }) => disk.sizeBytes)));
+  const sizeBytes = volumeBytes(diskPairOf(volume));
   const data = await planData({
     ...{ nodes, workload, directory: volume.directory, copyFrom: answers['copy-from'] },
     isContainerized: 'compose' in answers,
@@ -133,46 +111,15 @@ async function inspectVolume(
   context: PlanningContext,
   { allowsFiles }: { readonly allowsFiles: boolean },
 ): Promise<Result<VolumeFacts, string>> {
-  const { cib, answers } = context;
-  const { name = '', disk = '', data = '', mount = '', [NETWORK_OPTION]: network } = answers;
+  const { data = '', mount = '' } = context.answers;
   const nodes = startingWith(context.nodes, data);
-  const disks = parseDisks(
-    nodes.map((node) => node.name),
-    disk,
-  );
-  if (!disks.ok) return disks;
-  const addresses = await (network === undefined
-    ? findReplicationAddresses(nodes)
-    : findNetworkAddresses(nodes, cib, network));
-  if (!addresses.ok) return addresses;
+  const device = await inspectDevice({ ...context, nodes });
+  if (!device.ok) return device;
   const directory = normalizeMountPoint(mount);
-  const facts = await onBothNodes(nodes, (node) =>
-    inspectNode(node, {
-      ...{ name, directory, allowsFiles },
-      path: disks.value.get(node.name) ?? '',
-      address: addresses.value[node === nodes[0] ? 0 : 1],
-    }),
-  );
-  return facts.ok
-    ? ok({ cib, name, directory, keepsData: data !== 'new', nodes: facts.value })
-    : facts;
-}
-
-type NodeRequest = Pick<VolumeFacts, 'name' | 'directory'> & {
-  readonly path: string;
-  readonly address: string;
-  readonly allowsFiles: boolean;
-};
-
-async function inspectNode(
-  node: RecipeNode,
-  { name, directory, path, address, allowsFiles }: NodeRequest,
-): Promise<Result<VolumeNodeFacts, string>> {
-  const disk = await inspectDisk(node, path);
-  if (!disk.ok) return disk;
-  const drbd = await inspectDrbd(node, name);
-  if (!drbd.ok) return drbd;
-  const mountErrors = await checkMountPoint(node, directory, disk.value, { allowsFiles });
-  if (!mountErrors.ok) return mountErrors;
-  return ok({ address, disk: disk.value, drbd: drbd.value, mountErrors: mountErrors.value });
+  const facts = await onBothNodes(nodes, async (node) => {
+    const found = device.value.nodes[node === nodes[0] ? 0 : 1];
+    const errors = await checkMountPoint(node, directory, found.disk, { allowsFiles });
+    return errors.ok ? ok({ ...found, mountErrors: errors.value }) : errors;
+  });
+  return facts.ok ? ok({ ...device.value, directory, nodes: facts.value }) : facts;
 }

@@ -21,7 +21,7 @@ import type { CrmShell } from '../../../core/shell.ts';
 import { drbdHostOf } from '../../volume/copies.ts';
 import { formatVolumeBytes } from '../../volume/text.ts';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../nodes.ts';
-import type { SynchronizeStep } from '../plan.ts';
+import type { StoppedVolume, SynchronizeStep } from '../plan.ts';
 import { followProgress, type Progress } from '../progress.ts';
 import { fillVolume } from './data/fill.ts';
 import { hasMarkCommand } from './disk-metadata.ts';
@@ -40,17 +40,7 @@ export async function synchronizeDisks(
   step: SynchronizeStep,
 ): Promise<Result<unknown, string>> {
   const [source] = nodes;
-  const args = [step.resource];
-  const verified = await onBothNodes(nodes, (node) => verifyMark(node, step));
-  if (!verified.ok) return verified;
-  const up = await onBothNodes(nodes, (node) =>
-    runScript(node, 'modprobe drbd; drbdadm adjust "$1"', { args }),
-  );
-  if (!up.ok) return up;
-  const readStatus = statusReader(source, step.resource);
-  const connected = await followProgress(shell, CONNECT_MS, async () =>
-    connectionProgress(await readStatus(), step.port),
-  );
+  const connected = await connectDisks(shell, nodes, step);
   if (!connected.ok) return connected;
   const promoted = await runScript(source, promotionScript(connected.value, step), {
     args: [step.resource, step.device],
@@ -61,12 +51,53 @@ export async function synchronizeDisks(
   if (!filled.ok) return filled;
   if (copiesInBackground(step)) return releaseDisks(nodes, step.resource);
   const total = await runScript(source, 'blockdev --getsize64 "$1"', { args: [step.device] });
+  const readStatus = statusReader(source, step.resource);
   const synchronized = await followProgress(shell, SYNC_STALL_MS, async () =>
     syncProgress(await readStatus(), total.ok ? Number(total.value) : 0),
   );
   if (!synchronized.ok) return synchronized;
   shell.io.out('  both copies are up to date\n');
   return releaseDisks(nodes, step.resource);
+}
+
+/** Runs `act` while the first node is the primary of a volume that the cluster does not run. */
+export async function withPromotedVolume<Value>(
+  shell: CrmShell,
+  nodes: NodePair,
+  volume: StoppedVolume,
+  act: () => Promise<Result<Value, string>>,
+): Promise<Result<Value, string>> {
+  const { resource } = volume;
+  const untilInSync = (): Promise<Result<unknown, string>> =>
+    followProgress(shell, SYNC_STALL_MS, () => volumeProgress(nodes, resource));
+  const connected = await connectDisks(shell, nodes, volume);
+  const current = connected.ok ? await untilInSync() : connected;
+  const promoted = current.ok
+    ? await runScript(nodes[0], 'drbdadm primary "$1"', { args: [resource] })
+    : current;
+  const result = promoted.ok ? await act() : promoted;
+  const replicated = result.ok ? await untilInSync() : result;
+  const released = await releaseDisks(nodes, resource);
+  if (!replicated.ok) return replicated;
+  return released.ok ? result : released;
+}
+
+async function connectDisks(
+  shell: CrmShell,
+  nodes: NodePair,
+  step: StoppedVolume,
+): Promise<Result<DrbdStatus, string>> {
+  const args = [step.resource];
+  const verified = await onBothNodes(nodes, (node) => verifyMark(node, step));
+  if (!verified.ok) return verified;
+  const up = await onBothNodes(nodes, (node) =>
+    runScript(node, 'modprobe drbd; drbdadm adjust "$1"', { args }),
+  );
+  if (!up.ok) return up;
+  const readStatus = statusReader(nodes[0], step.resource);
+  return followProgress(shell, CONNECT_MS, async () =>
+    connectionProgress(await readStatus(), step.port),
+  );
 }
 
 export function copiesInBackground({ mkfs, isBlank }: SynchronizeStep): boolean {
@@ -90,7 +121,7 @@ async function copyFiles(
 /** The step may be resumed after a reboot, when the path can lead to the disk of another volume. */
 async function verifyMark(
   node: RecipeNode,
-  { disks }: SynchronizeStep,
+  { disks }: StoppedVolume,
 ): Promise<Result<unknown, string>> {
   const disk = disks?.find((each) => each.node === node.name);
   if (disk === undefined) return ok(undefined);
@@ -122,7 +153,7 @@ function statusReader({ name, access }: RecipeNode, resource: string): ReadStatu
 
 function connectionProgress(
   status: Result<DrbdStatus, string>,
-  port: number,
+  port: number | undefined,
 ): Progress<DrbdStatus> {
   if (!status.ok) return { kind: 'failed', error: status.fault };
   if (status.value.peers.some(({ connection }) => connection === 'StandAlone'))
@@ -132,16 +163,16 @@ function connectionProgress(
     ? { kind: 'done', value: status.value }
     : {
         kind: 'pending',
-        text: `waiting for DRBD to connect; firewalls must allow TCP port ${port}`,
+        text: `waiting for DRBD to connect; firewalls must allow ${port === undefined ? 'its TCP port' : `TCP port ${port}`}`,
       };
 }
 
 function promotionScript(status: DrbdStatus, { mkfs, isBlank }: SynchronizeStep): string {
   const isNew = diskStates(status).every((state) => state === 'Inconsistent');
   const promote = `drbdadm primary ${isNew ? '--force ' : ''}"$1" || exit`;
-  if (mkfs === undefined) return promote;
   const skipCopy =
     isNew && isBlank === true ? 'drbdadm new-current-uuid --clear-bitmap "$1/0" || exit' : '';
+  if (mkfs === undefined) return `${skipCopy}\n${promote}`;
   return `${skipCopy}
 ${promote}
 blkid -p "$2" >/dev/null

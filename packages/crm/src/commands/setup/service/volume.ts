@@ -1,55 +1,23 @@
 /** Plans the new volume of a service, and its filesystem, from what was found on the two nodes. */
 import { fail, installAdvice, ok, type Result, shellLine } from '@holdfast/base';
-import type { XmlElement } from '@holdfast/cib';
-import { drbdFailedDiskPath } from '@holdfast/drbd';
-import {
-  type CrmObject,
-  findValueConflicts,
-  primitiveObject,
-  promotionObjects,
-} from '../objects.ts';
-import type { RecipeStep, SynchronizeStep } from '../plan.ts';
-import { releaseUnitSteps } from '../units.ts';
+import { type CrmObject, findValueConflicts, primitiveObject } from '../objects.ts';
+import type { SynchronizeStep } from '../plan.ts';
 import type { DataPlan } from './data/plan.ts';
 import {
-  type DiskPair,
-  diskSteps,
-  findDiskErrors,
-  findDiskLosses,
-  findDiskWarnings,
-  lacksExtTools,
-  markedDisk,
-  soleFilesystem,
-} from './disk-plan.ts';
-import type { DiskFacts } from './disk.ts';
-import {
-  chooseMinorAndPort,
-  type DrbdDefinition,
-  type DrbdFacts,
-  findDrbdErrors,
-  findVersionErrors,
-  formatDrbdResource,
-  resourceFile,
-} from './drbd.ts';
+  type DeviceFacts,
+  type DeviceNodeFacts,
+  diskPairOf,
+  findDeviceErrors,
+  planDevice,
+  volumeObject,
+} from './device.ts';
+import { type DiskPair, findDiskErrors, lacksExtTools, soleFilesystem } from './disk-plan.ts';
 import type { ServiceStorage } from './plan.ts';
 import { STOP_SECONDS, type Workload } from './workload.ts';
 
-export type VolumeNodeFacts = {
-  /** The node's own address, which DRBD uses. */
-  readonly address: string;
-  readonly disk: DiskFacts;
-  readonly drbd: DrbdFacts;
-  readonly mountErrors: readonly string[];
-};
+export type VolumeNodeFacts = DeviceNodeFacts & { readonly mountErrors: readonly string[] };
 
-export type VolumeFacts = {
-  readonly cib: XmlElement;
-  readonly name: string;
-  readonly keepsData: boolean;
-  readonly directory: string;
-  /** The node whose disk is copied comes first. */
-  readonly nodes: readonly [VolumeNodeFacts, VolumeNodeFacts];
-};
+export type VolumeFacts = DeviceFacts<VolumeNodeFacts> & { readonly directory: string };
 
 export type VolumeContent = DataPlan & Pick<Workload, 'owner'>;
 
@@ -58,38 +26,32 @@ export function planVolume(
   facts: VolumeFacts,
   planned: Result<VolumeContent, readonly string[]>,
 ): Result<ServiceStorage, readonly string[]> {
-  const { name, directory, keepsData, nodes } = facts;
-  const disks = { source: nodes[0].disk, target: nodes[1].disk, keepsData };
+  const { directory, keepsData } = facts;
+  const disks = diskPairOf(facts);
   const errors = findErrors(facts, disks);
   if (!planned.ok) return fail([...errors, ...planned.fault]);
   if (errors.length > 0) return fail(errors);
   const content = planned.value;
-  const definition: DrbdDefinition = {
-    name,
-    ...chooseMinorAndPort(nodes.map(({ drbd }) => drbd)),
-    hosts: nodes.map((node) => ({ ...node, disk: node.disk.stablePath })),
-  };
-  const [replicated, clone] = [`${name}-volume`, `${name}-volumes`];
+  const { steps, synchronize, warnings, ...device } = planDevice(facts);
   return ok({
+    ...device,
     steps: [
-      ...nodes.flatMap(({ drbd }) => drbdSteps(definition, drbd)),
-      ...diskSteps(disks, name),
+      ...steps,
       ...content.release,
-      synchronizeStep(facts, definition, content),
+      keepsData ? synchronize : withNewFilesystem(synchronize, content),
       ...content.steps,
     ],
-    losses: findDiskLosses(disks),
     warnings: [
-      ...findDiskWarnings(disks),
-      ...nodes.flatMap(({ drbd: { node, kernelWarning } }) =>
-        kernelWarning === undefined ? [] : [`${node}: ${kernelWarning}`],
-      ),
+      ...warnings,
+      ...(lacksExtTools(disks, disks.target)
+        ? [
+            `${disks.target.node}: the filesystem will not be checked before it is mounted there; install e2fsprogs`,
+          ]
+        : []),
       ...content.warnings,
     ],
     primitives: [volumeObject(facts)],
-    members: [filesystemObject(facts, `/dev/drbd${definition.minor}`)],
-    ties: promotionObjects(replicated, clone, name),
-    goal: { replicated, clone, replica: { kind: 'drbd', resource: name } },
+    members: [filesystemObject(facts, synchronize.device)],
     summary: [`Files in ${directory} are replicated.`, ...content.summary],
   });
 }
@@ -98,14 +60,11 @@ export function emptyContent({ owner, release }: Workload): VolumeContent {
   return { owner, release, source: undefined, copies: [], steps: [], warnings: [], summary: [] };
 }
 
-function findErrors(
-  { cib, name, directory, nodes }: VolumeFacts,
-  disks: DiskPair,
-): readonly string[] {
+function findErrors(facts: VolumeFacts, disks: DiskPair): readonly string[] {
+  const { cib, directory, nodes } = facts;
   const [source] = nodes;
   return [
-    ...nodes.flatMap(({ drbd, disk }) => findDrbdErrors(drbd, disk, name)),
-    ...findVersionErrors(nodes.map(({ drbd }) => drbd)),
+    ...findDeviceErrors(facts),
     // Without these programs, the facts about an existing filesystem are incomplete.
     ...(lacksExtTools(disks, source.disk)
       ? [
@@ -113,74 +72,20 @@ function findErrors(
         ]
       : findDiskErrors(disks)),
     ...nodes.flatMap(({ mountErrors }) => mountErrors),
-    ...findValueConflicts(cib, [
-      directory,
-      ...nodes.flatMap(({ disk }) => [...disk.aliases, ...disk.partitionNames]),
-    ]),
+    ...findValueConflicts(cib, [directory]),
   ];
 }
 
-/** DRBD reads the new file and loads its module before any disk is changed, so a failure here costs no data. */
-function drbdSteps(definition: DrbdDefinition, drbd: DrbdFacts): readonly RecipeStep[] {
-  const { node, startsAtBoot: isEnabled } = drbd;
-  const { name } = definition;
-  return [
-    ...releaseUnitSteps('drbd.service', { node, isEnabled, isActive: false }),
-    { kind: 'file', node, path: resourceFile(name), content: formatDrbdResource(definition, drbd) },
-    {
-      kind: 'commands',
-      node,
-      title: 'load the DRBD module and validate the file',
-      commands: [
-        '[ -e /proc/drbd ] || modprobe drbd',
-        `drbdadm dump ${name} >/dev/null`,
-        // An earlier volume of this name may have left the record of a failed disk.
-        shellLine('rm', '-f', drbdFailedDiskPath(name, '/')),
-      ],
-      undo: [],
-    },
-  ];
-}
-
-function synchronizeStep(
-  { keepsData, nodes }: VolumeFacts,
-  { name, minor, port }: DrbdDefinition,
+function withNewFilesystem(
+  step: SynchronizeStep,
   { owner, copies }: VolumeContent,
 ): SynchronizeStep {
-  const [source] = nodes;
-  const device = `/dev/drbd${minor}`;
-  const step = {
-    kind: 'synchronize',
-    node: source.disk.node,
-    resource: name,
-    device,
-    port,
-    disks: nodes.map(({ disk }) => markedDisk(disk)),
-  } as const;
-  if (keepsData) return step;
   const extended = `nodiscard,root_owner=${owner}`;
   return {
     ...step,
-    isBlank: nodes.every(({ disk }) => disk.scan === 'blank'),
-    mkfs: shellLine('mkfs.ext4', '-q', '-E', extended, device),
+    mkfs: shellLine('mkfs.ext4', '-q', '-E', extended, step.device),
     ...(copies.length > 0 && { copies }),
   };
-}
-
-function volumeObject({ cib, name }: VolumeFacts): CrmObject {
-  return primitiveObject(cib, {
-    id: `${name}-volume`,
-    agent: 'ocf:holdfast:volume',
-    parameters: { drbd_resource: name },
-    operations: [
-      ['start', 60],
-      ['stop', 100],
-      ['promote', 90],
-      ['demote', 90],
-      ['monitor', 20, 'interval=10s', 'role=Promoted'],
-      ['monitor', 20, 'interval=11s', 'role=Unpromoted'],
-    ],
-  });
 }
 
 function filesystemObject(

@@ -1,0 +1,114 @@
+/** Reads, checks and installs the definition from which the cluster starts a guest. */
+import { fail, ok, type Result } from '@holdfast/base';
+import type { XmlElement } from '@holdfast/cib';
+import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
+import {
+  checkGuestMemory,
+  examineGuestHost,
+  type GuestDomain,
+  guestMigrationBlockers,
+  type GuestProblem,
+  missingGuestFiles,
+  parseGuestDomain,
+} from '@holdfast/guest';
+import type { NodePair, RecipeNode } from '../nodes.ts';
+import { runnerOf } from './libvirt.ts';
+
+export const VM_AGENT = 'ocf:holdfast:vm';
+
+export type ManagedGuest = { readonly id: string; readonly domain: GuestDomain };
+
+export type HostVerdict = {
+  readonly errors: readonly string[];
+  /** The reasons why the guest cannot migrate between the nodes while it runs. */
+  readonly blockers: readonly string[];
+};
+
+/** Returns an empty string if the file is missing. */
+export async function readDefinitionText(
+  { name, access }: RecipeNode,
+  path: string,
+): Promise<Result<string, string>> {
+  const file = await access.readFile(path);
+  return file.ok ? ok(file.value?.toString('utf8') ?? '') : fail(`${name}: ${file.fault}`);
+}
+
+export async function readDefinition(
+  node: RecipeNode,
+  path: string,
+): Promise<Result<GuestDomain, string>> {
+  const text = await readDefinitionText(node, path);
+  if (!text.ok) return text;
+  const domain =
+    text.value === '' ? fail('the file is missing or empty') : parseGuestDomain(text.value);
+  return domain.ok
+    ? domain
+    : fail(`${node.name}: ${path}: ${domain.fault}; restore it from the other node or a backup`);
+}
+
+export async function writeDefinition(
+  nodes: readonly RecipeNode[],
+  path: string,
+  text: string,
+): Promise<Result<unknown, string>> {
+  for (const { name, access } of nodes) {
+    const written = await access.writeFile(path, text, 0o600);
+    if (!written.ok) return fail(`${name}: ${written.fault}`);
+  }
+  return ok(undefined);
+}
+
+/** Returns the guests of the cluster, including those that are configured by hand. */
+export async function listManagedGuests(
+  [one, other]: NodePair,
+  cib: XmlElement,
+): Promise<readonly ManagedGuest[]> {
+  const guests: ManagedGuest[] = [];
+  for (const resource of everyResourceElement(cib)) {
+    const { id = '', type = '' } = resource.attributes;
+    const { config } = nvpairValues(resource, 'instance_attributes');
+    if (config === undefined || !['vm', 'VirtualDomain'].includes(type)) continue;
+    const first = await readDefinition(one, config);
+    const domain = first.ok ? first : await readDefinition(other, config);
+    if (domain.ok) guests.push({ id, domain: domain.value });
+  }
+  return guests;
+}
+
+/** Checks that each of the nodes could run the guest together with the others. */
+export async function examineHosts(
+  nodes: readonly RecipeNode[],
+  domain: GuestDomain,
+  others: readonly ManagedGuest[],
+): Promise<HostVerdict> {
+  const hosts = await Promise.all(
+    nodes.map(async (node) => {
+      const run = runnerOf(node);
+      const { problems, files, migrationIdentities } = await examineGuestHost(run, domain);
+      const missing = await missingGuestFiles(run, files);
+      const memory = await checkGuestMemory(run, [domain, ...others.map((each) => each.domain)]);
+      return {
+        errors: problemsOn(node, [...problems, ...missing, ...memory]),
+        migrationIdentities,
+      };
+    }),
+  );
+  const [first = [], second = []] = hosts.map((each) => each.migrationIdentities);
+  const differences = first.filter(({ name, digest }) =>
+    second.some((each) => each.name === name && each.digest !== digest),
+  );
+  return {
+    errors: hosts.flatMap(({ errors }) => errors),
+    blockers: [
+      ...guestMigrationBlockers(domain),
+      ...differences.map(({ name }) => `${name} differs between the nodes`),
+    ],
+  };
+}
+
+export function problemsOn(
+  { name }: RecipeNode,
+  problems: readonly GuestProblem[],
+): readonly string[] {
+  return problems.map(({ message }) => `${name}: ${message}`);
+}

@@ -1,0 +1,154 @@
+/** Reads the installed definition of a guest, and checks a new one against it and against both nodes. */
+import { fail, formatAgentName, ok, type Result } from '@holdfast/base';
+import { childElements, firstChild } from '@holdfast/cib';
+import {
+  guestChangeRefusals,
+  type GuestDomain,
+  guestLayoutOf,
+  guestMigrationTimeoutSeconds,
+  parseGuestDomain,
+  replicatedGuestXml,
+} from '@holdfast/guest';
+import { fetchCib } from '../../core/cib/change.ts';
+import type { CrmShell } from '../../core/shell.ts';
+import {
+  type NodePair,
+  onBothNodes,
+  type RecipeNode,
+  runScript,
+  startingWith,
+} from '../setup/nodes.ts';
+import { nodeWithRole } from '../setup/readiness.ts';
+import { listPrimitives } from '../setup/replacement/command.ts';
+import {
+  examineHosts,
+  listManagedGuests,
+  type ManagedGuest,
+  readDefinition,
+  readDefinitionText,
+  VM_AGENT,
+} from '../setup/vm/definition.ts';
+import { VIRSH } from '../setup/vm/libvirt.ts';
+import { readCrmStatus } from '../status/command.ts';
+
+export type InstalledGuest = ManagedGuest & {
+  readonly path: string;
+  readonly device: string;
+  /** The active node comes first, and its definition counts unless it is damaged. */
+  readonly nodes: NodePair;
+  readonly copies: readonly [string, string];
+  readonly text: string;
+  readonly others: readonly ManagedGuest[];
+};
+
+export type GuestChange = { readonly text: string; readonly warnings: readonly string[] };
+
+/** The schema finds misspelled elements, which libvirt ignores. The conversion finds what QEMU does not support. */
+const VALIDATORS = [
+  'virt-xml-validate "$file" domain',
+  `${VIRSH} domxml-to-native qemu-argv --xml "$file"`,
+];
+
+export async function readInstalledGuest(
+  shell: CrmShell,
+  pair: NodePair,
+  id: string,
+): Promise<Result<InstalledGuest, string>> {
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return fail(status.fault.message);
+  const { found } = status.value;
+  const guests = listPrimitives(found, pair[0].name).filter(
+    ({ agent }) => formatAgentName(agent) === VM_AGENT,
+  );
+  const path = guests.find((each) => each.id === id)?.parameters['config'];
+  if (path === undefined)
+    return fail(
+      `${id} is not a guest of crm setup vm; known guests: ${guests.map((each) => each.id).join(', ') || 'none'}`,
+    );
+  const active =
+    nodeWithRole(found, id, 'Started') ??
+    nodeWithRole(found, `${id}-volume`, 'Promoted') ??
+    pair[0];
+  const nodes = startingWith(pair, active.name);
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const others = (await listManagedGuests(nodes, current.value.cib)).filter(
+    (each) => each.id !== id,
+  );
+  const files = await readCopies(nodes, path);
+  return files.ok ? ok({ ...files.value, id, path, nodes, others }) : files;
+}
+
+export async function readCopies(
+  nodes: NodePair,
+  path: string,
+): Promise<Result<Pick<InstalledGuest, 'copies' | 'text' | 'domain' | 'device'>, string>> {
+  const copies = await onBothNodes(nodes, (node) => readDefinitionText(node, path));
+  if (!copies.ok) return copies;
+  const index = parseGuestDomain(copies.value[0]).ok ? 0 : 1;
+  const domain = await readDefinition(nodes[index], path);
+  if (!domain.ok) return domain;
+  const device = domain.value.disks[0]?.path ?? '';
+  return ok({ copies: copies.value, text: copies.value[index], domain: domain.value, device });
+}
+
+export async function checkChange(
+  guest: InstalledGuest,
+  edited: string,
+): Promise<Result<GuestChange, readonly string[]>> {
+  const { id, nodes, device, others } = guest;
+  const parsed = parseGuestDomain(edited);
+  if (!parsed.ok) return fail([parsed.fault]);
+  const domain = parsed.value;
+  const refusals = [
+    ...guestChangeRefusals(guest.domain, domain).map(({ message }) => message),
+    ...findMissingMac(domain),
+  ];
+  if (refusals.length > 0) return fail(refusals);
+  const layout = guestLayoutOf(domain);
+  if (layout.totalBytes > guestLayoutOf(guest.domain).totalBytes)
+    return fail([`the size of a disk cannot be edited; use crm vm grow ${id}`]);
+  const text = replicatedGuestXml(domain, device, layout);
+  const { errors, blockers } = await examineHosts(nodes, domain, others);
+  if (errors.length > 0) return fail(errors);
+  const previous = guest.copies.find((each) => each !== text && parseGuestDomain(each).ok) ?? text;
+  const valid = await onBothNodes(nodes, (node) => validate(node, text, previous));
+  if (!valid.ok) return fail([valid.fault]);
+  const seconds = guestMigrationTimeoutSeconds(domain);
+  const warnings = [
+    ...blockers.map(
+      (reason) => `${id} cannot migrate while it runs, so it needs allow-migrate=false: ${reason}`,
+    ),
+    ...(seconds > guestMigrationTimeoutSeconds(guest.domain)
+      ? [
+          `more memory takes longer to migrate; set the timeout of migrate_to to at least ${seconds}s with crm configure edit ${id}`,
+        ]
+      : []),
+  ];
+  return ok({ text, warnings });
+}
+
+function findMissingMac({ xml }: GuestDomain): readonly string[] {
+  const interfaces = childElements(xml, 'devices').flatMap((each) =>
+    childElements(each, 'interface'),
+  );
+  return interfaces.some((each) => firstChild(each, 'mac') === undefined)
+    ? [
+        'an interface has no MAC address, so it would get a new one at every start; add <mac address="52:54:00:…"/>',
+      ]
+    : [];
+}
+
+/** A validator that also rejects the previous definition cannot judge this guest on this node. */
+async function validate(
+  node: RecipeNode,
+  text: string,
+  previous: string,
+): Promise<Result<unknown, string>> {
+  for (const validator of VALIDATORS) {
+    const script = `file=$(mktemp) || exit; trap 'rm -f "$file"' EXIT; cat >"$file"; ${validator} >/dev/null`;
+    const result = await runScript(node, script, { input: text });
+    if (!result.ok && (await runScript(node, script, { input: previous })).ok) return result;
+  }
+  return ok(undefined);
+}

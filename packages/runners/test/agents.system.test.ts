@@ -18,6 +18,7 @@ const AGENTS = [
   'kubernetes',
   'postgres',
   'service',
+  'vm',
   'volume',
 ];
 const FORMS = {

@@ -25,6 +25,7 @@ const PLUGINS = [
   'postgres',
   'kine',
   'kubernetes',
+  'vm',
   'volume',
   ...BUILT_IN_FENCE_AGENTS,
 ];

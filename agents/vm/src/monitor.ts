@@ -1,0 +1,102 @@
+/** Determines whether the guest is healthy. */
+import { failed, notRunning, type Outcome, success, withWarnings } from '@holdfast/agent';
+import { shellLine } from '@holdfast/base';
+import { virshCommand } from '@holdfast/guest';
+import { findGuest, isAlive, type RunningGuest } from './guest.ts';
+import { type Operation, runCommand, virsh, within } from './operation.ts';
+import { describeUnsavedState, followState } from './state.ts';
+import { isVolumeSuspended } from './volume.ts';
+
+export type Health =
+  | { readonly kind: 'running' }
+  /** The guest is in the middle of a migration, a dump, a start or a shutdown. */
+  | { readonly kind: 'busy' }
+  | { readonly kind: 'paused'; readonly resumeWith: string }
+  | { readonly kind: 'failed' | 'unknown'; readonly reason: string };
+
+/** QEMU counts as frozen if it leaves a query unanswered for this long. */
+const FROZEN_MS = 20_000;
+const RETRY_MS = 500;
+const BUSY_STATE =
+  /^(in shutdown|paused \((migrating|saving|dumping|.* snapshot|shutting down|starting up|post-copy)\))/;
+
+export async function monitorGuest(operation: Operation): Promise<Outcome> {
+  const guest = await findGuest(operation);
+  if (guest === undefined) return notRunning(operation.isProbe ? '' : 'QEMU has exited');
+  operation.watchProcess?.(guest.qemu.pid);
+  const health = await readHealth(operation, guest);
+  if (!isAlive(operation, guest.qemu)) return notRunning('QEMU has exited');
+  switch (health.kind) {
+    case 'failed':
+      return failed(health.reason);
+    case 'busy':
+      return success;
+    case 'unknown':
+      return warn(
+        'libvirt-unavailable',
+        `QEMU is running, but libvirt cannot monitor, shut down or migrate the guest; restart libvirtd or virtqemud (${health.reason})`,
+      );
+    case 'paused':
+      return warn(
+        'guest-paused',
+        `the guest is suspended; run ${shellLine('virsh', health.resumeWith, guest.name)}`,
+      );
+    case 'running': {
+      if (!(await isFrozen(operation, guest)))
+        return operation.isProbe ? success : adoptGuest(operation, guest);
+      return failed('QEMU does not respond');
+    }
+  }
+}
+
+/** A restart would lose the state that could not be saved, so that is only a warning. */
+export async function adoptGuest(operation: Operation, guest: RunningGuest): Promise<Outcome> {
+  const followed = await followState(operation, guest);
+  return followed.ok ? success : warn('guest-state-unsaved', describeUnsavedState(followed.fault));
+}
+
+/** Repeats the query while QEMU exists and the result is one of `passing`. */
+export async function awaitHealth(
+  operation: Operation,
+  guest: RunningGuest,
+  passing: readonly Health['kind'][],
+): Promise<Health> {
+  for (;;) {
+    const health = await readHealth(operation, guest);
+    const isLast = operation.remainingMs() < 4 * RETRY_MS || operation.signal.aborted;
+    if (isLast || !passing.includes(health.kind) || !isAlive(operation, guest.qemu)) return health;
+    await operation.sleep(RETRY_MS);
+  }
+}
+
+async function readHealth(operation: Operation, { name }: RunningGuest): Promise<Health> {
+  const output = await virsh(operation, 'domstate', name, '--reason');
+  if (!output.ok) return { kind: 'unknown', reason: output.fault };
+  const state = output.value.trim();
+  if (/^(running|idle)/.test(state)) return { kind: 'running' };
+  if (BUSY_STATE.test(state)) return { kind: 'busy' };
+  if (state === 'paused (user)') return { kind: 'paused', resumeWith: 'resume' };
+  if (state.startsWith('pmsuspended')) return { kind: 'paused', resumeWith: 'dompmwakeup' };
+  return { kind: 'failed', reason: `the guest is ${state}; see /var/log/libvirt/qemu/${name}.log` };
+}
+
+/** Returns true if libvirt responds, and has been waiting too long for QEMU. */
+export async function isQemuOverdue(
+  operation: Operation,
+  { name }: RunningGuest,
+): Promise<boolean> {
+  const control = await virsh(operation, 'domcontrol', name);
+  const [, seconds] = /^occupied \(([\d.]+)s\)/.exec(control.ok ? control.value : '') ?? [];
+  return Number(seconds) * 1000 >= FROZEN_MS;
+}
+
+/** Unlike `domstate`, `domblkerror` queries QEMU. A QEMU that waits for a suspended volume continues with it. */
+async function isFrozen(operation: Operation, guest: RunningGuest): Promise<boolean> {
+  const query = virshCommand('domblkerror', '--domain', guest.name);
+  if ((await runCommand(within(operation, FROZEN_MS + 2000, 0.7), query)).ok) return false;
+  return !(await isVolumeSuspended(operation)) && isQemuOverdue(operation, guest);
+}
+
+function warn(code: string, message: string): Outcome {
+  return withWarnings(success, [{ code, message }]);
+}

@@ -173,6 +173,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/kubernetes/bench-main.js',
         'the failover of a Pod, compared with the same cluster without the agent',
       ],
+      migration: [
+        'test/dist-test/acceptance/served/migration-bench-main.js',
+        'the pause of a virtual machine in a move, compared with virsh migrate',
+      ],
       postgres: [
         'tools/bench/dist/postgres/main.js',
         'the outage of a PostgreSQL client, compared with PAF under Pacemaker',

@@ -173,6 +173,7 @@ export const SEARCH_STEPS = [
   turn(25, 'accept -- served --column haproxy', needs.engines),
   turn(35, 'accept -- served --column mariadb', needs.engines),
   turn(35, 'accept -- served --column compose', needs.engines),
+  turn(35, 'accept -- served --column vm', needs.engines),
   turn(15, 'accept -- sites', needs.hosts('libvirt-daemon-system')),
   turn(92, 'accept -- soak', needs.peers),
   ...filesOf('search'),

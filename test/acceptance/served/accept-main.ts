@@ -10,6 +10,7 @@ import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
 import { Client } from './client.ts';
 import { ENGINE_FAULTS, type Fault, faultsOf, HEAVY_LOAD } from './faults.ts';
+import { GUEST_FAULTS } from './guest-faults.ts';
 import { withRehearsedPair } from './pair.ts';
 import { rolesOf } from './roles.ts';
 import { type Application, EXISTING_ORDERS } from './setup/application.ts';
@@ -17,6 +18,7 @@ import { COMPOSE } from './setup/compose.ts';
 import { MARIADB, POSTGRES } from './setup/databases.ts';
 import { HAPROXY } from './setup/haproxy.ts';
 import { NGINX } from './setup/nginx.ts';
+import { VM } from './setup/vm.ts';
 import { hiddenOutage, lengthOf } from './verdict.ts';
 
 /** Longer than the cluster takes to react to a fault that the client has not noticed. */
@@ -34,7 +36,8 @@ async function judge(hosts: SystemdHosts, application: Application, fault: Fault
   ];
   const before = await recoveries();
   const fromMs = monotonicNow();
-  await fault.inject({ hosts, application, ...roles });
+  const scene = { hosts, application, ...roles };
+  await fault.inject(scene);
   await sleep(STEADY_MS);
   await client.untilServedFor(STEADY_MS);
 
@@ -42,6 +45,7 @@ async function judge(hosts: SystemdHosts, application: Application, fault: Fault
   const earlier = application.storage.kind === 'volume' ? EXISTING_ORDERS : [];
   assert.deepEqual(await client.lostOrders(earlier), []);
   assert.deepEqual(drbdRefusals(hosts), []);
+  await fault.verify?.(scene);
   for (const outage of outages)
     assert.equal(hiddenOutage(client.observations, outage, fault.isSilent !== true), undefined);
   if (fault.forbidsRecovery === true) assert.deepEqual(await recoveries(), before);
@@ -90,7 +94,9 @@ function columnOf(
 
 /** The long rows start first, so that the run does not end by waiting for one of them. */
 function rankOf({ name }: Row): number {
-  return [/for a while|hung/, /frozen|erroring|switch/, /./].findIndex((each) => each.test(name));
+  return [/for a while|hung|cannot finish/, /frozen|erroring|switch/, /./].findIndex((each) =>
+    each.test(name),
+  );
 }
 
 const rows = [
@@ -100,6 +106,7 @@ const rows = [
   ...columnOf(HAPROXY),
   ...columnOf(MARIADB),
   ...columnOf(COMPOSE, [...faultsOf(COMPOSE), ...ENGINE_FAULTS]),
+  ...columnOf(VM, GUEST_FAULTS),
 ]
   .map(rowOf)
   .sort((a, b) => rankOf(a) - rankOf(b));

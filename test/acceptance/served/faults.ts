@@ -16,6 +16,8 @@ export type Scene = Roles & { readonly hosts: SystemdHosts; readonly application
 export type Fault = {
   readonly name: string;
   readonly inject: (scene: Scene) => Promise<unknown>;
+  /** Makes further assertions when the client is served again. */
+  readonly verify?: (scene: Scene) => Promise<void>;
   /** The application must neither restart nor move, and no node may be fenced. */
   readonly forbidsRecovery?: boolean;
   /** Every heartbeat must be ok. */
@@ -159,7 +161,7 @@ export function faultsOf(application: Application): readonly Fault[] {
   ];
 }
 
-function onEitherNode(name: string, inject: HostFault, alarm?: RegExp): readonly Fault[] {
+export function onEitherNode(name: string, inject: HostFault, alarm?: RegExp): readonly Fault[] {
   return (['active', 'standby'] as const).map((role) => ({
     name: `${name}, ${role} node`,
     alarm,
@@ -169,7 +171,8 @@ function onEitherNode(name: string, inject: HostFault, alarm?: RegExp): readonly
 
 function storageFaults({ storage, signalDatabaseCommand }: Application): readonly Fault[] {
   if (storage.kind === 'none') return [];
-  if (storage.kind === 'volume') return volumeFaults(storage.directory);
+  if (storage.kind === 'volume')
+    return storage.directory === undefined ? [] : volumeFaults(storage.directory);
   const alarm = signalDatabaseCommand === undefined ? undefined : /warning/;
   return [
     ...onEitherNode('full data disk', (host) => fill(host, storage.directory), alarm),

@@ -23,8 +23,8 @@ export type Storage =
   | { readonly kind: 'none' }
   /** Each host has its own data disk. */
   | { readonly kind: 'disk'; readonly directory: string }
-  /** The recipe creates a volume on the mock DRBD. */
-  | { readonly kind: 'volume'; readonly directory: string };
+  /** The recipe creates a volume on the mock DRBD. A guest's volume is not mounted. */
+  | { readonly kind: 'volume'; readonly directory?: string };
 
 export type Application = {
   /** The value of `--column`. */
@@ -40,9 +40,11 @@ export type Application = {
   /** A server outside the pair that the application needs. */
   readonly backendCommand?: string;
   /** Prepares a host, without any command of the cluster. */
-  readonly install: (host: SystemdHost) => Promise<unknown>;
+  readonly install?: (host: SystemdHost) => Promise<unknown>;
   /** Starts the application on hatwo, as it ran before there was a cluster. */
   readonly startStandalone?: (hosts: SystemdHosts) => Promise<unknown>;
+  /** Where hatwo reaches that application, if not on the loopback interface. */
+  readonly standaloneUrl?: string;
   /** Runs the manual's commands on one node, and returns the output of the last. */
   readonly configure: (host: SystemdHost) => Promise<string>;
 };

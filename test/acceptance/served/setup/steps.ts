@@ -13,7 +13,7 @@ export async function installApplication(
 ): Promise<void> {
   await hosts.each(async (host) => {
     if (application.packages.length > 0) await host.install(...application.packages);
-    await application.install(host);
+    await application.install?.(host);
   });
   await application.startStandalone?.(hosts);
 }
@@ -29,8 +29,9 @@ export async function setUp(hosts: SystemdHosts, application: Application): Prom
   await installApplication(hosts, application);
   if (hasVolume) {
     await installMockDrbd(hosts);
+    const { standaloneUrl = '127.0.0.1:8080' } = application;
     for (const order of EXISTING_ORDERS)
-      await hosts.two.until(`curl -fsS -m 5 -X PUT 127.0.0.1:8080/orders/${order}`);
+      await hosts.two.until(`curl -fsS -m 5 -X PUT ${standaloneUrl}/orders/${order}`);
   }
   await configure(hosts, application);
   await rehearse(hosts);
@@ -53,7 +54,7 @@ async function configure({ one, two }: SystemdHosts, application: Application): 
 }
 
 /** The rehearsal outlives its command, whose host loses power. */
-async function rehearse(hosts: SystemdHosts): Promise<void> {
+export async function rehearse(hosts: SystemdHosts): Promise<void> {
   const { standby } = await rolesOf(hosts);
   const { out, err } = await standby.crm('cluster rehearse --power-cycle --yes');
   if (!err.includes(`power-cycling ${standby.name}`)) throw new Error(`${out}${err}`);

@@ -73,7 +73,7 @@ int main(void) {
   change_memory(FILLED_MIB);
   bool has_network = start_network();
   out8(SERIAL, 'B');
-  for (uint32_t last = 0; is_deaf || !(in32(ACPI_STATUS) & POWER_BUTTON);) {
+  for (uint32_t last = 0; is_deaf || !(in16(ACPI_STATUS) & POWER_BUTTON);) {
     uint32_t now = *(volatile uint32_t *)BIOS_TICKS / TICKS_PER_DOT;
     if (now != last) {
       last = now;

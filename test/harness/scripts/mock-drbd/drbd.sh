@@ -33,7 +33,7 @@ dump() {
   if [ "$name" != all ]; then
     files=($(grep -lE "^resource \"?$name\"? " "${files[@]}")) || fail 1 "'$name' not defined in your config (for this host)."
   fi
-  sed -E 's|device /dev/drbd([0-9]+);|device /dev/drbd\1 minor \1;|' "${files[@]}"
+  sed -E 's|device /dev/drbd([0-9]+);|device /dev/drbd\1 minor \1;|; s|address ([0-9])|address ipv4 \1|' "${files[@]}"
 }
 
 # A resource that is up does not need its file.

@@ -6,9 +6,11 @@ import { adoptGuest, monitorGuest } from './monitor.ts';
 import { type Operation, runCommand, runVirtualDomain, virsh } from './operation.ts';
 import { validateGuest } from './preflight.ts';
 import { releaseState } from './state.ts';
-import { readVolume } from './volume.ts';
+import { readVolume, yieldPath } from './volume.ts';
 
 export async function startGuest(operation: Operation): Promise<Outcome> {
+  // The marker remains if the source of a migration to this node has failed.
+  await operation.files.remove(await yieldPath(operation));
   if ((await findGuest(operation)) !== undefined) return monitorGuest(operation);
   const valid = await validateGuest(operation);
   if (valid.code !== OCF.ok) return valid;

@@ -1,9 +1,8 @@
 /** Maintains the entries for the other nodes in an account's `authorized_keys` file. */
 import { isAbsolute, join } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, SSH_TRUST_DIRECTORY, type SshPeer } from '@holdfast/base';
 import { runHostProgram, runHostProgramWithInput } from '../run-program.ts';
 import { writeHostFile } from '../replace-file.ts';
-import { SSH_TRUST_DIRECTORY, type SshPeer } from './peers.ts';
 import { readSshServerSettings } from './server-settings.ts';
 
 const COMMENT_PREFIX = 'holdfast-node:';

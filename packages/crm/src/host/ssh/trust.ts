@@ -5,17 +5,19 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ok, type Result, sameNodeName } from '@holdfast/base';
-import { generateSshKeyPair } from '@holdfast/remote';
-import { writeHostFile } from '../replace-file.ts';
-import { writeAuthorizedNodes } from './authorized-keys.ts';
 import {
-  readSshPeers,
+  ok,
+  type Result,
+  sameNodeName,
   SSH_NODE_KEY_PATH,
   SSH_PEERS_PATH,
   SSH_TRUST_DIRECTORY,
   type SshPeer,
-} from './peers.ts';
+} from '@holdfast/base';
+import { generateSshKeyPair } from '@holdfast/remote';
+import { writeHostFile } from '../replace-file.ts';
+import { writeAuthorizedNodes } from './authorized-keys.ts';
+import { readSshPeers } from './peers.ts';
 import { readSshServerSettings } from './server-settings.ts';
 
 /** Names the account whose `authorized_keys` file has the other nodes' keys. */

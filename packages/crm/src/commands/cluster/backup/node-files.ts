@@ -1,12 +1,18 @@
 /** Selects and collects the files of one node for a backup. */
 import { dirname, isAbsolute, normalize, relative } from 'node:path';
-import { environmentFiles, fail, ok, type Result, systemdUnitName } from '@holdfast/base';
+import {
+  environmentFiles,
+  fail,
+  ok,
+  type Result,
+  SSH_TRUST_DIRECTORY,
+  systemdUnitName,
+} from '@holdfast/base';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterHostAccess } from '../../../host/cluster-hosts.ts';
 import { clusterKeyPath } from '../../../host/cluster-key.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
-import { SSH_TRUST_DIRECTORY } from '../../../host/ssh/peers.ts';
 import { K3S_SERVER, SHARED_KEYS } from '../../setup/kubernetes/files.ts';
 
 /** Paths relative to the root directory. A path that does not exist on a node is skipped. */

@@ -1,7 +1,6 @@
 /** Exchanges SSH identities between this node and other nodes, so that each can log in to the others. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, isSshPeer, ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../../../core/shell.ts';
-import { isSshPeer } from '../../../../host/ssh/peers.ts';
 import { trustSshPeers } from '../../../../host/ssh/trust.ts';
 import type { MemberConnection } from '../join/member-connection.ts';
 import type { SshIdentity } from './requests.ts';

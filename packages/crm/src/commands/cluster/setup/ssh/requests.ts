@@ -1,9 +1,8 @@
 /** Handles the requests with which another host sets up or revokes SSH access between the nodes. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, isSshPeer, ok, type Result, type SshPeer } from '@holdfast/base';
 import type { CrmShell } from '../../../../core/shell.ts';
 import { findClusterHosts } from '../../../../host/cluster-hosts.ts';
 import { readOwnCorosyncConf } from '../../../../host/corosync-file.ts';
-import { isSshPeer, type SshPeer } from '../../../../host/ssh/peers.ts';
 import { localSshIdentity, revokeSshPeers, trustSshPeers } from '../../../../host/ssh/trust.ts';
 
 export type SshRequest =

@@ -20,6 +20,7 @@ import {
   onOperationRefused,
   startOperationForDc,
 } from './local-operations.ts';
+import { withinShutdownTime } from './migration-limit.ts';
 import {
   hasProbeFoundResource,
   isFailedOperation,
@@ -53,7 +54,8 @@ export function applyOperationCommand(
         const entry = pendingHistoryEntry(action, transitionKey, before);
         recordReplicatedResult(state.replica, action.node, { ...action, entry }, false);
       }
-      if (action.node === localNodeName(state)) startOperationForDc(state, transitionKey, action);
+      if (action.node === localNodeName(state))
+        startOperationForDc(state, transitionKey, withinShutdownTime(state, action, now));
       if (action.intervalMs > 0 && action.startDelayMs > START_DELAY_AWAITED_MS)
         completeDcTransitionAction(state, transitionKey, true);
       return;

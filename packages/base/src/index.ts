@@ -151,3 +151,4 @@ export {
   type FenceAgentFacts,
   type FenceAgentKind,
 } from './values/fence-agents.ts';
+export { isGuestAgent } from './values/guest-agents.ts';

@@ -40,6 +40,7 @@ const REPEATED_PROBE_MS_MAX = 45_000;
 
 const SHOWS_PARAMETERS: ReadonlySet<string> = new Set([
   'start',
+  'migrate_from',
   'monitor',
   'reload',
   'reload-agent',

@@ -106,6 +106,7 @@ export type Runners = AgentQueries & {
   /** Runs the heuristics of a quorum device, one run at a time. */
   readonly heuristics: Pick<HeuristicsRunner, 'run' | 'cancel'>;
   readonly surveyUnits: () => ReturnType<typeof surveyUnits>;
+  readonly queryHost: PreflightRunner['queryHost'];
   readonly releaseUnits: () => Promise<void>;
   /** Returns true while the set of agents is still unknown. */
   readonly isLoading: () => boolean;
@@ -174,6 +175,7 @@ export function createRunners(given: RunnersOptions): Runners {
     heuristics,
     ...agentQueries(tools, ask),
     surveyUnits: () => surveyUnits(tools),
+    queryHost: preflights.queryHost,
     releaseUnits: () => releaseUnits(tools),
     isLoading: () => host.isLoading,
     loaded: () => host.loaded(),

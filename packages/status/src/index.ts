@@ -153,7 +153,9 @@ export {
   followsLink,
   isAddressAgent,
   isUsableClientLink,
+  linkedResources,
   tiedResources,
 } from './service/addresses.ts';
+export { isMigrating } from './service/migration.ts';
 export { withNeededResources } from './outage/dependencies.ts';
 export { type CheckedService, checkedServices } from './service/checks.ts';

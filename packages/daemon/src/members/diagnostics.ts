@@ -42,11 +42,12 @@ import { dcWaitAt } from '@holdfast/controller';
 
 type Driver = PreflightDriver & {
   readonly parts: {
+    readonly root: string;
     readonly node: NodeMachine;
     readonly log: DaemonLog;
     readonly runners: Pick<
       Runners,
-      'readLog' | 'isAgentMissing' | 'isSecretMissing' | 'surveyUnits'
+      'readLog' | 'isAgentMissing' | 'isSecretMissing' | 'surveyUnits' | 'queryHost'
     >;
     readonly alerts: AlertCaller;
   };
@@ -116,7 +117,7 @@ export class NodeDiagnostics {
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
   readonly #missingFiles: MissingFilePublisher;
-  readonly #units: UnitReports;
+  readonly units: UnitReports;
   readonly #calls: MemberCalls;
   readonly #standby = new StandbyLog();
   #alertRevision = 0;
@@ -130,7 +131,7 @@ export class NodeDiagnostics {
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#missingFiles = openMissingFilePublisher(driver);
-    this.#units = new UnitReports(driver);
+    this.units = new UnitReports(driver);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
       send: (to, body) => {
@@ -156,7 +157,7 @@ export class NodeDiagnostics {
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();
     this.#missingFiles.update(now);
-    this.#units.update(now);
+    this.units.update(now);
     this.preflight.update();
     this.unlisted.publish();
   }
@@ -184,7 +185,7 @@ export class NodeDiagnostics {
       return ok(await this.#driver.rehearsal.serve(request.params));
     if (request.method === 'watchdog')
       return ok(await this.#driver.watchdogs.serve(request.params));
-    if (request.method === 'agent.units') return ok(await this.#units.survey());
+    if (request.method === 'agent.units') return ok(await this.units.survey());
     if (request.method === 'resource.preflight') {
       await this.#missingFiles.refresh();
       return ok(await this.preflight.examine(request.params.resources));

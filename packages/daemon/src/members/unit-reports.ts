@@ -1,7 +1,8 @@
-/** Examines the systemd units of the configured resources on this node, and publishes the warnings about them. */
+/** Examines the systemd units and the guests of the configured resources on this node, and publishes the warnings about them. */
 import {
   type Instant,
   instantAfter,
+  isGuestAgent,
   isServiceClass,
   milliseconds,
   wallClockNow,
@@ -17,13 +18,18 @@ import {
   type Resource,
   type ResourceHistory,
 } from '@holdfast/cib';
-import type { ControllerState } from '@holdfast/controller';
+import { cibSnapshot, type ControllerState } from '@holdfast/controller';
 import type { ConfiguredService, Runners, UnitWarning } from '@holdfast/runners';
+import { readClusterStatus } from '@holdfast/status';
+import { GuestSurvey } from '../services/guest-survey.ts';
 import { reportEntries, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
 
 type Driver = MemberReportPublisher & {
-  readonly parts: { readonly runners: Pick<Runners, 'surveyUnits'> };
+  readonly parts: {
+    readonly root: string;
+    readonly runners: Pick<Runners, 'surveyUnits' | 'queryHost'>;
+  };
 };
 
 const SURVEY_EVERY = milliseconds(15_000);
@@ -32,6 +38,7 @@ const PAUSE_MIN = milliseconds(1000);
 const ENTRIES_MAX = 100;
 
 export class UnitReports {
+  readonly guests: GuestSurvey;
   readonly #driver: Driver;
   #last: { readonly at: Instant; readonly configuration: Configuration } | undefined;
   #running: Promise<readonly UnitWarning[]> = Promise.resolve([]);
@@ -39,6 +46,7 @@ export class UnitReports {
 
   constructor(driver: Driver) {
     this.#driver = driver;
+    this.guests = openGuestSurvey(driver);
   }
 
   /** Starts a survey if one is due. Call this after each input to the node. */
@@ -63,8 +71,10 @@ export class UnitReports {
   async #surveyAndPublish(earlier: readonly UnitWarning[]): Promise<readonly UnitWarning[]> {
     const { node, runners } = this.#driver.parts;
     const { config, safeMode } = node.controller;
-    const warnings = safeMode.own === undefined ? await runners.surveyUnits() : undefined;
-    if (warnings === undefined) return earlier;
+    const units = safeMode.own === undefined ? await runners.surveyUnits() : undefined;
+    if (units === undefined) return earlier;
+    // Every member reads the same configuration, so an error must not end the daemon.
+    const warnings = [...units, ...(await this.guests.survey().catch(() => []))];
     const published = reportEntries(
       readMemberReports(node, 'units').get(config.names.get(config.self) ?? ''),
     );
@@ -84,6 +94,23 @@ export class UnitReports {
       await publishMemberReport(this.#driver, 'units', entries.length === 0 ? null : { entries });
     return warnings.slice(0, ENTRIES_MAX);
   }
+}
+
+/** A node with its own root directory does not own the host's guests. */
+function openGuestSurvey({ parts }: Driver): GuestSurvey {
+  const { controller } = parts.node;
+  const hasGuests = (): boolean =>
+    [...everyResource(controller.store.configuration.resources)].some(
+      (each) => each.kind === 'primitive' && isGuestAgent(each.agent),
+    );
+  return new GuestSurvey({
+    run: (words) => parts.runners.queryHost(words),
+    self: () => controller.config.names.get(controller.config.self) ?? '',
+    status: () =>
+      parts.root === '/' && hasGuests()
+        ? readClusterStatus(cibSnapshot(controller), wallClockNow())
+        : undefined,
+  });
 }
 
 /** Returns the configured resources that may be systemd units. */

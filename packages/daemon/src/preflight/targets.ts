@@ -3,7 +3,12 @@ import type { EpochMs } from '@holdfast/base';
 import type { Cib, HistoryEntry } from '@holdfast/cib';
 import { metaList, needsFailover, preflightSettings } from '@holdfast/readiness';
 import type { PreflightRequest } from '@holdfast/runners';
-import { primitivesOf, readClusterStatus } from '@holdfast/status';
+import {
+  type Cluster,
+  type ClusterResource,
+  primitivesOf,
+  readClusterStatus,
+} from '@holdfast/status';
 import { type LocalNode, localOperation } from '../node/direct-operation.ts';
 
 export type PreflightTarget = {
@@ -43,9 +48,12 @@ export function preflightTargets(
         cluster,
         self,
         { part, primitive },
-        { task: 'preflight', overrides: {} },
+        { task: 'preflight', overrides: migrationParameters(cluster, part, self) },
       );
-      return { part, local: { op, isActive: active.has(part) } };
+      const isActive = active.has(part);
+      // With more than two nodes, the resources of the others are not all expected here at once.
+      const isWanted = isActive || (needsFailover(part) && cluster.nodes.length <= 2);
+      return { part, local: { op, isActive, isWanted } };
     });
   const resources = chosen.map(({ local }) => local);
   return chosen.map(({ part, local }) => {
@@ -61,4 +69,18 @@ export function preflightTargets(
         : undefined,
     };
   });
+}
+
+/** Names a node to which the resource could migrate from here, so that the connection can be examined. */
+function migrationParameters(
+  { nodes }: Cluster,
+  part: ClusterResource,
+  self: LocalNode,
+): Record<string, string> {
+  if (!part.isMigratable) return {};
+  const peer = [...part.active, ...nodes].find(
+    ({ name, isOnline, isUnclean, isLeaving }) =>
+      name !== self.name && isOnline && !isUnclean && !isLeaving,
+  );
+  return { CRM_meta_allow_migrate: 'true', ...(peer && { CRM_meta_migrate_target: peer.name }) };
 }

@@ -1,4 +1,4 @@
-/** Publishes the state of this node's link for each floating address. The scheduler acts on it. */
+/** Publishes the state of this node's link for each floating address and guest. The scheduler acts on it. */
 import { note, type Note } from '@holdfast/base';
 import {
   addressParameters,
@@ -9,13 +9,22 @@ import {
   type ClusterNode,
   type ClusterResource,
   floatingAddresses,
+  isAddressAgent,
+  linkedResources,
 } from '@holdfast/status';
-import { type HostInterface, type LinkObservation, observeLink } from './interfaces.ts';
+import {
+  type HostInterface,
+  type LinkObservation,
+  observeGuestLink,
+  observeLink,
+} from './interfaces.ts';
 import { LinkHistory } from './link-state.ts';
 
 type Drivers = {
   readonly setAttribute: (name: string, value: string | null) => void;
   readonly runMonitor: (resource: string) => void;
+  /** Returns the interfaces of this host to which a guest is attached. */
+  readonly guestNics: (resource: string) => readonly string[];
   readonly log: (entry: Note) => void;
 };
 
@@ -58,7 +67,7 @@ export class ClientLinks {
     const addresses = floatingAddresses(cluster.resources);
     const floating = addresses.map((each) => addressParameters(cluster, each, self).ip);
     const states = new Map(
-      addresses.map((each) => [
+      linkedResources(cluster.resources).map((each) => [
         `${CLIENT_LINK_PREFIX}${each.xmlId}`,
         this.#stateOf(each, situation, floating),
       ]),
@@ -81,11 +90,15 @@ export class ClientLinks {
   ): ClientLinkState | undefined {
     const { cluster, self, interfaces, now } = situation;
     const parameters = addressParameters(cluster, address, self);
-    const watched = this.#watch(address.xmlId, JSON.stringify(parameters));
+    const nics = this.#drivers.guestNics(address.xmlId);
+    const watched = this.#watch(address.xmlId, JSON.stringify([parameters, nics]));
     if (watched.interfaces !== interfaces) {
       watched.interfaces = interfaces;
       const place = { ...parameters, floating, subnetNic: watched.seen?.subnetNic };
-      this.#record(address.xmlId, watched, observeLink(interfaces, place));
+      const seen = isAddressAgent(address.agent)
+        ? observeLink(interfaces, place)
+        : observeGuestLink(interfaces, nics, watched.seen);
+      this.#record(address.xmlId, watched, seen);
     }
     if (watched.seen === undefined) return undefined;
     if (isRestorable(address) && address.active.includes(self))
@@ -136,5 +149,5 @@ export class ClientLinks {
 
 /** An administrator may move an unmanaged address by hand. */
 export function isRestorable({ agent, isManaged, isFailed }: ClusterResource): boolean {
-  return agent?.provider === 'holdfast' && isManaged && !isFailed;
+  return agent?.provider === 'holdfast' && isAddressAgent(agent) && isManaged && !isFailed;
 }

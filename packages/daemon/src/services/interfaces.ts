@@ -1,4 +1,4 @@
-/** Determines from the output of `ip` whether clients could reach an address on this node. */
+/** Determines from the output of `ip` whether clients could reach an address or a guest on this node. */
 import { BlockList, isIP } from 'node:net';
 
 /** An entry of `ip -json -details address show`. */
@@ -51,6 +51,29 @@ export function observeLink(
   const linked = own === undefined && subnetNic !== undefined ? 'no-subnet' : 'up';
   const condition = hasLink(all, found) ? linked : 'no-link';
   return { nic: found.ifname, condition, hasAddress: holders.includes(found), subnetNic };
+}
+
+/**
+ * Returns the worst link of a guest's bridges and macvtap parents. A bridge without an uplink is left out, because its
+ * carrier only shows whether a guest is attached. One that has lost its uplink since `before` still counts.
+ */
+export function observeGuestLink(
+  all: readonly HostInterface[],
+  nics: readonly string[],
+  before: LinkObservation | undefined,
+): LinkObservation | undefined {
+  const hasUplink = ({ ifname, linkinfo }: HostInterface): boolean =>
+    linkinfo?.info_kind !== 'bridge' ||
+    all.some((port) => port.master === ifname && !isGuestPort(port));
+  const used = all
+    .filter(
+      ({ ifname, linkinfo }) => nics.includes(ifname) && linkinfo?.info_kind !== 'openvswitch',
+    )
+    .filter((each) => hasUplink(each) || each.ifname === before?.nic);
+  const dead = used.find((each) => !hasUplink(each) || !hasLink(all, each));
+  const nic = (dead ?? used[0])?.ifname;
+  const condition = dead === undefined ? 'up' : 'no-link';
+  return nic === undefined ? undefined : { nic, condition, hasAddress: true, subnetNic: undefined };
 }
 
 /** The interface with the longest prefix is first. */

@@ -5,7 +5,7 @@
  * The members count the recoveries since the check last passed on any node. Once these have taken the service to every
  * node, the cause probably lies elsewhere. The service then keeps running, and recoveries become ever rarer.
  */
-import { type CheckTarget, note, type Note } from '@holdfast/base';
+import { type CheckTarget, isGuestAgent, note, type Note } from '@holdfast/base';
 import { configuredTimeoutMs } from '@holdfast/cib';
 import type { Operation } from '@holdfast/executor';
 import type { ServiceCheckRecord } from '@holdfast/readiness';
@@ -90,13 +90,15 @@ export class ServiceChecks {
       const records = situation.records.filter((each) => each.resource === resource);
       // A member reports nothing about a substitute before it has passed.
       watched.hasEverPassed ||= watched.series.hasPassed || records.length > 0;
+      const isServing = records.some((each) => each.isPassing);
+      watched.isOnTrial &&= !(service.resource.isMigratable && isServing);
       const isHere = service.nodes.includes(self);
       const isPassing = isHere && this.#checkHere(service, watched, { ...situation, records });
-      if (isPassing || (!isHere && records.some((each) => each.isPassing))) {
+      if (isPassing || (!isHere && isServing)) {
         watched.recoveries = 0;
         watched.failure = null;
       }
-      const clientFailure = isHere ? null : this.#checkAsClient(service, watched, self);
+      const clientFailure = isHere ? null : this.#checkAsClient(service, watched, self, isServing);
       const { recoveries, failure } = watched;
       return isPassing || (failure ?? clientFailure) !== null
         ? [{ node: self.name, resource, isPassing, recoveries, failure, clientFailure }]
@@ -119,7 +121,13 @@ export class ServiceChecks {
       return { ...known, run, start, series: new CheckSeries(now), isOnTrial, warmUpMs };
     }
     return {
-      ...{ target, run, start, series: new CheckSeries(now), isOnTrial: nodes.includes(self) },
+      ...{
+        target,
+        run,
+        start,
+        series: new CheckSeries(now),
+        isOnTrial: beginsOnTrial(service, self),
+      },
       ...{ hasReached: false, hasEverPassed: false, warmUpMs: 0 },
       ...{ excusedAt: -Infinity, recoveries: 0, failure: null },
     };
@@ -165,14 +173,36 @@ export class ServiceChecks {
       .some(({ code, since }) => BLOCKED_STORAGE.includes(code) && now() - since < STORAGE_WAIT_MS);
   }
 
-  #checkAsClient(service: CheckedService, watched: Watched, self: ClusterNode): string | null {
-    const { client, timeoutMs, isLoopback, isAgentsOwn, isSubstitute } = service;
+  #checkAsClient(
+    service: CheckedService,
+    watched: Watched,
+    self: ClusterNode,
+    isServing: boolean,
+  ): string | null {
+    const { client, timeoutMs, resource } = service;
     if (client === undefined || !isCheckable(service, self)) return null;
+    // The guest may still be booting.
+    if (isGuestAgent(resource.agent) && !isServing) return null;
     watched.series.attempt(() => this.#drivers.run(client, timeoutMs));
     watched.hasReached ||= watched.series.hasPassed;
-    if ((isLoopback || isAgentsOwn || isSubstitute) && !watched.hasReached) return null;
+    if (mayBeLocal(service) && !watched.hasReached) return null;
     return watched.series.failureFor(timeoutMs)?.slice(0, REASON_MAX) ?? null;
   }
+}
+
+/** Returns true if the service may not be meant to be reachable from other nodes, like a guest behind NAT. */
+export function mayBeLocal({
+  resource,
+  isLoopback,
+  isAgentsOwn,
+  isSubstitute,
+}: CheckedService): boolean {
+  return isLoopback || isAgentsOwn || isSubstitute || isGuestAgent(resource.agent);
+}
+
+/** A migration is not a start, so the trial continues on its target. */
+function beginsOnTrial({ resource, nodes }: CheckedService, self: ClusterNode): boolean {
+  return resource.isMigratable ? nodes.length > 0 : nodes.includes(self);
 }
 
 /** A check through the floating address says nothing about the service if the address or this node's link is down. */
@@ -236,6 +266,8 @@ function recoveryDelayMs(
   const prompt = perNode * Math.max(1, cluster.nodes.filter(({ isOnline }) => isOnline).length - 1);
   const excess = records.reduce((sum, each) => sum + each.recoveries, recoveries) - prompt;
   const backoffMs = excess < 0 ? 0 : Math.min(FIRST_DELAY_MS * 2 ** excess, LONGEST_DELAY_MS);
-  const limitMs = recoveries > 0 && excess < 0 ? Math.max(RESTART_WAIT_MS, 2 * warmUpMs) : Infinity;
+  // A guest that has been reset may need its whole boot time, for example to check its disks.
+  const isHurried = recoveries > 0 && excess < 0 && !isGuestAgent(resource.agent);
+  const limitMs = isHurried ? Math.max(RESTART_WAIT_MS, 2 * warmUpMs) : Infinity;
   return Math.max(timeoutMs, Math.min(startMs, limitMs), backoffMs);
 }

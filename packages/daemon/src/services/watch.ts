@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   type CheckTarget,
   errorMessage,
+  isGuestAgent,
   monotonicNow,
   nodeName,
   note,
@@ -23,8 +24,8 @@ import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
-  floatingAddresses,
   isAddressAgent,
+  linkedResources,
   readClusterStatus,
 } from '@holdfast/status';
 import { type MemberReportPublisher, publishMemberReport } from '../members/reports.ts';
@@ -32,6 +33,7 @@ import type { DaemonLog } from '../process/log.ts';
 import { runCheckCommand } from '../rehearsal/client-check.ts';
 import { serviceCheckRecords } from './check-reports.ts';
 import { ClientLinks, isRestorable } from './client-links.ts';
+import type { GuestSurvey } from './guest-survey.ts';
 import { InterfaceWatch } from './interface-watch.ts';
 import { ServiceChecks } from './service-checks.ts';
 
@@ -43,6 +45,7 @@ type Driver = MemberReportPublisher & {
 type Reading = {
   readonly cluster: Cluster;
   readonly self: ClusterNode;
+  /** Includes the guests. */
   readonly addresses: readonly ClusterResource[];
   readonly services: readonly CheckedService[];
 };
@@ -76,13 +79,14 @@ export class ServiceWatch {
   #isClosed = false;
   #lastWarning = '';
 
-  constructor(driver: Driver) {
+  constructor(driver: Driver, guests?: Pick<GuestSurvey, 'nicsOf'>) {
     const { node, log, root } = driver.parts;
     this.#driver = driver;
     this.#isConfined = isConfinedNode(root);
     this.#interfaces = new InterfaceWatch({ onChange: this.#onLinkEvent, onError: this.#warn });
     this.#links = new ClientLinks({
       log: log.write,
+      guestNics: (resource) => guests?.nicsOf(resource) ?? [],
       setAttribute: this.#setAttribute.bind(this),
       runMonitor: (resource) => {
         driver.nodeInput({ kind: 'monitor-due', resource });
@@ -201,7 +205,7 @@ export class ServiceWatch {
     if (this.#reading === undefined && !needsWatch(store.configuration)) return undefined;
     const cluster = readClusterStatus(cibSnapshot(controller), wallClockNow());
     const self = cluster.nodeByName.get(this.#name());
-    const addresses = floatingAddresses(cluster.resources);
+    const addresses = linkedResources(cluster.resources);
     this.#reading = self && { cluster, self, addresses, services: checkedServices(cluster) };
     return this.#reading;
   }
@@ -212,7 +216,8 @@ function needsWatch({ resources, resourceDefaults }: Configuration): boolean {
     resourceDefaults.some(setsCheck) ||
     [...everyResource(resources)].some(
       (each) =>
-        each.meta.some(setsCheck) || (each.kind === 'primitive' && isAddressAgent(each.agent)),
+        each.meta.some(setsCheck) ||
+        (each.kind === 'primitive' && (isAddressAgent(each.agent) || isGuestAgent(each.agent))),
     )
   );
 }

@@ -22,6 +22,7 @@ type Site = {
   readonly constraints?: string;
   /** The members of the group that follow the address. */
   readonly members?: string;
+  readonly hasAddress?: boolean;
 };
 
 const ADDRESS = `<primitive id="ip" class="ocf" provider="holdfast" type="address"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.10"/></instance_attributes><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>`;
@@ -33,10 +34,11 @@ const UNPLUGGED = [{ ifname: 'eth1', flags: ['NO-CARRIER'] }];
 
 export const designOf = ({
   meta = {},
+  hasAddress = true,
   members = primitiveXml('web'),
   constraints = locationXml('site', 'a', 1),
 }: Site): Design => ({
-  resources: `<group id="site">${metaXml('site', meta)}${ADDRESS}${members}</group>`,
+  resources: `<group id="site">${metaXml('site', meta)}${hasAddress ? ADDRESS : ''}${members}</group>`,
   defaults: { ...RECOMMENDED_FAILURE_POLICY, 'follow-link': 'true' },
   constraints,
 });
@@ -59,6 +61,13 @@ class ServedPair {
   /** The nodes on which the service has been started, such as `aab`. */
   get starts(): string {
     return startsOf(this.#pair.c);
+  }
+
+  /** The nodes to which the service has migrated. */
+  get arrivals(): string {
+    return this.#pair.c.log
+      .flatMap((line) => /^web migrate_from on (\w)/.exec(line)?.[1] ?? [])
+      .join('');
   }
 
   get isRunning(): boolean {
@@ -89,6 +98,7 @@ class ServedPair {
     const log = (): undefined => undefined;
     const links = new ClientLinks({
       log,
+      guestNics: (resource) => (resource === 'web' ? ['eth1'] : []),
       runMonitor: (resource) => {
         feed(c, host, { kind: 'monitor-due', resource });
       },

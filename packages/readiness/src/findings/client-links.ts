@@ -1,16 +1,17 @@
-/** The findings about the links on which clients reach the floating addresses. */
+/** The findings about the links on which clients reach the floating addresses and the guests. */
+import { isGuestAgent } from '@holdfast/base';
 import { newFinding } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import {
   clientLinkState,
   type Cluster,
   type ClusterResource,
-  floatingAddresses,
+  linkedResources,
 } from '@holdfast/status';
 import { needsFailover } from '../services.ts';
 
 export function clientLinkFindings(found: Cluster): readonly Finding[] {
-  return floatingAddresses(found.resources)
+  return linkedResources(found.resources)
     .filter(({ active }) => active.length > 0)
     .flatMap((address) => [...deadLinks(found, address), ...unfollowedLink(found, address)]);
 }
@@ -37,6 +38,8 @@ function deadLinks({ nodes }: Cluster, address: ClusterResource): readonly Findi
 function unfollowedLink({ nodes }: Cluster, address: ClusterResource): readonly Finding[] {
   const { xmlId: subject, meta } = address;
   if (meta.has('follow-link') || nodes.length < 2 || !needsFailover(address)) return [];
+  const isWatched = nodes.some((node) => clientLinkState(address, node) !== undefined);
+  if (isGuestAgent(address.agent) && !isWatched) return [];
   const fix = `crm resource meta ${subject} set follow-link true`;
   return [
     newFinding(

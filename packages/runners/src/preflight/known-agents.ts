@@ -69,6 +69,11 @@ const NEEDS: Readonly<Record<string, Needs>> = {
     { kind: 'directory', path: datadir, user, access: 'write' },
     ...optionalFile(config),
   ],
+  VirtualDomain: ({ config, monitor_scripts: scripts = '' }) => [
+    { kind: 'tool', name: 'virsh' },
+    ...optionalFile(config),
+    ...splitWords(scripts).map((name): Need => ({ kind: 'program', command: [name] })),
+  ],
   exportfs: () => [{ kind: 'tool', name: 'exportfs' }],
 };
 

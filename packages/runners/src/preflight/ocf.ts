@@ -1,6 +1,7 @@
 /** Examines a resource that has an OCF agent. */
 import { OCF, parseNeeds } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
+import { examineGuest } from './guests.ts';
 import type { Inspection } from './inspection.ts';
 import { isPackagedAgent, knownNeeds, mayValidate } from './known-agents.ts';
 import { checkNeed } from './needs.ts';
@@ -29,7 +30,9 @@ export async function examineOcfResource(inspection: Inspection, agent: OcfAgent
   const { op } = inspection.request;
   const own = isPackagedAgent(op.agent) ? undefined : agent.path;
   if (own !== undefined) await inspection.record(own, false, 'agent');
-  if (agent.actions.includes('preflight')) return callPreflight(inspection, agent);
+  const hasPreflight = agent.actions.includes('preflight');
+  await examineGuest(inspection, hasPreflight);
+  if (hasPreflight) return callPreflight(inspection, agent);
   await checkParameters(inspection);
   const script = (own && (await inspection.text(own))) ?? '';
   if (agent.actions.includes('validate-all') && mayValidate(op.agent, script))

@@ -2,7 +2,12 @@
 import type { Operation } from '@holdfast/executor';
 
 /** A configured primitive with its parameters on this node. */
-type LocalResource = { readonly op: Operation; readonly isActive: boolean };
+type LocalResource = {
+  readonly op: Operation;
+  readonly isActive: boolean;
+  /** Whether this node must have the capacity for the resource. The default is true. */
+  readonly isWanted?: boolean;
+};
 
 export type PreflightRequest = LocalResource & {
   /** All primitives, including this one. They may provide the mounts, devices and addresses that it needs. */

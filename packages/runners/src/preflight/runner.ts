@@ -9,6 +9,7 @@ import { hostAgentContext } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
 import { errorMessage, formatAgentName, maskSecretsInText, milliseconds } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
+import type { GuestRunner } from '@holdfast/guest';
 import { runAgentDirectly } from '../direct-run.ts';
 import type { Recording } from '../dispatch.ts';
 import { type AskAgents, locateAgent } from '../metadata/queries.ts';
@@ -19,7 +20,8 @@ import { printableLine } from '../output/printable-text.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
 import { isDoneWithin } from '../time-limit.ts';
 import { recordSharedFile } from './files.ts';
-import { Inspection } from './inspection.ts';
+import { guestRunner } from './guests.ts';
+import { Inspection, type InspectionHost } from './inspection.ts';
 import { type Instance, observeInstance } from './instance.ts';
 import { checkLearned, describeInstance } from './learned.ts';
 import { checkNeed } from './needs.ts';
@@ -53,7 +55,7 @@ export class PreflightRunner {
       if (host.signal.aborted)
         throw new Error(`an earlier check is still blocked near ${paths.latest}`);
     const controller = new AbortController();
-    const inspection = this.#open(request, controller.signal);
+    const inspection = new Inspection(request, this.#host(controller.signal));
     this.#running.set(inspection, controller);
     let learned: readonly string[] = [];
     let failure: string | undefined;
@@ -73,6 +75,10 @@ export class PreflightRunner {
     return { ...findingsOf(inspection, clean), ...(learned.length > 0 && { learned }) };
   };
 
+  /** Runs a command that examines the host, with a timeout. */
+  readonly queryHost: GuestRunner = (words) =>
+    guestRunner(this.#host(new AbortController().signal).run)(words);
+
   /** The check of a running resource may be reading a volume, which would make its unmount fail. */
   giveWayTo(op: Operation): void {
     if (op.task !== 'stop' || providedPath(op) === undefined) return;
@@ -84,7 +90,7 @@ export class PreflightRunner {
     for (const controller of this.#running.values()) controller.abort();
   }
 
-  #open(request: PreflightRequest, signal: AbortSignal): Inspection {
+  #host(signal: AbortSignal): InspectionHost {
     const { stateFolder, watches } = this.#tools;
     const env = agentEnvironment(this.#tools);
     const { run } = hostAgentContext(processHost, {
@@ -93,12 +99,7 @@ export class PreflightRunner {
       signal,
       log: () => undefined,
     });
-    return new Inspection(request, {
-      run,
-      signal,
-      env,
-      processesOf: (id) => watches.processesOf(id),
-    });
+    return { run, signal, env, processesOf: (id) => watches.processesOf(id) };
   }
 
   /** Returns the facts for the other nodes. */

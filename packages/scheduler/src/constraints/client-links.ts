@@ -1,5 +1,5 @@
 /**
- * Keeps an address with `follow-link` off the nodes whose link is worse than that of another node.
+ * Keeps an address or a guest with `follow-link` off the nodes whose link is worse than that of another node.
  *
  * A ban is needed to overcome stickiness and manual moves, but it must not stop an address that has nowhere else to go.
  * Only the assignment shows whether it has, so the assignment is repeated without the bans that left it unassigned.
@@ -12,10 +12,10 @@ import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
-  floatingAddresses,
   followsLink,
   hasAvailableNodeStatus,
   isUsableClientLink,
+  linkedResources,
   primitivesOf,
   resourceStatusTargetRole,
   retriableFailureBans,
@@ -36,7 +36,7 @@ type LinkBan = {
 /** Returns the bans, except for those whose key is in `waived`. */
 export function findLinkBans(cluster: Cluster, waived: readonly string[]): readonly LinkBan[] {
   if (!cluster.nodes.some(hasLinkProblem)) return [];
-  return floatingAddresses(cluster.resources)
+  return linkedResources(cluster.resources)
     .filter((each) => followsLink(each) && isMeantToRun(each))
     .flatMap((address) => bansOf(cluster, address))
     .filter(({ key }) => !waived.includes(key));

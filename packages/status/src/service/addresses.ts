@@ -1,4 +1,5 @@
 /** Finds the floating addresses, the state of their links, and the resources that are tied to them. */
+import { isGuestAgent } from '@holdfast/base';
 import { metaOption } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -7,7 +8,7 @@ import { mandatoryDependencies } from '../outage/dependencies.ts';
 import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
 import { instanceParameters } from '../read/parameters.ts';
 
-/** The ID of an address follows this prefix. The value of the transient attribute is a `ClientLinkState`. */
+/** The ID of an address or a guest follows this prefix. The value of the transient attribute is a `ClientLinkState`. */
 export const CLIENT_LINK_PREFIX = '#link-';
 
 /**
@@ -29,17 +30,20 @@ export function isAddressAgent(agent: ClusterResource['agent']): boolean {
   return agent?.class === 'ocf' && ADDRESS_AGENTS.has(agent.type);
 }
 
-/** Returns the addresses that run on one node at a time. Another provider's agent may not use a local interface. */
+/** Returns the addresses that run on one node at a time. */
 export function floatingAddresses(
   resources: readonly ClusterResource[],
 ): readonly ClusterResource[] {
+  return linkedResources(resources).filter(({ agent }) => isAddressAgent(agent));
+}
+
+/** Returns the floating addresses and the guests. Another provider's agent may not use a local interface. */
+export function linkedResources(resources: readonly ClusterResource[]): readonly ClusterResource[] {
   return resources
     .filter(({ variant }) => variant === 'primitive' || variant === 'group')
     .flatMap(primitivesOf)
-    .filter(
-      ({ agent, isRemoved }) =>
-        isAddressAgent(agent) && /^(holdfast|heartbeat)$/.test(agent?.provider ?? '') && !isRemoved,
-    );
+    .filter(({ agent, isRemoved }) => !isRemoved && (isAddressAgent(agent) || isGuestAgent(agent)))
+    .filter(({ agent }) => /^(holdfast|heartbeat)$/.test(agent?.provider ?? ''));
 }
 
 export function addressParameters(

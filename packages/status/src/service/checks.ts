@@ -1,6 +1,7 @@
 /** Determines the check of each service. The monitor, the standby, the rehearsal and the verdict all use this list. */
 import {
   type CheckTarget,
+  isGuestAgent,
   type NetworkCheckTarget,
   parseCheck,
   timerDelayMs,
@@ -12,6 +13,7 @@ import type { ClusterResource } from '../model/resource.ts';
 import { primitivesOf, resourceStatusTargetRole, topAncestorOf } from '../read/meta-attributes.ts';
 import { instanceParameters } from '../read/parameters.ts';
 import { addressParameters, floatingAddresses, tiedResources } from './addresses.ts';
+import { isMigrating } from './migration.ts';
 
 export type CheckedService = {
   /** The primitive, or one of its instances. */
@@ -24,6 +26,7 @@ export type CheckedService = {
   readonly timeoutMs: number;
   /** The nodes on which the service has been started or, if it is promotable, promoted. */
   readonly nodes: readonly ClusterNode[];
+  /** The floating address or the guest whose link the clients use. */
   readonly address: ClusterResource | undefined;
   /** The check as another node runs it. */
   readonly client: NetworkCheckTarget | undefined;
@@ -48,10 +51,11 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
       tiedTo ??= tiedResources(cluster);
       const addresses = floatingAddresses(tiedTo(resource));
       const host = hostOf(target);
-      const address =
+      const floating =
         addresses.find((each) => addressParameters(cluster, each).ip === host) ?? addresses[0];
       const isLoopback = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/.test(host);
-      const clientHost = isLoopback ? address && addressParameters(cluster, address).ip : host;
+      const clientHost = isLoopback ? floating && addressParameters(cluster, floating).ip : host;
+      const address = isGuestAgent(resource.agent) ? resource : floating;
       return {
         ...{ resource, target, address, isLoopback },
         isAgentsOwn: configured === undefined,
@@ -69,7 +73,9 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
 function servingNodes(part: ClusterResource): readonly ClusterNode[] {
   const isInRole = !topAncestorOf(part).isPromotable || part.role === 'Promoted';
   const isChanging = ['start', 'stop', 'promote', 'demote'].includes(part.pending?.task ?? '');
-  return isInRole && !isChanging ? part.active.filter(({ isOnline }) => isOnline) : [];
+  return isInRole && !isChanging && !isMigrating(part)
+    ? part.active.filter(({ isOnline }) => isOnline)
+    : [];
 }
 
 /** Returns the members of the group if the resource inherits its check from one, and otherwise the resource. */

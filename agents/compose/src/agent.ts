@@ -71,7 +71,7 @@ export const agent = defineAgent({
     'Runs a Compose project with Docker or Podman, and keeps its volumes on replicated storage. A start creates new containers without restart policies, and never pulls or builds an image. The monitor fails if a container is missing, has exited, was restarted, or is paused or unhealthy. A stop succeeds only when no process remains, and works without the engine.',
   parameters: PARAMETERS,
   actions: {
-    start: { timeout: '180s', run: (context) => startProject(operationOf(context)) },
+    start: { timeout: '90s', run: (context) => startProject(operationOf(context)) },
     stop: {
       timeout: '120s',
       ignoresInvalidParameters: true,

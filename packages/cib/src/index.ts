@@ -215,6 +215,7 @@ export { unreadableOptionValues, verifyConfiguration } from './verify/verify.ts'
 export { configuredTimeoutMs, DEFAULT_OPERATION_TIMEOUT_MS } from './options/configured-timeout.ts';
 export { verifyCibCorosyncClients } from './verify/corosync-clients.ts';
 export { cibNodeAttributeFault } from './verify/option-values.ts';
+export { migrationObstacles } from './verify/migration.ts';
 export { configuredVolumes, untiedVolumeUsers } from './verify/volumes.ts';
 export { verifyXmlText } from './verify/text.ts';
 export { findNonXmlCharacter, formatCib, formatXml, xmlTextOf } from './xml/format.ts';

@@ -6,7 +6,7 @@ export const SERVICE_ATTRIBUTES = [
     'follow-link',
     'boolean',
     'false',
-    'for a floating address: whether it moves if its link is down here and up on another node',
+    'for a floating address or a guest: whether it moves if its link is down here and up on another node',
   ),
   defineOption(
     'service-check',

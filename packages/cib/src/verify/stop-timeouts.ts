@@ -14,6 +14,7 @@ const GRACE_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['service', 'stop_timeout'],
   ['compose', 'stop_timeout'],
   ['kine', 'stop_timeout'],
+  ['vm', 'shutdown_timeout'],
   ['filesystem', 'users_timeout'],
 ]);
 

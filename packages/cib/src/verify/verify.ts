@@ -12,6 +12,7 @@ import { verifyCibCorosyncClients } from './corosync-clients.ts';
 import { verifyDangerousSettings } from './dangers.ts';
 import { verifyElements } from './elements.ts';
 import { verifyOptionEffects } from './effects.ts';
+import { verifyMigration } from './migration.ts';
 import { verifyMisplacedOptions } from './misplaced-options.ts';
 import { verifyPlacement } from './placement.ts';
 import { verifyReferences } from './references.ts';
@@ -53,6 +54,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
     ...verifyClones(configuration),
     ...verifyPlacement(configuration),
     ...verifyVolumeUsers(configuration),
+    ...verifyMigration(configuration),
     ...verifyCibIsCarriedOut(configuration),
     ...verifyCibCorosyncClients(configuration),
   ];

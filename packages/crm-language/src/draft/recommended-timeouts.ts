@@ -17,12 +17,14 @@ type Action = Readonly<Record<string, string>>;
 
 /** Operations that the cluster runs without being configured, and that therefore need an entry for their timeout. */
 const IMPLIED = ['start', 'stop', 'promote', 'demote'];
+const MIGRATION = ['migrate_to', 'migrate_from'];
 
 /** Sets the timeout of each operation that has none. A timeout that is already configured is kept. */
 export function withRecommendedTimeouts(
   cib: XmlElement,
   primitive: XmlElement,
   actions: readonly Action[],
+  isMigratable = false,
 ): Result<XmlElement, string> {
   const old = firstChild(primitive, 'operations');
   const shared = old?.attributes['id-ref'];
@@ -30,9 +32,10 @@ export function withRecommendedTimeouts(
     return fail(`the operations are shared as ${shared}; name the resource that defines them`);
   const configured = old ?? newXmlElement('operations');
   const names = childElements(configured, 'op').map(({ attributes }) => attributes['name']);
-  const added = IMPLIED.filter(
-    (name) => !names.includes(name) && actions.some((action) => action['name'] === name),
-  ).map((name) => newXmlElement('op', { name, interval: '0s' }));
+  const implied = isMigratable && !names.includes('migrate') ? [...IMPLIED, ...MIGRATION] : IMPLIED;
+  const added = implied
+    .filter((name) => !names.includes(name) && actions.some((action) => action['name'] === name))
+    .map((name) => newXmlElement('op', { name, interval: '0s' }));
   const operations = withChildren(
     configured,
     [...configured.children, ...added].map((op) =>

@@ -7,6 +7,8 @@ import {
   suggestCrmObject,
   withRecommendedTimeouts,
 } from '@holdfast/crm-language';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import { primitivesOf } from '@holdfast/status';
 import { fetchAgentMetadata } from '../../core/agents.ts';
 import {
   type ConfigureDraft,
@@ -40,6 +42,7 @@ export async function setDefaultTimeouts(
   ids: readonly string[],
 ): Promise<ShellExitCode> {
   let { cib } = draft;
+  const parts = readClusterFromXml(cib, shell.io.now()).resources.flatMap(primitivesOf);
   for (const id of ids) {
     const found = findPrimitive(cib, id);
     if (!found.ok) return reportShellError(shell, found.fault);
@@ -48,7 +51,11 @@ export async function setDefaultTimeouts(
       return reportShellError(shell, `${id} inherits its operations; name its template instead`);
     const metadata = await fetchAgentMetadata(shell, agentNameOf(source));
     if (!metadata.ok) return reportShellDaemonFault(shell, metadata.fault);
-    const changed = withRecommendedTimeouts(cib, element, metadata.value.actions);
+    const migrates = parts.some(
+      ({ primitive, isMigratable }) =>
+        isMigratable && (primitive?.template ?? primitive?.id) === id,
+    );
+    const changed = withRecommendedTimeouts(cib, element, metadata.value.actions, migrates);
     if (!changed.ok) return reportShellError(shell, changed.fault);
     cib = changed.value;
   }

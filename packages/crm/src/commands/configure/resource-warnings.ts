@@ -1,29 +1,22 @@
-/** Warnings about resources that never prevent a commit: monitors, stop timeouts and systemd units. */
+/** Warnings about resources that never prevent a commit: monitors, timeouts, and other managers on the hosts. */
+import { isGuestAgent, isServiceClass } from '@holdfast/base';
+import { everyResource, firstChild, readConfiguration, type XmlElement } from '@holdfast/cib';
+import { findingText, readClusterFromXml, unmonitoredFinding } from '@holdfast/crm-status';
 import {
-  formatAgentName,
-  formatDuration,
-  isServiceClass,
-  milliseconds,
-  parseDurationLeniently,
-} from '@holdfast/base';
-import {
-  type Configuration,
-  configuredTimeoutMs,
-  DEFAULT_OPERATION_TIMEOUT_MS,
-  everyResource,
-  firstChild,
-  type Primitive,
-  readConfiguration,
-  type XmlElement,
-} from '@holdfast/cib';
-import { findingText, unmonitoredFinding } from '@holdfast/crm-status';
-import { isOperationDisabled } from '@holdfast/status';
+  type ClusterResource,
+  isOperationDisabled,
+  operationOptionsOf,
+  primitivesOf,
+} from '@holdfast/status';
 import { fetchAgentMetadata } from '../../core/agents.ts';
 import { callDaemonFromShell, type CrmShell, printShellWarning } from '../../core/shell.ts';
+import { adviceWarnings, type TimedResource, timedResource } from './timeout-warnings.ts';
+
+type Examined = { readonly part: ClusterResource; readonly timed: TimedResource };
 
 /**
  * Prints the warnings for a committed configuration. If `before` is given, they are limited to the resources that are
- * new or have another agent or stop timeout.
+ * new or have another agent or other timeouts.
  */
 export async function printResourceWarnings(
   shell: CrmShell,
@@ -32,14 +25,17 @@ export async function printResourceWarnings(
 ): Promise<void> {
   if (before !== undefined && hasSameResources(cib, before)) return;
   printMonitorWarnings(shell, cib, before);
-  const { configuration } = readConfiguration(cib);
-  const known = before && primitivesByKey(readConfiguration(before).configuration);
-  const primitives = [...primitivesByKey(configuration)].flatMap(([key, primitive]) =>
-    known?.has(key) === true ? [] : [primitive],
+  const known = before && primitivesByKey(shell, before);
+  const changed = [...primitivesByKey(shell, cib)].flatMap(([key, each]) =>
+    known?.has(key) === true ? [] : [each],
   );
+  const old = new Map([...(known?.values() ?? [])].map(({ timed }) => [timed.id, timed]));
   const warnings = await Promise.all([
-    ...primitives.map((primitive) => stopTimeoutWarnings(shell, configuration, primitive)),
-    unitWarnings(shell, primitives),
+    ...changed.map(({ timed }) => newAdviceWarnings(shell, timed, old.get(timed.id))),
+    unitWarnings(
+      shell,
+      changed.map(({ part }) => part),
+    ),
   ]);
   for (const text of warnings.flat()) printShellWarning(shell, text);
 }
@@ -67,45 +63,42 @@ function monitorWarnings(cib: XmlElement): readonly string[] {
 function hasSameResources(one: XmlElement, other: XmlElement): boolean {
   const section = (cib: XmlElement, name: string): XmlElement | undefined =>
     firstChild(firstChild(cib, 'configuration'), name);
-  return ['resources', 'op_defaults'].every((name) => section(one, name) === section(other, name));
-}
-
-function primitivesByKey(configuration: Configuration): ReadonlyMap<string, Primitive> {
-  const keyOf = (each: Primitive): string =>
-    [each.id, formatAgentName(each.agent), configuredTimeoutMs(configuration, each, 'stop')].join();
-  const primitives = [...everyResource(configuration.resources)].filter(
-    (each) => each.kind === 'primitive',
+  return ['resources', 'rsc_defaults', 'op_defaults'].every(
+    (name) => section(one, name) === section(other, name),
   );
-  return new Map(primitives.map((each) => [keyOf(each), each]));
 }
 
-async function stopTimeoutWarnings(
+function primitivesByKey(shell: CrmShell, cib: XmlElement): ReadonlyMap<string, Examined> {
+  const cluster = readClusterFromXml(cib, shell.io.now());
+  const parts = cluster.resources.flatMap(primitivesOf).filter(({ isRemoved }) => !isRemoved);
+  return new Map(
+    parts.map((part) => {
+      const timed = timedResource(cluster, part);
+      const stop = operationOptionsOf(cluster, part, 'stop', 0).get('timeout');
+      return [JSON.stringify([timed, stop]), { part, timed }];
+    }),
+  );
+}
+
+async function newAdviceWarnings(
   shell: CrmShell,
-  configuration: Configuration,
-  primitive: Primitive,
+  resource: TimedResource,
+  before: TimedResource | undefined,
 ): Promise<readonly string[]> {
-  // Stopping a fence device runs no agent, and each node checks the timeouts of its own units.
-  if (/^(stonith|systemd)$/.test(primitive.agent.class)) return [];
-  const agent = formatAgentName(primitive.agent);
-  const metadata = await fetchAgentMetadata(shell, agent);
+  if (resource.operations.length === 0) return [];
+  const metadata = await fetchAgentMetadata(shell, resource.agent);
   const actions = metadata.ok ? metadata.value.actions : [];
-  const advisedMs = parseDurationLeniently(
-    actions.find(({ name }) => name === 'stop')?.['timeout'],
-  );
-  const configuredMs = configuredTimeoutMs(configuration, primitive, 'stop');
-  const timeoutMs = milliseconds(configuredMs ?? DEFAULT_OPERATION_TIMEOUT_MS);
-  if (advisedMs === undefined || timeoutMs >= advisedMs) return [];
-  const which = configuredMs === undefined ? 'default stop timeout' : 'stop timeout';
-  return [
-    `${primitive.id}: the ${which} of ${formatDuration(timeoutMs)} is shorter than ${agent} advises, and a stop that times out gets the node fenced; set op stop timeout=${Math.ceil(advisedMs / 1000)}s`,
-  ];
+  const known = before === undefined ? [] : adviceWarnings(before, actions);
+  return adviceWarnings(resource, actions).filter((text) => !known.includes(text));
 }
 
 async function unitWarnings(
   shell: CrmShell,
-  primitives: readonly Primitive[],
+  primitives: readonly ClusterResource[],
 ): Promise<readonly string[]> {
-  const ids = primitives.filter(({ agent }) => isServiceClass(agent.class)).map(({ id }) => id);
+  const ids = primitives
+    .filter(({ agent }) => isServiceClass(agent?.class ?? '') || isGuestAgent(agent))
+    .map(({ xmlId }) => xmlId);
   if (ids.length === 0 || shell.cibFile !== undefined) return [];
   // An older daemon does not support this request.
   const answer = await callDaemonFromShell(shell, 'agent.units', {});

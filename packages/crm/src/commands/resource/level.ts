@@ -237,11 +237,7 @@ function pairCommand(
     arguments: [RESOURCE, action, { name: 'NAME', kind }, pairValue],
     run: (shell, { resource: id, action: verb, name, value }) => {
       const change = (to: string | null): Promise<ShellExitCode> =>
-        changeCib(
-          shell,
-          (cib) => setResourcePair(cib, id, tag, { name, value: to }),
-          confirmDraftEffects,
-        );
+        changePair(shell, (cib) => setResourcePair(cib, id, tag, { name, value: to }));
       switch (verb) {
         case 'set':
           if (value === undefined) return reportShellError(shell, 'expected set NAME VALUE');
@@ -252,6 +248,18 @@ function pairCommand(
           return showPair(shell, id, tag, name);
       }
     },
+  });
+}
+
+/** A meta-attribute such as `allow-migrate` can add operations, so the warnings of a commit apply. */
+async function changePair(
+  shell: CrmShell,
+  edit: Parameters<typeof changeCib>[1],
+): Promise<ShellExitCode> {
+  const { printResourceWarnings } = await import('../configure/resource-warnings.ts');
+  return changeCib(shell, edit, async (_, draft) => {
+    await printResourceWarnings(shell, draft.cib, draft.before);
+    return confirmDraftEffects(shell, draft);
   });
 }
 

@@ -208,3 +208,27 @@ void t.test('client checks report why they fail', async (t) => {
   for (const url of ['tcp://shop', 'ftp://shop', 'http://'])
     t.throws(() => checkLabel(url, 0), /not a supported URL/);
 });
+
+void t.test('a node that keeps a guest is never power-cycled', async (t) => {
+  const nodes = ['one', 'two'];
+  const canceled = new Map([['1', { node: 'one', text: 'migrate_to was canceled' }]]);
+  const on = (...hosts: string[]) => ({ placements: [{ ...WEB, nodes: hosts }] });
+  const rows: [(pair: Pair) => object, string][] = [
+    [({ banned }) => (banned.length > 0 ? { failures: canceled } : {}), 'was canceled'],
+    [() => ({}), 'did not start on the intended node'],
+    [({ now }) => (now < 2000 ? on('two') : on('one', 'two')), 'was not power-cycled'],
+    [({ host }) => ({ ...on(host), handoverObstacle: 'would restart' }), 'would restart'],
+  ];
+  for (const [change, text] of rows) {
+    const outcome = await rehearse((pair) => ({
+      situation: () => ({
+        ...on('one'),
+        nodes,
+        available: nodes,
+        failures: new Map(),
+        ...change(pair),
+      }),
+    }));
+    t.match(outcome, { text, drills: 0, banned: [] });
+  }
+});

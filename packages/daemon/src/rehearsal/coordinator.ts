@@ -15,6 +15,7 @@ import { hasRehearsalBans } from './bans.ts';
 import { callMember, openRehearsalCluster, type RehearsalDriver, serveCheck } from './cluster.ts';
 import type { RehearsalCall, RehearsalContext } from './context.ts';
 import { listeningUrls } from './listeners.ts';
+import { withGuestTimes } from './migration.ts';
 import { planRehearsal } from './plan.ts';
 import { isNewerRecord, readRehearsalRecord, type RehearsalRecord } from './record.ts';
 import { abandonRehearsal } from './return-home.ts';
@@ -167,14 +168,12 @@ export class RehearsalCoordinator {
     };
     this.#lead(fresh, async (context) => {
       await context.report(`started by ${request.user}`);
-      const rounds = await planRehearsal(
-        openRehearsalCluster(this.#driver),
-        request,
-        this.#record,
-      ).catch(errorMessage);
+      const cluster = openRehearsalCluster(this.#driver);
+      const rounds = await planRehearsal(cluster, request, this.#record).catch(errorMessage);
       if (typeof rounds !== 'string') {
-        await context.save({ homes: context.situation().placements });
-        return runRehearsal(context, { request, rounds, next: 0 });
+        const timed = withGuestTimes(request, cluster.status(), rounds);
+        await context.save({ homes: context.situation().placements, timeoutMs: timed.timeoutMs });
+        return runRehearsal(context, { request: timed, rounds, next: 0 });
       }
       const text = `nothing was moved: ${rounds}`;
       return request.isScheduled

@@ -2,6 +2,7 @@
 import { listOf } from '@holdfast/base';
 import { needsFailover, runningServices } from '@holdfast/readiness';
 import { type Cluster, failedOperationText, isDegraded, topAncestorOf } from '@holdfast/status';
+import { handoverObstacle } from './migration.ts';
 
 export type Placement = {
   readonly resource: string;
@@ -20,6 +21,8 @@ export type ClusterSituation = {
   readonly available: readonly string[];
   /** The failed operations, by a key that differs for each occurrence. */
   readonly failures: ReadonlyMap<string, { readonly node: string; readonly text: string }>;
+  /** The reason why a move would now restart a guest that normally migrates. */
+  readonly handoverObstacle?: string | undefined;
 };
 
 export function readSituation(cluster: Cluster): ClusterSituation {
@@ -41,6 +44,7 @@ export function readSituation(cluster: Cluster): ClusterSituation {
     available: cluster.nodes
       .filter((node) => node.isOnline && !node.isUnclean && !node.isStandby && !node.isLeaving)
       .map(({ name }) => name),
+    handoverObstacle: handoverObstacle(cluster),
     failures: new Map(
       cluster.failures
         .filter(({ resource, entry }) => needsFailover(resource) && !isDegraded(entry))

@@ -27,6 +27,7 @@ import {
 } from '@holdfast/status';
 import { checkLabel } from './client-check.ts';
 import type { RehearsalCluster } from './context.ts';
+import { liveResources, migrationObstacle } from './migration.ts';
 import { readSituation } from './placement.ts';
 import type { RehearsalRecord } from './record.ts';
 import { planServiceChecks } from './service-checks.ts';
@@ -62,9 +63,12 @@ export async function planRehearsal(
   await settledReadiness(context);
   await context.preflight();
   const readiness = await settledReadiness(context);
-  const [obstacle] = readinessObstacles(readiness, request.powerCycle);
-  if (obstacle !== undefined) throw new Error(obstacle);
   const cluster = context.status();
+  const [obstacle] = [
+    ...readinessObstacles(readiness, request.powerCycle),
+    migrationObstacle(cluster),
+  ];
+  if (obstacle !== undefined) throw new Error(obstacle);
   const routes = readiness.nodes.map((each) => routeOf(cluster, each, readiness.nodes));
   const active = routes.filter(({ moves }) => moves.length > 0);
   if (active.length === 0 && !request.powerCycle)
@@ -167,13 +171,15 @@ function routeOf(
 ): Route {
   const { node } = forecast;
   const local = primitivesOn(cluster, node);
+  const live = liveResources(cluster);
   const all = forecast.moves.flatMap((move) =>
     local
       .filter(
         ({ xmlId, role }) =>
           xmlId === move.resource && (move.task === 'start' || role === 'Promoted'),
       )
-      .map((each) => ({ ...move, resource: topAncestorOf(each).xmlId })),
+      .map((each) => topAncestorOf(each).xmlId)
+      .map((resource) => ({ ...move, resource, ...(live.includes(resource) && { isLive: true }) })),
   );
   const moves = [...new Map(all.map((move) => [`${move.task} ${move.resource}`, move])).values()];
   const peer = moves[0]?.to ?? members.find((each) => each.node !== node)?.node ?? node;

@@ -59,7 +59,7 @@ async function obstacleToReturn(
   context: RehearsalContext,
   isUrgent: boolean,
 ): Promise<string | undefined> {
-  const { placements, available } = context.situation();
+  const { placements, available, handoverObstacle } = context.situation();
   const away = awayFromHome(context);
   const absent = away.flatMap(({ nodes }) => nodes).find((node) => !available.includes(node));
   if (absent !== undefined) return `${absent} is unavailable`;
@@ -68,6 +68,7 @@ async function obstacleToReturn(
     placementOf(placements, home).nodes.filter((node) => !home.nodes.includes(node)),
   );
   if (hosts.length === 0) return undefined;
+  if (handoverObstacle !== undefined && !isUrgent) return handoverObstacle;
   const { causes, isCurrent } = await context.readiness();
   if (!isCurrent) return 'the readiness is unknown';
   return causes.find(

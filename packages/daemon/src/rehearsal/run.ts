@@ -96,6 +96,7 @@ function ban({ context, request, moves, node }: Round): Promise<void> {
 async function vacate(round: Round): Promise<number> {
   const { context, supervisor, moves, node } = round;
   const homes = moves.map((move) => placementOf(context.record().homes, move));
+  await supervisor.until(() => context.situation().handoverObstacle);
   if (moves.length > 0) await context.report(`moving ${resourceList(moves)} off ${node}`);
   await ban(round);
   const startedAt = context.now();
@@ -147,22 +148,28 @@ async function measureOutage(round: Round, client: string, startedAt: number): P
   await untilServing(round, client);
   if (moves.length === 0) return;
   const outageMs = Math.round(context.now() - startedAt);
-  await context.save({ outageMs: Math.max(outageMs, context.record().outageMs ?? 0) });
+  const live = moves.filter(({ isLive }) => isLive === true).length;
+  if (live < moves.length)
+    await context.save({ outageMs: Math.max(outageMs, context.record().outageMs ?? 0) });
   const passed =
     checks.length === 0
       ? ''
       : `; ${listOf(checks.map(({ label }) => label))} passed from ${client}`;
-  await context.report(`moved with an outage of ${(outageMs / 1000).toFixed(1)}s${passed}`);
+  const outage = live === 0 ? 'moved with an outage of' : 'moved with an outage of at most';
+  const what = live === moves.length ? 'migrated live in' : outage;
+  await context.report(`${what} ${(outageMs / 1000).toFixed(1)}s${passed}`);
 }
 
 /** The vacated node may hold the only current copy of some data, or the scheduler may have moved a service to it. */
-function untilExpendable({ context, supervisor, node }: Round): Promise<void> {
+function untilExpendable({ context, supervisor, node, moves }: Round): Promise<void> {
   return supervisor.until(async () => {
     const readiness = await context.readiness();
     if (!context.isIdle()) return 'the cluster has not settled';
-    const hosted = context
-      .situation()
-      .placements.filter(({ nodes }) => nodes.every((each) => each === node));
+    const { placements } = context.situation();
+    const hosted = [
+      ...placements.filter(({ nodes }) => nodes.every((each) => each === node)),
+      ...moves.filter((move) => placementOf(placements, move).nodes.includes(node)),
+    ];
     if (hosted.length > 0)
       throw new Error(`${node} was not power-cycled, because it now runs ${resourceList(hosted)}`);
     return readinessObstacles(readiness, true)[0];

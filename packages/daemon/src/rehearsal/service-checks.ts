@@ -10,6 +10,7 @@ import {
   type Cluster,
   topAncestorOf,
 } from '@holdfast/status';
+import { mayBeLocal } from '../services/service-checks.ts';
 import { runServiceCheck } from '../services/watch.ts';
 import type { RehearsalCluster, RehearsalJob } from './context.ts';
 
@@ -80,21 +81,12 @@ type Candidate = {
 };
 
 /** An agent's start runs its own check, and the derived checks cover its port. */
-function candidatesOf({
-  resource,
-  client,
-  isAgentsOwn,
-  isLoopback,
-  isSubstitute,
-  timeoutMs,
-}: CheckedService): readonly Candidate[] {
+function candidatesOf(service: CheckedService): readonly Candidate[] {
+  const { resource, client, isAgentsOwn, isSubstitute, timeoutMs } = service;
   const { xmlId } = resource;
   const label = `the service check of ${xmlId}`;
   const isOptional =
-    isLoopback ||
-    isAgentsOwn ||
-    isSubstitute ||
-    metaList(resource, 'harmless-warnings').includes('service-unreachable');
+    mayBeLocal(service) || metaList(resource, 'harmless-warnings').includes('service-unreachable');
   const clientMs = isOptional ? OPTIONAL_MS_MAX : timeoutMs;
   const asClient = { target: `${AS_CLIENT}${xmlId}`, label, isOptional, timeoutMs: clientMs };
   if (isAgentsOwn) return client?.kind === 'url' ? [asClient] : [];

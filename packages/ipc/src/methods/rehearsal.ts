@@ -39,7 +39,10 @@ const rehearsalRound = record({
   node: text,
   /** The node that acts as the client while the services are on `node`. */
   peer: text,
-  moves: list(record({ resource: text, task: oneOf('start', 'promote'), to: text })),
+  /** `isLive` marks a live migration. */
+  moves: list(
+    record({ resource: text, task: oneOf('start', 'promote'), to: text, isLive: optional(flag) }),
+  ),
   /** `isTentative` marks a port that may belong to a program outside the cluster, which only the move reveals. */
   checks: list(record({ target: text, label: text, isTentative: flag })),
   /** One device of each fencing level that is drilled. */

@@ -38,7 +38,11 @@ const OPTIONS = [
     help: 'an HTTP or HTTPS URL, tcp://HOST:PORT or a shell command; default: the open TCP ports of the floating addresses',
   },
   { name: '--check-timeout', value: TIME, help: 'time for a check to pass; default 30s' },
-  { name: '--timeout', value: TIME, help: 'time for each move and each boot; default 10min' },
+  {
+    name: '--timeout',
+    value: TIME,
+    help: 'time for each move and each boot, in addition to the timeouts of live migrations; default 10min',
+  },
   { name: '--yes', help: 'start without a prompt' },
   { name: '--dry-run', help: 'run the checks and print the plan, but move nothing' },
   {
@@ -55,7 +59,7 @@ export const clusterRehearseCommand: ShellCommand = defineShellCommand({
   names: 'rehearse',
   help: 'Prove the failover: move the services, check them, and move them back.',
   details:
-    'Each move interrupts the services. The command refuses to start unless the cluster is ready for a failover. If a step fails or the command is interrupted, the cluster returns the services, removes its constraints and raises an alert.',
+    'Each move interrupts the services, except those that migrate live. The command refuses to start unless the cluster is ready for a failover. If a step fails or the command is interrupted, the cluster returns the services, removes its constraints and raises an alert.',
   options: OPTIONS,
   run: (shell, input) => {
     const {

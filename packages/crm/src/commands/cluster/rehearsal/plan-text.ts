@@ -7,7 +7,16 @@ export function rehearsalPlanText(rounds: readonly RehearsalRound[]): string {
   const cycle = rounds.some(({ devices }) => devices.length > 0)
     ? 'When this host is power-cycled, your session ends; the rehearsal continues, and crm status shows the result.\n'
     : '';
-  return `Plan:\n${steps.join('')}Each move interrupts the services.\n${cycle}`;
+  return `Plan:\n${steps.join('')}${interruptionText(rounds)}\n${cycle}`;
+}
+
+function interruptionText(rounds: readonly RehearsalRound[]): string {
+  const moves = rounds.flatMap((round) => round.moves);
+  const cold = moves.filter(({ isLive }) => isLive !== true).map(({ resource }) => resource);
+  if (cold.length === moves.length) return 'Each move interrupts the services.';
+  return cold.length === 0
+    ? 'Each move is a live migration.'
+    : `The moves interrupt ${listOf([...new Set(cold)])}; the other services migrate live.`;
 }
 
 function stepsOf({

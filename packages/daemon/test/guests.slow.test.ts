@@ -1,0 +1,98 @@
+import { epochMs } from '@holdfast/base';
+import { cibSnapshot } from '@holdfast/controller';
+import {
+  locationXml,
+  primitiveXml,
+  startDesign,
+} from '@holdfast/node/test/support/failing-resources.js';
+import { readClusterStatus } from '@holdfast/status';
+import t from 'tap';
+import { withGuestTimes } from '#src/rehearsal/migration.js';
+import { type HostInterface, observeGuestLink } from '#src/services/interfaces.js';
+import { designOf, servedPair } from './support/served-pair.ts';
+
+const OPERATIONS =
+  '<op id="s" name="start" interval="0" timeout="3min"/><op id="t" name="migrate_to" interval="0" timeout="1h"/>';
+const GUEST = {
+  hasAddress: false,
+  members: primitiveXml('web').replace('dummy', 'vm').replace('<operations>', `$&${OPERATIONS}`),
+  meta: { 'allow-migrate': 'true' },
+};
+const CHECKED = { ...GUEST, meta: { ...GUEST.meta, 'service-check': 'http://192.0.2.10/' } };
+const MOVED = { ...CHECKED, constraints: locationXml('site', 'b', 'INFINITY') };
+
+void t.test('a pulled cable migrates a guest', async (t) => {
+  const pair = await servedPair(GUEST);
+  pair.unplugged.add('a');
+  await pair.pass(2000);
+  t.same([pair.starts, pair.arrivals], ['a', 'b']);
+});
+
+void t.test("only the uplinks of a guest's bridges count", (t) => {
+  const flags = ['LOWER_UP'];
+  const bridge = { ifname: 'br0', flags, linkinfo: { info_kind: 'bridge' } };
+  const port = (ifname: string, kind: string, state: string): HostInterface => ({
+    ...{ ifname, flags, master: 'br0' },
+    linkinfo: { info_kind: kind, info_slave_kind: 'bridge', info_slave_data: { state } },
+  });
+  const isolated = [bridge, port('vnet0', 'tun', 'forwarding')];
+  const up = observeGuestLink([...isolated, port('eth1', '', 'forwarding')], ['br0'], undefined);
+  t.equal(up?.condition, 'up');
+  t.equal(
+    observeGuestLink([...isolated, port('eth1', '', 'disabled')], ['br0'], undefined)?.condition,
+    'no-link',
+  );
+  t.equal(observeGuestLink(isolated, ['br0'], undefined), undefined);
+  t.equal(observeGuestLink(isolated, ['br0'], up)?.condition, 'no-link');
+  t.end();
+});
+
+void t.test(
+  'a guest is checked after a migration, and every boot gets the whole start timeout',
+  async (t) => {
+    const pair = await servedPair(CHECKED);
+    pair.configure(MOVED);
+    await pair.pass(10_000);
+    pair.respond = () => 'refused';
+    await pair.pass(170_000);
+    t.same([pair.starts, pair.arrivals], ['ab', 'b']);
+    t.same(pair.records.get('a'), [], 'the standby reports nothing during the boot');
+    await pair.pass(80_000);
+    t.equal(pair.starts, 'abb');
+  },
+);
+
+void t.test(
+  'a check that has never passed does not restart a guest after a migration',
+  async (t) => {
+    const pair = await servedPair(GUEST);
+    pair.respond = () => 'refused';
+    for (const site of [CHECKED, MOVED]) {
+      pair.configure(site);
+      await pair.pass(300_000, 30_000);
+    }
+    t.same([pair.starts, pair.arrivals], ['a', 'b']);
+  },
+);
+
+void t.test('a rehearsal allows for the migration or the boot', (t) => {
+  const request = {
+    user: '',
+    powerCycle: false,
+    checks: [],
+    timeoutMs: 1,
+    checkTimeoutMs: 1,
+    isScheduled: false,
+  };
+  const moves = [{ resource: 'site', task: 'start', to: 'b' }] as const;
+  const round = { node: 'a', peer: 'b', moves, checks: [], devices: [], remaining: [] };
+  for (const [meta, timeoutMs, checkTimeoutMs] of [
+    [GUEST.meta, 3_600_001, 1],
+    [{}, 1, 180_000],
+  ] as const) {
+    const { controller } = startDesign(designOf({ ...GUEST, meta })).a.machine;
+    const cluster = readClusterStatus(cibSnapshot(controller), epochMs(0));
+    t.has(withGuestTimes(request, cluster, [round]), { timeoutMs, checkTimeoutMs });
+  }
+  t.end();
+});

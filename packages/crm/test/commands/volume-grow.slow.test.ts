@@ -1,7 +1,7 @@
 /** Tests `crm volume grow` against the recorded states of DRBD 9. */
 import t from 'tap';
 import { MIB } from '../support/recipe-facts.js';
-import { volumeNodes } from '../support/volume-nodes.js';
+import { statusOf, volumeNodes } from '../support/volume-nodes.js';
 
 /** The recorded size of the volume after its disks have grown to 96 MiB. */
 const GROWN_KIB = 98_264;
@@ -76,4 +76,18 @@ void t.test('a volume grows only while it is in sync', async (t) => {
     t.match(await run('grow shop --yes'), { code: 1, err: /only while it is in sync/ }, state);
   }
   t.same(log, []);
+});
+
+void t.test('a volume is not changed while both nodes are primary', async (t) => {
+  const { n1, n2, run, log } = await volumeNodes(t, '01-in-sync');
+  for (const node of [n1, n2])
+    node.statuses = [
+      statusOf(node.name, '01-in-sync', { role: 'Primary', 'peer-role': 'Primary' }),
+    ];
+  for (const line of ['grow shop', 'replace-disk shop --node n2 --disk /dev/sdc'])
+    t.match(
+      { ...(await run(`${line} --yes`)), log },
+      { code: 1, err: /primary on both nodes/, log: [] },
+      line,
+    );
 });

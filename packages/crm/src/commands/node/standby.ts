@@ -13,6 +13,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
+import { clearCanceledMigrations } from '../resource/canceled-migrations.ts';
 import { acceptsResumedMoves } from '../resource/move-warnings.ts';
 import { acceptsStandby } from './departure.ts';
 import { resolveNodeName } from './fence.ts';
@@ -34,7 +35,8 @@ export async function changeStandby(
     reportShellError(shell, 'nothing was changed', SHELL_EXIT_UNSAFE);
   if (wanted !== 'off')
     return (await acceptsStandby(shell, nodes.value))
-      ? setStandby(shell, nodes.value, { value: 'on', lifetime: wanted })
+      ? (await setStandby(shell, nodes.value, { value: 'on', lifetime: wanted })) ||
+          clearCanceledMigrations(shell, { nodes: nodes.value })
       : declined();
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);

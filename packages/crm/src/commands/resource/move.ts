@@ -22,6 +22,7 @@ import {
   requireResource,
   type ShellCibEdit,
 } from './edits.ts';
+import { clearCanceledMigrations } from './canceled-migrations.ts';
 import { dcWallClockMs } from './dc-time.ts';
 import { acceptsMove } from './move-warnings.ts';
 
@@ -137,7 +138,7 @@ async function move(shell: CrmShell, input: MoveInput): Promise<ShellExitCode> {
   if (code !== SHELL_EXIT_OK) return code;
   printShellInfo(shell, `Move constraint created for ${id} to ${node}`);
   printHowItEnds(shell, request);
-  return SHELL_EXIT_OK;
+  return clearCanceledMigrations(shell, { resource: id });
 }
 
 async function ban(shell: CrmShell, input: MoveInput): Promise<ShellExitCode> {
@@ -176,7 +177,7 @@ async function banFrom(
   if (code !== SHELL_EXIT_OK) return code;
   printShellInfo(shell, `Ban constraint created for ${id} on ${node}`);
   printHowItEnds(shell, request);
-  return SHELL_EXIT_OK;
+  return clearCanceledMigrations(shell, { resource: id });
 }
 
 function printHowItEnds(shell: CrmShell, { id, until, manual }: MoveRequest): void {

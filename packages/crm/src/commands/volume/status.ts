@@ -108,6 +108,10 @@ function describeVolume({ name, state, copies, problems }: Volume): string {
       .filter(({ kind }) => kind !== 'disconnected' && kind !== 'down')
       .map(describeVolumeProblem),
     describeVerification(copies),
+    state.kind === 'connected' &&
+    copies.filter(({ status }) => status?.role === 'Primary').length > 1
+      ? '  Two nodes are primary, which is normal during a live migration\n'
+      : '',
     help,
     describeReconnection(name, state, problems),
   ].join('');

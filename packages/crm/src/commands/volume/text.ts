@@ -67,3 +67,7 @@ function describeAloneTime({ from, to, isOver }: DrbdAloneTime): string {
     ? `was primary without a peer from ${since ?? ''} to ${until ?? ''}`
     : `has been primary without a peer since ${since ?? ''}`;
 }
+
+export function describeTwoPrimaries(resource: string): string {
+  return `${resource} is primary on both nodes; if a guest is migrating, wait until it has moved`;
+}

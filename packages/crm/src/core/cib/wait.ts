@@ -33,5 +33,14 @@ export async function failuresOnRecord(shell: CrmShell): Promise<ReadonlySet<str
   if (!read.ok) return new Set();
   const cluster = readClusterFromXml(read.value.cib, shell.io.now());
   const failures = cluster.failures.filter(({ entry }) => !isDegraded(entry));
-  return new Set(describeFailedOperationStatus({ ...cluster, failures }));
+  const canceled = failures.filter(({ resource, entry }) => resource.canceledMigration === entry);
+  const describe = (some: typeof failures): readonly string[] =>
+    describeFailedOperationStatus({ ...cluster, failures: some });
+  return new Set([
+    ...describe(failures.filter((each) => !canceled.includes(each))),
+    ...canceled.map(
+      (each) =>
+        `${each.resource.xmlId} is still running on ${each.node.name}, because its migration was canceled: ${describe([each]).join('')}`,
+    ),
+  ]);
 }

@@ -1,6 +1,6 @@
 /** Finds the cluster resource that manages a DRBD resource, and plans the steps that concern it. */
-import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import { everyResourcePart } from '@holdfast/status';
+import { fail, isGuestAgent, ok, type Result, shellLine } from '@holdfast/base';
+import { everyResourcePart, instanceParameters, isMigrating } from '@holdfast/status';
 import type { CrmShell } from '../../../core/shell.ts';
 import { followProgress, type Progress } from '../../setup/progress.ts';
 import { nodeWithRole } from '../../setup/readiness.ts';
@@ -45,6 +45,18 @@ export async function readInstance(
   });
 }
 
+/** Returns the ID of the guest that uses a DRBD resource, or undefined if there is none or the cluster is stopped. */
+export async function findGuestOf(shell: CrmShell, volume: string): Promise<string | undefined> {
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return undefined;
+  const { found } = status.value;
+  return everyResourcePart(found.resources).find(
+    (each) =>
+      isGuestAgent(each.agent) &&
+      instanceParameters(found, each, each.active[0]).get('volume') === volume,
+  )?.xmlId;
+}
+
 export function cleanupStep(copy: Copy, { id }: Instance): MaintenanceStep {
   const command = ['resource', 'cleanup', id, copy.node.name];
   return {
@@ -67,6 +79,7 @@ export function moveStep(to: Copy, { id }: Instance): MaintenanceStep {
 }
 
 function waitUntilPromoted(shell: CrmShell, id: string, node: string): Promise<StepResult> {
+  const startedAt = shell.io.now();
   let idlePolls = 0;
   return followProgress(shell, MOVE_MS, async (): Promise<Progress<undefined>> => {
     const status = await readCrmStatus(shell);
@@ -75,6 +88,10 @@ function waitUntilPromoted(shell: CrmShell, id: string, node: string): Promise<S
     idlePolls = cluster.controller === 'idle' ? idlePolls + 1 : 0;
     if (idlePolls > 0 && nodeWithRole(found, id, 'Promoted')?.name === node)
       return { kind: 'done', value: undefined };
+    // A migration has its own timeout, and a text that changes counts as progress.
+    const minutes = Math.floor((shell.io.now() - startedAt) / 60_000);
+    if (idlePolls === 0 && everyResourcePart(found.resources).some(isMigrating))
+      return { kind: 'pending', text: `waiting for a live migration (${minutes} min)` };
     return idlePolls > IDLE_POLLS_MAX
       ? { kind: 'failed', error: `${id} was not promoted on ${node}; see crm explain ${id}` }
       : { kind: 'pending', text: `waiting for the service to move to ${node}` };

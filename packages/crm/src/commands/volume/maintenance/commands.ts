@@ -82,7 +82,7 @@ export const VOLUME_MAINTENANCE_COMMANDS: readonly ShellCommand[] = [
       const size = input.size === undefined ? undefined : parseDiskSize(input.size);
       if (size?.ok === false) return refuse(shell, size.fault);
       const sizeBytes = size?.value;
-      return maintain(shell, input, (nodes) => planGrowth(nodes, { ...input, sizeBytes }));
+      return maintain(shell, input, (nodes) => planGrowth(shell, nodes, { ...input, sizeBytes }));
     },
   }),
   defineShellCommand({

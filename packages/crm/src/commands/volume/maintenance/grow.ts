@@ -9,9 +9,11 @@ import { type NodePair, probeNode, runScript } from '../../setup/nodes.ts';
 import { followProgress, type Progress } from '../../setup/progress.ts';
 import { volumeCapacityBytes } from '../../setup/replacement/volume.ts';
 import { formatVolumeBytes } from '../text.ts';
+import { findGuestOf } from './cluster.ts';
 import { inspectLayers, type Layers } from './grow-facts.ts';
 import {
   type CopyPair,
+  findMigrationObstacle,
   isPrimary,
   onBothCopies,
   primaryFirst,
@@ -45,7 +47,11 @@ export function parseDiskSize(text: string): Result<number, string> {
     : fail(`--size ${text}: expected the new total size with the unit M, G or T, such as 200G`);
 }
 
-export async function planGrowth(nodes: NodePair, request: GrowRequest): Promise<Planned> {
+export async function planGrowth(
+  shell: CrmShell,
+  nodes: NodePair,
+  request: GrowRequest,
+): Promise<Planned> {
   const read = await readPair(nodes, request.resource);
   if (!read.ok) return fail([read.fault]);
   const pair = primaryFirst(read.value);
@@ -57,12 +63,20 @@ export async function planGrowth(nodes: NodePair, request: GrowRequest): Promise
   });
   if (!sides.ok) return fail([sides.fault]);
   const error = findLayerError(sides.value, request.sizeBytes);
-  return error === undefined ? planLayers(pair, sides.value, request) : fail([error]);
+  if (error !== undefined) return fail([error]);
+  const isRaw = sides.value[0].filesystem === undefined;
+  return planLayers(
+    pair,
+    sides.value,
+    request,
+    isRaw ? await findGuestOf(shell, request.resource) : undefined,
+  );
 }
 
-function findRoleObstacle([primary]: CopyPair): string | undefined {
+function findRoleObstacle(pair: CopyPair): string | undefined {
+  const [primary] = pair;
   return isPrimary(primary)
-    ? undefined
+    ? findMigrationObstacle(pair)
     : `${primary.resource.name} is not promoted on ${primary.node.name}; the service must run, and stay on one node, while its volume grows`;
 }
 
@@ -114,6 +128,7 @@ function planLayers(
   pair: CopyPair,
   sides: Sides,
   { resource, noWait, sizeBytes }: GrowRequest,
+  guest: string | undefined,
 ): Planned {
   const [primary] = sides;
   const { volume, volumeBytes } = primary;
@@ -134,7 +149,7 @@ function planLayers(
   const isIdle = steps.length === 0 && problemsOf(pair[0]).length === 0;
   if (isIdle && limits.length > 0) return fail(limits);
   const hint = `${resource} already fills its disks; to grow it, enlarge both disks or use a larger --size`;
-  const warnings = isIdle ? [hint] : [...limits, ...findFilesystemWarnings(primary)];
+  const warnings = isIdle ? [hint] : [...limits, ...findFilesystemWarnings(primary, guest)];
   if (grows) warnings.push('no failover is possible until the new space is synchronized');
   const finish = (shell: CrmShell): Promise<Result<string, string>> => {
     shell.io.out(`${resource} has ${formatVolumeBytes(bytes)}.\n`);
@@ -151,8 +166,13 @@ function findLimits([one, other]: Sides, sizeBytes: number | undefined): readonl
   ];
 }
 
-function findFilesystemWarnings({ filesystem, copy, minor }: Side): readonly string[] {
+function findFilesystemWarnings(
+  { filesystem, copy, minor }: Side,
+  guest: string | undefined,
+): readonly string[] {
   if (filesystem !== undefined) return [];
+  if (guest !== undefined)
+    return [`to give the new space to the guest, run crm vm grow ${guest} afterward`];
   return [
     `${copy.node.name}: no ext3, ext4, XFS or btrfs filesystem is mounted from /dev/drbd${minor}; grow its content yourself, or mount it and run this command again`,
   ];

@@ -9,6 +9,7 @@ import {
 import { clusterHostNamed } from '../../../host/cluster-hosts.ts';
 import { type NodePair, onBothNodes, type RecipeNode, startingWith } from '../../setup/nodes.ts';
 import { drbdHostOf } from '../copies.ts';
+import { describeTwoPrimaries } from '../text.ts';
 
 export type Copy = {
   readonly node: RecipeNode;
@@ -78,6 +79,11 @@ export function onBothCopies<Value>(
 
 export function isPrimary({ status }: Copy): boolean {
   return status?.role === 'Primary';
+}
+
+/** Both copies must stay connected and current during a live migration. */
+export function findMigrationObstacle(pair: CopyPair): string | undefined {
+  return pair.every(isPrimary) ? describeTwoPrimaries(pair[0].resource.name) : undefined;
 }
 
 export function primaryFirst([one, other]: CopyPair): CopyPair {

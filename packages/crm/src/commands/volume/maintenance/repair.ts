@@ -9,7 +9,7 @@ import { probeNode } from '../../setup/nodes.ts';
 import { formatVolumeBytes } from '../text.ts';
 import { moveStep, readInstance } from './cluster.ts';
 import { findComparisonObstacle } from './compare.ts';
-import { type CopyPair, isPrimary } from './pair.ts';
+import { type CopyPair, findMigrationObstacle, isPrimary } from './pair.ts';
 import { commandsStep, type MaintenanceStep, type Planned } from './procedure.ts';
 import { differingBytes, followResync, problemsOf } from './resync.ts';
 
@@ -42,7 +42,7 @@ export function planRemainingRepair(pair: CopyPair): Planned | undefined {
 export async function planRepair(shell: CrmShell, pair: CopyPair): Promise<Planned> {
   const [source, target] = pair;
   const [from, to] = [source.node.name, target.node.name];
-  const obstacle = findComparisonObstacle(source);
+  const obstacle = findMigrationObstacle(pair) ?? findComparisonObstacle(source);
   if (obstacle !== undefined) return fail([obstacle]);
   const method = await chooseMethod(pair);
   if (!method.ok) return fail([method.fault]);

@@ -2,7 +2,13 @@
 import { isDrbdConnected, isDrbdDiskAbandoned, isDrbdDiskLost } from '@holdfast/drbd';
 import { drbdHostOf } from '../copies.ts';
 import { observeCopy } from '../observation.ts';
-import { type Copy, type CopyPair, isPrimary, volumeStatus } from './pair.ts';
+import {
+  type Copy,
+  type CopyPair,
+  findMigrationObstacle,
+  isPrimary,
+  volumeStatus,
+} from './pair.ts';
 import { differingBytes } from './resync.ts';
 
 /** Adds the checks that apply only before the first step to those of `findReplacementObstacle`. */
@@ -62,7 +68,7 @@ export function findReplacementObstacle(pair: CopyPair, volume: number): string 
   if (!pair.every(isConnected)) return findUnconnectedObstacle(pair, volume);
   return pair.some((copy) => differingBytes(copy, volume) > 0)
     ? `the copies of ${name} differ, and ${target.node.name} may have the correct data; first run crm volume verify ${name} --repair-from NODE`
-    : findHungDisk(target, volume);
+    : (findMigrationObstacle(pair) ?? findHungDisk(target, volume));
 }
 
 /** Without a connection, only its promotion shows that the remaining copy is the current one. */

@@ -13,6 +13,7 @@ import {
   setDrbdAddress,
   setDrbdNetOption,
 } from '@holdfast/drbd';
+import { describeTwoPrimaries } from '../text.ts';
 import type { LinkFacts } from './inspect.ts';
 
 export type LinkRequest = {
@@ -51,7 +52,10 @@ export function planLink(
 ): Result<readonly LinkChange[], string> {
   const { resource } = request;
   const pair: Pair = other.status?.role === 'Primary' ? [other, one] : [one, other];
-  const unfit = findUnfitDefinition(pair, request) ?? findDiskChange(pair, resource);
+  const unfit =
+    findUnfitDefinition(pair, request) ??
+    findDiskChange(pair, resource) ??
+    findMigration(pair, resource);
   if (unfit !== undefined) return fail(unfit);
   const options = chooseOptions(pair, request.newSecret);
   const reconnects = pair.some((each) => needsNewConnection(each, request));
@@ -107,6 +111,16 @@ function findDiskChange(pair: Pair, resource: string): string | undefined {
       return `${node}: ${file.path} names other disks than those in use; apply or revert that change first (see drbdadm --dry-run adjust ${resource})`;
   }
   return undefined;
+}
+
+/** `drbdadm adjust` would try to withdraw the permission for two primaries, which a migration sets only at run time. */
+function findMigration(pair: Pair, resource: string): string | undefined {
+  const isPermanent = pair.some(({ file }) =>
+    /^[^#\n]*allow-two-primaries(?!\s+no)/m.test(file.text),
+  );
+  return !isPermanent && pair.every(({ status }) => status?.role === 'Primary')
+    ? describeTwoPrimaries(resource)
+    : undefined;
 }
 
 function isStandAlone({ status }: Pick<LinkFacts, 'status'>): boolean {

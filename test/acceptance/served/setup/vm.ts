@@ -25,5 +25,6 @@ export const VM: Application = {
     await hosts.two.must(`virsh autostart ${GUEST}; virsh start ${GUEST}`);
   },
   configure: (host) =>
-    host.must(`crm setup vm ${GUEST} --yes --disk ${MOCK_DISK} --check ${SERVICE_URL}/health`),
+    host.must(`crm setup vm ${GUEST} --yes --disk ${MOCK_DISK} --check ${SERVICE_URL}/health \
+      --boot-timeout 30s --shutdown-timeout 20s`),
 };

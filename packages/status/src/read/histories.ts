@@ -1,5 +1,5 @@
 /** Reads all resource histories of a node to determine roles, failures and the required recovery (A2.6). */
-import { appendItem } from '@holdfast/base';
+import { appendItem, isCanceledMigration } from '@holdfast/base';
 import type { HistoryEntry, CibNodeState, ResourceHistory } from '@holdfast/cib';
 import { type Cluster, noteStatusRecheck } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -97,8 +97,10 @@ function noteRecurring(
 ): void {
   if (!node.isOnline || !entries.some(isRecurring)) return;
   const { start, stop } = lastStartAndStop(entries);
+  // Even a migration that is canceled has ended the monitors.
+  const canceled = entries.findLastIndex((each) => isCanceledMigration(resource.agent, each));
   for (const [index, entry] of entries.entries()) {
-    const isPast = (start < stop && index <= stop) || index < start;
+    const isPast = (start < stop && index <= stop) || index < Math.max(start, canceled);
     if (isPast || entry.intervalMs === 0 || entry.opStatus === -1) continue;
     const { task, intervalMs } = entry;
     cluster.findings.push({ kind: 'recurring', resource, node, task, intervalMs });

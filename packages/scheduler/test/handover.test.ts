@@ -4,6 +4,7 @@ import t from 'tap';
 import {
   decide,
   meta,
+  monitor,
   nameOf,
   NOW_SECONDS,
   primitive,
@@ -32,11 +33,11 @@ function node({ disk, vm, other = STOPPED, state = {}, is = 'online' }) {
   return { is, has, transient: Object.fromEntries(transient.filter(([, value]) => value)) };
 }
 
-function pair({ a = {}, b = {}, constraints = '' }): Shape {
+function pair({ a = {}, b = {}, constraints = '', operations = '' }): Shape {
   return {
     defaults: { 'resource-stickiness': '100' },
     resources: `<clone id="disks">${meta('disks', { promotable: 'true', notify: 'true' })}${own('disk', 'volume')}</clone>
-      ${own('vm', 'vm', meta('vm', { 'allow-migrate': 'true' }))}${primitive('other')}`,
+      ${own('vm', 'vm', meta('vm', { 'allow-migrate': 'true' }) + operations)}${primitive('other')}`,
     constraints: tie('vm') + constraints,
     nodes: {
       a: node({ disk: PROMOTED, vm: RUNS, ...a }),
@@ -116,6 +117,21 @@ for (const [name, situation, expected, later] of [
     'stop vm@b > demote disk@b',
   ],
   [
+    'the monitor resumes after a canceled move',
+    {
+      constraints: MOVE,
+      operations: monitor('vm'),
+      a: { vm: ['start 0', 'monitor/10000 0', 'migrate_to:a:b 75'] },
+      b: { vm: CLEANED },
+    },
+    /^monitor.* vm@a$/,
+  ],
+  [
+    'a cleanup of the target during the migration',
+    { constraints: MOVE, a: { vm: SENT }, b: { disk: [] } },
+    /^probe disk@b > /,
+  ],
+  [
     'a canceled standby moves the rest',
     { a: { vm: CANCELED, state: STANDBY, other: RUNS }, b: { vm: CLEANED, other: STOPPED } },
     'stop other@a > start other@b',
@@ -165,7 +181,7 @@ for (const [name, situation, expected, later] of [
 
 const notified = decide(pair({ a: { state: STANDBY } })).graph.actions.filter(
   (each) =>
-    each.kind !== 'pseudo' &&
-    /notify_type":"pre".*notify_operation":"promote/.test(JSON.stringify(each)),
+    each.parameters?.CRM_meta_notify_type === 'pre' &&
+    each.parameters.CRM_meta_notify_operation === 'promote',
 );
 t.equal(notified.length, 2, 'a source that will stop is notified before the promotion');

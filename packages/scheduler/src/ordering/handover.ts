@@ -3,7 +3,13 @@
  * one is demoted after it, so the role overlaps although `promoted-max` is 1. See decision 36.
  */
 import { handoverAttribute } from '@holdfast/base';
-import { type ClusterNode, type ClusterResource, topAncestorOf } from '@holdfast/status';
+import {
+  type ClusterNode,
+  type ClusterResource,
+  primitivesOf,
+  tiedResources,
+  topAncestorOf,
+} from '@holdfast/status';
 import { lacksRequiredScore } from '../assign/unpromotable.ts';
 import { findNotifyActions } from '../notify/pseudo.ts';
 import { actionsOf } from '../work/action-index.ts';
@@ -16,6 +22,7 @@ import {
   relationsAfter,
   relationsBefore,
   THEN_MAKES_FIRST,
+  THEN_SHOWS_FIRST,
 } from '../work/relation.ts';
 import type { SchedulerWork } from '../work/work.ts';
 import { taskOfInstances } from './effective.ts';
@@ -26,6 +33,8 @@ export type Handover = {
   /** This instance is already promoted if an earlier transition was aborted. */
   readonly target: ClusterResource;
 };
+
+const AFTER_PROBES: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 
 /** The agent opts in on each node, so an older release or another agent is never promoted twice. */
 export function allowsHandover(clone: ClusterResource, { attributes }: ClusterNode): boolean {
@@ -68,11 +77,30 @@ export function orderHandover(work: SchedulerWork, { clone, source, target }: Ha
   ];
   if (demotion !== undefined) demotion.isMigratable = true;
   if (promotion !== undefined) addActionMeta(promotion, 'handover', 'true');
-  // The source stays monitored, because a migration can take minutes.
+  // The source stays monitored, because a migration can take minutes. The graph drops a plain ordering here.
   const cancellations = actionsOf(source).filter(({ task }) => task === 'cancel');
   for (const stop of dependentStops(clone))
     for (const then of [findNotifyActions(work, clone, 'demote')?.pre, ...cancellations])
-      relate(stop, then, FIRST_BEFORE_THEN);
+      relate(stop, then, FIRST_BEFORE_THEN | THEN_SHOWS_FIRST);
+}
+
+/**
+ * A cleanup can erase the history in the middle of a handover. Nothing is stopped, demoted or monitored until the
+ * probes have shown where the guest and the promoted instances are.
+ */
+export function orderHandoverProbes({ cluster }: SchedulerWork): void {
+  for (const clone of cluster.resources.filter(({ isPromotable }) => isPromotable)) {
+    const nodes = cluster.nodes.filter((node) => allowsHandover(clone, node));
+    if (nodes.length < 2) continue;
+    const actions = tiedResources(cluster)(clone).flatMap(primitivesOf).flatMap(actionsOf);
+    const probes = actions.filter(({ task, intervalMs }) => task === 'monitor' && intervalMs === 0);
+    const changes = actions.filter(
+      ({ task, intervalMs }) => AFTER_PROBES.has(task) || intervalMs > 0,
+    );
+    for (const probe of probes)
+      for (const change of changes)
+        if (!leadsBack(probe, change)) relate(probe, change, FIRST_BEFORE_THEN);
+  }
 }
 
 /** Returns false if a dependent is stopped instead of migrated, or if something needs the demotion to come first. */

@@ -15,7 +15,7 @@ import {
 import { scheduleAction } from '../work/request.ts';
 import { eachOrdering, type OrderingSide, type SchedulerWork } from '../work/work.ts';
 import { stopDependentsOfFailedInstances } from './failed-instances.ts';
-import { type Handover, orderHandover } from './handover.ts';
+import { type Handover, orderHandover, orderHandoverProbes } from './handover.ts';
 import { restartDependentsOfDemoted } from './implied-demotion.ts';
 import { orderProbes } from './probe-extras.ts';
 import { blockColocated, settleScheduledAction } from './update.ts';
@@ -25,6 +25,7 @@ export function resolveOrderings(work: SchedulerWork, handovers: readonly Handov
   for (const handover of handovers) orderHandover(work, handover);
   for (const action of work.actions.toReversed()) blockColocated(work, action);
   orderProbes(work);
+  orderHandoverProbes(work);
   for (const action of work.actions.toReversed()) settleScheduledAction(work, action);
   restartDependentsOfDemoted(work);
   stopDependentsOfFailedInstances(work);

@@ -58,8 +58,9 @@ export function setTwoPrimaries(step: Step, command: Command, isAllowed: boolean
   const { state } = step;
   if (state.connection === 'StandAlone') return refusal(state.config, command, 'no-connection');
   if (!isAllowed && hasTwoPrimaries(state)) return refusal(state.config, command, 'both-primary');
+  if (isAllowed !== state.allowsTwoPrimaries)
+    log(step, `allow-two-primaries=${isAllowed ? 'yes' : 'no'}`);
   state.allowsTwoPrimaries = isAllowed;
-  log(step, `allow-two-primaries=${isAllowed ? 'yes' : 'no'}`);
   if (state.session !== undefined)
     sendPacket(step, { kind: 'net-options', allowsTwoPrimaries: isAllowed });
   return success();
@@ -91,10 +92,10 @@ export function disconnect(step: Step, pending: PendingCommand): CommandResult |
     sendPacket(step, { kind: 'close', isOutdated: false });
     loseConnection(step, 'this node is disconnecting by force');
   }
-  if (isKeptByPeer(state)) return refusal(state.config, pending.command, 'declined');
+  if (isKeptByPeer(state) || hasTwoPrimaries(state))
+    return refusal(state.config, pending.command, 'declined');
   if (state.session !== undefined && state.role === 'Primary') {
-    if (state.disk !== 'UpToDate' || hasTwoPrimaries(state))
-      return refusal(state.config, pending.command, 'no-current-data');
+    if (state.disk !== 'UpToDate') return refusal(state.config, pending.command, 'no-current-data');
     if (pending.request === 'none') sendPacket(step, { kind: 'outdate' });
     pending.request = 'sent';
     pingPeer(step);

@@ -37,8 +37,9 @@ export function primitiveElement(
 ): XmlElement {
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
   if (kind === 'migratable' && hasRecipeTimeouts) tasks.push('migrate_to', 'migrate_from');
+  const type = allowsMigration === true ? 'volume' : 'service';
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
-  return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type: 'service' }, [
+  return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type }, [
     ...nvSet('meta_attributes', `${id}-meta`, {
       ...meta,
       ...(kind === 'migratable' && { 'allow-migrate': 'true' }),

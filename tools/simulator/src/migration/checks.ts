@@ -7,7 +7,8 @@ const UNNOTICED_MS = 500;
 const SAMPLE_MS = 100;
 
 /** Reports `two-promoted` unless the second primary joins a connected peer, and both copies were just current. */
-export function watchPrimaries({ bench: { world }, volume: { replicas } }: Site): void {
+export function watchPrimaries({ bench: { world }, volume }: Site): void {
+  const { replicas } = volume;
   let inSyncAt = world.now();
   const sample = (): void => {
     if (replicas.every((each) => each.isInSync())) inSyncAt = world.now();
@@ -19,15 +20,33 @@ export function watchPrimaries({ bench: { world }, volume: { replicas } }: Site)
     world.queue.after(SAMPLE_MS, sample);
   };
   sample();
+  for (const event of ['service-started', 'operation-ended'] as const)
+    world.on(event, volume.checkPrimary.bind(volume));
   world.on('service-promoted', ({ node }) => {
     if (!replicas.every((each) => each.status()?.role === 'Primary')) return;
     const isConnected = replicas.some((each) => each.status()?.peerRole === 'Primary');
-    if (!isConnected || world.now() - inSyncAt > UNNOTICED_MS)
+    const isCurrent =
+      replicas.every((each) => each.isInSync()) || world.now() - inSyncAt <= UNNOTICED_MS;
+    if (!isConnected || !isCurrent)
       world.report(
         'two-promoted',
         `${node} becomes a second primary, but the copies are not in sync`,
       );
   });
+}
+
+/** Reports `unmonitored` unless the monitor of every active resource is repeated. */
+export function expectMonitors({ bench }: Site): void {
+  const started = bench.collect('operation-started');
+  const missing = (): readonly string[] =>
+    bench.members().flatMap(({ name, services }) =>
+      services
+        .active()
+        .filter((id) => !started.some(({ node, op }) => node === name && op.resource === id))
+        .map((id) => `${id} on ${name}`),
+    );
+  bench.waitFor(() => missing().length === 0);
+  bench.expect(missing().length === 0, `${missing().join(', ')} is monitored`, 'unmonitored');
 }
 
 /** Waits for the end of the handover, and reports `handover-left` if a part of it remains. */

@@ -38,7 +38,7 @@ export class Guest {
     world.agentModels.set(this.id, (run) => {
       const replica = volume.replicaOn(run.machine.name);
       if (run.op.task === 'stop') replica.request({ kind: 'close', holder: INCOMING });
-      if (run.op.task === 'migrate_from') replica.files.delete(YIELD_PATH);
+      if (['start', 'migrate_from'].includes(run.op.task)) replica.files.delete(YIELD_PATH);
       if (run.op.task === 'migrate_to' && run.fault === undefined) this.#migrate(run, replica);
       else if (run.op.task !== 'migrate_to') ordinary(run);
       else if (run.fault === 'fails') exitSoon(run, OCF.error);

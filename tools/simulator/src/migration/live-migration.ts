@@ -4,13 +4,15 @@ import { activityProblem, whyNotIdle } from '../checks/converged.ts';
 import { type Bench, FAILOVER_MS, REACTION_MS } from '../exercises/bench.ts';
 import { expectService, RECOVERY_MS, restoreCopies } from '../volume/disk-faults.ts';
 import type { Volume } from '../volume/volume.ts';
-import { expectHandoverEnd, watchPrimaries } from './checks.ts';
+import { expectHandoverEnd, expectMonitors, watchPrimaries } from './checks.ts';
 import { Guest } from './guest.ts';
 import { COMMANDS, FAULTS, OPERATIONS, type Site } from './incidents.ts';
 
 const ROUNDS = 3;
 /** Longer than the interval of the volume's monitors. */
 const REST_MS = 13_000;
+/** The agent keeps `allow-two-primaries` for this long if no promotion follows. */
+const LEASE_MS = 60_000;
 /** The operations of a handover. A notification is named by its type and operation. */
 const STAGES = [
   ...['pre promote', 'promote', 'post promote', 'migrate_to', 'migrate_to', 'migrate_from'],
@@ -54,7 +56,8 @@ function runPlanned(round: Round): void {
   OPERATIONS[operation](round, source);
   awaitRest(round);
   round.isOpen = false;
-  expectHandoverEnd(round, 0);
+  expectHandoverEnd(round, commands.includes('undo') ? LEASE_MS : 0);
+  expectMonitors(round);
   // A shutdown cannot wait for a guest that does not migrate.
   const mayRestart = guest.isBusy && operation === 'shutdown';
   if (!mayRestart) expectNoRestart(round);
@@ -163,7 +166,8 @@ function restore(round: Round): void {
   COMMANDS.undo(round, source);
   expectService(bench, volume, 'the guest runs again');
   awaitRest(round);
-  expectHandoverEnd(round, REACTION_MS);
+  expectHandoverEnd(round, LEASE_MS);
+  expectMonitors(round);
   restoreCopies(bench, volume);
   COMMANDS.cleanup(round, source);
   awaitRest(

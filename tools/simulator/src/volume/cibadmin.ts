@@ -2,14 +2,22 @@
 import { attributeRecords } from '@holdfast/attributes';
 import { fail, InvariantError, ok, type Result } from '@holdfast/base';
 import {
+  changeChild,
+  type Cib,
   cibChangeBetween,
   cibConfigurationElement,
   parseXml,
+  statusToXml,
   type XmlElement,
 } from '@holdfast/cib';
 import { attributesHere, type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
 import { readNodeMachine } from '@holdfast/node';
-import { runTool, type ToolRequest, type ToolResult } from '@holdfast/pacemaker-tools';
+import {
+  runTool,
+  type ToolCib,
+  type ToolRequest,
+  type ToolResult,
+} from '@holdfast/pacemaker-tools';
 import type { Host, World } from '@holdfast/world';
 
 type Daemon = NonNullable<Host['daemon']>;
@@ -75,8 +83,7 @@ export class Cibadmin {
   #perform(daemon: Daemon, request: ToolRequest, reply: Reply): void {
     const host = this.#host;
     const { cib, root } = readNodeMachine(daemon.node);
-    if (request.name === 'cib.read')
-      reply(ok({ cib, root, configuration: cibConfigurationElement(root) }));
+    if (request.name === 'cib.read') reply(ok(toolCib(cib, root)));
     else if (request.name === 'time.wait')
       host.later(request.params.ms, () => {
         reply({ nowMs: host.now() });
@@ -95,6 +102,17 @@ export class Cibadmin {
       host.request(id, operatorRequest(request, host));
     }
   }
+}
+
+function toolCib(cib: Cib, stored: XmlElement): ToolCib {
+  let root: XmlElement | undefined;
+  return {
+    cib,
+    get root() {
+      return (root ??= changeChild(stored, 'status', () => statusToXml(cib.status)));
+    },
+    configuration: cibConfigurationElement(stored),
+  };
 }
 
 function operatorRequest({ name, params }: ToolRequest, host: Host): OperatorRequest {

@@ -96,6 +96,7 @@ export class Volume {
   /** Checks that the primary has every write that was ever acknowledged. */
   checkPrimary(): void {
     for (const replica of this.replicas) {
+      if (this.#isIdleSecondPrimary(replica)) continue;
       const { role, disk } = replica.status() ?? {};
       const missing =
         role === 'Primary' && disk === 'UpToDate' ? this.writer.missingOn(replica) : [];
@@ -119,6 +120,13 @@ export class Volume {
         return `the copies are in sync, but only ${allowed} may be promoted`;
     }
     return undefined;
+  }
+
+  /** After a broken handover, the copy that has lost stays primary until it is demoted, but cannot write. */
+  #isIdleSecondPrimary(replica: Replica): boolean {
+    const { isSuspended, peerRole } = replica.status() ?? {};
+    const isUnaware = peerRole === 'Primary' && replica.host.services.get(this.user) === undefined;
+    return this.allowsMigration && (isSuspended === true || isUnaware);
   }
 
   /** A file system cannot be unmounted while a write is pending. */

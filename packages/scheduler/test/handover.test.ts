@@ -124,7 +124,7 @@ for (const [name, situation, expected, later] of [
       a: { vm: ['start 0', 'monitor/10000 0', 'migrate_to:a:b 75'] },
       b: { vm: CLEANED },
     },
-    /^monitor.* vm@a$/,
+    /^monitor vm@a/,
   ],
   [
     'a cleanup of the target during the migration',

@@ -107,6 +107,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/vm/disks-main.js',
         'disks that fail, hang, grow and are replaced under a service, on two virtual machines',
       ],
+      migration: [
+        'test/dist-test/acceptance/vm/migration-main.js',
+        'live migration on DRBD through link failures and power cuts, on two virtual machines',
+      ],
       'setup-etcd': [
         'test/dist-test/acceptance/vm/etcd-main.js',
         'the etcd of `crm setup kubernetes` through three power cuts, on two virtual machines',

@@ -165,6 +165,7 @@ export const SEARCH_STEPS = [
   turn(25, 'accept -- setup-service', needs.machines),
   turn(25, 'accept -- setup-etcd', needs.machines),
   turn(90, 'accept -- disks', needs.machines),
+  turn(60, 'accept -- migration', needs.machines),
   turn(15, 'example:nfs', needs.machines),
   onOldestNode(turn(20, 'test:system', needs.hosts())),
   turn(30, 'accept -- served --column nginx', needs.hosts('nginx')),

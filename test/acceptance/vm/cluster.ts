@@ -11,7 +11,7 @@ const CHECKOUT = fileURLToPath(new URL('../../../../', import.meta.url));
 /** A long token timeout, because emulated machines are slow. */
 export const TOKEN_MS = 10_000;
 /** Directory of Holdfast's compatible commands. The full path is needed because Pacemaker's own may be in /usr/sbin. */
-const TOOLS = '/usr/lib/holdfast/bin';
+export const TOOLS = '/usr/lib/holdfast/bin';
 
 /** Powers on both machines and waits until they are members of the same cluster. */
 export async function untilMachinesMeet(lab: VirtualLab): Promise<void> {

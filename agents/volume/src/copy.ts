@@ -34,7 +34,7 @@ import {
 } from './failed-disk.ts';
 import { completeHandlers } from './failed-handlers.ts';
 import { noteAloneTime, readCopyStatus } from './drbdadm.ts';
-import { offerHandover, settleHandover } from './handover.ts';
+import { assumeInterruptedHandover, offerHandover, settleHandover } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
 import { reconnectIfScheduled } from './reconnect.ts';
 import { releaseCopy } from './role.ts';
@@ -69,6 +69,7 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
       ? failed(`${resource.name} did not stay up`)
       : runWithoutDisk(context, resource, record);
   await rememberDevice(context, resource);
+  await assumeInterruptedHandover(context, status);
   const ofHandover = await offerHandover(context, resource, status);
   return withWarnings(success, [...ofHandover, ...(await rate(context, resource, status))]);
 }

@@ -27,10 +27,22 @@ import { withTimeLimit } from './wait.ts';
 
 /** How long the option stays set if the transition is aborted before the promotion. */
 const LEASE_MS = 60_000;
+/** Within this time, DRBD on either node notices a failed connection, and its handler has a chance to run. */
+const DETECTION_MS = 30_000;
+/** A handover causes at most two refusals. Further ones have another cause, such as a split brain. */
+const RECONNECTS_MAX = 3;
 const COMMAND_SHARE = 0.25;
 
+type HandoverRecord = {
+  readonly leaseEndMs?: number;
+  /** When the option was cleared over the current connection. */
+  readonly clearedMs?: number;
+  readonly suspendedMs?: number;
+  readonly reconnects?: number;
+};
+
 /** Exists on both nodes until they have been seen connected without the option. */
-function recordOf(context: VolumeContext): Identity<{ readonly leaseEndMs: number }> {
+function recordOf(context: VolumeContext): Identity<HandoverRecord> {
   return resourceIdentity(context, 'handover');
 }
 
@@ -120,9 +132,18 @@ export async function joinHandover(
   status: DrbdStatus,
 ): Promise<string | undefined> {
   if (!isDrbdUpToDate(status)) return 'a live migration requires two connected and current copies';
-  await recordOf(context).remember({ leaseEndMs: 0 });
+  await recordOf(context).remember({});
   await context.files.write(yieldPath(context), '');
   return undefined;
+}
+
+/** A reboot erases the record, but the peer may still have the option, and then refuses the first connection. */
+export async function assumeInterruptedHandover(
+  context: VolumeContext,
+  status: DrbdStatus,
+): Promise<void> {
+  if (context.parameters.allow_migration && !isDrbdConnected(status))
+    await recordOf(context).remember({});
 }
 
 /** Undoes the preparations as soon as the copies are no longer two connected primaries. */
@@ -132,17 +153,57 @@ export async function settleHandover(
   status: DrbdStatus,
 ): Promise<void> {
   const record = await recordOf(context).recall();
-  if (record === undefined || hasDrbdTwoPrimaries(status)) return;
-  const isAfterDemotion = context.notification?.operation === 'demote';
-  const isConnected = isDrbdConnected(status);
-  if (isConnected && !isAfterDemotion && context.monotonicNow() < (record.leaseEndMs ?? 0)) return;
-  if (isAfterDemotion || !isDrbdAwaitingFence(status))
+  if (record === undefined) return;
+  if (hasDrbdTwoPrimaries(status)) await recordOf(context).remember({});
+  else if (isDrbdConnected(status)) await settleConnected(context, resource, record);
+  else await settleDisconnected(context, resource, status, record);
+}
+
+async function settleConnected(
+  context: VolumeContext,
+  resource: DrbdResource,
+  { leaseEndMs = 0, clearedMs }: HandoverRecord,
+): Promise<void> {
+  const nowMs = context.monotonicNow();
+  if (!isAfterDemotion(context) && nowMs < leaseEndMs) return;
+  await context.files.remove(yieldPath(context));
+  // The change has reached the peer only if the connection outlasts it.
+  if (clearedMs === undefined) {
+    if (await clearOption(context, resource))
+      await recordOf(context).remember({ clearedMs: nowMs });
+  } else if (nowMs >= clearedMs + DETECTION_MS) await recordOf(context).forget();
+}
+
+async function settleDisconnected(
+  context: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus,
+  record: HandoverRecord,
+): Promise<void> {
+  const nowMs = context.monotonicNow();
+  const { suspendedMs = nowMs, reconnects = 0 } = record;
+  const isSuspended = isDrbdAwaitingFence(status);
+  // A peer that has not resumed by now may have rebooted. If it has resumed, its constraint keeps this copy suspended.
+  if (!isSuspended || isAfterDemotion(context) || nowMs >= suspendedMs + DETECTION_MS)
     await context.files.remove(yieldPath(context));
-  // DRBD gives up a connection if the option differs, or if the copy that must be overwritten is still primary.
-  if (status.peers.some(({ connection }) => connection === 'StandAlone'))
-    return scheduleReconnect(context);
+  await recordOf(context).remember({ reconnects, ...(isSuspended && { suspendedMs }) });
+  // DRBD gives up a connection if the option differs, or if the copy that must be overwritten is still primary. It
+  // forgets the option with the connection. Another attempt by that primary would only suspend its peer again.
+  if (!status.peers.some(({ connection }) => connection === 'StandAlone'))
+    await clearOption(context, resource);
+  else if (!isSuspended && context.notification === undefined && reconnects < RECONNECTS_MAX) {
+    await recordOf(context).remember({ reconnects: reconnects + 1 });
+    await scheduleReconnect(context);
+  }
+}
+
+function isAfterDemotion({ notification }: VolumeContext): boolean {
+  return notification?.operation === 'demote';
+}
+
+async function clearOption(context: VolumeContext, resource: DrbdResource): Promise<boolean> {
   const limited = withTimeLimit(context, COMMAND_SHARE);
   const failure = await runDrbdadm(limited, 'net-options --allow-two-primaries=no', resource);
   if (failure !== undefined) context.log('warning', failure);
-  else if (isConnected) await recordOf(context).forget();
+  return failure === undefined;
 }

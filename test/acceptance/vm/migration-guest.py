@@ -172,6 +172,7 @@ def migrate_to():
     if target.returncode != 0:
         return fail(FAILED, 'the target did not confirm the switchover')
     hold('switched')
+    os.makedirs(os.path.dirname(YIELD_MARKER), exist_ok=True)
     write(YIELD_MARKER)
     return SUCCESS
 

@@ -1,7 +1,13 @@
 /**
  * Runs OCF resource agents, which are either plugins or executables that receive all parameters in their environment.
  */
-import { type AgentName, milliseconds, note } from '@holdfast/base';
+import {
+  isCanceledMigration,
+  type AgentName,
+  milliseconds,
+  note,
+  OCF_OPERATION_STATUS,
+} from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { cleanAgentWarnings, parseAgentWarnings } from '../output/warnings.ts';
 import {
@@ -81,8 +87,13 @@ function runExecutable(
       tools.log(note('warning', 'output-truncated', text));
     }
     const warnings = parseAgentWarnings(ended.stderr);
-    onEnd({ ...agentRunResult(ended, ocfScriptExitCode, path), warnings });
+    onEnd({ ...agentRunResult(ended, (code) => exitCodeOf(op, code), path), warnings });
   });
+}
+
+function exitCodeOf({ agent, task }: Operation, rc: number): number {
+  const opStatus = OCF_OPERATION_STATUS.done;
+  return isCanceledMigration(agent, { task, rc, opStatus }) ? rc : ocfScriptExitCode(rc);
 }
 
 export function ocfScriptCommand(
@@ -136,7 +147,7 @@ function runPlugin(
         case 'done': {
           const { code, reason, output, warnings = [], watched = [] } = end.answer;
           watches.declare(mark, watched, 'plugin');
-          onEnd({ ...timed, rc: ocfScriptExitCode(code), reason, output, warnings });
+          onEnd({ ...timed, rc: exitCodeOf(op, code), reason, output, warnings });
           return;
         }
         case 'killed':

@@ -1,6 +1,6 @@
 /** Observes what the running instance of a resource uses. */
 import { lstat, readlink } from 'node:fs/promises';
-import { monotonicNow, parseProcessStat, wallClockNow } from '@holdfast/base';
+import { isGuestAgent, monotonicNow, parseProcessStat, wallClockNow } from '@holdfast/base';
 import { processStartMs } from '../exits/orphans.ts';
 import type { Inspection } from './inspection.ts';
 import { providedPath } from './provided.ts';
@@ -31,7 +31,8 @@ export async function observeInstance(
   before: Instance | undefined,
 ): Promise<Instance | undefined> {
   const { request, host } = inspection;
-  const main = host.processesOf(request.op.resource);
+  // libvirt chooses the ports and files of QEMU for each start.
+  const main = isGuestAgent(request.op.agent) ? [] : host.processesOf(request.op.resource);
   const [pid] = main;
   if (pid === undefined || !request.isActive) return undefined;
   const known = before?.pid === pid ? before : undefined;

@@ -1,5 +1,6 @@
 import { epochMs } from '@holdfast/base';
 import { cibSnapshot } from '@holdfast/controller';
+import { ask, pass } from '@holdfast/node/test/support/cluster.js';
 import {
   locationXml,
   primitiveXml,
@@ -94,5 +95,13 @@ void t.test('a rehearsal allows for the migration or the boot', (t) => {
     const cluster = readClusterStatus(cibSnapshot(controller), epochMs(0));
     t.has(withGuestTimes(request, cluster, [round]), { timeoutMs, checkTimeoutMs });
   }
+  t.end();
+});
+
+void t.test('a migration during a shutdown ends before shutdown-escalation', (t) => {
+  const { c, a } = startDesign(designOf(GUEST));
+  ask(c, a, { kind: 'stop' });
+  pass(c, 1000);
+  t.equal(Math.round(Number(a.told.get('web migrate_to')?.['CRM_meta_timeout']) / 60_000), 15);
   t.end();
 });

@@ -194,7 +194,7 @@ export const FINDING_CODES = {
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
   changed: unproven('The parameters or files of the resource have changed since that start, on the standby or on the active node.'),
   'start-unproven': unproven('That start failed, or a monitor failed within a minute of it. A cleanup does not erase this. In `failover.unproven`, the code is `start-failed`.'),
-  'link-not-followed': unproven('`follow-link` is not set for a floating address.', ACCEPTABLE),
+  'link-not-followed': unproven('`follow-link` is not set for a floating address or a bridged guest.', ACCEPTABLE),
   'no-service-check': unproven('A program behind a floating address has no service check, so a rehearsal tries only its ports.', ACCEPTABLE),
   'check-not-rehearsed': unproven('The last successful rehearsal did not run the service check.', ACCEPTABLE),
   rehearsing: unproven('A rehearsal is in progress.'),

@@ -50,7 +50,7 @@ export function endRun(
   const isBroken =
     c.broken.has(`${resource} ${task}`) ||
     (!isProbe && c.broken.has(`${resource} ${task} on ${host.name}`));
-  if (task === 'start') host.runs.add(resource);
+  if (['start', 'migrate_from'].includes(task)) host.runs.add(resource);
   if (task === 'stop' && !isBroken) host.runs.delete(resource);
   if (task === 'promote' && !isBroken) host.promoted.add(resource);
   if (task === 'demote' || task === 'stop') host.promoted.delete(resource);

@@ -132,6 +132,11 @@ for (const [name, situation, expected, later] of [
     /^probe disk@b > /,
   ],
   [
+    'a refused promotion in a standby',
+    { a: { state: STANDBY }, b: { disk: ['start 0', 'promote 1'] } },
+    'demote disk@b > stop disk@b > start disk@b',
+  ],
+  [
     'a canceled standby moves the rest',
     { a: { vm: CANCELED, state: STANDBY, other: RUNS }, b: { vm: CLEANED, other: STOPPED } },
     'stop other@a > start other@b',

@@ -11,6 +11,7 @@ import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
+  type FailedOperation,
   noteStatusRecheck,
   placementPreferences,
   primitivesOf,
@@ -45,12 +46,26 @@ function pinOf(cluster: Cluster, resource: ClusterResource): Pin | undefined {
   const node = partialTarget ?? (active.length === 1 ? active[0] : undefined);
   if (node === undefined) return undefined;
   const until = partialTarget === undefined && dangling.length === 0 ? 0 : cluster.now + 1;
-  if (canceledMigration !== undefined)
-    return { resource, node, until: Math.max(until, retryTime(canceledMigration)) };
+  const failure = canceledMigration ?? findRefusedHandover(cluster, resource)?.entry;
+  if (failure !== undefined) return { resource, node, until: Math.max(until, retryTime(failure)) };
   if (until === 0) return undefined;
   // Without a handover, Pacemaker's recovery applies.
   const isHandover = tiedResources(cluster)(resource).some((each) => allowsHandover(each, node));
   return isHandover ? { resource, node, until } : undefined;
+}
+
+/** Returns the failed promotion of an instance to which the resource would have migrated. */
+export function findRefusedHandover(
+  cluster: Cluster,
+  guest: ClusterResource,
+): FailedOperation | undefined {
+  return cluster.failures.find(
+    ({ resource, node, entry }) =>
+      entry.task === 'promote' &&
+      !guest.active.includes(node) &&
+      allowsHandover(topAncestorOf(resource), node) &&
+      tiedResources(cluster)(guest).includes(topAncestorOf(resource)),
+  );
 }
 
 function retryTime({ lastRcChange, execMs }: HistoryEntry): number {

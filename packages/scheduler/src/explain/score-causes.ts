@@ -79,7 +79,7 @@ export function explainScoreCause(
     case 'client-link':
       return clientLinkCause(cause.resource, node);
     case 'migration':
-      return migrationCause(cause.resource);
+      return migrationCause(asked.cluster, cause.resource);
     case 'promotion-attribute':
       return promotionScoreCause(asked, cause.resource);
   }

@@ -46,6 +46,7 @@ export function liveMigration(bench: Bench, volume: Volume): void {
       `round: ${operation} at ${source.name}${guest.isBusy ? ', busy guest' : ''}`,
     );
     if (random.chance(1, 3)) runPlanned(round);
+    else if (random.chance(1, 12)) runRefused(round);
     else runFaulty(round);
   }
 }
@@ -70,6 +71,21 @@ function runPlanned(round: Round): void {
   }
   restore(round);
   if (!mayRestart) expectNoRestart(round);
+}
+
+/** An administrator's `drbdadm adjust` clears the option just before the target is promoted. */
+function runRefused(round: Round): void {
+  const { bench, volume, operation, source } = round;
+  bench.on('operation-started', ({ op }) => {
+    if (round.isOpen && op.task === 'promote' && volume.replicaOn(source.name).allowsTwoPrimaries())
+      volume.replicaOn(source.name).command('adjust');
+  });
+  OPERATIONS[operation](round, source);
+  awaitRest(round);
+  round.isOpen = false;
+  expectService(bench, volume, 'the guest runs although the promotion was refused');
+  restore(round);
+  if (operation !== 'shutdown') expectNoRestart(round);
 }
 
 function runFaulty(round: Round): void {

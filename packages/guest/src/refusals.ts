@@ -11,6 +11,13 @@ type Rule = readonly [path: string, pattern: RegExp, describe: (value: string) =
 const LOCAL = 'is passed through from the host and cannot follow the guest';
 
 const RULES: readonly Rule[] = [
+  // VirtualDomain splits a name at spaces, and virsh reads a number as the ID of a running guest.
+  [
+    'name',
+    /^\+?\d+$|^-|[\s&<>*?[\\'"]/,
+    (name) =>
+      `VirtualDomain cannot manage a guest named "${name}"; with virsh domrename, choose a name of letters, digits and hyphens that begins with a letter`,
+  ],
   [
     '@type',
     /^(?!(kvm|qemu)$)/,

@@ -1,0 +1,47 @@
+/** Tests the state area on a file that stands in for the volume. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import t from 'tap';
+import { guestStateCommand } from '#src/index.js';
+import { UUID } from './support.ts';
+
+const MIB = 2 ** 20;
+
+void t.test('the newest complete state is restored', (t) => {
+  const directory = t.testdir({
+    volume: Buffer.alloc(17 * MIB, 'x'),
+    'uefi vars': 'first',
+    tpm: { tpm2: { 'a.permall': 'key' } },
+  });
+  const [volume, nvram, tpmDirectory] = [
+    `${directory}/volume`,
+    `${directory}/uefi vars`,
+    `${directory}/tpm`,
+  ];
+  const run = (action: 'seed' | 'save' | 'restore', uuid = UUID): string => {
+    const [program = '', ...words] = guestStateCommand(action, volume, {
+      uuid,
+      nvram,
+      tpmDirectory,
+    });
+    const { status, stderr } = spawnSync(program, words, { encoding: 'utf8' });
+    return status === 0 ? readFileSync(nvram, 'utf8') : stderr;
+  };
+  t.match(run('save'), /no valid state area/);
+  t.equal(run('seed'), 'first');
+  writeFileSync(nvram, 'second');
+  t.equal(run('save'), 'second');
+
+  writeFileSync(nvram, 'stale');
+  rmSync(tpmDirectory, { recursive: true });
+  t.match(run('save'), /contains no TPM state/);
+  t.match(run('restore', 'other'), /belongs to the guest/);
+  t.equal(run('restore'), 'second');
+  t.equal(readFileSync(`${tpmDirectory}/tpm2/a.permall`, 'utf8'), 'key');
+
+  const bytes = readFileSync(volume);
+  t.ok(bytes.subarray(16 * MIB).equals(Buffer.alloc(MIB, 'x')), 'the disks are untouched');
+  writeFileSync(volume, bytes.fill(0, MIB + 4096, MIB + 8192));
+  t.equal(run('restore'), 'first', 'a torn write leaves the previous state');
+  t.end();
+});

@@ -43,10 +43,16 @@ export type InstalledGuest = ManagedGuest & {
 
 export type GuestChange = { readonly text: string; readonly warnings: readonly string[] };
 
-/** The schema finds misspelled elements, which libvirt ignores. The conversion finds what QEMU does not support. */
+const QEMU_COMMAND = `${VIRSH} domxml-to-native qemu-argv --xml "$file"`;
+
+/** libvirt ignores misspelled elements, which the schema finds, and passes any model of network card on to QEMU. */
 const VALIDATORS = [
   'virt-xml-validate "$file" domain',
-  `${VIRSH} domxml-to-native qemu-argv --xml "$file"`,
+  QEMU_COMMAND,
+  String.raw`models=$("$(xmllint --xpath 'string(/domain/devices/emulator)' "$file")" -device help) || exit 0
+for model in $(${QEMU_COMMAND} | grep -o -e '-device .{"driver":"[^"]*' | sed 's/.*"//'); do
+  case $models in *\"$model\"*) ;; *) echo "QEMU has no device $model; choose another model" >&2; exit 1 ;; esac
+done`,
 ];
 
 export async function readInstalledGuest(

@@ -1,9 +1,16 @@
 /** The recipe `crm setup vm`: inspects both nodes and passes the findings to the planner. */
 import { fail, ok } from '@holdfast/base';
-import { findGuestManagers, guestDefinitionPath, VIRTUAL_DOMAIN_AGENT } from '@holdfast/guest';
+import {
+  findGuestManagers,
+  guestDefinitionPath,
+  parseGuestDomain,
+  planGuestLayout,
+  replicatedGuestXml,
+  VIRTUAL_DOMAIN_AGENT,
+} from '@holdfast/guest';
 import { onBothNodes, probeNode, type RecipeNode, startingWith } from '../nodes.ts';
 import { backupStamp, type PlanningContext, type Recipe, type RecipePlan } from '../plan.ts';
-import { inspectDevice, listDisks } from '../service/device.ts';
+import { inspectDevice, listDisks, planDevice } from '../service/device.ts';
 import type { DiskFacts } from '../service/disk.ts';
 import type { Planned } from '../service/workload.ts';
 import { examineHosts, listManagedGuests, problemsOn } from './definition.ts';
@@ -50,7 +57,13 @@ async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
   if (!images.ok) return images;
   const device = await inspectDevice({ ...context, nodes });
   if (!device.ok) return fail([device.fault]);
-  const hosts = await examineHosts(nodes, guest.domain, managed);
+  // The other node needs neither the original disks nor their pools.
+  const path = planDevice(device.value).synchronize.device;
+  const future = parseGuestDomain(
+    replicatedGuestXml(guest.domain, path, planGuestLayout(images.value)),
+  );
+  if (!future.ok) return fail([future.fault]);
+  const hosts = await examineHosts(nodes, future.value, managed);
   const site = { name: device.value.name, guest, guests };
   const conflicts = await Promise.all(
     ([0, 1] as const).map((index) =>

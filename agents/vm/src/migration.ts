@@ -17,18 +17,24 @@ import { type Transfer, transferGuest, volumeObstacle } from './transfer.ts';
 import { readVolume, replicationAddresses, yieldPath } from './volume.ts';
 
 const SETTLE_MS = 15_000;
+/** A job that is started with less time could not be canceled and judged. */
+const TRANSFER_MS_MIN = 10_000;
 
 export async function migrateTo(operation: Operation): Promise<Outcome> {
   const guest = await findGuest(operation);
   if (guest === undefined) return failed('QEMU has exited');
-  const marker = await yieldPath(operation);
   const transfer = await planTransfer(operation, guest);
   if (!transfer.ok) return canceled(transfer.fault);
+  if (operation.remainingMs() < TRANSFER_MS_MIN)
+    return canceled('too little time was left; raise the timeout of migrate_to');
+  const { yieldMarker } = transfer.value;
+  // If replication fails, this copy must not continue alone while the job could still move the guest to the other one.
+  await operation.files.write(yieldMarker, '');
   const sent = await transferGuest(operation, transfer.value);
+  await (sent.ok ? operation.files.write(yieldMarker, '') : operation.files.remove(yieldMarker));
   if (!sent.ok && isAlive(operation, guest.qemu))
     return judgeFailure(operation, transfer.value, sent.fault);
   if (isAlive(operation, guest.qemu)) return failed('QEMU is still running after the migration');
-  if (sent.ok) await operation.files.write(marker, '');
   await releaseState(operation, 'discard');
   return sent.ok ? success : failed(`QEMU exited during the migration: ${sent.fault}`);
 }
@@ -65,7 +71,7 @@ async function planTransfer(
   // Without its definition, the agent on the target would neither find nor stop the guest.
   const reached = await login.value.run(['ls', '--', operation.parameters.config]);
   return reached.ok
-    ? ok({ guest, resource, peer, login: login.value })
+    ? ok({ guest, resource, peer, login: login.value, yieldMarker: await yieldPath(operation) })
     : fail(`${peer.node} (${peer.address}): ${reached.fault}`);
 }
 
@@ -95,7 +101,10 @@ async function judgeFailure(
   { guest, peer, login }: Transfer,
   reason: string,
 ): Promise<Outcome> {
-  const health = await awaitHealth(within(operation, SETTLE_MS), guest, ['busy', 'unknown']);
+  const health = await awaitHealth(within(operation, 2 * SETTLE_MS, 0.8), guest, [
+    'busy',
+    'unknown',
+  ]);
   if (health.kind !== 'running' && health.kind !== 'paused')
     return failed(`the migration failed: ${reason}`);
   const progress = await virsh(

@@ -27,6 +27,11 @@ import { type Operation, runnerOf } from './operation.ts';
 import { areMigrationPortsOpen } from './transfer.ts';
 import { readVolume, replicationAddresses } from './volume.ts';
 
+const MIGRATION_UNKNOWN: Need = {
+  kind: 'unknown',
+  text: 'the connection for a live migration could not be tested in time',
+};
+
 export async function validateGuest(operation: Operation): Promise<Outcome> {
   const domain = await readDefinition(operation);
   const reason = domain.ok ? await startObstacle(operation, domain.value) : domain.fault;
@@ -40,27 +45,32 @@ export async function preflightGuest(operation: Operation): Promise<Outcome> {
   const obstacle = await startObstacle(operation, domain.value);
   if (obstacle !== undefined) return failed(obstacle, OCF.notInstalled);
   const isMigratable = operation.meta['allow_migrate'] === 'true';
-  const [host, migration] = await Promise.all([
-    examineGuestHost(runnerOf(operation), domain.value),
-    isMigratable ? migrationProblems(operation, domain.value) : [],
-  ]);
+  const host = await examineGuestHost(runnerOf(operation), domain.value);
   const unavailable = host.problems.filter(({ code }) => code === 'libvirt-unavailable');
   const definition: Need = { kind: 'file', path: operation.parameters.config, mustMatch: true };
   if (unavailable.length > 0) return withWarnings(needs(definition), unavailable);
   const missing = await missingGuestFiles(runnerOf(operation), host.files);
   // Commands that were cut short prove nothing.
   if (operation.remainingMs() < 100) return failed('the host could not be examined in time');
+  const migration = isMigratable ? await migrationProblems(operation, domain.value) : [];
+  const isCutShort = operation.remainingMs() < 100;
   const tools = ['xmllint', ...(isMigratable ? ['ssh', 'systemd-socket-activate'] : [])];
   return withWarnings(
     needs(
       definition,
+      ...(isCutShort ? [MIGRATION_UNKNOWN] : []),
       ...tools.map((name): Need => ({ kind: 'tool', name })),
       ...(isMigratable ? host.migrationIdentities : []).map((each): Need => ({
         kind: 'identity',
         ...each,
       })),
     ),
-    [...guestRefusals(domain.value), ...host.problems, ...missing, ...migration],
+    [
+      ...guestRefusals(domain.value),
+      ...host.problems,
+      ...missing,
+      ...(isCutShort ? [] : migration),
+    ],
   );
 }
 
@@ -106,7 +116,7 @@ async function connectionProblems(
   self: GuestPeer,
   peer: GuestPeer,
 ): Promise<readonly GuestProblem[]> {
-  const run = runnerOf(operation);
+  const run = withoutRepetition(runnerOf(operation));
   const login = await connectGuestPeer(run, peer);
   if (!login.ok) return migrationProblem(login.fault);
   const [outgoing, incoming] = await Promise.all([
@@ -114,6 +124,17 @@ async function connectionProblems(
     directionProblems(operation, login.value.run, self),
   ]);
   return outgoing.length > 0 ? outgoing : incoming;
+}
+
+/** The two directions share some queries, each of which costs a login. */
+function withoutRepetition(run: GuestRunner): GuestRunner {
+  const results = new Map<string, ReturnType<GuestRunner>>();
+  return (words) => {
+    const key = JSON.stringify(words);
+    const result = results.get(key) ?? run(words);
+    results.set(key, result);
+    return result;
+  };
 }
 
 async function directionProblems(

@@ -7,7 +7,7 @@ import {
   isDrbdUpToDate,
 } from '@holdfast/drbd';
 import type { GuestPeer, GuestPeerLogin, GuestRunner } from '@holdfast/guest';
-import { isAlive, type RunningGuest } from './guest.ts';
+import { isAlive, type RunningGuest, signalAndWait } from './guest.ts';
 import {
   type Operation,
   runCommand,
@@ -24,6 +24,7 @@ export type Transfer = {
   readonly resource: DrbdResource;
   readonly peer: GuestPeer;
   readonly login: GuestPeerLogin;
+  readonly yieldMarker: string;
 };
 
 type Job = Transfer & {
@@ -33,7 +34,7 @@ type Job = Transfer & {
   readonly reserveMs: number;
 };
 
-const CANCEL_RESERVE_MS = 40_000;
+const CANCEL_RESERVE_MS = 45_000;
 const CHECK_INTERVAL_MS = 1000;
 /** libvirt assigns its migration ports in ascending order, so no migration waits on the last one. */
 const PROBED_PORT = 49215;
@@ -63,8 +64,7 @@ export async function transferGuest(
   ]);
   const relay = launched.ok ? readProcessEntry(operation.system, launched.value) : undefined;
   const disconnect = async (): Promise<void> => {
-    if (relay !== undefined && isAlive(operation, relay))
-      await operation.processes.signal(relay.pid, 'SIGTERM');
+    if (relay !== undefined) await signalAndWait(within(operation, 2000), relay, 'SIGTERM');
   };
   const reserveMs = Math.min(CANCEL_RESERVE_MS, operation.remainingMs() / 2);
   try {
@@ -136,14 +136,25 @@ async function superviseJob(
   let reason: string | undefined;
   while (!(await waitUntil(within(operation, CHECK_INTERVAL_MS, 1), isDone, 20))) {
     if (operation.remainingMs() < CHECK_INTERVAL_MS || operation.signal.aborted) break;
-    const volume = await readVolume(operation, job.resource);
-    reason ??= volume.ok ? volumeObstacle(volume.value) : volume.fault;
     if (operation.remainingMs() < job.reserveMs)
       reason ??=
         'its memory could not be copied in time; raise the timeout of migrate_to, or use a faster link';
-    if (reason !== undefined) await virsh(operation, 'domjobabort', job.guest.name);
-    // libvirt would wait for the unreachable target before it ends the job.
-    if (volume.ok && !isDrbdConnected(volume.value.status)) await job.disconnect();
+    const [obstacle] = await Promise.all([
+      checkReplication(operation, job),
+      reason && virsh(operation, 'domjobabort', job.guest.name),
+    ]);
+    reason ??= obstacle;
   }
   return reason;
+}
+
+/** Without its connection to the target, libvirt can no longer resume the guest there, so this copy may continue. */
+async function checkReplication(operation: Operation, job: Job): Promise<string | undefined> {
+  const volume = await readVolume(operation, job.resource);
+  if (!volume.ok) return volume.fault;
+  if (!isDrbdConnected(volume.value.status)) {
+    await job.disconnect();
+    if (isAlive(operation, job.guest.qemu)) await operation.files.remove(job.yieldMarker);
+  }
+  return volumeObstacle(volume.value);
 }

@@ -151,8 +151,11 @@ void t.test('a migration needs two connected primaries throughout', async (t) =>
     /^75.*not primary on both/,
   );
   const { machine, host, perform } = setUp({}, { 'VirtualDomain migrate_to': FAILURE });
+  const markers: boolean[] = [];
   const jobs: (() => void)[] = [];
   const run: AgentContext['run'] = async (words) => {
+    if (words.includes('domjobabort') || words.includes('migrate_to'))
+      markers.push(host.fileTexts.has(drbdYieldPath('till')));
     if (words.includes('domjobabort')) jobs.pop()?.();
     if (words.includes('migrate_to')) {
       machine.drbd = SUSPENDED;
@@ -161,4 +164,5 @@ void t.test('a migration needs two connected primaries throughout', async (t) =>
     return host.run(words);
   };
   t.match(await perform('migrate_to', { run }), /^75.*not both connected/);
+  t.same(markers, [true, false], 'the source yields until the job is cut off');
 });

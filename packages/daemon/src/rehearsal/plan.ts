@@ -64,10 +64,7 @@ export async function planRehearsal(
   await context.preflight();
   const readiness = await settledReadiness(context);
   const cluster = context.status();
-  const [obstacle] = [
-    ...readinessObstacles(readiness, request.powerCycle),
-    migrationObstacle(cluster),
-  ];
+  const [obstacle = migrationObstacle(cluster)] = readinessObstacles(readiness, request.powerCycle);
   if (obstacle !== undefined) throw new Error(obstacle);
   const routes = readiness.nodes.map((each) => routeOf(cluster, each, readiness.nodes));
   const active = routes.filter(({ moves }) => moves.length > 0);

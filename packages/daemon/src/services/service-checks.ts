@@ -91,10 +91,10 @@ export class ServiceChecks {
       // A member reports nothing about a substitute before it has passed.
       watched.hasEverPassed ||= watched.series.hasPassed || records.length > 0;
       const isServing = records.some((each) => each.isPassing);
-      watched.isOnTrial &&= !(service.resource.isMigratable && isServing);
       const isHere = service.nodes.includes(self);
       const isPassing = isHere && this.#checkHere(service, watched, { ...situation, records });
       if (isPassing || (!isHere && isServing)) {
+        watched.isOnTrial = false;
         watched.recoveries = 0;
         watched.failure = null;
       }

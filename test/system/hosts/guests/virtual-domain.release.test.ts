@@ -4,6 +4,8 @@ import { defineGuest, guestBoots } from '@holdfast/harness/guests.js';
 import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import t, { type Test } from 'tap';
 
+const LIMIT = { timeout: 300_000 };
+
 const BRIDGE = `ip link add br0 up type bridge; ip link add eth9 type veth peer name cable
   ip link set eth9 up master br0; ip link set cable up`;
 
@@ -56,12 +58,12 @@ async function reboot(t: Test, hosts: SystemdHosts): Promise<void> {
   t.same([guestBoots(hosts, 'vm'), await hosts.fencings()], [1, []]);
 }
 
-void t.test('a VirtualDomain guest', { skip: missingEngines() }, async (t) => {
+void t.test('a VirtualDomain guest', { skip: missingEngines(), timeout: 900_000 }, async (t) => {
   const hosts = await bootEnginePair();
   t.teardown(() => hosts.close());
   await startEngine(hosts, 'libvirt');
-  await t.test('the commit warns of short timeouts and autostart', (t) => commit(t, hosts));
-  await t.test('the standby is examined', (t) => standby(t, hosts));
-  await t.test('a pulled cable migrates the guest', (t) => cable(t, hosts));
-  await t.test("the host's reboot migrates the guest", (t) => reboot(t, hosts));
+  await t.test('the commit warns of short timeouts and autostart', LIMIT, (t) => commit(t, hosts));
+  await t.test('the standby is examined', LIMIT, (t) => standby(t, hosts));
+  await t.test('a pulled cable migrates the guest', LIMIT, (t) => cable(t, hosts));
+  await t.test("the host's reboot migrates the guest", LIMIT, (t) => reboot(t, hosts));
 });

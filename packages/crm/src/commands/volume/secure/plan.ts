@@ -52,10 +52,11 @@ export function planLink(
 ): Result<readonly LinkChange[], string> {
   const { resource } = request;
   const pair: Pair = other.status?.role === 'Primary' ? [other, one] : [one, other];
-  const unfit =
-    findUnfitDefinition(pair, request) ??
-    findDiskChange(pair, resource) ??
-    findMigration(pair, resource);
+  const unfit = [
+    findUnfitDefinition(pair, request),
+    findDiskChange(pair, resource),
+    findMigration(pair, resource),
+  ].find((each) => each !== undefined);
   if (unfit !== undefined) return fail(unfit);
   const options = chooseOptions(pair, request.newSecret);
   const reconnects = pair.some((each) => needsNewConnection(each, request));

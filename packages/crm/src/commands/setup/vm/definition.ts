@@ -1,6 +1,6 @@
 /** Reads, checks and installs the definition from which the cluster starts a guest. */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { XmlElement } from '@holdfast/cib';
+import { changeChild, withChildren, type XmlElement } from '@holdfast/cib';
 import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 import {
   checkGuestMemory,
@@ -8,6 +8,7 @@ import {
   type GuestDomain,
   guestMigrationBlockers,
   type GuestProblem,
+  guestRefusals,
   missingGuestFiles,
   parseGuestDomain,
 } from '@holdfast/guest';
@@ -23,6 +24,15 @@ export type HostVerdict = {
   /** The reasons why the guest cannot migrate between the nodes while it runs. */
   readonly blockers: readonly string[];
 };
+
+/** Gives the guest the name of its resource if the agent cannot use its own, which may contain spaces. */
+export function withUsableName(domain: GuestDomain, name: string): GuestDomain {
+  const xml = changeChild(domain.xml, 'name', (each) =>
+    withChildren(each, [{ kind: 'text', text: name }]),
+  );
+  const renamed = { ...domain, name, xml };
+  return guestRefusals(renamed).length < guestRefusals(domain).length ? renamed : domain;
+}
 
 /** Returns an empty string if the file is missing. */
 export async function readDefinitionText(

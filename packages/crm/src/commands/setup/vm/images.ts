@@ -4,6 +4,7 @@ import { everyElement } from '@holdfast/cib';
 import { type GuestDisk, type GuestDomain, guestRefusals } from '@holdfast/guest';
 import { probeNode, type RecipeNode, runScript } from '../nodes.ts';
 import type { GuestImage } from '../plan.ts';
+import { withUsableName } from './definition.ts';
 import { type LibvirtGuest, statePaths, virsh } from './libvirt.ts';
 
 type ImageInfo = { readonly filename: string; readonly 'virtual-size': number };
@@ -53,7 +54,7 @@ export function findGuestErrors({ domain, live, isPersistent }: LibvirtGuest): r
     ],
   ] as const;
   return [
-    ...guestRefusals(domain).map(({ message }) => message),
+    ...guestRefusals(withUsableName(domain, 'guest')).map(({ message }) => message),
     ...checks.filter(([applies]) => applies).map(([, error]) => error),
   ];
 }

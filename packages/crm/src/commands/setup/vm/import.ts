@@ -18,7 +18,7 @@ import { type NodePair, type RecipeNode, runScript } from '../nodes.ts';
 import type { GuestStep } from '../plan.ts';
 import { followProgress, type Progress } from '../progress.ts';
 import { withPromotedVolume } from '../service/synchronize.ts';
-import { writeDefinition } from './definition.ts';
+import { withUsableName, writeDefinition } from './definition.ts';
 import { inspectImages } from './images.ts';
 import {
   isActive,
@@ -84,7 +84,11 @@ export async function importGuest(
     fillVolume({ shell, node, volume, layout }, step, before.value),
   );
   if (!guest.ok) return guest;
-  const text = replicatedGuestXml(guest.value.domain, volume.device, layout);
+  const text = replicatedGuestXml(
+    withUsableName(guest.value.domain, volume.resource),
+    volume.device,
+    layout,
+  );
   const written = await writeDefinition(nodes, guestDefinitionPath(volume.resource), text);
   return written.ok ? runLines(node, retireCommands(guest.value, backupDirectory)) : written;
 }

@@ -24,7 +24,7 @@ import {
   volumeObject,
 } from '../service/device.ts';
 import { findDiskErrors, usableBytes } from '../service/disk-plan.ts';
-import { type HostVerdict, VM_AGENT } from './definition.ts';
+import { type HostVerdict, VM_AGENT, withUsableName } from './definition.ts';
 import { isActive, reinstateCommands, retireCommands } from './libvirt.ts';
 import { secondsOf } from './questions.ts';
 import type { GuestSource, PlacedGuest } from './source.ts';
@@ -150,6 +150,11 @@ function findWarnings({ guest, hosts, device }: GuestFacts): readonly string[] {
           `only the current state of ${name} is copied; its snapshots stay with the original disks, and no new ones can be taken`,
         ]
       : []),
+    ...(withUsableName(guest.domain, device.name).name === name
+      ? []
+      : [
+          `libvirt will know the guest as ${device.name}, because the cluster cannot use the name "${name}"`,
+        ]),
     ...hosts.blockers.map((reason) => `every move will restart ${name}: ${reason}`),
   ];
 }

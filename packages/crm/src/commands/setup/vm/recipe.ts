@@ -13,7 +13,13 @@ import { backupStamp, type PlanningContext, type Recipe, type RecipePlan } from 
 import { inspectDevice, listDisks, planDevice } from '../service/device.ts';
 import type { DiskFacts } from '../service/disk.ts';
 import type { Planned } from '../service/workload.ts';
-import { examineHosts, listManagedGuests, problemsOn } from './definition.ts';
+import {
+  examineHosts,
+  listManagedGuests,
+  type ManagedGuest,
+  problemsOn,
+  withUsableName,
+} from './definition.ts';
 import { inspectImages, listUsedPaths } from './images.ts';
 import { listGuests, runnerOf, statePaths } from './libvirt.ts';
 import { planGuest } from './plan.ts';
@@ -31,6 +37,7 @@ type Site = {
   readonly name: string;
   readonly guest: PlacedGuest;
   readonly guests: readonly PlacedGuest[];
+  readonly managed: readonly ManagedGuest[];
 };
 
 async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
@@ -64,7 +71,7 @@ async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
   );
   if (!future.ok) return fail([future.fault]);
   const hosts = await examineHosts(nodes, future.value, managed);
-  const site = { name: device.value.name, guest, guests };
+  const site = { name: device.value.name, guest, guests, managed };
   const conflicts = await Promise.all(
     ([0, 1] as const).map((index) =>
       findConflicts(nodes[index], device.value.nodes[index].disk, site),
@@ -73,8 +80,17 @@ async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
   return planGuest({
     ...source.value,
     ...{ answers, images: images.value, device: device.value, stamp: backupStamp() },
-    hosts: { ...hosts, errors: [...hosts.errors, ...conflicts.flat()] },
+    hosts: { ...hosts, errors: [...hosts.errors, ...findNameConflicts(site), ...conflicts.flat()] },
   });
+}
+
+function findNameConflicts({ name: id, guest, guests, managed }: Site): readonly string[] {
+  const { name } = withUsableName(guest.domain, id);
+  return [...guests, ...managed].some(
+    ({ domain }) => domain.name === name && domain.uuid !== guest.uuid,
+  )
+    ? [`another guest is already named ${name}; rename one of them with virsh domrename`]
+    : [];
 }
 
 async function findConflicts(

@@ -76,6 +76,18 @@ void t.test(
   },
 );
 
+void t.test('the outage of a guest is reported while it still has time to reboot', async (t) => {
+  const meta = { ...CHECKED.meta, 'service-check-timeout': '5min' };
+  const pair = await servedPair({ ...GUEST, meta });
+  pair.respond = () => 'refused';
+  await pair.pass(40_000);
+  t.has(pair.records.get('a'), [{ isPassing: false, failure: 'refused', recoveries: 0 }]);
+  pair.respond = () => undefined;
+  await pair.pass(15_000);
+  t.has(pair.records.get('a'), [{ isPassing: true, failure: null }]);
+  t.equal(pair.starts, 'a');
+});
+
 void t.test('a rehearsal allows for the migration or the boot', (t) => {
   const request = {
     user: '',

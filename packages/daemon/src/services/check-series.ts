@@ -12,6 +12,7 @@ export class CheckSeries {
   #running = 0;
   #attemptedAt = -Infinity;
   #countsFrom = -Infinity;
+  #passedAt = Infinity;
   #failures:
     | {
         readonly since: number;
@@ -38,11 +39,18 @@ export class CheckSeries {
         this.hasPassed = true;
         this.#failures = undefined;
         this.#countsFrom = startedAt;
+        this.#passedAt = this.#now();
       } else if (startedAt >= this.#countsFrom) {
         const { since = startedAt, count = 0 } = this.#failures ?? {};
         this.#failures = { since, until: this.#now(), count: count + 1, reason };
       }
     });
+  }
+
+  /** Returns a reason if the check has passed before, but not for this long. Attempts that still hang count too. */
+  lapseFor(durationMs: number): string | undefined {
+    if (this.#now() - this.#passedAt < durationMs) return undefined;
+    return this.#failures?.reason ?? `no response within ${durationMs / 1000}s`;
   }
 
   /** Returns the latest reason if all attempts have failed for at least this long. */

@@ -67,6 +67,7 @@ const PROMPT_RECOVERIES_MAX = 10;
 const RESTART_WAIT_MS = 60_000;
 const FIRST_DELAY_MS = 5 * 60_000;
 const LONGEST_DELAY_MS = 24 * 60 * 60_000;
+const GUEST_REPORT_MS = 30_000;
 const REASON_MAX = 200;
 /** The warnings with which a replicated volume reports that its I/O is blocked. */
 const BLOCKED_STORAGE = ['disk-stalled', 'peer-stalled', 'suspended'];
@@ -142,7 +143,7 @@ export class ServiceChecks {
     series.attempt(() => run(target, timeoutMs));
     if (service.isSubstitute && !watched.hasEverPassed) return false;
     if (this.#isExcused(service, situation, series.failureFor(0))) watched.excusedAt = now();
-    const reason = series.failureFor(timeoutMs)?.slice(0, REASON_MAX);
+    const reason = reportedFailure(service, series);
     if (reason === undefined) return series.hasPassed;
     const text = `the service check failed: ${reason}`;
     if (watched.failure === null)
@@ -198,6 +199,15 @@ export function mayBeLocal({
   isSubstitute,
 }: CheckedService): boolean {
   return isLoopback || isAgentsOwn || isSubstitute || isGuestAgent(resource.agent);
+}
+
+/** A guest's timeout allows for a reboot. That delays its recovery, but must not hide the outage. */
+function reportedFailure(
+  { resource, timeoutMs }: CheckedService,
+  series: CheckSeries,
+): string | undefined {
+  const lapse = isGuestAgent(resource.agent) ? series.lapseFor(GUEST_REPORT_MS) : undefined;
+  return (series.failureFor(timeoutMs) ?? lapse)?.slice(0, REASON_MAX);
 }
 
 /** A migration is not a start, so the trial continues on its target. */

@@ -57,7 +57,7 @@ const OWN_FAULTS: readonly GuestFault[] = [
     forbidsRecovery: true,
     inject: async (scene) => {
       await startEndlessMigration(scene);
-      await scene.standby.must('timeout 900 sh -c "while [ -e /dev/drbd0 ]; do sleep 1; done"');
+      await scene.standby.until('sleep 2; [ ! -e /dev/drbd0 ]');
       assert.match((await scene.active.crm('status')).out, /migrat/);
     },
   },
@@ -138,7 +138,7 @@ function makeGuest(
 async function startEndlessMigration(scene: Scene): Promise<void> {
   const { active, standby } = scene;
   await makeGuest(scene, 'busy');
-  await active.must(`virsh migrate-setspeed ${GUEST} 1`);
+  await active.must(`crm --wait resource param ${GUEST} set migration_speed 1`);
   active.start(`crm resource move ${GUEST} ${standby.name} &>/dev/null`);
   await active.until(`sleep 1; virsh domjobinfo ${GUEST}`, /Memory processed/);
 }

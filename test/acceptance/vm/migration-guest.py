@@ -52,7 +52,7 @@ def fail(code, reason):
 
 
 def is_running():
-    return os.path.realpath(f'/proc/{read("pid") or 0}/cwd') == STATE
+    return __file__ in read(f'/proc/{read("pid") or 0}/cmdline')
 
 
 def has_two_primaries():

@@ -90,6 +90,14 @@ void t.test('I/O is resumed only if the peer cannot be promoted', async (t) => {
     }
 });
 
+void t.test('a demoted copy is neither resumed nor reported as suspended', async (t) => {
+  const node = primary();
+  node.suspend('fencing');
+  await node.perform('demote', {});
+  t.notMatch(JSON.stringify(await node.monitor()), /suspended/);
+  t.same([node.isSuspended(), node.constraints()], [true, []]);
+});
+
 void t.test('a primary that was forced after an unblock gets its constraint', async (t) => {
   const node = primary();
   node.drbd.cutLink();

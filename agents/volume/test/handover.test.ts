@@ -126,6 +126,5 @@ void t.test(
     t.same([await node.monitor(3), node.host.fileTexts.has(MARKER)], [[], false]);
     await node.perform('demote');
     t.same(await node.monitor(), [CONNECT]);
-    t.same(node.copy.suspended, ['fencing'], 'resume-io would cause a split brain, even now');
   },
 );

@@ -44,7 +44,10 @@ export function findDrbdProblems(status: DrbdStatus): readonly DrbdProblem[] {
   }
   if (volumes.length === 0) problems.push({ kind: 'not-up-to-date', state: 'DUnknown' });
   if (lacksQuorum === true) problems.push({ kind: 'no-quorum' });
-  if (suspended !== undefined) problems.push({ kind: 'suspended', state: suspended });
+  // A demoted copy keeps this flag until it reconnects. Nothing waits for it, and resume-io would cause a split brain.
+  const isLeftOver = suspended === 'fencing' && status.role === 'Secondary';
+  if (suspended !== undefined && !isLeftOver)
+    problems.push({ kind: 'suspended', state: suspended });
   return sortDrbdProblems(problems);
 }
 

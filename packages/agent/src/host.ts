@@ -67,6 +67,7 @@ export type Host = {
   };
   readonly system?: HostSystem;
   readonly kill: (pid: number, signal: string) => unknown;
+  readonly setImmediate?: (callback: () => void) => unknown;
   readonly setTimeout: (callback: () => void, ms: number) => NodeJS.Timeout;
   readonly clearTimeout: (timer: NodeJS.Timeout) => void;
   readonly now: () => number;
@@ -162,7 +163,9 @@ function run(
         host.clearTimeout(pipesTimer);
         end(code ?? undefined);
       };
-      const pipesTimer = host.setTimeout(finish, PIPES_MS);
+      const defer = host.setImmediate ?? queueMicrotask;
+      // After a stall, timers run before the pipes are read, so the output needs one more turn of the event loop.
+      const pipesTimer = host.setTimeout(() => defer(finish), PIPES_MS);
       child.once('close', finish);
     });
   });

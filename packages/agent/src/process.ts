@@ -30,6 +30,7 @@ export const processHost: Host = {
     stat: (path) => fs.stat(path).catch(() => undefined),
   },
   kill: (pid, signal) => process.kill(pid, signal),
+  setImmediate,
   setTimeout,
   clearTimeout,
   now: wallClockNow,

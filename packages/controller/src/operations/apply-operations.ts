@@ -120,6 +120,18 @@ function applyResult(
   if (!completeDcTransitionAction(state, entry.transitionKey, isGood))
     requestSchedule(state, ended);
   else if (!isGood) noteDcActionFailure(state, ended);
+  else if (endsCanceledMigration(state, sender, action)) requestSchedule(state, ended);
+}
+
+/** A reload is recorded as a start, so an earlier canceled migration no longer keeps the resource on its node. */
+function endsCanceledMigration(
+  { replica }: ControllerState,
+  node: NodeName,
+  action: ResourceGraphAction,
+): boolean {
+  if (!action.task.startsWith('reload')) return false;
+  const entries = replicatedHistoryOf(replica, node, action.resource)?.ops ?? [];
+  return entries.some((each) => isCanceledMigration(action.agent, each));
 }
 
 /**

@@ -2,8 +2,8 @@
  * Runs OCF resource agents, which are either plugins or executables that receive all parameters in their environment.
  */
 import {
-  isCanceledMigration,
   type AgentName,
+  isCanceledMigration,
   milliseconds,
   note,
   OCF_OPERATION_STATUS,

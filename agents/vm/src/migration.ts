@@ -9,14 +9,22 @@ import {
   success,
 } from '@holdfast/agent';
 import { connectGuestPeer, virshCommand } from '@holdfast/guest';
-import { destroyGuest, findGuest, isAlive, readDefinition, type RunningGuest } from './guest.ts';
+import { findGuest, isAlive, readDefinition, type RunningGuest, signalAndWait } from './guest.ts';
 import { adoptGuest, awaitHealth } from './monitor.ts';
-import { type Operation, runnerOf, virsh, within } from './operation.ts';
+import {
+  LOAD_FAILURE,
+  type Operation,
+  runCommand,
+  runnerOf,
+  waitUntil,
+  within,
+} from './operation.ts';
 import { describeUnsavedState, followState, releaseState } from './state.ts';
 import { type Transfer, transferGuest, volumeObstacle } from './transfer.ts';
 import { readVolume, replicationAddresses, yieldPath } from './volume.ts';
 
 const SETTLE_MS = 15_000;
+const LOGIN_SECONDS = 20;
 /** A job that is started with less time could not be canceled and judged. */
 const TRANSFER_MS_MIN = 10_000;
 
@@ -31,7 +39,6 @@ export async function migrateTo(operation: Operation): Promise<Outcome> {
   // If replication fails, this copy must not continue alone while the job could still move the guest to the other one.
   await operation.files.write(yieldMarker, '');
   const sent = await transferGuest(operation, transfer.value);
-  await (sent.ok ? operation.files.write(yieldMarker, '') : operation.files.remove(yieldMarker));
   if (!sent.ok && isAlive(operation, guest.qemu))
     return judgeFailure(operation, transfer.value, sent.fault);
   if (isAlive(operation, guest.qemu)) return failed('QEMU is still running after the migration');
@@ -43,6 +50,7 @@ export async function migrateFrom(operation: Operation): Promise<Outcome> {
   await operation.files.remove(await yieldPath(operation));
   const guest = await findGuest(operation);
   if (guest === undefined) return failed('the guest has not arrived on this node');
+  await releaseState(operation, 'discard');
   const health = await awaitHealth(within(operation, SETTLE_MS), guest, ['busy', 'unknown']);
   if (health.kind === 'failed') return failed(health.reason);
   if (health.kind === 'busy') return failed('the guest has not resumed on this node');
@@ -66,7 +74,7 @@ async function planTransfer(
   const addresses = await replicationAddresses(operation, resource);
   if (!addresses.ok) return addresses;
   const peer = { node: operation.migration?.target ?? '', address: addresses.value.peer };
-  const login = await connectGuestPeer(runnerOf(operation), peer);
+  const login = await connectGuestPeer(runnerOf(operation), peer, LOGIN_SECONDS);
   if (!login.ok) return login;
   // Without its definition, the agent on the target would neither find nor stop the guest.
   const reached = await login.value.run(['ls', '--', operation.parameters.config]);
@@ -94,31 +102,42 @@ async function guestObstacle(
 /**
  * libvirt also resumes the guest here if only the target's final response was lost. The guest may then have run there,
  * and its memory here no longer matches its disks. It continues only if QEMU has not sent all of its state, or if the
- * target confirms that it has no such guest.
+ * target could not load it. Until that is known, the yield marker holds back its writes to a disconnected volume.
  */
 async function judgeFailure(
   operation: Operation,
-  { guest, peer, login }: Transfer,
+  { guest, peer, yieldMarker }: Transfer,
   reason: string,
 ): Promise<Outcome> {
-  const health = await awaitHealth(within(operation, 2 * SETTLE_MS, 0.8), guest, [
-    'busy',
-    'unknown',
-  ]);
-  if (health.kind !== 'running' && health.kind !== 'paused')
-    return failed(`the migration failed: ${reason}`);
-  const progress = await virsh(
-    operation,
-    'qemu-monitor-command',
-    guest.name,
-    '{"execute":"query-migrate"}',
-  );
-  // QEMU reports the downtime only for a completed outgoing migration.
-  if (progress.ok && !progress.value.includes('"downtime"')) return canceled(reason);
-  const remote = await login.run(virshCommand('list', '--name'));
-  if (remote.ok && !remote.value.split('\n').includes(guest.name)) return canceled(reason);
-  await destroyGuest(operation, guest);
+  if (reason.startsWith(LOAD_FAILURE) || (await isTransferIncomplete(operation, guest))) {
+    await operation.files.remove(yieldMarker);
+    return canceled(reason);
+  }
+  await signalAndWait(within(operation, SETTLE_MS), guest.qemu, 'SIGKILL');
   return failed(
     `the guest was destroyed, because it may already have run on ${peer.node}: ${reason}`,
   );
+}
+
+/** libvirt passes the query on only when the job has ended. QEMU reports a downtime only for a complete transfer. */
+async function isTransferIncomplete(
+  operation: Operation,
+  { name, qemu }: RunningGuest,
+): Promise<boolean> {
+  const limited = within(operation, 2 * SETTLE_MS, 0.9);
+  const query = virshCommand(
+    'qemu-monitor-command',
+    '--domain',
+    name,
+    '{"execute":"query-migrate"}',
+  );
+  const result = { isIncomplete: false };
+  const ask = async (): Promise<boolean> => {
+    const progress = await runCommand(limited, query);
+    result.isIncomplete =
+      progress.ok && progress.value.includes('"return"') && !progress.value.includes('"downtime"');
+    return progress.ok || !isAlive(operation, qemu);
+  };
+  await waitUntil(limited, ask, 500);
+  return result.isIncomplete;
 }

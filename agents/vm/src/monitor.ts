@@ -4,7 +4,7 @@ import { shellLine } from '@holdfast/base';
 import { virshCommand } from '@holdfast/guest';
 import { findGuest, isAlive, type RunningGuest } from './guest.ts';
 import { type Operation, runCommand, virsh, within } from './operation.ts';
-import { describeUnsavedState, followState } from './state.ts';
+import { describeUnsavedState, followState, FOREIGN_GUEST } from './state.ts';
 import { isVolumeSuspended } from './volume.ts';
 
 export type Health =
@@ -52,6 +52,7 @@ export async function monitorGuest(operation: Operation): Promise<Outcome> {
 /** A restart would lose the state that could not be saved, so that is only a warning. */
 export async function adoptGuest(operation: Operation, guest: RunningGuest): Promise<Outcome> {
   const followed = await followState(operation, guest);
+  if (!followed.ok && followed.fault === FOREIGN_GUEST) return failed(FOREIGN_GUEST);
   return followed.ok ? success : warn('guest-state-unsaved', describeUnsavedState(followed.fault));
 }
 

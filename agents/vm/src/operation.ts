@@ -66,6 +66,10 @@ const DEFAULT_BUDGET_MS = 175_000;
 const QUERY_MS = 10_000;
 const TIMED_OUT = 'timed out';
 
+/** With this message, the target's QEMU exits before it has run the guest. libvirt quotes it on a later line. */
+export const LOAD_FAILURE = 'load of migration failed';
+const ERROR_LINE = new RegExp(`^(?:.*(?=${LOAD_FAILURE})|error: )(.*)`, 'gm');
+
 export function asAction(
   perform: (operation: Operation) => Promise<Outcome>,
 ): (context: GuestContext) => Promise<Outcome> {
@@ -113,7 +117,7 @@ export async function runCommand(
   if (ran.code === 0) return ok(ran.stdout);
   if (operation.remainingMs() < 100) return fail(TIMED_OUT);
   // The last error of virsh is more specific than the exit reason of VirtualDomain, which follows it.
-  const specific = [...`${ran.stdout}\n${ran.stderr}`.matchAll(/^error: (.*)/gm)].at(-1)?.[1];
+  const specific = [...`${ran.stdout}\n${ran.stderr}`.matchAll(ERROR_LINE)].at(-1)?.[1];
   return fail(specific ?? describeFailedCommand(ran).replace(/^ocf-exit-reason:/, ''));
 }
 

@@ -31,7 +31,9 @@ async function prepare(
 ): Promise<Result<unknown, string>> {
   const device = await findDevice(operation, domain);
   if (!device.ok) return device;
+  // The last stop may have been unable to save, and the files are about to be replaced.
   await releaseState(operation, 'save');
+  await releaseState(operation, 'discard');
   await guestRecord(operation).remember({ name: domain.name });
   if (!hasGuestState(domain)) return device;
   // VirtualDomain removes a persistent definition, and libvirt would delete the restored state with it.

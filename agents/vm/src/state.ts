@@ -24,6 +24,9 @@ import { isVolumeSuspended } from './volume.ts';
 
 type Storage = GuestStateFiles & { readonly device: string };
 
+export const FOREIGN_GUEST =
+  'the guest was started outside the cluster, and does not use the volume';
+
 const SAVE_MS = 15_000;
 
 function recordOf(
@@ -63,14 +66,15 @@ export async function releaseState(
   lastChanges: 'save' | 'discard',
 ): Promise<void> {
   const { storage, watcher } = (await recordOf(operation).recall()) ?? {};
-  await recordOf(operation).forget();
   const isIdle =
     watcher === undefined || (await signalAndWait(within(operation, SAVE_MS), watcher, 'SIGTERM'));
-  if (lastChanges === 'discard' || storage === undefined || !hasGuestState(storage)) return;
+  if (lastChanges === 'discard' || storage === undefined || !hasGuestState(storage))
+    return recordOf(operation).forget();
   const saved = isIdle
     ? await writeState(operation, 'save', storage)
     : fail('an earlier write has not completed');
-  if (!saved.ok) operation.log('error', describeUnsavedState(saved.fault));
+  if (saved.ok) await recordOf(operation).forget();
+  else operation.log('error', describeUnsavedState(saved.fault));
 }
 
 export function describeUnsavedState(reason: string): string {
@@ -84,9 +88,7 @@ async function readStorage(operation: Operation, name: string): Promise<Result<S
   if (!domain.ok) return domain;
   const { uuid, nvram, tpmDirectory, disks } = domain.value;
   const device = disks.find(({ slice }) => slice !== undefined)?.path;
-  return device === undefined
-    ? fail(`${name} was started outside the cluster, and does not use the volume`)
-    : ok({ uuid, nvram, tpmDirectory, device });
+  return device === undefined ? fail(FOREIGN_GUEST) : ok({ uuid, nvram, tpmDirectory, device });
 }
 
 /** I/O on a suspended volume cannot be interrupted, and would prevent its demotion. */

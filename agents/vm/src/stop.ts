@@ -20,21 +20,24 @@ const REQUEST_INTERVAL_MS = 5000;
 
 export async function stopGuest(operation: Operation): Promise<Outcome> {
   const guest = await findGuest(operation);
-  if (guest !== undefined && !(await endGuest(operation, guest)))
+  const isYielding = (await operation.files.read(await yieldPath(operation))) !== undefined;
+  if (guest !== undefined && !(await endGuest(operation, guest, isYielding)))
     return failed(
       `QEMU (PID ${guest.qemu.pid}) has not exited after SIGKILL; it may be waiting for the volume ${operation.parameters.volume}`,
     );
-  await releaseState(operation, 'save');
+  await releaseState(operation, isYielding ? 'discard' : 'save');
   await guestRecord(operation).forget();
   return success;
 }
 
-async function endGuest(operation: Operation, guest: RunningGuest): Promise<boolean> {
+async function endGuest(
+  operation: Operation,
+  guest: RunningGuest,
+  isYielding: boolean,
+): Promise<boolean> {
   const share = Math.max(0.5, 1 - DESTROY_RESERVE_MS / operation.remainingMs());
-  const isYielding = (await operation.files.read(await yieldPath(operation))) !== undefined;
-  const isIncoming = isYielding && (await awaitHealth(operation, guest, [])).kind !== 'running';
-  const reason = isIncoming
-    ? 'its migration to this node was not completed'
+  const reason = isYielding
+    ? 'its migration was not completed, and its memory may not match its disks'
     : await shutDown(within(operation, operation.parameters.shutdown_timeout, share), guest);
   if (!isAlive(operation, guest.qemu)) return true;
   operation.log('warning', `destroying ${guest.name}, because ${reason}`);

@@ -7,7 +7,8 @@ import {
   isDrbdUpToDate,
 } from '@holdfast/drbd';
 import type { GuestPeer, GuestPeerLogin, GuestRunner } from '@holdfast/guest';
-import { isAlive, type RunningGuest, signalAndWait } from './guest.ts';
+import { type RunningGuest, signalAndWait } from './guest.ts';
+import { awaitHealth } from './monitor.ts';
 import {
   type Operation,
   runCommand,
@@ -140,7 +141,7 @@ async function superviseJob(
       reason ??=
         'its memory could not be copied in time; raise the timeout of migrate_to, or use a faster link';
     const [obstacle] = await Promise.all([
-      checkReplication(operation, job),
+      checkReplication(operation, job, isDone),
       reason && virsh(operation, 'domjobabort', job.guest.name),
     ]);
     reason ??= obstacle;
@@ -148,13 +149,22 @@ async function superviseJob(
   return reason;
 }
 
-/** Without its connection to the target, libvirt can no longer resume the guest there, so this copy may continue. */
-async function checkReplication(operation: Operation, job: Job): Promise<string | undefined> {
+/**
+ * Without its connection to the target, libvirt cannot resume the guest there, and ends the job. If the guest stays
+ * paused instead, QEMU is waiting for the suspended volume before it sends its last state, so this copy may continue.
+ */
+async function checkReplication(
+  operation: Operation,
+  job: Job,
+  isDone: () => boolean,
+): Promise<string | undefined> {
   const volume = await readVolume(operation, job.resource);
   if (!volume.ok) return volume.fault;
   if (!isDrbdConnected(volume.value.status)) {
     await job.disconnect();
-    if (isAlive(operation, job.guest.qemu)) await operation.files.remove(job.yieldMarker);
+    const hasEnded = await waitUntil(within(operation, 3000), isDone);
+    if (!hasEnded && (await awaitHealth(operation, job.guest, [])).kind === 'busy')
+      await operation.files.remove(job.yieldMarker);
   }
   return volumeObstacle(volume.value);
 }

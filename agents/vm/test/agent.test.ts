@@ -37,6 +37,7 @@ function respond(machine: Machine, responses: Responses, line: string): TestHost
     ]),
     domstate: machine.state,
     dumpxml: DOMAIN,
+    'query-migrate': '{"return":{"status":"cancelled"}}',
     ...responses,
   };
   const response = Object.entries(all).find(([key]) => line.includes(key))?.[1];
@@ -90,6 +91,7 @@ void t.test('monitor', async (t) => {
     [{ state: 'crashed (panicked)' }, {}, /^1/],
     [{ state: 'paused (user)' }, {}, /^0: guest-paused/],
     [{}, { domstate: FAILURE }, /^0: libvirt-unavailable/],
+    [{}, { dumpxml: DOMAIN.replace('<slice/>', '') }, /^1.*does not use the volume/],
     [{}, frozen, /^1: QEMU does not respond/],
     [{ drbd: SUSPENDED }, frozen, /^0/],
     [{}, { 'state claim': FAILURE }, /^0: guest-state-unsaved/],
@@ -110,6 +112,9 @@ void t.test('a stop on a suspended volume neither waits nor writes', async (t) =
   machine.drbd = SUSPENDED;
   t.equal(await perform('stop'), '0: ');
   t.same([machine.isRunning, host.now(), hasRun('state save')], [false, 0, false]);
+  machine.drbd = CONNECTED;
+  await perform('start');
+  t.ok(hasRun('state save'), 'the next start saves first');
   t.match(await setUp({ isKillable: false }).perform('stop'), /^1.*after SIGKILL/);
 });
 
@@ -130,12 +135,21 @@ void t.test('only the node that has the guest saves its state', async (t) => {
 void t.test(
   'after a failed migration, the guest continues only if it cannot have run twice',
   async (t) => {
-    const complete = { 'query-migrate': '{"status":"completed","downtime":5}' };
+    const complete = { 'query-migrate': '{"return":{"status":"completed","downtime":5}}' };
     const rows: readonly (readonly [Responses, boolean])[] = [
-      [{ 'query-migrate': '{"status":"cancelled"}', 'list --name': FAILURE }, true],
-      [{ ...complete, 'list --name': 'other\n' }, true],
-      [{ ...complete, 'list --name': 'till\n' }, false],
-      [{ ...complete, 'list --name': FAILURE }, false],
+      [{}, true],
+      [
+        {
+          ...complete,
+          'VirtualDomain migrate_to': {
+            code: 1,
+            stderr: 'error: closed\nqemu: load of migration failed: lost',
+          },
+        },
+        true,
+      ],
+      [complete, false],
+      [{ 'query-migrate': FAILURE }, false],
     ];
     for (const [responses, continues] of rows) {
       const { machine, perform } = setUp({}, { 'VirtualDomain migrate_to': FAILURE, ...responses });
@@ -164,5 +178,6 @@ void t.test('a migration needs two connected primaries throughout', async (t) =>
     return host.run(words);
   };
   t.match(await perform('migrate_to', { run }), /^75.*not both connected/);
-  t.same(markers, [true, false], 'the source yields until the job is cut off');
+  t.same(markers, [true, true], 'the source yields until the job has been judged');
+  t.notOk(host.fileTexts.has(drbdYieldPath('till')));
 });

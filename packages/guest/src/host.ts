@@ -23,6 +23,10 @@ export type GuestHostReport = {
 };
 
 const HOST_CPU_MODES = ['host-passthrough', 'host-model', 'maximum'];
+const PINS = [
+  ['CPU', 'cpu', ['vcpu@cpuset', 'cputune/*@cpuset']],
+  ['NUMA node', 'node', ['numatune/*@nodeset']],
+] as const;
 const HYPERVISOR_OPTIONS = [
   ['--virttype', '@type'],
   ['--arch', 'os/type@arch'],
@@ -47,6 +51,7 @@ export async function examineGuestHost(
     networkProblems(run, domain),
     objectProblems(run, xml),
     tpmProblems(run, xml),
+    pinningProblems(run, xml),
   ]);
   return { ...hypervisor, files, problems: [...hypervisor.problems, ...others.flat()] };
 }
@@ -217,6 +222,26 @@ function migrationIdentities(xml: XmlElement, capabilities: XmlElement): readonl
   if (machine !== valueAt(xml, 'os/type@machine'))
     identities.push({ name: "the version of QEMU's machine type", digest: sha256(machine) });
   return identities;
+}
+
+async function pinningProblems(
+  run: GuestRunner,
+  xml: XmlElement,
+): Promise<readonly GuestProblem[]> {
+  const highest = (list: string): number =>
+    Math.max(...(list.match(/(?<![\d^])\d+/g) ?? []).map(Number));
+  const problems: GuestProblem[] = [];
+  for (const [kind, directory, paths] of PINS) {
+    const pinned = highest(paths.flatMap((path) => valuesAt(xml, path)).join());
+    if (pinned <= 0) continue;
+    const online = await run(['cat', `/sys/devices/system/${directory}/online`]);
+    if (online.ok && pinned > highest(online.value))
+      problems.push({
+        code: 'guest-cpu',
+        message: `the guest is pinned to ${kind} ${pinned}, but the host has only ${online.value.trim()}; change its ${directory}set`,
+      });
+  }
+  return problems;
 }
 
 async function tpmProblems(run: GuestRunner, xml: XmlElement): Promise<readonly GuestProblem[]> {

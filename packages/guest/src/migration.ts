@@ -33,7 +33,7 @@ const CODE = 'guest-migration';
 const SSH_OPTIONS = [
   ...['BatchMode=yes', 'IdentitiesOnly=yes', 'LogLevel=ERROR', 'StrictHostKeyChecking=yes'],
   ...['UserKnownHostsFile=/dev/null', 'GlobalKnownHostsFile=/dev/null', 'HostKeyAlias=peer'],
-  ...['ConnectTimeout=5', 'ServerAliveInterval=5', 'ServerAliveCountMax=3'],
+  ...['ServerAliveInterval=5', 'ServerAliveCountMax=3'],
 ];
 
 /** Allows the memory to be copied four times at 1 Gbit/s, while auto-convergence slows a busy guest down. */
@@ -45,6 +45,7 @@ export function guestMigrationTimeoutSeconds({ memoryBytes }: GuestDomain): numb
 export async function connectGuestPeer(
   run: GuestRunner,
   { node, address }: GuestPeer,
+  timeoutSeconds = 5,
 ): Promise<Result<GuestPeerLogin, string>> {
   const record = await run(['cat', `/${SSH_PEERS_PATH}`]);
   const peer = parseSshPeers(record.ok ? record.value : '').find((each) =>
@@ -55,7 +56,9 @@ export async function connectGuestPeer(
   const knownHosts = `KnownHostsCommand=/usr/bin/printf "peer %%s %%s\\n" ${peer.hostKeys.join(' ')}`;
   const command = (words: readonly string[]): readonly string[] => [
     ...['ssh', '-T', '-F', '/dev/null', '-i', `/${SSH_NODE_KEY_PATH}`],
-    ...[...SSH_OPTIONS, knownHosts].map((option) => `-o${option}`),
+    ...[...SSH_OPTIONS, knownHosts, `ConnectTimeout=${timeoutSeconds}`].map(
+      (option) => `-o${option}`,
+    ),
     ...['-l', peer.user, '-p', `${peer.port}`, '--', address],
     shellLine(...(peer.user === 'root' ? [] : ['sudo', '-n']), ...words),
   ];

@@ -34,6 +34,12 @@ const RULES: readonly Rule[] = [
     /^(hostdev|vdpa|vhostuser)$/,
     (type) => `a network interface of type ${type} ${LOCAL}; use a bridge`,
   ],
+  ...['devices/graphics@listen', 'devices/graphics/listen@address'].map((path): Rule => [
+    path,
+    /^(?!127\.|(0\.0\.0\.0|::[01]?|localhost)$)/,
+    (address) =>
+      `the display listens on ${address}, which only one host has; use 127.0.0.1 or 0.0.0.0`,
+  ]),
   ['devices/input@type', /^(passthrough|evdev)$/, () => `an input device ${LOCAL}; remove it`],
   ['devices/smartcard@mode', /^host/, () => `a smart card ${LOCAL}; remove it`],
   [

@@ -71,6 +71,9 @@ store() {
   if [ "$action" != seed ]; then
     [ -z "$nvram" ] || [ -s files/nvram ] || die "$nvram is missing or empty"
     [ -z "$tpm" ] || compgen -G 'files/tpm/*/*.permall' >/dev/null || die "$tpm contains no TPM state"
+    # A device that was removed from the definition keeps its state, in case it is added again.
+    [ -n "$nvram" ] || tar -C files -xpmzf current ./nvram 2>/dev/null || true
+    [ -n "$tpm" ] || tar -C files -xpmzf current ./tpm 2>/dev/null || true
   fi
   tar -C files --sort=name --mtime=@0 --exclude=.lock -cf - . | gzip -1n >archive
   if [ "$writer" = "$self" ] && cmp -s archive current; then return; fi

@@ -68,6 +68,7 @@ void t.test('parts that cannot follow the guest are refused', (t) => {
     [guest(disk('vda', '<shareable/>')), /shareable/],
     [guest(disk('vda', '<encryption/>')), /encrypted/],
     [guest('', '', 'Windows 11'), /domrename/],
+    [guest("<graphics listen='::'/><graphics listen='10.0.0.1'/>"), /on 10.0.0.1/],
     [guest('', '', '101'), /domrename/],
   ] as const;
   for (const [domain, message] of rows) t.match(guestRefusals(domain), [{ message }]);

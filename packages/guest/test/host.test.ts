@@ -30,6 +30,12 @@ void t.test("unequal CPUs matter only if the guest sees the host's", async (t) =
   t.same(await identities('custom', 'avx'), await identities('custom', 'avx2'));
 });
 
+void t.test('a pinned CPU must exist', async (t) => {
+  const host = hostWith({ domcapabilities: '<a/>', online: '0-7' });
+  const { problems } = await examineGuestHost(host, guest('', "<vcpu cpuset='2-11,^20'>1</vcpu>"));
+  t.match(problems, [{ message: /CPU 11, but the host has only 0-7/ }]);
+});
+
 void t.test('all guests must fit together', async (t) => {
   const host = hostWith({
     meminfo: `MemTotal: ${8 * 2 ** 20} kB`,

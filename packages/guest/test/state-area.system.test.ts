@@ -18,11 +18,12 @@ void t.test('the newest complete state is restored', (t) => {
     `${directory}/uefi vars`,
     `${directory}/tpm`,
   ];
-  const run = (action: 'seed' | 'save' | 'restore', uuid = UUID): string => {
+  const run = (action: 'seed' | 'save' | 'restore', changes = {}): string => {
     const [program = '', ...words] = guestStateCommand(action, volume, {
-      uuid,
+      uuid: UUID,
       nvram,
       tpmDirectory,
+      ...changes,
     });
     const { status, stderr } = spawnSync(program, words, { encoding: 'utf8' });
     return status === 0 ? readFileSync(nvram, 'utf8') : stderr;
@@ -30,12 +31,12 @@ void t.test('the newest complete state is restored', (t) => {
   t.match(run('save'), /no valid state area/);
   t.equal(run('seed'), 'first');
   writeFileSync(nvram, 'second');
-  t.equal(run('save'), 'second');
+  t.equal(run('save', { tpmDirectory: undefined }), 'second');
 
   writeFileSync(nvram, 'stale');
   rmSync(tpmDirectory, { recursive: true });
   t.match(run('save'), /contains no TPM state/);
-  t.match(run('restore', 'other'), /belongs to the guest/);
+  t.match(run('restore', { uuid: 'other' }), /belongs to the guest/);
   t.equal(run('restore'), 'second');
   t.equal(readFileSync(`${tpmDirectory}/tpm2/a.permall`, 'utf8'), 'key');
 

@@ -95,7 +95,9 @@ function withStorage(
   storage: readonly XmlElement[],
 ): XmlElement {
   const driver = firstChild(disk, 'driver') ?? newXmlElement('driver', { name: 'qemu' });
-  const { discard_no_unref: _onlyForQcow2, ...attributes } = driver.attributes;
+  const attributes = Object.fromEntries(
+    Object.entries(driver.attributes).filter(([name]) => name !== 'discard_no_unref'),
+  );
   return newXmlElement('disk', { ...disk.attributes, type }, [
     newXmlElement(
       'driver',

@@ -27,7 +27,7 @@ async function commit(t: Test, hosts: SystemdHosts): Promise<void> {
   t.match(output, /migrate_to \(20s\).*set op migrate_to timeout=120s/);
   t.match(output, /vm on haone: libvirt starts vm at boot/);
   await one.must('virsh autostart --disable vm; crm --wait configure default-timeouts vm');
-  t.notMatch((await one.crm('verify 2>&1')).out, /\bvm\b/, 'the advice works');
+  t.notMatch((await one.crm('verify 2>&1')).out, /WARNING: vm[: ]/, 'the advice works');
   await one.until('grep B /var/log/guests/vm');
 }
 

@@ -17,3 +17,13 @@ void t.test('a guest keeps its writes through completed, canceled and broken mig
     );
   t.end();
 });
+
+void t.test('two primaries that skip the fence-peer handler are detected', (t) => {
+  const drawn = drawScenario({ seed: 37, level: 'memberships', exercise: 'live-migration' });
+  const resources = drawn.cluster.resources.map((each) =>
+    each.kind === 'volume' ? { ...each, injectedBug: 'promote-outdated' as const } : each,
+  );
+  const { violation } = simulate({ ...drawn, cluster: { ...drawn.cluster, resources } });
+  t.match(violation?.checker, /^(split-brain|writes-lost)$/);
+  t.end();
+});

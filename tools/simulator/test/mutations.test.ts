@@ -14,6 +14,7 @@ const AREAS = [
   'executor',
   'fencer',
   'leases',
+  'migration',
   'planted',
   'quorum',
   'repairs',

@@ -6,7 +6,7 @@ import type { Replica } from '../volume/replica.ts';
 import type { Volume } from '../volume/volume.ts';
 
 const JOB_POLL_MS = 50;
-const AGENT_POLL_MS = 500;
+const AGENT_POLL_MS = 1000;
 /** The part of its timeout after which the agent cancels a migration. */
 const TIMEOUT_SHARE = 0.4;
 /** The time after which libvirt gives up on a silent peer. */
@@ -63,18 +63,19 @@ export class Guest {
     };
     if (isShared(source) && this.#isReachable(migration)) this.#startJob(migration);
     else migration.phase = 'canceled';
+    source.files.set(YIELD_PATH, '');
     watch();
   }
 
   #conclude(migration: Migration): number {
     const { run, source, phase } = migration;
+    const hasArrived = phase === 'moved' && this.#isReachable(migration);
+    if (!hasArrived) source.files.delete(YIELD_PATH);
     if (phase === 'canceled') {
       source.host.log(`the migration of ${this.id} is canceled`);
       return run.services.get(this.id)?.isHealthy === true ? MIGRATION_CANCELED : OCF.error;
     }
-    if (!this.#isReachable(migration)) return OCF.error;
-    source.files.set(YIELD_PATH, '');
-    return OCF.ok;
+    return hasArrived ? OCF.ok : OCF.error;
   }
 
   /** The job belongs to libvirt, and half of the jobs outlive their agent. A stop on either node ends it. */

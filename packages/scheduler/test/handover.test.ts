@@ -137,6 +137,11 @@ for (const [name, situation, expected, later] of [
     'demote disk@b > stop disk@b > start disk@b',
   ],
   [
+    'a source that loses its disk after migrate_to',
+    { a: { vm: SENT, state: { 'master-disk': '' } }, b: { disk: PROMOTED } },
+    `migrate_from vm@b > ${END}`,
+  ],
+  [
     'a canceled standby moves the rest',
     { a: { vm: CANCELED, state: STANDBY, other: RUNS }, b: { vm: CLEANED, other: STOPPED } },
     'stop other@a > start other@b',

@@ -4,6 +4,7 @@
  */
 import { handoverAttribute } from '@holdfast/base';
 import {
+  type Cluster,
   type ClusterNode,
   type ClusterResource,
   primitivesOf,
@@ -50,17 +51,22 @@ export function findHandovers(
   return cluster.resources
     .filter(({ id, isPromotable }) => isPromotable && !refused.includes(id))
     .flatMap((clone) => {
-      const healthy = clone.children.filter((each) => canHandOver(clone, each));
+      const healthy = clone.children.filter((each) => canHandOver(cluster, clone, each));
       const target = healthy.find(({ nextRole }) => nextRole === 'Promoted');
       const source = healthy.find((each) => each !== target && each.role === 'Promoted');
       return source === undefined || target === undefined ? [] : { clone, source, target };
     });
 }
 
-function canHandOver(clone: ClusterResource, instance: ClusterResource): boolean {
+function canHandOver(cluster: Cluster, clone: ClusterResource, instance: ClusterResource): boolean {
   const [node, second] = instance.active;
   if (node === undefined || second !== undefined || !allowsHandover(clone, node)) return false;
-  const isHealthy = instance.isManaged && !instance.isFailed && !lacksRequiredScore(instance, node);
+  // The source needs no good disk once the guest has left it.
+  const hasGuestLeft = tiedResources(cluster)(clone)
+    .flatMap(primitivesOf)
+    .some(({ partialSource }) => partialSource === node);
+  const isUsable = hasGuestLeft || !lacksRequiredScore(instance, node);
+  const isHealthy = instance.isManaged && !instance.isFailed && isUsable;
   return isHealthy && node.isOnline && !node.isUnclean;
 }
 

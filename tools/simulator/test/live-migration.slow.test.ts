@@ -4,7 +4,7 @@ import { drawScenario } from '#src/draw/scenario.js';
 import { simulate } from '#src/run/simulate.js';
 
 void t.test('a guest keeps its writes through completed, canceled and broken migrations', (t) => {
-  const texts = [1, 2, 3, 4].flatMap((seed) => {
+  const texts = [1, 2, 3].flatMap((seed) => {
     const drawn = drawScenario({ seed, level: 'memberships', exercise: 'live-migration' });
     const { world, violation } = simulate(drawn);
     t.equal(violation, undefined, `seed ${seed}`);

@@ -1,11 +1,13 @@
 /** A guest migrates between two promoted instances of its volume, and no planned operation restarts it. */
 import { epochMs } from '@holdfast/base';
+import type { GraphAction } from '@holdfast/transition';
 import t from 'tap';
 import {
   decide,
   meta,
   monitor,
   nameOf,
+  type NodeShape,
   NOW_SECONDS,
   primitive,
   RUNS,
@@ -13,21 +15,27 @@ import {
   STOPPED,
 } from './support/cluster.js';
 
-const own = (id, type, body = '') =>
+const own = (id: string, type: string, body = '') =>
   `<primitive id="${id}" class="ocf" provider="holdfast" type="${type}">${body}</primitive>`;
 const tie = (
-  id,
+  id: string,
 ) => `<rsc_colocation id="${id}-with" rsc="${id}" with-rsc="disks" with-rsc-role="Promoted" score="INFINITY"/>
   <rsc_order id="${id}-after" first="disks" first-action="promote" then="${id}" then-action="start"/>`;
-const moveTo = (node) =>
+const moveTo = (node: string) =>
   `<rsc_location id="cli-prefer-vm" rsc="vm" node="${node}" score="INFINITY"/>`;
-const outdated = (node) =>
+const outdated = (node: string) =>
   `<rsc_location id="drbd-fence" rsc="disks" role="Promoted" node="${node}" score="-INFINITY"/>`;
 const PROMOTED = ['promote 0'];
 const STANDBY = { standby: 'on' };
 const SHUTDOWN = { shutdown: '1' };
 
-function node({ disk, vm, other = STOPPED, state = {}, is = 'online' }) {
+function node({
+  disk = RUNS,
+  vm = RUNS,
+  other = STOPPED,
+  state = {},
+  is = 'online' as NodeShape['is'],
+}) {
   const transient = Object.entries({ 'master-disk': '10000', 'handover-disk': 'true', ...state });
   const has = { 'disk volume holdfast': disk, 'vm vm holdfast': vm, other };
   return { is, has, transient: Object.fromEntries(transient.filter(([, value]) => value)) };
@@ -47,23 +55,23 @@ function pair({ a = {}, b = {}, constraints = '', operations = '' }): Shape {
 }
 
 /** Separates actions with `>` if one waits for the other, and with a comma if not. */
-function plan(situation, laterSeconds = 0): string {
+function plan(situation: object, laterSeconds = 0): string {
   const { actions } = decide(pair(situation), epochMs(1000 * (NOW_SECONDS + laterSeconds))).graph;
-  const earlier = (action) => {
+  const earlier = (action: GraphAction) => {
     const ids = new Set(action.after);
     for (const id of ids)
-      for (const next of actions.find((each) => each.id === id).after) ids.add(next);
+      for (const next of actions.find((each) => each.id === id)?.after ?? []) ids.add(next);
     return ids;
   };
   const shown = actions
-    .filter(({ kind, task }) => kind !== 'pseudo' && task !== 'notify')
+    .filter((each) => each.kind !== 'pseudo' && !nameOf(each).startsWith('notify'))
     .sort((one, other) => earlier(one).size - earlier(other).size);
-  const separator = (index) => (earlier(shown[index]).has(shown[index - 1].id) ? ' > ' : ', ');
   return shown
-    .map(
-      (each, index) =>
-        (index > 0 ? separator(index) : '') + nameOf(each).replace(/(:\d)? on /, '@'),
-    )
+    .map((each, index) => {
+      const previous = shown[index - 1];
+      const separator = previous && (earlier(each).has(previous.id) ? ' > ' : ', ');
+      return (separator ?? '') + nameOf(each).replace(/(:\d)? on /, '@');
+    })
     .join('');
 }
 
@@ -174,6 +182,15 @@ for (const [name, situation, expected, later] of [
     '',
   ],
   [
+    'a source that is lost during its stop',
+    {
+      constraints: MOVE,
+      a: { is: 'lost', vm: [...SENT, 'stop pending'] },
+      b: { disk: PROMOTED, vm: ['migrate_from:a:b 0'] },
+    },
+    'fence a',
+  ],
+  [
     'a retry after that cleanup',
     { constraints: MOVE, a: { vm: ['probe 0'] }, b: { vm: RETURNED } },
     LIVE,
@@ -183,7 +200,7 @@ for (const [name, situation, expected, later] of [
     { constraints: MOVE + tie('other'), a: { other: RUNS }, b: { other: STOPPED } },
     /^stop vm@a, stop other@a > demote disk@a > promote disk@b/,
   ],
-]) {
+] as const) {
   const actual = plan(situation, later);
   if (typeof expected === 'string') t.equal(actual, expected, name);
   else t.match(actual, expected, name);
@@ -191,7 +208,8 @@ for (const [name, situation, expected, later] of [
 
 const notified = decide(pair({ a: { state: STANDBY } })).graph.actions.filter(
   (each) =>
-    each.parameters?.CRM_meta_notify_type === 'pre' &&
-    each.parameters.CRM_meta_notify_operation === 'promote',
+    each.kind === 'resource' &&
+    each.parameters['CRM_meta_notify_type'] === 'pre' &&
+    each.parameters['CRM_meta_notify_operation'] === 'promote',
 );
 t.equal(notified.length, 2, 'a source that will stop is notified before the promotion');

@@ -140,14 +140,16 @@ export function succeededMigrateTo(reading: HistoryReading, entry: HistoryEntry)
       each.migrateSource === ends.source &&
       (isSourceNewer || !isOfEarlierMigration(there, each, entry)),
   );
+  const hasArrived = from !== undefined && isSuccessfulFrom(ends)(from);
+  // A stop that is still pending must not make the resource count as active on both nodes.
+  if (hasArrived) resource.role = 'Stopped';
   if (from !== undefined && isSourceNewer) return;
   // The migration is obsolete if the resource has since been stopped on the source and started normally on the
   // target.
   const isTargetNewer =
     hasNewerState(there, latest(from, entry)) || (isSourceNewer && isStartedOn(there));
   if (isSourceNewer && isTargetNewer) return;
-  if (from?.rc === OCF.ok && from.opStatus === DONE) {
-    resource.role = 'Stopped';
+  if (hasArrived) {
     addDangling(resource, node);
     return;
   }

@@ -149,12 +149,7 @@ function run(
     };
     signal?.addEventListener('abort', cancel);
     child.once('error', (cause) => {
-      const reason = isErrno(cause, 'ENOENT')
-        ? 'No such file or directory'
-        : isErrno(cause, 'EACCES')
-          ? 'Permission denied'
-          : cause.message;
-      failure ??= `${program} could not be started: ${reason}`;
+      failure ??= `${program} could not be started: ${describeSpawnError(cause)}`;
       end(undefined);
     });
     child.once('exit', (code, endedBy) => {
@@ -163,12 +158,17 @@ function run(
         host.clearTimeout(pipesTimer);
         end(code ?? undefined);
       };
-      const defer = host.setImmediate ?? queueMicrotask;
+      const defer = host.setImmediate ?? ((act: () => void) => host.setTimeout(act, 0));
       // After a stall, timers run before the pipes are read, so the output needs one more turn of the event loop.
       const pipesTimer = host.setTimeout(() => defer(finish), PIPES_MS);
       child.once('close', finish);
     });
   });
+}
+
+function describeSpawnError(cause: Error): string {
+  if (isErrno(cause, 'ENOENT')) return 'No such file or directory';
+  return isErrno(cause, 'EACCES') ? 'Permission denied' : cause.message;
 }
 
 function sleep(host: Host, { signal }: AgentContextOptions, ms: number): Promise<void> {

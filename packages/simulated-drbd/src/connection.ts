@@ -89,10 +89,7 @@ export function onReport(step: Step, peer: Report): void {
   state.hasDiverged = 'hasDiverged' in comparison;
   if (comparison.kind === 'refused') {
     log(step, `dropping the connection: ${comparison.reason}`);
-    const isUnaware = comparison.unaware === own.name && peer.hasLostSecondPrimary;
-    endSession(step, isUnaware ? 'DUnknown' : state.peerDisk);
-    if (peer.required === undefined && !isUnaware) becomeStandAlone(state);
-    else startConnecting(step);
+    dropConnection(step, peer, comparison.unaware === own.name && peer.hasLostSecondPrimary);
     return;
   }
   state.peerRole = peer.role;
@@ -115,6 +112,12 @@ export function onReport(step: Step, peer: Report): void {
     updateMetadata(state, { marked: blocks });
     becomeResyncTarget(step);
   }
+}
+
+function dropConnection(step: Step, peer: Report, isUnaware: boolean): void {
+  endSession(step, isUnaware ? 'DUnknown' : step.state.peerDisk);
+  if (peer.required === undefined && !isUnaware) becomeStandAlone(step.state);
+  else startConnecting(step);
 }
 
 /** No generations can be compared. The model of DRBD 8.4 assumes the worst: any intact disk then counts as current. */

@@ -42,11 +42,9 @@ function onPacket(step: Step, packet: Packet): void {
     case 'detached':
       onPeerDetached(step);
       break;
-    case 'read': {
-      const data = readDisk(step.state, packet.offset, packet.length);
-      sendPacket(step, { kind: 'read-result', id: packet.id, ...(data && { data }) });
+    case 'read':
+      onPeerRead(step, packet);
       break;
-    }
     case 'read-result':
       finishRead(step, packet.id, packet.data);
       break;
@@ -77,6 +75,22 @@ function onPacket(step: Step, packet: Packet): void {
     case 'written':
       onWritten(step, packet.id);
       break;
+    case 'sync-start':
+    case 'sync-block':
+    case 'sync-next':
+    case 'sync-end':
+    case 'sync-confirmed':
+      onSyncPacket(step, packet);
+  }
+}
+
+function onPeerRead(step: Step, { id, offset, length }: Extract<Packet, { kind: 'read' }>): void {
+  const data = readDisk(step.state, offset, length);
+  sendPacket(step, { kind: 'read-result', id, ...(data && { data }) });
+}
+
+function onSyncPacket(step: Step, packet: Extract<Packet, { kind: `sync-${string}` }>): void {
+  switch (packet.kind) {
     case 'sync-start':
       onSyncStart(step, packet.generation, packet.blocks);
       break;

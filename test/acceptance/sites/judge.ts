@@ -46,7 +46,7 @@ export async function judgeSite(
 
 async function installService(node: SystemdHost): Promise<void> {
   await node.install(...NGINX.packages);
-  await NGINX.install(node);
+  await NGINX.install?.(node);
 }
 
 /** The rehearsal outlives its command, whose host loses power. */

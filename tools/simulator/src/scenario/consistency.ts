@@ -168,13 +168,17 @@ function* clusterProblems(cluster: ClusterDesign): Problems {
   }
 }
 
-function* resourceProblems(cluster: ClusterDesign): Problems {
+function* volumeProblems(cluster: ClusterDesign): Problems {
   const volumes = cluster.resources.filter(({ kind }) => kind === 'volume').length;
   if (volumes > 1) yield `cluster/resources has ${volumes} volumes, but only one is supported`;
   if (volumes === 1 && cluster.nodes !== 2)
     yield `cluster/nodes is ${cluster.nodes}, but a volume requires 2`;
   if (cluster.resources.some((each) => each.allowsMigration === true && !each.diskFaultVersion))
     yield 'cluster/resources has allowsMigration without diskFaultVersion; set that to 8 or 9';
+}
+
+function* resourceProblems(cluster: ClusterDesign): Problems {
+  yield* volumeProblems(cluster);
   const earlier: string[] = [];
   for (const [index, { id, after, isColocated, prefers }] of cluster.resources.entries()) {
     const place = `cluster/resources/${index}`;

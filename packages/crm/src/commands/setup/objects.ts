@@ -86,6 +86,10 @@ function defaultTimeoutSeconds(cib: XmlElement): number {
   return Math.ceil((parseDurationLeniently(timeout) ?? 0) / 1000);
 }
 
+export function followLinkMeta(cib: XmlElement): Readonly<Record<string, string>> {
+  return 'follow-link' in defaultsOf(cib, 'rsc_defaults') ? {} : { 'follow-link': 'true' };
+}
+
 export function addressObject(
   cib: XmlElement,
   id: string,
@@ -96,8 +100,7 @@ export function addressObject(
     id,
     agent: 'ocf:holdfast:address',
     parameters: { ip },
-    meta:
-      'follow-link' in defaultsOf(cib, 'rsc_defaults') ? meta : { ...meta, 'follow-link': 'true' },
+    meta: { ...meta, ...followLinkMeta(cib) },
     operations: [['monitor', 20, 'interval=10s']],
   });
 }

@@ -1,6 +1,6 @@
 /** Reads the installed definition of a guest, and checks a new one against it and against both nodes. */
 import { fail, formatAgentName, ok, type Result } from '@holdfast/base';
-import { childElements, firstChild } from '@holdfast/cib';
+import { childElements, firstChild, type XmlElement } from '@holdfast/cib';
 import {
   guestChangeRefusals,
   type GuestDomain,
@@ -21,8 +21,7 @@ import {
 import { nodeWithRole } from '../setup/readiness.ts';
 import { listPrimitives } from '../setup/replacement/command.ts';
 import {
-  examineHosts,
-  listManagedGuests,
+  findHostErrors,
   type ManagedGuest,
   readDefinition,
   readDefinitionText,
@@ -38,7 +37,7 @@ export type InstalledGuest = ManagedGuest & {
   readonly nodes: NodePair;
   readonly copies: readonly [string, string];
   readonly text: string;
-  readonly others: readonly ManagedGuest[];
+  readonly cib: XmlElement;
 };
 
 export type GuestChange = { readonly text: string; readonly warnings: readonly string[] };
@@ -78,11 +77,8 @@ export async function readInstalledGuest(
   const nodes = startingWith(pair, active.name);
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
-  const others = (await listManagedGuests(nodes, current.value.cib)).filter(
-    (each) => each.id !== id,
-  );
   const files = await readCopies(nodes, path);
-  return files.ok ? ok({ ...files.value, id, path, nodes, others }) : files;
+  return files.ok ? ok({ ...files.value, id, path, nodes, cib: current.value.cib }) : files;
 }
 
 export async function readCopies(
@@ -102,7 +98,7 @@ export async function checkChange(
   guest: InstalledGuest,
   edited: string,
 ): Promise<Result<GuestChange, readonly string[]>> {
-  const { id, nodes, device, others } = guest;
+  const { id, nodes, device, cib } = guest;
   const parsed = parseGuestDomain(edited);
   if (!parsed.ok) return fail([parsed.fault]);
   const domain = parsed.value;
@@ -115,22 +111,14 @@ export async function checkChange(
   if (layout.totalBytes > guestLayoutOf(guest.domain).totalBytes)
     return fail([`the size of a disk cannot be edited; use crm vm grow ${id}`]);
   const text = replicatedGuestXml(domain, device, layout);
-  const { errors, blockers } = await examineHosts(nodes, domain, others);
+  const errors = await findHostErrors(nodes, cib, { id, domain });
   if (errors.length > 0) return fail(errors);
   const previous = guest.copies.find((each) => each !== text && parseGuestDomain(each).ok) ?? text;
   const valid = await onBothNodes(nodes, (node) => validate(node, text, previous));
   if (!valid.ok) return fail([valid.fault]);
   const seconds = guestMigrationTimeoutSeconds(domain);
-  const warnings = [
-    ...blockers.map(
-      (reason) => `${id} cannot migrate while it runs, so it needs allow-migrate=false: ${reason}`,
-    ),
-    ...(seconds > guestMigrationTimeoutSeconds(guest.domain)
-      ? [
-          `more memory takes longer to migrate; set the timeout of migrate_to to at least ${seconds}s with crm configure edit ${id}`,
-        ]
-      : []),
-  ];
+  const advice = `more memory takes longer to migrate; set the timeout of migrate_to to at least ${seconds}s with crm configure edit ${id}`;
+  const warnings = seconds > guestMigrationTimeoutSeconds(guest.domain) ? [advice] : [];
   return ok({ text, warnings });
 }
 

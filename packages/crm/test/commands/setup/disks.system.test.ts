@@ -11,7 +11,7 @@ import { checkMountPoint } from '#src/commands/setup/service/mount-point.js';
 import { inspectProgram } from '#src/commands/setup/service/program.js';
 import t from 'tap';
 import { commandsOf, createHost, type Host, resourceText } from '../../support/disk-host.js';
-import { valueOf } from '../../support/recipe-facts.js';
+import { cibWith, valueOf } from '../../support/recipe-facts.js';
 import { prepareVolume } from '#src/commands/setup/replacement/volume.js';
 
 const skip = missing({ root: true, loopDevices: true, packages: ['drbd-utils'] });
@@ -139,6 +139,7 @@ void t.test("a replacement node's disk gets metadata once", { skip }, async (t) 
       await prepareVolume(
         {
           nodes: [as('hatwo', survivor), as('haone', fresh)],
+          cib: cibWith(),
           addresses: ['', ''],
           primitives: [],
           disks: new Map(),

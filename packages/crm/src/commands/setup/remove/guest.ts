@@ -101,6 +101,7 @@ async function exportGuest(
     const restored = await exportState(transfer, domain);
     return restored.ok ? exportImages(transfer, plan) : restored;
   });
-  const managed = await runCrmCommands(shell, [['resource', 'manage', clone]]);
+  const idle = exported.ok ? exported : await checkVolume(nodes, resource);
+  const managed = idle.ok ? await runCrmCommands(shell, [['resource', 'manage', clone]]) : idle;
   return exported.ok ? managed : exported;
 }

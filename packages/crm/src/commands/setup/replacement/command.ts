@@ -61,7 +61,7 @@ export function prepareNode(shell: CrmShell, input: NodeInput): Promise<ShellExi
     if (!replacement.ok) return reportShellError(shell, replacement.fault);
     const { nodes } = replacement.value;
     shell.io.out(`Checking ${nodes[1].name} against ${nodes[0].name} …\n`);
-    const plan = await planNode(shell, replacement.value);
+    const plan = await planNode(replacement.value);
     if (!plan.ok) return reportObstacles(shell, plan.fault);
     const { steps, losses } = plan.value;
     printPlan(shell, plan.value, []);
@@ -109,8 +109,11 @@ async function readReplacement(
   if (!disks.ok) return disks;
   const addresses = await findReplicationAddresses([survivor, node]);
   if (!addresses.ok) return addresses;
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
   return ok({
     nodes: [survivor, node],
+    cib: current.value.cib,
     addresses: addresses.value,
     primitives,
     disks: disks.value,
@@ -168,11 +171,11 @@ export function parseDisks(
   return ok(disks);
 }
 
-async function planNode(shell: CrmShell, replacement: Replacement): Promise<Preparation> {
+async function planNode(replacement: Replacement): Promise<Preparation> {
   const parts = [
     await copyDifferingFiles(replacement.nodes, `/${PACEMAKER_SECRETS}`),
     await prepareKubernetes(replacement),
-    await prepareUnits(shell, replacement),
+    await prepareUnits(replacement),
   ];
   for (const primitive of replacement.primitives) {
     const agent = formatAgentName(primitive.agent);
@@ -190,13 +193,12 @@ async function planNode(shell: CrmShell, replacement: Replacement): Promise<Prep
 }
 
 /** A package may have been installed after the node joined. */
-async function prepareUnits(
-  shell: CrmShell,
-  { nodes: [, node], primitives }: Replacement,
-): Promise<Preparation> {
-  const current = await fetchCib(shell);
-  if (!current.ok) return fail([current.fault.message]);
-  const { ids } = findSingleResources(current.value.cib);
+async function prepareUnits({
+  nodes: [, node],
+  cib,
+  primitives,
+}: Replacement): Promise<Preparation> {
+  const { ids } = findSingleResources(cib);
   const steps: RecipeStep[] = [];
   const warnings: string[] = [];
   for (const { id, agent } of primitives.filter(

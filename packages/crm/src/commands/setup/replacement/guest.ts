@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { fail, ok } from '@holdfast/base';
 import { findGuestManagers } from '@holdfast/guest';
-import { examineHosts, problemsOn, readDefinition } from '../vm/definition.ts';
+import { findHostErrors, problemsOn, readDefinition } from '../vm/definition.ts';
 import { runnerOf } from '../vm/libvirt.ts';
 import {
   type ConfiguredPrimitive,
@@ -12,13 +12,17 @@ import {
 } from './plan.ts';
 
 export async function prepareGuest(
-  { nodes }: Replacement,
+  { nodes, cib }: Replacement,
   { id, parameters: { config = '' } }: ConfiguredPrimitive,
 ): Promise<Preparation> {
   const [survivor, node] = nodes;
   const domain = await readDefinition(survivor, config);
   if (!domain.ok) return fail([domain.fault]);
-  const { errors, blockers } = await examineHosts(nodes, domain.value, []);
+  const errors = [
+    ...(await findHostErrors(nodes, cib, { id, domain: domain.value })),
+    // A node that was restored from an old backup could start the guest on its original disks.
+    ...problemsOn(node, await findGuestManagers(runnerOf(node), domain.value)),
+  ];
   if (errors.length > 0) return fail(errors);
   const path = posix.dirname(config);
   const differing = await findDifferingFiles(nodes, path);
@@ -33,9 +37,6 @@ export async function prepareGuest(
   return ok({
     steps: differing.value.includes(config) ? [copy] : [],
     losses: [],
-    warnings: [
-      ...problemsOn(node, await findGuestManagers(runnerOf(node), domain.value, {})),
-      ...blockers.map((reason) => `${id} cannot migrate while it runs: ${reason}`),
-    ],
+    warnings: [],
   });
 }

@@ -1,5 +1,6 @@
 /** The types and steps that the preparations of a replacement node share. */
 import { type AgentName, fail, ok, type Result } from '@holdfast/base';
+import type { XmlElement } from '@holdfast/cib';
 import { type NodePair, onBothNodes, runScript } from '../nodes.ts';
 import type { RecipePlan } from '../plan.ts';
 
@@ -12,6 +13,7 @@ export type ConfiguredPrimitive = {
 export type Replacement = {
   /** The surviving node, and the new one. */
   readonly nodes: NodePair;
+  readonly cib: XmlElement;
   readonly addresses: readonly [string, string];
   readonly primitives: readonly ConfiguredPrimitive[];
   /** The values of `--disk`, by DRBD resource. */

@@ -1,6 +1,6 @@
 /** Reads, checks and installs the definition from which the cluster starts a guest. */
-import { fail, ok, type Result } from '@holdfast/base';
-import { changeChild, withChildren, type XmlElement } from '@holdfast/cib';
+import { fail, isGuestAgent, ok, type Result } from '@holdfast/base';
+import { changeChild, parseBoolean, withChildren, type XmlElement } from '@holdfast/cib';
 import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 import {
   checkGuestMemory,
@@ -75,9 +75,9 @@ export async function listManagedGuests(
 ): Promise<readonly ManagedGuest[]> {
   const guests: ManagedGuest[] = [];
   for (const resource of everyResourceElement(cib)) {
-    const { id = '', type = '' } = resource.attributes;
+    const { id = '', provider = '', type = '' } = resource.attributes;
     const { config } = nvpairValues(resource, 'instance_attributes');
-    if (config === undefined || !['vm', 'VirtualDomain'].includes(type)) continue;
+    if (config === undefined || !isGuestAgent({ provider, type })) continue;
     const first = await readDefinition(one, config);
     const domain = first.ok ? first : await readDefinition(other, config);
     if (domain.ok) guests.push({ id, domain: domain.value });
@@ -114,6 +114,26 @@ export async function examineHosts(
       ...differences.map(({ name }) => `${name} differs between the nodes`),
     ],
   };
+}
+
+/** Returns the obstacles for a guest that the cluster already has. A migration to a different CPU could crash it. */
+export async function findHostErrors(
+  nodes: NodePair,
+  cib: XmlElement,
+  { id, domain }: ManagedGuest,
+): Promise<readonly string[]> {
+  const others = (await listManagedGuests(nodes, cib)).filter((each) => each.id !== id);
+  const { errors, blockers } = await examineHosts(nodes, domain, others);
+  const migrates = everyResourceElement(cib).some(
+    (each) =>
+      each.attributes['id'] === id &&
+      parseBoolean(nvpairValues(each, 'meta_attributes')['allow-migrate']) === true,
+  );
+  const fix = `run crm resource meta ${id} set allow-migrate false first`;
+  return [
+    ...errors,
+    ...(migrates ? blockers : []).map((reason) => `${id} could not migrate: ${reason}; ${fix}`),
+  ];
 }
 
 export function problemsOn(

@@ -7,7 +7,7 @@ import {
   planGuestLayout,
 } from '@holdfast/guest';
 import { formatVolumeBytes } from '../../volume/text.ts';
-import { type CrmObject, findIdConflicts, primitiveObject } from '../objects.ts';
+import { type CrmObject, findIdConflicts, followLinkMeta, primitiveObject } from '../objects.ts';
 import {
   type CommandsStep,
   type GuestImage,
@@ -97,7 +97,7 @@ function guestObject({ answers, guest, device: { cib, name }, hosts }: GuestFact
     meta: {
       'allow-migrate': String(hosts.blockers.length === 0),
       'resource-stickiness': String(STICKINESS),
-      'follow-link': 'true',
+      ...followLinkMeta(cib),
       'shared-files': config,
       ...unitCheckMeta(answers),
       // A guest also reboots by itself, for example to install updates.
@@ -138,7 +138,7 @@ function retireTwinStep(twin: PlacedGuest, directory: string): CommandsStep {
   };
 }
 
-function findWarnings({ guest, hosts, device }: GuestFacts): readonly string[] {
+function findWarnings({ answers, guest, hosts, device }: GuestFacts): readonly string[] {
   const { name } = guest.domain;
   const shutdown = guest.state === 'running' ? 'shut down' : 'resumed and shut down';
   return [
@@ -155,6 +155,12 @@ function findWarnings({ guest, hosts, device }: GuestFacts): readonly string[] {
       : [
           `libvirt will know the guest as ${device.name}, because the cluster cannot use the name "${name}"`,
         ]),
+    ...('service-check' in unitCheckMeta(answers) &&
+    guest.domain.interfaces.some(({ type }) => type === 'direct')
+      ? [
+          `a host cannot reach its own guest through macvtap; try the check on ${guest.node} first, and use a bridge if it fails`,
+        ]
+      : []),
     ...hosts.blockers.map((reason) => `every move will restart ${name}: ${reason}`),
   ];
 }

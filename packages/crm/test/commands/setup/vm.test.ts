@@ -3,12 +3,14 @@ import { answerSetupUnattended, checkSetupAnswer } from '@holdfast/bootstrap';
 import { type GuestDomain, parseGuestDomain } from '@holdfast/guest';
 import { formatSteps } from '#src/commands/setup/plan-text.js';
 import { newRecord } from '#src/commands/setup/record.js';
+import { findMissingCheckProgram } from '#src/commands/setup/service/checks.js';
 import { findGuestErrors } from '#src/commands/setup/vm/images.js';
 import { type GuestFacts, planGuest } from '#src/commands/setup/vm/plan.js';
 import { vmQuestions } from '#src/commands/setup/vm/questions.js';
 import { chooseSource, type PlacedGuest } from '#src/commands/setup/vm/source.js';
 import t from 'tap';
 import { cibWith, errorsOf, MIB, serviceNode, valueOf } from '../../support/recipe-facts.js';
+import { scriptedNode } from '../../support/scripted-node.js';
 
 const NODES = ['haone', 'hatwo'];
 const UUID = '11111111-2222-3333-4444-555555555555';
@@ -126,6 +128,8 @@ void t.test('an odd name becomes an ID, and unusable settings are rejected', (t)
   t.equal(answers['name'], 'vm-7-Buro-example');
   for (const [option, answer, expected] of [
     ['check', '3389', /would check the host/],
+    ['check', '192.0.2.20', /write 192.0.2.20:PORT/],
+    ['check', '192.0.2.20/health', /needs a port or a protocol/],
     ['boot-timeout', '0', /expected a duration/],
     ['shutdown-timeout', '25h', /at most a day/],
   ] as const) {
@@ -133,4 +137,15 @@ void t.test('an odd name becomes an ID, and unusable settings are rejected', (t)
     t.match(question && checkSetupAnswer(question, answer), expected);
   }
   t.end();
+});
+
+void t.test('the program of a check must be installed', async (t) => {
+  const node = scriptedNode('hatwo', (words) =>
+    words.at(-1) === 'ping' ? '' : `missing=${words.at(-1) ?? ''}`,
+  );
+  for (const check of ['none', 'till.example:80', 'http://till.example/', 'ping -c1 till'])
+    t.same(await findMissingCheckProgram(node, { check }), [], check);
+  t.match(await findMissingCheckProgram(node, { check: 'till.example' }), [
+    /^hatwo: .*not installed: till.example; --check takes/,
+  ]);
 });

@@ -1,6 +1,8 @@
 /** Turns the options `--check` and `--ready` into settings of the service's resource. */
+import { isIPv4 } from 'node:net';
 import { checkKindOf, parseCheck } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
+import { probeNode, type RecipeNode } from '../nodes.ts';
 import { checkServiceAnswer } from './program.ts';
 
 const NONE = 'none';
@@ -58,8 +60,22 @@ function proposedCheck({ address = 'ADDRESS', service = '' }: SetupAnswers): str
   return `http://${host}${WEB_SERVER.test(service) ? '' : ':PORT'}/`;
 }
 
+/** A host name without a port is also read as a command. */
+export async function findMissingCheckProgram(
+  node: RecipeNode,
+  { check = NONE }: SetupAnswers,
+): Promise<readonly string[]> {
+  const parsed = parseCheck(check);
+  if (check === NONE || !parsed.ok || parsed.value.kind !== 'command') return [];
+  const found = await probeNode(node, 'require "$1"', parsed.value.command.slice(0, 1));
+  return found.ok ? [] : [`${found.fault}; --check takes an installed program, HOST:PORT or a URL`];
+}
+
 /** The cluster would report these errors only after the disks have been erased. */
 export function findCheckError(answer: string): string | undefined {
+  const [host = ''] = answer.trim().split(/[\s/]/);
+  if (isIPv4(host))
+    return `an address needs a port or a protocol; write ${host}:PORT or http://${host}/PATH`;
   const parsed = parseCheck(answer);
   if (!parsed.ok) return parsed.fault;
   return parsed.value.kind === 'command' ? checkServiceAnswer(answer) : undefined;

@@ -10,6 +10,7 @@ import {
 } from '@holdfast/guest';
 import { onBothNodes, probeNode, type RecipeNode, startingWith } from '../nodes.ts';
 import { backupStamp, type PlanningContext, type Recipe, type RecipePlan } from '../plan.ts';
+import { findMissingCheckProgram } from '../service/checks.ts';
 import { inspectDevice, listDisks, planDevice } from '../service/device.ts';
 import type { DiskFacts } from '../service/disk.ts';
 import type { Planned } from '../service/workload.ts';
@@ -72,11 +73,12 @@ async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
   if (!future.ok) return fail([future.fault]);
   const hosts = await examineHosts(nodes, future.value, managed);
   const site = { name: device.value.name, guest, guests, managed };
-  const conflicts = await Promise.all(
-    ([0, 1] as const).map((index) =>
+  const conflicts = await Promise.all([
+    ...([0, 1] as const).map((index) =>
       findConflicts(nodes[index], device.value.nodes[index].disk, site),
     ),
-  );
+    ...nodes.map((node) => findMissingCheckProgram(node, answers)),
+  ]);
   return planGuest({
     ...source.value,
     ...{ answers, images: images.value, device: device.value, stamp: backupStamp() },

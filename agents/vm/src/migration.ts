@@ -77,7 +77,13 @@ async function planTransfer(
   const login = await connectGuestPeer(runnerOf(operation), peer, LOGIN_SECONDS);
   if (!login.ok) return login;
   // Without its definition, the agent on the target would neither find nor stop the guest.
-  const reached = await login.value.run(['ls', '--', operation.parameters.config]);
+  const reached = await login.value.run([
+    'sh',
+    '-c',
+    'ls -- "$0" && "$@"',
+    operation.parameters.config,
+    ...virshCommand('uri'),
+  ]);
   return reached.ok
     ? ok({ guest, resource, peer, login: login.value, yieldMarker: await yieldPath(operation) })
     : fail(`${peer.node} (${peer.address}): ${reached.fault}`);

@@ -154,6 +154,7 @@ export function runVirtualDomain(
   };
   return runCommand(operation, [
     ...['env', 'LC_ALL=C', 'OCF_ROOT=/usr/lib/ocf', `OCF_RESOURCE_INSTANCE=${operation.resource}`],
+    ...['OCF_RESOURCE_PROVIDER=heartbeat', 'OCF_RESOURCE_TYPE=VirtualDomain'],
     ...Object.entries(all).map(([name, value]) => `OCF_RESKEY_${name}=${value}`),
     ...[VIRTUAL_DOMAIN_AGENT, action],
   ]);

@@ -68,6 +68,7 @@ export async function releaseState(
   const { storage, watcher } = (await recordOf(operation).recall()) ?? {};
   const isIdle =
     watcher === undefined || (await signalAndWait(within(operation, SAVE_MS), watcher, 'SIGTERM'));
+  if (!isIdle) await signalAndWait(within(operation, 1000), watcher, 'SIGKILL');
   if (lastChanges === 'discard' || storage === undefined || !hasGuestState(storage))
     return recordOf(operation).forget();
   const saved = isIdle

@@ -111,7 +111,8 @@ async function runJob(
 ): Promise<Result<unknown, string>> {
   const { address } = job.peer;
   const host = address.includes(':') ? `[${address}]` : address;
-  const path = isTunneled ? '--tunnelled' : `--listen-address ${address}`;
+  // Only a tunnel uses --p2p, with which libvirt reports most failures as the end of a file.
+  const path = isTunneled ? '--p2p --tunnelled' : `--listen-address ${address}`;
   const speed = operation.parameters.migration_speed || UNLIMITED_SPEED;
   const state = { isDone: false };
   const running = runVirtualDomain(
@@ -120,7 +121,7 @@ async function runJob(
     {
       remoteuri: `qemu+unix:///system?socket=${job.socket}`,
       ...(!isTunneled && { migrateuri: `tcp://${host}` }),
-      migrate_options: `--p2p --auto-converge --abort-on-error --bandwidth ${speed} ${path}`,
+      migrate_options: `--auto-converge --abort-on-error --bandwidth ${speed} ${path}`,
     },
   ).finally(() => (state.isDone = true));
   const reason = await superviseJob(operation, job, () => state.isDone);
@@ -150,8 +151,8 @@ async function superviseJob(
 }
 
 /**
- * Without its connection to the target, libvirt cannot resume the guest there, and ends the job. If the guest stays
- * paused instead, QEMU is waiting for the suspended volume before it sends its last state, so this copy may continue.
+ * Without its connection to the target, libvirt cannot resume the guest there. If the job does not end and the
+ * guest stays paused, QEMU waits for the suspended volume before it sends its last state, so this copy may continue.
  */
 async function checkReplication(
   operation: Operation,
@@ -162,6 +163,7 @@ async function checkReplication(
   if (!volume.ok) return volume.fault;
   if (!isDrbdConnected(volume.value.status)) {
     await job.disconnect();
+    await virsh(within(operation, 4000), 'domjobabort', job.guest.name);
     const hasEnded = await waitUntil(within(operation, 3000), isDone);
     if (!hasEnded && (await awaitHealth(operation, job.guest, [])).kind === 'busy')
       await operation.files.remove(job.yieldMarker);

@@ -8,7 +8,8 @@ const OWN = fileURLToPath(new URL('../../../../agents/ocf/holdfast', import.meta
 
 void t.test('every Holdfast agent has a row', (t) => {
   // The Compose agent needs an engine, so agent-conformance.search.test.ts runs `crm ra test` on a test host.
-  for (const name of readdirSync(OWN).filter((each) => each !== 'compose'))
+  // `crm ra test` cannot judge the vm agent, whose process belongs to libvirt; see test/system/hosts/guests.
+  for (const name of readdirSync(OWN).filter((each) => each !== 'compose' && each !== 'vm'))
     t.ok(
       ROWS.some((row) => row.name.startsWith(`ocf:holdfast:${name} `)),
       `${name}: add it to test/acceptance/ra-test/rows.ts`,

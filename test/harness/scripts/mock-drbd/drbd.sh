@@ -158,7 +158,7 @@ case $command in
     promote
     ;;
   *' net-options') if [[ $* == *--allow-two-primaries=yes* ]]; then allow_two_primaries yes; else allow_two_primaries no; fi ;;
-  'drbdsetup show') echo "resource \"$name\" { connection { net { $(! allows_two "$own" || echo 'allow-two-primaries yes;') } } }" ;;
+  'drbdsetup show') ! is_up "$own" || echo "resource \"$name\" { connection { net { $(! allows_two "$own" || echo 'allow-two-primaries yes;') } } }" ;;
   *' resume-io') is_connected || rm -f "$state/two-primaries" ;;
   *' secondary') demote ;;
   *' down') down ;;

@@ -100,6 +100,8 @@ export const RELEASE_STEPS = [
   script(`accept -- served ${rows(7, 11, 30)}`, needs.hosts('postgresql')),
   // HAProxy: client cable. MariaDB: power loss. Compose: hang, after which the node returns.
   script(`accept -- served ${rows(64, 78, 106)}`, needs.engines),
+  // A virtual machine: power loss and reboot of its host.
+  script(`accept -- served ${rows(130, 134)}`, needs.engines),
   // BMCs with a watchdog level, and libvirt.
   script(`accept -- sites ${rows(1, 4)}`, needs.hosts('libvirt-daemon-system')),
   onDebian13(script('accept -- install')),

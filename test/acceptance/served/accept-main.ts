@@ -94,7 +94,7 @@ function columnOf(
 
 /** The long rows start first, so that the run does not end by waiting for one of them. */
 function rankOf({ name }: Row): number {
-  return [/for a while|hung|cannot finish/, /frozen|erroring|switch/, /./].findIndex((each) =>
+  return [/for a while|hung|migration/, /frozen|erroring|switch/, /./].findIndex((each) =>
     each.test(name),
   );
 }

@@ -6,30 +6,34 @@ import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.j
 import type { LabStatus } from '@holdfast/lab';
 import { SCRIPTS } from './layers.ts';
 import { HOST_WAIT, outputOf, Shell } from './shell.ts';
-import { bmcAddress, hostAddress, PDU_ADDRESS, type Site } from './site.ts';
+import { bmcAddress, currentAddress, hostAddress, PDU_ADDRESS, type Site } from './site.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
 export class SystemdHost extends Shell {
-  readonly address: string;
-  /** The address of the host's IPMI BMC, with the user `admin` and the password `secret`. */
-  readonly bmcAddress: string;
   readonly outlet: number;
   readonly #site: Site;
   readonly #lab: Shell;
 
   constructor(site: Site, name: string, number: number) {
     super(name, site.enter(name));
-    this.address = hostAddress(number);
-    this.bmcAddress = bmcAddress(number);
     this.outlet = number;
     this.#site = site;
     this.#lab = new Shell('the lab', site.enter('lab'));
   }
 
+  get address(): string {
+    return currentAddress(this.#site, hostAddress(this.outlet));
+  }
+
+  /** The address of the host's IPMI BMC, with the user `admin` and the password `secret`. */
+  get bmcAddress(): string {
+    return currentAddress(this.#site, bmcAddress(this.outlet));
+  }
+
   /** The options with which `crm cluster init` and `join` configure the PDU for this host. */
   get pduOptions(): string {
-    return `--fence pdu --fence-address ${PDU_ADDRESS} --fence-plug ${this.outlet}`;
+    return `--fence pdu --fence-address ${currentAddress(this.#site, PDU_ADDRESS)} --fence-plug ${this.outlet}`;
   }
 
   crm(words: string, input = ''): Promise<EndedProgram> {

@@ -11,7 +11,7 @@ import {
   missingSystemdHosts,
 } from './layers.ts';
 import { Shell } from './shell.ts';
-import { openSite, type Site, type SiteDevice } from './site.ts';
+import { currentAddress, FIRST_SUBNET, openSite, type Site, type SiteDevice } from './site.ts';
 
 const NAMES = ['haone', 'hatwo', 'hathree'] as const;
 
@@ -98,6 +98,34 @@ export class SystemdHosts {
         `table ip cut\ndelete table ip cut\ntable ip cut {\n${chain}\n}\n`,
       );
     });
+  }
+
+  /**
+   * Shuts the hosts down and boots them on another /24, such as `10.80.0`. The devices and the client move too, and
+   * everything keeps its last octet. Only eth0 is reconfigured, so /etc/hosts still has the old addresses.
+   */
+  async moveToSubnet(subnet: string): Promise<void> {
+    const { site } = this;
+    await this.each(async (host) => {
+      await host.must(`sed -i 's/ ${site.subnet}[.]/ ${subnet}./' /etc/network/interfaces`);
+      await host.shutDown();
+    });
+    site.subnet = subnet;
+    // The devices cannot rebind their sockets, so their new addresses are translated.
+    const moves = site.deviceAddresses.map((old) => ({ old, next: currentAddress(site, old) }));
+    await this.client.must(
+      `${moves.map(({ next }) => `ip address replace ${next}/24 dev br0`).join('\n')}; nft -f -`,
+      `table ip moved
+      delete table ip moved
+      table ip moved {
+        chain prerouting {
+          type nat hook prerouting priority -100
+          ${moves.map(({ old, next }) => `ip daddr ${next} dnat to ${old}`).join('\n')}
+          ${subnet === FIRST_SUBNET ? '' : `ip daddr ${FIRST_SUBNET}.0/24 drop`}
+        }
+      }\n`,
+    );
+    await this.each((host) => host.powerOn());
   }
 
   /** Returns the events of all power devices. */

@@ -10,6 +10,9 @@ import { stopProcess } from '../processes.ts';
 import { SCRIPTS } from './layers.ts';
 import { HOST_WAIT } from './shell.ts';
 
+/** The first three octets of all addresses, until `moveToSubnet` is called. */
+export const FIRST_SUBNET = '10.78.0';
+
 /** The address of the PDU (APC, SNMP community `private`), and of clients. Host N is on outlet N. */
 export const PDU_ADDRESS = '10.78.0.254';
 
@@ -20,6 +23,10 @@ export const bmcAddress = (number: number): string => `10.78.0.${200 + number}`;
 export type SiteDevice = { readonly address: string } & Readonly<Record<string, unknown>>;
 
 export type Site = {
+  /** The first three octets of the current addresses. */
+  subnet: string;
+  /** The addresses in `FIRST_SUBNET` on which the devices listen. */
+  readonly deviceAddresses: readonly string[];
   /** The path at which this process sees the site's /run/site. */
   readonly directory: string;
   /** Returns the command prefix for a host, or for `lab`. */
@@ -27,6 +34,11 @@ export type Site = {
   readonly request: (request: object) => Promise<unknown>;
   readonly close: () => Promise<void>;
 };
+
+/** Translates an address in `FIRST_SUBNET` to the site's current subnet. */
+export function currentAddress({ subnet }: Site, address: string): string {
+  return address.replace(FIRST_SUBNET, subnet);
+}
 
 /** `variables` are those of boot.sh. */
 export async function openSite(
@@ -43,7 +55,8 @@ export async function openSite(
   }));
   const devices = [...standardDevices(names), ...extraDevices];
   const scenario = JSON.stringify({ name: 'site', folder: 'lab', machines, devices });
-  const addresses = [...new Set(devices.map(({ address }) => address))].join(' ');
+  const deviceAddresses = [...new Set(devices.map(({ address }) => address))];
+  const addresses = deviceAddresses.join(' ');
   // In its own process group, the script survives Ctrl-C and cleans up after this process has exited.
   const child = spawn('bash', [join(SCRIPTS, 'site.sh'), scenario, addresses, ...lab], {
     detached: true,
@@ -60,6 +73,8 @@ export async function openSite(
   await eventually('the lab has started', hasStarted, { timeoutMs: HOST_WAIT.timeoutMs });
   const cgroup = line.replace(/^\d+ /, '');
   return {
+    subnet: FIRST_SUBNET,
+    deviceAddresses,
     directory: directory(),
     enter: (name) => ['bash', join(SCRIPTS, 'enter.sh'), cgroup, name],
     request: (request) => askLabControl(control(), request, HOST_WAIT.timeoutMs),

@@ -76,22 +76,6 @@ function onPacket(step: Step, packet: Packet): void {
       onWritten(step, packet.id);
       break;
     case 'sync-start':
-    case 'sync-block':
-    case 'sync-next':
-    case 'sync-end':
-    case 'sync-confirmed':
-      onSyncPacket(step, packet);
-  }
-}
-
-function onPeerRead(step: Step, { id, offset, length }: Extract<Packet, { kind: 'read' }>): void {
-  const data = readDisk(step.state, offset, length);
-  sendPacket(step, { kind: 'read-result', id, ...(data && { data }) });
-}
-
-function onSyncPacket(step: Step, packet: Extract<Packet, { kind: `sync-${string}` }>): void {
-  switch (packet.kind) {
-    case 'sync-start':
       onSyncStart(step, packet.generation, packet.blocks);
       break;
     case 'sync-block':
@@ -105,8 +89,12 @@ function onSyncPacket(step: Step, packet: Extract<Packet, { kind: `sync-${string
       break;
     case 'sync-confirmed':
       onSyncConfirmed(step);
-      break;
   }
+}
+
+function onPeerRead(step: Step, { id, offset, length }: Extract<Packet, { kind: 'read' }>): void {
+  const data = readDisk(step.state, offset, length);
+  sendPacket(step, { kind: 'read-result', id, ...(data && { data }) });
 }
 
 /** If only one primary is allowed and both nodes request the role, the node with the lower name wins. */

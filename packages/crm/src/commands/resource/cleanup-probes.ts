@@ -4,7 +4,7 @@ import { awaitCleanupProbes } from '@holdfast/pacemaker-tools';
 import type { CrmShell } from '../../core/shell.ts';
 import { runToolStepsFromShell } from '../../core/tool-steps.ts';
 
-type CleanupExtent = {
+export type CleanupExtent = {
   /** The IDs of the primitives, or undefined for all. */
   readonly resources: readonly string[] | undefined;
   readonly node: string | undefined;

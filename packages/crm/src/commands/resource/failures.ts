@@ -28,8 +28,10 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../../core/shell.ts';
+import type { CleanupExtent } from './cleanup-probes.ts';
 import { requireResource } from './edits.ts';
 import { acceptsResumedMoves } from './move-warnings.ts';
+import { resolveResourceIds } from './tags.ts';
 
 /**
  * Cleans up only failed resources. Other resources are not probed again, because their dependents would be restarted
@@ -53,8 +55,7 @@ async function forgetHistory(
   const { cib } = read.value;
   const target = findCleanupTarget(cib, input);
   if (!target.ok) return reportShellError(shell, target.fault, 105);
-  const { resource, node } = target.value;
-  const resources = resource === undefined ? undefined : primitivesOf(cib, resource);
+  const { resources, node } = target.value;
   const isAccepted = await acceptsResumedMoves(
     shell,
     cib,
@@ -107,16 +108,17 @@ async function askCleanup(
 /** The resource and node to clean up. Undefined means all. */
 type CleanupTarget = { readonly resource: string | undefined; readonly node: string | undefined };
 
-/** Validates the target, and returns the names as spelled in the configuration. */
+/** Validates the target, and returns its primitives and the node name as spelled in the configuration. */
 function findCleanupTarget(
   cib: XmlElement,
   { resource, node }: CleanupTarget,
-): Result<CleanupTarget, string> {
-  const found = resource === undefined ? undefined : requireResource(cib, resource);
+): Result<CleanupExtent, string> {
+  const found = resource === undefined ? undefined : resolveResourceIds(cib, [resource]);
   if (found?.ok === false) return found;
-  if (node === undefined) return ok({ resource, node });
+  const resources = found && [...new Set(found.value.flatMap((id) => primitivesOf(cib, id)))];
+  if (node === undefined) return ok({ resources, node });
   const name = findCibNodeName(cib, node);
-  return name === undefined ? fail(unknownNodeText(cib, node)) : ok({ resource, node: name });
+  return name === undefined ? fail(unknownNodeText(cib, node)) : ok({ resources, node: name });
 }
 
 /** Returns the primitives in a resource. A collective resource is cleaned up one primitive at a time. */

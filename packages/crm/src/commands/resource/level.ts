@@ -25,12 +25,14 @@ import { runCleanupCommand, runFailcountCommand, runRefreshCommand } from './fai
 import { PREFLIGHT_COMMANDS } from './preflight/commands.ts';
 import { runRestartCommand } from './restart.ts';
 import { showResourceStatus } from './status.ts';
+import { resolveResourceIds } from './tags.ts';
 import { RESOURCE_VIEW_COMMANDS } from './views.ts';
 import { traceResource, untraceResource } from './trace.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
-const RESOURCES = [{ ...RESOURCE, isRepeated: true }] as const;
+const RESOURCE_OR_TAG = { ...RESOURCE, help: 'a resource or a tag' } as const;
+const RESOURCES = [{ ...RESOURCE_OR_TAG, isRepeated: true }] as const;
 const NODE = { name: 'NODE', kind: 'node', isOptional: true } as const;
 const FORCE = {
   name: '--force',
@@ -39,7 +41,10 @@ const FORCE = {
 } as const;
 
 const CLEANUP_WORDS = {
-  arguments: [{ ...RESOURCE, isOptional: true, help: 'default: all resources' }, NODE],
+  arguments: [
+    { ...RESOURCE, isOptional: true, help: 'a resource or a tag; default: all resources' },
+    NODE,
+  ],
   options: [FORCE],
 } as const;
 
@@ -49,7 +54,7 @@ export const resourceLevel: ShellLevel = {
     defineShellCommand({
       names: 'status show list locate',
       help: 'Shows where resources are running.',
-      arguments: [{ ...RESOURCE, isRepeated: true, isOptional: true }],
+      arguments: [{ ...RESOURCE_OR_TAG, isRepeated: true, isOptional: true }],
       options: [JSON_OPTION],
       run: (shell, { resource, json }) => showResourceStatus(shell, resource, json),
     }),
@@ -78,7 +83,7 @@ export const resourceLevel: ShellLevel = {
     defineFreeShellCommand({
       names: 'maintenance',
       help: 'Sets maintenance mode, in which a resource is neither monitored nor stopped.',
-      arguments: [RESOURCE, { name: 'STATE', kind: ['on', 'off'], isOptional: true }],
+      arguments: [RESOURCE_OR_TAG, { name: 'STATE', kind: ['on', 'off'], isOptional: true }],
       least: 1,
       most: 2,
       run: maintenance,
@@ -199,11 +204,13 @@ function metaCommand(verb: string, name: string, value: string, help: string): S
 function setAll(
   shell: CrmShell,
   cib: XmlElement,
-  ids: readonly string[],
+  names: readonly string[],
   pair: { readonly name: string; readonly value: string },
 ): Result<XmlElement, string> {
+  const ids = resolveResourceIds(cib, names);
+  if (!ids.ok) return ids;
   let next: Result<XmlElement, string> = { ok: true, value: cib };
-  for (const id of ids) {
+  for (const id of ids.value) {
     if (!next.ok) return next;
     next = setMeta(next.value, id, { ...pair, managesChildren: shell.managesChildren });
   }
@@ -219,9 +226,7 @@ function maintenance(
     return Promise.resolve(reportShellError(shell, `expected on or off, found "${state}"`));
   }
   const value = String(isOn);
-  return changeCib(shell, (cib) =>
-    setMeta(cib, id, { name: 'maintenance', value, managesChildren: shell.managesChildren }),
-  );
+  return changeCib(shell, (cib) => setAll(shell, cib, [id], { name: 'maintenance', value }));
 }
 
 function pairCommand(

@@ -22,6 +22,7 @@ import {
 import { runToolStepsFromShell } from '../../core/tool-steps.ts';
 import { dropRestart, movableResourceId, requireResource, restartSetId } from './edits.ts';
 import { dcWallClockMs } from './dc-time.ts';
+import { resolveResourceIds } from './tags.ts';
 
 /** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */
 const RESTART_MS_MAX = 180_000;
@@ -29,15 +30,17 @@ const LOOK_EVERY_MS = 250;
 
 export async function runRestartCommand(
   shell: CrmShell,
-  ids: readonly string[],
+  names: readonly string[],
 ): Promise<ShellExitCode> {
   if (shell.cibFile !== undefined)
     return reportShellDaemonFault(shell, nothingRunsInCibFile(shell.cibFile.path));
-  for (const id of ids) {
+  const initial = await fetchCib(shell);
+  if (!initial.ok) return reportShellDaemonFault(shell, initial.fault);
+  const ids = resolveResourceIds(initial.value.cib, names);
+  if (!ids.ok) return reportShellError(shell, ids.fault, 105);
+  for (const id of ids.value) {
     const read = await fetchCib(shell);
     if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-    const resource = requireResource(read.value.cib, id);
-    if (!resource.ok) return reportShellError(shell, resource.fault, 105);
     const cib = await whenStarted(shell, read.value.cib, id);
     if (cib === undefined)
       return reportShellError(

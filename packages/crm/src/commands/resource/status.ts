@@ -10,20 +10,19 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../../core/shell.ts';
-import { requireResource } from './edits.ts';
+import { resolveResourceIds } from './tags.ts';
 
 export async function showResourceStatus(
   shell: CrmShell,
-  ids: readonly string[],
+  names: readonly string[],
   isJson: boolean,
 ): Promise<ShellExitCode> {
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
   const { cib } = read.value;
-  for (const id of ids) {
-    const found = requireResource(cib, id);
-    if (!found.ok) return reportShellError(shell, found.fault, 105);
-  }
+  const resolved = resolveResourceIds(cib, names);
+  if (!resolved.ok) return reportShellError(shell, resolved.fault, 105);
+  const ids = resolved.value;
   const cluster = readClusterFromXml(cib, shell.io.now());
   if (isJson) {
     const all = cibSectionElements(cib, 'resources').map(

@@ -129,7 +129,7 @@ export const nodeLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'show list',
-      help: 'Show the node configuration.',
+      help: 'Show the node configuration, and which nodes are offline.',
       arguments: [{ ...NODE, isOptional: true }],
       run: (shell, { node }) => show(shell, node),
     }),
@@ -252,11 +252,16 @@ async function show(shell: CrmShell, name: string | undefined): Promise<ShellExi
   if (!known.ok) return reportShellDaemonFault(shell, known.fault);
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const { readClusterFromXml } = await import('@holdfast/crm-status');
+  const offline = readClusterFromXml(read.value.cib, shell.io.now()).nodes.filter(
+    ({ isOnline }) => !isOnline,
+  );
   for (const node of cibSectionElements(read.value.cib, 'nodes')) {
     const { uname = '', id = '', type = 'member' } = node.attributes;
     if (name !== undefined && uname !== known.value) continue;
     const [, ...rest] = showNode(maskCibSecrets(node), { referenced: new Set() });
-    shell.io.out([`${uname}(${id}): ${type}`, ...rest].join('\n\t').concat('\n'));
+    const state = offline.some((each) => each.name === uname) ? '(offline)' : '';
+    shell.io.out([`${uname}(${id}): ${type}${state}`, ...rest].join('\n\t').concat('\n'));
   }
   return SHELL_EXIT_OK;
 }

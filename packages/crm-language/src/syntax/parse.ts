@@ -60,9 +60,9 @@ export function parseCrmObject(words: readonly string[]): Result<ParsedCrmObject
   const place = wordCursor(WITH_SETS.includes(command) ? words.flatMap(splitBrackets) : words);
   const parser = Object.hasOwn(PARSERS, command) ? PARSERS[command] : undefined;
   if (parser === undefined) {
-    return fail(
-      `unknown object type "${words[0] ?? ''}".${suggestShellWord(command, OBJECT_COMMANDS)}`,
-    );
+    // In a file of another kind, the first word can be binary data or span many lines.
+    const shown = (words[0] ?? '').replace(/^(.{40}).+/su, '$1…').replace(/\p{Cc}/gu, '?');
+    return fail(`unknown object type "${shown}".${suggestShellWord(command, OBJECT_COMMANDS)}`);
   }
   place.at = 1;
   try {

@@ -8,10 +8,12 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { configurationOf, putCrmObject } from '@holdfast/crm-language';
-import { inDependencyOrder, readTextObjects } from '../configure/text.ts';
+import { describeTextFaults, inDependencyOrder, readTextObjects } from '../configure/text.ts';
 
 /** The commands of a script for `crm configure` that define no object. */
-const SCRIPT_COMMAND = /^[ \t]*(configure|commit|show|verify|quit|exit|bye|end|up)[ \t]*(?=\r?$)/gm;
+const SCRIPT_COMMAND = /^\s*(commit|show|verify|quit|exit|bye|end|up)\s*$/;
+/** The words that precede a definition in a shell script, or in a script for `crm -f`. */
+const CONFIGURE_PREFIX = /^\s*((sudo\s+)?(\S*\/)?crm\s+(--?\w[\w-]*\s+)*)?conf(ig(ure)?)?(\s+|$)/;
 
 /** If a text in crm syntax defines no nodes, it receives those of corosync.conf, as a new cluster does. */
 export function readCibText(
@@ -19,13 +21,14 @@ export function readCibText(
   nodes: readonly { readonly id: number; readonly name: NodeName }[],
 ): Result<XmlElement, readonly string[]> {
   if (/^\s*</.test(text)) return readXml(text);
-  const objects = readTextObjects(text.replace(SCRIPT_COMMAND, ''));
+  const objects = readTextObjects(text, (command) =>
+    command.replace(CONFIGURE_PREFIX, '').replace(SCRIPT_COMMAND, ''),
+  );
   if (!objects.ok && /^[ \t]*(sudo[ \t]+)?pcs[ \t]/m.test(text))
     return fail([
       'the file contains pcs commands; export the configuration with "pcs cluster cib FILE", and use that file',
     ]);
-  if (!objects.ok)
-    return fail(objects.fault.map(({ line, text: error }) => `line ${line}: ${error}`));
+  if (!objects.ok) return fail(describeTextFaults(objects.fault));
   if (objects.value.length === 0)
     return fail(['the file defines nothing; write it with "crm configure save FILE"']);
   const hasNodes = objects.value.some(({ parsed }) => parsed.kind === 'node');

@@ -23,7 +23,7 @@ import {
   reportShellError,
   type CrmShell,
 } from '../../core/shell.ts';
-import { type TextFault, takeText } from './text.ts';
+import { describeTextFaults, type TextFault, takeText } from './text.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 import { withCurrentRecords } from '../../core/cib/data-records.ts';
@@ -51,15 +51,14 @@ export async function loadDraft(
   return SHELL_EXIT_OK;
 }
 
-/** Reports every error with its line number, followed by the overall outcome. */
+/** Reports the errors with their line numbers, followed by the overall outcome. */
 export function reportTextFaults(
   shell: CrmShell,
   source: string,
   faults: readonly TextFault[],
   outcome: string,
 ): ShellExitCode {
-  const inOrder = [...faults].sort((a, b) => a.line - b.line);
-  for (const { line, text } of inOrder) reportShellError(shell, `${source}: line ${line}: ${text}`);
+  for (const text of describeTextFaults(faults)) reportShellError(shell, `${source}: ${text}`);
   return reportShellError(shell, `${source}: ${outcome}`);
 }
 

@@ -31,6 +31,8 @@ export type TextObject = {
 
 export type TextFault = { readonly line: number; readonly text: string };
 
+const REPORTED_FAULTS_MAX = 20;
+
 /** The text to load. `file` is its source, used to locate errors that are detected only at commit time. */
 type CrmText = {
   readonly text: string;
@@ -81,11 +83,28 @@ function withSecretsOf(
   return faults.length === 0 ? ok(restored) : fail(faults);
 }
 
-export function readTextObjects(text: string): Result<readonly TextObject[], readonly TextFault[]> {
+/** Returns the first errors in line order, and counts the rest. A file of another kind has an error on every line. */
+export function describeTextFaults(faults: readonly TextFault[]): readonly string[] {
+  const lines = faults
+    .toSorted((a, b) => a.line - b.line)
+    .map(({ line, text }) => `line ${line}: ${text}`);
+  if (lines.length <= REPORTED_FAULTS_MAX) return lines;
+  return [
+    ...lines.slice(0, REPORTED_FAULTS_MAX / 2),
+    `${lines.length - REPORTED_FAULTS_MAX / 2} more errors are not shown; check that this is a configuration in crm syntax or XML`,
+  ];
+}
+
+/** `definitionOf` returns the part of a command that defines an object, or an empty string to skip the command. */
+export function readTextObjects(
+  text: string,
+  definitionOf: (command: string) => string = (command) => command,
+): Result<readonly TextObject[], readonly TextFault[]> {
   const objects: TextObject[] = [];
   const faults: TextFault[] = [];
   let comments: string[] = [];
-  for (const { text: command, number: line } of joinContinuedLines(text)) {
+  for (const { text: written, number: line } of joinContinuedLines(text)) {
+    const command = definitionOf(written);
     if (/^\s*$/.test(command)) continue;
     const [, comment] = /^\s*#(.*)$/.exec(command) ?? [];
     if (comment !== undefined) {

@@ -10,6 +10,7 @@ import {
 } from '@holdfast/status';
 import { fetchAgentMetadata } from '../../core/agents.ts';
 import { callDaemonFromShell, type CrmShell, printShellWarning } from '../../core/shell.ts';
+import { crmshDefaultNote, interleaveWarnings } from './crmsh-defaults.ts';
 import { adviceWarnings, type TimedResource, timedResource } from './timeout-warnings.ts';
 
 type Examined = { readonly part: ClusterResource; readonly timed: TimedResource };
@@ -23,6 +24,7 @@ export async function printResourceWarnings(
   cib: XmlElement,
   before?: XmlElement,
 ): Promise<void> {
+  for (const text of interleaveWarnings(cib, before)) printShellWarning(shell, text);
   if (before !== undefined && hasSameResources(cib, before)) return;
   printMonitorWarnings(shell, cib, before);
   const known = before && primitivesByKey(shell, before);
@@ -55,8 +57,13 @@ function monitorWarnings(cib: XmlElement): readonly string[] {
     .filter(({ operations }) =>
       operations.every((op) => op.name !== 'monitor' || isOperationDisabled(op)),
     )
-    .flatMap((each) => unmonitoredFinding(each, false) ?? [])
-    .map(findingText);
+    .flatMap((each) => {
+      const finding = unmonitoredFinding(each, false);
+      if (finding === undefined) return [];
+      const isDisabled = each.operations.some(({ name }) => name === 'monitor');
+      const note = isDisabled ? '' : ` (${crmshDefaultNote('a monitor')})`;
+      return [findingText({ ...finding, text: `${finding.text}${note}` })];
+    });
 }
 
 /** A draft shares its unchanged sections with the original, so most commits need not be read. */

@@ -6,7 +6,7 @@ import {
   milliseconds,
   parseDurationLeniently,
 } from '@holdfast/base';
-import { mergeNvSets, parseRole } from '@holdfast/cib';
+import { mergeNvSets, parseRole, writtenMetaOption } from '@holdfast/cib';
 import {
   type Cluster,
   type ClusterResource,
@@ -16,6 +16,7 @@ import {
   parseIntervalMs,
   topAncestorOf,
 } from '@holdfast/status';
+import { crmshDefaultNote } from './crmsh-defaults.ts';
 
 type Action = Readonly<Record<string, string>>;
 
@@ -31,9 +32,19 @@ export type TimedResource = {
   readonly agent: string;
   /** The operations whose failure interrupts the service, whether or not they are configured. */
   readonly operations: readonly (Run & { readonly timeoutMs: number })[];
+  /** The operations to which crmsh would have added the advised timeout. */
+  readonly untimedTasks: readonly string[];
+  /** The ID of the enclosing clone, if that does not specify whether it is promotable. */
+  readonly plainClone: string | undefined;
 };
 
 export function timedResource(cluster: Cluster, resource: ClusterResource): TimedResource {
+  const top = topAncestorOf(resource);
+  const isPlainClone =
+    top.variant === 'clone' &&
+    !top.isPromotable &&
+    writtenMetaOption(top.meta, 'promotable') === undefined;
+  const configured = resource.primitive?.operations ?? [];
   return {
     id: resource.xmlId,
     agent: resource.agent === undefined ? '' : formatAgentName(resource.agent),
@@ -45,10 +56,14 @@ export function timedResource(cluster: Cluster, resource: ClusterResource): Time
         ...run,
         timeoutMs: operationTimeoutMs(cluster, resource, run.task, run.intervalMs),
       })),
+    untimedTasks: ['start', 'stop', 'monitor', 'promote', 'demote'].filter((task) =>
+      configured.every(({ name, options }) => name !== task || options['timeout'] === undefined),
+    ),
+    plainClone: isPlainClone ? top.xmlId : undefined,
   };
 }
 
-/** Returns at most one warning for all timeouts, and one if the agent cannot migrate. */
+/** Returns at most one warning for all timeouts, one if the agent cannot migrate, and one if it could promote. */
 export function adviceWarnings(
   resource: TimedResource,
   actions: readonly Action[],
@@ -59,11 +74,29 @@ export function adviceWarnings(
     actions.length > 0 &&
     actions.every(({ name }) => name !== 'migrate_to');
   const text = `${id}: allow-migrate is set, but ${agent} has no action migrate_to, so a move would fail; set allow-migrate=false`;
-  return [...timeoutWarnings(resource, actions), ...(cannotMigrate ? [text] : [])];
+  return [
+    ...timeoutWarnings(resource, actions),
+    ...(cannotMigrate ? [text] : []),
+    ...promotionWarnings(resource, actions),
+  ];
+}
+
+function promotionWarnings(
+  { id, agent, plainClone }: TimedResource,
+  actions: readonly Action[],
+): readonly string[] {
+  const canPromote = ['promote', 'demote'].every((task) =>
+    actions.some(({ name }) => name === task),
+  );
+  // The stand-in supports every action, whichever agent it replaces.
+  if (plainClone === undefined || !canPromote || agent === 'ocf:playground:stand-in') return [];
+  return [
+    `${plainClone}: ${agent} supports promotion, but ${id} will never be promoted (${crmshDefaultNote('promotable=true')}); set promotable to true or false`,
+  ];
 }
 
 function timeoutWarnings(
-  { id, agent, operations }: TimedResource,
+  { id, agent, operations, untimedTasks }: TimedResource,
   actions: readonly Action[],
 ): readonly string[] {
   const short = operations
@@ -79,8 +112,11 @@ function timeoutWarnings(
   const effect = short.some(({ task }) => task === 'stop')
     ? 'a stop that times out gets the node fenced'
     : 'a timeout interrupts the service';
+  const note = short.some(({ task }) => untimedTasks.includes(task))
+    ? ` (${crmshDefaultNote('the advised timeouts')})`
+    : '';
   return [
-    `${id}: the timeout of ${listOf([...names])} is shorter than ${agent} advises, and ${effect}; set ${[...fixes].join(' ')}`,
+    `${id}: the timeout of ${listOf([...names])} is shorter than ${agent} advises, and ${effect}${note}; set ${[...fixes].join(' ')}`,
   ];
 }
 

@@ -86,3 +86,12 @@ void t.test('allow-migrate is reported if it cannot take effect', (t) => {
   }
   t.end();
 });
+
+void t.test('a clone of an agent that can promote must specify whether it is promotable', (t) => {
+  const actions = ['promote', 'demote'].map((name) => ({ name, timeout: '10s' }));
+  t.match(warningsOf(`${AGENT}\nclone c vm`, actions), [/^c: .*does not add promotable=true/]);
+  for (const line of ['', 'ms c vm', 'clone c vm meta promotable=false'])
+    t.same(warningsOf(`${AGENT}\n${line}`, actions), [], line);
+  t.same(warningsOf(`${AGENT}\nclone c vm`, []), []);
+  t.end();
+});

@@ -16,7 +16,8 @@ const ADDRESS = '10.78.0.110';
 const sql = (query: string) =>
   `PGCONNECT_TIMEOUT=3 PGPASSWORD=tiger psql -XAtq -h ${ADDRESS} -U postgres -c "${query}"`;
 const ROWS = sql('select count(*) from sales');
-const QUICK = 'env -i /usr/sbin/crm cluster shutdown --timeout 30s --restart-after 5s';
+const QUICK_OPTIONS = '--timeout 30s --restart-after 5s';
+const QUICK = `env -i /usr/sbin/crm cluster shutdown ${QUICK_OPTIONS}`;
 
 /** The UPS is attached to hatwo, so the database's primary calls the hook first. */
 async function installNut(hosts: SystemdHosts) {
@@ -88,7 +89,11 @@ void t.test(
       await untilReplicating(one);
       await one.must(`${QUICK} >/dev/null 2>&1 &
       until crm cluster status | grep -q 'shutting down'; do kill -0 $!; done; kill -9 $!`);
-      await two.must(QUICK);
+      await two.must(`echo 'SHUTDOWN_OPTIONS="${QUICK_OPTIONS}"' >>/etc/default/holdfast
+      systemctl start holdfast-shutdown.service
+      sed -i /^SHUTDOWN_OPTIONS/d /etc/default/holdfast`);
+      t.match((await two.run('pg_isready')).out, /no response/, 'the hook waits for the stop');
+      t.match(await two.must('systemctl cat holdfast-restart.timer'), /OnActiveSec=35s/);
       await one.until('! systemctl is-active holdfast');
       await one.until(ROWS, /^100$/m);
       t.notMatch(await one.must('crm fence history'), /haone|hatwo/);

@@ -15,6 +15,7 @@ import type { UdpLinkAddresses } from '@holdfast/transport-udp';
 import { resolveLinks } from './addresses.ts';
 import type { QuorumConfig } from '@holdfast/quorum';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
+import { checkFipsMode } from '../cli/fips.ts';
 import { readSharedKey } from './shared-key.ts';
 
 /** The node name and bind addresses from the command line. If they are empty, they are taken from corosync.conf. */
@@ -39,6 +40,8 @@ export async function loadConfiguration(
   file: string,
   { node, bind }: NodeSelection,
 ): Promise<Result<DaemonConfiguration, StartFault>> {
+  const fips = await checkFipsMode();
+  if (!fips.ok) return fips;
   const text = await readConfText(file);
   if (!text.ok) return text;
   const parsed = parseCorosyncConf(text.value, file);
@@ -48,7 +51,9 @@ export async function loadConfiguration(
   if (conf.refusals.length > 0)
     return fail({ code: HOLDFASTD_EXIT.config, sentences: conf.refusals.map(describeConf) });
   const self = findSelf(conf, node);
-  return self.ok ? deriveConfiguration(conf, self.value, bind) : self;
+  const derived = self.ok ? await deriveConfiguration(conf, self.value, bind) : self;
+  if (!derived.ok) return derived;
+  return ok({ ...derived.value, warnings: [...fips.value, ...derived.value.warnings] });
 }
 
 /** Derives one node's settings from the configuration, resolving host names and reading the key. */

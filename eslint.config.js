@@ -114,6 +114,7 @@ export default defineConfig(
             '@holdfast/base/installation',
             '@holdfast/base/network-check',
             '@holdfast/base/options',
+            '@holdfast/base/postgres-files',
             '@holdfast/base/processes',
             '@holdfast/base/replace-file',
           ],
@@ -140,7 +141,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{confinement,connections,data/digest,idle-collection,input-files,installation,network-check,processes,replace-file,time-limit}.ts',
+      'packages/base/src/{confinement,connections,data/digest,idle-collection,input-files,installation,network-check,postgres-files,processes,replace-file,time-limit}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

@@ -1,6 +1,6 @@
 /** The files that preflight watches, and the comparison of pg_hba.conf with the primary's. */
 import t from 'tap';
-import { findPostgresFiles } from '#src/server/configuration-files.js';
+import { findPostgresFiles } from '@holdfast/base/postgres-files';
 import { findMissingHbaRules } from '#src/server/hba.js';
 
 const CLIENT = 'host shop till 192.0.2.0/24';

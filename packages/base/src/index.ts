@@ -152,3 +152,4 @@ export {
   type FenceAgentKind,
 } from './values/fence-agents.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
+export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';

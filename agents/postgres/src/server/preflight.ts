@@ -5,7 +5,7 @@ import { type Need, needs, type Outcome } from '@holdfast/agent';
 import { readPostgresView } from '../election/cluster.ts';
 import { postgresConfigFile, type PostgresWorld } from '../world.ts';
 import { findPeers } from './checks.ts';
-import { findPostgresFiles } from './configuration-files.ts';
+import { findPostgresFiles } from '@holdfast/base/postgres-files';
 import { findMissingHbaRules } from './hba.ts';
 import { checkPostgresModules } from './modules.ts';
 import { queryPostgres } from './query.ts';

@@ -1,9 +1,11 @@
 /** Waits for the network at startup. The daemon may start before DHCP, the name service or a bridge is ready. */
+import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { note, type Result } from '@holdfast/base';
+import { fail, note, RENUMBER_ADVICE, RENUMBER_MARKER_PATH, type Result } from '@holdfast/base';
 import { type UdpLinkAddresses, maxUdpPayload } from '@holdfast/transport-udp';
-import type { StartFault } from '../cli/exit.ts';
+import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import { type DaemonLog, openLog } from '../process/log.ts';
 import type { HoldfastdOptions } from '../cli/options.ts';
 import type { DaemonPaths } from './paths.ts';
@@ -22,7 +24,7 @@ export async function waitForDaemonAddress(
   const isHere = (): boolean => addresses.some((address) => maxUdpPayload(address) !== undefined);
   if (isHere()) return;
   const wanted = addresses.join(' or ');
-  const text = `no interface on this host has the address ${wanted}; holdfastd is waiting for it before joining the cluster`;
+  const text = `no interface on this host has the address ${wanted}; holdfastd is waiting for it before joining the cluster; ${RENUMBER_ADVICE}`;
   log.write(note('warning', 'address-awaited', text, { addresses }));
   report.waiting(text);
   // crm takes the last entry of the log for the daemon's current state.
@@ -42,6 +44,11 @@ export async function configureDaemonInTime(
   options: HoldfastdOptions,
   report: StartReport,
 ): Promise<Result<DaemonConfiguration, StartFault>> {
+  const marker = await readFile(join(paths.root, RENUMBER_MARKER_PATH), 'utf8').catch(() => '');
+  if (marker !== '') {
+    const text = `a renumbering is unfinished; run crm cluster renumber ${marker.split('\n')[0] ?? ''}`;
+    return fail({ code: HOLDFASTD_EXIT.config, sentences: [text] });
+  }
   let log: DaemonLog | undefined;
   for (;;) {
     const configured = await loadConfiguration(paths.configuration, options);

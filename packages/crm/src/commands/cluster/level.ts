@@ -13,6 +13,7 @@ import { clusterInviteCommand } from './setup/join/invite-command.ts';
 import { clusterJoinCommand } from './setup/join/command.ts';
 import { clusterTrustCommand } from './setup/trust-command.ts';
 import { CLUSTER_BACKUP_COMMANDS } from './backup/commands.ts';
+import { CLUSTER_RENUMBER_COMMANDS } from './renumber/commands.ts';
 import { CLUSTER_SERVICE_COMMANDS } from './service.ts';
 import { clusterRehearseCommand } from './rehearsal/command.ts';
 import { clusterShutdownCommand } from './shutdown.ts';
@@ -38,6 +39,7 @@ export const clusterLevel: ShellLevel = {
     clusterInviteCommand,
     clusterTrustCommand,
     ...CLUSTER_BACKUP_COMMANDS,
+    ...CLUSTER_RENUMBER_COMMANDS,
     clusterAdmitCommand,
   ],
 };

@@ -1,4 +1,5 @@
 /** Explains why a link is down, as far as this node can determine. */
+import { RENUMBER_ADVICE } from '@holdfast/base';
 import { silentMembers } from '@holdfast/crm-status';
 import type { LinkRecord } from '@holdfast/ipc';
 import type { HostInterface } from '../../host/interfaces.ts';
@@ -15,7 +16,7 @@ export function interfaceFault(
 ): LinkFault | undefined {
   const found = interfaces.find(({ addresses }) => addresses.includes(address));
   if (found === undefined) {
-    const first = `restore the address ${address} on ${node}; the node will then join automatically`;
+    const first = `${RENUMBER_ADVICE}; otherwise, restore the address ${address} on ${node}`;
     return { reason: `no interface on ${node} has the address ${address}`, way: wayOut({ first }) };
   }
   const { name, state } = found;

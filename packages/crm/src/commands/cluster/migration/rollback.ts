@@ -2,18 +2,13 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
+import { ok, type Result } from '@holdfast/base';
 import {
   changeChild,
   changedCibObjects,
-  type CibFile,
   cibFileDigest,
-  decodeCibFile,
-  describeCibFileFault,
   firstChild,
   formatXml,
-  isNewerCibFile,
-  PREPARED_CIB_FILES,
   readCibVersion,
   withAttributes,
   type XmlElement,
@@ -23,12 +18,10 @@ import {
 import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
 import { switchPacemakerCommands } from '../../../host/packaged-commands.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
+import { readCibAt, readHoldfastCib, STATE_DIRECTORY } from '../../../host/stored-cib.ts';
 import { PACEMAKER_CIB } from './pacemaker-files.ts';
 import { hostFileDigest, type PacemakerMoveRecord } from './record.ts';
 import { switchBootUnits, HOLDFAST_UNIT } from './switchover.ts';
-
-const STATE_DIRECTORY = 'var/lib/holdfast';
-const HOLDFAST_CIB = `${STATE_DIRECTORY}/cib.xml`;
 
 export type CibsOfMove = {
   readonly pacemaker: XmlElement;
@@ -52,23 +45,6 @@ export async function compareCibsOfMove(root: string): Promise<Result<CibsOfMove
   const changed =
     before === undefined || after === undefined ? [] : changedCibObjects(before, after);
   return ok({ pacemaker: pacemaker.value.root, holdfast: holdfast.value.root, changed });
-}
-
-/** Returns the CIB that the daemon would load at startup. */
-async function readHoldfastCib(root: string): Promise<Result<CibFile, string>> {
-  let newest = await readCibAt(join(root, HOLDFAST_CIB));
-  for (const name of PREPARED_CIB_FILES) {
-    const prepared = await readCibAt(join(root, STATE_DIRECTORY, name));
-    if (newest.ok && prepared.ok && isNewerCibFile(prepared.value, newest.value)) newest = prepared;
-  }
-  return newest;
-}
-
-async function readCibAt(path: string): Promise<Result<CibFile, string>> {
-  const text = await readFile(path, 'utf8').catch(() => undefined);
-  if (text === undefined) return fail(`${path} cannot be read`);
-  const read = decodeCibFile(text);
-  return read.ok ? read : fail(`${path}: ${describeCibFileFault(read.fault)}`);
 }
 
 /** Returns Pacemaker's CIB with Holdfast's latest configuration and a version higher than that of either CIB. */

@@ -32,7 +32,7 @@ async function testFenceLogin(
   if (address === undefined) return [];
   const { id, parameters } = device;
   shell.io.out(`Testing the login to the fence device at ${address} …\n`);
-  const { code, output, timedOut } = await query(shell, node, device, 'status');
+  const { code, output, timedOut } = await queryFenceDevice(shell, node, device, 'status');
   if (code === 0) {
     shell.io.out(`The login works, and the device reports that ${node} is on.\n`);
     return [];
@@ -54,7 +54,7 @@ function isWrongOutlet({ agent }: FenceDeviceSetup, code: number | null, detail:
   return agent === 'fence-pdu' && (code === STATUS_OFF || !detail.includes('no response'));
 }
 
-function query(
+export function queryFenceDevice(
   shell: CrmShell,
   node: string,
   device: FenceDeviceSetup,
@@ -81,7 +81,7 @@ async function hypervisorHint(
     ([name]) => !/^(filter|plug)$/.test(name),
   );
   const parameters = Object.fromEntries(unfiltered);
-  const { code, output } = await query(shell, node, { ...device, parameters }, 'list');
+  const { code, output } = await queryFenceDevice(shell, node, { ...device, parameters }, 'list');
   return (code === 0 ? describeListedMachines(output) : undefined) ?? hypervisorLoginAdvice(device);
 }
 

@@ -1,6 +1,6 @@
-/** Finds the files that a server reads. The result does not depend on whether it is running. */
+/** Finds the files that a PostgreSQL server reads. The result does not depend on whether it is running. */
+import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { listDirectory } from '../data/disk.ts';
 
 type Read = (path: string) => Promise<string | undefined>;
 type Found = { readonly paths: Set<string>; readonly settings: Map<string, string> };
@@ -44,6 +44,8 @@ async function follow(read: Read, path: string, found: Found): Promise<void> {
 
 async function includedFiles(name: string, path: string): Promise<readonly string[]> {
   if (name !== 'include_dir') return /^include(_if_exists)?$/.test(name) ? [path] : [];
-  const names = (await listDirectory(path)).filter((each) => /^[^.].*\.conf$/.test(each));
+  const names = (await readdir(path).catch((): string[] => [])).filter((each) =>
+    /^[^.].*\.conf$/.test(each),
+  );
   return names.sort().map((each) => `${path}/${each}`);
 }

@@ -56,6 +56,7 @@ export async function guestRemoval(
       },
       ...stepOnBothNodes(nodes, `set ${config} aside`, [
         setAsideCommand(config, `removed-${stamp}`),
+        setAsideCommand(`${config}.previous`, `removed-${stamp}`),
       ]),
     ],
     warnings: isRunning

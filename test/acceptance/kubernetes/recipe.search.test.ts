@@ -39,6 +39,7 @@ async function completes(t: Test, { one, two }: SystemdHosts) {
   t.match(await two.must('crm setup kubernetes --run-kubeadm --yes'), 'hatwo: run kubeadm init');
   await one.until(`${KUBECTL} get nodes`, /haone +Ready[^]*till-b +Ready/);
   await one.until('! crm status | grep agent.conf');
+  t.match(await one.run(`${SETUP} --json`), { code: 0, out: /"changed": false/ });
   t.not(
     (await one.run('curl -ksf https://10.78.0.110:2379/version')).code,
     0,

@@ -42,6 +42,12 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
   await follow('Set up a Compose project');
   t.equal(await client.must(`${CURL} 10.78.0.100:8080`), 'order-1\n');
 
+  const repeated = `setup service --compose ${FILE} --address 10.78.0.100 --json`;
+  t.match(await two.crm(repeated), { code: 0, out: /"changed": false/ });
+  await two.must(`echo '# edited' >>${FILE}`);
+  t.match(await two.crm(repeated), { code: 1, out: /changed: [^]*crm setup deploy shop on hatwo/ });
+  await two.must(`sed -i '$d' ${FILE}`);
+
   await one.must(build('VERSION=2'));
   await follow('Deploy a new version');
 

@@ -56,7 +56,7 @@ export function givenAnswers({ options }: GivenAnswers): SetupAnswers {
   );
 }
 
-async function readPasswordFile(
+export async function readPasswordFile(
   shell: CrmShell,
   path: string | undefined,
 ): Promise<Result<SetupAnswers, readonly string[]>> {

@@ -1,5 +1,5 @@
 /** The `setup` level, whose recipes configure a complete replicated service, and the `script` level that lists them. */
-import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
+import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../core/shell.ts';
 import { kubernetesCommand } from './kubernetes/command.ts';
 import { ADDRESS_OPTION, PLAN_OPTIONS, PROCEDURE, RECIPE_OPTIONS } from './options.ts';
@@ -64,6 +64,7 @@ const nodeCommand = defineShellCommand({
       help: "the node's block device for a volume (default: the path of the old node's disk)",
     },
     ...PLAN_OPTIONS,
+    JSON_OPTION,
   ],
   run: async (shell, input) => {
     const { prepareNode } = await import('./replacement/command.ts');

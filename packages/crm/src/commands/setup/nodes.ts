@@ -84,6 +84,10 @@ export function startingWith([one, other]: NodePair, name: string): NodePair {
   return other.name === name ? [other, one] : [one, other];
 }
 
+export function withLocalFirst(nodes: NodePair): NodePair {
+  return startingWith(nodes, nodes.find(({ isLocal }) => isLocal)?.name ?? '');
+}
+
 /** Runs `act` on both nodes in parallel. Returns the first error, if there is one. */
 export async function onBothNodes<Value>(
   [one, other]: NodePair,

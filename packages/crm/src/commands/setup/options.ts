@@ -1,4 +1,5 @@
 /** The options that several recipes have. */
+import { JSON_OPTION } from '../../core/level.ts';
 
 export const ADDRESS_OPTION = {
   name: '--address',
@@ -40,8 +41,9 @@ export const PLAN_OPTIONS = [
 
 export const RECIPE_OPTIONS = [
   ...PLAN_OPTIONS,
+  JSON_OPTION,
   { name: '--undo', help: 'roll back an interrupted or failed setup' },
 ] as const;
 
 export const PROCEDURE =
-  'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node.';
+  'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node. If the setup is finished, the command only compares the given options with it, and fails if they differ.';

@@ -4,6 +4,7 @@ import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { ComposeEngine } from '@holdfast/compose';
 import type { NodePair } from './nodes.ts';
+import type { FinishedSetup } from './repeat/setting.ts';
 
 export type CommandsStep = {
   readonly kind: 'commands';
@@ -177,8 +178,17 @@ export type PlanningContext = {
   readonly answers: SetupAnswers;
 };
 
+/** `answers` includes the defaults, and `given` does not. */
+export type RepeatContext = PlanningContext & { readonly given: SetupAnswers };
+
 export type Recipe = {
   readonly name: string;
+  /** Set if a pair can have only one such setup. */
+  readonly isUnique?: boolean;
+  /** Returns the setup that the options refer to, or undefined if it does not exist. */
+  readonly readSetup: (
+    context: RepeatContext,
+  ) => FinishedSetup | undefined | Promise<FinishedSetup | undefined>;
   readonly questions: (nodes: readonly string[], answers: SetupAnswers) => readonly SetupQuestion[];
   /** Returns lines that help a user at a terminal to answer the questions. */
   readonly survey: (nodes: NodePair) => Promise<readonly string[]>;

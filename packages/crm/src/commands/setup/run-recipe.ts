@@ -10,16 +10,15 @@ import {
   printShellWarning,
   reportShellDaemonFault,
   reportShellError,
-  SHELL_EXIT_FAILED,
   SHELL_EXIT_OK,
   SHELL_EXIT_UNSAFE,
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { collectAnswers, type GivenAnswers, givenAnswers, onOneLine } from './answers.ts';
-import { applyPlan, type RecipeRun, rollBack } from './apply.ts';
+import { collectAnswers, givenAnswers, onOneLine } from './answers.ts';
+import { applyPlan, rollBack } from './apply.ts';
 import { checkCluster } from './cluster-checks.ts';
-import { type Consent, confirmPlan } from './confirm.ts';
+import { confirmPlan } from './confirm.ts';
 import { type NodePair, withNodePair } from './nodes.ts';
 import { findValueConflicts } from './objects.ts';
 import { formatSteps } from './plan-text.ts';
@@ -31,25 +30,31 @@ import {
   type RecipePlan,
 } from './plan.ts';
 import { isOwnerRunning, newRecord, readRecord, type RecipeRecord } from './record.ts';
+import { namesOtherSetup, repeatSetup } from './repeat/run.ts';
+import {
+  printPlan,
+  type RecipeInput,
+  reportDryRun,
+  reportObstacles,
+  type Session,
+  withSetupReport,
+} from './session.ts';
 import { runSteps } from './steps.ts';
 
-export type RecipeInput = Consent &
-  Pick<RecipeRun, 'to'> &
-  GivenAnswers & {
-    readonly dryRun: boolean;
-    readonly undo: boolean;
-  };
-
-type Session = RecipeRun & { readonly definition: Recipe; readonly input: RecipeInput };
+export { printPlan, type RecipeInput, reportDryRun, reportObstacles };
 
 export function runRecipe(
-  shell: CrmShell,
+  outer: CrmShell,
   definition: Recipe,
   input: RecipeInput,
 ): Promise<ShellExitCode> {
-  return withRecipeNodes(shell, (nodes) =>
-    dispatch({ shell, nodes, recipe: definition.name, definition, input, to: input.to }),
-  );
+  return withSetupReport(outer, input, async (shell, report) => {
+    if (input.usageError !== undefined)
+      return reportShellError(shell, input.usageError, SHELL_EXIT_USAGE);
+    return withRecipeNodes(shell, (nodes) =>
+      dispatch({ shell, nodes, recipe: definition.name, definition, input, report, to: input.to }),
+    );
+  });
 }
 
 export async function withRecipeNodes(
@@ -69,14 +74,22 @@ export async function withRecipeNodes(
 }
 
 async function dispatch(session: Session): Promise<ShellExitCode> {
-  const { shell, nodes, recipe, input } = session;
+  const { shell, recipe, input } = session;
   const stored = await readRecord(session);
   if (!stored.ok) return reportShellError(shell, stored.fault);
   const record = stored.value;
-  if (record === undefined)
+  const current = await fetchCib(shell);
+  if (!current.ok) return reportShellDaemonFault(shell, current.fault);
+  const { cib } = current.value;
+  if (record === undefined || (await namesOtherSetup(session, cib, record.plan)))
     return input.undo
       ? reportShellError(shell, `there is no unfinished crm setup ${recipe} to roll back`)
-      : ((await completeSetup(session)) ?? startSetup(session, {}));
+      : ((await repeatSetup(session, cib)) ?? startSetup(session, {}));
+  return continueSetup(session, record);
+}
+
+async function continueSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
+  const { shell, nodes, recipe, input } = session;
   const { owner, plan, started } = record;
   if (owner !== null && (await isOwnerRunning(nodes, owner)))
     return reportShellError(
@@ -86,34 +99,6 @@ async function dispatch(session: Session): Promise<ShellExitCode> {
   if (input.undo) return confirmAndRollBack(session, record, record.wasManaged);
   if (plan.steps.slice(0, started).some(isResumable)) return resumeSetup(session, record);
   return restartSetup(session, record);
-}
-
-/** Returns undefined if there is no earlier setup to complete. */
-async function completeSetup({
-  shell,
-  nodes,
-  definition,
-  input,
-}: Session): Promise<ShellExitCode | undefined> {
-  if (definition.planCompletion === undefined) return undefined;
-  const current = await fetchCib(shell);
-  if (!current.ok) return reportShellDaemonFault(shell, current.fault);
-  const planned = await definition.planCompletion({
-    nodes,
-    cib: current.value.cib,
-    answers: givenAnswers(input),
-  });
-  if (planned === undefined) return undefined;
-  if (!planned.ok) return reportObstacles(shell, planned.fault);
-  printPlan(shell, { ...planned.value, losses: [] }, []);
-  if (input.dryRun) return reportDryRun(shell);
-  const confirmed = await confirmPlan(shell, [], input);
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  const done = await runSteps(shell, nodes, planned.value.steps);
-  if (!done.ok)
-    return reportObstacles(shell, [done.fault, 'correct the problem and run the command again']);
-  shell.io.out(`\n${planned.value.summary.join('\n')}\n`);
-  return SHELL_EXIT_OK;
 }
 
 /** Rolls back a setup that cannot be resumed, and starts it again. */
@@ -141,7 +126,7 @@ async function restartSetup(session: Session, record: RecipeRecord): Promise<She
   const { errors } = await checkCluster(shell);
   if (errors.length > 0) return reportObstacles(shell, errors);
   shell.io.out('The new plan can be made only after the rollback.\n');
-  return reportDryRun(shell);
+  return reportDryRun(shell, session.report);
 }
 
 /** A record can be weeks old, and its resources may be in production by now. */
@@ -150,13 +135,17 @@ async function confirmAndRollBack(
   record: RecipeRecord,
   needsConsent: boolean,
 ): Promise<ShellExitCode> {
-  const { shell, input } = session;
-  if (input.dryRun || !needsConsent || input.yes) return rollBack(session, record, input.dryRun);
+  const { shell, recipe, input, report } = session;
+  const proceed = (): Promise<ShellExitCode> => {
+    report.changed(`to finish the rollback, run crm setup ${recipe} --undo`);
+    return rollBack(session, record, input.dryRun);
+  };
+  if (input.dryRun || !needsConsent || input.yes) return proceed();
   await rollBack(session, record, true);
   if (record.wasManaged)
     printShellWarning(shell, 'the rollback will stop and delete the resources');
   return (await askConfirmation(shell, 'Roll back these steps?'))
-    ? rollBack(session, record, false)
+    ? proceed()
     : reportShellError(
         shell,
         'nothing was changed; to roll back without a prompt, add --yes',
@@ -178,7 +167,7 @@ async function startSetup(session: Session, earlier: SetupAnswers): Promise<Shel
   if (!planned.ok) return reportObstacles(shell, planned.fault);
   const plan = planned.value;
   printPlan(shell, plan, cluster.warnings);
-  if (input.dryRun) return reportDryRun(shell);
+  if (input.dryRun) return reportDryRun(shell, session.report);
   const confirmed = await confirmPlan(shell, plan.losses, input);
   if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
   if (await hasOtherSetupStarted(session, current.value.cib))
@@ -186,6 +175,7 @@ async function startSetup(session: Session, earlier: SetupAnswers): Promise<Shel
       shell,
       'resources are being set up or have changed since the plan was made; run the command again',
     );
+  session.report.changed(resumeAdvice(session));
   return applyPlan(session, newRecord(plan), answers.value[PASSWORD_OPTION]);
 }
 
@@ -204,8 +194,11 @@ async function hasOtherSetupStarted(session: Session, planned: XmlElement): Prom
 async function resumeSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
   const { shell, recipe, input } = session;
   const { answers, steps } = record.plan;
-  const [option] =
-    Object.entries(givenAnswers(input)).find(([name, value]) => answers[name] !== value) ?? [];
+  const differences = Object.entries(givenAnswers(input))
+    .map(([setting, requested]) => ({ setting, current: answers[setting] ?? null, requested }))
+    .filter(({ current, requested }) => current !== requested);
+  session.report.differs(differences);
+  const option = differences[0]?.setting;
   if (option !== undefined)
     return reportShellError(
       shell,
@@ -217,12 +210,17 @@ async function resumeSetup(session: Session, record: RecipeRecord): Promise<Shel
   const corrections = await planCorrections(session, record.plan);
   if (!corrections.ok) return reportObstacles(shell, corrections.fault);
   shell.io.out(`Resuming the unfinished setup:\n${formatSteps(steps, record.started - 1)}\n`);
-  if (input.dryRun) return reportDryRun(shell);
+  if (input.dryRun) return reportDryRun(shell, session.report);
   const confirmed = await confirmPlan(shell, [], input);
   if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
+  session.report.changed(resumeAdvice(session));
   const corrected = await runSteps(shell, session.nodes, corrections.value);
   if (!corrected.ok) return reportShellError(shell, corrected.fault);
   return applyPlan(session, record, undefined);
+}
+
+function resumeAdvice({ recipe }: Session): string {
+  return `to resume the setup, run the command again on either node; to roll it back, run crm setup ${recipe} --undo`;
 }
 
 async function planCorrections(
@@ -233,33 +231,4 @@ async function planCorrections(
   if (steps.ok && steps.value.length > 0)
     shell.io.out(`Your changes are applied to both nodes first:\n${formatSteps(steps.value)}\n`);
   return steps;
-}
-
-export function printPlan(
-  shell: CrmShell,
-  plan: Pick<RecipePlan, 'steps' | 'losses' | 'warnings'>,
-  clusterWarnings: readonly string[],
-): void {
-  shell.io.out(
-    plan.steps.length === 0
-      ? 'Nothing needs to be changed.\n'
-      : `\nPlan:\n${formatSteps(plan.steps)}\n`,
-  );
-  for (const warning of [...clusterWarnings, ...plan.warnings]) printShellWarning(shell, warning);
-  for (const { description, token } of plan.losses)
-    printShellWarning(shell, `${description} (confirm with --overwrite ${token})`);
-}
-
-export function reportObstacles(
-  shell: CrmShell,
-  errors: readonly string[],
-  code = SHELL_EXIT_FAILED,
-): ShellExitCode {
-  for (const error of errors) reportShellError(shell, error);
-  return code;
-}
-
-export function reportDryRun(shell: CrmShell): ShellExitCode {
-  shell.io.out('This was a dry run; nothing was changed.\n');
-  return SHELL_EXIT_OK;
 }

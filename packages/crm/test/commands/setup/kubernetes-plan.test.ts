@@ -11,8 +11,11 @@ import { planExistingCluster, planNewCluster } from '#src/commands/setup/kuberne
 import { kubernetesQuestions } from '#src/commands/setup/kubernetes/questions.js';
 import { parseProbeOutput } from '#src/commands/setup/nodes.js';
 import { formatSteps } from '#src/commands/setup/plan-text.js';
+import { emptyCompletion } from '#src/commands/setup/repeat/kubernetes.js';
 import { planService } from '#src/commands/setup/service/plan.js';
+import { KUBERNETES_RECIPE } from '#src/commands/setup/kubernetes/recipe.js';
 import t from 'tap';
+import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, serviceFacts, valueOf } from '../../support/recipe-facts.js';
 
 type Answers = Record<string, string>;
@@ -59,6 +62,33 @@ function plan(found: ReturnType<typeof facts>) {
   const service = valueOf(planService({ ...serviceFacts({}, {}, { name }), answers }));
   return valueOf(planNewCluster(found, valueOf(etcdDatastore(found, service))));
 }
+
+void t.test('the options are read back from the finished setup', async (t) => {
+  for (const distribution of ['kubeadm', 'k3s']) {
+    const made = plan(facts([], [], { distribution, 'node-map': 'hatwo=b' }));
+    t.same(await differencesAfter(KUBERNETES_RECIPE, made, made.answers), {}, distribution);
+  }
+  const other = {
+    name: 'k',
+    datastore: 'kine',
+    'pod-subnet': '10.1.0.0/16',
+    'node-map': 'haone:a',
+  };
+  t.same(await differencesAfter(KUBERNETES_RECIPE, plan(facts()), other), {
+    ...{ name: 'kubernetes', datastore: 'etcd', 'pod-subnet': '10.244.0.0/16' },
+    'node-map': 'haone:haone,hatwo:hatwo',
+  });
+});
+
+void t.test('a repeated command acts only if the setup can be completed', (t) => {
+  const complete = [...RUNNING, 'file=/etc/holdfast/kubernetes/agent.conf'];
+  const kubeadm = { ...GIVEN, 'run-kubeadm': 'yes' };
+  const acts = (lines: string[], given: Answers) =>
+    emptyCompletion(facts(lines, lines).hosts, given) === undefined;
+  t.same([acts([], GIVEN), acts(complete, GIVEN), acts(complete, kubeadm)], [false, false, false]);
+  t.same([acts([], kubeadm), acts(RUNNING, GIVEN), acts(complete, {})], [true, true, true]);
+  t.end();
+});
 
 void t.test('invalid and inapplicable options are refused by name', (t) => {
   const rows: [Answers, RegExp][] = [

@@ -12,7 +12,9 @@ import {
   type PostgresNodeFacts,
 } from '#src/commands/setup/postgres/plan.js';
 import type { SourceServer } from '#src/commands/setup/postgres/source.js';
+import { POSTGRES_RECIPE } from '#src/commands/setup/postgres/recipe.js';
 import t from 'tap';
+import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, valueOf } from '../../support/recipe-facts.js';
 
 const CONFIGURATION = '/etc/postgresql/15/main';
@@ -163,4 +165,25 @@ void t.test('the verifier matches the example of RFC 7677', (t) => {
   t.notOk(isStoredPassword(verifier, 'pen'));
   for (const password of ['é', ' a', 'a\tb']) t.match(checkPassword(password), 'printable ASCII');
   t.end();
+});
+
+void t.test('the options are read back from the finished setup', async (t) => {
+  const files = { '/var/lib/pacemaker/lrm/secrets/db/password': 'tiger' };
+  for (const [facts, synchronous, other] of [
+    [created(), 'yes', 'strict'],
+    [existing(), 'strict', 'no'],
+    [existing(), 'no', 'yes'],
+  ] as const) {
+    const answers = { ...facts.answers, synchronous, port: '5432', data: 'new' };
+    const plan = valueOf(planPostgres({ ...facts, answers }));
+    const compare = (changes: Record<string, string>) =>
+      differencesAfter(POSTGRES_RECIPE, plan, { ...answers, ...changes }, { files });
+    t.same(await compare({}), {});
+    t.same(await compare({ synchronous: other, port: '5433', 'password-file': 'lion' }), {
+      synchronous,
+      port: '5432',
+      'password-file': '(hidden)',
+    });
+    t.equal(await compare({ name: 'second' }), undefined);
+  }
 });

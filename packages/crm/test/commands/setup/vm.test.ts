@@ -1,6 +1,12 @@
 /** Tests the questions of `crm setup vm`, its choice of the guest, and its plan. */
 import { answerSetupUnattended, checkSetupAnswer } from '@holdfast/bootstrap';
-import { type GuestDomain, parseGuestDomain } from '@holdfast/guest';
+import {
+  type GuestDomain,
+  guestDefinitionPath,
+  parseGuestDomain,
+  planGuestLayout,
+  replicatedGuestXml,
+} from '@holdfast/guest';
 import { formatSteps } from '#src/commands/setup/plan-text.js';
 import { newRecord } from '#src/commands/setup/record.js';
 import { findMissingCheckProgram } from '#src/commands/setup/service/checks.js';
@@ -8,7 +14,9 @@ import { findGuestErrors } from '#src/commands/setup/vm/images.js';
 import { type GuestFacts, planGuest } from '#src/commands/setup/vm/plan.js';
 import { vmQuestions } from '#src/commands/setup/vm/questions.js';
 import { chooseSource, type PlacedGuest } from '#src/commands/setup/vm/source.js';
+import { VM_RECIPE } from '#src/commands/setup/vm/recipe.js';
 import t from 'tap';
+import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, serviceNode, valueOf } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
 
@@ -148,4 +156,27 @@ void t.test('the program of a check must be installed', async (t) => {
   t.match(await findMissingCheckProgram(node, { check: 'till.example' }), [
     /^hatwo: .*not installed: till.example; --check takes/,
   ]);
+});
+
+void t.test('the options are read back from the finished setup', async (t) => {
+  const plan = valueOf(planGuest(facts()));
+  const files = {
+    [guestDefinitionPath('till')]: replicatedGuestXml(
+      domainOn(IMAGE.path),
+      '/dev/drbd0',
+      planGuestLayout([IMAGE]),
+    ),
+  };
+  const given = { ...plan.answers, name: 'till', domain: 'till', disk: '/dev/sdb' };
+  const compare = (changes: Record<string, string>) =>
+    differencesAfter(VM_RECIPE, plan, { ...given, ...changes }, { files });
+  for (const domain of ['till', UUID, 'renamed by the setup'])
+    t.same(await compare({ domain }), {}, domain);
+  t.same(await compare({ name: 'x', 'boot-timeout': '1h', 'shutdown-timeout': '1h' }), {
+    name: 'till',
+    'boot-timeout': '1200s',
+    'shutdown-timeout': '600s',
+  });
+  t.same(await compare({ domain: 'second' }), { domain: 'till' });
+  t.equal(await compare({ domain: 'second', name: 'second' }), undefined);
 });

@@ -1,8 +1,15 @@
 /** The recipe `crm setup kubernetes`: inspects both nodes and passes the findings to the planners. */
-import { fail, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import { checkFloatingAddress } from '../address.ts';
-import { type NodePair, startingWith } from '../nodes.ts';
-import { backupStamp, type PlanningContext, type Recipe, type RecipePlan } from '../plan.ts';
+import { withLocalFirst } from '../nodes.ts';
+import {
+  backupStamp,
+  type PlanningContext,
+  type Recipe,
+  type RecipeCompletion,
+  type RecipePlan,
+} from '../plan.ts';
+import { emptyCompletion, readKubernetesSetup } from '../repeat/kubernetes.ts';
 import { SERVICE_RECIPE } from '../service/recipe.ts';
 import { findNewClusterErrors, findProgramErrors, findRunningClusterErrors } from './checks.ts';
 import { findAgent, planCompletion, withFurthestFirst } from './completion.ts';
@@ -15,19 +22,31 @@ import { kubernetesQuestions } from './questions.ts';
 export const KUBERNETES_RECIPE: Recipe = {
   name: 'kubernetes',
   questions: kubernetesQuestions,
+  readSetup: readKubernetesSetup,
   survey: SERVICE_RECIPE.survey,
   plan: inspectAndPlan,
-  planCompletion: async ({ nodes, cib, answers }) => {
-    if (findAgent(cib) === undefined) return undefined;
-    const hosts = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
-    return hosts.ok
-      ? planCompletion({ cib, answers, hosts: hosts.value, stamp: backupStamp() })
-      : fail([hosts.fault]);
-  },
+  planCompletion: inspectAndComplete,
+  isUnique: true,
 };
 
-function withLocalFirst(nodes: NodePair): NodePair {
-  return startingWith(nodes, nodes.find(({ isLocal }) => isLocal)?.name ?? '');
+async function inspectAndComplete(
+  context: PlanningContext,
+): Promise<Result<RecipeCompletion, readonly string[]> | undefined> {
+  const { nodes, cib, answers: given } = context;
+  if (findAgent(cib) === undefined) return undefined;
+  // The other options have been compared with the setup, unless its resources were renamed.
+  const isCompared = readKubernetesSetup(context) !== undefined;
+  const answers = Object.fromEntries(
+    Object.entries(given).filter(
+      ([option]) => !isCompared || option === 'run-kubeadm' || option === 'kubeconfig',
+    ),
+  );
+  const hosts = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
+  if (!hosts.ok) return fail([hosts.fault]);
+  const empty = isCompared ? emptyCompletion(hosts.value, given) : undefined;
+  return empty === undefined
+    ? planCompletion({ cib, answers, hosts: hosts.value, stamp: backupStamp() })
+    : ok(empty);
 }
 
 async function inspectAndPlan(

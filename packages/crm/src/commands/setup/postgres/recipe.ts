@@ -12,6 +12,7 @@ import {
   type Recipe,
   type RecipePlan,
 } from '../plan.ts';
+import { readPostgresSetup } from '../repeat/postgres.ts';
 import {
   inspectDirectory,
   inspectPostgresHost,
@@ -41,6 +42,7 @@ const VERSION_MIN = 14;
 export const POSTGRES_RECIPE: Recipe = {
   name: 'postgres',
   questions: postgresQuestions,
+  readSetup: readPostgresSetup,
   survey: listDatabases,
   plan: inspectAndPlan,
 };

@@ -59,7 +59,7 @@ export function idOf({ attributes: { id = '' } }: XmlElement): string {
   return id;
 }
 
-function listSetups(cib: XmlElement): readonly Setup[] {
+export function listSetups(cib: XmlElement): readonly Setup[] {
   const top = new Map(cibSectionElements(cib, 'resources').map((each) => [idOf(each), each]));
   const names = [...new Set([...top.keys()].flatMap((id) => [id, id.replace(/-\w+$/, '')]))];
   const found = [kubernetesResources, postgresResources, serviceResources].flatMap((recognize) =>

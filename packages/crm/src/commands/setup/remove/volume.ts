@@ -31,7 +31,7 @@ export async function volumeRemoval(
     return fail([
       `the copies of ${name} are being synchronized, so one of them is incomplete; wait until crm volume status shows both as up to date`,
     ]);
-  const copies = await onBothNodes(pair, (node) => readCopy(node, name));
+  const copies = await onBothNodes(pair, (node) => readVolumeCopy(node, name));
   if (!copies.ok) return fail([copies.fault]);
   const { directory, fstype = 'ext4' } =
     primitives.find(({ agent }) => agent.type === 'filesystem')?.parameters ?? {};
@@ -66,7 +66,10 @@ export function lastWriter(
   return nodeWithRole(cluster, id, 'Promoted')?.name ?? expression?.attributes['value'];
 }
 
-async function readCopy(node: RecipeNode, name: string): Promise<Result<Copy, string>> {
+export async function readVolumeCopy(
+  node: RecipeNode,
+  name: string,
+): Promise<Result<Copy, string>> {
   const found = await readDrbdResources(drbdHostOf(node.access), name);
   const [resource] = found.ok ? found.value : [];
   return resource === undefined

@@ -24,6 +24,7 @@ import { runCrmCommands } from '../resources.ts';
 import { printPlan, reportDryRun, reportObstacles, withRecipeNodes } from '../run-recipe.ts';
 import { COMPOSE_AGENT } from '../service/compose/host.ts';
 import { inspectProgram } from '../service/program.ts';
+import { type SetupReport, withSetupReport } from '../session.ts';
 import { runSteps } from '../steps.ts';
 import { releaseUnitSteps } from '../units.ts';
 import { VM_AGENT } from '../vm/definition.ts';
@@ -43,6 +44,7 @@ type NodeInput = Consent & {
   readonly node: string;
   readonly disk: readonly string[];
   readonly dryRun: boolean;
+  readonly json: boolean;
 };
 
 const PREPARATIONS: Readonly<Record<string, typeof preparePostgres>> = {
@@ -55,7 +57,15 @@ const WORKLOAD_PREPARATIONS: typeof PREPARATIONS = {
   [VM_AGENT]: prepareGuest,
 };
 
-export function prepareNode(shell: CrmShell, input: NodeInput): Promise<ShellExitCode> {
+export function prepareNode(outer: CrmShell, input: NodeInput): Promise<ShellExitCode> {
+  return withSetupReport(outer, input, (shell, report) => planAndApply(shell, input, report));
+}
+
+function planAndApply(
+  shell: CrmShell,
+  input: NodeInput,
+  report: SetupReport,
+): Promise<ShellExitCode> {
   return withRecipeNodes(shell, async (pair) => {
     const replacement = await readReplacement(shell, pair, input);
     if (!replacement.ok) return reportShellError(shell, replacement.fault);
@@ -65,7 +75,7 @@ export function prepareNode(shell: CrmShell, input: NodeInput): Promise<ShellExi
     if (!plan.ok) return reportObstacles(shell, plan.fault);
     const { steps, losses } = plan.value;
     printPlan(shell, plan.value, []);
-    if (input.dryRun) return reportDryRun(shell);
+    if (input.dryRun) return reportDryRun(shell, steps.length > 0 ? report : undefined);
     const confirmed = await confirmPlan(shell, losses, {
       ...input,
       yes: input.yes || steps.length === 0,
@@ -73,6 +83,7 @@ export function prepareNode(shell: CrmShell, input: NodeInput): Promise<ShellExi
     if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
     // The node may have left standby while the user read the plan.
     const current = await readReplacement(shell, pair, input);
+    if (current.ok && steps.length > 0) report.changed();
     const done = current.ok ? await applySteps(shell, current.value, steps) : current;
     if (!done.ok)
       return reportShellError(

@@ -1,7 +1,6 @@
 /** Defines `crm setup service`. */
 import { resolve } from 'node:path';
 import { defineShellCommand } from '../../../core/level.ts';
-import { reportShellError, SHELL_EXIT_USAGE } from '../../../core/shell.ts';
 import {
   ADDRESS_OPTION,
   DISK_OPTION,
@@ -88,12 +87,9 @@ export const serviceCommand = defineShellCommand({
     ...RECIPE_OPTIONS,
   ],
   run: async (shell, input) => {
-    if ([...input.service, ...input.local].some((each) => each.includes('\n')))
-      return reportShellError(
-        shell,
-        'each --service and --local must be on one line',
-        SHELL_EXIT_USAGE,
-      );
+    const usageError = [...input.service, ...input.local].some((each) => each.includes('\n'))
+      ? 'each --service and --local must be on one line'
+      : undefined;
     const { runRecipe } = await import('../run-recipe.ts');
     const { SERVICE_RECIPE } = await import('./recipe.ts');
     const { data, mount, address, user, check, ready, name, engine, project, compose } = input;
@@ -106,7 +102,7 @@ export const serviceCommand = defineShellCommand({
       'copy-from': input.copyFrom,
       'replication-network': input.replicationNetwork,
     };
-    return runRecipe(shell, SERVICE_RECIPE, { ...input, options });
+    return runRecipe(shell, SERVICE_RECIPE, { ...input, options, usageError });
   },
 });
 

@@ -40,7 +40,7 @@ export function findCompanion({
 }: Omit<PlanningContext, 'nodes'>): Result<Companion, string> {
   const { with: wanted = '', name = '', mount } = answers;
   const cluster = readClusterFromXml(cib, wallClockNow());
-  const found = findResource(cluster, wanted);
+  const found = findCompanionResource(cluster, wanted);
   if (!found.ok) return fail(`--with ${wanted}: ${found.fault}`);
   const resource = found.value;
   const node = findServingNode(cluster, resource);
@@ -87,7 +87,10 @@ export async function planBeside(
 }
 
 /** A member of a clone stands for the clone, and a volume for its filesystem. */
-function findResource(cluster: Cluster, id: string): Result<ClusterResource, string> {
+export function findCompanionResource(
+  cluster: Cluster,
+  id: string,
+): Result<ClusterResource, string> {
   const isUsable = ({ agent, isRemoved }: ClusterResource): boolean =>
     agent?.class !== 'stonith' && !isRemoved;
   const parts = everyResourcePart(cluster.resources).filter(isUsable);

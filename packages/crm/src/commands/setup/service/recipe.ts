@@ -3,6 +3,7 @@ import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import { checkFloatingAddress, findKeepalivedWarnings } from '../address.ts';
 import { onBothNodes, startingWith } from '../nodes.ts';
 import type { PlanningContext, Recipe, RecipePlan } from '../plan.ts';
+import { readServiceSetup } from '../repeat/service.ts';
 import { findCompanion, planBeside } from './companion.ts';
 import { planComposeCorrections } from './compose/corrections.ts';
 import { planComposeWorkload } from './compose/workload.ts';
@@ -19,6 +20,7 @@ import type { Planned, Workload } from './workload.ts';
 export const SERVICE_RECIPE: Recipe = {
   name: 'service',
   questions: serviceQuestions,
+  readSetup: readServiceSetup,
   survey: listDisks,
   plan: async (context) => withAddressChecked(context, await planByStorage(context)),
   planCorrections: planComposeCorrections,

@@ -52,6 +52,19 @@ function subnetOf(address: string, prefix: string | undefined): BlockList | unde
   return list;
 }
 
+/** Returns true if the answer allows all of the addresses. */
+export function isOnNetwork(
+  nodes: readonly string[],
+  answer: string,
+  addresses: readonly string[],
+): boolean {
+  const lists = [...(parseNetwork(nodes, answer)?.values() ?? [])];
+  return (
+    addresses.length > 0 &&
+    addresses.every((each) => lists.some((list) => list.check(each, familyOf(each))))
+  );
+}
+
 /** Returns each node's address in the network. A floating address does not count, because it can move away. */
 export async function findNetworkAddresses(
   nodes: NodePair,

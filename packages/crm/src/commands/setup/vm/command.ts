@@ -1,6 +1,5 @@
 /** Defines `crm setup vm`. */
 import { defineShellCommand } from '../../../core/level.ts';
-import { reportShellError, SHELL_EXIT_USAGE } from '../../../core/shell.ts';
 import {
   DISK_OPTION,
   EXPORT_OPTION,
@@ -54,10 +53,10 @@ export const vmCommand = defineShellCommand({
   ],
   run: async (shell, input) => {
     const { guest, domain = guest, disk, check, name } = input;
-    if (guest !== undefined && guest !== domain)
-      return reportShellError(shell, 'name only one guest', SHELL_EXIT_USAGE);
-    if (input.to !== undefined && !input.undo)
-      return reportShellError(shell, '--to applies only to --undo', SHELL_EXIT_USAGE);
+    const [usageError] = [
+      ...(guest !== undefined && guest !== domain ? ['name only one guest'] : []),
+      ...(input.to !== undefined && !input.undo ? ['--to applies only to --undo'] : []),
+    ];
     const { runRecipe } = await import('../run-recipe.ts');
     const { VM_RECIPE } = await import('./recipe.ts');
     const options = {
@@ -68,6 +67,6 @@ export const vmCommand = defineShellCommand({
       'shutdown-timeout': input.shutdownTimeout,
       'replication-network': input.replicationNetwork,
     };
-    return runRecipe(shell, VM_RECIPE, { ...input, options });
+    return runRecipe(shell, VM_RECIPE, { ...input, options, usageError });
   },
 });

@@ -27,11 +27,15 @@ export type HostVerdict = {
 
 /** Gives the guest the name of its resource if the agent cannot use its own, which may contain spaces. */
 export function withUsableName(domain: GuestDomain, name: string): GuestDomain {
+  const renamed = withGuestName(domain, name);
+  return guestRefusals(renamed).length < guestRefusals(domain).length ? renamed : domain;
+}
+
+export function withGuestName(domain: GuestDomain, name: string): GuestDomain {
   const xml = changeChild(domain.xml, 'name', (each) =>
     withChildren(each, [{ kind: 'text', text: name }]),
   );
-  const renamed = { ...domain, name, xml };
-  return guestRefusals(renamed).length < guestRefusals(domain).length ? renamed : domain;
+  return { ...domain, name, xml };
 }
 
 /** Returns an empty string if the file is missing. */

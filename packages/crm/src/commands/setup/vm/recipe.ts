@@ -10,6 +10,7 @@ import {
 } from '@holdfast/guest';
 import { onBothNodes, probeNode, type RecipeNode, startingWith } from '../nodes.ts';
 import { backupStamp, type PlanningContext, type Recipe, type RecipePlan } from '../plan.ts';
+import { readGuestSetup } from '../repeat/vm.ts';
 import { findMissingCheckProgram } from '../service/checks.ts';
 import { inspectDevice, listDisks, planDevice } from '../service/device.ts';
 import type { DiskFacts } from '../service/disk.ts';
@@ -30,6 +31,7 @@ import { chooseSource, type PlacedGuest } from './source.ts';
 export const VM_RECIPE: Recipe = {
   name: 'vm',
   questions: vmQuestions,
+  readSetup: readGuestSetup,
   survey: listDisks,
   plan: inspectAndPlan,
 };

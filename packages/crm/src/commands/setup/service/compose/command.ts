@@ -1,5 +1,5 @@
 /** Defines `crm setup deploy`. */
-import { defineShellCommand } from '../../../../core/level.ts';
+import { defineShellCommand, JSON_OPTION } from '../../../../core/level.ts';
 import { PLAN_OPTIONS } from '../../options.ts';
 
 export const deployCommand = defineShellCommand({
@@ -26,6 +26,7 @@ export const deployCommand = defineShellCommand({
       help: 'time for the service check to pass after the start (default: the start timeout)',
     },
     ...PLAN_OPTIONS,
+    JSON_OPTION,
   ],
   run: async (shell, input) => {
     const { runDeploy } = await import('./deploy/run.ts');

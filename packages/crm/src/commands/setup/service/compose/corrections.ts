@@ -1,7 +1,7 @@
 /** Finds the corrections that a user has made to a project after its setup failed, and plans their distribution. */
 import { fail, ok } from '@holdfast/base';
 import { type ComposeProject, type ComposeSettings, readComposeSettings } from '@holdfast/compose';
-import { type NodePair, type RecipeNode, startingWith } from '../../nodes.ts';
+import { type NodePair, type RecipeNode, startingWith, withLocalFirst } from '../../nodes.ts';
 import type { RecipePlan, RecipeStep } from '../../plan.ts';
 import type { Planned } from '../workload.ts';
 import { findStorageChanges } from './deploy/plan.ts';
@@ -18,7 +18,7 @@ export async function planComposeCorrections(
   if (settings === undefined) return ok([]);
   const current = await readCurrentVersion(nodes, settings);
   if (!current.ok) return fail([current.fault]);
-  for (const node of startingWith(nodes, nodes.find(({ isLocal }) => isLocal)?.name ?? '')) {
+  for (const node of withLocalFirst(nodes)) {
     const project = await readProject(node, settings);
     if (!project.ok) return project;
     if (await isUnchanged(node, project.value, current.value)) continue;

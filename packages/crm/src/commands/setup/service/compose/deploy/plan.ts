@@ -30,6 +30,8 @@ export type DeployPlan = {
   /** Undefined if no rollback is possible. */
   readonly previous: Version | undefined;
   readonly changes: readonly string[];
+  /** Whether the other node already has these files and images. */
+  readonly isPeerCurrent: boolean;
   /** Steps that store both versions on both nodes, without affecting the installed one. */
   readonly steps: readonly RecipeStep[];
   readonly losses: readonly DataLoss[];
@@ -51,7 +53,7 @@ export async function planDeploy(
   const version = newVersion(project);
   const retain = await retainImagesSteps(nodes, settings, version);
   if (!retain.ok) return fail([retain.fault]);
-  const compared = await compare(target, project, current.value, replacement);
+  const compared = await compareWithDeployed(target, project, current.value, replacement);
   if (!compared.ok) return fail([compared.fault]);
   const rollback = await planRollback(target, current.value);
   const storage = findStorageChanges(current.value?.mounts ?? [], version.mounts);
@@ -61,19 +63,20 @@ export async function planDeploy(
     ...rollback.steps,
   ];
   return ok({
-    ...{ project, version, previous: rollback.previous, changes: compared.value.changes },
+    ...compared.value,
+    ...{ project, version, previous: rollback.previous },
     steps: [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()],
     losses: [...compared.value.losses, ...storage.losses, ...rollback.losses],
     warnings: [...storage.warnings, ...(await unusedOverrideWarnings(nodes[0], settings))],
   });
 }
 
-async function compare(
-  { nodes, settings }: Target,
+export async function compareWithDeployed(
+  { nodes, settings }: Pick<Target, 'nodes' | 'settings'>,
   { files, images }: ComposeProject,
   current: StoredVersion | undefined,
   replacement: string | undefined,
-): Promise<Result<Pick<DeployPlan, 'changes' | 'losses'>, string>> {
+): Promise<Result<Pick<DeployPlan, 'changes' | 'losses' | 'isPeerCurrent'>, string>> {
   const sourceOf = (path: string): string =>
     path === settings.files[0] ? (replacement ?? path) : path;
   const sums = await onBothNodes(nodes, (node) =>
@@ -107,6 +110,9 @@ async function compare(
         (name) =>
           `${!deployed.has(name) ? 'added' : wanted.has(name) ? 'changed' : 'removed'}: ${name}`,
       ),
+    isPeerCurrent: [...wanted].every(
+      ([name, sum]) => (there.get(name) ?? digests.value.get(name)) === sum,
+    ),
     losses: edited.length === 0 ? [] : [loss],
   });
 }

@@ -18,6 +18,7 @@ import {
 import { confirmPlan, type Consent } from '../../../confirm.ts';
 import { currentOwner } from '../../../record.ts';
 import { reportDryRun, reportObstacles, withRecipeNodes } from '../../../run-recipe.ts';
+import { type SetupReport, withSetupReport } from '../../../session.ts';
 import type { StepResult } from '../../../steps.ts';
 import { readCurrentVersion, storePath } from '../versions.ts';
 import { composeTimeouts } from '../workload.ts';
@@ -41,15 +42,24 @@ import {
   tryProject,
 } from './resource.ts';
 
-type DeployInput = Consent & {
+type DeployOptions = Consent & {
   readonly name: string;
   readonly compose?: string | undefined;
   readonly local: readonly string[];
   readonly timeout?: string | undefined;
   readonly dryRun: boolean;
+  readonly json: boolean;
 };
 
-export async function runDeploy(shell: CrmShell, input: DeployInput): Promise<ShellExitCode> {
+type DeployInput = DeployOptions & { readonly report: SetupReport };
+
+export function runDeploy(outer: CrmShell, options: DeployOptions): Promise<ShellExitCode> {
+  return withSetupReport(outer, options, (shell, report) =>
+    dispatch(shell, { ...options, report }),
+  );
+}
+
+async function dispatch(shell: CrmShell, input: DeployInput): Promise<ShellExitCode> {
   const { timeout } = input;
   if (timeout !== undefined && !/^[1-9]\d{0,4}(s|m|min|h)?$/.test(timeout))
     return reportShellError(
@@ -84,13 +94,24 @@ async function start(target: Target, input: DeployInput): Promise<ShellExitCode>
     input.compose && resolve(input.compose),
   );
   if (!planned.ok) return reportObstacles(shell, planned.fault);
-  const plan = planned.value;
+  return confirmAndDeploy(target, input, planned.value, local);
+}
+
+async function confirmAndDeploy(
+  target: Target,
+  input: DeployInput,
+  plan: DeployPlan,
+  local: readonly string[],
+): Promise<ShellExitCode> {
+  const { shell, nodes, settings } = target;
   const restarts =
     plan.changes.length > 0 || local.length > settings.local.length || !target.isRunning;
   printDeployPlan(target, plan, restarts);
-  if (input.dryRun) return reportDryRun(shell);
+  const report = restarts || !plan.isPeerCurrent ? input.report : undefined;
+  if (input.dryRun) return reportDryRun(shell, report);
   const confirmed = await confirmPlan(shell, plan.losses, input);
   if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
+  report?.changed();
   const ready = await stage(target, plan);
   if (!ready.ok)
     return reportObstacles(shell, [ready.fault, 'the running version was not changed']);
@@ -147,13 +168,14 @@ async function resume(
   shell.io.out(
     `The interrupted deployment of version ${deployment.next.version.id} will be ${action}, and ${id} will be restarted. Later changes need another deployment.\n`,
   );
-  if (input.dryRun) return reportDryRun(shell);
+  if (input.dryRun) return reportDryRun(shell, input.report);
   const confirmed = await confirmPlan(shell, [], input);
   if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
   const pending = await readDeployment(target);
   if (!pending.ok) return reportShellError(shell, pending.fault);
   if (pending.value === undefined)
     return reportShellError(shell, 'another command has finished this deployment');
+  input.report.changed();
   const code = await deploy(target, { ...pending.value, owner: await currentOwner(nodes) }, input);
   // The file may have changed since, so success must not be reported for it without a comparison.
   if (code !== SHELL_EXIT_OK || input.compose === undefined) return code;

@@ -1,0 +1,85 @@
+/** Tests the results and exit codes of a recipe that is repeated or interrupted. */
+import { planService } from '#src/commands/setup/service/plan.js';
+import t from 'tap';
+import { configuredBy } from '../../support/finished-setup.js';
+import { serviceFacts, valueOf } from '../../support/recipe-facts.js';
+import { fixture, PLAN } from '../../support/recipe-run.js';
+
+const SHOP = valueOf(planService(serviceFacts()));
+const SETUP = ['setup', 'service', '--json', '--service', 'shop.service', '--address'];
+
+function takeResult(said: { out: string }): unknown {
+  const { out } = said;
+  said.out = '';
+  return JSON.parse(out);
+}
+
+void t.test('a repeated recipe only reads, and needs no confirmation', async (t) => {
+  const { shell, daemon, files } = await fixture(t);
+  daemon.cib = configuredBy(SHOP, daemon.cib);
+  t.equal(await shell.runCommand(...SETUP, '192.0.2.9'), 0, shell.said.err);
+  t.same(takeResult(shell.said), { changed: false, dryRun: false, differences: [], errors: [] });
+  t.equal(await shell.runCommand(...SETUP, '192.0.2.8', '--yes'), 1);
+  t.match(takeResult(shell.said), {
+    changed: false,
+    differences: [{ setting: 'address', current: '192.0.2.9', requested: '192.0.2.8' }],
+    errors: [/other settings/, /run crm resource param shop-address set ip 192.0.2.8$/],
+  });
+  for (const words of [['nonsense'], ['192.0.2.9', '--local', 'a\nb']]) {
+    t.equal(await shell.runCommand(...SETUP, ...words), 64);
+    t.match(takeResult(shell.said), { changed: false, differences: [], errors: [/--/] });
+  }
+  t.same([files.size, daemon.asked.filter(({ method }) => !/query|status/.test(method))], [0, []]);
+});
+
+void t.test('only the unfinished one of two setups is resumed', async (t) => {
+  const { shell, daemon, files } = await fixture(t);
+  daemon.cib = configuredBy(SHOP, daemon.cib);
+  for (const name of ['web', 'shop']) {
+    const plan = {
+      ...PLAN,
+      answers: {
+        name,
+        service: `${name}.service`,
+        address: name === 'web' ? '192.0.2.8' : '192.0.2.9',
+      },
+    };
+    files.set(
+      'haone:/var/lib/holdfast-setup/service.json',
+      JSON.stringify({ format: 1, serial: 1, started: 3, owner: null, plan }),
+    );
+    t.equal(await shell.runCommand(...SETUP, '192.0.2.9', '--dry-run'), 0, shell.said.err);
+    t.match(takeResult(shell.said), { changed: name === 'shop' });
+  }
+});
+
+void t.test('planned, partial and undone work counts as a change', async (t) => {
+  const { shell, failing, run } = await fixture(t);
+  failing.add('do-second');
+  for (const [input, code, changed] of [
+    [{ dryRun: true }, 0, true],
+    [{ yes: false }, 107, false],
+    [{}, 1, true],
+    [{ undo: true }, 0, true],
+  ] as const) {
+    t.equal(await run({ ...input, json: true }), code);
+    t.match(takeResult(shell.said), { changed });
+  }
+});
+
+void t.test('Ctrl-C reports how to continue, and ends the process', async (t) => {
+  const kills = t.capture(process, 'kill');
+  const { shell, failing, run } = await fixture(t, {
+    onInterrupt: (handler) => {
+      queueMicrotask(handler);
+      return () => undefined;
+    },
+  });
+  failing.add('do-first');
+  t.equal(await run({ json: true }), 130);
+  t.match(takeResult(shell.said), {
+    changed: true,
+    errors: [/^interrupted; to resume .* crm setup test --undo$/],
+  });
+  t.same(kills.args(), [[process.pid, 'SIGINT']]);
+});

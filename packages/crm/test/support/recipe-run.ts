@@ -1,0 +1,104 @@
+/** Runs a recipe on a pair that records its commands instead of running them. */
+import { parseXml } from '@holdfast/cib';
+import type { Test } from 'tap';
+import { fail, ok } from '@holdfast/base';
+import type { Recipe, RecipePlan, RecipeStep } from '#src/commands/setup/plan.js';
+import { type RecipeInput, runRecipe } from '#src/commands/setup/run-recipe.js';
+import type { ShellIo } from '#src/core/shell.js';
+import { type InProcess, shellFor } from './crm.js';
+import { fakeDaemon, type FakeDaemon } from './fake-daemon.js';
+import { cibText, type ClusterState, CONF, GOAL, NODES } from './recipe-cluster.js';
+import { valueOf } from './recipe-facts.js';
+
+function step(node: string, name: string): RecipeStep {
+  return { kind: 'commands', node, title: name, commands: [`do-${name}`], undo: [`undo-${name}`] };
+}
+
+export const PLAN: RecipePlan & Required<Pick<RecipePlan, 'goal'>> = {
+  answers: { mount: '/srv/a' },
+  steps: [
+    step('haone', 'first'),
+    step('hatwo', 'second'),
+    { kind: 'configure', objects: [['clone', 'db-clone', 'db']] },
+  ],
+  losses: [{ description: 'hatwo: /dev/sdb contains photos', token: 'hatwo:ext4:photos' }],
+  warnings: [],
+  goal: GOAL,
+  originalNode: 'haone',
+  summary: ['All done.'],
+};
+
+type Fixture = {
+  readonly shell: InProcess;
+  readonly daemon: FakeDaemon;
+  /** The commands that were run, as `NODE: COMMAND`. */
+  readonly commands: string[];
+  /** The files on the nodes, by `NODE:PATH`. */
+  readonly files: Map<string, string>;
+  readonly failing: Set<string>;
+  readonly setState: (state: ClusterState) => void;
+  readonly run: (input?: Partial<RecipeInput>) => Promise<number>;
+};
+
+export async function fixture(
+  t: Test,
+  io: Partial<ShellIo> = {},
+  isForced = false,
+): Promise<Fixture> {
+  const commands: string[] = [];
+  const files = new Map<string, string>();
+  const failing = new Set<string>();
+  const connect: ShellIo['connect'] = (host) => {
+    const node = NODES[Number(host.at(-1)) - 1] ?? '';
+    return Promise.resolve(
+      ok({
+        target: { host, port: 22, user: 'root' },
+        run: ([, , script = '', , path = '']) => {
+          const command = script.split('\n').at(-1) ?? '';
+          if (command.startsWith('rm -f')) files.delete(`${node}:${path}`);
+          if (command.includes('do-')) commands.push(`${node}: ${command}`);
+          if (failing.has(command)) return Promise.resolve(fail('the connection was lost'));
+          return Promise.resolve(
+            ok({ code: 0, stdout: Buffer.from('streaming hatwo\n'), stderr: '' }),
+          );
+        },
+        readFile: (path) => {
+          const text = files.get(`${node}:${path}`);
+          return Promise.resolve(ok(text === undefined ? undefined : Buffer.from(text)));
+        },
+        writeFile: (path, content) => {
+          files.set(`${node}:${path}`, Buffer.from(content).toString());
+          return Promise.resolve(ok(undefined));
+        },
+        end: () => undefined,
+      }),
+    );
+  };
+  const daemon = await fakeDaemon(t);
+  const setState = (state: ClusterState): void => {
+    daemon.cib = valueOf(parseXml(cibText(state)));
+  };
+  setState({});
+  const shell = await shellFor(daemon, isForced, '/', { connect, ...io });
+  shell.place.shell.runCommandIn = () => Promise.resolve(0);
+  for (const directory of ['holdfast', 'corosync'])
+    shell.files.set(`/etc/${directory}/corosync.conf`, CONF);
+  const recipe: Recipe = {
+    name: 'test',
+    questions: () => [],
+    readSetup: () => undefined,
+    survey: () => Promise.resolve([]),
+    plan: () => Promise.resolve(ok(PLAN)),
+  };
+  const defaults = {
+    options: {},
+    yes: true,
+    overwrite: ['hatwo:ext4:photos'],
+    dryRun: false,
+    json: false,
+    undo: false,
+  };
+  const run: Fixture['run'] = (input) =>
+    runRecipe(shell.place.shell, recipe, { ...defaults, ...input });
+  return { shell, daemon, commands, files, failing, setState, run };
+}

@@ -22,7 +22,7 @@ export {
   WATCHDOG_CONF_PATH,
 } from './node-files.ts';
 export { kubernetesAgentManifest } from './kubernetes-manifest.ts';
-export { singleOutletRisks } from './pdu.ts';
+export { SECOND_PDU_SUFFIX, singleOutletRisks } from './pdu.ts';
 export {
   answerSetupUnattended,
   checkPromptedAnswer,

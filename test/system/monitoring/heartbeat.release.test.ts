@@ -1,5 +1,5 @@
 /** Sends the heartbeat of a real pair to a mock receiver. */
-import { statSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -37,6 +37,22 @@ void t.test('the heartbeat carries the verdict, and keeps its URL secret', async
   });
   t.equal(statSync(join(node.root, 'etc/holdfast-web/heartbeat.json')).mode & 0o007, 0);
   await until(/^POST \/s3cret Basic YTpi .*"ok":true,"health":"healthy","failover":"unproven"/);
+
+  const pid = node.read('run/holdfast/web.pid');
+  for (const [words, changed] of [
+    [`heartbeat ${url}2 --dry-run`, true],
+    ['enable --host shop --dry-run', true],
+    [`heartbeat ${url} --format healthchecks --interval 1s`, false],
+    ['enable --without-metrics', false],
+  ] as const) {
+    const { out, err } = await node.crm(`web ${words} --json`);
+    t.match(JSON.parse(out), { changed, errors: [] }, words);
+    t.notMatch(out + err, 's3cret');
+  }
+  t.equal(node.read('run/holdfast/web.pid'), pid, 'the process was not restarted');
+  writeFileSync(join(node.root, 'etc/holdfast-web/metrics-token'), 'copied');
+  await node.crm('web enable');
+  t.not(node.read('run/holdfast/web.pid'), pid, 'a copied token is loaded');
 
   await node.crm(
     '--force configure',

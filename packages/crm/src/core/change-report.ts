@@ -22,6 +22,11 @@ export type ChangeReport = {
 /** Replaces a secret in a `Difference`. */
 export const HIDDEN_SETTING = '(hidden)';
 
+/** The values of settings, by option name. */
+export type SettingValues = Readonly<Record<string, string | undefined>>;
+
+export const DRY_RUN_OPTION = { name: '--dry-run', help: 'only show what would be done' } as const;
+
 const ERROR_PREFIX = 'ERROR: ';
 
 /**
@@ -66,6 +71,19 @@ export async function withChangeReport(
     Object.assign(shell, inner, { io, options, isDialogue });
     io.out(`${JSON.stringify(result, undefined, 2)}\n`);
   }
+}
+
+export function settingDifferences(
+  current: SettingValues,
+  requested: SettingValues,
+): readonly Difference[] {
+  return Object.keys({ ...current, ...requested })
+    .filter((setting) => current[setting] !== requested[setting])
+    .map((setting) => ({
+      setting,
+      current: current[setting] ?? null,
+      requested: requested[setting] ?? null,
+    }));
 }
 
 function differenceLine({ setting, current, requested, node }: Difference): string {

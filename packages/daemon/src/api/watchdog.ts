@@ -3,6 +3,7 @@ import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import { readNodeLossFacts } from '@holdfast/node';
 import { currentPartitionRules } from '@holdfast/quorum';
+import { reportedWatchdog } from '../watchdog/service.ts';
 import type { DiagnosticsParts } from './diagnostics.ts';
 
 export type OutcomeResponse = Result<{ readonly outcome: string }, RpcFault>;
@@ -17,7 +18,7 @@ export function watchdogOutcome(work: Promise<string>): Promise<OutcomeResponse>
 export async function apiArmWatchdog(
   { world, access }: DiagnosticsParts,
   { node, device, dry }: Methods['watchdog.arm']['params'],
-): Promise<OutcomeResponse> {
+): Promise<Result<Methods['watchdog.arm']['result'], RpcFault>> {
   if (access.kind !== 'full')
     return fail({ code: 'forbidden', message: 'only root may arm a watchdog' });
   const machine = world.parts.node;
@@ -33,5 +34,7 @@ export async function apiArmWatchdog(
       message:
         'both sides of a split could keep quorum, so no watchdog would fire; correct the quorum options (docs/operate/quorum.md)',
     });
-  return watchdogOutcome(world.watchdogs.arm(node, { device, dry }));
+  const wasArmed = reportedWatchdog(machine, node) !== '';
+  const armed = await watchdogOutcome(world.watchdogs.arm(node, { device, dry }));
+  return armed.ok ? ok({ ...armed.value, wasArmed }) : armed;
 }

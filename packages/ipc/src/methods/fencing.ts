@@ -201,7 +201,11 @@ export const FENCING_METHODS = {
   /** Arms the watchdog of a running member, also for its later starts. With `dry`, it only checks the device. */
   'watchdog.arm': {
     params: record({ node: word, device: optional(word), dry: flag, user: word }),
-    result: outcome,
+    result: record({
+      outcome: text,
+      /** Whether the watchdog was armed before the request. Older daemons omit this field. */
+      wasArmed: optional(flag),
+    }),
   },
   /** Returns each node's fencing levels, and the last test of each path. */
   'fence.status': { params: nothing, result: fencingStatus },

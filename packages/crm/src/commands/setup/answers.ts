@@ -2,6 +2,7 @@
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { CrmShell } from '../../core/shell.ts';
+import { passwordInFile } from '../cluster/setup/options.ts';
 import { askSetupQuestions } from '../cluster/setup/questions.ts';
 import type { NodePair } from './nodes.ts';
 import { PASSWORD_OPTION, type Recipe } from './plan.ts';
@@ -62,7 +63,7 @@ export async function readPasswordFile(
 ): Promise<Result<SetupAnswers, readonly string[]>> {
   if (path === undefined) return ok({});
   try {
-    const [password = ''] = (await shell.io.readFile(path)).split(/\r?\n/);
+    const password = passwordInFile(await shell.io.readFile(path));
     return ok({ [PASSWORD_OPTION]: password });
   } catch (cause) {
     return fail([`--password-file ${path} cannot be read: ${errorMessage(cause)}`]);

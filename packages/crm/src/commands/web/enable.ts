@@ -6,7 +6,11 @@ import { isIP, isIPv4 } from 'node:net';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
-import { certificateExpiryWarning, makeHostCertificate } from '@holdfast/certificates';
+import {
+  certificateExpiryWarning,
+  makeHostCertificate,
+  renewHostCertificate,
+} from '@holdfast/certificates';
 import {
   DEFAULT_WEB_SETTINGS,
   isLoopbackAddress,
@@ -14,6 +18,7 @@ import {
   parseWebSettings,
   maintainWebCertificate,
   WEB_CERTIFICATE_RENEWED,
+  readWebCertificate,
   readWebSettings,
   webPaths,
   type WebSettings,
@@ -31,6 +36,9 @@ import {
 import { writeHostFile } from '../../host/replace-file.ts';
 import { findWebAccount, startWebProcess, stopWebProcess, type WebAccount } from './process.ts';
 import { webStatusLines } from './status.ts';
+import type { ChangeReport } from '../../core/change-report.ts';
+import { upToDateWebProcess, webDifferences } from './comparison.ts';
+import type { PresentedCertificate } from '../../host/presented-certificate.ts';
 
 type EnableInput = {
   readonly address: string | undefined;
@@ -42,29 +50,86 @@ type EnableInput = {
   readonly metricsAddress: string | undefined;
   readonly metricsPort: number | undefined;
   readonly withoutMetrics: boolean;
+  readonly dryRun: boolean;
 };
 
-export async function enableWeb(shell: CrmShell, input: EnableInput): Promise<ShellExitCode> {
+type WebPlan = {
+  readonly settings: WebSettings;
+  readonly needsCertificate: boolean;
+  /** The certificate of the process, if it already runs with these settings. */
+  readonly running: PresentedCertificate | undefined;
+};
+
+export async function enableWeb(
+  shell: CrmShell,
+  input: EnableInput,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
   const { root } = shell.options;
   const previous = await readWebSettings(root);
   if (!previous.ok) return reportShellError(shell, previous.fault);
   const changed = changeWebSettings(previous.value, input);
   if (!changed.ok) return reportShellError(shell, `enable: ${changed.fault}`, SHELL_EXIT_USAGE);
   const settings = changed.value;
+  const differences = webDifferences(previous.value, settings);
+  report.differs(differences);
+  const { selfSigned } = input;
+  const isNew = settings.tls === null && (selfSigned || !existsSync(webPaths(root).certificate));
+  const isSame = previous.value.enabled && differences.length === 0 && !isNew;
+  const running = isSame ? await upToDateWebProcess(root, settings) : undefined;
+  return (input.dryRun ? previewWeb : applyWeb)(
+    shell,
+    { settings, needsCertificate: isNew, running },
+    report,
+  );
+}
+
+async function previewWeb(
+  shell: CrmShell,
+  { settings, needsCertificate, running }: WebPlan,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
+  const tls = needsCertificate ? undefined : await readWebCertificate(shell.options.root, settings);
+  if (tls?.ok === false) return reportShellError(shell, tls.fault);
+  const renewed =
+    tls !== undefined && settings.tls === null
+      ? renewHostCertificate(tls.value, shell.io.now())
+      : undefined;
+  const isSame = running !== undefined && renewed === undefined;
+  if (!isSame) report.changed();
+  shell.io.out(`The web process ${isSame ? 'is up to date' : 'would be started or restarted'}.\n`);
+  return SHELL_EXIT_OK;
+}
+
+async function applyWeb(
+  shell: CrmShell,
+  { settings, needsCertificate, running }: WebPlan,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
+  const { root } = shell.options;
   const account = await findWebAccount(root);
   if (!account.ok) return reportShellError(shell, account.fault);
-  if (settings.tls === null && (input.selfSigned || !existsSync(webPaths(root).certificate)))
-    await generateCertificate(shell, settings, account.value);
+  if (needsCertificate) await generateCertificate(shell, settings, account.value);
   const tls = await maintainWebCertificate(root, settings, shell.io.now());
   if (!tls.ok) return reportShellError(shell, tls.fault);
   if (tls.value.isRenewed) printShellInfo(shell, WEB_CERTIFICATE_RENEWED);
   const warning = certificateExpiryWarning(tls.value, shell.io.now());
   if (warning !== undefined) printShellWarning(shell, warning);
+  if (running !== undefined && !tls.value.isRenewed) return printEnabled(shell, settings, running);
+  report.changed();
   await ensureMetricsToken(shell, settings, account.value);
   await applySettings(shell, settings);
   const started = await startWebProcess(root, settings, account.value);
   if (!started.ok) return reportShellError(shell, started.fault);
-  shell.io.out(`${webStatusLines(settings, started.value).join('\n')}\n`);
+  return printEnabled(shell, settings, started.value);
+}
+
+function printEnabled(
+  shell: CrmShell,
+  settings: WebSettings,
+  certificate: PresentedCertificate,
+): ShellExitCode {
+  shell.io.out(`${webStatusLines(settings, certificate).join('\n')}\n`);
   printShellInfo(shell, 'to log in, run crm web login');
   return SHELL_EXIT_OK;
 }

@@ -8,13 +8,16 @@ import { installedCommand } from '@holdfast/base/installation';
 import {
   type HeartbeatSettings,
   parseHeartbeatSettings,
+  readHeartbeatSettings,
   readWebSettings,
+  type WebSettings,
   webPaths,
 } from '@holdfast/web-settings';
 import {
   callDaemonFromShell,
   type CrmShell,
   printShellInfo,
+  printShellWarning,
   reportShellError,
   SHELL_EXIT_OK,
   SHELL_EXIT_USAGE,
@@ -24,6 +27,8 @@ import { writeHostFile } from '../../host/replace-file.ts';
 import { runHostProgram } from '../../host/run-program.ts';
 import { applySettings, secretRights } from './enable.ts';
 import { findWebAccount, startWebProcess } from './process.ts';
+import type { ChangeReport } from '../../core/change-report.ts';
+import { heartbeatDifferences, upToDateWebProcess } from './comparison.ts';
 
 type HeartbeatInput = {
   readonly url: string | undefined;
@@ -32,20 +37,25 @@ type HeartbeatInput = {
   readonly interval: number | undefined;
   readonly ca: string | undefined;
   readonly off: boolean;
+  readonly dryRun: boolean;
 };
+
+const NOT_ENABLED = 'the web process sends the heartbeat; run crm web enable first';
 
 export async function runHeartbeatCommand(
   shell: CrmShell,
   input: HeartbeatInput,
+  report: ChangeReport,
 ): Promise<ShellExitCode> {
   const wanted = await readWanted(shell, input);
   if (!wanted.ok) return reportShellError(shell, `heartbeat: ${wanted.fault}`, SHELL_EXIT_USAGE);
   if (input.off || wanted.value !== undefined) {
-    const stored = await store(shell, wanted.value);
+    const stored = await update(shell, wanted.value, input.dryRun, report);
     if (!stored.ok) return reportShellError(shell, stored.fault);
-    printShellInfo(shell, `the heartbeat of this node is ${input.off ? 'off' : 'on'}`);
+    const verb = input.dryRun ? 'would be' : 'is';
+    printShellInfo(shell, `the heartbeat of this node ${verb} ${input.off ? 'off' : 'on'}`);
   }
-  if (input.off) return SHELL_EXIT_OK;
+  if (input.off || input.dryRun) return SHELL_EXIT_OK;
   const words = ['web', '--root', resolve(shell.options.root), '--heartbeat'];
   const { code, stdout, stderr } = await runHostProgram(installedCommand('holdfast'), words);
   shell.io.out(stdout);
@@ -74,20 +84,40 @@ async function readWanted(
   }
 }
 
+async function update(
+  shell: CrmShell,
+  heartbeat: HeartbeatSettings | undefined,
+  isDryRun: boolean,
+  report: ChangeReport,
+): Promise<Result<unknown, string>> {
+  const { root } = shell.options;
+  const settings = await readWebSettings(root);
+  if (!settings.ok) return settings;
+  const { enabled } = settings.value;
+  if (!enabled && heartbeat !== undefined) {
+    if (!isDryRun) return fail(NOT_ENABLED);
+    // The preceding crm web enable may have been a dry run too.
+    printShellWarning(shell, NOT_ENABLED);
+  }
+  const previous = await readHeartbeatSettings(root);
+  const differences = heartbeatDifferences(previous.ok ? previous.value : undefined, heartbeat);
+  report.differs(differences);
+  const isStale = enabled && (await upToDateWebProcess(root, settings.value)) === undefined;
+  if (previous.ok && differences.length === 0 && !isStale) return ok(undefined);
+  report.changed();
+  return isDryRun ? ok(undefined) : store(shell, settings.value, heartbeat);
+}
+
 /** Writes or removes the settings, and restarts the web process. */
 async function store(
   shell: CrmShell,
+  settings: WebSettings,
   heartbeat: HeartbeatSettings | undefined,
 ): Promise<Result<unknown, string>> {
   const { root } = shell.options;
   const path = webPaths(root).heartbeat;
-  const settings = await readWebSettings(root);
-  if (!settings.ok) return settings;
   if (heartbeat === undefined) await rm(path, { force: true });
-  if (!settings.value.enabled)
-    return heartbeat === undefined
-      ? ok(undefined)
-      : fail('the web process sends the heartbeat; run crm web enable first');
+  if (!settings.enabled) return ok(undefined);
   const account = await findWebAccount(root);
   if (!account.ok) return account;
   if (heartbeat !== undefined)
@@ -96,6 +126,6 @@ async function store(
       `${JSON.stringify(heartbeat, undefined, 2)}\n`,
       secretRights(account.value),
     );
-  await applySettings(shell, settings.value);
-  return startWebProcess(root, settings.value, account.value);
+  await applySettings(shell, settings);
+  return startWebProcess(root, settings, account.value);
 }

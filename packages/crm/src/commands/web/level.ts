@@ -5,6 +5,7 @@ import { disableWeb, enableWeb } from './enable.ts';
 import { runHeartbeatCommand } from './heartbeat.ts';
 import { loginToWeb, logoutFromWeb } from './login.ts';
 import { showWebStatus } from './status.ts';
+import { DRY_RUN_OPTION, withChangeReport } from '../../core/change-report.ts';
 
 const ADDRESS = { name: 'ADDRESS', kind: 'address' } as const;
 const PORT = { name: 'PORT', kind: { from: 1, to: 65_535 } } as const;
@@ -38,8 +39,11 @@ export const webShellLevel: ShellLevel = {
         },
         { name: '--metrics-port', value: PORT, help: 'their port; default 9664' },
         { name: '--without-metrics', help: 'serve only the dashboard' },
+        DRY_RUN_OPTION,
+        JSON_OPTION,
       ],
-      run: enableWeb,
+      run: (shell, input) =>
+        withChangeReport(shell, input, (own, report) => enableWeb(own, input, report)),
     }),
     defineShellCommand({
       names: 'disable',
@@ -83,8 +87,11 @@ export const webShellLevel: ShellLevel = {
           help: 'trust these certificates instead of the public authorities',
         },
         { name: '--off', help: 'stop the heartbeat and delete its URL' },
+        DRY_RUN_OPTION,
+        JSON_OPTION,
       ],
-      run: runHeartbeatCommand,
+      run: (shell, input) =>
+        withChangeReport(shell, input, (own, report) => runHeartbeatCommand(own, input, report)),
     }),
     defineShellCommand({
       names: 'login',

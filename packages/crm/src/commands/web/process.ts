@@ -1,13 +1,13 @@
 /** Starts and stops the web process: through systemd if it is running, and otherwise as a detached process. */
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import { fail, monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
 import { installedCommand } from '@holdfast/base/installation';
 import { type ListenAddress, WEB_USER, type WebSettings } from '@holdfast/web-settings';
-import { changeBootUnit } from '../../host/boot-units.ts';
+import { changeBootUnit, enabledBootUnits } from '../../host/boot-units.ts';
 import {
   type PresentedCertificate,
   readPresentedCertificate,
@@ -47,6 +47,18 @@ export async function servedCertificate({
   const host = { '0.0.0.0': '127.0.0.1', '::': '::1' }[address] ?? address;
   const certificate = await readPresentedCertificate(host, port);
   return certificate.ok ? certificate.value : undefined;
+}
+
+/** Returns the time of day at which the process last started, or undefined if it has not or is disabled at boot. */
+export async function webProcessStartMs(root: string): Promise<number | undefined> {
+  if (!isSystemdNode(root))
+    return statSync(join(root, PID_FILE), { throwIfNoEntry: false })?.ctimeMs;
+  if ((await enabledBootUnits(root, [UNIT])).length === 0) return undefined;
+  const words = ['show', '--value', '--property=ExecMainStartTimestampMonotonic', UNIT];
+  const startUs = Number((await runHostProgram('systemctl', words)).stdout);
+  // Both systemd and hrtime read CLOCK_MONOTONIC.
+  const ageMs = (Number(process.hrtime.bigint() / 1000n) - startUs) / 1000;
+  return startUs > 0 ? wallClockNow() - ageMs : undefined;
 }
 
 /** Starts or restarts the process, and waits until it responds. */

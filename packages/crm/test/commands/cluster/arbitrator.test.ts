@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import t from 'tap';
 import { makeCertificate } from '@holdfast/certificates';
 import { CONF, NAMES, nodesBench } from '../../support/several-nodes.js';
+import { changeReportOf } from '../../support/change-report.js';
 
 async function listen(server: Server): Promise<number> {
   server.listen(0, '127.0.0.1');
@@ -58,7 +59,10 @@ void t.test('either all nodes get the arbitrator and its certificate, or none do
     'another cluster named "ha" uses the arbitrator 127.0.0.1 (from 192.0.2.7)',
   );
   t.equal(readFileSync(at('hatwo', path), 'utf8'), CONF);
-  const { key, cert } = makeCertificate({ commonName: 'ha', days: 1 }, 0);
+  const { key, cert } = makeCertificate(
+    { commonName: 'ha', days: 3650 },
+    shell.place.shell.io.now(),
+  );
   const maker = `#!/bin/sh\n[ "$*" = "arbiter certificate ha" ] && printf %s '${key}${cert}'\n`;
   writeFileSync(join(programs, 'holdfast'), maker);
   t.equal(await init(port), 0, shell.said.err);
@@ -68,9 +72,23 @@ void t.test('either all nodes get the arbitrator and its certificate, or none do
   t.match(shell.files.get(path), 'host: 127.0.0.1');
   t.ok(daemon.asked.some(({ method }) => method === 'corosync.reload'));
 
+  const repeat = (...more: readonly string[]): Promise<object> =>
+    changeReportOf(shell, 'cluster', 'init', 'qdevice', '--qnetd-hostname=127.0.0.1', ...more);
+  t.match(await repeat('--qdevice-tls=off', '--dry-run'), {
+    code: 0,
+    changed: true,
+    differences: [{ setting: 'qdevice-tls', current: 'on', requested: 'off' }],
+  });
+  t.notMatch(shell.files.get(path), 'tls: off');
+  t.match(await repeat(), { code: 0, changed: false });
+  t.match(await repeat('--force', '--dry-run'), { code: 0, changed: true });
+  rmSync(at('hatwo', pem));
+  t.match(await repeat(), { code: 0, changed: true }, 'a lost certificate is replaced');
+
   // Simulate an interrupted run.
   writeFileSync(at('hathree', path), CONF);
   t.equal(await init(port), 0, `the command can be repeated: ${shell.said.err}`);
+  t.match(readFileSync(at('hathree', path), 'utf8'), 'host: 127.0.0.1');
   const again = (...more: readonly string[]): Promise<number> =>
     shell.runCommand('cluster', 'init', 'qdevice', '--qnetd-hostname=127.0.0.1', ...more);
   t.equal(await again('--qdevice-heuristics=/no/such/check'), 1);
@@ -81,4 +99,5 @@ void t.test('either all nodes get the arbitrator and its certificate, or none do
     'the port is taken from the file',
   );
   t.match(readFileSync(at('hathree', path), 'utf8'), /mode: sync\s+exec_sh0: \/bin\/sh -c true/);
+  t.match(await repeat('--qdevice-heuristics=/bin/sh -c true'), { code: 0, changed: false });
 });

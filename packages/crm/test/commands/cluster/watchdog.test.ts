@@ -9,6 +9,7 @@ import {
   withWatchdogLevels,
 } from '#src/commands/cluster/watchdog/levels.js';
 import { CONF, nodesBench, nodesCib } from '../../support/several-nodes.js';
+import { changeReportOf } from '../../support/change-report.js';
 
 const BMC = 'primitive ipmi stonith:fence-ipmi params pcmk_host_list=a';
 const PLUG = 'primitive plug stonith:fence-smartplug params pcmk_host_map=a:1';
@@ -61,7 +62,10 @@ void t.test('the levels come last, and an interrupted setup can be repeated', as
   t.equal(await init(), 1);
   t.match(shell.said.err, /hathree: it is in use.*nothing was changed/s);
   failAt('arm hatwo');
-  t.equal(await init('--dry-run'), 0);
+  t.match(await changeReportOf(shell, 'cluster', 'init', 'watchdog', '--dry-run'), {
+    code: 0,
+    changed: true,
+  });
   t.equal(await init('--qnetd-hostname=127.0.0.1'), 1, 'the arbitrator needs all nodes');
   t.same(armed, []);
   t.equal(await init(), 1);
@@ -69,6 +73,7 @@ void t.test('the levels come last, and an interrupted setup can be repeated', as
   failAt('');
   t.same([await init(), await init(), daemon.epoch], [0, 0, epoch + 1], shell.said.err);
   t.equal(levelsOf(daemon.cib, 'hatwo'), 'off-hatwo fence-watchdog');
+  t.match(await changeReportOf(shell, 'cluster', 'init', 'watchdog'), { code: 0, changed: false });
   shell.files.set(path, CONF.replace(/node \{[^}]*hathree[^}]*\}/, ''));
   t.not(await init(), 0);
   t.match(shell.said.err, 'two nodes need an arbitrator');

@@ -67,7 +67,7 @@ async function askHost(
   }
 }
 
-function isCertificateWithKey(pem: string): boolean {
+export function isCertificateWithKey(pem: string): boolean {
   try {
     return new X509Certificate(pem).checkPrivateKey(createPrivateKey(pem));
   } catch {

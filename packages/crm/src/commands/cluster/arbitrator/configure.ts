@@ -11,6 +11,7 @@ import {
 } from '../../../host/cluster-hosts.ts';
 import {
   corosyncConfWriteCommand,
+  type OwnCorosyncConf,
   readOwnCorosyncConf,
   readStartableConf,
   reportUnstartableConf,
@@ -28,13 +29,30 @@ import { fetchArbitratorCertificate } from './certificate.ts';
 import { clusterNameConflict, warnAboutArbitratorPlacement } from './checks.ts';
 import { readSameConf, writeConfOnNodes } from '../../corosync/distribute.ts';
 import { reportHostAnswers } from '../run-on-nodes.ts';
+import type { ChangeReport } from '../../../core/change-report.ts';
+import { arbitratorDifferences, isArbitratorInEffect } from './comparison.ts';
 
 const REACH_MS_MAX = 10_000;
 
+type ArbitratorRequest = {
+  readonly arbitrator: ConfArbitrator;
+  readonly isDryRun: boolean;
+  /** Whether to get a new certificate even if nothing differs. */
+  readonly isForced: boolean;
+};
+
+type ArbitratorPlan = ArbitratorRequest & {
+  readonly hosts: readonly ClusterHost[];
+  readonly own: OwnCorosyncConf;
+  readonly next: OwnCorosyncConf;
+};
+
 export async function setUpArbitrator(
   shell: CrmShell,
-  arbitrator: ConfArbitrator,
+  request: ArbitratorRequest,
+  report: ChangeReport,
 ): Promise<ShellExitCode> {
+  const { arbitrator, isForced } = request;
   const own = await readOwnCorosyncConf(shell);
   if (!own.ok) return reportShellError(shell, own.fault, SHELL_EXIT_NO_INPUT);
   const hosts = await findClusterHosts(shell);
@@ -44,6 +62,8 @@ export async function setUpArbitrator(
   const changed = { path: own.value.path, text: text.value };
   const conf = await readStartableConf(shell, changed);
   if (!conf.ok) return reportUnstartableConf(shell, conf.fault);
+  const differences = arbitratorDifferences(own.value, arbitrator);
+  if (differences.ok) report.differs(differences.value);
   const absence = await absenceOf(shell, hosts.value);
   if (absence !== undefined) return reportShellError(shell, absence);
   const ready = await onClusterHosts(shell, hosts.value, async (access, { isLocal }) => {
@@ -60,14 +80,36 @@ export async function setUpArbitrator(
     reportHostAnswers(shell, unready, '');
     return reportShellError(shell, 'nothing was changed');
   }
-  const conflict = await nameConflictOf(shell, conf.value);
+  const isSame = !isForced && text.value === own.value.text;
+  if (isSame && (await isArbitratorInEffect(shell, hosts.value, own.value))) {
+    shell.io.out(`All nodes already use the arbitrator ${arbitrator.host}.\n`);
+    return SHELL_EXIT_OK;
+  }
+  const next = { ...changed, conf: conf.value };
+  return applyArbitrator(shell, { ...request, hosts: hosts.value, own: own.value, next }, report);
+}
+
+async function applyArbitrator(
+  shell: CrmShell,
+  { arbitrator, isDryRun, hosts, own, next }: ArbitratorPlan,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
+  const conflict = await nameConflictOf(shell, next.conf);
   if (conflict !== undefined) return reportShellError(shell, `nothing was changed: ${conflict}`);
-  await warnAboutArbitratorPlacement(shell, conf.value);
-  const given = await shareCertificate(shell, hosts.value, conf.value);
+  await warnAboutArbitratorPlacement(shell, next.conf);
+  if (isDryRun) {
+    report.changed();
+    shell.io.out(`The arbitrator ${arbitrator.host} would be configured on all nodes.\n`);
+    return SHELL_EXIT_OK;
+  }
+  const pem = await certificateForArbitrator(shell, next.conf);
+  if (!pem.ok) return reportShellError(shell, `nothing was changed: ${pem.fault}`);
+  report.changed();
+  const given = await shareCertificate(shell, hosts, pem.value);
   if (given !== SHELL_EXIT_OK) return given;
-  const written = await corosyncConfWriteCommand(shell, own.value, text.value, '');
+  const written = await corosyncConfWriteCommand(shell, own, next.text, '');
   if (written !== SHELL_EXIT_OK) return written;
-  const shared = await writeConfOnNodes(shell, hosts.value, changed, '');
+  const shared = await writeConfOnNodes(shell, hosts, next, '');
   return shared === SHELL_EXIT_OK ? takeOver(shell, arbitrator.host) : shared;
 }
 
@@ -133,11 +175,8 @@ export async function certificateForArbitrator(
 async function shareCertificate(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
-  conf: CorosyncConf,
+  text: string | undefined,
 ): Promise<ShellExitCode> {
-  const pem = await certificateForArbitrator(shell, conf);
-  if (!pem.ok) return reportShellError(shell, `nothing was changed: ${pem.fault}`);
-  const text = pem.value;
   if (text === undefined) return SHELL_EXIT_OK;
   const path = join(shell.options.root, ARBITRATOR_CERTIFICATE_PATH);
   const answers = await onClusterHosts(shell, hosts, (access) =>

@@ -26,7 +26,11 @@ export function withArbitratorAnswer(given: SetupAnswers, host: string | undefin
  */
 export async function planFirstArbitrator(
   shell: CrmShell,
-  { conf, isRepeated }: { readonly conf: string; readonly isRepeated: boolean },
+  {
+    conf,
+    isRepeated,
+    isDryRun,
+  }: { readonly conf: string; readonly isRepeated: boolean; readonly isDryRun: boolean },
   answers: SetupAnswers,
   options: Omit<ConfArbitrator, 'host'>,
 ): Promise<Result<Pick<NewNodeInput, 'conf' | 'certificates'>, readonly string[]>> {
@@ -43,6 +47,7 @@ export async function planFirstArbitrator(
   const conflict = isRepeated ? undefined : await clusterNameConflict(shell, read.value, fix);
   if (conflict !== undefined) return fail([conflict]);
   await warnAboutArbitratorPlacement(shell, read.value);
+  if (isDryRun) return ok({ conf: text.value });
   const pem = await certificateForArbitrator(shell, read.value);
   if (!pem.ok) return fail([pem.fault]);
   const path = ARBITRATOR_CERTIFICATE_PATH;

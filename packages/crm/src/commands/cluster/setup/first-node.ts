@@ -1,7 +1,7 @@
 /** `crm cluster init`: turns a host into a one-node cluster. */
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
-import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import { fail, monotonicNow, ok, type Result, shellLine } from '@holdfast/base';
 import {
   type FenceKind,
   fenceKindCaveat,
@@ -23,7 +23,6 @@ import {
 import {
   callDaemonFromShell,
   type CrmShell,
-  printShellInfo,
   reportShellError,
   SHELL_EXIT_OK,
   SHELL_EXIT_UNSAFE,
@@ -33,32 +32,29 @@ import { catchHostFault } from '../../../host/system-errors.ts';
 import { askSetupQuestions } from './questions.ts';
 import { carryOutSetup, foreignSetupFiles } from './run-steps.ts';
 import {
-  clusterConfNodes,
   interruptedSetupRecord,
   obstacleToSetup,
   readSetupConf,
-  readSetupRecord,
   writeSetupRecord,
 } from './record.ts';
-import { runSetupUndo } from './rollback.ts';
 import { configureFencing } from './fence/device.ts';
 import { hypervisorDevices, missingHypervisorFiles } from './fence/hypervisor.ts';
 import { testFenceLogins } from './fence/login.ts';
 import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
 import { awaitMembers } from './membership.ts';
+import { givenSetupAnswers, reportSetupFaults, setupNodeName } from './options.ts';
+import type { ChangeReport } from '../../../core/change-report.ts';
 import {
-  givenSetupAnswers,
-  type NodeOptionsInput,
-  reportSetupFaults,
-  setupNodeName,
-} from './options.ts';
+  compareWithMember,
+  refuseStoppedMember,
+  type RepeatableSetupInput,
+} from './repeat/member.ts';
 
 const READY_MS_MAX = 30_000;
 
-type FirstNodeInput = NodeOptionsInput & {
+type FirstNodeInput = RepeatableSetupInput & {
   readonly name: string | undefined;
-  readonly force: boolean;
   readonly qnetdHostname: string | undefined;
   readonly arbitrator: Omit<ConfArbitrator, 'host'>;
 };
@@ -74,21 +70,29 @@ type FirstNodePlan = {
 export async function setUpFirstNode(
   shell: CrmShell,
   input: FirstNodeInput,
+  report: ChangeReport,
 ): Promise<ShellExitCode> {
   const obstacle = checkSetupPreconditions(shell);
   if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
   const running = await callDaemonFromShell(shell, 'cluster.status', {});
-  if (running.ok && interruptedSetupRecord(shell) === undefined) {
-    const { node, cluster } = running.value;
-    const text = `${node} is already in cluster ${cluster}; to undo this, run crm cluster init --undo`;
-    printShellInfo(shell, text);
-    if (input.qnetdHostname !== undefined && running.value.quorum.device === null)
-      return reportShellError(
-        shell,
-        `the cluster has no arbitrator; add one with crm cluster init qdevice --qnetd-hostname ${input.qnetdHostname}`,
-      );
-    return SHELL_EXIT_OK;
-  }
+  if (!running.ok)
+    return (
+      refuseStoppedMember(shell, input, running.fault) ?? createFirstNode(shell, input, report)
+    );
+  if (interruptedSetupRecord(shell) !== undefined) return createFirstNode(shell, input, report);
+  const compared = await compareWithMember(shell, input, running.value, report);
+  const { qnetdHostname: host = NO_ARBITRATOR } = input;
+  if (compared !== SHELL_EXIT_OK || host === NO_ARBITRATOR || running.value.quorum.device !== null)
+    return compared;
+  const command = shellLine('crm', 'cluster', 'init', 'qdevice', '--qnetd-hostname', host);
+  return reportShellError(shell, `the cluster has no arbitrator; add one with ${command}`);
+}
+
+async function createFirstNode(
+  shell: CrmShell,
+  input: FirstNodeInput,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
   const plan = await planFirstNode(shell, input);
   if (!plan.ok) return reportSetupFaults(shell, plan.fault);
   const { node, steps, begun } = plan.value;
@@ -96,6 +100,12 @@ export async function setUpFirstNode(
   if (foreign.length > 0 && !input.force && !shell.options.isForced) {
     const text = `this host has files from another cluster: ${foreign.join(', ')}; run crm cluster start to keep using that cluster, or use --force to move the files aside and create a new one`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
+  }
+  report.changed();
+  const links = ringAddresses(plan.value.answers).join(' and ');
+  if (input.dryRun) {
+    shell.io.out(`${node} would become the first node of a cluster, on ${links}.\n`);
+    return SHELL_EXIT_OK;
   }
   const beganAt = monotonicNow();
   shell.io.out(`Setting up ${node} …\n`);
@@ -105,9 +115,7 @@ export async function setUpFirstNode(
     return reportShellError(shell, text);
   }
   const seconds = ((monotonicNow() - beganAt) / 1000).toFixed(1);
-  shell.io.out(
-    `${node} is the first node of an encrypted cluster, on ${ringAddresses(plan.value.answers).join(' and ')} (${seconds} s).\n`,
-  );
+  shell.io.out(`${node} is the first node of an encrypted cluster, on ${links} (${seconds} s).\n`);
   const { kind, answers } = plan.value;
   printNextSteps(
     shell,
@@ -138,7 +146,7 @@ async function planFirstNode(
   const files = conf.ok
     ? await planFirstArbitrator(
         shell,
-        { conf: conf.value, isRepeated: record !== undefined },
+        { conf: conf.value, isRepeated: record !== undefined, isDryRun: input.dryRun },
         answers,
         input.arbitrator,
       )
@@ -249,36 +257,4 @@ If the hosts have no SSH access to each other, run crm cluster invite here to ge
 
 Remaining risks:
 ${notes.map((each) => `  * ${each}\n`).join('')}`);
-}
-
-export async function undoClusterInit(shell: CrmShell): Promise<ShellExitCode> {
-  const record = readSetupRecord(shell);
-  if (record === undefined)
-    return reportShellError(shell, 'nothing to undo: no setup is recorded on this host');
-  const status = await callDaemonFromShell(shell, 'cluster.status', {});
-  const members = status.ok ? status.value.ring.members : [];
-  const others = members.filter((name) => name !== record.node);
-  if (others.length > 0) {
-    const text = `${record.node} is in a cluster with ${others.join(', ')}; to remove it, run crm cluster remove ${record.node} on another node`;
-    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
-  }
-  const absent = shell.options.isForced ? [] : absentNodes(shell, record);
-  if (absent.length > 0) {
-    const text = `${record.node} belongs to a cluster with ${absent.join(', ')}; run crm cluster remove ${record.node} on another node, then clean up here with crm --force cluster init --undo`;
-    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
-  }
-  const undone = await catchHostFault(() => runSetupUndo(shell, record));
-  if (!undone.ok) return reportShellError(shell, undone.fault);
-  for (const sentence of undone.value) printShellInfo(shell, sentence);
-  return SHELL_EXIT_OK;
-}
-
-/**
- * Returns the other nodes in corosync.conf, even if this node is stopped or cannot see them. Returns an empty list
- * while a join is incomplete.
- */
-function absentNodes(shell: CrmShell, record: SetupRecord): readonly string[] {
-  if (interruptedSetupRecord(shell) !== undefined) return [];
-  const names = clusterConfNodes(shell).map(({ name }) => name);
-  return names.filter((name) => name !== record.node);
 }

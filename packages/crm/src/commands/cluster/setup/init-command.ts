@@ -11,10 +11,16 @@ import { NODE_OPTIONS } from './options.ts';
 import {
   type CrmShell,
   reportShellError,
+  SHELL_EXIT_OK,
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { defineShellCommand, type ShellInput } from '../../../core/level.ts';
+import { defineShellCommand, JSON_OPTION, type ShellInput } from '../../../core/level.ts';
+import {
+  type ChangeReport,
+  DRY_RUN_OPTION,
+  withChangeReport,
+} from '../../../core/change-report.ts';
 
 const STAGE = {
   name: 'STAGE',
@@ -79,10 +85,19 @@ function refuseWithoutHost(shell: CrmShell, command: string): ShellExitCode {
   return reportShellError(shell, text, SHELL_EXIT_USAGE);
 }
 
-async function initQdevice(shell: CrmShell, input: QdeviceInput): Promise<ShellExitCode> {
+async function initQdevice(
+  shell: CrmShell,
+  input: InitInput,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
   if (input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init qdevice');
   const { setUpArbitrator } = await import('../arbitrator/configure.ts');
-  return setUpArbitrator(shell, { host: input.qnetdHostname, ...arbitratorOptions(input) });
+  const arbitrator = { host: input.qnetdHostname, ...arbitratorOptions(input) };
+  return setUpArbitrator(
+    shell,
+    { arbitrator, isDryRun: input.dryRun, isForced: input.force },
+    report,
+  );
 }
 
 const INIT_OPTIONS = [
@@ -93,10 +108,14 @@ const INIT_OPTIONS = [
     help: 'name the cluster (default: ha- and eight random characters)',
   },
   ...NODE_OPTIONS,
-  { name: '--force', help: 'replace files from another cluster, keeping backups next to them' },
+  {
+    name: '--force',
+    help: 'replace files from another cluster, keeping backups next to them; for qdevice, get a new certificate',
+  },
   { name: '--undo', help: 'roll back what init or join did on this host' },
   { name: '--from-pacemaker', help: 'migrate a Pacemaker cluster to Holdfast' },
-  { name: '--dry-run', help: 'only show what would be done' },
+  DRY_RUN_OPTION,
+  JSON_OPTION,
   { name: '--back-to-pacemaker', help: 'revert the migration from Pacemaker' },
   {
     name: '--changes',
@@ -110,7 +129,11 @@ const INIT_OPTIONS = [
 
 type InitInput = ShellInput<readonly [typeof STAGE], typeof INIT_OPTIONS>;
 
-async function initWatchdog(shell: CrmShell, input: InitInput): Promise<ShellExitCode> {
+async function initWatchdog(
+  shell: CrmShell,
+  input: InitInput,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
   const { qnetdHostname: host, watchdog: device, dryRun: isDryRun } = input;
   const options = arbitratorOptions(input);
   if (host === undefined && Object.values(options).some((value) => value !== undefined))
@@ -121,40 +144,59 @@ async function initWatchdog(shell: CrmShell, input: InitInput): Promise<ShellExi
   }
   const { setUpWatchdogLevel } = await import('../watchdog/configure.ts');
   const arbitrator = host === undefined ? undefined : { host, ...options };
-  return setUpWatchdogLevel(shell, { arbitrator, device, isDryRun });
+  return setUpWatchdogLevel(shell, { arbitrator, device, isDryRun }, report);
 }
 
-async function runInit(shell: CrmShell, input: InitInput): Promise<ShellExitCode> {
-  if (input.stage === 'qdevice') return initQdevice(shell, input);
-  if (input.stage === 'watchdog') return initWatchdog(shell, input);
+async function runInit(
+  shell: CrmShell,
+  input: InitInput,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
+  if (input.stage === 'qdevice') return initQdevice(shell, input, report);
+  if (input.stage === 'watchdog') return initWatchdog(shell, input, report);
   const { fromPacemaker, backToPacemaker, undo, dryRun } = input;
   if ([fromPacemaker, backToPacemaker, undo].filter(Boolean).length > 1) {
     const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker are mutually exclusive';
     return reportShellError(shell, text, SHELL_EXIT_USAGE);
   }
-  if (fromPacemaker || backToPacemaker) {
-    const { moveBackToPacemaker, moveInFromPacemaker } = await import('../migration/commands.ts');
-    return fromPacemaker
-      ? moveInFromPacemaker(shell, { isDryRun: dryRun })
-      : moveBackToPacemaker(shell, input.changes);
-  }
-  if (dryRun || input.changes !== undefined) {
-    const text =
-      'init: --dry-run and --changes apply only to --from-pacemaker and --back-to-pacemaker';
+  if (dryRun && (undo || backToPacemaker)) {
+    const text = 'init: --undo and --back-to-pacemaker have no --dry-run; nothing was changed';
     return reportShellError(shell, text, SHELL_EXIT_USAGE);
   }
-  return createCluster(shell, input);
+  if (fromPacemaker || backToPacemaker) return migrate(shell, input, report);
+  if (input.changes !== undefined) {
+    const text = 'init: --changes applies only to --back-to-pacemaker';
+    return reportShellError(shell, text, SHELL_EXIT_USAGE);
+  }
+  return createCluster(shell, input, report);
 }
 
-async function createCluster(shell: CrmShell, input: InitInput): Promise<ShellExitCode> {
+async function migrate(
+  shell: CrmShell,
+  input: InitInput,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
+  const { moveBackToPacemaker, moveInFromPacemaker } = await import('../migration/commands.ts');
+  const code = input.fromPacemaker
+    ? await moveInFromPacemaker(shell, { isDryRun: input.dryRun })
+    : await moveBackToPacemaker(shell, input.changes);
+  if (code === SHELL_EXIT_OK) report.changed();
+  return code;
+}
+
+async function createCluster(
+  shell: CrmShell,
+  input: InitInput,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
   const arbitrator = arbitratorOptions(input);
   const isAsked = Object.values(arbitrator).some((value) => value !== undefined);
   if (isAsked && input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init');
-  const { setUpFirstNode, undoClusterInit } = await import('./first-node.ts');
-  if (input.undo) return undoClusterInit(shell);
+  if (input.undo) return (await import('./undo.ts')).undoClusterInit(shell, report);
+  const { setUpFirstNode } = await import('./first-node.ts');
   const own = translateCrmshOptions(input, (await import('./host.ts')).hostAddresses());
   if (!own.ok) return reportShellError(shell, `init: ${own.fault}`, SHELL_EXIT_USAGE);
-  return setUpFirstNode(shell, { ...input, ...own.value, arbitrator });
+  return setUpFirstNode(shell, { ...input, ...own.value, arbitrator }, report);
 }
 
 export const clusterInitCommand = withCrmshAlternatives(
@@ -162,13 +204,16 @@ export const clusterInitCommand = withCrmshAlternatives(
     names: 'init',
     help: 'Create a new cluster with this host as its first node, or migrate a Pacemaker cluster.',
     details: `Prompts for any setting that it cannot detect. Each prompt has a matching option, and there are no prompts without a terminal. It then generates the key that encrypts cluster traffic, writes corosync.conf, starts the daemon and adds this host's fence device. Add the next host with: crm cluster join.
-To resume an interrupted setup, run the command again. --undo rolls the setup back and restores any replaced files, as long as this is the only node in the cluster.
+On a member, the command changes nothing, and shows the options that differ (docs/operate/automation.md). To resume an interrupted setup, run the command again. --undo rolls the setup back and restores any replaced files, as long as this is the only node in the cluster.
 --from-pacemaker reads the corosync.conf and CIB of a Pacemaker installation on this host, reports what will change, and compares what Pacemaker and Holdfast would do with them. Once Pacemaker is stopped on every node, it migrates this host's configuration, CIB, key and boot-time services. With --dry-run it only prints the report, which also works while Pacemaker is running.
 With --qnetd-hostname, the cluster is created with an arbitrator (docs/operate/arbiter.md). If you also use --fence watchdog, two nodes need no power fencing. The qdevice stage adds an arbitrator to a running cluster or changes its settings. Every node must be able to reach the arbitrator and receives a certificate from it, and corosync.conf is then updated on all nodes and reloaded.
 The watchdog stage lets a running cluster recover when a node loses power together with its BMC, smart plug or hypervisor. It adds the arbitrator that two nodes need, arms the watchdog of every node, and makes it the last fencing level. No service is interrupted. With --dry-run it only checks the watchdogs and the fencing configuration.
 --back-to-pacemaker reverts the migration. --changes determines whether CIB changes made since then are written to Pacemaker's CIB or dropped.`,
     arguments: [STAGE],
     options: INIT_OPTIONS,
-    run: (shell, input) => withSetupShell(shell, input, (own) => runInit(own, input)),
+    run: (shell, input) =>
+      withChangeReport(shell, input, (reporting, report) =>
+        withSetupShell(reporting, input, (own) => runInit(own, input, report)),
+      ),
   }),
 );

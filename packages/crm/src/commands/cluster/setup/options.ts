@@ -132,12 +132,17 @@ export async function givenSetupAnswers(
   for (const [option, file] of Object.entries(files)) {
     if (file === undefined) continue;
     try {
-      answers[option] = (await shell.io.readFile(file)).split(/\r?\n/)[0] ?? '';
+      answers[option] = passwordInFile(await shell.io.readFile(file));
     } catch (cause) {
       return fail([`--${option} ${file} cannot be read: ${errorMessage(cause)}`]);
     }
   }
   return ok(answers);
+}
+
+/** Returns the first line of a password file, which may end with LF, CRLF or CR. */
+export function passwordInFile(text: string): string {
+  return text.split(/[\r\n]/)[0] ?? '';
 }
 
 /** Validates a node name. The name identifies the node throughout the cluster, so `localhost` is not allowed. */

@@ -38,7 +38,7 @@ export async function askSetupQuestions(
   return (shell.io.ask === undefined ? unattended : prompted)(shell, questionsFor, given);
 }
 
-function invalidOptions(
+export function invalidOptions(
   questions: readonly SetupQuestion[],
   given: SetupAnswers,
 ): readonly string[] {

@@ -3,8 +3,9 @@
  * and the fencing levels come last. Every step can be repeated, and leaves a cluster that fences with its devices.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fail, ok, type Result } from '@holdfast/base';
 import type { ConfArbitrator } from '@holdfast/corosync-conf';
-import { changeCib, fetchCibConfiguration } from '../../../core/cib/change.ts';
+import { changeCib, fetchCibConfiguration, sameConfiguration } from '../../../core/cib/change.ts';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -14,15 +15,23 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { readOwnCorosyncConf, SHELL_EXIT_NO_INPUT } from '../../../host/corosync-file.ts';
+import {
+  type OwnCorosyncConf,
+  readOwnCorosyncConf,
+  SHELL_EXIT_NO_INPUT,
+} from '../../../host/corosync-file.ts';
 import { setUpArbitrator } from '../arbitrator/configure.ts';
 import { withWatchdogLevels } from './levels.ts';
+import type { ChangeReport } from '../../../core/change-report.ts';
+import { arbitratorDifferences } from '../arbitrator/comparison.ts';
 
 type WatchdogRequest = {
   readonly arbitrator: ConfArbitrator | undefined;
   readonly device: string | undefined;
   readonly isDryRun: boolean;
 };
+
+type Armed = { readonly code: ShellExitCode; readonly wasArmed?: boolean | undefined };
 
 const CONSEQUENCES = `A watchdog resets its node if the daemon fails, or if the node loses both its peers and the arbitrator.
 A watchdog level also turns off some shortcuts of a failover; see docs/operate/watchdog.md.
@@ -34,6 +43,7 @@ const VOTE_WAIT = { tries: 120, pauseMs: 500 };
 export async function setUpWatchdogLevel(
   shell: CrmShell,
   { arbitrator, device, isDryRun }: WatchdogRequest,
+  report: ChangeReport,
 ): Promise<ShellExitCode> {
   const own = await readOwnCorosyncConf(shell);
   if (!own.ok) return reportShellError(shell, own.fault, SHELL_EXIT_NO_INPUT);
@@ -45,24 +55,45 @@ export async function setUpWatchdogLevel(
     return reportShellError(shell, text, SHELL_EXIT_USAGE);
   }
   const checked = await checkCluster(shell, nodes, device);
-  if (checked !== SHELL_EXIT_OK) return checked;
+  if (!checked.ok) return checked.fault;
   shell.io.out(CONSEQUENCES);
-  if (isDryRun) return SHELL_EXIT_OK;
-  const added = arbitrator === undefined ? SHELL_EXIT_OK : await setUpArbitrator(shell, arbitrator);
-  return added === SHELL_EXIT_OK ? addLevels(shell, nodes, device) : added;
+  const added = await addArbitrator(shell, own.value, { arbitrator, isDryRun }, report);
+  if (added !== SHELL_EXIT_OK) return added;
+  if (!checked.value.isComplete) report.changed();
+  return isDryRun ? SHELL_EXIT_OK : addLevels(shell, nodes, device);
+}
+
+/** A dry run does not contact the arbitrator, so that the watchdogs can be checked before it exists. */
+async function addArbitrator(
+  shell: CrmShell,
+  own: OwnCorosyncConf,
+  { arbitrator, isDryRun }: Omit<WatchdogRequest, 'device'>,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
+  if (arbitrator === undefined) return SHELL_EXIT_OK;
+  if (!isDryRun) return setUpArbitrator(shell, { arbitrator, isDryRun, isForced: false }, report);
+  const differences = arbitratorDifferences(own, arbitrator);
+  if (!differences.ok) return reportShellError(shell, differences.fault);
+  report.differs(differences.value);
+  if (differences.value.length > 0) report.changed();
+  return SHELL_EXIT_OK;
 }
 
 async function checkCluster(
   shell: CrmShell,
   nodes: readonly string[],
   device: string | undefined,
-): Promise<ShellExitCode> {
+): Promise<Result<{ readonly isComplete: boolean }, ShellExitCode>> {
   const read = await fetchCibConfiguration(shell);
-  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  if (!read.ok) return fail(reportShellDaemonFault(shell, read.fault));
   const planned = withWatchdogLevels(read.value.cib, nodes);
-  let code = planned.ok ? SHELL_EXIT_OK : reportShellError(shell, planned.fault);
-  for (const node of nodes) code = (await arm(shell, node, device, true)) || code;
-  return code === SHELL_EXIT_OK ? code : reportShellError(shell, 'nothing was changed');
+  if (!planned.ok) reportShellError(shell, planned.fault);
+  const checks: Armed[] = [];
+  for (const node of nodes) checks.push(await arm(shell, node, device, true));
+  if (!planned.ok || checks.some(({ code }) => code !== SHELL_EXIT_OK))
+    return fail(reportShellError(shell, 'nothing was changed'));
+  const areArmed = checks.every(({ wasArmed }) => wasArmed !== false);
+  return ok({ isComplete: areArmed && sameConfiguration(read.value.cib, planned.value) });
 }
 
 async function addLevels(
@@ -71,7 +102,7 @@ async function addLevels(
   device: string | undefined,
 ): Promise<ShellExitCode> {
   let code = SHELL_EXIT_OK;
-  for (const node of nodes) code ||= await arm(shell, node, device, false);
+  for (const node of nodes) code ||= (await arm(shell, node, device, false)).code;
   code ||= await changeCib(shell, (cib) => withWatchdogLevels(cib, nodes));
   if (code !== SHELL_EXIT_OK)
     return reportShellError(shell, 'the setup is incomplete; fix the cause and repeat it', code);
@@ -86,17 +117,19 @@ async function arm(
   node: string,
   device: string | undefined,
   dry: boolean,
-): Promise<ShellExitCode> {
+): Promise<Armed> {
   const params = { node, dry, user: shell.options.user, ...(device !== undefined && { device }) };
   for (let tries = 1; ; tries += 1) {
     const answer = await callDaemonFromShell(shell, 'watchdog.arm', params);
     if (answer.ok) {
       shell.io.out(`${node}: ${answer.value.outcome}\n`);
-      return SHELL_EXIT_OK;
+      return { code: SHELL_EXIT_OK, wasArmed: answer.value.wasArmed };
     }
     const { fault } = answer;
     if (fault.code !== 'not-ready' || tries >= VOTE_WAIT.tries)
-      return reportShellDaemonFault(shell, { ...fault, message: `${node}: ${fault.message}` });
+      return {
+        code: reportShellDaemonFault(shell, { ...fault, message: `${node}: ${fault.message}` }),
+      };
     await sleep(VOTE_WAIT.pauseMs);
   }
 }

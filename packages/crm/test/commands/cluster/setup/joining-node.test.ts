@@ -99,7 +99,11 @@ const JOIN: JoinInput = {
   replace: undefined,
   force: false,
   noTrust: true,
+  json: false,
+  dryRun: false,
 };
+
+const REPORT = { changed: (): void => undefined, differs: (): void => undefined };
 
 /** Returns a fake member of a cluster of haone and hatwo, as a joining host sees it. */
 function pair(known: SetupAnswers, needsWatchdog?: boolean): Asked {
@@ -127,7 +131,9 @@ void t.test("a replacement host takes over the node's name and watchdog setup", 
   const shell = await shellFor({ path: join(root, 'nobody.sock') }, false, root);
   const { asked, member } = pair({ fence: 'watchdog' });
   const input = { ...JOIN, fence: undefined, replace: 'HATWO' };
-  const code = await joinCluster(shell.place.shell, input, () => Promise.resolve(ok(member)));
+  const code = await joinCluster(shell.place.shell, input, REPORT, () =>
+    Promise.resolve(ok(member)),
+  );
   t.equal(code, 1);
   t.match(asked[1], { kind: 'prepare', node: 'hatwo', isReplacement: true });
   t.match(shell.said.err, `files from another cluster: ${file};`);
@@ -139,7 +145,10 @@ void t.test('the shared disk is checked regardless of the first fence device', a
   const shell = await shellFor({ path: join(root, 'nobody.sock') }, false, root);
   const { member } = pair({ fence: 'ipmi', 'fence-disk': disk }, true);
   const input = { ...JOIN, fence: undefined, replace: 'hatwo' };
-  t.equal(await joinCluster(shell.place.shell, input, () => Promise.resolve(ok(member))), 1);
+  t.equal(
+    await joinCluster(shell.place.shell, input, REPORT, () => Promise.resolve(ok(member))),
+    1,
+  );
   t.match(shell.said.err, disk);
 });
 
@@ -155,7 +164,9 @@ void t.test('a host that already has its own cluster cannot join another', async
   const record = { command: 'init', node: 'hatwo', isComplete: true, completed: [] } as const;
   await writeSetupRecord(shell.place.shell, record);
   const { asked, member } = pair({});
-  const code = await joinCluster(shell.place.shell, JOIN, () => Promise.resolve(ok(member)));
+  const code = await joinCluster(shell.place.shell, JOIN, REPORT, () =>
+    Promise.resolve(ok(member)),
+  );
   t.equal(code, 107);
   t.match(shell.said.err, /hatwo already has its own cluster, ha; run crm cluster init --undo/);
   t.strictSame(asked, []);
@@ -166,7 +177,10 @@ void t.test('a join does not start while another member is unreachable', async (
   const shell = await shellFor({ path: join(root, 'nobody.sock') }, false, root);
   const { asked, member } = pair({});
   const input = { ...JOIN, node: 'hathree' };
-  t.equal(await joinCluster(shell.place.shell, input, () => Promise.resolve(ok(member))), 1);
+  t.equal(
+    await joinCluster(shell.place.shell, input, REPORT, () => Promise.resolve(ok(member))),
+    1,
+  );
   t.match(shell.said.err, 'cannot reach hatwo, which also needs the new corosync.conf: no way');
   t.strictSame(
     asked.map(({ kind }) => kind),

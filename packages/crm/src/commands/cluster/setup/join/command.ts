@@ -15,7 +15,12 @@ import {
   type ShellExitCode,
   type ShellIo,
 } from '../../../../core/shell.ts';
-import { defineShellCommand, type ShellInput } from '../../../../core/level.ts';
+import { defineShellCommand, JSON_OPTION, type ShellInput } from '../../../../core/level.ts';
+import {
+  type ChangeReport,
+  DRY_RUN_OPTION,
+  withChangeReport,
+} from '../../../../core/change-report.ts';
 
 const JOIN_ARGUMENTS = [
   {
@@ -62,6 +67,8 @@ const JOIN_OPTIONS = [
   INTERFACE_OPTION,
   ...CRMSH_NODE_OPTIONS,
   { name: '--force', help: 'replace files from another cluster, keeping backups next to them' },
+  DRY_RUN_OPTION,
+  JSON_OPTION,
 ] as const;
 
 type JoinInput = ShellInput<typeof JOIN_ARGUMENTS, typeof JOIN_OPTIONS>;
@@ -87,7 +94,12 @@ async function ownJoinInput(input: JoinInput): Promise<Result<JoinInput, string>
 }
 
 /** `io` still prompts for the login, because `--yes` must not accept an unknown host key. */
-async function runJoin(shell: CrmShell, input: JoinInput, io: ShellIo): Promise<ShellExitCode> {
+async function runJoin(
+  shell: CrmShell,
+  input: JoinInput,
+  io: ShellIo,
+  report: ChangeReport,
+): Promise<ShellExitCode> {
   const {
     host,
     code,
@@ -98,7 +110,7 @@ async function runJoin(shell: CrmShell, input: JoinInput, io: ShellIo): Promise<
   if (host === undefined) {
     const { callInvitingHost } = await import('./invitation-protocol.ts');
     const { openJoinCodes } = await import('./codes.ts');
-    return joinCluster(shell, input, async () =>
+    return joinCluster(shell, input, report, async () =>
       callInvitingHost(await openJoinCodes({ ...shell, io }, code, input.address.length > 0)),
     );
   }
@@ -113,7 +125,7 @@ async function runJoin(shell: CrmShell, input: JoinInput, io: ShellIo): Promise<
         };
   const [first, ...others] = hostKey;
   const hostKeys = first === undefined ? [] : [first];
-  return joinCluster(shell, input, () =>
+  return joinCluster(shell, input, report, () =>
     reachAdmittingMember(shell, host, { hostKeys, identityFile, questions }, others),
   );
 }
@@ -124,13 +136,14 @@ export const clusterJoinCommand = withCrmshAlternatives(
     help: 'Add this host to the cluster that HOST belongs to.',
     details: `HOST is any member that is reachable over ssh, given as HOST, USER@HOST or USER@HOST:PORT. A user other than root needs sudo on that host. Keys from the ssh agent and ~/.ssh are tried first, and then you are prompted for a password. To join without ssh, get a code from crm cluster invite on a member and run crm cluster join --code -. If the cluster has several members, you need a code from each.
 This host receives the cluster's files, starts its daemon and waits. Only then do the other nodes admit it, without interrupting their resources. Finally, every fence device is queried about every node. The nodes also exchange SSH keys, as with crm cluster trust, so that cluster-wide commands work from any node.
-To resume an interrupted join, run the command again. To roll it back, run crm cluster init --undo.`,
+On a member, the command changes nothing, and shows the options that differ (docs/operate/automation.md). To resume an interrupted join, run the command again. To roll it back, run crm cluster init --undo.`,
     arguments: JOIN_ARGUMENTS,
     options: JOIN_OPTIONS,
-    run: async (shell, given) => {
-      const input = await ownJoinInput(given);
-      if (!input.ok) return reportShellError(shell, `join: ${input.fault}`, SHELL_EXIT_USAGE);
-      return withSetupShell(shell, given, (own) => runJoin(own, input.value, shell.io));
-    },
+    run: (session, given) =>
+      withChangeReport(session, given, async (shell, report) => {
+        const input = await ownJoinInput(given);
+        if (!input.ok) return reportShellError(shell, `join: ${input.fault}`, SHELL_EXIT_USAGE);
+        return withSetupShell(shell, given, (own) => runJoin(own, input.value, shell.io, report));
+      }),
   }),
 );

@@ -15,10 +15,8 @@ import { catchHostFault } from '../../../../host/system-errors.ts';
 import {
   callDaemonFromShell,
   type CrmShell,
-  printShellInfo,
   printShellWarning,
   reportShellError,
-  SHELL_EXIT_OK,
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../../../core/shell.ts';
@@ -39,22 +37,23 @@ import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses 
 import { distrustMembers, trustMembers } from './ssh.ts';
 import { joiningNodeSteps } from './joining-steps.ts';
 import { awaitMembers } from '../membership.ts';
-import {
-  givenSetupAnswers,
-  type NodeOptionsInput,
-  reportSetupFaults,
-  setupNodeName,
-} from '../options.ts';
+import { givenSetupAnswers, reportSetupFaults, setupNodeName } from '../options.ts';
 import { releaseUnits } from '../../../../host/cluster-units.ts';
+import type { ChangeReport } from '../../../../core/change-report.ts';
+import {
+  compareWithMember,
+  refuseStoppedMember,
+  type RepeatableSetupInput,
+} from '../repeat/member.ts';
+import { foreignFilesText, previewJoin } from './dry-run.ts';
 
 /** A larger clock difference makes log timestamps and failure times useless. */
 const CLOCKS_MS_MAX = 5000;
 const MEET_MS_MAX = 15_000;
 
-export type JoinInput = NodeOptionsInput & {
+export type JoinInput = RepeatableSetupInput & {
   /** The node that this host replaces. */
   readonly replace: string | undefined;
-  readonly force: boolean;
   readonly noTrust: boolean;
 };
 
@@ -73,42 +72,42 @@ type JoinPlan = {
 export async function joinCluster(
   shell: CrmShell,
   input: JoinInput,
+  report: ChangeReport,
   reach: () => Promise<Result<AdmittingMember, string>>,
 ): Promise<ShellExitCode> {
   const obstacle = checkSetupPreconditions(shell);
   if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
   const running = await callDaemonFromShell(shell, 'cluster.status', {});
-  if (running.ok && interruptedSetupRecord(shell) === undefined) {
-    return reportMembership(shell, running.value);
-  }
+  if (running.ok && interruptedSetupRecord(shell) === undefined)
+    return (
+      refuseOwnCluster(shell, running.value) ??
+      compareWithMember(shell, input, running.value, report)
+    );
+  const refused = running.ok ? undefined : refuseStoppedMember(shell, input, running.fault);
+  if (refused !== undefined) return refused;
+  if (input.dryRun) return previewJoin(shell, input, report);
   const host = await reach();
   if (!host.ok) return reportShellError(shell, host.fault);
   try {
-    return await joinOver(shell, input, host.value);
+    return await joinOver(shell, input, host.value, report);
   } finally {
     host.value.end();
   }
 }
 
-/**
- * Reports that this node is already in a cluster. If it is in a one-node cluster that was created on this host, this
- * is reported as an error, because a user who ran `init` by mistake would otherwise assume that the join had
- * succeeded.
- */
-function reportMembership(shell: CrmShell, { node, cluster, ring }: ClusterStatus): ShellExitCode {
-  const isAlone = ring.members.length <= 1 && clusterConfNodes(shell).length <= 1;
-  if (isAlone && readSetupRecord(shell)?.command === 'init') {
-    const text = `${node} already has its own cluster, ${cluster}; run crm cluster init --undo, then join again`;
-    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
-  }
-  printShellInfo(shell, `${node} is already in cluster ${cluster}`);
-  return SHELL_EXIT_OK;
+/** A user who ran `init` on this host by mistake must not assume that the join has succeeded. */
+function refuseOwnCluster(shell: CrmShell, status: ClusterStatus): ShellExitCode | undefined {
+  const isAlone = status.ring.members.length <= 1 && clusterConfNodes(shell).length <= 1;
+  if (!isAlone || readSetupRecord(shell)?.command !== 'init') return undefined;
+  const text = `${status.node} already has its own cluster, ${status.cluster}; run crm cluster init --undo, then join again`;
+  return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
 }
 
 async function joinOver(
   shell: CrmShell,
   input: JoinInput,
   host: AdmittingMember,
+  report: ChangeReport,
 ): Promise<ShellExitCode> {
   const cluster = await host.ask({ kind: 'look' });
   if (!cluster.ok) return reportShellError(shell, cluster.fault);
@@ -137,8 +136,10 @@ async function joinOver(
     carryOutJoin(shell, input, { host, others: others.value }, plan.value),
   );
   for (const member of others.value) member.end();
+  if (!joined.ok && interruptedSetupRecord(shell) === undefined)
+    return reportShellError(shell, joined.fault);
+  report.changed();
   if (!joined.ok) {
-    if (interruptedSetupRecord(shell) === undefined) return reportShellError(shell, joined.fault);
     const fault = joined.fault.replace(/(?<![.?])$/, '.');
     const text = `${fault} Repeat the command to continue, or roll back this host with crm cluster init --undo`;
     return reportShellError(shell, text);
@@ -235,9 +236,7 @@ async function carryOutJoin(
   if (!steps.ok) return steps;
   const foreign = foreignSetupFiles(shell, steps.value, resumed.value);
   if (foreign.length > 0 && !force && !shell.options.isForced)
-    return fail(
-      `this host has files from another cluster: ${foreign.join(', ')}; use --force to move them aside and join anyway`,
-    );
+    return fail(foreignFilesText(foreign));
   shell.io.out(`Setting up ${newcomer.node} …\n`);
   const done = await setUpHost(shell, cluster, steps.value, resumed.value);
   if (!done.ok) return done;

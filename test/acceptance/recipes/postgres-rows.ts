@@ -87,6 +87,7 @@ async function keepsDatabase(hosts: RecipeHosts): Promise<void> {
   assert.match(output, /run on hatwo and can fail over to haone/);
   assert.doesNotMatch(await must('haone', 'crm status'), /What Is Wrong|Failed/);
   await checkPasswordIsHidden(hosts, output);
+  assert.match(await must('hatwo', setup('--data hatwo --json')), /"changed": false/);
   await checkFailover(hosts, 'hatwo');
   assert.equal(await clientSql(hosts, 'show work_mem'), '7MB');
 }

@@ -107,6 +107,7 @@ void t.test('the Kubernetes recipe with Kine', { skip }, async (t) => {
     await installKine(two);
     const setup = await one.crm(SETUP);
     if (!t.equal(setup.code, 0, setup.err)) return;
+    t.match(await one.crm(`${SETUP} --json`), { code: 0, out: /"changed": false/ });
     t.notMatch(setup.out + setup.err + (await one.must('crm configure show; ps axww')), 'tiger');
     for (const host of hosts.all) {
       succeeds(t, await host.run(client('read')));

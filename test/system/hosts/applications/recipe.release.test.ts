@@ -28,6 +28,7 @@ void t.test('init, join, setup and rehearse each print the next command', { skip
   t.match(await client.must(`curl -sS --noproxy '*' ${ADDRESS}`), 'Welcome to nginx');
   const states = await Promise.all([one, two].map((host) => host.run('systemctl is-active nginx')));
   t.same(states.map(({ out }) => out.trim()).sort(), ['active', 'inactive']);
+  t.match(await one.run(`${setup} ${options} --json`), { code: 0, out: /"changed": false/ });
 
   await two.write('/opt/up.sh', 'docker compose up -d\n');
   await two.write(

@@ -36,7 +36,8 @@ void t.test('a guest with UEFI and a TPM', { skip: missingEngines() }, async (t)
     await two.must('virsh reset till');
     await two.until('sleep 1; cat /run/console', /No bootable option/);
     const changed = await two.must(`sleep 3; ${STATE}`);
-    t.not(await one.must(STATE), changed);
+    // libvirt may have deleted the TPM state on the source of the migration.
+    t.not((await one.run(STATE)).out, changed);
     await cutPower(hosts, two);
     await one.must('drbdadm primary till');
     t.equal(await callAgent(one, 'start'), 'exit 0');

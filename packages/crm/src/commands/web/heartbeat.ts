@@ -99,13 +99,24 @@ async function update(
     // The preceding crm web enable may have been a dry run too.
     printShellWarning(shell, NOT_ENABLED);
   }
-  const previous = await readHeartbeatSettings(root);
-  const differences = heartbeatDifferences(previous.ok ? previous.value : undefined, heartbeat);
-  report.differs(differences);
+  const isSame = await isStored(root, heartbeat, report);
   const isStale = enabled && (await upToDateWebProcess(root, settings.value)) === undefined;
-  if (previous.ok && differences.length === 0 && !isStale) return ok(undefined);
+  if (isSame && !isStale) return ok(undefined);
   report.changed();
   return isDryRun ? ok(undefined) : store(shell, settings.value, heartbeat);
+}
+
+/** Returns true if these are the stored settings. Otherwise reports how an existing heartbeat differs. */
+async function isStored(
+  root: string,
+  heartbeat: HeartbeatSettings | undefined,
+  report: ChangeReport,
+): Promise<boolean> {
+  const read = await readHeartbeatSettings(root);
+  const previous = read.ok ? read.value : undefined;
+  const differences = heartbeatDifferences(previous, heartbeat);
+  if (previous !== undefined) report.differs(differences);
+  return read.ok && differences.length === 0;
 }
 
 /** Writes or removes the settings, and restarts the web process. */

@@ -33,6 +33,7 @@ END
 systemctl start holdfast
 for _ in {1..80}; do crm status 2>&1 | grep -q 'Online: \[ one \]' && break; sleep 0.25; done
 crm web enable
+crm web enable --json | grep '"changed": false' || fail 'a repeated crm web enable changed something'
 [ "$(stat -c %U "/proc/$(systemctl show -P MainPID holdfast-web)")" = holdfast-web ] || fail 'the process has another user'
 ! setpriv --reuid holdfast-web --regid holdfast-web --clear-groups crm status || fail 'its user can use the shell'
 curl -fsS http://127.0.0.1:9664/health/node

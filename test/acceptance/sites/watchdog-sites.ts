@@ -27,6 +27,8 @@ export async function addWatchdogLevel(hosts: SystemdHosts): Promise<void> {
   const run = (): Promise<string> =>
     one.must(`crm cluster init watchdog --qnetd-hostname ${three.address} >&2; crm configure show`);
   assert.equal(await run(), await run());
+  const repeat = `crm cluster init watchdog --qnetd-hostname ${three.address} --json`;
+  assert.match(await one.must(repeat), /"changed": false/);
   assert.deepEqual(await pids(), before, 'a daemon or the service was restarted');
 }
 

@@ -1,3 +1,10 @@
+- name: Install the packages of the distribution
+  ansible.builtin.package:
+    name: '{{ holdfast_system_packages }}'
+    update_cache: '{{ not ansible_check_mode }}'
+  register: holdfast_system_result
+  when: holdfast_system_packages | length > 0
+
 - name: Create the directory for the packages
   ansible.builtin.file:
     path: /var/cache/holdfast

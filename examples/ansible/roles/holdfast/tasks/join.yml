@@ -1,14 +1,15 @@
 # An invitation needs no SSH access between the two hosts.
 - name: Join with an invitation
   vars:
-    holdfast_invitation: '{{ holdfast_secrets }}-invitation'
+    holdfast_invitation: /run/holdfast-ansible-invitation
     holdfast_code_pattern: '(?m)^ +(\S+)$'
   block:
     - name: Invite the host
       ansible.builtin.shell: >-
-        umask 077; rm -f {{ holdfast_invitation }};
-        /sbin/start-stop-daemon --start --background --make-pidfile --pidfile {{ holdfast_invitation }}.pid
-        --output {{ holdfast_invitation }} --startas /usr/sbin/holdfast-crm -- cluster invite
+        systemctl stop holdfast-invitation;
+        install -m 600 /dev/null {{ holdfast_invitation }} &&
+        systemd-run --collect --unit=holdfast-invitation --uid=root
+        /bin/sh -c 'exec /usr/sbin/holdfast-crm cluster invite >{{ holdfast_invitation }} 2>&1'
       delegate_to: '{{ holdfast_first }}'
       changed_when: true
 
@@ -28,15 +29,14 @@
       when: holdfast_invitation_text.content | b64decode is not search(holdfast_code_pattern)
 
     - name: Join the cluster
-      ansible.builtin.command:
-        argv: "{{ ['/usr/sbin/holdfast-crm', 'cluster', 'join', '--code=-'] + holdfast_arguments }}"
+      holdfast_crm:
+        command: [cluster, join, --code=-]
+        options: '{{ holdfast_node_options }}'
+        secrets: '{{ holdfast_node_secrets }}'
         stdin: '{{ holdfast_invitation_text.content | b64decode | regex_findall(holdfast_code_pattern) | first }}'
-      changed_when: true
 
   always:
     - name: Revoke an unused invitation
-      ansible.builtin.shell: >-
-        /sbin/start-stop-daemon --stop --oknodo --name node --pidfile {{ holdfast_invitation }}.pid --remove-pidfile;
-        rm -f {{ holdfast_invitation }} {{ holdfast_invitation }}.pid
+      ansible.builtin.shell: systemctl stop holdfast-invitation; rm -f {{ holdfast_invitation }}
       delegate_to: '{{ holdfast_first }}'
       changed_when: false

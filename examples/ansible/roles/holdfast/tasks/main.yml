@@ -18,33 +18,24 @@
       {{ holdfast_conf.stat.exists and
          (holdfast_record.content is undefined or (holdfast_record.content | b64decode | from_json).isComplete) }}
     holdfast_known_name: '{{ holdfast_node_name }}'
+    holdfast_was_installed: '{{ holdfast_copies is not changed and holdfast_system_result is not changed }}'
 
 # A host that cannot be asked may already run the cluster, and the other one must not create a second cluster.
 - name: Require both hosts
-  ansible.builtin.assert:
-    that:
-      - holdfast_nodes | length == 2
-      - holdfast_nodes | sort == ansible_play_batch | sort
-    fail_msg: >-
-      The role needs exactly the two hosts in holdfast_nodes ({{ holdfast_nodes | join(', ') }}), but is running on
-      {{ ansible_play_batch | join(', ') }}. Make both reachable, and do not use --limit or serial.
-    quiet: true
+  ansible.builtin.import_tasks: require-pair.yml
 
 - name: Choose the host that creates the cluster or already runs it
   ansible.builtin.set_fact:
     holdfast_first: >-
       {{ (holdfast_nodes | map('extract', hostvars) | selectattr('holdfast_is_node')
           | map(attribute='inventory_hostname') | list + holdfast_nodes) | first }}
-
-- name: Report the setup in check mode
-  ansible.builtin.debug:
-    msg: "crm cluster {{ 'init' if inventory_hostname == holdfast_first else 'join' }} would be run"
-  changed_when: true
-  when: ansible_check_mode and not holdfast_is_node
+    # Check mode skips changes on which later commands may depend.
+    holdfast_is_pending: >-
+      {{ ansible_check_mode and not (holdfast_has_pair and
+         holdfast_nodes | map('extract', hostvars, 'holdfast_was_installed') is all) }}
 
 - name: Set up the cluster
   ansible.builtin.import_tasks: setup.yml
-  when: not ansible_check_mode and not holdfast_is_node
 
 - name: Check that both hosts belong to one cluster
   ansible.builtin.command:
@@ -57,3 +48,20 @@
       ]
   loop: '{{ holdfast_nodes }}'
   changed_when: false
+  check_mode: false
+  when: holdfast_has_pair or not ansible_check_mode
+
+- name: Stop if the setup of the other host has failed
+  ansible.builtin.import_tasks: require-pair.yml
+
+- name: Configure the cluster
+  ansible.builtin.import_tasks: configure.yml
+  when: inventory_hostname == holdfast_first
+
+- name: Configure the heartbeat
+  ansible.builtin.import_tasks: heartbeat.yml
+  when: holdfast_first in ansible_play_batch
+
+- name: Rehearse a failover
+  ansible.builtin.include_tasks: rehearse.yml
+  when: holdfast_rehearse | bool and inventory_hostname == holdfast_first and ansible_play_batch | length == 2

@@ -1,32 +1,26 @@
-- name: Create or join the cluster
+# On a node, init and join only compare the options with the cluster.
+- name: Create the cluster, or compare the node with its options
+  holdfast_crm:
+    command: [cluster, init]
+    # A cluster that has only watchdog fencing needs its arbitrator from the start.
+    options: >-
+      {{ holdfast_node_options | dict2items | rejectattr('key', 'in', ['replace'] if holdfast_is_node else [])
+         | list | items2dict | combine(
+           {'name': holdfast_cluster_name} if holdfast_cluster_name is defined else {},
+           holdfast_arbitrator if holdfast_options.fence | default('') == 'watchdog' and not holdfast_is_node else {}) }}
+    secrets: '{{ holdfast_node_secrets }}'
+    pending: '{{ not holdfast_was_installed }}'
+  when: holdfast_is_node or inventory_hostname == holdfast_first
+
+- name: Add the second host
+  when: not holdfast_is_node and inventory_hostname != holdfast_first and holdfast_first in ansible_play_batch
   block:
-    - name: Create the directory for secrets
-      ansible.builtin.file:
-        path: '{{ holdfast_secrets }}'
-        state: directory
-        mode: '0700'
-
-    - name: Write the password of the fence device
-      ansible.builtin.copy:
-        content: '{{ holdfast_fence_password }}'
-        dest: '{{ holdfast_secrets }}/password'
-        mode: '0600'
-      no_log: true
-
-    - name: Create the cluster
-      ansible.builtin.command:
-        argv: >-
-          {{ ['/usr/sbin/holdfast-crm', 'cluster', 'init'] + holdfast_arguments
-             + (['--name=' ~ holdfast_cluster_name] if holdfast_cluster_name is defined else []) }}
+    - name: Report the join in check mode
+      ansible.builtin.debug:
+        msg: crm cluster join would be run
       changed_when: true
-      when: inventory_hostname == holdfast_first
+      when: ansible_check_mode
 
     - name: Join the cluster
-      ansible.builtin.import_tasks: join.yml
-      when: inventory_hostname != holdfast_first and holdfast_first in ansible_play_batch
-
-  always:
-    - name: Remove the secrets
-      ansible.builtin.file:
-        path: '{{ holdfast_secrets }}'
-        state: absent
+      ansible.builtin.include_tasks: join.yml
+      when: not ansible_check_mode

@@ -1,15 +1,14 @@
-# /run is not stored on disk, so the secrets do not survive an interrupted run for longer than the next boot.
-holdfast_secrets: /run/holdfast-ansible
 # A replacement inherits the fence device of the node that it replaces.
 holdfast_is_replacement: "{{ 'replace' in holdfast_options }}"
-holdfast_arguments: >-
-  {%- set words = ['--node=' ~ holdfast_node_name] -%}
-  {%- for name, values in holdfast_options.items() if not (holdfast_is_replacement and name is match('fence')) -%}
-    {%- for value in [values] | flatten -%}
-      {%- set _ = words.append('--' ~ name ~ '=' ~ value) -%}
-    {%- endfor -%}
-  {%- endfor -%}
-  {%- if holdfast_fence_password | string | length > 0 and not holdfast_is_replacement -%}
-    {%- set _ = words.append('--password-file=' ~ holdfast_secrets ~ '/password') -%}
-  {%- endif -%}
-  {{ words }}
+holdfast_node_options: >-
+  {{ {'node': holdfast_node_name} | combine(
+       holdfast_options | dict2items | rejectattr('key', 'match', 'fence') | list | items2dict
+       if holdfast_is_replacement else holdfast_options) }}
+holdfast_node_secrets: >-
+  {{ {} if holdfast_is_replacement else
+     {'password-file': holdfast_fence_password, 'second-password-file': holdfast_second_fence_password} }}
+holdfast_has_pair: "{{ holdfast_nodes | map('extract', hostvars, 'holdfast_is_node') is all }}"
+holdfast_status_command: /usr/sbin/holdfast-crm status --json
+# These two describe the last result that was registered as holdfast_status_result.
+holdfast_status: '{{ holdfast_status_result.stdout | from_json if holdfast_status_result.rc | default(1) == 0 else {} }}'
+holdfast_is_ready: "{{ holdfast_status.failover.state | default('') == 'ready' }}"

@@ -95,6 +95,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/ring/accept-main.js',
         "the ring's ordering guarantees under partitions, freezes, crashes and floods",
       ],
+      rollout: [
+        'test/dist-test/acceptance/install/rollout-main.js',
+        'a site that is built with Ansible, moved to another subnet, renumbered and patched',
+      ],
       runtime: [
         'test/dist-test/acceptance/runtime/accept-main.js',
         'the scenarios of the runtime specification',

@@ -26,5 +26,5 @@ export const rpm = () =>
 export const arm64 = () =>
   missing({ packages: ['rpm'] }) || missingSystemdHosts(['rpm', 'qemu-user']);
 export const ansible = () =>
-  missingSystemdHosts(['python3-apt']) ||
+  missingSystemdHosts(['python3-apt', 'postgresql']) ||
   (!existsSync('/usr/bin/ansible-playbook') && 'needs Debian packages: ansible-core');

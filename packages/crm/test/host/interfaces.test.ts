@@ -13,7 +13,10 @@ void t.test('the local cause of a link failure is reported', (t) => {
   t.equal(told(['UP', 'LOWER_UP']), '');
   t.match(told(['NO-CARRIER', 'UP']), /has no carrier \| reconnect eth0 on haone/);
   t.match(told([]), /is administratively down \| on haone: ip link set eth0 up$/);
-  t.match(told(['UP'], '10.9.9.9'), /^no interface on haone has the address 10.0.0.1/);
+  t.match(
+    told(['UP'], '10.9.9.9'),
+    /^no interface on haone has the address 10.0.0.1 .*crm cluster renumber/,
+  );
   t.equal(parseHostInterfaces('ip: not found'), undefined);
   t.end();
 });

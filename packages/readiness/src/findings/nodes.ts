@@ -1,4 +1,5 @@
 /** The findings about the partition, its nodes and their hosts. */
+import { RENUMBER_ADVICE } from '@holdfast/base';
 import {
   alertFailureText,
   type FindingCode,
@@ -62,12 +63,12 @@ export function memberFindings(cluster: ClusterStatus): readonly Finding[] {
         ({ node, state }) =>
           state !== 'up' && ring.members.includes(node) && !silent.includes(node),
       )
-      .map(({ link, node: subject, sinceMs = null }) =>
+      .map(({ link, state, node: subject, sinceMs = null }) =>
         newFinding('link-down', `link ${link} to ${subject} is down`, {
           subject,
           sinceMs,
           node: cluster.node,
-          fix: 'check its cable and addresses',
+          fix: `check its cable and addresses${state === 'no-interface' ? `; ${RENUMBER_ADVICE}` : ''}`,
         }),
       ),
     ...disks.map(({ node, trouble, sinceMs }) =>

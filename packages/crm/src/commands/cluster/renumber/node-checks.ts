@@ -1,6 +1,7 @@
 /** Finds the reasons why this node cannot be renumbered, and the places that the operator must change. */
 import { join } from 'node:path';
 import { redactSecrets, sameNodeName } from '@holdfast/base';
+import { runNetworkCheck } from '@holdfast/base/network-check';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
 import { fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 import { webPaths } from '@holdfast/web-settings';
@@ -21,6 +22,7 @@ import {
 } from './node-files.ts';
 
 export const ADDRESS_AGENTS = /^(address|IPaddr2?)$/;
+const CONNECT_MS = 10_000;
 const OTHER_FILES_MAX = 20;
 
 export async function findRefusals(root: string, changes: NodeChanges): Promise<readonly string[]> {
@@ -110,7 +112,20 @@ export async function findNetworkErrors(
         `${device.id} does not report at its new address that ${target} is on (${detail}); configure the device first`,
       );
   }
-  return errors;
+  return [...errors, ...(await findArbitratorErrors({ mapping, own }))];
+}
+
+async function findArbitratorErrors({
+  mapping,
+  own,
+}: Pick<NodeChanges, 'mapping' | 'own'>): Promise<readonly string[]> {
+  const { host: old = '', port = 0 } = own.conf.quorum.device?.net ?? {};
+  const host = mapAddress(mapping, old);
+  const error =
+    host === old ? undefined : await runNetworkCheck({ kind: 'tcp', host, port }, CONNECT_MS);
+  return error === undefined
+    ? []
+    : [`the arbitrator does not respond at ${host} (${error}); start it, or add ${old}=ADDRESS`];
 }
 
 async function presentAddresses(): Promise<readonly string[]> {
@@ -134,8 +149,9 @@ export async function findLeftovers(
     if (/^post(gres|master)\n/.test(program ?? '')) active.push(each);
   }
   for (const each of root === '/' ? resourcesOf(cib.root, VOLUME_AGENTS) : []) {
-    const { resource = '', drbd_resource: name = resource } = each.parameters;
-    if ((await runHostProgram('drbdsetup', ['status', name])).code === 0) active.push(each);
+    const { drbd_resource: name = '' } = each.parameters;
+    if ((await runHostProgram('drbdsetup', ['status', name])).stdout.includes(name))
+      active.push(each);
   }
   return active.map(({ id }) => id);
 }

@@ -89,7 +89,9 @@ async function listFiles(root: string, cib: XmlElement): Promise<readonly string
 }
 
 async function listDrbdFiles(root: string): Promise<readonly string[]> {
-  const dump = root === '/' ? (await runHostProgram('drbdadm', ['dump', 'all'])).stdout : '';
+  // Only a dry run accepts addresses that the host does not have.
+  const dump =
+    root === '/' ? (await runHostProgram('drbdadm', ['--dry-run', 'dump', 'all'])).stdout : '';
   return [
     join(root, 'etc/drbd.conf'),
     ...(await listDirectory(join(root, 'etc/drbd.d'), /\.(res|conf)$/)),

@@ -136,9 +136,7 @@ async function stop(shell: CrmShell, changes: NodeChanges): Promise<Result<null,
   if (status.ok || status.fault.code !== 'unreachable') return fail('holdfastd is still running');
   const active = await findLeftovers(root, changes);
   if (active.length > 0)
-    return fail(
-      `resources are active without the daemon: ${active.join(', ')}; stop them, or reboot the host`,
-    );
+    return fail(`resources are active without the daemon: ${active.join(', ')}; stop them by hand`);
   if (isSystemdNode(root)) {
     const { code, stderr } = await runHostProgram('systemctl', ['stop', 'holdfast.service']);
     if (code !== 0) return fail(`cannot stop holdfast.service: ${stderr.trim()}`);

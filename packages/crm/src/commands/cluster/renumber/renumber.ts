@@ -109,7 +109,7 @@ async function confirmAndApply(shell: CrmShell, plan: Plan): Promise<ShellExitCo
     const refusals = await findObstacles(plan);
     if (refusals.length > 0) return refuse(shell, refusals);
     printWarnings(shell, plan);
-    shell.io.out('All resources and both daemons are stopped for the change.\n');
+    shell.io.out('All resources and both daemons will be stopped for the change.\n');
   } else shell.io.out('The files already have the new addresses; only the start remains.\n');
   if (plan.dryRun) {
     report.changed();

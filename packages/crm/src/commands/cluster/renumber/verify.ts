@@ -1,11 +1,14 @@
 /** Waits until a renumbered pair could fail over again. */
 import type { Result } from '@holdfast/base';
 import { alarmingFindings, findingRule, findingsFrom, findingText } from '@holdfast/crm-status';
+import type { Finding } from '@holdfast/ipc';
 import { callDaemonFromShell, closeShell, type CrmShell } from '../../../core/shell.ts';
 import { checkCluster } from '../../setup/cluster-checks.ts';
 import { followProgress, type Progress } from '../../setup/progress.ts';
 import { readStatusWithFindings } from '../../status/command.ts';
 
+/** With one of these settings, the pair does not become ready by itself. */
+const SETTINGS: readonly string[] = ['standby', 'maintenance', 'unmanaged', 'constraint'];
 const JOIN_MS = 60_000;
 const STALL_MS = 180_000;
 
@@ -37,14 +40,23 @@ async function readProgress(shell: CrmShell): Promise<Progress<readonly string[]
     const position = found.nodes.flatMap(({ running }) => running).length;
     return { kind: 'pending', text: 'waiting for the resources to start', position };
   }
-  const awaited = findingsFrom('no-failover', findings).find(
-    ({ code }) => findingRule(code).isLasting !== true,
-  );
+  const awaited = awaitedFinding(findings);
   // The text of a finding may state its age, which would pass for progress.
   return awaited === undefined
     ? { kind: 'done', value: alarmingFindings(findings).map((each) => findingText(each)) }
     : {
         kind: 'pending',
-        text: `failover is not ready: ${awaited.agentCode ?? awaited.code} (${awaited.subject})`,
+        text: `the cluster reports ${awaited.agentCode ?? awaited.code} (${awaited.subject})`,
       };
+}
+
+function awaitedFinding(findings: readonly Finding[]): Finding | undefined {
+  if (findings.some(({ code }) => SETTINGS.includes(code))) return undefined;
+  return (
+    findingsFrom('no-failover', findings).find(
+      ({ code }) => findingRule(code).isLasting !== true,
+    ) ??
+    // The arbitrator rejects the new addresses until the old connections have timed out.
+    findings.find(({ code }) => code === 'arbitrator-unavailable')
+  );
 }

@@ -73,6 +73,14 @@ export async function withChangeReport(
   }
 }
 
+/** Releases up to 0.4.0 accepted `crm --json cluster init`, so only the command's own `--json` may change its behavior. */
+export function withoutGlobalJson<Input extends { readonly json: boolean }>(
+  { options }: CrmShell,
+  input: Input,
+): Input {
+  return options.isJson ? { ...input, json: false } : input;
+}
+
 export function settingDifferences(
   current: SettingValues,
   requested: SettingValues,

@@ -20,6 +20,7 @@ import {
   type ChangeReport,
   DRY_RUN_OPTION,
   withChangeReport,
+  withoutGlobalJson,
 } from '../../../core/change-report.ts';
 
 const STAGE = {
@@ -213,7 +214,9 @@ The watchdog stage lets a running cluster recover when a node loses power togeth
     options: INIT_OPTIONS,
     run: (shell, input) =>
       withChangeReport(shell, input, (reporting, report) =>
-        withSetupShell(reporting, input, (own) => runInit(own, input, report)),
+        withSetupShell(reporting, input, (own) =>
+          runInit(own, withoutGlobalJson(shell, input), report),
+        ),
       ),
   }),
 );

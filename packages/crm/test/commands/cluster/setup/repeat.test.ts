@@ -73,7 +73,7 @@ function repeat(answers: SetupAnswers, command = 'init'): ReturnType<typeof chan
 void t.test('every option of every fencing method is compared', async (t) => {
   for (const answers of SETUPS) {
     configure(answers);
-    t.strictSame(await repeat(answers), SAME, answers['fence']);
+    t.strictSame(await repeat(answers), SAME, answers['fence'] ?? '');
     for (const setting of Object.keys(answers)) {
       const otherKind = answers['fence'] === 'none' ? 'manual' : 'none';
       const { code, changed, differences } = await repeat({

@@ -20,6 +20,7 @@ import {
   type ChangeReport,
   DRY_RUN_OPTION,
   withChangeReport,
+  withoutGlobalJson,
 } from '../../../../core/change-report.ts';
 
 const JOIN_ARGUMENTS = [
@@ -141,7 +142,7 @@ On a member, the command changes nothing, and shows the options that differ (doc
     options: JOIN_OPTIONS,
     run: (session, given) =>
       withChangeReport(session, given, async (shell, report) => {
-        const input = await ownJoinInput(given);
+        const input = await ownJoinInput(withoutGlobalJson(session, given));
         if (!input.ok) return reportShellError(shell, `join: ${input.fault}`, SHELL_EXIT_USAGE);
         return withSetupShell(shell, given, (own) => runJoin(own, input.value, shell.io, report));
       }),

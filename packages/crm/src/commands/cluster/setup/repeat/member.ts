@@ -39,7 +39,7 @@ type Mismatch = { readonly differences: readonly Difference[]; readonly fix: str
 
 /**
  * Reports the options that differ from the running cluster. They are errors only with `--json` or `--dry-run`, because
- * scripts for 0.5.0 and earlier rely on exit code 0 on a member, whatever the options.
+ * scripts for 0.4.0 and earlier rely on exit code 0 on a member, whatever the options.
  */
 export async function compareWithMember(
   shell: CrmShell,

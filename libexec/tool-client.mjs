@@ -10,6 +10,9 @@ import { fileURLToPath } from 'node:url';
 const program = basename(process.argv[1]);
 const directory = `${process.env.HOLDFAST_ROOT ?? ''}/run/holdfast`;
 const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
+/** These calls pass the caller's resource parameters on to an agent. */
+const runsAgent =
+  program === 'crm_resource' && process.argv.some((word) => /^--(validate|force-)/.test(word));
 /** Set in the background process, to the path of its PID file, or empty if it has none. */
 const BACKGROUND = 'HOLDFAST_TOOL_BACKGROUND';
 
@@ -92,7 +95,9 @@ async function call(isRepeated) {
     if (isRepeated) throw cause;
     runLocally(cause.message);
   });
-  const variables = Object.entries(process.env).filter(([name]) => SENT.test(name));
+  const variables = Object.entries(process.env).filter(
+    ([name]) => SENT.test(name) || (runsAgent && name.startsWith('OCF_RESKEY_')),
+  );
   socket.write(
     Buffer.concat([
       message('P', program),

@@ -68,6 +68,9 @@ export {
   setNvPair,
   setCibClusterProperty,
 } from './change/edits.ts';
+export { dropNvPair, inheritMetaAttribute } from './change/members.ts';
+export { expandCibIncrement } from './operations/merge.ts';
+export { verifyCibSchema } from './verify/schema.ts';
 export { cibElementId } from './change/element-id.ts';
 export { everyResource } from './model/every-resource.ts';
 export {

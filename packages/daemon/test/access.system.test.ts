@@ -22,6 +22,7 @@ import t, { type Test } from 'tap';
 import { ocfScript } from './support/pair.ts';
 
 const CRM = programPath('crm');
+const CRM_RESOURCE = join(CHECKOUT, 'libexec/crm_resource');
 const NOBODY = 65534;
 
 function run(
@@ -186,6 +187,14 @@ void t.test('ACLs are enforced for each user', { skip }, async (t) => {
 
   t.match(await crm('status', bob), { code: 77, err: /no rule grants you read access/ });
   t.match(await tool(bob, 'cibadmin', '-Q'), { code: 4, err: /no rule grants you read access/ });
+  const resourceAs = (who: Who, user: string, id: string): Promise<EndedProgram> => {
+    const words = `-r ${id} --meta -p target-role -v Started`.split(' ');
+    return run(root, ['env', `CIB_user=${user}`, CRM_RESOURCE, ...words], who);
+  };
+  t.match(await crm('resource stop web'), { code: 0 });
+  t.match(await resourceAs({}, 'ann', 'web'), { code: 0 });
+  t.match(await resourceAs({}, 'ann', 'db'), { code: 4 }, 'CIB_user restricts root');
+  t.match(await resourceAs(bob, 'ann', 'web'), { code: 4 }, 'CIB_user grants nothing');
   const cluster = { uid: idIn('passwd', 'hacluster'), gid };
   t.match(
     await tool(cluster, 'cibadmin', '-Q'),
@@ -221,7 +230,10 @@ void t.test('logs and warnings need read access to the whole resource', { skip }
   const { root, crm } = await startNode(t, accountsOf(t));
   const ann = { uid: ANN, gid: idIn('group', 'haclient') };
   const monitor = 'echo holdfast-warning:slow:slow-$OCF_RESOURCE_INSTANCE >&2';
-  const agent = ocfScript({ start: 'echo "pin $OCF_RESKEY_pin"', monitor });
+  const agent = ocfScript({
+    start: 'echo "pin $OCF_RESKEY_pin"; echo "more=$OCF_RESKEY_more"',
+    monitor,
+  });
   mkdirSync(join(root, 'usr/lib/ocf/resource.d/t'), { recursive: true });
   writeFileSync(join(root, 'usr/lib/ocf/resource.d/t/app'), `#!/bin/sh\n${agent}\n`, {
     mode: 0o755,
@@ -246,6 +258,8 @@ void t.test('logs and warnings need read access to the whole resource', { skip }
   );
   t.match(await crm('resource log web', ann), { code: 0, out: /pin \*+\n/ });
   t.match(await crm('resource log db', ann), { code: 77, out: /^$/, err: /requires read access/ });
+  const forced = ['env', 'OCF_RESKEY_more=1', CRM_RESOURCE, '-r', 'web', '--force-start'];
+  t.match(await run(root, forced, {}), { code: 0, err: /more=1/ }, 'root can add a parameter');
   t.match(await crm('alert test', ann), { code: 77 });
   t.same((await crm('status', ann)).out.match(/slow-\w+/g), ['slow-web']);
 });

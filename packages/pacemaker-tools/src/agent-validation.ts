@@ -23,6 +23,16 @@ export function parameterOverrides(words: readonly string[]): Parameters {
   return Object.fromEntries(pairs.map(([, name = '', value = '']) => [name, value]));
 }
 
+/** Returns the parameters in the caller's `OCF_RESKEY_*` variables, which only an OCF agent reads. */
+export function environmentParameters({ environment }: ToolCall, agent: AgentName): Parameters {
+  if (agent.class !== 'ocf') return {};
+  const pairs = Object.entries(environment).flatMap(([variable, value]) => {
+    const name = /^OCF_RESKEY_(?!CRM_meta_|crm_feature_set$)(.+)/.exec(variable)?.[1];
+    return name === undefined || value === undefined ? [] : [[name, value] as const];
+  });
+  return Object.fromEntries(pairs);
+}
+
 /** Returns the parameters of `--option` and `--env-option`. */
 function* parametersOf(
   call: ToolCall,
@@ -90,7 +100,12 @@ export function* crmResourceValidateAgent(
   const level = options.text('validate');
   const overrides = parameterOverrides(options.words);
   const depth = level === undefined ? {} : { OCF_CHECK_LEVEL: level };
-  const parameters = { ...given.value, ...overrides, ...depth };
+  const parameters = {
+    ...environmentParameters(call, agent),
+    ...given.value,
+    ...overrides,
+    ...depth,
+  };
   const end = yield* ask('agent.validate', { agent, parameters });
   return agentActionResult(
     call,

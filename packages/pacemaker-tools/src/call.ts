@@ -9,8 +9,8 @@ export type ToolCall = {
   readonly program: string;
   readonly words: readonly string[];
   /**
-   * The environment variables that tools need (`OCF_*`, `CIB_*`, `CRM_*` and similar). Never includes resource
-   * parameters.
+   * The environment variables that tools need (`OCF_*`, `CIB_*`, `CRM_*` and similar). Includes resource
+   * parameters only if the call runs an agent.
    */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The calling user, recorded as `update-user` in the configuration. */

@@ -21,3 +21,4 @@ export { awaitIdleCluster } from './resource/idle.ts';
 export { awaitCleanupProbes } from './resource/probes.ts';
 export { crmMonShownAttributes } from './monitor/attributes.ts';
 export { OPTION_LISTS } from './option-metadata.ts';
+export { actingCibUser } from './cib/acting-user.ts';

@@ -29,7 +29,9 @@ export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   if (fault !== undefined) return toolFailure(call, CRM_EXIT.usage, fault);
   let warnings = qualifierWarnings(call, tool, options);
   const warn = (text: string): void => {
-    warnings += `${call.program}: warning: ${text}\n`;
+    const line = `${call.program}: warning: ${text}\n`;
+    // A change is computed again after a conflict.
+    if (!warnings.includes(line)) warnings += line;
   };
   const result = refusalOf(call, tool, options) ?? (yield* tool.run({ ...call, warn }, options));
   const delivered = yield* deliverToolOutput(call, options, result);

@@ -18,7 +18,7 @@ operation_key="web_start_0" operation="start" transition-key="1:1:0:u" call-id="
 /** An in-memory CIB file that tools can read and write. */
 export class CibFile {
   text = CIB;
-  run(line: string): Ended {
+  run(line: string | readonly string[], environment: Readonly<Record<string, string>> = {}): Ended {
     const answers: Answers = {
       'file.read': () => ok(new TextEncoder().encode(this.text)),
       'file.write': ({ content }) => {
@@ -26,7 +26,7 @@ export class CibFile {
         return ok(undefined);
       },
     };
-    return callTool(line, answers, { CIB_file: 'cib.xml' });
+    return callTool(line, answers, { ...environment, CIB_file: 'cib.xml' });
   }
   constraints(): string {
     const document = readCib(this.text);

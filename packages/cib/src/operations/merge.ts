@@ -10,7 +10,7 @@ export function mergeElement(target: XmlElement, data: XmlElement): XmlElement {
   for (const child of data.children) children = mergeChild(children, child);
   const attributes = { ...target.attributes };
   for (const [name, value] of Object.entries(data.attributes)) {
-    attributes[name] = expandedValue(name, value, ownValue(target.attributes, name));
+    attributes[name] = expandCibIncrement(name, value, ownValue(target.attributes, name));
   }
   return { ...withChildren(target, children), attributes };
 }
@@ -34,7 +34,7 @@ function isMeant(element: XmlElement, data: XmlElement): boolean {
 export function newElementFrom(data: XmlElement): XmlElement {
   const attributes: Record<string, string> = {};
   for (const [name, value] of Object.entries(data.attributes)) {
-    attributes[name] = expandedValue(name, value, undefined);
+    attributes[name] = expandCibIncrement(name, value, undefined);
   }
   const children = data.children.map((child) =>
     child.kind === 'element' ? newElementFrom(child) : child,
@@ -43,7 +43,11 @@ export function newElementFrom(data: XmlElement): XmlElement {
 }
 
 /** Evaluates increments such as `score="score++"` and `score="score+=5"`. */
-function expandedValue(name: string, value: string, before: string | undefined): string {
+export function expandCibIncrement(
+  name: string,
+  value: string,
+  before: string | undefined,
+): string {
   if (!value.startsWith(name)) return value;
   const rest = value.slice(name.length);
   if (rest !== '++' && !rest.startsWith('+=')) return value;

@@ -23,6 +23,7 @@ import {
 } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
 import {
+  actingCibUser,
   CRM_EXIT,
   isTool,
   planToolCall,
@@ -42,6 +43,7 @@ import { answerCrmStatus, CRM_STATUS_IN_SHELL, CRM_STATUS_PROGRAM } from './crm-
 import type { NodeDriver } from '../node/driver.ts';
 import type { PrivateParameters } from '../api/access/private-parameters.ts';
 import type { ToolWorker } from './worker.ts';
+import { hostAccount } from '../api/access/host-accounts.ts';
 
 type ToolParts = {
   readonly world: NodeDriver;
@@ -65,7 +67,7 @@ type Caller = Parameters<ToolSocketHandler>[1];
 export function toolHandler(parts: ToolParts): ToolSocketHandler {
   return async (client, caller) => {
     try {
-      return await runCall(parts, client, caller);
+      return await runCall(parts, client, await actingCaller(parts, client, caller));
     } catch (cause) {
       const words = errorStack(cause);
       const { program } = client.call;
@@ -74,6 +76,19 @@ export function toolHandler(parts: ToolParts): ToolSocketHandler {
       return { code: CRM_EXIT.software, stdout: '', stderr: `${program}: ${text}\n` };
     }
   };
+}
+
+/** Applies `CIB_user`. It can only reduce permissions, because it is ignored if the caller is already restricted. */
+async function actingCaller(
+  { world }: ToolParts,
+  { call: { environment } }: ToolSocketClient,
+  caller: Caller,
+): Promise<Caller> {
+  if (environment['CIB_user'] === undefined || isRestrictedCaller(caller)) return caller;
+  const name = actingCibUser(environment, readNodeMachine(world.parts.node).cib);
+  if (name === undefined) return caller;
+  const account = await caller.rest(hostAccount(name));
+  return { ...caller, user: { name, groups: account?.groups ?? [] } };
 }
 
 async function runCall(

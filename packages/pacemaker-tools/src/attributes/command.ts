@@ -1,11 +1,12 @@
 /** The implementation of crm_attribute, shared with the commands that are aliases for it (C5.6). */
 import { fail, ok, type Result } from '@holdfast/base';
-import { effectiveOptionItems, type XmlElement } from '@holdfast/cib';
+import { effectiveOptionItems, expandCibIncrement, type XmlElement } from '@holdfast/cib';
 import {
   type CrmAttributeOptions,
   crmAttributeSection,
   nameFilter,
   promotionName,
+  warnAboutAttributeName,
 } from './scope.ts';
 import type { ToolCall, ToolCib, ToolResult, ToolSteps } from '../call.ts';
 import { changeToolCib } from '../cib/change-cib.ts';
@@ -34,10 +35,13 @@ type Subject = {
   readonly isWanted: (name: string) => boolean;
 };
 
+/** The name and section that an alias of crm_attribute implies. */
+type Preset = { readonly name?: string; readonly section?: ReturnType<typeof crmAttributeSection> };
+
 export function* runCrmAttributeCommand(
   call: ToolCall,
   options: CrmAttributeOptions,
-  given: { readonly name?: string; readonly section?: CrmAttributeSection } = {},
+  given: Preset = {},
 ): ToolSteps<ToolResult> {
   const written = options.text('name');
   if (given.name !== undefined && written !== undefined && written !== given.name) {
@@ -60,7 +64,7 @@ export function* runCrmAttributeCommand(
 function subjectOf(
   call: ToolCall,
   options: CrmAttributeOptions,
-  given: { readonly name?: string; readonly section?: CrmAttributeSection },
+  given: Preset,
 ): Result<Subject, string> {
   const section = given.section ?? crmAttributeSection(options);
   if (typeof section !== 'string') return fail(section.fault);
@@ -167,7 +171,9 @@ function* change(
   value: string | null,
 ): ToolSteps<ToolResult> {
   const { section, name } = subject;
-  if (name === undefined && section !== 'status')
+  warnAboutAttributeName(call, name);
+  const isSelected = options.has('pattern') || (options.has('id') && !isLiveStatus(call, subject));
+  if (name === undefined && (section !== 'status' || !isSelected))
     return toolFailure(
       call,
       CRM_EXIT.usage,
@@ -189,12 +195,15 @@ function* change(
   const changed = yield* changeToolCib(call, (stored, cib) => {
     const place = placeIn(call, options, subject, cib);
     if (!place.ok) return place;
+    warnAboutNode(call, options, subject, cib);
     const root = name === undefined ? stored : unifyCrmAttributeName(stored, place.value, name);
     const pairs = findCrmAttributePairs(root, place.value, wantedPair(options, subject));
     if (pairs.length > 1 && name !== undefined) return fail(severalMatch(call, name, pairs));
     if (value === null)
       return ok([changeCrmAttributePairs(root, pairs, null), deletedText(subject, options, pairs)]);
-    const isSame = pairs.length > 0 && pairs.every((each) => each.value === value);
+    const isSame =
+      pairs.length > 0 &&
+      pairs.every((each) => each.value === expandCibIncrement('value', value, each.value));
     if (isSame) return ok([root, '']);
     const next =
       pairs.length === 0 && name !== undefined
@@ -203,6 +212,17 @@ function* change(
     return ok([next, '']);
   });
   return changed.ok ? toolSuccess(changed.value) : changed.fault;
+}
+
+function warnAboutNode(
+  call: ToolCall,
+  options: CrmAttributeOptions,
+  { section }: Subject,
+  { cib }: ToolCib,
+): void {
+  const node = options.text('node');
+  if (node !== undefined && findKnownNode(cib, targetNodeName(call, node)) === undefined)
+    call.warn?.(`there is no node ${node}; ${section} applies to all nodes, so omit --node`);
 }
 
 function severalMatch(

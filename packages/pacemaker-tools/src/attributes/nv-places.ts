@@ -3,6 +3,7 @@ import {
   childElements,
   cibElementId,
   everyElement,
+  expandCibIncrement,
   newXmlElement,
   replaceChild,
   unifyOptionName,
@@ -133,7 +134,11 @@ export function addCrmAttributePair(
   }: { readonly id: string | undefined; readonly name: string; readonly value: string },
 ): XmlElement {
   const pairId = id ?? cibElementId(`${place.setId}-${name}`);
-  const pair = newXmlElement('nvpair', { id: pairId, name, value });
+  const pair = newXmlElement('nvpair', {
+    id: pairId,
+    name,
+    value: expandCibIncrement('value', value, undefined),
+  });
   const set = { tag: place.setTag, attributes: { id: place.setId } };
   const add = (parent: XmlElement, path: CrmAttributePlace['path']): XmlElement => {
     const [next, ...rest] = path;
@@ -149,7 +154,7 @@ export function addCrmAttributePair(
   return add(root, [...place.path, set]);
 }
 
-/** Returns `root` with these pairs set to `value`, or removed if `value` is null. */
+/** Returns `root` with these pairs set to `value`, or removed if `value` is null. Evaluates `value++`. */
 export function changeCrmAttributePairs(
   root: XmlElement,
   pairs: readonly CrmAttributePair[],
@@ -164,7 +169,9 @@ export function changeCrmAttributePairs(
       element.children.flatMap((child): readonly XmlNode[] => {
         if (child.kind !== 'element') return [child];
         if (!isMeant(child)) return [child.children.length === 0 ? child : change(child)];
-        return value === null ? [] : [withAttributes(child, { value })];
+        if (value === null) return [];
+        const expanded = expandCibIncrement('value', value, child.attributes['value']);
+        return [withAttributes(child, { value: expanded })];
       }),
     );
   return change(root);

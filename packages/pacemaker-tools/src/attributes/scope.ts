@@ -64,12 +64,23 @@ const SECTIONS: Readonly<Record<string, CrmAttributeSection>> = {
 
 /** Returns the value of `--type` or `--lifetime`. They are one setting, so the later one counts. */
 export function writtenSection(options: CrmAttributeOptions): string | undefined {
-  return options.text(options.last('type', 'lifetime') ?? 'type');
+  return options
+    .text(options.last('type', 'lifetime') ?? 'type')
+    ?.replace(/^(reboot|forever)$/i, (word) => word.toLowerCase());
 }
 
-/** Returns the section of an attribute that always belongs to a node. It is permanent by default. */
-export function nodeAttributeSection(options: CrmAttributeOptions): CrmAttributeSection {
-  return SECTIONS[writtenSection(options) ?? ''] === 'status' ? 'status' : 'nodes';
+/** Returns the section of an attribute that always belongs to a node, or an error. It is permanent by default. */
+export function nodeAttributeSection(
+  call: ToolCall,
+  options: CrmAttributeOptions,
+): ReturnType<typeof crmAttributeSection> {
+  const written = writtenSection(options) ?? 'forever';
+  const section = SECTIONS[written];
+  if (section === 'status' || section === 'nodes') return section;
+  const fault = `--lifetime must be reboot or forever, not "${written}"`;
+  if (written !== '' && !/^(for|perm)/.test(written)) return { fault };
+  call.warn?.(`${fault}; assuming forever`);
+  return 'nodes';
 }
 
 /** Returns the CIB section that the options select, or an error (C5.6.2). */
@@ -100,4 +111,10 @@ export function promotionName(
 export function nameFilter(pattern: string): ((name: string) => boolean) | undefined {
   const compiled = compilePosixRegex(pattern);
   return compiled && ((name) => searchPattern(compiled, name) !== undefined);
+}
+
+/** Warns about a name that is probably the result of a quoting error or an unset variable. */
+export function warnAboutAttributeName(call: ToolCall, name: string | undefined): void {
+  if (name !== undefined && /^$|\s/.test(name))
+    call.warn?.(`the name "${name}" is empty or contains a space; check the quoting`);
 }

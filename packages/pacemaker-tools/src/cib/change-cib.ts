@@ -11,11 +11,13 @@ import {
 } from '@holdfast/cib';
 import type { Receipt, RpcFault } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } from '../call.ts';
-import { cibFileOf, readToolCib } from './source.ts';
+import { cibFileOf, readCibFile, readToolCib } from './source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
 import { warnAboutRecords } from './data-records.ts';
 import { sendChange } from './interrupted-change.ts';
+import { permittedCibFile } from './acting-user.ts';
+import { type CibEdit, newCibErrors, newDuplicateIds, warnAboutSchema } from './new-faults.ts';
 
 /** Maximum number of attempts if a change conflicts with a concurrent update. */
 const ATTEMPTS = 10;
@@ -40,10 +42,25 @@ export function* changeToolCib<Value>(
     if (!made.ok) return made;
     const [after, value] = made.value;
     if (after === before) return ok(value);
-    const fault = yield* storeCib(call, { before, after, cib: read.value.cib });
+    const fault =
+      checkEdit(call, { before, after }) ??
+      (yield* storeCib(call, { before, after, cib: read.value.cib }));
     if (fault === undefined) return ok(value);
     if (fault.code !== CRM_EXIT.old || attempt >= ATTEMPTS) return fail(fault);
   }
+}
+
+/**
+ * Prints warnings, and returns an error if the change must not be stored. The cluster refuses an invalid change itself,
+ * whereas a file may be invalid until a later command completes the change.
+ */
+function checkEdit(call: ToolCall, edit: CibEdit): ToolResult | undefined {
+  warnAboutSchema(call, edit);
+  if (cibFileOf(call) === undefined) return undefined;
+  const [duplicate] = newDuplicateIds(edit);
+  if (duplicate !== undefined) return toolFailure(call, CRM_EXIT.configuration, duplicate);
+  for (const text of newCibErrors(edit)) call.warn?.(text);
+  return undefined;
 }
 
 type CibVersions = {
@@ -117,7 +134,12 @@ function failureOf(call: ToolCall, answer: Result<Receipt, RpcFault>): ToolResul
 }
 
 function* save(call: ToolCall, path: string, root: XmlElement): ToolSteps<ToolResult | undefined> {
-  const written = yield* ask('file.write', { path, content: formatXml(root) });
+  const file =
+    call.environment['CIB_user'] === undefined ? undefined : yield* readCibFile(call, path);
+  if (file?.ok === false) return file.fault;
+  const whole = file === undefined ? ok(root) : permittedCibFile(call, file.value, root);
+  if (!whole.ok) return whole.fault;
+  const written = yield* ask('file.write', { path, content: formatXml(whole.value) });
   if (written.ok) return undefined;
   return toolFailure(call, CRM_EXIT.ioError, `could not write ${path}: ${written.fault}`);
 }

@@ -1,17 +1,14 @@
 /** Performs `cibadmin` operations on the CIB that a call refers to (C8.2, C8.3). */
 import {
   changeCib,
-  type CibFault,
   type CibOperation,
   type CibOperationFault,
-  describeCibFault,
   describeCibOperationFault,
   emptyCib,
   firstChild,
   formatXml,
   newXmlElement,
   sameXml,
-  verifyConfiguration,
   withAttributes,
   type XmlElement,
 } from '@holdfast/cib';
@@ -21,6 +18,7 @@ import { cibFileOf, readToolCib } from './source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { warnAboutRecords, withCurrentRecords } from './data-records.ts';
+import { type CibEdit, newCibErrors, warnAboutSchema } from './new-faults.ts';
 
 /** Maximum number of attempts if an operation conflicts with a concurrent configuration change. */
 const ATTEMPTS = 10;
@@ -46,6 +44,7 @@ export function* runCibadminOperation(
       : yield* storeCib(call, { before: root, after, cib: read.value.cib });
     if (fault === undefined) {
       warnAboutRecords(call, warnings);
+      warnAboutSchema(call, change);
       return toolSuccess('');
     }
     // A patch made against another version is not retried. The caller must regenerate it.
@@ -79,17 +78,15 @@ function isForOneVersion(operation: CibOperation): boolean {
   return operation.kind === 'bump';
 }
 
-type Change = { readonly before: XmlElement; readonly after: XmlElement };
-
 /** Returns the result if the call ends before anything is sent, or undefined to proceed. */
 function refusalOf(
   call: ToolCall,
   operation: CibOperation,
-  change: Change,
+  change: CibEdit,
 ): ToolResult | undefined {
-  const faults = newFaults(change);
+  const faults = newCibErrors(change);
   if (faults.length > 0) {
-    const stderr = faults.map((fault) => `${describeCibFault(fault)}\n`).join('');
+    const stderr = faults.map((fault) => `${fault}\n`).join('');
     return withCall(operation, { code: CRM_EXIT.configuration, stdout: '', stderr });
   }
   const { before, after } = change;
@@ -107,18 +104,6 @@ function refusalOf(
     ? 'the attributes of <cib> are managed by the cluster: if two configurations conflict, the one with the higher term wins, regardless of admin_epoch'
     : 'the status section is managed by the cluster: set transient attributes with crm_attribute or attrd_updater, and clean up resources with crm_resource';
   return toolFailure(call, CRM_EXIT.unsupported, words);
-}
-
-/**
- * Returns the errors that the change introduces. Existing errors are ignored, and `validate-with="none"` disables the
- * check.
- */
-function newFaults({ before, after }: Change): readonly CibFault[] {
-  if (after.attributes['validate-with'] === 'none') return [];
-  const known = new Set(verifyConfiguration(before).map(describeCibFault));
-  return verifyConfiguration(after).filter(
-    (fault) => fault.severity === 'error' && !known.has(describeCibFault(fault)),
-  );
 }
 
 type FaultKind = CibOperationFault['kind'];

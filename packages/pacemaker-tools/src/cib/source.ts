@@ -12,6 +12,7 @@ import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } fro
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
 import { readInputFile } from './xml-input.ts';
+import { readableCibFile } from './acting-user.ts';
 
 /** Returns the path of the CIB file, or undefined if the tool operates on the live cluster. */
 export function cibFileOf({ environment }: ToolCall): string | undefined {
@@ -21,7 +22,10 @@ export function cibFileOf({ environment }: ToolCall): string | undefined {
 /** Reads the CIB. On failure, the returned error is the result that the tool should exit with. */
 export function* readToolCib(call: ToolCall): ToolSteps<Result<ToolCib, ToolResult>> {
   const path = cibFileOf(call);
-  if (path !== undefined) return yield* readCibFile(call, path);
+  if (path !== undefined) {
+    const file = yield* readCibFile(call, path);
+    return file.ok ? readableCibFile(call, file.value) : file;
+  }
   const answer = yield* ask('cib.read', {});
   if (answer.ok) return answer;
   return fail(toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message));

@@ -2,7 +2,7 @@
 import { formatScore, parseDurationLeniently, score } from '@holdfast/base';
 import { type Cib, parseCibScore } from '@holdfast/cib';
 import { ask, type ToolCall } from '../call.ts';
-import { readToolCib } from '../cib/source.ts';
+import { cibFileOf, readToolCib } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { findKnownNode, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
@@ -44,6 +44,12 @@ export const crmFailcount = defineTool({
         options.has('quiet') ? `${count}\n` : `scope=status  name=${name} value=${count}\n`,
       );
     }
+    if (cibFileOf(call) !== undefined)
+      return toolFailure(
+        call,
+        CRM_EXIT.unsupported,
+        'CIB_file or CIB_shadow is set, but failures can be cleared only in the live cluster',
+      );
     const forget = { resource, node: node.name, onlyFailed: true, user: call.user };
     const answer = yield* ask('resource.cleanup', { ...forget, ...operationOf(options) });
     return answer.ok ? toolSuccess('') : refusal(call, answer.fault);

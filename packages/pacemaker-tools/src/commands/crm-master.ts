@@ -20,7 +20,7 @@ export const crmMaster = defineTool({
     const named = options.text('resource') ?? options.text('promotion');
     const resource = named ?? call.environment['OCF_RESOURCE_INSTANCE'] ?? '';
     if (resource === '') return { code: 1, stdout: '', stderr: 'error: No resource specified\n' };
-    const section = nodeAttributeSection(options);
+    const section = nodeAttributeSection(call, options);
     return yield* runCrmAttributeCommand(call, options, { name: `master-${resource}`, section });
   },
 });

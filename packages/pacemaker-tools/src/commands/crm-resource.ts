@@ -214,8 +214,29 @@ function wrongArgument(options: Options, verb: Verb): string | undefined {
     : `${name} can be overridden only with --validate, --force-start and similar commands`;
 }
 
+/** Commands that choose a node or act on everything if `--node` or `--resource` is absent. */
+const WIDENING: ReadonlySet<Verb> = new Set([
+  'move',
+  'ban',
+  'clear',
+  'cleanup',
+  'refresh',
+  'restart',
+]);
+
+/** Warns about ignored arguments. Returns an error if ignoring one could affect another node or resource. */
+function strayArgument(call: ToolCall, options: Options, verb: Verb): string | undefined {
+  if (options.has('expired') && verb !== 'clear') call.warn?.('--expired applies only to --clear');
+  const word = options.words.find((each) => !/^[^=]+=/.test(each));
+  if (word === undefined) return undefined;
+  if (word !== '' && WIDENING.has(verb) && !(options.has('node') && options.has('resource')))
+    return `unexpected argument "${word}"; specify a node with --node, and a resource with --resource`;
+  call.warn?.(`ignoring the unexpected argument "${word}"`);
+  return undefined;
+}
+
 function wrongUse(call: ToolCall, options: Options, verb: Verb): ToolResult | undefined {
-  const argument = wrongArgument(options, verb);
+  const argument = wrongArgument(options, verb) ?? strayArgument(call, options, verb);
   if (argument !== undefined) return toolFailure(call, CRM_EXIT.usage, argument);
   if (namesAgent(options) && (verb !== 'validate' || options.has('resource'))) {
     const sentence =

@@ -159,7 +159,9 @@ function* applyChange(call: ToolCall, { root }: ToolCib, change: Change): ToolSt
 function withTicket(root: XmlElement, change: Change, nowMs: number): XmlElement {
   const { ticket: id, values, cleanup } = change;
   const [old] = ticketStateElements(root, id);
-  const isNewGrant = values['granted'] === 'true' && old?.attributes['granted'] !== 'true';
+  const isNewGrant =
+    parseBoolean(values['granted'] ?? '') === true &&
+    parseBoolean(old?.attributes['granted']) !== true;
   const dated = isNewGrant ? { 'last-granted': String(Math.floor(nowMs / 1000)) } : {};
   const pairs = Object.entries<string | null>({
     id,

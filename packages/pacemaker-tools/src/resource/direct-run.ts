@@ -1,6 +1,11 @@
 /** `--force-start` and related options, which run the agent on this node regardless of the cluster's state (C5.8.3). */
-import { agentActionResult, parameterOverrides } from '../agent-validation.ts';
-import { ask, type ToolResult } from '../call.ts';
+import { instanceParameters } from '@holdfast/status';
+import {
+  agentActionResult,
+  environmentParameters,
+  parameterOverrides,
+} from '../agent-validation.ts';
+import { ask, type ToolCall, type ToolResult } from '../call.ts';
 import { cibFileOf } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
@@ -34,7 +39,8 @@ export function crmResourceDirectRun(name: string, task: string): CrmResourceVer
     const { xmlId: id = '', agent = NO_AGENT } = found.value.instances[0] ?? {};
     const depth = level ? { level: Number(level) } : {};
     const overrides = parameterOverrides(resourceCall.options.words);
-    const extra = { ...depth, ...(Object.keys(overrides).length > 0 && { overrides }) };
+    const all = { ...unconfiguredParameters(call, found.value), ...overrides };
+    const extra = { ...depth, ...(Object.keys(all).length > 0 && { overrides: all }) };
     const answer = yield* ask('resource.run', { resource: id, task, ...extra, user: call.user });
     if (!answer.ok)
       return crmResourceFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
@@ -59,4 +65,19 @@ function refusalOf(
   if (elsewhere === undefined) return undefined;
   const words = `${name} is active on ${elsewhere.name}: a second instance here may corrupt its data; stop it first, or use --force`;
   return crmResourceFailure(call, CRM_EXIT.unsafe, words);
+}
+
+/** Returns the parameters from the environment that the configuration does not set. */
+function unconfiguredParameters(
+  call: ToolCall,
+  { cluster, instances: [resource] }: CrmResourceInstances,
+): Readonly<Record<string, string>> {
+  if (resource?.agent === undefined) return {};
+  const configured = instanceParameters(
+    cluster,
+    resource,
+    cluster.nodeByName.get(call.node.name.toLowerCase()),
+  );
+  const pairs = Object.entries(environmentParameters(call, resource.agent));
+  return Object.fromEntries(pairs.filter(([name]) => !configured.has(name)));
 }

@@ -1,5 +1,5 @@
 /** `--move`, `--ban` and `--clear`, which create and remove the `cli-*` location constraints (C5.8.3). */
-import { fail, ok, parseDuration, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import {
   changeChild,
   childElements,
@@ -8,12 +8,13 @@ import {
   type XmlElement,
   parseRuleDate,
 } from '@holdfast/cib';
-import { primitivesOf } from '@holdfast/status';
+import { everyResourcePart, primitivesOf, topAncestorOf } from '@holdfast/status';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { changeToolCib } from '../cib/change-cib.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import {
+  type CrmResourceChoice,
   type CrmResourceCluster,
   readCrmResourceChoice,
   readCrmResourceInstances,
@@ -22,23 +23,19 @@ import {
 import {
   crmResourceNotFound,
   crmResourceFailure,
+  type CrmResourceCall,
   type CrmResourceOptions,
   type CrmResourceVerb,
 } from './verb.ts';
-
-type Wish = {
-  readonly resource: string;
-  readonly node: string;
-  readonly role: 'Started' | 'Promoted';
-  /** The expiration time as written in the constraint, or undefined if it does not expire. */
-  readonly until: string | undefined;
-};
+import { banElement, expiry, preferElement, type Wish } from './move-constraints.ts';
 
 export const crmResourceMove: CrmResourceVerb = function* (resourceCall) {
-  const { call, options } = resourceCall;
-  const found = yield* readCrmResourceInstances(resourceCall);
+  const { call } = resourceCall;
+  const found = yield* readMovable(resourceCall);
   if (!found.ok) return found.fault;
-  if (!options.has('node')) return yield* banFrom(call, options, found.value);
+  if (!resourceCall.options.has('node'))
+    return yield* banFrom(call, resourceCall.options, found.value);
+  const options = optionsFor(resourceCall, found.value);
   const node = namedNode(call, options, found.value);
   if (!node.ok) return node.fault;
   const current = placesOf(found.value, options);
@@ -54,13 +51,13 @@ export const crmResourceMove: CrmResourceVerb = function* (resourceCall) {
   const [from] = current;
   const isBanned = options.has('force') && current.length === 1 && from !== node.value;
   const changed = yield* changeConstraints(call, (constraints) => {
-    const rest = constraints.filter(
-      ({ attributes }) =>
-        attributes['id'] !== `cli-prefer-${wish.resource}` &&
-        attributes['id'] !== `cli-ban-${wish.resource}-on-${wish.node}`,
-    );
     const ban = isBanned && from !== undefined ? [banElement({ ...wish, node: from })] : [];
-    return [...rest, preferElement(wish), ...ban];
+    const added = [preferElement(wish), ...ban];
+    const replaced = [...added, banElement(wish)].map(({ attributes }) => attributes['id']);
+    return [
+      ...constraints.filter(({ attributes }) => !replaced.includes(attributes['id'])),
+      ...added,
+    ];
   });
   if (changed !== undefined) return changed;
   const warning = isBanned && from !== undefined ? banText({ ...wish, node: from }, options) : '';
@@ -68,10 +65,31 @@ export const crmResourceMove: CrmResourceVerb = function* (resourceCall) {
 };
 
 export const crmResourceBan: CrmResourceVerb = function* (resourceCall) {
-  const found = yield* readCrmResourceInstances(resourceCall);
+  const found = yield* readMovable(resourceCall);
   if (!found.ok) return found.fault;
   return yield* banFrom(resourceCall.call, resourceCall.options, found.value);
 };
+
+function* readMovable(
+  resourceCall: CrmResourceCall,
+): ToolSteps<Result<CrmResourceInstances, ToolResult>> {
+  const found = yield* readCrmResourceInstances(resourceCall);
+  if (!found.ok || !/:\d+$/.test(found.value.name)) return found;
+  const text = `${found.value.name} is an instance of a clone: specify the clone, and the node with --node`;
+  return fail(crmResourceFailure(resourceCall.call, CRM_EXIT.invalidParameter, text));
+}
+
+/** Returns the options without `--promoted` if the resource has no such role. */
+function optionsFor(
+  { call, options }: CrmResourceCall,
+  { name, instances }: CrmResourceChoice,
+): CrmResourceOptions {
+  if (name === undefined || !options.has('promoted') || options.has('expired')) return options;
+  if (everyResourcePart(instances.map(topAncestorOf)).some(({ isPromotable }) => isPromotable))
+    return options;
+  call.warn?.(`ignoring --promoted, because ${name} is not promotable`);
+  return { ...options, has: (option) => option !== 'promoted' && options.has(option) };
+}
 
 function* banFrom(
   call: ToolCall,
@@ -95,16 +113,18 @@ function* banFrom(
 
 export const crmResourceClear: CrmResourceVerb = function* (resourceCall) {
   const { call, options } = resourceCall;
-  const found = options.has('expired')
-    ? yield* readCrmResourceChoice(resourceCall)
-    : yield* readCrmResourceInstances(resourceCall);
+  const found =
+    options.has('expired') && !options.has('resource')
+      ? yield* readCrmResourceChoice(resourceCall)
+      : yield* readMovable(resourceCall);
   if (!found.ok) return found.fault;
   const { name } = found.value;
   const node = options.has('node') ? namedNode(call, options, found.value) : ok(undefined);
   if (!node.ok) return node.fault;
   const { timeZone } = found.value.cluster.cib.configuration;
+  const selection = optionsFor(resourceCall, found.value);
   const isMeant = (constraint: XmlElement): boolean =>
-    isWish(constraint, name ?? constraint.attributes['rsc'] ?? '', node.value, options) &&
+    isWish(constraint, name ?? constraint.attributes['rsc'] ?? '', node.value, selection) &&
     (!options.has('expired') ||
       isExpired(constraint, call.nowMs + (call.dcAheadMs ?? 0), timeZone));
   let removed: readonly string[] = [];
@@ -236,64 +256,10 @@ function wishOf(
   return { resource, node, role: options.has('promoted') ? 'Promoted' : 'Started', until };
 }
 
-function expiry(
-  { nowMs, ...call }: ToolCall,
-  options: CrmResourceOptions,
-): Result<string | undefined, ToolResult> {
-  const text = options.text('lifetime');
-  if (text === undefined) return ok(undefined);
-  const length = parseDuration(text);
-  if (length.ok) return ok(isoTime(new Date(nowMs + (call.dcAheadMs ?? 0) + length.value)));
-  const words = `--lifetime must be a duration such as PT1H, not ${text}`;
-  return fail(toolFailure({ nowMs, ...call }, CRM_EXIT.usage, words));
-}
-
-/** Formats a time, for example `2026-11-23 22:17:30Z`. */
-function isoTime(date: Date): string {
-  return date.toISOString().replace('T', ' ').replace(/\.\d+/, '');
-}
-
 function untilText({ until }: Wish, options: CrmResourceOptions): string {
   return until === undefined || options.has('quiet')
     ? ''
     : `Migration will take effect until: ${until}\n`;
-}
-
-function preferElement(wish: Wish): XmlElement {
-  const { resource } = wish;
-  return locationElement(wish, 'INFINITY', {
-    constraint: `cli-prefer-${resource}`,
-    rule: `cli-prefer-rule-${resource}`,
-    expression: `cli-prefer-expr-${resource}`,
-    lifetime: `cli-prefer-lifetime-end-${resource}`,
-  });
-}
-
-function banElement(wish: Wish): XmlElement {
-  const constraint = `cli-ban-${wish.resource}-on-${wish.node}`;
-  return locationElement(wish, '-INFINITY', {
-    constraint,
-    rule: `${constraint}-rule`,
-    expression: `${constraint}-expr`,
-    lifetime: `${constraint}-lifetime`,
-  });
-}
-
-type Ids = Readonly<Record<'constraint' | 'rule' | 'expression' | 'lifetime', string>>;
-
-function locationElement(
-  { resource, node, role, until }: Wish,
-  score: string,
-  ids: Ids,
-): XmlElement {
-  const common = { id: ids.constraint, rsc: resource, role };
-  if (until === undefined) return newXmlElement('rsc_location', { ...common, node, score });
-  const expression = { attribute: '#uname', operation: 'eq', value: node, type: 'string' };
-  const rule = newXmlElement('rule', { id: ids.rule, score, 'boolean-op': 'and' }, [
-    newXmlElement('expression', { id: ids.expression, ...expression }),
-    newXmlElement('date_expression', { id: ids.lifetime, operation: 'lt', end: until }),
-  ]);
-  return newXmlElement('rsc_location', common, [rule]);
 }
 
 function banText({ resource, node, role }: Wish, options: CrmResourceOptions): string {

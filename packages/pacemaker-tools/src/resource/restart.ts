@@ -7,16 +7,15 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
+import { changeToolCib } from '../cib/change-cib.ts';
 import { cibFileOf } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { setRestartBan } from './locations.ts';
-import { changeCrmResourcePair, crmResourceMetaValue } from './parameters.ts';
+import { targetRoleEdits, withPairs } from './pairs.ts';
 import { type CrmResourceInstances, readCrmResourceInstances } from './read.ts';
 import type { CrmResourceCall, CrmResourceVerb } from './verb.ts';
 import { CRM_RESOURCE_POLL_MS, crmResourceTimeout } from './wait.ts';
-
-const NAME = 'target-role';
 
 export const crmResourceRestart: CrmResourceVerb = function* (resourceCall) {
   const { call, options } = resourceCall;
@@ -80,11 +79,11 @@ function restartMethod(
     };
     return { hold, onlyOn: node };
   }
-  const place = { id: name, tag: 'meta_attributes', isForAll: true };
-  const before = crmResourceMetaValue(read.root, name, NAME);
+  const roles = targetRoleEdits(read.root, name);
+  const stopped = roles.map(([place, pair]) => [place, { ...pair, value: 'Stopped' }] as const);
   return {
     hold: (isHeld) =>
-      changeCrmResourcePair(call, place, { name: NAME, value: isHeld ? 'Stopped' : before }),
+      changeToolCib(call, (root) => withPairs(call, root, isHeld ? stopped : roles)),
     onlyOn: undefined,
   };
 }

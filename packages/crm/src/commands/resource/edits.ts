@@ -2,11 +2,12 @@
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import {
   childElements,
+  dropNvPair,
   everyElement,
+  inheritMetaAttribute,
   type ManualMoveTarget,
   manualMoveConstraint,
   manualMoveKind,
-  optionNames,
   readManualMove,
   removeCibConstraints,
   sameXml,
@@ -21,7 +22,6 @@ import {
   everyResourceElement,
   findCrmObject,
   findResourceElement,
-  isCrmResourceElement,
   parentResource,
   replaceXmlElement,
   stripCrmComments,
@@ -63,11 +63,12 @@ export function setMeta(
   const { name, value, managesChildren } = what;
   const rival = Object.hasOwn(RIVALS, name) ? RIVALS[name] : undefined;
   let next = name === 'target-role' ? dropRestart(found.value) : found.value;
-  if (rival !== undefined && value !== null) next = dropPair(next, 'meta_attributes', rival);
+  if (rival !== undefined && value !== null) next = dropNvPair(next, 'meta_attributes', rival);
   const setId = attributeSetId(cib, next, 'meta_attributes');
   next = setNvPair(next, 'meta_attributes', setId, { name, value });
   if (managesChildren) {
-    for (const gone of rival === undefined ? [name] : [name, rival]) next = clearInside(next, gone);
+    next = inheritMetaAttribute(cib, next, { name, value });
+    if (rival !== undefined) next = inheritMetaAttribute(cib, next, { name: rival, value: null });
   }
   return ok(replaceXmlElement(cib, found.value, next));
 }
@@ -93,34 +94,6 @@ const RIVALS: Readonly<Record<string, string>> = {
   maintenance: 'is-managed',
   'is-managed': 'maintenance',
 };
-
-/** Removes the meta-attribute `name` from all members, at any depth. */
-function clearInside(resource: XmlElement, name: string): XmlElement {
-  return withChildren(
-    resource,
-    resource.children.map((child) =>
-      child.kind === 'element' && isCrmResourceElement(child)
-        ? clearInside(dropPair(child, 'meta_attributes', name), name)
-        : child,
-    ),
-  );
-}
-
-/** Removes a name-value pair, and also removes its set if the set becomes empty. */
-export function dropPair(resource: XmlElement, tag: string, name: string): XmlElement {
-  const names = optionNames(tag, name);
-  return withChildren(
-    resource,
-    resource.children.flatMap((child) => {
-      if (child.kind !== 'element' || child.name !== tag) return [child];
-      const rest = child.children.filter(
-        (pair) => !(pair.kind === 'element' && names.includes(pair.attributes['name'] ?? '')),
-      );
-      if (rest.length === child.children.length) return [child];
-      return rest.length === 0 ? [] : [withChildren(child, rest)];
-    }),
-  );
-}
 
 /** Sets or deletes one value on this resource itself, for `param`, `meta` and `utilization`. */
 export function setResourcePair(

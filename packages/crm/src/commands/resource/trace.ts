@@ -1,6 +1,7 @@
 /** `crm resource trace`: sets the parameters that make an agent write each of its steps to a file. */
 import { fail, ok } from '@holdfast/base';
 import {
+  dropNvPair,
   childElements,
   newXmlElement,
   operationOptionValue,
@@ -19,7 +20,7 @@ import {
   printShellInfo,
   reportShellError,
 } from '../../core/shell.ts';
-import { dropPair, requireResource } from './edits.ts';
+import { requireResource } from './edits.ts';
 
 const DIRECTORY = '/var/lib/heartbeat/trace_ra';
 
@@ -168,7 +169,11 @@ function withTrace(op: XmlElement, directory: string): XmlElement {
 
 /** Returns the operation without its trace parameters, or undefined if it existed only for tracing. */
 function withoutTrace(op: XmlElement): XmlElement | undefined {
-  const bare = dropPair(dropPair(op, 'instance_attributes', IS_ON), 'instance_attributes', WHERE);
+  const bare = dropNvPair(
+    dropNvPair(op, 'instance_attributes', IS_ON),
+    'instance_attributes',
+    WHERE,
+  );
   const isOnlyTrace =
     bare !== op &&
     bare.children.length === 0 &&

@@ -145,6 +145,7 @@ export const SEARCH_STEPS = [
     needs.newestPostgres,
   ),
   turn(15, 'accept -- blackouts --blackouts 10 --seed SEED', needs.peers),
+  turn(5, 'compare:tools -- --count 2000 --seed SEED', needs.peers),
   // The remaining steps have no seed. Most of them vary through the timing of real programs.
   turn(6, 'accept -- switch-reboots', needs.peers),
   turn(5, 'accept -- estimates', needs.hosts()),

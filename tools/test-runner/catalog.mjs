@@ -156,6 +156,7 @@ export const SEARCH_STEPS = [
   turn(9, 'accept -- ra-test', needs.peers),
   turn(6, 'accept -- services', needs.hosts('samba')),
   turn(4, 'accept -- ansible', needs.ansible),
+  turn(15, 'accept -- rollout', needs.ansible),
   turn(10, 'example:postgres', needs.peers),
   turn(10, 'compare:scheduler', needs.peersAndCases),
   turn(40, 'accept -- kubernetes', needs.kubernetes),

@@ -113,6 +113,7 @@ export default defineConfig(
             '@holdfast/base/input-files',
             '@holdfast/base/installation',
             '@holdfast/base/network-check',
+            '@holdfast/base/etcd-call',
             '@holdfast/base/options',
             '@holdfast/base/postgres-files',
             '@holdfast/base/processes',
@@ -141,7 +142,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{confinement,connections,data/digest,idle-collection,input-files,installation,network-check,postgres-files,processes,replace-file,time-limit}.ts',
+      'packages/base/src/{confinement,connections,data/digest,etcd-call,idle-collection,input-files,installation,network-check,postgres-files,processes,replace-file,time-limit}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

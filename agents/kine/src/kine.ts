@@ -14,7 +14,7 @@ import {
   resourceFileName,
 } from '@holdfast/agent';
 import { diagnoseDatabase, QUERY_MS } from './database.ts';
-import { callEtcd, type EtcdAnswer, type EtcdTls } from './etcd-call.ts';
+import { callEtcd, type EtcdAnswer, type EtcdTls } from '@holdfast/base/etcd-call';
 import { readMonitorTls } from './tls.ts';
 import { databaseCheckFile, type KineExposure, kineWarnings } from './warnings.ts';
 

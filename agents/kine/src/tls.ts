@@ -8,7 +8,8 @@ import {
   type TimedAgentContext,
   type Warning,
 } from '@holdfast/agent';
-import type { EtcdTls } from './etcd-call.ts';
+import type { EtcdTls } from '@holdfast/base/etcd-call';
+import { CERTIFICATE_NOTICE_MS } from '@holdfast/certificates';
 
 export type TlsFiles = {
   readonly serverCert: string;
@@ -18,9 +19,6 @@ export type TlsFiles = {
   readonly monitorCert: string | undefined;
   readonly monitorKey: string | undefined;
 };
-
-const DAY_MS = 86_400_000;
-const EXPIRY_WARNING_DAYS = 30;
 
 /** Returns the last value of an option in Kine's command line, written with one or two dashes, with or without `=`. */
 export function findKineOption(command: readonly string[], name: string): string | undefined {
@@ -60,7 +58,7 @@ export async function certificateWarnings(
       const { validTo } = new X509Certificate((await context.files.read(path)) ?? '');
       const end = new Date(validTo);
       harmless &&= end.getTime() > context.now();
-      if (end.getTime() - context.now() < EXPIRY_WARNING_DAYS * DAY_MS)
+      if (end.getTime() - context.now() < CERTIFICATE_NOTICE_MS)
         problems.push(`${path} has an expiration date of ${end.toISOString().slice(0, 10)}`);
     } catch {
       harmless = false;

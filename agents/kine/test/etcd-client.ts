@@ -1,5 +1,5 @@
 /** A minimal etcd client that reads and creates keys like the Kubernetes API server. */
-import { callEtcd, type EtcdCall } from '#src/etcd-call.js';
+import { callEtcd, type EtcdCall } from '@holdfast/base/etcd-call';
 import {
   decodeCreateResponse,
   decodeRangeResponse,

@@ -11,7 +11,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import { parseArgs } from 'node:util';
-import { frameEtcdMessage } from '#src/etcd-call.js';
+import { frameEtcdMessage } from '@holdfast/base/etcd-call';
 import {
   decodeCreateRequest,
   decodeRangeRequest,

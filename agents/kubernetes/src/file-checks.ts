@@ -3,7 +3,11 @@ import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, type Warning } from '@holdfast/agent';
-import { certificateExpiryWarning, pemChainValidUntilMs } from '@holdfast/certificates';
+import {
+  type CertificateExpiry,
+  certificateExpiryWarning,
+  pemChainValidUntilMs,
+} from '@holdfast/certificates';
 import { readKubeconfig } from './kubeconfig.ts';
 import { type KubernetesContext, splitPaths } from './parameters.ts';
 
@@ -73,12 +77,20 @@ export async function certificateWarnings(context: KubernetesContext): Promise<r
     paths.map((path) => readExpiry(context, path).catch(unreadable(path))),
   );
   const [first] = expiries.flat().sort((a, b) => a.validUntilMs - b.validUntilMs);
-  const fix = 'renew it, and restart the programs that use it';
-  const message = first && certificateExpiryWarning({ ...first, fix }, context.now());
-  const harmless = (first?.validUntilMs ?? 0) > context.now();
+  return first === undefined ? warnings : [...warnings, ...expiryWarnings(first, context.now())];
+}
+
+/** Until the certificate expires, the warning needs attention but permits the reboot that may renew it. */
+export function expiryWarnings(expiry: CertificateExpiry, nowMs: number): readonly Warning[] {
+  const message = certificateExpiryWarning(expiry, nowMs);
   return message === undefined
-    ? warnings
-    : [...warnings, { code: 'certificate-expiry', message, harmless }];
+    ? []
+    : [{ code: 'certificate-expiry', message, harmless: expiry.validUntilMs > nowMs }];
+}
+
+/** When k3s starts, it renews the certificates that expire within 90 days, except for its authorities. */
+export function isRenewedAtStart(path: string): boolean {
+  return path.includes('/rancher/k3s/');
 }
 
 async function listCertificates(directory: string): Promise<readonly string[]> {
@@ -87,16 +99,17 @@ async function listCertificates(directory: string): Promise<readonly string[]> {
     .map((name) => join(directory, name));
 }
 
-async function readExpiry(
-  { files }: KubernetesContext,
-  path: string,
-): Promise<{ name: string; validUntilMs: number }> {
+async function readExpiry({ files }: KubernetesContext, path: string): Promise<CertificateExpiry> {
   const name = `a certificate in ${path}`;
+  const fix = isRenewedAtStart(path)
+    ? 'run systemctl restart k3s, one node at a time; if the date remains, see k3s certificate rotate-ca'
+    : 'renew it, and restart the programs that use it';
   if (CERTIFICATE.test(path))
-    return { name, validUntilMs: pemChainValidUntilMs((await files.read(path)) ?? '') };
+    return { name, fix, validUntilMs: pemChainValidUntilMs((await files.read(path)) ?? '') };
   const config = await readKubeconfig(files, path);
   return {
     name,
+    fix,
     validUntilMs: pemChainValidUntilMs(
       config.ok ? [config.value.cert, config.value.ca].join('\n') : '',
     ),

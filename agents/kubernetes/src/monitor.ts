@@ -1,7 +1,9 @@
 /** Runs the agent's checks side by side. A problem is a warning, because restarting the agent would repair nothing. */
 import { errorMessage, operationBudgetMs, type Result, type Warning } from '@holdfast/agent';
 import { nextApiScore, readApiHealth, scoreAttribute } from './api-score.ts';
+import { etcdWarnings } from './etcd/check.ts';
 import { certificateWarnings, sharedFileWarnings } from './file-checks.ts';
+import { internalCertificateWarnings } from './internal-certificate.ts';
 import { type Kubeconfig, readKubeconfig } from './kubeconfig.ts';
 import { loadMemory, type Memory, saveMemory } from './memory.ts';
 import { parseNodeMap } from './node-names.ts';
@@ -32,7 +34,9 @@ export async function runChecks(context: KubernetesContext): Warnings {
     const config = await readKubeconfig(context.files, context.parameters.kubeconfig);
     const monitor = { context, memory, config, signal: deadline.signal };
     const found = await Promise.all(
-      [checkNodes, checkApiServer, checkFiles].map((check) => check(monitor).catch(asWarnings)),
+      [checkNodes, checkApiServer, checkEtcd, checkFiles].map((check) =>
+        check(monitor).catch(asWarnings),
+      ),
     );
     found.push(await saveMemory(context, memory).then(() => [], asWarnings));
     return mergeByCode(found.flat());
@@ -46,7 +50,7 @@ export async function runChecks(context: KubernetesContext): Warnings {
 export async function resetChecks(context: KubernetesContext): Promise<void> {
   const memory = await loadMemory(context);
   interruptWatches(memory);
-  await saveMemory(context, { nodes: memory.nodes, score: memory.score });
+  await saveMemory(context, { nodes: memory.nodes, score: memory.score, etcd: memory.etcd });
 }
 
 function asWarnings(cause: unknown): readonly Warning[] {
@@ -101,12 +105,18 @@ async function checkApiServer({ context, memory, config, signal }: Monitor): War
   ];
 }
 
+/** Until the credential exists, the setup is unfinished, and the day's snapshot would be empty. */
+function checkEtcd({ context, memory, config }: Monitor): Warnings {
+  return config.ok ? etcdWarnings(context, memory) : Promise.resolve([]);
+}
+
 async function checkFiles({ context, memory }: Monitor): Warnings {
   const nowMs = context.monotonicNow();
   if (memory.fileCheck === undefined || nowMs >= memory.fileCheck.dueAtMs) {
     const warnings = [
       ...(await sharedFileWarnings(context)),
       ...(await certificateWarnings(context)),
+      ...(await internalCertificateWarnings(context, memory)),
     ];
     memory.fileCheck = { dueAtMs: nowMs + FILE_CHECK_MS, warnings };
   }

@@ -44,14 +44,38 @@ export const PARAMETERS = {
     default: '',
     reloadable: true,
     shortdesc: 'Files that must be equal on all nodes',
-    longdesc: 'Separate paths with spaces. The instances of a clone warn if their files differ.',
+    longdesc:
+      'Separate paths with spaces. The instances of a clone warn if their files differ. If the list has an etcd.yaml in the directory of kubeconfig, the agent also maintains that etcd.',
   },
   certificates: {
     type: 'string',
     default: '',
     reloadable: true,
     shortdesc: 'Directories with certificates and kubeconfig files',
-    longdesc: 'Separate paths with spaces. The agent warns 30 days before a certificate expires.',
+    longdesc: 'Separate paths with spaces. The agent warns 60 days before a certificate expires.',
+  },
+  snapshots: {
+    type: 'integer',
+    default: 7,
+    minimum: 0,
+    reloadable: true,
+    shortdesc: 'Number of daily etcd snapshots that each node keeps',
+    longdesc: 'With 0, the agent neither saves nor deletes snapshots.',
+  },
+  snapshot_directory: {
+    type: 'string',
+    default: '/var/lib/holdfast-etcd-snapshots',
+    pattern: '^/.+$',
+    reloadable: true,
+    shortdesc: 'Directory for the etcd snapshots',
+    longdesc: "Use a directory that the nodes do not share, outside etcd's volume.",
+  },
+  defragment: {
+    type: 'boolean',
+    default: true,
+    reloadable: true,
+    shortdesc: 'Defragment etcd when it approaches its quota',
+    longdesc: 'The agent also compacts a full etcd, and clears its alarm when it has space again.',
   },
 } as const;
 

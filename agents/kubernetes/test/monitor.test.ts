@@ -194,6 +194,28 @@ void t.test(
   },
 );
 
+void t.test("the API server's internal certificate is reported until a restart", async (t) => {
+  const { api, host, run } = await started(t, false);
+  const name = 'apiserver-loopback-client';
+  const restart = (): void => {
+    api.server.addContext(
+      name,
+      makeCertificate({ commonName: name, days: 365, dnsNames: [name] }, host.now()),
+    );
+  };
+  const after = async (days: number) => {
+    await host.sleep(days * DAY_MS);
+    return (await run('monitor')).warnings;
+  };
+  await host.sleep(10 * DAY_MS);
+  restart();
+  t.equal(await after(304), undefined);
+  t.match(await after(1), [{ harmless: true, message: /internal certificate expires.*restart/ }]);
+  t.matchOnly(await after(61), [{ code: 'certificate-expiry', message: /expired/ }]);
+  restart();
+  t.equal(await after(1), undefined);
+});
+
 void t.test('invalid parameters fail a start, but not a stop', async (t) => {
   const { run } = await started(t, false);
   for (const [name, value] of Object.entries({

@@ -153,3 +153,4 @@ export {
 } from './values/fence-agents.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
 export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';
+export { describeSpaceTrend, nextSpaceTrend, type SpaceTrend } from './data/space-trend.ts';

@@ -22,6 +22,7 @@ export const INSTALLED_PROGRAMS = {
   'agent-module': 'packages/runners/dist/plugins/agent-module-main.js',
   'fence-module': 'packages/runners/dist/plugins/fence-module-main.js',
   'fence-tester': 'packages/agent-tester/dist/fence/main.js',
+  'etcd-job': 'agents/kubernetes/dist/etcd/job-main.js',
   'watchdog-keeper': 'packages/watchdog-keeper/dist/main.js',
   'watchdog-stand-in': 'packages/watchdog-keeper/dist/stand-in-main.js',
   'playground-helper': 'packages/playground/dist/helper-main.js',

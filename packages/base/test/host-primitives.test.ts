@@ -102,7 +102,8 @@ void t.test('the product has no other implementation', (t) => {
   t.same(
     matching(/\brename(Sync)?\(/, /\bwriteFile(Sync)?\(|\bf(data)?sync(Sync)?\(|\.(data)?sync\(/),
     // The SDK writes through the `Host` interface, which agents' tests implement.
-    ['packages/agent/src/host.ts'],
+    // A snapshot of etcd is streamed, because it may not fit into memory.
+    ['agents/kubernetes/src/etcd/snapshots.ts', 'packages/agent/src/host.ts'],
     'use replaceFile',
   );
   t.end();

@@ -2,23 +2,30 @@
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 
-export const CERTIFICATE_NOTICE_MS = 30 * 86_400_000;
+export const DAY_MS = 86_400_000;
+export const CERTIFICATE_NOTICE_MS = 60 * DAY_MS;
+/** ACME clients renew a certificate for 90 days when a third of that time is left. */
+const SHORT_LIFETIME_MS = 100 * DAY_MS;
+const SHORT_NOTICE_MS = 30 * DAY_MS;
 const CHAIN_MAX = 10;
 
 /** `name` describes the certificate to the user, and `fix` says how to replace it. */
 export type CertificateExpiry = {
   readonly name: string;
   readonly validUntilMs: number;
+  /** Given if a program may renew the certificate. A short-lived one then gets only 30 days' notice. */
+  readonly validFromMs?: number;
   readonly fix: string;
 };
 
-/** Returns a warning if the certificate has expired or expires within 30 days. */
+/** Returns a warning if the certificate has expired or expires within 60 days. */
 export function certificateExpiryWarning(
-  { name, validUntilMs, fix }: CertificateExpiry,
+  { name, validUntilMs, validFromMs = -Infinity, fix }: CertificateExpiry,
   nowMs: number,
 ): string | undefined {
-  if (!Number.isFinite(validUntilMs) || validUntilMs - nowMs > CERTIFICATE_NOTICE_MS)
-    return undefined;
+  const lifetimeMs = validUntilMs - validFromMs;
+  const noticeMs = lifetimeMs <= SHORT_LIFETIME_MS ? SHORT_NOTICE_MS : CERTIFICATE_NOTICE_MS;
+  if (!Number.isFinite(validUntilMs) || validUntilMs - nowMs > noticeMs) return undefined;
   const day = new Date(validUntilMs).toISOString().slice(0, 10);
   return `${name} ${validUntilMs < nowMs ? 'expired' : 'expires'} on ${day}; ${fix}`;
 }

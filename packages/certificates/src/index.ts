@@ -16,6 +16,7 @@ export {
   makeCertificateRequest,
 } from './make-certificate.ts';
 export {
+  CERTIFICATE_NOTICE_MS,
   type CertificateExpiry,
   certificateExpiryWarning,
   peerChainValidUntilMs,

@@ -1,6 +1,6 @@
 /** Generates and renews the self-signed certificate of a node's web process. */
 import { X509Certificate } from 'node:crypto';
-import { CERTIFICATE_NOTICE_MS } from './expiry.ts';
+import { DAY_MS } from './expiry.ts';
 import {
   type CertificateSubject,
   type CertificateWithKey,
@@ -9,6 +9,9 @@ import {
 
 /** Safari rejects certificates that are valid for longer. */
 const DAYS = 820;
+/** The renewal precedes the warning about the expiry. */
+const RENEWAL_MS = 70 * DAY_MS;
+const POSTDATED_MS = 30 * DAY_MS;
 const NAME_PREFIX = 'Holdfast on ';
 /** A clock that shows an earlier time has not been set. */
 const PLAUSIBLE_FROM_MS = Date.UTC(2026, 0, 1);
@@ -31,13 +34,12 @@ export function makeHostCertificate(
 export function renewHostCertificate(
   { cert, key }: CertificateWithKey,
   nowMs: number,
-  aheadMs = CERTIFICATE_NOTICE_MS,
+  aheadMs = RENEWAL_MS,
 ): CertificateWithKey | undefined {
   const { subject, issuer, subjectAltName = '', validFrom, validTo } = new X509Certificate(cert);
   const prefix = `CN=${NAME_PREFIX}`;
   if (subject !== issuer || !subject.startsWith(prefix)) return undefined;
-  const isPostdated =
-    nowMs > PLAUSIBLE_FROM_MS && Date.parse(validFrom) - nowMs > CERTIFICATE_NOTICE_MS;
+  const isPostdated = nowMs > PLAUSIBLE_FROM_MS && Date.parse(validFrom) - nowMs > POSTDATED_MS;
   if (!isPostdated && Date.parse(validTo) - nowMs > aheadMs) return undefined;
   const names = (type: string): readonly string[] =>
     subjectAltName

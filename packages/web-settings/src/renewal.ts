@@ -1,4 +1,5 @@
 /** Keeps the generated certificate valid. Only root can do this, because the web process cannot write its files. */
+import { X509Certificate } from 'node:crypto';
 import { errorMessage, ok, type Result } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
 import {
@@ -26,6 +27,7 @@ export async function maintainWebCertificate(
   const state = {
     name: `the dashboard's certificate ${path}`,
     validUntilMs: pemChainValidUntilMs(tls.value.cert),
+    validFromMs: Date.parse(new X509Certificate(tls.value.cert).validFrom),
     fix: 'replace it, then run crm web enable',
     isRenewed: false,
   };

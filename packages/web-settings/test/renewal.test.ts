@@ -30,21 +30,27 @@ function installed(t: Test, { cert, key }: CertificateWithKey) {
   };
 }
 
-void t.test('the generated certificate is renewed 30 days ahead', async (t) => {
+void t.test('the generated certificate is renewed 70 days ahead', async (t) => {
   const on = installed(
     t,
     makeHostCertificate('haone', { dnsNames: ['haone', 'ha'], ipv4Address: '10.0.0.1' }, day(0)),
   );
-  t.match(await on(789), { isRenewed: false, warning: 'none' });
-  t.match(await on(791), {
+  t.match(await on(749), { isRenewed: false, warning: 'none' });
+  t.match(await on(751), {
     isRenewed: true,
-    validUntilMs: day(791 + 820),
+    validUntilMs: day(751 + 820),
     subjectAltName: 'DNS:haone, DNS:ha, IP Address:10.0.0.1',
     keyUsage: ['1.3.6.1.5.5.7.3.1'],
   });
   t.match(await on(-20_000), { isRenewed: false }, 'a clock that has not been set');
   t.match(await on(9000), { isRenewed: true }, 'long after it has expired');
   t.match(await on(800), { isRenewed: true }, 'after a fast clock was corrected');
+});
+
+void t.test('a certificate for a year is reported 60 days ahead', async (t) => {
+  const on = installed(t, makeCertificate({ commonName: 'own', days: 365 }, day(0)));
+  t.match(await on(304), { warning: 'none' });
+  t.match(await on(305), { warning: /expires on/ });
 });
 
 void t.test('another certificate is left alone', async (t) => {

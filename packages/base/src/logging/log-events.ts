@@ -18,7 +18,7 @@ export const LOG_EVENTS = {
     disk: 'The state directory is not writable, or is writable again.',
     'log-lost': 'Log lines were dropped because the log file could not be written.',
     'user-socket': 'The socket for a user could not be created.',
-    certificate: 'A certificate expires within 30 days, has expired, or was renewed.',
+    certificate: 'A certificate expires within 60 days, has expired, or was renewed.',
     web: 'A user has logged in to the dashboard, a screen token has changed, or the web settings are invalid.',
     stalled: 'The daemon or the disk of a member made no progress, so another node takes over.',
     frozen: 'The daemon was paused for longer than the token timeout and must rejoin.',

@@ -5,7 +5,11 @@ const HTTPS_PORT = 443;
 const TIMEOUT_MS = 5000;
 
 /** `fingerprint` is the SHA-256 hash. */
-export type PresentedCertificate = { readonly fingerprint: string; readonly validUntilMs: number };
+export type PresentedCertificate = {
+  readonly fingerprint: string;
+  readonly validFromMs?: number;
+  readonly validUntilMs: number;
+};
 
 /** Returns the SHA-256 fingerprint of the server's certificate, which is not verified. */
 export async function readPresentedFingerprint(address: string): Promise<Result<string, string>> {
@@ -35,7 +39,11 @@ export async function readPresentedCertificate(
       resolve(
         found === undefined
           ? fail('the server sent none')
-          : ok({ fingerprint: found.fingerprint256, validUntilMs: Date.parse(found.validTo) }),
+          : ok({
+              fingerprint: found.fingerprint256,
+              validFromMs: Date.parse(found.validFrom),
+              validUntilMs: Date.parse(found.validTo),
+            }),
       );
     });
   });

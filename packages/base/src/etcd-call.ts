@@ -2,7 +2,7 @@
 import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
 import { connect as connectSocket, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { errorMessage } from '@holdfast/agent';
+import { errorMessage } from './errors/text.ts';
 
 export type EtcdAnswer =
   | { readonly kind: 'answered'; readonly message: Buffer }
@@ -11,8 +11,8 @@ export type EtcdAnswer =
   /** No gRPC server responds at the address. */
   | { readonly kind: 'silent'; readonly reason: string };
 
-/** The client's certificate and key in PEM format, if it has any. */
-export type EtcdTls = { readonly cert?: string; readonly key?: string };
+/** The client's certificate and key in PEM format, if it has any, and the server's authority. */
+export type EtcdTls = { readonly cert?: string; readonly key?: string; readonly ca?: string };
 
 export type EtcdCall = {
   /** `HOST:PORT` or `unix://PATH`, as in Kine's `--listen-address` option. */
@@ -22,6 +22,8 @@ export type EtcdCall = {
   readonly message: Buffer;
   readonly limitMs: number;
   readonly tls?: EtcdTls | undefined;
+  /** Receives each message of a streamed response. If it throws, the call fails. */
+  readonly onMessage?: (message: Buffer) => void;
 };
 
 /** Size of a gRPC frame header, which holds the compression flag and the message length. */
@@ -37,7 +39,14 @@ export function callEtcd(call: EtcdCall): Promise<EtcdAnswer> {
   }));
 }
 
-function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise<EtcdAnswer> {
+function sendCall({
+  address,
+  method,
+  message,
+  limitMs,
+  tls,
+  onMessage,
+}: EtcdCall): Promise<EtcdAnswer> {
   return new Promise((resolve) => {
     const session = connectHttp2(`${tls === undefined ? 'http' : 'https'}://localhost`, {
       createConnection: () => connectTo(address, tls),
@@ -65,7 +74,7 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
       'content-type': 'application/grpc',
       te: 'trailers',
     });
-    const chunks: Buffer[] = [];
+    let received: Buffer = Buffer.alloc(0);
     // A server that rejects a request immediately sends the status in the headers instead of the trailers.
     let ending: IncomingHttpHeaders = {};
     stream.on('response', (headers) => {
@@ -74,7 +83,14 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
     stream.on('trailers', (headers: IncomingHttpHeaders) => {
       ending = { ...ending, ...headers };
     });
-    stream.on('data', (chunk: Buffer) => chunks.push(chunk));
+    stream.on('data', (chunk: Buffer) => {
+      received = Buffer.concat([received, chunk]);
+      try {
+        if (onMessage !== undefined) received = deliverMessages(received, onMessage);
+      } catch (cause) {
+        giveUp(errorMessage(cause));
+      }
+    });
     // If the connection failed, the stream's error only wraps the actual cause.
     stream.on('error', ({ message, cause }: Error) => {
       giveUp(cause instanceof Error ? errorMessage(cause) : message);
@@ -82,10 +98,18 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
     stream.once('end', () => {
       const reason = refusalOf(ending);
       if (reason !== undefined) giveUp(reason);
-      else end({ kind: 'answered', message: Buffer.concat(chunks).subarray(FRAME_HEAD_BYTES) });
+      else end({ kind: 'answered', message: received.subarray(FRAME_HEAD_BYTES) });
     });
     stream.end(frameEtcdMessage(message));
   });
+}
+
+/** Returns the bytes that follow the last complete message. */
+function deliverMessages(bytes: Buffer, onMessage: (message: Buffer) => void): Buffer {
+  const end = bytes.length < FRAME_HEAD_BYTES ? Infinity : FRAME_HEAD_BYTES + bytes.readUInt32BE(1);
+  if (bytes.length < end) return bytes;
+  onMessage(bytes.subarray(FRAME_HEAD_BYTES, end));
+  return deliverMessages(bytes.subarray(end), onMessage);
 }
 
 export function frameEtcdMessage(message: Buffer): Buffer {
@@ -95,13 +119,18 @@ export function frameEtcdMessage(message: Buffer): Buffer {
 }
 
 /**
- * Connects to the server without verifying its certificate. The server is a process on this node, the request carries
- * no secret, and the certificate need not name the local address.
+ * Without `ca`, the server's certificate is not verified. That suits a request without secrets to a process on this
+ * node, whose certificate need not name the local address.
  */
 function connectTo(address: string, tls: EtcdTls | undefined): Socket {
   const target = socketTarget(address);
   if (tls === undefined) return connectSocket(target);
-  return connectTls({ ...target, ...tls, ALPNProtocols: ['h2'], rejectUnauthorized: false });
+  return connectTls({
+    ...target,
+    ...tls,
+    ALPNProtocols: ['h2'],
+    rejectUnauthorized: tls.ca !== undefined,
+  });
 }
 
 function socketTarget(address: string): { path: string } | { host: string; port: number } {

@@ -143,24 +143,29 @@ void t.test('the plan warns if fencing would release no Pods', (t) => {
   t.end();
 });
 
-void t.test('k3s gets options instead of files, with the mapped names and IPv6 URLs', (t) => {
-  const given = {
-    distribution: 'k3s',
-    'node-map': 'hatwo:till-b',
-    address: 'fd01::a',
-    'datastore-address': 'fd01::9',
-  };
-  const { steps, summary } = plan(facts([], [], given));
-  t.notMatch(formatSteps(steps), 'kubeadm');
-  t.match(formatSteps(steps), 'node_map=hatwo:till-b');
-  for (const option of [
-    "--datastore-endpoint 'https://[fd01::9]:2379'",
-    '--node-name till-b',
-    '--cluster-cidr fd00:',
-  ])
-    t.match(summary.join('\n'), option);
-  t.end();
-});
+void t.test(
+  'k3s gets options and a graceful shutdown, with the mapped names and IPv6 URLs',
+  (t) => {
+    const given = {
+      distribution: 'k3s',
+      'node-map': 'hatwo:till-b',
+      address: 'fd01::a',
+      'datastore-address': 'fd01::9',
+    };
+    const { steps, summary } = plan(facts([], [], given));
+    t.notMatch(formatSteps(steps), 'kubeadm');
+    t.match(formatSteps(steps), /kubelet\.yaml.*shutdownGracePeriodByPodPriority/s);
+    t.match(formatSteps(steps), 'node_map=hatwo:till-b');
+    for (const option of [
+      "--datastore-endpoint 'https://[fd01::9]:2379'",
+      '--node-name till-b',
+      '--kubelet-arg config=/etc/holdfast/kubernetes/kubelet.yaml',
+      '--cluster-cidr fd00:',
+    ])
+      t.match(summary.join('\n'), option);
+    t.end();
+  },
+);
 
 void t.test('obstacles to a new cluster are reported with a fix', (t) => {
   const rows: [ReturnType<typeof facts>, RegExp][] = [

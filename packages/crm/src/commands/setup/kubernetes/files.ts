@@ -4,6 +4,7 @@
 export const KUBERNETES_DIRECTORY = '/etc/holdfast/kubernetes';
 export const PKI_DIRECTORY = `${KUBERNETES_DIRECTORY}/pki`;
 export const AGENT_KUBECONFIG = `${KUBERNETES_DIRECTORY}/agent.conf`;
+export const K3S_KUBELET_FILE = `${KUBERNETES_DIRECTORY}/kubelet.yaml`;
 export const KUBEADM_PKI = '/etc/kubernetes/pki';
 export const KUBEADM_ADMIN = '/etc/kubernetes/admin.conf';
 /** Exists from the start of kubeadm until it has succeeded. */

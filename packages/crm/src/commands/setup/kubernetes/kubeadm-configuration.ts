@@ -30,6 +30,17 @@ const LEADER_ELECTION = `
     - { name: leader-elect-renew-deadline, value: 8s }
     - { name: leader-elect-retry-period, value: 1s }`;
 
+/** k3s gets the same settings in a file of its own. */
+export const KUBELET_CONFIGURATION = `apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+# A host that shuts down is not fenced, so its kubelet must end the Pods.
+# CoreDNS ends before the API server, to which the kubelet reports that.
+shutdownGracePeriodByPodPriority:
+  - { priority: 0, shutdownGracePeriodSeconds: 15 }
+  - { priority: 2000000000, shutdownGracePeriodSeconds: 10 }
+  - { priority: 2000001000, shutdownGracePeriodSeconds: 5 }
+`;
+
 type KubeadmDatastore = Pick<Datastore, 'endpoint' | 'ignoredChecks'>;
 
 /** Returns the steps that write the files for both nodes on the first one. */
@@ -89,15 +100,7 @@ apiServer:
 controllerManager:${LEADER_ELECTION}
 scheduler:${LEADER_ELECTION}
 `,
-    `apiVersion: kubelet.config.k8s.io/v1beta1
-kind: KubeletConfiguration
-# A host that shuts down is not fenced, so its kubelet must end the Pods.
-# CoreDNS ends before the API server, to which the kubelet reports that.
-shutdownGracePeriodByPodPriority:
-  - { priority: 0, shutdownGracePeriodSeconds: 15 }
-  - { priority: 2000000000, shutdownGracePeriodSeconds: 10 }
-  - { priority: 2000001000, shutdownGracePeriodSeconds: 5 }
-`,
+    KUBELET_CONFIGURATION,
   ];
 }
 

@@ -16,6 +16,7 @@ import {
   API_PORT,
   CERTIFICATE_DIRECTORIES,
   type Distribution,
+  K3S_KUBELET_FILE,
   KUBEADM_ADMIN,
   KUBERNETES_AGENT,
   KUBERNETES_DIRECTORY,
@@ -24,7 +25,7 @@ import {
   SHARED_KEYS,
 } from './files.ts';
 import { isPortInUse } from './hosts.ts';
-import { kubeadmFileSteps } from './kubeadm-configuration.ts';
+import { kubeadmFileSteps, KUBELET_CONFIGURATION } from './kubeadm-configuration.ts';
 import { kubeadmRunSteps } from './kubeadm-run.ts';
 import { nodeMapParameter } from './questions.ts';
 import { COMPLETE_SUMMARY, newClusterSummary } from './summary.ts';
@@ -57,7 +58,16 @@ export function planNewCluster(
     steps: [
       ...hosts.map(({ node }) => directoryStep(node, stamp)),
       ...datastore.fileSteps,
-      ...(distribution === 'kubeadm' ? kubeadmFileSteps(hosts, answers, datastore) : []),
+      ...(distribution === 'kubeadm'
+        ? kubeadmFileSteps(hosts, answers, datastore)
+        : [
+            {
+              kind: 'file',
+              node: hosts[0].node,
+              path: K3S_KUBELET_FILE,
+              content: KUBELET_CONFIGURATION,
+            } as const,
+          ]),
       { kind: 'copy', node: hosts[0].node, path: KUBERNETES_DIRECTORY, files: [] },
       ...datastore.plan.steps.map((step) =>
         step.kind === 'configure' ? { ...step, waits: true } : step,

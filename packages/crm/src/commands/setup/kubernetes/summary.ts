@@ -2,7 +2,7 @@
 import { shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { DATASTORE_TLS } from './datastore.ts';
-import { API_PORT, KUBEADM_ADMIN, kubeadmFile } from './files.ts';
+import { API_PORT, K3S_KUBELET_FILE, KUBEADM_ADMIN, kubeadmFile } from './files.ts';
 import { hostAndPort, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { kubernetesNodeName } from './questions.ts';
 
@@ -51,6 +51,7 @@ function k3sOptions(
     'node-name': kubernetesNodeName(answers, node),
     'node-ip': address,
     'advertise-address': address,
+    'kubelet-arg': `config=${K3S_KUBELET_FILE}`,
   };
   return Object.entries(options).map(([name, value = '']) => shellLine(`--${name}`, value));
 }

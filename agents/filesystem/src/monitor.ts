@@ -22,6 +22,7 @@ import { describeMount, removeMountRecord, writeMountRecord } from './mount-reco
 import { readHostMounts } from './mounts.ts';
 import { findOwnMounts } from './own-mount.ts';
 import { type FilesystemContext, type FilesystemSettings, isMeantReadOnly } from './settings.ts';
+import { findSpaceWarnings } from './space.ts';
 import { describeUsers } from './users.ts';
 
 /** Since Linux 6.15, ext4 reports these mount options after an error but still reports `rw`. */
@@ -48,9 +49,11 @@ async function inspectFilesystem(
     );
   await writeMountRecord(context, await describeMount(context, settings, mount));
   const outcome = await checkMount(context, settings, mount);
-  return outcome.code === OCF.ok
-    ? withWarnings(outcome, await findBootWarnings(context, settings))
-    : outcome;
+  if (outcome.code !== OCF.ok) return outcome;
+  const space = mount.options.includes('ro')
+    ? []
+    : await findSpaceWarnings(context, directory).catch(() => []);
+  return withWarnings(outcome, [...(await findBootWarnings(context, settings)), ...space]);
 }
 
 /** Runs a recurring monitor or a probe, and records the level of a failed deep check for the next start. */

@@ -157,7 +157,7 @@ export const FINDING_CODES = {
   'discarded-changes': attention("One partition's changes were discarded, and no administrator has viewed them.", LOCAL),
   'state-unwritable': attention('A member cannot write its state.'),
   'log-unwritable': attention('This node cannot write its log.', LOCAL),
-  'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free.", ACCEPTABLE, LOCAL),
+  'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free, or will be full within 70 days at its rate of growth.", ACCEPTABLE, LOCAL),
   'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE, HEALTH_ERROR, LOCAL),
   'fencing-disabled': attention('`stonith-enabled` is false.', SETTING),
   'no-fence-device': attention('No device can fence a node.', NO_SETUP, HEALTH_ERROR),

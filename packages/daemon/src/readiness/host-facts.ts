@@ -1,7 +1,7 @@
 /** Reads the free space and the enabled units of this host in the background, so that a hanging disk delays no client. */
 import { readdir, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { monotonicNow } from '@holdfast/base';
+import { monotonicNow, nextSpaceTrend, type SpaceTrend } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
 import { diskSpace, HOST_DIRECTORIES, type HostFacts } from '@holdfast/readiness';
 
@@ -12,11 +12,19 @@ const WAIT_MS_MAX = 200;
 export function hostFactsReader(root: string, node: string): () => Promise<HostFacts> {
   let facts: HostFacts = { node, disks: [], bootUnits: null };
   let dueAt = 0;
+  const trends = new Map<string, SpaceTrend>();
   const read = async (): Promise<void> => {
     dueAt = Infinity;
     const disks = [];
     for (const path of HOST_DIRECTORIES.map((each) => join(root, each)))
-      disks.push(...diskSpace(path, await statfs(path).catch(() => undefined)));
+      for (const disk of diskSpace(path, await statfs(path).catch(() => undefined))) {
+        const trend = nextSpaceTrend(trends.get(path), {
+          atMs: monotonicNow(),
+          freeBytes: disk.freeBytes,
+        });
+        trends.set(path, trend);
+        disks.push({ ...disk, daysLeft: trend.daysLeft });
+      }
     facts = { node, disks, bootUnits: await enabledUnits(root) };
     dueAt = monotonicNow() + AGE_MS_MAX;
   };

@@ -1,5 +1,5 @@
 /** The findings about the partition, its nodes and their hosts. */
-import { RENUMBER_ADVICE } from '@holdfast/base';
+import { describeSpaceTrend, RENUMBER_ADVICE } from '@holdfast/base';
 import {
   alertFailureText,
   type FindingCode,
@@ -92,6 +92,8 @@ export type HostFacts = {
     readonly path: string;
     readonly freeBytes: number;
     readonly freePercent: number;
+    /** Set if the disk will be full soon. Only the daemon knows its growth. */
+    readonly daysLeft?: number | undefined;
   }[];
   /** The units that systemd starts at boot, or null if unknown. */
   readonly bootUnits: readonly string[] | null;
@@ -117,18 +119,15 @@ export function diskSpace(
 
 export function hostFindings({ node, disks, bootUnits }: HostFacts): readonly Finding[] {
   return [
-    ...disks
-      .filter(
-        ({ freeBytes, freePercent }) =>
-          freePercent < DISK_PERCENT_MIN || freeBytes < DISK_BYTES_MIN,
-      )
-      .map(({ path, freeBytes }) =>
-        newFinding('low-disk-space', `${path} has only ${Math.floor(freeBytes / MIB)} MiB free`, {
-          subject: path,
-          node,
-          fix: 'free up space, or changes will be rejected',
-        }),
-      ),
+    ...disks.flatMap(({ path, freeBytes, freePercent, daysLeft }) => {
+      const isLow = freePercent < DISK_PERCENT_MIN || freeBytes < DISK_BYTES_MIN;
+      const trend = daysLeft === undefined ? undefined : describeSpaceTrend(path, daysLeft);
+      const text = isLow ? `${path} has only ${Math.floor(freeBytes / MIB)} MiB free` : trend;
+      const fix = 'free up space, or changes will be rejected';
+      return text === undefined
+        ? []
+        : newFinding('low-disk-space', text, { subject: path, node, fix });
+    }),
     ...CONFLICTING_UNITS.filter((unit) => bootUnits?.includes(unit)).map((subject) =>
       newFinding('conflicting-unit', `${subject} starts at boot and conflicts with Holdfast`, {
         subject,

@@ -21,7 +21,7 @@ const STATE_DIRECTORY = 'run/resource-agents';
 const FORMER_DIRECTORY = 'run/holdfast/agents';
 const SPOOL_DIRECTORY = 'run/holdfast/agent-logs';
 /** The working directory of agents, which receives their core dumps (C1.4.3). */
-const CORES_DIRECTORY = 'var/lib/holdfast/cores';
+export const CORES_DIRECTORY = 'var/lib/holdfast/cores';
 
 /**
  * Returns the resource log directory. It is a subdirectory so that logrotate's pattern for the daemon's logs does not

@@ -15,6 +15,7 @@ import {
 } from './log-files.ts';
 import { printableText } from './printable-text.ts';
 import { takeAgentSpool } from './agent-spool.ts';
+import { removeOldCoreDumps } from './core-dumps.ts';
 import { agentSpoolPath, resourceLogDirectory, resourceLogPath } from '../ocf/state-directory.ts';
 import { isDoneWithin } from '../time-limit.ts';
 
@@ -58,6 +59,7 @@ export class ResourceLogs {
     this.#sweeper = setInterval(() => {
       for (const resource of this.#resources.keys()) this.collectAgentOutput(resource);
       this.#write(() => this.sweep(wallClockNow(), configured?.()));
+      this.#write(() => removeOldCoreDumps(root));
     }, SWEEP_EVERY_MS).unref();
   }
 

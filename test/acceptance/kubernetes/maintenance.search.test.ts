@@ -86,6 +86,9 @@ async function restores(t: Test, cluster: Kubernetes) {
     await host.must('tar -xzOf /root/cluster.tar.gz | grep -ac kubernetes/pki/sa.key'),
     /^[1-9]/,
   );
+  // The restore uses the agent's snapshot. A new directory makes one due.
+  await host.must('crm resource param kubernetes-node set snapshot_directory /root/snapshots');
+  await host.until('cp /root/snapshots/holdfast-*.db /root/etcd.db');
   await host.must(`${KUBECTL} delete secret before; ${KUBECTL} create secret generic after`);
   await follow(host, 'Restoring');
   for (const { address } of cluster.hosts.all) {

@@ -1,7 +1,7 @@
 /** Keeps daily snapshots of etcd on this node's own disk, where they survive the loss of the volume. */
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { flushDirectory } from '@holdfast/base/replace-file';
 import { type Etcd, readEtcdStatus, requestEtcd } from './client.ts';
@@ -14,8 +14,12 @@ type Snapshot = { readonly path: string; readonly ageMs: number };
 const NAME = /^holdfast-(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d)Z\.db$/;
 const INTERVAL_MS = 86_400_000;
 const RESERVE_BYTES = 512 * MIB;
-/** The snapshots may occupy this part of the space that would be free without them. */
-const SPACE_SHARE = 0.25;
+/** By default, a kubelet evicts Pods when less than 15% of its disk is free. */
+const RESERVE_SHARE = 0.2;
+/** A snapshot that takes less than this part of the free space is not what fills a disk. */
+const NEGLIGIBLE_SHARE = 0.01;
+/** These are never deleted for lack of space. The last snapshot may already contain a mistake. */
+const COUNT_MIN = 2;
 
 /** Saves a snapshot if one is due, and then returns a message for the log. */
 export async function maintainEtcdSnapshots(
@@ -23,18 +27,13 @@ export async function maintainEtcdSnapshots(
   settings: SnapshotSettings,
   nowMs: number,
 ): Promise<string | undefined> {
-  const { directory } = settings;
+  const { directory, count } = settings;
   await mkdir(directory, { recursive: true, mode: 0o700 });
   if ((await listSnapshots(directory, nowMs)).some(({ ageMs }) => ageMs < INTERVAL_MS))
     return undefined;
   const partial = join(directory, 'holdfast.partial');
   await rm(partial, { force: true });
-  const neededBytes = 2 * (await readEtcdStatus(etcd)).fileBytes + RESERVE_BYTES;
-  const freeBytes = await readFreeBytes(directory);
-  if (freeBytes < neededBytes)
-    throw new Error(
-      `${directory} has ${formatMib(freeBytes)} free, and needs ${formatMib(neededBytes)}; free some space, or set snapshot_directory`,
-    );
+  await makeSpace(directory, (await readEtcdStatus(etcd)).fileBytes, nowMs);
   const path = join(
     directory,
     `holdfast-${new Date(nowMs).toISOString().replaceAll(/:|\.\d+/g, '')}.db`,
@@ -46,7 +45,7 @@ export async function maintainEtcdSnapshots(
     await rm(partial, { force: true });
   }
   await flushDirectory(directory);
-  await prune(settings, nowMs);
+  for (const old of (await listSnapshots(directory, nowMs)).slice(count)) await rm(old.path);
   return `saved a snapshot of etcd as ${path}`;
 }
 
@@ -82,14 +81,15 @@ async function download(etcd: Etcd, path: string): Promise<void> {
   }
 }
 
-/** The two newest are exempt from the space limit, because the last one may already contain a mistake. */
-async function prune({ directory, count }: SnapshotSettings, nowMs: number): Promise<void> {
-  const snapshots = await listSnapshots(directory, nowMs);
-  const sizes = await Promise.all(snapshots.map(async ({ path }) => (await stat(path)).size));
-  const bytesOfFirst = (length: number): number =>
-    sizes.slice(0, length).reduce((sum, size) => sum + size, 0);
-  const allowedBytes =
-    ((await readFreeBytes(directory)) + bytesOfFirst(sizes.length)) * SPACE_SHARE;
-  for (const [index, { path }] of snapshots.entries())
-    if (index >= count || (index >= 2 && bytesOfFirst(index + 1) > allowedBytes)) await rm(path);
+async function makeSpace(directory: string, fileBytes: number, nowMs: number): Promise<void> {
+  const { blocks, bsize } = await statfs(directory);
+  const reserveBytes = Math.min(blocks * bsize * RESERVE_SHARE, fileBytes / NEGLIGIBLE_SHARE);
+  const neededBytes = fileBytes + Math.max(RESERVE_BYTES, reserveBytes);
+  for (const { path } of (await listSnapshots(directory, nowMs)).slice(COUNT_MIN).reverse())
+    if ((await readFreeBytes(directory)) < neededBytes) await rm(path);
+  const freeBytes = await readFreeBytes(directory);
+  if (freeBytes < neededBytes)
+    throw new Error(
+      `${directory} has ${formatMib(freeBytes)} free, and needs ${formatMib(neededBytes)}; free some space, or set snapshot_directory`,
+    );
 }

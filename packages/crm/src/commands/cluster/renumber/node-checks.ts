@@ -11,7 +11,7 @@ import { runHostProgram } from '../../../host/run-program.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
 import { RECIPE_DIRECTORY } from '../../setup/plan.ts';
 import { queryFenceDevice } from '../setup/fence/login.ts';
-import { mapAddress } from './mapping.ts';
+import { type AddressMapping, mapAddress } from './mapping.ts';
 import {
   listDirectory,
   type NodeChanges,
@@ -72,6 +72,17 @@ function findCollisions(changes: NodeChanges): readonly string[] {
     ...devices.flatMap(({ parameters }) => parameters['ip'] ?? []),
     own.conf.quorum.device?.net?.host ?? '',
   ];
+  // The files are compared separately, because only some may have been rewritten.
+  const volumes = changes.endpoints.flatMap((each) => collisionsAmong(mapping, each, each));
+  return [...collisionsAmong(mapping, exclusive, all), ...volumes];
+}
+
+/** `all` begins with the `exclusive` addresses. The others may coincide. */
+function collisionsAmong(
+  mapping: AddressMapping,
+  exclusive: readonly string[],
+  all: readonly string[],
+): readonly string[] {
   return exclusive.flatMap((one, index) =>
     all
       .slice(index)
@@ -128,7 +139,7 @@ async function findArbitratorErrors({
     : [`the arbitrator does not respond at ${host} (${error}); start it, or add ${old}=ADDRESS`];
 }
 
-async function presentAddresses(): Promise<readonly string[]> {
+export async function presentAddresses(): Promise<readonly string[]> {
   return ((await readHostInterfaces()) ?? []).flatMap(({ addresses }) => addresses);
 }
 
@@ -170,7 +181,7 @@ export async function findWarnings(root: string, changes: NodeChanges): Promise<
     ...found.flatMap(({ setting, abandonedSubnet }) =>
       abandonedSubnet === undefined
         ? []
-        : `${setting} keeps the subnet ${abandonedSubnet}, which does not contain the new addresses`,
+        : `${setting} will have the subnet ${abandonedSubnet}, which lacks some of the new addresses`,
     ),
     ...(files.has(webPaths(root).settings)
       ? [

@@ -18,6 +18,8 @@ export type NodeChanges = Rewriter & {
   readonly cib: CibFile;
   readonly newCib: XmlElement;
   readonly files: ReadonlyMap<string, Buffer>;
+  /** The current replication addresses in each of DRBD's files. */
+  readonly endpoints: readonly (readonly string[])[];
 };
 
 export type AgentResource = {
@@ -39,13 +41,22 @@ export async function planNodeChanges(
   if (!cib.ok) return cib;
   const rewriter: Rewriter = { mapping, found: [] };
   const files = new Map<string, Buffer>();
-  for (const path of new Set([own.value.path, ...(await listFiles(root, cib.value.root))])) {
+  const drbd =
+    resourcesOf(cib.value.root, VOLUME_AGENTS).length > 0 ? await listDrbdFiles(root) : [];
+  for (const path of new Set([
+    own.value.path,
+    ...drbd,
+    ...(await listFiles(root, cib.value.root)),
+  ])) {
     const before = (await readBytesAsText(path)) ?? '';
     const after = rewriteFile(rewriter, path, before);
     if (after !== before) files.set(path, Buffer.from(after, 'latin1'));
   }
   const newCib = rewriteCib(rewriter, cib.value.root);
-  return ok({ ...rewriter, own: own.value, cib: cib.value, newCib, files });
+  const endpoints = drbd.map((path) =>
+    rewriter.found.filter(({ setting }) => setting === path).map(({ current }) => current),
+  );
+  return ok({ ...rewriter, endpoints, own: own.value, cib: cib.value, newCib, files });
 }
 
 export function resourcesOf(cib: XmlElement, agents: RegExp): readonly AgentResource[] {
@@ -83,7 +94,6 @@ async function listFiles(root: string, cib: XmlElement): Promise<readonly string
     ...['etc/hosts', ...environmentFiles('holdfast')].map((path) => join(root, path)),
     settings,
     heartbeat,
-    ...(resourcesOf(cib, VOLUME_AGENTS).length > 0 ? await listDrbdFiles(root) : []),
     ...databases.flat(),
   ];
 }

@@ -9,6 +9,7 @@
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, realpath, rm, stat } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { fail, ok, RENUMBER_MARKER_PATH, type Result, sha256 } from '@holdfast/base';
 import { flushDirectory } from '@holdfast/base/replace-file';
@@ -29,6 +30,7 @@ import {
   findNetworkErrors,
   findRefusals,
   findWarnings,
+  presentAddresses,
 } from './node-checks.ts';
 import { type NodeChanges, planNodeChanges, readBytesAsText, resourcesOf } from './node-files.ts';
 import type { StoredAddress } from './rewrite.ts';
@@ -50,6 +52,10 @@ export type NodeInspection = {
   readonly found: readonly StoredAddress[];
   /** The new floating addresses that must be in a subnet of the nodes. */
   readonly floating: readonly string[];
+  /** The new replication addresses, which one of the nodes must have. */
+  readonly endpoints: readonly string[];
+  readonly present: readonly string[];
+  readonly hasRingNames: boolean;
   readonly refusals: readonly string[];
   readonly warnings: readonly string[];
 };
@@ -117,6 +123,14 @@ async function inspect(
     found,
     floating: resourcesOf(cib.root, ADDRESS_AGENTS).flatMap(({ parameters: { ip = '', nic } }) =>
       nic === undefined && mapAddress(mapping, ip) !== ip ? mapAddress(mapping, ip) : [],
+    ),
+    endpoints: changes.endpoints
+      .flat()
+      .filter((each) => mapAddress(mapping, each) !== each)
+      .map((each) => mapAddress(mapping, each)),
+    present: await presentAddresses(),
+    hasRingNames: changes.own.conf.nodes.some(({ addresses }) =>
+      addresses.some((each) => isIP(each) === 0),
     ),
     refusals: [...(await findRefusals(root, changes)), ...unmanaged],
     warnings: await findWarnings(root, changes),

@@ -78,7 +78,16 @@ export async function renumberPair(shell: CrmShell, job: Job): Promise<ShellExit
     .find((text) => text !== mappingText(job.mapping));
   if (other !== undefined)
     return refuse(shell, [`a renumbering is unfinished; first run crm cluster renumber ${other}`]);
-  const stored = states.flatMap(({ found }) => found);
+  const needsHosts = states.some(
+    ({ hasRingNames, unfinished }) => hasRingNames || unfinished !== undefined,
+  );
+  // An /etc/hosts that was updated by hand must not hide a mistyped old address.
+  const stored = states
+    .flatMap(({ found }) => found)
+    .filter(
+      ({ setting, current, requested }) =>
+        current !== requested || !setting.endsWith('/etc/hosts') || needsHosts,
+    );
   const unused = job.mapping.find((rule) => !stored.some(({ current }) => isInRule(rule, current)));
   if (unused !== undefined)
     return reportShellError(
@@ -89,7 +98,7 @@ export async function renumberPair(shell: CrmShell, job: Job): Promise<ShellExit
   const steps = remainingSteps(states, job.noStart);
   if (steps.length > 0) return confirmAndApply(shell, { ...job, states, steps });
   printShellInfo(shell, 'the cluster already has these addresses; nothing was changed');
-  return SHELL_EXIT_OK;
+  return job.noStart || job.dryRun ? SHELL_EXIT_OK : finish(shell, job);
 }
 
 function remainingSteps(states: readonly NodeInspection[], noStart: boolean): readonly NodeStep[] {
@@ -131,7 +140,12 @@ function listDifferences({ nodes, states }: Plan): readonly Difference[] {
   const all = nodes.flatMap(({ name: node }, index) =>
     (states[index]?.found ?? [])
       .filter(({ current, requested }) => current !== requested)
-      .map((each) => ({ ...each, node })),
+      .map((each) => ({
+        setting: each.setting,
+        current: each.current,
+        requested: each.requested,
+        node,
+      })),
   );
   return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
 }
@@ -151,6 +165,10 @@ async function findObstacles(plan: Plan): Promise<readonly string[]> {
   const errors = checked.value.flat();
   if (errors.length > 0)
     return [...errors, 'to prepare the pair for a network that it is not on yet, add --no-start'];
+  const present = plan.states.flatMap((each) => each.present);
+  for (const address of plan.states.flatMap(({ endpoints }) => endpoints))
+    if (!present.includes(address))
+      errors.push(`neither node has the replication address ${address}; configure it first`);
   const floating = [...new Set(plan.states.flatMap((each) => each.floating))];
   for (const address of floating) errors.push(...(await checkFloatingAddress(plan.nodes, address)));
   return errors;
@@ -185,7 +203,7 @@ function shutDown({ nodes, states }: Plan): Promise<Result<unknown, string>> {
   });
 }
 
-async function finish(shell: CrmShell, { noStart }: Plan): Promise<ShellExitCode> {
+async function finish(shell: CrmShell, { noStart }: Options): Promise<ShellExitCode> {
   if (noStart) {
     printShellInfo(
       shell,
@@ -197,7 +215,7 @@ async function finish(shell: CrmShell, { noStart }: Plan): Promise<ShellExitCode
   if (!verified.ok)
     return reportShellError(
       shell,
-      `the addresses were changed, but ${verified.fault}; see crm status`,
+      `the cluster has the new addresses, but ${verified.fault}; see crm status`,
     );
   for (const text of verified.value) printShellWarning(shell, text);
   printShellInfo(shell, 'the cluster is running with the new addresses');

@@ -10,7 +10,7 @@ export type StoredAddress = {
   readonly setting: string;
   readonly current: string;
   readonly requested: string;
-  /** Set for a subnet that stays as it is, although a rule moves addresses out of it. */
+  /** Set for a subnet if a rule moves addresses out of it. */
   readonly abandonedSubnet?: string;
 };
 
@@ -55,13 +55,13 @@ function translate(
   const subnet = parsePrefix(text);
   if (subnet === undefined) return { requested: mapAddress(mapping, address) };
   const covering = mapping.filter(({ from }) => subnet.startsWith(from));
-  const isAbandoned =
-    covering.length === 0 &&
-    mapping.some(({ from, to }) => from.startsWith(subnet) && !to.startsWith(subnet));
-  return {
-    requested: mapAddress(covering, address),
-    ...(isAbandoned && { abandonedSubnet: text }),
-  };
+  const requested = mapAddress(covering, address);
+  const moved = text.replace(address, requested);
+  const isAbandoned = mapping.some(
+    ({ from, to }) =>
+      from !== to && from.startsWith(subnet) && !to.startsWith(parsePrefix(moved) ?? ''),
+  );
+  return { requested, ...(isAbandoned && { abandonedSubnet: moved }) };
 }
 
 export function rewriteFile(rewriter: Rewriter, path: string, text: string): string {

@@ -114,6 +114,14 @@ void t.test('a refusal changes nothing', async (t) => {
     [/unfinished crm setup/, { 'var/lib/holdfast-setup/postgres.json': '{}' }],
     [/wait_for_all/, { [CONF]: CONF_TEXT.replace('two_node: 1', '') }],
     [/another cluster/, { [CONF]: CONF_TEXT.replace('shop', 'other') }],
+    [
+      /would both be/,
+      {
+        [CIB]: cibText(4, 'volume'),
+        'etc/drbd.d/a.res': 'address 10.0.0.1:1; address 10.0.0.2:1;',
+      },
+      '10.0.0.1=10.0.0.2',
+    ],
     [/would both be/, {}, '192.0.2.1=192.0.2.2'],
   ];
   for (const [error, files, rule] of cases) {
@@ -121,4 +129,9 @@ void t.test('a refusal changes nothing', async (t) => {
     t.match(await renumber(roots, rule), { code: 3, changed: false, errors: [error] });
     t.ok(existsSync(join(roots[0], RESUME)));
   }
+});
+
+void t.test('an updated /etc/hosts does not hide a mistyped old subnet', async (t) => {
+  const roots = [nodeRoot(t), nodeRoot(t, { 'etc/hosts': '198.51.100.1 n1' })] as const;
+  t.match(await renumber(roots, '192.2.0.0/24=198.51.100.0/24'), { code: 64 });
 });

@@ -46,7 +46,7 @@ export type StepRequest = {
 export type NodeInspection = {
   /** Equal on the nodes of one cluster. On another network, an address may belong to a node of another pair. */
   readonly identity: string;
-  readonly daemon: 'stopped' | 'inquorate' | 'quorate';
+  readonly daemon: 'stopped' | 'alone' | 'paired';
   /** The arguments of an unfinished renumbering. */
   readonly unfinished: string | undefined;
   readonly found: readonly StoredAddress[];
@@ -118,7 +118,11 @@ async function inspect(
     );
   return ok({
     identity: await clusterIdentity(changes),
-    daemon: status.ok ? (status.value.cluster.quorum.quorate ? 'quorate' : 'inquorate') : 'stopped',
+    daemon: status.ok
+      ? status.value.cluster.ring.members.length > 1
+        ? 'paired'
+        : 'alone'
+      : 'stopped',
     unfinished: (await readMarker(root))[0],
     found,
     floating: resourcesOf(cib.root, ADDRESS_AGENTS).flatMap(({ parameters: { ip = '', nic } }) =>

@@ -108,7 +108,7 @@ function remainingSteps(states: readonly NodeInspection[], noStart: boolean): re
   if (differs || blocked === states.length)
     return ['stop', 'block', 'rewrite', 'release', ...start];
   if (blocked > 0) return ['release', ...start];
-  return states.every(({ daemon }) => daemon === 'quorate') ? [] : start;
+  return states.every(({ daemon }) => daemon === 'paired') ? [] : start;
 }
 
 async function confirmAndApply(shell: CrmShell, plan: Plan): Promise<ShellExitCode> {
@@ -199,7 +199,7 @@ function shutDown({ nodes, states }: Plan): Promise<Result<unknown, string>> {
       timeoutMs: (SHUTDOWN_MINUTES + 1) * 60_000,
     });
     // A node that is alone fails because it knows nothing about its peer. The next step examines both hosts.
-    return states.every(({ daemon }) => daemon === 'quorate') ? result : ok('');
+    return states.every(({ daemon }) => daemon === 'paired') ? result : ok('');
   });
 }
 

@@ -1,5 +1,6 @@
 /** State that one operation leaves for the next. It survives a restart of the daemon, but not a reboot. */
 import { resourceFileName } from '@holdfast/agent';
+import type { SpaceTrend } from '@holdfast/base';
 import type { PostgresWorld } from './world.ts';
 
 export type PostmasterIdentity = {
@@ -62,6 +63,8 @@ export type PostgresMemory = {
         readonly at: number;
       }
     | undefined;
+  /** The growth of the server's filesystems, by path. */
+  readonly spaceTrends?: Readonly<Record<string, SpaceTrend>>;
   /** When the login to the primary last succeeded. */
   readonly loginCheckedAt?: number | undefined;
 };

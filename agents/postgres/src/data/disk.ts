@@ -1,7 +1,9 @@
 /** File operations that the agent context lacks: durable writes and free space. */
 import { open, readdir, rm, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { describeSpaceTrend, nextSpaceTrend } from '@holdfast/base';
 import { flushDirectory, replaceFile } from '@holdfast/base/replace-file';
+import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 import { formatMegabytes, MEGABYTE, type PostgresWorld } from '../world.ts';
 import { knownPostgresWriteFault } from './write-probe.ts';
 
@@ -83,6 +85,12 @@ async function checkSpace(world: PostgresWorld): Promise<boolean> {
     const { freeBytes, totalBytes } = space;
     isFull ||= freeBytes < FULL_BYTES && essential.includes(path);
     const limit = Math.max(FULL_BYTES, Math.min(LOW_BYTES, totalBytes * LOW_SHARE));
+    const daysLeft = await forecastDaysLeft(world, path, freeBytes).catch(() => undefined);
+    if (daysLeft !== undefined && leastBytes === Infinity)
+      world.warn(
+        'disk-space',
+        `${describeSpaceTrend(`the disk of ${path}`, daysLeft)}; free some space`,
+      );
     if (freeBytes >= limit || freeBytes >= leastBytes) continue;
     leastBytes = freeBytes;
     const state = freeBytes < FULL_BYTES ? 'full' : 'nearly full';
@@ -92,4 +100,17 @@ async function checkSpace(world: PostgresWorld): Promise<boolean> {
     );
   }
   return isFull;
+}
+
+async function forecastDaysLeft(
+  world: PostgresWorld,
+  path: string,
+  freeBytes: number,
+): Promise<number | undefined> {
+  if (world.isMonitor !== true) return undefined;
+  const { spaceTrends = {} } = await readPostgresMemory(world);
+  const trend = nextSpaceTrend(spaceTrends[path], { atMs: world.monotonicNow(), freeBytes });
+  if (trend.samples !== spaceTrends[path]?.samples)
+    await rememberPostgres(world, { spaceTrends: { ...spaceTrends, [path]: trend } });
+  return trend.daysLeft;
 }

@@ -7,7 +7,7 @@ import type { EtcdStatus } from './client.ts';
 export const MIB = 1024 * 1024;
 const WARNING_SHARE = 0.8;
 /** etcd serves no request while it copies its data. Kubernetes tolerates that for 8 s. */
-const COPY_BYTES_MAX = 256 * MIB;
+const COPY_BYTES_MAX = 128 * MIB;
 /** The next two files of etcd's log. */
 const LOG_BYTES = 128 * MIB;
 /** These versions can apply a write twice after a crash during a defragmentation. */

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { wallClockNow } from '@holdfast/base';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { makeCertificate } from '@holdfast/certificates';
 import { agent } from '@holdfast/kubernetes';
 import t, { type Test } from 'tap';
@@ -58,7 +59,7 @@ client-transport-security: { cert-file: ${root}/cert, key-file: ${root}/key, tru
     await rm(root, { recursive: true });
   });
   const etcd = await readEtcdConfiguration(path, 20_000);
-  while (server.exitCode === null && !(await succeeds(readEtcdStatus(etcd)))) await sleep(100);
+  await eventually('etcd responds', () => succeeds(readEtcdStatus(etcd)));
   return { root, etcd };
 }
 

@@ -39,14 +39,8 @@ export function callEtcd(call: EtcdCall): Promise<EtcdAnswer> {
   }));
 }
 
-function sendCall({
-  address,
-  method,
-  message,
-  limitMs,
-  tls,
-  onMessage,
-}: EtcdCall): Promise<EtcdAnswer> {
+function sendCall(call: EtcdCall): Promise<EtcdAnswer> {
+  const { address, method, message, limitMs, tls, onMessage } = call;
   return new Promise((resolve) => {
     const session = connectHttp2(`${tls === undefined ? 'http' : 'https'}://localhost`, {
       createConnection: () => connectTo(address, tls),

@@ -29,12 +29,23 @@ Needs root, npm run setup:peers -- --nightly, and ansible-playbook in PATH.
 const ONLINE = '* Online: [ haone hatwo ]';
 const WIPE = 'crm --force cluster stop && rm -rf /etc/holdfast/* /var/lib/holdfast/*';
 
+function alertWith(password: string): object {
+  const attributes = `attributes smtp_user=ha smtp_password="${password}"`;
+  return {
+    holdfast_alerts: { mail: `alert_smtp ${attributes} meta incidents=true to root@localhost` },
+  };
+}
+
 function inventoryOf(hosts: SystemdHosts): string {
   const variables = hosts.all.map(({ name, address, outlet }) => {
     const options = { fence: 'pdu', 'fence-address': PDU_ADDRESS, 'fence-plug': outlet };
     return [name, { ansible_host: address, holdfast_options: options }] as const;
   });
-  const vars = { holdfast_cluster_name: 'shop', holdfast_fence_password: 'private' };
+  const vars = {
+    holdfast_cluster_name: 'shop',
+    holdfast_fence_password: 'private',
+    ...alertWith('one $HOME'),
+  };
   return JSON.stringify({ holdfast: { hosts: Object.fromEntries(variables), vars } });
 }
 
@@ -49,6 +60,8 @@ async function checkRole(hosts: SystemdHosts): Promise<void> {
   for (const host of hosts.all)
     assert.equal((await host.run('find /run -name "holdfast-ansible*"')).out, '');
 
+  const otherPassword = JSON.stringify(alertWith('two'));
+  assertChanged(await play(hosts, 'playbook.yml', '--check', '--extra-vars', otherPassword));
   for (const words of [[], ['--check']])
     assertUnchanged(await play(hosts, 'playbook.yml', ...words));
 

@@ -68,7 +68,9 @@ def main():
         code, report = code or 1, {"changed": False, "differences": [], "errors": [(err or out).strip()]}
     differences, errors = report["differences"], "; ".join(report["errors"])
     if code != 0 and module.check_mode and module.params["pending"] and not differences:
-        module.exit_json(changed=True, msg=f"cannot be checked before the earlier changes are made: {errors}")
+        if os.path.exists(CRM):
+            module.warn(f"the dry run failed, possibly because check mode has skipped an earlier change: {errors}")
+        module.exit_json(changed=True)
     result = {"changed": report["changed"], "differences": differences, "stderr": err}
     if code != 0:
         module.fail_json(msg=errors, rc=code, **result)

@@ -9,30 +9,8 @@
     update_cache: true
   changed_when: false
 
-- name: Move the services to the other node
-  when: not ansible_check_mode
-  block:
-    - name: Put the node in standby
-      ansible.builtin.command: /usr/sbin/holdfast-crm --wait node standby {{ holdfast_node_name | quote }}
-      timeout: '{{ holdfast_ready_timeout }}'
-      changed_when: true
-
-    - name: Check that no service is down
-      ansible.builtin.command: '{{ holdfast_status_command }}'
-      register: holdfast_status_result
-      until: holdfast_status.findings is defined and 'down' not in holdfast_status.findings | map(attribute='impact')
-      retries: 6
-      delay: 5
-      changed_when: false
-
-  rescue:
-    - name: Let the services return
-      ansible.builtin.command: /usr/sbin/holdfast-crm node online {{ holdfast_node_name | quote }}
-      changed_when: true
-
-    - name: Stop because the services did not move
-      ansible.builtin.fail:
-        msg: The other node did not take over the services. {{ holdfast_node_name }} is online again and was not patched. See crm status.
+- name: Vacate the node
+  ansible.builtin.import_tasks: standby.yml
 
 - name: Install the updates with apt
   ansible.builtin.apt:
@@ -47,6 +25,10 @@
 
 - name: Install the packages of the site
   ansible.builtin.import_tasks: install.yml
+
+# The other node may have failed during the updates, and this one must then take over.
+- name: Check again that the node is not needed
+  ansible.builtin.import_tasks: standby.yml
 
 - name: Reboot
   ansible.builtin.reboot:

@@ -9,6 +9,7 @@ holdfast_node_secrets: >-
      {'password-file': holdfast_fence_password, 'second-password-file': holdfast_second_fence_password} }}
 holdfast_has_pair: "{{ holdfast_nodes | map('extract', hostvars, 'holdfast_is_node') is all }}"
 holdfast_status_command: /usr/sbin/holdfast-crm status --json
-# These two describe the last result that was registered as holdfast_status_result.
+# The following describe the last result that was registered as holdfast_status_result.
 holdfast_status: '{{ holdfast_status_result.stdout | from_json if holdfast_status_result.rc | default(1) == 0 else {} }}'
-holdfast_is_ready: "{{ holdfast_status.failover.state | default('') == 'ready' }}"
+holdfast_is_current: '{{ holdfast_status.failover is defined and holdfast_status.failover.isCurrent | default(true) }}'
+holdfast_is_ready: "{{ holdfast_is_current and holdfast_status.failover.state == 'ready' }}"

@@ -27,6 +27,8 @@ export function parseMapping(words: readonly string[]): Result<AddressMapping, s
 
 function parseRule(text: string): Result<AddressRule, string> {
   const sides = text.split('=');
+  const invalid = sides.find((side) => side !== '' && parsePrefix(side) === undefined);
+  if (sides.length === 2 && invalid !== undefined) return fail(describeInvalid(invalid));
   const [from, to] = sides.map(parsePrefix);
   if (from === undefined || to === undefined || sides.length > 2)
     return fail(
@@ -40,6 +42,13 @@ function parseRule(text: string): Result<AddressRule, string> {
     [from, to].some((side) => overlap(side, parsePrefix(each) ?? '')),
   );
   return reserved === undefined ? ok({ text, from, to }) : fail(`${reserved} is reserved`);
+}
+
+function describeInvalid(side: string): string {
+  const [address = ''] = side.split('/');
+  return parsePrefix(address) === undefined
+    ? `${side} is not an IP address or a subnet`
+    : `${side} is not a subnet; write ${address} for one address, or a network address and its prefix length, as in 192.0.2.0/24`;
 }
 
 function conflicts(one: AddressRule, other: AddressRule): readonly string[] {

@@ -57,7 +57,8 @@ void t.test('a node keeps the ID that it derived from its address', (t) => {
 void t.test('a mapping that is malformed or not repeatable is rejected', (t) => {
   for (const [words, fault] of Object.entries({
     '10.0.0.1': /expected two/,
-    '10.0.0.1/24=10.8.0.1/24': /expected two/,
+    '10.0.0.1/24=10.8.0.1/24': /not a subnet; write 10\.0\.0\.1 for one address/,
+    '10.0.0.1=10.0.0.300': /: 10\.0\.0\.300 is not an IP address/,
     '10.0.0.1=fd00::1': /IPv4 and IPv6/,
     '10.0.0.0/24=10.8.0.0/16': /differ in size/,
     '127.0.1.1=10.0.0.1': /reserved/,

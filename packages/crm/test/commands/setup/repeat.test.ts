@@ -32,6 +32,24 @@ void t.test('a repeated recipe only reads, and needs no confirmation', async (t)
   t.same([files.size, daemon.asked.filter(({ method }) => !/query|status/.test(method))], [0, []]);
 });
 
+void t.test('an address that a check uses is changed by renumbering', async (t) => {
+  for (const [host, advice] of [
+    ['192.0.2.9', /run crm cluster renumber '?192.0.2.9=192.0.2.8/],
+    ['192.0.2.90', /set ip 192.0.2.8$/],
+  ] as const) {
+    const { shell, daemon } = await fixture(t);
+    daemon.cib = configuredBy(SHOP, daemon.cib);
+    t.equal(
+      await shell.run(`resource meta shop-service set service-check http://${host}:80/`),
+      0,
+      shell.said.err,
+    );
+    shell.said.out = '';
+    t.equal(await shell.runCommand(...SETUP, '192.0.2.8'), 1);
+    t.match(takeResult(shell.said), { errors: [/other settings/, advice] });
+  }
+});
+
 void t.test('only the unfinished one of two setups is resumed', async (t) => {
   const { shell, daemon, files } = await fixture(t);
   daemon.cib = configuredBy(SHOP, daemon.cib);

@@ -5,7 +5,7 @@
 import { isIPv6, SocketAddress } from 'node:net';
 import { fail, ok, ownValue, type Result, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
-import type { XmlElement } from '@holdfast/cib';
+import { everyElement, type XmlElement } from '@holdfast/cib';
 import { findResourceElement, nvpairValue } from '@holdfast/crm-language';
 import type { Difference } from '../../../core/change-report.ts';
 
@@ -73,8 +73,19 @@ export function addressSetting(cib: XmlElement, name: string): Setting {
   const current = parameterOf(cib, id, 'ip');
   return valueSetting(current, {
     normalize: normalizeAddress,
-    fix: current === undefined ? undefined : setAdvice('param', id, 'ip'),
+    fix: current === undefined ? undefined : addressAdvice(cib, id, current),
   });
+}
+
+/** A check or another resource that names the address would fail if only the address resource changed. */
+function addressAdvice(cib: XmlElement, id: string, current: string): (value: string) => string {
+  const separator = isIPv6(current) ? /[^\w:]/ : /[^\w.]/;
+  const uses = [...everyElement(cib)].filter(({ attributes }) =>
+    (attributes['value'] ?? '').split(separator).includes(current),
+  );
+  if (uses.length <= 1) return setAdvice('param', id, 'ip');
+  return (value) =>
+    `run ${shellLine('crm', 'cluster', 'renumber', `${current}=${value}`)}, which also changes the other uses of the address and restarts all resources`;
 }
 
 export function normalizeAddress(address: string): string {

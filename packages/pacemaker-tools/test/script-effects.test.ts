@@ -92,6 +92,8 @@ const MISTAKES: readonly (readonly [line: string | readonly string[], code: numb
   ['crm_resource -r web -p user -v www -i web-port', 78, /already in use/],
   ['crm_attribute -N node1 -l reboot -v 1', 64, /--name/],
   ['crm_standby -N node1 -l rebot -v on', 64, /reboot or forever/],
+  ['cibadmin -D -o nodes -X <cib/>', 105, /<nodes> in the data/],
+  [['cibadmin', '-R', '-X', '<cib admin_epoch="1"/>'], 78, /<configuration> is missing/],
   ['crm_failcount -r web -N node1 -D', 3, /live cluster/],
   [['cibadmin', '-Mc', '-X', `<primitive id="new" ${AGENT}/>`], 78, /--scope/],
   ['crm_resource -r web -p port -v 81 now', 0, /warning: .*"now"/],
@@ -107,6 +109,10 @@ void t.test('a mistake is refused or applied with a warning', (t) => {
     t.match(file.run(line), { code, stderr }, String(line));
     t.equal(file.text !== fileAfter().text, code === 0);
   }
+  t.match(
+    fileAfter().run('crm_attribute -N node1 -l reboot -P ^x -v 1').stderr,
+    /no attribute matches/,
+  );
   t.end();
 });
 

@@ -79,7 +79,11 @@ function move(random: Prng, resource: string, node: string, isBan: boolean): str
   const start = `<rsc_location id="${id}" rsc="${resource}" role="${role}"`;
   if (happens(random, 0.6)) return `${start} node="${node}" score="${score}"/>`;
   const onNode = `<expression id="${id}-expr" attribute="#uname" operation="eq" value="${node}" type="string"/>`;
-  return `${start}>${rule(id, pick(random, ['2001', '2201']), onNode, score)}</rsc_location>`;
+  const timed = `${start}>${rule(id, pick(random, ['2001', '2201']), onNode, score)}</rsc_location>`;
+  // Pacemaker recognizes the parts of its constraints by their IDs.
+  return timed
+    .replace(/cli-prefer-(\w+)-(rule|expr)/g, 'cli-prefer-$2-$1')
+    .replace(`${id}-date`, isBan ? `${id}-lifetime` : `cli-prefer-lifetime-end-${resource}`);
 }
 
 function constraints(random: Prng): string {

@@ -66,14 +66,20 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, (call: Comparison) => bo
     has(call, '--move', '--ban') &&
     (call.theirs.code === 78 || differsOnlyIn(call, /^-rsc_location#cli-.*\/rule/)) &&
     call.ours.changes.some((fact) => /^-rsc_location#cli-.* @(end|node)=/.test(fact)),
-  'clearing a move that has a lifetime': (call) =>
-    has(call, '--clear') &&
-    differsOnlyIn(call, /^-rsc_location#cli-prefer-/) &&
-    call.ours.changes.some((fact) => /#cli-prefer-.* @end=/.test(fact)),
+  '`--clear --expired` with `--node`': (call) =>
+    has(call, '--expired') &&
+    has(call, '-N') &&
+    differsOnlyIn(call, /^-rsc_location#cli-/) &&
+    call.ours.changes.some((fact) => fact.includes('@end=in -')),
   '`--clear --promoted` on a promotable clone': (call) =>
     has(call, '--clear') &&
     has(call, '--promoted') &&
     differsOnlyIn(call, /^-rsc_location#cli-\w+-dbs/),
+  "`crm_attribute --delete` with the `--id` of another node's attribute": (call) =>
+    has(call, '-D') &&
+    has(call, '-i') &&
+    /^right/i.test(valueOf(call, '--node')) &&
+    differsOnlyIn(call, /^.(node|transient_attributes)#1 /),
   '`crm_attribute --utilization --lifetime reboot`': (call) =>
     has(call, '-z') && valueOf(call, '-l').toLowerCase() === 'reboot',
   'an argument of `crm_master` or `crm_standby` that is empty or contains a space': ({

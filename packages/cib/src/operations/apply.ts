@@ -172,7 +172,8 @@ function deleteFromSection(cib: XmlElement, name: string, { kind, data }: Deleti
   if (data === undefined) return fail({ kind: 'no-data', operation: kind });
   const section = findSection(cib, name);
   const given = dataForSection(data, steps, name);
-  if (section === undefined || given === undefined) return ok(cib);
+  if (given === undefined) return fail({ kind: 'no-such-object', object: `<${name}> in the data` });
+  if (section === undefined) return ok(cib);
   let changed = section;
   for (const object of objectsIn(section, given)) {
     const place = findPlace(changed, (each) => each !== changed && matchesElement(each, object));

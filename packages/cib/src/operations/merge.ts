@@ -50,7 +50,7 @@ export function expandCibIncrement(
 ): string {
   if (!value.startsWith(name)) return value;
   const rest = value.slice(name.length);
-  if (rest !== '++' && !rest.startsWith('+=')) return value;
-  const step = rest === '++' ? 1 : (parseCibScore(rest.slice(2)) ?? 0);
+  if (!rest.startsWith('++') && !rest.startsWith('+=')) return value;
+  const step = rest.startsWith('++') ? 1 : (parseCibScore(rest.slice(2)) ?? 0);
   return String(score((parseCibScore(before) ?? 0) + step));
 }

@@ -7,7 +7,7 @@ import type { XmlElement } from '../xml/xml.ts';
 import { verifyAttributeNames } from './attribute-names.ts';
 
 const NEEDS_ID =
-  /^(nvpair|(meta|instance)_attributes|utilization|cluster_property_set|op|rule|(date_)?expression|resource_set|rsc_(location|colocation|order|ticket)|tag|alert|recipient|acl_(role|permission))$/;
+  /^(nvpair|(meta|instance)_attributes|utilization|cluster_property_set|op|rule|(date_)?expression|resource_set|rsc_(location|colocation|order|ticket)|tag|(obj|resource)_ref|alert|recipient|acl_(role|permission))$/;
 
 const REQUIRED: Readonly<Record<string, readonly string[]>> = {
   op: ['name', 'interval'],

@@ -89,13 +89,16 @@ function placeIn(
   { section }: Subject,
   { cib }: ToolCib,
 ): Result<CrmAttributePlace & { readonly nodeName: string }, ToolResult> {
-  const isOfNode = section === 'nodes' || section === 'status';
+  const isOfNode = ['nodes', 'status'].includes(section);
   const name = isOfNode ? targetNodeName(call, options.text('node')) : '';
   const node = isOfNode ? findKnownNode(cib, name) : undefined;
   if (isOfNode && node === undefined)
     return fail(toolFailure(call, CRM_EXIT.noSuch, `Could not map name=${name} to a UUID`));
   const isUtilization = options.has('utilization');
-  const place = crmAttributePlace({ section, node, isUtilization, set: options.text('set') });
+  // As in Pacemaker, the ID alone selects the pair to delete.
+  const isById = options.has('id') && options.last('query', 'update', 'delete') === 'delete';
+  const set = isById ? undefined : options.text('set');
+  const place = crmAttributePlace({ section, node, isUtilization, set });
   return ok({ ...place, nodeName: node?.name ?? '' });
 }
 
@@ -170,10 +173,9 @@ function* change(
   subject: Subject,
   value: string | null,
 ): ToolSteps<ToolResult> {
-  const { section, name } = subject;
+  const { name } = subject;
   warnAboutAttributeName(call, name);
-  const isSelected = options.has('pattern') || (options.has('id') && !isLiveStatus(call, subject));
-  if (name === undefined && (section !== 'status' || !isSelected))
+  if (!isSelected(call, options, subject))
     return toolFailure(
       call,
       CRM_EXIT.usage,
@@ -201,6 +203,7 @@ function* change(
     if (pairs.length > 1 && name !== undefined) return fail(severalMatch(call, name, pairs));
     if (value === null)
       return ok([changeCrmAttributePairs(root, pairs, null), deletedText(subject, options, pairs)]);
+    warnIfUnmatched(call, subject, pairs);
     const isSame =
       pairs.length > 0 &&
       pairs.every((each) => each.value === expandCibIncrement('value', value, each.value));
@@ -214,6 +217,13 @@ function* change(
   return changed.ok ? toolSuccess(changed.value) : changed.fault;
 }
 
+/** Returns true if the call specifies which attributes to change. */
+function isSelected(call: ToolCall, { has }: CrmAttributeOptions, subject: Subject): boolean {
+  if (subject.name !== undefined) return true;
+  if (subject.section !== 'status') return false;
+  return has('pattern') || (has('id') && !isLiveStatus(call, subject));
+}
+
 function warnAboutNode(
   call: ToolCall,
   options: CrmAttributeOptions,
@@ -223,6 +233,15 @@ function warnAboutNode(
   const node = options.text('node');
   if (node !== undefined && findKnownNode(cib, targetNodeName(call, node)) === undefined)
     call.warn?.(`there is no node ${node}; ${section} applies to all nodes, so omit --node`);
+}
+
+function warnIfUnmatched(
+  call: ToolCall,
+  { name }: Subject,
+  pairs: readonly CrmAttributePair[],
+): void {
+  if (name === undefined && pairs.length === 0)
+    call.warn?.('no attribute matches, so nothing was changed');
 }
 
 function severalMatch(

@@ -56,6 +56,9 @@ function rootErrors(cib: XmlElement): readonly CibFault[] {
     return { severity: 'error', element: 'cib', attribute, value, what };
   };
   return [
+    ...(childElements(cib, 'configuration').length > 0
+      ? []
+      : [error('', '<configuration> is missing; to remove everything, use --erase')]),
     ...['admin_epoch', 'epoch', 'num_updates']
       .filter((name) => !/^\d+$/.test(cib.attributes[name] ?? '0'))
       .map((name) => error(name, 'expected a nonnegative integer')),

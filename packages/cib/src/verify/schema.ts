@@ -17,6 +17,10 @@ const REQUIRED: Readonly<Record<string, readonly string[]>> = {
   rsc_location: ['node', 'score'],
 };
 
+/** Holdfast reads any other attribute of an `<op>` as an option, so `verifyAttributeNames` skips that element. */
+const OPERATION_ATTRIBUTE =
+  /^(id|id-ref|name|interval|description|start-delay|interval-origin|timeout|enabled|record-pending|role|on-fail)$/;
+
 const ROLES = 'Stopped Started Promoted Unpromoted Master Slave';
 const ACTIONS = 'start promote demote stop';
 const BOOLEAN = 'true false 1 0';
@@ -67,6 +71,8 @@ function missingAttributes(element: XmlElement): readonly CibFault[] {
 }
 
 function expectedChoice({ name, attributes }: XmlElement, attribute: string): string | undefined {
+  if (name === 'op' && !OPERATION_ATTRIBUTE.test(attribute))
+    return 'other options of an operation in <meta_attributes>; check the spelling';
   const choices = (
     ownValue(CHOICES, `${name} ${attribute}`) ?? ownValue(CHOICES, attribute)
   )?.split(' ');

@@ -23,7 +23,7 @@ export function optionsPage() {
       table(['name', 'type', 'default', 'description'], options.map(optionRow)),
     ]),
     '## corosync.conf',
-    'The following keys take effect, with the meaning that corosync.conf(5), votequorum(5) and corosync-qdevice(8) give them; see also [quorum](../operate/quorum.md). Other Corosync keys are accepted, and `crm corosync verify` reports that they have no effect.',
+    'The following keys take effect, with the meaning that corosync.conf(5), votequorum(5) and corosync-qdevice(8) give them; see also [quorum](../operate/quorum.md). The exceptions are `send_join`, `token_warning`, `miss_count_const`, `seqno_unchanged_const`, `knet_ping_precision`, `crypto_model` and the `logging` section, which are validated but have no effect. Other Corosync keys are accepted, and `crm corosync verify` reports that they have no effect.',
     table(['key', 'values'], keyRows(COROSYNC_CONF_SCHEMA, '')),
   ]);
 }

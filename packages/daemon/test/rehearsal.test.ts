@@ -133,6 +133,10 @@ void t.test('every outcome leaves the service running and no ban', async (t) => 
       () => ({ readiness: () => Promise.resolve({ ...READY, causes: [cause] }) }),
       { text: 'could not be moved back: outdated', host: 'two', drills: 0 },
     ],
+    [
+      () => ({ readiness: () => Promise.resolve({ ...READY, state: 'unknown' }) }),
+      { text: 'could not be moved back: the readiness is unknown', host: 'two', drills: 0 },
+    ],
   ];
   for (const [fault, expected] of rows) {
     const outcome = await rehearse(fault);

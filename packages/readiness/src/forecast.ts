@@ -120,18 +120,17 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
   };
   const absences = absenceObstacles(cluster);
   if (input.facts.members.length === 1) return notReady(absences);
-  if (!member.keepsQuorum && cluster.options.quorumPolicy !== 'ignore')
-    return notReady([quorumObstacle(input, node), ...absences]);
+  const lacksQuorum = !member.keepsQuorum && cluster.options.quorumPolicy !== 'ignore';
+  // A missing vote must not hide the other obstacles, because they also apply to a planned move.
+  const isQuorate = member.keepsQuorum || lacksQuorum;
+  const recovery = forecastRecovery(situation, { nodes: [node], action: 'fence', isQuorate });
+  if (lacksQuorum)
+    return notReady([quorumObstacle(input, node), ...absences, ...recovery.obstacles]);
   const stranded = [...services.values()].filter(({ nodes }) =>
     nodes.every((each) => each === node),
   );
   const question = { ...input, cluster, config, target: member };
   const fencing = forecastFencing(question, 'hang');
-  const recovery = forecastRecovery(situation, {
-    nodes: [node],
-    action: 'fence',
-    isQuorate: member.keepsQuorum,
-  });
   const obstacles = [
     ...absences.filter(({ code }) => code === 'node-unclean'),
     ...(fencing.ok ? [] : fencing.fault),

@@ -104,6 +104,21 @@ void t.test('a full disk and a lost arbitrator are named', (t) => {
   t.end();
 });
 
+void t.test('a missing vote does not hide an outdated replica', (t) => {
+  const database = ['primitive db ocf:holdfast:postgres', 'clone dbs db meta promotable=true'];
+  const input = settledCluster(['a', 'b'], [PDU, 'node 1: a attributes master-db=1', ...database]);
+  const members = input.facts.members.map((each) => ({ ...each, keepsQuorum: false }));
+  const facts = { ...input.facts, members, arbitrator: { isCounted: false, heartbeatMs: 1000 } };
+  t.same(
+    forecastFailover({ ...input, facts }).causes.map(({ code, nodes }) => [code, ...nodes]),
+    [
+      ['quorum', 'a', 'b'],
+      ['not-promotable', 'a'],
+    ],
+  );
+  t.end();
+});
+
 void t.test('a missing secret counts only on the node that would need it', (t) => {
   const input = settledCluster(['a', 'b'], [PDU, ...WEB]);
   const without = (resource: string, node: string): unknown =>

@@ -69,8 +69,8 @@ async function obstacleToReturn(
   );
   if (hosts.length === 0) return undefined;
   if (handoverObstacle !== undefined && !isUrgent) return handoverObstacle;
-  const { causes, isCurrent } = await context.readiness();
-  if (!isCurrent) return 'the readiness is unknown';
+  const { state, causes, isCurrent } = await context.readiness();
+  if (!isCurrent || state === 'unknown') return 'the readiness is unknown';
   return causes.find(
     ({ code, nodes }) =>
       (BLOCKING.has(code) || (code === 'preflight' && !isUrgent)) &&

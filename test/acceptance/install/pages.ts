@@ -2,7 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { HOST_WAIT, type SystemdHost, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import {
+  HOST_WAIT,
+  PDU_ADDRESS,
+  type SystemdHost,
+  type SystemdHosts,
+} from '@holdfast/harness/systemd-hosts.js';
 import { CHECKOUT } from '../packages/npm-project.ts';
 import { print, typeOn } from './hosts.ts';
 import type { TypedAnswer } from './terminal.ts';
@@ -12,6 +17,20 @@ export const SSH_ANSWERS: readonly TypedAnswer[] = [
   [/Do the fingerprints match\? \(y\/n\) $/, 'y'],
   [/[Pp]assword .*: $/, 'tea'],
 ];
+
+/** Answers to the prompts of `crm cluster init` on haone, `crm cluster join` on hatwo, and `crm setup service`. */
+export function setupAnswers({ outlet }: SystemdHost): readonly TypedAnswer[] {
+  return [
+    ...SSH_ANSWERS,
+    [/Addresses .*: $/, ''],
+    [/Number or name.*: $/, outlet === 1 ? 'pdu' : ''],
+    [/Address of the PDU.*: $/, outlet === 1 ? PDU_ADDRESS : ''],
+    [/outlets.*: $/, `${outlet}`],
+    [/SNMP community.*: $/, ''],
+    [/Disk to replicate .*: $/, ''],
+    [/\(y\/n\) $/, 'y'],
+  ];
+}
 
 export function readPage(page: string): string {
   return readFileSync(join(CHECKOUT, page), 'utf8');
@@ -62,21 +81,16 @@ export async function untilStatus(host: SystemdHost, expected: string): Promise<
 }
 
 /** Runs each command of the `console` blocks on the host that its prompt names, and checks the output. */
-export async function runTranscripts(
-  hosts: SystemdHosts,
-  text: string,
-  answers: readonly TypedAnswer[],
-): Promise<void> {
+export async function runTranscripts(hosts: SystemdHosts, text: string): Promise<void> {
   const steps = codeBlocks(text, 'console').flatMap((block) => block.split(/^(?=root@)/m));
   for (const step of steps) {
     const [, name, command = '', expected = ''] = /^root@(\w+):~# (.*)\n([^]*)/.exec(step) ?? [];
     if (name !== 'haone' && name !== 'hatwo') throw new Error(`no prompt in: ${step}`);
-    if (command === 'crm status') await untilStatus(hosts.host(name), expected);
+    const host = hosts.host(name);
+    if (command === 'crm status') await untilStatus(host, expected);
     else {
-      const missing = missingLines(
-        expected,
-        (await typeOn(hosts.host(name), command, answers)).screen,
-      );
+      const { screen } = await typeOn(host, command, setupAnswers(host));
+      const missing = missingLines(expected, screen);
       if (missing.length > 0) throw new Error(`${command} did not print:\n${missing.join('\n')}`);
     }
   }

@@ -1,15 +1,20 @@
 /** Follows the README's installation with a PDU, and then restores the cluster as the manual describes. */
-import {
-  PDU_ADDRESS,
-  type SystemdHost,
-  type SystemdHosts,
-} from '@holdfast/harness/systemd-hosts.js';
+import type { SystemdHost, SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { print, typeOn } from './hosts.ts';
-import { codeBlocks, readPage, readSection, SSH_ANSWERS, untilStatus } from './pages.ts';
-import type { TypedAnswer } from './terminal.ts';
+import {
+  codeBlocks,
+  readSection,
+  runTranscripts,
+  setupAnswers,
+  SSH_ANSWERS,
+  untilStatus,
+} from './pages.ts';
 
 const BACKUP = 'docs/operate/backup.md';
 const ARCHIVE = '/root/cluster.tar.gz';
+/** The README of release 0.4.0 has this command. Its service needs no package, and so survives a rebuild. */
+const ADD_SHOP =
+  'crm configure primitive shop ocf:holdfast:service params command="/usr/bin/sleep infinity" op monitor interval=10s';
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
@@ -22,34 +27,34 @@ async function untilServiceRuns(
   return hosts.host(pattern.exec(await asked.until('crm status', pattern))?.[1] ?? '');
 }
 
-/** Throws if a step fails. The times are only reported. */
-export async function followReadme(hosts: SystemdHosts): Promise<void> {
-  const fence = (outlet: number): readonly TypedAnswer[] => [
-    [/Addresses .*: $/, ''],
-    [/Number or name.*: $/, outlet === 1 ? 'pdu' : ''],
-    [/Address of the PDU.*: $/, outlet === 1 ? PDU_ADDRESS : ''],
-    [/outlets.*: $/, `${outlet}`],
-    [/SNMP community.*: $/, ''],
-  ];
+async function createProvenPair(hosts: SystemdHosts): Promise<void> {
+  await hosts.each((host) => host.install('nginx'));
   const section = readSection('README.md', 'Install a two-node cluster');
   const lines = codeBlocks(section, 'sh').join('').split('\n');
   const startedAt = performance.now();
-  let ownMs = 0;
   for (const line of lines.filter((each) => each.startsWith('crm '))) {
     const host = line.includes('# on haone') ? hosts.one : hosts.two;
     const command = line
       .replace(/ +#.*/, '')
       .replace(/join haone/, `join anna@${hosts.one.address}`);
-    const answers = [...SSH_ANSWERS, ...fence(host.outlet)];
-    ownMs += (await typeOn(host, command, answers)).ownMs;
+    // The rehearsal ends the command by switching its host off, so only the status shows its result.
+    if (command.includes('--power-cycle')) {
+      const { out, err } = await host.run(`${command} --yes`);
+      print(out + err);
+    } else await typeOn(host, command, setupAnswers(host));
+    print(`${seconds(performance.now() - startedAt)} since the first command`);
   }
-  await untilServiceRuns(hosts, hosts.two);
-  const totalMs = performance.now() - startedAt;
-  print(`\nfrom the first command to the running service: ${seconds(totalMs)}`);
-  print(`the commands alone: ${seconds(ownMs)}`);
-  const [status = ''] = codeBlocks(readPage('README.md'), 'console');
-  await untilStatus(hosts.one, status.replace(/.*\n/, ''));
+  await runTranscripts(hosts, section);
+  print(`the pair is proven after ${seconds(performance.now() - startedAt)}`);
+  await hosts.client.must("curl -fsS --noproxy '*' http://10.78.0.100/");
+}
 
+/** Throws if a step fails. The times are only reported. */
+export async function followReadme(hosts: SystemdHosts): Promise<void> {
+  await createProvenPair(hosts);
+  await typeOn(hosts.two, 'crm setup remove nginx --yes');
+  await typeOn(hosts.two, ADD_SHOP);
+  await untilServiceRuns(hosts, hosts.two);
   await runClusterWideCommands(hosts);
   await backUpAndRestore(hosts);
 

@@ -9,6 +9,7 @@ import {
 } from '@holdfast/harness/systemd-hosts.js';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
+import { startPacemakerPair } from './pacemaker.ts';
 import { GuideReader } from './reader.ts';
 import { startMockPushgateway } from './scenes.ts';
 
@@ -35,6 +36,13 @@ const withBmcs: Walk = async (reader, { one, two, three }) => {
   await reader.follow('replace', 'Replace a node');
 };
 
+const fromPacemaker: Walk = async (reader, hosts) => {
+  await startPacemakerPair(hosts);
+  await hosts.each((host) => host.install('/srv/holdfast/*.deb'));
+  await hosts.one.authorizeOn(hosts.two);
+  await reader.follow('migrate');
+};
+
 function run(options: HostsOptions, walk: Walk): Promise<void> {
   return withHosts(options, async (hosts) => {
     const reader = new GuideReader(hosts);
@@ -48,9 +56,10 @@ function run(options: HostsOptions, walk: Walk): Promise<void> {
 const WALKS = [
   ['the installation, a pair with a PDU, and a service', { isInstalled: false }, withPdu],
   ['BMCs and an arbitrator, from the setup to the replacement of a node', { count: 3 }, withBmcs],
+  ['the migration from Pacemaker, and back', { isInstalled: false }, fromPacemaker],
 ] as const;
 
-const needs = missingSystemdHosts(['nginx', 'postgresql']);
+const needs = missingSystemdHosts(['nginx', 'postgresql', 'crmsh']);
 const rows = WALKS.map(([name, options, walk], index): Row => {
   const row = { number: index + 1, name };
   return needs === false ? { ...row, run: () => run(options, walk) } : { ...row, needs };

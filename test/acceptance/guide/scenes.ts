@@ -4,11 +4,13 @@ import {
   type SystemdHost,
   type SystemdHosts,
 } from '@holdfast/harness/systemd-hosts.js';
+import { untilAddressAnswers } from './pacemaker.ts';
 
 /** The keys are the comments in the pages. */
 export const SCENES: Readonly<Record<string, (hosts: SystemdHosts) => Promise<unknown>>> = {
   'the arbitrator has started': ({ three }) => three.until('holdfast arbiter status'),
   'hatwo is left in standby': ({ one }) => one.must('crm --wait node standby hatwo'),
+  'the migrated address answers': untilAddressAnswers,
   'hatwo dies': ({ two }) => two.powerOff(),
   'hatwo is reinstalled': async ({ one, two }) => {
     await two.wipe();

@@ -31,7 +31,7 @@ export const agent = defineFenceAgent({
   version: '1.0.0',
   shortdesc: 'Fence agent for BMCs over IPMI 2.0',
   longdesc:
-    "Controls a machine's power through its BMC (iLO, iDRAC, IMM, XCC or any other that supports IPMI 2.0 over LAN). The machine counts as off only if the BMC confirms this after the command. A BMC that shares the machine's power supply stops responding when power is lost. A missing response is an error and is never treated as off, so you need a second fencing level with a PDU. Each device controls one machine, so set pcmk_host_list.",
+    "Controls a machine's power through its BMC (iLO, iDRAC, IMM, XCC or any other that supports IPMI 2.0 over LAN). The machine counts as off only if the BMC confirms this after the command. A BMC that shares the machine's power supply stops responding when power is lost. A missing response is an error and is never treated as off, so you need a second fencing level: a PDU, or the watchdog with an arbitrator. Each device controls one machine, so set pcmk_host_list.",
   parameters: IPMI_PARAMETERS,
   isSingle: true,
   actions: {

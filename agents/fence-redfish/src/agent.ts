@@ -51,7 +51,7 @@ export function defineRedfishAgent(makeTransport: typeof httpTransport): FenceAg
     version: '1.0.0',
     shortdesc: 'Fence agent for BMCs over Redfish',
     longdesc:
-      "Controls a machine's power through its BMC (iDRAC, iLO, XClarity, OpenBMC or any other that supports Redfish). The machine counts as off only if the BMC reports the power state Off after the command. The BMC's certificate is verified before the password is sent, so set ssl_fingerprint or ssl_ca_file. A BMC stops responding when its machine loses power, and a missing response is never treated as off, so you need a second fencing level with a PDU. Each device controls one machine, so set pcmk_host_list.",
+      "Controls a machine's power through its BMC (iDRAC, iLO, XClarity, OpenBMC or any other that supports Redfish). The machine counts as off only if the BMC reports the power state Off after the command. The BMC's certificate is verified before the password is sent, so set ssl_fingerprint or ssl_ca_file. A BMC stops responding when its machine loses power, and a missing response is never treated as off, so you need a second fencing level: a PDU, or the watchdog with an arbitrator. Each device controls one machine, so set pcmk_host_list.",
     parameters: REDFISH_PARAMETERS,
     isSingle: true,
     actions: {

@@ -14,7 +14,7 @@ export const agent = defineFenceAgent({
   switchesMains: false,
   shortdesc: 'Marks nodes that are fenced by their own watchdog',
   longdesc:
-    "Represents the node's own watchdog in a fencing level. The watchdog resets a node that has lost quorum, so the node counts as off after stonith-watchdog-timeout, provided that it had reported an armed watchdog. In a two-node cluster, this does not confirm that a node is off. pcmk_host_list selects the nodes.",
+    "Represents the node's own watchdog in a fencing level. The watchdog resets a node that has lost quorum, so the node counts as off after stonith-watchdog-timeout, provided that it had reported an armed watchdog. A two-node cluster needs an arbitrator for this. pcmk_host_list selects the nodes.",
   parameters: {},
   actions: {
     set: () => Promise.resolve(fail(MUTE)),

@@ -35,7 +35,6 @@ void t.test('common mistakes are reported with a fix', (t) => {
     [conf({ totem: 'consensus: 90000' }), /totem\.consensus "90000" .*every recovery will wait/],
     [conf({ totem: 'token_coefficient: 65000' }), /token_coefficient "65000" is .*each node/],
     [conf({ totem: 'join: 1500' }), /totem\.join "1500" is .*rings will form slowly/],
-    [conf({ totem: 'send_join: 5000' }), /totem\.send_join "5000" is .*before sending/],
     [conf({ totem: 'token: 60000\nmerge: 20000' }), /totem\.merge "20000" is .*find each other/],
     [conf({ totem: 'downcheck: 100000' }), /totem\.downcheck "100000" is .*interface/],
     [conf({ totem: 'fail_recv_const: 3' }), /fail_recv_const "3" makes a node leave/],

@@ -69,7 +69,6 @@ const NUMBERS: readonly Advice[] = [
     1000,
     'join messages will not be retransmitted in time, so rings will form slowly',
   ),
-  tooLong('totem.send_join', 1000, 'nodes will wait that long before sending join messages'),
   tooLong('totem.merge', 10_000, 'partitioned rings will take that long to find each other'),
   tooLong('totem.downcheck', 60_000, 'it will take that long to detect a restored interface'),
   {

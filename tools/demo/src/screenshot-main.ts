@@ -1,4 +1,4 @@
-/** `npm run screenshot`: regenerates the README's picture of the dashboard from the demonstration's cluster. */
+/** `npm run screenshot`: regenerates the manual's picture of the dashboard from the demonstration's cluster. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';

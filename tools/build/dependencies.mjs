@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format } from 'prettier';
+import { format } from 'oxfmt';
 import { readJson, ROOT, workspaceDirectories } from './workspaces.mjs';
 
 const LAYERS = 'packages/layers.json';
@@ -50,7 +50,7 @@ const unique = (list) => [...new Set(list)].sort();
 
 async function compare(path, content) {
   const text = JSON.stringify(content, null, 2);
-  const wanted = await format(text, { parser: 'json', printWidth: 100 });
+  const { code: wanted } = await format(path, text, readJson('.oxfmtrc.json'));
   if (existsSync(join(ROOT, path)) && read(path) === wanted) return;
   if (isWriting) writeFileSync(join(ROOT, path), wanted);
   differences.push(path);

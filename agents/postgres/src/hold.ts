@@ -37,7 +37,8 @@ export type CleanPostgresHold = {
 };
 
 export type PostgresHold =
-  CleanPostgresHold | { readonly kind: 'untouched'; readonly reason: string };
+  | CleanPostgresHold
+  | { readonly kind: 'untouched'; readonly reason: string };
 
 /** With equal data, the stopped primary wins the election, unless its server has just failed to start. */
 const RESUME_BONUS = 5;

@@ -8,7 +8,13 @@ import type { ConfNode, CorosyncConf, LinkConf, QuorumConf, TotemConf } from './
  * `sealing` (encryption) or `logging`. Settings in `fixed` cannot be changed at run time.
  */
 export type ConfReloadGroup =
-  'votes' | 'timers' | 'links' | 'nodes' | 'sealing' | 'logging' | 'fixed';
+  | 'votes'
+  | 'timers'
+  | 'links'
+  | 'nodes'
+  | 'sealing'
+  | 'logging'
+  | 'fixed';
 
 export type ConfChange = {
   /** The key as an operator types it, such as `totem.token` or `nodelist.node.haone.quorum_votes`. */

@@ -110,7 +110,14 @@ export type LinkConf = {
 
 export type CryptoConf = {
   readonly cipher:
-    'none' | 'aes128' | 'aes192' | 'aes256' | 'aes128-ctr' | 'aes192-ctr' | 'aes256-ctr' | '3des';
+    | 'none'
+    | 'aes128'
+    | 'aes192'
+    | 'aes256'
+    | 'aes128-ctr'
+    | 'aes192-ctr'
+    | 'aes256-ctr'
+    | '3des';
   readonly hash: 'none' | 'md5' | 'sha1' | 'sha256' | 'sha384' | 'sha512';
   /**
    * True if the configured algorithms are weaker than the daemon's own. Such algorithms produce a warning and are

@@ -73,7 +73,8 @@ export type InterruptedOperation = Pick<Operation, 'resource' | 'agent' | 'task'
  * will follow, or it is not running and its next run would have been due in `dueInMs`.
  */
 export type RepeatEnded = { readonly kind: 'repeat-ended'; readonly call: CallId } & (
-  { readonly runningForMs: Milliseconds } | { readonly dueInMs: Milliseconds }
+  | { readonly runningForMs: Milliseconds }
+  | { readonly dueInMs: Milliseconds }
 );
 
 export type ExecutorInput =

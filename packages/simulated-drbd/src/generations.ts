@@ -54,7 +54,8 @@ export type Comparison =
     };
 
 type Relation =
-  Exclude<Comparison, { kind: 'refused' | 'diskless' }> | { readonly kind: 'split' | 'unrelated' };
+  | Exclude<Comparison, { kind: 'refused' | 'diskless' }>
+  | { readonly kind: 'split' | 'unrelated' };
 
 /** Decides what two nodes do when they connect. The result does not depend on the order of the arguments. */
 export function compareReports(one: Report, other: Report): Comparison {

@@ -8,7 +8,12 @@ export type DiskState = 'Diskless' | 'Inconsistent' | 'Outdated' | 'Consistent' 
 /** A failing disk returns errors, and a hanging disk completes no request. */
 export type DiskCondition = 'healthy' | 'slow' | 'hanging' | 'failing';
 export type ConnectionState =
-  'StandAlone' | 'WFConnection' | 'WFReportParams' | 'Connected' | 'SyncSource' | 'SyncTarget';
+  | 'StandAlone'
+  | 'WFConnection'
+  | 'WFReportParams'
+  | 'Connected'
+  | 'SyncSource'
+  | 'SyncTarget';
 export type FencingPolicy = 'resource-and-stonith' | 'dont-care';
 
 /**

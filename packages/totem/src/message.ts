@@ -87,7 +87,12 @@ export type HoldCancel = {
 };
 
 export type RingMessage =
-  McastMessage | Token | JoinMessage | CommitToken | MergeDetect | HoldCancel;
+  | McastMessage
+  | Token
+  | JoinMessage
+  | CommitToken
+  | MergeDetect
+  | HoldCancel;
 
 export function sameRing(a: RingId, b: RingId): boolean {
   return a.representative === b.representative && a.seq === b.seq;

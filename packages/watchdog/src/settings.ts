@@ -16,7 +16,8 @@ import { readShellAssignments, type ShellAssignment } from './shell-assignments.
 export type WatchdogSettings = {
   /** The path of a device, or the stand-in, which kills processes instead of resetting the machine. */
   readonly device:
-    { readonly kind: 'device'; readonly path: string } | { readonly kind: 'stand-in' };
+    | { readonly kind: 'device'; readonly path: string }
+    | { readonly kind: 'stand-in' };
   readonly timeoutMs: Milliseconds;
   /** Up to three shared disks. */
   readonly disks: readonly string[];

@@ -4,7 +4,15 @@
  */
 
 export type ElementKind =
-  'feed' | 'pdu' | 'outlet' | 'node' | 'bmc' | 'switch' | 'cable' | 'arbitrator' | 'disk';
+  | 'feed'
+  | 'pdu'
+  | 'outlet'
+  | 'node'
+  | 'bmc'
+  | 'switch'
+  | 'cable'
+  | 'arbitrator'
+  | 'disk';
 
 /** A piece of hardware. The element of a node has the node's name, and that of the arbitrator is named `arbitrator`. */
 export type WiringElement = {

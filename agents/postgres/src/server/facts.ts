@@ -64,7 +64,8 @@ type OwnAnswer = Pick<
     readonly clusterName: string;
     readonly isPaused: boolean | null;
     readonly standbys:
-      readonly (Sender & Readonly<Record<'flushed' | 'replayed', string | null>>)[] | null;
+      | readonly (Sender & Readonly<Record<'flushed' | 'replayed', string | null>>)[]
+      | null;
   };
 
 export type PostgresSender = Sender & {

@@ -47,7 +47,8 @@ export type FenceTestProgress =
   | { readonly kind: 'check'; readonly check: FenceCheck };
 
 export type FenceTestMessage =
-  FenceTestProgress | { readonly kind: 'end'; readonly result: Result<FenceTestReport, string> };
+  | FenceTestProgress
+  | { readonly kind: 'end'; readonly result: Result<FenceTestReport, string> };
 
 export type FenceTestJob = FenceTestRequest & { readonly isIsolated: boolean };
 

@@ -42,7 +42,8 @@ export type DesignInput = {
   readonly wiring?: { readonly file: string; readonly text: string } | undefined;
   /** The SBD settings that all nodes share. `settings` is undefined if the file is known not to exist. */
   readonly sbd?:
-    { readonly file: string; readonly settings: WatchdogSettings | undefined } | undefined;
+    | { readonly file: string; readonly settings: WatchdogSettings | undefined }
+    | undefined;
 };
 
 export type Design = {

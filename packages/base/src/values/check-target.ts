@@ -9,7 +9,8 @@ export type NetworkCheckTarget =
   | { readonly kind: 'url'; readonly url: URL };
 
 export type CheckTarget =
-  NetworkCheckTarget | { readonly kind: 'command'; readonly command: readonly string[] };
+  | NetworkCheckTarget
+  | { readonly kind: 'command'; readonly command: readonly string[] };
 
 const PORT = /^(?:tcp:\/\/)?(?:([\w.-]+):|\[([\w:.%-]+)\]:)?(\d+)$/;
 

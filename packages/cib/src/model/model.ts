@@ -211,7 +211,10 @@ export type TicketConstraint = {
 };
 
 export type Constraint =
-  LocationConstraint | ColocationConstraint | OrderConstraint | TicketConstraint;
+  | LocationConstraint
+  | ColocationConstraint
+  | OrderConstraint
+  | TicketConstraint;
 
 /** One `<fencing-level>`. */
 export type FencingLevel = {

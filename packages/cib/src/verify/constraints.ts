@@ -88,12 +88,7 @@ function checkRoles({ constraints, resources }: Configuration): readonly CibFaul
     if (isPromotableResource(top)) continue;
     for (const { id } of everyResource([top])) plain.add(id);
   }
-  const fault = (
-    constraint: Constraint,
-    attribute: string,
-    id: string,
-    role: string | undefined,
-  ) =>
+  const fault = (constraint: Constraint, attribute: string, id: string, role: string | undefined) =>
     plain.has(id) && parseRole(role) === 'Promoted'
       ? [
           at(

@@ -35,7 +35,8 @@ export function confArbitratorTimes({
   totem,
   quorum,
 }: CorosyncConf):
-  { readonly tokenMs: Milliseconds; readonly deviceTimeoutMs: Milliseconds } | undefined {
+  | { readonly tokenMs: Milliseconds; readonly deviceTimeoutMs: Milliseconds }
+  | undefined {
   const device = confArbitratorDevice(quorum);
   return device && { tokenMs: totem.effectiveTokenMs, deviceTimeoutMs: device.timeoutMs };
 }

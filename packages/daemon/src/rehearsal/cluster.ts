@@ -153,7 +153,8 @@ function situationReader(
   status: () => Cluster,
 ): () => ClusterSituation {
   let last:
-    { readonly identity: readonly unknown[]; readonly situation: ClusterSituation } | undefined;
+    | { readonly identity: readonly unknown[]; readonly situation: ClusterSituation }
+    | undefined;
   return () => {
     const cib = cibSnapshot(parts.node.controller);
     const identity = [

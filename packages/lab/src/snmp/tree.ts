@@ -25,7 +25,12 @@ export type SnmpTree = readonly SnmpObject[];
 export type MissingSnmpObject = 'no-such-object' | 'no-such-instance' | 'end';
 
 export type SnmpSetFault =
-  'no-access' | 'no-creation' | 'not-writable' | 'wrong-type' | 'wrong-value' | 'refused';
+  | 'no-access'
+  | 'no-creation'
+  | 'not-writable'
+  | 'wrong-type'
+  | 'wrong-value'
+  | 'refused';
 
 export function makeSnmpTree(objects: readonly SnmpObject[]): SnmpTree {
   return [...objects].sort((left, right) => compareOids(left.oid, right.oid));

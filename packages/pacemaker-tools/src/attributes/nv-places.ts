@@ -15,7 +15,11 @@ import {
 import type { KnownNode } from '../nodes.ts';
 
 export type CrmAttributeSection =
-  'crm_config' | 'rsc_defaults' | 'op_defaults' | 'nodes' | 'status';
+  | 'crm_config'
+  | 'rsc_defaults'
+  | 'op_defaults'
+  | 'nodes'
+  | 'status';
 
 /** The element path to the parent of the attribute sets, and the set to which new pairs are added. */
 export type CrmAttributePlace = {

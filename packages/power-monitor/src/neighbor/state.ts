@@ -17,7 +17,8 @@ export type OwnWaiver = {
   turns: FencingTurns | undefined;
   obstacle: string | undefined;
   trial:
-    { readonly token: string; readonly until: number; addresses?: readonly string[] } | undefined;
+    | { readonly token: string; readonly until: number; addresses?: readonly string[] }
+    | undefined;
   nextTrialAt: number;
   /** The addresses that have passed the last trial, or the reason why it failed. */
   baseline: readonly string[] | string;

@@ -123,7 +123,8 @@ export type QdeviceClientState = {
   /** Sequence number of a NACK that must be acknowledged once it has been counted. */
   refusalSeq: number | undefined;
   told:
-    { readonly ringSeq: number; readonly cast: QdeviceCast; readonly until: Instant } | undefined;
+    | { readonly ringSeq: number; readonly cast: QdeviceCast; readonly until: Instant }
+    | undefined;
   heuristicsRun: number;
   heuristics: QdeviceHeuristics | undefined;
   /** The reason why the heuristics failed. */

@@ -12,7 +12,12 @@ import { rememberVote, sendVoteInfo } from './votes.ts';
 import { unlistOthers } from './last-quorate.ts';
 
 export type QnetdOccasion =
-  'initial-config' | 'changed-config' | 'membership' | 'quorum' | 'heuristics' | 'ask';
+  | 'initial-config'
+  | 'changed-config'
+  | 'membership'
+  | 'quorum'
+  | 'heuristics'
+  | 'ask';
 
 /** The vote for the response to a node, and the effects that must precede that response. */
 type QnetdDecision = {

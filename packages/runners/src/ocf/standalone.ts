@@ -43,7 +43,8 @@ export type StandaloneRun = {
 
 export type StandaloneRunEnd = Pick<ChildEnd, 'stdout' | 'stderr' | 'execMs'> & {
   readonly how:
-    Exclude<ChildEnd['how'], { readonly kind: 'killed' }> | { readonly kind: 'timed-out' };
+    | Exclude<ChildEnd['how'], { readonly kind: 'killed' }>
+    | { readonly kind: 'timed-out' };
 };
 
 export type StandaloneRunner = {

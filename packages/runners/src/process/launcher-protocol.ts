@@ -20,7 +20,8 @@ export type LaunchedAgentEnd = {
  * is the number of the last run. Otherwise the state contains the time at which the next run would have been due.
  */
 export type LaunchedRepeatEnd =
-  { readonly runningForMs: number; readonly count: number } | { readonly dueInMs: number };
+  | { readonly runningForMs: number; readonly count: number }
+  | { readonly dueInMs: number };
 
 /** Removes NUL characters, which cannot be passed to a program. */
 export function withoutNul(word: string | number): string {

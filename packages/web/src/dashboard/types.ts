@@ -44,7 +44,13 @@ export type ResourceRow = {
 export type NodeRow = {
   readonly name: string;
   readonly state:
-    'online' | 'standby' | 'maintenance' | 'pending' | 'silent' | 'offline' | 'unclean';
+    | 'online'
+    | 'standby'
+    | 'maintenance'
+    | 'pending'
+    | 'silent'
+    | 'offline'
+    | 'unclean';
   readonly isStandby: boolean;
   readonly isMaintenance: boolean;
 };

@@ -15,7 +15,8 @@ import { between } from '../core/random.ts';
 type Files = { cib: string | undefined; prepared: string | undefined };
 
 type Work =
-  ReplicatedCibDiskEffect | (NodeEffect & { kind: 'persist-power-on' | 'persist-resume' });
+  | ReplicatedCibDiskEffect
+  | (NodeEffect & { kind: 'persist-power-on' | 'persist-resume' });
 
 type Write = { readonly work: Work; readonly failure: string | undefined };
 

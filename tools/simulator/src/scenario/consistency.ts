@@ -33,7 +33,8 @@ const RESERVED_IDS = ['extra', 'watchdog', TICKET.service];
 
 /** The allowed values of a field: a list, or a range of integers. */
 type Rule = (
-  { readonly among: readonly string[] } | { readonly from: number; readonly to: number }
+  | { readonly among: readonly string[] }
+  | { readonly from: number; readonly to: number }
 ) & {
   readonly isOptional?: boolean;
 };

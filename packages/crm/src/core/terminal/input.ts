@@ -8,7 +8,8 @@ import type { ShellHistory } from './history.ts';
 
 /** `interrupted` means Ctrl-C; `ended` means Ctrl-D, or that the terminal was closed. */
 type TerminalInput =
-  { readonly kind: 'line'; readonly text: string } | { readonly kind: 'interrupted' | 'ended' };
+  | { readonly kind: 'line'; readonly text: string }
+  | { readonly kind: 'interrupted' | 'ended' };
 
 type TerminalUse = {
   readonly history: ShellHistory;

@@ -10,7 +10,8 @@ export type Layers = ConfiguredVolume & {
   readonly hasInternalMetadata: boolean;
   /** Undefined if the disk is not a logical volume. */
   readonly lvm:
-    { readonly path: string; readonly extentBytes: number; readonly freeBytes: number } | undefined;
+    | { readonly path: string; readonly extentBytes: number; readonly freeBytes: number }
+    | undefined;
   /** Undefined unless a filesystem that can grow online is mounted from the device. */
   readonly filesystem:
     | { readonly bytes: number; readonly isWritable: boolean; readonly growCommand: string }

@@ -1,5 +1,5 @@
 /**
- * Runs two acceptance rows in the regular test suite: a promoted resource with a colocated IP address, and a disk
+ * Runs two acceptance rows: a promoted resource with a colocated IP address, and a disk
  * mounted on one machine at a time.
  */
 import t from 'tap';

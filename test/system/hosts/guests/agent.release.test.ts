@@ -39,6 +39,7 @@ void t.test('a guest with UEFI and a TPM', { skip: missingEngines() }, async (t)
     // libvirt may have deleted the TPM state on the source of the migration.
     t.not((await one.run(STATE)).out, changed);
     await cutPower(hosts, two);
+    await one.until('drbdsetup status --json', /Connecting/);
     await one.must('drbdadm primary till');
     t.equal(await callAgent(one, 'start'), 'exit 0');
     t.equal(await one.read('/run/state-at-start'), changed);

@@ -149,6 +149,6 @@ function promptFor(shell: CrmShell, question: SetupQuestion): string {
   const width = Math.max(...choices.map(({ word }) => word.length));
   shell.io.err(`${text}\n`);
   for (const [index, { word, help }] of choices.entries())
-    shell.io.err(`  ${index + 1}  ${word.padEnd(width)}  ${help}\n`);
+    shell.io.err(`${String(index + 1).padStart(3)}  ${word.padEnd(width)}  ${help}\n`);
   return `Number or name${shown}: `;
 }

@@ -97,6 +97,7 @@ To set up an application, run one of these commands on this host. Each asks for 
 
     crm setup service
     crm setup postgres
+    crm setup vm
     crm setup kubernetes
 `
     : `
@@ -152,7 +153,7 @@ async function offerFastFailover(shell: CrmShell): Promise<void> {
     .map(({ node }) => `    crm fence drill ${node} --really\n`);
   if (drills.length > 0)
     shell.io.out(
-      `\nTo fail over within a second of a power loss, let the cluster switch each node off and on once:\n\n${drills.join('')}`,
+      `\nTo fail over sooner after a power loss, let the cluster switch each node off and on once:\n\n${drills.join('')}`,
     );
 }
 

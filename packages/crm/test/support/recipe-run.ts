@@ -44,6 +44,7 @@ export async function fixture(
   t: Test,
   io: Partial<ShellIo> = {},
   isForced = false,
+  changes: Partial<Recipe> = {},
 ): Promise<Fixture> {
   const commands: string[] = [];
   const files = new Map<string, string>();
@@ -89,6 +90,7 @@ export async function fixture(
     readSetup: () => undefined,
     survey: () => Promise.resolve([]),
     plan: () => Promise.resolve(ok(PLAN)),
+    ...changes,
   };
   const defaults = {
     options: {},

@@ -68,12 +68,12 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
   const blog = '/opt/blog/compose.yaml';
   await one.write('/opt/blog/public/uploads/photo', 'photo');
   await one.write(blog, BROKEN_BLOG);
-  t.match(await one.crm(`setup service --compose ${blog} --with shop --yes`), {
+  t.match(await one.crm(`setup service --compose ${blog} --with shop --check 8083 --yes`), {
     code: 1,
     err: /the setup is incomplete/,
   });
   await one.must(`sed -i /command:/d ${blog}`);
-  await two.must('crm setup service --yes');
+  await two.must('crm setup service --check http://10.78.0.100:8082/uploads/photo --yes');
   t.equal(await two.read(blog), await one.read(blog), 'a resumed setup copies the correction');
   t.match(await two.must('crm setup deploy blog --dry-run'), /This version is already deployed/);
   t.equal(await client.must(`${CURL} 10.78.0.100:8082/uploads/photo`), 'photo');

@@ -101,14 +101,22 @@ export async function rollBack(
   const steps = [...plan.steps.slice(0, record.started).entries()]
     .filter(([, step]) => hasEffectToUndo(step))
     .toReversed();
+  const keptNoteOf = (step: RecipeStep): string | undefined =>
+    record.wasManaged && 'keptNote' in step ? step.keptNote : undefined;
   if (isDryRun) {
-    for (const [, step] of steps) shell.io.out(`would roll back: ${stepTitle(step)}\n`);
+    for (const [, step] of steps) {
+      const kept = keptNoteOf(step);
+      shell.io.out(
+        kept === undefined ? `would roll back: ${stepTitle(step)}\n` : `would keep: ${kept}\n`,
+      );
+    }
     return SHELL_EXIT_OK;
   }
   const result = await withRecord(run, record, async (save) => {
     for (const [index, step] of steps) {
-      if (record.wasManaged && 'keptNote' in step) {
-        printShellWarning(shell, step.keptNote);
+      const kept = keptNoteOf(step);
+      if (kept !== undefined) {
+        printShellWarning(shell, kept);
         continue;
       }
       shell.io.out(`rolling back: ${stepTitle(step)}\n`);

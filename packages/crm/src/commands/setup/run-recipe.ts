@@ -1,5 +1,4 @@
 /** Runs a recipe: collects the answers, checks the nodes, prints the plan, obtains confirmation, and applies it. */
-import { ok, type Result } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement } from '@holdfast/crm-language';
@@ -15,22 +14,16 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { collectAnswers, givenAnswers, onOneLine } from './answers.ts';
+import { collectAnswers } from './answers.ts';
 import { applyPlan, rollBack } from './apply.ts';
 import { checkCluster } from './cluster-checks.ts';
 import { confirmPlan } from './confirm.ts';
 import { type NodePair, withNodePair } from './nodes.ts';
 import { findValueConflicts } from './objects.ts';
-import { formatSteps } from './plan-text.ts';
-import {
-  isResumable,
-  PASSWORD_OPTION,
-  type Recipe,
-  RECIPE_DIRECTORY,
-  type RecipePlan,
-} from './plan.ts';
+import { isResumable, PASSWORD_OPTION, type Recipe, RECIPE_DIRECTORY } from './plan.ts';
 import { isOwnerRunning, newRecord, readRecord, type RecipeRecord } from './record.ts';
 import { namesOtherSetup, repeatSetup } from './repeat/run.ts';
+import { resumeAdvice, resumeSetup } from './resume.ts';
 import {
   printPlan,
   type RecipeInput,
@@ -39,7 +32,6 @@ import {
   type Session,
   withSetupReport,
 } from './session.ts';
-import { runSteps } from './steps.ts';
 
 export { printPlan, type RecipeInput, reportDryRun, reportObstacles };
 
@@ -189,46 +181,4 @@ async function hasOtherSetupStarted(session: Session, planned: XmlElement): Prom
       .map(({ attributes }) => attributes['id'])
       .join(' ');
   return current.ok && ids(current.value.cib) !== ids(planned);
-}
-
-async function resumeSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
-  const { shell, recipe, input } = session;
-  const { answers, steps } = record.plan;
-  const differences = Object.entries(givenAnswers(input))
-    .map(([setting, requested]) => ({ setting, current: answers[setting] ?? null, requested }))
-    .filter(({ current, requested }) => current !== requested);
-  session.report.differs(differences);
-  const option = differences[0]?.setting;
-  if (option !== undefined)
-    return reportShellError(
-      shell,
-      `an unfinished setup has a different value of --${option} (${onOneLine(answers[option] ?? 'none')}); resume it with crm setup ${recipe}, or roll it back with crm setup ${recipe} --undo`,
-      SHELL_EXIT_USAGE,
-    );
-  const cluster = await checkCluster(shell);
-  if (cluster.errors.length > 0) return reportObstacles(shell, cluster.errors);
-  const corrections = await planCorrections(session, record.plan);
-  if (!corrections.ok) return reportObstacles(shell, corrections.fault);
-  shell.io.out(`Resuming the unfinished setup:\n${formatSteps(steps, record.started - 1)}\n`);
-  if (input.dryRun) return reportDryRun(shell, session.report);
-  const confirmed = await confirmPlan(shell, [], input);
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  session.report.changed(resumeAdvice(session));
-  const corrected = await runSteps(shell, session.nodes, corrections.value);
-  if (!corrected.ok) return reportShellError(shell, corrected.fault);
-  return applyPlan(session, record, undefined);
-}
-
-function resumeAdvice({ recipe }: Session): string {
-  return `to resume the setup, run the command again on either node; to roll it back, run crm setup ${recipe} --undo`;
-}
-
-async function planCorrections(
-  { shell, nodes, definition }: Session,
-  plan: RecipePlan,
-): Promise<Result<RecipePlan['steps'], readonly string[]>> {
-  const steps = (await definition.planCorrections?.(nodes, plan)) ?? ok([]);
-  if (steps.ok && steps.value.length > 0)
-    shell.io.out(`Your changes are applied to both nodes first:\n${formatSteps(steps.value)}\n`);
-  return steps;
 }

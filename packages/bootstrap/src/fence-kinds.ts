@@ -102,7 +102,7 @@ const IPMI: FenceKind = {
   delay: '20s',
   isProvable: true,
   caveat:
-    'a BMC loses power together with its host; if that matters, add a PDU as a second level (fencing_topology)',
+    'a BMC loses power together with its host; to recover from that too, add an arbitrator and the watchdogs (crm cluster init watchdog), or a PDU as a second level',
 };
 
 const REDFISH: FenceKind = {
@@ -327,6 +327,11 @@ function faultOfDisks(answer: string, known: string | undefined): string | undef
 }
 
 /** Returns the risk that remains with this fencing method, or undefined if there is none. */
-export function fenceKindCaveat(kind: FenceKind, hasArbitrator: boolean): string | undefined {
+export function fenceKindCaveat(
+  kind: FenceKind,
+  hasArbitrator: boolean,
+  hasWatchdogs = false,
+): string | undefined {
+  if (kind.caveat === IPMI.caveat && hasArbitrator && hasWatchdogs) return undefined;
   return kind === WATCHDOG && hasArbitrator ? undefined : kind.caveat;
 }

@@ -189,9 +189,7 @@ async function planConf(
     const obstacle = await obstacleToPlace(shell, known, newcomer);
     if (obstacle !== undefined) return fail(obstacle);
   } else {
-    return fail(
-      `the cluster already has a node ${node}: choose another name (--node NAME), or use --replace ${node} if this host replaces it`,
-    );
+    return fail(nameInUseText(node));
   }
   let grown = text;
   for (const [link, address] of addresses.entries()) {
@@ -336,4 +334,8 @@ function readNewMember(request: Partial<NewMember>): NewMember | undefined {
   if (!Array.isArray(addresses) || addresses.some((each) => isIP(String(each)) === 0))
     return undefined;
   return { node, addresses, isReplacement, isRepeated };
+}
+
+export function nameInUseText(node: string): string {
+  return `the cluster already has a node ${node}: choose another name (--node NAME), or use --replace ${node} if this host replaces it`;
 }

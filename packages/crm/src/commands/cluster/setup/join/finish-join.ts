@@ -76,17 +76,36 @@ export async function finishJoin(
       : await fencingDangers(shell)),
     ...sshRisks,
   ];
-  if (dangers.length > 0)
-    shell.io.out(`\nRemaining risks:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);
-  if (drilled === SHELL_EXIT_OK) await offerFastFailover(shell);
-  else await explainHypervisorFailure(shell, node, answers, cluster.known);
-  shell.io.out(nextStep(others));
+  shell.io.out(risksText(dangers));
+  if (drilled !== SHELL_EXIT_OK)
+    await explainHypervisorFailure(shell, node, answers, cluster.known);
+  else if (kind !== undefined) await offerFastFailover(shell);
+  shell.io.out(kind === undefined ? stepsAfterReplacement(node) : nextStep(others));
   if (drilled !== SHELL_EXIT_OK)
     printShellInfo(
       shell,
-      'fix the device (crm configure show), then run crm fence drill NODE for each node that cannot be fenced',
+      'fix the device (crm configure edit DEVICE), then run crm fence drill NODE for each node that cannot be fenced',
     );
   return drilled;
+}
+
+function risksText(risks: readonly string[]): string {
+  return risks.length === 0
+    ? ''
+    : `\nRemaining risks:\n${risks.map((each) => `  * ${each}\n`).join('')}`;
+}
+
+function stepsAfterReplacement(node: string): string {
+  return `
+If crm setup has created the services, prepare this host for them. Then return it to service:
+
+    crm setup node ${node}
+    crm node online ${node}
+
+Earlier fencing drills were made with the old machine. When the failover is ready, repeat them:
+
+    crm cluster rehearse --power-cycle
+`;
 }
 
 /** The recipes support only two nodes. */
@@ -165,7 +184,7 @@ function describeFenceKind(
 ): readonly string[] {
   if (way === undefined) return [];
   const isNewNeed = way.needsWatchdog && needsWatchdog === false;
-  const caveat = fenceKindCaveat(way, hasArbitrator);
+  const caveat = fenceKindCaveat(way, hasArbitrator, needsWatchdog);
   return [
     ...(caveat === undefined ? [] : [caveat]),
     ...(isNewNeed

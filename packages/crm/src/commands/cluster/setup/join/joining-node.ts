@@ -20,7 +20,7 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../../../core/shell.ts';
-import type { AdmissionAnswers, NewMember } from './admission.ts';
+import { type AdmissionAnswers, nameInUseText, type NewMember } from './admission.ts';
 import { hypervisorDevices, missingHypervisorFiles } from '../fence/hypervisor.ts';
 import { askSetupQuestions } from '../questions.ts';
 import { carryOutSetup, foreignSetupFiles, stopInterruptedSetup } from '../run-steps.ts';
@@ -119,6 +119,8 @@ async function joinOver(
     const text = `the clocks of the two hosts differ by ${Math.round(apartMs / 1000)} s; run this command on both hosts: timedatectl set-ntp true`;
     printShellWarning(shell, text);
   }
+  const taken = takenName(shell, input, cluster.value);
+  if (taken !== undefined) return reportShellError(shell, nameInUseText(taken));
   const plan = await planJoin(shell, input, cluster.value);
   if (!plan.ok) return reportSetupFaults(shell, plan.fault);
   // This host also uses the devices of the other nodes.
@@ -151,6 +153,13 @@ async function joinOver(
   const { node } = newcomer;
   if (newcomer.isReplacement) shell.io.out(oldMachineAdvice(node));
   return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind });
+}
+
+/** The member would refuse the name too, but only after the user has answered all questions. */
+function takenName(shell: CrmShell, input: JoinInput, { nodes }: Cluster): string | undefined {
+  if (input.replace !== undefined || interruptedSetupRecord(shell) !== undefined) return undefined;
+  const named = setupNodeName(input.node ?? hostname());
+  return nodes.find(({ name }) => named.ok && sameNodeName(name, named.value))?.name;
 }
 
 async function planJoin(

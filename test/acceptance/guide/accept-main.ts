@@ -27,7 +27,6 @@ const withPdu: Walk = async (reader, { one, two }) => {
 const withBmcs: Walk = async (reader, { one, two, three }) => {
   await Promise.all([installWatchdog(one), installWatchdog(two), startMockPushgateway(three)]);
   await two.authorizeOn(one);
-  await one.authorizeOn(three);
   await reader.follow('fencing', 'With BMCs and an arbitrator');
   await reader.follow('fencing', 'Check the result');
   for (const page of ['postgres', 'rehearse', 'monitor', 'sites', 'troubleshoot', 'maintenance'])

@@ -3,7 +3,7 @@ import { errorMessage } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { HOST_WAIT, type SystemdHost, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { print } from '../install/hosts.ts';
-import { missingLines } from '../install/pages.ts';
+import { missingLines, SSH_ANSWERS } from '../install/pages.ts';
 import { typeAtTerminal, type TypedAnswer } from '../install/terminal.ts';
 import { SCENES } from './scenes.ts';
 import { readGuide, type Step, stepsOf } from './transcript.ts';
@@ -16,6 +16,7 @@ const ANSWERS: readonly TypedAnswer[] = [
   [/SNMP community.*: $/, ''],
   [/BMC password.*: $/, 'secret'],
   [/Password of the role postgres: $/, 'tiger'],
+  ...SSH_ANSWERS,
   [/\(y\/n\) $/, 'y'],
 ];
 

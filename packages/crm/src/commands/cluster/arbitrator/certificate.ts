@@ -3,7 +3,6 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { fail, ok, type Result } from '@holdfast/base';
 import { makeCertificateRequest } from '@holdfast/certificates';
 import type { SshConnection } from '@holdfast/remote';
-import type { CrmShell } from '../../../core/shell.ts';
 
 /** The PATH of an ssh session does not include /usr/sbin. */
 const PATH = 'PATH="$PATH:/usr/sbin:/sbin"';
@@ -29,14 +28,11 @@ for name in "cluster-$1" qnetd-cacert; do base64 -w 0 "${QNETD_DATABASE}/$name.c
  * impersonate this cluster.
  */
 export async function fetchArbitratorCertificate(
-  shell: CrmShell,
+  connection: Result<SshConnection, string>,
   host: string,
   cluster: string,
 ): Promise<Result<string, string>> {
-  const connection =
-    (await shell.io.connect?.(host)) ?? fail('remote hosts cannot be reached from this shell');
   const pem = connection.ok ? await askHost(connection.value, cluster) : connection;
-  if (connection.ok) connection.value.end();
   if (pem.ok && isCertificateWithKey(pem.value)) return pem;
   const why = pem.ok ? 'the response is not a valid certificate' : pem.fault;
   return fail(

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { ARBITRATOR_CERTIFICATE_PATH } from '@holdfast/bootstrap';
-import { type ConfArbitrator, type CorosyncConf, setConfArbitrator } from '@holdfast/corosync-conf';
+import { type CorosyncConf, setConfArbitrator } from '@holdfast/corosync-conf';
 import {
   type ClusterHost,
   type ClusterHostAccess,
@@ -25,8 +25,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { fetchArbitratorCertificate } from './certificate.ts';
-import { clusterNameConflict, warnAboutArbitratorPlacement } from './checks.ts';
+import { enrollWithArbitrator, type RequestedArbitrator } from './enroll.ts';
 import { readSameConf, writeConfOnNodes } from '../../corosync/distribute.ts';
 import { reportHostAnswers } from '../run-on-nodes.ts';
 import type { ChangeReport } from '../../../core/change-report.ts';
@@ -35,7 +34,7 @@ import { arbitratorDifferences, isArbitratorInEffect } from './comparison.ts';
 const REACH_MS_MAX = 10_000;
 
 type ArbitratorRequest = {
-  readonly arbitrator: ConfArbitrator;
+  readonly arbitrator: RequestedArbitrator;
   readonly isDryRun: boolean;
   /** Whether to get a new certificate even if nothing differs. */
   readonly isForced: boolean;
@@ -94,34 +93,25 @@ async function applyArbitrator(
   { arbitrator, isDryRun, hosts, own, next }: ArbitratorPlan,
   report: ChangeReport,
 ): Promise<ShellExitCode> {
-  const conflict = await nameConflictOf(shell, next.conf);
-  if (conflict !== undefined) return reportShellError(shell, `nothing was changed: ${conflict}`);
-  await warnAboutArbitratorPlacement(shell, next.conf);
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  const hasArbitrator = status.ok && status.value.quorum.device !== null;
+  const pem = await enrollWithArbitrator(shell, next.conf, {
+    ...arbitrator,
+    renameAdvice: hasArbitrator ? undefined : 'rename this cluster first (crm cluster rename NAME)',
+    isDryRun,
+  });
+  if (!pem.ok) return reportShellError(shell, `nothing was changed: ${pem.fault}`);
+  report.changed();
   if (isDryRun) {
-    report.changed();
     shell.io.out(`The arbitrator ${arbitrator.host} would be configured on all nodes.\n`);
     return SHELL_EXIT_OK;
   }
-  const pem = await certificateForArbitrator(shell, next.conf);
-  if (!pem.ok) return reportShellError(shell, `nothing was changed: ${pem.fault}`);
-  report.changed();
   const given = await shareCertificate(shell, hosts, pem.value);
   if (given !== SHELL_EXIT_OK) return given;
   const written = await corosyncConfWriteCommand(shell, own, next.text, '');
   if (written !== SHELL_EXIT_OK) return written;
   const shared = await writeConfOnNodes(shell, hosts, next, '');
   return shared === SHELL_EXIT_OK ? takeOver(shell, arbitrator.host) : shared;
-}
-
-/**
- * Returns an error if another cluster with this name uses the arbitrator. The check is skipped if this cluster
- * already has an arbitrator, because the nodes listed there may be its own.
- */
-async function nameConflictOf(shell: CrmShell, conf: CorosyncConf): Promise<string | undefined> {
-  const status = await callDaemonFromShell(shell, 'cluster.status', {});
-  const device = status.ok ? status.value.quorum.device : null;
-  if (device !== null) return undefined;
-  return clusterNameConflict(shell, conf, 'rename this cluster first (crm cluster rename NAME)');
 }
 
 /** Returns an error that names the absent nodes, or undefined if all nodes are members. */
@@ -151,7 +141,9 @@ export async function checkHostForArbitrator(
   };
   const { host, port } = net;
   if (!(await succeeds('bash', '-c', 'exec 3<>"/dev/tcp/$1/$2"', 'bash', host, String(port))))
-    return fail(`cannot connect to ${host}, port ${port}; is "holdfast arbiter" running there?`);
+    return fail(
+      `cannot connect to ${host}, port ${port}; run "systemctl enable --now holdfast-arbiter" there, and check its firewall`,
+    );
   for (const { words } of heuristics?.commands ?? []) {
     const [program = ''] = words;
     if (!(await succeeds('sh', '-c', '[ -f "$1" ] && [ -x "$1" ]', 'sh', program)))
@@ -160,16 +152,6 @@ export async function checkHostForArbitrator(
       );
   }
   return ok(undefined);
-}
-
-/** Fetches the certificate for the configured cluster and arbitrator, or returns undefined if none is needed. */
-export async function certificateForArbitrator(
-  shell: CrmShell,
-  { quorum, totem }: CorosyncConf,
-): Promise<Result<string | undefined, string>> {
-  const net = quorum.device?.net;
-  if (net?.host === undefined || net.tls === 'off') return ok(undefined);
-  return fetchArbitratorCertificate(shell, net.host, totem.clusterName ?? '');
 }
 
 async function shareCertificate(

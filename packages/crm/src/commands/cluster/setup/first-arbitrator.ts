@@ -6,13 +6,9 @@ import {
   NO_ARBITRATOR,
   type SetupAnswers,
 } from '@holdfast/bootstrap';
-import {
-  type ConfArbitrator,
-  HOLDFAST_CONF_PATH,
-  setConfArbitrator,
-} from '@holdfast/corosync-conf';
-import { certificateForArbitrator, checkHostForArbitrator } from '../arbitrator/configure.ts';
-import { clusterNameConflict, warnAboutArbitratorPlacement } from '../arbitrator/checks.ts';
+import { HOLDFAST_CONF_PATH, setConfArbitrator } from '@holdfast/corosync-conf';
+import { checkHostForArbitrator } from '../arbitrator/configure.ts';
+import { enrollWithArbitrator, type RequestedArbitrator } from '../arbitrator/enroll.ts';
 import { THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { readStartableConf } from '../../../host/corosync-file.ts';
 import type { CrmShell } from '../../../core/shell.ts';
@@ -32,7 +28,7 @@ export async function planFirstArbitrator(
     isDryRun,
   }: { readonly conf: string; readonly isRepeated: boolean; readonly isDryRun: boolean },
   answers: SetupAnswers,
-  options: Omit<ConfArbitrator, 'host'>,
+  options: Omit<RequestedArbitrator, 'host'>,
 ): Promise<Result<Pick<NewNodeInput, 'conf' | 'certificates'>, readonly string[]>> {
   const host = answers['qnetd-hostname'] ?? NO_ARBITRATOR;
   if (host === NO_ARBITRATOR) return ok({ conf });
@@ -43,12 +39,11 @@ export async function planFirstArbitrator(
   const ready = await checkHostForArbitrator(THIS_HOST, read.value);
   if (!ready.ok) return fail([ready.fault]);
   // After an interrupted setup, the node that is connected to the arbitrator may be the local node.
-  const fix = 'choose another --name, or omit it to get a unique one';
-  const conflict = isRepeated ? undefined : await clusterNameConflict(shell, read.value, fix);
-  if (conflict !== undefined) return fail([conflict]);
-  await warnAboutArbitratorPlacement(shell, read.value);
-  if (isDryRun) return ok({ conf: text.value });
-  const pem = await certificateForArbitrator(shell, read.value);
+  const renameAdvice = isRepeated
+    ? undefined
+    : 'choose another --name, or omit it to get a unique one';
+  const enrollment = { host, user: options.user, renameAdvice, isDryRun };
+  const pem = await enrollWithArbitrator(shell, read.value, enrollment);
   if (!pem.ok) return fail([pem.fault]);
   const path = ARBITRATOR_CERTIFICATE_PATH;
   const certificates = pem.value === undefined ? [] : [{ path, content: Buffer.from(pem.value) }];

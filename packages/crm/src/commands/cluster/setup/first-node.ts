@@ -15,11 +15,7 @@ import {
   type SetupStep,
   singleOutletRisks,
 } from '@holdfast/bootstrap';
-import {
-  type ConfArbitrator,
-  HOLDFAST_CONF_PATH,
-  parseCorosyncConf,
-} from '@holdfast/corosync-conf';
+import { HOLDFAST_CONF_PATH, parseCorosyncConf } from '@holdfast/corosync-conf';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -40,6 +36,7 @@ import {
 import { configureFencing } from './fence/device.ts';
 import { hypervisorDevices, missingHypervisorFiles } from './fence/hypervisor.ts';
 import { testFenceLogins } from './fence/login.ts';
+import type { RequestedArbitrator } from '../arbitrator/enroll.ts';
 import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
 import { awaitMembers } from './membership.ts';
@@ -56,7 +53,7 @@ const READY_MS_MAX = 30_000;
 type FirstNodeInput = RepeatableSetupInput & {
   readonly name: string | undefined;
   readonly qnetdHostname: string | undefined;
-  readonly arbitrator: Omit<ConfArbitrator, 'host'>;
+  readonly arbitrator: Omit<RequestedArbitrator, 'host'>;
 };
 
 type FirstNodePlan = {

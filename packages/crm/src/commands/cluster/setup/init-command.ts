@@ -1,5 +1,5 @@
 /** Defines `cluster init`, which sets up a cluster on this host. */
-import type { ConfArbitrator } from '@holdfast/corosync-conf';
+import type { RequestedArbitrator } from '../arbitrator/enroll.ts';
 import {
   CRMSH_INIT_OPTIONS,
   CRMSH_NODE_OPTIONS,
@@ -34,7 +34,7 @@ const QDEVICE_OPTIONS = [
   {
     name: '--qnetd-hostname',
     value: { name: 'HOST', kind: 'address' },
-    help: 'host name or address of the arbitrator',
+    help: 'host name or address of the arbitrator; USER@HOST logs in there as a user with sudo',
   },
   {
     name: '--qdevice-port',
@@ -68,10 +68,9 @@ const QDEVICE_OPTIONS = [
   },
 ] as const;
 
-type QdeviceInput = ShellInput<readonly [], typeof QDEVICE_OPTIONS>;
-
-function arbitratorOptions(input: QdeviceInput): Omit<ConfArbitrator, 'host'> {
+function arbitratorOptions(input: InitInput): Omit<RequestedArbitrator, 'host'> {
   return {
+    user: input.qnetdUser,
     port: input.qdevicePort,
     algorithm: input.qdeviceAlgo,
     tls: input.qdeviceTls,
@@ -128,7 +127,14 @@ const INIT_OPTIONS = [
   ...CRMSH_INIT_OPTIONS,
 ] as const;
 
-type InitInput = ShellInput<readonly [typeof STAGE], typeof INIT_OPTIONS>;
+type InitInput = ShellInput<readonly [typeof STAGE], typeof INIT_OPTIONS> & {
+  readonly qnetdUser?: string | undefined;
+};
+
+function withArbitratorUser(input: InitInput): InitInput {
+  const [, qnetdUser, qnetdHostname] = /^(.+)@(.+)$/.exec(input.qnetdHostname ?? '') ?? [];
+  return qnetdHostname === undefined ? input : { ...input, qnetdUser, qnetdHostname };
+}
 
 async function initWatchdog(
   shell: CrmShell,
@@ -150,9 +156,10 @@ async function initWatchdog(
 
 async function runInit(
   shell: CrmShell,
-  input: InitInput,
+  given: InitInput,
   report: ChangeReport,
 ): Promise<ShellExitCode> {
+  const input = withArbitratorUser(given);
   if (input.stage === 'qdevice') return initQdevice(shell, input, report);
   if (input.stage === 'watchdog') return initWatchdog(shell, input, report);
   const { fromPacemaker, backToPacemaker, undo, dryRun } = input;

@@ -4,7 +4,6 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result } from '@holdfast/base';
-import type { ConfArbitrator } from '@holdfast/corosync-conf';
 import { changeCib, fetchCibConfiguration, sameConfiguration } from '../../../core/cib/change.ts';
 import {
   callDaemonFromShell,
@@ -21,12 +20,13 @@ import {
   SHELL_EXIT_NO_INPUT,
 } from '../../../host/corosync-file.ts';
 import { setUpArbitrator } from '../arbitrator/configure.ts';
+import type { RequestedArbitrator } from '../arbitrator/enroll.ts';
 import { withWatchdogLevels } from './levels.ts';
 import type { ChangeReport } from '../../../core/change-report.ts';
 import { arbitratorDifferences } from '../arbitrator/comparison.ts';
 
 type WatchdogRequest = {
-  readonly arbitrator: ConfArbitrator | undefined;
+  readonly arbitrator: RequestedArbitrator | undefined;
   readonly device: string | undefined;
   readonly isDryRun: boolean;
 };

@@ -2,6 +2,7 @@
 import { strict as assert } from 'node:assert';
 import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { assertChanged, assertStopped, assertUnchanged, play } from './ansible.ts';
+import { codeBlocks, missingLines, readSection } from './pages.ts';
 import { checkOrders, checkReports, writeSiteFile } from './rollout-site.ts';
 
 type Stage = {
@@ -35,6 +36,12 @@ function onBoth({ one, two }: SystemdHosts, script: string): Promise<readonly st
   return Promise.all([one.must(script), two.must(script)]);
 }
 
+function assertGuideOutput(heading: string, output: string): void {
+  const [expected] = codeBlocks(readSection('docs/guide/sites.md', heading), 'text');
+  assert.ok(expected !== undefined, `"${heading}" shows no output`);
+  assert.deepEqual(missingLines(expected, output), []);
+}
+
 async function preview(hosts: SystemdHosts): Promise<void> {
   assertChanged(await play(hosts, 'playbook.yml', REHEARSE, '--check'));
   await onBoth(hosts, 'test ! -e /etc/holdfast; test ! -e /etc/postgresql');
@@ -43,6 +50,7 @@ async function preview(hosts: SystemdHosts): Promise<void> {
 async function build(hosts: SystemdHosts): Promise<void> {
   const result = await play(hosts, 'playbook.yml', REHEARSE, '-v');
   assertChanged(result);
+  assertGuideOutput('Build each pair from one file', result.text);
   await hosts.one.until('crm status', /Failover: ready and proven/);
   assert.match(await hosts.three.must('holdfast arbiter status'), /store-3/);
   for (const log of [result.text, ...(await onBoth(hosts, 'journalctl'))])
@@ -76,7 +84,8 @@ async function compare(hosts: SystemdHosts): Promise<void> {
 
 async function renumber(hosts: SystemdHosts): Promise<void> {
   await writeSiteFile(hosts);
-  await hosts.one.must('crm cluster renumber 10.78.0.0/24=10.80.0.0/24 --yes');
+  const output = await hosts.one.must('crm cluster renumber 10.78.0.0/24=10.80.0.0/24 --yes');
+  assertGuideOutput('Ship it', output);
   await hosts.two.until('crm status', /Failover: ready/);
   await checkOrders(hosts);
   await checkReports(hosts);

@@ -5,6 +5,7 @@ import {
   drbdRefusals,
   missingKubernetesHosts,
 } from '@holdfast/harness/kubernetes-hosts.js';
+import { defineMockVolume } from '@holdfast/harness/mock-drbd.js';
 import t from 'tap';
 
 void t.test('the Kubernetes hosts', { skip: missingKubernetesHosts() }, async (t) => {
@@ -20,6 +21,7 @@ void t.test('the Kubernetes hosts', { skip: missingKubernetesHosts() }, async (t
   );
   t.equal(await one.must('ip route show default'), '');
 
+  await defineMockVolume(hosts, 'r0');
   await hosts.each((host) => host.must('drbdadm up r0'));
   await one.must('drbdadm primary --force r0; mkfs.ext4 -q /dev/drbd0; mount /dev/drbd0 /mnt');
   t.match(await two.run('drbdadm primary r0'), { code: 11 });

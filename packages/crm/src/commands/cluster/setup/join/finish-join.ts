@@ -97,7 +97,7 @@ function risksText(risks: readonly string[]): string {
 
 function stepsAfterReplacement(node: string): string {
   return `
-If crm setup has created the services, prepare this host for them. Then return it to service:
+If a recipe has created the services, prepare this host for them. Then return it to service:
 
     crm setup node ${node}
     crm node online ${node}

@@ -35,6 +35,7 @@ export {
   firstNodeQuestions,
   joiningNodeQuestions,
   NO_ARBITRATOR,
+  parseArbitratorLogin,
 } from './questions.ts';
 export {
   completedSetupStep,

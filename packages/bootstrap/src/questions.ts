@@ -32,6 +32,15 @@ export function firstNodeQuestions(
 /** The answer for a cluster without an arbitrator. */
 export const NO_ARBITRATOR = 'none';
 
+/** Splits `[USER@]HOST`. A user name from a directory service can itself contain `@`. */
+export function parseArbitratorLogin(text: string): {
+  readonly host: string;
+  readonly user: string | undefined;
+} {
+  const [, user, host = text] = /^(.+)@(.+)$/.exec(text) ?? [];
+  return { host, user };
+}
+
 /** Returns the arbitrator question, which is asked only if the fencing method depends on an arbitrator. */
 function arbitratorQuestion(answers: SetupAnswers): SetupQuestion {
   return {
@@ -39,7 +48,10 @@ function arbitratorQuestion(answers: SetupAnswers): SetupQuestion {
     text: 'Arbitrator host (two nodes need one for watchdog fencing)',
     proposal: NO_ARBITRATOR,
     isSettled: answers['fence'] !== 'watchdog',
-    check: (answer) => (/^[\w.:%-]+$/.test(answer) ? undefined : 'enter a host name or an address'),
+    check: (answer) =>
+      /^[\w.:%-]+$/.test(parseArbitratorLogin(answer).host)
+        ? undefined
+        : 'enter a host name, an address, or USER@HOST',
   };
 }
 

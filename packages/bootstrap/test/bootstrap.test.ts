@@ -8,6 +8,7 @@ import {
   formatSetupRecord,
   joiningNodeQuestions,
   newNodeSteps,
+  parseArbitratorLogin,
   parseSetupRecord,
   sharedFenceDisks,
   type HostAddress,
@@ -221,6 +222,12 @@ void t.test('a list of shared disks is accepted with any separator', (t) => {
   t.end();
 });
 
+void t.test("the arbitrator's host follows the last @", (t) => {
+  t.strictSame(parseArbitratorLogin('fd00::3'), { host: 'fd00::3', user: undefined });
+  t.strictSame(parseArbitratorLogin('anna@corp@hathree'), { host: 'hathree', user: 'anna@corp' });
+  t.end();
+});
+
 void t.test('an invalid answer is reported with the option, the value and the fix', (t) => {
   const fault = (
     option: string,
@@ -238,6 +245,8 @@ void t.test('an invalid answer is reported with the option, the value and the fi
     '--address 192.0.2.7: 192.0.2.7 is not an address of this host; available addresses: 192.0.2.1 (eth0)',
   );
   t.match(fault('address', '192.0.2.1,192.0.2.1'), /192\.0\.2\.1 is listed twice; each link/);
+  t.equal(fault('qnetd-hostname', 'anna@hathree'), undefined);
+  t.match(fault('qnetd-hostname', 'anna@'), /enter a host name, an address, or USER@HOST/);
   t.match(fault('fence', 'apc'), /choose one of pdu, ipmi/);
   t.match(fault('fence-plug', '1 2', { fence: 'pdu' }), /enter an outlet such as 5, or 5,6/);
   t.match(fault('fence-plug', '', { fence: 'pdu' }), /a value is required/);

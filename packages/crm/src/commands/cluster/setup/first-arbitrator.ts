@@ -4,6 +4,7 @@ import {
   ARBITRATOR_CERTIFICATE_PATH,
   type NewNodeInput,
   NO_ARBITRATOR,
+  parseArbitratorLogin,
   type SetupAnswers,
 } from '@holdfast/bootstrap';
 import { HOLDFAST_CONF_PATH, setConfArbitrator } from '@holdfast/corosync-conf';
@@ -30,7 +31,9 @@ export async function planFirstArbitrator(
   answers: SetupAnswers,
   options: Omit<RequestedArbitrator, 'host'>,
 ): Promise<Result<Pick<NewNodeInput, 'conf' | 'certificates'>, readonly string[]>> {
-  const host = answers['qnetd-hostname'] ?? NO_ARBITRATOR;
+  const { host, user = options.user } = parseArbitratorLogin(
+    answers['qnetd-hostname'] ?? NO_ARBITRATOR,
+  );
   if (host === NO_ARBITRATOR) return ok({ conf });
   const text = setConfArbitrator(conf, { ...options, host });
   if (!text.ok) return fail([text.fault]);
@@ -42,7 +45,7 @@ export async function planFirstArbitrator(
   const renameAdvice = isRepeated
     ? undefined
     : 'choose another --name, or omit it to get a unique one';
-  const enrollment = { host, user: options.user, renameAdvice, isDryRun };
+  const enrollment = { host, user, renameAdvice, isDryRun };
   const pem = await enrollWithArbitrator(shell, read.value, enrollment);
   if (!pem.ok) return fail([pem.fault]);
   const path = ARBITRATOR_CERTIFICATE_PATH;

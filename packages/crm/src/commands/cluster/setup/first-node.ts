@@ -81,7 +81,8 @@ export async function setUpFirstNode(
   const { qnetdHostname: host = NO_ARBITRATOR } = input;
   if (compared !== SHELL_EXIT_OK || host === NO_ARBITRATOR || running.value.quorum.device !== null)
     return compared;
-  const command = shellLine('crm', 'cluster', 'init', 'qdevice', '--qnetd-hostname', host);
+  const login = input.arbitrator.user === undefined ? host : `${input.arbitrator.user}@${host}`;
+  const command = shellLine('crm', 'cluster', 'init', 'qdevice', '--qnetd-hostname', login);
   return reportShellError(shell, `the cluster has no arbitrator; add one with ${command}`);
 }
 

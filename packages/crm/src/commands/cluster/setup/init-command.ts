@@ -131,9 +131,11 @@ type InitInput = ShellInput<readonly [typeof STAGE], typeof INIT_OPTIONS> & {
   readonly qnetdUser?: string | undefined;
 };
 
-function withArbitratorUser(input: InitInput): InitInput {
-  const [, qnetdUser, qnetdHostname] = /^(.+)@(.+)$/.exec(input.qnetdHostname ?? '') ?? [];
-  return qnetdHostname === undefined ? input : { ...input, qnetdUser, qnetdHostname };
+async function withArbitratorUser(input: InitInput): Promise<InitInput> {
+  if (input.qnetdHostname === undefined) return input;
+  const { parseArbitratorLogin } = await import('@holdfast/bootstrap');
+  const { host, user } = parseArbitratorLogin(input.qnetdHostname);
+  return { ...input, qnetdHostname: host, qnetdUser: user };
 }
 
 async function initWatchdog(
@@ -159,7 +161,7 @@ async function runInit(
   given: InitInput,
   report: ChangeReport,
 ): Promise<ShellExitCode> {
-  const input = withArbitratorUser(given);
+  const input = await withArbitratorUser(given);
   if (input.stage === 'qdevice') return initQdevice(shell, input, report);
   if (input.stage === 'watchdog') return initWatchdog(shell, input, report);
   const { fromPacemaker, backToPacemaker, undo, dryRun } = input;

@@ -1,6 +1,6 @@
 /** Collects the answers to a recipe's questions from the options, the password file and the terminal. */
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
+import { checkSetupAnswer, type SetupAnswers, type SetupQuestion } from '@holdfast/bootstrap';
 import type { CrmShell } from '../../core/shell.ts';
 import { passwordInFile } from '../cluster/setup/options.ts';
 import { askSetupQuestions } from '../cluster/setup/questions.ts';
@@ -38,6 +38,22 @@ export async function collectAnswers(
   return asked.ok
     ? askSetupQuestions(shell, questions, asked.value)
     : fail(asked.fault.map(onOneLine));
+}
+
+/** Checks `given` without asking for missing answers. `known` determines which questions apply. */
+export function findInvalidAnswers(
+  { nodes, definition }: AnswerSources,
+  given: SetupAnswers,
+  known: SetupAnswers = given,
+): readonly string[] {
+  const names = nodes.map(({ name }) => name);
+  return definition
+    .questions(names, known)
+    .flatMap((question) => {
+      const answer = given[question.option];
+      return answer === undefined ? [] : (checkSetupAnswer(question, answer) ?? []);
+    })
+    .map(onOneLine);
 }
 
 function mayChooseData(given: SetupAnswers): boolean {

@@ -1,8 +1,8 @@
 /** Replaces the checks of an unfinished setup. A wrong check fails only at the end, when the data has been moved. */
-import { checkKindOf } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { objectId } from './objects.ts';
 import type { RecipePlan } from './plan.ts';
+import { checkParameterName } from './service/checks.ts';
 
 export type CorrectedPlan = {
   readonly plan: RecipePlan;
@@ -18,8 +18,8 @@ type CheckPlace = {
 
 const PLACES: readonly CheckPlace[] = [
   { option: 'check', set: 'meta', nameFor: () => 'service-check' },
-  { option: 'check', set: 'param', nameFor: (check) => `monitor_${checkKindOf(check)}` },
-  { option: 'ready', set: 'param', nameFor: (check) => `ready_${checkKindOf(check)}` },
+  { option: 'check', set: 'param', nameFor: (check) => checkParameterName('monitor', check) },
+  { option: 'ready', set: 'param', nameFor: (check) => checkParameterName('ready', check) },
 ];
 
 /** An answer that cannot be corrected keeps its value in the returned plan. */

@@ -1,15 +1,14 @@
 /** Resumes a setup that has failed after its data was written, with the corrections that the user has made since. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { checkSetupAnswer } from '@holdfast/bootstrap';
+import type { XmlElement } from '@holdfast/cib';
 import { findCrmObject } from '@holdfast/crm-language';
-import { fetchCib } from '../../core/cib/change.ts';
 import {
   reportShellError,
   SHELL_EXIT_UNSAFE,
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { givenAnswers, onOneLine } from './answers.ts';
+import { findInvalidAnswers, givenAnswers, onOneLine } from './answers.ts';
 import { applyPlan } from './apply.ts';
 import { correctChecks, type CorrectedPlan } from './check-corrections.ts';
 import { checkCluster } from './cluster-checks.ts';
@@ -21,9 +20,13 @@ import { runCrmCommands } from './resources.ts';
 import { reportDryRun, reportObstacles, type Session } from './session.ts';
 import { runSteps } from './steps.ts';
 
-export async function resumeSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
+export async function resumeSetup(
+  session: Session,
+  record: RecipeRecord,
+  cib: XmlElement,
+): Promise<ShellExitCode> {
   const { shell, recipe, input } = session;
-  const wanted = await withCorrectedChecks(session, record);
+  const wanted = withCorrectedChecks(session, record.plan, cib);
   if (!wanted.ok) return reportObstacles(shell, wanted.fault, SHELL_EXIT_USAGE);
   const { plan, commands } = wanted.value;
   const { answers, steps } = plan;
@@ -53,20 +56,17 @@ export async function resumeSetup(session: Session, record: RecipeRecord): Promi
   return applyPlan(session, { ...record, plan }, undefined);
 }
 
-async function withCorrectedChecks(
-  { shell, nodes, definition, input }: Session,
-  record: RecipeRecord,
-): Promise<Result<CorrectedPlan, readonly string[]>> {
-  const { plan, commands } = correctChecks(record.plan, givenAnswers(input));
-  const names = nodes.map(({ name }) => name);
-  const errors = definition
-    .questions(names, plan.answers)
-    .filter(({ option }) => plan.answers[option] !== record.plan.answers[option])
-    .flatMap((question) => checkSetupAnswer(question, plan.answers[question.option] ?? '') ?? []);
+function withCorrectedChecks(
+  session: Session,
+  recorded: RecipePlan,
+  cib: XmlElement,
+): Result<CorrectedPlan, readonly string[]> {
+  const { plan, commands } = correctChecks(recorded, givenAnswers(session.input));
+  const changed = Object.entries(plan.answers).filter(
+    ([option, answer]) => answer !== recorded.answers[option],
+  );
+  const errors = findInvalidAnswers(session, Object.fromEntries(changed), plan.answers);
   if (errors.length > 0) return fail(errors);
-  const current = await fetchCib(shell);
-  if (!current.ok) return fail([current.fault.message]);
-  const { cib } = current.value;
   return ok({
     plan,
     commands: commands.filter(([, , id = '']) => findCrmObject(cib, id) !== undefined),

@@ -77,10 +77,14 @@ async function dispatch(session: Session): Promise<ShellExitCode> {
     return input.undo
       ? reportShellError(shell, `there is no unfinished crm setup ${recipe} to roll back`)
       : ((await repeatSetup(session, cib)) ?? startSetup(session, {}));
-  return continueSetup(session, record);
+  return continueSetup(session, record, cib);
 }
 
-async function continueSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
+async function continueSetup(
+  session: Session,
+  record: RecipeRecord,
+  cib: XmlElement,
+): Promise<ShellExitCode> {
   const { shell, nodes, recipe, input } = session;
   const { owner, plan, started } = record;
   if (owner !== null && (await isOwnerRunning(nodes, owner)))
@@ -89,7 +93,7 @@ async function continueSetup(session: Session, record: RecipeRecord): Promise<Sh
       `crm setup ${recipe} is already running on ${owner.node} (PID ${owner.pid}); wait until it has finished`,
     );
   if (input.undo) return confirmAndRollBack(session, record, record.wasManaged);
-  if (plan.steps.slice(0, started).some(isResumable)) return resumeSetup(session, record);
+  if (plan.steps.slice(0, started).some(isResumable)) return resumeSetup(session, record, cib);
   return restartSetup(session, record);
 }
 

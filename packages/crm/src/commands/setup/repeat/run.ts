@@ -1,5 +1,5 @@
 /** Runs a recipe whose setup exists: compares the given options, and completes a setup that takes two runs. */
-import { answerSetupUnattended, checkSetupAnswer } from '@holdfast/bootstrap';
+import { answerSetupUnattended } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import {
   printShellWarning,
@@ -9,7 +9,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { givenAnswers, onOneLine, readPasswordFile } from '../answers.ts';
+import { findInvalidAnswers, givenAnswers, onOneLine, readPasswordFile } from '../answers.ts';
 import { confirmPlan } from '../confirm.ts';
 import type { RecipeCompletion, RecipePlan } from '../plan.ts';
 import { printPlan, reportDryRun, reportObstacles, type Session } from '../session.ts';
@@ -71,16 +71,12 @@ async function findSetup(
 }
 
 async function compareOptions(session: Session, setup: FinishedSetup): Promise<ShellExitCode> {
-  const { shell, nodes, definition, input, report } = session;
+  const { shell, definition, input, report } = session;
   const password = await readPasswordFile(shell, input.passwordFile);
   if (!password.ok) return reportObstacles(shell, password.fault, SHELL_EXIT_USAGE);
   const given = { ...givenAnswers(input), ...password.value };
-  const names = nodes.map(({ name }) => name);
-  const invalid = definition.questions(names, given).flatMap((question) => {
-    const answer = given[question.option];
-    return answer === undefined ? [] : (checkSetupAnswer(question, answer) ?? []);
-  });
-  if (invalid.length > 0) return reportObstacles(shell, invalid.map(onOneLine), SHELL_EXIT_USAGE);
+  const invalid = findInvalidAnswers(session, given);
+  if (invalid.length > 0) return reportObstacles(shell, invalid, SHELL_EXIT_USAGE);
   const found = await compareSetup(setup, given);
   if (!found.ok) return reportShellError(shell, found.fault);
   if (found.value.length === 0) return SHELL_EXIT_OK;

@@ -31,14 +31,18 @@ export function serviceCheckQuestions(
   return answers['ready'] === undefined ? [check] : [check, ready];
 }
 
+export function checkParameterName(purpose: 'monitor' | 'ready', check: string): string {
+  return `${purpose}_${checkKindOf(check)}`;
+}
+
 /** Returns the parameters of `ocf:holdfast:service`, whose start also waits for the checks. */
 export function serviceCheckParameters({
   check = NONE,
   ready = NONE,
 }: SetupAnswers): Readonly<Record<string, string>> {
   return {
-    ...(check !== NONE && { [`monitor_${checkKindOf(check)}`]: check }),
-    ...(ready !== NONE && { [`ready_${checkKindOf(ready)}`]: ready }),
+    ...(check !== NONE && { [checkParameterName('monitor', check)]: check }),
+    ...(ready !== NONE && { [checkParameterName('ready', ready)]: ready }),
   };
 }
 

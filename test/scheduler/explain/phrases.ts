@@ -178,7 +178,8 @@ function colocationPhrase(cause: Statement<'colocation'>): Phrase {
 
 function fencePhrase({ code }: Statement<'fence-reason'>, node: string): Phrase | undefined {
   if (code === 'requested') return named(nodeAttribute(node, 'terminate'));
-  if (code === 'membership') return named(presence(node));
+  // An active resource is a reason for fencing only because its node is absent.
+  if (code === 'membership' || code === 'resource-active') return named(presence(node));
   if (code === 'no-quorum') return named(QUORUM);
   // A resource failure must be reported as the operation that failed.
   return code === undefined ? named() : undefined;

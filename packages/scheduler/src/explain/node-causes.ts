@@ -117,7 +117,9 @@ function fenceRemovals(cluster: Cluster, node: ClusterNode): readonly CauseRemov
     removals.push({ kind: 'node-attribute', node: name, name: 'terminate' });
   }
   if (fenceCause?.code === 'no-quorum') removals.push({ kind: 'quorum' });
-  if (fenceCause?.code === 'membership') removals.push({ kind: 'presence', node: name });
+  if (fenceCause?.code === 'membership' || fenceCause?.code === 'resource-active') {
+    removals.push({ kind: 'presence', node: name });
+  }
   return removals;
 }
 

@@ -70,7 +70,7 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
   await one.write(blog, BROKEN_BLOG);
   t.match(await one.crm(`setup service --compose ${blog} --with shop --check 8083 --yes`), {
     code: 1,
-    err: /the setup is incomplete/,
+    err: /the setup is incomplete.*with a new --check/,
   });
   await one.must(`sed -i /command:/d ${blog}`);
   await two.must('crm setup service --check http://10.78.0.100:8082/uploads/photo --yes');

@@ -54,9 +54,11 @@ export async function applyPlan(
   });
   if (!result.ok) {
     reportShellError(shell, result.fault);
+    const hint =
+      (plan.answers['check'] ?? 'none') === 'none' ? '' : ' (with a new --check if that was wrong)';
     return reportShellError(
       shell,
-      `the setup is incomplete; correct the problem and run crm setup ${recipe} again, or roll it back with crm setup ${recipe} --undo`,
+      `the setup is incomplete; correct the problem and run crm setup ${recipe} again${hint}, or roll it back with crm setup ${recipe} --undo`,
     );
   }
   shell.io.out(`\n${[result.value, ...plan.summary].join('\n')}\n`);

@@ -27,3 +27,15 @@ void t.test('two primaries that skip the fence-peer handler are detected', (t) =
   t.match(violation?.checker, /^(split-brain|writes-lost)$/);
   t.end();
 });
+
+void t.test('a copy that restarts while the source shuts down is promoted alone', (t) => {
+  const drawn = drawScenario({ seed: 125347330, level: 'memberships', exercise: 'live-migration' });
+  const properties = { ...drawn.cluster.properties, 'resume-policy': 'safe' };
+  const { world, violation } = simulate({ ...drawn, cluster: { ...drawn.cluster, properties } });
+  t.equal(violation, undefined);
+  t.match(
+    world.history.events.map(({ text }) => text).join('\n'),
+    /round: shutdown[^]*promote fails[^]*which is Consistent[^]*guest starts[^]*the daemon starts/,
+  );
+  t.end();
+});

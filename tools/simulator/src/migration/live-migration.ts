@@ -83,9 +83,20 @@ function runRefused(round: Round): void {
   OPERATIONS[operation](round, source);
   awaitRest(round);
   round.isOpen = false;
-  expectService(bench, volume, 'the guest runs although the promotion was refused');
+  expectService(bench, volume, 'the guest runs although the promotion was refused', () =>
+    mustAwaitSource(round),
+  );
   restore(round);
   if (operation !== 'shutdown') expectNoRestart(round);
+}
+
+/** The failed promotion restarts the target's copy. If the source has left by then, only `resume-policy` trusts it. */
+function mustAwaitSource({ bench, volume, source }: Round): boolean {
+  return (
+    bench.stage.cluster.properties['resume-policy'] === 'never' &&
+    source.daemon === undefined &&
+    volume.replicas.some((each) => each.status()?.disk === 'Consistent')
+  );
 }
 
 function runFaulty(round: Round): void {

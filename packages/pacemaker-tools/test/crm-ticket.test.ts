@@ -87,6 +87,8 @@ void t.test('a ticket in a CIB file can be changed', (t) => {
   const file = new CibFile();
   t.equal(file.run('crm_ticket -t T -g -f -S owner -v 2').code, 0);
   t.match(file.run('crm_ticket -t T -L').stdout, /^T\tgranted .*last-granted=.*owner=2/);
+  t.equal(file.run('crm_ticket -t T -S owner -v owner+=3 -S term -v term++').code, 0);
+  t.match(file.run('crm_ticket -t T -L').stdout, /owner=5, term=1/);
   t.equal(file.run('crm_ticket -t T -C -f').code, 0);
   t.equal(file.run('crm_ticket -t T -q').code, 105);
   t.end();

@@ -1,7 +1,8 @@
 /** `crm_ticket`: queries and changes the tickets of this site. Booth calls it to grant and revoke them. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, ownValue, type Result } from '@holdfast/base';
 import {
   changeChild,
+  expandCibIncrement,
   newXmlElement,
   parseBoolean,
   withChildren,
@@ -72,9 +73,10 @@ export const crmTicket = defineTool({
     const read = yield* readToolCib(call);
     if (!read.ok) return read.fault;
     if (query !== undefined) return answerQuery(call, read.value, query, options);
-    const values = valuesOf(options);
-    if (!values.ok) return toolFailure(call, CRM_EXIT.usage, values.fault);
     const ticket = options.text('ticket') ?? '';
+    const [state] = ticketStateElements(read.value.root, ticket);
+    const values = valuesOf(options, state?.attributes ?? {});
+    if (!values.ok) return toolFailure(call, CRM_EXIT.usage, values.fault);
     const change = { ticket, values: values.value, cleanup: options.has('cleanup') };
     const refusal = options.has('force') ? undefined : unconfirmed(call, read.value, change);
     return refusal ?? (yield* applyChange(call, read.value, change));
@@ -115,7 +117,7 @@ function answerQuery(
 }
 
 /** Collects the new values. The first `-v` belongs to the first `-S`, and so on. */
-function valuesOf({ given }: Options): Result<Values, string> {
+function valuesOf({ given }: Options, current: XmlElement['attributes']): Result<Values, string> {
   const texts = given.filter(({ name }) => name === 'value').map(({ value }) => value);
   const values = new Map<string, string | null>();
   for (const { name, value: attribute = '' } of given) {
@@ -125,7 +127,7 @@ function valuesOf({ given }: Options): Result<Values, string> {
     if (name !== 'set') continue;
     const text = texts.shift();
     if (text === undefined) return fail(`Must supply value with -v for -S ${attribute}`);
-    values.set(attribute, text);
+    values.set(attribute, expandCibIncrement(attribute, text, ownValue(current, attribute)));
   }
   if (texts.length > 0) return fail(`Must supply a name with -S for -v ${texts[0] ?? ''}`);
   return ok(Object.fromEntries(values));

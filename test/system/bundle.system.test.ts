@@ -157,7 +157,12 @@ void t.test(
     );
     t.notMatch(cluster.node('one').log(), /plugin-broken|plugins-restarted/);
     for (const words of [['status'], ['status', 'full'], ['status', 'simple'], ['status', 'x']])
-      t.same(untimed(run('sbin/crm', words)), untimed(runShell(words)), words.join(' '));
+      // The status can change between two calls, for example when the forecast arrives.
+      await eventuallyValue(
+        `the launcher and the shell agree on ${words.join(' ')}`,
+        () => [run('sbin/crm', words), runShell(words)].map(untimed),
+        ([launcher, shell]) => launcher === shell,
+      );
     t.match(
       run('bin/crm-status', ['status']),
       /Online: \[ one \]/,

@@ -109,7 +109,10 @@ async function abandonPatch(hosts: SystemdHosts): Promise<void> {
   // The forecast cannot know that another program has taken the application's port.
   await hosts.two.must('systemd-run --unit=rival python3 -m http.server -b 127.0.0.1 -d /mnt 8080');
   await assertNotPatched(hosts, /haone is online again and was not rebooted/);
-  await hosts.two.must('systemctl stop rival; crm resource cleanup');
+  await hosts.two.must('systemctl stop rival; crm --wait resource cleanup');
+  // Only a successful start clears the finding start-failed.
+  await hosts.one.until('crm cluster rehearse --dry-run && echo possible', /^possible$/m);
+  await hosts.one.must('crm cluster rehearse --yes');
   await hosts.one.until('crm status', /Failover: ready/);
 }
 

@@ -90,6 +90,8 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, (call: Comparison) => bo
     has(call, '--create') &&
     call.theirs.code === 70 &&
     /^(alerts|rsc_defaults)$/.test(valueOf(call, '-o')),
+  '`cibadmin --create --xpath`': (call) =>
+    has(call, '--create') && has(call, '--xpath') && call.theirs.code === 78,
 };
 
 export function knownDifference(call: Comparison): string | undefined {

@@ -120,7 +120,7 @@ async function cyclesOwnNode(t: Test, hosts: SystemdHosts) {
     text: /power-cycled haone.*power-cycled hatwo.*changed the fencing delay from 10s to \ds/,
     outageMs: Number,
   });
-  t.match((await one.crm('status')).out, 'Failover: ready and proven');
+  await one.until('crm status', /Failover: ready and proven/);
   const setDelay = (delay: string) =>
     one.must(
       `crm --wait resource param $(crm configure show type:primitive | awk '/stonith:/ { print $2; exit }') set pcmk_delay_base haone:${delay}`,
@@ -132,7 +132,7 @@ async function cyclesOwnNode(t: Test, hosts: SystemdHosts) {
   await setDelay('10s');
   await two.until('crm status', /ready and proven.*10s can be shortened to \ds.*race --set/s);
   t.match(await two.must('crm fence race --set'), /for haone: (\d)s \(now \1s\)/);
-  t.match((await two.crm('status')).out, 'Failover: ready and proven');
+  await two.until('crm status', /Failover: ready and proven/);
 }
 
 void t.test('a rehearsal', { skip: missingSystemdHosts() }, async (t) => {

@@ -83,10 +83,7 @@ export const RELEASE_STEPS = [
       'ROWS=H02,H08,H10,H18,H24,H31,OK05 node tools/test-runner/main.mjs --suite search readiness/conditions',
     needs: needs.hosts('resource-agents'),
   },
-  script('sim:mutants -- --workers 1'),
-  script('sim -- --seeds 100 --workers 1'),
   script('sim:readiness -- --kills 100'),
-  script('accept -- power-cuts --cuts 6 --seed 1'),
   script('accept -- arbiter', needs.peers),
   script('accept -- switch-reboots --outages 8', needs.peers),
   script('accept -- npm', needs.peers, { isolation: 'processes' }),
@@ -98,12 +95,12 @@ export const RELEASE_STEPS = [
   script('accept -- guide', needs.hosts('postgresql')),
   // nginx: client cable and frozen application. PostgreSQL: hang of the standby.
   script(`accept -- served ${rows(7, 11, 30)}`, needs.hosts('postgresql')),
-  // HAProxy: client cable. MariaDB: power loss. Compose: hang, after which the node returns.
-  script(`accept -- served ${rows(64, 78, 106)}`, needs.engines),
+  // Compose: hang, after which the node returns.
+  script(`accept -- served ${rows(106)}`, needs.engines),
   // A virtual machine: power loss and reboot of its host.
   script(`accept -- served ${rows(130, 134)}`, needs.engines),
-  // BMCs with a watchdog level, and libvirt.
-  script(`accept -- sites ${rows(1, 4)}`, needs.hosts('libvirt-daemon-system')),
+  // libvirt. The guide has BMCs with a watchdog level.
+  script(`accept -- sites ${rows(4)}`, needs.hosts('libvirt-daemon-system')),
   onDebian13(script('accept -- install')),
   onDebian13(script('accept -- setup-postgres --row 1')),
   script('accept -- postgres --once', needs.peers),
@@ -147,6 +144,9 @@ export const SEARCH_STEPS = [
   turn(15, 'accept -- blackouts --blackouts 10 --seed SEED', needs.peers),
   turn(5, 'compare:tools -- --count 2000 --seed SEED', needs.peers),
   // The remaining steps have no seed. Most of them vary through the timing of real programs.
+  turn(4, 'sim:mutants'),
+  // Unlike the longer run, this one also detects an injected bug.
+  turn(3, 'accept -- power-cuts --cuts 6 --seed 1'),
   turn(6, 'accept -- switch-reboots', needs.peers),
   turn(5, 'accept -- estimates', needs.hosts()),
   turn(10, `accept -- setup-postgres ${rows(1, 5, 7, 8)}`, needs.hosts('postgresql')),

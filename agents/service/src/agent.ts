@@ -19,6 +19,8 @@ import { CHECK_KINDS, parseCheck, splitServiceWords } from '@holdfast/base';
 import type { ServiceCheck } from './checks.ts';
 import { monitorService, startService, type WatchedService } from './monitor.ts';
 
+const DEFAULT_STOP_MS = 10_000;
+
 const PARAMETERS = {
   command: {
     type: 'string',
@@ -55,9 +57,10 @@ const PARAMETERS = {
   },
   stop_timeout: {
     type: 'duration',
-    default: '10s',
+    default: `${DEFAULT_STOP_MS / 1000}s`,
     shortdesc: 'Time between the stop signal and SIGKILL',
-    longdesc: 'This time is shortened if the stop operation would time out first.',
+    longdesc:
+      'This time is shortened if the stop operation would time out first. After a failed service check, the default is 5s for a service without a volume.',
   },
   monitor_command: {
     type: 'string',
@@ -74,7 +77,7 @@ const PARAMETERS = {
     type: 'string',
     shortdesc: 'Health check by HTTP or HTTPS URL',
     longdesc:
-      'A GET request must return a status from 200 to 399. Redirects are not followed, and the certificate is not verified.',
+      'A GET request must return a status from 200 to 399. Redirects on the same host are followed. A refusal, such as 401, 403 or 429, and a certificate that expires cause only a warning.',
   },
   ready_command: {
     type: 'string',
@@ -89,7 +92,7 @@ const PARAMETERS = {
   ready_url: {
     type: 'string',
     shortdesc: 'Readiness check by HTTP or HTTPS URL',
-    longdesc: 'Like monitor_url, but only a start runs it.',
+    longdesc: 'Like monitor_url, but only a start runs it, and a refusal is a failure.',
   },
   match_command: {
     type: 'boolean',
@@ -152,7 +155,7 @@ function listNeeds(_: ServiceAgentContext, service: WatchedService): Promise<Out
 }
 
 /** Parameters that cannot be parsed are left empty in `service`, and `error` describes the first of them. */
-function readService({ parameters, stateFolder, resource }: ServiceAgentContext): {
+function readService({ parameters, stateFolder, resource, meta }: ServiceAgentContext): {
   readonly service: WatchedService;
   readonly error: string | undefined;
 } {
@@ -193,7 +196,10 @@ function readService({ parameters, stateFolder, resource }: ServiceAgentContext)
     directory: parameters.directory,
     user: parameters.user,
     stopSignal: `SIG${parameters.stop_signal}`,
-    stopTimeoutMs: parameters.stop_timeout,
+    stopTimeoutMs:
+      parameters.stop_timeout === DEFAULT_STOP_MS
+        ? Number(meta['stop_grace'] ?? DEFAULT_STOP_MS)
+        : parameters.stop_timeout,
     matchesCommand: parameters.match_command,
     isWholeResource: true,
   };

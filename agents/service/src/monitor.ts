@@ -9,7 +9,9 @@ import {
   startServiceProcess,
   success,
   type TimedAgentContext,
+  withWarnings,
 } from '@holdfast/agent';
+import type { CheckAnswer, CheckNotice } from '@holdfast/base';
 import { runCheck, type ServiceCheck } from './checks.ts';
 
 export type WatchedService = ServiceProcess & {
@@ -35,8 +37,17 @@ export async function monitorService(
   const processes = await monitorServiceProcess(context, service);
   if (processes.code !== OCF.ok) return processes;
   const limitMs = Math.min(operationBudgetMs(context), timeoutMsOf(context));
-  const error = await findCheckError(context, service, service.healthChecks, limitMs);
-  return error === undefined ? success : failed(`the process runs, but ${error}`);
+  const { failure, notices = [] } = await runChecks(
+    context,
+    service,
+    service.healthChecks,
+    limitMs,
+  );
+  if (failure !== undefined) return failed(`the process runs, but ${failure}`);
+  return withWarnings(
+    success,
+    notices.map((notice) => ({ ...notice, harmless: true })),
+  );
 }
 
 /** Succeeds once all checks pass, so that neither the first monitor nor a dependent resource comes too early. */
@@ -53,7 +64,7 @@ export async function startService(
   for (let attemptMs = FIRST_ATTEMPT_MS; ;) {
     const from = context.monotonicNow();
     const limitMs = Math.min(attemptMs, Math.max(READY_POLL_MS, until - from));
-    const error = await findCheckError(context, service, checks, limitMs);
+    const { failure: error } = await runChecks(context, service, checks, limitMs);
     // Another server may have answered on the same port.
     const processes = await monitorServiceProcess(context, service);
     if (processes.code !== OCF.ok) return failed(processes.reason || 'the service has exited');
@@ -74,18 +85,21 @@ function timeoutMsOf({ meta }: OperationContext): number {
 }
 
 /** Runs the checks in order, and describes the first one that fails. They share the time limit. */
-async function findCheckError(
+async function runChecks(
   context: OperationContext,
   service: ServiceProcess,
   checks: readonly ServiceCheck[],
   limitMs: number,
-): Promise<string | undefined> {
+): Promise<CheckAnswer> {
+  const notices: CheckNotice[] = [];
   const until = context.monotonicNow() + limitMs;
   let leftMs = limitMs;
   for (const check of checks) {
-    const error = await runCheck(context, service, check, Math.max(1, Math.round(leftMs)));
-    if (error !== undefined) return `${check.parameter} failed: ${error}`;
+    const answer = await runCheck(context, service, check, Math.max(1, Math.round(leftMs)));
+    if (answer.failure !== undefined)
+      return { failure: `${check.parameter} failed: ${answer.failure}` };
+    notices.push(...(answer.notices ?? []));
     leftMs = until - context.monotonicNow();
   }
-  return undefined;
+  return { notices };
 }

@@ -60,7 +60,8 @@ void t.test('a port and a URL are checked', async (t) => {
   t.equal(readinessRequests, 3, 'only the start checks readiness');
   for (const [path, reason] of Object.entries({
     204: /^$/,
-    302: /^$/,
+    302: /HTTP status 500 at \/500/,
+    401: /^$/,
     endless: /^$/,
     404: /monitor_url failed: HTTP status 404/,
     reset: /socket hang up/,
@@ -70,6 +71,10 @@ void t.test('a port and a URL are checked', async (t) => {
       { reason },
       path,
     );
+  t.match(await perform('monitor', { command, monitor_url: `${base}/429` }), {
+    code: 0,
+    warnings: [{ code: 'check-refused', message: 'HTTP status 429' }],
+  });
   t.match(
     await perform('monitor', { command, monitor_url: `${base}/silent`, CRM_meta_timeout: '100' }),
     { code: 1, reason: /no response within 80 ms/ },

@@ -5,6 +5,7 @@ export {
   type ServiceClass,
   SYSTEMD_UNIT_TYPES,
   systemdUnitName,
+  UNIT_TIMEOUT_MS_MAX,
 } from './values/agent-name.ts';
 export { assert, InvariantError, assertNever } from './errors/assert.ts';
 export { concatBytes } from './data/bytes.ts';
@@ -121,7 +122,12 @@ export type { LogSeverity as Severity } from './logging/note.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';
 export {
   CHECK_KINDS,
+  CHECK_NOTICES,
+  CHECK_RECOVERIES,
+  type CheckAnswer,
   checkKindOf,
+  type CheckNotice,
+  type CheckRecovery,
   type CheckTarget,
   type NetworkCheckTarget,
   parseCheck,
@@ -151,6 +157,7 @@ export {
   type FenceAgentFacts,
   type FenceAgentKind,
 } from './values/fence-agents.ts';
+export { isBlockStorageAgent } from './values/storage-agents.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
 export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';
 export { describeSpaceTrend, nextSpaceTrend, type SpaceTrend } from './data/space-trend.ts';

@@ -1,7 +1,9 @@
 /** `@holdfast/base/network-check` checks a service with a TCP connection or an HTTP request. */
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { errorMessage } from './errors/text.ts';
-import type { NetworkCheckTarget } from './values/check-target.ts';
+import { wallClockNow } from './time/clock.ts';
+import type { CheckAnswer, CheckNotice, NetworkCheckTarget } from './values/check-target.ts';
 
 type Options = {
   readonly signal?: AbortSignal;
@@ -9,12 +11,38 @@ type Options = {
   readonly verifiesCertificate?: boolean;
 };
 
-/** Returns the reason why the check failed, or undefined if it passed. */
+type Response = {
+  readonly status: number;
+  readonly location: string | undefined;
+  readonly hasRetryAfter: boolean;
+  readonly certificate: CheckNotice | undefined;
+};
+
+const REDIRECTS_MAX = 10;
+const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+const REFUSALS: ReadonlySet<number> = new Set([401, 403, 429]);
+/** How long the body is read, so that the server does not log a broken connection for every check. */
+const BODY_WAIT_MS = 200;
+const CERTIFICATE_NOTICE_MS_MAX = 30 * 86_400_000;
+/** ACME clients renew when a third of the lifetime is left, so the notice comes only after they have failed. */
+const CERTIFICATE_NOTICE_FRACTION = 1 / 5;
+
+/** Returns the reason why a client could not use the service, or undefined if it could. A refusal is such a reason. */
 export async function runNetworkCheck(
   check: NetworkCheckTarget,
   timeoutMs: number,
-  { signal, verifiesCertificate = false }: Options = {},
+  options: Options = {},
 ): Promise<string | undefined> {
+  const { failure, notices = [] } = await queryService(check, timeoutMs, options);
+  return failure ?? notices.find(({ code }) => code === 'check-refused')?.message;
+}
+
+/** Distinguishes a service that has failed from one that works, but refuses the request or has an old certificate. */
+export async function queryService(
+  check: NetworkCheckTarget,
+  timeoutMs: number,
+  { signal, verifiesCertificate = false }: Options = {},
+): Promise<CheckAnswer> {
   const attempt = new AbortController();
   const abort = (): void => {
     attempt.abort();
@@ -23,13 +51,14 @@ export async function runNetworkCheck(
   signal?.addEventListener('abort', abort);
   try {
     if (check.kind === 'url')
-      return await requestUrl(check.url, attempt.signal, verifiesCertificate);
+      return await followUrl(check.url, attempt.signal, verifiesCertificate);
     await openPort(check, attempt.signal);
-    return undefined;
+    return {};
   } catch (cause) {
-    return attempt.signal.aborted
-      ? `no response within ${timeoutMs} ms`
-      : errorMessage(cause).trim();
+    if (attempt.signal.aborted) return { failure: `no response within ${timeoutMs} ms` };
+    return (cause as NodeJS.ErrnoException).code === 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'
+      ? refusal('the server requires a client certificate')
+      : { failure: errorMessage(cause).trim() };
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener('abort', abort);
@@ -48,14 +77,64 @@ function openPort(
   });
 }
 
-/** How long the body is read, so that the server does not log a broken connection for every check. */
-const BODY_WAIT_MS = 200;
-
-function requestUrl(
-  url: URL,
+/**
+ * Another port of the host may belong to a proxy in front of the pair, or serve only a host name that the check does
+ * not use. After a redirect to such a port, only a timeout or a server error shows that the service has failed.
+ */
+async function followUrl(
+  first: URL,
   signal: AbortSignal,
-  rejectUnauthorized: boolean,
-): Promise<string | undefined> {
+  verifiesCertificate: boolean,
+): Promise<CheckAnswer> {
+  let url = first;
+  let certificate: CheckNotice | undefined;
+  const withCertificate = ({ notices = [], ...answer }: CheckAnswer): CheckAnswer => ({
+    ...answer,
+    notices: certificate === undefined ? notices : [...notices, certificate],
+  });
+  for (let count = 0; count <= REDIRECTS_MAX; count += 1) {
+    const isElsewhere = url.origin !== first.origin;
+    // The query may contain a token.
+    const place = count === 0 ? '' : ` at ${isElsewhere ? url.origin : ''}${url.pathname}`;
+    const response = await requestUrl(url, signal, verifiesCertificate).catch((cause: unknown) => {
+      if (!isElsewhere || signal.aborted) throw cause;
+      return errorMessage(cause).trim();
+    });
+    if (typeof response === 'string') return withCertificate(refusal(`${response}${place}`));
+    certificate ??= response.certificate;
+    const next = redirectTarget(url, response);
+    if (next === undefined) return withCertificate(readStatus(response, place, isElsewhere));
+    url = next;
+  }
+  // A site that requires a cookie redirects a client without one forever.
+  return withCertificate(refusal(`more than ${REDIRECTS_MAX} redirects`));
+}
+
+/** Returns undefined unless the response redirects to the same host. */
+function redirectTarget(url: URL, { status, location }: Response): URL | undefined {
+  if (!REDIRECTS.has(status) || location === undefined || !URL.canParse(location, url.href))
+    return undefined;
+  const next = new URL(location, url);
+  return next.hostname === url.hostname && /^https?:$/.test(next.protocol) ? next : undefined;
+}
+
+function readStatus(
+  { status, hasRetryAfter }: Response,
+  place: string,
+  isElsewhere: boolean,
+): CheckAnswer {
+  if (status >= 200 && status < 400) return {};
+  const text = `HTTP status ${status}${place}`;
+  // Maintenance pages and load shedding announce that the request can be repeated later.
+  const isDeliberate = REFUSALS.has(status) || (status === 503 && hasRetryAfter);
+  return isDeliberate || (isElsewhere && status < 500) ? refusal(text) : { failure: text };
+}
+
+function refusal(message: string): CheckAnswer {
+  return { notices: [{ code: 'check-refused', message }] };
+}
+
+function requestUrl(url: URL, signal: AbortSignal, rejectUnauthorized: boolean): Promise<Response> {
   const { get } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
   const options = {
     signal,
@@ -65,14 +144,32 @@ function requestUrl(
   };
   return new Promise((resolve, reject) => {
     get(url, options, (response) => {
-      const { statusCode = 0 } = response;
+      const { statusCode = 0, headers, socket } = response;
       setTimeout(() => response.destroy(), BODY_WAIT_MS).unref();
+      resolve({
+        status: statusCode,
+        location: headers.location,
+        hasRetryAfter: headers['retry-after'] !== undefined,
+        certificate: url.protocol === 'https:' ? certificateNotice(url, socket) : undefined,
+      });
       response.resume();
-      resolve(statusCode >= 200 && statusCode < 400 ? undefined : `HTTP status ${statusCode}`);
     })
       .on('error', reject)
       .on('close', () => {
-        resolve('the connection was closed without a response');
+        reject(new Error('the connection was closed without a response'));
       });
   });
+}
+
+function certificateNotice({ host }: URL, socket: Socket): CheckNotice | undefined {
+  const { valid_from: from, valid_to: to } = (socket as TLSSocket).getPeerCertificate();
+  const endMs = Date.parse(to);
+  const leftMs = endMs - wallClockNow();
+  const noticeMs = (endMs - Date.parse(from)) * CERTIFICATE_NOTICE_FRACTION;
+  if (!(leftMs < Math.min(noticeMs, CERTIFICATE_NOTICE_MS_MAX))) return undefined;
+  const time = new Date(endMs).toISOString().replace(/T(\d+:\d+).*/, ' $1 UTC');
+  return {
+    code: 'service-certificate',
+    message: `the certificate of ${host} ${leftMs < 0 ? 'expired' : 'expires'} on ${time}`,
+  };
 }

@@ -36,3 +36,6 @@ export function systemdUnitName(type: string): string {
     ? type
     : `${type}.service`;
 }
+
+/** The longest start or stop that a unit's own settings can obtain. */
+export const UNIT_TIMEOUT_MS_MAX = 2 * 3_600_000;

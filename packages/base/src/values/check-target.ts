@@ -10,7 +10,36 @@ export type NetworkCheckTarget =
 
 export type CheckTarget =
   | NetworkCheckTarget
-  | { readonly kind: 'command'; readonly command: readonly string[] };
+  | {
+      readonly kind: 'command';
+      readonly command: readonly string[];
+      readonly directory?: string | undefined;
+    };
+
+export const CHECK_NOTICES = ['check-refused', 'service-certificate'] as const;
+
+/** Something that an administrator should know about a service that works. A restart would not change it. */
+export type CheckNotice = {
+  readonly code: (typeof CHECK_NOTICES)[number];
+  readonly message: string;
+};
+
+/** The result of one attempt. It has passed unless it has a `failure`. */
+export type CheckAnswer = {
+  readonly failure?: string | undefined;
+  readonly notices?: readonly CheckNotice[];
+};
+
+/**
+ * How the cluster recovers from a failed check:
+ *
+ * - `move-alone`: the service moves, unless that would restart another service.
+ * - `move`: the service moves.
+ * - `count`: the failure counts toward `migration-threshold`.
+ */
+export const CHECK_RECOVERIES = ['move-alone', 'move', 'count'] as const;
+
+export type CheckRecovery = (typeof CHECK_RECOVERIES)[number];
 
 const PORT = /^(?:tcp:\/\/)?(?:([\w.-]+):|\[([\w:.%-]+)\]:)?(\d+)$/;
 

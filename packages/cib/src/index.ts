@@ -161,7 +161,8 @@ export {
   parseCibScore,
   type Role,
 } from './model/literals.ts';
-export { readCibStatus, statusToXml } from './read/status.ts';
+export { readCibStatus } from './read/status.ts';
+export { statusToXml } from './model/status-xml.ts';
 export {
   CIB_FILE_VARIABLES,
   cibFileOfEnvironment,
@@ -204,7 +205,11 @@ export {
 } from './options/typed-options.ts';
 export { addMissingValues, hasRule, mergeNvSets } from './options/merge-nvsets.ts';
 export { CLONE_INSTANCES_MAX } from './verify/amounts.ts';
-export { instanceAttributesOf, metaAttributesOf } from './options/merged-attributes.ts';
+export {
+  hasServiceCheck,
+  instanceAttributesOf,
+  metaAttributesOf,
+} from './options/merged-attributes.ts';
 export {
   compareCibVersions,
   formatCibVersion,

@@ -195,6 +195,8 @@ export type ControllerState = {
   /** The view in which this node has last removed the marks of a cluster shutdown. */
   marksReleasedIn?: string | undefined;
   readonly runs: Map<string, ResourceRuns>;
+  /** The milliseconds after which the last start of each resource was given up (`dc/action-timeouts.ts`). */
+  readonly expiredStarts: Map<string, number>;
   /** When to retry a failed write of the committed configuration. */
   storeAgainAt: Instant | undefined;
   readonly alerted: AlertedState;
@@ -279,6 +281,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     unconfirmed: undefined,
     leavingSince: undefined,
     runs: new Map(),
+    expiredStarts: new Map(),
     storeAgainAt: undefined,
     alerted: { view: '', members: new Map(), attributes: new Map(), fenceLimits: [] },
     unfencingAgents: new Set(),

@@ -1,6 +1,6 @@
 /** The executor's state for one resource: its queued, running and recurring operations. */
 import type { CallId, Instant, Milliseconds, ResourceId } from '@holdfast/base';
-import type { Operation, OperationResult, OperationWarning } from './protocol.ts';
+import type { FailedCheck, Operation, OperationResult, OperationWarning } from './protocol.ts';
 
 export type ResourceWarnings = {
   /** Warnings keyed by the interval of the monitor that reported them, or by 0 for any other operation. */
@@ -80,8 +80,8 @@ export type Recurring = {
   lastReport: string | undefined;
   /** How many failures in a row were tolerated, or `ended` if none is tolerated until the next success. */
   tolerated?: number | 'ended';
-  /** The reason with which the next run fails, because the resource's service check has failed. */
-  checkFailure?: string | undefined;
+  /** Set if the next run must fail, because the resource's service check has failed. */
+  checkFailure?: FailedCheck | undefined;
 };
 
 export type ResourceQueue = {
@@ -90,6 +90,8 @@ export type ResourceQueue = {
   recurring: Recurring[];
   /** The operation with which the resource was last started or found running. A stop uses its parameters (C1.1.5). */
   startedWith: Operation | undefined;
+  /** The latest `invocation` that an operation has reported. It changes if the service is restarted from outside. */
+  invocation?: string | undefined;
 };
 
 /** Plain data, owned by one caller. Only `stepExecutor` modifies it. */

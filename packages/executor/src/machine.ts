@@ -206,7 +206,9 @@ function applyOwnTimeout(
     if (running?.kind !== 'alive' || running.call !== input.call) continue;
     const { op, startedAt } = running;
     if (op.timeoutLimitMs === undefined) continue;
-    const timeoutMs = milliseconds(Math.min(input.timeoutMs, op.timeoutLimitMs));
+    const timeoutMs = milliseconds(
+      Math.max(op.timeoutMs, Math.min(input.timeoutMs, op.timeoutLimitMs)),
+    );
     lane.running = {
       ...running,
       op: { ...op, timeoutMs },
@@ -241,7 +243,8 @@ function rearm(lane: ResourceQueue, op: Operation, result: OperationResult, now:
 }
 
 function remember(lane: ResourceQueue, op: Operation, result: OperationResult): void {
-  const { rc, status } = result;
+  const { rc, status, invocation = lane.invocation } = result;
+  lane.invocation = invocation;
   if (op.intervalMs > 0 || status !== 'done') return;
   if (SHOWS_PARAMETERS.has(op.task) && isRunningResult(result)) lane.startedWith = op;
   if (op.task === 'stop' && rc === OCF.ok) lane.startedWith = undefined;

@@ -67,7 +67,7 @@ export function withCheckFailure(
 ): OperationResult {
   const monitor = lane.recurring.find((each) => isSameOperationKey(each.op, op));
   if (monitor?.checkFailure === undefined || lane.running?.kind !== 'alive') return result;
-  const reason = monitor.checkFailure;
+  const { reason, recovery } = monitor.checkFailure;
   monitor.checkFailure = undefined;
   monitor.tolerated = 'ended';
   if (!isRunningResult(result)) return result;
@@ -76,6 +76,7 @@ export function withCheckFailure(
     ...result,
     rc: isPromoted ? OCF.promotedFailed : OCF.error,
     reason,
+    checkRecovery: recovery,
     isRepeatable: false,
   };
 }

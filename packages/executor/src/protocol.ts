@@ -1,5 +1,13 @@
 /** The executor's inputs and effects. */
-import type { AgentName, CallId, EpochMs, Milliseconds, Note, ResourceId } from '@holdfast/base';
+import type {
+  AgentName,
+  CallId,
+  CheckRecovery,
+  EpochMs,
+  Milliseconds,
+  Note,
+  ResourceId,
+} from '@holdfast/base';
 
 /** An operation on a resource. It runs once if `intervalMs` is 0, and otherwise recurs until it is canceled. */
 export type Operation = {
@@ -9,7 +17,7 @@ export type Operation = {
   readonly intervalMs: Milliseconds;
   /** The timeout, or 0 for no limit. */
   readonly timeoutMs: Milliseconds;
-  /** If set, a systemd unit's own timeout replaces `timeoutMs`, up to this limit. */
+  /** If set, a systemd unit's own timeout extends `timeoutMs`, up to this limit. */
   readonly timeoutLimitMs?: Milliseconds;
   readonly startDelayMs: Milliseconds;
   /** Instance attributes and `CRM_meta_*` values, exactly as they are passed to the agent's environment. */
@@ -55,6 +63,10 @@ export type OperationResult = {
    * support reloading or did not report them.
    */
   readonly restartParameters?: readonly string[];
+  /** Set if a service check has failed this monitor. */
+  readonly checkRecovery?: CheckRecovery;
+  /** Identifies the run of the service that the operation has found, if the agent can tell one run from the next. */
+  readonly invocation?: string;
   /** Whether the driver can repeat the operation on its own until the result changes. See `repeat`. */
   readonly isRepeatable?: boolean | undefined;
 };
@@ -77,6 +89,8 @@ export type RepeatEnded = { readonly kind: 'repeat-ended'; readonly call: CallId
   | { readonly dueInMs: Milliseconds }
 );
 
+export type FailedCheck = { readonly reason: string; readonly recovery: CheckRecovery };
+
 export type ExecutorInput =
   | { readonly kind: 'execute'; readonly op: Operation }
   /** Cancels a recurring operation. The cancellation is reported exactly once, even if there was no such operation. */
@@ -98,7 +112,7 @@ export type ExecutorInput =
   /** A process of the resource has exited, so its most frequent monitor is due now. The driver limits the rate. */
   | { readonly kind: 'process-exited'; readonly resource: string }
   /** Makes the most frequent monitor due. With `failure`, that run fails even if the agent finds the resource running. */
-  | { readonly kind: 'monitor-due'; readonly resource: string; readonly failure?: string }
+  | { readonly kind: 'monitor-due'; readonly resource: string; readonly failure?: FailedCheck }
   /**
    * Refuses the queued operations because they were requested in a membership view that has ended. Recurring
    * operations wait for the next tick.

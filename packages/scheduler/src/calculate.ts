@@ -13,6 +13,12 @@ import { scheduleForStatus } from './actions/findings.ts';
 import { scheduleRemovedCountClearing, createProbes } from './actions/probes.ts';
 import { assignAll } from './assign/assign.ts';
 import { applyNodeCriteria, unpackConstraints } from './constraints/all-constraints.ts';
+import {
+  applyCheckBans,
+  findCheckBans,
+  harmfulCheckBan,
+  stopUnrecoveredPrograms,
+} from './constraints/check-failures.ts';
 import { applyLinkBans, findLinkBans, futileLinkBans } from './constraints/client-links.ts';
 import {
   applyMigrationPins,
@@ -73,25 +79,27 @@ function scheduleActions(
 
 function assignResources(
   input: ScheduleCalculationInput,
-  waivedLinkBans: readonly string[],
+  waivedBans: readonly string[],
   pins: MigrationPins,
 ): SchedulerWork {
   const { cib, now, wantsScores = false, isExplained = false } = input;
   const cluster = readClusterStatus(cib, now, isExplained);
   for (const part of everyResourcePart(cluster.resources)) decideNextRole(part, 'status-read');
   const work = newSchedulerWork(cluster, wantsScores);
+  stopUnrecoveredPrograms(work);
   scheduleForStatus(work);
-  const linkBans = findLinkBans(cluster, waivedLinkBans);
+  const checkBans = findCheckBans(cluster, waivedBans);
+  const linkBans = findLinkBans(cluster, waivedBans);
   unpackConstraints(work, applyMigrationPins(cluster, pins));
   applyNodeCriteria(work);
+  applyCheckBans(checkBans);
   applyLinkBans(linkBans);
   for (const resource of cluster.resources) orderInternally(work, resource);
   scheduleForConfigChanges(work);
   assignAll(work);
   const revised = revisedMigrationPins(cluster, pins);
-  if (revised !== undefined) return assignResources(input, waivedLinkBans, revised);
-  const futile = futileLinkBans(cluster, linkBans);
-  return futile.length === 0
-    ? work
-    : assignResources(input, [...waivedLinkBans, ...futile], new Map());
+  if (revised !== undefined) return assignResources(input, waivedBans, revised);
+  const harmful = harmfulCheckBan(cluster, checkBans);
+  const futile = harmful === undefined ? futileLinkBans(cluster, linkBans) : [harmful];
+  return futile.length === 0 ? work : assignResources(input, [...waivedBans, ...futile], new Map());
 }

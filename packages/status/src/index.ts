@@ -91,6 +91,7 @@ export {
   isFencingAvailable,
   hasUnreachableNodeStatus,
   markNodeStatusUnclean,
+  addStopFinding,
 } from './read/fencing.ts';
 export {
   isResourceFenceReason,
@@ -158,4 +159,14 @@ export {
 } from './service/addresses.ts';
 export { isMigrating } from './service/migration.ts';
 export { withNeededResources } from './outage/dependencies.ts';
-export { type CheckedService, checkedServices } from './service/checks.ts';
+export {
+  type CheckedService,
+  checkedPrograms,
+  checkedServices,
+  movedResource,
+} from './service/checks.ts';
+export { type CheckFailure, checkFailures } from './service/check-failures.ts';
+export { isFilesystem, isProgram, needsStorage } from './service/parts.ts';
+export { allowedStartMs, START_TIME_MS } from './service/start-time.ts';
+export { onFailOf } from './read/on-fail.ts';
+export { isLastFailure, recordedResourceName } from './read/recoverable-failures.ts';

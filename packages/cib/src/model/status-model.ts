@@ -2,7 +2,7 @@
  * The typed model of the status section, which holds what nodes report as opposed to what is configured. It can be
  * serialized as JSON and sent to a joining node. Its fields correspond to those of `<node_state>` and `<lrm_rsc_op>`.
  */
-import type { AgentName, NodeName } from '@holdfast/base';
+import type { AgentName, CheckRecovery, NodeName } from '@holdfast/base';
 
 /** One `<lrm_rsc_op>`: the last result of one operation of one resource on one node. */
 export type HistoryEntry = {
@@ -38,6 +38,8 @@ export type HistoryEntry = {
   readonly opSecureDigest: string | undefined;
   /** Set if the daemon has removed the digests, because the reader may not see the parameters' secrets. */
   readonly areDigestsMasked?: boolean;
+  /** Set if a service check has failed this monitor, and the resource has not been started on the node since. */
+  readonly checkRecovery?: CheckRecovery | undefined;
   readonly onNode: NodeName | undefined;
   readonly migrateSource: string | undefined;
   readonly migrateTarget: string | undefined;

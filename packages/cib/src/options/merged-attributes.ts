@@ -1,4 +1,5 @@
 /** Merges attribute sets into string values. `typed-options.ts` converts them to typed values. */
+import { everyResource } from '../model/every-resource.ts';
 import type { Configuration, NvSet, Primitive, Resource } from '../model/model.ts';
 import type { RuleContext } from '../rules/rules.ts';
 import { addMissingValues, mergeNvSets } from './merge-nvsets.ts';
@@ -60,4 +61,14 @@ function inLayers(
   const values = new Map<string, string>();
   for (const sets of layers) addMissingValues(values, mergeNvSets(sets, context));
   return values;
+}
+
+/** Returns true if the top-level resource, or any part of it, has the meta-attribute `service-check`. */
+export function hasServiceCheck(
+  configuration: Pick<Configuration, 'resourceDefaults'>,
+  top: Resource,
+): boolean {
+  return [...everyResource([top])].some(
+    (part) => (metaAttributesOf(configuration, part).get('service-check') ?? '').trim() !== '',
+  );
 }

@@ -6,7 +6,7 @@ import { multicastClusterCommand } from '../emit-effects.ts';
 import { multicastFenceOrder } from '../fencing/fence-executor.ts';
 import type { ControllerState } from '../state.ts';
 import type { DcActionInFlight, DcWalk } from './runner-state.ts';
-import { withUnitTimeoutLimit } from './unit-timeouts.ts';
+import { withExtendedTimeout } from './action-timeouts.ts';
 import { scheduledFenceAction } from '../resume/facts.ts';
 import { fenceActionWithinLimit } from '../fence-limits/node-limits.ts';
 
@@ -33,7 +33,7 @@ export function sendDcAction(
   };
   switch (action.kind) {
     case 'resource': {
-      const sent = withUnitTimeoutLimit(state.store.configuration, action);
+      const sent = withExtendedTimeout(state, action);
       track((sent.timeoutLimitMs ?? sent.timeoutMs) + sent.startDelayMs);
       multicastClusterCommand(state, { kind: 'execute', transitionKey: key, action: sent });
       break;

@@ -28,6 +28,7 @@ import {
 } from './operation-history.ts';
 import { beginOperation } from './operations-under-way.ts';
 import { trackShutdownLock } from './shutdown-locks.ts';
+import { noteExpiredStart } from '../dc/action-timeouts.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
 import { completeDcTransitionAction, noteDcActionFailure } from '../dc/walks.ts';
 
@@ -104,6 +105,7 @@ function applyResult(
   countOperationResult(state, where, entry, now);
   countShortRun(state, where, entry, now);
   noteResultForBans(state, where, entry, now);
+  noteExpiredStart(state, action, entry);
   if (sender === localNodeName(state)) onOwnResultDelivered(state, action, entry);
   const hasFailed = isFailedOperation(entry);
   const what = describeOperation(action, sender);

@@ -95,6 +95,7 @@ export function finishedHistoryEntry(
     lastRun: Math.floor(result.startedAt / 1000),
     execMs: Math.round(result.execMs),
     queueMs: Math.round(finished.queueMs),
+    ...(result.checkRecovery !== undefined && { checkRecovery: result.checkRecovery }),
   };
   const isComplaint = isFailedOperation(entry) || effectiveRc(entry.rc) !== entry.rc;
   return isComplaint ? { ...entry, exitReason: result.reason } : entry;
@@ -172,6 +173,7 @@ export function addHistoryEntry(
   if (entry.task === 'notify') return history;
   const found = history.find((each) => each.resource === resource);
   let ops = found?.ops ?? [];
+  if (isArrival(entry)) ops = ops.map(withoutCheckRecovery);
   for (const id of filedUnder(entry, resource)) {
     const filed = { ...entry, id };
     ops = ops.some((op) => op.id === id)
@@ -182,6 +184,16 @@ export function addHistoryEntry(
   return found === undefined
     ? [...history, updated]
     : history.map((each) => (each === found ? updated : each));
+}
+
+function isArrival({ task, opStatus }: HistoryEntry): boolean {
+  return (task === 'start' || task === 'migrate_from') && opStatus !== PENDING_STATUS;
+}
+
+/** The failure stays in the history, but no longer keeps the resource away from the node. */
+function withoutCheckRecovery(entry: HistoryEntry): HistoryEntry {
+  const { checkRecovery, ...rest } = entry;
+  return checkRecovery === undefined ? entry : rest;
 }
 
 /** Removes a canceled recurring operation from the history (C4.6). */
@@ -211,8 +223,12 @@ export function resourceBaseName(resource: string): string {
   return resource.replace(/:\d+$/, '');
 }
 
-/** Returns true if the result counts as a failure of its resource (C4.8.2). */
+/**
+ * Returns true if the result counts as a failure of its resource (C4.8.2). A member before 0.6.0 counts every failed
+ * service check, which is what it needs as the DC, because its scheduler moves a service only at the threshold.
+ */
 export function isCountedFailure(entry: HistoryEntry): boolean {
+  if ((entry.checkRecovery ?? 'count') !== 'count') return false;
   const isCounted =
     entry.intervalMs > 0 || ['start', 'stop', 'promote', 'demote', 'asyncmon'].includes(entry.task);
   return isCounted && isFailedOperation(entry);

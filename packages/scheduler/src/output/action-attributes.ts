@@ -16,6 +16,8 @@ import { operationMetaAttributes } from './operation-meta.ts';
 
 /** Version of the rules by which actions are generated. */
 const FEATURE_SET = '3.19.0';
+/** A program that has stopped responding usually ignores the request to stop, too. */
+const BRIEF_STOP_MS = 5000;
 
 /**
  * Returns the attributes of an action. Parameters keep their names, and attributes added by the cluster have the
@@ -51,6 +53,8 @@ export function attributesAnywhere(
   for (let each = resource; each !== undefined; each = each.parent) {
     for (const [name, value] of ofResource(each)) values.set(name, value);
   }
+  if (action.task === 'stop' && resource !== undefined && work.briefStops.has(resource))
+    values.set('CRM_meta_stop_grace', String(BRIEF_STOP_MS));
   const around = resource === undefined ? [] : [...ofSurroundings(resource), ...ofHost(action)];
   for (const [name, value] of around) values.set(name, value);
   return values;

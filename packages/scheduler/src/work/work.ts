@@ -69,6 +69,8 @@ export type SchedulerWork = {
   /** Resources whose node scores already include promotion scores. */
   readonly promotionAdded: Set<ClusterResource>;
   readonly promotionCombined: Set<ClusterResource>;
+  /** Programs that get little time to stop, because their service check has failed. */
+  readonly briefStops: Set<ClusterResource>;
   readonly checkLater: (() => void)[];
 };
 
@@ -115,6 +117,7 @@ export function newSchedulerWork(cluster: Cluster, wantsScores: boolean): Schedu
     choosingRoles: new Set(),
     promotionAdded: new Set(),
     promotionCombined: new Set(),
+    briefStops: new Set(),
     checkLater: [],
   };
 }

@@ -14,6 +14,7 @@ import { primitivesOf, resourceStatusTargetRole, topAncestorOf } from '../read/m
 import { instanceParameters } from '../read/parameters.ts';
 import { addressParameters, floatingAddresses, tiedResources } from './addresses.ts';
 import { isMigrating } from './migration.ts';
+import { isProgram } from './parts.ts';
 
 export type CheckedService = {
   /** The primitive, or one of its instances. */
@@ -46,7 +47,10 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
     const parts = primitivesOf(top).filter(({ isRemoved }) => !isRemoved);
     return [...new Map(parts.map((part) => [part.xmlId, part])).values()].flatMap((resource) => {
       const configured = configuredTarget(resource);
-      const target = configured ?? agentTarget(cluster, resource);
+      const target =
+        configured === undefined
+          ? agentTarget(cluster, resource)
+          : inWorkingDirectory(cluster, resource, configured);
       if (target === undefined) return [];
       tiedTo ??= tiedResources(cluster);
       const addresses = floatingAddresses(tiedTo(resource));
@@ -68,6 +72,31 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
       };
     });
   });
+}
+
+/**
+ * Returns the programs that the resource's check covers. In a group, these begin after the previous member that has a
+ * check of its own.
+ */
+export function checkedPrograms(resource: ClusterResource): readonly ClusterResource[] {
+  const members = resource.parent?.variant === 'group' ? resource.parent.children : [];
+  const earlier = members.slice(0, Math.max(0, members.indexOf(resource)));
+  const previous = earlier.findLastIndex((each) => configuredTarget(each) !== undefined);
+  return [...earlier.slice(previous + 1).filter(isProgram), resource];
+}
+
+/**
+ * Returns the top-level resource that leaves a node if the check fails there. A clone runs on every node, so its address
+ * leaves instead. The agents of a promotable clone elect its primary, which is therefore not moved in this way.
+ */
+export function movedResource(
+  cluster: Cluster,
+  resource: ClusterResource,
+): ClusterResource | undefined {
+  const top = topAncestorOf(resource);
+  if (top.variant === 'primitive' || top.variant === 'group') return top;
+  const [address] = top.isPromotable ? [] : floatingAddresses(tiedResources(cluster)(top));
+  return address && topAncestorOf(address);
 }
 
 function servingNodes(part: ClusterResource): readonly ClusterNode[] {
@@ -96,6 +125,16 @@ function configuredTarget(resource: ClusterResource): CheckTarget | undefined {
     (each) => each.active.length === 0 && resourceStatusTargetRole(each) === 'Stopped',
   );
   return members.at(stopped > 0 ? stopped - 1 : -1) === resource ? target : undefined;
+}
+
+function inWorkingDirectory(
+  cluster: Cluster,
+  resource: ClusterResource,
+  target: CheckTarget,
+): CheckTarget {
+  if (target.kind !== 'command' || !hasOwnCheck(resource.agent)) return target;
+  const directory = instanceParameters(cluster, resource, resource.active[0]).get('directory');
+  return { ...target, directory };
 }
 
 function agentTarget(cluster: Cluster, resource: ClusterResource): CheckTarget | undefined {

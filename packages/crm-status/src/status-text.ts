@@ -23,6 +23,7 @@ import {
   statusBulletLine,
   statusTimeText,
 } from '@holdfast/status';
+import type { FindingCode } from './findings/codes.ts';
 import { fenceHistoryLine } from './fence-line.ts';
 import { failedFenceLines, fenceProofSentence, unverifiedPowerSentence } from './fence-text.ts';
 import { briefWarnings, hasRunningServices, servicesText, warningLines } from './findings/text.ts';
@@ -212,15 +213,22 @@ function summaryLines({
     `* ${plural(found.nodes.length, 'node')} configured`,
     `* ${instancesText(found)}`,
     ...failoverLines(failover, now.getTime()).map(statusBulletLine),
-    ...(failover?.rehearsal?.isGood === true ? delayOfferLines(findings) : []),
+    // The user does not see the end of a rehearsal that has power-cycled both nodes.
+    ...(failover?.rehearsal?.isGood === true
+      ? offerLines(findings, 'fence-delay-long', 'Faster failover')
+      : []),
+    ...offerLines(findings, 'recipe-outdated', 'Shorter outages'),
   ];
 }
 
-/** The user does not see the end of a rehearsal that has power-cycled both nodes. */
-function delayOfferLines(findings: StatusWithFindings['findings']): readonly string[] {
+function offerLines(
+  findings: StatusWithFindings['findings'],
+  offered: FindingCode,
+  title: string,
+): readonly string[] {
   return findings
-    .filter(({ code, isAccepted }) => code === 'fence-delay-long' && !isAccepted)
-    .map(({ text, fix }) => statusBulletLine(`Faster failover: ${text} (${fix ?? ''})`));
+    .filter(({ code, isAccepted }) => code === offered && !isAccepted)
+    .map(({ text, fix }) => statusBulletLine(`${title}: ${text} (${fix ?? ''})`));
 }
 
 function instancesText(found: Cluster): string {

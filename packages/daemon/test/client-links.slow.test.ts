@@ -30,14 +30,15 @@ const ROWS = [
 ] as const;
 
 for (const [title, script, starts, site] of ROWS)
-  void t.test(title, async (t) => {
-    const pair = await servedPair(site);
+  void t.test(title, (t) => {
+    const pair = servedPair(site);
     for (const [nodes = '', ms] of script.split(' ').map((step) => step.split(':'))) {
       pair.unplugged.clear();
       for (const node of nodes) pair.unplugged.add(node);
-      await pair.pass(Number(ms));
+      pair.pass(Number(ms));
     }
     t.same([pair.starts, pair.isRunning], [starts, true]);
+    t.end();
   });
 
 void t.test('a loss that the ring could not deliver is never published as down', (t) => {

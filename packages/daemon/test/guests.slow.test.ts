@@ -22,11 +22,12 @@ const GUEST = {
 const CHECKED = { ...GUEST, meta: { ...GUEST.meta, 'service-check': 'http://192.0.2.10/' } };
 const MOVED = { ...CHECKED, constraints: locationXml('site', 'b', 'INFINITY') };
 
-void t.test('a pulled cable migrates a guest', async (t) => {
-  const pair = await servedPair(GUEST);
+void t.test('a pulled cable migrates a guest', (t) => {
+  const pair = servedPair(GUEST);
   pair.unplugged.add('a');
-  await pair.pass(2000);
+  pair.pass(2000);
   t.same([pair.starts, pair.arrivals], ['a', 'b']);
+  t.end();
 });
 
 void t.test("only the uplinks of a guest's bridges count", (t) => {
@@ -50,42 +51,46 @@ void t.test("only the uplinks of a guest's bridges count", (t) => {
 
 void t.test(
   'a guest is checked after a migration, and every boot gets the whole start timeout',
-  async (t) => {
-    const pair = await servedPair(CHECKED);
+  (t) => {
+    const pair = servedPair(CHECKED);
     pair.configure(MOVED);
-    await pair.pass(10_000);
+    pair.pass(10_000);
     pair.respond = () => 'refused';
-    await pair.pass(170_000);
-    t.same([pair.starts, pair.arrivals], ['ab', 'b']);
-    t.same(pair.records.get('a'), [], 'the standby reports nothing during the boot');
-    await pair.pass(80_000);
-    t.equal(pair.starts, 'abb');
+    pair.pass(170_000);
+    t.same([pair.starts, pair.arrivals], ['aa', 'b']);
+    t.has(
+      pair.records.get('b'),
+      [{ clientFailure: null }],
+      'the standby reports nothing during the boot',
+    );
+    pair.pass(200_000, 10_000);
+    t.equal(pair.starts, 'aab');
+    t.end();
   },
 );
 
-void t.test(
-  'a check that has never passed does not restart a guest after a migration',
-  async (t) => {
-    const pair = await servedPair(GUEST);
-    pair.respond = () => 'refused';
-    for (const site of [CHECKED, MOVED]) {
-      pair.configure(site);
-      await pair.pass(300_000, 30_000);
-    }
-    t.same([pair.starts, pair.arrivals], ['a', 'b']);
-  },
-);
-
-void t.test('the outage of a guest is reported while it still has time to reboot', async (t) => {
-  const meta = { ...CHECKED.meta, 'service-check-timeout': '5min' };
-  const pair = await servedPair({ ...GUEST, meta });
+void t.test('a check that has never passed does not restart a guest after a migration', (t) => {
+  const pair = servedPair(GUEST);
   pair.respond = () => 'refused';
-  await pair.pass(40_000);
+  for (const site of [CHECKED, MOVED]) {
+    pair.configure(site);
+    pair.pass(300_000, 30_000);
+  }
+  t.same([pair.starts, pair.arrivals], ['a', 'b']);
+  t.end();
+});
+
+void t.test('the outage of a guest is reported while it still has time to reboot', (t) => {
+  const meta = { ...CHECKED.meta, 'service-check-timeout': '5min' };
+  const pair = servedPair({ ...GUEST, meta });
+  pair.respond = () => 'refused';
+  pair.pass(40_000);
   t.has(pair.records.get('a'), [{ isPassing: false, failure: 'refused', recoveries: 0 }]);
   pair.respond = () => undefined;
-  await pair.pass(15_000);
+  pair.pass(15_000);
   t.has(pair.records.get('a'), [{ isPassing: true, failure: null }]);
   t.equal(pair.starts, 'a');
+  t.end();
 });
 
 void t.test('a rehearsal allows for the migration or the boot', (t) => {

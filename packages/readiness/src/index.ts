@@ -21,6 +21,6 @@ export { needsFailover, runningServices, metaList } from './services.ts';
 export { withAcceptance } from './findings/acceptance.ts';
 export { cibFileFindings, collectFindings } from './findings/collect.ts';
 export { fencingSettingFindings } from './findings/fencing.ts';
-export type { ServiceCheckFacts, ServiceCheckRecord } from './findings/service-checks.ts';
+export type { ServiceCheckFacts } from './findings/service-checks.ts';
 export type { FindingsInput } from './findings/input.ts';
 export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './findings/nodes.ts';

@@ -29,6 +29,7 @@ function codes(
 
 const CHECKED = 'follow-link=true service-check=80';
 const rehearsed = ['web'];
+const UNEVENTFUL = { recoveries: 0, backoffs: 0, expiredMs: 0, startLimitMs: null, notices: [] };
 
 void t.test('a failover is proven only with a followed link and a rehearsed check', (t) => {
   t.same(codes(''), ['link-not-followed', 'no-service-check']);
@@ -45,7 +46,7 @@ void t.test('a check that passes without the last member needs a rehearsal too',
     'primitive mail systemd:mail op monitor interval=10s meta target-role=Stopped',
     'group office api mail meta service-check=81',
   ];
-  const passing = { isPassing: true, recoveries: 0, failure: null, clientFailure: null };
+  const passing = { ...UNEVENTFUL, isPassing: true, failure: null, clientFailure: null };
   const records = [{ node: 'a', resource: 'api', ...passing }];
   t.same(codes(CHECKED, { rehearsed }, ...lines), []);
   t.same(codes(CHECKED, { rehearsed, records }, ...lines), ['check-not-rehearsed']);
@@ -57,7 +58,7 @@ void t.test('failed checks and dead links are causes', (t) => {
     node: 'b',
     resource: 'web',
     isPassing: false,
-    recoveries: 0,
+    ...UNEVENTFUL,
     failure: null,
     clientFailure: null,
   };

@@ -1,5 +1,6 @@
 /** The options and result types shared by all ways of running an agent. */
 import type { Note } from '@holdfast/base';
+import type { Operation } from '@holdfast/executor';
 import type { SbdDiskId } from '@holdfast/fencing';
 import type { ResourceWatches } from './exits/resource-watches.ts';
 import type { ProgramLocations } from './metadata/program-locations.ts';
@@ -28,6 +29,11 @@ export type AgentRunnerOptions = {
   readonly configuredResources?: () => ReadonlySet<string> | undefined;
   /** Returns the configured resources that may be systemd units. */
   readonly configuredServices?: () => readonly ConfiguredService[];
+  /**
+   * Resolves with true if the service works without the unit that this start or monitor has found dead. `isKnown` is set
+   * if the unit has been restarted alone a short while ago.
+   */
+  readonly isDispensable?: (op: Operation, isKnown: boolean) => Promise<boolean>;
   readonly log: (note: Note) => void;
   /** systemd's directory for runtime unit files, which last until the next boot. Defaults to /run/systemd/system. */
   readonly unitFolder?: string | undefined;

@@ -119,7 +119,16 @@ const ENTRIES = [
   [
     'checks',
     'operate/service-checks.md',
-    ['check-failed', 'service-unreachable', 'no-service-check', 'check-only-rehearsed'],
+    [
+      'check-failed',
+      'service-unreachable',
+      'no-service-check',
+      'check-only-rehearsed',
+      'check-refused',
+      'service-certificate',
+      'check-failed-there',
+      'recipe-outdated',
+    ],
   ],
   ['PostgreSQL', 'operate/postgres.md', ['commits-blocked', 'replication-lag']],
   ['volumes', 'operate/volumes.md', ['suspended', 'untied-volume']],

@@ -12,10 +12,10 @@ import {
   type Configuration,
   configuredTimeoutMs,
   everyResource,
+  hasServiceCheck,
   mayResourceBeActive,
   metaAttributesOf,
   metaOption,
-  type Resource,
   type ResourceHistory,
 } from '@holdfast/cib';
 import { cibSnapshot, type ControllerState } from '@holdfast/controller';
@@ -123,16 +123,17 @@ export function configuredServices({
   return configuration.resources.flatMap((top) => {
     const tree = [...everyResource([top])];
     const parents = tree.filter(({ kind }) => kind !== 'primitive').reverse();
-    const isChecked = (part: Resource): boolean =>
-      (metaAttributesOf(configuration, part).get('service-check') ?? '').trim() !== '';
     return tree.flatMap((each) => {
       if (each.kind !== 'primitive' || !isServiceClass(each.agent.class)) return [];
       const meta = metaAttributesOf(configuration, each, {}, parents);
+      const hasCheck = hasServiceCheck(configuration, top);
       return {
         resource: each.id,
         agent: each.agent,
         isManaged: !isPaused && metaOption(meta, 'is-managed') && !metaOption(meta, 'maintenance'),
-        hasCheck: tree.some(isChecked),
+        hasCheck,
+        // A configuration from Pacemaker has neither setting.
+        mayRecycle: hasCheck || metaOption(meta, 'failure-retry') > 0,
         recorded: recordedState(local.own.history, each.id),
         stopTimeoutMs: configuredTimeoutMs(configuration, each, 'stop'),
       };

@@ -29,6 +29,8 @@ export function openRunners(
     },
     configuredServices: () =>
       life.world === undefined ? [] : configuredServices(life.world.parts.node.controller),
+    isDispensable: async (op, isKnown) =>
+      (await life.world?.services.isDispensable(op, isKnown)) === true,
     log: life.log.write,
     onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
     onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),

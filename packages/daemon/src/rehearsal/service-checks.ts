@@ -4,14 +4,14 @@
  */
 import type { RehearsalRound } from '@holdfast/ipc';
 import { metaList } from '@holdfast/readiness';
+import { mayBeLocal } from '@holdfast/recovery';
 import {
   type CheckedService,
   checkedServices,
   type Cluster,
   topAncestorOf,
 } from '@holdfast/status';
-import { mayBeLocal } from '../services/service-checks.ts';
-import { runServiceCheck } from '../services/watch.ts';
+import { runServiceCheck } from '../services/check-runner.ts';
 import type { RehearsalCluster, RehearsalJob } from './context.ts';
 
 type Checks = RehearsalRound['checks'];
@@ -47,9 +47,8 @@ export async function runServiceTarget(
   const check = target.startsWith(ON_ACTIVE) ? service?.target : service?.client;
   if (check === undefined || service?.nodes.length === 0)
     return 'the service is not running, or its check has been removed';
-  return (
-    (await runServiceCheck(check, Math.min(timeoutMs, service?.timeoutMs ?? timeoutMs))) ?? null
-  );
+  const limitMs = Math.min(timeoutMs, service?.timeoutMs ?? timeoutMs);
+  return (await runServiceCheck(check, limitMs)).failure ?? null;
 }
 
 /** Returns the checks of the services that move. Throws if one of them already fails. */

@@ -1,23 +1,25 @@
 /** Connects the client links and the service checks to a running node. */
 import { isDeepStrictEqual } from 'node:util';
 import {
-  type CheckTarget,
   errorMessage,
   isGuestAgent,
   monotonicNow,
   nodeName,
   note,
   OCF,
-  resourceId,
-  shellLine,
   wallClockNow,
 } from '@holdfast/base';
 import { isConfinedNode } from '@holdfast/base/confinement';
-import { runNetworkCheck } from '@holdfast/base/network-check';
 import { type Configuration, everyResource, type NvSet } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
 import type { Operation } from '@holdfast/executor';
 import type { NodeInput } from '@holdfast/node';
+import {
+  auxiliaryUnit,
+  newServiceChecks,
+  type ServiceCheckEffect,
+  stepServiceChecks,
+} from '@holdfast/recovery';
 import {
   type CheckedService,
   checkedServices,
@@ -30,12 +32,11 @@ import {
 } from '@holdfast/status';
 import { type MemberReportPublisher, publishMemberReport } from '../members/reports.ts';
 import type { DaemonLog } from '../process/log.ts';
-import { runCheckCommand } from '../rehearsal/client-check.ts';
 import { serviceCheckRecords } from './check-reports.ts';
+import { runServiceCheck } from './check-runner.ts';
 import { ClientLinks, isRestorable } from './client-links.ts';
 import type { GuestSurvey } from './guest-survey.ts';
 import { InterfaceWatch } from './interface-watch.ts';
-import { ServiceChecks } from './service-checks.ts';
 
 type Driver = MemberReportPublisher & {
   readonly parts: { readonly root: string; readonly log: Pick<DaemonLog, 'write'> };
@@ -52,22 +53,16 @@ type Reading = {
 
 const REVIEW_MS = 1000;
 const UNSETTLED_REVIEW_MS = 50;
+/** The check after the exit of a unit delays the recovery from a crash. */
+const EXIT_CHECK_MS = 2000;
 /** Rules can change a meta-attribute without any event. */
 const READING_AGE_MS_MAX = 60_000;
-
-export async function runServiceCheck(
-  target: CheckTarget,
-  timeoutMs: number,
-): Promise<string | undefined> {
-  if (target.kind !== 'command') return runNetworkCheck(target, timeoutMs);
-  return (await runCheckCommand(shellLine(...target.command), timeoutMs)) ?? undefined;
-}
 
 export class ServiceWatch {
   readonly #driver: Driver;
   readonly #interfaces: InterfaceWatch;
   readonly #links: ClientLinks;
-  readonly #checks: ServiceChecks;
+  readonly #checks = newServiceChecks();
   /** A playground must not contact the hosts that a configuration names. */
   readonly #isConfined: boolean;
   /** The attribute updates that have not been answered yet. */
@@ -80,7 +75,7 @@ export class ServiceWatch {
   #lastWarning = '';
 
   constructor(driver: Driver, guests?: Pick<GuestSurvey, 'nicsOf'>) {
-    const { node, log, root } = driver.parts;
+    const { log, root } = driver.parts;
     this.#driver = driver;
     this.#isConfined = isConfinedNode(root);
     this.#interfaces = new InterfaceWatch({ onChange: this.#onLinkEvent, onError: this.#warn });
@@ -90,14 +85,6 @@ export class ServiceWatch {
       setAttribute: this.#setAttribute.bind(this),
       runMonitor: (resource) => {
         driver.nodeInput({ kind: 'monitor-due', resource });
-      },
-    });
-    this.#checks = new ServiceChecks({
-      ...{ now: monotonicNow, run: runServiceCheck, log: log.write },
-      startOf: (resource) => node.executor.lanes.get(resourceId(resource))?.startedWith,
-      warningsOf: (resource) => node.executor.warnings.get(resourceId(resource))?.active ?? [],
-      failMonitor: (resource, failure) => {
-        driver.nodeInput({ kind: 'monitor-due', resource, failure });
       },
     });
     this.#timer = setInterval(this.#onTick, REVIEW_MS).unref();
@@ -115,6 +102,17 @@ export class ServiceWatch {
     return action?.targetRc === OCF.ok && address !== undefined && isRestorable(address)
       ? { ...op, parameters: { ...op.parameters, CRM_meta_restore: 'true' } }
       : op;
+  }
+
+  /** Resolves with true if the unit that the operation has found dead may be restarted alone. */
+  async isDispensable(op: Operation, isKnown: boolean): Promise<boolean> {
+    const action = this.#driver.parts.node.controller.local.running.get(op.userData);
+    const unit = this.#reading && auxiliaryUnit(this.#reading, op.resource);
+    if (unit === undefined || action?.targetRc !== OCF.ok) return false;
+    if (op.task === 'start') return unit.isLastNode;
+    return (
+      isKnown || (await runServiceCheck(unit.service.target, EXIT_CHECK_MS)).failure === undefined
+    );
   }
 
   close(): void {
@@ -167,9 +165,45 @@ export class ServiceWatch {
     const peers = cluster.nodes
       .filter((each) => each.isOnline && each !== self)
       .map(({ name }) => name);
-    const entries = this.#checks.review({ ...reading, records: serviceCheckRecords(node, peers) });
-    if (!isDeepStrictEqual(entries, serviceCheckRecords(node, [self.name])))
-      void publishMemberReport(this.#driver, 'checks', entries.length === 0 ? null : { entries });
+    const situation = {
+      ...reading,
+      records: serviceCheckRecords(node, peers),
+      executor: node.executor,
+    };
+    for (const effect of stepServiceChecks(
+      this.#checks,
+      { kind: 'review', situation },
+      monotonicNow(),
+    ))
+      this.#perform(effect);
+  }
+
+  #perform(effect: ServiceCheckEffect): void {
+    const { node, log } = this.#driver.parts;
+    switch (effect.kind) {
+      case 'check':
+        void runServiceCheck(effect.target, effect.timeoutMs).then((answer) => {
+          const input = { kind: 'answer', attempt: effect.attempt, answer } as const;
+          stepServiceChecks(this.#checks, input, monotonicNow());
+          if (answer.failure !== undefined) this.#withReading(this.#reviewChecks.bind(this));
+        });
+        break;
+      case 'report': {
+        const entries = effect.records;
+        if (!isDeepStrictEqual(entries, serviceCheckRecords(node, [this.#name()])))
+          void publishMemberReport(
+            this.#driver,
+            'checks',
+            entries.length === 0 ? null : { entries },
+          );
+        break;
+      }
+      case 'monitor-due':
+        this.#driver.nodeInput(effect);
+        break;
+      case 'note':
+        log.write(effect);
+    }
   }
 
   #setAttribute(name: string, value: string | null): void {

@@ -1,8 +1,16 @@
 /** Two complete nodes in virtual time, with the daemon's link and check logic. The group `site` starts on a. */
-import { assert, epochMs, resourceId } from '@holdfast/base';
+import { assert, epochMs, instant, resourceId } from '@holdfast/base';
 import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
-import { cibSnapshot } from '@holdfast/controller';
-import { ask, configure, feed, type Host, pass } from '@holdfast/node/test/support/cluster.js';
+import { cibSnapshot, type OperatorRequest } from '@holdfast/controller';
+import type { ExecutorState } from '@holdfast/executor';
+import {
+  ask,
+  type Cluster,
+  configure,
+  feed,
+  type Host,
+  pass,
+} from '@holdfast/node/test/support/cluster.js';
 import {
   type Design,
   designXml,
@@ -12,10 +20,13 @@ import {
   startDesign,
   startsOf,
 } from '@holdfast/node/test/support/failing-resources.js';
-import type { ServiceCheckRecord } from '@holdfast/readiness';
-import { checkedServices, readClusterStatus } from '@holdfast/status';
+import { newServiceChecks, type ServiceCheckRecord, stepServiceChecks } from '@holdfast/recovery';
+import {
+  checkedServices,
+  type Cluster as ClusterStatus,
+  readClusterStatus,
+} from '@holdfast/status';
 import { ClientLinks } from '#src/services/client-links.js';
-import { ServiceChecks } from '#src/services/service-checks.js';
 
 type Site = {
   readonly meta?: Readonly<Record<string, string>>;
@@ -23,6 +34,9 @@ type Site = {
   /** The members of the group that follow the address. */
   readonly members?: string;
   readonly hasAddress?: boolean;
+  /** Resources outside the group. */
+  readonly others?: string;
+  readonly defaults?: Readonly<Record<string, string>>;
 };
 
 const ADDRESS = `<primitive id="ip" class="ocf" provider="holdfast" type="address"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.10"/></instance_attributes><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>`;
@@ -35,11 +49,13 @@ const UNPLUGGED = [{ ifname: 'eth1', flags: ['NO-CARRIER'] }];
 export const designOf = ({
   meta = {},
   hasAddress = true,
+  others = '',
+  defaults = {},
   members = primitiveXml('web'),
   constraints = locationXml('site', 'a', 1),
 }: Site): Design => ({
-  resources: `<group id="site">${metaXml('site', meta)}${hasAddress ? ADDRESS : ''}${members}</group>`,
-  defaults: { ...RECOMMENDED_FAILURE_POLICY, 'follow-link': 'true' },
+  resources: `<group id="site">${metaXml('site', meta)}${hasAddress ? ADDRESS : ''}${members}</group>${others}`,
+  defaults: { ...RECOMMENDED_FAILURE_POLICY, 'follow-link': 'true', ...defaults },
   constraints,
 });
 
@@ -47,8 +63,8 @@ class ServedPair {
   readonly unplugged = new Set<string>();
   readonly records = new Map<string, readonly ServiceCheckRecord[]>();
   /** Returns the result of a check that the node runs. */
-  respond: (node: string) => string | undefined = () => undefined;
-  readonly #warnings: { resource: string; code: string; since: number }[] = [];
+  respond: (node: string, resource: string) => string | undefined = () => undefined;
+  readonly #warnings: ExecutorState['warnings'] = new Map();
   readonly #pair: ReturnType<typeof startDesign>;
   readonly #reviews: readonly (() => void)[];
   #now = 0;
@@ -61,6 +77,28 @@ class ServedPair {
   /** The nodes on which the service has been started, such as `aab`. */
   get starts(): string {
     return startsOf(this.#pair.c);
+  }
+
+  get cluster(): Cluster {
+    return this.#pair.c;
+  }
+
+  get status(): ClusterStatus {
+    return readClusterStatus(cibSnapshot(this.#pair.a.machine.controller), epochMs(0));
+  }
+
+  /** The starts of all resources since the group first ran, such as `web b`. */
+  get laterStarts(): readonly string[] {
+    const all = this.#pair.c.log.flatMap(
+      (line) => /^(\w+) start on (\w)/.exec(line)?.slice(1).join(' ') ?? [],
+    );
+    return all.filter(
+      (each, index) => all.findIndex((other) => other.split(' ')[0] === each.split(' ')[0]) < index,
+    );
+  }
+
+  request(request: OperatorRequest): void {
+    ask(this.#pair.c, this.#pair.a, request);
   }
 
   /** The nodes to which the service has migrated. */
@@ -77,17 +115,17 @@ class ServedPair {
   }
 
   warn(resource: string, code: string): void {
-    this.#warnings.push({ resource, code, since: this.#now });
+    const active = [{ code, message: '', since: instant(this.#now) }];
+    this.#warnings.set(resourceId(resource), { sets: new Map(), active });
   }
 
   configure(site: Site): void {
     configure(this.#pair.c, this.#pair.a, designXml(designOf(site)));
   }
 
-  async pass(ms: number, stepMs = Math.min(ms / 4, 5000)): Promise<void> {
+  pass(ms: number, stepMs = Math.min(ms / 4, 5000)): void {
     for (const until = this.#now + ms; this.#now < until; this.#now += stepMs) {
       for (const review of this.#reviews) review();
-      await Promise.resolve();
       pass(this.#pair.c, stepMs, stepMs);
     }
   }
@@ -108,16 +146,7 @@ class ServedPair {
           update: { kind: 'set', name: { exact }, node, value },
         }),
     });
-    const checks = new ServiceChecks({
-      log,
-      now: () => this.#now,
-      run: () => Promise.resolve(this.respond(node)),
-      startOf: (id) => host.machine.executor.lanes.get(resourceId(id))?.startedWith,
-      warningsOf: (id) => this.#warnings.filter(({ resource }) => resource === id),
-      failMonitor: (resource, failure) => {
-        feed(c, host, { kind: 'monitor-due', resource, failure });
-      },
-    });
+    const checks = newServiceChecks();
     return () => {
       const cluster = readClusterStatus(cibSnapshot(host.machine.controller), epochMs(0));
       const self = cluster.nodeByName.get(node);
@@ -125,16 +154,21 @@ class ServedPair {
       const interfaces = this.unplugged.has(node) ? UNPLUGGED : LINKED;
       links.review({ cluster, self, interfaces, now: this.#now });
       const records = this.records.get(node === 'a' ? 'b' : 'a') ?? [];
-      this.records.set(
-        node,
-        checks.review({ cluster, self, records, services: checkedServices(cluster) }),
-      );
+      const executor = { lanes: host.machine.executor.lanes, warnings: this.#warnings };
+      const situation = { cluster, self, records, services: checkedServices(cluster), executor };
+      for (const effect of stepServiceChecks(checks, { kind: 'review', situation }, this.#now))
+        if (effect.kind === 'report') this.records.set(node, effect.records);
+        else if (effect.kind === 'monitor-due') feed(c, host, effect);
+        else if (effect.kind === 'check') {
+          const answer = { failure: this.respond(node, effect.resource) };
+          stepServiceChecks(checks, { kind: 'answer', attempt: effect.attempt, answer }, this.#now);
+        }
     };
   }
 }
 
-export async function servedPair(site?: Site): Promise<ServedPair> {
+export function servedPair(site?: Site): ServedPair {
   const pair = new ServedPair(site);
-  await pair.pass(1000);
+  pair.pass(1000);
   return pair;
 }

@@ -1,11 +1,13 @@
 /** The findings about service checks that fail, are missing, or have not been rehearsed. */
-import { isServiceClass } from '@holdfast/base';
-import { newFinding } from '@holdfast/crm-status';
+import { formatDuration, isServiceClass, milliseconds } from '@holdfast/base';
+import { newFinding, recipeUpdates } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
+import type { ServiceCheckRecord } from '@holdfast/recovery';
 import {
   addressParameters,
   type CheckedService,
   checkedServices,
+  checkFailures,
   type Cluster,
   type ClusterResource,
   floatingAddresses,
@@ -14,20 +16,6 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import { needsFailover } from '../services.ts';
-
-/** A member's report about the check of one primitive. */
-export type ServiceCheckRecord = {
-  readonly node: string;
-  readonly resource: string;
-  /** Whether the service runs on this node and passes its check there. */
-  readonly isPassing: boolean;
-  /** How often the check has failed the monitor on this node since it last passed on any node. */
-  readonly recoveries: number;
-  /** The reason for the last failure on this node. It outlasts restarts and moves, until the check passes. */
-  readonly failure: string | null;
-  /** The reason why this node cannot use the service as a client. */
-  readonly clientFailure: string | null;
-};
 
 export type ServiceCheckFacts = {
   readonly records: readonly ServiceCheckRecord[];
@@ -47,6 +35,9 @@ export function serviceCheckFindings(
   const running = services.filter(({ nodes }) => nodes.length > 0);
   return [
     ...running.flatMap((service) => failureOf(service, records) ?? []),
+    ...running.flatMap((service) => noticesOf(service, records)),
+    ...leftNodes(found),
+    ...outdatedRecipes(found),
     ...running
       .filter(({ resource, isSubstitute }) => !isSubstitute || isReported(resource))
       .filter(
@@ -97,16 +88,68 @@ function failureOf(
   const current = failed.find(({ node }) => nodes.some(({ name }) => name === node));
   const local = isServed ? current : (current ?? failed[0]);
   if (local !== undefined) {
-    const { node, failure } = local;
-    const text = `the service check of ${subject} has failed on ${node}: ${failure ?? ''}`;
-    const fix = `see crm resource log ${subject}`;
-    return newFinding(isServed ? 'instance-failing' : 'check-failed', text, { subject, node, fix });
+    const { node, failure, startLimitMs } = local;
+    const details = { subject, node, fix: `see crm resource log ${subject}` };
+    const text =
+      startLimitMs === null
+        ? `the service check of ${subject} has failed on ${node}: ${failure ?? ''}`
+        : `${subject} is starting on ${node}, and has ${formatDuration(milliseconds(startLimitMs))} to pass its service check: ${failure ?? ''}`;
+    return newFinding(isServed ? 'instance-failing' : 'check-failed', text, details);
   }
   const client = records.find(({ clientFailure }) => clientFailure !== null);
   if (client === undefined) return undefined;
   const text = `${client.node} cannot use ${subject} over the client network: ${client.clientFailure ?? ''}`;
   const fix = 'check the firewalls and the switch ports of both nodes';
   return newFinding('service-unreachable', text, { subject, node: client.node, fix });
+}
+
+function noticesOf(
+  { resource: { xmlId: subject } }: CheckedService,
+  records: readonly ServiceCheckRecord[],
+): readonly Finding[] {
+  return records
+    .filter(({ resource }) => resource === subject)
+    .flatMap(({ node, notices }) =>
+      notices.map(({ code, message }) =>
+        code === 'check-refused'
+          ? newFinding(code, `${subject} is running, but refuses its service check: ${message}`, {
+              subject,
+              node,
+              fix: `if that is to last, check a page that is always open: crm resource meta ${subject} set service-check URL`,
+            })
+          : newFinding(code, `${subject}: ${message}`, {
+              subject,
+              node,
+              fix: 'renew it on both nodes, and reload the service',
+            }),
+      ),
+    );
+}
+
+/** Returns a finding for each node that a service has left because of its check. */
+function leftNodes(found: Cluster): readonly Finding[] {
+  return checkFailures(found)
+    .filter(({ resource, node }) => resource.active.some((each) => each !== node))
+    .map(({ resource: { xmlId: subject }, node: { name: node } }) =>
+      newFinding(
+        'check-failed-there',
+        `the service check of ${subject} has failed on ${node}, and the service has not run there since`,
+        {
+          subject,
+          node,
+          fix: `after the repair: crm resource cleanup ${subject}; crm cluster rehearse`,
+        },
+      ),
+    );
+}
+
+function outdatedRecipes(found: Cluster): readonly Finding[] {
+  return [...new Set(recipeUpdates(found).map(({ service }) => service))].map((subject) =>
+    newFinding('recipe-outdated', `${subject} has the recovery settings of an earlier release`, {
+      subject,
+      fix: `crm setup update ${subject}`,
+    }),
+  );
 }
 
 /** Returns the last program of each top-level resource that is tied to a floating address and has no check. */

@@ -1,9 +1,7 @@
 /** Derives from the configuration what other resources provide once they have started. */
+import { isBlockStorageAgent } from '@holdfast/base';
 import type { Operation } from '@holdfast/executor';
 import type { PreflightRequest } from './request.ts';
-
-const STORAGE_AGENT =
-  /^(volume|drbd.*|lvm.*|iscsi|crypt|mdraid|raid1|zfs|rbd|.*(disk|ebs|volume|pd-move).*|(systemd-cryptsetup|open-iscsi).*)$/i;
 
 /** These agents build devices on top of disks, and attach no disk. */
 const STACKING_AGENT = /^(volume$|drbd|lvm|crypt|mdraid|raid1|zfs)/i;
@@ -35,7 +33,7 @@ export function unitPath(unit: string): string {
 export function storageProvider(request: PreflightRequest, device: string): string | undefined {
   const isDisk = /^\/dev\/(sd|x?vd|nvme|disk\/by-(path|id\/(scsi|wwn|ata)))/.test(device);
   return otherResources(request).find(
-    ({ agent }) => STORAGE_AGENT.test(agent.type) && !(isDisk && STACKING_AGENT.test(agent.type)),
+    ({ agent }) => isBlockStorageAgent(agent) && !(isDisk && STACKING_AGENT.test(agent.type)),
   )?.resource;
 }
 

@@ -23,6 +23,9 @@ export const DROP_IN = 'zzz-holdfast.conf';
 /** The drop-in of releases up to 0.3.0. */
 const OLD_DROP_IN = '50-holdfast.conf';
 
+/** Lets systemd restart a worker that exits by design. Unlike `Restart=on-success`, this does not cover signals. */
+const RESTART_AFTER_SUCCESS = 'RestartForceExitStatus=0';
+
 const HANDOVER_TEXT = `[Unit]
 Description=Handover of the Holdfast cluster's units at shutdown
 Documentation=man:holdfastd(8)
@@ -71,16 +74,17 @@ export class UnitDropIns {
   }
 
   /** Writes the files for a unit, and returns whether systemd has to reload them. */
-  write(family: UnitFamily, daemon: UnitProperties): Result<boolean, string> {
+  write(family: UnitFamily, daemon: UnitProperties, mayRecycle = false): Result<boolean, string> {
     const { unit } = family;
     const paths = this.#paths(unit.Id);
     try {
+      const recycles = mayRecycle && restartsAfterSuccess(unit, paths.own);
       const changes = [
         writeIfChanged(
           join(this.#directory, HANDOVER_UNIT),
           `${HANDOVER_TEXT}\n${afterText([daemon])}`,
         ),
-        writeIfChanged(paths.own, dropInText(unit.Id)),
+        writeIfChanged(paths.own, dropInText(unit.Id, recycles)),
         writeIfChanged(paths.order, orderText(family)),
         removeFile(paths.old),
       ];
@@ -106,7 +110,13 @@ export class UnitDropIns {
   }
 }
 
-function dropInText(unit: string): string {
+/** The drop-in hides the unit's own setting, so an existing one is the only record of it. */
+function restartsAfterSuccess({ Restart }: UnitProperties, dropIn: string): boolean {
+  if (/^(always|on-success)$/.test(Restart)) return true;
+  return existsSync(dropIn) && readFileSync(dropIn, 'utf8').includes(RESTART_AFTER_SUCCESS);
+}
+
+function dropInText(unit: string, recycles: boolean): string {
   return [
     '[Unit]',
     `Description=Cluster Controlled ${unit}`,
@@ -114,6 +124,7 @@ function dropInText(unit: string): string {
     ...(unit.endsWith('.service')
       ? ['', '[Service]', 'Restart=no', 'RestartForceExitStatus=']
       : []),
+    ...(recycles ? [RESTART_AFTER_SUCCESS] : []),
     '',
   ].join('\n');
 }

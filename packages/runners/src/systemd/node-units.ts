@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { type AgentName, systemdUnitName } from '@holdfast/base';
 import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
 import { UnitDropIns } from './drop-ins.ts';
+import { UnitExits } from './unit-exits.ts';
 
 /** A configured resource of the class `systemd`, `service` or `lsb`. */
 export type ConfiguredService = {
@@ -12,6 +13,8 @@ export type ConfiguredService = {
   readonly isManaged: boolean;
   /** Whether the resource, or another member of its group, has a service check. */
   readonly hasCheck: boolean;
+  /** Whether an exit with status 0 is no failure if the unit's own `Restart=` covers it. */
+  readonly mayRecycle: boolean;
   /** The resource's state on this node according to the operation history. */
   readonly recorded: 'active' | 'stopped' | 'unknown';
   /** The stop timeout, if the configuration sets one. */
@@ -23,6 +26,7 @@ const REDIRECTION = ['/run/systemd/system', '/lib/lsb/init-functions.d/40-system
 
 export class NodeUnits {
   readonly dropIns: UnitDropIns;
+  readonly exits = new UnitExits();
   /** Whether the daemon is exiting, and has returned its units to systemd. */
   isReleased = false;
   /** The unit to which each known init script redirects, or undefined if the script does the work itself. */

@@ -11,6 +11,7 @@ import {
   AGENT_RUNNER_EXIT_CODES,
 } from '../results.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
+import type { ConfiguredService } from './node-units.ts';
 import { stopUnitFamily } from './stop-unit.ts';
 import { recallAliasTarget, storeAliasTarget } from './unit-aliases.ts';
 import {
@@ -105,18 +106,46 @@ async function load({ work, op, name }: UnitRun): Promise<UnitProperties | undef
 
 async function monitor(run: UnitRun, first: UnitProperties): Promise<OperationResult> {
   const { work, op, tools } = run;
-  const unit = await work.settled(first);
+  const unit = await work.settled(first, (each) => isLeftToStart(run, each));
   if (unit === undefined) return work.failure;
-  if (!isUnitActive(unit))
-    return HAS_UNIT_FILE.has(unit.LoadState)
-      ? agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.notRunning, 'done', unit.ActiveState)
-      : missing(unit);
-  const id = op.resource.replace(/:\d+$/, '');
-  const probed = op.intervalMs === 0 ? tools.configuredServices?.() : undefined;
+  if (isUnitDown(unit)) {
+    if (!HAS_UNIT_FILE.has(unit.LoadState)) return missing(unit);
+    return op.intervalMs > 0 && (await isDispensable(run, unit))
+      ? restartAlone(run, unit)
+      : agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.notRunning, 'done', unit.ActiveState);
+  }
   // The unit is healthy even if this fails, and the next survey tries again.
-  if (probed?.some(({ resource, isManaged }) => resource === id && isManaged) === true)
+  if (op.intervalMs === 0 && serviceOf(run)?.isManaged === true)
     await tools.units.change(unit.Id, () => takeControl(run, unit));
   return running(run, unit);
+}
+
+function serviceOf({ tools, op }: UnitRun): ConfiguredService | undefined {
+  const id = op.resource.replace(/:\d+$/, '');
+  return tools.configuredServices?.().find(({ resource }) => resource === id);
+}
+
+/** After a restart from outside, as in a package upgrade, the service check decides how long the start may take. */
+function isLeftToStart(run: UnitRun, { ActiveState, SubState }: UnitProperties): boolean {
+  if (ActiveState !== 'activating') return false;
+  const service = serviceOf(run);
+  return (SubState === 'auto-restart' ? service?.mayRecycle : service?.hasCheck) === true;
+}
+
+async function isDispensable({ tools, op }: UnitRun, { Id }: UnitProperties): Promise<boolean> {
+  return (await tools.isDispensable?.(op, tools.units.exits.warnings(Id).length > 0)) === true;
+}
+
+/** The process is not watched until the next monitor, so that a unit that keeps exiting is restarted only that often. */
+async function restartAlone(
+  { work, tools }: UnitRun,
+  unit: UnitProperties,
+): Promise<OperationResult> {
+  const { Id } = unit;
+  tools.units.exits.record(unit);
+  await work.run('reset-failed', '--', Id);
+  await work.run('start', '--no-block', '--', Id);
+  return { ...success(), warnings: tools.units.exits.warnings(Id) };
 }
 
 async function start(run: UnitRun, before: UnitProperties): Promise<OperationResult> {
@@ -136,13 +165,16 @@ async function start(run: UnitRun, before: UnitProperties): Promise<OperationRes
 
 /** The state decides, because systemctl also succeeds for a unit that it skips, and fails if systemd re-executes. */
 async function startAndCheck(run: UnitRun, { Id, Type }: UnitProperties): Promise<OperationResult> {
-  const { work } = run;
+  const { work, tools } = run;
   const failure = failedCommand(await work.run('start', '--', Id));
   if (failure === undefined && WITHOUT_READINESS.test(Type)) await work.pause(SURVIVAL_MS);
   const unit = await work.settled(await work.look(Id));
   if (unit === undefined) return work.failure;
   if (isUnitActive(unit)) return running(run, unit);
-  return failure ?? unitFailure(whyNotStarted(unit));
+  if (unit.ActiveState !== 'failed' || !(await isDispensable(run, unit)))
+    return failure ?? unitFailure(whyNotStarted(unit));
+  tools.units.exits.record(unit);
+  return { ...success(), warnings: tools.units.exits.warnings(Id) };
 }
 
 function whyNotStarted({
@@ -165,8 +197,10 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
   if (family === undefined) return work.failure;
   run.onOwnTimeout?.(unitsTimeoutMs([unit, ...family.parts], 'stop'));
   if (unit.RefuseManualStop === 'yes') await takeControl(run, unit);
-  const failure = await stopUnitFamily(work, family);
+  const graceMs = Number(run.op.parameters['CRM_meta_stop_grace'] ?? Infinity);
+  const failure = await stopUnitFamily(work, family, graceMs);
   if (failure !== undefined) return failure;
+  tools.units.exits.forget(unit.Id);
   storeAliasTarget(tools.stateFolder, name, undefined);
   // During a shutdown, this also releases the units that this one follows, which another agent may have to stop.
   if (tools.units.dropIns.remove([unit.Id, name])) await work.run('daemon-reload');
@@ -175,24 +209,34 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
 
 /** Installs the drop-in (C3.1.3). Returns undefined on success. */
 async function takeControl(
-  { work, tools }: UnitRun,
+  run: UnitRun,
   unit: UnitProperties,
 ): Promise<OperationResult | undefined> {
+  const { work, tools } = run;
   const [family, daemon] = await Promise.all([work.family(unit), work.look(DAEMON_UNIT)]);
   if (family === undefined || daemon === undefined) return work.failure;
-  const written = tools.units.dropIns.write(family, daemon);
+  const written = tools.units.dropIns.write(family, daemon, serviceOf(run)?.mayRecycle);
   if (!written.ok) return unitFailure(written.fault);
   if (written.value) await work.run('daemon-reload');
   await work.startHandover();
   return undefined;
 }
 
-function running({ tools, mark, name }: UnitRun, { Id, MainPID }: UnitProperties): OperationResult {
+function running({ tools, mark, name }: UnitRun, unit: UnitProperties): OperationResult {
+  const { Id, MainPID, InvocationID, NRestarts } = unit;
+  const { exits } = tools.units;
   if (Id !== name) storeAliasTarget(tools.stateFolder, name, Id);
   const watched = new DeclaredProcesses();
   watched.add(Number(MainPID));
   tools.watches.declare(mark, watched.all, 'systemd');
-  return success();
+  // An automatic restart must not give the service new time to start, or one that keeps exiting would never be recovered.
+  const isRequested = InvocationID !== '' && NRestarts === '0' && !exits.has(Id);
+  const warnings = exits.warnings(Id);
+  return {
+    ...success(),
+    ...(isRequested && { invocation: InvocationID }),
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
 
 function success(reason = ''): OperationResult {

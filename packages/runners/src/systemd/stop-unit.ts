@@ -1,11 +1,12 @@
 /** Stops a unit and its parts, also while the host is shutting down. */
+import { monotonicNow } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
 import { readTextIfPresent } from '../metadata/files.ts';
 import type { ChildEnd } from '../process/child.ts';
 import { isDoneWithin } from '../time-limit.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
 import { failedCommand, type SystemdUnitCommands, unitFailure } from './unit-commands.ts';
-import { firstUnitsToStop, type UnitFamily } from './unit-family.ts';
+import { firstUnitsToStop, type UnitFamily, unitStepTimeoutMs } from './unit-family.ts';
 import { isUnitDown, relatedUnitNames, type UnitProperties } from './unit-properties.ts';
 
 /** A connection, a timer or a package script can cancel a stop or undo it at once. */
@@ -16,20 +17,24 @@ const LEFTOVER_WAIT_MS = 10_000;
 /** A killed process exits when its I/O ends, for example once a replicated volume has given up a disk that hangs. */
 const KILLED_WAIT_MS = 5 * 60_000;
 const LEFTOVER_CHECK_MS = 500;
+const SYSTEMD_STOP_TIMEOUT_MS = 90_000;
 
-/** Returns undefined once nothing of the family runs, and otherwise the failure. */
+/** Returns undefined once nothing of the family runs, and otherwise the failure. The units are killed after `graceMs`. */
 export async function stopUnitFamily(
   work: SystemdUnitCommands,
   { unit, parts }: UnitFamily,
+  graceMs: number,
 ): Promise<OperationResult | undefined> {
   let units: readonly UnitProperties[] | undefined = [unit, ...parts];
   const names = units.map(({ Id }) => Id);
   const triggers = units.flatMap((each) => relatedUnitNames(each, 'TriggeredBy'));
+  const killAt = monotonicNow() + graceMs;
   for (let attempt = 1; !units.every(isUnitDown); attempt += 1) {
     const running = [...(attempt > 1 ? ((await work.read(triggers)) ?? []) : []), ...units];
     const ended = await runStop(
       work,
       running.filter((each) => !isUnitDown(each)),
+      killAt,
     );
     // The state decides, because systemctl also fails if systemd re-executes itself during the job.
     units = await work.read(names);
@@ -47,14 +52,42 @@ export async function stopUnitFamily(
 async function runStop(
   work: SystemdUnitCommands,
   units: readonly UnitProperties[],
+  killAt: number,
 ): Promise<ChildEnd | undefined> {
   const stopping = work.run('stop', '--', ...new Set(units.map(({ Id }) => Id)));
   let waitMs = SHUTDOWN_CHECK_FIRST_MS;
   while (!(await isDoneWithin(stopping, waitMs))) {
     if (await isStopBlocked(work, units)) await stopOutOfOrder(work, units);
-    waitMs = SHUTDOWN_CHECK_MS;
+    const leftMs = killAt - monotonicNow();
+    if (leftMs <= 0) await killUnits(work, units);
+    waitMs = leftMs > 0 ? Math.min(leftMs, SHUTDOWN_CHECK_MS) : SHUTDOWN_CHECK_MS;
   }
   return stopping;
+}
+
+/** A stop command is left to finish, because it may be the only thing that ends a container. */
+async function killUnits(
+  work: SystemdUnitCommands,
+  units: readonly UnitProperties[],
+): Promise<void> {
+  const current = (await work.read(units.map(({ Id }) => Id))) ?? [];
+  for (const { Id, ControlPID, KillMode } of current.filter(mayBeKilledEarly)) {
+    const whom = ControlPID === '0' && KillMode !== 'process' ? 'all' : 'main';
+    await work.run('kill', '--signal=KILL', `--kill-who=${whom}`, '--', Id);
+  }
+}
+
+/** A unit that has asked for more than the usual time, or for no SIGKILL, keeps that setting. */
+function mayBeKilledEarly(unit: UnitProperties): boolean {
+  return (
+    unit.ActiveState === 'deactivating' &&
+    isKillable(unit) &&
+    unitStepTimeoutMs(unit, 'stop') <= SYSTEMD_STOP_TIMEOUT_MS
+  );
+}
+
+function isKillable({ SendSIGKILL, KillMode }: UnitProperties): boolean {
+  return SendSIGKILL === 'yes' && KillMode !== 'none';
 }
 
 /** A unit that precedes the daemon, such as docker.service, also waits for `systemctl stop holdfast` to finish. */
@@ -88,17 +121,13 @@ async function awaitLeftovers(
 ): Promise<OperationResult | undefined> {
   for (const unit of units)
     for (let check = 1; await hasLeftovers(unit); check += 1) {
-      if (check * LEFTOVER_CHECK_MS >= leftoverWaitMs(unit))
+      if (check * LEFTOVER_CHECK_MS >= (isKillable(unit) ? KILLED_WAIT_MS : LEFTOVER_WAIT_MS))
         return unitFailure(
           `systemd gave up stopping ${unit.Id}, and its processes are still running`,
         );
       await work.pause(LEFTOVER_CHECK_MS);
     }
   return undefined;
-}
-
-function leftoverWaitMs({ SendSIGKILL, KillMode }: UnitProperties): number {
-  return SendSIGKILL === 'yes' && KillMode !== 'none' ? KILLED_WAIT_MS : LEFTOVER_WAIT_MS;
 }
 
 async function hasLeftovers(unit: UnitProperties): Promise<boolean> {

@@ -93,15 +93,15 @@ export class SystemdUnitCommands {
     return readUnitFamily(unit, this.read, this.#tools.units.dropIns.has);
   }
 
-  /** Polls until the unit is neither starting nor stopping. */
-  async settled(first: UnitProperties | undefined): Promise<UnitProperties | undefined> {
+  /** Polls until the unit is neither starting nor stopping, or until `isEnough` accepts a change that takes a while. */
+  async settled(
+    first: UnitProperties | undefined,
+    isEnough: (unit: UnitProperties) => boolean = () => false,
+  ): Promise<UnitProperties | undefined> {
     let unit = first;
-    for (
-      let ms = PENDING_FIRST_MS;
-      unit && isUnitChanging(unit);
-      ms = Math.min(PENDING_MS, ms * 2)
-    ) {
-      await this.pause(ms);
+    for (let ms = PENDING_FIRST_MS; unit && isUnitChanging(unit); ms *= 2) {
+      if (ms > 2 * PENDING_MS && isEnough(unit)) break;
+      await this.pause(Math.min(ms, PENDING_MS));
       unit = await this.look(unit.Id);
     }
     return unit;

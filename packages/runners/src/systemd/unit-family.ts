@@ -1,5 +1,5 @@
 /** Finds the units that stop together with a resource's unit, and derives the timeouts of its operations. */
-import { type Milliseconds, milliseconds } from '@holdfast/base';
+import { type Milliseconds, milliseconds, UNIT_TIMEOUT_MS_MAX } from '@holdfast/base';
 import {
   isUnitActive,
   isUnitDown,
@@ -22,7 +22,7 @@ export type ReadUnits = (
 /** The search for parts does not descend further once it has found this many. */
 const PARTS_MAX = 256;
 /** Replaces `infinity`, because a unit that hangs would otherwise never be recovered. */
-const UNLIMITED_MS = 10 * 60_000;
+const UNLIMITED_MS = { start: UNIT_TIMEOUT_MS_MAX, stop: 10 * 60_000 };
 /** Time for systemd to kill the unit after its own timeout, and for the commands around the job. */
 const MARGIN_MS = 20_000;
 
@@ -99,7 +99,7 @@ export function unitsTimeoutMs(
     const commands = COMMANDS[task].flatMap((key) => unit[key].match(/^\{/gm) ?? []).length;
     const steps = task === 'stop' ? commands + 1 : Math.max(commands, 1);
     const stepMs = unitStepTimeoutMs(unit, task);
-    sum += stepMs === Infinity ? UNLIMITED_MS : steps * stepMs;
+    sum += stepMs === Infinity ? UNLIMITED_MS[task] : steps * stepMs;
   }
   return milliseconds(sum);
 }

@@ -12,6 +12,10 @@ export const UNIT_PROPERTIES = [
   ...[
     'MainPID',
     'ExecMainPID',
+    'ControlPID',
+    'SubState',
+    'InvocationID',
+    'NRestarts',
     'ControlGroup',
     'KillMode',
     'SendSIGKILL',

@@ -1,0 +1,51 @@
+/** Decides whether one of several units of a service may fail by itself, without a recovery of the service. */
+import { MINUS_INFINITY } from '@holdfast/base';
+import {
+  type CheckedService,
+  checkedPrograms,
+  type ClusterNode,
+  type ClusterResource,
+  effectiveFailCount,
+  hasAvailableNodeStatus,
+  topAncestorOf,
+} from '@holdfast/status';
+import { countedThreshold } from './circumstances.ts';
+import type { CheckSituation } from './protocol.ts';
+
+type Situation = Pick<CheckSituation, 'cluster' | 'self' | 'services'>;
+
+export type AuxiliaryUnit = {
+  /** The service whose check shows whether it works without the unit. */
+  readonly service: CheckedService;
+  /** Whether the unit could start on no other node, so that a failed start would keep the whole service down. */
+  readonly isLastNode: boolean;
+};
+
+/** Returns undefined if every failure of the unit must be reported. */
+export function auxiliaryUnit(situation: Situation, id: string): AuxiliaryUnit | undefined {
+  const { cluster, self, services } = situation;
+  for (const service of services.filter(
+    ({ isAgentsOwn, isSubstitute }) => !isAgentsOwn && !isSubstitute,
+  )) {
+    const programs = checkedPrograms(service.resource);
+    const unit = programs.find(({ xmlId }) => xmlId === id);
+    if (unit === undefined) continue;
+    const isEligible =
+      programs.length > 1 &&
+      topAncestorOf(unit).variant === 'group' &&
+      programs.every((each) => each.isManaged && countedThreshold(cluster, each) === undefined);
+    const isLastNode = cluster.nodes.every(
+      (node) => node === self || isExcluded(situation, unit, node),
+    );
+    return isEligible ? { service, isLastNode } : undefined;
+  }
+  return undefined;
+}
+
+function isExcluded({ cluster }: Situation, unit: ClusterResource, node: ClusterNode): boolean {
+  return (
+    !hasAvailableNodeStatus(node) ||
+    (unit.allowed.get(node.id)?.score ?? 0) <= MINUS_INFINITY ||
+    effectiveFailCount(cluster, unit, node) >= unit.threshold
+  );
+}

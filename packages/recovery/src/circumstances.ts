@@ -1,0 +1,149 @@
+/** Reads from the cluster's status whether a check means anything, and whether a recovery could help. */
+import { isGuestAgent, resourceId } from '@holdfast/base';
+import { configuredTimeoutMs, RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
+import {
+  type CheckedService,
+  checkedPrograms,
+  clientLinkState,
+  type Cluster,
+  type ClusterNode,
+  type ClusterResource,
+  effectiveFailCount,
+  hasAvailableNodeStatus,
+  isUsableClientLink,
+  movedResource,
+  onFailOf,
+  parseIntervalMs,
+  withNeededResources,
+} from '@holdfast/status';
+import type { CheckSituation } from './protocol.ts';
+
+/**
+ * The agents' warnings that explain a failing check for a while. A service whose I/O is blocked cannot be stopped, so
+ * its volume gets time to continue on one disk. A container may have been stopped for a backup.
+ */
+const EXCUSING_WARNINGS = [
+  'disk-stalled',
+  'peer-stalled',
+  'suspended',
+  'container-suspended',
+  'container-starting',
+];
+const EXCUSED_MS = 5 * 60_000;
+
+/** Returns true if the service may not be meant to be reachable from other nodes, like a guest behind NAT. */
+export function mayBeLocal({
+  resource,
+  isLoopback,
+  isAgentsOwn,
+  isSubstitute,
+}: CheckedService): boolean {
+  return isLoopback || isAgentsOwn || isSubstitute || isGuestAgent(resource.agent);
+}
+
+export function isInMaintenance({ resource, nodes }: CheckedService): boolean {
+  return resource.isMaintenance || (nodes.length > 0 && nodes.every((node) => node.isMaintenance));
+}
+
+/** A check through the floating address says nothing about the service if the address or this node's link is down. */
+export function isCheckable(service: CheckedService, self: ClusterNode): boolean {
+  const { nodes, address, isLoopback } = service;
+  if (nodes.length === 0 || isInMaintenance(service)) return false;
+  if (address === undefined || (isLoopback && nodes.includes(self))) return true;
+  return address.active.length > 0 && isUsableClientLink(clientLinkState(address, self) ?? 'up');
+}
+
+/**
+ * Returns true if the failure has a likely cause that restarting or moving the service would not repair. `failing` has
+ * the resources whose own check fails on this node.
+ */
+export function isExcused(
+  { resource, address = resource, target }: CheckedService,
+  { cluster, executor }: CheckSituation,
+  {
+    reason,
+    failing,
+  }: { readonly reason: string | undefined; readonly failing: readonly ClusterResource[] },
+  now: number,
+): boolean {
+  // A database does not commit while its standby is waiting to be fenced.
+  if (!resource.isManaged || cluster.nodes.some(({ isUnclean }) => isUnclean)) return true;
+  if (reason === undefined) return false;
+  if (target.kind !== 'command' && reason.startsWith('getaddrinfo ')) return true;
+  // A prerequisite with a check has its own recovery, and its own time to start.
+  if (failing.some((each) => isPrerequisite(cluster, each, resource))) return true;
+  return withNeededResources(cluster, [resource, address]).some((part) => {
+    const warnings = executor.warnings.get(resourceId(part.xmlId))?.active ?? [];
+    return (
+      isUnderRepair(part) ||
+      warnings.some(
+        ({ code, since }) => EXCUSING_WARNINGS.includes(code) && now - since < EXCUSED_MS,
+      )
+    );
+  });
+}
+
+/** Two resources that need each other must not wait for each other. */
+function isPrerequisite(cluster: Cluster, first: ClusterResource, then: ClusterResource): boolean {
+  const needs = (one: ClusterResource, other: ClusterResource): boolean =>
+    withNeededResources(cluster, [one]).includes(other);
+  return needs(then, first) && !needs(first, then);
+}
+
+/** An instance on a peer in maintenance mode is unmanaged too, but that work does not affect this node. */
+function isUnderRepair({ variant, isManaged, active }: ClusterResource): boolean {
+  return (
+    variant === 'primitive' && !isManaged && !active.some(({ isMaintenance }) => isMaintenance)
+  );
+}
+
+/**
+ * Returns the `migration-threshold` if a failed check must count toward it, because the user has chosen how failures are
+ * handled.
+ */
+export function countedThreshold(cluster: Cluster, resource: ClusterResource): number | undefined {
+  const hasOnFail = (resource.primitive?.operations ?? []).some(
+    (op) =>
+      op.name === 'monitor' &&
+      onFailOf(cluster, resource, 'monitor', parseIntervalMs(op.interval)) !== 'restart',
+  );
+  return hasChosenThreshold(resource) || hasOnFail || movedResource(cluster, resource) === undefined
+    ? resource.threshold
+    : undefined;
+}
+
+/** `crm cluster init` puts the recommended values into the defaults. Without those, a recipe sets both on its resources. */
+function hasChosenThreshold(resource: ClusterResource): boolean {
+  const name = 'migration-threshold';
+  const recommended = RECOMMENDED_FAILURE_POLICY[name];
+  if ((resource.meta.get(name) ?? recommended) !== recommended) return true;
+  return [resource, resource.parent, resource.parent?.parent].some((each) => {
+    const names = (each?.configured?.meta ?? []).flatMap(({ pairs }) =>
+      pairs.map((pair) => pair.name),
+    );
+    return names.includes(name) && !names.includes('failure-retry');
+  });
+}
+
+/** Returns true if one more failure would ban the service from its last node, and nothing would retry it. */
+export function isLastChance(
+  resource: ClusterResource,
+  { cluster, self }: CheckSituation,
+): boolean {
+  const { threshold, failureRetryMs } = resource;
+  if (threshold <= 0 || failureRetryMs > 0) return false;
+  return cluster.nodes
+    .filter((node) => hasAvailableNodeStatus(node))
+    .every(
+      (node) => effectiveFailCount(cluster, resource, node) + Number(node === self) >= threshold,
+    );
+}
+
+/** The program that keeps the check failing may be any of the service's, so the longest timeout applies. */
+export function startTimeoutMs({ cib }: Cluster, resource: ClusterResource): number | undefined {
+  const timeouts = checkedPrograms(resource).flatMap(
+    ({ primitive }) =>
+      (primitive && configuredTimeoutMs(cib.configuration, primitive, 'start')) ?? [],
+  );
+  return timeouts.length === 0 ? undefined : Math.max(...timeouts);
+}

@@ -1,0 +1,4 @@
+export { auxiliaryUnit } from './auxiliary.ts';
+export { mayBeLocal } from './circumstances.ts';
+export { newServiceChecks, type ServiceChecks, stepServiceChecks } from './machine.ts';
+export type { CheckSituation, ServiceCheckEffect, ServiceCheckRecord } from './protocol.ts';

@@ -1,0 +1,48 @@
+/** The inputs and effects of the service checks. */
+import type { CheckAnswer, CheckNotice, CheckTarget, Note } from '@holdfast/base';
+import type { ExecutorInput, ExecutorState } from '@holdfast/executor';
+import type { CheckedService, Cluster, ClusterNode } from '@holdfast/status';
+import type { RecoveryTally } from './policy.ts';
+
+/** A member's report about the check of one primitive. */
+export type ServiceCheckRecord = RecoveryTally & {
+  readonly node: string;
+  readonly resource: string;
+  /** Whether the service runs on this node and passes its check there. */
+  readonly isPassing: boolean;
+  /** The reason for the last failure on this node. It outlasts restarts and moves, until the check passes. */
+  readonly failure: string | null;
+  /** The reason why this node cannot use the service as a client. */
+  readonly clientFailure: string | null;
+  /** Set while the service is starting on this node: the time that it gets. */
+  readonly startLimitMs: number | null;
+  readonly notices: readonly CheckNotice[];
+};
+
+export type CheckSituation = {
+  readonly cluster: Cluster;
+  readonly self: ClusterNode;
+  readonly services: readonly CheckedService[];
+  /** The reports of the other members. */
+  readonly records: readonly ServiceCheckRecord[];
+  readonly executor: Pick<ExecutorState, 'lanes' | 'warnings'>;
+};
+
+export type ServiceCheckInput =
+  /** Is due every second, and after an attempt has failed. */
+  | { readonly kind: 'review'; readonly situation: CheckSituation }
+  | { readonly kind: 'answer'; readonly attempt: number; readonly answer: CheckAnswer };
+
+export type ServiceCheckEffect =
+  /** Runs the check once. Exactly one `answer` must follow. */
+  | {
+      readonly kind: 'check';
+      readonly attempt: number;
+      readonly resource: string;
+      readonly target: CheckTarget;
+      readonly timeoutMs: number;
+    }
+  /** This node's complete report. Every review has one. */
+  | { readonly kind: 'report'; readonly records: readonly ServiceCheckRecord[] }
+  | Extract<ExecutorInput, { kind: 'monitor-due' }>
+  | Note;

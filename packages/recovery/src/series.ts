@@ -1,0 +1,90 @@
+/** The attempts of one check while a service stays on its nodes. */
+import type { CheckAnswer, CheckNotice } from '@holdfast/base';
+
+const INTERVAL_MS = 5000;
+/** A service that has just been started is usually about to answer. */
+const EARLY_INTERVAL_MS = 1000;
+/** Reviews are a second apart, and one that is a little early must not postpone the attempt to the next. */
+const SLACK_MS = 500;
+/** A second attempt may begin while one hangs, so that a single lost request is not a failure. */
+const ATTEMPTS = 2;
+
+type Failures = {
+  readonly since: number;
+  readonly until: number;
+  readonly count: number;
+  readonly reason: string;
+};
+
+export type CheckSeries = {
+  /** The start times of the attempts in progress, by their number. */
+  readonly running: Map<number, number>;
+  attemptedAt: number;
+  /** An attempt that began before the last pass says nothing about the time since. */
+  countsFrom: number;
+  passedAt: number | undefined;
+  failures: Failures | undefined;
+  notices: readonly CheckNotice[];
+};
+
+export function newSeries(): CheckSeries {
+  return {
+    running: new Map(),
+    attemptedAt: -Infinity,
+    countsFrom: -Infinity,
+    passedAt: undefined,
+    failures: undefined,
+    notices: [],
+  };
+}
+
+/** One attempt is made when the failures have lasted `timeoutMs`, so that the verdict does not wait for the interval. */
+export function isAttemptDue(series: CheckSeries, timeoutMs: number, now: number): boolean {
+  const { running, attemptedAt, failures, passedAt } = series;
+  if (running.size >= ATTEMPTS) return false;
+  if (now - attemptedAt >= INTERVAL_MS - SLACK_MS) return true;
+  if (failures === undefined || running.size > 0) return false;
+  const isEarly = passedAt === undefined && now - failures.since < INTERVAL_MS;
+  if (isEarly) return now - attemptedAt >= EARLY_INTERVAL_MS - SLACK_MS;
+  return failures.until - failures.since < timeoutMs && now - failures.since >= timeoutMs;
+}
+
+export function beginAttempt(series: CheckSeries, attempt: number, now: number): void {
+  series.attemptedAt = now;
+  series.running.set(attempt, now);
+}
+
+export function endAttempt(
+  series: CheckSeries,
+  attempt: number,
+  { failure: reason, notices = [] }: CheckAnswer,
+  now: number,
+): void {
+  const startedAt = series.running.get(attempt) ?? -Infinity;
+  series.running.delete(attempt);
+  if (reason === undefined) {
+    series.failures = undefined;
+    series.countsFrom = startedAt;
+    series.passedAt = now;
+    series.notices = notices;
+  } else if (startedAt >= series.countsFrom) {
+    const { since = startedAt, count = 0 } = series.failures ?? {};
+    series.failures = { since, until: now, count: count + 1, reason };
+  }
+}
+
+/** Returns a reason if the check has passed before, but not for this long. Attempts that still hang count too. */
+export function lapseFor(
+  { passedAt = Infinity, failures }: CheckSeries,
+  durationMs: number,
+  now: number,
+): string | undefined {
+  if (now - passedAt < durationMs) return undefined;
+  return failures?.reason ?? `no response within ${durationMs / 1000}s`;
+}
+
+/** Returns the latest reason if all attempts have failed for at least this long. */
+export function failureFor({ failures }: CheckSeries, durationMs: number): string | undefined {
+  const { since = 0, until = 0, count = 0, reason } = failures ?? {};
+  return count >= ATTEMPTS && until - since >= durationMs ? reason : undefined;
+}

@@ -1,0 +1,29 @@
+import t from 'tap';
+import { beginAttempt, endAttempt, failureFor, isAttemptDue, newSeries } from '#src/series.js';
+
+void t.test('one request that hangs is not a failure, but two are', (t) => {
+  const series = newSeries();
+  for (let now = 0; now < 20_000; now += 1000)
+    if (isAttemptDue(series, 20_000, now)) beginAttempt(series, now, now);
+  const verdicts = [...series.running.keys()].map((attempt) => {
+    endAttempt(series, attempt, { failure: 'no response' }, attempt + 20_000);
+    return failureFor(series, 20_000);
+  });
+  t.strictSame(verdicts, [undefined, 'no response']);
+  t.end();
+});
+
+void t.test('the verdict comes at the timeout, whatever the reviews have drifted', (t) => {
+  for (const reviewMs of [990, 1000, 1010]) {
+    const series = newSeries();
+    series.passedAt = 0;
+    let now = 0;
+    for (; failureFor(series, 22_000) === undefined; now += reviewMs) {
+      if (!isAttemptDue(series, 22_000, now)) continue;
+      beginAttempt(series, now, now);
+      endAttempt(series, now, { failure: 'refused' }, now);
+    }
+    t.ok(now - reviewMs < 23_000, `${reviewMs} ms`);
+  }
+  t.end();
+});

@@ -18,6 +18,7 @@ type CheckPlace = {
 
 const PLACES: readonly CheckPlace[] = [
   { option: 'check', set: 'meta', nameFor: () => 'service-check' },
+  // The setup of a command may have been begun by a release before 0.6.0.
   { option: 'check', set: 'param', nameFor: (check) => checkParameterName('monitor', check) },
   { option: 'ready', set: 'param', nameFor: (check) => checkParameterName('ready', check) },
 ];

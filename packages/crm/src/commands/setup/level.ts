@@ -72,11 +72,27 @@ const nodeCommand = defineShellCommand({
   },
 });
 
+const updateCommand = defineShellCommand({
+  names: 'update',
+  help: "Give services from an earlier release this release's recovery settings.",
+  details:
+    'The command lengthens start timeouts, lets the cluster run the check of a command, and stops the restart of one service from restarting those beside it. It prints its plan before it changes anything, and can be repeated. Upgrade both nodes first.',
+  arguments: [{ name: 'NAME', kind: 'resource', isOptional: true, help: 'default: all services' }],
+  options: [
+    { name: '--yes', help: 'apply the plan without a prompt' },
+    { name: '--dry-run', help: 'print the plan, but change nothing' },
+  ],
+  run: async (shell, input) => {
+    const { updateSetups } = await import('./update.ts');
+    return updateSetups(shell, input);
+  },
+});
+
 const RECIPE_COMMANDS = [serviceCommand, postgresCommand, kubernetesCommand, vmCommand];
 
 export const setupShellLevel: ShellLevel = {
   name: 'setup',
-  commands: [...RECIPE_COMMANDS, deployCommand, nodeCommand, removeCommand],
+  commands: [...RECIPE_COMMANDS, deployCommand, nodeCommand, updateCommand, removeCommand],
 };
 
 export const scriptShellLevel: ShellLevel = {

@@ -54,7 +54,7 @@ void t.test('a longer default timeout of the cluster is not shortened', (t) => {
   const defaults =
     '<op_defaults><meta_attributes id="d"><nvpair id="t" name="timeout" value="2min"/></meta_attributes></op_defaults>';
   const text = planText(serviceFacts({}, {}, { cib: cibWith('', defaults) }));
-  t.same([...new Set(text.match(/timeout=\w+/g))], ['timeout=120s']);
+  t.same([...new Set(text.match(/timeout=\w+/g))], ['timeout=120s', 'timeout=300s']);
   t.end();
 });
 
@@ -185,7 +185,19 @@ void t.test('the address must be a free host address in a subnet of the node', (
 
 void t.test("systemd's timeouts are read as sums", (t) => {
   const output = parseProbeOutput('TimeoutStopUSec=1min 30s\nTimeoutStartUSec=infinity');
-  t.match(readProgramFacts('haone', output), { stopSeconds: 90, startSeconds: 0 });
+  t.match(readProgramFacts('haone', output), { stopSeconds: 90, startSeconds: Infinity });
+  t.end();
+});
+
+void t.test('a start gets five minutes, or longer if the unit asks for that', (t) => {
+  for (const [startSeconds, expected] of [
+    [90, 300],
+    [900, 930],
+    [Infinity, 7200],
+  ] as const) {
+    const text = planText(serviceFacts({}, { program: { startSeconds } }));
+    t.match(text, new RegExp(`systemd:shop[^]*op start timeout=${expected}s`));
+  }
   t.end();
 });
 
@@ -232,22 +244,19 @@ void t.test('the manual shows the file and the configuration that the recipe cre
   t.end();
 });
 
-void t.test('the checks of a command are validated and become parameters', (t) => {
+void t.test('the checks of a command are validated and configured', (t) => {
   const errorOf = (service: string, check: string): string | undefined =>
     serviceQuestions([], { service, check })
       .find(({ option }) => option === 'check')
       ?.check?.(check);
   const program = { kind: 'command', command: 'shop', user: 'root' } as const;
-  for (const [kind, check] of Object.entries({
-    tcp: '[::1]:80',
-    url: 'http://localhost:80',
-    command: '/bin/ok',
-  })) {
+  for (const check of ['[::1]:80', 'http://localhost:80', '/bin/ok']) {
     t.equal(errorOf('shop', check), undefined);
     const { steps } = valueOf(
       planService(serviceFacts({}, {}, { program, answers: { check, ready: '81' } })),
     );
-    t.match(JSON.stringify(steps), `"monitor_${kind}=${check}","ready_tcp=81"`);
+    t.match(JSON.stringify(steps), '"ready_tcp=81"');
+    t.match(JSON.stringify(steps), `"service-check=${check}"`);
   }
   for (const check of ['70000', 'localhost:80/health', 'http://a:b@localhost/', 'a | b'])
     t.ok(errorOf('shop', check), check);

@@ -137,7 +137,7 @@ function programsSetting({ cib, nodes }: PlanningContext, ids: readonly string[]
   };
 }
 
-/** A command has its checks in parameters, but can get a `service-check` later. */
+/** Before 0.6.0, a command had its check in a parameter. */
 function checkSettings({ cib, answers }: PlanningContext, id: string): Settings {
   const stored = (prefix: string): readonly string[] =>
     ['tcp', 'url', 'command'].flatMap((kind) => parameterOf(cib, id, `${prefix}_${kind}`) ?? []);

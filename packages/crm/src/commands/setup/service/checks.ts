@@ -35,15 +35,11 @@ export function checkParameterName(purpose: 'monitor' | 'ready', check: string):
   return `${purpose}_${checkKindOf(check)}`;
 }
 
-/** Returns the parameters of `ocf:holdfast:service`, whose start also waits for the checks. */
-export function serviceCheckParameters({
-  check = NONE,
+/** Returns the parameter of `ocf:holdfast:service` for which its start waits. */
+export function readinessParameters({
   ready = NONE,
 }: SetupAnswers): Readonly<Record<string, string>> {
-  return {
-    ...(check !== NONE && { [checkParameterName('monitor', check)]: check }),
-    ...(ready !== NONE && { [checkParameterName('ready', ready)]: ready }),
-  };
+  return ready === NONE ? {} : { [checkParameterName('ready', ready)]: ready };
 }
 
 export function unitCheckMeta({ check = NONE }: SetupAnswers): Readonly<Record<string, string>> {

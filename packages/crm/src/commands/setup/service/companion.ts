@@ -1,12 +1,13 @@
 /** Plans `--with`: the service runs on the node of an existing resource, its companion. */
 import { fail, isBelow, ok, type Result, shellLine, wallClockNow } from '@holdfast/base';
-import { readClusterFromXml } from '@holdfast/crm-status';
+import { companionOrders, readClusterFromXml } from '@holdfast/crm-status';
 import {
   type Cluster,
   type ClusterResource,
   everyResourcePart,
   floatingAddresses,
   instanceParameters,
+  isFilesystem,
   primitivesOf,
   topAncestorOf,
   withNeededResources,
@@ -132,15 +133,19 @@ function constraints(
   resource: ClusterResource,
 ): readonly CrmObject[] {
   const { xmlId: id, isPromotable } = resource;
-  const order = (first: string, action: string): CrmObject => [
+  const order = (first: string, action: string, kind = 'Mandatory'): CrmObject => [
     'order',
     `${name}-after-${first}`,
-    'Mandatory:',
+    `${kind}:`,
     `${first}:${action}`,
     `${name}:start`,
   ];
   const colocation = ['colocation', `${name}-with-${id}`, 'inf:', name];
-  if (!isPromotable) return [[...colocation, id], order(id, 'start')];
+  if (!isPromotable)
+    return [
+      [...colocation, id],
+      ...companionOrders(cluster, resource).map(({ first, kind }) => order(first, 'start', kind)),
+    ];
   // An address in a group belongs to another application.
   const addresses = floatingAddresses(cluster.resources).filter(
     (address) => topAncestorOf(address) === address && isColocated(cluster, address, resource),
@@ -150,10 +155,6 @@ function constraints(
     order(id, 'promote'),
     ...addresses.map(({ xmlId }) => order(xmlId, 'start')),
   ];
-}
-
-function isFilesystem({ agent }: ClusterResource): boolean {
-  return agent?.class === 'ocf' && agent.type.toLowerCase() === 'filesystem';
 }
 
 /** Returns true if `dependent` includes or needs `needed`, and is not running on another node. */

@@ -1,10 +1,11 @@
 /** Plans the units and commands of `--service`. */
 import { posix } from 'node:path';
-import { fail, isBelow, ok, type Result } from '@holdfast/base';
+import { fail, isBelow, ok, type Result, UNIT_TIMEOUT_MS_MAX } from '@holdfast/base';
+import { START_TIME_MS } from '@holdfast/status';
 import { type NodePair, onBothNodes } from '../nodes.ts';
 import { type CrmObject, findValueConflicts, primitiveObject } from '../objects.ts';
 import { releaseUnitSteps } from '../units.ts';
-import { serviceCheckParameters, unitCheckMeta } from './checks.ts';
+import { readinessParameters, unitCheckMeta } from './checks.ts';
 import { findLaunchErrors, findLaunchWarnings, inspectLaunch, type LaunchFacts } from './launch.ts';
 import {
   findProgramErrors,
@@ -34,6 +35,9 @@ type Context = Omit<WorkloadContext, 'nodes'>;
 /** The cluster must wait longer than systemd does, because a stop that times out gets the node fenced. */
 const UNIT_MARGIN_SECONDS = 30;
 const UNIT_TIMEOUT_SECONDS_MIN = 100;
+const START_SECONDS = START_TIME_MS / 1000;
+/** Replaces `infinity`, because a start that hangs would otherwise never be recovered. */
+const UNLIMITED_START_SECONDS = UNIT_TIMEOUT_MS_MAX / 1000;
 const LONG_STOP_SECONDS = 300;
 const ROOT = '0:0';
 /** The suffixes of the recipe's other objects. */
@@ -173,10 +177,11 @@ function programObject(
         command,
         directory,
         user: user === 'root' ? undefined : user,
-        ...serviceCheckParameters(answers),
+        ...readinessParameters(answers),
       },
+      meta: unitCheckMeta(answers),
       operations: [
-        ['start', 60],
+        ['start', START_SECONDS],
         ['stop', STOP_SECONDS],
         ['monitor', 20, 'interval=10s'],
       ],
@@ -184,13 +189,14 @@ function programObject(
   }
   const timeout = (key: 'startSeconds' | 'stopSeconds'): number =>
     Math.max(UNIT_TIMEOUT_SECONDS_MIN, ...facts.map((node) => node[key] + UNIT_MARGIN_SECONDS));
+  const startSeconds = Math.max(START_SECONDS, timeout('startSeconds'));
   return primitiveObject(cib, {
     id,
     agent: `systemd:${program.unit.replace(/\.service$/, '')}`,
     parameters: {},
     meta: unitCheckMeta(answers),
     operations: [
-      ['start', timeout('startSeconds')],
+      ['start', startSeconds === Infinity ? UNLIMITED_START_SECONDS : startSeconds],
       ['stop', Math.max(STOP_SECONDS, timeout('stopSeconds'))],
       ['monitor', UNIT_TIMEOUT_SECONDS_MIN, 'interval=10s'],
     ],

@@ -20,7 +20,7 @@ export type ProgramFacts = {
   readonly triggers: readonly string[];
   /** Programs in the unit's `ExecStart` that do not exist on the node. */
   readonly absentPrograms: readonly string[];
-  /** The unit's own timeouts, or 0 if they are unknown or unlimited. */
+  /** The unit's own timeouts, or 0 if they are unknown. A start may have Infinity; an unlimited stop counts as unknown. */
   readonly startSeconds: number;
   readonly stopSeconds: number;
 };
@@ -98,7 +98,7 @@ export function readProgramFacts(node: string, { first, all }: ProbeOutput): Pro
     triggers: all('trigger'),
     absentPrograms: all('absent'),
     isActive: /^(active|activating|reloading)$/.test(first('ActiveState')),
-    startSeconds: seconds('TimeoutStartUSec'),
+    startSeconds: first('TimeoutStartUSec') === 'infinity' ? Infinity : seconds('TimeoutStartUSec'),
     stopSeconds: seconds('TimeoutStopUSec'),
   };
 }

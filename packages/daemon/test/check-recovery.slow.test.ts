@@ -20,7 +20,7 @@ const TWO_UNITS = { ...CHECKED, members: primitiveXml('app') + primitiveXml('web
 const BESIDE_WIKI = {
   ...TWO_UNITS,
   others: primitiveXml('wiki'),
-  constraints: `${locationXml('wiki', 'a', 1)}<rsc_colocation id="c" rsc="site" with-rsc="wiki" score="INFINITY"/>`,
+  constraints: `${locationXml('site', 'a', 5000)}<rsc_colocation id="c" rsc="site" with-rsc="wiki" score="INFINITY"/>`,
 };
 
 const withMeta = (xml: string, id: string, meta: Record<string, string>) =>

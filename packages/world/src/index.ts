@@ -1,3 +1,4 @@
+export type { CheckFault } from './agents/check-faults.ts';
 export type { AgentFault } from './agents/faults.ts';
 export type { AgentModel, AgentRun } from './agents/model.ts';
 export { serviceModel } from './agents/service-model.ts';

@@ -1,5 +1,6 @@
 /** A simulated cluster in virtual time: hosts that run the daemon's own state machines, and the hardware around them. */
 import { assert, nodeName } from '@holdfast/base';
+import { CheckFaults } from './agents/check-faults.ts';
 import { AgentFaults } from './agents/faults.ts';
 import type { AgentModel } from './agents/model.ts';
 import { serviceModel } from './agents/service-model.ts';
@@ -30,6 +31,7 @@ export class World extends Context {
   /** The machines that have been replaced, oldest first. */
   readonly retired: Host[] = [];
   readonly agentFaults = new AgentFaults();
+  readonly checkFaults = new CheckFaults();
   /** The model of an ordinary service. */
   readonly serviceModel: AgentModel;
   /** Agent models by resource ID. A resource that is not listed is an ordinary service. */
@@ -48,6 +50,7 @@ export class World extends Context {
     this.serviceModel = serviceModel(timing);
     const environment: Omit<HostEnvironment, 'servicesOf'> = {
       ...{ timing, devices: this.devices, arbitrator: this.arbitrator, faults: this.agentFaults },
+      checkFaults: this.checkFaults,
       hardware: this.hardware,
       neighbors: this.neighbors,
       sharedDisks: this.sharedDisks,
@@ -108,6 +111,7 @@ export class World extends Context {
     this.devices.heal();
     this.neighbors.failing.clear();
     this.agentFaults.clear();
+    this.checkFaults.clear();
     this.hardware.repairAll();
     this.arbitrator?.heuristics.clear();
     this.arbitrator?.start();

@@ -42,22 +42,26 @@ export function stopUnrecoveredPrograms({ cluster, briefStops }: SchedulerWork):
   }
 }
 
-/** Returns the bans, except for those whose key is in `waived`. The node that has failed last comes last. */
+/**
+ * Returns the bans, except for those whose key is in `waived`. The node that has failed last comes last. Once its ban is
+ * waived, the others get new keys and apply again, so that a preference cannot turn a restart in place into a move.
+ */
 export function findCheckBans(cluster: Cluster, waived: readonly string[]): readonly CheckBan[] {
-  return checkFailures(cluster)
-    .flatMap((failure) => {
-      const banned = movedResource(cluster, failure.resource);
-      const key = `check ${failure.resource.xmlId} ${failure.node.name}`;
-      return banned === undefined || failure.recovery === 'count' || waived.includes(key)
-        ? []
-        : { ...failure, key, banned };
-    })
-    .filter((ban) => !isMovedBack(cluster, ban))
+  const failures = checkFailures(cluster)
+    .filter((failure) => failure.recovery !== 'count' && !isMovedBack(cluster, failure))
     .sort(
       (a, b) =>
         Math.sign(a.unrecovered.length) - Math.sign(b.unrecovered.length) ||
         a.entry.lastRcChange - b.entry.lastRcChange,
     );
+  return failures.flatMap((failure) => {
+    const { resource, node } = failure;
+    const lastKey = `check ${resource.xmlId}`;
+    const isLast = failures.findLast((each) => each.resource.xmlId === resource.xmlId) === failure;
+    const key = isLast ? lastKey : `${lastKey} ${node.name} ${waived.includes(lastKey)}`;
+    const banned = movedResource(cluster, resource);
+    return banned === undefined || waived.includes(key) ? [] : { ...failure, key, banned };
+  });
 }
 
 export function applyCheckBans(bans: readonly CheckBan[]): void {
@@ -76,7 +80,7 @@ export function harmfulCheckBan(cluster: Cluster, bans: readonly CheckBan[]): st
 }
 
 /** An administrator's move overrides the ban, unless it was requested before the check failed. */
-function isMovedBack(cluster: Cluster, { resource, node, entry }: CheckBan): boolean {
+function isMovedBack(cluster: Cluster, { resource, node, entry }: CheckFailure): boolean {
   return cluster.cib.configuration.constraints.some(
     (each) =>
       each.kind === 'location' &&

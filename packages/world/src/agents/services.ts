@@ -5,7 +5,7 @@
 import type { Machine } from '../host/machine.ts';
 
 /** A service is not healthy while it is starting or stopping, or if that operation has failed or was killed. */
-export type Service = { isHealthy: boolean; isPromoted: boolean };
+export type Service = { isHealthy: boolean; isPromoted: boolean; readonly since: number };
 
 /** The nodes that take part in a start or a migration. */
 export type Job = Services[];
@@ -41,7 +41,11 @@ export class Services {
 
   activate(resource: string, isHealthy: boolean): void {
     if (this.#active.has(resource)) return;
-    this.#active.set(resource, { isHealthy, isPromoted: false });
+    this.#active.set(resource, {
+      isHealthy,
+      isPromoted: false,
+      since: this.#machine.context.now(),
+    });
     this.#machine.log(`${resource} starts running`);
     this.#machine.context.emit('service-started', { node: this.#machine.name, resource });
   }

@@ -50,6 +50,8 @@ type Details = {
   'service-started': OfResource;
   /** The service has stopped, crashed or migrated. This event does not occur when the node loses power. */
   'service-stopped': OfResource;
+  /** The node has decided to recover the service, because its check keeps failing. */
+  'check-failed': OfResource;
   'service-promoted': OfResource;
   'service-demoted': OfResource;
   /** The node has told a device to switch off `run.target`. `victims` are the nodes that the plug really affects. */

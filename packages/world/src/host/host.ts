@@ -2,6 +2,7 @@
 import type { NodeName } from '@holdfast/base';
 import type { OperatorRequest } from '@holdfast/controller';
 import type { QuorumAsk } from '@holdfast/quorum';
+import type { CheckFaults } from '../agents/check-faults.ts';
 import { AgentProcesses } from '../agents/processes.ts';
 import { AgentRunner, type RunnerParts } from '../agents/runner.ts';
 import { Services } from '../agents/services.ts';
@@ -20,6 +21,7 @@ import { Daemon } from './daemon.ts';
 import { Disk } from './disk.ts';
 import { type EffectTargets, performEffect } from './effects.ts';
 import { Machine } from './machine.ts';
+import { ServiceCheckDriver } from './service-checks.ts';
 import { Watchdog } from './watchdog.ts';
 import { MAIN_THREAD_STALL_MS_MAX } from '@holdfast/totem';
 
@@ -27,6 +29,7 @@ export type HostEnvironment = Pick<
   RunnerParts,
   'faults' | 'devices' | 'sbdAgent' | 'modelOf' | 'servicesOf'
 > & {
+  readonly checkFaults: CheckFaults;
   readonly hardware: Hardware;
   readonly neighbors: Neighbors;
   readonly sharedDisks: SharedDisks;
@@ -164,7 +167,7 @@ export class Host extends Machine {
   #launchDaemon(slots: OwnSlots | undefined): void {
     const watchdog = this.loadedWatchdogFile && this.watchdog;
     const stored = this.disk.readAtStart();
-    const { sharedDisks } = this.#environment;
+    const { sharedDisks, checkFaults } = this.#environment;
     this.#incarnations += 1;
     this.log(`the daemon starts, incarnation ${this.#incarnations}`);
     const daemon = new Daemon({
@@ -182,9 +185,11 @@ export class Host extends Machine {
       disk: { ...stored, interrupted: this.#processes.recover() },
       perform: (effect) => {
         performEffect(effect, targets);
+        checks.update();
       },
     });
     const targets = this.#targetsOf(daemon);
+    const checks = new ServiceCheckDriver(daemon, { services: this.services, checkFaults });
     this.daemon = daemon;
     this.context.emit('daemon-started', { node: this.name });
     watchdog?.arm(daemon, slots);

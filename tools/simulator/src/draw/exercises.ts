@@ -7,6 +7,8 @@ import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
 import { drawStep } from './steps.ts';
 
 const DRAWS = 8;
+/** This exercise lasts up to half an hour, so it has seeds of its own. */
+export const LONG_EXERCISE = 'service-checks';
 /** The faults that interrupt an exercise. None of them refers to a resource. */
 const FAULT_KINDS = [
   'split',
@@ -30,6 +32,8 @@ const DEMANDING = [
   'survivor-restarts',
   'blackouts',
 ];
+
+const isShort = (name: string): boolean => name !== LONG_EXERCISE;
 
 /** Draws one exercise on the cluster that it needs: three nodes, unless it is about pairs. */
 export function drawDemandingExercise(random: Prng): Omit<Scenario, 'seed' | 'level'> {
@@ -61,9 +65,11 @@ export function drawExercises(
     const pair = { ...cluster, nodes: 2, isUnattended: true, ...(arbitrator && { arbitrator }) };
     return { cluster: pair, exercises: [only], steps: [], lengthMs: 0 };
   }
-  const drawn = Array.from({ length: DRAWS }, () => pick(random, Object.keys(EXERCISES)));
+  const drawn = Array.from({ length: DRAWS }, () =>
+    pick(random, Object.keys(EXERCISES).filter(isShort)),
+  );
   const exercises = only === undefined ? [...new Set([...drawn, 'dependencies'])] : [only];
-  const exercise = only ?? pick(random, INTERRUPTIBLE);
+  const exercise = only ?? pick(random, INTERRUPTIBLE.filter(isShort));
   if (!INTERRUPTIBLE.includes(exercise)) return { cluster, exercises, steps: [], lengthMs: 0 };
   const interruption = {
     exercise,

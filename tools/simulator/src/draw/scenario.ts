@@ -13,7 +13,7 @@ import { isExplainableKind } from '../steps/kinds.ts';
 import type { Drawing } from '../steps/step-kind.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawEpisodes } from './episodes.ts';
-import { drawDemandingExercise, drawExercises } from './exercises.ts';
+import { drawDemandingExercise, drawExercises, LONG_EXERCISE } from './exercises.ts';
 import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
 import { drawSingleFailures } from './single-failures.ts';
@@ -153,6 +153,12 @@ function isExercised(choice: ScenarioChoice): boolean {
   return isGeneral(choice) && randomStream(choice.seed, 'is-exercised').chance(1, 2);
 }
 
+/** One in eight of the seeds with exercises has only the long one. */
+function onlyExercise({ seed, exercise }: ScenarioChoice): string | undefined {
+  if (exercise !== undefined) return exercise === 'all' ? undefined : exercise;
+  return randomStream(seed, 'long-exercise').chance(1, 8) ? LONG_EXERCISE : undefined;
+}
+
 export function drawScenario(choice: ScenarioChoice): Scenario {
   const { seed, level = 'packets', nodeCount, exercise } = choice;
   const series = SERIES.get(exercise ?? '');
@@ -169,11 +175,7 @@ export function drawScenario(choice: ScenarioChoice): Scenario {
     return {
       seed,
       level,
-      ...drawExercises(
-        randomStream(seed, 'exercises'),
-        nodeCount,
-        exercise === 'all' ? undefined : exercise,
-      ),
+      ...drawExercises(randomStream(seed, 'exercises'), nodeCount, onlyExercise(choice)),
     };
   const scenario = drawSite(choice);
   // Clusters with an older ring protocol are too rare to be replaced.

@@ -39,6 +39,7 @@ import {
 } from './operations.ts';
 import { memberMessages, refusals, tickets } from './requests.ts';
 import { safeBystander, safeMigration, safeReturn, safeShutdown } from './safe-members.ts';
+import { serviceChecks } from './service-checks.ts';
 import {
   constantChanges,
   coreLimit,
@@ -101,6 +102,7 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'selective-cleanup': selectiveCleanup,
   'blocked-shutdown': blockedShutdown,
   'core-limit': coreLimit,
+  'service-checks': serviceChecks,
 };
 
 /** The final repair restores neither corosync.conf nor the release. Scripted fence devices may be miswired on purpose. */

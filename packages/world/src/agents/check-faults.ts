@@ -1,0 +1,48 @@
+/** Decides how the simulated services answer their service checks. */
+import type { CheckAnswer } from '@holdfast/base';
+import type { Service } from './services.ts';
+
+/** A fault of a running service that its monitor does not see. */
+export type CheckFault = {
+  /** The resource whose check shows the fault. */
+  readonly resource: string;
+  /** Returns true while the fault affects the node. */
+  readonly isActive: (node: string) => boolean;
+  readonly effect: 'errors' | 'hangs' | 'refuses';
+};
+
+export class CheckFaults {
+  /** How long each resource needs after its start before it answers. An interrupted warm-up begins again. */
+  readonly warmUpMs = new Map<string, number>();
+  #faults: CheckFault[] = [];
+
+  add(fault: CheckFault): void {
+    this.#faults.push(fault);
+  }
+
+  clear(): void {
+    this.#faults = [];
+    this.warmUpMs.clear();
+  }
+
+  /** Returns undefined if the service does not answer at all. */
+  answer(
+    { node, resource }: { readonly node: string; readonly resource: string },
+    service: Service | undefined,
+    now: number,
+  ): CheckAnswer | undefined {
+    if (service?.isHealthy !== true || now - service.since < (this.warmUpMs.get(resource) ?? 0))
+      return { failure: 'connection refused' };
+    const fault = this.#faults.find((each) => each.resource === resource && each.isActive(node));
+    switch (fault?.effect) {
+      case undefined:
+        return {};
+      case 'errors':
+        return { failure: 'HTTP status 500' };
+      case 'refuses':
+        return { notices: [{ code: 'check-refused', message: 'HTTP status 429' }] };
+      case 'hangs':
+        return undefined;
+    }
+  }
+}

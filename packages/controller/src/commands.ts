@@ -7,7 +7,7 @@
  * repeated in the `offer` that every member sends at the start of a view.
  */
 import type { AttributeChange, DueAttribute, FailedOperationKey } from '@holdfast/attributes';
-import type { AgentName, Milliseconds, NodeId, NodeName } from '@holdfast/base';
+import type { Milliseconds, NodeId, NodeName } from '@holdfast/base';
 import type { HistoryEntry, CibNodeState, ResourceHistory, XmlElement } from '@holdfast/cib';
 import type { RejoinAttributes, JoinOfferAttributes } from './attributes/attribute-state.ts';
 import type { CibOperationProposal, CibPatchProposal } from './store/store-inputs-and-effects.ts';
@@ -18,6 +18,7 @@ import type { FenceAction, ProvenBy, SbdAnnouncement } from '@holdfast/fencing';
 import type { Testimony, WatchdogPromise } from './view/witness-state.ts';
 import type { TicketChange, TicketValue, TicketWrite } from './tickets/ticket-values.ts';
 import type { FenceIncident } from './fence-limits/incidents.ts';
+import type { ShutdownLock } from './operations/shutdown-lock.ts';
 
 /** The ID of a view, in the form `<representative>.<seq>`. */
 export type ViewId = string;
@@ -113,15 +114,10 @@ export type ReplicaSnapshot = {
   readonly departed?: readonly NodeName[];
 };
 
-/** A resource that may run only on `node`. `since` is the wall clock time of the node's shutdown, in seconds. */
-export type ShutdownLock = {
-  readonly node: NodeName;
-  readonly resource: string;
-  readonly agent: AgentName;
-  readonly since: number;
-};
-
 export type ReplicatedSbdAnnouncement = SbdAnnouncement & { readonly incarnation: string };
+
+/** Marks a stop or demotion that a request has caused, or that takes the resource back after such a stop. */
+export type StopRequest = 'direct' | 'return';
 
 /** The failed operation that caused a node to be fenced. */
 export type FencedFailure = Readonly<Record<'resource' | 'operation' | 'reason', string>>;
@@ -260,6 +256,8 @@ export type ClusterCommand =
       readonly kind: 'execute';
       readonly transitionKey: string;
       readonly action: ResourceGraphAction;
+      /** Members that run 0.5.0 or earlier omit and ignore this field. */
+      readonly request?: StopRequest | undefined;
     }
   | {
       readonly kind: 'cancel';
@@ -407,6 +405,8 @@ export type ClusterCommand =
       readonly operation?: FailedOperationKey;
       /** Set if the DC lifts a ban because of `failure-retry`. This affects only the delay of the next attempt. */
       readonly isRetry?: true;
+      /** Whether an administrator requested the cleanup. Absent up to version 0.5.0. */
+      readonly byHand?: boolean;
       /** The incidents that an administrator's cleanup lifts. */
       readonly lifted?: readonly FenceIncident[];
     }

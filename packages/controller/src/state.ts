@@ -46,6 +46,7 @@ import {
   type StoredResumeRecord,
 } from './resume/resume-state.ts';
 import type { FenceIncident } from './fence-limits/incidents.ts';
+import { newRequestedStops, type RequestedStops } from './fence-limits/stop-state.ts';
 
 /** The current view and how far this member has progressed in agreeing on it. */
 type View =
@@ -181,6 +182,7 @@ export type ControllerState = {
   /** The records from which `recorded` was serialized. */
   recordedOf: StoredFenceRecords;
   fenceIncidents: readonly FenceIncident[];
+  readonly requestedStops: RequestedStops;
   /** The nodes that corosync.conf listed when this daemon started. */
   readonly initialNodes: ReadonlySet<NodeId>;
   /** Wall clock minus monotonic clock, in ms. */
@@ -270,6 +272,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     recorded: formatFenceHistory({ ...record, incidents }),
     recordedOf: record,
     fenceIncidents: incidents,
+    requestedStops: newRequestedStops(),
     termStorage: { view: undefined, until: undefined, incarnations: [] },
     waiting: new Map(),
     scheduling: newSchedulingState(),

@@ -44,6 +44,18 @@ void t.test('a cleanup wins in either order, and resets the count', (t) => {
   t.end();
 });
 
+void t.test(
+  'a requested stop is recorded once, and overrides the count of an older member',
+  (t) => {
+    const next = { ...WEB, id: '0', life: '0', atMs: 0, isRequested: true } as const;
+    const known = withIncident([], next, Infinity);
+    t.same(withIncident(known, { ...next, id: 'retry' }, Infinity), known);
+    t.same(mergeIncidents([...known, ...onDays(0)]), known);
+    t.same(parseFenceHistory(JSON.stringify({ incidents: known })).incidents, known);
+    t.end();
+  },
+);
+
 void t.test('damaged incidents are ignored', (t) => {
   const incidents = [null, ...onDays(0).flatMap((each) => [each, { ...each, cause: 'toString' }])];
   t.same(parseFenceHistory(JSON.stringify({ incidents })).incidents, onDays(0));

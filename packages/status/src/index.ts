@@ -137,7 +137,7 @@ export {
   placementPreferences,
 } from './location-preferences.ts';
 export { type DownService, downServices, downServiceText } from './outage/down-services.ts';
-export { activeWithoutTicket, fencingCulprits } from './fencing-culprits.ts';
+export { activeWithoutTicket, type FencingCulprit, fencingCulprits } from './fencing-culprits.ts';
 export {
   FENCE_LIMIT_PREFIX,
   FENCE_LIMITS_SUSPENDED,

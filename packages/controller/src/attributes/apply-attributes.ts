@@ -13,6 +13,7 @@ import { applySafeModeEnd } from '../safe-mode.ts';
 import { applyResignation } from '../dc/resignation.ts';
 import { hasMemberBefore } from '../releases.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { noteAttributeRequests } from '../fence-limits/requested-stops.ts';
 
 export function applyAttributeCommand(
   state: ControllerState,
@@ -29,6 +30,7 @@ export function applyAttributeCommand(
   }
   // Rewriting an unchanged value does not trigger the scheduler.
   if (first === undefined) return;
+  noteAttributeRequests(state, before);
   if ([...nodes].some(([name, node]) => isReason(before.get(name), node)))
     requestSchedule(state, `attribute ${first} changed`);
 }

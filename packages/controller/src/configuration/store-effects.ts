@@ -7,6 +7,7 @@ import { holdPreparedChange } from '../dc/scheduler-calls.ts';
 import type { ControllerState } from '../state.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { noteConfigurationChange } from '../fence-limits/requested-stops.ts';
 
 /** How long to wait before retrying a failed disk write. */
 const STORE_AGAIN = milliseconds(1000);
@@ -62,6 +63,7 @@ export function handleReplicatedCibEffects(
         state.replica.attempts.clear();
         state.agreement.failing.clear();
         state.transitionRunner.isConfigurationNew = true;
+        noteConfigurationChange(state);
         break;
     }
   }

@@ -11,6 +11,7 @@ import {
 } from '@holdfast/transition';
 import type { DcDampenedAttribute } from '../attributes/attribute-state.ts';
 import type { ClusterCommand } from '../commands.ts';
+import { newStopCauses, type StopCauses } from '../fence-limits/stop-state.ts';
 
 export type DcActionInFlight = {
   readonly action: GraphAction;
@@ -95,6 +96,7 @@ export type TransitionRunner = {
   readonly unrecordedUnfencings: Set<NodeName>;
   /** The attributes whose dampening delay is running, keyed by name. */
   readonly dampened: Map<string, DcDampenedAttribute>;
+  stopCauses: StopCauses;
 };
 
 /** The longest time that a running service may go unmonitored while many others are starting. */
@@ -156,5 +158,6 @@ export function newTransitionRunner(): TransitionRunner {
     monitorsDueAt: undefined,
     unrecordedUnfencings: new Set(),
     dampened: new Map(),
+    stopCauses: newStopCauses(),
   };
 }

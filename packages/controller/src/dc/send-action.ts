@@ -1,7 +1,7 @@
 /** Multicasts the request for an action of a transition. */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
-import type { GraphAction } from '@holdfast/transition';
+import type { GraphAction, ResourceGraphAction } from '@holdfast/transition';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import { multicastFenceOrder } from '../fencing/fence-executor.ts';
 import type { ControllerState } from '../state.ts';
@@ -9,6 +9,7 @@ import type { DcActionInFlight, DcWalk } from './runner-state.ts';
 import { withUnitTimeoutLimit } from './unit-timeouts.ts';
 import { scheduledFenceAction } from '../resume/facts.ts';
 import { fenceActionWithinLimit } from '../fence-limits/node-limits.ts';
+import { takeStopRequest } from '../fence-limits/requested-stops.ts';
 
 /** Sends the request, and records the action as in flight. */
 export function sendDcAction(
@@ -35,7 +36,7 @@ export function sendDcAction(
     case 'resource': {
       const sent = withUnitTimeoutLimit(state.store.configuration, action);
       track((sent.timeoutLimitMs ?? sent.timeoutMs) + sent.startDelayMs);
-      multicastClusterCommand(state, { kind: 'execute', transitionKey: key, action: sent });
+      execute(state, sent, key);
       break;
     }
     case 'cancel':
@@ -73,6 +74,11 @@ export function sendDcAction(
 function keyOf({ config }: ControllerState, { number }: DcWalk, action: GraphAction): string {
   const target = action.kind === 'resource' ? action.targetRc : 0;
   return `${action.id}:${number}:${target}:${config.incarnation}`;
+}
+
+function execute(state: ControllerState, action: ResourceGraphAction, transitionKey: string): void {
+  const request = takeStopRequest(state, action);
+  multicastClusterCommand(state, { kind: 'execute', transitionKey, action, request });
 }
 
 function forget(

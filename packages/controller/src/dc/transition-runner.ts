@@ -43,6 +43,7 @@ import {
 } from './walks.ts';
 import { takeOverTransitions } from './take-over.ts';
 import { withOwnShutdownLast } from './own-shutdown.ts';
+import { classifyStops } from '../fence-limits/requested-stops.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
@@ -109,6 +110,7 @@ export function onDcTransitionScheduled(
   if (!endSchedulerCall(state, now)) return;
   for (const each of input.notes) emitEffect(state, each);
   countSchedulerFailures(state, input.hasFailed === true);
+  if (input.hasFailed !== true) classifyStops(state, input.graph.actions);
   deciding.banCheckAt = now;
   const { configuration } = state.store;
   deciding.recheckAt = recheckTime(state, input.recheckInMs, now);

@@ -1,7 +1,12 @@
 /** Records and lifts fencing incidents. Every member does this by itself, so older members need not take part. */
 import { epochMs, type NodeId } from '@holdfast/base';
 import { mayResourceBeActive } from '@holdfast/cib';
-import { fencingCulprits, isResourceFenceReason, readClusterStatus } from '@holdfast/status';
+import {
+  type FencingCulprit,
+  fencingCulprits,
+  isResourceFenceReason,
+  readClusterStatus,
+} from '@holdfast/status';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';
 import { cibSnapshot } from '../dc/cib-snapshot.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
@@ -18,12 +23,17 @@ import {
   withIncident,
 } from './incidents.ts';
 import { nodeIncident } from './node-limits.ts';
+import { isRequestedStop, noteFencingByHand } from './requested-stops.ts';
 
 type FenceBegin = ClusterCommand & { kind: 'fence-begin' };
 
 /** An operation counts when it begins, because a node that resets itself never learns of a result. */
 export function countFenceIncidents(state: ControllerState, command: FenceBegin): void {
-  if (command.byHand || command.action === 'on') return;
+  if (command.action === 'on') return;
+  if (command.byHand) {
+    noteFencingByHand(state, command.target);
+    return;
+  }
   const ofNode = nodeIncident(state, command, command.atMs);
   for (const each of ofNode === undefined ? resourceIncidents(state, command) : [ofNode])
     state.fenceIncidents = withIncident(
@@ -51,11 +61,19 @@ function resourceIncidents(
   const cluster = readClusterStatus(cibSnapshot(state), epochMs(atMs));
   const life = state.replica.incarnations.get(target) ?? '';
   const attributes = state.replica.nodes.get(target)?.transientAttributes ?? {};
-  return cluster.nodes
+  const hasFailedStart = ({ resource }: FencingCulprit): boolean =>
+    `fail-count-${resource}#start_0` in attributes;
+  const culprits = cluster.nodes
     .flatMap((node) => (node.name === target ? fencingCulprits(cluster, node) : []))
-    .filter((culprit) => !isCutOff(state) || `fail-count-${culprit}#start_0` in attributes)
-    .map(resourceBaseName)
-    .map((subject) => ({ id, cause: 'resource', subject, node: target, life, atMs }));
+    .filter((each) => !isCutOff(state) || hasFailedStart(each));
+  const counted = culprits
+    .filter((each) => hasFailedStart(each) || !isRequestedStop(state, each.transitionKey))
+    .map(({ resource }) => resourceBaseName(resource));
+  return culprits.map(({ resource }) => {
+    const subject = resourceBaseName(resource);
+    const incident = { id, cause: 'resource', subject, node: target, life, atMs } as const;
+    return counted.includes(subject) ? incident : { ...incident, isRequested: true };
+  });
 }
 
 export function adoptIncidents(state: ControllerState, news: readonly FenceIncident[] = []): void {

@@ -25,6 +25,8 @@ const FENCE_LIMITS = {
   lost: { withinMs: 24 * HOUR_MS },
 } as const;
 
+/** Further requested stops count like any other, because a script or an agent may repeat a request after every reboot. */
+const REQUESTED_MAX = 20;
 const INCIDENTS_MAX = 256;
 /** The losses of both nodes of a pair must fit into the record. */
 const LOSS_LIMIT_MAX = 100;
@@ -40,6 +42,11 @@ export type FenceIncident = {
   readonly life: string;
   readonly atMs: number;
   readonly stage: (typeof STAGES)[number];
+  /**
+   * Present if a request caused the failed stop. Such an incident is `lifted` from the start, which also overrides the
+   * copy that a member with 0.5.0 has counted.
+   */
+  readonly isRequested?: true;
 };
 
 export type NewFenceIncident = Omit<FenceIncident, 'stage'>;
@@ -99,12 +106,27 @@ export function reachesLimit(
   return earlier.length + 1 >= (next.cause === 'lost' ? lossLimit : FENCE_LIMITS[next.cause].count);
 }
 
+function recentRequests(
+  known: readonly FenceIncident[],
+  { subject, atMs }: NewFenceIncident,
+): readonly FenceIncident[] {
+  return known
+    .filter((each) => each.isRequested === true && each.subject === subject)
+    .filter((each) => Math.abs(atMs - each.atMs) < FENCE_LIMITS.resource.withinMs);
+}
+
 export function withIncident(
   known: readonly FenceIncident[],
-  next: NewFenceIncident,
+  { isRequested, ...next }: NewFenceIncident,
   lossLimit: number,
 ): readonly FenceIncident[] {
   if (known.some((each) => each.stage !== 'lifted' && isRetryOf(each, next))) return known;
+  if (isRequested === true) {
+    const requested = recentRequests(known, next);
+    if (requested.some((each) => isRetryOf(each, next))) return known;
+    if (requested.length < REQUESTED_MAX)
+      return mergeIncidents([...known, { ...next, isRequested, stage: 'lifted' }]);
+  }
   if (!reachesLimit(known, next, lossLimit))
     return mergeIncidents([...known, { ...next, stage: 'counted' }]);
   const earlier = atStage(relatedIncidents(known, next), 'repeated');

@@ -29,7 +29,10 @@ export function currentResourceIncident(
   name: NodeName,
 ): FenceIncident | undefined {
   return fenceIncidents
-    .filter(({ cause, stage }) => cause === 'resource' && stage !== 'lifted')
+    .filter(
+      ({ cause, stage, isRequested }) =>
+        cause === 'resource' && (stage !== 'lifted' || isRequested),
+    )
     .find(({ node, life }) => node === name && life === replica.incarnations.get(name));
 }
 

@@ -30,6 +30,7 @@ import { beginOperation } from './operations-under-way.ts';
 import { trackShutdownLock } from './shutdown-locks.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
 import { completeDcTransitionAction, noteDcActionFailure } from '../dc/walks.ts';
+import { noteFailure, noteOrderedStop } from '../fence-limits/requested-stops.ts';
 
 type OperationCommand = ClusterCommand & {
   kind: 'execute' | 'cancel' | 'result' | 'cancelled' | 'operation-refused' | 'operation-lost';
@@ -49,6 +50,7 @@ export function applyOperationCommand(
     case 'execute': {
       const { action, transitionKey } = command;
       beginOperation(state, transitionKey, action, now);
+      noteOrderedStop(state, command);
       if (action.intervalMs === 0) {
         const before = replicatedHistoryOf(state.replica, action.node, action.resource);
         const entry = pendingHistoryEntry(action, transitionKey, before);
@@ -109,6 +111,7 @@ function applyResult(
   const what = describeOperation(action, sender);
   const { resource, task, intervalMs } = action;
   const isBad = hasFailed && !hasProbeFoundResource(entry);
+  if (isBad) noteFailure(state, action);
   logEvent(state, isBad ? 'warning' : 'info', isBad ? 'op-failed' : 'op-done', {
     text: `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`,
     node: sender,

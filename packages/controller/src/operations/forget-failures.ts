@@ -19,12 +19,13 @@ import { hasMemberBefore } from '../releases.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
 import { completeDcTransitionAction } from '../dc/walks.ts';
 import { adoptIncidents, incidentsLiftedBy } from '../fence-limits/counting.ts';
+import { noteRequest } from '../fence-limits/requested-stops.ts';
 
 type CleanupRequest = OperatorRequest & { kind: 'cleanup' };
 type CleanupCommand = ClusterCommand & { kind: 'cleanup' };
 
 export function requestCleanup(state: ControllerState, id: string, request: CleanupRequest): void {
-  const commands = cleanupCommands(state, request);
+  const commands = cleanupCommands(state, request).map((each) => ({ ...each, byHand: true }));
   const lifted = incidentsLiftedBy(state, request);
   commands.forEach((command, index) => {
     // A limit ends last, because a failed stop that is still recorded would then cause fencing.
@@ -87,6 +88,7 @@ export function applyCleanup(
   if (tag !== undefined && completeDcTransitionAction(state, tag, true)) return;
   state.replica.attempts.clear();
   if (tag !== undefined) emitEffect(state, { kind: 'fence-cleanup' });
+  if (command.byHand === true) noteRequest(state);
   requestSchedule(state, 'failures were cleared');
 }
 

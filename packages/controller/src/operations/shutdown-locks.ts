@@ -6,10 +6,11 @@
  */
 import { type NodeName, OCF } from '@holdfast/base';
 import type { CibNodeState, CibStatus } from '@holdfast/cib';
-import type { ClusterCommand, ShutdownLock } from '../commands.ts';
+import type { ClusterCommand } from '../commands.ts';
 import { type ControllerState, isViewMember } from '../state.ts';
 import { isFailedOperation } from './operation-history.ts';
 import { hasMemberBefore } from '../releases.ts';
+import type { ShutdownLock } from './shutdown-lock.ts';
 
 export function releaseShutdownLocks(
   { replica }: ControllerState,

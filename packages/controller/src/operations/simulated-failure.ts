@@ -14,6 +14,7 @@ import { recordReplicatedResult } from '../view/replica.ts';
 import { mirrorAttributes } from './local-operations.ts';
 import { addHistoryEntry, finishedHistoryEntry } from './operation-history.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { noteFailure } from '../fence-limits/requested-stops.ts';
 
 /** Placeholder for the DC's ID in the transition key of an operation that no DC ordered. */
 const NOBODY = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx';
@@ -56,6 +57,7 @@ export function applySimulatedFailure(
     state.local.own = { ...own, history: addHistoryEntry(own.history, resource, agent, entry) };
     mirrorAttributes(state);
   }
+  noteFailure(state, { resource, task: 'monitor' });
   requestSchedule(state, `a failure of ${resource} on ${node} was simulated`);
 }
 

@@ -21,6 +21,7 @@ import {
 } from './ticket-values.ts';
 import { hasMemberBefore } from '../releases.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { noteRequest } from '../fence-limits/requested-stops.ts';
 
 type Offers = ReadonlyMap<NodeId, ViewOffer>;
 
@@ -93,6 +94,7 @@ function setTicketValues(
       const isSet = after.get(id)?.[flag] === true;
       if (isSet === (before.get(id)?.[flag] === true)) continue;
       const what = `ticket ${id} was ${isSet ? set : cleared}`;
+      noteRequest(state);
       requestSchedule(state, what);
       logEvent(state, 'notice', 'ticket', `${what} ${why}`);
     }

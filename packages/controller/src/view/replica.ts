@@ -26,7 +26,6 @@ import type {
   FenceHistoryEntry,
   ReplicatedFenceProof,
   ReplicatedSbdAnnouncement,
-  ShutdownLock,
 } from '../commands.ts';
 import {
   isCountedFailure,
@@ -36,6 +35,7 @@ import {
   resourceBaseName,
 } from '../operations/operation-history.ts';
 import type { TicketValue } from '../tickets/ticket-values.ts';
+import type { ShutdownLock } from '../operations/shutdown-lock.ts';
 
 export type ReplicatedState = {
   nodes: Map<NodeName, CibNodeState>;

@@ -12,13 +12,14 @@ export type Release = { readonly version: string; readonly commit: string };
 
 const RELEASE_0_3: Release = { version: '0.3.0', commit: '1f4e8f29' };
 /** The release before the current version. */
-export const LATEST_RELEASE: Release = { version: '0.4.0', commit: '3ed4e4b2' };
+export const LATEST_RELEASE: Release = { version: '0.5.0', commit: 'ca9223c7' };
 
 /** All releases, oldest first. */
 export const RELEASES: readonly Release[] = [
   { version: '0.1.0', commit: '9b96fc7' },
   { version: '0.2.0', commit: '50cce140' },
   RELEASE_0_3,
+  { version: '0.4.0', commit: '3ed4e4b2' },
   LATEST_RELEASE,
 ];
 

@@ -29,6 +29,6 @@ await t.test('the release reads its state', OPTIONS, async (t) => {
   const openedAtMs = wallClockNow();
   const pair = await openRecordedState(t, release, version);
   await sleep(SETTLE_MS);
-  writeRecording(`state-${version}.json`, await readRestoredState(pair, openedAtMs));
+  writeRecording(`state-${version}.json`, await readRestoredState(pair, version, openedAtMs));
   writeRecording(`monitoring-${version}.json`, await readMonitoring(pair));
 });

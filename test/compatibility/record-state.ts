@@ -10,6 +10,7 @@ import { clearVolatileFiles, crm, startRelease, untilIdle, WEB_SETTINGS } from '
 const CONFIGURATION = `configure
 property resume-policy=safe
 primitive spare ocf:test:journal meta target-role=Stopped
+alert undeliverable /bin/false meta incidents=true to operator
 commit
 `;
 const THROW_ON_SIGNAL = 'data:text/javascript,process.on("SIGUSR2",()=>{throw Error("injected")})';
@@ -53,6 +54,14 @@ async function fenceWithoutPowerOn(pair: Pair): Promise<void> {
     node.read('var/lib/holdfast/resume.json').includes('"isLast":true'),
   );
   await waitForPair(pair, 'haone', ['haone']);
+  await eventually(
+    'incidents.json has the reported loss',
+    () =>
+      /member-offline hatwo[^}]*isReported\W+true/.test(
+        node.read('var/lib/holdfast/incidents.json'),
+      ),
+    { intervalMs: 1000, timeoutMs: 180_000 },
+  );
 }
 
 export async function recordState(t: Test, release: string, target: string): Promise<void> {

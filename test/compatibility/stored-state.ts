@@ -9,6 +9,7 @@ import type { Test } from 'tap';
 import { importFrom, type Names } from './interfaces.ts';
 import { NODES, type Pair, RELEASED, startNode, stateOf } from './pair.ts';
 import { journal, prepareJournalPair, untilIdle, WEB_SETTINGS } from './release-pair.ts';
+import { endRecordedIncidents } from './stored-incidents.ts';
 
 type Fact = readonly [subject: string, value: unknown, atMs?: number];
 
@@ -42,7 +43,7 @@ async function call<Name extends MethodName>(
 }
 
 /** Returns `path=value` for every field, so that a later release may add fields. */
-function fieldsOf(value: unknown, path = ''): readonly string[] {
+export function fieldsOf(value: unknown, path = ''): readonly string[] {
   if (typeof value !== 'object' || value === null)
     return value === undefined ? [] : [`${path}=${JSON.stringify(value)}`];
   return Object.entries(value).flatMap(([name, field]) => fieldsOf(field, `${path}.${name}`));
@@ -83,6 +84,7 @@ async function recordFacts(node: TestNode): Promise<readonly Fact[]> {
 /** Returns the records of both nodes, except those that were created at or after `beforeMs`. */
 export async function readRestoredState(
   { checkout, cluster }: Pair,
+  version: string,
   beforeMs = Infinity,
 ): Promise<Names> {
   const { sessions } = await call(cluster.node('haone'), 'web.sessions', { user: 'root' });
@@ -93,6 +95,8 @@ export async function readRestoredState(
   };
   const power = parsePowerRecords(cluster.node('haone').read('var/lib/holdfast/power.json'));
   restored.set('haone power.json', fieldsOf(power));
+  const messages = await endRecordedIncidents(checkout, join(recordedStateOf(version), 'haone'));
+  restored.set('haone incidents.json', fieldsOf(messages));
   for (const node of cluster.nodes) {
     const facts = [...(await recordFacts(node)), ...(await historyFacts(node))];
     for (const [subject, value, atMs = 0] of facts)

@@ -17,7 +17,7 @@ export async function testRecordings(t: Test, version: string): Promise<void> {
   const pair = await openRecordedState(t, CHECKOUT, version);
   // Members exchange some of these values only after they have joined.
   for (const [kind, read] of [
-    ['state', readRestoredState],
+    ['state', () => readRestoredState(pair, version)],
     ['monitoring', readMonitoring],
   ] as const) {
     const what = `the daemons report all of ${kind}-${version}.json`;

@@ -1,11 +1,14 @@
 /** Starts the current daemon on state directories that a released daemon has just written. */
-import { existsSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import type { Test } from 'tap';
 import { fenceSecond, NODES, readPersistentState, startNode } from '../pair.ts';
 import { clearVolatileFiles, crm, startRelease, untilIdle } from '../release-pair.ts';
+import { temporaryRoot } from '../setups/host-files.ts';
+import { callerOf } from '../setups/internals.ts';
+import { recordedStateOf } from '../stored-state.ts';
 
 export async function testStateDirectories(t: Test, old: string): Promise<void> {
   const pair = await startRelease(t, old);
@@ -42,4 +45,14 @@ export async function testResumeRecord(t: Test, old: string): Promise<void> {
     'haone resumes alone',
     () => existsSync(join(node.root, 'db.running')) || node.log(),
   );
+}
+
+/** Only larger clusters write `stopped-nodes.json`, and a copy of it is void too. */
+export async function testStoppedNodes(t: Test, old: string, version: string): Promise<void> {
+  const directory = temporaryRoot(t);
+  cpSync(join(recordedStateOf(version), 'haone'), directory, { recursive: true });
+  const module = 'daemon/dist/storage/remembered-nodes';
+  const stopped = { down: ['hatwo'], left: { hathree: 'incarnation' } };
+  await callerOf(old)(`${module}#storeRememberedNodes`, directory, stopped);
+  t.strictSame(await callerOf(CHECKOUT)(`${module}#takeRememberedNodes`, directory), stopped);
 }

@@ -11,7 +11,8 @@ import {
 import { testClientLibrary } from './client.ts';
 import { testRecordings } from './recordings.ts';
 import { testServices } from './services.ts';
-import { testResumeRecord, testStateDirectories } from './state.ts';
+import { testSetups } from './setups.ts';
+import { testResumeRecord, testStateDirectories, testStoppedNodes } from './state.ts';
 import { testRefusedTickets, testSharedTickets } from './tickets.ts';
 import { testMixedFencing, testRollingUpgrade, testShutdownWithOlderPeer } from './upgrade.ts';
 
@@ -35,11 +36,17 @@ const CASES: Readonly<Record<Group, readonly Case[]>> = {
   upgrade: [{ name: 'shells and a rolling upgrade', run: testRollingUpgrade }],
   state: [
     { name: 'state directories', run: testStateDirectories },
+    { name: 'stopped nodes', run: testStoppedNodes, releases: releasesSince('0.5.0') },
     // The gate checks the recordings of the latest release.
     {
       name: 'recordings',
       run: (t, _, version) => testRecordings(t, version),
       releases: releasesSince('0.4.0').slice(0, -1),
+    },
+    {
+      name: 'setups',
+      run: (t, _, version) => testSetups(t, version),
+      releases: releasesSince('0.5.0').slice(0, -1),
     },
   ],
   services: [
@@ -66,7 +73,12 @@ const CASES: Readonly<Record<Group, readonly Case[]>> = {
       releases: releasesSince('0.4.0'),
       checked: [LATEST],
     },
-    { name: 'the client library', run: testClientLibrary, releases: releasesSince('0.4.0') },
+    {
+      name: 'the client library',
+      run: testClientLibrary,
+      releases: releasesSince('0.4.0'),
+      checked: [LATEST],
+    },
   ],
 };
 

@@ -1,0 +1,159 @@
+/** Has a release write the files that its recipes, deployments and agents keep. Only the hosts' findings are made up. */
+import { join } from 'node:path';
+import { assert } from '@holdfast/base';
+import { build } from 'esbuild';
+import type { Test } from 'tap';
+import { filesBelow, type HostFiles, mustRun, nodesBelow } from './host-files.ts';
+import { SETUP_DIRECTORY, temporaryRoot, writeBelow } from './host-files.ts';
+import { type Call, callerOf } from './internals.ts';
+import { type Engine, hostWith, inspectProject, PROJECT_FILE, runComposeAgent } from './project.ts';
+import { GUEST_IMAGES, GUEST_UUID, GUEST_VOLUME } from './read.ts';
+
+type Step = { readonly kind: string; readonly path: string; readonly content: string } & {
+  readonly commands: readonly string[];
+};
+
+const FACTS = 'crm/dist-test/support/recipe-facts';
+const DOMAIN = `<domain type='kvm'><name>till</name><uuid>${GUEST_UUID}</uuid><memory>65536</memory><devices>${GUEST_IMAGES.map(
+  ({ path, target }) =>
+    `<disk type='file'><source file='${path}'/><target dev='${target}'/></disk>`,
+).join('')}</devices></domain>`;
+
+async function planService(call: Call): Promise<unknown> {
+  const answers = { check: '80', service: 'shop.service', disk: '/dev/sdb' };
+  const facts = await call(`${FACTS}#serviceFacts`, {}, {}, { answers });
+  return call('setup/service/plan#planService', facts);
+}
+
+async function planGuest(call: Call): Promise<unknown> {
+  const domain = await call('guest#parseGuestDomain', DOMAIN);
+  const nodes = [
+    await call(`${FACTS}#serviceNode`, 'haone'),
+    await call(`${FACTS}#serviceNode`, 'hatwo'),
+  ];
+  const times = { 'boot-timeout': '20min', 'shutdown-timeout': '10min' };
+  return call('setup/vm/plan#planGuest', {
+    guest: { node: 'haone', uuid: GUEST_UUID, domain, live: domain, state: 'shut off' },
+    images: GUEST_IMAGES,
+    stamp: 'T',
+    answers: { name: 'till', domain: 'till', disk: '/dev/sdb', check: '192.0.2.20:3389', ...times },
+    device: { cib: await call(`${FACTS}#cibWith`), name: 'till', keepsData: false, nodes },
+    hosts: { errors: [], blockers: [] },
+  });
+}
+
+async function planPostgres(call: Call): Promise<unknown> {
+  const nodes = ['haone', 'hatwo'].map((node, index) => {
+    const data = { node, directory: '/pg/db', content: 'none', debianCluster: '', unit: '' };
+    const host = {
+      node,
+      family: 'debian',
+      home: '/pg',
+      listeningPorts: [],
+      instances: [],
+      binaries: new Map(),
+    };
+    return { host, data: { ...data, parent: 'writable' }, address: `192.0.2.${index + 1}` };
+  });
+  return call('setup/postgres/plan#planPostgres', {
+    cib: await call(`${FACTS}#cibWith`),
+    answers: { name: 'db', address: '192.0.2.9', synchronous: 'yes', 'password-file': 'tiger' },
+    nodes,
+    binaries: '/usr/lib/postgresql/15/bin',
+    port: 5432,
+    stamp: 'T',
+  });
+}
+
+/** Each setup was interrupted in its last step. */
+async function writeRecipeRecords(call: Call, root: string): Promise<void> {
+  const planners = { service: planService, vm: planGuest, postgres: planPostgres };
+  for (const [recipe, planner] of Object.entries(planners)) {
+    const plan = (await planner(call)) as { readonly steps: readonly Step[] };
+    const record = await call<object>('setup/record#newRecord', plan);
+    const progress = { started: plan.steps.length, wasManaged: true };
+    const location = { nodes: nodesBelow(root), recipe };
+    await call('setup/record#writeRecord', location, { ...record, ...progress });
+  }
+}
+
+/** Stores a deployed version, and a rejected one whose rollback was interrupted. */
+async function writeDeployments(call: Call, root: string): Promise<void> {
+  const [found, settings] = await inspectProject(call);
+  const project = { ...(found as object), files: [PROJECT_FILE] };
+  const nodes = nodesBelow(root);
+  const versions = 'setup/service/compose/versions';
+  const releases = [];
+  for (const id of ['20270101T000000Z', '20270102T000000Z']) {
+    writeBelow(root, PROJECT_FILE, `# ${id}\nservices: { web: { image: "shop:1" } }\n`);
+    const version = { ...(await call<object>(`${versions}#newVersion`, project)), id };
+    const steps = await call<Step[]>(`${versions}#storeSteps`, nodes, settings, {
+      project,
+      version,
+    });
+    if (releases.length === 0)
+      steps.push(await call<Step>(`${versions}#markCurrentStep`, 'haone', settings, version));
+    for (const step of steps) await runStep(step, root);
+    releases.push({ version, local: [] });
+  }
+  const deployment = { previous: releases[0], next: releases[1], failure: 'no start', owner: null };
+  await call(
+    'setup/service/compose/deploy/install#writeDeployment',
+    { nodes, settings },
+    deployment,
+  );
+}
+
+async function runStep({ kind, path, content, commands }: Step, root: string): Promise<void> {
+  if (kind === 'file') writeBelow(root, path, content);
+  if (kind !== 'commands') return;
+  const script = commands.join('\n').replaceAll(SETUP_DIRECTORY, root + SETUP_DIRECTORY);
+  await mustRun(['sh', '-ec', script.replace('-C / ', `-C ${root} `)]);
+}
+
+async function writeGuest(t: Test, call: Call, root: string): Promise<void> {
+  const domain = await call('guest#parseGuestDomain', DOMAIN);
+  const layout = await call('guest#planGuestLayout', GUEST_IMAGES);
+  const xml = await call<string>('guest#replicatedGuestXml', domain, '/dev/drbd0', layout);
+  writeBelow(root, await call('guest#guestDefinitionPath', 'till'), xml);
+  const local = temporaryRoot(t, { '/tpm/tpm2/tpm2-00.permall': 'keys' });
+  const files = { uuid: GUEST_UUID, nvram: join(local, 'nvram'), tpmDirectory: join(local, 'tpm') };
+  writeBelow(root, GUEST_VOLUME, '');
+  // The two writes use both slots.
+  for (const action of ['seed', 'claim']) {
+    writeBelow(local, 'nvram', `variables of the ${action}`);
+    await mustRun(await call('guest#guestStateCommand', action, root + GUEST_VOLUME, files));
+  }
+}
+
+async function writeVolumeRecords(call: Call, root: string): Promise<void> {
+  const status = {
+    role: 'Primary',
+    volumes: [{ volume: 0, disk: 'Diskless' }],
+    peers: [{ connection: 'Connecting', volumes: [] }],
+  };
+  const times = await call('drbd#noteDrbdAloneTime', [], status, Date.UTC(2027, 0));
+  writeBelow(root, await call('drbd#drbdAloneTimesPath', 'shop'), JSON.stringify(times));
+  const failed = await call('drbd#noteDrbdFailedDisk', undefined, status);
+  writeBelow(root, await call('drbd#drbdFailedDiskPath', 'shop'), JSON.stringify(failed));
+}
+
+export async function writeSetups(t: Test, release: string): Promise<HostFiles> {
+  // The release's own description of healthy hosts has the fields that its planners expect.
+  await build({
+    entryPoints: [join(release, 'packages/crm/test/support/recipe-facts.ts')],
+    outfile: join(release, `packages/${FACTS}.js`),
+    format: 'esm',
+  });
+  const call = callerOf(release);
+  const root = temporaryRoot(t);
+  await writeRecipeRecords(call, root);
+  await writeDeployments(call, root);
+  await writeGuest(t, call, root);
+  await writeVolumeRecords(call, root);
+  const engine: Engine = { status: 'absent' };
+  const host = hostWith(engine);
+  const started = await runComposeAgent(release, 'start', engine, host);
+  assert(started.startsWith('0:'), started);
+  return { ...filesBelow(root), ...Object.fromEntries(host.fileTexts) };
+}

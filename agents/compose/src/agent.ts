@@ -68,10 +68,10 @@ export const agent = defineAgent({
   version: '1.0.0',
   shortdesc: 'Runs a Compose project',
   longdesc:
-    'Runs a Compose project with Docker or Podman, and keeps its volumes on replicated storage. A start creates new containers without restart policies, and never pulls or builds an image. The monitor fails if a container is missing, has exited, was restarted, or is paused or unhealthy. A stop succeeds only when no process remains, and works without the engine.',
+    'Runs a Compose project with Docker or Podman, and keeps its volumes on replicated storage. A start creates new containers, and never pulls or builds an image. The monitor, not the engine, restarts a container as its restart policy specifies. A failing container causes only a warning, unless the project cannot run on this node. A stop succeeds only when no process remains, and works without the engine.',
   parameters: PARAMETERS,
   actions: {
-    start: { timeout: '90s', run: (context) => startProject(operationOf(context)) },
+    start: { timeout: '300s', run: (context) => startProject(operationOf(context)) },
     stop: {
       timeout: '120s',
       ignoresInvalidParameters: true,
@@ -95,7 +95,9 @@ function operationOf(context: Context<typeof PARAMETERS>): Operation {
   const deadline =
     context.monotonicNow() + (Number.isFinite(budgetMs) ? budgetMs : DEFAULT_BUDGET_MS);
   return {
-    ...{ context, system, graceMs },
+    context,
+    system,
+    graceMs,
     settings: readComposeSettings(parameters),
     remainingMs: () => deadline - context.monotonicNow(),
   };

@@ -15,6 +15,10 @@ export type Container = {
   readonly health: string | undefined;
   readonly exitCode: number;
   readonly startedAt: string;
+  /** Whether Podman reports that a user has stopped the container. */
+  readonly isStoppedByUser: boolean;
+  /** The ID of the container whose network namespace this one shares. */
+  readonly networkOwner: string | undefined;
   readonly restartPolicy: string;
   readonly stopSignal: string;
   readonly graceMs: number;
@@ -33,9 +37,15 @@ type Inspected = {
     readonly Status?: string;
     readonly ExitCode?: number;
     readonly StartedAt?: string;
+    readonly StoppedByUser?: boolean;
     readonly Health?: { readonly Status?: string } | null;
   };
-  readonly HostConfig?: { readonly RestartPolicy?: { readonly Name?: string } };
+  readonly HostConfig?: {
+    readonly RestartPolicy?: { readonly Name?: string };
+    readonly NetworkMode?: string;
+  };
+  /** Only in config.v2.json. */
+  readonly HasBeenManuallyStopped?: boolean;
 };
 
 const LABEL = 'com.docker.compose';
@@ -55,24 +65,22 @@ export async function findContainersOnDisk(operation: Operation): Promise<readon
   const { settings, system } = operation;
   const ids = [...containerProcesses(system).keys()];
   if (settings.engine !== 'docker' || ids.length === 0) return [];
-  const root = await dockerDirectory(operation);
   const found: Container[] = [];
   for (const id of ids) {
-    const stored: Inspected = {
-      ...(await readJson(operation, `${root}/containers/${id}/config.v2.json`)),
-      Id: id,
-    };
+    const stored: Inspected = await readStoredContainer(operation, id);
     if (labelOf(stored, 'project') === settings.project) found.push(containerOf(stored));
   }
   return found;
 }
 
-export function isActive({ status }: Container): boolean {
-  return ['running', 'paused', 'restarting', 'stopping'].includes(status);
+/** Returns Docker's own file about a container. Only `Id` is set if the file cannot be read. */
+export async function readStoredContainer(operation: Operation, id: string): Promise<Inspected> {
+  const root = await dockerDirectory(operation);
+  return { ...(await readJson(operation, `${root}/containers/${id}/config.v2.json`)), Id: id };
 }
 
-export function hasExited({ status }: Container): boolean {
-  return status === 'exited' || status === 'stopped';
+export function isActive({ status }: Container): boolean {
+  return ['running', 'paused', 'restarting', 'stopping'].includes(status);
 }
 
 export function idsOf(containers: readonly Container[]): readonly string[] {
@@ -102,7 +110,7 @@ function labelOf({ Config: config }: Inspected, name: string): string {
 }
 
 function containerOf(inspected: Inspected): Container {
-  const { Id: id, Name: name = id, Config: config = {}, HostConfig: host } = inspected;
+  const { Id: id, Name: name = id, Config: config = {} } = inspected;
   const { StopSignal: signal = 'TERM', StopTimeout: seconds = 10 } = config;
   return {
     id,
@@ -113,17 +121,32 @@ function containerOf(inspected: Inspected): Container {
       .map((each) => each.replace(/:.*/, '')),
     isOneOff: labelOf(inspected, 'oneoff') === 'True',
     ...stateOf(inspected),
-    restartPolicy: host?.RestartPolicy?.Name || 'no',
+    ...hostSettingsOf(inspected),
     stopSignal: String(signal).replace(/^SIG/, ''),
     graceMs: 1000 * (seconds > 0 ? seconds : 10),
   };
 }
 
+function hostSettingsOf({
+  HostConfig: host = {},
+}: Inspected): Pick<Container, 'restartPolicy' | 'networkOwner'> {
+  return {
+    restartPolicy: host.RestartPolicy?.Name || 'no',
+    networkOwner: /^container:(.+)/.exec(host.NetworkMode ?? '')?.[1],
+  };
+}
+
 function stateOf({
   State: state = {},
-}: Inspected): Pick<Container, 'status' | 'health' | 'exitCode' | 'startedAt'> {
+}: Inspected): Pick<Container, 'status' | 'health' | 'exitCode' | 'startedAt' | 'isStoppedByUser'> {
   const { Status: status = 'running', ExitCode: exitCode = 0, StartedAt: startedAt = '' } = state;
-  return { status, exitCode, startedAt, health: state.Health?.Status };
+  return {
+    status,
+    exitCode,
+    startedAt,
+    health: state.Health?.Status,
+    isStoppedByUser: state.StoppedByUser === true,
+  };
 }
 
 async function dockerDirectory(operation: Operation): Promise<string> {

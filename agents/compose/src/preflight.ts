@@ -56,7 +56,7 @@ export async function preflightProject(operation: Operation): Promise<Outcome> {
     : failed('the project could not be examined in time');
 }
 
-function inspectProject(operation: Operation): Promise<Result<ComposeProject, string>> {
+export function inspectProject(operation: Operation): Promise<Result<ComposeProject, string>> {
   return inspectComposeProject((words) => runCommand(operation, words), operation.settings);
 }
 

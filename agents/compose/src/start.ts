@@ -2,11 +2,12 @@
 import { fail, failed, OCF, ok, type Outcome, type Result } from '@holdfast/agent';
 import { composeOverride, type ComposeProject, relocatedStorage } from '@holdfast/compose';
 import { type Container, idsOf, listContainers } from './containers.ts';
-import { composeUp, launchContainers } from './launch.ts';
+import { launchContainers } from './launch.ts';
 import { monitorProject } from './monitor.ts';
 import { type Operation, runEngine, within } from './operation.ts';
 import { readStartableProject } from './preflight.ts';
 import { type ProjectRecord, readRecord, statePath, writeRecord } from './record.ts';
+import { composeUp } from './restart.ts';
 import { stopProject, stopStages } from './stop.ts';
 import { checkVolumeDevices, prepareDirectories } from './volumes.ts';
 
@@ -28,11 +29,14 @@ export async function startProject(operation: Operation): Promise<Outcome> {
     phase: 'starting',
     containers: created.value,
     jobs: project.value.services.filter(({ isJob }) => isJob).map(({ name }) => name),
+    services: project.value.services,
+    storage,
+    histories: {},
   };
   await writeRecord(operation, record);
-  const running = await launchContainers(operation, project.value, record);
-  if (!running.ok) return failed(running.fault);
-  await writeRecord(operation, { ...record, phase: 'started', containers: running.value });
+  const launched = await launchContainers(operation, record);
+  if (!launched.ok) return failed(launched.fault);
+  await writeRecord(operation, { ...launched.value, phase: 'started' });
   return monitorProject(operation);
 }
 

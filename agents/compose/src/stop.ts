@@ -1,15 +1,9 @@
 /** Stops the containers, and verifies in /proc that none of their processes remains. */
 import { failed, type Outcome, readProcessTable, success } from '@holdfast/agent';
-import {
-  type Container,
-  findContainersOnDisk,
-  idsOf,
-  isActive,
-  listContainers,
-} from './containers.ts';
+import { type Container, findContainersOnDisk, idsOf, listContainers } from './containers.ts';
 import { type Operation, pause, runCommand, runEngine, within } from './operation.ts';
 import { containerProcesses } from './processes.ts';
-import { asRecorded, readRecord, statePath } from './record.ts';
+import { asRecorded, type ProjectRecord, readRecord, statePath, writeRecord } from './record.ts';
 
 const POLL_MS = 200;
 const ENGINE_MS = 5000;
@@ -19,6 +13,7 @@ export async function stopProject(given: Operation): Promise<Outcome> {
   const operation = asRecorded(given, record);
   const { context, settings, remainingMs } = operation;
   if (settings.project === '') return success;
+  await forbidRestarts(operation, record);
   const listed = await listContainers(within(operation, remainingMs() / 4));
   const found = listed.ok ? listed.value : await findContainersOnDisk(operation);
   const unlisted = (record?.containers ?? []).filter(({ id }) => !idsOf(found).includes(id));
@@ -27,19 +22,36 @@ export async function stopProject(given: Operation): Promise<Outcome> {
   else if (containers.length > 0)
     context.log('warning', `signaling the containers directly: ${listed.fault}`);
   const reserveMs = Math.min(2 * ENGINE_MS, remainingMs() / 4);
-  await stopInOrder(within(operation, remainingMs() - reserveMs), containers, listed.ok);
+  await stopInOrder(
+    within(operation, remainingMs() - reserveMs),
+    containers,
+    listed.ok ? found : [],
+  );
   const survivors = await killProcesses(operation, containers);
   if (survivors.length > 0)
     return failed(
       `processes of project ${settings.project} survived SIGKILL: ${survivors.join(', ')}`,
     );
-  if (!listed.ok && record?.phase === 'starting' && isEngineAlive(operation))
+  if (!listed.ok && hasUnfinishedStart(record) && isEngineAlive(operation))
     return failed(
       `${settings.engine} hangs with an unfinished start, so it could still start containers`,
     );
   await context.files.remove(statePath(operation, 'record'));
   await context.files.remove(statePath(operation, 'override'));
   return success;
+}
+
+/** A full filesystem must not fail the stop. */
+async function forbidRestarts(
+  operation: Operation,
+  record: ProjectRecord | undefined,
+): Promise<void> {
+  if (record !== undefined)
+    await writeRecord(operation, { ...record, isStopping: true }).catch(() => undefined);
+}
+
+function hasUnfinishedStart(record: ProjectRecord | undefined): boolean {
+  return record?.phase === 'starting' || record?.hasOpenRequest === true;
 }
 
 async function releaseFromEngine(
@@ -56,9 +68,12 @@ async function releaseFromEngine(
 async function stopInOrder(
   operation: Operation,
   containers: readonly Container[],
-  hasEngine: boolean,
+  listed: readonly Container[],
 ): Promise<void> {
-  const graceOf = (container: Container): number => operation.graceMs ?? container.graceMs;
+  // The daemon sets this after a failed service check.
+  const limitMs = Number(operation.context.meta['stop_grace']) || Infinity;
+  const graceOf = (container: Container): number =>
+    operation.graceMs ?? Math.min(container.graceMs, limitMs);
   const stages = stopStages(containers);
   for (const [index, stage] of stages.entries()) {
     const neededMs = stages
@@ -68,8 +83,8 @@ async function stopInOrder(
     const stops = stage.map(async (container) => {
       const graceMs = share * graceOf(container);
       const limited = within(operation, graceMs + share * ENGINE_MS);
-      // A container that is listed as created may have a start in progress.
-      if (hasEngine && (isActive(container) || container.status === 'created'))
+      // A container that is not listed as running may have a start in progress.
+      if (listed.includes(container))
         await tryEngine(limited, 'stop', '-t', `${Math.ceil(graceMs / 1000)}`, container.id);
       await signalContainer(within(limited, graceMs), container);
     });

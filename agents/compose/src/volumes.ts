@@ -71,7 +71,7 @@ export function checkContainerMounts(
   return undefined;
 }
 
-async function checkMounted(operation: Operation): Promise<string | undefined> {
+export async function checkMounted(operation: Operation): Promise<string | undefined> {
   const { volumeDirectory } = operation.settings;
   if (volumeDirectory === undefined) return undefined;
   const real = await runCommand(operation, ['realpath', '-m', '--', volumeDirectory]);

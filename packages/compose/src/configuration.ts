@@ -20,9 +20,9 @@ export type ServiceDefinition = {
   readonly scale?: number;
   readonly deploy?: {
     readonly replicas?: number;
-    readonly restart_policy?: { readonly condition?: string };
+    readonly restart_policy?: { readonly condition?: string; readonly max_attempts?: number };
   };
-  readonly depends_on?: Table<{ readonly condition?: string }>;
+  readonly depends_on?: Table<{ readonly condition?: string; readonly required?: boolean }>;
   readonly healthcheck?: {
     readonly test?: readonly string[];
     readonly disable?: boolean;

@@ -7,6 +7,7 @@ export type {
   ComposeService,
   ComposeStorage,
   RunEngine,
+  ServiceDependency,
 } from './project.ts';
 export {
   composeCommand,
@@ -17,3 +18,4 @@ export {
   MANAGED_PROJECT_LABEL,
   readComposeSettings,
 } from './settings.ts';
+export { CONTAINER_WARNINGS } from './warnings.ts';

@@ -32,6 +32,19 @@ export type ComposeStorage = {
   readonly isLocalFile?: boolean;
 };
 
+/** `unless-stopped` differs from `always` only when the engine starts, so both are `always`. */
+export type RestartPolicy = {
+  readonly when: 'always' | 'on-failure' | 'no';
+  /** The limit on restarts for `on-failure`, or 0 if there is none. */
+  readonly attemptsMax: number;
+};
+
+export type ServiceDependency = {
+  readonly service: string;
+  readonly condition: string;
+  readonly isRequired: boolean;
+};
+
 export type ComposeService = {
   readonly name: string;
   readonly image: string;
@@ -40,8 +53,9 @@ export type ComposeService = {
   readonly isJob: boolean;
   /** Whether the file leaves open if the service is meant to keep running. */
   readonly mayBeJob: boolean;
-  /** Whether a start runs the service again after it has failed. */
-  readonly isRetried: boolean;
+  readonly restart: RestartPolicy;
+  readonly dependencies: readonly ServiceDependency[];
+  readonly hasPorts: boolean;
   /** The longest time until the health check has a result, or 0 without a check. */
   readonly startSeconds: number;
   readonly stopSeconds: number;

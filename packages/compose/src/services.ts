@@ -1,7 +1,7 @@
 /** Derives how each service starts and stops. */
 import type { Configuration, ServiceDefinition } from './configuration.ts';
 import type { ImageCheck, Images } from './images.ts';
-import type { ComposeService, PublishedPort } from './project.ts';
+import type { ComposeService, PublishedPort, RestartPolicy, ServiceDependency } from './project.ts';
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
 
@@ -19,7 +19,9 @@ export function describeServices(
       ...{ name, image, isJob, startSeconds },
       mayBeJob: !isJob && policy === '' && service.ports === undefined,
       replicas: replicasOf(service),
-      isRetried: !isJob || policy.startsWith('on-failure'),
+      restart: parseRestartPolicy(policy),
+      dependencies: dependenciesOf(service),
+      hasPorts: service.ports !== undefined,
       stopSeconds: Math.ceil(parseSeconds(service.stop_grace_period ?? '10s')),
     };
   });
@@ -46,7 +48,25 @@ export function publishedPorts({ services }: Configuration): readonly PublishedP
 }
 
 function restartPolicyOf({ deploy, restart = '' }: ServiceDefinition): string {
-  return deploy?.restart_policy?.condition ?? restart;
+  const { condition, max_attempts: attempts = 0 } = deploy?.restart_policy ?? {};
+  return condition === undefined ? restart : `${condition}:${attempts}`;
+}
+
+function parseRestartPolicy(text: string): RestartPolicy {
+  const [name = '', attempts = 0] = text.split(':');
+  if (name === 'on-failure') return { when: name, attemptsMax: Number(attempts) };
+  const isAlways = ['always', 'unless-stopped', 'any'].includes(name);
+  return { when: isAlways ? 'always' : 'no', attemptsMax: 0 };
+}
+
+function dependenciesOf(definition: ServiceDefinition): readonly ServiceDependency[] {
+  return Object.entries(definition.depends_on ?? {}).map(
+    ([service, { condition = 'service_started', required = true }]) => ({
+      service,
+      condition,
+      isRequired: required,
+    }),
+  );
 }
 
 function isAwaited({ services }: Configuration, name: string): boolean {

@@ -169,11 +169,26 @@ void t.test('jobs and times', async (t) => {
     },
   });
   t.has(services, [
-    { image: 'shop-migrate', isJob: true, isRetried: false },
-    { isJob: true, isRetried: true },
+    { image: 'shop-migrate', isJob: true, restart: { when: 'no' } },
+    { isJob: true, restart: { when: 'on-failure', attemptsMax: 3 } },
     { isJob: false, mayBeJob: true, startSeconds: 0, stopSeconds: 10 },
     { isJob: false, startSeconds: 61, stopSeconds: 90 },
   ]);
+});
+
+void t.test('restart policies', async (t) => {
+  const { services } = await inspect({
+    services: {
+      a: { restart: 'unless-stopped' },
+      b: { restart: 'no', deploy: { restart_policy: { condition: 'any' } } },
+      c: { restart: 'always', deploy: { restart_policy: { condition: 'none' } } },
+      d: { deploy: { restart_policy: { condition: 'on-failure', max_attempts: 2 } } },
+    },
+  });
+  t.same(
+    services.map(({ restart }) => `${restart.when} ${restart.attemptsMax}`),
+    ['always 0', 'always 0', 'no 0', 'on-failure 2'],
+  );
 });
 
 void t.test('podman-compose is refused by name', async (t) => {

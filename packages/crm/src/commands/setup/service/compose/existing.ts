@@ -165,7 +165,7 @@ export function findTakeoverErrors(facts: EngineFacts, project: ComposeProject):
         ? `the service ${name} is running, but the Compose file does not enable it; set COMPOSE_PROFILES in .env, or stop it`
         : [];
     if (service.mayBeJob && container.State.Status === 'exited' && container.State.ExitCode === 0)
-      return `the service ${name} has exited with status 0, which would fail the start; set restart: "no"${service.startSeconds > 0 ? ' and disable its health check' : ''} if it is a job that may run at every start, or restart: always if it must keep running`;
+      return `the service ${name} has exited with status 0, but is not declared as a job; set restart: "no"${service.startSeconds > 0 ? ' and disable its health check' : ''} if it is a job that may run at every start, or restart: always if it must keep running`;
     const count = own.filter((each) => composeLabel(each, 'service') === name).length;
     if (count > service.replicas)
       return `the service ${name} has ${count} containers; set scale: ${count} in the Compose file, or remove the additional ones`;

@@ -29,6 +29,8 @@ import { markCurrentStep } from './versions.ts';
 /** The time for the engine's own work, in addition to health checks and grace periods. */
 const ENGINE_SECONDS = 90;
 const JOB_SECONDS = 120;
+/** A database's crash recovery is not declared in any file. */
+const START_SECONDS_MIN = 300;
 
 export async function planComposeWorkload(context: WorkloadContext): Planned<Workload> {
   const { name, directory, answers } = context;
@@ -87,11 +89,12 @@ export async function planComposeWorkload(context: WorkloadContext): Planned<Wor
 export function composeTimeouts({
   services,
 }: ComposeProject): Readonly<Record<'start' | 'stop', number>> {
+  const declared = services.reduce(
+    (sum, each) => sum + (each.isJob ? JOB_SECONDS : each.startSeconds),
+    ENGINE_SECONDS,
+  );
   return {
-    start: services.reduce(
-      (sum, each) => sum + (each.isJob ? JOB_SECONDS : each.startSeconds),
-      ENGINE_SECONDS,
-    ),
+    start: Math.max(START_SECONDS_MIN, declared),
     stop: services.reduce((sum, each) => sum + each.stopSeconds, STOP_SECONDS),
   };
 }

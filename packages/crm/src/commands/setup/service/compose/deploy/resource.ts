@@ -8,7 +8,7 @@ import {
   type Result,
 } from '@holdfast/base';
 import { configuredTimeoutMs, everyElement, type XmlElement } from '@holdfast/cib';
-import { type ComposeSettings, readComposeSettings } from '@holdfast/compose';
+import { type ComposeSettings, CONTAINER_WARNINGS, readComposeSettings } from '@holdfast/compose';
 import { findResourceElement, replaceXmlElement } from '@holdfast/crm-language';
 import {
   type Cluster,
@@ -47,6 +47,8 @@ const MARGIN_MS = 3 * 60_000;
 const DEFAULT_TIMEOUT_MS = 20_000;
 /** Longer than the recipe's monitor interval, so that the monitor sees the new containers at least once. */
 const STABLE_MS = 12_000;
+/** Longer than the agent reports a container that has exited and runs again. */
+const SETTLE_MS = 60_000;
 
 /** A version that fails must not move the volume or the database to the other node, where it would fail too. */
 const IN_PLACE = { critical: 'false' };
@@ -115,18 +117,26 @@ export async function stopProject(target: Target): Promise<StepResult> {
   return cleared.ok ? stopAndWait(shell, [], [id]) : cleared;
 }
 
-/** Starts the project, and returns its node once it has been healthy for a while. */
+/**
+ * Starts the project, and returns its node once it has been healthy for a while. The agent only warns about a failing
+ * container. That rejects a new version, but not the previous one, which may have had the same problem before.
+ */
 export async function tryProject(
   target: Target,
+  version: 'new' | 'previous',
   checkMs = target.startMs,
 ): Promise<Result<string, string>> {
   const { shell, id, startMs } = target;
-  const released = await override(target, IN_PLACE, startMs + checkMs + MARGIN_MS);
+  const released = await override(
+    target,
+    IN_PLACE,
+    startMs + Math.max(startMs, checkMs) + MARGIN_MS,
+  );
   if (!released.ok) return released;
   const since: { started?: number; passed?: number } = {};
   return followProgress(
     shell,
-    startMs + checkMs + STABLE_MS,
+    startMs + Math.max(startMs, checkMs) + STABLE_MS,
     async (): Promise<Progress<string>> => {
       const status = await readCrmStatus(shell);
       if (!status.ok) return { kind: 'failed', error: status.fault.message };
@@ -137,6 +147,13 @@ export async function tryProject(
       const now = monotonicNow();
       since.started ??= now;
       const text = awaitedCheck(status.value, [id]);
+      const warnings = version === 'new' ? (status.value.cluster.resourceWarnings ?? []) : [];
+      const trouble = containerProgress(
+        warnings.filter(({ resource }) => resource === id),
+        now - since.started,
+        startMs,
+      );
+      if (trouble !== undefined) return trouble;
       if (text !== undefined)
         return now - since.started < checkMs
           ? { kind: 'pending', text }
@@ -150,6 +167,21 @@ export async function tryProject(
         : { kind: 'done', value: node.name };
     },
   );
+}
+
+/** Returns undefined if the agent reports no failing or starting container. */
+export function containerProgress(
+  warnings: readonly { readonly code: string; readonly message: string }[],
+  elapsedMs: number,
+  startMs: number,
+): Progress<string> | undefined {
+  const starting = warnings.find(({ code }) => code === CONTAINER_WARNINGS.starting);
+  const warning = warnings.find(({ code }) => code === CONTAINER_WARNINGS.failed) ?? starting;
+  if (warning === undefined) return undefined;
+  // A container may exit until its database is ready.
+  return elapsedMs < (starting === undefined ? Math.min(SETTLE_MS, startMs) : startMs)
+    ? { kind: 'pending', text: warning.message }
+    : { kind: 'failed', error: warning.message };
 }
 
 /** Lets the resource's own settings apply again. */

@@ -202,7 +202,7 @@ async function deploy(
   if (!recorded.ok) return abandon(target, recorded.fault);
   const installed = await switchTo(target, next, 'new');
   const tried = installed.ok
-    ? await tryProject(target, parseDurationLeniently(timeout))
+    ? await tryProject(target, 'new', parseDurationLeniently(timeout))
     : installed;
   if (!tried.ok) return rollBack(target, deployment, tried.fault);
   const ended = await finish(target, deployment, next);
@@ -229,7 +229,7 @@ async function rollBack(
   await writeDeployment(target, { ...deployment, failure });
   const installed = await switchTo(target, previous, 'previous');
   if (!installed.ok) return abandon(target, installed.fault);
-  const tried = await tryProject(target);
+  const tried = await tryProject(target, 'previous');
   const ended = await finish(target, deployment, previous);
   if (!ended.ok) return abandon(target, ended.fault);
   shell.io.out(

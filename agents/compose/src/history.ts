@@ -196,9 +196,13 @@ function activeCondition(seen: Observation, history: History, now: number): Cond
   if (health === 'unhealthy' || !seen.hasProcess) return 'failing';
   const upMs = runMs(history, now);
   if (isLooping(seen, history) && (upMs < STEADY_MS || health === 'starting')) return 'failing';
-  const isOpening =
-    history.hasListened === true && history.isListening !== true && upMs < WARM_UP_MS;
-  return upMs < STABLE_MS || health === 'starting' || isOpening ? 'starting' : 'working';
+  return upMs < STABLE_MS || health === 'starting' || isOpening(history, upMs)
+    ? 'starting'
+    : 'working';
+}
+
+function isOpening({ hasListened, isListening }: History, upMs: number): boolean {
+  return hasListened === true && isListening !== true && upMs < WARM_UP_MS;
 }
 
 function isLooping(seen: Observation, history: History): boolean {

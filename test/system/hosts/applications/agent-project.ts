@@ -8,6 +8,9 @@ type CallAgent = (action: string, variables?: string) => Promise<string>;
 
 export const VOLUME = "'/srv/a $volume'";
 
+/** No cluster runs, so a stub of `crm_mon` reports that the resource is managed. */
+const RECURRING = 'OCF_RESKEY_CRM_meta_interval=10000 PATH=/opt/stubs:$PATH';
+
 /** `web` fails at its first attempt. The image of `db` declares the volume /seed. */
 const PROJECT = `x-shop: &shop { image: localhost/shop:1, network_mode: host }
 services:
@@ -43,6 +46,7 @@ export async function bootProjectHost(
   await startEngine(hosts, engine);
   const host = hosts.one;
   await host.write('/opt/shop/compose.yaml', PROJECT);
+  await host.write('/opt/stubs/crm_mon', '#!/bin/sh\n', 0o755);
   await host.must(`${engine} run --name seed --network host localhost/shop:1 sh -c 'mkdir /seed; touch /seed/row; chown -R 999 /seed'
     ${engine} commit --change 'VOLUME /seed' --change 'CMD ["/bin/app"]' seed localhost/db:1
     ${engine} run --detach --name unrelated --network host localhost/shop:1 sleep 9999
@@ -81,9 +85,17 @@ export async function checkLifeCycle(
   await host.must(`${engine} rm shop-job-1; mv /opt/shop /opt/away`);
   t.match(await call('monitor'), /^0/);
   await host.must(`${engine} restart shop-web-1`);
-  t.match(await call('monitor'), /^1.*shop-web-1 was restarted/);
+  t.match(await call('monitor', RECURRING), /^0(?!.*container-(failed|suspended))/);
+  await host.must(`${engine} stop shop-web-1`);
+  t.match(await call('monitor', RECURRING), /^0.*shop-web-1 was stopped by hand/);
+  await host.must(`${engine} start shop-web-1`);
+  t.match(await call('monitor', RECURRING), /^0(?!.*container-(failed|suspended))/);
+  await host.must(`kill -9 $(${engine} inspect --format '{{.State.Pid}}' shop-web-1)`);
+  t.match(await call('monitor'), /^0.*shop-web-1 exited with status 137/);
+  t.notMatch(await host.must(`${engine} ps`), /shop-web-1/, 'a probe starts nothing');
+  t.match(await call('monitor', RECURRING), /^0/);
   await host.must(`${engine} pause shop-web-1`);
-  t.match(await call('monitor'), /^1.*shop-web-1 is paused/);
+  t.match(await call('monitor', RECURRING), /^0.*shop-web-1 was paused by hand/);
   t.match(await call('stop'), /^0/);
   const ends = `${engine} inspect --format '{{json .State.FinishedAt}} {{.Name}} {{.State.ExitCode}}' shop-db-1 shop-web-1`;
   t.match(await host.must(`${ends} | sort`), /web-1 0\n.*db-1 0/);
@@ -96,6 +108,6 @@ export async function checkLifeCycle(
   t.match(await call('start'), /^0/);
   await host.must(`${engine} exec shop-db-1 touch /sick`);
   await host.until(`${engine} ps`, /unhealthy/);
-  t.match(await call('monitor'), /^1.*shop-db-1 is unhealthy/);
+  t.match(await call('monitor'), /^0.*container-failed.*shop-db-1 is unhealthy/);
   t.match(await call('stop'), /^0/);
 }

@@ -3,13 +3,16 @@ import { bootEnginePair, missingEngines, startEngine } from '@holdfast/harness/e
 import { cutPower, drbdRefusals, installMockDrbd, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import type { SystemdHost } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
+import { checkSingleContainers, SIDECARS } from './agent-recovery.ts';
 
 const PROJECT = `services:
   web:
     image: localhost/shop:1
     restart: always
     network_mode: host
-    volumes: [orders:/data]
+    command: [/bin/sh, -c, 'test ! -e /node/broken && exec app']
+    volumes: [orders:/data, '/etc/shop:/node:ro']
+${SIDECARS}
 volumes:
   orders:
 `;
@@ -29,6 +32,7 @@ void t.test('a Compose project in a cluster', { skip: missingEngines() }, async 
   const { one, two, client } = hosts;
   await startEngine(hosts, 'docker');
   await installMockDrbd(hosts);
+  await hosts.each((host) => host.must('mkdir /etc/shop'));
   await hosts.each((host) => host.write('/opt/shop/compose.yaml', PROJECT));
   await one.must(
     `crm setup service --name shop --disk ${MOCK_DISK} --data new --mount /srv/shop --address 10.78.0.100 --service '/bin/sleep infinity' --yes`,
@@ -46,17 +50,14 @@ void t.test('a Compose project in a cluster', { skip: missingEngines() }, async 
     await first.until(READINESS, /Failover: ready/);
   });
 
-  await t.test('a dead container is reported and replaced', async (t) => {
-    await first.must('docker kill shop-web-1');
-    await first.until('crm status', /container shop-web-1 (exited|has no process)/);
-    await untilStarted(first);
-    t.equal(await client.until(GET), 'order-1\n');
-  });
+  await checkSingleContainers(t, first);
 
-  await t.test('after a power cut, only one node runs the project', async (t) => {
+  await t.test('after a power cut, one node runs the project despite a sidecar', async (t) => {
     await cutPower(hosts, first);
     await untilStarted(second);
     t.equal(await client.until(GET), 'order-1\n');
+    await second.until('crm status', /shop-uploader-1 exited with status 1/);
+    await second.must('rm /srv/share/uplink-down');
     await second.until('sleep 1; crm_mon -1', new RegExp(`Unpromoted: . ${first.name}`));
     await first.untilBooted();
     t.equal(await first.must('docker ps --quiet; ls -A /srv/shop'), '');
@@ -78,5 +79,13 @@ void t.test('a Compose project in a cluster', { skip: missingEngines() }, async 
     await untilStarted(second);
     t.equal(await client.until(GET), 'order-1\norder-2\n');
     t.same([await hosts.fencings(), drbdRefusals(hosts)], [before, []]);
+  });
+
+  await t.test('a project without a check moves if its server cannot run', async (t) => {
+    await second.must('crm --wait resource clear shop');
+    await second.until('crm status', /Failover: ready/);
+    await second.must('touch /etc/shop/broken; docker kill shop-web-1');
+    await untilStarted(first);
+    t.equal(await client.until(GET), 'order-1\norder-2\n');
   });
 });

@@ -16,7 +16,8 @@ import {
   releaseSteps,
   unitResources,
 } from '#src/commands/setup/service/compose/release.js';
-import { jobWarnings } from '#src/commands/setup/service/compose/workload.js';
+import { containerProgress } from '#src/commands/setup/service/compose/deploy/resource.js';
+import { composeTimeouts, jobWarnings } from '#src/commands/setup/service/compose/workload.js';
 import { cibWith } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
 
@@ -167,6 +168,25 @@ void t.test('the plan lists the jobs', (t) => {
   const services = PROJECT.services.map((each) => ({ ...each, isJob: true }));
   t.match(jobWarnings({ ...PROJECT, services }), [/are jobs.*: web;/]);
   t.same(jobWarnings(PROJECT), []);
+  t.end();
+});
+
+void t.test('a start gets at least five minutes', (t) => {
+  t.equal(composeTimeouts(PROJECT).start, 300);
+  t.end();
+});
+
+void t.test('a deployment rejects a version whose container keeps failing', (t) => {
+  for (const [codes, seconds, expected] of [
+    [['job-ended'], 0, undefined],
+    [['container-failed'], 30, 'pending'],
+    [['container-failed'], 60, 'failed'],
+    [['container-failed', 'container-starting'], 299, 'pending'],
+    [['container-starting'], 300, 'failed'],
+  ] as const) {
+    const warnings = codes.map((code) => ({ code, message: code }));
+    t.equal(containerProgress(warnings, seconds * 1000, 300_000)?.kind, expected, codes.join());
+  }
   t.end();
 });
 

@@ -146,21 +146,20 @@ export async function tryProject(
       if (node === undefined) return { kind: 'pending', text: `waiting for ${id} to start` };
       const now = monotonicNow();
       since.started ??= now;
+      const elapsedMs = now - since.started;
       const text = awaitedCheck(status.value, [id]);
-      const warnings = version === 'new' ? (status.value.cluster.resourceWarnings ?? []) : [];
-      const trouble = containerProgress(
-        warnings.filter(({ resource }) => resource === id),
-        now - since.started,
-        startMs,
+      if (text !== undefined && elapsedMs >= checkMs)
+        return {
+          kind: 'failed',
+          error: `the service check of ${id} did not pass within ${checkMs / 1000} s`,
+        };
+      const { resourceWarnings = [] } = status.value.cluster;
+      const warnings = resourceWarnings.filter(
+        ({ resource }) => resource === id && version === 'new',
       );
+      const trouble = containerProgress(warnings, elapsedMs, startMs);
       if (trouble !== undefined) return trouble;
-      if (text !== undefined)
-        return now - since.started < checkMs
-          ? { kind: 'pending', text }
-          : {
-              kind: 'failed',
-              error: `the service check of ${id} did not pass within ${checkMs / 1000} s`,
-            };
+      if (text !== undefined) return { kind: 'pending', text };
       since.passed ??= now;
       return now - since.passed < STABLE_MS
         ? { kind: 'pending', text: `checking that ${id} keeps running` }

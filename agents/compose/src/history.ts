@@ -179,8 +179,7 @@ function withEnd(history: History, seen: Observation, now: number): History {
 
 function conditionOf(seen: Observation, history: History, now: number): Condition {
   const { container, service } = seen;
-  // Pruning removes finished jobs.
-  if (container.status === 'removed') return service.isJob ? 'finished' : 'ended';
+  if (container.status === 'removed') return removedCondition(seen, history);
   if (isActive(container)) return activeCondition(seen, history, now);
   if (history.end === undefined) return 'waiting';
   if (history.end.isManual) return 'suspended';
@@ -188,6 +187,12 @@ function conditionOf(seen: Observation, history: History, now: number): Conditio
   if (restartTime(seen, history) === undefined)
     return isClean && service.isJob ? 'finished' : 'ended';
   return isClean && !isServer(seen, history) ? 'resting' : 'failing';
+}
+
+/** Pruning removes finished jobs, but also those that have not yet run. */
+function removedCondition({ service }: Observation, { exitCode, hasWorked }: History): Condition {
+  const hasSucceeded = exitCode === undefined ? hasWorked === true : exitCode === 0;
+  return service.isJob && hasSucceeded ? 'finished' : 'ended';
 }
 
 function activeCondition(seen: Observation, history: History, now: number): Condition {

@@ -73,6 +73,17 @@ async function failToStart(t: Test, { one, two }: SystemdHosts): Promise<void> {
   t.equal(await one.must('crm configure show shop-service'), configuration);
 }
 
+async function breakSidecar(t: Test, { one }: SystemdHosts): Promise<void> {
+  const sidecar =
+    "  side: { image: localhost/shop:live, restart: always, network_mode: host, command: 'false' }";
+  await one.must(`sed "/^services:/a\\${sidecar}" /opt/shop/compose.yaml >/root/new.yaml`);
+  t.match(await one.crm(`${DEPLOY} --compose /root/new.yaml`), {
+    code: 1,
+    err: /store-side-1 exited with status 1/,
+    out: /The deployment was rolled back/,
+  });
+}
+
 async function interrupt(t: Test, { one, two }: SystemdHosts): Promise<void> {
   await one.must(`echo three >/opt/shop/conf/site; systemd-run --unit deploy crm ${DEPLOY}`);
   await one.until('crm configure show shop-service', /critical=false/);
@@ -108,5 +119,6 @@ void t.test('a Compose project keeps its data', { skip: missingEngines() }, asyn
   t.teardown(() => hosts.close());
   await installMockDrbd(hosts);
   await startEngine(hosts, 'docker');
-  for (const stage of [takeOver, failToStart, interrupt, repair, remove]) await stage(t, hosts);
+  for (const stage of [takeOver, failToStart, breakSidecar, interrupt, repair, remove])
+    await stage(t, hosts);
 });

@@ -1,5 +1,8 @@
 import t from 'tap';
 import { forecastFailover, type ServiceCheckFacts } from '@holdfast/readiness';
+import type { ServiceCheckRecord } from '@holdfast/recovery';
+import { readClusterStatus } from '@holdfast/status';
+import { serviceCheckFindings } from '#src/findings/service-checks.js';
 import { settledCluster } from './support/settled.ts';
 
 /** Returns the codes of the causes and unproven steps that concern links and checks. */
@@ -74,5 +77,28 @@ void t.test('failed checks and dead links are causes', (t) => {
   );
   const [a, b] = ['node 1: a attributes "#link-ip=down"', 'node 2: b attributes "#link-ip=down"'];
   t.same(codes(CHECKED, { rehearsed }, a, b), ['client-link-down', 'standby-link-down']);
+  t.end();
+});
+
+void t.test('a start, a refusal and a certificate are reported as what they are', (t) => {
+  const { cib, now } = settledCluster(
+    ['a'],
+    ['property stonith-enabled=false', 'primitive web systemd:nginx meta service-check=80'],
+  );
+  const record = { ...UNEVENTFUL, node: 'a', resource: 'web', failure: null, clientFailure: null };
+  const findings = (changes: Partial<ServiceCheckRecord>) =>
+    serviceCheckFindings(readClusterStatus(cib, now), {
+      records: [{ ...record, isPassing: true, ...changes }],
+      rehearsed,
+    }).map(({ impact, text }) => `${impact}: ${text}`);
+  t.same(findings({ isPassing: false, failure: 'refused', startLimitMs: 300_000 }), [
+    'down: web is starting on a, and has 5m to pass its service check: refused',
+  ]);
+  t.same(findings({ notices: [{ code: 'check-refused', message: 'HTTP status 401' }] }), [
+    'attention: web is running, but refuses its service check: HTTP status 401',
+  ]);
+  t.same(findings({ notices: [{ code: 'service-certificate', message: 'it expires' }] }), [
+    'attention: web: it expires',
+  ]);
   t.end();
 });

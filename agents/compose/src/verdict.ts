@@ -107,12 +107,11 @@ function findObstacle(members: readonly Member[]): Member | undefined {
   return those(needed, 'ended')[0] ?? rest.find(hasGivenUp) ?? those(rest, 'finished')[0];
 }
 
-function hasGivenUp({ condition, container, history }: Member): boolean {
+function hasGivenUp({ condition, container, history, hasProcess }: Member): boolean {
+  // Waiting does not help if the agent cannot see the container's processes.
+  if (isActive(container)) return !hasProcess;
   const attempts = Math.max(history.crashes, history.shortRuns);
-  return (
-    condition === 'ended' ||
-    (!isActive(container) && attempts >= START_ATTEMPTS && condition !== 'finished')
-  );
+  return condition === 'ended' || (attempts >= START_ATTEMPTS && condition !== 'finished');
 }
 
 function isUnfinished(member: Member, members: readonly Member[]): boolean {

@@ -18,11 +18,8 @@ void t.test('a start verifies the storage and the processes', async (t) => {
   ];
   for (const [fault, expected] of rows) {
     const host = Object.assign(new FakeHost({ web: WEB }), fault);
-    t.match(
-      await host.call('start', { CRM_meta_timeout: '20000' }),
-      expected,
-      JSON.stringify(fault),
-    );
+    t.match(await host.call('start'), expected, JSON.stringify(fault));
+    t.ok(host.context.now() < 10_000, 'the start does not wait');
   }
 });
 

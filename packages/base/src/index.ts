@@ -126,6 +126,7 @@ export {
   CHECK_RECOVERIES,
   type CheckAnswer,
   checkKindOf,
+  clientFailureOf,
   type CheckNotice,
   type CheckRecovery,
   type CheckTarget,

@@ -3,7 +3,12 @@ import { connect, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { errorMessage } from './errors/text.ts';
 import { wallClockNow } from './time/clock.ts';
-import type { CheckAnswer, CheckNotice, NetworkCheckTarget } from './values/check-target.ts';
+import {
+  type CheckAnswer,
+  type CheckNotice,
+  clientFailureOf,
+  type NetworkCheckTarget,
+} from './values/check-target.ts';
 
 type Options = {
   readonly signal?: AbortSignal;
@@ -21,6 +26,8 @@ type Response = {
 const REDIRECTS_MAX = 10;
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const REFUSALS: ReadonlySet<number> = new Set([401, 403, 429]);
+/** A proxy gives these answers while the application behind it is starting. */
+const UNAVAILABLE: ReadonlySet<number> = new Set([502, 503, 504]);
 /** How long the body is read, so that the server does not log a broken connection for every check. */
 const BODY_WAIT_MS = 200;
 const CERTIFICATE_NOTICE_MS_MAX = 30 * 86_400_000;
@@ -33,8 +40,7 @@ export async function runNetworkCheck(
   timeoutMs: number,
   options: Options = {},
 ): Promise<string | undefined> {
-  const { failure, notices = [] } = await queryService(check, timeoutMs, options);
-  return failure ?? notices.find(({ code }) => code === 'check-refused')?.message;
+  return clientFailureOf(await queryService(check, timeoutMs, options));
 }
 
 /** Distinguishes a service that has failed from one that works, but refuses the request or has an old certificate. */
@@ -115,6 +121,8 @@ function redirectTarget(url: URL, { status, location }: Response): URL | undefin
   if (!REDIRECTS.has(status) || location === undefined || !URL.canParse(location, url.href))
     return undefined;
   const next = new URL(location, url);
+  if (next.origin === url.origin)
+    Object.assign(next, { username: url.username, password: url.password });
   return next.hostname === url.hostname && /^https?:$/.test(next.protocol) ? next : undefined;
 }
 
@@ -127,7 +135,9 @@ function readStatus(
   const text = `HTTP status ${status}${place}`;
   // Maintenance pages and load shedding announce that the request can be repeated later.
   const isDeliberate = REFUSALS.has(status) || (status === 503 && hasRetryAfter);
-  return isDeliberate || (isElsewhere && status < 500) ? refusal(text) : { failure: text };
+  return isDeliberate || (isElsewhere && status < 500)
+    ? refusal(text)
+    : { failure: text, isDefinite: !UNAVAILABLE.has(status) };
 }
 
 function refusal(message: string): CheckAnswer {

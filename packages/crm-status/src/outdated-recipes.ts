@@ -15,6 +15,8 @@ import {
 
 export type RecipeUpdate = {
   readonly service: string;
+  /** For the update of an order, the top-level resource that the service starts after. */
+  readonly companion?: string;
   readonly text: string;
   /** The crm commands that make the change. Each leaves a working configuration, and can be repeated. */
   readonly commands: readonly (readonly string[])[];
@@ -23,8 +25,9 @@ export type RecipeUpdate = {
 /** No recipe has set a shorter start timeout, so one that is shorter is the user's choice. */
 const RECIPE_START_MS_MIN = 60_000;
 
+/** The orders come first, so that the restart for another update does not spread. */
 export function recipeUpdates(cluster: Cluster): readonly RecipeUpdate[] {
-  return cluster.resources.flatMap((group) => {
+  const updates = cluster.resources.flatMap((group) => {
     const { xmlId: service, children } = group;
     const last = children.find(({ xmlId }) => xmlId === `${service}-service`);
     // The datastore of the Kubernetes recipe has settings of its own.
@@ -36,6 +39,7 @@ export function recipeUpdates(cluster: Cluster): readonly RecipeUpdate[] {
       ...orderUpdate(cluster, service),
     ].map((update) => ({ ...update, service }));
   });
+  return updates.sort((a, b) => Number('companion' in b) - Number('companion' in a));
 }
 
 /**
@@ -125,6 +129,7 @@ function orderUpdate(cluster: Cluster, service: string): readonly Update[] {
         `${service}:start`,
       ]);
     return {
+      companion: topAncestorOf(companion).xmlId,
       text: `keep ${service} running when ${first} is restarted`,
       commands: [...added, ['configure', 'set', `${each.id}.kind`, 'Optional']],
     };

@@ -1,5 +1,5 @@
 /** What two complete nodes do about a check that keeps failing. */
-import { nodeName } from '@holdfast/base';
+import { nodeName, resourceId } from '@holdfast/base';
 import {
   locationXml,
   metaXml,
@@ -272,11 +272,55 @@ void t.test("a clone's instance restarts, and its address leaves the node", (t) 
   const pair = servedPair({
     members: '',
     others: `<clone id="webs">${withMeta(primitiveXml('web'), 'web', { 'service-check': '80' })}</clone>`,
-    constraints: `${locationXml('site', 'a', 1)}<rsc_colocation id="c" rsc="site" with-rsc="webs" score="INFINITY"/>`,
+    constraints: `${locationXml('site', 'a', 'INFINITY')}<rsc_colocation id="c" rsc="site" with-rsc="webs" score="INFINITY"/>`,
   });
   pair.pass(10_000);
   pair.respond = (node) => (node === 'a' ? ERROR : undefined);
   pair.pass(MINUTE);
+  standby(pair, 'b', 'off');
   t.same(pair.laterStarts.slice(1).sort(), ['ip b', 'web a']);
+  t.end();
+});
+
+void t.test("a neighbor's old ban does not leave the service stopped", (t) => {
+  const pair = servedPair(BESIDE_WIKI);
+  pair.cluster.broken.add('wiki start');
+  standby(pair, 'a', 'on');
+  pair.cluster.broken.clear();
+  standby(pair, 'a', null);
+  pair.pass(10_000);
+  failOn(pair, 'a');
+  pair.pass(7 * MINUTE, 20_000);
+  t.ok(pair.isRunning);
+  t.end();
+});
+
+void t.test('a failure does not take a neighbor back to the node that it has left', (t) => {
+  const pair = servedPair({
+    ...BESIDE_WIKI,
+    others: withMeta(primitiveXml('wiki'), 'wiki', { 'service-check': '81' }),
+  });
+  failOn(pair, 'a');
+  const { respond } = pair;
+  pair.respond = (node, resource) => (resource === 'web' ? respond(node, resource) : undefined);
+  pair.pass(7 * MINUTE, 20_000);
+  const before = pair.laterStarts.length;
+  pair.respond = (_, resource) =>
+    resource === 'wiki' && pair.laterStarts.length === before ? ERROR : undefined;
+  pair.pass(MINUTE);
+  t.same([pair.starts.at(-1), pair.laterStarts.slice(before)], ['b', ['wiki b']]);
+  t.end();
+});
+
+void t.test('restarts from outside renew the time to start only once', (t) => {
+  const pair = servedPair(TWO_UNITS);
+  failOn(pair, 'a');
+  for (let minute = 0; minute < 6; minute += 1) {
+    const lane = pair.cluster.hosts[0]?.machine.executor.lanes.get(resourceId('app'));
+    if (lane !== undefined) lane.invocation = `${minute}`;
+    t.equal(pair.starts, 'a');
+    pair.pass(55_000, 11_000);
+  }
+  t.equal(pair.starts, 'ab');
   t.end();
 });

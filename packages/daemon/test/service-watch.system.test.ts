@@ -68,6 +68,8 @@ async function watchesNode(t: Test): Promise<void> {
   t.match(await plan(), [{ target: 'service://active/web' }, { target: 'service://client/web' }]);
   status = 500;
   await t.rejects(plan(), /already fails: HTTP status 500/);
+  status = 403;
+  await t.rejects(plan(), /already fails: HTTP status 403/);
   status = 200;
 
   ip('address delete 192.0.2.10/32 dev br0');

@@ -23,22 +23,24 @@ function statusOf(...lines: readonly string[]) {
 }
 
 const commandsFor = (...lines: readonly string[]) =>
-  recipeUpdates(statusOf(...lines)).flatMap(({ commands }) => commands.map((each) => each.join(' ')));
+  recipeUpdates(statusOf(...lines)).flatMap(({ commands }) =>
+    commands.map((each) => each.join(' ')),
+  );
 
 void t.test('each service gets one finding, whose command makes all changes', (t) => {
   t.same(
     serviceCheckFindings(statusOf(...SHOP, ...WIKI), { records: [], rehearsed: [] })
       .filter(({ code }) => code === 'recipe-outdated')
       .map(({ fix }) => fix),
-    ['crm setup update shop', 'crm setup update wiki'],
+    ['crm setup update wiki', 'crm setup update shop'],
   );
   t.same(commandsFor(...SHOP, ...WIKI), [
+    'configure order wiki-after-shop-filesystem Mandatory: shop-filesystem:start wiki:start',
+    'configure set wiki-after-shop.kind Optional',
     'configure set shop-service.start.timeout 300s',
     'configure set wiki-service.start.timeout 300s',
     'resource meta wiki-service set service-check http://localhost:81/',
     'resource param wiki-service delete monitor_url',
-    'configure order wiki-after-shop-filesystem Mandatory: shop-filesystem:start wiki:start',
-    'configure set wiki-after-shop.kind Optional',
   ]);
   t.end();
 });
@@ -48,10 +50,19 @@ void t.test("the user's own settings stay", (t) => {
     ['primitive web systemd:web op start timeout=100s', 'group site web'],
     ['primitive a-service systemd:a op start timeout=30s', 'group a a-service'],
     ['primitive a-service systemd:a op start timeout=15min', 'group a a-service'],
-    ['primitive a-service ocf:holdfast:service params command=a monitor_tcp=80 monitor_command=b', 'group a a-service'],
-    ['primitive a-service ocf:holdfast:service params command=a monitor_tcp=80 meta service-check=81', 'group a a-service'],
-    ['primitive k-etcd-service ocf:holdfast:service params command=etcd monitor_tcp=80', 'group k-etcd k-etcd-service'],
+    [
+      'primitive a-service ocf:holdfast:service params command=a monitor_tcp=80 monitor_command=b',
+      'group a a-service',
+    ],
+    [
+      'primitive a-service ocf:holdfast:service params command=a monitor_tcp=80 meta service-check=81',
+      'group a a-service',
+    ],
+    [
+      'primitive k-etcd-service ocf:holdfast:service params command=etcd monitor_tcp=80',
+      'group k-etcd k-etcd-service',
+    ],
   ])
-    t.same(commandsFor(...lines), [], lines[0]);
+    t.same(commandsFor(...lines), [], lines.join());
   t.end();
 });

@@ -3,6 +3,7 @@ import { MINUS_INFINITY } from '@holdfast/base';
 import {
   type CheckedService,
   checkedPrograms,
+  checkFailures,
   type ClusterNode,
   type ClusterResource,
   effectiveFailCount,
@@ -45,6 +46,9 @@ export function auxiliaryUnit(situation: Situation, id: string): AuxiliaryUnit |
 function isExcluded({ cluster }: Situation, unit: ClusterResource, node: ClusterNode): boolean {
   return (
     !hasAvailableNodeStatus(node) ||
+    checkFailures(cluster).some(
+      (each) => each.node === node && each.resource.parent === unit.parent,
+    ) ||
     (unit.allowed.get(node.id)?.score ?? 0) <= MINUS_INFINITY ||
     effectiveFailCount(cluster, unit, node) >= unit.threshold
   );

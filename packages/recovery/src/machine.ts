@@ -3,7 +3,12 @@
  * allows. The other nodes run the check over the client network, and only report.
  */
 import { type CheckTarget, isGuestAgent, note } from '@holdfast/base';
-import type { CheckedService, ClusterResource } from '@holdfast/status';
+import {
+  allowedStartMs,
+  type CheckedService,
+  type ClusterResource,
+  topAncestorOf,
+} from '@holdfast/status';
 import {
   countedThreshold,
   isCheckable,
@@ -161,6 +166,8 @@ function planOf({ situation, service, watched, records }: Review): RecoveryPlan 
     timeoutMs,
     startTimeoutMs: startTimeoutMs(cluster, resource),
     isStarting: watched.isStarting,
+    isDefinite: watched.series.failures?.isDefinite === true,
+    isCloned: topAncestorOf(resource).variant === 'clone',
     isOnTrial: watched.isOnTrial,
     threshold: countedThreshold(cluster, resource),
     isLastChance: isLastChance(resource, situation),
@@ -179,16 +186,16 @@ function queryAgent({ service, watched, effects }: Review): void {
   effects.push({ kind: 'monitor-due', resource: service.resource.xmlId });
 }
 
-function failingResources({
-  state,
-  situation: { services, self },
-}: Review): readonly ClusterResource[] {
+/** Returns the resources on this node whose check has been failing for less than their time to start. */
+function failingResources({ state, situation, now }: Review): readonly ClusterResource[] {
+  const { cluster, services, self } = situation;
   return services
     .filter(({ nodes }) => nodes.includes(self))
     .map(({ resource }) => resource)
-    .filter(({ xmlId }) => {
-      const { series, isOnTrial = true } = state.watched.get(xmlId) ?? {};
-      return !isOnTrial && series?.failures !== undefined;
+    .filter((resource) => {
+      const { series, isOnTrial = true } = state.watched.get(resource.xmlId) ?? {};
+      const failingMs = now - (series?.failures?.since ?? -Infinity);
+      return !isOnTrial && failingMs < allowedStartMs(startTimeoutMs(cluster, resource), 0);
     });
 }
 

@@ -22,6 +22,10 @@ export type RecoveryFacts = {
   readonly startTimeoutMs: number | undefined;
   /** Whether the check has not passed since the service was started. */
   readonly isStarting: boolean;
+  /** Whether the application itself answers with an error. */
+  readonly isDefinite: boolean;
+  /** Whether the service runs on every node. */
+  readonly isCloned: boolean;
   /** Whether the check was added to a running service and has never passed, so that it may be wrong. */
   readonly isOnTrial: boolean;
   /** The `migration-threshold`, if the failure counts toward it instead of moving the service. */
@@ -56,27 +60,37 @@ const DISTURBING_BACKOFF_MS = 30 * 60_000;
 
 /** Returns what to do if the check keeps failing, or undefined if the failure is only reported. */
 export function planRecovery(facts: RecoveryFacts): RecoveryPlan | undefined {
-  const { own, others, isStarting, threshold } = facts;
+  const { own, others, threshold } = facts;
   if (facts.isOnTrial || (threshold !== undefined && facts.isLastChance)) return undefined;
   const all = [own, ...others];
-  const expiredMs = Math.max(...all.map((each) => each.expiredMs));
-  const startMs = isStarting ? allowedStartMs(facts.startTimeoutMs, expiredMs) : 0;
   const backoffs = all.reduce((sum, each) => sum + each.backoffs, 0);
   const backoffMs = isPrompt(facts)
     ? 0
     : Math.min(FIRST_BACKOFF_MS * 2 ** backoffs, LONGEST_BACKOFF_MS);
+  const expiredMs = Math.max(...all.map((each) => each.expiredMs));
+  const startMs = isStillStarting(facts) ? allowedStartMs(facts.startTimeoutMs, expiredMs) : 0;
   const afterMs = Math.max(facts.timeoutMs, startMs, backoffMs);
-  const mayDisturb = backoffMs === 0 ? own.recoveries > 0 : backoffMs >= DISTURBING_BACKOFF_MS;
-  const move = mayDisturb ? 'move' : 'move-alone';
   return {
     afterMs,
-    recovery: threshold === undefined ? move : 'count',
+    recovery: recoveryOf(facts, backoffMs),
     tally: {
       recoveries: own.recoveries + 1,
       backoffs: own.backoffs + Math.sign(backoffMs),
-      expiredMs: isStarting ? afterMs : own.expiredMs,
+      expiredMs: startMs > 0 ? afterMs : own.expiredMs,
     },
   };
+}
+
+/** The restarts that a threshold asks for only delay the move if the application answers with an error after each. */
+function isStillStarting({ isStarting, isDefinite, threshold, own }: RecoveryFacts): boolean {
+  return isStarting && !(isDefinite && threshold !== undefined && own.recoveries > 0);
+}
+
+function recoveryOf({ threshold, isCloned, own }: RecoveryFacts, backoffMs: number): CheckRecovery {
+  if (threshold !== undefined) return 'count';
+  if (isCloned) return 'move-address';
+  const mayDisturb = backoffMs === 0 ? own.recoveries > 0 : backoffMs >= DISTURBING_BACKOFF_MS;
+  return mayDisturb ? 'move' : 'move-alone';
 }
 
 /** Recoveries are prompt until the service has had the chance to reach its last untried node. */

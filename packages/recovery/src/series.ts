@@ -14,6 +14,7 @@ type Failures = {
   readonly until: number;
   readonly count: number;
   readonly reason: string;
+  readonly isDefinite: boolean;
 };
 
 export type CheckSeries = {
@@ -57,7 +58,7 @@ export function beginAttempt(series: CheckSeries, attempt: number, now: number):
 export function endAttempt(
   series: CheckSeries,
   attempt: number,
-  { failure: reason, notices = [] }: CheckAnswer,
+  { failure: reason, isDefinite = false, notices = [] }: CheckAnswer,
   now: number,
 ): void {
   const startedAt = series.running.get(attempt) ?? -Infinity;
@@ -69,7 +70,7 @@ export function endAttempt(
     series.notices = notices;
   } else if (startedAt >= series.countsFrom) {
     const { since = startedAt, count = 0 } = series.failures ?? {};
-    series.failures = { since, until: now, count: count + 1, reason };
+    series.failures = { since, until: now, count: count + 1, reason, isDefinite };
   }
 }
 

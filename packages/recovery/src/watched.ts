@@ -95,7 +95,8 @@ function followStarts(
   const invocations = checkedPrograms(resource)
     .map(({ xmlId }) => lanes.get(resourceId(xmlId))?.invocation)
     .join();
-  const hasStarted = isNew || invocations !== watched.invocations;
+  // Restarts from outside, as by a cron job, must not renew the time to start forever.
+  const hasStarted = isNew || (invocations !== watched.invocations && !watched.isStarting);
   if (isNew) {
     watched.isOnTrial &&= isFirst || start.task !== 'start';
     watched.start = start.userData;

@@ -27,6 +27,8 @@ export type CheckNotice = {
 /** The result of one attempt. It has passed unless it has a `failure`. */
 export type CheckAnswer = {
   readonly failure?: string | undefined;
+  /** Set if the application itself has answered with an error, so that it is not still starting. */
+  readonly isDefinite?: boolean;
   readonly notices?: readonly CheckNotice[];
 };
 
@@ -35,13 +37,19 @@ export type CheckAnswer = {
  *
  * - `move-alone`: the service moves, unless that would restart another service.
  * - `move`: the service moves.
+ * - `move-address`: a clone's instance restarts, and its address stays away from the node until a cleanup.
  * - `count`: the failure counts toward `migration-threshold`.
  */
-export const CHECK_RECOVERIES = ['move-alone', 'move', 'count'] as const;
+export const CHECK_RECOVERIES = ['move-alone', 'move', 'move-address', 'count'] as const;
 
 export type CheckRecovery = (typeof CHECK_RECOVERIES)[number];
 
 const PORT = /^(?:tcp:\/\/)?(?:([\w.-]+):|\[([\w:.%-]+)\]:)?(\d+)$/;
+
+/** Returns the reason why a client is not served, which may also be a refusal. */
+export function clientFailureOf({ failure, notices = [] }: CheckAnswer): string | undefined {
+  return failure ?? notices.find(({ code }) => code === 'check-refused')?.message;
+}
 
 export function checkKindOf(text: string): CheckTarget['kind'] {
   if (PORT.test(text.trim())) return 'tcp';

@@ -193,7 +193,7 @@ function isArrival({ task, opStatus }: HistoryEntry): boolean {
 /** The failure stays in the history, but no longer keeps the resource away from the node. */
 function withoutCheckRecovery(entry: HistoryEntry): HistoryEntry {
   const { checkRecovery, ...rest } = entry;
-  return checkRecovery === undefined ? entry : rest;
+  return checkRecovery === undefined || checkRecovery === 'move-address' ? entry : rest;
 }
 
 /** Removes a canceled recurring operation from the history (C4.6). */

@@ -149,9 +149,16 @@ export function setDraftValue(
   if (object === undefined) return fail(`object ${id} does not exist.${suggestCrmObject(cib, id)}`);
   if (name === undefined) return fail('expected set ID.[OP.[INTERVAL.]]ATTRIBUTE VALUE');
   const changed =
-    rest.length === 1 ? setPairBelow(object, name, value) : setOpValue(object, rest, value);
+    rest.length === 1 ? setOwnValue(object, name, value) : setOpValue(object, rest, value);
   if (changed === undefined) return fail(`${id} has no ${rest.join('.')}`);
   return ok(replaceXmlElement(cib, object, changed));
+}
+
+/** Of an object's own XML attributes, only the kind of an order can be set. */
+function setOwnValue(object: XmlElement, name: string, value: string): XmlElement | undefined {
+  return object.name === 'rsc_order' && name === 'kind'
+    ? { ...object, attributes: { ...object.attributes, kind: value } }
+    : setPairBelow(object, name, value);
 }
 
 /** Splits a path after the object's ID, which may itself contain dots. The longest existing ID wins. */

@@ -1,7 +1,8 @@
 /**
  * Lets a rehearsal run the configured service checks. A target names the resource instead of quoting its check, so no
- * command is sent to another node, and the check behaves exactly as it does for the monitor.
+ * command is sent to another node, and the check runs as it does for the monitor.
  */
+import { clientFailureOf } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
 import { metaList } from '@holdfast/readiness';
 import { mayBeLocal } from '@holdfast/recovery';
@@ -48,7 +49,8 @@ export async function runServiceTarget(
   if (check === undefined || service?.nodes.length === 0)
     return 'the service is not running, or its check has been removed';
   const limitMs = Math.min(timeoutMs, service?.timeoutMs ?? timeoutMs);
-  return (await runServiceCheck(check, limitMs)).failure ?? null;
+  // A refusal, such as the 403 for a missing document root, does not prove that the service works.
+  return clientFailureOf(await runServiceCheck(check, limitMs)) ?? null;
 }
 
 /** Returns the checks of the services that move. Throws if one of them already fails. */

@@ -129,11 +129,14 @@ function noticesOf(
 /** Returns a finding for each node that a service has left because of its check. */
 function leftNodes(found: Cluster): readonly Finding[] {
   return checkFailures(found)
-    .filter(({ resource, node }) => resource.active.some((each) => each !== node))
+    .filter(
+      ({ resource, node, recovery }) =>
+        recovery === 'move-address' || resource.active.some((each) => each !== node),
+    )
     .map(({ resource: { xmlId: subject }, node: { name: node } }) =>
       newFinding(
         'check-failed-there',
-        `the service check of ${subject} has failed on ${node}, and the service has not run there since`,
+        `the service check of ${subject} has failed on ${node}, so the service avoids that node`,
         {
           subject,
           node,

@@ -1,7 +1,7 @@
 /** Collects the processes that an operation declares as belonging to its resource. */
 import { identifyProcess, type ProcessId } from '../process/process-tree.ts';
 
-export const WATCHED_PROCESSES_MAX = 16;
+export const WATCHED_PROCESSES_MAX = 64;
 
 /** The start time of a process that had already exited when it was declared. It matches no process. */
 export const EXITED_START_TIME = '-1';

@@ -74,7 +74,7 @@ export class UnitDropIns {
   }
 
   /** Writes the files for a unit, and returns whether systemd has to reload them. */
-  write(family: UnitFamily, daemon: UnitProperties, mayRecycle = false): Result<boolean, string> {
+  write(family: UnitFamily, daemon: UnitProperties, mayRecycle: boolean): Result<boolean, string> {
     const { unit } = family;
     const paths = this.#paths(unit.Id);
     try {

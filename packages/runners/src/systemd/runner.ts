@@ -45,6 +45,7 @@ type UnitRun = ServiceRequest & { readonly work: SystemdUnitCommands; readonly n
 const WITHOUT_READINESS = /^(simple|exec|idle)$/;
 /** How long such a service must keep running before its start succeeds. */
 const SURVIVAL_MS = 500;
+const SHORTEST_RUN_US = 5_000_000;
 
 export function runSystemd(request: ServiceRequest, name: string): AgentRun {
   const { tools, op, mark, onEnd } = request;
@@ -114,6 +115,7 @@ async function monitor(run: UnitRun, first: UnitProperties): Promise<OperationRe
       ? restartAlone(run, unit)
       : agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.notRunning, 'done', unit.ActiveState);
   }
+  if (isExitingAtOnce(run, unit)) return unitFailure(`${unit.Id} exits right after each start`);
   // The unit is healthy even if this fails, and the next survey tries again.
   if (op.intervalMs === 0 && serviceOf(run)?.isManaged === true)
     await tools.units.change(unit.Id, () => takeControl(run, unit));
@@ -130,6 +132,15 @@ function isLeftToStart(run: UnitRun, { ActiveState, SubState }: UnitProperties):
   if (ActiveState !== 'activating') return false;
   const service = serviceOf(run);
   return (SubState === 'auto-restart' ? service?.mayRecycle : service?.hasCheck) === true;
+}
+
+/** Without a check, only the length of its runs tells a worker that exits by design from a program that cannot run. */
+function isExitingAtOnce(run: UnitRun, unit: UnitProperties): boolean {
+  const runUs =
+    Number(unit.ExecMainExitTimestampMonotonic) - Number(unit.ExecMainStartTimestampMonotonic);
+  return (
+    unit.SubState === 'auto-restart' && runUs < SHORTEST_RUN_US && serviceOf(run)?.hasCheck !== true
+  );
 }
 
 async function isDispensable({ tools, op }: UnitRun, { Id }: UnitProperties): Promise<boolean> {
@@ -215,7 +226,7 @@ async function takeControl(
   const { work, tools } = run;
   const [family, daemon] = await Promise.all([work.family(unit), work.look(DAEMON_UNIT)]);
   if (family === undefined || daemon === undefined) return work.failure;
-  const written = tools.units.dropIns.write(family, daemon, serviceOf(run)?.mayRecycle);
+  const written = tools.units.dropIns.write(family, daemon, serviceOf(run)?.mayRecycle === true);
   if (!written.ok) return unitFailure(written.fault);
   if (written.value) await work.run('daemon-reload');
   await work.startHandover();

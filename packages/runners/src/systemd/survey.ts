@@ -114,7 +114,7 @@ function updateDropIns(
     ),
   );
   for (const family of kept) {
-    const written = dropIns.write(family, daemon);
+    const written = dropIns.write(family, daemon, family.service.mayRecycle);
     if (written.ok && written.value) needsReload = true;
     else if (written.ok) controlled.add(family.unit.Id);
   }

@@ -12,6 +12,8 @@ export const UNIT_PROPERTIES = [
   ...[
     'MainPID',
     'ExecMainPID',
+    'ExecMainStartTimestampMonotonic',
+    'ExecMainExitTimestampMonotonic',
     'ControlPID',
     'SubState',
     'InvocationID',

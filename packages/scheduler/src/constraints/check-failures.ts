@@ -43,8 +43,8 @@ export function stopUnrecoveredPrograms({ cluster, briefStops }: SchedulerWork):
 }
 
 /**
- * Returns the bans, except for those whose key is in `waived`. The node that has failed last comes last. Once its ban is
- * waived, the others get new keys and apply again, so that a preference cannot turn a restart in place into a move.
+ * Returns the bans, except for those whose key is in `waived`. The latest failure comes last. Once its ban is
+ * waived, those of tied resources get new keys and apply again, so that a preference cannot turn a restart in place into a move.
  */
 export function findCheckBans(cluster: Cluster, waived: readonly string[]): readonly CheckBan[] {
   const failures = checkFailures(cluster)
@@ -56,9 +56,14 @@ export function findCheckBans(cluster: Cluster, waived: readonly string[]): read
     );
   return failures.flatMap((failure) => {
     const { resource, node } = failure;
-    const lastKey = `check ${resource.xmlId}`;
-    const isLast = failures.findLast((each) => each.resource.xmlId === resource.xmlId) === failure;
-    const key = isLast ? lastKey : `${lastKey} ${node.name} ${waived.includes(lastKey)}`;
+    const tied = tiedResources(cluster)(resource);
+    const last =
+      failures.findLast((each) => tied.includes(topAncestorOf(each.resource))) ?? failure;
+    const lastKey = `check ${last.resource.xmlId} ${last.node.name}`;
+    const key =
+      last === failure
+        ? lastKey
+        : `check ${resource.xmlId} ${node.name} ${waived.includes(lastKey)}`;
     const banned = movedResource(cluster, resource);
     return banned === undefined || waived.includes(key) ? [] : { ...failure, key, banned };
   });
@@ -74,8 +79,8 @@ export function harmfulCheckBan(cluster: Cluster, bans: readonly CheckBan[]): st
   return bans.find((ban) => {
     const tied = tiedResources(cluster)(ban.resource).flatMap(primitivesOf);
     if (tied.some((part) => isLeftWithoutNode(ban, part)))
-      return ban.recovery === 'move-alone' || !awaitsRetry(cluster, ban, tied);
-    return ban.recovery === 'move-alone' && tied.some((part) => isDisturbed(ban, part));
+      return ban.recovery !== 'move' || !awaitsRetry(cluster, ban, tied);
+    return ban.recovery !== 'move' && tied.some((part) => isDisturbed(ban, part));
   })?.key;
 }
 
@@ -106,7 +111,9 @@ function awaitsRetry(
   tied: readonly ClusterResource[],
 ): boolean {
   return retriableFailureBans(cluster).some((ban) => {
-    const part = tied.find(({ xmlId }) => xmlId === ban.resource);
+    const part = tied.find(
+      ({ xmlId, assigned }) => xmlId === ban.resource && assigned === undefined,
+    );
     const other = cluster.nodeByName.get(ban.node.toLowerCase());
     if (ban.isNotInstalled || part === undefined || other === undefined || other === node)
       return false;

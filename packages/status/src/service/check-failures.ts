@@ -25,7 +25,8 @@ export function checkFailures(cluster: Cluster): readonly CheckFailure[] {
       return [];
     const isUnrecovered = (part: ClusterResource): boolean =>
       part.active.includes(node) && isRunningSince(part, node, entry);
-    if (resource.active.includes(node) && !isUnrecovered(resource)) return [];
+    const hasReturned = resource.active.includes(node) && !isUnrecovered(resource);
+    if (hasReturned && recovery !== 'move-address') return [];
     const unrecovered = checkedPrograms(resource).filter(isUnrecovered);
     return { resource, node, entry, recovery, unrecovered };
   });

@@ -38,7 +38,7 @@ export class CheckFaults {
       case undefined:
         return {};
       case 'errors':
-        return { failure: 'HTTP status 500' };
+        return { failure: 'HTTP status 500', isDefinite: true };
       case 'refuses':
         return { notices: [{ code: 'check-refused', message: 'HTTP status 429' }] };
       case 'hangs':

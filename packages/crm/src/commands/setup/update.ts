@@ -28,7 +28,9 @@ export async function updateSetups(
     return reportObstacles(shell, [
       `there is no service named ${name}; crm status lists the groups`,
     ]);
-  const updates = recipeUpdates(found).filter(({ service }) => service === (name ?? service));
+  const updates = recipeUpdates(found).filter(({ service, companion }) =>
+    [undefined, service, companion].includes(name),
+  );
   if (updates.length === 0) {
     shell.io.out('Nothing needs to be updated.\n');
     return SHELL_EXIT_OK;

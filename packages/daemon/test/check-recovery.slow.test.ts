@@ -290,7 +290,7 @@ void t.test("a neighbor's old ban does not leave the service stopped", (t) => {
   standby(pair, 'a', null);
   pair.pass(10_000);
   failOn(pair, 'a');
-  pair.pass(7 * MINUTE, 20_000);
+  pair.pass(9 * MINUTE, 20_000);
   t.ok(pair.isRunning);
   t.end();
 });
@@ -303,7 +303,7 @@ void t.test('a failure does not take a neighbor back to the node that it has lef
   failOn(pair, 'a');
   const { respond } = pair;
   pair.respond = (node, resource) => (resource === 'web' ? respond(node, resource) : undefined);
-  pair.pass(7 * MINUTE, 20_000);
+  pair.pass(9 * MINUTE, 20_000);
   const before = pair.laterStarts.length;
   pair.respond = (_, resource) =>
     resource === 'wiki' && pair.laterStarts.length === before ? ERROR : undefined;

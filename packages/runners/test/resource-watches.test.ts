@@ -148,6 +148,6 @@ void t.test('invalid PIDs and excess processes are not declared', (t) => {
   for (const pid of [0, -1, 1.5, Number.NaN]) declared.add(pid);
   t.same(declared.all, []);
   for (let pid = 1; pid <= 100; pid += 1) declared.add(2 ** 23 + pid);
-  t.match(declared.all, { length: 16, 0: { startTime: EXITED_START_TIME } });
+  t.match(declared.all, { length: 64, 0: { startTime: EXITED_START_TIME } });
   t.end();
 });

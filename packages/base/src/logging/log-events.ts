@@ -112,7 +112,8 @@ export const LOG_EVENTS = {
     'will-not-die': 'The process of an operation was killed but has not exited.',
     'client-link':
       'The interface of a floating address has lost or regained its link, or cannot be watched.',
-    'service-check': 'The service check of a resource has failed.',
+    'service-check':
+      'The service check of a resource has failed, or has not passed since its start.',
     'process-exited': 'A process of a resource has exited, so its monitor is run early.',
     'recurring-ended': 'A recurring operation was canceled before another operation.',
     'interval-ignored': 'An interval is set on an operation that cannot be recurring.',

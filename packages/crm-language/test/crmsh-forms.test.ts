@@ -163,3 +163,10 @@ void t.test('recommended timeouts are added, and configured ones are kept', (t) 
   );
   t.end();
 });
+
+void t.test('set changes the kind of an order', (t) => {
+  const lines = ['primitive p Dummy', 'primitive q Dummy', 'order n Mandatory: p q'];
+  const changed = setDraftValue(loadConfiguration(BASE, lines.join('\n')), 'n.kind', 'Optional');
+  t.match(changed.ok && shown(changed.value), 'order n Optional: p q');
+  t.end();
+});

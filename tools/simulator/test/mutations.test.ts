@@ -17,6 +17,7 @@ const AREAS = [
   'migration',
   'planted',
   'quorum',
+  'recovery',
   'repairs',
   'resuming',
   'reverted-fixes',

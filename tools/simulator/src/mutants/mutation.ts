@@ -44,6 +44,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
       nullable: true,
       enum: [
         'technician',
+        'service-checks',
         'ticket-merges',
         'lease-expiry',
         'lone-starts',

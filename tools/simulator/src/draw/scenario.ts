@@ -156,7 +156,7 @@ function isExercised(choice: ScenarioChoice): boolean {
 /** One in eight of the seeds with exercises has only the long one. */
 function onlyExercise({ seed, exercise }: ScenarioChoice): string | undefined {
   if (exercise !== undefined) return exercise === 'all' ? undefined : exercise;
-  return randomStream(seed, 'long-exercise').chance(1, 8) ? LONG_EXERCISE : undefined;
+  return randomStream(seed, 'has-check-faults').chance(1, 8) ? LONG_EXERCISE : undefined;
 }
 
 export function drawScenario(choice: ScenarioChoice): Scenario {

@@ -17,6 +17,8 @@ export type AcceptanceList = {
   readonly needsMax: number;
   /** Number of rows that run at the same time, if it differs from the default. */
   readonly atOnce?: number;
+  /** Returns a text to print after the last row. */
+  readonly summary?: () => string;
 };
 
 type Option = '--row' | '--column' | '--at-once' | '--json';
@@ -50,7 +52,7 @@ The exit code is 1 if a row fails or is missing, if no row was run, or if too ma
 }
 
 async function acceptAll(
-  { rows, count, needsMax, atOnce }: AcceptanceList,
+  { rows, count, needsMax, atOnce, summary }: AcceptanceList,
   words: ProgramOptions<Option>,
 ): Promise<boolean> {
   const only = new Set([
@@ -67,6 +69,7 @@ async function acceptAll(
     ...(await judgeAll(together, print, words.number('--at-once') ?? atOnce)),
     ...(await judgeAll(alone, print, 1)),
   ];
+  process.stdout.write(summary?.() ?? '');
   const countOf = (is: Verdict['is']): number => verdicts.filter((each) => each.is === is).length;
   const wanted = only.size === 0 ? count : only.size;
   const missing = wanted - chosen.length;

@@ -6,9 +6,12 @@ import { CHECKOUT } from './paths.ts';
 import { bootPair, missingSystemdHosts, type SystemdHosts } from './systemd-hosts.ts';
 import { ENGINE_PACKAGES, ENGINE_SUITE } from './systemd-hosts/layers.ts';
 
-/** Returns the reason to skip a test, or false. */
-export function missingEngines(): string | false {
-  return missingSystemdHosts(ENGINE_PACKAGES, ENGINE_SUITE) || missing({ loopDevices: true });
+/** Returns the reason to skip a test whose hosts also install these Debian packages, or false. */
+export function missingEngines(packages: readonly string[] = []): string | false {
+  return (
+    missingSystemdHosts([...ENGINE_PACKAGES, ...packages], ENGINE_SUITE) ||
+    missing({ loopDevices: true })
+  );
 }
 
 /** Boots a cluster whose nodes can log in to each other. No engine runs yet. The caller closes it. */

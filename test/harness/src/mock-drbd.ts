@@ -67,11 +67,16 @@ export async function shutDownWithMockDrbd(hosts: SystemdHosts): Promise<void> {
     cp --sparse=always *.img disks/drbd`);
 }
 
-/** Recreates a synchronized volume from a snapshot that followed `shutDownWithMockDrbd`, and starts Holdfast. */
-export async function restoreMockDrbd(hosts: SystemdHosts, snapshot: string): Promise<void> {
+/** Recreates synchronized volumes from a snapshot that followed `shutDownWithMockDrbd`, and starts Holdfast. */
+export async function restoreMockDrbd(
+  hosts: SystemdHosts,
+  snapshot: string,
+  diskCount: 1 | 2 = 1,
+): Promise<void> {
   await hosts.client.must('cp "$(cat)"/drbd/*.img /run/site', snapshot);
-  await installMockDrbd(hosts);
-  writeFileSync(join(hosts.share, 'drbd/0/has-data'), '');
+  await installMockDrbd(hosts, diskCount);
+  for (let minor = 0; minor < diskCount; minor += 1)
+    writeFileSync(join(hosts.share, `drbd/${minor}/has-data`), '');
   await hosts.each((host) => host.must('systemctl start --no-block holdfast'));
 }
 

@@ -75,6 +75,11 @@ export class SystemdHosts {
     return this.host('hathree');
   }
 
+  /** The first two hosts, for a test whose third host stays outside the cluster. */
+  get pair(): SystemdHosts {
+    return new SystemdHosts(this.site, NAMES.slice(0, 2));
+  }
+
   host(name: string): SystemdHost {
     const host = this.all.find((each) => each.name === name);
     if (host === undefined) throw new Error(`there is no host ${name}`);

@@ -93,8 +93,10 @@ export const RELEASE_STEPS = [
   script('accept -- upgrade', needs.hosts('nginx')),
   script('accept -- install', needs.hosts()),
   script('accept -- guide', needs.hosts('postgresql')),
-  // nginx: client cable and frozen application. PostgreSQL: hang of the standby.
-  script(`accept -- served ${rows(7, 11, 30)}`, needs.hosts('postgresql')),
+  // PostgreSQL: hang of the standby, and client cable.
+  script(`accept -- served ${rows(30, 33)}`, needs.hosts('postgresql')),
+  // Beside a control: an exiting worker, a password, and a frozen application that shares a volume.
+  script(`accept -- served ${rows(163, 165, 185)} --at-once 1`, needs.engines),
   // Compose: hang, after which the node returns.
   script(`accept -- served ${rows(106)}`, needs.engines),
   // A virtual machine: power loss and reboot of its host.
@@ -179,6 +181,8 @@ export const SEARCH_STEPS = [
   turn(35, 'accept -- served --column mariadb', needs.engines),
   turn(35, 'accept -- served --column compose', needs.engines),
   turn(35, 'accept -- served --column vm', needs.engines),
+  turn(25, 'accept -- served --column week --at-once 2', needs.engines),
+  turn(15, 'accept -- served --column timed', needs.engines),
   turn(15, 'accept -- sites', needs.hosts('libvirt-daemon-system')),
   turn(92, 'accept -- soak', needs.peers),
   ...filesOf('search'),

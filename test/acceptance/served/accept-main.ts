@@ -11,7 +11,7 @@ import type { Row } from '../row.ts';
 import { Client } from './client.ts';
 import { ENGINE_FAULTS, type Fault, faultsOf, HEAVY_LOAD } from './faults.ts';
 import { GUEST_FAULTS } from './guest-faults.ts';
-import { withRehearsedPair } from './pair.ts';
+import { statusOf, withRehearsedPair } from './pair.ts';
 import { rolesOf } from './roles.ts';
 import { type Application, EXISTING_ORDERS } from './setup/application.ts';
 import { COMPOSE } from './setup/compose.ts';
@@ -20,6 +20,7 @@ import { HAPROXY } from './setup/haproxy.ts';
 import { NGINX } from './setup/nginx.ts';
 import { VM } from './setup/vm.ts';
 import { hiddenOutage, lengthOf } from './verdict.ts';
+import { weekRows, weekTable } from './week/rows.ts';
 
 /** Longer than the cluster takes to react to a fault that the client has not noticed. */
 const STEADY_MS = 60_000;
@@ -74,17 +75,6 @@ function rowOf([application, fault]: readonly [Application, Fault], index: numbe
   return { ...row, run: () => withRehearsedPair(application, act) };
 }
 
-/** A host that hangs never responds. */
-async function statusOf(hosts: SystemdHosts): Promise<string> {
-  const results = await hosts.each((host) =>
-    Promise.race([
-      host.run('crm status; journalctl -u holdfast -n 40'),
-      sleep(20_000, { out: `${host.name} does not respond` }, { ref: false }),
-    ]),
-  );
-  return results.map(({ out }) => out).join('\n');
-}
-
 function columnOf(
   application: Application,
   faults = faultsOf(application),
@@ -99,7 +89,7 @@ function rankOf({ name }: Row): number {
   );
 }
 
-const rows = [
+const faultRows = [
   ...columnOf(NGINX),
   ...columnOf(POSTGRES),
   ...columnOf(POSTGRES, [HEAVY_LOAD]),
@@ -111,4 +101,13 @@ const rows = [
   .map(rowOf)
   .sort((a, b) => rankOf(a) - rankOf(b));
 
-await runAcceptanceList({ name: 'served', rows, count: rows.length, needsMax: 0, atOnce: 3 });
+const rows = [...faultRows, ...weekRows(faultRows.length + 1)];
+
+await runAcceptanceList({
+  name: 'served',
+  rows,
+  count: rows.length,
+  needsMax: 0,
+  atOnce: 3,
+  summary: weekTable,
+});

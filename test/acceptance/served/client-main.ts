@@ -1,14 +1,15 @@
 /**
- * `client-main.js SERVICE_URL HEARTBEAT_URL INTERVAL_MS` stores and reads back orders, and receives the heartbeats.
- * It prints one `Observation` for each acknowledged write, completed order and heartbeat.
+ * `client-main.js SERVICE_URL INTERVAL_MS [HEARTBEAT_URL]` stores and reads back orders, and receives the heartbeats.
+ * It prints one `Observation` for each acknowledged write, completed or failed order, move and heartbeat.
  */
+import { readFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { monotonicNow } from '@holdfast/base';
 import type { Heartbeat, Observation } from './verdict.ts';
 
 const TIMEOUT_MS = 5000;
-const [, , serviceUrl = '', heartbeatUrl = '', intervalMs = ''] = process.argv;
+const [, , serviceUrl = '', intervalMs = '', heartbeatUrl] = process.argv;
 
 function print(observation: Observation): void {
   process.stdout.write(`${JSON.stringify(observation)}\n`);
@@ -28,23 +29,44 @@ function succeeds(method: 'GET' | 'PUT', order: number): Promise<boolean> {
 }
 
 async function place(order: number): Promise<void> {
-  if (!(await succeeds('PUT', order))) return;
-  print({ kind: 'written', atMs: monotonicNow(), order });
-  if (await succeeds('GET', order)) print({ kind: 'served', atMs: monotonicNow() });
+  const placedAtMs = monotonicNow();
+  const isWritten = await succeeds('PUT', order);
+  if (isWritten) print({ kind: 'written', atMs: monotonicNow(), order });
+  if (isWritten && (await succeeds('GET', order))) print({ kind: 'served', atMs: monotonicNow() });
+  else print({ kind: 'failed', atMs: placedAtMs });
 }
 
-const { hostname, port } = new URL(heartbeatUrl);
-createServer((message, response) => {
-  json(message).then(
-    (body) => {
-      const { node, ok, text } = body as Heartbeat;
-      print({ kind: 'heartbeat', atMs: monotonicNow(), node, ok, text });
-      response.end();
-    },
-    () => response.destroy(),
-  );
-}).listen(Number(port), hostname);
+function receiveHeartbeats({ hostname, port }: URL): void {
+  createServer((message, response) => {
+    json(message).then(
+      (body) => {
+        const { node, ok, text } = body as Heartbeat;
+        print({ kind: 'heartbeat', atMs: monotonicNow(), node, ok, text });
+        response.end();
+      },
+      () => response.destroy(),
+    );
+  }).listen(Number(port), hostname);
+}
 
+let owner: string | undefined;
+
+/** The ARP cache shows a move even while the service responds on neither host. */
+function noticeMove(): void {
+  const [, , , current] =
+    readFileSync('/proc/net/arp', 'utf8')
+      .split('\n')
+      .map((line) => line.split(/ +/))
+      .find(([ip, , flags]) => ip === new URL(serviceUrl).hostname && flags !== '0x0') ?? [];
+  if (current === undefined) return;
+  if (owner !== undefined && owner !== current) print({ kind: 'moved', atMs: monotonicNow() });
+  owner = current;
+}
+
+if (heartbeatUrl !== undefined) receiveHeartbeats(new URL(heartbeatUrl));
 let orders = 0;
-setInterval(() => void place((orders += 1)), Number(intervalMs));
+setInterval(() => {
+  noticeMove();
+  void place((orders += 1));
+}, Number(intervalMs));
 process.stdin.resume().on('end', () => process.exit());

@@ -16,16 +16,19 @@ const GAP_INTERVALS = 8;
 export class Client {
   readonly observations: Observation[] = [];
   readonly #hosts: SystemdHosts;
-  readonly #gapMs: number;
+  readonly #intervalMs: number;
+  readonly #url: string;
 
-  /** The client ends when the hosts are closed. */
-  constructor(hosts: SystemdHosts, intervalMs = 250) {
+  /** The client ends when the hosts are closed. Only the client of the default URL receives the heartbeats. */
+  constructor(hosts: SystemdHosts, intervalMs = 250, url = SERVICE_URL) {
     this.#hosts = hosts;
-    this.#gapMs = GAP_INTERVALS * intervalMs;
+    this.#intervalMs = intervalMs;
+    this.#url = url;
     const program = join(import.meta.dirname, 'client-main.js');
-    const words = [process.execPath, program, SERVICE_URL, HEARTBEAT_URL, String(intervalMs)];
+    const words = [process.execPath, program, url, String(intervalMs)];
+    if (url === SERVICE_URL) words.push(HEARTBEAT_URL);
     const child = hosts.client.start(`exec ${words.map((word) => quoteShellWord(word)).join(' ')}`);
-    child.stderr.pipe(process.stderr);
+    child.stderr.on('data', (text: Buffer) => process.stderr.write(text));
     createInterface({ input: child.stdout }).on('line', (line) => {
       this.observations.push(JSON.parse(line) as Observation);
     });
@@ -36,13 +39,27 @@ export class Client {
   }
 
   outagesSince(fromMs: number): readonly Period[] {
-    return outagesIn(this.observations, { fromMs, toMs: monotonicNow() }, this.#gapMs);
+    const period = { fromMs, toMs: monotonicNow() };
+    return outagesIn(this.observations, period, GAP_INTERVALS * this.#intervalMs);
+  }
+
+  /** Returns the milliseconds that the failed orders stand for. Unlike an outage, this includes a single order. */
+  lossSince(fromMs: number): number {
+    return this.#countSince('failed', fromMs) * this.#intervalMs;
+  }
+
+  movesSince(fromMs: number): number {
+    return this.#countSince('moved', fromMs);
+  }
+
+  hasBeenServedFor(steadyMs: number): boolean {
+    return this.outagesSince(monotonicNow() - steadyMs).length === 0;
   }
 
   untilServedFor(steadyMs: number): Promise<void> {
     return eventually(
       `the client has been served for ${steadyMs / 1000} s`,
-      () => this.outagesSince(monotonicNow() - steadyMs).length === 0,
+      () => this.hasBeenServedFor(steadyMs),
       RECOVERY_WAIT,
     );
   }
@@ -58,13 +75,19 @@ export class Client {
   }
 
   /** Returns the HTTP status and the URL of each acknowledged order that cannot be read. */
-  async lostOrders(earlier: readonly number[] = []): Promise<readonly string[]> {
-    const written = this.observations.filter((each) => each.kind === 'written');
-    const urls = [...earlier, ...written.map(({ order }) => order)].map(
-      (order) => `url = ${SERVICE_URL}/orders/${order}\noutput = /dev/null\n`,
+  async lostOrders(earlier: readonly number[] = [], fromMs = 0): Promise<readonly string[]> {
+    const written = this.observations.flatMap((each) =>
+      each.kind === 'written' && each.atMs >= fromMs ? [each.order] : [],
+    );
+    const urls = [...earlier, ...written].map(
+      (order) => `url = ${this.#url}/orders/${order}\noutput = /dev/null\n`,
     );
     const curl = String.raw`curl --noproxy '*' -sS --fail-early -m 30 -w '%{http_code} %{url}\n' -K -`;
     const lines = (await this.#hosts.client.must(curl, urls.join(''))).trim().split('\n');
     return lines.filter((line) => !line.startsWith('200 '));
+  }
+
+  #countSince(kind: Observation['kind'], fromMs: number): number {
+    return this.observations.filter((each) => each.kind === kind && each.atMs >= fromMs).length;
   }
 }

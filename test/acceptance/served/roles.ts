@@ -4,8 +4,8 @@ import { ADDRESS } from './setup/application.ts';
 
 export type Roles = { readonly active: SystemdHost; readonly standby: SystemdHost };
 
-export async function rolesOf({ one, two }: SystemdHosts): Promise<Roles> {
+export async function rolesOf({ one, two }: SystemdHosts, address = ADDRESS): Promise<Roles> {
   const interfaces = await one.must('ip address');
-  const isOnFirst = [` ${ADDRESS}/`, ': vnet'].some((each) => interfaces.includes(each));
+  const isOnFirst = [` ${address}/`, ': vnet'].some((each) => interfaces.includes(each));
   return isOnFirst ? { active: one, standby: two } : { active: two, standby: one };
 }

@@ -16,7 +16,11 @@ export type Heartbeat = {
 export type Observation =
   | Heartbeat
   | { readonly kind: 'written'; readonly atMs: number; readonly order: number }
-  | { readonly kind: 'served'; readonly atMs: number };
+  | { readonly kind: 'served'; readonly atMs: number }
+  /** The time is that at which the order was placed. */
+  | { readonly kind: 'failed'; readonly atMs: number }
+  /** Another host has taken over the service's address. */
+  | { readonly kind: 'moved'; readonly atMs: number };
 
 export type Period = { readonly fromMs: number; readonly toMs: number };
 

@@ -1,6 +1,7 @@
 /** A Compose project of a proxy and a store. Before the setup, only hatwo has its file, its image and its volume. */
 import { startEngine } from '@holdfast/harness/engines.js';
 import { MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
+import type { SystemdHost } from '@holdfast/harness/systemd-hosts.js';
 import {
   ADDRESS,
   type Application,
@@ -11,25 +12,35 @@ import {
 
 const FILE = '/opt/shop/compose.yaml';
 
-const PROJECT = `services:
+/** The store listens on the next port, and responds with an error while `faults` has the file `erroring`. */
+export const projectOf = (port: number, faults: string): string => `services:
   web:
     image: localhost/orders:1
-    command: [serve, -p, "8080", -e, nc, 127.0.0.1, "8081"]
+    command: [serve, -p, "${port}", -e, nc, 127.0.0.1, "${port + 1}"]
     restart: always
     network_mode: host
     depends_on: [store]
   store:
     image: localhost/orders:1
-    command: [serve, -p, "8081", -e, /bin/store]
+    command: [serve, -p, "${port + 1}", -e, /bin/store]
     restart: always
     network_mode: host
-    volumes: ["orders:/data", "/etc/served:/etc/served:ro"]
+    volumes: ["orders:/data", "${faults}:/etc/served:ro"]
 volumes:
   orders:
 `;
 
 /** As PID 1, nc would ignore SIGTERM. The number of `-l` options is its backlog. */
 const SERVE = `#!/bin/sh\ntrap "exit 0" TERM\nnc -${'l'.repeat(32)} "$@" &\nwait $!\n`;
+
+/** Creates the image `localhost/orders:1`. */
+export async function importOrdersImage(host: SystemdHost): Promise<void> {
+  await host.write('image/bin/serve', SERVE, 0o755);
+  await host.write('image/bin/store', readSource('store.sh'), 0o755);
+  await host.must(`cp /usr/bin/busybox image/bin/
+    chroot image /bin/busybox --install -s /bin
+    tar -C image -c . | docker import - localhost/orders:1`);
+}
 
 export const COMPOSE: Application = {
   key: 'compose',
@@ -43,13 +54,9 @@ export const COMPOSE: Application = {
   startStandalone: async (hosts) => {
     const { two } = hosts;
     await startEngine(hosts, 'docker');
-    await two.write('image/bin/serve', SERVE, 0o755);
-    await two.write('image/bin/store', readSource('store.sh'), 0o755);
-    await two.write(FILE, PROJECT);
-    await two.must(`cp /usr/bin/busybox image/bin/
-      chroot image /bin/busybox --install -s /bin
-      tar -C image -c . | docker import - localhost/orders:1
-      docker compose -f ${FILE} up -d --pull never`);
+    await importOrdersImage(two);
+    await two.write(FILE, projectOf(8080, '/etc/served'));
+    await two.must(`docker compose -f ${FILE} up -d --pull never`);
   },
   configure: (host) =>
     host.must(`${SETUP_SERVICE} --address ${ADDRESS} --compose ${FILE} \

@@ -9,10 +9,10 @@ import {
   unitCommands,
 } from './application.ts';
 
-const SCHEMA = 'create table orders (n int, note text); create index numbers on orders (n)';
+export const SCHEMA = 'create table orders (n int, note text); create index numbers on orders (n)';
 
 /** Each row copies the disks into memory. */
-const SMALL_MARIADB = '[mariadbd]\ninnodb_log_file_size=8M\ninnodb_buffer_pool_size=32M\n';
+export const SMALL_MARIADB = '[mariadbd]\ninnodb_log_file_size=8M\ninnodb_buffer_pool_size=32M\n';
 /** With Debian's limit, a node whose volume hangs would be fenced only after 15 minutes. */
 const SHORT_STOP = '[Service]\nTimeoutStopSec=90\n';
 

@@ -1,11 +1,12 @@
 #!/usr/bin/python3
-"""Usage: shop.py postgres|mariadb|memory
+"""Usage: shop.py postgres|mariadb|memory [PORT]
 
 A web application that keeps its orders in the local database server, or in memory.
 """
 import os
 import sys
 from ctypes import CDLL, c_ulong, c_void_p
+from functools import partial
 from socketserver import StreamRequestHandler, ThreadingTCPServer
 
 
@@ -68,18 +69,18 @@ class Memory:
         return int(number in self.orders)
 
 
-Store = {"postgres": Postgres, "mariadb": MariaDb, "memory": Memory}[sys.argv[1]]
+STORES = {"postgres": Postgres, "mariadb": MariaDb, "memory": Memory}
 # One connection is kept, because opening it costs more CPU time than the rest of a request.
 idle = []
 
 
-def status_of(method, path):
-    if os.path.exists("/etc/served/erroring"):
+def status_of(open_store, method, path, faults="/etc/served"):
+    if os.path.exists(f"{faults}/erroring"):
         return 500
     try:
         store = idle.pop()
     except IndexError:
-        store = Store()
+        store = open_store()
     number = 0 if path == "/health" else int(path.rpartition("/")[2])
     rows = store.insert(number) if method == "PUT" or number == 0 else store.find(number)
     if rows is None:
@@ -94,12 +95,17 @@ class Handler(StreamRequestHandler):
         while self.rfile.readline().strip():
             pass
         if words:
-            self.wfile.write(b"HTTP/1.0 %d -\r\nContent-Length: 0\r\n\r\n" % status_of(*words[:2]))
+            self.wfile.write(b"HTTP/1.0 %d -\r\nContent-Length: 0\r\n\r\n" % self.server.respond(*words[:2]))
 
 
 class Server(ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
     request_queue_size = 128
 
+    def __init__(self, port, respond):
+        super().__init__(("", port), Handler)
+        self.respond = respond
 
-Server(("", 8080), Handler).serve_forever()
+
+if __name__ == "__main__":
+    Server(int(sys.argv[2]) if sys.argv[2:] else 8080, partial(status_of, STORES[sys.argv[1]])).serve_forever()

@@ -1,8 +1,7 @@
 /** Faults of the active node's application, from which the pair must recover within a time limit. */
-import { SITE_RULES } from '../setup/week/install.ts';
 import { faultsOf, type ServiceName } from '../setup/week/services.ts';
 import { onActive, type WeekEvent } from './event.ts';
-import { RELOAD_NGINX } from './steps.ts';
+import { setSiteRules } from './steps.ts';
 
 const ERRORING_MS_MAX = 30_000;
 const FROZEN_MS_MAX = 45_000;
@@ -36,8 +35,8 @@ export const LOCAL_FAULTS: readonly WeekEvent[] = [
     cause: 'local',
     targets: ['site'],
     limitMs: ERRORING_MS_MAX,
-    play: onActive(`echo '${REDIRECT}' >${SITE_RULES}; ${RELOAD_NGINX}`),
-    undo: onActive(`: >${SITE_RULES}; ${RELOAD_NGINX}`),
+    play: onActive(setSiteRules(REDIRECT)),
+    undo: onActive(setSiteRules()),
   },
   lasting('a unit deadlocks', 'api', 'deadlock'),
   lasting('a command deadlocks', 'feed', 'deadlock'),

@@ -1,12 +1,16 @@
 /** The steps of which the events consist. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type SystemdHost, untilPairOnline } from '@holdfast/harness/systemd-hosts.js';
-import { SITE_RULES } from '../setup/week/install.ts';
+import { NO_RULES, SITE_RULES } from '../setup/week/install.ts';
 import { faultsOf, ordersOf, SERVICES } from '../setup/week/services.ts';
 import { activeNodeOf, LASTING_MS, onActive, onAll, type Scene, type WeekEvent } from './event.ts';
 
 export const MIGRATION_SECONDS = 180;
 export const RELOAD_NGINX = '! systemctl -q is-active nginx || systemctl reload nginx';
+
+export function setSiteRules(rules = NO_RULES): string {
+  return `echo '${rules}' >${SITE_RULES}; ${RELOAD_NGINX}`;
+}
 
 type Step = WeekEvent['play'];
 
@@ -24,10 +28,10 @@ export function withSiteRules(rules: string, status: number): Step {
   const request = `curl -so /dev/null -w '%{http_code}' 127.0.0.1:${SERVICES.site.port}/health`;
   return forAWhile(
     async (scene) => {
-      await onAll(`echo '${rules}' >${SITE_RULES}; ${RELOAD_NGINX}`)(scene);
+      await onAll(setSiteRules(rules))(scene);
       await scene.active.until(request, new RegExp(String(status)));
     },
-    onAll(`: >${SITE_RULES}; ${RELOAD_NGINX}`),
+    onAll(setSiteRules()),
   );
 }
 

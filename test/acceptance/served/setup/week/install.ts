@@ -18,6 +18,7 @@ export const PACKAGES: readonly string[] = ['nginx', 'openssl', 'dnsmasq-base'];
 export const LOGIN = 'anna:tea';
 /** nginx includes this file in its server block. */
 export const SITE_RULES = '/etc/nginx/rules.conf';
+export const NO_RULES = '# No rules.';
 /** A start of MariaDB first waits for the number of seconds in this file, and then deletes it. */
 export const RECOVERY_FILE = '/var/lib/mysql/recovery-seconds';
 
@@ -89,7 +90,7 @@ function filesOf(host: SystemdHost): Readonly<Record<string, string>> {
     '/etc/tmpfiles.d/orders.conf': shared.join(''),
     '/etc/resolv.conf': 'nameserver 127.0.0.1\n',
     '/etc/nginx/sites-available/default': NGINX_SITE,
-    [SITE_RULES]: '',
+    [SITE_RULES]: NO_RULES,
     '/etc/nginx/passwords': `${LOGIN.replace(':', ':{PLAIN}')}\n`,
     '/etc/mysql/mariadb.conf.d/90-small.cnf': SMALL_MARIADB,
     [`${units}/mariadb.service.d/recovery.conf`]: SLOW_RECOVERY,

@@ -105,8 +105,9 @@ export async function patchHosts(scene: Scene): Promise<void> {
   await onAll(`touch ${faultsOf('api')}/slow-stop`)(scene);
   const patch = async (host: SystemdHost, other: SystemdHost): Promise<void> => {
     await host.reboot(() => other.must(`crm node standby ${host.name}`));
+    await other.must(`crm node online ${host.name}`);
     await untilPairOnline(hosts);
-    await other.must(`crm --wait node online ${host.name}`);
+    await other.must('crm_resource --wait');
   };
   await Promise.all([control.reboot(), patch(active, standby).then(() => patch(standby, active))]);
 }

@@ -26,13 +26,10 @@ export function forAWhile(begin: Step, end: Step): Step {
 /** Changes nginx's configuration on all hosts, and confirms the status that an anonymous request then gets. */
 export function withSiteRules(rules: string, status: number): Step {
   const request = `curl -so /dev/null -w '%{http_code}' 127.0.0.1:${SERVICES.site.port}/health`;
-  return forAWhile(
-    async (scene) => {
-      await onAll(setSiteRules(rules))(scene);
-      await scene.active.until(request, new RegExp(String(status)));
-    },
-    onAll(setSiteRules()),
-  );
+  return forAWhile(async (scene) => {
+    await onAll(setSiteRules(rules))(scene);
+    await scene.active.until(request, new RegExp(String(status)));
+  }, onAll(setSiteRules()));
 }
 
 /** The upstream servers run in the site's own network namespace. */

@@ -11,6 +11,7 @@ import {
   MIGRATION_SECONDS,
   patchHosts,
   RELOAD_NGINX,
+  requireMigrations,
   runsAgain,
   setLiveRestore,
   stateOf,
@@ -26,6 +27,7 @@ export const EVENTS: readonly WeekEvent[] = [
     cause: 'routine',
     targets: ['site', 'api', 'feed'],
     play: migrateSchemas,
+    verify: requireMigrations,
   },
   {
     name: `the database crashes, and recovers for ${CRASH_RECOVERY_SECONDS} s`,

@@ -79,19 +79,27 @@ export async function exitWorkers({ hosts, control }: Scene): Promise<void> {
     await Promise.all([activeNodeOf(hosts, 'cart').then(exit), exit(control)]);
 }
 
+function migrationFilesOf(host: SystemdHost): string {
+  const names = ['site', 'api', 'feed'] as const;
+  return names.map((name) => `${ordersOf(name, host)}/migration`).join(' ');
+}
+
 /** The unit `pages` notifies systemd and has no start timeout. `api` counts as started at once. */
 export async function migrateSchemas({ active, control }: Scene): Promise<void> {
-  const names = ['site', 'api', 'feed'] as const;
-  const migrate = async (host: SystemdHost, restart: string): Promise<void> => {
-    const files = names.map((name) => `${ordersOf(name, host)}/migration`).join(' ');
-    await host.must(`echo ${MIGRATION_SECONDS} | tee ${files}
-      systemd-run ${restart}`);
-  };
+  // Each restart has its own command, so that none waits for another.
+  const migrate = (host: SystemdHost, restart: string, names: string): Promise<string> =>
+    host.must(`echo ${MIGRATION_SECONDS} | tee ${migrationFilesOf(host)}
+      for name in ${names}; do systemd-run ${restart} $name; done`);
   await Promise.all([
-    migrate(active, 'crm resource restart site-pages api-service feed-service'),
-    migrate(control, 'systemctl restart pages api feed'),
+    migrate(active, 'crm resource restart', 'site-pages api-service feed-service'),
+    migrate(control, 'systemctl restart', 'pages api feed'),
   ]);
   await sleep(MIGRATION_SECONDS * 1000);
+}
+
+/** A service that was never restarted would lose nothing, and pass. */
+export function requireMigrations({ hosts }: Scene): Promise<unknown> {
+  return hosts.each((host) => host.must(`! ls ${migrationFilesOf(host)} 2>/dev/null | grep .`));
 }
 
 /** The cluster's stop timeout is shorter than systemd's 90 s, so each node is fenced when it goes into standby. */

@@ -142,15 +142,17 @@ async function guessConfiguration(
   const text = await inspection.text(path);
   if (text === undefined || !noteText(inspection, path, text)) return;
   await inspection.record(path, false);
+  // The text has no comments, and a file that consists of comments is valid.
+  const file = await inspection.paths.look(path);
+  const isEmpty = file.kind === 'found' && file.stats.size === 0;
   await inspection.guess(`valid ${path}`, () => {
-    const defect = contentDefect(path, text);
+    const defect = isEmpty ? 'is empty' : contentDefect(path, text);
     if (defect !== undefined) inspection.problem('file-invalid', `${path} ${defect}`);
   });
   await guessPaths(inspection, pathsIn(text), launch);
 }
 
 function contentDefect(path: string, text: string): string | undefined {
-  if (text === '') return 'is empty';
   try {
     if (path.endsWith('.json')) JSON.parse(text);
     if (!text.startsWith('-----BEGIN CERTIFICATE')) return undefined;

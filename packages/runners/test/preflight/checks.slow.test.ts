@@ -43,6 +43,7 @@ const CASES: Readonly<Record<string, string>> = {
   'rm app.conf': 'file-missing',
   'rm app.key': 'file-missing',
   ': >app.conf': 'file-invalid',
+  "echo '# off' >app.conf": '',
   'echo { >settings.json': 'file-invalid',
   'chmod 600 app.key': 'permission-denied',
   'chmod 644 logs/app.log': 'permission-denied',

@@ -97,9 +97,13 @@ export async function migrateSchemas({ active, control }: Scene): Promise<void> 
   await sleep(MIGRATION_SECONDS * 1000);
 }
 
-/** A service that was never restarted would lose nothing, and pass. */
+/** A service that was never restarted would lose nothing, and pass. The restart commands must have succeeded too. */
 export function requireMigrations({ hosts }: Scene): Promise<unknown> {
-  return hosts.each((host) => host.must(`! ls ${migrationFilesOf(host)} 2>/dev/null | grep .`));
+  return hosts.each((host) =>
+    host.must(
+      `! ls ${migrationFilesOf(host)} 2>/dev/null | grep . && ! systemctl --failed | grep 'resource restart'`,
+    ),
+  );
 }
 
 /** The cluster's stop timeout is shorter than systemd's 90 s, so each node is fenced when it goes into standby. */

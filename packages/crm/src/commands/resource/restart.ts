@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, ok, type Result } from '@holdfast/base';
 import { newXmlElement, withChildren, type XmlElement } from '@holdfast/cib';
 import { replaceXmlElement } from '@holdfast/crm-language';
-import { activePrimitives, runningOn } from '@holdfast/crm-status';
+import { activePrimitives, readClusterFromXml, runningOn } from '@holdfast/crm-status';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { changeCib, fetchCib } from '../../core/cib/change.ts';
 import { nothingRunsInCibFile } from '../../core/cib/file.ts';
@@ -113,7 +113,8 @@ async function restartOne(
     const started = await waitFor(shell, interruption, (cib) => {
       const active = activePrimitives(cib, shell.io.now());
       missing = missing.filter((each) => !active.has(each));
-      return missing.length === 0 && isRunning(cib);
+      if (missing.length === 0 && isRunning(cib)) return true;
+      return isAnyStarting(shell, cib) && 'starting';
     });
     if (started === 'interrupted') return SHELL_EXIT_INTERRUPTED;
     const [first = id] = missing;
@@ -133,16 +134,25 @@ async function restartOne(
 async function waitFor(
   shell: CrmShell,
   interruption: { readonly isOver: boolean },
-  isReached: (cib: XmlElement) => boolean,
+  isReached: (cib: XmlElement) => boolean | 'starting',
 ): Promise<'reached' | 'interrupted' | 'late'> {
-  const end = monotonicNow() + RESTART_MS_MAX;
+  let end = monotonicNow() + RESTART_MS_MAX;
   while (monotonicNow() < end) {
     if (interruption.isOver) return 'interrupted';
     const read = await fetchCib(shell);
-    if (read.ok && isReached(read.value.cib)) return 'reached';
+    const state = read.ok && isReached(read.value.cib);
+    if (state === true) return 'reached';
+    if (state === 'starting') end = monotonicNow() + RESTART_MS_MAX;
     await sleep(LOOK_EVERY_MS);
   }
   return 'late';
+}
+
+/** The members of a group wait for an earlier one, whose start is limited by its own timeout. */
+function isAnyStarting(shell: CrmShell, cib: XmlElement): boolean {
+  return readClusterFromXml(cib, shell.io.now()).nodes.some(({ running }) =>
+    running.some(({ isStartPending }) => isStartPending),
+  );
 }
 
 /**

@@ -114,6 +114,8 @@ export async function patchHosts(scene: Scene): Promise<void> {
   await onAll(`touch ${faultsOf('api')}/slow-stop`)(scene);
   const patch = async (host: SystemdHost, other: SystemdHost): Promise<void> => {
     await host.reboot(() => other.must(`crm node standby ${host.name}`));
+    // A test host boots so quickly that the service could otherwise start on it again.
+    await other.until('systemctl is-active api || true', /^active/);
     await other.must(`crm node online ${host.name}`);
     await untilPairOnline(hosts);
     await other.must('crm_resource --wait');

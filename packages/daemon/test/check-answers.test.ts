@@ -16,7 +16,8 @@ const respond: RequestListener = ({ url = '' }, response) => {
   const [, status = '', location] = /^\/(\w+)(?:\?(.*))?$/.exec(url) ?? [];
   if (status === 'loop') response.writeHead(302, { location: '/loop' }).end();
   else if (status === 'later') response.writeHead(503, { 'retry-after': '60' }).end();
-  else if (status !== 'silent') response.writeHead(Number(status), location ? { location } : {}).end();
+  else if (status !== 'silent')
+    response.writeHead(Number(status), location ? { location } : {}).end();
 };
 
 async function listen(t: Test, server: Server, scheme = 'http'): Promise<string> {
@@ -28,12 +29,18 @@ async function listen(t: Test, server: Server, scheme = 'http'): Promise<string>
 }
 
 async function verdict(url: string, timeoutMs = 10_000): Promise<string> {
-  const { failure, notices = [] } = await runServiceCheck({ kind: 'url', url: new URL(url) }, timeoutMs);
+  const { failure, notices = [] } = await runServiceCheck(
+    { kind: 'url', url: new URL(url) },
+    timeoutMs,
+  );
   return failure ?? (notices.map(({ code, message }) => `${code}: ${message}`).join() || 'passes');
 }
 
 void t.test('redirects on the same host are followed, and a refusal is no failure', async (t) => {
-  const [base, other] = [await listen(t, createServer(respond)), await listen(t, createServer(respond))];
+  const [base, other] = [
+    await listen(t, createServer(respond)),
+    await listen(t, createServer(respond)),
+  ];
   const closed = createServer();
   const unused = await listen(t, closed);
   closed.close();
@@ -74,7 +81,11 @@ void t.test('a certificate is reported before it expires, and fails no check', a
     [6, 4, /^passes$/],
     [3650, 3600, /^passes$/],
   ] as const)
-    t.match(await verdict(`${await serve(days, ageDays)}/200`), expected, `${ageDays} of ${days} days`);
+    t.match(
+      await verdict(`${await serve(days, ageDays)}/200`),
+      expected,
+      `${ageDays} of ${days} days`,
+    );
   const guarded = await serve(90, 1, { requestCert: true });
   t.match(await verdict(`${guarded}/200`), /^check-refused: .*client certificate/);
 });
@@ -82,6 +93,8 @@ void t.test('a certificate is reported before it expires, and fails no check', a
 void t.test("a command runs in its service's directory", async (t) => {
   const directory = t.testdir({ ready: '' });
   const command = ['test', '-e', 'ready'];
-  t.same(await runServiceCheck({ kind: 'command', command, directory }, 10_000), { failure: undefined });
+  t.same(await runServiceCheck({ kind: 'command', command, directory }, 10_000), {
+    failure: undefined,
+  });
   t.match(await runServiceCheck({ kind: 'command', command }, 10_000), { failure: 'exit code 1' });
 });

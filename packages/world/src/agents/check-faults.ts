@@ -1,6 +1,5 @@
 /** Decides how the simulated services answer their service checks. */
 import type { CheckAnswer } from '@holdfast/base';
-import type { Service } from './services.ts';
 
 /** A fault of a running service that its monitor does not see. */
 export type CheckFault = {
@@ -28,10 +27,9 @@ export class CheckFaults {
   /** Returns undefined if the service does not answer at all. */
   answer(
     { node, resource }: { readonly node: string; readonly resource: string },
-    service: Service | undefined,
-    now: number,
+    uptimeMs: number | undefined,
   ): CheckAnswer | undefined {
-    if (service?.isHealthy !== true || now - service.since < (this.warmUpMs.get(resource) ?? 0))
+    if (uptimeMs === undefined || uptimeMs < (this.warmUpMs.get(resource) ?? 0))
       return { failure: 'connection refused' };
     const fault = this.#faults.find((each) => each.resource === resource && each.isActive(node));
     switch (fault?.effect) {

@@ -5,7 +5,7 @@
 import type { Machine } from '../host/machine.ts';
 
 /** A service is not healthy while it is starting or stopping, or if that operation has failed or was killed. */
-export type Service = { isHealthy: boolean; isPromoted: boolean; readonly since: number };
+export type Service = { isHealthy: boolean; isPromoted: boolean };
 
 /** The nodes that take part in a start or a migration. */
 export type Job = Services[];
@@ -18,6 +18,7 @@ export class Services {
   readonly jobs = new Map<string, Job>();
   readonly #machine: Machine;
   readonly #active = new Map<string, Service>();
+  readonly #activatedAt = new Map<string, number>();
 
   constructor(machine: Machine) {
     this.#machine = machine;
@@ -25,6 +26,13 @@ export class Services {
 
   get(resource: string): Service | undefined {
     return this.#active.get(resource);
+  }
+
+  /** Returns how long the service has been active, or undefined unless it is healthy. */
+  uptimeMs(resource: string): number | undefined {
+    const since =
+      this.get(resource)?.isHealthy === true ? this.#activatedAt.get(resource) : undefined;
+    return since === undefined ? undefined : this.#machine.context.now() - since;
   }
 
   active(): readonly string[] {
@@ -41,11 +49,8 @@ export class Services {
 
   activate(resource: string, isHealthy: boolean): void {
     if (this.#active.has(resource)) return;
-    this.#active.set(resource, {
-      isHealthy,
-      isPromoted: false,
-      since: this.#machine.context.now(),
-    });
+    this.#active.set(resource, { isHealthy, isPromoted: false });
+    this.#activatedAt.set(resource, this.#machine.context.now());
     this.#machine.log(`${resource} starts running`);
     this.#machine.context.emit('service-started', { node: this.#machine.name, resource });
   }

@@ -113,7 +113,7 @@ export class ServiceCheckDriver {
     const { machine } = this.#daemon;
     const { services, checkFaults } = this.#parts;
     const place = { node: machine.name, resource };
-    const given = checkFaults.answer(place, services.get(resource), machine.context.now());
+    const given = checkFaults.answer(place, services.uptimeMs(resource));
     this.#daemon.later(given === undefined ? timeoutMs : between(machine.random, 1, 200), () => {
       const answer = given ?? { failure: 'no response' };
       stepServiceChecks(this.#state, { kind: 'answer', attempt, answer }, machine.now());

@@ -171,8 +171,7 @@ function slowWarmUp({ bench, restarts }: Site): void {
   const neededMs = between(random, MINUTE, 12 * MINUTE);
   bench.owner(B)?.services.crash(B);
   world.checkFaults.warmUpMs.set(B, neededMs);
-  const isServing = (): boolean =>
-    world.now() - (bench.owner(B)?.services.get(B)?.since ?? Infinity) > neededMs + 10_000;
+  const isServing = (): boolean => (bench.owner(B)?.services.uptimeMs(B) ?? 0) > neededMs + 10_000;
   bench.eventually('the migration finishes', isServing, 3 * neededMs + FAILOVER_MS);
   expectFewAttempts(bench, neededMs, restarts(B));
 }

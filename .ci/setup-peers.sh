@@ -7,7 +7,7 @@
 # - for the hosts with real systemd: systemd-nspawn, and a Debian 12 image (with --nightly, also Debian 13);
 # - for the gate: the Python linters;
 # - with --nightly, for the release check and the search: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, an NFS client, QEMU,
-#   Dqlite, Kubernetes, the RPM tools and the image of the virtual machines.
+#   Dqlite, Kubernetes, the RPM tools and User-Mode Linux.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
 # The quorum device packages and Booth are only unpacked, because installing them would add users and services to this
@@ -77,12 +77,15 @@ build_host_images() {
     bash "$image" trixie $offered pgbackrest etcd-server etcd-client openssl containerd runc \
       containernetworking-plugins busybox-static iptables e2fsprogs nut-server nut-client \
       docker.io docker-cli docker-compose podman systemd-container mariadb-server haproxy resource-agents acl attr jq \
-      libvirt-daemon-system libvirt-clients libxml2-utils qemu-system-x86 qemu-utils ovmf swtpm-tools
+      libvirt-daemon-system libvirt-clients libxml2-utils qemu-system-x86 qemu-utils ovmf swtpm-tools \
+      udev kmod apparmor drbd-utils dmsetup iputils-ping nfs-kernel-server
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
       corosync-qnetd corosync-qdevice nut-server nut-client keepalived rpm dnf zypper firewalld qemu-user libstdc++6-arm64-cross \
       fence-agents libvirt-daemon-system qemu-system-x86
-    [ "$(uname -m)" != x86_64 ] || bash "$(dirname "$0")/../test/harness/scripts/vm/image.sh" /var/tmp/holdfast-vm/image
+    [ "$(uname -m)" = x86_64 ] || return 0
+    bash "$(dirname "$0")/../test/harness/scripts/kernel/compile.sh"
+    bash "$image" trixie linux-image-amd64
   else
     bash "$image" bookworm $offered
   fi
@@ -166,6 +169,8 @@ if [ "${1:-}" = --nightly ]; then
   [ -x /usr/bin/rpmlint ] || missing="$missing rpmlint"
   command -v cpio >/dev/null 2>&1 || missing="$missing cpio"
   command -v qemu-system-x86_64 >/dev/null 2>&1 || missing="$missing qemu-system-x86"
+  for program in make flex bison bc; do command -v $program >/dev/null 2>&1 || missing="$missing $program"; done
+  command -v xz >/dev/null 2>&1 || missing="$missing xz-utils"
   command -v qemu-img >/dev/null 2>&1 || missing="$missing qemu-utils"
 fi
 if [ -z "$missing" ]; then

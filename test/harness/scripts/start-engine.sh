@@ -1,16 +1,23 @@
 #!/bin/bash
 # Usage: start-engine.sh docker|podman|libvirt
 #
-# Configures and starts an engine on a test host, whose /proc/sys is read-only and whose cgroups have no controllers.
-# Containers keep their systemd scopes, which decide what happens to them during a shutdown.
+# Starts an engine on a test host. With its own kernel, the host keeps Debian's configuration. Otherwise its /proc/sys
+# is read-only and its cgroups have no controllers. Containers then still have their systemd scopes, which decide what
+# happens to them during a shutdown.
 set -euo pipefail
-[ "$(systemd-detect-virt --container)" = systemd-nspawn ] && [ ! -w /proc/sys/kernel/panic ] ||
-  { echo 'start-engine.sh runs only on a test host' >&2; exit 2; }
 put() { install -D -m "${2:-644}" <(cat) "$1"; }
+if [ -d /run/test-host ]; then
+  put_if_nested() { cat >/dev/null; }
+elif [ "$(systemd-detect-virt --container)" = systemd-nspawn ] && [ ! -w /proc/sys/kernel/panic ]; then
+  put_if_nested() { put "$@"; }
+else
+  echo 'start-engine.sh runs only on a test host' >&2
+  exit 2
+fi
 
-# A test host has neither keyrings nor BPF device filters, so runc must do without them, as it does in rootless mode.
+# A nested engine has neither keyrings nor BPF device filters, so runc must do without them, as it does in rootless mode.
 # In that mode it asks the session bus for the container's scope, so it is given the host's system bus.
-put /usr/local/sbin/nested-runc 755 <<'END'
+put_if_nested /usr/local/sbin/nested-runc 755 <<'END'
 #!/bin/bash
 words=() previous=
 for word; do
@@ -25,11 +32,16 @@ done
 DBUS_SESSION_BUS_ADDRESS=unix:path=/run/dbus/system_bus_socket exec runc --rootless=true "${words[@]}"
 END
 
-# The first host creates the image, so that it has the same ID on all hosts.
+# The first host creates the image, so that it has the same ID on all hosts. File locks would not cross kernels.
 load_image() {
   local saved=/srv/share/shop-$1.tar
-  exec 9>"$saved.lock" && flock 9
-  if [ -e "$saved" ]; then "$1" load --input "$saved"; else create_image "$1" "$saved"; fi 9>&-
+  if mkdir "$saved.claim" 2>/dev/null; then
+    create_image "$1" "$saved.new"
+    mv "$saved.new" "$saved"
+  else
+    timeout 300 sh -c 'until [ -e "$0" ]; do sleep 0.5; done' "$saved"
+    "$1" load --input "$saved"
+  fi
 }
 
 # The application serves /data on port 8080, logs its starts and clean stops there, and fails if /data/broken exists.
@@ -52,12 +64,12 @@ END
 
 case $1 in
   docker)
-    put /etc/docker/daemon.json <<'END'
+    put_if_nested /etc/docker/daemon.json <<'END'
 { "storage-driver": "vfs", "bridge": "none", "iptables": false, "ip6tables": false, "ip-forward": false,
   "default-runtime": "nested", "runtimes": { "nested": { "path": "/usr/local/sbin/nested-runc" } } }
 END
     for unit in docker containerd; do
-      printf '[Service]\nExecStartPre=\nOOMScoreAdjust=0\n' | put /etc/systemd/system/$unit.service.d/nested.conf
+      printf '[Service]\nExecStartPre=\nOOMScoreAdjust=0\n' | put_if_nested /etc/systemd/system/$unit.service.d/nested.conf
     done
     systemctl daemon-reload
     systemctl enable --quiet --now containerd docker.socket docker
@@ -65,8 +77,8 @@ END
     ;;
   podman)
     printf '[storage]\ndriver = "vfs"\ngraphroot = "/var/lib/containers/storage"\nrunroot = "/run/containers/storage"\n' |
-      put /etc/containers/storage.conf
-    put /etc/containers/containers.conf <<'END'
+      put_if_nested /etc/containers/storage.conf
+    put_if_nested /etc/containers/containers.conf <<'END'
 [containers]
 netns = "host"
 utsns = "host"
@@ -81,7 +93,7 @@ END
     load_image podman
     ;;
   libvirt)
-    put /etc/libvirt/qemu.conf <<'END'
+    put_if_nested /etc/libvirt/qemu.conf <<'END'
 user = "root"
 group = "root"
 security_driver = "none"

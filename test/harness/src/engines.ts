@@ -3,7 +3,12 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import { CHECKOUT } from './paths.ts';
-import { bootPair, missingSystemdHosts, type SystemdHosts } from './systemd-hosts.ts';
+import {
+  bootPair,
+  missingSystemdHosts,
+  type PairOptions,
+  type SystemdHosts,
+} from './systemd-hosts.ts';
 import { ENGINE_PACKAGES, ENGINE_SUITE } from './systemd-hosts/layers.ts';
 
 /** Returns the reason to skip a test whose hosts also install these Debian packages, or false. */
@@ -15,8 +20,8 @@ export function missingEngines(packages: readonly string[] = []): string | false
 }
 
 /** Boots a cluster whose nodes can log in to each other. No engine runs yet. The caller closes it. */
-export async function bootEnginePair(): Promise<SystemdHosts> {
-  const hosts = await bootPair(ENGINE_SUITE, true);
+export async function bootEnginePair(options: PairOptions = {}): Promise<SystemdHosts> {
+  const hosts = await bootPair({ ...options, hasEngines: true });
   try {
     await hosts.one.authorizeOn(hosts.two);
   } catch (cause) {

@@ -60,7 +60,7 @@ export async function bootKubernetesHosts(
 ): Promise<SystemdHosts> {
   const reason = missingKubernetesHosts();
   if (reason !== false) throw new Error(`running Kubernetes ${reason}`);
-  const hosts = await bootPair(SUITE);
+  const hosts = await bootPair({ suite: SUITE });
   try {
     await prepareHosts(hosts, version);
   } catch (cause) {

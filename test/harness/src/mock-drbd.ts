@@ -1,4 +1,7 @@
-/** Mock DRBD commands over a loop device that two systemd hosts share. See scripts/mock-drbd/drbd.sh. */
+/**
+ * Mock DRBD commands over a loop device that two systemd hosts share. See scripts/mock-drbd/drbd.sh.
+ * Hosts with their own kernels have the real DRBD and the same disks, so these functions work on either kind.
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellLine } from '@holdfast/base';
@@ -9,12 +12,15 @@ const SCRIPTS = join(CHECKOUT, 'test/harness/scripts/mock-drbd');
 
 const DEVICE_LIST = '/etc/tmpfiles.d/mock-drbd.conf';
 
+const KERNEL_REFUSAL = /^.*(Split-Brain|Multiple primaries not allowed|Device is held open).*$/gm;
+
 /** The blank disk of each host, for the option `--disk` of a recipe. */
 export const MOCK_DISK = '/dev/disk/by-id/test-disk';
 export const SECOND_MOCK_DISK = '/dev/disk/by-id/second-disk';
 
 /** Each disk has 1 GiB, and allows one resource. */
 export async function installMockDrbd(hosts: SystemdHosts, diskCount: 1 | 2 = 1): Promise<void> {
+  if (hosts.site.hasOwnKernels) return;
   const disks = [MOCK_DISK, SECOND_MOCK_DISK].slice(0, diskCount);
   const names = ['device', ...hosts.all.map(({ name }) => name)];
   const devices = disks.flatMap((_, minor) => names.map((name) => `${minor}/${name}`));
@@ -56,6 +62,10 @@ ${sections.join('\n')}
  * their loop devices, which may later belong to another site, and Holdfast does not start until they have new ones.
  */
 export async function shutDownWithMockDrbd(hosts: SystemdHosts): Promise<void> {
+  if (hosts.site.hasOwnKernels) {
+    await hosts.each((host) => host.shutDown());
+    return;
+  }
   await hosts.each(async (host) => {
     const condition = `[Unit]\nConditionPathExists=${DEVICE_LIST}\n`;
     await host.write('/etc/systemd/system/holdfast.service.d/mock-drbd.conf', condition);
@@ -73,6 +83,7 @@ export async function restoreMockDrbd(
   snapshot: string,
   diskCount: 1 | 2 = 1,
 ): Promise<void> {
+  if (hosts.site.hasOwnKernels) return;
   await hosts.client.must('cp "$(cat)"/drbd/*.img /run/site', snapshot);
   await installMockDrbd(hosts, diskCount);
   for (let minor = 0; minor < diskCount; minor += 1)
@@ -81,14 +92,17 @@ export async function restoreMockDrbd(
 }
 
 /** Returns the attempts to promote a second primary, and to demote a device that was in use. */
-export function drbdRefusals({ share }: SystemdHosts): readonly string[] {
+export function drbdRefusals({ all, share, site }: SystemdHosts): readonly string[] {
+  if (site.hasOwnKernels)
+    return all.flatMap((host) => host.consoleLog().match(KERNEL_REFUSAL) ?? []);
   const path = join(share, 'drbd/refusals');
   return existsSync(path) ? readFileSync(path, 'utf8').trimEnd().split('\n') : [];
 }
 
 /** Makes a host hang, and discards its unflushed writes to the volume. The host keeps its power. */
-export async function crashHost({ client }: SystemdHosts, host: SystemdHost): Promise<void> {
+export async function crashHost({ client, site }: SystemdHosts, host: SystemdHost): Promise<void> {
   await host.hang();
+  if (site.hasOwnKernels) return;
   await client.must(shellLine('/usr/bin/python3', join(SCRIPTS, 'discard-writes.py'), host.name));
 }
 

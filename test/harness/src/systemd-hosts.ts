@@ -1,7 +1,7 @@
-/** Debian hosts with real systemd and Holdfast's packages, in containers. See docs/internals/testing.md. */
+/** Debian hosts with real systemd and Holdfast's packages, in containers or with their own kernels. See docs/internals/testing.md. */
 import type { Test } from 'tap';
 import { bootHosts, type HostsOptions, type SystemdHosts } from './systemd-hosts/hosts.ts';
-import { bootPair } from './systemd-hosts/pair.ts';
+import { bootPair, type PairOptions } from './systemd-hosts/pair.ts';
 
 export { cached } from './systemd-hosts/cache.ts';
 export type { SystemdHost } from './systemd-hosts/host.ts';
@@ -12,8 +12,16 @@ export {
   type SystemdHosts,
   withHosts,
 } from './systemd-hosts/hosts.ts';
+export { KERNEL_WAIT } from './systemd-hosts/kernel-host.ts';
+export { missingKernelHosts, wantsOwnKernels } from './systemd-hosts/kernel.ts';
 export { builtPackages, imageDirectory, missingSystemdHosts } from './systemd-hosts/layers.ts';
-export { bootPair, formPair, preparedDisks, untilPairOnline } from './systemd-hosts/pair.ts';
+export {
+  bootPair,
+  formPair,
+  type PairOptions,
+  preparedDisks,
+  untilPairOnline,
+} from './systemd-hosts/pair.ts';
 export { HOST_WAIT } from './systemd-hosts/shell.ts';
 export { installWatchdog } from './systemd-hosts/watchdog.ts';
 export { PDU_ADDRESS } from './systemd-hosts/site.ts';
@@ -26,8 +34,8 @@ export async function hostsFor(t: Test, options: HostsOptions = {}): Promise<Sys
 }
 
 /** Boots a two-node cluster with PDU fencing. It is closed when the test ends. */
-export async function pairFor(t: Test): Promise<SystemdHosts> {
-  const hosts = await bootPair();
+export async function pairFor(t: Test, options: PairOptions = {}): Promise<SystemdHosts> {
+  const hosts = await bootPair(options);
   t.teardown(() => hosts.close());
   return hosts;
 }

@@ -5,17 +5,18 @@
 # Like ssh, exits with 255 if the host is off.
 set -eu
 . "${0%/*}/cgroup.sh"
-group=$1/$2 name=$2
+site=$1 group=$1/$2 name=$2
 shift 2
 off() {
   echo "$name is off" >&2
   exit 255
 }
 
-if [ "$name" = lab ]; then
-  pid=$(init_of "$group") || off
-  exec nsenter --target "$pid" --mount --net --pid "$@"
-fi
+lab=$(init_of "$site/lab") || off
+[ "$name" != lab ] || exec nsenter --target "$lab" --mount --net --pid "$@"
+# See ../kernel/boot-kernel.sh.
+console=/proc/$lab/root/run/site/$name.console
+[ ! -S "$console" ] || exec ssh -F none -q -T -S "$console" -o ProxyCommand=false "$name" "unset \${!SSH_@}; exec ${*@Q}"
 pid=$(init_of "$group/payload/init.scope") || off
 [ -d "$group/payload/console" ] || mkdir -p "$group/payload/console"
 echo 0 >"$group/payload/console/cgroup.procs"

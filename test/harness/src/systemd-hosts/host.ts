@@ -5,7 +5,7 @@ import { eventually } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import type { LabStatus } from '@holdfast/lab';
 import { SCRIPTS } from './layers.ts';
-import { HOST_WAIT, outputOf, Shell } from './shell.ts';
+import { outputOf, Shell } from './shell.ts';
 import { bmcAddress, currentAddress, hostAddress, PDU_ADDRESS, type Site } from './site.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
@@ -73,7 +73,7 @@ export class SystemdHost extends Shell {
   /** Runs `systemctl poweroff`, and waits until the host is off. */
   async shutDown(): Promise<void> {
     await this.run('systemctl poweroff');
-    const options = { ...HOST_WAIT, describe: () => this.diagnose() };
+    const options = { ...this.wait, describe: () => this.diagnose() };
     await eventually(`${this.name} is off`, async () => !(await this.isOn()), options);
   }
 

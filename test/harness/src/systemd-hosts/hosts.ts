@@ -2,9 +2,12 @@
 import { join, resolve } from 'node:path';
 import { type PduEvent, pduPowerCutOrders } from '@holdfast/lab';
 import { SystemdHost } from './host.ts';
+import { KernelHost } from './kernel-host.ts';
+import { KERNEL_PACKAGES, kernelVariables, missingKernelHosts, wantsOwnKernels } from './kernel.ts';
 import {
   builtPackages,
   debianLayers,
+  ENGINE_PACKAGES,
   ENGINE_SUITE,
   imageDirectory,
   installedLayer,
@@ -36,17 +39,35 @@ export type HostsOptions = {
   readonly suite?: string | undefined;
   /** Docker, Podman, libvirt, MariaDB and HAProxy are installed, with their units disabled. Implies Debian 13. */
   readonly hasEngines?: boolean;
+  /**
+   * The hosts run User-Mode Linux, with DRBD, udev, AppArmor, softdog and two blank disks. Implies `hasEngines`.
+   * Defaults to true if HOLDFAST_TEST_KERNELS is 1.
+   */
+  readonly hasOwnKernel?: boolean;
+  /** The size of those disks. Defaults to 1024. */
+  readonly diskMiB?: number;
 };
 
-const suiteOf = ({ suite, hasEngines }: HostsOptions): string | undefined =>
-  hasEngines === true ? ENGINE_SUITE : suite;
+const hasOwnKernel = (options: HostsOptions): boolean =>
+  options.hasOwnKernel ?? wantsOwnKernels(false);
 
-/** Returns all read-only layers of the hosts. */
-export async function layersOf(options: HostsOptions): Promise<string> {
-  const { isInstalled = true, hasEngines } = options;
-  const installed = isInstalled ? [await installedLayer(suiteOf(options), hasEngines)] : [];
-  return [...installed, await debianLayers(suiteOf(options), hasEngines)].join(':');
+function enginesOf(options: HostsOptions): readonly string[] | undefined {
+  if (hasOwnKernel(options)) return KERNEL_PACKAGES;
+  return options.hasEngines === true ? ENGINE_PACKAGES : undefined;
 }
+
+const suiteOf = (options: HostsOptions): string | undefined =>
+  enginesOf(options) === undefined ? options.suite : ENGINE_SUITE;
+
+/** Returns the variables of boot.sh that name the hosts' read-only software. */
+export async function softwareOf(options: HostsOptions): Promise<Record<string, string>> {
+  const [suite, engines] = [suiteOf(options), enginesOf(options)];
+  const installed = options.isInstalled === false ? [] : [await installedLayer(suite, engines)];
+  const layers = [...installed, await debianLayers(suite, engines)].join(':');
+  return hasOwnKernel(options) ? kernelVariables(layers) : { LAYERS: layers };
+}
+
+let siteCount = 0;
 
 export class SystemdHosts {
   readonly all: readonly SystemdHost[];
@@ -57,7 +78,8 @@ export class SystemdHosts {
   readonly site: Site;
 
   constructor(site: Site, names: readonly string[]) {
-    this.all = names.map((name, index) => new SystemdHost(site, name, index + 1));
+    const Host = site.hasOwnKernels ? KernelHost : SystemdHost;
+    this.all = names.map((name, index) => new Host(site, name, index + 1));
     this.client = new Shell('the client', site.enter('lab'));
     this.share = join(site.directory, 'share');
     this.site = site;
@@ -84,6 +106,11 @@ export class SystemdHosts {
     const host = this.all.find((each) => each.name === name);
     if (host === undefined) throw new Error(`there is no host ${name}`);
     return host;
+  }
+
+  /** Returns the other one of the first two hosts. */
+  peerOf(host: SystemdHost): SystemdHost {
+    return host.name === this.one.name ? this.two : this.one;
   }
 
   /** Calls `act` for all hosts in parallel. */
@@ -162,12 +189,14 @@ export async function bootHosts(
 ): Promise<SystemdHosts> {
   const { count = 2, packages, devices = [], snapshot = '', dataDirectory = '' } = options;
   const suite = suiteOf(options);
-  const reason = missingSystemdHosts([], suite);
+  const reason = hasOwnKernel(options) ? missingKernelHosts() : missingSystemdHosts([], suite);
   if (reason !== false) throw new Error(`booting the hosts ${reason}`);
   const names = NAMES.slice(0, count);
   const image = imageDirectory(suite);
   const site = await openSite(names, devices, {
-    LAYERS: await layersOf(options),
+    ...(await softwareOf(options)),
+    DISK_MIB: String(options.diskMiB ?? 1024),
+    FIRST_CORE: String(process.pid + siteCount++),
     CLIENT_NET: String(options.hasClientNetwork),
     DATA_DIRECTORY: dataDirectory,
     SNAPSHOT: snapshot,

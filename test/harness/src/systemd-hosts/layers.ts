@@ -9,7 +9,7 @@ import { outputOf } from './shell.ts';
 
 export const SCRIPTS = join(CHECKOUT, 'test/harness/scripts/systemd');
 
-/** The Debian release of the hosts. The search repeats tests with `trixie`. */
+/** The Debian release of the hosts. The extended tests repeat a few with `trixie`. */
 const SUITE = process.env['HOLDFAST_TEST_DEBIAN'] ?? 'bookworm';
 
 /** Debian 12 has only the first version of Compose. */
@@ -69,25 +69,25 @@ export function builtPackages(): Promise<string> {
   return checkoutPackages;
 }
 
-/** Returns the layer with `ENGINE_PACKAGES`, which does not depend on the build. */
-async function engineLayer(): Promise<string> {
+/** Returns a layer with packages that include `ENGINE_PACKAGES`. It does not depend on the build. */
+async function engineLayer(packages: readonly string[]): Promise<string> {
   const [image, script] = [imageDirectory(ENGINE_SUITE), join(SCRIPTS, 'engines.sh')];
-  const name = `engines-${shortHash(image, readFileSync(script), ...ENGINE_PACKAGES)}`;
+  const name = `engines-${shortHash(image, readFileSync(script), ...packages)}`;
   const entry = await cached(name, async (directory) =>
-    outputOf('apt-get', await runProgram(['bash', script, image, directory, ...ENGINE_PACKAGES])),
+    outputOf('apt-get', await runProgram(['bash', script, image, directory, ...packages])),
   );
   return join(entry, 'layer');
 }
 
 /** Returns the layers below Holdfast's, as the option `lowerdir` of overlayfs takes them. */
-export async function debianLayers(suite = SUITE, hasEngines = false): Promise<string> {
+export async function debianLayers(suite = SUITE, engines?: readonly string[]): Promise<string> {
   const root = join(imageDirectory(suite), 'root');
-  return hasEngines ? `${await engineLayer()}:${root}` : root;
+  return engines === undefined ? root : `${await engineLayer(engines)}:${root}`;
 }
 
 /** Returns the layer in which the built packages are installed. */
-export async function installedLayer(suite = SUITE, hasEngines = false): Promise<string> {
-  const [lower, packages] = await Promise.all([debianLayers(suite, hasEngines), builtPackages()]);
+export async function installedLayer(suite = SUITE, engines?: readonly string[]): Promise<string> {
+  const [lower, packages] = await Promise.all([debianLayers(suite, engines), builtPackages()]);
   const script = join(SCRIPTS, 'install.sh');
   const name = `installed-${shortHash(lower, packages, readFileSync(script))}`;
   const entry = await cached(name, async (directory) =>

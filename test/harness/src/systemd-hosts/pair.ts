@@ -2,11 +2,13 @@
 import { join } from 'node:path';
 import { CHECKOUT } from '../paths.ts';
 import { cached, hashOfFiles, shortHash } from './cache.ts';
-import { bootHosts, type HostsOptions, layersOf, type SystemdHosts, withHosts } from './hosts.ts';
+import { bootHosts, type HostsOptions, softwareOf, type SystemdHosts, withHosts } from './hosts.ts';
 import { SCRIPTS } from './layers.ts';
 
 /** Long enough that a busy machine does not cause fencing. */
 const TOKEN_MS = 8000;
+
+export type PairOptions = Pick<HostsOptions, 'suite' | 'hasEngines' | 'hasOwnKernel' | 'diskMiB'>;
 
 /** Creates the cluster on haone and hatwo. */
 export async function formPair({ one, two }: SystemdHosts): Promise<void> {
@@ -29,7 +31,8 @@ export async function preparedDisks(
   options: HostsOptions,
   prepare: (hosts: SystemdHosts) => Promise<unknown>,
 ): Promise<string> {
-  const hash = shortHash(await layersOf(options), hashOfFiles(SCRIPTS), hashOfFiles(sources));
+  const software = JSON.stringify([await softwareOf(options), options]);
+  const hash = shortHash(software, hashOfFiles(SCRIPTS), hashOfFiles(sources));
   return cached(`${name}-${hash}`, (directory) =>
     withHosts(options, async (hosts) => {
       await prepare(hosts);
@@ -39,11 +42,11 @@ export async function preparedDisks(
 }
 
 /** Boots the cluster from disks that are prepared once for each build. The caller closes it. */
-export async function bootPair(suite?: string, hasEngines = false): Promise<SystemdHosts> {
+export async function bootPair(options: PairOptions = {}): Promise<SystemdHosts> {
   const sources = join(CHECKOUT, 'test/harness/src/systemd-hosts');
-  const snapshot = await preparedDisks('pair', sources, { suite, hasEngines }, async (hosts) => {
+  const snapshot = await preparedDisks('pair', sources, options, async (hosts) => {
     await formPair(hosts);
     await hosts.each((host) => host.must('systemctl stop holdfast; rm -rf /var/log/journal/*'));
   });
-  return bootHosts({ snapshot, suite, hasEngines }, untilPairOnline);
+  return bootHosts({ ...options, snapshot }, untilPairOnline);
 }

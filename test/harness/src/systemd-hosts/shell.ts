@@ -17,6 +17,7 @@ export class Shell {
   readonly name: string;
   /** The command prefix that runs a program on the host. */
   readonly enter: readonly string[];
+  protected readonly wait: { readonly timeoutMs: number; readonly intervalMs: number } = HOST_WAIT;
 
   constructor(name: string, enter: readonly string[]) {
     this.name = name;
@@ -45,7 +46,7 @@ export class Shell {
       `on ${this.name}, ${script} ${pattern === undefined ? 'succeeds' : `prints ${String(pattern)}`}`,
       () => this.run(script),
       ({ code, out }) => pattern?.test(out) ?? code === 0,
-      { ...HOST_WAIT, describe: () => this.diagnose() },
+      { ...this.wait, describe: () => this.diagnose() },
     );
     return ended.out;
   }

@@ -25,6 +25,7 @@ export type SiteDevice = { readonly address: string } & Readonly<Record<string, 
 export type Site = {
   /** The first three octets of the current addresses. */
   subnet: string;
+  readonly hasOwnKernels: boolean;
   /** The addresses in `FIRST_SUBNET` on which the devices listen. */
   readonly deviceAddresses: readonly string[];
   /** The path at which this process sees the site's /run/site. */
@@ -74,6 +75,7 @@ export async function openSite(
   const cgroup = line.replace(/^\d+ /, '');
   return {
     subnet: FIRST_SUBNET,
+    hasOwnKernels: 'KERNEL' in variables,
     deviceAddresses,
     directory: directory(),
     enter: (name) => ['bash', join(SCRIPTS, 'enter.sh'), cgroup, name],

@@ -32,8 +32,12 @@ export const PROGRAM_GROUPS = {
         'the RPMs with rpm, dnf, zypper and rpmlint',
       ],
       drbd: [
-        'test/dist-test/acceptance/vm/drbd-main.js',
-        'records real DRBD on two virtual machines, as the reference for the simulated DRBD',
+        'test/dist-test/acceptance/volumes/recorder-main.js',
+        'records real DRBD, as the reference for the simulated DRBD',
+      ],
+      'drbd-guide': [
+        'test/dist-test/acceptance/volumes/guide-main.js',
+        "the cluster from a DRBD guide, with LINBIT's agent on real DRBD",
       ],
       explain: [
         'test/dist-test/acceptance/explain/accept-main.js',
@@ -62,10 +66,6 @@ export const PROGRAM_GROUPS = {
       npm: [
         'test/dist-test/acceptance/packages/npm-accept-main.js',
         'installation of the npm package from a Git URL',
-      ],
-      package: [
-        'test/dist-test/acceptance/vm/package-main.js',
-        'installation and upgrade of the Debian packages on two virtual machines',
       ],
       postgres: [
         'test/dist-test/acceptance/postgres/faults-main.js',
@@ -107,25 +107,21 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/services/accept-main.js',
         "Debian's units of five services through a reboot, a power cut and a reinstallation",
       ],
-      disks: [
-        'test/dist-test/acceptance/vm/disks-main.js',
-        'disks that fail, hang, grow and are replaced under a service, on two virtual machines',
-      ],
       migration: [
-        'test/dist-test/acceptance/vm/migration-main.js',
-        'live migration on DRBD through link failures and power cuts, on two virtual machines',
+        'test/dist-test/acceptance/volumes/migration-main.js',
+        'live migration on real DRBD through link failures and power cuts',
       ],
       'setup-etcd': [
-        'test/dist-test/acceptance/vm/etcd-main.js',
-        'the etcd of `crm setup kubernetes` through three power cuts, on two virtual machines',
+        'test/dist-test/acceptance/volumes/etcd-main.js',
+        'the etcd of `crm setup kubernetes` through three power cuts, on real DRBD',
       ],
       'setup-postgres': [
         'test/dist-test/acceptance/recipes/postgres-main.js',
         '`crm setup postgres` for a new and an existing database, on two hosts with systemd',
       ],
       'setup-service': [
-        'test/dist-test/acceptance/vm/recipe-main.js',
-        '`crm setup service` and a power cut, on two virtual machines',
+        'test/dist-test/acceptance/volumes/recipe-main.js',
+        '`crm setup service` on used and blank disks, its rollback and its removal, on real DRBD',
       ],
       soak: [
         'test/dist-test/acceptance/soak/accept-main.js',
@@ -141,11 +137,11 @@ export const PROGRAM_GROUPS = {
       ],
       vm: [
         'test/dist-test/acceptance/vm/accept-main.js',
-        'the cluster from a DRBD guide on two virtual machines',
+        'a frozen daemon on a virtual machine with a hardware watchdog',
       ],
       volume: [
-        'test/dist-test/acceptance/vm/volume-main.js',
-        'replicated disks on two virtual machines',
+        'test/dist-test/acceptance/volumes/volume-main.js',
+        'failures and maintenance of a volume under a service, on real DRBD',
       ],
     },
   },

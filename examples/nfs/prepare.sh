@@ -2,9 +2,9 @@
 # Run once on each node. Only the cluster may start the NFS server, so it must not start at boot.
 set -eu
 systemctl disable --now nfs-server
-mkdir -p /etc/nfs.conf.d
+mkdir -p /etc/nfs.conf.d /srv/files
 # Serve only NFSv4, which needs one port and no other daemons. Shorten the grace period (default: 90 seconds), during
 # which a newly started server accepts no writes while clients reclaim their open files and locks.
 printf '[nfsd]\nvers3=n\ngrace-time=15\nlease-time=15\n' >/etc/nfs.conf.d/cluster.conf
 # Use the same fsid on both nodes, so that the file handles of clients remain valid after a failover.
-echo '/srv 10.77.0.0/24(rw,sync,no_subtree_check,no_root_squash,insecure,fsid=1)' >/etc/exports
+echo '/srv/files 10.78.0.0/24(rw,sync,no_subtree_check,no_root_squash,insecure,fsid=1)' >/etc/exports

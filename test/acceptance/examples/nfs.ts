@@ -1,24 +1,21 @@
-/** The NFS example: Debian's kernel NFS server on two emulated machines, and a client outside the cluster. */
-import { copyFileSync, existsSync, readFileSync } from 'node:fs';
+/** The NFS example: Debian's kernel NFS server on two hosts with their own kernels, and a client outside the cluster. */
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { runProgram } from '@holdfast/base/test/run-program.js';
-import { MACHINE_NAMES, type MachineName, otherMachine } from '@holdfast/harness/machines.js';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import {
-  bmcFenceDevices,
-  shareBundle,
-  shareMembership,
-  untilClusterRests,
-  untilMachinesMeet,
-} from '../vm/cluster.ts';
-import { IN_LAB_NETWORK, type Tell, untilSeen, VirtualLab } from '../vm/lab.ts';
-import { stopLabWhenInterrupted, VIRTUAL_LAB_FOLDER } from '../vm/machine-rows.ts';
-import { missingForMachines } from '../vm/missing.ts';
+  bootPair,
+  KERNEL_WAIT,
+  missingKernelHosts,
+  type SystemdHost,
+  type SystemdHosts,
+  untilPairOnline,
+} from '@holdfast/harness/systemd-hosts.js';
 import type { Example } from './example-program.ts';
 import { type ExampleResult, startMeasuredWrites } from './measured-writes.ts';
 
-const EXAMPLE = fileURLToPath(new URL('../../../../examples/nfs', import.meta.url));
-const URL_OF_FILES = 'nfs://10.77.0.100/srv';
+const SERVER_PACKAGE = 'nfs-kernel-server';
+const SHARED_DISK = '/dev/disk/by-id/shared-disk';
+const URL_OF_FILES = 'nfs://10.78.0.100/srv/files';
 
 /**
  * Writes and closes one file per number. NFS acknowledges the close once the file is on the server's disk. A
@@ -30,103 +27,69 @@ const CLIENT = `n=1; while :; do
   sleep 0.1
 done`;
 
-function missingForNfs(): string | false {
-  const machines = missingForMachines();
-  if (machines !== undefined) return machines;
-  return (
-    !existsSync('/usr/bin/nfs-cp') &&
-    'needs Debian packages (npm run setup:peers -- --nightly): libnfs-utils'
-  );
-}
+const readExample = (name: string): string =>
+  readFileSync(join(CHECKOUT, 'examples/nfs', name), 'utf8');
 
 export const NFS: Example = {
   name: 'nfs',
-  about: 'Files over NFS, from two emulated machines with a disk that both reach',
-  missing: missingForNfs(),
+  about: 'Files over NFS, from two hosts with their own kernels and a disk that both reach',
+  missing:
+    missingKernelHosts([SERVER_PACKAGE]) ||
+    (!existsSync('/usr/bin/nfs-cp') &&
+      'needs Debian packages (npm run setup:peers -- --nightly): libnfs-utils'),
   run: async (tell) => {
-    const lab = new VirtualLab(VIRTUAL_LAB_FOLDER, tell);
-    const owner = await lab.owner();
-    if (owner !== undefined)
-      throw new Error(
-        `the machines of ${owner} are running; end them: npm run accept -- vm --stop`,
-      );
-    stopLabWhenInterrupted(lab, tell);
+    tell('boots two hosts, and installs the NFS server');
+    const hosts = await bootPair({ hasOwnKernel: true });
     try {
-      await lab.prepare();
-      await lab.boot('example:nfs', true);
-      await install(lab, tell);
-      return await throughFaults(lab, tell);
+      await hosts.one.must(`mkfs.ext4 -q ${SHARED_DISK}`);
+      await hosts.each(async (host) => {
+        await host.install(SERVER_PACKAGE);
+        await host.must('sh; sync', readExample('prepare.sh'));
+      });
+      await hosts.one.must('crm configure', readExample('cluster.crm'));
+      return await throughFaults(hosts, tell);
     } finally {
-      await lab.stop();
+      await hosts.close();
     }
   },
 };
 
-async function install(lab: VirtualLab, tell: Tell): Promise<void> {
-  tell('installs the bundle on both machines');
-  shareBundle(lab);
-  shareMembership(lab);
-  copyFileSync(join(EXAMPLE, 'prepare.sh'), join(lab.share, 'prepare.sh'));
-  await lab.must('haone', 'mkfs.ext4 -q /dev/vdb');
-  const script = 'set -e; . /host/bundle.sh; sh /host/prepare.sh; sync; systemctl start holdfast';
-  await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, script)));
-  await untilMachinesMeet(lab);
-  const lines = [
-    'op_defaults timeout=120s',
-    bmcFenceDevices(),
-    'property stonith-enabled=true',
-    readFileSync(join(EXAMPLE, 'cluster.crm'), 'utf8'),
-  ];
-  await lab.must('haone', `crm configure <<'END'\n${lines.join('\n')}\ncommit\nEND`);
-}
-
-async function throughFaults(lab: VirtualLab, tell: Tell): Promise<ExampleResult> {
-  const settled = async (): Promise<MachineName> => {
-    await untilMachinesMeet(lab);
-    await untilClusterRests(lab);
-    return activeMachine(lab);
-  };
-  const first = await settled();
-  const writes = startMeasuredWrites([...IN_LAB_NETWORK, 'sh', '-c', CLIENT]);
+async function throughFaults(
+  hosts: SystemdHosts,
+  tell: (progress: string) => void,
+): Promise<ExampleResult> {
+  const first = await untilSettled(hosts);
+  const second = hosts.peerOf(first);
+  const writes = startMeasuredWrites([...hosts.client.enter, 'sh', '-c', CLIENT], KERNEL_WAIT);
   try {
-    const second = otherMachine(first);
-    tell(`${first} serves; moves the service to ${second}`);
-    await writes.measure('it is moved to the other node', async () => {
-      await lab.must(first, `crm resource move files ${second}`);
-      await settled();
-      await lab.must(first, 'crm resource clear files');
-    });
-    tell(`cuts the power of ${second}`);
+    tell(`${first.name} serves; moves the service to ${second.name}`);
+    await writes.measure('it is moved to the other node', () =>
+      first.must(`crm --wait resource move files ${second.name}; crm resource clear files`),
+    );
+    tell(`cuts the power of ${second.name}`);
     await writes.measure("its node's power is cut", async () => {
-      await lab.cutPower(second);
-      await settled();
+      await second.reboot(() => second.powerOff());
+      await untilSettled(hosts);
     });
-    return await writes.compare(readNumbers);
+    return await writes.compare(() => readNumbers(hosts));
   } finally {
     await writes.stop();
   }
 }
 
-async function activeMachine(lab: VirtualLab): Promise<MachineName> {
-  let active: MachineName | undefined;
-  await untilSeen('one machine serves', async () => {
-    const mounted = await Promise.all(
-      MACHINE_NAMES.map((name) => lab.run(name, 'mountpoint --quiet /srv')),
-    );
-    active = MACHINE_NAMES.find((_, at) => mounted[at]?.code === 0);
-    return active !== undefined;
-  });
-  if (active === undefined) throw new Error('no machine runs the service');
-  return active;
+/** Returns the host that runs the service. */
+async function untilSettled(hosts: SystemdHosts): Promise<SystemdHost> {
+  await untilPairOnline(hosts);
+  const location = await hosts.one.until(
+    'crm_resource --wait; crm_resource --locate --resource address',
+    /running on/,
+  );
+  return location.includes('haone') ? hosts.one : hosts.two;
 }
 
 /** Returns the names of the non-empty files as numbers. */
-async function readNumbers(): Promise<readonly number[]> {
-  const { code, out, err } = await runProgram([
-    ...IN_LAB_NETWORK,
-    ...['nfs-ls', `${URL_OF_FILES}?version=4`],
-  ]);
-  if (code !== 0) throw new Error(`the files cannot be listed: ${err}`);
-  const files = out.matchAll(/^-\S+ +\d+ +\d+ +\d+ +(\d+) +(\d+)$/gm);
+async function readNumbers({ client }: SystemdHosts): Promise<readonly number[]> {
+  const list = await client.must(`nfs-ls '${URL_OF_FILES}?version=4'`);
+  const files = list.matchAll(/^-\S+ +\d+ +\d+ +\d+ +(\d+) +(\d+)$/gm);
   return [...files].filter(([, bytes]) => bytes !== '0').map(([, , name]) => Number(name));
 }

@@ -2,16 +2,15 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, monotonicNow } from '@holdfast/base';
-import { missing } from '@holdfast/base/test/needs.js';
-import { missingEngines } from '@holdfast/harness/engines.js';
 import { drbdRefusals } from '@holdfast/harness/mock-drbd.js';
-import { missingSystemdHosts, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import { statusOf } from '../host-pool.ts';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
 import { Client } from './client.ts';
 import { ENGINE_FAULTS, type Fault, faultsOf, HEAVY_LOAD } from './faults.ts';
 import { GUEST_FAULTS } from './guest-faults.ts';
-import { statusOf, withRehearsedPair } from './pair.ts';
+import { missingFor, withRehearsedPair } from './pair.ts';
 import { rolesOf } from './roles.ts';
 import { type Application, EXISTING_ORDERS } from './setup/application.ts';
 import { COMPOSE } from './setup/compose.ts';
@@ -61,9 +60,7 @@ function rowOf([application, fault]: readonly [Application, Fault], index: numbe
   const isAlone = fault === HEAVY_LOAD;
   const column = isAlone ? 'load' : application.key;
   const row = { number: index + 1, name: `${application.name}: ${fault.name}`, column, isAlone };
-  const needs = application.hasEngines
-    ? missingEngines()
-    : missingSystemdHosts(application.packages) || missing({ loopDevices: true });
+  const needs = missingFor(application);
   if (needs !== false) return { ...row, needs };
   const act = async (hosts: SystemdHosts): Promise<void> => {
     const outageMs = await judge(hosts, application, fault).catch(async (cause: unknown) => {

@@ -34,11 +34,11 @@ const OUTCOMES: Readonly<Record<string, Partial<GuestFault>>> = {
 
 const OWN_FAULTS: readonly GuestFault[] = [
   {
-    name: 'move there and back',
+    name: 'ten moves',
     ...LIVE,
     forbidsAlarm: true,
     inject: async ({ active, standby }) => {
-      for (const host of [standby, active]) await moveGuest(host);
+      for (let move = 0; move < 10; move += 1) await moveGuest(move % 2 === 0 ? standby : active);
     },
   },
   {
@@ -57,7 +57,7 @@ const OWN_FAULTS: readonly GuestFault[] = [
     forbidsRecovery: true,
     inject: async (scene) => {
       await startEndlessMigration(scene);
-      await scene.standby.until('sleep 2; [ ! -e /dev/drbd0 ]');
+      await scene.standby.until(`sleep 2; drbdsetup status ${GUEST}`, /^\S+ role:Secondary/);
       assert.match((await scene.active.crm('status')).out, /migrat/);
     },
   },

@@ -6,11 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { shellLine } from '@holdfast/base';
 import { median } from '@holdfast/bench';
 import { runTool } from '@holdfast/harness/command.js';
-import { missingEngines } from '@holdfast/harness/engines.js';
 import { guestBoots } from '@holdfast/harness/guests.js';
 import type { SystemdHost, SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { moveGuest } from './guest-faults.ts';
-import { withRehearsedPair } from './pair.ts';
+import { missingFor, withRehearsedPair } from './pair.ts';
 import { type Roles, rolesOf } from './roles.ts';
 import { ADDRESS, SERVICE_URL } from './setup/application.ts';
 import { GUEST, VM } from './setup/vm.ts';
@@ -48,13 +47,15 @@ async function moveByHand(hosts: SystemdHosts, { active, standby }: Roles): Prom
     pauseDuring(hosts, () =>
       from.must(`virsh migrate --live ${GUEST} qemu+ssh://${to.name}/system`),
     );
-  await standby.must(`crm --wait configure property maintenance-mode=true
-    drbdadm net-options --allow-two-primaries=yes ${GUEST}
-    drbdadm primary ${GUEST}`);
+  const allowTwoPrimaries = (value: 'yes' | 'no'): Promise<unknown> =>
+    hosts.each((host) => host.must(`drbdadm net-options --allow-two-primaries=${value} ${GUEST}`));
+  await standby.must('crm --wait configure property maintenance-mode=true');
+  await allowTwoPrimaries('yes');
+  await standby.must(`drbdadm primary ${GUEST}`);
   const pauses = [await move(active, standby), await move(standby, active)];
-  await standby.must(`drbdadm secondary ${GUEST}
-    drbdadm net-options --allow-two-primaries=no ${GUEST}
-    crm --wait configure property maintenance-mode=false`);
+  await standby.must(`drbdadm secondary ${GUEST}`);
+  await allowTwoPrimaries('no');
+  await standby.must('crm --wait configure property maintenance-mode=false');
   return pauses;
 }
 
@@ -63,7 +64,7 @@ function describe(pauses: readonly number[]): string {
 }
 
 await runTool(USAGE, { '--check': 'flag', '--rounds': { from: 1, to: 100 } }, async (options) => {
-  const reason = missingEngines();
+  const reason = missingFor(VM);
   if (reason !== false) {
     process.stderr.write(`nothing was compared: the benchmark ${reason}\n`);
     return false;

@@ -23,7 +23,7 @@ export type Storage =
   | { readonly kind: 'none' }
   /** Each host has its own data disk. */
   | { readonly kind: 'disk'; readonly directory: string }
-  /** The recipe creates a volume on the mock DRBD. A guest's volume is not mounted. */
+  /** The recipe creates a volume. A guest's volume is not mounted. */
   | { readonly kind: 'volume'; readonly directory?: string };
 
 export type Application = {

@@ -1,4 +1,5 @@
 /** A Compose project of a proxy and a store. Before the setup, only hatwo has its file, its image and its volume. */
+import assert from 'node:assert/strict';
 import { startEngine } from '@holdfast/harness/engines.js';
 import { MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import type { SystemdHost } from '@holdfast/harness/systemd-hosts.js';
@@ -30,6 +31,12 @@ volumes:
   orders:
 `;
 
+/** The same project with Docker's default network, as most users run it. It needs hosts with their own kernels. */
+const BRIDGED_PROJECT = projectOf(8080, '/etc/served')
+  .replace('127.0.0.1', 'store')
+  .replace('network_mode: host', 'ports: ["8080:8080"]')
+  .replace('    network_mode: host\n', '');
+
 /** As PID 1, nc would ignore SIGTERM. The number of `-l` options is its backlog. */
 const SERVE = `#!/bin/sh\ntrap "exit 0" TERM\nnc -${'l'.repeat(32)} "$@" &\nwait $!\n`;
 
@@ -55,8 +62,13 @@ export const COMPOSE: Application = {
     const { two } = hosts;
     await startEngine(hosts, 'docker');
     await importOrdersImage(two);
-    await two.write(FILE, projectOf(8080, '/etc/served'));
+    const { hasOwnKernels } = hosts.site;
+    await two.write(FILE, hasOwnKernels ? BRIDGED_PROJECT : projectOf(8080, '/etc/served'));
     await two.must(`docker compose -f ${FILE} up -d --pull never`);
+    if (!hasOwnKernels) return;
+    const format = '{{.Driver}} {{.AppArmorProfile}} {{.HostConfig.NetworkMode}}';
+    const settings = await two.must(`docker inspect -f '${format}' shop-web-1`);
+    assert.equal(settings, 'overlay2 docker-default shop_default\n');
   },
   configure: (host) =>
     host.must(`${SETUP_SERVICE} --address ${ADDRESS} --compose ${FILE} \

@@ -6,14 +6,14 @@ import { eventually } from '@holdfast/base/test/eventually.js';
 import { missingEngines } from '@holdfast/harness/engines.js';
 import { drbdRefusals } from '@holdfast/harness/mock-drbd.js';
 import { HOST_WAIT, type SystemdHost } from '@holdfast/harness/systemd-hosts.js';
+import { statusOf } from '../../host-pool.ts';
 import type { Row } from '../../row.ts';
-import { statusOf } from '../pair.ts';
 import { PACKAGES } from '../setup/week/install.ts';
 import { type Service, SERVICES } from '../setup/week/services.ts';
 import { activeNodeOf, type Scene, type WeekEvent } from './event.ts';
 import { EVENTS } from './events.ts';
 import { LOCAL_FAULTS } from './local-faults.ts';
-import { isSteady, releaseStage, type Stage, takeStage } from './stage.ts';
+import { isSteady, type Stage, STAGES } from './stage.ts';
 import { cellsOf, type Result, tableOf } from './table.ts';
 import { bansIn, type Comparison, objectionsTo, type Outcome } from './verdict.ts';
 
@@ -102,7 +102,7 @@ async function measure(stage: Stage, event: WeekEvent): Promise<readonly [Outcom
 }
 
 async function playRow(number: number, event: WeekEvent): Promise<void> {
-  const stage = await takeStage();
+  const stage = await STAGES.take();
   const { hosts } = stage;
   let result: Result = { number, event: event.name, hasPassed: false };
   let isReusable = false;
@@ -124,7 +124,7 @@ async function playRow(number: number, event: WeekEvent): Promise<void> {
     process.stdout.write(`${cellsOf(result).join(' | ')}\n`);
     // The cleanup resets the fail counts and the delay of the next recovery.
     if (isReusable && (await hosts.one.crm('--wait resource cleanup')).code === 0)
-      releaseStage(stage);
+      STAGES.release(stage);
     else await hosts.close();
   }
 }

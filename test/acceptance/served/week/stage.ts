@@ -1,16 +1,13 @@
-/** A running pair and its control, with two clients for each service. A boot is slow, so rows reuse them in turn. */
-import { setTimeout as sleep } from 'node:timers/promises';
+/** A running pair and its control, with two clients for each service. */
 import { monotonicNow } from '@holdfast/base';
 import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import { bootCopy, HostPool } from '../../host-pool.ts';
 import { Client } from '../client.ts';
-import { bootCopy } from '../pair.ts';
 import { LOGIN } from '../setup/week/install.ts';
 import { CONTROL_ADDRESS, type Service, SERVICES } from '../setup/week/services.ts';
 import { WEEK } from '../setup/week/template.ts';
 
 const REQUEST_INTERVAL_MS = 500;
-/** The next row takes a stage at once. Without one, the hosts would only slow the remaining rows down. */
-const IDLE_MS_MAX = 1000;
 
 export type Clients = {
   readonly service: Service;
@@ -19,12 +16,9 @@ export type Clients = {
 };
 export type Stage = { readonly hosts: SystemdHosts; readonly clients: readonly Clients[] };
 
-const idle = new Set<Stage>();
+export const STAGES = new HostPool(bootStage);
 
-/** Returns an idle stage, or boots one. The caller releases it or closes its hosts. */
-export async function takeStage(): Promise<Stage> {
-  const [stage] = idle;
-  if (stage !== undefined && idle.delete(stage)) return stage;
+async function bootStage(): Promise<Stage> {
   const hosts = await bootCopy(WEEK);
   const clientOf = (address: string, port: number): Client =>
     new Client(hosts, REQUEST_INTERVAL_MS, `http://${LOGIN}@${address}:${port}`);
@@ -34,11 +28,6 @@ export async function takeStage(): Promise<Stage> {
     control: clientOf(CONTROL_ADDRESS, service.port),
   }));
   return { hosts, clients };
-}
-
-export function releaseStage(stage: Stage): void {
-  idle.add(stage);
-  void sleep(IDLE_MS_MAX).then(() => (idle.delete(stage) ? stage.hosts.close() : undefined));
 }
 
 /** Returns true if no order of the last `steadyMs` has failed or is overdue. */

@@ -8,7 +8,7 @@ import {
   shutDownWithMockDrbd,
 } from '@holdfast/harness/mock-drbd.js';
 import { formPair, type SystemdHost, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
-import type { Template } from '../../pair.ts';
+import type { Template } from '../../../host-pool.ts';
 import { SOURCES } from '../application.ts';
 import { importOrdersImage } from '../compose.ts';
 import { SCHEMA } from '../databases.ts';
@@ -16,7 +16,8 @@ import { installFeedUnit, installServices } from './install.ts';
 import { composeOf, SERVICES, UPSTREAM_PORTS } from './services.ts';
 
 export const WEEK: Template = {
-  key: 'week',
+  key: 'served-week',
+  sources: SOURCES,
   options: { count: 3, hasClientNetwork: true, hasEngines: true },
   prepare: async (hosts) => {
     startUpstreams(hosts);

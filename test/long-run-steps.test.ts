@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import t, { type Test } from 'tap';
 
 type Outcome = { step: { name: string; command: string }; isPassed?: boolean };
+type Records = { describe(step: object): string; describeAge(steps: readonly object[]): string };
 type Run = (steps: readonly object[], options: object) => Promise<Outcome[]>;
 
 const load = (name: string): Promise<unknown> =>
   import(join(import.meta.dirname, `../../tools/test-runner/${name}.mjs`));
 const { runSearch } = (await load('timed-search')) as { runSearch: Run };
 const { runReleaseCheck } = (await load('release-check')) as { runReleaseCheck: Run };
-const { StepRecords } = (await load('records')) as { StepRecords: new (path: string) => object };
+const { StepRecords } = (await load('records')) as { StepRecords: new (path: string) => Records };
 const { withSourceLocations } = (await load('source-locations')) as {
   withSourceLocations: (text: string) => string;
 };
@@ -26,6 +27,7 @@ function setUp(t: Test) {
   };
   return {
     printed,
+    records: options.records,
     search: (steps: readonly object[], limitMs = 300_000) =>
       runSearch(steps, { ...options, endsAt: performance.now() + limitMs }),
     release: (steps: readonly object[], commit: string) =>
@@ -58,23 +60,21 @@ void t.test(
       [false],
       'it stays failed if there is no time to repeat it',
     );
-    await search([step('other'), third]);
+    await search([step('other', 'echo other >>"$J"; false'), third]);
     t.equal(takeJournal()[0], seeds[2], 'it comes first');
   },
 );
 
 void t.test('the step that has waited longest comes first, if it fits', async (t) => {
   const { search, takeJournal, printed } = setUp(t);
-  await search([step('a')]);
+  // Each step passes once, and then fails, which ends its turns.
+  const twice = (name: string) =>
+    step(name, `echo ${name} >>"$J"; [ $(grep -c ${name} "$J") = 1 ]`);
   const absent = step('absent', undefined, { needs: () => 'needs root' });
-  const outcomes = await search([
-    step('a'),
-    step('long', undefined, { minutes: 90 }),
-    absent,
-    step('b'),
-  ]);
-  t.strictSame(takeJournal(), ['a', 'b', 'a']);
-  t.strictSame(verdicts(outcomes), [undefined, true, true]);
+  const long = step('long', undefined, { minutes: 90 });
+  const outcomes = await search([twice('a'), long, absent, twice('b')]);
+  t.strictSame(takeJournal(), ['a', 'b', 'a', 'b']);
+  t.strictSame(verdicts(outcomes), [undefined, true, true, false, false]);
   t.match(printed.at(-1), /turn: 1\. .* --minutes 91/);
 });
 
@@ -88,9 +88,9 @@ void t.test('a turn that the limit interrupts has no result, and keeps its seed'
 void t.test('the release check omits only what has passed on the same commit', async (t) => {
   const { release, takeJournal } = setUp(t);
   const steps = [
-    step('last', undefined, { alone: 'last' }),
+    step('last', undefined, { phase: 'last' }),
     step('bad', 'echo bad >>"$J"; false'),
-    step('first', undefined, { alone: 'first' }),
+    step('first', undefined, { phase: 'first' }),
   ];
   const all = ['first', 'bad', 'last'];
   for (const [commit, expected] of [
@@ -103,6 +103,20 @@ void t.test('the release check omits only what has passed on the same commit', a
     t.strictSame(verdicts(await release(steps, commit)), [true, false, true]);
     t.strictSame(takeJournal(), expected, commit);
   }
+});
+
+void t.test('a step remembers its last pass after a failure', async (t) => {
+  const { release, records } = setUp(t);
+  const [once, never] = [
+    step('once', 'echo >>"$J"; [ $(wc -l <"$J") = 1 ]'),
+    step('never', 'false'),
+  ];
+  await release([once, never], 'a');
+  await release([once], 'b');
+  t.match(records.describe(once), /^FAILED.*last passed on \d{4}-\d\d-\d\d at a\)$/);
+  t.match(records.describe(never), /^FAILED.*never passed/);
+  t.match(records.describeAge([once, never]), /^1 of 2 have never passed.* is from \d{4}-/);
+  t.match(records.describeAge([once]), /^All 1 have passed since \d{4}-/);
 });
 
 void t.test('a stack trace names the source', (t) => {

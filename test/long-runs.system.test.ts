@@ -6,6 +6,7 @@ import t from 'tap';
 
 const NIGHTLY = join(import.meta.dirname, '../../tools/test-runner/nightly.mjs');
 
+const load = (path: string): Promise<unknown> => import(join(NIGHTLY, '..', path));
 const list = (...args: readonly string[]) =>
   spawnSync(process.execPath, [NIGHTLY, '--list', ...args], { encoding: 'utf8' });
 const stepsOf = (...args: readonly string[]) =>
@@ -35,36 +36,54 @@ void t.test('an invalid time limit is refused', (t) => {
   t.end();
 });
 
-void t.test('every test belongs to the gate, the release check or the search', async (t) => {
-  const load = (path: string): Promise<unknown> => import(join(NIGHTLY, '..', path));
-  const { findTestFiles } = (await load('files.mjs')) as {
-    findTestFiles: () => { source: string; suite: string }[];
-  };
-  const { PROGRAM_GROUPS } = (await load('../programs.mjs')) as {
-    PROGRAM_GROUPS: Record<'accept' | 'fuzz', { programs: object }>;
-  };
-  const { scripts } = JSON.parse(readFileSync(join(NIGHTLY, '../../../package.json'), 'utf8')) as {
-    scripts: object;
-  };
-  const names = [
-    ...findTestFiles().flatMap(({ source, suite }) =>
-      ['unit', 'slow', 'system'].includes(suite) ? [] : source,
-    ),
-    ...(['accept', 'fuzz'] as const).flatMap((group) =>
-      Object.keys(PROGRAM_GROUPS[group].programs).map((name) => `${group} -- ${name}`),
-    ),
-    ...Object.keys(scripts).filter((name) => /^(sim|example|compare)\b/.test(name)),
-  ];
-  const steps = stepsOf();
+void t.test(
+  'every test belongs to the gate, the release check, the extended tests or the search',
+  async (t) => {
+    const { findTestFiles } = (await load('files.mjs')) as {
+      findTestFiles: () => { source: string; suite: string }[];
+    };
+    const { PROGRAM_GROUPS } = (await load('../programs.mjs')) as {
+      PROGRAM_GROUPS: Record<'accept' | 'fuzz', { programs: object }>;
+    };
+    const { scripts } = JSON.parse(
+      readFileSync(join(NIGHTLY, '../../../package.json'), 'utf8'),
+    ) as {
+      scripts: object;
+    };
+    const names = [
+      ...findTestFiles().flatMap(({ source, suite }) =>
+        ['unit', 'slow', 'system'].includes(suite) ? [] : source,
+      ),
+      ...(['accept', 'fuzz'] as const).flatMap((group) =>
+        Object.keys(PROGRAM_GROUPS[group].programs).map((name) => `${group} -- ${name}`),
+      ),
+      ...Object.keys(scripts).filter((name) => /^(sim|example|compare)\b/.test(name)),
+    ];
+    const steps = stepsOf('--all');
+    t.same(
+      names.filter((name) => !steps.some((line) => `${line} `.includes(` ${name} `))),
+      // The first is a recorder. A test file in test/acceptance runs each of the others.
+      [
+        'accept -- drbd',
+        'accept -- fencing',
+        'accept -- runtime',
+        'example:kine',
+        'example:own-agent',
+      ],
+    );
+  },
+);
+
+void t.test('the search has only steps with seeds', async (t) => {
+  const { SEARCH_STEPS } = (await load('catalog.mjs')) as { SEARCH_STEPS: { command: string }[] };
   t.same(
-    names.filter((name) => !steps.some((line) => `${line} `.includes(` ${name} `))),
-    // The first is a recorder. A test file in test/acceptance runs each of the others.
-    [
-      'accept -- drbd',
-      'accept -- fencing',
-      'accept -- runtime',
-      'example:kine',
-      'example:own-agent',
-    ],
+    SEARCH_STEPS.filter(({ command }) => !command.includes('SEED')),
+    [],
   );
+});
+
+void t.test('an extended test is named with the option that runs it', (t) => {
+  t.match(list('soak'), { status: 2, stderr: 'npm run test:release -- --all soak' });
+  t.match(stepsOf('--all', 'soak'), [/accept -- soak/]);
+  t.end();
 });

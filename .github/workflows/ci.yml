@@ -57,4 +57,4 @@ jobs:
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run setup:peers -- --nightly
-      - run: npm run test:nightly -- --minutes 240 --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: npm run test:nightly -- --all --minutes 60 --shard ${{ matrix.shard }}/${{ strategy.job-total }}

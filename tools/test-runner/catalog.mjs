@@ -1,6 +1,5 @@
-// The steps of the release check and of the search. docs/internals/testing.md explains which belongs where.
+// The steps of the release check, of its extended tests and of the search. docs/internals/testing.md explains which belongs where.
 import { NEWEST_POSTGRES } from '../../packages/base/dist-test/needs.js';
-import { durationOf } from './durations.mjs';
 import { findTestFiles } from './files.mjs';
 import * as needs from './prerequisites.mjs';
 
@@ -11,10 +10,15 @@ import * as needs from './prerequisites.mjs';
  * @property {import('./prerequisites.mjs').Prerequisite} needs
  * @property {import('./processes.mjs').Isolation} [isolation] The default is `full`, which has no network access.
  * @property {object} [file] The test file that the command runs.
- * @property {'first' | 'last'} [alone] In the release check, the step runs by itself before or after the queue.
- * @property {number} [minutes] In the search, the estimated duration on two cores.
+ * @property {'first' | 'kernels' | 'last'} [phase] By default, a step of the release check runs in the main queue. Those
+ *   of the phase `kernels` have their own queue, and the others run by themselves.
+ * @property {number} [minutes] The estimated duration on two cores of an extended program, or of a turn in the search.
  * @property {boolean} [takesMinutes] In the search, the command can be shortened with --minutes.
  */
+
+/** The test files whose hosts have their own kernels. Their higher CPU priority would starve other tests. */
+const KERNEL_FILES =
+  /acceptance\/replication\/|\/(copy|compose|guests\/recipe|own-kernels)\.release\./;
 
 /** @returns {Step} */
 const script = (name, prerequisite = needs.nothing, more = {}) => ({
@@ -28,7 +32,7 @@ const testFile = (file) => ({
   command: `node tools/test-runner/main.mjs --suite ${file.suite} ${file.source}`,
   needs: needs.root,
   file,
-  minutes: durationOf(file.source, file.suite).seconds / 60,
+  ...(KERNEL_FILES.test(file.source) && { phase: 'kernels' }),
 });
 
 /** @returns {Step} */
@@ -41,6 +45,7 @@ const onDebian13 = (step) => ({
 
 const FILES = findTestFiles();
 const filesOf = (suite) => FILES.filter((file) => file.suite === suite).map(testFile);
+const onKernels = (name) => script(`accept -- ${name}`, needs.kernels, { phase: 'kernels' });
 const rows = (...numbers) => numbers.map((number) => `--row ${number}`).join(' ');
 const OLDEST_NODE = 'node tools/build/runtime-path.mjs tools/test-runner/oldest-runtime.json';
 
@@ -68,19 +73,19 @@ export const RELEASE_STEPS = [
   {
     name: 'gate (types, lint, format:check, layers, test, test:system)',
     command: 'bash .ci/run',
-    ...{ needs: needs.root, isolation: 'processes', alone: 'first' },
+    ...{ needs: needs.root, isolation: 'processes', phase: 'first' },
   },
-  onOldestNode(script('test', needs.nothing, { alone: 'first' })),
+  onOldestNode(script('test', needs.nothing, { phase: 'first' })),
   // Its flood saturates a core, and its members have short timeouts.
-  script('accept -- ring', needs.peers, { alone: 'first' }),
+  script('accept -- ring', needs.peers, { phase: 'first' }),
   // It compares the times in explanations with the timeouts.
-  script('accept -- explain', needs.peers, { alone: 'first' }),
+  script('accept -- explain', needs.peers, { phase: 'first' }),
   ...filesOf('release'),
   {
     // A program, its configuration, its port, the network, a constraint, the fence device, and a harmless difference.
     name: 'one readiness condition of each kind',
     command:
-      'ROWS=H02,H08,H10,H18,H24,H31,OK05 node tools/test-runner/main.mjs --suite search readiness/conditions',
+      'ROWS=H02,H08,H10,H18,H24,H31,OK05 node tools/test-runner/main.mjs --suite extended readiness/conditions',
     needs: needs.hosts('resource-agents'),
   },
   script('sim:readiness -- --kills 100'),
@@ -97,25 +102,83 @@ export const RELEASE_STEPS = [
   script(`accept -- served ${rows(30, 33)}`, needs.hosts('postgresql')),
   // Beside a control: an exiting worker, a password, and a frozen application that shares a volume.
   script(`accept -- served ${rows(163, 165, 185)} --at-once 1`, needs.engines),
-  // Compose: hang, after which the node returns.
-  script(`accept -- served ${rows(106)}`, needs.engines),
-  // A virtual machine: power loss and reboot of its host.
-  script(`accept -- served ${rows(130, 134)}`, needs.engines),
   // libvirt. The guide has BMCs with a watchdog level.
   script(`accept -- sites ${rows(4)}`, needs.hosts('libvirt-daemon-system')),
   onDebian13(script('accept -- install')),
   onDebian13(script('accept -- setup-postgres --row 1')),
   script('accept -- postgres --once', needs.peers),
   script('accept -- blackouts --blackouts 5', needs.peers),
-  // The virtual machines have a higher CPU priority, and would starve other tests.
-  script(`accept -- volume ${rows(1, 2, 3)}`, needs.machines, { alone: 'last' }),
+  // A failed standby disk, growth, a repair, a new link, a power cut, an outdated copy and a split brain.
+  onKernels(`volume ${rows(2, 6, 7, 10, 17, 18, 19)}`),
+  // A new node, and new addresses.
+  onKernels(`volume ${rows(26, 27)}`),
+  onKernels(`setup-service ${rows(1, 2)}`),
+  onKernels('setup-etcd'),
+];
+
+const program = (minutes, name, prerequisite) =>
+  script(name, prerequisite, { minutes, phase: 'last' });
+const served = (minutes, column, prerequisite) =>
+  program(minutes, `accept -- served --column ${column}`, prerequisite);
+
+/** These cover what differs between Debian 12 and 13: systemd, OpenSSH and the package manager. */
+const REPEATED_FILES = /hosts\/(daemon-unit|join|units\/unit-types)\.release\./;
+
+/**
+ * The fixed tests that `npm run test:release -- --all` adds.
+ *
+ * @type {Step[]}
+ */
+export const EXTENDED_STEPS = [
+  ...filesOf('extended'),
+  ...FILES.filter(({ source }) => REPEATED_FILES.test(source))
+    .map(testFile)
+    .map(onDebian13),
+  program(4, 'sim:mutants'),
+  // Unlike the runs of the search, this one also detects an injected bug.
+  program(3, 'accept -- power-cuts --cuts 6 --seed 1'),
+  program(6, 'accept -- switch-reboots', needs.peers),
+  program(5, 'accept -- estimates', needs.hosts()),
+  program(20, 'accept -- setup-postgres', needs.hosts('postgresql')),
+  program(10, 'accept -- analyze', needs.peers),
+  program(6, 'accept -- agents', needs.peers),
+  program(9, 'accept -- ra-test', needs.peers),
+  program(6, 'accept -- services', needs.hosts('samba')),
+  program(4, 'accept -- ansible', needs.ansible),
+  program(15, 'accept -- rollout', needs.ansible),
+  program(10, 'example:postgres', needs.peers),
+  program(10, 'compare:scheduler', needs.peersAndCases),
+  program(40, 'accept -- kubernetes', needs.kubernetes),
+  program(10, 'example:drbd-kubernetes', needs.kubernetes),
+  program(35, 'accept -- volume', needs.kernels),
+  program(5, 'accept -- setup-service', needs.kernels),
+  program(15, 'accept -- migration', needs.kernels),
+  program(8, 'accept -- drbd-guide', needs.kernels),
+  program(5, 'accept -- vm', needs.kernels),
+  program(5, 'example:nfs', needs.kernels),
+  onOldestNode(program(20, 'test:system', needs.hosts())),
+  served(30, 'nginx', needs.hosts('nginx')),
+  served(35, 'postgres', needs.hosts('postgresql')),
+  served(25, 'load', needs.hosts('postgresql')),
+  served(25, 'haproxy', needs.engines),
+  served(60, 'mariadb --at-once 2', needs.kernels),
+  served(60, 'compose --at-once 2', needs.kernels),
+  served(70, 'vm --at-once 2', needs.kernels),
+  served(25, 'week --at-once 2', needs.engines),
+  served(15, 'timed', needs.engines),
+  program(15, 'accept -- sites', needs.hosts('libvirt-daemon-system')),
+  program(92, 'accept -- soak', needs.peers),
 ];
 
 const turn = (minutes, name, prerequisite) => script(name, prerequisite, { minutes });
 const simulation = (options) =>
   script(`sim -- ${options} --from SEED`, needs.nothing, { minutes: 2, takesMinutes: true });
 
-/** @type {Step[]} */
+/**
+ * Every command has the word SEED.
+ *
+ * @type {Step[]}
+ */
 export const SEARCH_STEPS = [
   simulation('--fast --seeds 500'),
   simulation('--seeds 250'),
@@ -145,48 +208,4 @@ export const SEARCH_STEPS = [
   ),
   turn(15, 'accept -- blackouts --blackouts 10 --seed SEED', needs.peers),
   turn(5, 'compare:tools -- --count 2000 --seed SEED', needs.peers),
-  // The remaining steps have no seed. Most of them vary through the timing of real programs.
-  turn(4, 'sim:mutants'),
-  // Unlike the longer run, this one also detects an injected bug.
-  turn(3, 'accept -- power-cuts --cuts 6 --seed 1'),
-  turn(6, 'accept -- switch-reboots', needs.peers),
-  turn(5, 'accept -- estimates', needs.hosts()),
-  turn(10, `accept -- setup-postgres ${rows(1, 5, 7, 8)}`, needs.hosts('postgresql')),
-  turn(10, `accept -- setup-postgres ${rows(2, 3, 4, 6)}`, needs.hosts('postgresql')),
-  turn(10, 'accept -- analyze', needs.peers),
-  turn(6, 'accept -- agents', needs.peers),
-  turn(9, 'accept -- ra-test', needs.peers),
-  turn(6, 'accept -- services', needs.hosts('samba')),
-  turn(4, 'accept -- ansible', needs.ansible),
-  turn(15, 'accept -- rollout', needs.ansible),
-  turn(10, 'example:postgres', needs.peers),
-  turn(10, 'compare:scheduler', needs.peersAndCases),
-  turn(40, 'accept -- kubernetes', needs.kubernetes),
-  turn(10, 'example:drbd-kubernetes', needs.kubernetes),
-  turn(25, `accept -- volume ${rows(1, 4, 8)}`, needs.machines),
-  turn(25, `accept -- volume ${rows(1, 5, 6, 7)}`, needs.machines),
-  turn(20, `accept -- volume ${rows(1, 9, 10)}`, needs.machines),
-  turn(25, 'accept -- vm', needs.machines),
-  turn(25, 'accept -- package', needs.machines),
-  turn(25, 'accept -- setup-service', needs.machines),
-  turn(25, 'accept -- setup-etcd', needs.machines),
-  turn(90, 'accept -- disks', needs.machines),
-  turn(60, 'accept -- migration', needs.machines),
-  turn(15, 'example:nfs', needs.machines),
-  onOldestNode(turn(20, 'test:system', needs.hosts())),
-  turn(30, 'accept -- served --column nginx', needs.hosts('nginx')),
-  turn(35, 'accept -- served --column postgres', needs.hosts('postgresql')),
-  turn(25, 'accept -- served --column load', needs.hosts('postgresql')),
-  turn(25, 'accept -- served --column haproxy', needs.engines),
-  turn(35, 'accept -- served --column mariadb', needs.engines),
-  turn(35, 'accept -- served --column compose', needs.engines),
-  turn(35, 'accept -- served --column vm', needs.engines),
-  turn(25, 'accept -- served --column week --at-once 2', needs.engines),
-  turn(15, 'accept -- served --column timed', needs.engines),
-  turn(15, 'accept -- sites', needs.hosts('libvirt-daemon-system')),
-  turn(92, 'accept -- soak', needs.peers),
-  ...filesOf('search'),
-  ...FILES.filter(({ source }) => source.startsWith('test/system/hosts/')).map((file) =>
-    onDebian13(testFile(file)),
-  ),
 ];

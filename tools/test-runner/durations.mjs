@@ -12,7 +12,7 @@ const DEFAULTS = {
   slow: [4, 4],
   system: [10, 6],
   release: [300, 180],
-  search: [480, 300],
+  extended: [480, 300],
 };
 const COMMITTED_SECONDS_MIN = 0.5;
 

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, workspaceDirectories } from '../build/workspaces.mjs';
 
-export const SUITES = ['unit', 'slow', 'system', 'release', 'search'];
+export const SUITES = ['unit', 'slow', 'system', 'release', 'extended'];
 
 /** Slow tests are unit tests that `npm test` omits. Both kinds share their workers, and need no isolation. */
 export const isUnitSuite = (suite) => suite === 'unit' || suite === 'slow';
@@ -25,6 +25,6 @@ function filesBelow(owner, directory) {
       source: `${directory}/${name}`,
       compiled: `${owner}/dist-test/${name.replace(/\.ts$/, '.js')}`,
       owner,
-      suite: /\.(slow|system|release|search)\.test\.ts$/.exec(name)?.[1] ?? 'unit',
+      suite: /\.(slow|system|release|extended)\.test\.ts$/.exec(name)?.[1] ?? 'unit',
     }));
 }

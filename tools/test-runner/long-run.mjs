@@ -1,8 +1,9 @@
 // The command line that `npm run test:release`, `search` and `test:nightly` share.
 import { spawnSync } from 'node:child_process';
+import { shellLine } from '@holdfast/base';
 import { ROOT } from '../build/workspaces.mjs';
 import { readArguments, refuse } from './arguments.mjs';
-import { PREPARATION, RELEASE_STEPS, SEARCH_STEPS } from './catalog.mjs';
+import { EXTENDED_STEPS, PREPARATION, RELEASE_STEPS, SEARCH_STEPS } from './catalog.mjs';
 import { testEnvironment, withBundle } from './environment.mjs';
 import { StepRecords } from './records.mjs';
 import { runReleaseCheck } from './release-check.mjs';
@@ -15,7 +16,6 @@ const RECORDS = {
   release: new StepRecords('.nightly/release'),
   search: new StepRecords('.nightly/search'),
 };
-const STEPS = { release: RELEASE_STEPS, search: SEARCH_STEPS };
 
 /** An option with a `part` exists only in the commands that run this part. */
 const OPTIONS = {
@@ -25,6 +25,11 @@ const OPTIONS = {
     default: '60',
     value: 'N',
     text: 'Search for N minutes (default: 60).',
+  },
+  all: {
+    part: 'release',
+    type: 'boolean',
+    text: 'Add the extended tests, which take about 15 hours.',
   },
   resume: {
     part: 'release',
@@ -38,11 +43,24 @@ const OPTIONS = {
     value: 'N/COUNT',
     text: 'Run one of COUNT shares of the steps.',
   },
-  list: { type: 'boolean', text: "Print each step's last result and missing prerequisites." },
+  list: {
+    type: 'boolean',
+    text: "Print each step's last result, last pass and missing prerequisites.",
+  },
   help: { type: 'boolean', short: 'h', text: 'Print this text.' },
 };
 
 /** @typedef {{ script: string, summary: string, parts: ('release' | 'search')[] }} LongRun */
+
+function requireMatch(pattern, steps, script) {
+  const matches = ({ name }) => name.includes(pattern);
+  if (steps.some(matches)) return;
+  refuse(
+    EXTENDED_STEPS.some(matches)
+      ? `Only extended tests have "${pattern}" in their name. To run them: npm run test:release -- --all ${shellLine(pattern)}`
+      : `No step has "${pattern}" in its name. To list the steps: npm run ${script} -- --list. To list the benchmarks: npm run bench`,
+  );
+}
 
 /** @param {LongRun} run */
 function readRequest({ script, summary, parts }) {
@@ -61,10 +79,15 @@ function readRequest({ script, summary, parts }) {
   const minutes = Number(options.minutes ?? 1);
   if (!(minutes >= 1 && minutes <= MINUTES_MAX))
     refuse(`--minutes: expected a number from 1 to ${MINUTES_MAX}, found "${options.minutes}"`);
-  const names = parts.flatMap((part) => STEPS[part].map(({ name }) => name));
-  for (const pattern of patterns.filter((each) => !names.some((name) => name.includes(each))))
-    refuse(
-      `No step has "${pattern}" in its name. To list the steps: npm run ${script} -- --list. To list the benchmarks: npm run bench`,
+  const offered = {
+    release: options.all ? [...RELEASE_STEPS, ...EXTENDED_STEPS] : RELEASE_STEPS,
+    search: SEARCH_STEPS,
+  };
+  for (const pattern of patterns)
+    requireMatch(
+      pattern,
+      parts.flatMap((part) => offered[part]),
+      script,
     );
   const [shard, shardCount] = (/^(\d+)\/(\d+)$/.exec(options.shard) ?? []).slice(1).map(Number);
   if (!(shard >= 1 && shard <= shardCount))
@@ -72,7 +95,7 @@ function readRequest({ script, summary, parts }) {
       `--shard: expected N/COUNT with N from 1 to COUNT, such as 2/8, found "${options.shard}"`,
     );
   const select = (part) =>
-    (parts.includes(part) ? STEPS[part] : [])
+    (parts.includes(part) ? offered[part] : [])
       .filter(({ name }) => patterns.length === 0 || patterns.some((each) => name.includes(each)))
       .filter((_step, index) => index % shardCount === shard - 1);
   const steps = { release: select('release'), search: select('search') };
@@ -81,11 +104,10 @@ function readRequest({ script, summary, parts }) {
   return { ...options, minutes, steps };
 }
 
-async function prepare(env, limitMs) {
+async function prepare(env) {
   if (PREPARATION.needs()) return;
   print(`preparing ${PREPARATION.name}, which takes several minutes the first time`);
-  const { isPassed, isTimedOut } = await runStep(PREPARATION, { env, limitMs });
-  if (!isPassed && !isTimedOut)
+  if (!(await runStep(PREPARATION, { env })).isPassed)
     refuse(
       'The preparation failed; see above. It needs the full Git history and the npm registry.',
     );
@@ -104,11 +126,7 @@ async function checkRelease({ steps, resume, record }, env) {
 
 function search({ steps, minutes }, env) {
   const endsAt = performance.now() + minutes * 60_000;
-  let preparation;
-  // Only the test files need the preparation, and a short search runs none.
-  const prepareFor = ({ file }) =>
-    file && (preparation ??= prepare(env, endsAt - performance.now()));
-  return runSearch(steps.search, { records: RECORDS.search, env, endsAt, prepare: prepareFor });
+  return runSearch(steps.search, { records: RECORDS.search, env, endsAt });
 }
 
 /** Returns true if the run has passed. */
@@ -147,7 +165,9 @@ export async function runLongRun(run) {
   const isSearching = run.parts.includes('search');
   if (isSearching) outcomes.push(...(await search(request, env)));
   // A finding of the search blocks the release.
-  else if (request.steps.release.length === RELEASE_STEPS.length)
+  else if (RELEASE_STEPS.every((step) => request.steps.release.includes(step))) {
     outcomes.push(...openFindings(SEARCH_STEPS, RECORDS.search));
+    print(`\nExtended tests (--all): ${RECORDS.release.describeAge(EXTENDED_STEPS)}`);
+  }
   process.exitCode = printSummary(outcomes, isSearching) ? 0 : 1;
 }

@@ -4,7 +4,7 @@ import { missing } from '../../packages/base/dist-test/needs.js';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
 
-export { missingForMachines as machines } from '../../test/dist-test/acceptance/vm/missing.js';
+export { missingKernelHosts as kernels } from '../../test/harness/dist/systemd-hosts.js';
 export { missingEngines as engines } from '../../test/harness/dist/engines.js';
 export { missingKubernetesHosts as kubernetes } from '../../test/harness/dist/kubernetes-hosts.js';
 

@@ -8,6 +8,9 @@ import { describeStep, readTestResults, runStep } from './steps.mjs';
 
 /** @typedef {import('./catalog.mjs').Step} Step */
 
+const describePass = ({ pass }) =>
+  pass === undefined ? 'never passed' : `last passed on ${pass.at.slice(0, 10)} at ${pass.commit}`;
+
 export class StepRecords {
   #directory;
 
@@ -36,7 +39,7 @@ export class StepRecords {
   }
 
   /**
-   * Returns a line with the last result of the step, and its missing prerequisites.
+   * Returns a line with the last result of the step, its last pass in a release check, and its missing prerequisites.
    *
    * @param {Step} step
    */
@@ -45,8 +48,21 @@ export class StepRecords {
     const state =
       last?.wallMs === undefined
         ? `${'not run'.padEnd(18)}${step.name}`
-        : `${describeStep(last)} (${last.commit ?? `seed ${last.seed}`})`;
+        : `${describeStep(last)} (${last.seed === undefined ? describePass(last) : `seed ${last.seed}`})`;
     return `${state}  ${step.needs() || ''}`.trimEnd();
+  }
+
+  /**
+   * Returns a sentence that says how long the steps have gone without a pass.
+   *
+   * @param {Step[]} steps
+   */
+  describeAge(steps) {
+    const days = steps.flatMap((step) => this.last(step)?.pass?.at.slice(0, 10) ?? []).sort();
+    const oldest = days.length === 0 ? '' : ` The oldest pass of the others is from ${days[0]}.`;
+    return days.length === steps.length
+      ? `All ${steps.length} have passed since ${days[0]}.`
+      : `${steps.length - days.length} of ${steps.length} have never passed in this checkout.${oldest}`;
   }
 
   /**

@@ -1,8 +1,8 @@
 // The release check: runs each step once, most of them in parallel.
 import { durationOf, recordDurations } from './durations.mjs';
 import { runQueue } from './queue.mjs';
-import { print } from './report.mjs';
-import { describeStep, logTail } from './steps.mjs';
+import { isAllowedSkip, print } from './report.mjs';
+import { describeStep, hungMsOf, logTail } from './steps.mjs';
 
 const PROGRESS_INTERVAL_MS = 60_000;
 
@@ -25,7 +25,9 @@ const durationKey = ({ file, name }) => file?.source ?? name;
 function earlierPass(step, { records, commit, isResuming }) {
   if (!isResuming || commit === '' || commit.endsWith('-dirty')) return undefined;
   const last = records.last(step);
-  return last?.isPassed && last.commit === commit && last.skipped.length === 0 ? last : undefined;
+  return last?.isPassed && last.commit === commit && last.skipped.every(isAllowedSkip)
+    ? last
+    : undefined;
 }
 
 /** @returns {Promise<Outcome & { text: string }>} */
@@ -36,11 +38,12 @@ async function checkStep(step, options) {
   const earlier = earlierPass(step, options);
   if (earlier) return { ...earlier, step, text: `${describeStep(earlier)} (earlier run)` };
   const log = records.path(step, '.log');
-  if (step.alone) report(`running ${step.name} (log: ${log})`);
-  const result = await records.run(step, { env, log });
-  records.store(step, { ...result, commit });
-  if (result.isPassed && result.skipped.length === 0)
-    recordDurations([{ ...result, name: durationKey(step) }], isRecording);
+  if (step.phase !== undefined) report(`running ${step.name} (log: ${log})`);
+  const result = await records.run(step, { env, log, limitMs: hungMsOf(step) });
+  const isComplete = result.isPassed && result.skipped.every(isAllowedSkip);
+  const pass = isComplete ? { commit, at: new Date().toISOString() } : records.last(step)?.pass;
+  records.store(step, { ...result, commit, pass });
+  if (isComplete) recordDurations([{ ...result, name: durationKey(step) }], isRecording);
   const text = [describeStep(result), ...(result.isPassed ? [] : [logTail(log)])].join('\n');
   return { ...result, step, log, text };
 }
@@ -68,14 +71,14 @@ export async function runReleaseCheck(steps, options) {
     report(`${position()} ${outcome.text}`);
     progress.refresh();
   };
-  const phase = (alone) => steps.filter((step) => step.alone === alone);
+  const phase = (name) => steps.filter((step) => step.phase === name);
+  const jobOf = (step) => ({
+    ...durationOf(durationKey(step), step.file?.suite ?? 'release'),
+    run: () => run(step),
+  });
   for (const step of phase('first')) await run(step);
-  await runQueue(
-    phase(undefined).map((step) => ({
-      ...durationOf(durationKey(step), 'release'),
-      run: () => run(step),
-    })),
-  );
+  await runQueue(phase(undefined).map(jobOf));
+  await runQueue(phase('kernels').map(jobOf));
   for (const step of phase('last')) await run(step);
   clearInterval(progress);
   return outcomes;

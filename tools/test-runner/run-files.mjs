@@ -16,7 +16,7 @@ const FILE_MS_MAX = {
   slow: 600_000,
   system: 600_000,
   release: 3_600_000,
-  search: 3_600_000,
+  extended: 3_600_000,
 };
 /** After its last file, a worker only has to run its teardown and exit. */
 const EXIT_MS_MAX = 60_000;

@@ -6,7 +6,7 @@ import { startProcess } from './processes.mjs';
 import { formatSeconds } from './report.mjs';
 
 /** A step that takes longer is considered hung. */
-const STEP_MS_MAX = 3_600_000;
+export const hungMsOf = ({ minutes }) => (minutes === undefined ? 60 : 3 * minutes + 10) * 60_000;
 
 /** @typedef {{ name: string, isPassed: boolean, isTimedOut?: boolean, wallMs: number, cpuMs?: number }} StepResult */
 
@@ -19,7 +19,7 @@ const STEP_MS_MAX = 3_600_000;
  */
 export async function runStep(
   { name, command, isolation = 'full' },
-  { env, log, limitMs = STEP_MS_MAX },
+  { env, log, limitMs = hungMsOf({}) },
 ) {
   const startedAt = performance.now();
   if (log !== undefined) mkdirSync(dirname(resolve(ROOT, log)), { recursive: true });

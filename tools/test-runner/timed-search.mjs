@@ -1,15 +1,13 @@
 // The search: steps take turns with new seeds until the time is up.
 import { randomInt } from 'node:crypto';
 import { print } from './report.mjs';
-import { describeStep, logTail } from './steps.mjs';
+import { describeStep, hungMsOf, logTail } from './steps.mjs';
 
 const MINUTE_MS = 60_000;
 /** The fixed tests use lower seeds, and the programs accept nine digits. */
 const FIRST_SEEDS = [1_000_000, 900_000_000];
 /** No turn uses more consecutive seeds. */
 const SEEDS_PER_TURN = 10_000;
-/** A turn that takes longer is considered hung. */
-const hungMsOf = ({ minutes }) => (3 * minutes + 10) * MINUTE_MS;
 /** A shortened simulation needs this long to start, and to finish its last seeds. */
 const MARGIN_MS = 15_000;
 
@@ -20,7 +18,6 @@ const MARGIN_MS = 15_000;
  * @property {import('./records.mjs').StepRecords} records
  * @property {NodeJS.ProcessEnv} env
  * @property {number} endsAt The deadline, on the clock of `performance.now()`.
- * @property {(step: Step) => Promise<void>} [prepare] Called before each turn.
  * @property {(text: string) => void} [report]
  */
 
@@ -101,7 +98,7 @@ export function openFindings(steps, records) {
  * @returns {Promise<import('./release-check.mjs').Outcome[]>}
  */
 export async function runSearch(steps, options) {
-  const { records, endsAt, prepare, report = print } = options;
+  const { records, endsAt, report = print } = options;
   const outcomes = steps
     .map((step) => ({ step, skipped: [{ reason: step.needs() }] }))
     .filter(({ skipped: [{ reason }] }) => reason);
@@ -110,13 +107,11 @@ export async function runSearch(steps, options) {
   for (;;) {
     const step = nextStep([...candidates], records, endsAt - performance.now());
     if (step === undefined) break;
-    await prepare?.(step);
     const outcome = await takeTurn(step, options);
     if (outcome === undefined) break;
     waiting.delete(step);
     if (outcome.isPassed) outcomes.push(outcome);
-    // Only a new seed justifies a second turn in the same search.
-    if (!outcome.isPassed || !step.command.includes('SEED')) candidates.delete(step);
+    else candidates.delete(step);
   }
   if (waiting.size > 0) {
     const needed = [...waiting].map(({ minutes }) => Math.floor(minutes) + 1);

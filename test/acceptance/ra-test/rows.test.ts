@@ -7,7 +7,7 @@ import { ROWS } from './rows.ts';
 const OWN = fileURLToPath(new URL('../../../../agents/ocf/holdfast', import.meta.url));
 
 void t.test('every Holdfast agent has a row', (t) => {
-  // The Compose agent needs an engine, so agent-conformance.search.test.ts runs `crm ra test` on a test host.
+  // The Compose agent needs an engine, so agent-conformance.extended.test.ts runs `crm ra test` on a test host.
   // `crm ra test` cannot judge the vm agent, whose process belongs to libvirt; see test/system/hosts/guests.
   for (const name of readdirSync(OWN).filter((each) => each !== 'compose' && each !== 'vm'))
     t.ok(

@@ -1,4 +1,4 @@
-/** Assigns each combination of a case and a release to either the release check or the search. */
+/** Assigns each combination of a case and a release to either the release check or the extended tests. */
 import t, { type Test } from 'tap';
 import {
   builtRelease,
@@ -24,7 +24,7 @@ type Case = {
   readonly run: (t: Test, old: string, version: string) => Promise<void>;
   /** The releases to which the case applies. Default: all. */
   readonly releases?: readonly Release[];
-  /** The versions that the release check runs. Default: all. The search file of the group runs the others. */
+  /** The versions that the release check runs. Default: all. The extended file of the group runs the others. */
   readonly checked?: readonly string[];
 };
 
@@ -82,7 +82,7 @@ const CASES: Readonly<Record<Group, readonly Case[]>> = {
   ],
 };
 
-export function runCases(group: Group, suite: 'release' | 'search'): void {
+export function runCases(group: Group, suite: 'release' | 'extended'): void {
   for (const { name, run, releases = RELEASES, checked } of CASES[group]) {
     for (const release of releases) {
       const isChecked = checked?.includes(release.version) ?? true;

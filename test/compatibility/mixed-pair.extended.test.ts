@@ -1,4 +1,4 @@
 /** Repeats mixed-pair.release.test.ts with the remaining releases. */
 import { runCases } from './cases/table.ts';
 
-runCases('services', 'search');
+runCases('services', 'extended');

@@ -1,4 +1,4 @@
 /** Repeats features.release.test.ts with the remaining releases. */
 import { runCases } from './cases/table.ts';
 
-runCases('features', 'search');
+runCases('features', 'extended');

@@ -38,6 +38,8 @@ const WITHOUT_VOLUME: Readonly<Record<string, readonly string[]>> = {
   'setup update': ['units/recovery.release'],
 };
 
+const CHANGING_ONLY_SETTINGS = ['corosync reload', 'web enable', 'web heartbeat'];
+
 const { RELEASE_STEPS } = (await import(join(CHECKOUT, 'tools/test-runner/catalog.mjs'))) as {
   RELEASE_STEPS: readonly Step[];
 };
@@ -55,7 +57,10 @@ function riskyCommands(): readonly string[] {
 }
 
 void t.test('each risky command is listed', (t) => {
-  const listed = Object.keys({ ...ON_REAL_DRBD, ...WITHOUT_VOLUME });
+  const listed = [
+    ...Object.keys({ ...ON_REAL_DRBD, ...WITHOUT_VOLUME }),
+    ...CHANGING_ONLY_SETTINGS,
+  ];
   t.same(riskyCommands().toSorted(), listed.toSorted());
   t.end();
 });

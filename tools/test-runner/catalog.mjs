@@ -193,6 +193,7 @@ export const SEARCH_STEPS = [
   simulation('--fast --seeds 200 --outages 5'),
   simulation('--fast --seeds 200 --exercise blackouts'),
   simulation('--fast --seeds 250 --exercise technician'),
+  simulation('--fast --seeds 30 --exercise advice'),
   simulation('--fast --seeds 50 --exercise ticket-merges'),
   simulation('--fast --seeds 50 --exercise lease-expiry'),
   simulation('--fast --seeds 50 --exercise lone-starts'),

@@ -257,3 +257,10 @@ export {
   keepCibDataRecords,
   withoutCibDataRecords,
 } from './records/keep-records.ts';
+export {
+  dataProtectionOf,
+  deleteConstraintsCommand,
+  findDataProtection,
+  OUTDATED_COPY_ADVICE,
+  QUORUM_OVERRIDE_LOSS,
+} from './records/protection.ts';

@@ -6,6 +6,7 @@ import {
   guardCibDataRecords,
   keepCibDataRecords,
   parseXml,
+  verifyConfiguration,
   withoutCibDataRecords,
 } from '@holdfast/cib';
 import t from 'tap';
@@ -81,5 +82,22 @@ void t.test('a removed node takes its records with it, unless several nodes are 
     );
   t.same(labels(a), ['postgres-db-data of a']);
   t.same(labels(''), ['postgres-db-data of a', 'postgres-db-data of b']);
+  t.end();
+});
+
+void t.test('the removal of a node with records states the loss', (t) => {
+  const [a = '', b = ''] = ['a', 'b'].map((name) => node(pair('postgres-db-data', 'x'), name));
+  const { loss } = guardCibDataRecords(cib({ nodes: a + b }), cib({ nodes: a }));
+  t.match(loss, /postgres-db-data of b\. .* are lost/);
+  t.end();
+});
+
+void t.test('the constraint of a deleted volume is not described as useless', (t) => {
+  const rule = '<rule id="own-r0-rule-disks" role="Master" score="-INFINITY"/>';
+  const constraints = `<rsc_location rsc="disks" id="own-r0-disks">${rule}</rsc_location>`;
+  const resources = '<primitive id="web" class="ocf" provider="holdfast" type="dummy"/>';
+  const after = keepCibDataRecords(cib({ constraints }), cib({ resources })).cib;
+  const fault = verifyConfiguration(after).find(({ attribute }) => attribute === 'rsc-pattern');
+  t.match(fault?.what, /writes can be lost/);
   t.end();
 });

@@ -18,8 +18,15 @@ export function findFencedClone(constraint: XmlElement, cib: XmlElement): string
   return findWith(
     ({ attributes: { name, value = '' } }) =>
       name === 'drbd_resource' &&
-      constraint.attributes['id'] === `${DRBD_FENCE_PREFIX}${value}-${clone}`,
+      isNamedAfter(constraint.attributes['id'] ?? '', `${value}-${clone}`),
   )?.attributes['id'];
+}
+
+/** With the default prefix, the comparison is exact, because the name of one DRBD resource may end with another's. */
+function isNamedAfter(id: string, suffix: string): boolean {
+  return id.startsWith(DRBD_FENCE_PREFIX)
+    ? id === DRBD_FENCE_PREFIX + suffix
+    : id.endsWith(`-${suffix}`);
 }
 
 /**

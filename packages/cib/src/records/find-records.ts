@@ -4,6 +4,7 @@
  * again.
  */
 import { cibConfigurationElement } from '../change/cib-change.ts';
+import { parseRole } from '../model/literals.ts';
 import { childElements, everyElement, firstChild } from '../xml/walk.ts';
 import type { XmlElement } from '../xml/xml.ts';
 
@@ -14,6 +15,22 @@ export const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
 const NODE_RECORD = /^holdfast-record-|^postgres-.+-(data|system|adopt)$|-data-status$/;
 /** The cluster property in which the MySQL, MariaDB and Redis agents name the primary. */
 const CLUSTER_RECORD = /_REPL_INFO$/;
+
+type RuleHead = Readonly<Partial<Record<'id' | 'role' | 'score', string | undefined>>>;
+
+export function isNodeRecordName(name: string): boolean {
+  return NODE_RECORD.test(name);
+}
+
+/** A handler that runs with `--id-prefix` is recognized by its IDs: `PREFIX-CLONE`, and `PREFIX-rule-CLONE` for the ban. */
+export function isDrbdFenceConstraint(id: string, rules: readonly RuleHead[]): boolean {
+  const isHandlerRule = ({ id: ruleId = '', role, score }: RuleHead): boolean =>
+    score === '-INFINITY' &&
+    parseRole(role) === 'Promoted' &&
+    ruleId !== id &&
+    ruleId.replace('-rule-', '-') === id;
+  return id.startsWith(DRBD_FENCE_PREFIX) || rules.some(isHandlerRule);
+}
 
 export type AttributeRecord = {
   readonly kind: 'attribute';
@@ -38,7 +55,7 @@ export type CibDataRecord = AttributeRecord | ConstraintRecord;
 /** Returns the records of `cib`. A resource in `other` also identifies records, because it may be about to return. */
 export function findCibDataRecords(cib: XmlElement, other = cib): readonly CibDataRecord[] {
   const isNodeRecord = (name: string): boolean =>
-    NODE_RECORD.test(name) || isPafScore(name, cib) || isPafScore(name, other);
+    isNodeRecordName(name) || isPafScore(name, cib) || isPafScore(name, other);
   return [
     ...sectionElements(cib, 'nodes').flatMap((node) =>
       attributeRecords(childElements(node, 'instance_attributes'), node, isNodeRecord),
@@ -48,7 +65,8 @@ export function findCibDataRecords(cib: XmlElement, other = cib): readonly CibDa
     ),
     ...sectionElements(cib, 'constraints').flatMap((element) => {
       const { id = '' } = element.attributes;
-      return id.startsWith(DRBD_FENCE_PREFIX)
+      const rules = childElements(element, 'rule').map(({ attributes }) => attributes);
+      return isDrbdFenceConstraint(id, rules)
         ? [{ kind: 'constraint', label: id, element } as const]
         : [];
     }),

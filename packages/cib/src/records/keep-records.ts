@@ -11,7 +11,12 @@ import {
   sectionElements,
 } from './find-records.ts';
 
-export type CibWithRecords = { readonly cib: XmlElement; readonly warnings: readonly string[] };
+export type CibWithRecords = {
+  readonly cib: XmlElement;
+  readonly warnings: readonly string[];
+  /** The one of `warnings` that states the possible loss, if the change removes or overrides records. */
+  readonly loss?: string;
+};
 
 /** Every warning about records starts with this text. */
 export const DATA_RECORD_WARNING = 'data records ';
@@ -34,16 +39,21 @@ export function guardCibDataRecords(current: XmlElement, proposed: XmlElement): 
     return withRecords(current, proposed, records);
   const rest = (cib: XmlElement, omitted: readonly CibDataRecord[]): XmlElement =>
     cibConfigurationElement(withoutRecords(cib, omitted));
-  if (sameXml(rest(current, records), rest(proposed, offered))) {
-    const warning = `${DATA_RECORD_WARNING}were changed: ${labelsOf(changed)}. If an outdated copy is promoted as a result, the writes that it lacks are lost`;
-    return { cib: proposed, warnings: changed.length === 0 ? [] : [warning] };
-  }
+  if (sameXml(rest(current, records), rest(proposed, offered)))
+    return withLoss({ cib: proposed, warnings: [] }, changed);
   const nodes = sectionElements(proposed, 'nodes');
   const removed = sectionElements(current, 'nodes').filter((node) => !findNode(nodes, node));
   const isRemoved = (record: CibDataRecord): boolean =>
     removed.length === 1 && record.kind === 'attribute' && record.node === removed[0];
   const kept = records.filter((record) => !isRemoved(record));
-  return withRecords(current, proposed, kept);
+  return withLoss(withRecords(current, proposed, kept), records.filter(isRemoved));
+}
+
+/** The text suits both a client that warns before it sends the change, and the receipt. */
+function withLoss(result: CibWithRecords, lost: readonly CibDataRecord[]): CibWithRecords {
+  if (lost.length === 0) return result;
+  const loss = `${DATA_RECORD_WARNING}identify outdated copies, and this change removes or overrides ${labelsOf(lost)}. If an outdated copy is promoted as a result, the writes that it lacks are lost`;
+  return { ...result, warnings: [...result.warnings, loss], loss };
 }
 
 /** Returns the configuration without records, for a cluster whose data they do not describe. */

@@ -6,7 +6,11 @@ import { compilePosixRegex, POSIX_REGEX_LIMITS } from '../rules/posix-regex.ts';
 import { namesMatchingPattern, PATTERN_STEPS_MAX } from '../rules/posix-regex-search.ts';
 import { configuredNodeNames } from '../model/node-names.ts';
 import type { Configuration, Constraint, FencingLevel, ResourceSet } from '../model/model.ts';
+import { dataProtectionOf } from '../records/protection.ts';
 import type { WorkBudget } from '../work-budget.ts';
+
+const IDLE_RECORD =
+  ', but records that a copy of a DRBD volume is outdated; if you delete it and the volume returns, writes can be lost';
 
 type Mention = {
   readonly attribute: string;
@@ -55,10 +59,13 @@ function checkPatterns({
   const names = nodes.map(({ name }) => name);
   const budget = { stepsLeft: PATTERN_STEPS_MAX };
   const faults = [
-    ...constraints.flatMap(({ id, what }) => {
+    ...constraints.flatMap((constraint) => {
+      const { id, what } = constraint;
       if (what.kind !== 'pattern') return [];
       const pattern = what.pattern.replace(/^!/, '');
-      return checkPattern({ element: id, attribute: 'rsc-pattern', value: pattern }, ids, budget);
+      const place = { element: id, attribute: 'rsc-pattern', value: pattern };
+      const isRecord = dataProtectionOf(constraint) === 'outdated-copy';
+      return checkPattern(place, ids, budget, isRecord ? IDLE_RECORD : undefined);
     }),
     ...fencingLevels.flatMap(({ id, target }) => {
       if (target.kind !== 'pattern') return [];
@@ -81,6 +88,7 @@ function checkPattern(
   place: Pick<CibFault, 'element' | 'attribute' | 'value'>,
   names: readonly string[],
   budget: WorkBudget,
+  consequence = ' and has no effect',
 ): readonly CibFault[] {
   if (budget.stepsLeft < 0) return [];
   const pattern = compilePosixRegex(place.value);
@@ -91,7 +99,7 @@ function checkPattern(
   const matching = namesMatchingPattern(pattern, names, budget);
   if (matching?.length !== 0 || names.length === 0) return [];
   const kind = place.attribute === 'target-pattern' ? 'node' : 'top-level resource';
-  const what = `matches no ${kind} and has no effect`;
+  const what = `matches no ${kind}${consequence}`;
   return [{ ...place, severity: 'warning', what }];
 }
 

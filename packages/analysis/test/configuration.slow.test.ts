@@ -4,6 +4,7 @@ import { changeChild, parseXml } from '@holdfast/cib';
 import { planAnalysis } from '#src/analyze.js';
 import { formatAnalysis, formatStory } from '#src/report/text.js';
 import {
+  analysisOf,
   cibOf,
   designOf,
   PDU,
@@ -144,5 +145,18 @@ primitive two stonith:fence_virsh params ip=${second} pcmk_host_list=hatwo`;
   };
   t.equal(afterPowerLoss('kvm1'), 'fails over in N s');
   t.match(afterPowerLoss('kvm2'), /operator/);
+  t.end();
+});
+
+void t.test("no advice deletes DRBD's fence constraint", (t) => {
+  const fence =
+    'location drbd-fence-by-handler-data-mirrors mirrors rule $role=Promoted -inf: #uname ne haone\n';
+  const fixFor = (more: string) => {
+    const plan = planOf({ crm: `${REPLICATED_DISK}${PDU}${fence}${more}` });
+    const rows = plan.rows.filter(({ failures }) => failures[0]?.id === 'power:haone');
+    return analysisOf({ ...plan, rows, restarts: [] }).weakPoints[0]?.fix;
+  };
+  t.match(fixFor(''), { text: /loses the writes.*restore the replication link/, commands: [] });
+  t.same(fixFor('location never files -inf: hatwo')?.commands, ['crm configure delete never']);
   t.end();
 });

@@ -99,3 +99,11 @@ void t.test('an option that a message recommends on its own belongs to the comma
   t.same(errors, []);
   t.end();
 });
+
+void t.test('only one function suggests the deletion of a constraint', (t) => {
+  const files = literals
+    .filter(({ text }) => /configure (delete|erase) \$\{/.test(text))
+    .map(({ file }) => file);
+  t.same(files, ['packages/cib/src/records/protection.ts']);
+  t.end();
+});

@@ -1,6 +1,13 @@
 /** Explains why the scheduler would not recover a service on any other node. */
 import { type NodeName, OCF } from '@holdfast/base';
-import { type Cib, type LocationConstraint, manualMoveKind, type Rule } from '@holdfast/cib';
+import {
+  type Cib,
+  findDataProtection,
+  type LocationConstraint,
+  manualMoveKind,
+  OUTDATED_COPY_ADVICE,
+  type Rule,
+} from '@holdfast/cib';
 import type { DecisionCause, NodeLossOutcome } from '@holdfast/scheduler';
 import {
   type Cluster,
@@ -142,17 +149,20 @@ function obstacleOf(cluster: Cluster, cause: DecisionCause, { id, candidate }: P
   return {
     ...obstacle,
     text: `${id} cannot take over on ${candidate}: ${text}`,
-    fix: attributeFix(cluster, cause, candidate) ?? fix,
+    fix: conditionFix(cluster, cause, candidate) ?? fix,
     ...originOf(cluster, cause, candidate),
   };
 }
 
-/** A rule on an attribute such as `pingd` reports a condition of the node, which deleting the rule would only hide. */
-function attributeFix(
+/** A data record, or a rule on an attribute such as `pingd`, reports a condition that a deletion would only hide. */
+function conditionFix(
   { cib }: Cluster,
   { id }: DecisionCause,
   candidate: NodeName,
 ): string | undefined {
+  const protection = findDataProtection(cib.configuration, id);
+  if (protection === 'outdated-copy') return OUTDATED_COPY_ADVICE;
+  if (protection === 'reads-record') return `wait until the copy on ${candidate} is up to date`;
   const names = new Set(locationOf(cib, id)?.rules.flatMap(attributesOf));
   return names.size === 0
     ? undefined

@@ -171,7 +171,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web runs on haone',
-      '  the cluster does not manage it: ticket constraint needs-a: ticket A is not granted, and loss-policy=freeze',
+      '  the cluster does not manage it: ticket constraint needs-a: ticket A is not granted, and loss-policy=freeze (granting it while another site holds it can corrupt data)',
       'Fix: crm site ticket grant A',
     ],
   },
@@ -187,7 +187,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web is stopped',
-      '  it cannot run: ticket constraint needs-a: ticket A is not granted',
+      '  it cannot run: ticket constraint needs-a: ticket A is not granted (granting it while another site holds it can corrupt data)',
       'Fix: crm site ticket grant A; crm site ticket activate A',
     ],
   },

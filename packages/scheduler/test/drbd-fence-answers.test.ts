@@ -16,6 +16,31 @@ const haone = has({ disk: RUNS, web: RUNS }, { 'master-disk': '10' });
 
 proveAnswers([
   {
+    why: 'a handler with another ID prefix is recognized',
+    about: 'disks',
+    shape: {
+      resources,
+      constraints: constraints.replace(ID, 'own-r0-disks').replace('"rule"', '"own-r0-rule-disks"'),
+      nodes: { hatwo },
+    },
+    answer: [
+      'disks runs on hatwo',
+      `  not promoted on hatwo: ${CAUSE.replace(ID, 'own-r0-disks')}`,
+    ],
+  },
+  {
+    why: 'no command deletes a rule that reads a data record',
+    about: 'web',
+    shape: {
+      resources: primitive('web'),
+      constraints: `<rsc_location id="current" rsc="web"><rule id="rule" score="-INFINITY">
+        <expression id="expression" attribute="db-data-status" operation="eq" value="DISCONNECT"/>
+      </rule></rsc_location>`,
+      nodes: { hatwo: has({ web: STOPPED }, { 'db-data-status': 'DISCONNECT' }) },
+    },
+    answer: ['web is stopped', '  it cannot run: constraint current'],
+  },
+  {
     why: 'the outdated copy is alone, and no command is suggested',
     about: 'web',
     shape: { resources, constraints, nodes: { hatwo } },

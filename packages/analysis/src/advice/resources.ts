@@ -1,11 +1,19 @@
 /** Gives advice for the outcomes that depend on the settings of resources: double ownership, stops and placement. */
 import { listOf, MINUS_INFINITY } from '@holdfast/base';
-import { clusterOption, type LocationConstraint, mergeNvSets, nodeOption } from '@holdfast/cib';
+import {
+  clusterOption,
+  dataProtectionOf,
+  deleteConstraintsCommand,
+  type LocationConstraint,
+  mergeNvSets,
+  nodeOption,
+  OUTDATED_COPY_ADVICE,
+} from '@holdfast/cib';
 import type { Design } from '../design/design.ts';
 import { onFailOf, type Service } from '../design/services.ts';
 import { shortListOf } from '../text.ts';
 import { enableFencing, type Fix } from './fixes.ts';
-import { type Advice, inspect, type Situation, wiringAdvice } from './situation.ts';
+import { type Advice, inspect, manual, type Situation, wiringAdvice } from './situation.ts';
 
 export function adviseTwoOwners(situation: Situation): Advice {
   const { design, failure } = situation;
@@ -93,13 +101,24 @@ export function advisePlacement({ design, outcome, failure }: Situation): Advice
   const bans = constraints
     .filter((each) => each.kind === 'location' && isBan(each, down))
     .map(({ id }) => id);
-  if (bans.length > 0)
+  const deletion = deleteConstraintsCommand(design.configuration, bans);
+  if (deletion !== undefined)
     return {
       problem,
       fix: {
         text: 'Remove the location constraint, unless the restriction is intended.',
-        commands: [`crm configure delete ${bans.join(' ')}`],
+        commands: [deletion],
       },
+    };
+  const fence = constraints.find(
+    (each) => bans.includes(each.id) && dataProtectionOf(each) === 'outdated-copy',
+  );
+  if (fence !== undefined)
+    return {
+      problem: `${problem} DRBD has added the constraint ${fence.id}, because a copy may be outdated.`,
+      fix: manual(
+        `Keep the constraint, because an outdated copy that is promoted loses the writes that it lacks. Instead, ${OUTDATED_COPY_ADVICE}.`,
+      ),
     };
   const [first = ''] = outcome.unavailable;
   return {

@@ -9,7 +9,7 @@ import {
 } from '@holdfast/status';
 import { type DecisionCause, stating } from './cause.ts';
 import { placesOfResource, promotedPlacesOf } from './place.ts';
-import { moveRemedy } from './remedies.ts';
+import { deleteRemedy, moveRemedy } from './remedies.ts';
 import type { PrimaryPlacement } from './statement.ts';
 
 /** Returns the ID of the constraint. A colocation between members of one set carries the ID of the set instead. */
@@ -57,7 +57,6 @@ export function colocationCause(
     return { ...cause, ...stating({ ...statement, group: owner }), removals };
   }
   const stated = stating({ ...statement, constraint: id });
-  const forget = `crm configure delete ${id}`;
   const removals = [{ kind: 'constraint', id }] as const;
   if (places.length === 0) {
     return {
@@ -69,7 +68,7 @@ export function colocationCause(
       behind: primary.id,
     };
   }
-  const remedy = isThere ? { remedy: forget } : moveRemedy(primary, node.name);
+  const remedy = isThere ? deleteRemedy(cluster, id) : moveRemedy(primary, node.name);
   return {
     kind: 'constraint',
     id,

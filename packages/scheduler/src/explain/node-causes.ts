@@ -15,7 +15,7 @@ import { placementPreferences } from '../constraints/locations.ts';
 import type { CauseRemoval } from './cause-removal.ts';
 import { type DecisionCause, removalsOf, ruleCause, stating } from './cause.ts';
 import { failureCause, propertyCause, stopCause } from './option-causes.ts';
-import { allowRemedy, cleanupRemedy, wholeOf } from './remedies.ts';
+import { allowRemedy, cleanupRemedy, deleteRemedy, wholeOf } from './remedies.ts';
 import type { CauseStatement, ExplainedNodeState } from './statement.ts';
 
 /** Returns the reason why the node cannot run resources, or undefined if it can. */
@@ -279,6 +279,6 @@ function exclusiveConstraints(
     const { id } = constraint;
     const stated = stating({ kind: 'constraint', id, effect: 'exclusive-discovery' });
     const removals = [{ kind: 'constraint', id }] as const;
-    return [{ kind: 'constraint', id, ...stated, remedy: `crm configure delete ${id}`, removals }];
+    return [{ kind: 'constraint', id, ...stated, ...deleteRemedy(cluster, id), removals }];
   });
 }

@@ -1,5 +1,6 @@
 /** The commands that an explanation can suggest, each with its CIB changes so that it can be tested first. */
-import { type ClusterResource, primitivesOf, topAncestorOf } from '@holdfast/status';
+import { deleteConstraintsCommand } from '@holdfast/cib';
+import { type Cluster, type ClusterResource, primitivesOf, topAncestorOf } from '@holdfast/status';
 import type { CauseRemedy } from './cause.ts';
 
 const INFINITE = 1_000_000;
@@ -16,6 +17,11 @@ export function cleanupRemedy(resource: ClusterResource, node?: string): CauseRe
     remedy: `crm resource cleanup ${resource.xmlId}${node === undefined ? '' : ` ${node}`}`,
     remedyChanges: [...names].map((of) => ({ kind: 'cleanup', node, of })),
   };
+}
+
+/** Suggests the deletion of a constraint, unless it protects data. */
+export function deleteRemedy({ cib }: Cluster, id: string): CauseRemedy {
+  return { remedy: deleteConstraintsCommand(cib.configuration, [id]) };
 }
 
 export function moveRemedy(moved: ClusterResource, node: string): CauseRemedy {

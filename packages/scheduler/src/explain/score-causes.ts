@@ -1,5 +1,5 @@
 /** Describes the causes of a score and identifies the scheduler input that each cause refers to. */
-import { DRBD_FENCE_PREFIX, manualMoveKind } from '@holdfast/cib';
+import { findDataProtection, manualMoveKind } from '@holdfast/cib';
 import {
   type Cluster,
   type ClusterNode,
@@ -25,7 +25,7 @@ import {
 } from './option-causes.ts';
 import { fenceLimitCause, hasFailedElsewhere } from './failures.ts';
 import { lacksRequiredScore } from '../assign/unpromotable.ts';
-import { cleanupRemedy, wholeOf } from './remedies.ts';
+import { cleanupRemedy, deleteRemedy, wholeOf } from './remedies.ts';
 import { ticketCause } from './ticket-cause.ts';
 import { unsetRuleAttributes } from './unset-attributes.ts';
 
@@ -226,30 +226,31 @@ function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCaus
 
 function constraintCause({ cluster, node }: PlacementQuestion, id: string): DecisionCause {
   const removals = [{ kind: 'constraint', id }] as const;
-  // Deleting the handler's constraint promotes an outdated copy, so no command is suggested for it.
-  if (id.startsWith(DRBD_FENCE_PREFIX)) {
-    const stated = stating({ kind: 'constraint', id, effect: 'outdated-copy' });
-    return { kind: 'constraint', id, ...stated, remedy: undefined, removals };
-  }
-  const unset = unsetRuleAttributes(cluster, node, id);
+  const isOutdated = findDataProtection(cluster.cib.configuration, id) === 'outdated-copy';
+  const unset = isOutdated ? [] : unsetRuleAttributes(cluster, node, id);
   return {
     kind: 'constraint',
     id,
-    ...stating({ kind: 'constraint', id, ...(unset.length > 0 && { unset }) }),
+    ...stating({
+      kind: 'constraint',
+      id,
+      ...(isOutdated && { effect: 'outdated-copy' }),
+      ...(unset.length > 0 && { unset }),
+    }),
     ...removeRemedy(cluster, id),
     removals,
   };
 }
 
 /** Suggests a command that removes a constraint. Constraints left by `move` and `ban` are all cleared together. */
-function removeRemedy({ cib }: Cluster, id: string): CauseRemedy {
-  const manual = cib.configuration.constraints.flatMap((each) => {
+function removeRemedy(cluster: Cluster, id: string): CauseRemedy {
+  const manual = cluster.cib.configuration.constraints.flatMap((each) => {
     if (each.kind !== 'location' || each.what.kind !== 'resource') return [];
     const resource = each.what.id;
     return manualMoveKind(each.id, resource) === undefined ? [] : [{ id: each.id, resource }];
   });
   const resource = manual.find((each) => each.id === id)?.resource;
-  if (resource === undefined) return { remedy: `crm configure delete ${id}` };
+  if (resource === undefined) return deleteRemedy(cluster, id);
   return {
     remedy: `crm resource clear ${resource}`,
     remedyChanges: manual

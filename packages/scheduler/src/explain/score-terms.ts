@@ -10,6 +10,7 @@ import {
 import { type DecisionCause, stating } from './cause.ts';
 import { colocationIdOf } from './colocation-causes.ts';
 import { missingEntryCauses, nodeStateCause } from './node-causes.ts';
+import { deleteRemedy } from './remedies.ts';
 import { stopCause } from './option-causes.ts';
 import { explainScoreCause, type PlacementQuestion } from './score-causes.ts';
 
@@ -120,7 +121,7 @@ function preferenceTerms(
   // Every resource is banned from an unavailable node, so report the node's state first.
   if (state !== undefined && amount <= -INFINITE) return [{ amount, cause: state }, ...own];
   if (own.length > 0 && sumOf(own) === amount) return own;
-  const whole = wholePreference(colocationIdOf(cluster, via), speaker, via.isExplicit);
+  const whole = wholePreference(cluster, colocationIdOf(cluster, via), speaker, via.isExplicit);
   return [{ amount, cause: broughtBy(whole, ids) }];
 }
 
@@ -149,18 +150,18 @@ export function sumOf(terms: readonly ExplainedTerm[]): number {
 }
 
 function wholePreference(
+  cluster: Cluster,
   id: string,
   { id: speaker, parent }: ClusterResource,
   isExplicit: boolean,
 ): DecisionCause {
-  const remedy = undefined;
   const statement = { kind: 'preferences', resource: speaker } as const;
   if (isExplicit) {
     const stated = stating({ ...statement, constraint: id });
     const removals = [{ kind: 'constraint', id }] as const;
-    return { kind: 'constraint', id, ...stated, remedy: `crm configure delete ${id}`, removals };
+    return { kind: 'constraint', id, ...stated, ...deleteRemedy(cluster, id), removals };
   }
-  const cause = { kind: 'resource', id: speaker, remedy } as const;
+  const cause = { kind: 'resource', id: speaker, remedy: undefined } as const;
   if (parent?.variant !== 'group') return { ...cause, ...stating(statement) };
   const owner = parent.xmlId;
   const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;

@@ -125,15 +125,22 @@ function ticketText(ticket: Statement<'constraint'>['ticket']): string {
   return `${ticket === undefined ? 'its ticket' : `ticket ${ticket.name}`} is ${state}`;
 }
 
+/** The suggested command grants the ticket, so the text that precedes it states the risk. */
+function grantRiskText(ticket: Statement<'constraint'>['ticket']): string {
+  return ticket?.isGranted === false
+    ? ' (granting it while another site holds it can corrupt data)'
+    : '';
+}
+
 function constraintText({ id, effect, ticket, unset = [] }: Statement<'constraint'>): string {
   if (unset.length > 0)
     return `constraint ${id} (unset node attribute${unset.length > 1 ? 's' : ''} ${unset.join(', ')})`;
   if (effect === undefined) return `constraint ${id}`;
   switch (effect) {
     case 'ticket':
-      return `ticket constraint ${id}: ${ticketText(ticket)}`;
+      return `ticket constraint ${id}: ${ticketText(ticket)}${grantRiskText(ticket)}`;
     case 'ticket-freeze':
-      return `ticket constraint ${id}: ${ticketText(ticket)}, and loss-policy=freeze`;
+      return `ticket constraint ${id}: ${ticketText(ticket)}, and loss-policy=freeze${grantRiskText(ticket)}`;
     case 'exclusive-discovery':
       return `constraint ${id} restricts it to other nodes with resource-discovery=exclusive`;
     case 'outdated-copy':

@@ -86,7 +86,7 @@ function describeNoSplit(name: string, state: DrbdPairState): string {
     case 'ahead':
       return `${name} is not in split brain: ${state.node} has all of the other node's data plus newer changes; to connect them, run drbdadm adjust ${name} on both nodes`;
     case 'unrelated':
-      return `the copies of ${name} are unrelated; reinitialize one of them with drbdadm create-md`;
+      return `the copies of ${name} are unrelated; reinitialize one of them with drbdadm create-md, which discards that copy's data`;
     case 'unknown':
     case 'diverged':
       return `cannot compare the copies of ${name}; the DRBD resource must be up on both nodes`;

@@ -81,7 +81,7 @@ export function describeDrbdRepair(
   const attach = `if the disk is intact, run ${shellLine('drbdadm', 'adjust', resource)} on ${node}`;
   return hasGoodCopy
     ? `${attach}; to replace it, run ${command}`
-    : `it may hold the only current copy; ${attach}; replace it only when another node is up to date, with ${command}`;
+    : `it may hold the only current copy; ${attach}, but if another node has continued without it, promoting it loses the later writes; replace it only when another node is up to date, with ${command}`;
 }
 
 function namedVolume(

@@ -1,5 +1,6 @@
 /** Log messages about the vote count. */
 import { note } from '@holdfast/base';
+import { QUORUM_OVERRIDE_LOSS } from '@holdfast/cib';
 import type { OperatorAnswer } from '@holdfast/controller';
 import type { QuorumView } from '@holdfast/quorum';
 import type { NodeEffect } from './protocol.ts';
@@ -26,6 +27,6 @@ export function noteWaitForAll(
   if (words === state.lastWaitingFor) return;
   state.lastWaitingFor = words;
   if (words === '') return;
-  const text = `waiting for ${words}: after startup or a loss of quorum, no resources will be started until all nodes have been online at the same time (wait_for_all); if the absent nodes are not running any resources, use: crm quorum unblock`;
+  const text = `waiting for ${words}: after startup or a loss of quorum, no resources will be started until all nodes have been online at the same time (wait_for_all); if the absent nodes are not running any resources, and you accept that ${QUORUM_OVERRIDE_LOSS}, use: crm quorum unblock`;
   out.push(note('notice', 'waiting-for', text));
 }

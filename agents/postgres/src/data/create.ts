@@ -57,7 +57,7 @@ export async function mayCreatePostgres(
   if (silent.length === 0 || (await isPostgresLossAccepted(world))) return true;
   world.warn(
     'no-primary',
-    `the database has not been created yet: waiting for ${silent.join(', ')}, which may have one. To create it now: ${acceptPostgresLossCommand(world)}`,
+    `the database has not been created yet: waiting for ${silent.join(', ')}, which may have one. To create an empty one now, which lacks their data: ${acceptPostgresLossCommand(world)}`,
   );
   return false;
 }

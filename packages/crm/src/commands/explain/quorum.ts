@@ -1,6 +1,7 @@
 /**
  * Implements `crm explain quorum`, which shows the votes, the absent nodes, and how the partition can regain quorum.
  */
+import { QUORUM_OVERRIDE_LOSS } from '@holdfast/cib';
 import { quorumLines } from '../quorum/text.ts';
 import { returnWays, silenceNotes } from './absent-node.ts';
 import {
@@ -131,7 +132,7 @@ function quorumWays(
   // Do not suggest forcing quorum if the arbitrator has chosen the other partition, which is running the resources.
   if (facts.arbitrator?.word === 'no' || totalVotes === 0) return [back];
   const alone = wayOut({
-    first: `make sure that ${namesText(absent)} ${absent.length === 1 ? 'is' : 'are'} off`,
+    first: `make sure that ${namesText(absent)} ${absent.length === 1 ? 'is' : 'are'} off, and accept that ${QUORUM_OVERRIDE_LOSS}`,
     command: isWaiting ? 'crm quorum unblock' : `crm quorum expected ${totalVotes}`,
   });
   return [back, alone];

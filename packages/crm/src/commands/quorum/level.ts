@@ -1,6 +1,7 @@
 /**
  * The `quorum` level, which shows the vote count, changes the expected votes, and cancels the wait for absent nodes.
  */
+import { QUORUM_OVERRIDE_LOSS } from '@holdfast/cib';
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
@@ -63,7 +64,7 @@ async function unblock(shell: CrmShell): Promise<ShellExitCode> {
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,
-      `quorum was not unblocked: verify that no resources are running on ${absent}, then repeat the command with --force`,
+      `quorum was not unblocked: verify that no resources are running on ${absent}, accept that ${QUORUM_OVERRIDE_LOSS}, then repeat the command with --force`,
       SHELL_EXIT_UNSAFE,
     );
   }
@@ -80,11 +81,11 @@ async function expected(shell: CrmShell, votes: number): Promise<ShellExitCode> 
   const before = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
   const { expectedVotes } = before.value.quorum;
-  const question = `With ${votes} expected votes instead of ${expectedVotes}, two partitions of this cluster could be quorate at the same time. Are all absent nodes off?`;
+  const question = `With ${votes} expected votes instead of ${expectedVotes}, two partitions of this cluster could be quorate at the same time. Also, ${QUORUM_OVERRIDE_LOSS}. Are all absent nodes off?`;
   if (votes < expectedVotes && !(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,
-      `expected votes is still ${expectedVotes}: lowering it is safe only if all absent nodes are off; verify this, then repeat the command with --force`,
+      `expected votes is still ${expectedVotes}: lowering it is safe only if all absent nodes are off; verify this, accept that ${QUORUM_OVERRIDE_LOSS}, then repeat the command with --force`,
       SHELL_EXIT_UNSAFE,
     );
   }

@@ -98,7 +98,7 @@ function judgeCopies(copies: readonly DrbdCopy[]): DrbdPairState {
 function describeVolume({ name, state, copies, problems }: Volume): string {
   const help =
     state.kind === 'diverged'
-      ? `  Choose the node whose data to keep: ${resolveCommand(name, copies)}\n`
+      ? `  Choose the node whose data to keep, and lose the other's changes: ${resolveCommand(name, copies)}\n`
       : '';
   return [
     `${name}: ${problems.length === 0 ? 'replicated' : describeVolumeState(state)}\n`,
@@ -149,7 +149,10 @@ function toJson({ name, state, copies, problems }: Volume): object {
     inSync: problems.length === 0,
     problems: problems.map((problem) =>
       state.kind === 'diverged' && problem.kind === 'disconnected'
-        ? { ...problem, fix: `choose the node whose data to keep: ${resolveCommand(name, copies)}` }
+        ? {
+            ...problem,
+            fix: `choose the node whose data to keep, and lose the other's changes: ${resolveCommand(name, copies)}`,
+          }
         : problem,
     ),
     copies: copies.map((copy) => ({

@@ -21,5 +21,8 @@ void t.test('a quorum override is suggested if the arbitrator is unreachable', a
   const { ask } = await given(t, { hatwo: 'down', quorum, daemon: { arbitrator } });
   const { out } = await ask('explain quorum');
   t.match(out, 'the arbitrator third:5403 is unreachable: refused\n');
-  t.match(out, /make sure that hatwo is off; then: crm quorum expected 1\n$/);
+  t.match(
+    out,
+    /make sure that hatwo is off, and accept that .* may be lost; then: crm quorum expected 1\n$/,
+  );
 });

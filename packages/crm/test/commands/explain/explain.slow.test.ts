@@ -117,7 +117,7 @@ const ROWS: readonly (readonly [
     'too few votes',
     { hatwo: 'down', quorum: NO_QUORUM },
     'quorum',
-    /1 of 2 votes, and 2 are needed; absent: hatwo\n {2}no response on link 0 \(10.0.1.2\)[^]*Or: make sure that hatwo is off; then: crm quorum expected 1\n$/,
+    /1 of 2 votes, and 2 are needed; absent: hatwo\n {2}no response on link 0 \(10.0.1.2\)[^]*Or: make sure that hatwo is off, and accept that .* may be lost; then: crm quorum expected 1\n$/,
   ],
   [
     'wait_for_all',

@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 
 const program = basename(process.argv[1]);
 const directory = `${process.env.HOLDFAST_ROOT ?? ''}/run/holdfast`;
-const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
+const SENT =
+  /^(CIB_|DRBD_RESOURCE$|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
 /** These calls pass the caller's resource parameters on to an agent. */
 const runsAgent =
   program === 'crm_resource' && process.argv.some((word) => /^--(validate|force-)/.test(word));

@@ -109,8 +109,20 @@ void t.test('a command that names a record changes it, and names the loss', asyn
   const loss = /the writes that it lacks are lost/;
   t.match(record('complete'), loss);
   t.match(await crm('node attribute hatwo delete postgres-db-data'), loss);
-  t.match(await crm(`configure delete ${FENCE}`), loss);
+  t.equal((await crm(`configure delete ${FENCE}`)).split(loss).length, 2, 'it is stated once');
   t.same(await records(), []);
   await crm(`--force configure load xml replace ${xml}`);
   t.same(await records(), [], 'a deleted record does not return');
+});
+
+void t.test("cibadmin states the loss, except to DRBD's handler", (t) => {
+  const unfence = () => {
+    tool('cibadmin', '--create', '--scope', 'constraints', '--xml-text', CONSTRAINT);
+    return tool('cibadmin', '-D', '-X', `<rsc_location id="${FENCE}"/>`);
+  };
+  t.match(unfence(), /the writes that it lacks are lost/);
+  process.env['DRBD_RESOURCE'] = 'r0';
+  t.teardown(() => delete process.env['DRBD_RESOURCE']);
+  t.equal(unfence(), '');
+  t.end();
 });

@@ -80,6 +80,7 @@ export async function runScript(
   start: ShellLevel,
 ): Promise<ShellExitCode> {
   place.level = start;
+  place.shell.isScript = true;
   let worst: ShellExitCode = SHELL_EXIT_OK;
   for (const { text: line, number } of joinContinuedLines(text)) {
     const { level, shell } = place;

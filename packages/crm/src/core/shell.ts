@@ -159,6 +159,10 @@ export type CrmShell = {
    * wait for an answer.
    */
   isDialogue: boolean;
+  /** Whether the commands come from a file or a pipe. */
+  isScript: boolean;
+  /** The warning about data records that was printed before the pending change. Its receipt repeats it. */
+  statedLoss: string | undefined;
 };
 
 export type ShellExitCode = number;
@@ -191,6 +195,8 @@ export function openShell(io: ShellIo, options: ShellOptions): CrmShell {
     hasUncheckedAgents: false,
     beforeChange: undefined,
     isDialogue: false,
+    isScript: false,
+    statedLoss: undefined,
   };
 }
 

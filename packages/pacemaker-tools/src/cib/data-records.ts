@@ -28,8 +28,9 @@ function isReplacement(operation: CibOperation): boolean {
   return operation.kind === 'erase';
 }
 
-/** Passes on the warnings about records, unless the caller is a resource agent, whose job it is to change them. */
+/** Passes on the warnings about records, unless the caller is a resource agent or DRBD's handler, whose job it is to change them. */
 export function warnAboutRecords(call: ToolCall, warnings: readonly string[]): void {
-  if (call.environment['OCF_RESOURCE_INSTANCE'] !== undefined) return;
+  const { OCF_RESOURCE_INSTANCE: agent, DRBD_RESOURCE: handler } = call.environment;
+  if ((agent ?? handler) !== undefined) return;
   for (const warning of warnings) if (warning.startsWith(DATA_RECORD_WARNING)) call.warn?.(warning);
 }

@@ -39,6 +39,7 @@ import {
 import { withoutOtherCluster } from '../../host/other-cluster.ts';
 import { restoreDivertedCommands } from '../../host/packaged-commands.ts';
 import { changeCib, fetchCib, findCibNodeName } from '../../core/cib/change.ts';
+import { warnOfRecordLoss } from '../../core/cib/data-records.ts';
 import { nothingRunsInCibFile } from '../../core/cib/file.ts';
 import {
   askConfirmation,
@@ -89,6 +90,7 @@ export async function removeNodeFromCluster(
   for (const danger of dangers) printShellWarning(shell, danger);
   for (const text of newNodeRemovalWarnings(read.value.cib, name, hasArbitrator))
     printShellWarning(shell, text);
+  warnOfRecordLoss(shell, { before: read.value.cib, cib: withoutNode(read.value.cib, name) });
   if (dangers.length > 0 && !shell.options.isForced)
     return reportShellError(
       shell,

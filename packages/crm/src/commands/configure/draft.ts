@@ -38,7 +38,7 @@ import { cibFaultsWithArbitrator, newCibFaults } from '@holdfast/fencing';
 import { printResourceWarnings } from './resource-warnings.ts';
 import { checkPostponedAgents, type ObjectFault, describeObjectFault } from './checks.ts';
 import { objectPlaceFinder } from './object-locations.ts';
-import { confirmDraftEffects } from './simulate.ts';
+import { confirmCommit } from './simulate.ts';
 
 /** Exit code for a conflict with a concurrent change. */
 const SHELL_EXIT_CONFLICT: ShellExitCode = 103;
@@ -122,7 +122,7 @@ export async function commitDraft(
     await recordRefusedCommit(shell, draft, 'invalid', reasons);
     return wrong;
   }
-  if (!isForced && !(await confirmDraftEffects(shell, draft)))
+  if (!(await confirmCommit(shell, draft, { isForced, confirmWithinMs })))
     return reportShellError(shell, 'nothing was committed', SHELL_EXIT_UNSAFE);
   const read = { cib: draft.before, version: draft.base };
   const answer = await sendCibChange(shell, read, draft.cib, confirmWithinMs);

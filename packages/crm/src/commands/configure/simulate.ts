@@ -4,6 +4,11 @@ import { changeChild, type Cib, cibConfigurationElement, readCibElement } from '
 import { readClusterStatus, statusWithAssumedDigests } from '@holdfast/status';
 import { withCibStatus } from '../../core/cib/change.ts';
 import {
+  askAboutRecordLoss,
+  asksAboutRecordLoss,
+  warnOfRecordLoss,
+} from '../../core/cib/data-records.ts';
+import {
   askConfirmation,
   type ConfigureDraft,
   type CrmShell,
@@ -46,6 +51,24 @@ export async function confirmDraftEffects(
   if (!shell.isDialogue || isCopy || shell.io.confirm === undefined || shell.options.isForced)
     return true;
   return (await tellDraftEffects(shell, draft)) === 'harmless' || askConfirmation(shell, 'Commit?');
+}
+
+/** Like `confirmDraftEffects`, but also states the loss, and asks, if the draft removes or overrides a data record. */
+export async function confirmCommit(
+  shell: CrmShell,
+  draft: ConfigureDraft,
+  {
+    isForced,
+    confirmWithinMs,
+  }: { readonly isForced: boolean; readonly confirmWithinMs: number | undefined },
+): Promise<boolean> {
+  // The daemon leaves the records alone in a commit that can be rolled back.
+  const hasLoss = confirmWithinMs === undefined && warnOfRecordLoss(shell, draft);
+  if (isForced) return true;
+  if (!hasLoss) return confirmDraftEffects(shell, draft);
+  if (!asksAboutRecordLoss(shell)) return true;
+  await tellDraftEffects(shell, draft);
+  return askAboutRecordLoss(shell);
 }
 
 /**

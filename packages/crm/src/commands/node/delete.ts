@@ -7,6 +7,7 @@ import { isCibNodeDaemonStopped, isCibNodeDown, readCibStatus } from '@holdfast/
 import { findNodeElement, replaceXmlElement } from '@holdfast/crm-language';
 import type { RpcFault } from '@holdfast/ipc';
 import { changeCib, fetchCib } from '../../core/cib/change.ts';
+import { acceptsRecordLoss } from '../../core/cib/data-records.ts';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -34,11 +35,15 @@ export async function deleteNodeFromShell(shell: CrmShell, called: string): Prom
   }
   const confirmed = await confirmOffUnlessDown(shell, name);
   if (confirmed !== SHELL_EXIT_OK) return confirmed;
-  return changeCib(shell, (cib) => {
-    const entry = findNodeElement(cib, name);
-    if (entry === undefined) return fail(`there is no node ${name}`);
-    return ok(replaceXmlElement(cib, entry, undefined));
-  });
+  return changeCib(
+    shell,
+    (cib) => {
+      const entry = findNodeElement(cib, name);
+      if (entry === undefined) return fail(`there is no node ${name}`);
+      return ok(replaceXmlElement(cib, entry, undefined));
+    },
+    acceptsRecordLoss,
+  );
 }
 
 /**

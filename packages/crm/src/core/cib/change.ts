@@ -169,7 +169,9 @@ export function sameConfiguration(a: XmlElement, b: XmlElement): boolean {
 
 /** Prints the receipt's warnings, if any. A change that could still be lost always produces a warning. */
 export function reportShellReceipt(shell: CrmShell, receipt: Receipt): ShellExitCode {
-  for (const each of receipt.warnings) printShellWarning(shell, each);
+  for (const each of receipt.warnings)
+    if (each !== shell.statedLoss) printShellWarning(shell, each);
+  shell.statedLoss = undefined;
   // Cleanups and transient attributes are not stored on disk, so durability does not apply.
   if (!receipt.durable && receipt.storedOn.length > 0) {
     printShellWarning(

@@ -1,6 +1,12 @@
-/** Protects the cluster's data records from commands that replace the configuration. */
-import { keepCibDataRecords, type XmlElement } from '@holdfast/cib';
-import { type CrmShell, printShellInfo } from '../shell.ts';
+/** Protects the cluster's data records from commands that replace the configuration, and from unintended removal. */
+import { guardCibDataRecords, keepCibDataRecords, type XmlElement } from '@holdfast/cib';
+import {
+  askConfirmation,
+  type ConfigureDraft,
+  type CrmShell,
+  printShellInfo,
+  printShellWarning,
+} from '../shell.ts';
 
 /** Returns `replacement` with the records of `current`. A shadow copy gets the current records when it is committed. */
 export function withCurrentRecords(
@@ -12,4 +18,28 @@ export function withCurrentRecords(
   const { cib, warnings } = keepCibDataRecords(current, replacement);
   for (const warning of warnings) printShellInfo(shell, warning);
   return cib;
+}
+
+type Edit = Pick<ConfigureDraft, 'before' | 'cib'>;
+
+/** States the loss if the daemon would let the edit remove or override a record. Returns true if it has done so. */
+export function warnOfRecordLoss(shell: CrmShell, { before, cib }: Edit): boolean {
+  shell.statedLoss =
+    shell.cibFile === undefined ? guardCibDataRecords(before, cib).loss : undefined;
+  if (shell.statedLoss !== undefined) printShellWarning(shell, shell.statedLoss);
+  return shell.statedLoss !== undefined;
+}
+
+/** Returns true if a user has typed the command on a terminal, and has not used `--force`. */
+export function asksAboutRecordLoss({ io, isScript, options }: CrmShell): boolean {
+  return io.confirm !== undefined && !isScript && !options.isForced;
+}
+
+export function askAboutRecordLoss(shell: CrmShell): Promise<boolean> {
+  return askConfirmation(shell, 'Continue, and accept the possible loss of data?');
+}
+
+/** States the loss, if there is one. Returns false if the user declines it. A script always continues. */
+export async function acceptsRecordLoss(shell: CrmShell, edit: Edit): Promise<boolean> {
+  return !warnOfRecordLoss(shell, edit) || !asksAboutRecordLoss(shell) || askAboutRecordLoss(shell);
 }

@@ -23,7 +23,7 @@ function historyOf(node: string, ...kinds: string[]): Scenario {
 
 void t.test('the seeds draw every kind of move on two to five nodes', (t) => {
   const drawn = Array.from({ length: 100 }, (_, seed) =>
-    drawScenario({ seed, exercise: 'technician' }),
+    drawScenario({ seed, exercise: seed < 90 ? 'technician' : 'advice' }),
   );
   const kinds = new Set(drawn.flatMap(({ moves = [] }) => moves.map(({ kind }) => kind)));
   t.same([...kinds].sort(), Object.keys(MOVE_KINDS).sort());

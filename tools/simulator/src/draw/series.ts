@@ -1,6 +1,7 @@
 /** The series of scenarios that only `--exercise` selects. Adding one does not change what any other seed draws. */
 import type { Prng } from '@holdfast/base';
 import type { Scenario } from '../scenario/scenario.ts';
+import { drawAdvice } from './advice.ts';
 import { drawLeaseExpiries } from './leases.ts';
 import { drawLoneStarts } from './lone-starts.ts';
 import { drawShortDelays } from './short-delays.ts';
@@ -18,4 +19,5 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['short-delays', drawShortDelays],
   ['disk-faults', drawDiskFaults],
   ['live-migration', drawLiveMigration],
+  ['advice', drawAdvice],
 ]);

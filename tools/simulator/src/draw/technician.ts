@@ -11,7 +11,7 @@ import {
   type Scenario,
 } from '../scenario/scenario.ts';
 import { INCIDENTS } from '../technician/incidents.ts';
-import { MOVE_KINDS } from '../technician/technician.ts';
+import { ROUTINE_MOVES } from '../technician/technician.ts';
 import { drawDelay } from './cluster.ts';
 
 /** The kinds to choose from, which of two nodes is meant, and whether the cluster is then left alone for long. */
@@ -129,7 +129,7 @@ function drawJob(random: Prng, cluster: ClusterDesign): readonly Move[] {
     const pauseMs = pause === 'long' ? between(random, 40_000, 2 * RESUME_DELAY_MS) : drawPause();
     moves.push({ kind: pick(random, kinds), node: nodes[role], pauseMs });
     while (random.chance(disturbedInTen, 10)) {
-      const kind = pick(random, Object.keys(random.chance(1, 3) ? INCIDENTS : MOVE_KINDS));
+      const kind = pick(random, Object.keys(random.chance(1, 3) ? INCIDENTS : ROUTINE_MOVES));
       moves.push({ kind, node: pick(random, names), pauseMs: drawPause() });
     }
   }

@@ -51,6 +51,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
         'short-delays',
         'disk-faults',
         'live-migration',
+        'advice',
       ],
     },
     edits: {

@@ -112,7 +112,7 @@ function membersOf({ hosts }: World): readonly Host[] {
   return hosts.filter(({ daemon }) => daemon?.isCurrent() === true);
 }
 
-function forecastOn(host: Host, { tokenMs }: ClusterDesign): FailoverForecast | undefined {
+export function forecastOn(host: Host, { tokenMs }: ClusterDesign): FailoverForecast | undefined {
   const { daemon } = host;
   const facts = daemon && readNodeLossFacts(daemon.node);
   if (daemon === undefined || facts === undefined) return undefined;

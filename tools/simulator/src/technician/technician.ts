@@ -7,13 +7,21 @@ import { ExerciseFailure } from '../exercises/bench.ts';
 import type { Move } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import type { Volume } from '../volume/volume.ts';
+import { ADVICE } from './advice.ts';
 import { INCIDENTS } from './incidents.ts';
 import { MAINTENANCE } from './maintenance.ts';
 import { finish, RECOVERY } from './recovery.ts';
 import { REPLACEMENT } from './replacement.ts';
 import { type MoveKinds, Site } from './site.ts';
 
-export const MOVE_KINDS: MoveKinds = { ...MAINTENANCE, ...RECOVERY, ...REPLACEMENT, ...INCIDENTS };
+/** The series `technician` picks from these moves, so an addition changes what its seeds draw. */
+export const ROUTINE_MOVES: MoveKinds = {
+  ...MAINTENANCE,
+  ...RECOVERY,
+  ...REPLACEMENT,
+  ...INCIDENTS,
+};
+export const MOVE_KINDS: MoveKinds = { ...ROUTINE_MOVES, ...ADVICE };
 
 /** Returns false after a violation. */
 export function runTechnician(

@@ -1,4 +1,4 @@
-/** `npm run bench -- kubernetes`: the time from a power cut until a Pod serves again, with and without the agent. */
+/** `npm run bench -- kubernetes`: how long after the API a Pod serves again, with and without the agent. */
 import { monotonicNow } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { CHECK_HELP, recordedRatios, runBenchmark } from '@holdfast/bench';
@@ -17,7 +17,8 @@ const USAGE = `npm run bench -- kubernetes [--check] [--skip-baseline]
 
 Cuts the power of the node that has etcd, the API address, the elected controllers and a Deployment's
 Pod, and keeps it off. Repeats this after removing the agent's credential, so that Kubernetes has to
-evict the Pod by itself. Needs root and npm run setup:peers -- --nightly.
+evict the Pod by itself. The times begin when the API is back, because etcd runs on a mock of DRBD.
+Needs root and npm run setup:peers -- --nightly.
 
   --check          ${CHECK_HELP}
   --skip-baseline  skip the second power cut, which takes more than six minutes
@@ -32,21 +33,19 @@ async function measure(cluster: Kubernetes, hasAgent: boolean): Promise<number> 
   if (!hasAgent) await hosts.two.must(`mv ${CREDENTIAL} ${CREDENTIAL}.removed`);
   printProgress(`cutting the power of haone, ${hasAgent ? 'with' : 'without'} the agent's release`);
   hosts.one.holdBoot();
-  const cutAt = monotonicNow();
   await cutPower(hosts, hosts.one);
   const offAt = monotonicNow();
   const timeOf = async (what: string, requests: readonly Success[]): Promise<number> => {
     await eventually(what, () => firstSuccess(requests, offAt) !== undefined, EVICTION_WAIT);
-    const durationMs = (firstSuccess(requests, offAt)?.atMs ?? NaN) - cutAt;
-    printProgress(`  ${what} after ${formatSeconds(durationMs)}`);
-    return durationMs;
+    return firstSuccess(requests, offAt)?.atMs ?? NaN;
   };
-  await timeOf('the API accepts a write', client.writes);
-  const podMs = await timeOf("the Deployment's Pod serves", client.pages);
+  const apiAt = await timeOf('the API accepts a write', client.writes);
+  const podMs = (await timeOf("the Deployment's Pod serves", client.pages)) - apiAt;
+  printProgress(`  the Deployment's Pod serves ${formatSeconds(podMs)} after the API`);
   if (hasAgent) {
     await untilServing(cluster, hosts.two);
     printProgress(
-      `  the StatefulSet's Pod runs as well after ${formatSeconds(monotonicNow() - cutAt)}`,
+      `  the StatefulSet's Pod runs as well after ${formatSeconds(monotonicNow() - apiAt)}`,
     );
   } else await hosts.two.must(`mv ${CREDENTIAL}.removed ${CREDENTIAL}`);
   await hosts.one.powerOn();

@@ -50,7 +50,7 @@ function yieldPath(context: VolumeContext): string {
   return drbdYieldPath(context.parameters.drbd_resource, nodeRoot(context));
 }
 
-/** Returns true on the primary that does not run the guest. */
+/** Returns true if this primary should let its peer continue, because the peer is expected to have the guest. */
 export async function isYielding(context: VolumeContext): Promise<boolean> {
   return (await context.files.read(yieldPath(context))) !== undefined;
 }
@@ -187,14 +187,27 @@ async function settleDisconnected(
   if (!isSuspended || isAfterDemotion(context) || nowMs >= suspendedMs + DETECTION_MS)
     await context.files.remove(yieldPath(context));
   await recordOf(context).remember({ reconnects, ...(isSuspended && { suspendedMs }) });
-  // DRBD gives up a connection if the option differs, or if the copy that must be overwritten is still primary. It
-  // forgets the option with the connection. Another attempt by that primary would only suspend its peer again.
-  if (!status.peers.some(({ connection }) => connection === 'StandAlone'))
+  const isStandAlone = status.peers.some(({ connection }) => connection === 'StandAlone');
+  if (!isStandAlone || (await hasKeptOption(context, resource)))
     await clearOption(context, resource);
-  else if (!isSuspended && context.notification === undefined && reconnects < RECONNECTS_MAX) {
-    await recordOf(context).remember({ reconnects: reconnects + 1 });
-    await scheduleReconnect(context);
-  }
+  // DRBD gives up a connection if the option differs, or if the copy that must be overwritten is still primary. Another
+  // attempt by that primary would only suspend its peer again.
+  if (isStandAlone && !isSuspended) await retryConnection(context, reconnects);
+}
+
+async function retryConnection(context: VolumeContext, reconnects: number): Promise<void> {
+  if (context.notification !== undefined || reconnects >= RECONNECTS_MAX) return;
+  await recordOf(context).remember({ reconnects: reconnects + 1 });
+  await scheduleReconnect(context);
+}
+
+/**
+ * DRBD 8.4 discards the network options with the connection, and refuses to change them while StandAlone. DRBD 9 keeps
+ * them until the resource is down, and its `connect` does not read them from drbd.conf again.
+ */
+async function hasKeptOption(context: VolumeContext, { name }: DrbdResource): Promise<boolean> {
+  const { stdout } = await withTimeLimit(context, COMMAND_SHARE).run(['drbdsetup', 'show', name]);
+  return /\ballow-two-primaries\s+yes\b/.test(stdout);
 }
 
 function isAfterDemotion({ notification }: VolumeContext): boolean {

@@ -17,9 +17,11 @@ function nodeOf(name: 'haone' | 'hatwo', mounts = '') {
   for (const each of ['haone', 'hatwo']) drbd.run(each, ['drbdadm', 'up', 'r0']);
   drbd.run('haone', ['drbdadm', 'primary', 'r0']);
   const copy = drbd.node(name);
+  const kernel = { shown: '' };
   const host = createAgentTestHost({
     node: name,
     run: (command) => {
+      if (command[1] === 'show') return kernel.shown;
       if (command[1] === 'primary') copy.role = 'Primary';
       if (command[1] === 'primary' || CHANGE.test(command.join(' '))) return '';
       const ran = drbd.run(name, command);
@@ -55,7 +57,7 @@ function nodeOf(name: 'haone' | 'hatwo', mounts = '') {
     return [...earlier, ...(await perform('monitor', { CRM_meta_interval: '10000' }))];
   };
   const promote = () => perform('promote', { CRM_meta_handover: 'true' });
-  return { drbd, copy, host, perform, notify, monitor, promote };
+  return { drbd, copy, kernel, host, perform, notify, monitor, promote };
 }
 
 void t.test('only the connected source allows a second primary', async (t) => {
@@ -128,3 +130,17 @@ void t.test(
     t.same(await node.monitor(), [CONNECT]);
   },
 );
+
+void t.test('DRBD 9 keeps the option while StandAlone, so the agent clears it', async (t) => {
+  for (const [suspended, expected] of [
+    [[], [CLEAR, CONNECT]],
+    [['fencing'], [CLEAR]],
+  ] as const) {
+    const node = nodeOf('haone');
+    await node.notify('pre', 'promote');
+    node.copy.link = 'StandAlone';
+    node.copy.suspended = [...suspended];
+    node.kernel.shown = 'connection { net { allow-two-primaries\tyes; } }';
+    t.same(await node.monitor(), expected);
+  }
+});

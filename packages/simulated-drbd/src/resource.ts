@@ -56,7 +56,8 @@ export function adjust(step: Step, command: Command): CommandResult | undefined 
 /** Only a connected peer adopts the new value. */
 export function setTwoPrimaries(step: Step, command: Command, isAllowed: boolean): CommandResult {
   const { state } = step;
-  if (state.connection === 'StandAlone') return refusal(state.config, command, 'no-connection');
+  if (state.connection === 'StandAlone' && state.config.version !== 9)
+    return refusal(state.config, command, 'no-connection');
   if (!isAllowed && hasTwoPrimaries(state)) return refusal(state.config, command, 'both-primary');
   if (isAllowed !== state.allowsTwoPrimaries)
     log(step, `allow-two-primaries=${isAllowed ? 'yes' : 'no'}`);
@@ -115,6 +116,7 @@ export function down(step: Step, pending: PendingCommand): CommandResult {
   state.disk = 'Diskless';
   state.peerDisk = 'DUnknown';
   state.isUp = false;
+  state.allowsTwoPrimaries = false;
   state.isSuspended = false;
   state.hasLostSecondPrimary = false;
   state.fenceCall = undefined;

@@ -194,11 +194,11 @@ export function hasTwoPrimaries({ role, peerRole }: DrbdState): boolean {
   return role === 'Primary' && peerRole === 'Primary';
 }
 
-/** The network options are discarded together with the connection. */
+/** DRBD 8.4 discards the network options together with the connection. DRBD 9 keeps them until it is down. */
 export function becomeStandAlone(state: DrbdState): void {
   state.connection = 'StandAlone';
   state.discardsData = false;
-  state.allowsTwoPrimaries = false;
+  if (state.config.version !== 9) state.allowsTwoPrimaries = false;
 }
 
 export function hasCurrentPeer(state: DrbdState): boolean {

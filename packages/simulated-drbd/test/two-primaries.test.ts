@@ -92,3 +92,20 @@ void t.test('a primary that has not resumed refuses the data of its crashed peer
   t.equal(withLink(pair, 'up'), 'Primary StandAlone suspended, Secondary WFConnection');
   t.end();
 });
+
+void t.test('only DRBD 9 keeps the option while StandAlone, and until it is down', (t) => {
+  for (const [version, commands, expected] of [
+    [8, ['connect'], false],
+    [9, ['connect'], true],
+    [9, [FORBID, 'connect'], false],
+    [9, ['adjust'], false],
+    [9, ['down', 'up'], false],
+  ] as const) {
+    const config = { version };
+    const pair = new VirtualPair({ sizeBytes: BLOCK_BYTES, isSynchronized: true, config });
+    for (const words of ['up', ALLOW, 'disconnect', ...commands])
+      t.equal(run(pair, pair.haone, words), 0, words);
+    t.equal(pair.haone.state?.allowsTwoPrimaries, expected);
+  }
+  t.end();
+});

@@ -17,9 +17,10 @@ export type RunningGuest = { readonly name: string; readonly qemu: ProcessId };
 
 const TERMINATION_MS = 3000;
 
+/** `isLeaving` is described in departure.ts. */
 export function guestRecord(
   operation: Operation,
-): Identity<{ readonly name: string; readonly qemu?: ProcessId }> {
+): Identity<{ readonly name: string; readonly qemu?: ProcessId; readonly isLeaving?: true }> {
   return resourceIdentity(operation, 'guest');
 }
 

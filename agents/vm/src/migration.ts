@@ -9,16 +9,10 @@ import {
   success,
 } from '@holdfast/agent';
 import { connectGuestPeer, virshCommand } from '@holdfast/guest';
+import { beginDeparture, isTransferIncomplete, keepGuest } from './departure.ts';
 import { findGuest, isAlive, readDefinition, type RunningGuest, signalAndWait } from './guest.ts';
 import { adoptGuest, awaitHealth } from './monitor.ts';
-import {
-  LOAD_FAILURE,
-  type Operation,
-  runCommand,
-  runnerOf,
-  waitUntil,
-  within,
-} from './operation.ts';
+import { LOAD_FAILURE, type Operation, runnerOf, within } from './operation.ts';
 import { describeUnsavedState, followState, releaseState } from './state.ts';
 import { type Transfer, transferGuest, volumeObstacle } from './transfer.ts';
 import { readVolume, replicationAddresses, yieldPath } from './volume.ts';
@@ -35,9 +29,7 @@ export async function migrateTo(operation: Operation): Promise<Outcome> {
   if (!transfer.ok) return canceled(transfer.fault);
   if (operation.remainingMs() < TRANSFER_MS_MIN)
     return canceled('too little time was left; raise the timeout of migrate_to');
-  const { yieldMarker } = transfer.value;
-  // If replication fails, this copy must not continue alone while the job could still move the guest to the other one.
-  await operation.files.write(yieldMarker, '');
+  await beginDeparture(operation, guest);
   const sent = await transferGuest(operation, transfer.value);
   if (!sent.ok && isAlive(operation, guest.qemu))
     return judgeFailure(operation, transfer.value, sent.fault);
@@ -112,38 +104,17 @@ async function guestObstacle(
  */
 async function judgeFailure(
   operation: Operation,
-  { guest, peer, yieldMarker }: Transfer,
+  { guest, peer }: Transfer,
   reason: string,
 ): Promise<Outcome> {
   if (reason.startsWith(LOAD_FAILURE) || (await isTransferIncomplete(operation, guest))) {
-    await operation.files.remove(yieldMarker);
+    await keepGuest(operation, guest);
     return canceled(reason);
   }
+  // A canceled operation cannot query QEMU. The stop that follows this failure does.
+  if (operation.signal.aborted) return failed(`the migration was interrupted: ${reason}`);
   await signalAndWait(within(operation, SETTLE_MS), guest.qemu, 'SIGKILL');
   return failed(
     `the guest was destroyed, because it may already have run on ${peer.node}: ${reason}`,
   );
-}
-
-/** libvirt passes the query on only when the job has ended. QEMU reports a downtime only for a complete transfer. */
-async function isTransferIncomplete(
-  operation: Operation,
-  { name, qemu }: RunningGuest,
-): Promise<boolean> {
-  const limited = within(operation, 2 * SETTLE_MS, 0.9);
-  const query = virshCommand(
-    'qemu-monitor-command',
-    '--domain',
-    name,
-    '{"execute":"query-migrate"}',
-  );
-  const result = { isIncomplete: false };
-  const ask = async (): Promise<boolean> => {
-    const progress = await runCommand(limited, query);
-    result.isIncomplete =
-      progress.ok && progress.value.includes('"return"') && !progress.value.includes('"downtime"');
-    return progress.ok || !isAlive(operation, qemu);
-  };
-  await waitUntil(limited, ask, 500);
-  return result.isIncomplete;
 }

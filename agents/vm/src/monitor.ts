@@ -10,7 +10,7 @@ import { isVolumeSuspended } from './volume.ts';
 export type Health =
   | { readonly kind: 'running' }
   /** The guest is in the middle of a migration, a dump, a start or a shutdown. */
-  | { readonly kind: 'busy' }
+  | { readonly kind: 'busy'; readonly state: string }
   | { readonly kind: 'paused'; readonly resumeWith: string }
   | { readonly kind: 'failed' | 'unknown'; readonly reason: string };
 
@@ -75,7 +75,7 @@ async function readHealth(operation: Operation, { name }: RunningGuest): Promise
   if (!output.ok) return { kind: 'unknown', reason: output.fault };
   const state = output.value.trim();
   if (/^(running|idle)/.test(state)) return { kind: 'running' };
-  if (BUSY_STATE.test(state)) return { kind: 'busy' };
+  if (BUSY_STATE.test(state)) return { kind: 'busy', state };
   if (state === 'paused (user)') return { kind: 'paused', resumeWith: 'resume' };
   if (state.startsWith('pmsuspended')) return { kind: 'paused', resumeWith: 'dompmwakeup' };
   return { kind: 'failed', reason: `the guest is ${state}; see /var/log/libvirt/qemu/${name}.log` };

@@ -20,6 +20,7 @@ const KEY = 'ssh-ed25519 AAAA';
 const CONNECTED = 'cs:Connected ro:Primary/Primary ds:UpToDate/UpToDate C r-----';
 const SUSPENDED = 'cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C s-----';
 const FAILURE = { code: 1, stderr: 'error: lost' };
+const COMPLETE = { 'query-migrate': '{"return":{"status":"completed","downtime":5}}' };
 const HEALTHY = { isRunning: true, isKillable: true, drbd: CONNECTED, state: 'running (booted)' };
 
 type Machine = typeof HEALTHY;
@@ -135,12 +136,11 @@ void t.test('only the node that has the guest saves its state', async (t) => {
 void t.test(
   'after a failed migration, the guest continues only if it cannot have run twice',
   async (t) => {
-    const complete = { 'query-migrate': '{"return":{"status":"completed","downtime":5}}' };
     const rows: readonly (readonly [Responses, boolean])[] = [
       [{}, true],
       [
         {
-          ...complete,
+          ...COMPLETE,
           'VirtualDomain migrate_to': {
             code: 1,
             stderr: 'error: closed\nqemu: load of migration failed: lost',
@@ -148,7 +148,7 @@ void t.test(
         },
         true,
       ],
-      [complete, false],
+      [COMPLETE, false],
       [{ 'query-migrate': FAILURE }, false],
     ];
     for (const [responses, continues] of rows) {
@@ -180,4 +180,70 @@ void t.test('a migration needs two connected primaries throughout', async (t) =>
   t.match(await perform('migrate_to', { run }), /^75.*not both connected/);
   t.same(markers, [true, true], 'the source yields until the job has been judged');
   t.notOk(host.fileTexts.has(drbdYieldPath('till')));
+});
+
+/** The guest obeys a request to shut down. `stop` returns how it has ended, and whether its state was saved. */
+function setUpStop(changes: Partial<Machine>, responses: Responses = {}) {
+  const site = setUp(changes, responses);
+  const { machine, host, perform, hasRun } = site;
+  const stop = async (onQuery = (): void => undefined): Promise<string> => {
+    const run: AgentContext['run'] = async (words) => {
+      const ran = await host.run(words);
+      if (words.includes('domstate')) onQuery();
+      if (words.join(' ').endsWith('VirtualDomain stop')) machine.isRunning = false;
+      return ran;
+    };
+    await perform('stop', { run });
+    const end = hasRun('VirtualDomain stop') ? 'shut down' : 'destroyed';
+    return `${end}, ${hasRun('state save') ? 'saved' : 'discarded'}`;
+  };
+  /** Leaves what a migrate_to leaves if it is canceled while its job runs. */
+  const interruptMigration = async (): Promise<void> => {
+    const controller = new AbortController();
+    const run: AgentContext['run'] = (words) => {
+      if (words.includes('migrate_to')) controller.abort();
+      return host.run(words);
+    };
+    await perform('migrate_to', { run, signal: controller.signal });
+  };
+  return { ...site, stop, interruptMigration };
+}
+
+void t.test('a stop on the target that precedes migrate_from', async (t) => {
+  const target = (changes: Partial<Machine>) => {
+    const site = setUpStop(changes);
+    site.host.fileTexts.set(drbdYieldPath('till'), '');
+    return site;
+  };
+  const arrived = target({ state: 'running (migrated)' });
+  t.equal(await arrived.stop(), 'shut down, saved');
+  t.notOk(arrived.host.fileTexts.has(drbdYieldPath('till')), 'the node no longer yields');
+  t.equal(await target({ state: 'paused (user)' }).stop(), 'shut down, saved');
+  const state = 'paused (migrating)';
+  const late = target({ state });
+  t.equal(await late.stop(() => (late.machine.state = 'running (migrated)')), 'shut down, saved');
+  t.equal(await target({ state }).stop(), 'destroyed, discarded');
+  const orphaned = target({ state, drbd: SUSPENDED.replace('s-----', 'r-----') });
+  t.same([await orphaned.stop(), orphaned.host.now()], ['destroyed, discarded', 0]);
+});
+
+void t.test('a stop on the source of an interrupted migration', async (t) => {
+  const rows: readonly (readonly [Responses, string])[] = [
+    [{}, 'shut down, saved'],
+    [COMPLETE, 'destroyed, discarded'],
+    [{ 'query-migrate': FAILURE }, 'destroyed, discarded'],
+  ];
+  for (const [responses, expected] of rows) {
+    const source = setUpStop({}, { 'VirtualDomain migrate_to': FAILURE, ...responses });
+    await source.interruptMigration();
+    t.ok(source.machine.isRunning);
+    // The volume's agent removes the marker after the demotion of the peer, or after a long suspension.
+    source.host.fileTexts.delete(drbdYieldPath('till'));
+    t.equal(await source.stop(), expected);
+  }
+  const left = setUpStop({}, { 'VirtualDomain migrate_to': FAILURE });
+  await left.interruptMigration();
+  left.machine.isRunning = false;
+  left.host.fileTexts.delete(drbdYieldPath('till'));
+  t.match(await left.stop(), /discarded/, 'the files of a guest that has left are outdated');
 });

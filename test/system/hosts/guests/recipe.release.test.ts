@@ -1,7 +1,7 @@
 /** Follows docs/guide/vm.md, from a running libvirt guest to a rehearsed pair and back. */
 import { bootEnginePair, startEngine } from '@holdfast/harness/engines.js';
 import { createGuestBridge, defineGuest, guestBoots } from '@holdfast/harness/guests.js';
-import { drbdRefusals } from '@holdfast/harness/mock-drbd.js';
+import { drbdRefusals, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import { missingKernelHosts } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 import { readGuide, stepsOf } from '../../../acceptance/guide/transcript.ts';
@@ -33,6 +33,16 @@ void t.test('the commands of the guide work', { skip: missingKernelHosts() }, as
   await defineGuest(hosts, 'till', { address: ADDRESS });
   await one.must('virsh autostart till && virsh start till');
   await order('PUT', 1);
+
+  await two.must(
+    "nft 'add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in tcp dport 7788 reject'",
+  );
+  t.match(
+    await one.must(`! crm setup vm till --disk ${MOCK_DISK} --yes 2>&1`),
+    /haone: cannot connect from \S+ to TCP port 7788 of hatwo/,
+  );
+  await one.must('test ! -e /etc/drbd.d/till.res');
+  await two.must('nft delete table inet test');
 
   await follow('Set up the guest');
   const original = await one.must(ORIGINAL);

@@ -12,6 +12,7 @@ import {
   type Recipe,
   type RecipePlan,
 } from '../plan.ts';
+import { type PortFindings, testPort } from '../port-test.ts';
 import { readPostgresSetup } from '../repeat/postgres.ts';
 import {
   inspectDirectory,
@@ -107,11 +108,23 @@ async function inspectAndPlan(
   const facts = await inspectNodes({ ...context, nodes });
   if (!facts.ok) return fail([facts.fault]);
   const plan = planPostgres(facts.value);
+  const port = await testPostgresPort(nodes, facts.value);
   const errors = [
+    ...port.errors,
     ...(await checkPeer(nodes[1], facts.value)),
     ...(await checkFloatingAddress(nodes, context.answers['address'] ?? '')),
   ];
-  return errors.length === 0 ? plan : fail([...(plan.ok ? [] : plan.fault), ...errors]);
+  if (!plan.ok || errors.length > 0) return fail([...(plan.ok ? [] : plan.fault), ...errors]);
+  return ok({ ...plan.value, warnings: [...plan.value.warnings, ...port.warnings] });
+}
+
+/** A server that already listens on the port answers the test itself. */
+export function testPostgresPort(
+  nodes: NodePair,
+  { port, nodes: [one, other] }: PostgresSite,
+): Promise<PortFindings> {
+  const addresses = [one.address, other.address] as const;
+  return testPort(nodes, { user: 'PostgreSQL', port, addresses, mayBeInUse: true });
 }
 
 async function inspectNodes(context: PlanningContext): Promise<Result<PostgresFacts, string>> {

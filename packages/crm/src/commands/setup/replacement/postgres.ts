@@ -14,7 +14,7 @@ import {
   separateConfiguration,
   stopServersSteps,
 } from '../postgres/plan.ts';
-import { checkPeer } from '../postgres/recipe.ts';
+import { checkPeer, testPostgresPort } from '../postgres/recipe.ts';
 import { psqlCommand, querySource, type SourceServer } from '../postgres/source.ts';
 import {
   type ConfiguredPrimitive,
@@ -31,7 +31,9 @@ export async function preparePostgres(
   if (!inspected.ok) return fail([inspected.fault]);
   const site = inspected.value;
   const [, target] = site.nodes;
+  const port = await testPostgresPort(replacement.nodes, site);
   const errors = [
+    ...port.errors,
     ...findNodeErrors(site, target),
     ...(await checkPeer(replacement.nodes[1], site)),
     ...findAddressErrors(site, primitive),
@@ -48,7 +50,7 @@ export async function preparePostgres(
       ...files.value,
     ],
     losses: isReady ? [] : directoryLoss(data, site.stamp),
-    warnings: [],
+    warnings: port.warnings,
   });
 }
 

@@ -1,10 +1,11 @@
 /** Plans the preparation of a replacement node for a volume of `crm setup service`. DRBD copies the data itself. */
-import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import { drbdFailedDiskPath } from '@holdfast/drbd';
+import { fail, ok, type Result } from '@holdfast/base';
 import { formatVolumeBytes } from '../../volume/text.ts';
 import { LIST_ADDRESSES, onBothNodes, probeNode } from '../nodes.ts';
 import type { RecipeStep } from '../plan.ts';
+import { testPort } from '../port-test.ts';
 import { protectStep } from '../service/data/steps.ts';
+import { loadDrbdStep } from '../service/device.ts';
 import { removeMetadataCommands } from '../service/disk-metadata.ts';
 import {
   diskSteps,
@@ -50,7 +51,7 @@ const BLOCK_BYTES = 4096;
 
 /** A section of the file that `formatDrbdResource` writes. */
 const HOST_SECTION =
-  /^\s*on (\S+) \{[^{}]*?\bdisk "([^"]+)";\s*address (?:ipv6 \[)?([^\s\]]+)\]?:\d+;/gm;
+  /^\s*on (\S+) \{[^{}]*?\bdisk "([^"]+)";\s*address (?:ipv6 \[)?([^\s\]]+)\]?:(\d+);/gm;
 
 export async function prepareVolume(
   replacement: Replacement,
@@ -72,8 +73,18 @@ export async function prepareVolume(
   const plan = planVolume(facts.value);
   const errors = await checkGroup(replacement, facts.value);
   if (!plan.ok || errors.length > 0) return fail([...(plan.ok ? [] : plan.fault), ...errors]);
-  const protection = await protectionSteps(replacement, name);
-  return ok({ ...plan.value, steps: [...plan.value.steps, ...protection] });
+  const section = (index: 0 | 1): ReturnType<typeof hostSection> =>
+    hostSection(files.value[0], nodes[index].name);
+  const port = await testPort(nodes, {
+    ...{ user: 'DRBD', port: section(1).port, runsOnFirst: true },
+    addresses: [section(0).address, section(1).address],
+  });
+  if (port.errors.length > 0) return fail(port.errors);
+  return ok({
+    ...plan.value,
+    steps: [...plan.value.steps, ...(await protectionSteps(replacement, name))],
+    warnings: [...plan.value.warnings, ...port.warnings],
+  });
 }
 
 function mountPointOf(
@@ -101,12 +112,15 @@ async function protectionSteps(
     : [protectStep(node.name, directory)];
 }
 
-function hostSection(file: string, node: string): { text: string; disk: string; address: string } {
-  const [text = '', , disk = '', address = ''] =
+function hostSection(
+  file: string,
+  node: string,
+): { text: string; disk: string; address: string; port: number } {
+  const [text = '', , disk = '', address = '', port] =
     [...file.matchAll(HOST_SECTION)].find(
       ([, host]) => host?.toLowerCase() === node.toLowerCase(),
     ) ?? [];
-  return { text, disk, address };
+  return { text, disk, address, port: Number(port) };
 }
 
 async function inspectVolume(
@@ -164,13 +178,8 @@ export function planVolume(facts: VolumeFacts): Preparation {
     return ok({ steps, losses: [], warnings: [warning] });
   }
   const pair = { source, target, keepsData: true };
-  // The agent attaches no disk while it has a record of the old one's failure.
-  const forget = shellLine('rm', '-f', drbdFailedDiskPath(name));
-  const preparation = diskSteps(pair, name, [target]).map((step) =>
-    step.kind === 'commands' ? { ...step, commands: [...step.commands, forget] } : step,
-  );
   return ok({
-    steps: [...steps, ...preparation],
+    steps: [...steps, loadDrbdStep(node, name), ...diskSteps(pair, name, [target])],
     losses: findDiskLosses(pair),
     warnings: findWarningsOfDisk(target),
   });

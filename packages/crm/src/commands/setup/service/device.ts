@@ -17,6 +17,7 @@ import type {
   RecipeStep,
   SynchronizeStep,
 } from '../plan.ts';
+import { NO_PORT_FINDINGS, type PortFindings, testPort } from '../port-test.ts';
 import { releaseUnitSteps } from '../units.ts';
 import {
   type DiskPair,
@@ -52,6 +53,7 @@ export type DeviceFacts<Node = DeviceNodeFacts> = {
   readonly keepsData: boolean;
   /** The node whose disk is copied comes first. */
   readonly nodes: readonly [Node, Node];
+  readonly port?: PortFindings;
 };
 
 /** `steps` prepare the disks for `synchronize`. */
@@ -94,7 +96,13 @@ export async function inspectDevice({
     const address = addresses.value[node === nodes[0] ? 0 : 1];
     return drbd.ok ? ok({ address, disk: disk.value, drbd: drbd.value }) : drbd;
   });
-  return facts.ok ? ok({ cib, name, keepsData: data !== 'new', nodes: facts.value }) : facts;
+  if (!facts.ok) return facts;
+  const port = await testPort(nodes, {
+    user: 'DRBD',
+    port: chooseMinorAndPort(facts.value.map(({ drbd }) => drbd)).port,
+    addresses: addresses.value,
+  });
+  return ok({ cib, name, keepsData: data !== 'new', nodes: facts.value, port });
 }
 
 export function diskPairOf({ nodes, keepsData }: DeviceFacts): DiskPair {
@@ -102,8 +110,10 @@ export function diskPairOf({ nodes, keepsData }: DeviceFacts): DiskPair {
 }
 
 /** Returns the conflicts with DRBD and with the cluster. `findDiskErrors` covers the disks themselves. */
-export function findDeviceErrors({ cib, name, nodes }: DeviceFacts): readonly string[] {
+export function findDeviceErrors(facts: DeviceFacts): readonly string[] {
+  const { cib, name, nodes, port = NO_PORT_FINDINGS } = facts;
   return [
+    ...port.errors,
     ...nodes.flatMap(({ drbd, disk }) => findDrbdErrors(drbd, disk, name)),
     ...findVersionErrors(nodes.map(({ drbd }) => drbd)),
     ...findValueConflicts(
@@ -114,7 +124,7 @@ export function findDeviceErrors({ cib, name, nodes }: DeviceFacts): readonly st
 }
 
 export function planDevice(facts: DeviceFacts): DevicePlan {
-  const { name, keepsData, nodes } = facts;
+  const { name, keepsData, nodes, port = NO_PORT_FINDINGS } = facts;
   const disks = diskPairOf(facts);
   const definition: DrbdDefinition = {
     name,
@@ -136,6 +146,7 @@ export function planDevice(facts: DeviceFacts): DevicePlan {
     losses: findDiskLosses(disks),
     warnings: [
       ...findDiskWarnings(disks),
+      ...port.warnings,
       ...nodes.flatMap(({ drbd: { node, kernelWarning } }) =>
         kernelWarning === undefined ? [] : [`${node}: ${kernelWarning}`],
       ),
@@ -164,24 +175,28 @@ export function volumeObject(
   });
 }
 
-/** DRBD reads the new file and loads its module before any disk is changed, so a failure here costs no data. */
 function drbdSteps(definition: DrbdDefinition, drbd: DrbdFacts): readonly RecipeStep[] {
   const { node, startsAtBoot: isEnabled } = drbd;
   const { name } = definition;
   return [
     ...releaseUnitSteps('drbd.service', { node, isEnabled, isActive: false }),
     { kind: 'file', node, path: resourceFile(name), content: formatDrbdResource(definition, drbd) },
-    {
-      kind: 'commands',
-      node,
-      title: 'load the DRBD module and validate the file',
-      commands: [
-        '[ -e /proc/drbd ] || modprobe drbd',
-        `drbdadm dump ${name} >/dev/null`,
-        // An earlier volume of this name may have left the record of a failed disk.
-        shellLine('rm', '-f', drbdFailedDiskPath(name, '/')),
-      ],
-      undo: [],
-    },
+    loadDrbdStep(node, name),
   ];
+}
+
+/** DRBD reads the new file and loads its module before any disk is changed, so a failure here costs no data. */
+export function loadDrbdStep(node: string, name: string): RecipeStep {
+  return {
+    kind: 'commands',
+    node,
+    title: 'load the DRBD module and validate the file',
+    commands: [
+      '[ -e /proc/drbd ] || modprobe drbd',
+      `drbdadm dump ${name} >/dev/null`,
+      // The agent attaches no disk while it has the record of a failed one, which an earlier disk may have left.
+      shellLine('rm', '-f', drbdFailedDiskPath(name, '/')),
+    ],
+    undo: [],
+  };
 }

@@ -145,7 +145,7 @@ export {
   unescapeMountField,
   visibleMount,
 } from './mount-table.ts';
-export { formatNeeds, type Need, parseNeeds } from './values/agent-needs.ts';
+export { formatNeeds, type Need, parseNeeds, UNKNOWN_DIGEST } from './values/agent-needs.ts';
 export {
   describePostgresModule,
   FIND_MISSING_POSTGRES_MODULES,

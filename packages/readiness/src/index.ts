@@ -13,6 +13,7 @@ export { suspendedForecast } from './suspended.ts';
 export {
   differingFiles,
   hasPreflightResult,
+  hasUnknownFiles,
   PREFLIGHT_FAILED,
   preflightDigest,
   preflightSettings,

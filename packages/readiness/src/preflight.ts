@@ -1,11 +1,18 @@
 /** Interprets what the members have found out about their ability to start each resource. */
-import { formatAgentName, sha256 } from '@holdfast/base';
+import { formatAgentName, sha256, UNKNOWN_DIGEST } from '@holdfast/base';
 import type { PreflightRecord, StartRecord } from '@holdfast/ipc';
 import { type Cluster, type ClusterResource, instanceParameters } from '@holdfast/status';
 import type { Obstacle } from './model.ts';
 import { isDeclaredHarmless, metaList, type Move } from './services.ts';
 
 export const PREFLIGHT_FAILED = 'preflight-failed';
+
+/** After one of these problems, a check cannot list all of the resource's files and identities. */
+const ENDS_CHECK: ReadonlySet<string> = new Set([
+  ...[PREFLIGHT_FAILED, 'agent-refuses', 'storage-unresponsive'],
+  ...['engine-unavailable', 'project-unreadable'],
+  ...['libvirt-unavailable', 'guest-emulator', 'guest-kvm', 'guest-machine-type'],
+]);
 
 /** Returns the node's record of the resource, unless the resource has been reconfigured since. */
 export type PreflightLookup = (
@@ -45,18 +52,25 @@ export function hasPreflightResult(record: Pick<PreflightRecord, 'problems'>): b
   return record.problems.every(({ code }) => code !== PREFLIGHT_FAILED);
 }
 
-/** Returns the files that differ or that only one of the two nodes has. */
+/** Returns true if the check has ended early, so that the absence of a file from its record means nothing. */
+function isPartialPreflight({ problems }: Pick<PreflightRecord, 'problems'>): boolean {
+  return problems.some(({ code }) => ENDS_CHECK.has(code));
+}
+
+/** Returns the files that are known to differ, or to exist on only one of the two nodes. */
 export function differingFiles(
   one: PreflightRecord,
   other: PreflightRecord,
 ): PreflightRecord['files'] {
-  if (!hasPreflightResult(one) || !hasPreflightResult(other)) return [];
-  const digestIn = ({ files }: PreflightRecord, name: string): string | undefined =>
-    files.find((each) => each.name === name)?.digest;
-  return [
-    ...one.files.filter(({ name, digest }) => digestIn(other, name) !== digest),
-    ...other.files.filter(({ name }) => digestIn(one, name) === undefined),
-  ];
+  const digestIn = (record: PreflightRecord, name: string): string | undefined =>
+    record.files.find((each) => each.name === name)?.digest ??
+    (isPartialPreflight(record) ? UNKNOWN_DIGEST : undefined);
+  const isNew = ({ name }: { readonly name: string }): boolean =>
+    one.files.every((each) => each.name !== name);
+  return [...one.files, ...other.files.filter(isNew)].filter(({ name }) => {
+    const digests = [digestIn(one, name), digestIn(other, name)];
+    return digests[0] !== digests[1] && !digests.includes(UNKNOWN_DIGEST);
+  });
 }
 
 export function preflightObstacles(
@@ -132,18 +146,27 @@ export function unprovenStart(lookup: PreflightLookup, move: Move): Obstacle | u
       code: 'start-failed',
       text: `${xmlId} failed when it was last ${verb} on ${to} (${start.failure})`,
     };
-  const changed = changedNode(start, standby, source);
-  const hint =
-    source?.fingerprint === standby.fingerprint
-      ? ''
-      : `, and the nodes differ (see crm resource diff ${xmlId})`;
-  return changed === undefined
-    ? undefined
-    : {
-        ...about,
-        code: 'changed',
-        text: `${text} since its parameters or files changed on ${changed}${hint}`,
-      };
+  const changed = changedRecord(start, standby, source);
+  if (changed === undefined) return undefined;
+  // A fingerprint also changes if files could not be examined.
+  if (hasUnknownFiles(changed)) return notExamined(xmlId, changed.node, changed);
+  const hint = areKnownToDiffer(source, standby)
+    ? `, and the nodes differ (see crm resource diff ${xmlId})`
+    : '';
+  return {
+    ...about,
+    code: 'changed',
+    text: `${text} since its parameters or files changed on ${changed.node}${hint}`,
+  };
+}
+
+function areKnownToDiffer(source: PreflightRecord | undefined, standby: PreflightRecord): boolean {
+  if (source === undefined || [source, standby].some(hasUnknownFiles)) return false;
+  return source.fingerprint !== standby.fingerprint;
+}
+
+export function hasUnknownFiles(record: PreflightRecord): boolean {
+  return isPartialPreflight(record) || record.files.some(({ digest }) => digest === UNKNOWN_DIGEST);
 }
 
 function notExamined(id: string, node: string, record: PreflightRecord | undefined): Obstacle {
@@ -158,12 +181,12 @@ function notExamined(id: string, node: string, record: PreflightRecord | undefin
 }
 
 /** A change on the active node counts too, because the standby may have missed it. */
-function changedNode(
+function changedRecord(
   { fingerprint, peerFingerprints }: StartRecord,
   standby: PreflightRecord,
   source: PreflightRecord | undefined,
-): string | undefined {
-  if (fingerprint !== standby.fingerprint) return standby.node;
+): PreflightRecord | undefined {
+  if (fingerprint !== standby.fingerprint) return standby;
   if (source === undefined) return undefined;
-  return [fingerprint, ...peerFingerprints].includes(source.fingerprint) ? undefined : source.node;
+  return [fingerprint, ...peerFingerprints].includes(source.fingerprint) ? undefined : source;
 }

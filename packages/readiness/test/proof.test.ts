@@ -91,6 +91,19 @@ const CASES: Readonly<Record<string, readonly [Changes, string]>> = {
   'a harmless problem': [{ b: problem('port'), meta: 'meta harmless-warnings=x,port' }, 'ready'],
   'a differing file': [{ a: file('1'), b: file('2') }, 'not-ready files-differ'],
   'an additional file': [{ b: file('2') }, 'not-ready files-differ'],
+  'an unreadable file': [{ a: file('1'), b: file('unknown') }, 'ready'],
+  ...Object.fromEntries(
+    ['engine-unavailable', 'libvirt-unavailable', 'storage-unresponsive', 'agent-refuses'].map(
+      (code) => [
+        `a check that has ended with ${code}`,
+        [{ a: { ...problem(code), fingerprint: 'v2' }, b: file('1') }, 'ready not-examined'],
+      ],
+    ),
+  ),
+  'a difference that was found before the check ended': [
+    { a: { ...problem('engine-unavailable'), ...file('2') }, b: file('1') },
+    'not-ready files-differ',
+  ],
   'a file that may differ': [{ a: file('1', false), b: file('2', false) }, 'ready'],
   'a warning on the standby': [{ warnings: [warning] }, 'not-ready standby-warning'],
   'a warning on the active node': [{ warnings: [{ ...warning, node: 'a' }] }, 'ready'],

@@ -95,3 +95,6 @@ function typeOf(value: unknown): string {
   if (Object.values(value).some((each) => typeof each !== 'string')) return 'object';
   return Array.isArray(value) ? 'list' : 'table';
 }
+
+/** Replaces the digest of a file that could not be read. Such a file is neither equal nor different. */
+export const UNKNOWN_DIGEST = 'unknown';

@@ -1,5 +1,5 @@
 /** Runs the preflight checks that are due on this node, one at a time, and keeps their results. */
-import { errorMessage } from '@holdfast/base';
+import { errorMessage, UNKNOWN_DIGEST } from '@holdfast/base';
 import type { PreflightFindings, PreflightRecord } from '@holdfast/ipc';
 import { hasPreflightResult, PREFLIGHT_FAILED, preflightDigest } from '@holdfast/readiness';
 import type { PreflightRequest } from '@holdfast/runners';
@@ -112,7 +112,10 @@ export class Examiner {
     );
     const fingerprint = preflightDigest([
       settings,
-      findings.files.map(({ name, digest }) => [name, digest]).sort(),
+      findings.files
+        .filter(({ digest }) => digest !== UNKNOWN_DIGEST)
+        .map(({ name, digest }) => [name, digest])
+        .sort(),
     ]);
     if (hasPreflightResult(findings))
       this.starts.onExamined(resource, at, {

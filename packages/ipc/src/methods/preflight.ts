@@ -32,7 +32,10 @@ const findings = {
   problems: list(record({ code: text, message: text })),
   /** What could not be examined, such as a file on a volume that is not mounted. */
   unknown: texts,
-  /** What a start depends on. Nodes are compared by `name`. Unless `mustMatch` is set, a difference may be intended. */
+  /**
+   * What a start depends on. Nodes are compared by `name`. Unless `mustMatch` is set, a difference may be intended. The
+   * `digest` of an unreadable file is `unknown`.
+   */
   files: list(record({ name: text, path: text, digest: text, mustMatch: flag })),
   /** What the running instance uses, for the checks of the other nodes. The format is internal. */
   learned: optional(texts),

@@ -74,7 +74,7 @@ export async function checkAccess(
   let denied = allows(file, account, BITS[access]) ? undefined : `${verb} ${file.path}`;
   for (let at = file.parent; at !== undefined; at = at.parent)
     if (!allows(at, account, BITS.execute)) denied = `enter ${at.path}`;
-  if (denied === undefined || (await isAllowedByAcl(inspection, file, account, access))) return;
+  if (denied === undefined || (await mayBeAllowedByAcl(inspection, file, account, access))) return;
   inspection.problem('permission-denied', `user ${account.name} has no permission to ${denied}`);
 }
 
@@ -84,13 +84,16 @@ function allows({ stats }: FoundPath, { uid, gids }: Account, bit: number): bool
 }
 
 /** Node.js cannot read an ACL, so the kernel is asked. The group bits of the mode limit what an ACL can grant. */
-async function isAllowedByAcl(
-  { host }: Inspection,
+async function mayBeAllowedByAcl(
+  inspection: Inspection,
   { path, stats }: FoundPath,
   { uid, gids }: Account,
   access: keyof typeof BITS,
 ): Promise<boolean> {
   if (stats.uid !== uid && (stats.mode & (BITS[access] * 0o11)) === 0) return false;
   const ids = [`--reuid=${uid}`, `--regid=${gids[0] ?? uid}`, `--groups=${gids.join() || uid}`];
-  return (await host.run(['setpriv', ...ids, 'test', TEST_OPTIONS[access], path])).code === 0;
+  const command = ['setpriv', ...ids, 'test', TEST_OPTIONS[access], path];
+  const { code, failure } = await inspection.host.run(command);
+  if (failure !== undefined) inspection.unknown.add(`the ACL of ${path}: ${failure}`);
+  return failure !== undefined || code === 0;
 }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { type FileHandle, open, readdir } from 'node:fs/promises';
-import { sha256, wallClockNow } from '@holdfast/base';
+import { sha256, UNKNOWN_DIGEST, wallClockNow } from '@holdfast/base';
 import type { FoundPath, PathState } from './paths.ts';
 
 const TEXT_BYTES_MAX = 256 * 1024;
@@ -49,11 +49,12 @@ export function fileReader<Value>(
     const handle = await open(file.path, flags).catch(() => undefined);
     return handle && derive(handle, file).finally(() => handle.close());
   });
-  // Reading a kernel file may block or have an effect.
-  return async (file) =>
-    file.kind === 'found' && file.stats.isFile() && !/^\/(proc|sys)\//.test(file.path)
-      ? read(file)
-      : undefined;
+  return async (file) => (file.kind === 'found' && mayRead(file) ? read(file) : undefined);
+}
+
+/** Reading a kernel file may block or have an effect. */
+function mayRead({ path, stats }: FoundPath): boolean {
+  return stats.isFile() && !/^\/(proc|sys)\//.test(path);
 }
 
 export async function readBytes(handle: FileHandle, at: number, length: number): Promise<Buffer> {
@@ -84,7 +85,7 @@ function withoutAlignment(text: string): string {
     .replace(/^([ \t]*[\w.-]+:?)[ \t]+/gm, '$1 ');
 }
 
-export const readDigest = fileReader(async (handle, file) => {
+const readFileDigest = fileReader(async (handle, file) => {
   const text = await significantText(handle, file, 'latin1');
   if (text !== undefined) return shortDigest(text.startsWith('#!') ? text : withoutAlignment(text));
   const hash = createHash('sha256');
@@ -93,3 +94,9 @@ export const readDigest = fileReader(async (handle, file) => {
     hash.update(buffer.subarray(0, (await handle.read(buffer, 0, CHUNK_BYTES, at)).bytesRead));
   return shortDigest(`${file.stats.size} ${hash.digest('hex')}`);
 });
+
+/** Returns `UNKNOWN_DIGEST` after an error, and undefined if there is no file to read. */
+export async function readDigest(file: PathState): Promise<string | undefined> {
+  if (file.kind !== 'found') return 'hasFailed' in file ? UNKNOWN_DIGEST : undefined;
+  return mayRead(file) ? ((await readFileDigest(file)) ?? UNKNOWN_DIGEST) : undefined;
+}

@@ -1,7 +1,13 @@
 /** Checks files, directories and the disks that hold them. */
 import { statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { isBelow, isLeftoverFile, unescapeMountField, visibleMount } from '@holdfast/base';
+import {
+  isBelow,
+  isLeftoverFile,
+  unescapeMountField,
+  UNKNOWN_DIGEST,
+  visibleMount,
+} from '@holdfast/base';
 import { checkAccess } from './accounts.ts';
 import { readDigest, readNames, shortDigest } from './contents.ts';
 import type { Inspection } from './inspection.ts';
@@ -131,11 +137,12 @@ export async function recordSharedFile(inspection: Inspection, path: string): Pr
     return;
   }
   const top = await inspection.find('file', path);
-  if (top === undefined) return;
+  if (top === undefined) return inspection.record(path, true);
   const digest = top.stats.isDirectory()
     ? await treeDigest(inspection, path)
     : await readDigest(top);
-  if (digest === undefined) inspection.unknown.add(`${path} is not a readable regular file`);
+  if (digest === UNKNOWN_DIGEST) inspection.unknown.add(`${path} could not be read completely`);
+  if (digest === undefined) inspection.unknown.add(`${path} is not a regular file`);
   else inspection.files.set(path, { name: path, path, digest, mustMatch: true });
 }
 
@@ -144,6 +151,7 @@ async function treeDigest(inspection: Inspection, top: string): Promise<string> 
   for (const path of paths) {
     const state = await inspection.paths.look(path);
     const digest = await readDigest(state);
+    if (digest === UNKNOWN_DIGEST) return digest;
     if (digest !== undefined) lines.push(`${path} ${digest}`);
     const all = seen.has(state.path) ? [] : await listDirectory(inspection, path);
     const names = all.filter((name) => !isLeftoverFile(name));

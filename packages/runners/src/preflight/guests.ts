@@ -63,10 +63,16 @@ async function examineHost(
   inspection: Inspection,
   domain: GuestDomain,
 ): Promise<readonly GuestProblem[]> {
-  const { problems, files, migrationIdentities } = await examineGuestHost(
-    guestRunner(inspection.host.run),
-    domain,
-  );
+  const failures: string[] = [];
+  const run: AgentContext['run'] = async (words, options) => {
+    const ran = await inspection.host.run(words, options);
+    if (ran.failure !== undefined) failures.push(ran.failure);
+    return ran;
+  };
+  const { problems, files, migrationIdentities } = await examineGuestHost(guestRunner(run), domain);
+  // A query that was killed does not show that the host lacks anything.
+  if (failures.length > 0 && problems.every(({ code }) => code !== 'libvirt-unavailable'))
+    throw new Error(failures[0]);
   // Another resource may activate a block device just before the start.
   const images = domain.disks
     .flatMap(({ path }) => path ?? [])

@@ -184,7 +184,9 @@ async function checkUser(
 
 async function checkHostName(inspection: Inspection, name: string): Promise<void> {
   if (!mentions(inspection, name) || (await hostNames(inspection)).includes(name)) return;
-  if ((await inspection.host.run(['getent', '--', 'hosts', name], { timeoutMs: 3000 })).code !== 0)
+  const ran = await inspection.host.run(['getent', '--', 'hosts', name], { timeoutMs: 3000 });
+  if (ran.failure !== undefined) inspection.unknown.add(`the host name ${name}: ${ran.failure}`);
+  else if (ran.code !== 0)
     inspection.problem(
       'name-unknown',
       `the host name ${name} cannot be resolved; add it to /etc/hosts`,

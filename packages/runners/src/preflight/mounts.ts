@@ -69,9 +69,14 @@ async function reportMissingSource(
   isDevice: boolean,
 ): Promise<void> {
   const provider = isDevice ? storageProvider(inspection.request, device) : undefined;
-  if (provider !== undefined) inspection.unknown.add(`${device} may be provided by ${provider}`);
+  if (provider !== undefined) {
+    inspection.unknown.add(`${device} may be provided by ${provider}`);
+    return;
+  }
   // Without udev, a tag has no link.
-  else if (device.startsWith('/') || (await inspection.host.run(['findfs', device])).code !== 0)
+  const found = device.startsWith('/') ? undefined : await inspection.host.run(['findfs', device]);
+  if (found?.failure !== undefined) inspection.unknown.add(`${device}: ${found.failure}`);
+  else if (found?.code !== 0)
     inspection.problem('device-missing', `mount source ${device} does not exist`);
 }
 

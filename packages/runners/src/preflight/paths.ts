@@ -21,7 +21,13 @@ export type PathState =
   | FoundPath
   /** `parent` is the last component that exists. */
   | { readonly kind: 'missing'; readonly path: string; readonly parent: FoundPath | undefined }
-  | { readonly kind: 'unknown' | 'unresponsive'; readonly path: string; readonly why: string };
+  | {
+      readonly kind: 'unknown' | 'unresponsive';
+      readonly path: string;
+      readonly why: string;
+      /** Set if the lookup has failed, and unset if the path is left alone on purpose. */
+      readonly hasFailed?: true;
+    };
 
 type Drivers = {
   readonly mounts: readonly Mount[];
@@ -93,7 +99,7 @@ export class HostPaths {
       const { code = '' } = cause as NodeJS.ErrnoException;
       if (['ENOENT', 'ENOTDIR'].includes(code)) return { kind: 'missing', path, parent };
       const kind = ['EIO', 'ESTALE'].includes(code) ? 'unresponsive' : 'unknown';
-      return { kind, path, why: `cannot be examined (${code})` };
+      return { kind, path, why: `cannot be examined (${code})`, hasFailed: true };
     }
   }
 
@@ -105,6 +111,11 @@ export class HostPaths {
     const mayHang = types.some((type) => isRemoteType(type) || type.startsWith('fuse'));
     return !mayHang || (await this.#drivers.responds(path))
       ? undefined
-      : { kind: 'unresponsive', path, why: `is on ${path}, which does not respond` };
+      : {
+          kind: 'unresponsive',
+          path,
+          why: `is on ${path}, which does not respond`,
+          hasFailed: true,
+        };
   }
 }

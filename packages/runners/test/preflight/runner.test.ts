@@ -104,3 +104,15 @@ void t.test("a plugin's hung action is answered when canceled, and is not repeat
 t.same(parseAgentWarnings('holdfast-warning:old:harmless:a: b'), [
   { code: 'old', message: 'a: b', harmless: true },
 ]);
+
+void t.test('a shared file that cannot be examined has no known digest', async (t) => {
+  const { directory, sh } = place(t);
+  const preflight = open(t, 'monitor', '');
+  // A lookup of this target fails with ENAMETOOLONG.
+  sh(`mkdir etc; ln -s ${'x'.repeat(300)} etc/link`);
+  const { files } = await preflight({ sharedFiles: [`${directory}/etc`, `${directory}/etc/link`] });
+  t.same(
+    files.filter(({ mustMatch }) => mustMatch).map(({ digest }) => digest),
+    ['unknown', 'unknown'],
+  );
+});

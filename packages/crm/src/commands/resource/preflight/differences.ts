@@ -1,7 +1,8 @@
 /** Finds, over ssh, the individual files behind the digests in which the nodes differ. */
 import { fail, isLeftoverFile, ok, type Result } from '@holdfast/base';
 import type { PreflightRecord } from '@holdfast/ipc';
-import type { CrmShell } from '../../../core/shell.ts';
+import { hasPreflightResult, hasUnknownFiles } from '@holdfast/readiness';
+import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
 import { type ClusterHost, findClusterHosts, onClusterHosts } from '../../../host/cluster-hosts.ts';
 import { runScript } from '../../setup/nodes.ts';
 import { filesDifferingFrom, runPreflight } from './results.ts';
@@ -26,7 +27,7 @@ type Differences = {
   readonly files: readonly FileDifference[];
   /** The differences that `files` does not explain, such as the ID of a user. */
   readonly others: readonly string[];
-  /** False if a node was not examined. */
+  /** False if a node was not examined, or only in part. */
   readonly isComplete: boolean;
 };
 
@@ -55,8 +56,15 @@ export async function findDifferences(
       })),
     )
     .filter(({ mustMatch }) => mustMatch || scope === 'all');
+  const partial = records.filter(hasUnknownFiles);
+  for (const { resource, node, problems, unknown } of partial)
+    printShellWarning(
+      shell,
+      `${resource} was not examined completely on ${node}: ${problems[0]?.message ?? unknown[0] ?? 'a file is unreadable'}`,
+    );
   const paths = new Set(
-    differing
+    [...differing, ...filesOfPeers(partial, records)]
+      .filter(({ mustMatch }) => mustMatch || scope === 'all')
       .filter(({ path, mustMatch }) => mustMatch || !PRIVATE_KEY.test(path))
       .map(({ path }) => path)
       .filter((path) => path.startsWith('/')),
@@ -78,8 +86,21 @@ export async function findDifferences(
   return ok({
     files: files.value,
     others: [...new Set(others)],
-    isComplete: unanswered.length === 0,
+    isComplete: unanswered.length + partial.length === 0,
   });
+}
+
+/** A missing file may be the reason why a check has ended early, so the files of the other nodes are compared directly. */
+function filesOfPeers(
+  partial: readonly PreflightRecord[],
+  records: readonly PreflightRecord[],
+): PreflightRecord['files'] {
+  return partial.filter(hasPreflightResult).flatMap(({ resource, files: listed }) =>
+    records
+      .filter((each) => each.resource === resource && !partial.includes(each))
+      .flatMap(({ files }) => files)
+      .filter(({ name }) => listed.every((each) => each.name !== name)),
+  );
 }
 
 function isUnusedSomewhere(

@@ -1,7 +1,7 @@
 /** `crm resource preflight`: repeats the checks on all members and shows their results. */
 import { fail, type Result } from '@holdfast/base';
 import type { Methods, PreflightRecord, RpcFault } from '@holdfast/ipc';
-import { differingFiles } from '@holdfast/readiness';
+import { differingFiles, hasPreflightResult } from '@holdfast/readiness';
 import { fetchCib } from '../../../core/cib/change.ts';
 import {
   callDaemonFromShell,
@@ -68,15 +68,20 @@ export async function showPreflight(
   const rows = records
     .toSorted((a, b) => order.indexOf(a.resource) - order.indexOf(b.resource))
     .map((record) => ({ record, problems: problemsOf(record, records) }));
-  const lines = rows.flatMap(({ record: { resource, node, unknown }, problems }) => [
-    `${resource} on ${node}: ${problems.length === 0 ? 'no problem found' : 'FAILED'}\n`,
-    ...[...problems, ...unknown.map((text) => `not examined: ${text}`)].map(
+  const lines = rows.flatMap(({ record, problems }) => [
+    `${record.resource} on ${record.node}: ${verdictOf(record, problems)}\n`,
+    ...[...problems, ...record.unknown.map((text) => `not examined: ${text}`)].map(
       (text) => `  ${text}\n`,
     ),
   ]);
   shell.io.out(isJson ? `${JSON.stringify(results.value, null, 2)}\n` : lines.join(''));
   const isGood = unanswered.length === 0 && rows.every(({ problems }) => problems.length === 0);
   return isGood ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+function verdictOf(record: PreflightRecord, problems: readonly string[]): string {
+  if (!hasPreflightResult(record)) return 'NO RESULT';
+  return problems.length === 0 ? 'no problem found' : 'FAILED';
 }
 
 function problemsOf(

@@ -35,8 +35,9 @@ export async function syncResourceFiles(
 ): Promise<ShellExitCode> {
   const found = await findDifferences(shell, ids, 'must-match');
   if (!found.ok) return reportShellError(shell, found.fault);
-  const { files } = found.value;
-  if (files.length === 0) shell.io.out('No file needs to be copied.\n');
+  const { files, isComplete } = found.value;
+  if (files.length === 0)
+    shell.io.out(isComplete ? 'No file needs to be copied.\n' : 'No file was copied.\n');
   else if ((await confirmAndCopy(shell, files, options)) !== SHELL_EXIT_OK)
     return SHELL_EXIT_FAILED;
   const after = files.length === 0 ? found : await findDifferences(shell, ids, 'must-match');

@@ -123,7 +123,8 @@ export class SystemdHosts {
     await this.each((host) => {
       const rules = links
         .flatMap((link) => (link.includes(host.name) ? link : []))
-        .map((name) => `ip saddr ${this.host(name).address} iif eth0 drop;`);
+        .map((name) => this.host(name))
+        .map(({ address, outlet }) => `ip saddr { ${address}, 10.79.0.${outlet} } iif != lo drop;`);
       const chain = `chain input { type filter hook input priority 0; ${rules.join(' ')} }`;
       return host.must(
         'nft -f -',

@@ -24,9 +24,12 @@ import { weekRows, weekTable } from './week/rows.ts';
 /** Longer than the cluster takes to react to a fault that the client has not noticed. */
 const STEADY_MS = 60_000;
 
+/** More orders would saturate a host with its own kernel, because the applications start programs for each. */
+const SLOW_INTERVAL_MS = 1000;
+
 /** Returns the total outage in milliseconds. */
 async function judge(hosts: SystemdHosts, application: Application, fault: Fault): Promise<number> {
-  const client = new Client(hosts);
+  const client = new Client(hosts, hosts.site.hasOwnKernels ? SLOW_INTERVAL_MS : undefined);
   await client.untilHeartbeatsAreOk();
   await client.untilServedFor(5000);
   const roles = await rolesOf(hosts);

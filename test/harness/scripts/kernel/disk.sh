@@ -22,6 +22,10 @@ KERNEL=="ubdc", SYMLINK+="disk/by-id/second-disk"
 KERNEL=="ubde", SYMLINK+="disk/by-id/shared-disk"
 END
 
+# Starting and stopping root's user manager would add seconds to each SSH login.
+put /etc/systemd/logind.conf.d/test-host.conf <<<$'[Login]\nUserStopDelaySec=infinity'
+rm -rf "$root"/etc/systemd/user/*.wants
+
 put /usr/local/lib/test-host/sshd_config <<'END'
 HostKey /run/test-host/key
 AuthorizedKeysFile /run/test-host/key.pub

@@ -4,7 +4,8 @@ import { recordedAnswers } from '@holdfast/drbd/test/recordings.js';
 import { agent } from '@holdfast/volume';
 import t from 'tap';
 
-const LINK = 'cram-hmac-alg sha1; shared-secret s3cr3t; verify-alg md5;';
+const LINK = 'cram-hmac-alg sha1; shared-secret s3cr3t; verify-alg md5; ping-int 3;';
+const RATES = 'disk { c-min-rate 5M; c-fill-target 1M; }';
 
 async function monitor(
   nextModule: string,
@@ -38,7 +39,7 @@ void t.test('an open link and a kernel without DRBD 9 do not prevent a failover'
   const { warnings } = await monitor('8.4.11', (output) => output);
   t.matchOnly(warnings, [
     { code: 'kernel-module', harmless: true, message: /6.1.0-30-amd64, has DRBD 8.4.11/ },
-    { code: 'volume-link', harmless: true, message: /run crm volume secure shop/ },
+    { code: 'volume-link', harmless: true, message: /volume secure shop; .*setup update shop$/ },
   ]);
 });
 
@@ -46,8 +47,8 @@ void t.test(
   'settings in the resource or in common count, and the secret is not cached',
   async (t) => {
     for (const [section, text] of [
-      ['net {', LINK],
-      ['common {', `net { ${LINK} }`],
+      ['net {', `${LINK} } ${RATES} net {`],
+      ['common {', `net { ${LINK} } ${RATES}`],
     ] as const) {
       const { warnings, written } = await monitor('9.2.13', (output) =>
         output.replace(section, `$& ${text}`),

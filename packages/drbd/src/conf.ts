@@ -25,8 +25,10 @@ export type DrbdResource = {
   /** The DRBD 9 node IDs of `hosts`. Like `safety`, absent from data cached by version 0.2.0. */
   readonly nodeIds?: readonly number[];
   readonly safety?: DrbdSafety;
-  /** Set if the replication link is known to lack authentication or `verify-alg`. */
+  /** Set if the replication link is known to lack authentication, `verify-alg`, or its timers and rates. */
   readonly linkAdvice?: string | undefined;
+  /** In tenths of a second. Absent if the configuration does not set it. */
+  readonly pingTimeout?: number;
   /** The reason why the common section is missing. drbdadm omits it while any resource's local address is missing. */
   readonly commonFault?: string;
   /** The text of the resource without the common section and the secret, if it was read by name. */
@@ -71,6 +73,8 @@ export function parseDrbdConf(
       version: version ?? (nodeIds.length > 0 ? 9 : undefined),
     });
     const isGuarded = safety.risks.length === 0;
+    const link = linkOf(block, common);
+    const pingTimeout = link.tuning.get('ping-timeout');
     return [
       {
         name,
@@ -80,7 +84,8 @@ export function parseDrbdConf(
         isGuarded,
         nodeIds,
         safety,
-        linkAdvice: describeLinkGaps(name, linkOf(block, common)),
+        linkAdvice: describeLinkGaps(name, link),
+        ...(pingTimeout !== undefined && { pingTimeout: Number(pingTimeout) }),
       },
     ];
   });

@@ -1,27 +1,27 @@
 /** Changes single settings in the text of a DRBD configuration file. Comments, layout and other resources are kept. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { everyStatement, findResource, type Statement } from './dump.ts';
+import { type DrbdSetting, formatDrbdSetting } from './tuning.ts';
 
 type Edited = Result<string, string>;
 /** `host` is the name in an `on` section. */
 type HostOfResource = { readonly resource: string; readonly host: string };
 
-/** Sets an option for all connections of the resource. This overrides the `common` section. */
-export function setDrbdNetOption(
-  text: string,
-  resource: string,
-  option: string,
-  value: string,
-): Edited {
-  const section = findResource(text, resource);
-  if (section === undefined) return fail(`the file does not define the resource ${resource}`);
-  // Like the parser's words, the value already has DRBD's escapes.
-  const line = `${option} "${value}";`;
-  const present = named(everyStatement(section.block), option);
+/** Sets an option for all connections or disks of the resource. This overrides the `common` section. */
+export function setDrbdOption(text: string, resource: string, setting: DrbdSetting): Edited {
+  const found = findResource(text, resource);
+  if (found === undefined) return fail(`the file does not define the resource ${resource}`);
+  const line = formatDrbdSetting(setting);
+  const present = named(everyStatement(found.block), setting.option);
   if (present.length > 0)
     return ok(present.reduceRight((edited, each) => replace(edited, each, line), text));
-  const [net] = named(section.block, 'net');
-  return ok(net === undefined ? insert(text, section, `net { ${line} }`) : insert(text, net, line));
+  // `disk` with a path is not a section.
+  const section = named(found.block, setting.section).find(({ words }) => words.length === 1);
+  return ok(
+    section === undefined
+      ? insert(text, found, `${setting.section} { ${line} }`)
+      : insert(text, section, line),
+  );
 }
 
 /** Sets one host's backing disk. If the hosts have inherited a common path, the others keep it. */

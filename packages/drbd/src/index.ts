@@ -29,7 +29,7 @@ export {
   judgeDrbdPair,
   planDrbdRecovery,
 } from './copies.ts';
-export { formatDrbdEndpoint, setDrbdAddress, setDrbdDiskPath, setDrbdNetOption } from './edit.ts';
+export { formatDrbdEndpoint, setDrbdAddress, setDrbdDiskPath, setDrbdOption } from './edit.ts';
 export { DRBD_DIGEST, DRBD_LINK_OPTIONS, type DrbdLink, parseDrbdLink } from './link.ts';
 export {
   checkNextKernelForDrbd,
@@ -51,6 +51,7 @@ export {
 } from './generations.ts';
 export { drbdInFlightPath, hasDrbdWritesInFlight, watchDrbdHostProgress } from './in-flight.ts';
 export { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
+export { describeDrbdProgress, formatVolumeBytes } from './progress-text.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';
 export {
   type DrbdProgress,
@@ -67,6 +68,13 @@ export {
   isDrbdVerifying,
 } from './sync.ts';
 export { drbdSetupWarnings, drbdSyncWarnings } from './sync-warnings.ts';
+export {
+  DRBD_DEFAULT_PING_TIMEOUT,
+  DRBD_TUNING,
+  type DrbdSetting,
+  findMissingDrbdTuning,
+  formatDrbdSetting,
+} from './tuning.ts';
 export { readDrbdVolumeFacts } from './volume-facts.ts';
 export {
   drbdAttachDelayMs,

@@ -1,4 +1,4 @@
-/** The settings that authenticate a replication link and allow an online verification. */
+/** The settings that authenticate a replication link, allow an online verification, and set its timers and rates. */
 import {
   everyStatement,
   findOption,
@@ -6,6 +6,7 @@ import {
   readStatements,
   type Statement,
 } from './dump.ts';
+import { DRBD_TUNING, type DrbdTuning, findMissingDrbdTuning } from './tuning.ts';
 
 /** DRBD refuses a connection unless these options are equal on both hosts. */
 export const DRBD_LINK_OPTIONS = ['cram-hmac-alg', 'shared-secret', 'verify-alg'] as const;
@@ -18,6 +19,7 @@ export type DrbdLinkOption = (typeof DRBD_LINK_OPTIONS)[number];
 export type DrbdLink = {
   /** The options that have a value. They include the secret, so a link must not be printed or stored. */
   readonly options: ReadonlyMap<DrbdLinkOption, string>;
+  readonly tuning: DrbdTuning;
   /** The `ADDRESS:PORT` of all hosts. An IPv6 address has no brackets. */
   readonly endpoints: readonly string[];
   /** Whether exactly two hosts are defined, with neither a proxy nor a lower resource. */
@@ -37,12 +39,16 @@ export function linkOf(block: readonly Statement[], common: readonly Statement[]
     ...block,
     ...common,
   ];
-  const options = DRBD_LINK_OPTIONS.map(
-    (option) => [option, findOption(byPrecedence, option) ?? ''] as const,
-  );
+  const valuesOf = <Name extends string>(names: readonly Name[]): ReadonlyMap<Name, string> =>
+    new Map(
+      names
+        .map((option) => [option, findOption(byPrecedence, option) ?? ''] as const)
+        .filter(([, value]) => value !== ''),
+    );
   const lines = everyStatement(block).map(({ words }) => words.join(' '));
   return {
-    options: new Map(options.filter(([, value]) => value !== '')),
+    options: valuesOf(DRBD_LINK_OPTIONS),
+    tuning: valuesOf(DRBD_TUNING.map(({ option }) => option)),
     endpoints: lines.flatMap(
       (line) => / ipv[46] (\S+:\d+)$/.exec(line)?.[1]?.replace(/[[\]]/g, '') ?? [],
     ),
@@ -54,7 +60,24 @@ export function linkOf(block: readonly Statement[], common: readonly Statement[]
 }
 
 /** Returns what the link lacks and how to add it, or undefined if it lacks nothing. */
-export function describeLinkGaps(
+export function describeLinkGaps(name: string, link: DrbdLink): string | undefined {
+  const gaps = [describeSecurityGaps(name, link), describeTuningGaps(name, link)];
+  return gaps.filter((each) => each !== undefined).join('; ') || undefined;
+}
+
+/** The command changes only the two nodes, and a larger resource may need other values. */
+function describeTuningGaps(name: string, { tuning, isDirectPair }: DrbdLink): string | undefined {
+  const missing = findMissingDrbdTuning(tuning);
+  const effects = [
+    ...(missing.some(({ section }) => section === 'disk') ? ['copy slowly'] : []),
+    ...(missing.some(({ section }) => section === 'net') ? ['notice a lost peer late'] : []),
+  ];
+  return isDirectPair && effects.length > 0
+    ? `${name} has DRBD's defaults, which ${effects.join(' and ')}; run crm setup update ${name}`
+    : undefined;
+}
+
+function describeSecurityGaps(
   name: string,
   { options, isDirectPair }: DrbdLink,
 ): string | undefined {

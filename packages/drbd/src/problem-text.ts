@@ -50,7 +50,7 @@ function describeResynchronization({ name, node, state }: Words): string {
     : `${name} is resynchronizing to ${node}`;
 }
 
-/** Returns a clause without amounts, so that a warning does not change with every monitor. */
+/** Returns a clause without amounts. */
 export function describeDrbdProblem(problem: DrbdProblem, place: DrbdProblemPlace): string {
   const volume = namedVolume(problem, place);
   const name = volume === undefined ? place.resource : `${place.resource}/${volume}`;

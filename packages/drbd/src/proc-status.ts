@@ -113,8 +113,12 @@ function readProgress(part: string): DrbdProgress | undefined {
   const [, done] = /(?:sync'ed|verified): *([\d.]+)%/.exec(part) ?? [];
   if (done === undefined) return undefined;
   const percent = Number(done);
-  const [, time] = /finish: (\d+:\d+:\d+)/.exec(part) ?? [];
-  if (time === undefined || part.includes('stalled')) return { percent };
+  if (part.includes('stalled')) return { percent, bytesPerSecond: 0 };
+  const [, time, speed] = /finish: (\d+:\d+:\d+) speed: ([\d,]+)/.exec(part) ?? [];
+  if (time === undefined || speed === undefined) return { percent };
+  const bytesPerSecond = Number(speed.replaceAll(',', '')) * KIB;
+  // Until data has been copied, the estimate is meaningless.
+  if (bytesPerSecond === 0) return { percent, bytesPerSecond };
   const remainingSeconds = time.split(':').reduce((sum, each) => sum * 60 + Number(each), 0);
-  return { percent, remainingSeconds };
+  return { percent, bytesPerSecond, remainingSeconds };
 }

@@ -59,6 +59,8 @@ type ToldPeerDevice = {
   readonly unacked?: number;
   readonly 'percent-resync-done'?: number | null;
   readonly 'estimated-seconds-to-finish'?: number | null;
+  /** The rate of the last few seconds. */
+  readonly 'db1/dt1 [MiB/s]'?: number | null;
 };
 
 const KIB = 1024;
@@ -155,5 +157,10 @@ function readProgress(device: ToldPeerDevice): DrbdProgress | undefined {
   const percent = device['percent-resync-done'];
   if (typeof percent !== 'number') return undefined;
   const remainingSeconds = device['estimated-seconds-to-finish'] ?? Infinity;
-  return remainingSeconds < ESTIMATE_SECONDS_MAX ? { percent, remainingSeconds } : { percent };
+  const rate = device['db1/dt1 [MiB/s]'];
+  return {
+    percent,
+    ...(typeof rate === 'number' && { bytesPerSecond: Math.round(rate * KIB) * KIB }),
+    ...(remainingSeconds < ESTIMATE_SECONDS_MAX && { remainingSeconds }),
+  };
 }

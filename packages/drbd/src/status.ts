@@ -15,7 +15,12 @@ export type DrbdIo = {
 };
 
 /** DRBD's own estimate for a resynchronization or a verification. */
-export type DrbdProgress = { readonly percent: number; readonly remainingSeconds?: number };
+export type DrbdProgress = {
+  readonly percent: number;
+  /** The recent rate, on which `remainingSeconds` is based. */
+  readonly bytesPerSecond?: number;
+  readonly remainingSeconds?: number;
+};
 
 export type VolumeStatus = {
   readonly volume: number;

@@ -1,5 +1,6 @@
 /** Converts the problems that one node sees into resource warnings, from which the cluster derives its findings. */
 import { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
+import { describeDrbdProgress } from './progress-text.ts';
 import type { DrbdNotice } from './safety.ts';
 import type { DrbdStatus } from './status.ts';
 import { type DrbdProblem, hasCurrentPeer } from './sync.ts';
@@ -40,7 +41,7 @@ function codeOf({ kind, peer }: DrbdProblem): string {
 function describe({ resource, node, status }: Observer, problem: DrbdProblem): string {
   const place = { resource, node: problem.peer ?? node, volumeCount: status.volumes.length };
   const effect = codeOf(problem) === 'not-up-to-date' ? ', so this node cannot take over' : '';
-  const text = `${describeDrbdProblem(problem, place)}${effect}`;
+  const text = `${describeDrbdProblem(problem, place)}${describeDrbdProgress(problem.progress)}${effect}`;
   if (codeOf(problem) === 'not-replicating') return text;
   const repair = describeDrbdRepair(problem, place, hasCurrentPeer(status, problem.volume));
   return repair === undefined ? text : `${text}; ${repair}`;

@@ -5,13 +5,14 @@ import {
   hideDrbdSecrets,
   setDrbdAddress,
   setDrbdDiskPath,
-  setDrbdNetOption,
+  setDrbdOption,
 } from '@holdfast/drbd';
 import t from 'tap';
 
 const OTHERS =
   '# resource r0 { net {\nskip resource r0 { }\nresource r00 { net { verify-alg md5; } }\n';
 const file = (body: string): string => `${OTHERS}resource "r0" {${body}}\n`;
+const DIGEST = { section: 'net', option: 'verify-alg', value: '"sha1"' } as const;
 const HOST = { resource: 'r0', host: 'a' };
 
 void t.test('a net option is added or replaced in place', (t) => {
@@ -28,10 +29,24 @@ void t.test('a net option is added or replaced in place', (t) => {
     ['skip { verify-alg md5; } net {}', 'skip { verify-alg md5; } net { NEW}'],
   ] as const)
     t.same(
-      setDrbdNetOption(file(before), 'r0', 'verify-alg', 'sha1'),
+      setDrbdOption(file(before), 'r0', DIGEST),
       ok(file(after.replaceAll('NEW', 'verify-alg "sha1";'))),
     );
-  t.match(setDrbdNetOption(OTHERS, 'r0', 'verify-alg', 'sha1'), { fault: /does not define/ });
+  t.match(setDrbdOption(OTHERS, 'r0', DIGEST), { fault: /does not define/ });
+  t.end();
+});
+
+void t.test('a disk option goes into a section, not after the path of a disk', (t) => {
+  const rate = { section: 'disk', option: 'c-min-rate', value: '20M' } as const;
+  for (const [before, after] of [
+    [' disk /x;', ' disk { NEW } disk /x;'],
+    ['disk /x; disk { fencing dont-care; }', 'disk /x; disk { NEW fencing dont-care; }'],
+    [' on a { disk { } }', ' disk { NEW } on a { disk { } }'],
+  ] as const)
+    t.same(
+      setDrbdOption(file(before), 'r0', rate),
+      ok(file(after.replace('NEW', 'c-min-rate 20M;'))),
+    );
   t.end();
 });
 

@@ -285,7 +285,8 @@ export class FakeDrbdPair {
     return said(`# resource r0: not ignored, not stacked
 # defined at /etc/drbd.d/r0.res:1
 resource r0 {
-${hosts.join('')}${fencing}    net { cram-hmac-alg sha256; shared-secret example; verify-alg sha256; }
+${hosts.join('')}${fencing}    net { cram-hmac-alg sha256; shared-secret example; verify-alg sha256; ping-int 10; }
+    disk { c-min-rate 20M; c-fill-target 1M; }
 }
 `);
   }

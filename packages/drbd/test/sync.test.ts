@@ -205,6 +205,20 @@ void t.test('both versions report counters and progress', (t) => {
   );
   const json = readRecording('08-resync-after-resize.n1')[0]?.output.replace(': 66,', ': -nan,');
   const status = parseDrbdSetupStatus(json ?? '', { name: 'shop', hosts: [] });
-  t.strictSame(status?.peers[0]?.volumes[0]?.progress, { percent: 19.06 });
+  t.strictSame(status?.peers[0]?.volumes[0]?.progress, {
+    percent: 19.06,
+    bytesPerSecond: 399 * 1024,
+  });
+  const progressOf = (text: string): unknown =>
+    parseProcDrbd(text, RESOURCE)?.peers[0]?.volumes[0]?.progress;
+  t.match(progressOf(PROC_RESYNC), { bytesPerSecond: 1912 * 1024 });
+  t.match(progressOf(PROC_RESYNC.replace('speed: 1,912', 'speed: 1,024,000')), {
+    bytesPerSecond: 1000 * 1024 * 1024,
+  });
+  for (const idle of [
+    PROC_RESYNC.replace('speed: 1,912', 'speed: 0'),
+    PROC_RESYNC.replace('K/sec', 'K/sec (stalled)'),
+  ])
+    t.strictSame(progressOf(idle), { percent: 33.4, bytesPerSecond: 0 });
   t.end();
 });

@@ -1,4 +1,5 @@
 /** Reports the state of a node, as a value and in the formats of DRBD 8.4 and 9. */
+import { PING_INTERVAL_MS } from './connection.ts';
 import { peerNodeId } from './results.ts';
 import { type DrbdState, metadataOf } from './state.ts';
 import { BLOCK_BYTES, type DrbdConfig, type HostConfig } from './types.ts';
@@ -127,11 +128,15 @@ ${hosts.map(section).join('')}    net {
         cram-hmac-alg    sha256;
         shared-secret    simulated;
         ${config.lacksVerifyAlgorithm === true ? '' : 'verify-alg       sha256;'}
+        ping-int         ${PING_INTERVAL_MS / 1000};
         ${isNine ? policy : ''}
     }
-    ${isNine ? 'options' : 'disk'} {
-        ${isNine ? 'auto-promote     no;' : policy}
+    disk {
+        c-min-rate       0;
+        c-fill-target    0;
+        ${isNine ? '' : policy}
     }
+    ${isNine ? 'options { auto-promote no; }' : ''}
     handlers {
         fence-peer       simulated-crm-fence-peer${isNine ? '.9' : ''}.sh;
         unfence-peer     simulated-crm-unfence-peer${isNine ? '.9' : ''}.sh;

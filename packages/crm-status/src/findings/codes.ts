@@ -211,7 +211,7 @@ export const FINDING_CODES = {
   'fencing-test-old': advice('The fence devices of a node were last used or tested more than 30 days ago.', HEALTH_WARNING),
   'shared-hypervisor': advice('Several nodes are fenced through one hypervisor or vCenter. The failover verdict does not cover the loss of a physical host.'),
   'fencing-untestable': advice('A node has only manual fencing or an inactive watchdog, which a drill cannot test.'),
-  'volume-link': advice('A volume does not authenticate its peer, or has no `verify-alg`. `crm volume secure` adds both.', ACCEPTABLE, AGENT),
+  'volume-link': advice('A volume does not authenticate its peer, or has no `verify-alg`. `crm volume secure` adds both. Or it has the default timers and copy rates of DRBD, which `crm setup update` replaces.', ACCEPTABLE, AGENT),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
   'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING),
 } satisfies Readonly<Record<string, FindingRule>>;

@@ -1,10 +1,11 @@
-/** Runs `crm volume secure` and the recipe's file steps with the real drbdadm. DRBD's kernel module is not needed. */
+/** Runs `crm volume secure`, `crm setup update` and the recipe's file steps with the real drbdadm. DRBD's kernel module is not needed. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { missing } from '@holdfast/base/test/needs.js';
 import { explainDrbdFailure, readDrbdResources } from '@holdfast/drbd';
 import { drbdHostOf } from '#src/commands/volume/copies.js';
 import { planService } from '#src/commands/setup/service/plan.js';
 import { runSteps, undoStep } from '#src/commands/setup/steps.js';
+import { applyUpdates, planVolumeUpdates } from '#src/commands/setup/update.js';
 import { type SecureInput, secureVolume } from '#src/commands/volume/secure/run.js';
 import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from '../support/crm.js';
@@ -27,6 +28,7 @@ resource shop {
 type Fixture = LinkPair &
   Pick<InProcess, 'said'> & {
     readonly secure: (input?: Partial<SecureInput>) => Promise<number>;
+    readonly update: (dryRun?: boolean) => Promise<number>;
     readonly files: () => readonly string[];
   };
 
@@ -46,6 +48,11 @@ async function runningPair(t: Test, version: '8.4.11' | '9.2.12' = '8.4.11'): Pr
         yes: true,
         dryRun: false,
         ...input,
+      }),
+    update: async (dryRun = false) =>
+      applyUpdates(place.shell, [], await planVolumeUpdates(pair.nodes, ['shop']), {
+        yes: true,
+        dryRun,
       }),
     files: () => pair.nodes.map(({ name }) => pair.read(`${name}/site/a.conf`)),
   };
@@ -76,6 +83,27 @@ for (const version of ['8.4.11', '9.2.12'] as const) {
   );
 
   void t.test(
+    `DRBD ${version}: an update adds the timers and rates that are not set`,
+    { skip },
+    async (t) => {
+      const { update, files, said, read, onBoth, directory } = await runningPair(t, version);
+      await onBoth('cat >>global_common.conf', 'common { disk { c-min-rate 4M; } }');
+      t.equal(await update(true), 0, said.err);
+      t.same(files(), [FILE, FILE]);
+      t.equal(await update(), 0, said.err);
+      const added =
+        '\tnet { ping-int 1; ping-timeout 50; socket-check-timeout 5; }\n\tdisk { c-fill-target 1M; }\n';
+      const text = FILE.replace('\tdevice', `${added}$&`);
+      t.same(files(), [text, text]);
+      t.match(read('hatwo.active'), /ping-int +1;[^]*c-fill-target +1M;/);
+      t.equal(statSync(`${directory}/hatwo/site/a.conf`).mode & 0o777, 0o644);
+      t.equal(await update(), 0);
+      t.match(said.out, /Nothing needs to be updated.\n$/);
+      t.equal(read('disconnections'), '');
+    },
+  );
+
+  void t.test(
     `DRBD ${version}: the recipe writes one secret, and removes it again`,
     { skip },
     async (t) => {
@@ -91,6 +119,7 @@ for (const version of ['8.4.11', '9.2.12'] as const) {
       t.same([read('haone/shop.res'), read('hatwo/shop.res')], [text, text]);
       t.equal(statSync(`${directory}/hatwo/shop.res`).mode & 0o777, 0o600);
       await onBoth('drbdadm dump shop');
+      t.same(await planVolumeUpdates(nodes, ['shop']), { volumes: [], errors: [] });
       for (const step of steps)
         valueOf(await undoStep({ shell, nodes, plan, password: undefined }, step));
       t.same(readdirSync(`${directory}/haone`), ['global_common.conf']);
@@ -106,6 +135,22 @@ void t.test('if one node refuses the settings, both are rolled back', { skip }, 
   t.same(files(), [FILE, FILE]);
   t.notMatch(said.err + read('haone.active') + read('hatwo.active'), SECRET);
 });
+
+void t.test(
+  'an update changes both nodes or neither, and connects nothing',
+  { skip },
+  async (t) => {
+    const { update, files, said, read, onBoth } = await runningPair(t);
+    await onBoth('touch "$PAIR/haone.refuses"');
+    t.equal(await update(), 1);
+    t.match(said.err, /were restored/);
+    t.notMatch(read('haone.active') + read('hatwo.active'), /ping-int/);
+    await onBoth('drbdadm disconnect shop');
+    t.equal(await update(), 1);
+    t.match(said.err, /shop is StandAlone on haone; first connect/);
+    t.same(files(), [FILE, FILE]);
+  },
+);
 
 void t.test(
   'a pair that is apart gets the secret of one node, unless it is in split brain',

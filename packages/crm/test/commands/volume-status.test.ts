@@ -69,7 +69,10 @@ void t.test('only a pair in sync is called replicated', async (t) => {
     ['03-verify-found-differences', /DEGRADED.*crm volume verify shop --repair-from NODE\n$/s],
     ['04-primary-disk-failed', /DEGRADED.*replace-disk shop --node n2 --disk DISK\n$/s],
     ['05-secondary-disk-failed', /DEGRADED.*replace-disk shop --node n2 --disk DISK\n$/s],
-    ['08-resync-after-resize', /resynchronizing to n2 \(19% done, about 1m6s remaining\)\n$/],
+    [
+      '08-resync-after-resize',
+      /resynchronizing to n2 \(19% done, 399 KiB\/s, about 1m6s remaining\)\n$/,
+    ],
     ['09-link-cut-suspended', /not connected.*I\/O on shop is suspended/s],
     ['10-link-cut-resumed', /not connected; n1 has newer data/],
     ['11-split-brain', /SPLIT BRAIN.*crm volume resolve shop/s],

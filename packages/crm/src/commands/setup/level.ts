@@ -74,10 +74,17 @@ const nodeCommand = defineShellCommand({
 
 const updateCommand = defineShellCommand({
   names: 'update',
-  help: "Give services from an earlier release this release's recovery settings.",
+  help: "Give services and volumes from an earlier release this release's settings.",
   details:
-    'The command lengthens start timeouts, lets the cluster run the check of a command, and stops the restart of one service from restarting those beside it. It prints its plan before it changes anything, and can be repeated. Upgrade both nodes first.',
-  arguments: [{ name: 'NAME', kind: 'resource', isOptional: true, help: 'default: all services' }],
+    'The command lengthens start timeouts, lets the cluster run the check of a command, and stops the restart of one service from restarting those beside it. It also adds the timers and copy rates of the recipes to the DRBD files of both nodes, without a disconnection, and keeps the values that you have set. It prints its plan before it changes anything, and can be repeated. Upgrade both nodes first.',
+  arguments: [
+    {
+      name: 'NAME',
+      kind: 'resource',
+      isOptional: true,
+      help: 'a service or a DRBD resource (default: all)',
+    },
+  ],
   options: [
     { name: '--yes', help: 'apply the plan without a prompt' },
     { name: '--dry-run', help: 'print the plan, but change nothing' },

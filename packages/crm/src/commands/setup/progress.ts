@@ -11,6 +11,8 @@ export type Progress<Value> =
       readonly text: string;
       /** A value that changes whenever the operation advances, even if the text does not. */
       readonly position?: number;
+      /** Follows the text. An estimate keeps changing during a stall, so it does not count as progress. */
+      readonly estimate?: string;
     };
 
 const FIRST_INTERVAL_MS = 20;
@@ -35,7 +37,7 @@ export async function followProgress<Value>(
       if (state !== last.state) last = { state, atMs: monotonicNow() };
       if (monotonicNow() - last.atMs > stallMs)
         return fail(`there was no progress for ${stallMs / 1000} s: ${progress.text}`);
-      display.show(progress.text);
+      display.show(`${progress.text}${progress.estimate ?? ''}`);
       await setTimeout(timerDelayMs(waitMs));
     }
   } finally {

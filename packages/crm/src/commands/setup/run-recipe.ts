@@ -53,16 +53,19 @@ export async function withRecipeNodes(
   shell: CrmShell,
   act: (nodes: NodePair) => Promise<ShellExitCode>,
 ): Promise<ShellExitCode> {
-  if (shell.cibFile !== undefined || shell.options.root !== '/')
-    return reportShellError(
-      shell,
-      'this command acts on the hosts themselves, so it cannot be used with --root or with a copy of the configuration',
-      SHELL_EXIT_USAGE,
-    );
+  const obstacle = findHostObstacle(shell);
+  if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_USAGE);
   const reachable = await fetchCib(shell);
   if (!reachable.ok) return reportShellDaemonFault(shell, reachable.fault);
   const result = await withNodePair(shell, act);
   return result.ok ? result.value : reportShellError(shell, result.fault);
+}
+
+/** Returns the reason why this shell cannot change the hosts, if there is one. */
+export function findHostObstacle({ cibFile, options }: CrmShell): string | undefined {
+  return cibFile !== undefined || options.root !== '/'
+    ? 'this command acts on the hosts themselves, so it cannot be used with --root or with a copy of the configuration'
+    : undefined;
 }
 
 async function dispatch(session: Session): Promise<ShellExitCode> {

@@ -1,5 +1,7 @@
 /** Implements `crm setup update`. */
-import { recipeUpdates } from '@holdfast/crm-status';
+import { configuredVolumes } from '@holdfast/cib';
+import { type RecipeUpdate, recipeUpdates } from '@holdfast/crm-status';
+import { type Cluster, tiedResources } from '@holdfast/status';
 import {
   type CrmShell,
   reportShellDaemonFault,
@@ -7,9 +9,17 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { readCrmStatus } from '../status/command.ts';
+import {
+  carryOutLinkPlan,
+  inspectAndPlanLink,
+  type LinkPlan,
+  type LinkTask,
+} from '../volume/secure/change.ts';
+import { planTuning } from '../volume/secure/plan.ts';
 import { confirmPlan } from './confirm.ts';
+import { type NodePair, withNodePair } from './nodes.ts';
 import { runCrmCommands } from './resources.ts';
-import { reportDryRun, reportObstacles } from './run-recipe.ts';
+import { findHostObstacle, reportDryRun, reportObstacles } from './run-recipe.ts';
 
 type UpdateInput = {
   readonly name?: string | undefined;
@@ -17,34 +27,106 @@ type UpdateInput = {
   readonly dryRun: boolean;
 };
 
-export async function updateSetups(
-  shell: CrmShell,
-  { name, yes, dryRun }: UpdateInput,
-): Promise<ShellExitCode> {
+type VolumeUpdate = { readonly task: LinkTask; readonly plan: LinkPlan };
+
+/** A volume that cannot be updated does not hold back the other updates. */
+type VolumeUpdates = {
+  readonly volumes: readonly VolumeUpdate[];
+  readonly errors: readonly string[];
+};
+
+export async function updateSetups(shell: CrmShell, input: UpdateInput): Promise<ShellExitCode> {
+  const { name } = input;
   const status = await readCrmStatus(shell);
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
   const { found } = status.value;
-  if (name !== undefined && found.resources.every(({ xmlId }) => xmlId !== name))
+  const resources = selectVolumes(found, name);
+  const isKnown = resources.length > 0 || found.resources.some(({ xmlId }) => xmlId === name);
+  if (name !== undefined && !isKnown)
     return reportObstacles(shell, [
-      `there is no service named ${name}; crm status lists the groups`,
+      `there is no service or volume named ${name}; crm status lists the groups`,
     ]);
-  const updates = recipeUpdates(found).filter(({ service, companion }) =>
+  const services = recipeUpdates(found).filter(({ service, companion }) =>
     [undefined, service, companion].includes(name),
   );
-  if (updates.length === 0) {
-    shell.io.out('Nothing needs to be updated.\n');
-    return SHELL_EXIT_OK;
+  const update = (volumes: VolumeUpdates): Promise<ShellExitCode> =>
+    applyUpdates(shell, services, volumes, input);
+  if (resources.length === 0) return update({ volumes: [], errors: [] });
+  const withoutVolumes = (reason: string): Promise<ShellExitCode> =>
+    update({ volumes: [], errors: [`cannot check ${resources.join(', ')}: ${reason}`] });
+  const obstacle = findHostObstacle(shell);
+  if (obstacle !== undefined) return withoutVolumes(obstacle);
+  const done = await withNodePair(shell, async (nodes) =>
+    update(await planVolumeUpdates(nodes, resources)),
+  );
+  return done.ok ? done.value : withoutVolumes(done.fault);
+}
+
+/** Returns the DRBD resources. `name` is such a resource, its resource in the cluster, or a service that uses it. */
+function selectVolumes(found: Cluster, name: string | undefined): readonly string[] {
+  // The files can be changed only in a pair. A user who names a volume is told so.
+  if (name === undefined && found.nodes.length !== 2) return [];
+  const service = found.resources.find(({ xmlId }) => xmlId === name);
+  const tied = service === undefined ? [] : tiedResources(found)(service);
+  const selected = configuredVolumes(found.cib.configuration).filter(
+    (each) =>
+      [undefined, each.name, each.primitive, each.clone].includes(name) ||
+      tied.some(({ xmlId }) => xmlId === each.clone),
+  );
+  return [...new Set(selected.map((each) => each.name))];
+}
+
+export async function planVolumeUpdates(
+  nodes: NodePair,
+  resources: readonly string[],
+): Promise<VolumeUpdates> {
+  const volumes: VolumeUpdate[] = [];
+  const errors: string[] = [];
+  for (const resource of resources) {
+    const task: LinkTask = { nodes, resource, planner: (pair) => planTuning(pair, resource) };
+    const plan = await inspectAndPlanLink(task);
+    if (!plan.ok) errors.push(`cannot update the volume ${resource}: ${plan.fault}`);
+    else if (plan.value.changes.length > 0) volumes.push({ task, plan: plan.value });
   }
-  shell.io.out(`Plan:\n${updates.map(({ text }) => `  - ${text}\n`).join('')}`);
-  if (dryRun) return reportDryRun(shell);
+  return { volumes, errors };
+}
+
+export async function applyUpdates(
+  shell: CrmShell,
+  services: readonly RecipeUpdate[],
+  { volumes, errors }: VolumeUpdates,
+  { yes, dryRun }: UpdateInput,
+): Promise<ShellExitCode> {
+  const finish = (more: readonly string[]): ShellExitCode =>
+    errors.length + more.length > 0 ? reportObstacles(shell, [...errors, ...more]) : SHELL_EXIT_OK;
+  const texts = [...volumes.flatMap(describeVolumeUpdate), ...services.map(({ text }) => text)];
+  if (texts.length === 0) {
+    if (errors.length === 0) shell.io.out('Nothing needs to be updated.\n');
+    return finish([]);
+  }
+  shell.io.out(`Plan:\n${texts.map((text) => `  - ${text}\n`).join('')}`);
+  if (dryRun) {
+    reportDryRun(shell);
+    return finish([]);
+  }
   const confirmed = await confirmPlan(shell, [], { yes, overwrite: [] });
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault);
+  if (!confirmed.ok) return finish(confirmed.fault);
+  const failures: string[] = [];
+  for (const [index, { task, plan }] of volumes.entries())
+    failures.push(...(await carryOutLinkPlan(shell, task, plan, !yes || index > 0)));
+  if (services.length === 0) return finish(failures);
   const applied = await runCrmCommands(
     shell,
-    updates.flatMap(({ commands }) => commands),
+    services.flatMap(({ commands }) => commands),
   );
-  if (!applied.ok)
-    return reportObstacles(shell, [`${applied.fault}; to continue, repeat the command`]);
-  shell.io.out('The services have been updated.\n');
-  return SHELL_EXIT_OK;
+  if (applied.ok) shell.io.out('The services have been updated.\n');
+  else failures.push(`${applied.fault}; to continue, repeat the command`);
+  return finish(failures);
+}
+
+function describeVolumeUpdate({ task, plan }: VolumeUpdate): readonly string[] {
+  return plan.changes.map(({ node, file, settings, activation }) => {
+    const reload = activation === 'none' ? '' : `, and run drbdadm adjust ${task.resource}`;
+    return `${node}: add "${settings.join(' ')}" to ${file.path}${reload}`;
+  });
 }

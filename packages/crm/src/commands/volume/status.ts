@@ -1,6 +1,7 @@
 /** `crm volume status`: compares the copies of each replicated disk. */
 import { ok, type Result } from '@holdfast/base';
 import {
+  describeDrbdProgress,
   type DrbdCopy,
   type DrbdCopyProblem,
   type DrbdObservedCopy,
@@ -19,12 +20,7 @@ import {
 } from '../../core/shell.ts';
 import { askVolumeCopies, drbdHostOf, onVolumeNode } from './copies.ts';
 import { needsObservation, type ObservationClock, observeCopy } from './observation.ts';
-import {
-  describeVolumeCopy,
-  describeVolumeProblem,
-  describeVolumeProgress,
-  describeVolumeState,
-} from './text.ts';
+import { describeVolumeCopy, describeVolumeProblem, describeVolumeState } from './text.ts';
 
 type Volume = {
   readonly name: string;
@@ -139,7 +135,7 @@ function describeVerification(copies: readonly DrbdCopy[]): string {
   const [progress] = status.peers.flatMap(({ volumes }) =>
     volumes.flatMap((each) => each.progress ?? []),
   );
-  return `  A verification is running${describeVolumeProgress(progress)}\n`;
+  return `  A verification is running${describeDrbdProgress(progress)}\n`;
 }
 
 function toJson({ name, state, copies, problems }: Volume): object {

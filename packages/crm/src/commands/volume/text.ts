@@ -1,34 +1,19 @@
 /** Describes replicated disks as text: the state of each copy and its unreplicated data. */
-import { formatDuration, milliseconds } from '@holdfast/base';
 import {
+  describeDrbdProgress,
   type DrbdAloneTime,
   type DrbdCopy,
   type DrbdCopyProblem,
   type DrbdPairState,
-  type DrbdProgress,
   drbdUnsyncedBytes,
+  formatVolumeBytes,
 } from '@holdfast/drbd';
 
-const KIB = 1024;
-
-export function formatVolumeBytes(bytes: number): string {
-  const units = ['KiB', 'MiB', 'GiB', 'TiB'];
-  let value = bytes / KIB;
-  let unit = 0;
-  for (; value >= KIB && unit < units.length - 1; unit += 1) value /= KIB;
-  return `${Number(value.toFixed(value < 10 ? 1 : 0))} ${units[unit] ?? ''}`;
-}
+export { formatVolumeBytes };
 
 export function describeVolumeProblem({ text, fix, progress }: DrbdCopyProblem): string {
   const repair = fix === null ? '' : `    ${fix}\n`;
-  return `  Problem: ${text}${describeVolumeProgress(progress)}\n${repair}`;
-}
-
-export function describeVolumeProgress(progress: DrbdProgress | undefined): string {
-  if (progress === undefined) return '';
-  const { percent, remainingSeconds = 0 } = progress;
-  const time = formatDuration(milliseconds(remainingSeconds * 1000));
-  return ` (${Math.floor(percent)}% done${remainingSeconds > 0 ? `, about ${time} remaining` : ''})`;
+  return `  Problem: ${text}${describeDrbdProgress(progress)}\n${repair}`;
 }
 
 /** Describes a volume that is not in sync. */

@@ -36,7 +36,10 @@ function planText(facts: ServiceParts): string {
 void t.test('the plan configures a guarded volume and the whole stack', (t) => {
   const text = planText(serviceFacts({ program: { isEnabled: true, stopSeconds: 300 } }));
   for (const line of [
-    'disk { on-io-error detach; fencing resource-and-stonith; }',
+    'on-io-error detach;',
+    'fencing resource-and-stonith;',
+    'ping-int 1;',
+    'c-min-rate 20M;',
     'fence-peer "/opt/holdfast-exec /usr/lib/drbd/crm-fence-peer.sh";',
     'address 192.0.2.2:7788;',
     'systemctl disable shop.service',

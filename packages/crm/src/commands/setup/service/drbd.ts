@@ -5,7 +5,10 @@ import {
   checkNextKernelForDrbd,
   describeDrbdModuleProblem,
   DRBD_DIGEST,
+  DRBD_TUNING,
+  type DrbdSetting,
   formatDrbdEndpoint,
+  formatDrbdSetting,
   HIDDEN_DRBD_SECRET,
 } from '@holdfast/drbd';
 import { drbdHostOf } from '../../volume/copies.ts';
@@ -209,10 +212,14 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
     `  cram-hmac-alg ${DRBD_DIGEST};`,
     `  ${HIDDEN_DRBD_SECRET};`,
     `  verify-alg ${DRBD_DIGEST};`,
+    ...tuningLines('net'),
     '}',
-    ...(isNine
-      ? ['disk { on-io-error detach; }', 'options { auto-promote no; }']
-      : ['disk { on-io-error detach; fencing resource-and-stonith; }']),
+    'disk {',
+    '  on-io-error detach;',
+    ...(isNine ? [] : ['  fencing resource-and-stonith;']),
+    ...tuningLines('disk'),
+    '}',
+    ...(isNine ? ['options { auto-promote no; }'] : []),
     'handlers {',
     `  fence-peer ${fence ?? ''};`,
     `  ${isNine ? 'unfence-peer' : 'after-resync-target'} ${unfence ?? ''};`,
@@ -228,6 +235,12 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
     ]),
   ];
   return `resource "${name}" {\n${body.map((line) => `  ${line}\n`).join('')}}\n`;
+}
+
+function tuningLines(section: DrbdSetting['section']): readonly string[] {
+  return DRBD_TUNING.filter((each) => each.section === section).map(
+    (each) => `  ${formatDrbdSetting(each)}`,
+  );
 }
 
 function handlerScripts(version: number): readonly [string, string] {

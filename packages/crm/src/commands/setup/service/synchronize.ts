@@ -13,13 +13,12 @@ import {
   type DrbdStatus,
   findDrbdProblems,
   isDrbdConnected,
-  isDrbdUpToDate,
   readDrbdResources,
   readDrbdStatus,
 } from '@holdfast/drbd';
 import type { CrmShell } from '../../../core/shell.ts';
 import { drbdHostOf } from '../../volume/copies.ts';
-import { formatVolumeBytes } from '../../volume/text.ts';
+import { resyncProgress, STALL_MS } from '../../volume/maintenance/resync.ts';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../nodes.ts';
 import type { StoppedVolume, SynchronizeStep } from '../plan.ts';
 import { followProgress, type Progress } from '../progress.ts';
@@ -29,7 +28,6 @@ import { hasMarkCommand } from './disk-metadata.ts';
 type ReadStatus = () => Promise<Result<DrbdStatus, string>>;
 
 const CONNECT_MS = 90_000;
-const SYNC_STALL_MS = 5 * 60_000;
 const MKFS_TIMEOUT_MS = 60 * 60_000;
 /** The exit code of `blkid` if it finds no signature. */
 const BLKID_NOT_FOUND = 2;
@@ -50,10 +48,9 @@ export async function synchronizeDisks(
   const filled = await copyFiles(shell, nodes, step);
   if (!filled.ok) return filled;
   if (copiesInBackground(step)) return releaseDisks(nodes, step.resource);
-  const total = await runScript(source, 'blockdev --getsize64 "$1"', { args: [step.device] });
   const readStatus = statusReader(source, step.resource);
-  const synchronized = await followProgress(shell, SYNC_STALL_MS, async () =>
-    syncProgress(await readStatus(), total.ok ? Number(total.value) : 0),
+  const synchronized = await followProgress(shell, STALL_MS, async () =>
+    syncProgress(await readStatus()),
   );
   if (!synchronized.ok) return synchronized;
   shell.io.out('  both copies are up to date\n');
@@ -69,7 +66,7 @@ export async function withPromotedVolume<Value>(
 ): Promise<Result<Value, string>> {
   const { resource } = volume;
   const untilInSync = (): Promise<Result<unknown, string>> =>
-    followProgress(shell, SYNC_STALL_MS, () => volumeProgress(nodes, resource));
+    followProgress(shell, STALL_MS, () => volumeProgress(nodes, resource));
   const connected = await connectDisks(shell, nodes, volume);
   const current = connected.ok ? await untilInSync() : connected;
   const promoted = current.ok
@@ -134,7 +131,7 @@ export async function volumeProgress(
   [primary]: NodePair,
   resource: string,
 ): Promise<Progress<undefined>> {
-  return syncProgress(await statusReader(primary, resource)(), 0);
+  return syncProgress(await statusReader(primary, resource)());
 }
 
 function statusReader({ name, access }: RecipeNode, resource: string): ReadStatus {
@@ -179,26 +176,17 @@ blkid -p "$2" >/dev/null
 [ $? != ${BLKID_NOT_FOUND} ] || ${mkfs}`;
 }
 
-/** `totalBytes` is the size of the device, or 0 if it is unknown. */
-function syncProgress(status: Result<DrbdStatus, string>, totalBytes: number): Progress<undefined> {
+function syncProgress(status: Result<DrbdStatus, string>): Progress<undefined> {
   if (!status.ok) return { kind: 'failed', error: status.fault };
-  const [worst] = findDrbdProblems(status.value);
+  const problems = findDrbdProblems(status.value);
+  const [worst] = problems;
   if (worst === undefined) return { kind: 'done', value: undefined };
   if (worst.kind === 'disk-lost')
     return { kind: 'failed', error: 'DRBD has detached a disk; see dmesg on both nodes' };
   if (worst.kind === 'disconnected')
     return { kind: 'pending', text: 'waiting for DRBD to reconnect' };
-  if (isDrbdUpToDate(status.value))
-    return {
-      kind: 'pending',
-      text: `the volume is not in sync (${worst.kind}); see crm volume status`,
-    };
-  const remaining = status.value.peers
-    .flatMap(({ volumes }) => volumes)
-    .reduce((sum, { outOfSyncBytes }) => sum + outOfSyncBytes, 0);
-  const percent = totalBytes > 0 ? `${Math.floor(100 - (100 * remaining) / totalBytes)}%, ` : '';
-  const text = `synchronizing: ${percent}${formatVolumeBytes(remaining)} remaining`;
-  return { kind: 'pending', text, position: remaining };
+  const text = `the volume is not in sync (${worst.kind}); see crm volume status`;
+  return resyncProgress(problems) ?? { kind: 'pending', text };
 }
 
 function diskStates({ volumes, peers }: DrbdStatus): readonly string[] {

@@ -17,7 +17,7 @@ import {
   readCopy,
   volumeStatus,
 } from './pair.ts';
-import { describeProblem, problemsOf, progressFormatter, STALL_MS } from './resync.ts';
+import { describeProblem, problemsOf, copyProgress, STALL_MS } from './resync.ts';
 
 /** DRBD counts sectors in 32 bits. */
 const COUNTER_BYTES = 2 ** 41;
@@ -89,7 +89,6 @@ function followVerification(
   totalBytes: number,
 ): Promise<Result<Copy, string>> {
   const counterOf = (copy: Copy): number => volumeStatus(copy, volume)?.io?.readBytes ?? 0;
-  const format = progressFormatter();
   let counter = counterOf(before);
   let readBytes = (totalBytes * (runningVerification(before, volume)?.percent ?? 0)) / 100;
   return followProgress(shell, STALL_MS, async (): Promise<Progress<Copy>> => {
@@ -101,7 +100,7 @@ function followVerification(
     readBytes += counterAdvance(counter, counterOf(copy));
     counter = counterOf(copy);
     const progress = runningVerification(copy, volume);
-    if (progress !== undefined) return format('comparing', readBytes, progress);
+    if (progress !== undefined) return copyProgress('comparing', readBytes, progress);
     if (readBytes >= totalBytes * (1 - UNREAD_SHARE_MAX)) return { kind: 'done', value: copy };
     const share = `${formatVolumeBytes(readBytes)} of ${formatVolumeBytes(totalBytes)}`;
     return { kind: 'failed', error: `DRBD stopped after ${share}; see dmesg, and run it again` };

@@ -2,13 +2,14 @@
 import { ok, type Result } from '@holdfast/base';
 import {
   describeDrbdProblem,
+  describeDrbdProgress,
   type DrbdProblem,
   type DrbdProgress,
   findDrbdProblems,
 } from '@holdfast/drbd';
 import type { CrmShell } from '../../../core/shell.ts';
 import { followProgress, type Progress } from '../../setup/progress.ts';
-import { describeVolumeProgress, formatVolumeBytes } from '../text.ts';
+import { formatVolumeBytes } from '../text.ts';
 import { type Copy, readCopy } from './pair.ts';
 
 export const STALL_MS = 5 * 60_000;
@@ -35,21 +36,24 @@ export function describeProblem({ node, resource }: Copy, problem: DrbdProblem):
   return `${describeDrbdProblem(problem, place)}; see crm volume status ${name}`;
 }
 
-/**
- * Returns a function that formats progress. DRBD's estimate keeps growing during a stall, so the text changes only
- * with the position; otherwise the stall would pass for progress.
- */
-export function progressFormatter(): (
+/** Returns the progress of a resynchronization or a verification. `position` changes whenever it advances. */
+export function copyProgress(
   activity: string,
   position: number,
   progress: DrbdProgress | undefined,
-) => Progress<never> {
-  let last = { text: '', position: NaN };
-  return (activity, position, progress) => {
-    const text = `${activity}${describeVolumeProgress(progress)}`;
-    if (position !== last.position) last = { text, position };
-    return { kind: 'pending', ...last };
-  };
+): Progress<never> {
+  return { kind: 'pending', text: activity, estimate: describeDrbdProgress(progress), position };
+}
+
+/** Returns the progress of the problems' resynchronizations, or undefined if there is none. */
+export function resyncProgress(problems: readonly DrbdProblem[]): Progress<never> | undefined {
+  const resyncs = problems.filter(({ kind }) => kind === 'resynchronizing');
+  if (resyncs.length === 0) return undefined;
+  const bytes = resyncs.reduce((sum, { outOfSyncBytes = 0 }) => sum + outOfSyncBytes, 0);
+  const [slowest] = resyncs
+    .flatMap(({ progress }) => progress ?? [])
+    .sort((one, other) => (other.remainingSeconds ?? 0) - (one.remainingSeconds ?? 0));
+  return copyProgress(`synchronizing: ${formatVolumeBytes(bytes)} to copy`, bytes, slowest);
 }
 
 /** Waits until the other copy has caught up with `source`, and returns a sentence that states the result. */
@@ -60,17 +64,18 @@ export async function followResync(
 ): Promise<Result<string, string>> {
   if (noWait === true)
     return ok(`DRBD synchronizes in the background; see crm volume status ${source.resource.name}`);
-  const format = progressFormatter();
   let idlePolls = 0;
   return followProgress(shell, STALL_MS, async (): Promise<Progress<string>> => {
     const current = await readCopy(source);
     if (!current.ok) return { kind: 'failed', error: current.fault };
-    const [problem] = problemsOf(current.value, volume);
+    const problems = problemsOf(current.value, volume);
+    const [problem] = problems;
     if (problem === undefined) return { kind: 'done', value: 'Both copies are in sync.' };
-    const { kind, peer, outOfSyncBytes: bytes = 0, progress } = problem;
-    if (kind === 'resynchronizing') {
+    const { kind, peer } = problem;
+    const resync = resyncProgress(problems);
+    if (kind === 'resynchronizing' && resync !== undefined) {
       idlePolls = HANDSHAKE_POLLS / 2;
-      return format(`synchronizing: ${formatVolumeBytes(bytes)} to copy`, bytes, progress);
+      return resync;
     }
     const text = describeProblem(source, problem);
     if (kind === 'disconnected' || kind === 'suspended') return { kind: 'pending', text };

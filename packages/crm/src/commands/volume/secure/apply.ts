@@ -6,6 +6,9 @@
  * per node, which outlives crm, then replaces the file and updates the kernel. If one fails, both are rolled back.
  * The script uses `adjust`, because with DRBD 8.4 `drbdadm net-options` ignores the options in the file.
  *
+ * DRBD 8.4 starts to use a new `ping-int` only after its next ping, and a busy link has none. Promoting a primary
+ * sends one and changes nothing else. Only a primary's device can be opened, and an open one cannot be demoted.
+ *
  * New addresses need a new connection. The standby closes the old one and thereby marks its own disk as outdated, so
  * the primary has no reason to call the fence-peer handler. The new connection shows each node that its peer has
  * switched too. Without it, each node returns to its old file by itself.
@@ -22,7 +25,7 @@ const SIGNALS = ['SIGINT', 'SIGHUP', 'SIGTERM'] as const;
 
 /** Output is collected in a variable, because a write to a closed SSH channel would make DRBD's programs fail. */
 const FUNCTIONS = `trap '' INT HUP PIPE TERM
-resource=$1 file=$2 new=$3 old=$4 activation=$5; shift 5
+resource=$1 file=$2 new=$3 old=$4 activation=$5 restricted=$6; shift 6
 die() { echo "$*" >&2; exit 1; }
 connected() { drbdadm cstate "$resource" 2>/dev/null | grep -Eq '^(Connected|Sync|PausedSync|Verify)'; }
 switch_to() {
@@ -31,8 +34,15 @@ switch_to() {
     options) update=adjust ;;
     *) update=adjust; connected || drbdadm disconnect "$resource" 2>/dev/null ;;
   esac
-  mv -f -- "$1" "$file" && sync -- "\${file%/*}" && drbdadm $update "$resource" >/dev/null
+  mv -f -- "$1" "$file" && sync -- "\${file%/*}" && drbdadm $update "$resource" >/dev/null || return
+  [ "$activation" != options ] || send_ping >/dev/null 2>&1 || true
 } 2>&1
+send_ping() {
+  device=$(drbdadm sh-dev "$resource" | head -n 1)
+  grep -q '^version: 8' /proc/drbd && {
+    drbdadm role "$resource" | head -n 1 | grep -q ^Primary/ && drbdsetup primary "$device"
+  } <"$device"
+}
 await_connection() {
   for second in $(seq ${CONNECT_SECONDS}); do
     if connected && sleep 1 && connected; then return; fi
@@ -44,11 +54,12 @@ await_connection() {
   false
 }
 exec 9<"\${file%/*}"
-flock --wait 5 9 || die 'another crm volume secure is running'`;
+flock --wait 5 9 || die 'another command is changing the files of DRBD'`;
 
 const SWITCH = `${FUNCTIONS}
 cmp -s -- "$old" "$file" || die "$file has changed since the plan was made"
 chmod --reference="$file" -- "$old" || exit
+[ "$restricted" = true ] || { chown --reference="$file" -- "$new" && chmod --reference="$file" -- "$new"; } || exit
 own=$(cksum <"$new")
 case $activation in
   lead) error=$(drbdadm disconnect "$resource" 2>&1) || ! connected || die "$error" ;;
@@ -118,10 +129,13 @@ async function switchEnds(ends: readonly End[], resource: string): Promise<reado
   const run = async (script: string): Promise<readonly string[]> =>
     errorsOf(
       await Promise.all(
-        ends.map(({ node, staged, change: { file, text, activation, exposedFiles } }) =>
+        ends.map(({ node, staged, change }) =>
           runScript(node, script, {
-            args: [resource, file.path, ...staged, activation, ...exposedFiles],
-            input: script === ROLL_BACK ? text : '',
+            args: [
+              ...[resource, change.file.path, ...staged],
+              ...[change.activation, String(change.isRestricted), ...change.exposedFiles],
+            ],
+            input: script === ROLL_BACK ? change.text : '',
           }),
         ),
       ),

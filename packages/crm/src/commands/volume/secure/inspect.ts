@@ -56,7 +56,7 @@ export async function inspectLink(
   const { first, all } = output.value;
   if (first('busy') !== '')
     return fail(
-      `${node.name}: an earlier crm volume secure is still running; repeat the command in a minute`,
+      `${node.name}: an earlier command is still changing the files of DRBD; repeat the command in a minute`,
     );
   return ok({
     ...{ node: node.name, host: resource.host, file: file.value, status: status.value },

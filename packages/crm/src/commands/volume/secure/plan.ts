@@ -5,13 +5,17 @@ import {
   DRBD_DIGEST,
   DRBD_LINK_OPTIONS,
   type DrbdLink,
+  type DrbdSetting,
+  findDrbdProblems,
+  findMissingDrbdTuning,
+  formatDrbdSetting,
   isDrbdConnected,
   isDrbdDiskLost,
   isDrbdInSync,
   isDrbdVerifying,
   parseDrbdLink,
   setDrbdAddress,
-  setDrbdNetOption,
+  setDrbdOption,
 } from '@holdfast/drbd';
 import { describeTwoPrimaries } from '../text.ts';
 import type { LinkFacts } from './inspect.ts';
@@ -40,9 +44,15 @@ export type LinkChange = Pick<LinkFacts, 'node' | 'file' | 'exposedFiles'> & {
   /** The statements that change. They may include the secret. */
   readonly settings: readonly string[];
   readonly activation: Activation;
+  /** Whether only root may read the new file. Otherwise, the file keeps its mode. */
+  readonly isRestricted: boolean;
 };
 
+/** Returns a change for each node that needs one. */
+export type LinkPlanner = (pair: Pair) => Result<readonly LinkChange[], string>;
+
 type Pair = readonly [LinkFacts, LinkFacts];
+type Target = Pick<LinkRequest, 'resource' | 'addresses'>;
 type Options = DrbdLink['options'];
 
 /** Returns a change for each node, or none if files and kernels already agree. */
@@ -52,11 +62,7 @@ export function planLink(
 ): Result<readonly LinkChange[], string> {
   const { resource } = request;
   const pair: Pair = other.status?.role === 'Primary' ? [other, one] : [one, other];
-  const unfit = [
-    findUnfitDefinition(pair, request),
-    findDiskChange(pair, resource),
-    findMigration(pair, resource),
-  ].find((each) => each !== undefined);
+  const unfit = findObstacle(pair, request);
   if (unfit !== undefined) return fail(unfit);
   const options = chooseOptions(pair, request.newSecret);
   const reconnects = pair.some((each) => needsNewConnection(each, request));
@@ -67,15 +73,22 @@ export function planLink(
     );
   const changes: LinkChange[] = [];
   for (const facts of pair) {
-    const { node, file, exposedFiles } = facts;
-    const edited = editFile(facts, pair, options, request);
-    if (!edited.ok) return fail(`${node}: ${file.path}: ${edited.fault}; edit the file by hand`);
+    const { node, file, exposedFiles, configured } = facts;
+    // Like the parser's words, the value already has DRBD's escapes.
+    const settings = missingOptions(configured, options).map(([option, value]): DrbdSetting => ({
+      section: 'net',
+      option,
+      value: `"${value}"`,
+    }));
+    const edited = editFile(facts, pair, settings, request);
+    if (!edited.ok) return fail(describeEditError(facts, edited.fault));
     changes.push({
       node,
       file,
       exposedFiles,
       ...edited.value,
       activation: activationOf(facts, pair, reconnects),
+      isRestricted: true,
     });
   }
   const isComplete =
@@ -86,7 +99,59 @@ export function planLink(
   return ok(isComplete && !reconnects ? [] : changes);
 }
 
-function findUnfitDefinition(pair: Pair, { resource, addresses }: LinkRequest): string | undefined {
+/** Returns the changes that add the missing timers and rates. They never open or close a connection. */
+export function planTuning(pair: Pair, resource: string): Result<readonly LinkChange[], string> {
+  const target = { resource, addresses: new Map<string, string>() };
+  const changes: LinkChange[] = [];
+  for (const facts of pair) {
+    const { node, file, configured, active } = facts;
+    const settings = findMissingDrbdTuning(configured.tuning, active.tuning);
+    if (settings.length === 0 || !configured.isDirectPair) continue;
+    const edited = editFile(facts, pair, settings, target);
+    if (!edited.ok) return fail(describeEditError(facts, edited.fault));
+    const activation = activationOf(facts, pair, false);
+    changes.push({
+      node,
+      file,
+      ...edited.value,
+      activation,
+      exposedFiles: [],
+      isRestricted: false,
+    });
+  }
+  if (changes.length === 0) return ok([]);
+  const obstacle = findObstacle(pair, target) ?? findTuningObstacle(pair, target);
+  return obstacle === undefined ? ok(changes) : fail(obstacle);
+}
+
+function findTuningObstacle(pair: Pair, target: Target): string | undefined {
+  const { resource } = target;
+  for (const facts of pair) {
+    const { node, status, file } = facts;
+    if (status === undefined) continue;
+    if (isStandAlone(facts))
+      return `${resource} is StandAlone on ${node}; first connect the copies (see crm volume status ${resource})`;
+    if (needsNewConnection(facts, target))
+      return `${node}: ${file.path} has a change that would close the connection; apply or revert it first (see drbdadm --dry-run adjust ${resource})`;
+    if (findDrbdProblems(status).some(({ kind }) => kind === 'suspended'))
+      return `I/O on ${resource} is suspended on ${node}; see crm volume status ${resource}`;
+  }
+  return undefined;
+}
+
+function findObstacle(pair: Pair, target: Target): string | undefined {
+  return (
+    findUnfitDefinition(pair, target) ??
+    findDiskChange(pair, target.resource) ??
+    findMigration(pair, target.resource)
+  );
+}
+
+function describeEditError({ node, file }: LinkFacts, error: string): string {
+  return `${node}: ${file.path}: ${error}; edit the file by hand`;
+}
+
+function findUnfitDefinition(pair: Pair, { resource, addresses }: Target): string | undefined {
   if (pair.some(({ configured }) => !configured.isDirectPair))
     return `${resource} involves more hosts than the two nodes, and a change would lock them out; edit the files of all hosts by hand`;
   const implicit = pair.find(
@@ -100,7 +165,7 @@ function findUnfitDefinition(pair: Pair, { resource, addresses }: LinkRequest): 
   );
   return own === peer || addresses.size > 0
     ? undefined
-    : `${resource} has the addresses ${own} on ${pair[0].node}, but ${peer} on ${pair[1].node}; choose with --replication-network`;
+    : `${resource} has the addresses ${own} on ${pair[0].node}, but ${peer} on ${pair[1].node}; choose with crm volume secure ${resource} --replication-network`;
 }
 
 /** `drbdadm adjust` would attach a failed disk again, or one that an administrator has entered in the file. */
@@ -146,7 +211,7 @@ function missingOptions(link: DrbdLink, wanted: Options): readonly (readonly [st
 
 function needsNewConnection(
   { status, active, pending }: LinkFacts,
-  { addresses }: LinkRequest,
+  { addresses }: Target,
 ): boolean {
   if (status === undefined) return false;
   const inUse = active.endpoints.map((each) => each.replace(/:\d+$/, ''));
@@ -183,18 +248,17 @@ function activationOf(facts: LinkFacts, pair: Pair, reconnects: boolean): Activa
 }
 
 function editFile(
-  { file, configured }: LinkFacts,
+  { file }: LinkFacts,
   pair: Pair,
-  options: Options,
-  { resource, addresses }: LinkRequest,
+  options: readonly DrbdSetting[],
+  { resource, addresses }: Target,
 ): Result<Pick<LinkChange, 'text' | 'settings'>, string> {
   let { text } = file;
-  const settings: string[] = [];
+  const settings = options.map(formatDrbdSetting);
   // Each new option becomes the first one of its section.
-  for (const [option, value] of missingOptions(configured, options).toReversed()) {
-    const edited = setDrbdNetOption(text, resource, option, value);
+  for (const option of options.toReversed()) {
+    const edited = setDrbdOption(text, resource, option);
     if (!edited.ok) return edited;
-    settings.unshift(`${option} "${value}";`);
     text = edited.value;
   }
   for (const { node, host } of pair) {

@@ -1,7 +1,6 @@
-/** Implements `crm volume secure`. The plan follows from the state of both nodes, so a repeated run needs no record. */
-import { isDeepStrictEqual } from 'node:util';
+/** Implements `crm volume secure`. */
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import { hideDrbdSecrets, isDrbdConnected } from '@holdfast/drbd';
+import { hideDrbdSecrets } from '@holdfast/drbd';
 import { fetchCib } from '../../../core/cib/change.ts';
 import {
   type CrmShell,
@@ -11,15 +10,13 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { confirmPlan } from '../../setup/confirm.ts';
-import { type NodePair, onBothNodes } from '../../setup/nodes.ts';
+import type { NodePair } from '../../setup/nodes.ts';
 import type { RecipeStep } from '../../setup/plan.ts';
-import { followProgress } from '../../setup/progress.ts';
 import { printPlan, reportDryRun, reportObstacles } from '../../setup/run-recipe.ts';
 import { generateLinkSecret } from '../../setup/service/link-secret.ts';
 import { findNetworkAddresses } from '../../setup/service/replication-network.ts';
-import { volumeProgress } from '../../setup/service/synchronize.ts';
-import { applyLinkChanges, CONNECT_SECONDS } from './apply.ts';
-import { inspectLink } from './inspect.ts';
+import { CONNECT_SECONDS } from './apply.ts';
+import { carryOutLinkPlan, inspectAndPlanLink, type LinkTask } from './change.ts';
 import { type Activation, type LinkChange, type LinkRequest, planLink } from './plan.ts';
 
 export type SecureInput = {
@@ -28,10 +25,6 @@ export type SecureInput = {
   readonly yes: boolean;
   readonly dryRun: boolean;
 };
-
-type Plan = { readonly changes: readonly LinkChange[]; readonly isConnected: boolean };
-
-const SYNC_STALL_MS = 5 * 60_000;
 
 const WARNINGS: Readonly<Partial<Record<Activation, string>>> = {
   lead: `no failover is possible until the standby has reconnected and caught up; without a connection after ${CONNECT_SECONDS} s, both nodes restore their previous settings`,
@@ -47,7 +40,8 @@ export async function secureVolume(
   const addresses = await findAddresses(shell, nodes, input.replicationNetwork);
   if (!addresses.ok) return reportShellError(shell, addresses.fault);
   const request = { resource, addresses: addresses.value, newSecret: generateLinkSecret() };
-  const plan = await inspectAndPlan(nodes, request);
+  const task: LinkTask = { nodes, resource, planner: (pair) => planLink(pair, request) };
+  const plan = await inspectAndPlanLink(task);
   if (!plan.ok) return reportShellError(shell, plan.fault);
   const { changes } = plan.value;
   const warnings = [...new Set(changes.flatMap(({ activation }) => WARNINGS[activation] ?? []))];
@@ -64,24 +58,8 @@ export async function secureVolume(
   if (changes.length === 0) return SHELL_EXIT_OK;
   const confirmed = await confirmPlan(shell, [], { yes, overwrite: [] });
   if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  if (!yes && !isDeepStrictEqual(await inspectAndPlan(nodes, request), plan))
-    return reportShellError(
-      shell,
-      `${resource} has changed since the plan was made; run the command again`,
-    );
-  shell.io.out('Changing both nodes; this step cannot be interrupted …\n');
-  const errors = await applyLinkChanges(nodes, resource, changes);
-  if (errors.length > 0)
-    return reportObstacles(shell, [
-      ...new Set(errors),
-      'correct the problem and run the command again, which also verifies that both nodes have the same settings',
-    ]);
-  const verified = await verify(shell, nodes, request, plan.value);
-  if (!verified.ok) return reportShellError(shell, verified.fault);
-  shell.io.out(
-    `Both nodes have the new settings of ${resource}. Older backups lack them, so run crm cluster backup.\n`,
-  );
-  return SHELL_EXIT_OK;
+  const errors = await carryOutLinkPlan(shell, task, plan.value, !yes);
+  return errors.length > 0 ? reportObstacles(shell, errors) : SHELL_EXIT_OK;
 }
 
 async function findAddresses(
@@ -100,44 +78,6 @@ async function findAddresses(
       [nodes[1].name, found.value[1]],
     ]),
   );
-}
-
-async function inspectAndPlan(
-  nodes: NodePair,
-  request: LinkRequest,
-): Promise<Result<Plan, string>> {
-  const facts = await onBothNodes(nodes, (node) => inspectLink(node, request.resource));
-  if (!facts.ok) return facts;
-  const changes = planLink(facts.value, request);
-  const isConnected = facts.value.every(
-    ({ status }) => status !== undefined && isDrbdConnected(status),
-  );
-  return changes.ok ? ok({ changes: changes.value, isConnected }) : changes;
-}
-
-async function verify(
-  shell: CrmShell,
-  nodes: NodePair,
-  request: LinkRequest,
-  before: Plan,
-): Promise<Result<unknown, string>> {
-  const { resource } = request;
-  const after = await inspectAndPlan(nodes, request);
-  if (!after.ok) return after;
-  const hasReconnected = before.changes.some(
-    ({ activation }) => activation === 'lead' || activation === 'reconnect',
-  );
-  if ((hasReconnected || before.isConnected) && !after.value.isConnected)
-    return fail(
-      `both nodes have the new settings, but ${resource} is not connected; see crm volume status ${resource} and the kernel log`,
-    );
-  if (after.value.changes.length > 0)
-    return fail(
-      `the new settings of ${resource} are not active on both nodes; run the command again`,
-    );
-  return hasReconnected
-    ? followProgress(shell, SYNC_STALL_MS, () => volumeProgress(nodes, resource))
-    : after;
 }
 
 function describeChange(

@@ -33,6 +33,7 @@ export async function runDrbdadm(
     | 'primary'
     | 'primary --force'
     | `net-options --allow-two-primaries=${'yes' | 'no'}`
+    | `net-options --ping-timeout=${number}`
     | 'connect'
     | 'connect --discard-my-data'
     | 'disconnect'

@@ -1,6 +1,6 @@
 /** Promotes and demotes the local copy. The copy is promoted only if no data would be lost or the loss is accepted. */
 import { failed, notRunning, type Outcome, success } from '@holdfast/agent';
-import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
+import { DRBD_DEFAULT_PING_TIMEOUT, type DrbdResource, type DrbdStatus } from '@holdfast/drbd';
 import { assessCopy } from './assessment.ts';
 import { addOwnConstraint } from './constraint.ts';
 import { findRenamedResource } from './device-identity.ts';
@@ -37,12 +37,40 @@ export async function promoteCopy(
       return failed(`cannot promote ${resource.name}: ${score.fault}`);
     }
     const obstacle = isHandover ? await joinHandover(context, status) : undefined;
-    const failure = obstacle ?? (await makePrimary(context, resource, trust !== undefined));
+    const promote = (): Promise<string | undefined> =>
+      makePrimary(context, resource, trust !== undefined);
+    const hasLostPrimary = !isHandover && status.peers.some(({ role }) => role === 'Primary');
+    const failure =
+      obstacle ?? (await (hasLostPrimary ? withShortPing(context, resource, promote) : promote()));
     if (failure === undefined) {
       await noteAloneTime(context, resource, await readCopyStatus(context, resource));
       return success;
     }
     if (!(await pause())) return failed(failure);
+  }
+}
+
+/**
+ * Runs `promote` with DRBD's default `ping-timeout`. If the peer still counts as primary, DRBD pings it and waits for
+ * the whole timeout. A long one bridges interruptions, but the cluster has already confirmed that this peer is gone.
+ * A peer that does answer still prevents the promotion.
+ */
+async function withShortPing(
+  context: VolumeContext,
+  resource: DrbdResource,
+  promote: () => Promise<string | undefined>,
+): Promise<string | undefined> {
+  const { pingTimeout = DRBD_DEFAULT_PING_TIMEOUT } = resource;
+  if (pingTimeout <= DRBD_DEFAULT_PING_TIMEOUT) return promote();
+  const setPingTimeout = async (tenths: number): Promise<void> => {
+    const failure = await runDrbdadm(context, `net-options --ping-timeout=${tenths}`, resource);
+    if (failure !== undefined) context.log('warning', failure);
+  };
+  await setPingTimeout(DRBD_DEFAULT_PING_TIMEOUT);
+  try {
+    return await promote();
+  } finally {
+    await setPingTimeout(pingTimeout);
   }
 }
 

@@ -157,7 +157,7 @@ case $command in
     [[ $* != *--force* ]] || touch "$state/has-data"
     promote
     ;;
-  *' net-options') if [[ $* == *--allow-two-primaries=yes* ]]; then allow_two_primaries yes; else allow_two_primaries no; fi ;;
+  *' net-options') [[ ! $* =~ --allow-two-primaries=(yes|no) ]] || allow_two_primaries "${BASH_REMATCH[1]}" ;;
   'drbdsetup show') ! is_up "$own" || echo "resource \"$name\" { connection { net { $(! allows_two "$own" || echo 'allow-two-primaries yes;') } } }" ;;
   *' resume-io') is_connected || rm -f "$state/two-primaries" ;;
   *' secondary') demote ;;

@@ -140,7 +140,7 @@ function readPeer(peer: ToldPeer): PeerStatus {
 
 function readPeerDevice(device: ToldPeerDevice): PeerVolume {
   const replication = device['replication-state'];
-  const progress = readProgress(device);
+  const progress = readDrbdProgress(device);
   return {
     volume: device.volume ?? 0,
     disk: device['peer-disk-state'] ?? 'DUnknown',
@@ -153,7 +153,7 @@ function readPeerDevice(device: ToldPeerDevice): PeerVolume {
   };
 }
 
-function readProgress(device: ToldPeerDevice): DrbdProgress | undefined {
+export function readDrbdProgress(device: ToldPeerDevice): DrbdProgress | undefined {
   const percent = device['percent-resync-done'];
   if (typeof percent !== 'number') return undefined;
   const remainingSeconds = device['estimated-seconds-to-finish'] ?? Infinity;

@@ -1,8 +1,8 @@
 /** The state and statistics of every volume that is up, for metrics. */
 import { type DrbdHost, readDrbdResources, readDrbdStatus } from './ask.ts';
 import type { DrbdResource } from './conf.ts';
-import { parseDrbdJson, parseDrbdSetupStatus } from './setup-status.ts';
-import type { DrbdIo, DrbdStatus } from './status.ts';
+import { parseDrbdJson, parseDrbdSetupStatus, readDrbdProgress } from './setup-status.ts';
+import type { DrbdIo, DrbdProgress, DrbdStatus } from './status.ts';
 import { findDrbdProblems } from './sync.ts';
 
 type Statistics = Readonly<Record<string, number>>;
@@ -54,7 +54,7 @@ function volumesOfStatus(resource: string, status: DrbdStatus): readonly DrbdVol
         .filter((each) => each.volume === volume)
         .map((each) => ({
           ...{ id: name, connection, role, disk: each.disk },
-          statistics: { 'out-of-sync': each.outOfSyncBytes / 1024 },
+          statistics: { 'out-of-sync': each.outOfSyncBytes / 1024, ...progressOf(each.progress) },
         })),
     ),
   }));
@@ -71,6 +71,12 @@ function statisticsOf(io: DrbdIo): Statistics {
     'lower-pending': io.lowerPending,
     'upper-pending': io.upperPending,
   };
+}
+
+/** DRBD 8.4 and 9 report these differently, so the names are not those of `drbdsetup`. */
+function progressOf(progress: DrbdProgress | undefined): Statistics {
+  const { bytesPerSecond, remainingSeconds } = progress ?? {};
+  return numbersOf({ 'copy-rate': bytesPerSecond, 'copy-remaining': remainingSeconds });
 }
 
 /** `defined` shows which peers have a copy. */
@@ -109,7 +115,7 @@ function volumeOf(resource: Fields, device: Fields): Omit<DrbdVolumeFacts, 'isIn
           connection: String(connection['connection-state']),
           role: String(connection['peer-role']),
           disk: String(peer['peer-disk-state']),
-          statistics: numbersOf(peer),
+          statistics: { ...numbersOf(peer), ...progressOf(readDrbdProgress(peer)) },
         })),
     ),
   };

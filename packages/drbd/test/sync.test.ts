@@ -189,6 +189,16 @@ void t.test(
   },
 );
 
+void t.test('the metrics and the warnings have the rate and the end of a copy', async (t) => {
+  const state = '08-resync-after-resize';
+  t.match(await readDrbdVolumeFacts(recordedHost('n1', state)), [
+    { peers: [{ statistics: { 'copy-rate': 399 * 1024, 'copy-remaining': 66 } }] },
+  ]);
+  t.match(warningsOf(recordedStatus('n1', state)), [
+    { message: /to n2 \(19% done, 399 KiB\/s, about 1m6s remaining\)/ },
+  ]);
+});
+
 void t.test('both versions report counters and progress', (t) => {
   t.match(recordedStatus('n1', '08-resync-after-resize'), {
     volumes: [

@@ -92,6 +92,16 @@ export function drbdMetrics(all: readonly DrbdVolumeFacts[]): readonly Metric[] 
       peers.map(({ labels, connection }) => [labels, connection === 'StandAlone']),
     ),
     gauge(
+      'holdfast_drbd_copy_bytes_per_second',
+      'The recent rate of a running resynchronization or verification.',
+      samplesOf('copy-rate', peers),
+    ),
+    gauge(
+      'holdfast_drbd_copy_remaining_seconds',
+      "DRBD's estimate of the time until a resynchronization or verification ends.",
+      samplesOf('copy-remaining', peers),
+    ),
+    gauge(
       'holdfast_diverged_bytes',
       'The data that a DRBD peer may not have.',
       peers.map(({ labels, statistics }) => [labels, 1024 * (statistics['out-of-sync'] ?? 0)]),
@@ -103,11 +113,14 @@ function statisticMetrics(
   table: readonly Statistic[],
   counted: readonly Counted[],
 ): readonly Metric[] {
-  return table.map(([suffix, name, help]) => {
-    const samples = counted.flatMap(({ labels, statistics }): readonly Sample[] => {
-      const value = statistics[name];
-      return value === undefined ? [] : [[labels, value]];
-    });
-    return gauge(`ha_cluster_drbd_${suffix}`, help, samples);
+  return table.map(([suffix, name, help]) =>
+    gauge(`ha_cluster_drbd_${suffix}`, help, samplesOf(name, counted)),
+  );
+}
+
+function samplesOf(name: string, counted: readonly Counted[]): readonly Sample[] {
+  return counted.flatMap(({ labels, statistics }): readonly Sample[] => {
+    const value = statistics[name];
+    return value === undefined ? [] : [[labels, value]];
   });
 }

@@ -185,6 +185,10 @@ export const PROGRAM_GROUPS = {
         'tools/bench/dist/postgres/main.js',
         'the outage of a PostgreSQL client, compared with PAF under Pacemaker',
       ],
+      replication: [
+        'test/dist-test/acceptance/replication/bench-main.js',
+        "the copy rate and the pauses of a DRBD volume, compared with 0.5.0's settings",
+      ],
       ring: [
         'tools/bench/dist/ring/main.js',
         'throughput, latency and failure detection, compared with Corosync',

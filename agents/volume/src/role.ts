@@ -36,12 +36,11 @@ export async function promoteCopy(
       await context.promotionScore.remove();
       return failed(`cannot promote ${resource.name}: ${score.fault}`);
     }
-    const obstacle = isHandover ? await joinHandover(context, status) : undefined;
     const promote = (): Promise<string | undefined> =>
       makePrimary(context, resource, trust !== undefined);
-    const hasLostPrimary = !isHandover && status.peers.some(({ role }) => role === 'Primary');
-    const failure =
-      obstacle ?? (await (hasLostPrimary ? withShortPing(context, resource, promote) : promote()));
+    const failure = isHandover
+      ? ((await joinHandover(context, status)) ?? (await promote()))
+      : await withShortPing(context, resource, status, promote);
     if (failure === undefined) {
       await noteAloneTime(context, resource, await readCopyStatus(context, resource));
       return success;
@@ -51,17 +50,19 @@ export async function promoteCopy(
 }
 
 /**
- * Runs `promote` with DRBD's default `ping-timeout`. If the peer still counts as primary, DRBD pings it and waits for
- * the whole timeout. A long one bridges interruptions, but the cluster has already confirmed that this peer is gone.
- * A peer that does answer still prevents the promotion.
+ * Runs `promote`, with DRBD's default `ping-timeout` if the peer still counts as primary. DRBD then pings it and waits
+ * for the whole timeout. A long one bridges interruptions, but the cluster has already confirmed that this peer is
+ * gone. A peer that does answer still prevents the promotion.
  */
 async function withShortPing(
   context: VolumeContext,
   resource: DrbdResource,
+  { peers }: DrbdStatus,
   promote: () => Promise<string | undefined>,
 ): Promise<string | undefined> {
   const { pingTimeout = DRBD_DEFAULT_PING_TIMEOUT } = resource;
-  if (pingTimeout <= DRBD_DEFAULT_PING_TIMEOUT) return promote();
+  const hasPrimary = peers.some(({ role }) => role === 'Primary');
+  if (!hasPrimary || pingTimeout <= DRBD_DEFAULT_PING_TIMEOUT) return promote();
   const setPingTimeout = async (tenths: number): Promise<void> => {
     const failure = await runDrbdadm(context, `net-options --ping-timeout=${tenths}`, resource);
     if (failure !== undefined) context.log('warning', failure);

@@ -84,4 +84,4 @@ export {
   servicesText,
   warningLines,
 } from './findings/text.ts';
-export { companionOrders, recipeUpdates } from './outdated-recipes.ts';
+export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';

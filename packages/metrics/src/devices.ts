@@ -91,6 +91,17 @@ export function drbdMetrics(all: readonly DrbdVolumeFacts[]): readonly Metric[] 
       'Whether DRBD has given up a connection, as it does after a split brain.',
       peers.map(({ labels, connection }) => [labels, connection === 'StandAlone']),
     ),
+    ...copyMetrics(peers),
+    gauge(
+      'holdfast_diverged_bytes',
+      'The data that a DRBD peer may not have.',
+      peers.map(({ labels, statistics }) => [labels, 1024 * (statistics['out-of-sync'] ?? 0)]),
+    ),
+  ];
+}
+
+function copyMetrics(peers: readonly Counted[]): readonly Metric[] {
+  return [
     gauge(
       'holdfast_drbd_copy_bytes_per_second',
       'The recent rate of a running resynchronization or verification.',
@@ -100,11 +111,6 @@ export function drbdMetrics(all: readonly DrbdVolumeFacts[]): readonly Metric[] 
       'holdfast_drbd_copy_remaining_seconds',
       "DRBD's estimate of the time until a resynchronization or verification ends.",
       samplesOf('copy-remaining', peers),
-    ),
-    gauge(
-      'holdfast_diverged_bytes',
-      'The data that a DRBD peer may not have.',
-      peers.map(({ labels, statistics }) => [labels, 1024 * (statistics['out-of-sync'] ?? 0)]),
     ),
   ];
 }

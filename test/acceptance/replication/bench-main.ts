@@ -119,7 +119,11 @@ function describe(name: string, copy: Copy, { standbyMs, primaryMs }: Pauses): s
   loss of the primary  ${(primaryMs / 1000).toFixed(1)} s\n`;
 }
 
-const OPTIONS = { '--check': 'flag', '--no-drill': 'flag', '--rounds': { from: 1, to: 20 } } as const;
+const OPTIONS = {
+  '--check': 'flag',
+  '--no-drill': 'flag',
+  '--rounds': { from: 1, to: 20 },
+} as const;
 
 await runTool(USAGE, OPTIONS, async (options) => {
   const reason = missingKernelHosts();
@@ -146,7 +150,9 @@ await runTool(USAGE, OPTIONS, async (options) => {
 ${describe('the file of 0.5.0', oldCopy, oldPauses)}${describe('the current file', newCopy, newPauses)}\
 ratios: copy ${copyRatio.toFixed(1)}, loss of the standby ${pauseRatio.toFixed(2)}, \
 loss of the primary ${(newPauses.primaryMs / oldPauses.primaryMs).toFixed(2)}\n`);
-    return !options.has('--check') || (copyRatio >= COPY_RATIO_MIN && pauseRatio <= PAUSE_RATIO_MAX);
+    return (
+      !options.has('--check') || (copyRatio >= COPY_RATIO_MIN && pauseRatio <= PAUSE_RATIO_MAX)
+    );
   } finally {
     await hosts.close();
   }

@@ -103,7 +103,7 @@ async function prepareFencing(hosts: SystemdHosts, isDrilled: boolean): Promise<
     return;
   }
   for (const host of [hosts.two, hosts.one]) {
-    await hosts.peerOf(host).must(`crm fence drill ${host.name} --really`);
+    await hosts.peerOf(host).must(`crm --force fence drill ${host.name} --really`);
     await untilRedundant(hosts);
   }
 }
@@ -134,8 +134,10 @@ await runTool(USAGE, OPTIONS, async (options) => {
   const rounds = options.number('--rounds') ?? 1;
   const hosts = await bootWritingPair(DISK_MIB);
   try {
+    log('the service is running');
     await prepareFencing(hosts, !options.has('--no-drill'));
     const rest = await measureRest(hosts);
+    log('using the file of 0.5.0');
     await hosts.each(useReleasedFile);
     const oldPauses = await measureLosses(hosts, rounds);
     const primary = await findPrimary(hosts);
@@ -143,6 +145,9 @@ await runTool(USAGE, OPTIONS, async (options) => {
     const oldCopy = await measureCopy(hosts);
     await primary.must('crm setup update --yes');
     const newCopy = await measureCopy(hosts);
+    log(
+      `the copy rate has changed from ${oldCopy.mibPerSecond.toFixed(2)} to ${newCopy.mibPerSecond.toFixed(2)} MiB/s`,
+    );
     const newPauses = await measureLosses(hosts, rounds);
     const copyRatio = newCopy.mibPerSecond / oldCopy.mibPerSecond;
     const pauseRatio = newPauses.standbyMs / oldPauses.standbyMs;

@@ -1,12 +1,14 @@
 #!/bin/sh
+# Usage: migration.sh NET_SETTINGS DISK_SETTINGS
+#
 # Runs on each host. Installs the stand-in guest, and brings up a DRBD resource with the settings of the recipes.
 set -eu
 # The cluster recognizes a canceled migration only from agents of this provider.
 install -D /srv/share/migration-guest.py /usr/lib/ocf/resource.d/holdfast/lab-guest
-install -m 600 /dev/stdin /etc/drbd.d/guest.res <<'END'
+install -m 600 /dev/stdin /etc/drbd.d/guest.res <<END
 resource guest {
-  net { protocol C; cram-hmac-alg sha256; shared-secret "lab"; verify-alg sha256; }
-  disk { on-io-error detach; fencing resource-and-stonith; }
+  net { protocol C; cram-hmac-alg sha256; shared-secret "lab"; verify-alg sha256; $1 }
+  disk { on-io-error detach; fencing resource-and-stonith; $2 }
   handlers {
     fence-peer "/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd/crm-fence-peer.sh";
     after-resync-target "/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd/crm-unfence-peer.sh";

@@ -27,12 +27,14 @@ import { readCopyStatus, runDrbdsetup } from './drbdadm.ts';
 import { readFailedDisk } from './failed-disk.ts';
 import { isYielding } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
-import { withTimeLimit } from './wait.ts';
+import { pacer, withTimeLimit } from './wait.ts';
 
 type Completion = { readonly status: DrbdStatus; readonly warnings: readonly Warning[] };
 
 /** A change waits for as long as a dead peer counts as a member. The operation must not time out meanwhile. */
 const BUDGET_SHARE = 0.5;
+/** How long a running fence-peer handler may take to notice that the peer has been fenced. */
+const HANDLER_MS = 5000;
 
 /** Returns the status afterward. An error is only a warning, because demoting a suspended device would hang. */
 export async function completeHandlers(
@@ -86,6 +88,10 @@ async function resumeIo(
   resource: DrbdResource,
 ): Promise<DrbdStatus | undefined> {
   if ((await hasUncleanNode(context)) || (await mustLetPeerResume(context))) return undefined;
+  if (await awaitHandler(context, resource)) {
+    const status = await readCopyStatus(context, resource);
+    if (status === undefined || !isDrbdAwaitingFence(status)) return status;
+  }
   await addOwnConstraint(context);
   await awaitStoredConstraints(context);
   // A node that is still a member has stored the change. If it has rejoined, its configuration may have replaced ours.
@@ -100,6 +106,23 @@ async function resumeIo(
     `resumed I/O on ${resource.name}: the fence-peer handler has not succeeded, but the peer can no longer be promoted`,
   );
   return readCopyStatus(context, resource);
+}
+
+/**
+ * Waits briefly for the fence-peer handler, and returns true if it was running. It usually starts before the peer is
+ * fenced. If the agent created the constraint first, the handler would fail and log that the data is at risk.
+ */
+async function awaitHandler(context: VolumeContext, { name }: DrbdResource): Promise<boolean> {
+  const { system } = context;
+  if (system === undefined) return false;
+  // Unlike `cmdline`, `comm` can be read even if the process hangs on the suspended device.
+  const isHandler = (pid: string): boolean =>
+    system.read(`/proc/${pid}/comm`)?.startsWith('crm-fence-peer') === true &&
+    system.read(`/proc/${pid}/environ`)?.split('\0').includes(`DRBD_RESOURCE=${name}`) === true;
+  const pids = system.list('/proc').filter((each) => /^\d+$/.test(each) && isHandler(each));
+  const pause = pacer(context, HANDLER_MS);
+  while (pids.some(isHandler) && (await pause()));
+  return pids.length > 0;
 }
 
 /**

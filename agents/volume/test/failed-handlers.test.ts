@@ -119,6 +119,29 @@ void t.test('a notification resumes I/O, but a probe changes nothing', async (t)
   t.notOk(node.isSuspended());
 });
 
+void t.test('a running handler gets a few seconds to finish', async (t) => {
+  for (const [resource, pollsToExit, constraints] of [
+    ['r0', 3, []],
+    ['r0', Infinity, [ORIGINAL]],
+    ['r1', 3, [ORIGINAL]],
+  ] as const) {
+    const node = primary();
+    node.suspend('fencing');
+    let polls = 0;
+    const read = (path: string): string | undefined => {
+      if (path === '/proc/7/environ') return `DRBD_RESOURCE=${resource}\0`;
+      if (path !== '/proc/7/comm') return undefined;
+      if ((polls += 1) < pollsToExit) return 'crm-fence-peer.\n';
+      node.drbd.node('haone').suspended = [];
+      return undefined;
+    };
+    const list = (path: string) => (path === '/proc' ? ['7', 'self'] : []);
+    Object.assign(node.host, { system: { read, list, readLink: () => undefined } });
+    await node.monitor();
+    t.same([node.isSuspended(), node.constraints()], [false, constraints]);
+  }
+});
+
 void t.test('I/O stays suspended in every other case', async (t) => {
   for (const [why, options, causes] of [
     ['the administrator has suspended it', {}, ['user']],

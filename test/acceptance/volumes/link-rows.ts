@@ -8,9 +8,15 @@ import { crm, type Scenario } from './till-pair.ts';
 
 const FENCE_CONSTRAINT = 'drbd-fence-by-handler-shop-shop-volumes';
 
-export const primaryLosesPower: Scenario = async ({ hosts, customer, primary }) => {
+export const primaryLosesPower: Scenario = async ({ hosts, customer, primary, standby }) => {
+  const settings = await standby.must('drbdsetup show shop');
   await primary.powerOff();
   await customer.untilServed();
+  assert.equal(
+    await standby.must('drbdsetup show shop'),
+    settings,
+    'the promotion changed settings',
+  );
   await untilInSync(hosts);
   return { service: 'moved', mayBeFenced: [primary] };
 };

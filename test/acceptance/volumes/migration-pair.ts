@@ -29,13 +29,17 @@ const ONE_PRIMARY_IN_SYNC =
   /cs:Connected ro:(Primary\/Secondary|Secondary\/Primary) ds:UpToDate\/UpToDate C r[^]* oos:0\b/;
 
 const tuningOf = (name: string): string =>
-  DRBD_TUNING.filter(({ section }) => section === name).map(formatDrbdSetting).join(' ');
+  DRBD_TUNING.filter(({ section }) => section === name)
+    .map(formatDrbdSetting)
+    .join(' ');
 
 export function bootGuestPair(): Promise<SystemdHosts> {
   return bootCopy(EMPTY_PAIR, async (hosts) => {
     for (const file of ['migration.sh', 'migration.crm', 'migration-guest.py'])
       copyFileSync(join(CHECKOUT, 'test/acceptance/volumes', file), join(hosts.share, file));
-    await hosts.each((host) => host.must(shellLine('sh', '/srv/share/migration.sh', tuningOf('net'), tuningOf('disk'))));
+    await hosts.each((host) =>
+      host.must(shellLine('sh', '/srv/share/migration.sh', tuningOf('net'), tuningOf('disk'))),
+    );
     await hosts.one.must(`drbdadm new-current-uuid --clear-bitmap guest
       crm configure load update /srv/share/migration.crm`);
   });

@@ -1,11 +1,14 @@
 /** Tests how the agent completes the work of DRBD's handlers, with the product's `cibadmin` on a CIB in memory. */
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { changeChild, formatXml } from '@holdfast/cib';
-import { FakeDrbdPair, type FakeDrbdVersion } from '@holdfast/drbd/test/fake-pair.js';
 import { callTool } from '@holdfast/pacemaker-tools/test/call.js';
 import { oneCluster, xmlOf } from '@holdfast/pacemaker-tools/test/one-cluster.js';
+import {
+  CommandPair,
+  type DrbdVersion,
+  testEachVersion,
+} from '@holdfast/simulated-drbd/test/command-pair.js';
 import { agent } from '@holdfast/volume';
-import t from 'tap';
 
 const PEER_STATES = {
   member: 'in_ccm="true" crmd="online" expected="member"',
@@ -22,29 +25,31 @@ function constraint(id: string, node: string): string {
 /** Returns a result to make the command fail. */
 type Hook = (command: readonly string[]) => { readonly code: number } | undefined;
 
-type Options = {
-  readonly version?: FakeDrbdVersion;
-  readonly constraints?: string;
-  readonly handler?: string;
-};
+type Options = { readonly constraints?: string; readonly handler?: string };
+type Cause = 'user' | 'fencing';
+
+/** The model has no `suspend-io`, so this changes the cause of a suspension in its status. */
+function withCauses(status: string, causes: readonly Cause[]): string {
+  return status
+    .replace('suspended:fencing', `suspended:${causes.join()}`)
+    .replace('"suspended-fencing":true', causes.map((cause) => `"suspended-${cause}":true`).join());
+}
 
 /** Returns haone as the primary of a connected pair. */
-function primary({ version = 8, constraints = '', handler }: Options = {}) {
-  const drbd = new FakeDrbdPair({ version });
-  for (const name of ['haone', 'hatwo']) drbd.run(name, ['drbdadm', 'up', 'r0']);
-  drbd.run('haone', ['drbdadm', 'primary', 'r0']);
+function primary(version: DrbdVersion, { constraints = '', handler }: Options = {}) {
+  const drbd = new CommandPair({ version, handler }).start();
+  let causes: readonly Cause[] = [];
   const cluster = oneCluster(
     xmlOf(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
       <resources><clone id="disks"><primitive id="disk" class="ocf" provider="holdfast" type="volume"/></clone></resources>
       <constraints>${constraints}</constraints></configuration><status/></cib>`),
   );
-  const script = handler ?? (version === 8 ? 'crm-fence-peer.sh' : 'crm-fence-peer.9.sh');
   const host = createAgentTestHost({
     run: (command) => {
       if (command[0] === 'cibadmin')
         return node.beforeCibadmin(command) ?? callTool(command, cluster.answers);
       const ran = drbd.run('haone', command);
-      return ran && { ...ran, stdout: ran.stdout.replace('/usr/local/bin/fence', script) };
+      return ran && { ...ran, stdout: withCauses(ran.stdout, causes) };
     },
   });
   const perform = (task: string, meta: Record<string, string>) => {
@@ -59,59 +64,66 @@ function primary({ version = 8, constraints = '', handler }: Options = {}) {
       const status = `<status><node_state id="2" uname="hatwo" ${PEER_STATES[state]}/></status>`;
       cluster.cib = changeChild(cluster.cib, 'status', () => xmlOf(status));
     },
-    suspend: (...causes: ('user' | 'fencing')[]): void => {
+    suspend: (...given: readonly Cause[]): void => {
+      causes = given;
+      drbd.handlerExit = 1;
       drbd.cutLink();
-      drbd.node('haone').suspended = causes;
     },
-    isSuspended: () => drbd.node('haone').suspended.length > 0,
+    isSuspended: () => drbd.status('haone')?.isSuspended,
     constraints: () => formatXml(cluster.cib).match(/(?<=<rsc_location [^>]*id=")[^"]*/g) ?? [],
   };
   node.setPeer('member');
   return node;
 }
 
-void t.test('I/O is resumed only if the peer cannot be promoted', async (t) => {
-  for (const version of [8, 9] as const)
-    for (const [peer, isResumed] of [
-      ['member', true],
-      ['fenced', true],
-      ['lost', false],
-    ] as const) {
-      const node = primary({ version });
-      node.suspend('fencing');
-      node.setPeer(peer);
-      const { code, warnings } = await node.monitor();
-      t.same(
-        [code, node.isSuspended(), JSON.stringify(warnings).includes('is suspended')],
-        [8, !isResumed, !isResumed],
-        `DRBD ${version}, ${peer}`,
-      );
-      t.same(node.constraints(), isResumed ? [ORIGINAL] : []);
-    }
+testEachVersion('I/O is resumed only if the peer cannot be promoted', async (t, version) => {
+  for (const [peer, isResumed] of [
+    ['member', true],
+    ['fenced', true],
+    ['lost', false],
+  ] as const) {
+    const node = primary(version);
+    node.suspend('fencing');
+    node.setPeer(peer);
+    const { code, warnings } = await node.monitor();
+    t.same(
+      [code, node.isSuspended(), JSON.stringify(warnings).includes('is suspended')],
+      [8, !isResumed, !isResumed],
+      peer,
+    );
+    t.same(node.constraints(), isResumed ? [ORIGINAL] : []);
+  }
 });
 
-void t.test('a demoted copy is neither resumed nor reported as suspended', async (t) => {
-  const node = primary();
-  node.suspend('fencing');
-  await node.perform('demote', {});
-  t.notMatch(JSON.stringify(await node.monitor()), /suspended/);
-  t.same([node.isSuspended(), node.constraints()], [true, []]);
-});
+testEachVersion(
+  'a demoted copy is neither resumed nor reported as suspended',
+  async (t, version) => {
+    const node = primary(version);
+    // In the model, the suspension outlasts a demotion only if both nodes were primary.
+    node.drbd.drbdadm('hatwo', 'net-options --allow-two-primaries=yes', 'primary');
+    node.suspend('fencing');
+    await node.perform('demote', {});
+    t.notMatch(JSON.stringify(await node.monitor()), /suspended/);
+    t.same([node.isSuspended(), node.constraints()], [true, []]);
+  },
+);
 
-void t.test('a primary that was forced after an unblock gets its constraint', async (t) => {
-  const node = primary();
-  node.drbd.cutLink();
-  node.drbd.node('haone').suspended = [];
-  node.setPeer('fenced');
-  await node.monitor();
-  t.same(node.constraints(), []);
-  node.host.nodeAttributes.set('holdfast-started-alone', new Map([[node.host.node, 'true']]));
-  await node.monitor();
-  t.same(node.constraints(), [ORIGINAL]);
-});
+testEachVersion(
+  'a primary that was forced after an unblock gets its constraint',
+  async (t, version) => {
+    const node = primary(version);
+    node.drbd.cutLink();
+    node.setPeer('fenced');
+    await node.monitor();
+    t.same(node.constraints(), []);
+    node.host.nodeAttributes.set('holdfast-started-alone', new Map([[node.host.node, 'true']]));
+    await node.monitor();
+    t.same(node.constraints(), [ORIGINAL]);
+  },
+);
 
-void t.test('a notification resumes I/O, but a probe changes nothing', async (t) => {
-  const node = primary();
+testEachVersion('a notification resumes I/O, but a probe changes nothing', async (t, version) => {
+  const node = primary(version);
   node.suspend('fencing');
   await node.perform('monitor', { CRM_meta_interval: '0' });
   t.ok(node.isSuspended());
@@ -119,20 +131,20 @@ void t.test('a notification resumes I/O, but a probe changes nothing', async (t)
   t.notOk(node.isSuspended());
 });
 
-void t.test('a running handler gets a few seconds to finish', async (t) => {
+testEachVersion('a running handler gets a few seconds to finish', async (t, version) => {
   for (const [resource, pollsToExit, constraints] of [
     ['r0', 3, []],
     ['r0', Infinity, [ORIGINAL]],
     ['r1', 3, [ORIGINAL]],
   ] as const) {
-    const node = primary();
+    const node = primary(version);
     node.suspend('fencing');
     let polls = 0;
     const read = (path: string): string | undefined => {
       if (path === '/proc/7/environ') return `DRBD_RESOURCE=${resource}\0`;
       if (path !== '/proc/7/comm') return undefined;
       if ((polls += 1) < pollsToExit) return 'crm-fence-peer.\n';
-      node.drbd.node('haone').suspended = [];
+      node.drbd.drbdadm('haone', 'resume-io');
       return undefined;
     };
     const list = (path: string) => (path === '/proc' ? ['7', 'self'] : []);
@@ -142,94 +154,113 @@ void t.test('a running handler gets a few seconds to finish', async (t) => {
   }
 });
 
-void t.test('I/O stays suspended in every other case', async (t) => {
+testEachVersion('I/O stays suspended in every other case', async (t, version) => {
   for (const [why, options, causes] of [
     ['the administrator has suspended it', {}, ['user']],
     ['the administrator has also suspended it', {}, ['user', 'fencing']],
-    ['the same with DRBD 9', { version: 9 }, ['user', 'fencing']],
     ['the handler works in another way', { handler: 'own-handler' }, ['fencing']],
     ['the peer has written alone', { constraints: constraint(ORIGINAL, 'hatwo') }, ['fencing']],
     ["only the peer's copy is left", { constraints: constraint(COPY, 'hatwo') }, ['fencing']],
   ] as const) {
-    const node = primary(options);
+    const node = primary(version, options);
     node.suspend(...causes);
     t.same([(await node.monitor()).code, node.isSuspended()], [8, true], why);
   }
 });
 
-void t.test('an existing constraint counts only when every member has stored it', async (t) => {
-  const node = primary({ constraints: constraint(ORIGINAL, 'haone') });
-  node.suspend('fencing');
-  node.beforeCibadmin = (command) => (command.includes('--bump') ? { code: 1 } : undefined);
-  t.match(await node.monitor(), { code: 8, warnings: [{ code: 'recovery' }] });
-  t.ok(node.isSuspended(), 'the change fails');
-  node.beforeCibadmin = (command) => {
-    if (command.includes('--bump')) node.setPeer('lost');
-    return undefined;
-  };
-  await node.monitor();
-  t.ok(node.isSuspended(), 'the peer is lost meanwhile');
-  node.beforeCibadmin = () => undefined;
-  node.setPeer('fenced');
-  await node.monitor();
-  t.notOk(node.isSuspended());
-});
-
-void t.test('the owner removes its constraint when the copies are in sync', async (t) => {
-  const node = primary({ constraints: constraint(ORIGINAL, 'haone') });
-  node.drbd.node('hatwo').disk = 'Inconsistent';
-  await node.monitor();
-  t.same(node.constraints(), [ORIGINAL], 'during the resynchronization');
-  node.drbd.cutLink();
-  await node.monitor();
-  t.same(node.constraints(), [ORIGINAL], 'without a connection');
-  node.drbd.mendLink();
-  await node.monitor();
-  t.same(node.constraints(), []);
-  const other = primary({ constraints: constraint(ORIGINAL, 'hatwo') });
-  await other.monitor();
-  t.same(other.constraints(), [ORIGINAL], 'the peer owns it');
-});
-
-void t.test('the peer stays excluded if the connection fails during the removal', async (t) => {
-  // The connection fails before the original is deleted, and each later command fails in turn.
-  for (let failing = 1; failing <= 12; failing += 1) {
-    const node = primary({ constraints: constraint(ORIGINAL, 'haone') });
-    let count = 0;
-    let wasUnprotected = false;
+testEachVersion(
+  'an existing constraint counts only when every member has stored it',
+  async (t, version) => {
+    const node = primary(version, { constraints: constraint(ORIGINAL, 'haone') });
+    node.suspend('fencing');
+    node.beforeCibadmin = (command) => (command.includes('--bump') ? { code: 1 } : undefined);
+    t.match(await node.monitor(), { code: 8, warnings: [{ code: 'recovery' }] });
+    t.ok(node.isSuspended(), 'the change fails');
     node.beforeCibadmin = (command) => {
-      if (command.includes('--delete')) node.drbd.cutLink();
-      wasUnprotected ||= node.constraints().length === 0;
-      return ++count === failing ? { code: 1 } : undefined;
+      if (command.includes('--bump')) node.setPeer('lost');
+      return undefined;
     };
-    for (let turn = 0; turn < 2; turn += 1) await node.monitor();
-    t.same([wasUnprotected, node.constraints()], [false, [ORIGINAL]], `command ${failing} fails`);
+    await node.monitor();
+    t.ok(node.isSuspended(), 'the peer is lost meanwhile');
     node.beforeCibadmin = () => undefined;
-    node.drbd.mendLink();
+    node.setPeer('fenced');
+    await node.monitor();
+    t.notOk(node.isSuspended());
+  },
+);
+
+testEachVersion(
+  'the owner removes its constraint when the copies are in sync',
+  async (t, version) => {
+    const node = primary(version, { constraints: constraint(ORIGINAL, 'haone') });
+    node.drbd.cutLink();
+    node.drbd.write('haone', 'alone');
+    node.drbd.setDisk('hatwo', 'slow');
+    node.drbd.restoreLink();
+    t.equal(node.drbd.status('haone')?.connection, 'SyncSource');
+    await node.monitor();
+    t.same(node.constraints(), [ORIGINAL], 'during the resynchronization');
+    node.drbd.cutLink();
+    await node.monitor();
+    t.same(node.constraints(), [ORIGINAL], 'without a connection');
+    node.drbd.setDisk('hatwo', 'healthy');
+    node.drbd.restoreLink();
     await node.monitor();
     t.same(node.constraints(), []);
-  }
-});
+    const other = primary(version, { constraints: constraint(ORIGINAL, 'hatwo') });
+    await other.monitor();
+    t.same(other.constraints(), [ORIGINAL], 'the peer owns it');
+  },
+);
 
-void t.test('the constraint follows the good disk, although DRBD calls no handler', async (t) => {
-  const node = primary();
-  node.drbd.node('hatwo').disk = 'Diskless';
-  await node.monitor();
-  await node.monitor();
-  t.same(node.constraints(), [ORIGINAL]);
-  node.drbd.node('hatwo').disk = 'UpToDate';
-  node.drbd.node('haone').disk = 'Diskless';
-  await node.monitor();
-  t.same(node.constraints(), [], 'a diskless primary does not block the handover');
-});
+testEachVersion(
+  'the peer stays excluded if the connection fails during the removal',
+  async (t, version) => {
+    // The connection fails before the original is deleted, and each later command fails in turn.
+    for (let failing = 1; failing <= 12; failing += 1) {
+      const node = primary(version, { constraints: constraint(ORIGINAL, 'haone') });
+      let count = 0;
+      let wasUnprotected = false;
+      node.beforeCibadmin = (command) => {
+        if (command.includes('--delete')) node.drbd.cutLink();
+        wasUnprotected ||= node.constraints().length === 0;
+        return ++count === failing ? { code: 1 } : undefined;
+      };
+      for (let turn = 0; turn < 2; turn += 1) await node.monitor();
+      t.same([wasUnprotected, node.constraints()], [false, [ORIGINAL]], `command ${failing} fails`);
+      node.beforeCibadmin = () => undefined;
+      node.drbd.restoreLink();
+      await node.monitor();
+      t.same(node.constraints(), []);
+    }
+  },
+);
 
-void t.test(
+testEachVersion(
+  'the constraint follows the good disk, although DRBD calls no handler',
+  async (t, version) => {
+    const node = primary(version);
+    node.drbd.setDisk('hatwo', 'failing');
+    await node.monitor();
+    await node.monitor();
+    t.same(node.constraints(), [ORIGINAL]);
+    node.drbd.setDisk('hatwo', 'healthy');
+    node.drbd.drbdadm('hatwo', 'attach');
+    node.drbd.setDisk('haone', 'failing');
+    await node.monitor();
+    t.same(node.constraints(), [], 'a diskless primary does not block the handover');
+  },
+);
+
+testEachVersion(
   "after a blackout, a copy is promoted if the peer's disk has died, unless the peer wrote alone",
-  async (t) => {
+  async (t, version) => {
     for (const owner of [undefined, 'hatwo']) {
-      const node = primary({ constraints: owner === undefined ? '' : constraint(ORIGINAL, owner) });
-      node.drbd.cutPower('hatwo');
-      Object.assign(node.drbd.node('haone'), { role: 'Secondary', disk: 'Consistent' });
+      const node = primary(version, {
+        constraints: owner === undefined ? '' : constraint(ORIGINAL, owner),
+      });
+      node.drbd.cutPower('haone', 'hatwo');
+      node.drbd.drbdadm('haone', 'up');
       const isForced = async (): Promise<boolean> => {
         await node.perform('promote', { CRM_meta_timeout: '10' });
         return node.host.commands.includes('drbdadm primary --force r0');
@@ -241,13 +272,14 @@ void t.test(
   },
 );
 
-void t.test(
+testEachVersion(
   'a disk that failed while disconnected is retried unless the peer has the constraint',
-  async (t) => {
+  async (t, version) => {
     for (const owner of ['haone', 'hatwo']) {
-      const node = primary({ constraints: constraint(ORIGINAL, owner) });
+      const node = primary(version, { constraints: constraint(ORIGINAL, owner) });
       node.drbd.cutLink();
-      Object.assign(node.drbd.node('haone'), { role: 'Secondary', disk: 'Diskless' });
+      node.drbd.drbdadm('haone', 'secondary');
+      node.drbd.setDisk('haone', 'failing');
       await node.monitor();
       t.equal(node.host.commands.includes('drbdadm up r0'), owner === 'haone');
     }

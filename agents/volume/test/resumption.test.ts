@@ -1,21 +1,35 @@
 /** Tests a copy whose node has booted alone, and the save of a copy that has diverged. */
 import type { Outcome } from '@holdfast/agent';
 import { type AgentTestHost, createAgentTestHost } from '@holdfast/agent/test-host';
-import { FakeDrbdPair } from '@holdfast/drbd/test/fake-pair.js';
+import {
+  CommandPair,
+  type DrbdVersion,
+  testEachVersion,
+} from '@holdfast/simulated-drbd/test/command-pair.js';
 import { agent } from '@holdfast/volume';
-import t from 'tap';
 
 type Node = {
-  readonly drbd: FakeDrbdPair;
+  readonly drbd: CommandPair;
   readonly host: AgentTestHost;
   readonly ask: (task: string) => Promise<Outcome>;
   readonly isScored: () => boolean;
 };
 
+const NONE = '0'.repeat(16);
+const DISK_PREPARATIONS = {
+  Consistent: [],
+  Outdated: ['outdate'],
+  Inconsistent: ['create-md --force'],
+};
+
 /** A command that contains a key of `outputs` prints its value, or fails if that is undefined. */
-function hatwo(outputs: Record<string, string | undefined>, handler = 'crm-fence-peer.sh'): Node {
+function hatwo(
+  version: DrbdVersion,
+  outputs: Record<string, string | undefined>,
+  handler?: string,
+): Node {
   outputs['self::clone'] = '<clone id="disks"/>';
-  const drbd = new FakeDrbdPair();
+  const drbd = new CommandPair({ version, handler });
   const host = createAgentTestHost({ node: 'hatwo', run: (command) => drbd.run('hatwo', command) });
   const run: AgentTestHost['run'] = async (command) => {
     const key = Object.keys(outputs).find((each) => command.join(' ').includes(each));
@@ -27,8 +41,7 @@ function hatwo(outputs: Record<string, string | undefined>, handler = 'crm-fence
         stderr: '',
         failure: undefined,
       };
-    const ran = await host.run(command);
-    return { ...ran, stdout: ran.stdout.replace('/usr/local/bin/fence', handler) };
+    return host.run(command);
   };
   const parameters = { drbd_resource: 'r0', CRM_meta_on_node: 'hatwo' };
   return {
@@ -38,7 +51,7 @@ function hatwo(outputs: Record<string, string | undefined>, handler = 'crm-fence
   };
 }
 
-void t.test('which disks may be promoted without the peer', async (t) => {
+testEachVersion('which disks may be promoted without the peer', async (t, version) => {
   const survivor = { 'resume-policy': 'safe', '--partition': 'hatwo', '--quorum': '1' };
   for (const [outputs, expected, handler] of [
     [{}, []],
@@ -55,10 +68,11 @@ void t.test('which disks may be promoted without the peer', async (t) => {
     [{ ...survivor, 'holdfast-started-alone': 'true' }, []],
   ] as const) {
     const scored: string[] = [];
-    for (const disk of ['Consistent', 'Outdated', 'Inconsistent']) {
-      const node = hatwo(outputs, handler);
-      node.drbd.node('hatwo').disk = disk;
+    for (const [disk, commands] of Object.entries(DISK_PREPARATIONS)) {
+      const node = hatwo(version, outputs, handler);
+      node.drbd.drbdadm('hatwo', ...commands);
       const { warnings } = await node.ask('start');
+      t.equal(node.drbd.status('hatwo')?.disk, disk);
       t.equal(JSON.stringify(warnings).includes('cannot take over'), !node.isScored());
       if (node.isScored()) scored.push(disk);
     }
@@ -66,17 +80,20 @@ void t.test('which disks may be promoted without the peer', async (t) => {
   }
 });
 
-void t.test('a diverged copy is discarded only after it has been saved', async (t) => {
+testEachVersion('a diverged copy is discarded only after it has been saved', async (t, version) => {
   const outputs: Record<string, string | undefined> = {
     ...{ 'resume-policy': 'safe', '/sys/block': '2048' },
     ...{ 'df -B1': '1000 9000000000', 'sync /': undefined },
   };
-  const { drbd, host, ask, isScored } = hatwo(outputs);
-  Object.assign(drbd.node('hatwo'), { isUp: true, generations: [0x2000, 0x1000, 0, 0] });
-  host.nodeAttributes.set(
-    'volume-disk-report',
-    new Map([['haone', 'Primary 0000000000003000:0000000000001000']]),
-  );
+  const { drbd, host, ask, isScored } = hatwo(version, outputs);
+  drbd.start().cutLink();
+  drbd.drbdadm('hatwo', 'primary', 'secondary');
+  drbd.restoreLink();
+  const [current = '', base = ''] =
+    drbd.run('haone', ['drbdadm', 'get-gi', 'r0'])?.stdout.split(':') ?? [];
+  host.nodeAttributes.set('volume-disk-report', new Map([['haone', `Primary ${current}:${base}`]]));
+  const changes = () =>
+    host.commands.filter((line) => /^drbd\w+ (?!dump|get-gi|status|show)/.test(line));
   const monitor = async (): Promise<string> => JSON.stringify((await ask('monitor')).warnings);
   t.notMatch(await monitor(), /diverged/, 'only resume-policy=always resolves a split brain');
   outputs['resume-policy'] = 'always';
@@ -89,24 +106,27 @@ void t.test('a diverged copy is discarded only after it has been saved', async (
   t.equal(host.running.size, 1);
   host.running.clear();
   t.match(await monitor(), /cannot be saved .*save.log/);
-  t.same([drbd.commands, isScored()], [[], false]);
+  t.same([changes(), isScored()], [[], false]);
   outputs['sync /'] = '';
   t.match([await monitor(), await monitor()], [/has been saved/, /has been saved/]);
-  t.same(drbd.commands, ['hatwo: drbdadm connect --discard-my-data r0']);
-  Object.assign(drbd.node('hatwo'), { generations: [0x4000, 0, 0x1000, 0] });
+  t.same(changes(), ['drbdadm connect --discard-my-data r0']);
+  outputs['get-gi'] = `${'4000'.padStart(16, '0')}:${NONE}:${base}:${NONE}:1:1:0:0:0:0:0\n`;
   t.match(await monitor(), /has been saved/);
   t.equal(host.running.size, 0, 'a resynchronization that begins during a monitor is not saved');
 });
 
-void t.test('a promotion is forced only after the peer has been excluded', async (t) => {
-  for (const [outputs, isForced] of [
-    [{ '--create': '' }, true],
-    [{ '--create': undefined }, false],
-    [{ '//rsc_location': '<expression value="haone"/>' }, false],
-  ] as const) {
-    const { drbd, ask } = hatwo({ 'holdfast-resumed': 'current', ...outputs });
-    Object.assign(drbd.node('hatwo'), { isUp: true, link: 'Connecting', disk: 'Consistent' });
-    await ask('promote');
-    t.equal(drbd.commands.includes('hatwo: drbdadm primary --force r0'), isForced);
-  }
-});
+testEachVersion(
+  'a promotion is forced only after the peer has been excluded',
+  async (t, version) => {
+    for (const [outputs, isForced] of [
+      [{ '--create': '' }, true],
+      [{ '--create': undefined }, false],
+      [{ '//rsc_location': '<expression value="haone"/>' }, false],
+    ] as const) {
+      const { drbd, host, ask } = hatwo(version, { 'holdfast-resumed': 'current', ...outputs });
+      drbd.drbdadm('hatwo', 'up');
+      await ask('promote');
+      t.equal(host.commands.includes('drbdadm primary --force r0'), isForced);
+    }
+  },
+);

@@ -10,12 +10,12 @@ import {
   readDrbdCopies,
   readDrbdGenerations,
 } from '@holdfast/drbd';
+import { CommandPair, testEachVersion } from '@holdfast/simulated-drbd/test/command-pair.js';
 import t from 'tap';
 import { compareGenerations, parseGenerations } from '#src/generations.js';
-import { FakeDrbdPair } from './fake-pair.js';
 import { statusOf } from './samples.js';
 
-async function copiesOf(pair: FakeDrbdPair): Promise<readonly DrbdCopy[]> {
+async function copiesOf(pair: CommandPair): Promise<readonly DrbdCopy[]> {
   const copies: DrbdCopy[] = [];
   for (const node of ['haone', 'hatwo']) {
     const host = {
@@ -29,59 +29,48 @@ async function copiesOf(pair: FakeDrbdPair): Promise<readonly DrbdCopy[]> {
   return copies;
 }
 
-function up(pair: FakeDrbdPair): void {
-  for (const node of ['haone', 'hatwo']) pair.run(node, ['drbdadm', 'up', 'r0']);
+function up(pair: CommandPair): void {
+  for (const node of ['haone', 'hatwo']) pair.drbdadm(node, 'up');
 }
 
-function promote(pair: FakeDrbdPair, node: string): void {
-  assert.equal(pair.run(node, ['drbdadm', 'primary', 'r0'])?.code, 0);
-}
+testEachVersion('a split brain is distinguished from an outdated copy', async (t, version) => {
+  const pair = new CommandPair({ version }).start();
+  const judge = async (): Promise<unknown> => {
+    const [one, other] = await copiesOf(pair);
+    assert(one && other);
+    return judgeDrbdPair(one, other);
+  };
+  t.same(await judge(), { kind: 'connected' });
+  pair.cutLink();
+  pair.write('haone', 'a');
+  t.same(await judge(), { kind: 'ahead', node: 'haone' });
+  t.match(planDrbdRecovery(await copiesOf(pair), 'hatwo'), {
+    fault: /is not in split brain: haone has all of the other node's data plus newer changes/,
+  });
+  pair.drbdadm('hatwo', 'primary');
+  pair.write('hatwo', 'b');
+  pair.write('hatwo', 'c');
+  t.same(await judge(), { kind: 'diverged' });
+  pair.restoreLink();
+  t.same(await judge(), { kind: 'diverged' }, 'the nodes refuse to reconnect');
+  const copies = await copiesOf(pair);
+  t.same(copies.map(drbdUnsyncedBytes), [4096, 8192]);
+  t.match(planDrbdRecovery(copies, 'haone'), {
+    fault: /r0 is promoted on hatwo, whose data would be discarded/,
+  });
+  pair.drbdadm('hatwo', 'secondary');
+  t.match(planDrbdRecovery(await copiesOf(pair), 'haone'), {
+    value: { kept: { node: 'haone' }, dropped: { node: 'hatwo' } },
+  });
+  t.match(planDrbdRecovery(await copiesOf(pair), 'hathree'), { fault: /on haone, hatwo/ });
+});
 
-for (const version of [8, 9] as const) {
-  void t.test(
-    `DRBD ${version}: a split brain is distinguished from an outdated copy`,
-    async (t) => {
-      const pair = new FakeDrbdPair({ version });
-      up(pair);
-      promote(pair, 'haone');
-      const judge = async (): Promise<unknown> => {
-        const [one, other] = await copiesOf(pair);
-        assert(one && other);
-        return judgeDrbdPair(one, other);
-      };
-      t.same(await judge(), { kind: 'connected' });
-      pair.cutLink();
-      pair.write('haone', 'a');
-      t.same(await judge(), { kind: 'ahead', node: 'haone' });
-      t.match(planDrbdRecovery(await copiesOf(pair), 'hatwo'), {
-        fault: /is not in split brain: haone has all of the other node's data plus newer changes/,
-      });
-      promote(pair, 'hatwo');
-      pair.write('hatwo', 'b');
-      pair.write('hatwo', 'c');
-      t.same(await judge(), { kind: 'diverged' });
-      pair.mendLink();
-      t.same(await judge(), { kind: 'diverged' }, 'the nodes refuse to reconnect');
-      const copies = await copiesOf(pair);
-      t.same(copies.map(drbdUnsyncedBytes), [4096, 8192]);
-      t.match(planDrbdRecovery(copies, 'haone'), {
-        fault: /r0 is promoted on hatwo, whose data would be discarded/,
-      });
-      pair.run('hatwo', ['drbdadm', 'secondary', 'r0']);
-      t.match(planDrbdRecovery(await copiesOf(pair), 'haone'), {
-        value: { kept: { node: 'haone' }, dropped: { node: 'hatwo' } },
-      });
-      t.match(planDrbdRecovery(await copiesOf(pair), 'hathree'), { fault: /on haone, hatwo/ });
-    },
-  );
-}
-
-void t.test('no data is discarded if the state is uncertain', async (t) => {
-  const pair = new FakeDrbdPair();
+testEachVersion('no data is discarded if the state is uncertain', async (t, version) => {
+  const pair = new CommandPair({ version });
   up(pair);
   pair.cutLink();
-  for (const node of ['haone', 'hatwo']) promote(pair, node);
-  pair.run('hatwo', ['drbdadm', 'secondary', 'r0']);
+  for (const node of ['haone', 'hatwo']) pair.drbdadm(node, 'primary');
+  pair.drbdadm('hatwo', 'secondary');
   const [one, other] = await copiesOf(pair);
   assert(one && other);
   t.match(planDrbdRecovery([one, other], 'haone'), { ok: true });
@@ -150,19 +139,18 @@ void t.test('a backup copy is kept only if it does not fill the disk', (t) => {
   t.end();
 });
 
-for (const version of [8, 9] as const)
-  void t.test(`DRBD ${version}: the metrics leave a volume that is down alone`, async (t) => {
-    const pair = new FakeDrbdPair({ version });
-    const commands: string[] = [];
-    const host = {
-      run: (command: readonly string[]) => {
-        commands.push(command.join(' '));
-        return Promise.resolve(pair.run('haone', command) ?? { code: 1, stdout: '', stderr: '' });
-      },
-    };
-    t.strictSame(await readDrbdGenerations(host, ['r0']), {});
-    t.notMatch(commands.join('\n'), 'get-gi', 'its backing device is not opened');
-    up(pair);
-    t.equal((await readDrbdGenerations(host, ['r0']))['r0']?.length, 1);
-    t.strictSame(await readDrbdGenerations(host, ['other']), {});
-  });
+testEachVersion('the metrics leave a volume that is down alone', async (t, version) => {
+  const pair = new CommandPair({ version });
+  const commands: string[] = [];
+  const host = {
+    run: (command: readonly string[]) => {
+      commands.push(command.join(' '));
+      return Promise.resolve(pair.run('haone', command) ?? { code: 1, stdout: '', stderr: '' });
+    },
+  };
+  t.strictSame(await readDrbdGenerations(host, ['r0']), {});
+  t.notMatch(commands.join('\n'), 'get-gi', 'its backing device is not opened');
+  up(pair);
+  t.equal((await readDrbdGenerations(host, ['r0']))['r0']?.length, 1);
+  t.strictSame(await readDrbdGenerations(host, ['other']), {});
+});

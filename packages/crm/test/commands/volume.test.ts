@@ -1,8 +1,12 @@
 /** Tests `crm volume` on two nodes with a simulated DRBD. Other remote commands are recorded but not run. */
 import { fail, ok } from '@holdfast/base';
-import { FakeDrbdPair } from '@holdfast/drbd/test/fake-pair.js';
+import {
+  CommandPair,
+  type DrbdVersion,
+  testEachVersion,
+} from '@holdfast/simulated-drbd/test/command-pair.js';
 import type { ShellIo } from '#src/core/shell.js';
-import t, { type Test } from 'tap';
+import type { Test } from 'tap';
 import { type InProcess, shellFor } from '../support/crm.js';
 import { fakeDaemon } from '../support/fake-daemon.js';
 
@@ -18,7 +22,7 @@ const ALONE = '[{"from":"2026-11-25T08:00:00.000Z","to":"2026-11-25T08:10:00.000
 
 type Bench = {
   readonly shell: InProcess;
-  readonly drbd: FakeDrbdPair;
+  readonly drbd: CommandPair;
   /** The recorded commands, other than those of DRBD. */
   readonly ran: string[];
   /** The free space that `df` reports, in bytes. */
@@ -30,8 +34,8 @@ type Bench = {
   readonly gone: Set<string>;
 };
 
-async function bench(t: Test, answer?: boolean): Promise<Bench> {
-  const drbd = new FakeDrbdPair();
+async function bench(t: Test, version: DrbdVersion, answer?: boolean): Promise<Bench> {
+  const drbd = new CommandPair({ version }).start();
   const ran: string[] = [];
   const asked: string[] = [];
   const gone = new Set<string>();
@@ -39,7 +43,7 @@ async function bench(t: Test, answer?: boolean): Promise<Bench> {
   const meanwhile: (() => void)[] = [];
   const runOn = (node: string, words: readonly string[]): { code: number; stdout: string } => {
     const known = drbd.run(node, words);
-    if (known !== undefined) return { code: known.code ?? -1, stdout: known.stdout };
+    if (known !== undefined) return known;
     const line = words.join(' ');
     if (line.startsWith('cat /sys/block/drbd0/size'))
       return { code: 0, stdout: `${DISK_SECTORS}\n` };
@@ -82,50 +86,51 @@ async function bench(t: Test, answer?: boolean): Promise<Bench> {
           },
   });
   shell.files.set('/nowhere/etc/holdfast/corosync.conf', CONF);
-  for (const node of NODES) drbd.run(node, ['drbdadm', 'up', 'r0']);
-  drbd.run('haone', ['drbdadm', 'primary', 'r0']);
   return { shell, drbd, ran, room, meanwhile, asked, gone };
 }
 
 /** Creates a split brain: both nodes have written while disconnected, and only haone is still primary. */
-function split(drbd: FakeDrbdPair): void {
+function split(drbd: CommandPair): void {
   drbd.cutLink();
-  drbd.run('hatwo', ['drbdadm', 'primary', 'r0']);
+  drbd.drbdadm('hatwo', 'primary');
   drbd.write('haone', 'kept');
   drbd.write('hatwo', 'dropped');
-  drbd.run('hatwo', ['drbdadm', 'secondary', 'r0']);
-  drbd.mendLink();
+  drbd.drbdadm('hatwo', 'secondary');
+  drbd.restoreLink();
 }
 
-void t.test('status shows the state of each copy and reports a split brain', async (t) => {
-  const { shell, drbd } = await bench(t);
-  t.equal(await shell.runCommand('volume', 'status'), 0);
-  t.match(shell.said.out, /^r0: replicated\n {2}haone: Primary, UpToDate, Connected\n/);
-  split(drbd);
-  shell.said.out = '';
-  t.equal(await shell.runCommand('volume', 'status', 'r0'), 1);
-  t.match(shell.said.out, /^r0: SPLIT BRAIN/);
-  t.match(shell.said.out, 'hatwo: Secondary, UpToDate, StandAlone, 4 KiB out of sync');
-  t.match(
-    shell.said.out,
-    'was primary without a peer from 2026-11-25T08:00:00Z to 2026-11-25T08:10:00Z',
-  );
-  t.match(shell.said.out, 'crm volume resolve r0 --keep haone|hatwo');
-  shell.said.out = '';
-  t.equal(await shell.runCommand('volume', 'status', '--json'), 1);
-  t.match(JSON.parse(shell.said.out) as object, {
-    volumes: [
-      { name: 'r0', state: 'diverged', copies: [{ outOfSyncBytes: 4096 }, { node: 'hatwo' }] },
-    ],
-  });
-  t.equal(await shell.runCommand('volume', 'status', 'r7'), 1);
-  t.match(shell.said.err, 'no node has a copy of r7; known resources: r0');
-});
+testEachVersion(
+  'status shows the state of each copy and reports a split brain',
+  async (t, version) => {
+    const { shell, drbd } = await bench(t, version);
+    t.equal(await shell.runCommand('volume', 'status'), 0);
+    t.match(shell.said.out, /^r0: replicated\n {2}haone: Primary, UpToDate, Connected\n/);
+    split(drbd);
+    shell.said.out = '';
+    t.equal(await shell.runCommand('volume', 'status', 'r0'), 1);
+    t.match(shell.said.out, /^r0: SPLIT BRAIN/);
+    t.match(shell.said.out, 'hatwo: Secondary, UpToDate, StandAlone, 4 KiB out of sync');
+    t.match(
+      shell.said.out,
+      'was primary without a peer from 2026-11-25T08:00:00Z to 2026-11-25T08:10:00Z',
+    );
+    t.match(shell.said.out, 'crm volume resolve r0 --keep haone|hatwo');
+    shell.said.out = '';
+    t.equal(await shell.runCommand('volume', 'status', '--json'), 1);
+    t.match(JSON.parse(shell.said.out) as object, {
+      volumes: [
+        { name: 'r0', state: 'diverged', copies: [{ outOfSyncBytes: 4096 }, { node: 'hatwo' }] },
+      ],
+    });
+    t.equal(await shell.runCommand('volume', 'status', 'r7'), 1);
+    t.match(shell.said.err, 'no node has a copy of r7; known resources: r0');
+  },
+);
 
-void t.test(
+testEachVersion(
   "resolve keeps the chosen node's data and backs up the other node's disk",
-  async (t) => {
-    const { shell, drbd, ran, asked } = await bench(t, true);
+  async (t, version) => {
+    const { shell, drbd, ran, asked } = await bench(t, version, true);
     split(drbd);
     t.equal(
       await shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone'),
@@ -137,23 +142,23 @@ void t.test(
     ]);
     t.match(shell.said.out, 'Changes made only on hatwo will be discarded: up to 4 KiB');
     const path = '/var/lib/holdfast-volumes/r0-20261125T000000-volume0.img';
-    t.same(ran, [`hatwo: /dev/lodrbd ${path} ${DISK_SECTORS * 512}`]);
+    t.same(ran, [`hatwo: /dev/vdb ${path} ${DISK_SECTORS * 512}`]);
     t.match(shell.said.out, `Copy: hatwo:${path}\nhatwo is resynchronizing from haone.\n`);
-    for (const node of NODES) t.same(drbd.node(node).writes, ['kept'], node);
-    t.equal(drbd.node('haone').role, 'Primary', 'haone stayed primary');
+    for (const node of NODES) t.same(drbd.writes(node), ['kept'], node);
+    t.equal(drbd.status('haone')?.role, 'Primary', 'haone stayed primary');
   },
 );
 
-void t.test(
+testEachVersion(
   'no data is discarded without confirmation, space for a backup, and a split brain',
-  async (t) => {
-    const silent = await bench(t);
+  async (t, version) => {
+    const silent = await bench(t, version);
     split(silent.drbd);
     const resolve = (place: Bench, ...more: readonly string[]): Promise<number> =>
       place.shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone', ...more);
     t.equal(await resolve(silent), 107);
     t.match(silent.shell.said.err, 'use --yes to run without confirmation');
-    const refusing = await bench(t, false);
+    const refusing = await bench(t, version, false);
     split(refusing.drbd);
     t.equal(await resolve(refusing), 107);
     silent.room.free = 1024 ** 2;
@@ -164,32 +169,32 @@ void t.test(
     );
     t.equal(await silent.shell.runCommand('volume', 'resolve', 'r0'), 64);
     for (const { drbd, ran } of [silent, refusing]) {
-      t.same(drbd.node('hatwo').writes, ['dropped']);
+      t.same(drbd.writes('hatwo'), ['dropped']);
       t.same(ran, []);
     }
     t.equal(await resolve(silent, '--yes', '--no-copy'), 0, silent.shell.said.err);
-    t.same(silent.drbd.node('hatwo').writes, ['kept']);
+    t.same(silent.drbd.writes('hatwo'), ['kept']);
     t.same(silent.ran, []);
     t.equal(await resolve(silent, '--yes'), 1);
     t.match(silent.shell.said.err, 'r0 is not in split brain: its copies are connected');
   },
 );
 
-void t.test('data written during the backup is not discarded', async (t) => {
-  const { shell, drbd, meanwhile } = await bench(t);
+testEachVersion('data written during the backup is not discarded', async (t, version) => {
+  const { shell, drbd, meanwhile } = await bench(t, version);
   split(drbd);
   meanwhile.push(() => {
-    drbd.run('hatwo', ['drbdadm', 'primary', 'r0']);
+    drbd.drbdadm('hatwo', 'primary');
     drbd.write('hatwo', 'too late for the copy');
-    drbd.run('hatwo', ['drbdadm', 'secondary', 'r0']);
+    drbd.drbdadm('hatwo', 'secondary');
   });
   t.equal(await shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone', '--yes'), 1);
   t.match(shell.said.err, /hatwo: r0 was written to in the meantime; nothing was discarded/);
-  t.same(drbd.node('hatwo').writes, ['dropped', 'too late for the copy']);
+  t.same(drbd.writes('hatwo'), ['dropped', 'too late for the copy']);
 });
 
-void t.test('resolve fails with a reason if a node is unreachable', async (t) => {
-  const { shell, drbd, gone } = await bench(t);
+testEachVersion('resolve fails with a reason if a node is unreachable', async (t, version) => {
+  const { shell, drbd, gone } = await bench(t, version);
   split(drbd);
   gone.add('hatwo');
   t.equal(await shell.runCommand('volume', 'status'), 1);
@@ -204,5 +209,5 @@ void t.test('resolve fails with a reason if a node is unreachable', async (t) =>
     t.equal(await shell.runCommand('volume', 'resolve', resource, '--keep', keep, '--yes'), 1);
     t.match(shell.said.err, why);
   }
-  t.same(drbd.node('hatwo').writes, ['dropped']);
+  t.same(drbd.writes('hatwo'), ['dropped']);
 });

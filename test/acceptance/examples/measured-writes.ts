@@ -2,7 +2,7 @@
  * Runs a client that writes 1, 2, 3 … and waits for each acknowledgment. Measures how long writes were unavailable,
  * and which ones are missing at the end.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { monotonicNow } from '@holdfast/base';
@@ -61,6 +61,8 @@ export function startMeasuredWrites(
   const stop = async (): Promise<void> => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, 'close');
+    // In another PID namespace, the client is a child of nsenter. It would survive, and keep the pipe open.
+    spawnSync('pkill', ['-KILL', '--parent', String(child.pid)]);
     child.kill('SIGKILL');
     await ended;
   };

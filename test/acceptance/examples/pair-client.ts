@@ -7,7 +7,7 @@ export const CLIENT = fileURLToPath(new URL('client-main.js', import.meta.url));
 
 /** Writes continuously while `act` injects faults, then checks that every acknowledged write is still present. */
 export async function writeThroughFaults(
-  machines: Machines,
+  machines: Pick<Machines, 'enterOutside' | 'runOutside'>,
   service: { readonly kind: 'notes' | 'etcd' | 'dqlite'; readonly address: string },
   act: (writes: MeasuredWrites) => Promise<void>,
 ): Promise<ExampleResult> {

@@ -7,9 +7,6 @@ install -d /run/lock
 # On a real host, tmpfiles.d creates this directory.
 if id postgres >/dev/null 2>&1; then install -d -o postgres -g postgres /run/postgresql; fi
 mount -t sysfs sysfs /sys
-# Replace DRBD's commands with simulations, which keep their state in /media.
-mount -t tmpfs tmpfs /media
-mount --bind "$(dirname "$0")/../../../test/harness/scripts/mock-drbd-directory" /usr/local/sbin
 ip link set lo up
 ip link add eth0 type veth peer name far-end
 echo 8 >/proc/sys/net/ipv4/conf/far-end/arp_ignore

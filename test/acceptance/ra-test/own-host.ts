@@ -11,14 +11,15 @@ const UNSHARE = 'unshare --mount --net --pid --fork --kill-child --mount-proc';
 
 export type AgentParameters = Readonly<Record<string, string>>;
 
-/** Returns the test report for an agent. `file` is a path or `ocf:PROVIDER:TYPE`. */
+/** Returns the test report for an agent. `file` is a path or `ocf:PROVIDER:TYPE`. `prefix` prepares the host. */
 export async function testAgentOnOwnHost(
   file: string,
   parameters: AgentParameters = {},
+  prefix: readonly string[] = [],
 ): Promise<AgentTestReport> {
   const pairs = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
   const crm = [process.execPath, CRM, 'ra', 'test', file, ...pairs, '--json'];
-  const { out, err } = await runProgram([...UNSHARE.split(' '), 'sh', HOST, ...crm]);
+  const { out, err } = await runProgram([...UNSHARE.split(' '), 'sh', HOST, ...prefix, ...crm]);
   if (!out.startsWith('{')) throw new Error(`crm ra test ${file}: ${err || out}`);
   return JSON.parse(out) as AgentTestReport;
 }
@@ -28,8 +29,9 @@ export async function expectAgentFaults(
   file: string,
   parameters: AgentParameters = {},
   expected: readonly RegExp[] = [],
+  prefix: readonly string[] = [],
 ): Promise<void> {
-  const { checks, obstacle } = await testAgentOnOwnHost(file, parameters);
+  const { checks, obstacle } = await testAgentOnOwnHost(file, parameters, prefix);
   if (obstacle !== undefined) throw new Error(`it does not run here: ${obstacle}`);
   const faults = checks.flatMap((check) => check.faults);
   const unexpected = faults.filter((fault) => !expected.some((pattern) => pattern.test(fault)));

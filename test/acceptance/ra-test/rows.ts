@@ -7,6 +7,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync 
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { drbdCommandDirectory, drbdMachineCommand, installDrbdPair } from '@holdfast/drbd-lab';
 import type { Row } from '../row.ts';
 import { type AgentParameters, expectAgentFaults } from './own-host.ts';
 import { GOOD_AGENT, plantedFaultRows } from './planted.ts';
@@ -17,6 +18,8 @@ type AgentCase = {
   readonly parameters?: AgentParameters | ((folder: string) => AgentParameters);
   /** The agent gets an ext4 file system on `device` and an empty directory as its mount point. */
   readonly needsDevice?: true;
+  /** The host gets the simulated DRBD resource r0, whose peer is up. */
+  readonly needsDrbd?: true;
   /** The agent's known violations, which were also confirmed manually. */
   readonly faults?: readonly RegExp[];
 };
@@ -41,7 +44,7 @@ const HOLDFAST: readonly AgentCase[] = [
     agent: 'ocf:holdfast:kubernetes',
     parameters: (folder) => ({ kubeconfig: `${folder}/agent.conf` }),
   },
-  { agent: 'ocf:holdfast:volume', parameters: { drbd_resource: 'r0' } },
+  { agent: 'ocf:holdfast:volume', parameters: { drbd_resource: 'r0' }, needsDrbd: true },
 ];
 
 const DEBIAN: readonly AgentCase[] = [
@@ -135,7 +138,20 @@ function makeDevice(folder: string): string {
   return runStep('losetup', '--find', '--show', image);
 }
 
-async function tryAgent({ agent, parameters, needsDevice, faults }: AgentCase): Promise<void> {
+/** Returns the command prefix that starts both DRBD nodes. The PATH of agents is fixed, and begins with /usr/local/sbin. */
+function prepareDrbd(folder: string): readonly string[] {
+  const own = { name: 'haone', root: join(folder, 'haone'), address: '127.0.0.1' };
+  const peer = { name: 'hatwo', root: join(folder, 'hatwo'), address: '127.0.0.2' };
+  installDrbdPair({ nodes: [own, peer], version: 9 });
+  const mount = 'mount --bind "$0" /usr/local/sbin && exec "$@"';
+  return [
+    ...drbdMachineCommand(peer.root, ['sh', '-c', 'drbdadm up r0 && exec "$@"', 'sh']),
+    ...drbdMachineCommand(own.root, ['sh', '-c', mount, drbdCommandDirectory(own.root)]),
+  ];
+}
+
+async function tryAgent(agentCase: AgentCase): Promise<void> {
+  const { agent, parameters, needsDevice, needsDrbd, faults } = agentCase;
   const folder = mkdtempSync(join(tmpdir(), 'hf-ra-test-'));
   const given = typeof parameters === 'function' ? parameters(folder) : parameters;
   const device = needsDevice === true ? makeDevice(folder) : undefined;
@@ -143,7 +159,8 @@ async function tryAgent({ agent, parameters, needsDevice, faults }: AgentCase): 
   mkdirSync(directory);
   try {
     const place = device === undefined ? {} : { device, directory };
-    await expectAgentFaults(agent, { ...place, ...given }, faults);
+    const prefix = needsDrbd === true ? prepareDrbd(folder) : [];
+    await expectAgentFaults(agent, { ...place, ...given }, faults, prefix);
   } finally {
     if (device !== undefined) runStep('losetup', '--detach', device);
     rmSync(folder, { recursive: true, force: true });

@@ -65,17 +65,14 @@ export function otherMachine(name: MachineName): MachineName {
 }
 
 export type MachineOptions = Pick<ConfOptions, 'tokenMs' | 'quorum'> & {
-  /** Directory, as seen from the machines, that is prepended to `PATH` to override programs. */
-  readonly programs?: string;
   /** Makes /srv a filesystem of this size, which a test can fill. */
   readonly srvMegabytes?: number;
 };
 
 export async function withMachines(
   act: (machines: Machines) => Promise<void>,
-  { programs, srvMegabytes, ...conf }: MachineOptions = {},
+  { srvMegabytes, ...conf }: MachineOptions = {},
 ): Promise<void> {
-  const path = programs === undefined ? PATH : `${programs}:${PATH}`;
   const folder = mkdtempSync(join(tmpdir(), 'hf-agents-'));
   chmodSync(folder, 0o755);
   const network = makeSwitchNetwork();
@@ -99,9 +96,9 @@ export async function withMachines(
       ...{ name: 'agents', folder, network, machines: MACHINE_NAMES, pduPort: PDU_PORT },
       script: MACHINE,
       words: (name) => [join(folder, name), CHECKOUT],
-      environment: { PATH: path },
+      environment: { PATH },
     });
-    const machines = machinesOf(folder, network, withCachedPids(lab), path);
+    const machines = machinesOf(folder, network, withCachedPids(lab));
     await machines.settled();
     await machines.configure(fencing(network));
     await act(machines).catch((cause: unknown) => {
@@ -142,16 +139,11 @@ property stonith-enabled=true
 rsc_defaults resource-stickiness=100`;
 }
 
-function machinesOf(
-  folder: string,
-  network: SwitchNetwork,
-  lab: MachineLab,
-  path: string,
-): Machines {
+function machinesOf(folder: string, network: SwitchNetwork, lab: MachineLab): Machines {
   const run: Machines['run'] = async (name, command) => {
     const pid = await lab.pidOf(name);
     if (pid === undefined) return { code: null, said: `${name} has no power` };
-    const environment = ['env', '-i', `PATH=/mnt/bin:/mnt/libexec:${path}`];
+    const environment = ['env', '-i', `PATH=/mnt/bin:/mnt/libexec:${PATH}`];
     return runShell([...enterMachine(pid), ...environment], command);
   };
   const must: Machines['must'] = async (name, command) => {

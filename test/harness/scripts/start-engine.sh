@@ -102,6 +102,8 @@ namespaces = []
 cgroup_controllers = []
 max_core = 0
 END
+    # libvirt would spend as long on probing this unused emulator as on the start of a guest.
+    rm -f /usr/bin/qemu-system-i386
     echo 'host_uuid_source = "machine-id"' >>/etc/libvirt/libvirtd.conf
     echo "d /srv/share/serial-$HOSTNAME" >/etc/tmpfiles.d/guests.conf
     systemd-tmpfiles --create guests.conf

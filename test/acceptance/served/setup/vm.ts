@@ -8,6 +8,9 @@ export const GUEST = 'till';
 
 const PID_FILE = `/run/libvirt/qemu/${GUEST}.pid`;
 
+/** Under User-Mode Linux, QEMU needs half a minute of CPU time to read libvirt's queries, one byte at a time. */
+const SLOW_BOOT = '240s';
+
 export const VM: Application = {
   key: 'vm',
   name: 'virtual machine',
@@ -26,5 +29,5 @@ export const VM: Application = {
   },
   configure: (host) =>
     host.must(`crm setup vm ${GUEST} --yes --disk ${MOCK_DISK} --check ${SERVICE_URL}/health \
-      --boot-timeout 30s --shutdown-timeout 20s`),
+      --boot-timeout ${host.hasOwnKernel ? SLOW_BOOT : '30s'} --shutdown-timeout 20s`),
 };

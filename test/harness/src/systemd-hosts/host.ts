@@ -22,6 +22,10 @@ export class SystemdHost extends Shell {
     this.#lab = new Shell('the lab', site.enter('lab'));
   }
 
+  get hasOwnKernel(): boolean {
+    return this.#site.hasOwnKernels;
+  }
+
   get address(): string {
     return currentAddress(this.#site, hostAddress(this.outlet));
   }

@@ -34,15 +34,17 @@ void t.test('the commands of the guide work', { skip: missingKernelHosts() }, as
   await one.must('virsh autostart till && virsh start till');
   await order('PUT', 1);
 
-  await two.must(
-    "nft 'add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in tcp dport 7788 reject'",
+  await hosts.each((host) =>
+    host.must(
+      "nft 'add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in tcp dport 7788 reject'",
+    ),
   );
   t.match(
     await one.must(`! crm setup vm till --disk ${MOCK_DISK} --yes 2>&1`),
     /haone: cannot connect from \S+ to TCP port 7788 of hatwo/,
   );
   await one.must('test ! -e /etc/drbd.d/till.res');
-  await two.must('nft delete table inet test');
+  await hosts.each((host) => host.must('nft delete table inet test'));
 
   await follow('Set up the guest');
   const original = await one.must(ORIGINAL);

@@ -16,6 +16,8 @@ export type PortTest = {
   readonly runsOnFirst?: boolean;
   /** Set if the caller has its own check for other programs on the port. */
   readonly mayBeInUse?: boolean;
+  /** Set if the program connects in whichever direction is open, as DRBD does. */
+  readonly needsOneDirection?: boolean;
 };
 
 /** A test that could not be completed proves nothing, so it results in a warning. */
@@ -85,10 +87,11 @@ export async function testPort(nodes: NodePair, test: PortTest): Promise<PortFin
       test,
     ),
   );
-  return {
-    errors: findings.flatMap(({ errors }) => errors),
-    warnings: findings.flatMap(({ warnings }) => warnings),
-  };
+  const errors = findings.flatMap((each) => each.errors);
+  const warnings = findings.flatMap((each) => each.warnings);
+  return test.needsOneDirection === true && results.includes('connected')
+    ? { errors: [], warnings: [...errors, ...warnings] }
+    : { errors, warnings };
 }
 
 async function listen(nodes: NodePair, index: 0 | 1, test: PortTest): Promise<Side> {

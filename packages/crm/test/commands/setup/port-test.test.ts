@@ -55,6 +55,12 @@ void t.test('each direction is judged', async (t) => {
   t.matchOnly(await test({}, ''), { errors: [], warnings: [/^a: .*could not be tested/] });
 });
 
+void t.test('one open direction may suffice', async (t) => {
+  const more = { needsOneDirection: true };
+  t.matchOnly(await test(more, 'ETIMEDOUT'), { errors: [], warnings: [/^a: cannot connect/] });
+  t.equal((await test(more, 'ETIMEDOUT', 'ETIMEDOUT')).errors.length, 2);
+});
+
 void t.test('a port that is taken is an error, unless its user is expected', async (t) => {
   const { server, port } = await listenOn(ADDRESSES[1]);
   t.teardown(() => void server.close());

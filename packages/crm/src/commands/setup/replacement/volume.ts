@@ -76,7 +76,10 @@ export async function prepareVolume(
   const section = (index: 0 | 1): ReturnType<typeof hostSection> =>
     hostSection(files.value[0], nodes[index].name);
   const port = await testPort(nodes, {
-    ...{ user: 'DRBD', port: section(1).port, runsOnFirst: true },
+    user: 'DRBD',
+    port: section(1).port,
+    runsOnFirst: true,
+    needsOneDirection: true,
     addresses: [section(0).address, section(1).address],
   });
   if (port.errors.length > 0) return fail(port.errors);

@@ -99,6 +99,7 @@ export async function inspectDevice({
   if (!facts.ok) return facts;
   const port = await testPort(nodes, {
     user: 'DRBD',
+    needsOneDirection: true,
     port: chooseMinorAndPort(facts.value.map(({ drbd }) => drbd)).port,
     addresses: addresses.value,
   });

@@ -14,6 +14,7 @@ const ON_REAL_DRBD: Readonly<Record<string, readonly string[]>> = {
   'setup node': ['volume --row 26'],
   'setup remove': ['setup-service --row 1', 'applications/copy.release', 'guests/recipe.release'],
   'setup service': ['setup-service --row 1 --row 2', 'applications/copy.release'],
+  'setup update': ['replication/settings.release'],
   'setup vm': ['guests/recipe.release'],
   'vm edit': ['guests/recipe.release'],
   'vm grow': ['guests/recipe.release'],
@@ -35,7 +36,6 @@ const WITHOUT_VOLUME: Readonly<Record<string, readonly string[]>> = {
   'postgres upgrade': ['postgres-maintenance.release'],
   'resource sync-files': ['hosts/shared-files.release'],
   'setup postgres': ['postgres-maintenance.release'],
-  'setup update': ['units/recovery.release'],
 };
 
 const CHANGING_ONLY_SETTINGS = ['corosync reload', 'web enable', 'web heartbeat'];

@@ -6,6 +6,7 @@ import { drbdHostOf } from '#src/commands/volume/copies.js';
 import { planService } from '#src/commands/setup/service/plan.js';
 import { runSteps, undoStep } from '#src/commands/setup/steps.js';
 import { applyUpdates, planVolumeUpdates } from '#src/commands/setup/update.js';
+import { carryOutLinkPlan } from '#src/commands/volume/secure/change.js';
 import { type SecureInput, secureVolume } from '#src/commands/volume/secure/run.js';
 import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from '../support/crm.js';
@@ -201,5 +202,19 @@ truncate -s 16M disk; drbdmeta --force - v09 disk internal create-md 1`);
       await explainDrbdFailure(host, ['drbdadm', 'up', 'shop'], end),
       /is DRBD 8.4.11, but the metadata of shop is for DRBD 9/,
     );
+  },
+);
+
+void t.test(
+  'an update keeps the change of an earlier resource in the same file',
+  { skip },
+  async (t) => {
+    const { nodes, onBoth, files } = await runningPair(t);
+    const { volumes } = await planVolumeUpdates(nodes, ['shop']);
+    await onBoth("echo '# another resource' >>site/a.conf");
+    const { place } = await shellFor(await fakeDaemon(t));
+    for (const { task, plan } of volumes)
+      t.same(await carryOutLinkPlan(place.shell, task, plan, true), []);
+    for (const text of files()) t.match(text, /ping-int 1;[^]*# another resource/);
   },
 );

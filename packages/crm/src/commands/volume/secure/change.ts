@@ -44,10 +44,11 @@ export async function carryOutLinkPlan(
   mayBeStale: boolean,
 ): Promise<readonly string[]> {
   const { nodes, resource } = task;
-  if (mayBeStale && !isDeepStrictEqual(await inspectAndPlanLink(task), ok(plan)))
+  const current = mayBeStale ? await inspectAndPlanLink(task) : ok(plan);
+  if (!current.ok || !isDeepStrictEqual(effectsOf(current.value), effectsOf(plan)))
     return [`${resource} has changed since the plan was made; run the command again`];
   shell.io.out('Changing both nodes; this step cannot be interrupted …\n');
-  const errors = await applyLinkChanges(nodes, resource, plan.changes);
+  const errors = await applyLinkChanges(nodes, resource, current.value.changes);
   if (errors.length > 0)
     return [
       ...new Set(errors),
@@ -59,6 +60,17 @@ export async function carryOutLinkPlan(
     `Both nodes have the new settings of ${resource}. Older backups lack them, so run crm cluster backup.\n`,
   );
   return [];
+}
+
+/** The rest of a file may have changed since the user saw the plan, for example for another resource in it. */
+function effectsOf({ changes, isConnected }: LinkPlan): unknown {
+  const effects = changes.map(({ node, file, settings, activation }) => [
+    node,
+    file.path,
+    settings,
+    activation,
+  ]);
+  return [effects, isConnected];
 }
 
 async function verify(

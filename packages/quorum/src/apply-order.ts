@@ -47,7 +47,7 @@ function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
       const wouldWait = `even if unblocked, this partition has only ${total} of the ${needed} votes needed`;
       return total >= needed
         ? undefined
-        : `${wouldWait}; start more nodes, or lower the expected votes: crm quorum expected ${total}`;
+        : `${wouldWait}; start more nodes or, if all others are off and you accept that their newer data may be lost, lower the expected votes: crm quorum expected ${total}`;
     }
     case 'expect': {
       if (ask.votes < Math.max(1, total)) {

@@ -47,7 +47,7 @@ void t.test('an operator can end wait_for_all, but only if that gives quorum', (
     {
       rules: { nodes: 3, wfa: true },
       events: ['up 1'],
-      says: /^refused: even if unblocked, this partition has only 1 of the 2 votes.*crm quorum expected 1$/,
+      says: /^refused: even if unblocked, this partition has only 1 of the 2 votes.*may be lost.*crm quorum expected 1$/,
       then: '{1}:– t1/EV3/q2',
     },
     {

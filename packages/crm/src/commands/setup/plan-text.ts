@@ -85,6 +85,7 @@ function stepDetails(step: RecipeStep): readonly string[] {
 }
 
 function synchronizeTitle(step: SynchronizeStep): string {
+  if (step.onlyConnects === true) return 'connect the disks while the service is still running';
   if (copiesFiles(step))
     return `create the filesystem, and copy the existing files of ${step.node} to it`;
   return step.isBlank === true
@@ -97,8 +98,10 @@ function synchronizeDetails(step: SynchronizeStep): readonly string[] {
   const when = copiesInBackground(step)
     ? 'the copy continues while the service runs'
     : 'when both copies are up to date';
+  const connect = `drbdadm adjust ${resource}  # on both nodes`;
+  if (step.onlyConnects === true) return [connect];
   return [
-    `drbdadm adjust ${resource}  # on both nodes`,
+    connect,
     ...(isBlank === true ? [`drbdadm new-current-uuid --clear-bitmap ${resource}/0`] : []),
     `drbdadm primary --force ${resource}`,
     ...(mkfs === undefined ? [] : [mkfs]),

@@ -52,6 +52,8 @@ export type SynchronizeStep = {
   /** Absent in a plan of release 0.3.0. */
   readonly disks?: readonly MarkedDisk[];
   readonly copies?: readonly DataCopy[];
+  /** The step ends when the disks are connected. It precedes those that stop a service, and another one copies. */
+  readonly onlyConnects?: boolean;
 };
 
 /** Copies container images from `node` to the other node. A rollback leaves them there. */
@@ -218,8 +220,8 @@ export const RECIPE_DIRECTORY = '/var/lib/holdfast-setup';
  * from a stored plan, because the hosts may have changed since. Instead they are rolled back, and the hosts are
  * inspected again.
  */
-export function isResumable({ kind }: RecipeStep): boolean {
-  return kind === 'synchronize' || kind === 'configure';
+export function isResumable(step: RecipeStep): boolean {
+  return step.kind === 'synchronize' ? step.onlyConnects !== true : step.kind === 'configure';
 }
 
 /** Returns a time stamp that makes the names of backups unique. */

@@ -1,6 +1,7 @@
 /** Waits for a long operation and prints its progress. */
 import { setTimeout } from 'node:timers/promises';
 import { fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
+import { describeDrbdProgress, formatVolumeBytes } from '@holdfast/drbd';
 import type { CrmShell } from '../../core/shell.ts';
 
 export type Progress<Value> =
@@ -15,6 +16,12 @@ export type Progress<Value> =
       readonly estimate?: string;
     };
 
+export type CopyPosition = { readonly bytes: number; readonly totalBytes: number };
+
+/** Returns a parenthesis with the progress, the rate and the remaining time of a copy. */
+export type CopyMeter = (position: CopyPosition, nowMs?: number) => string;
+
+const COPY_POLL_MS = 1000;
 const FIRST_INTERVAL_MS = 20;
 const INTERVAL_MS_MAX = 2000;
 /** If the output is not a terminal, each update is a new line, so updates are printed less often. */
@@ -45,7 +52,38 @@ export async function followProgress<Value>(
   }
 }
 
-export function openProgressLine({ io }: CrmShell): {
+/** The rate is the average since the first position. */
+export function startCopyMeter(): CopyMeter {
+  let first: { readonly bytes: number; readonly atMs: number } | undefined;
+  return ({ bytes, totalBytes }, nowMs = monotonicNow()) => {
+    if (first === undefined || bytes < first.bytes) first = { bytes, atMs: nowMs };
+    const bytesPerSecond = ((bytes - first.bytes) * 1000) / (nowMs - first.atMs);
+    const remainingSeconds = Math.ceil((totalBytes - bytes) / bytesPerSecond);
+    return describeDrbdProgress({
+      percent: bytes < totalBytes ? (100 * bytes) / totalBytes : 100,
+      ...(bytesPerSecond > 0 && { bytesPerSecond, remainingSeconds }),
+    });
+  };
+}
+
+/** Prints the progress of a copy until `job` has ended. */
+export async function followCopy<Value>(
+  shell: CrmShell,
+  job: Promise<Value>,
+  measure: () => Promise<CopyPosition | undefined>,
+): Promise<Value> {
+  const [display, meter] = [openProgressLine(shell), startCopyMeter()];
+  const hasEnded = job.then(() => true);
+  while (!(await Promise.race([hasEnded, setTimeout(COPY_POLL_MS, false, { ref: false })]))) {
+    const position = await measure();
+    if (position !== undefined)
+      display.show(`  ${formatVolumeBytes(position.bytes)}${meter(position)}`);
+  }
+  display.close();
+  return job;
+}
+
+function openProgressLine({ io }: CrmShell): {
   readonly show: (text: string) => void;
   readonly close: () => void;
 } {

@@ -24,7 +24,7 @@ import { readCrmStatus, readStatusWithFindings } from '../status/command.ts';
 import { type NodePair, startingWith } from './nodes.ts';
 import type { RecipeGoal } from './plan.ts';
 import { standbyProgress } from './postgres/standby.ts';
-import { followProgress, type Progress } from './progress.ts';
+import { followProgress, type Progress, startCopyMeter } from './progress.ts';
 import { volumeProgress } from './service/synchronize.ts';
 import { type CrmObject, primitiveIds } from './objects.ts';
 
@@ -37,6 +37,7 @@ export function waitUntilRedundant(
   nodes: NodePair,
   goal: RecipeGoal,
 ): Promise<Result<string, string>> {
+  const meter = startCopyMeter();
   return followProgress(
     shell,
     STALL_MS + (goal.bootMs ?? 0),
@@ -50,7 +51,7 @@ export function waitUntilRedundant(
       const replication =
         goal.replica.kind === 'drbd'
           ? await volumeProgress(pair, goal.replica.resource)
-          : await standbyProgress(pair, goal.replica.psql);
+          : await standbyProgress(pair, goal.replica.psql, meter);
       if (replication.kind === 'done')
         return resources.kind === 'done'
           ? examinedProgress(shell, (each) => resourceProgress(each, goal))

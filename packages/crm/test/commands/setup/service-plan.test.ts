@@ -5,6 +5,7 @@ import { checkSetupAnswer } from '@holdfast/bootstrap';
 import { splitCommandLine } from '@holdfast/crm-language';
 import { findSubnetErrors } from '#src/commands/setup/address.js';
 import { parseProbeOutput } from '#src/commands/setup/nodes.js';
+import { isResumable } from '#src/commands/setup/plan.js';
 import { formatSteps } from '#src/commands/setup/plan-text.js';
 import { readDiskFacts } from '#src/commands/setup/service/disk.js';
 import { readDrbdFacts } from '#src/commands/setup/service/drbd.js';
@@ -50,6 +51,14 @@ void t.test('the plan configures a guarded volume and the whole stack', (t) => {
   ])
     t.match(text, line);
   t.same(valueOf(planService(serviceFacts())).losses, []);
+  t.end();
+});
+
+void t.test('a service is released only after DRBD has connected', (t) => {
+  const facts = serviceFacts({ program: { isEnabled: true } });
+  t.match(planText(facts), /connect the disks[^]*systemctl disable shop.service[^]*mkfs/);
+  const resumable = valueOf(planService(facts)).steps.filter(isResumable);
+  t.notMatch(formatSteps(resumable), 'connect the disks');
   t.end();
 });
 

@@ -21,8 +21,8 @@ import { drbdHostOf } from '../../volume/copies.ts';
 import { resyncProgress, STALL_MS } from '../../volume/maintenance/resync.ts';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../nodes.ts';
 import type { StoppedVolume, SynchronizeStep } from '../plan.ts';
-import { followProgress, type Progress } from '../progress.ts';
-import { fillVolume } from './data/fill.ts';
+import { followCopy, followProgress, type Progress } from '../progress.ts';
+import { fillVolume, watchFill } from './data/fill.ts';
 import { hasMarkCommand } from './disk-metadata.ts';
 
 type ReadStatus = () => Promise<Result<DrbdStatus, string>>;
@@ -39,7 +39,7 @@ export async function synchronizeDisks(
 ): Promise<Result<unknown, string>> {
   const [source] = nodes;
   const connected = await connectDisks(shell, nodes, step);
-  if (!connected.ok) return connected;
+  if (!connected.ok || step.onlyConnects === true) return connected;
   const promoted = await runScript(source, promotionScript(connected.value, step), {
     args: [step.resource, step.device],
     timeoutMs: MKFS_TIMEOUT_MS,
@@ -112,7 +112,8 @@ async function copyFiles(
 ): Promise<Result<unknown, string>> {
   if (copies.length === 0) return ok(undefined);
   shell.io.out(`  copying and verifying ${copies.map(({ from }) => from).join(', ')}\n`);
-  return fillVolume(source, device, copies);
+  const measure = await watchFill(source, device, copies);
+  return followCopy(shell, fillVolume(source, device, copies), measure);
 }
 
 /** The step may be resumed after a reboot, when the path can lead to the disk of another volume. */

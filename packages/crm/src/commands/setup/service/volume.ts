@@ -37,6 +37,7 @@ export function planVolume(
     ...device,
     steps: [
       ...steps,
+      ...(content.release.length > 0 ? [connectionStep(synchronize)] : []),
       ...content.release,
       keepsData ? synchronize : withNewFilesystem(synchronize, content),
       ...content.steps,
@@ -74,6 +75,11 @@ function findErrors(facts: VolumeFacts, disks: DiskPair): readonly string[] {
     ...nodes.flatMap(({ mountErrors }) => mountErrors),
     ...findValueConflicts(cib, [directory]),
   ];
+}
+
+/** A disk that DRBD cannot attach, or a rejected handshake, must end the setup before it causes an outage. */
+function connectionStep({ kind, node, resource, device, port }: SynchronizeStep): SynchronizeStep {
+  return { kind, node, resource, device, port, onlyConnects: true };
 }
 
 function withNewFilesystem(

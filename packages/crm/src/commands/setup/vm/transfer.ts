@@ -1,11 +1,10 @@
 /** Copies and compares the disks of a guest with qemu-img, and shows the progress. */
-import { setTimeout } from 'node:timers/promises';
 import { fail, ok, type Result } from '@holdfast/base';
 import type { GuestLayout } from '@holdfast/guest';
 import type { CrmShell } from '../../../core/shell.ts';
 import { type RecipeNode, runScript } from '../nodes.ts';
 import type { GuestImage, StoppedVolume } from '../plan.ts';
-import { openProgressLine } from '../progress.ts';
+import { followCopy } from '../progress.ts';
 
 export type Transfer = {
   readonly shell: CrmShell;
@@ -18,7 +17,6 @@ export type Transfer = {
 export type ImageJob = { readonly title: string; readonly script: string };
 
 const TIMEOUT_MS = 7 * 24 * 60 * 60_000;
-const POLL_MS = 1000;
 const CONVERT = 'qemu-img convert -p -n -W -t none -f "$2" -O raw';
 
 export const COPY: ImageJob = { title: 'copying', script: `${CONVERT} "$1" "$3" >&3` };
@@ -99,14 +97,12 @@ export async function runImageJob(
     timeoutMs: TIMEOUT_MS,
   });
   shell.io.out(`  ${title} ${target}\n`);
-  const display = openProgressLine(shell);
-  while (
-    (await Promise.race([job, setTimeout(POLL_MS, 'running', { ref: false })])) === 'running'
-  ) {
+  return followCopy(shell, job, async () => {
     const tail = await runScript(node, 'tail -c 30 "$1"', { args: [file] });
-    const [, percent] = /\((\d+)\.\d+\/100%\)\s*$/.exec(tail.ok ? tail.value : '') ?? [];
-    if (percent !== undefined) display.show(`  ${percent}%`);
-  }
-  display.close();
-  return job;
+    const [, percent] = /\((\d+\.\d+)\/100%\)\s*$/.exec(tail.ok ? tail.value : '') ?? [];
+    const totalBytes = place.sizeBytes;
+    return percent === undefined
+      ? undefined
+      : { bytes: (Number(percent) / 100) * totalBytes, totalBytes };
+  });
 }

@@ -3,10 +3,13 @@ import { posix } from 'node:path';
 import { type Result, shellLine } from '@holdfast/base';
 import { type RecipeNode, runScript } from '../../nodes.ts';
 import type { DataCopy } from '../../plan.ts';
+import type { CopyPosition } from '../../progress.ts';
 import { DATA_FUNCTIONS } from './functions.ts';
 import { isMountPoint } from './inspect.ts';
 
 const STAGE = '/run/holdfast-copy';
+const SECTOR_BYTES = 512;
+const WRITTEN_SECTORS = `awk '{ print $7 }' "/sys/class/block/\${1##*/}/stat"`;
 const COPY_TIMEOUT_MS = 7 * 24 * 60 * 60_000;
 
 /**
@@ -44,6 +47,27 @@ export function fillVolume(
   // The mount ends with its namespace. The lock waits for a copy that has outlived an interrupted crm.
   const isolate = `mkdir -p ${STAGE} && flock ${STAGE} unshare --mount --propagation slave sh -ec "$1" sh "$2"`;
   return runScript(node, isolate, { args: [script, device], timeoutMs: COPY_TIMEOUT_MS });
+}
+
+/** Returns a function that estimates the position of `fillVolume` from the writes to the device. */
+export async function watchFill(
+  node: RecipeNode,
+  device: string,
+  copies: readonly DataCopy[],
+): Promise<() => Promise<CopyPosition | undefined>> {
+  const numberFrom = async (script: string, args: readonly string[]): Promise<number> => {
+    const output = await runScript(node, script, { args });
+    return output.ok ? Number.parseInt(output.value, 10) : NaN;
+  };
+  const written = async (): Promise<number> =>
+    SECTOR_BYTES * (await numberFrom(WRITTEN_SECTORS, [device]));
+  const sources = copies.map(({ from }) => `${from}/.`);
+  const totalBytes = await numberFrom('du -scB1 -- "$@" 2>/dev/null | tail -n 1', sources);
+  const before = await written();
+  return async () => {
+    const bytes = Math.min((await written()) - before, totalBytes);
+    return Number.isNaN(bytes) ? undefined : { bytes, totalBytes };
+  };
 }
 
 function requireOriginal(copy: DataCopy): string {

@@ -82,7 +82,7 @@ export class Client {
     const urls = [...earlier, ...written].map(
       (order) => `url = ${this.#url}/orders/${order}\noutput = /dev/null\n`,
     );
-    const curl = String.raw`curl --noproxy '*' -sS --fail-early --retry 5 -m 30 -w '%{http_code} %{url}\n' -K -`;
+    const curl = String.raw`curl --noproxy '*' -sS --fail-early --retry 5 --retry-all-errors -m 30 -w '%{http_code} %{url}\n' -K -`;
     const lines = (await this.#hosts.client.must(curl, urls.join(''))).trim().split('\n');
     return lines.filter((line) => !line.startsWith('200 '));
   }

@@ -8,7 +8,7 @@ import { crm, type Scenario, untilRedundant } from './till-pair.ts';
 
 /** Follows docs/guide/replace.md. The move at the end shows that the new disk has the data. */
 export const standbyIsReplaced: Scenario = async ({ hosts, customer, primary, standby }) => {
-  await standby.must('crm cluster stop');
+  await standby.must(`crm --wait node standby ${standby.name}; crm cluster stop`);
   await standby.wipe();
   await installTill(hosts, standby);
   await standby.authorizeOn(primary);

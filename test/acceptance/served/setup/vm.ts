@@ -9,7 +9,7 @@ export const GUEST = 'till';
 const PID_FILE = `/run/libvirt/qemu/${GUEST}.pid`;
 
 /** Under User-Mode Linux, QEMU needs half a minute of CPU time to read libvirt's queries, one byte at a time. */
-const SLOW_BOOT = '240s';
+const SLOW_START = '280s';
 
 export const VM: Application = {
   key: 'vm',
@@ -27,7 +27,10 @@ export const VM: Application = {
     await defineGuest(hosts, GUEST, { host: hosts.two, address: ADDRESS, filledMiB: 32 });
     await hosts.two.must(`virsh autostart ${GUEST}; virsh start ${GUEST}`);
   },
-  configure: (host) =>
-    host.must(`crm setup vm ${GUEST} --yes --disk ${MOCK_DISK} --check ${SERVICE_URL}/health \
-      --boot-timeout ${host.hasOwnKernel ? SLOW_BOOT : '30s'} --shutdown-timeout 20s`),
+  configure: async (host) => {
+    const output = await host.must(`crm setup vm ${GUEST} --yes --disk ${MOCK_DISK} --check ${SERVICE_URL}/health \
+      --boot-timeout ${host.hasOwnKernel ? SLOW_START : '30s'} --shutdown-timeout 20s`);
+    if (host.hasOwnKernel) await host.must(`crm --wait configure set ${GUEST}.migrate_to.timeout ${SLOW_START}`);
+    return output;
+  },
 };

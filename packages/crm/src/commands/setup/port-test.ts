@@ -70,7 +70,7 @@ const BLOCKED: Readonly<Record<string, string>> = {
 export async function testPort(nodes: NodePair, test: PortTest): Promise<PortFindings> {
   const [one, other] = await Promise.all([listen(nodes, 0, test), listen(nodes, 1, test)]);
   const unusable = [one, other].flatMap((side) => findListenError(side, test) ?? []);
-  const results =
+  const results: readonly string[] =
     unusable.length > 0
       ? []
       : await Promise.all([connect(other, one, test), connect(one, other, test)]);

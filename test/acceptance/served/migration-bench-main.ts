@@ -64,6 +64,8 @@ function describe(pauses: readonly number[]): string {
 }
 
 await runTool(USAGE, { '--check': 'flag', '--rounds': { from: 1, to: 100 } }, async (options) => {
+  // Under User-Mode Linux, the emulator's slowness would hide the cluster's share of a pause.
+  process.env['HOLDFAST_TEST_KERNELS'] ??= '0';
   const reason = missingFor(VM);
   if (reason !== false) {
     process.stderr.write(`nothing was compared: the benchmark ${reason}\n`);

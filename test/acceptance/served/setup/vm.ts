@@ -28,9 +28,11 @@ export const VM: Application = {
     await hosts.two.must(`virsh autostart ${GUEST}; virsh start ${GUEST}`);
   },
   configure: async (host) => {
-    const output = await host.must(`crm setup vm ${GUEST} --yes --disk ${MOCK_DISK} --check ${SERVICE_URL}/health \
+    const output =
+      await host.must(`crm setup vm ${GUEST} --yes --disk ${MOCK_DISK} --check ${SERVICE_URL}/health \
       --boot-timeout ${host.hasOwnKernel ? SLOW_START : '30s'} --shutdown-timeout 20s`);
-    if (host.hasOwnKernel) await host.must(`crm --wait configure set ${GUEST}.migrate_to.timeout ${SLOW_START}`);
+    if (host.hasOwnKernel)
+      await host.must(`crm --wait configure set ${GUEST}.migrate_to.timeout ${SLOW_START}`);
     return output;
   },
 };

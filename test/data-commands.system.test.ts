@@ -9,15 +9,14 @@ type Step = { readonly name: string; readonly phase?: string };
 /** For each command, a part of the name of each step that runs it. */
 const ON_REAL_DRBD: Readonly<Record<string, readonly string[]>> = {
   'cluster renumber': ['volume --row 26 --row 27'],
-  'setup deploy': ['applications/compose.release'],
   'setup kubernetes': ['setup-etcd'],
   'setup node': ['volume --row 26'],
-  'setup remove': ['setup-service --row 1', 'applications/copy.release', 'guests/recipe.release'],
-  'setup service': ['setup-service --row 1 --row 2', 'applications/copy.release'],
+  'setup remove': ['setup-service --row 1', 'setup-vm'],
+  'setup service': ['setup-service --row 1 --row 2'],
   'setup update': ['replication/settings.release'],
-  'setup vm': ['guests/recipe.release'],
-  'vm edit': ['guests/recipe.release'],
-  'vm grow': ['guests/recipe.release'],
+  'setup vm': ['setup-vm'],
+  'vm edit': ['setup-vm'],
+  'vm grow': ['setup-vm'],
   'volume grow': ['--row 6 '],
   'volume replace-disk': ['volume --row 2 '],
   'volume resolve': ['--row 19'],
@@ -35,6 +34,8 @@ const WITHOUT_VOLUME: Readonly<Record<string, readonly string[]>> = {
   'postgres restore': ['postgres-maintenance.release'],
   'postgres upgrade': ['postgres-maintenance.release'],
   'resource sync-files': ['hosts/shared-files.release'],
+  // It replaces images and Compose files, which are not on the volume.
+  'setup deploy': ['applications/compose.release'],
   'setup postgres': ['postgres-maintenance.release'],
 };
 

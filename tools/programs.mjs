@@ -123,6 +123,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/volumes/recipe-main.js',
         '`crm setup service` on used and blank disks, its rollback and its removal, on real DRBD',
       ],
+      'setup-vm': [
+        'test/dist-test/acceptance/volumes/guest-main.js',
+        '`crm setup vm`, `crm vm edit`, `crm vm grow` and the removal of a guest, on real DRBD',
+      ],
       soak: [
         'test/dist-test/acceptance/soak/accept-main.js',
         '90 minutes of constant change, with limits on memory, descriptors and disk space',

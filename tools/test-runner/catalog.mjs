@@ -17,8 +17,7 @@ import * as needs from './prerequisites.mjs';
  */
 
 /** The test files whose hosts have their own kernels. Their higher CPU priority would starve other tests. */
-const KERNEL_FILES =
-  /acceptance\/replication\/|\/(copy|compose|guests\/recipe|own-kernels)\.release\./;
+const KERNEL_FILES = /acceptance\/replication\/|\/own-kernels\.release\./;
 
 /** @returns {Step} */
 const script = (name, prerequisite = needs.nothing, more = {}) => ({
@@ -113,7 +112,8 @@ export const RELEASE_STEPS = [
   // A new node, and new addresses.
   onKernels(`volume ${rows(26, 27)}`),
   onKernels(`setup-service ${rows(1, 2)}`),
-  onKernels('setup-etcd'),
+  onKernels(`setup-etcd ${rows(1)}`),
+  onKernels('setup-vm'),
 ];
 
 const program = (minutes, name, prerequisite) =>
@@ -152,6 +152,7 @@ export const EXTENDED_STEPS = [
   program(10, 'example:drbd-kubernetes', needs.kubernetes),
   program(35, 'accept -- volume', needs.kernels),
   program(5, 'accept -- setup-service', needs.kernels),
+  program(10, 'accept -- setup-etcd', needs.kernels),
   program(15, 'accept -- migration', needs.kernels),
   program(8, 'accept -- drbd-guide', needs.kernels),
   program(5, 'accept -- vm', needs.kernels),

@@ -1,6 +1,6 @@
 /** Follows docs/guide/containers.md with Docker and Podman, and rolls back a version that fails its check. */
-import { bootEnginePair, startEngine } from '@holdfast/harness/engines.js';
-import { missingKernelHosts } from '@holdfast/harness/systemd-hosts.js';
+import { bootEnginePair, missingEngines, startEngine } from '@holdfast/harness/engines.js';
+import { installMockDrbd } from '@holdfast/harness/mock-drbd.js';
 import t from 'tap';
 import { readGuide, stepsOf } from '../../../acceptance/guide/transcript.ts';
 import { codeBlocks, missingLines } from '../../../acceptance/install/pages.ts';
@@ -20,8 +20,8 @@ const BROKEN_BLOG = `services:
 const build = (variable: string): string =>
   `docker commit -c 'ENV ${variable}' $(docker create localhost/shop:1) localhost/shop:2`;
 
-void t.test('the commands of the guide work', { skip: missingKernelHosts() }, async (t) => {
-  const hosts = await bootEnginePair({ hasOwnKernel: true });
+void t.test('the commands of the guide work', { skip: missingEngines() }, async (t) => {
+  const hosts = await bootEnginePair();
   t.teardown(() => hosts.close());
   const { one, two, client } = hosts;
   const example = (language: string): string =>
@@ -32,6 +32,7 @@ void t.test('the commands of the guide work', { skip: missingKernelHosts() }, as
       t.same(missingLines(expected, output), [], command);
     }
   };
+  await installMockDrbd(hosts);
   await startEngine(hosts, 'docker');
   await two.must('docker rmi localhost/shop:1');
   await one.write(FILE, example('yaml'));

@@ -1,7 +1,7 @@
 /** Takes over the data of Debian's MariaDB, and removes that setup and one of PostgreSQL. */
-import { bootEnginePair } from '@holdfast/harness/engines.js';
-import { drbdRefusals, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
-import { missingKernelHosts, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import { bootEnginePair, missingEngines } from '@holdfast/harness/engines.js';
+import { drbdRefusals, installMockDrbd, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
+import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import t, { type Test } from 'tap';
 
 const SETUP = `setup service --disk ${MOCK_DISK} --mount /var/lib/mysql --address 10.78.0.100 --service mariadb.service --yes`;
@@ -29,13 +29,15 @@ async function takeOver(t: Test, { one, two }: SystemdHosts): Promise<void> {
   t.match((await one.run('touch /var/lib/mysql/file')).err, /not permitted/);
 }
 
-async function removeVolume(t: Test, { one, two }: SystemdHosts): Promise<void> {
+async function removeVolume(t: Test, { one, two, site }: SystemdHosts): Promise<void> {
   await one.must('crm resource unmanage mysql');
   t.match(await one.crm('setup remove mysql --yes'), { code: 1, err: /is not managed/ });
   await one.must('crm resource manage mysql');
   const output = await one.must('crm setup remove mysql --yes');
   t.notMatch(await one.must('crm configure show'), /mysql/);
   await one.must('touch /var/lib/mysql/file; rm /var/lib/mysql/file');
+  // Unlike DRBD, the mock does not write to the backing disk.
+  if (!site.hasOwnKernels) await two.must(`e2image -ra /srv/share/drbd/0/device ${MOCK_DISK}`);
   t.match(
     await two.must(`${printedCommands(output)} ls /var/lib/mysql/shop; umount /var/lib/mysql`),
     /sales\.ibd/,
@@ -66,9 +68,10 @@ async function removeDatabase(t: Test, { one, two }: SystemdHosts): Promise<void
   t.match(await two.must(sql('select count(*) from pg_replication_slots')), /^0$/m);
 }
 
-void t.test('existing data', { skip: missingKernelHosts() }, async (t) => {
-  const hosts = await bootEnginePair({ hasOwnKernel: true });
+void t.test('existing data', { skip: missingEngines() }, async (t) => {
+  const hosts = await bootEnginePair();
   t.teardown(() => hosts.close());
+  await installMockDrbd(hosts);
   await hosts.each((host) => host.install('postgresql'));
   await t.test('MariaDB keeps its data', (t) => takeOver(t, hosts));
   await t.test('a removed volume can be mounted, and set up again', (t) => removeVolume(t, hosts));

@@ -1,8 +1,7 @@
 /** Follows docs/guide/vm.md, from a running libvirt guest to a rehearsed pair and back. */
-import { bootEnginePair, startEngine } from '@holdfast/harness/engines.js';
+import { bootEnginePair, missingEngines, startEngine } from '@holdfast/harness/engines.js';
 import { createGuestBridge, defineGuest, guestBoots } from '@holdfast/harness/guests.js';
-import { drbdRefusals, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
-import { missingKernelHosts } from '@holdfast/harness/systemd-hosts.js';
+import { drbdRefusals, installMockDrbd, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import t from 'tap';
 import { readGuide, stepsOf } from '../../../acceptance/guide/transcript.ts';
 import { missingLines } from '../../../acceptance/install/pages.ts';
@@ -10,8 +9,8 @@ import { missingLines } from '../../../acceptance/install/pages.ts';
 const ADDRESS = '10.78.0.110';
 const ORIGINAL = 'sha256sum /var/lib/libvirt/images/till.qcow2';
 
-void t.test('the commands of the guide work', { skip: missingKernelHosts() }, async (t) => {
-  const hosts = await bootEnginePair({ hasOwnKernel: true });
+void t.test('the commands of the guide work', { skip: missingEngines() }, async (t) => {
+  const hosts = await bootEnginePair();
   t.teardown(() => hosts.close());
   const { one, two, client } = hosts;
   const follow = async (heading: string): Promise<void> => {
@@ -28,6 +27,7 @@ void t.test('the commands of the guide work', { skip: missingKernelHosts() }, as
       `curl -sS -m 2 --noproxy '*' -w '%{http_code}' -X ${method} ${ADDRESS}/orders/${number}`,
       /200$/,
     );
+  await installMockDrbd(hosts);
   await startEngine(hosts, 'libvirt');
   await createGuestBridge(hosts, 'eth0');
   await defineGuest(hosts, 'till', { address: ADDRESS });
@@ -54,11 +54,6 @@ void t.test('the commands of the guide work', { skip: missingKernelHosts() }, as
   t.equal(guestBoots(hosts, 'till'), 3, 'only the setup and the restart have rebooted the guest');
 
   await follow('Change the definition');
-  const capacity = async (): Promise<number> =>
-    Number(/Capacity: +(\d+)/.exec(await two.must('virsh domblkinfo till vda'))?.[1]);
-  const before = await capacity();
-  await one.must('crm vm grow till; crm --wait resource restart till');
-  t.ok((await capacity()) > before, 'the disk has grown');
   await follow('Take the guest out of the cluster');
   await order('GET', 1);
   await order('GET', 2);

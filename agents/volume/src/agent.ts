@@ -15,7 +15,7 @@ import { withHostWarnings } from './host-warnings.ts';
 import { keepKnownResource, readKnownResource } from './known-resource.ts';
 import { VOLUME_PARAMETERS, type VolumeContext } from './parameters.ts';
 import { demoteCopy, promoteCopy } from './role.ts';
-import { withDeadline } from './wait.ts';
+import { withDeadline, withMonitorDeadline } from './wait.ts';
 import { describeRisks } from './warnings.ts';
 
 type Act = (context: VolumeContext, resource: DrbdResource) => Promise<Outcome> | Outcome;
@@ -50,7 +50,8 @@ export const agent = defineAgent({
       interval: '10s',
       role: 'Promoted',
       operations: [{ interval: '11s', role: 'Unpromoted' }],
-      run: (context) => withKnownResource(withDeadline(context), withHostWarnings(monitorCopy)),
+      run: (context) =>
+        withKnownResource(withMonitorDeadline(context), withHostWarnings(monitorCopy)),
     },
     // Each monitor reads the reloadable parameters again.
     'reload-agent': { timeout: '20s', run: () => success },

@@ -27,7 +27,7 @@ import { readCopyStatus, runDrbdsetup } from './drbdadm.ts';
 import { readFailedDisk } from './failed-disk.ts';
 import { isYielding } from './handover.ts';
 import type { VolumeContext } from './parameters.ts';
-import { pacer, withTimeLimit } from './wait.ts';
+import { type LimitedContext, pacer, withTimeLimit } from './wait.ts';
 
 type Completion = { readonly status: DrbdStatus; readonly warnings: readonly Warning[] };
 
@@ -84,7 +84,7 @@ async function reviewConstraint(
 
 /** Resumes I/O once the peer cannot be promoted. Returns the new status, or undefined if that is not proven yet. */
 async function resumeIo(
-  context: VolumeContext,
+  context: LimitedContext,
   resource: DrbdResource,
 ): Promise<DrbdStatus | undefined> {
   if ((await hasUncleanNode(context)) || (await mustLetPeerResume(context))) return undefined;
@@ -112,7 +112,7 @@ async function resumeIo(
  * Waits briefly for the fence-peer handler, and returns true if it was running. It usually starts before the peer is
  * fenced. If the agent created the constraint first, the handler would fail and log that the data is at risk.
  */
-async function awaitHandler(context: VolumeContext, { name }: DrbdResource): Promise<boolean> {
+async function awaitHandler(context: LimitedContext, { name }: DrbdResource): Promise<boolean> {
   const { system } = context;
   if (system === undefined) return false;
   // Unlike `cmdline`, `comm` can be read even if the process hangs on the suspended device.
@@ -121,7 +121,7 @@ async function awaitHandler(context: VolumeContext, { name }: DrbdResource): Pro
     system.read(`/proc/${pid}/environ`)?.split('\0').includes(`DRBD_RESOURCE=${name}`) === true;
   const pids = system.list('/proc').filter((each) => /^\d+$/.test(each) && isHandler(each));
   const pause = pacer(context, HANDLER_MS);
-  while (pids.some(isHandler) && (await pause()));
+  while (pids.some(isHandler) && !context.isExpired() && (await pause()));
   return pids.length > 0;
 }
 

@@ -4,30 +4,22 @@ import { readActionParameters, type Asked } from './agent-request.ts';
 import type { Parametrised } from './check.ts';
 import { findAgentDefinitionFaults } from './definition-faults.ts';
 import { type ActionFacts, type Facts, resourceAgentMetadata } from './metadata.ts';
-import {
-  nodeAttributes,
-  promotionScore,
-  type NodeAttributes,
-  type PromotionScore,
-} from './node-attributes.ts';
 import { type OperationFacts, readOperationFacts } from './operation-facts.ts';
 import { failed, type Outcome, success } from './outcome.ts';
 import type { ParameterSpecs, ParametersOf } from './parameters.ts';
 import { describeValue, fieldOf } from './returned-values.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
-import { dataRecords, type DataRecords } from './data-records.ts';
+import { clusterAccess, type ClusterAccess } from './cluster-access.ts';
 
 /** The argument of an action: validated and typed parameters, information from the cluster, and access to the host. */
 export type Context<Specs> = TimedAgentContext &
-  OperationFacts & {
+  OperationFacts &
+  ClusterAccess & {
     readonly resource: string;
     readonly task: string;
     readonly parameters: ParametersOf<Specs>;
     /** The operation's meta-attributes without the `CRM_meta_` prefix, such as `timeout`, `interval` and `on_node`. */
     readonly meta: Readonly<Record<string, string>>;
-    readonly attributes: NodeAttributes;
-    readonly records: DataRecords;
-    readonly promotionScore: PromotionScore;
   };
 
 export type AdvisedOperation = {
@@ -165,15 +157,11 @@ async function perform<Specs extends ParameterSpecs>(
   try {
     const { resource } = asked;
     const facts = readOperationFacts(task, meta, asked.parameters['OCF_CHECK_LEVEL']);
-    const caller = { run: world.run, resource };
-    const attributes = nodeAttributes(caller);
     const outcome = await action.run({
       ...withMonotonicClock(world),
       ...facts,
       ...{ resource, task, parameters, meta },
-      attributes,
-      records: dataRecords(attributes, resource),
-      promotionScore: promotionScore(caller),
+      ...clusterAccess({ run: world.run, resource }),
     });
     if (typeof fieldOf(outcome, 'code') === 'number') return outcome;
     return failed(

@@ -45,6 +45,7 @@ export {
   type Result,
   type Need,
 } from '@holdfast/base';
+export { clusterAccess } from './cluster-access.ts';
 export { hasNodeStartedAlone } from './node-attributes.ts';
 export {
   isFencingEnabled,

@@ -43,7 +43,7 @@ export type PromotionScore = {
   readonly remove: (node?: string) => Promise<void>;
 };
 
-type Caller = {
+export type Caller = {
   readonly run: TimedAgentContext['run'];
   readonly resource: string;
 };

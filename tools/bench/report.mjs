@@ -6,6 +6,7 @@ import { missing } from '@holdfast/base/test/needs.js';
 import { runTool } from '@holdfast/harness/command.js';
 import { missingKubernetesHosts } from '@holdfast/harness/kubernetes-hosts.js';
 import { missingNamespaces, missingPacketFilter } from '@holdfast/harness/namespaces.js';
+import { missingKernelHosts } from '@holdfast/harness/systemd-hosts.js';
 import { CHECK_HELP } from '#src/check.js';
 import { FOR_POSTGRES } from '#src/postgres/cluster.js';
 import { findCorosync } from '#src/ring/corosync.js';
@@ -41,6 +42,7 @@ const PREREQUISITES = {
     missingForPairs({ ...peers.FOR_FAILOVER, ...FOR_POSTGRES }) ?? missingPacketFilter(),
   kubernetes: () => missingKubernetesHosts(),
   postgres: () => missingForPairs(FOR_POSTGRES),
+  replication: () => missingKernelHosts(),
   ring: () => {
     const corosync = findCorosync();
     if ('missing' in corosync) return corosync.missing;

@@ -78,7 +78,9 @@ export async function runReleaseCheck(steps, options) {
   });
   for (const step of phase('first')) await run(step);
   await runQueue(phase(undefined).map(jobOf));
-  await runQueue(phase('kernels').map(jobOf));
+  // Such a pair counts for a whole core, whatever its average, because its bursts of work have deadlines.
+  const kernelJobs = phase('kernels').map(jobOf);
+  await runQueue(kernelJobs.map((job) => ({ ...job, cpuSeconds: job.seconds })));
   for (const step of phase('last')) await run(step);
   clearInterval(progress);
   return outcomes;

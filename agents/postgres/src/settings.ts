@@ -1,6 +1,6 @@
 /** Derives the settings of the local server from the resource parameters. */
 import { existsSync, readdirSync } from 'node:fs';
-import { postgresDirectories, RED_HAT_POSTGRES } from '@holdfast/base';
+import { postgresDirectories, readPostgresAddresses, RED_HAT_POSTGRES } from '@holdfast/base';
 import type { TimedAgentContext } from '@holdfast/agent';
 import { MEGABYTE, type PostgresSettings } from './world.ts';
 
@@ -72,16 +72,5 @@ export function postgresBinariesOf(version: string): string {
 function findServer(versions: readonly string[]): string | undefined {
   return [...versions.flatMap(postgresDirectories), RED_HAT_POSTGRES].find((directory) =>
     existsSync(`${directory}/postgres`),
-  );
-}
-
-/** Parses a list such as `haone:192.0.2.1 hatwo:2001:db8::2`. Only the first colon of each entry is a separator. */
-export function readPostgresAddresses(text: string): ReadonlyMap<string, string> {
-  const pairs = text.split(/\s+/).filter((word) => word !== '');
-  return new Map(
-    pairs.map((pair) => {
-      const at = pair.indexOf(':');
-      return [pair.slice(0, at), pair.slice(at + 1)];
-    }),
   );
 }

@@ -5,7 +5,7 @@ import {
   publishPostgresLags,
 } from '#src/election/cluster.js';
 import type { PostgresRole } from '#src/election/election.js';
-import { readPostgresAddresses } from '#src/settings.js';
+import { readPostgresAddresses } from '@holdfast/base';
 
 void t.test('a published role survives a round trip through format and parse', (t) => {
   const roles: readonly (readonly [string, PostgresRole])[] = [

@@ -1,5 +1,5 @@
 /** Chooses which of a host's addresses to use for the ring. */
-import { addressBits } from './address-bits.ts';
+import { addressBits } from '@holdfast/base';
 
 export type HostAddress = {
   /** The name of the interface. */

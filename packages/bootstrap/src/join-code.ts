@@ -2,8 +2,7 @@
  * The code that lets one host join without SSH. It contains the address to connect to and a one-time secret.
  * Look-alike letters and digits are treated as equal, and a checksum detects typos before any connection is made.
  */
-import { fail, ok, type Result, sha256 } from '@holdfast/base';
-import { addressBits, addressOfBits, bitsOf } from './address-bits.ts';
+import { addressBits, addressOfBits, bitsOf, fail, ok, type Result, sha256 } from '@holdfast/base';
 
 export type JoinCode = {
   readonly address: string;

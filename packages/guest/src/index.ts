@@ -24,5 +24,6 @@ export {
   type GuestPeer,
   type GuestPeerLogin,
 } from './migration.ts';
+export { guestHostNics } from './networks.ts';
 export { guestChangeRefusals, guestMigrationBlockers, guestRefusals } from './refusals.ts';
 export { guestStateCommand, type GuestStateFiles, hasGuestState } from './state-area.ts';

@@ -19,6 +19,23 @@ export async function networkProblems(
   );
 }
 
+/** Returns the host's interfaces that carry a guest's traffic. A libvirt network with NAT or routing has none. */
+export async function guestHostNics(
+  run: GuestRunner,
+  { interfaces }: GuestDomain,
+): Promise<readonly string[]> {
+  const nics = await Promise.all(
+    interfaces.map(async ({ type, source }) => {
+      if (type !== 'network') return [source];
+      const text = await run(['cat', `/etc/libvirt/qemu/networks/${source}.xml`]);
+      const network = parseXml(text.ok ? text.value : '');
+      if (!network.ok || valueAt(network.value, 'forward@mode') !== 'bridge') return [];
+      return valueAt(network.value, 'bridge@name') ?? valueAt(network.value, 'forward@dev') ?? [];
+    }),
+  );
+  return nics.flat();
+}
+
 async function linkProblem(
   run: GuestRunner,
   { type, source }: GuestInterface,

@@ -102,14 +102,17 @@ function isNetworkOrBroadcast(address: string, prefix: number): boolean {
 }
 
 /**
- * Returns the IP address of each node's first link. A host name is resolved on the other node, because Debian maps a
- * host's own name to a loopback address.
+ * Returns the IP address of each node on a link, by default the first. A host name is resolved on the other node,
+ * because Debian maps a host's own name to a loopback address.
  */
 export function findReplicationAddresses(
   nodes: NodePair,
+  hosts?: ReadonlyMap<string, string>,
 ): Promise<Result<readonly [string, string], string>> {
   const [one, other] = nodes;
-  return onBothNodes(nodes, (node) => resolveOn(node === one ? other : one, node.address));
+  return onBothNodes(nodes, (node) =>
+    resolveOn(node === one ? other : one, hosts?.get(node.name) ?? node.address),
+  );
 }
 
 async function resolveOn(node: RecipeNode, host: string): Promise<Result<string, string>> {

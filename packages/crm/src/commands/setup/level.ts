@@ -2,7 +2,13 @@
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../core/shell.ts';
 import { kubernetesCommand } from './kubernetes/command.ts';
-import { ADDRESS_OPTION, PLAN_OPTIONS, PROCEDURE, RECIPE_OPTIONS } from './options.ts';
+import {
+  ADDRESS_OPTION,
+  PLAN_OPTIONS,
+  PROCEDURE,
+  RECIPE_OPTIONS,
+  REPLICATION_NETWORK_OPTION,
+} from './options.ts';
 import { removeCommand } from './remove/command.ts';
 import { deployCommand } from './service/compose/command.ts';
 import { serviceCommand } from './service/command.ts';
@@ -34,6 +40,7 @@ const postgresCommand = defineShellCommand({
       value: { name: 'PORT', kind: 'text' },
       help: 'port of the new or existing server (default: 5432)',
     },
+    REPLICATION_NETWORK_OPTION,
     {
       name: '--name',
       value: { name: 'NAME', kind: 'text' },
@@ -45,7 +52,14 @@ const postgresCommand = defineShellCommand({
     const { runRecipe } = await import('./run-recipe.ts');
     const { POSTGRES_RECIPE } = await import('./postgres/recipe.ts');
     const { address, data, synchronous, port, name } = input;
-    const options = { address, data, synchronous, port, name };
+    const options = {
+      address,
+      data,
+      synchronous,
+      port,
+      name,
+      'replication-network': input.replicationNetwork,
+    };
     return runRecipe(shell, POSTGRES_RECIPE, { ...input, options });
   },
 });

@@ -17,7 +17,7 @@ export const DISK_OPTION = {
 export const REPLICATION_NETWORK_OPTION = {
   name: '--replication-network',
   value: { name: 'CIDR', kind: 'text' },
-  help: 'dedicated subnet for replicating the disk, or NODE=ADDRESS,NODE=ADDRESS',
+  help: 'subnet for replication, or NODE=ADDRESS,NODE=ADDRESS',
 } as const;
 
 export const IMAGE_DIRECTORY = '/var/lib/libvirt/images';

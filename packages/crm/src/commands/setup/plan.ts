@@ -1,9 +1,10 @@
 /** The plan of a recipe. A plan is plain data without secrets, so that it can be printed, stored and resumed. */
-import { type Result, shellLine, wallClockNow } from '@holdfast/base';
+import { type ClientPlace, type Result, shellLine, wallClockNow } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { ComposeEngine } from '@holdfast/compose';
 import type { NodePair } from './nodes.ts';
+import type { RingLink } from './replication/ring-links.ts';
 import type { FinishedSetup } from './repeat/setting.ts';
 
 export type CommandsStep = {
@@ -159,6 +160,8 @@ export type RecipePlan = {
   readonly steps: readonly RecipeStep[];
   readonly losses: readonly DataLoss[];
   readonly warnings: readonly string[];
+  /** The choices that the recipe has made, which are printed after the steps. */
+  readonly notes?: readonly string[];
   /** Absent if the plan replicates no data. */
   readonly goal?: RecipeGoal;
   /** The primitives that must be running when a plan without a goal finishes. */
@@ -178,6 +181,9 @@ export type PlanningContext = {
   readonly nodes: NodePair;
   readonly cib: XmlElement;
   readonly answers: SetupAnswers;
+  readonly links?: readonly RingLink[];
+  /** The places at which clients reach the service, apart from the answer `address`. */
+  readonly clients?: readonly ClientPlace[];
 };
 
 /** `answers` includes the defaults, and `given` does not. */

@@ -23,6 +23,7 @@ import { findValueConflicts } from './objects.ts';
 import { isResumable, PASSWORD_OPTION, type Recipe, RECIPE_DIRECTORY } from './plan.ts';
 import { isOwnerRunning, newRecord, readRecord, type RecipeRecord } from './record.ts';
 import { namesOtherSetup, repeatSetup } from './repeat/run.ts';
+import { readRingLinks } from './replication/ring-links.ts';
 import { resumeAdvice, resumeSetup } from './resume.ts';
 import {
   printPlan,
@@ -162,7 +163,12 @@ async function startSetup(session: Session, earlier: SetupAnswers): Promise<Shel
   const current = await fetchCib(shell);
   if (!current.ok) return reportShellDaemonFault(shell, current.fault);
   shell.io.out(`Checking ${nodes.map(({ name }) => name).join(' and ')} …\n`);
-  const planned = await definition.plan({ nodes, cib: current.value.cib, answers: answers.value });
+  const planned = await definition.plan({
+    nodes,
+    cib: current.value.cib,
+    answers: answers.value,
+    links: await readRingLinks(shell),
+  });
   if (!planned.ok) return reportObstacles(shell, planned.fault);
   const plan = planned.value;
   printPlan(shell, plan, cluster.warnings);

@@ -71,7 +71,7 @@ export async function withSetupReport(
 
 export function printPlan(
   shell: CrmShell,
-  plan: Pick<RecipePlan, 'steps' | 'losses' | 'warnings'>,
+  plan: Pick<RecipePlan, 'steps' | 'losses' | 'warnings' | 'notes'>,
   clusterWarnings: readonly string[],
 ): void {
   shell.io.out(
@@ -79,6 +79,7 @@ export function printPlan(
       ? 'Nothing needs to be changed.\n'
       : `\nPlan:\n${formatSteps(plan.steps)}\n`,
   );
+  for (const note of plan.notes ?? []) shell.io.out(`${note}\n`);
   for (const warning of [...clusterWarnings, ...plan.warnings]) printShellWarning(shell, warning);
   for (const { description, token } of plan.losses)
     printShellWarning(shell, `${description} (confirm with --overwrite ${token})`);

@@ -146,7 +146,6 @@ void t.test("a replacement node's disk gets metadata once", { skip }, async (t) 
         {
           nodes: [as('hatwo', survivor), as('haone', fresh)],
           cib: cibWith(),
-          addresses: ['', ''],
           primitives: [],
           disks: new Map(),
           stamp: 'T',

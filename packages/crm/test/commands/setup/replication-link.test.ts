@@ -42,13 +42,13 @@ void t.test('a network selects one fixed address of each node', async (t) => {
     t.match(await findNetworkAddresses(nodes, cib, answer), { fault }, answer);
 });
 
-void t.test('Kubernetes accepts a network only for etcd', (t) => {
+void t.test('Kubernetes accepts a network for either datastore', (t) => {
   const check = (datastore: string): unknown =>
     kubernetesQuestions(['a', 'b'], { datastore, 'replication-network': '' })
       .filter(({ option }) => option === 'replication-network')
       .map((question) => question.check?.('10.0.0.0/24'));
   t.strictSame(check('etcd'), [undefined]);
-  t.match(check('kine'), [/does not apply/]);
+  t.strictSame(check('kine'), [undefined]);
   t.end();
 });
 

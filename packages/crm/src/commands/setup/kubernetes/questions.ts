@@ -85,7 +85,7 @@ function datastoreQuestions(
 ): readonly SetupQuestion[] {
   const inherited =
     answers['datastore'] === 'kine'
-      ? POSTGRES_RECIPE.questions(nodes, {})
+      ? POSTGRES_RECIPE.questions(nodes, answers)
       : volumeQuestions(nodes, answers);
   return [
     {

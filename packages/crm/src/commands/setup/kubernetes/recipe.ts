@@ -56,8 +56,8 @@ async function inspectAndPlan(
   const inspected = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
   if (!inspected.ok) return fail([inspected.fault]);
   const hosts = withFurthestFirst(inspected.value);
-  const facts = { ...context, hosts, stamp: backupStamp() };
   const { address, datastore: kind } = answers;
+  const facts = { ...context, hosts, clients: [{ ip: address }], stamp: backupStamp() };
   const errors = [
     ...(kind === 'existing' ? findRunningClusterErrors : findNewClusterErrors)(hosts, answers),
     ...findProgramErrors(hosts, answers['run-kubeadm'] === undefined ? [] : ['kubelet', 'kubectl']),

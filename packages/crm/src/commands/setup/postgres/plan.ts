@@ -1,6 +1,6 @@
 /** Plans a PostgreSQL primary, its standby and an address from what was found on the two nodes. */
 import { posix } from 'node:path';
-import { fail, ok, type Result, SECRET_IN_FILE } from '@holdfast/base';
+import { fail, formatPostgresAddresses, ok, type Result, SECRET_IN_FILE } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { formatVolumeBytes } from '../../volume/text.ts';
@@ -288,7 +288,7 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
         synchronous_strict: answers['synchronous'] === 'strict' ? 'true' : undefined,
         create_on: server === undefined ? data.node : undefined,
         password: SECRET_IN_FILE,
-        addresses: nodes.map((node) => `${node.host.node}:${node.address}`).join(' '),
+        addresses: formatPostgresAddresses(nodes.map((node) => [node.host.node, node.address])),
       },
       operations: [
         ['start', 120],

@@ -2,7 +2,7 @@
 import { fail, ok, postgresInstallAdvice, type Result } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { formatVolumeBytes } from '../../volume/text.ts';
-import { ADDRESS_QUESTION, checkFloatingAddress, findReplicationAddresses } from '../address.ts';
+import { ADDRESS_QUESTION, checkFloatingAddress } from '../address.ts';
 import { type NodePair, onBothNodes, type RecipeNode, startingWith } from '../nodes.ts';
 import { nameQuestion } from '../objects.ts';
 import {
@@ -14,6 +14,8 @@ import {
 } from '../plan.ts';
 import { type PortFindings, testPort } from '../port-test.ts';
 import { readPostgresSetup } from '../repeat/postgres.ts';
+import { chooseReplication } from '../replication/choice.ts';
+import { NETWORK_OPTION, networkQuestion } from '../service/replication-network.ts';
 import {
   inspectDirectory,
   inspectPostgresHost,
@@ -48,7 +50,10 @@ export const POSTGRES_RECIPE: Recipe = {
   plan: inspectAndPlan,
 };
 
-function postgresQuestions(nodes: readonly string[]): readonly SetupQuestion[] {
+function postgresQuestions(
+  nodes: readonly string[],
+  answers: SetupAnswers,
+): readonly SetupQuestion[] {
   return [
     ADDRESS_QUESTION,
     {
@@ -82,6 +87,7 @@ function postgresQuestions(nodes: readonly string[]): readonly SetupQuestion[] {
           ? undefined
           : 'expected a number from 1024 to 65535',
     },
+    ...(answers[NETWORK_OPTION] === undefined ? [] : [networkQuestion(nodes)]),
     nameQuestion('db'),
   ];
 }
@@ -105,7 +111,10 @@ async function inspectAndPlan(
   context: PlanningContext,
 ): Promise<Result<RecipePlan, readonly string[]>> {
   const nodes = startingWith(context.nodes, context.answers['data'] ?? '');
-  const facts = await inspectNodes({ ...context, nodes });
+  const replication = await chooseReplication({ ...context, nodes }, 'PostgreSQL');
+  if (!replication.ok) return fail([replication.fault]);
+  const { addresses, notes, warnings } = replication.value;
+  const facts = await inspectNodes({ ...context, nodes }, addresses);
   if (!facts.ok) return fail([facts.fault]);
   const plan = planPostgres(facts.value);
   const port = await testPostgresPort(nodes, facts.value);
@@ -115,7 +124,11 @@ async function inspectAndPlan(
     ...(await checkFloatingAddress(nodes, context.answers['address'] ?? '')),
   ];
   if (!plan.ok || errors.length > 0) return fail([...(plan.ok ? [] : plan.fault), ...errors]);
-  return ok({ ...plan.value, warnings: [...plan.value.warnings, ...port.warnings] });
+  return ok({
+    ...plan.value,
+    notes,
+    warnings: [...plan.value.warnings, ...port.warnings, ...warnings],
+  });
 }
 
 /** A server that already listens on the port answers the test itself. */
@@ -127,12 +140,13 @@ export function testPostgresPort(
   return testPort(nodes, { user: 'PostgreSQL', port, addresses, mayBeInUse: true });
 }
 
-async function inspectNodes(context: PlanningContext): Promise<Result<PostgresFacts, string>> {
+async function inspectNodes(
+  context: PlanningContext,
+  addresses: readonly [string, string],
+): Promise<Result<PostgresFacts, string>> {
   const { nodes, cib, answers } = context;
   const hosts = await onBothNodes(nodes, inspectPostgresHost);
   if (!hosts.ok) return hosts;
-  const addresses = await findReplicationAddresses(nodes);
-  if (!addresses.ok) return addresses;
   const database =
     answers['data'] === 'new'
       ? chooseNewDatabase(hosts.value, answers)
@@ -142,7 +156,7 @@ async function inspectNodes(context: PlanningContext): Promise<Result<PostgresFa
     const index = node === nodes[0] ? 0 : 1;
     const host = hosts.value[index];
     const data = await inspectDirectory(node, host, database.value.directory);
-    return data.ok ? ok({ host, address: addresses.value[index], data: data.value }) : data;
+    return data.ok ? ok({ host, address: addresses[index], data: data.value }) : data;
   });
   if (!facts.ok) return facts;
   return ok({ ...database.value, cib, answers, nodes: facts.value, stamp: backupStamp() });

@@ -1,10 +1,12 @@
 /** Reads the options of `crm setup postgres` back from the cluster. */
-import { fail, ok, SECRET_IN_FILE } from '@holdfast/base';
+import { fail, ok, readPostgresAddresses, SECRET_IN_FILE } from '@holdfast/base';
 import { parseBoolean, type XmlElement } from '@holdfast/cib';
 import { HIDDEN_SETTING } from '../../../core/change-report.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
+import { findReplicationAddresses } from '../address.ts';
 import { onBothNodes } from '../nodes.ts';
 import { PASSWORD_OPTION, type PlanningContext } from '../plan.ts';
+import { isOnNetwork, NETWORK_OPTION } from '../service/replication-network.ts';
 import {
   addressSetting,
   agentOf,
@@ -46,6 +48,19 @@ export function databaseSettings(
       fix: editAdvice(id, ...clients),
     }),
     [PASSWORD_OPTION]: passwordSetting(context, id, clients),
+    [NETWORK_OPTION]: networkSetting(context, id),
+  };
+}
+
+function networkSetting({ cib, nodes }: PlanningContext, id: string): Setting {
+  const names = nodes.map(({ name }) => name);
+  const hosts = readPostgresAddresses(parameterOf(cib, id, 'addresses') ?? '');
+  return async (requested) => {
+    const addresses = await findReplicationAddresses(nodes, hosts);
+    if (!addresses.ok) return addresses;
+    return isOnNetwork(names, requested, addresses.value)
+      ? EQUAL
+      : ok({ current: addresses.value.join(','), fix: editAdvice(id)() });
   };
 }
 

@@ -15,7 +15,6 @@ import {
 import { findSingleResources } from '../../../host/cluster-units.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
 import { readCrmStatus } from '../../status/command.ts';
-import { findReplicationAddresses } from '../address.ts';
 import { confirmPlan, type Consent } from '../confirm.ts';
 import { type NodePair, startingWith } from '../nodes.ts';
 import { backupStamp, type RecipeStep } from '../plan.ts';
@@ -118,14 +117,11 @@ async function readReplacement(
     primitives.flatMap(({ parameters }) => parameters['drbd_resource'] ?? []),
   );
   if (!disks.ok) return disks;
-  const addresses = await findReplicationAddresses([survivor, node]);
-  if (!addresses.ok) return addresses;
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
   return ok({
     nodes: [survivor, node],
     cib: current.value.cib,
-    addresses: addresses.value,
     primitives,
     disks: disks.value,
     stamp: backupStamp(),

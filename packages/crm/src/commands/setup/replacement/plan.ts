@@ -14,7 +14,6 @@ export type Replacement = {
   /** The surviving node, and the new one. */
   readonly nodes: NodePair;
   readonly cib: XmlElement;
-  readonly addresses: readonly [string, string];
   readonly primitives: readonly ConfiguredPrimitive[];
   /** The values of `--disk`, by DRBD resource. */
   readonly disks: ReadonlyMap<string, string>;

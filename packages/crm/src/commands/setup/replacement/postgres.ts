@@ -1,6 +1,13 @@
 /** Plans the preparation of a replacement node for a PostgreSQL standby. The agent copies the data itself. */
 import { isIP } from 'node:net';
-import { fail, ok, postgresInstallAdvice, type Result } from '@holdfast/base';
+import {
+  fail,
+  ok,
+  postgresInstallAdvice,
+  readPostgresAddresses,
+  type Result,
+} from '@holdfast/base';
+import { findReplicationAddresses } from '../address.ts';
 import { onBothNodes } from '../nodes.ts';
 import type { RecipeStep } from '../plan.ts';
 import { freeDirectoryStep, saveConfigurationStep } from '../postgres/handover.ts';
@@ -55,15 +62,20 @@ export async function preparePostgres(
 }
 
 async function inspectSite(
-  { nodes, addresses, stamp }: Replacement,
+  { nodes, stamp }: Replacement,
   { id, parameters }: ConfiguredPrimitive,
 ): Promise<Result<PostgresSite, string>> {
   const directory = (parameters['pgdata'] ?? '').replace(/\/+$/, '');
+  const addresses = await findReplicationAddresses(
+    nodes,
+    readPostgresAddresses(parameters['addresses'] ?? ''),
+  );
+  if (!addresses.ok) return addresses;
   const facts = await onBothNodes(nodes, async (node) => {
     const host = await inspectPostgresHost(node);
     if (!host.ok) return host;
     const data = await inspectDirectory(node, host.value, directory);
-    const address = addresses[node === nodes[0] ? 0 : 1];
+    const address = addresses.value[node === nodes[0] ? 0 : 1];
     return data.ok ? ok({ host: host.value, data: data.value, address }) : data;
   });
   if (!facts.ok) return facts;
@@ -104,10 +116,7 @@ function findAddressErrors(
   { id, parameters }: ConfiguredPrimitive,
 ): readonly string[] {
   const [source, { host }] = nodes;
-  const entry = parameters['addresses']
-    ?.split(/\s+/)
-    .find((each) => each.startsWith(`${host.node}:`));
-  const address = entry?.slice(host.node.length + 1) ?? '';
+  const address = readPostgresAddresses(parameters['addresses'] ?? '').get(host.node) ?? '';
   if (isIP(address) === 0 || host.addresses.includes(address)) return [];
   return [
     `${host.node} does not have the address ${address}; replace it in the parameter addresses of ${id}, and in ${server?.settings['hba_file'] ?? ''} on ${source.host.node}`,

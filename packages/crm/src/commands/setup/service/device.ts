@@ -2,7 +2,6 @@
 import { ok, type Result, shellLine } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { drbdFailedDiskPath } from '@holdfast/drbd';
-import { findReplicationAddresses } from '../address.ts';
 import { type NodePair, onBothNodes, probeNode } from '../nodes.ts';
 import {
   type CrmObject,
@@ -18,6 +17,7 @@ import type {
   SynchronizeStep,
 } from '../plan.ts';
 import { NO_PORT_FINDINGS, type PortFindings, testPort } from '../port-test.ts';
+import { chooseReplication, type Replication } from '../replication/choice.ts';
 import { releaseUnitSteps } from '../units.ts';
 import {
   type DiskPair,
@@ -38,7 +38,6 @@ import {
   resourceFile,
 } from './drbd.ts';
 import { parseDisks } from './questions.ts';
-import { findNetworkAddresses, NETWORK_OPTION } from './replication-network.ts';
 
 export type DeviceNodeFacts = {
   /** The node's own address, which DRBD uses. */
@@ -54,10 +53,12 @@ export type DeviceFacts<Node = DeviceNodeFacts> = {
   /** The node whose disk is copied comes first. */
   readonly nodes: readonly [Node, Node];
   readonly port?: PortFindings;
+  readonly replication?: Replication;
 };
 
 /** `steps` prepare the disks for `synchronize`. */
 type DevicePlan = Pick<RecipePlan, 'steps' | 'losses' | 'warnings'> & {
+  readonly notes: readonly string[];
   readonly synchronize: SynchronizeStep;
   /** The clone, and the constraints of the resource that has the name of the setup. */
   readonly ties: readonly CrmObject[];
@@ -74,26 +75,24 @@ export async function listDisks(nodes: NodePair): Promise<readonly string[]> {
   return listings.ok ? listings.value.flat() : [];
 }
 
-export async function inspectDevice({
-  nodes,
-  cib,
-  answers,
-}: PlanningContext): Promise<Result<DeviceFacts, string>> {
-  const { name = '', data = 'new', [NETWORK_OPTION]: network } = answers;
+export async function inspectDevice(
+  context: PlanningContext,
+): Promise<Result<DeviceFacts, string>> {
+  const { nodes, cib, answers } = context;
+  const { name = '', data = 'new' } = answers;
   const paths = parseDisks(
     nodes.map((node) => node.name),
     answers['disk'] ?? '',
   );
   if (!paths.ok) return paths;
-  const addresses = await (network === undefined
-    ? findReplicationAddresses(nodes)
-    : findNetworkAddresses(nodes, cib, network));
-  if (!addresses.ok) return addresses;
+  const chosen = await chooseReplication(context, 'DRBD');
+  if (!chosen.ok) return chosen;
+  const replication = chosen.value;
   const facts = await onBothNodes(nodes, async (node) => {
     const disk = await inspectDisk(node, paths.value.get(node.name) ?? '');
     if (!disk.ok) return disk;
     const drbd = await inspectDrbd(node, name);
-    const address = addresses.value[node === nodes[0] ? 0 : 1];
+    const address = replication.addresses[node === nodes[0] ? 0 : 1];
     return drbd.ok ? ok({ address, disk: disk.value, drbd: drbd.value }) : drbd;
   });
   if (!facts.ok) return facts;
@@ -101,9 +100,9 @@ export async function inspectDevice({
     user: 'DRBD',
     needsOneDirection: true,
     port: chooseMinorAndPort(facts.value.map(({ drbd }) => drbd)).port,
-    addresses: addresses.value,
+    addresses: replication.addresses,
   });
-  return ok({ cib, name, keepsData: data !== 'new', nodes: facts.value, port });
+  return ok({ cib, name, keepsData: data !== 'new', nodes: facts.value, port, replication });
 }
 
 export function diskPairOf({ nodes, keepsData }: DeviceFacts): DiskPair {
@@ -125,7 +124,7 @@ export function findDeviceErrors(facts: DeviceFacts): readonly string[] {
 }
 
 export function planDevice(facts: DeviceFacts): DevicePlan {
-  const { name, keepsData, nodes, port = NO_PORT_FINDINGS } = facts;
+  const { name, keepsData, nodes, replication, port = NO_PORT_FINDINGS } = facts;
   const disks = diskPairOf(facts);
   const definition: DrbdDefinition = {
     name,
@@ -145,9 +144,11 @@ export function planDevice(facts: DeviceFacts): DevicePlan {
       ...(!keepsData && { isBlank: nodes.every(({ disk }) => disk.scan === 'blank') }),
     },
     losses: findDiskLosses(disks),
+    notes: replication?.notes ?? [],
     warnings: [
       ...findDiskWarnings(disks),
       ...port.warnings,
+      ...(replication?.warnings ?? []),
       ...nodes.flatMap(({ drbd: { node, kernelWarning } }) =>
         kernelWarning === undefined ? [] : [`${node}: ${kernelWarning}`],
       ),

@@ -12,7 +12,10 @@ import { serviceCheckAdvice } from './checks.ts';
 import type { Workload } from './workload.ts';
 
 /** A new volume, an existing resource, or nothing. Its steps include those that release the workload. */
-export type ServiceStorage = Pick<RecipePlan, 'steps' | 'losses' | 'warnings' | 'summary'> & {
+export type ServiceStorage = Pick<
+  RecipePlan,
+  'steps' | 'losses' | 'warnings' | 'notes' | 'summary'
+> & {
   /** Primitives outside the service's group. */
   readonly primitives: readonly CrmObject[];
   /** The first members of the group. */
@@ -71,6 +74,7 @@ function combine(
       { kind: 'configure', objects: [...storage.primitives, ...members, group, ...storage.ties] },
     ],
     losses: storage.losses,
+    ...(storage.notes && { notes: storage.notes }),
     warnings: [...storage.warnings, ...workload.warnings],
     ...(storage.goal === undefined
       ? { started: ids }

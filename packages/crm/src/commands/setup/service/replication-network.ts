@@ -65,6 +65,15 @@ export function isOnNetwork(
   );
 }
 
+export function listFloatingAddresses(cib: XmlElement): readonly string[] {
+  return [...everyElement(cib)]
+    .filter(({ name, attributes }) => name === 'primitive' && attributes['class'] === 'ocf')
+    .flatMap((primitive) => [...everyElement(primitive)])
+    .flatMap(({ attributes: { name, value = '' } }) =>
+      name === 'ip' || name === 'ipv6addr' ? [value.toLowerCase()] : [],
+    );
+}
+
 /** Returns each node's address in the network. A floating address does not count, because it can move away. */
 export async function findNetworkAddresses(
   nodes: NodePair,
@@ -75,12 +84,7 @@ export async function findNetworkAddresses(
   const place = `--${NETWORK_OPTION} ${answer}`;
   const lists = parseNetwork(names, answer);
   if (lists === undefined) return fail(`${place}: ${expectation(names)}`);
-  const floating = [...everyElement(cib)]
-    .filter(({ name, attributes }) => name === 'primitive' && attributes['class'] === 'ocf')
-    .flatMap((primitive) => [...everyElement(primitive)])
-    .flatMap(({ attributes: { name, value } }) =>
-      name === 'ip' || name === 'ipv6addr' ? [value?.toLowerCase()] : [],
-    );
+  const floating = listFloatingAddresses(cib);
   const found = await onBothNodes(nodes, async (node) => {
     const output = await probeNode(node, `require ip\n${LIST_ADDRESSES}`);
     if (!output.ok) return output;

@@ -45,7 +45,7 @@ const STICKINESS = 1000;
 export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string[]> {
   const { answers, guest, twin, images, device, hosts, stamp } = facts;
   const { cib, name } = device;
-  const { steps, synchronize, losses, warnings, ties, goal } = planDevice(device);
+  const { steps, synchronize, losses, warnings, notes, ties, goal } = planDevice(device);
   const objects = [
     volumeObject(device, { allow_migration: 'true' }),
     guestObject(facts),
@@ -76,6 +76,7 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
       { kind: 'configure', objects },
     ],
     losses,
+    notes,
     warnings: [...warnings, ...findWarnings(facts)],
     goal: { ...goal, dependents: [name], bootMs: secondsOf(answers['boot-timeout']) * 1000 },
     summary: [

@@ -3,6 +3,7 @@ import { fail, ok } from '@holdfast/base';
 import {
   findGuestManagers,
   guestDefinitionPath,
+  guestHostNics,
   parseGuestDomain,
   planGuestLayout,
   replicatedGuestXml,
@@ -65,7 +66,8 @@ async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
   const nodes = startingWith(context.nodes, guest.node);
   const images = await inspectImages(nodes[0], guest);
   if (!images.ok) return images;
-  const device = await inspectDevice({ ...context, nodes });
+  const nics = await guestHostNics(runnerOf(nodes[0]), guest.domain);
+  const device = await inspectDevice({ ...context, nodes, clients: nics.map((nic) => ({ nic })) });
   if (!device.ok) return fail([device.fault]);
   // The other node needs neither the original disks nor their pools.
   const path = planDevice(device.value).synchronize.device;

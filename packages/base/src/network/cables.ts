@@ -1,0 +1,126 @@
+/** Determines which interface and which cables of a host carry a network, and what two networks have in common. */
+import { addressBits, addressOfBits } from './address-bits.ts';
+
+/** An entry of `ip -json -details address show`. */
+export type IpInterface = {
+  readonly ifname: string;
+  readonly flags?: readonly string[];
+  /** The bond or bridge to which the interface belongs. */
+  readonly master?: string;
+  /** The parent of a VLAN or a similar interface, or the other end of a veth pair. */
+  readonly link?: string | null;
+  readonly linkinfo?: { readonly info_kind?: string; readonly info_slave_kind?: string };
+  readonly addr_info?: readonly { readonly local?: string; readonly prefixlen?: number }[];
+};
+
+/** How one host is connected to a network. */
+export type Attachment = {
+  readonly nic: string;
+  /** Such as `192.0.2.0/24`. Absent for a guest's bridge. */
+  readonly subnet?: string;
+  /** The lowest interfaces, each of which has one cable. */
+  readonly ports: readonly string[];
+  /** Whether a bond or team keeps the connection when one of the cables fails. */
+  readonly isBonded: boolean;
+};
+
+/** A floating address, an interface such as a guest's bridge, or both. */
+export type ClientPlace = { readonly ip?: string | undefined; readonly nic?: string | undefined };
+
+/** What two attachments have in common, in ascending order. `port` applies to two VLANs of one card, for example. */
+export const OVERLAPS = ['none', 'port', 'interface', 'subnet'] as const;
+
+export type Overlap = (typeof OVERLAPS)[number];
+
+/** Returns the attachment of one of the host's own addresses, or undefined if no interface has it. */
+export function ownAttachment(all: readonly IpInterface[], ip: string): Attachment | undefined {
+  const bits = addressBits(ip);
+  const found = addressesOf(all).find((each) => each.bits === bits);
+  return found && attachmentOf(all, found.holder, found);
+}
+
+/** Returns undefined if the host has no such interface or subnet. */
+export function clientAttachment(
+  all: readonly IpInterface[],
+  { ip, nic }: ClientPlace,
+): Attachment | undefined {
+  const bits = ip === undefined ? '' : addressBits(ip);
+  const isActive = (address: OwnAddress): number => Number(address.bits === bits);
+  // The floating address itself may have another prefix length than its subnet.
+  const [found] = addressesOf(all)
+    .filter((each) => each.bits.length === bits.length && bits.startsWith(each.prefix))
+    .filter(({ holder }) => nic === undefined || holder.ifname === nic)
+    .toSorted((a, b) => isActive(a) - isActive(b) || b.prefix.length - a.prefix.length);
+  const holder = found?.holder ?? all.find(({ ifname }) => ifname === nic);
+  return holder && attachmentOf(all, holder, found);
+}
+
+/** Returns the closest overlap with any of the others. */
+export function overlapOf(one: Attachment, others: readonly Attachment[]): Overlap {
+  if (others.some(({ subnet }) => subnet !== undefined && subnet === one.subnet)) return 'subnet';
+  if (others.some(({ nic }) => nic === one.nic)) return 'interface';
+  const sharesPort = others.some(({ ports }) => ports.some((port) => one.ports.includes(port)));
+  return sharesPort ? 'port' : 'none';
+}
+
+export function closestOverlap(overlaps: readonly Overlap[]): Overlap {
+  return OVERLAPS.findLast((each) => overlaps.includes(each)) ?? 'none';
+}
+
+/** Returns the link that replication should use: the first of those that have the least in common with the clients. */
+export function farthestFromClients<Link extends { readonly overlap: Overlap }>(
+  links: readonly Link[],
+): Link | undefined {
+  return links.toSorted((a, b) => OVERLAPS.indexOf(a.overlap) - OVERLAPS.indexOf(b.overlap))[0];
+}
+
+type OwnAddress = { readonly holder: IpInterface; readonly bits: string; readonly prefix: string };
+
+function addressesOf(all: readonly IpInterface[]): readonly OwnAddress[] {
+  return all.flatMap((holder) =>
+    (holder.addr_info ?? []).flatMap(({ local, prefixlen }) => {
+      if (local === undefined) return [];
+      const bits = addressBits(local);
+      return { holder, bits, prefix: bits.slice(0, prefixlen) };
+    }),
+  );
+}
+
+function attachmentOf(
+  all: readonly IpInterface[],
+  holder: IpInterface,
+  address: OwnAddress | undefined,
+): Attachment {
+  const stack = new Set([holder]);
+  for (const upper of stack) for (const lower of lowerInterfaces(all, upper)) stack.add(lower);
+  const isBondPort = ({ linkinfo }: IpInterface): boolean =>
+    /^(bond|team)$/.test(linkinfo?.info_slave_kind ?? '');
+  return {
+    nic: holder.ifname,
+    ...(address && {
+      subnet: `${addressOfBits(address.prefix.padEnd(address.bits.length, '0'))}/${address.prefix.length}`,
+    }),
+    ports: [...stack]
+      .filter((each) => lowerInterfaces(all, each).length === 0)
+      .map(({ ifname }) => ifname),
+    isBonded: [...stack].filter(isBondPort).length > 1,
+  };
+}
+
+function lowerInterfaces(
+  all: readonly IpInterface[],
+  { ifname, link, linkinfo }: IpInterface,
+): readonly IpInterface[] {
+  const hasParent = /^(vlan|macvlan|ipvlan|macsec)$/.test(linkinfo?.info_kind ?? '');
+  return all.filter((each) =>
+    hasParent ? each.ifname === link : each.master === ifname && !isGuestPort(each),
+  );
+}
+
+/** If the node is itself a container, its uplink is a veth interface too, which only the name tells apart. */
+function isGuestPort({ ifname, linkinfo }: IpInterface): boolean {
+  if (linkinfo?.info_slave_kind !== 'bridge') return false;
+  const kind = linkinfo.info_kind;
+  if (kind === 'veth') return !/^(eth|en|host)/.test(ifname);
+  return kind === 'tun' || kind === 'dummy' || /^vif\d/.test(ifname);
+}

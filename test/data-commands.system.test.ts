@@ -37,6 +37,7 @@ const WITHOUT_VOLUME: Readonly<Record<string, readonly string[]>> = {
   // It replaces images and Compose files, which are not on the volume.
   'setup deploy': ['applications/compose.release'],
   'setup postgres': ['postgres-maintenance.release'],
+  'setup update': ['hosts/replication-network.release'],
 };
 
 const CHANGING_ONLY_SETTINGS = ['corosync reload', 'web enable', 'web heartbeat'];

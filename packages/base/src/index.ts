@@ -175,3 +175,14 @@ export {
   ownAttachment,
 } from './network/cables.ts';
 export { formatPostgresAddresses, readPostgresAddresses } from './values/postgres-addresses.ts';
+export {
+  type CabledReplica,
+  type Cabling,
+  findClientsBehindOneSwitch,
+  findSeparateLink,
+  findSharedCable,
+  findSingleRingPath,
+  type LossEffect,
+  lossEffect,
+  type NetworkLoss,
+} from './network/losses.ts';

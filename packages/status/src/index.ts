@@ -170,3 +170,4 @@ export { isFilesystem, isProgram, needsStorage } from './service/parts.ts';
 export { allowedStartMs, START_TIME_MS } from './service/start-time.ts';
 export { onFailOf } from './read/on-fail.ts';
 export { isLastFailure, recordedResourceName } from './read/recoverable-failures.ts';
+export { type ReplicatedResource, replicatedResources } from './replicated.ts';

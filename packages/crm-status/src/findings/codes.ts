@@ -141,6 +141,7 @@ export const FINDING_CODES = {
   'unlisted-daemon': attention('A daemon that is not in the node list is contacting the cluster.'),
   'link-down': attention('One of the links to a member is down.'),
   'link-mtu': attention('A link drops large packets.', ACCEPTABLE, LOCAL),
+  'replication-shares-cable': attention("A volume or database replicates over the cable of its clients, although the ring has another link. If that cable is pulled, the standby becomes outdated and cannot take over. `crm setup update --replication-network` moves the replication.", ACCEPTABLE, LOCAL),
   'arbitrator-unavailable': attention("This node would not get the arbitrator's vote.", LOCAL),
   'arbitrator-placement': attention('The arbitrator is not independent of the nodes.', ACCEPTABLE),
   unencrypted: attention('Cluster traffic is not encrypted.', SETTING),

@@ -8,6 +8,10 @@ import { runSteps, undoStep } from '#src/commands/setup/steps.js';
 import { applyUpdates, planVolumeUpdates } from '#src/commands/setup/update.js';
 import { carryOutLinkPlan } from '#src/commands/volume/secure/change.js';
 import { type SecureInput, secureVolume } from '#src/commands/volume/secure/run.js';
+import { cibOf, REPLICATED_DISK } from '@holdfast/analysis/test/support/designs.js';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import { applyLiveChanges } from '#src/commands/setup/replication/live-change.js';
+import { planMoves, selectReplicated } from '#src/commands/setup/replication/move.js';
 import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from '../support/crm.js';
 import { fakeDaemon } from '../support/fake-daemon.js';
@@ -181,6 +185,26 @@ void t.test('the network changes only if the nodes can connect over it', { skip 
   t.equal(await secure({ replicationNetwork: '198.51.100.0/24' }), 0, said.err);
   t.match(read('hatwo.active'), /198.51.100.1:7790[^]*198.51.100.2:7790/);
   t.equal(read('disconnections'), 'Secondary\nSecondary\n');
+});
+
+void t.test('crm setup update moves a volume of any agent', { skip }, async (t) => {
+  const { nodes, read } = await runningPair(t);
+  const { place, said } = await shellFor(await fakeDaemon(t));
+  const cib = cibOf(`${REPLICATED_DISK.replace('=data', '=shop')}primitive web ocf:holdfast:dummy`);
+  const cluster = readClusterFromXml(cib, 0);
+  t.same(selectReplicated(cluster, 'web'), []);
+  const addresses = ['198.51.100.1', '198.51.100.2'] as const;
+  const planned = await planMoves(
+    { shell: place.shell, nodes, addresses },
+    selectReplicated(cluster, 'files'),
+  );
+  t.equal(
+    await applyLiveChanges(place.shell, valueOf(planned), { yes: true, dryRun: false }),
+    0,
+    said.err,
+  );
+  t.match(read('hatwo.active'), /198.51.100.1:7790[^]*198.51.100.2:7790/);
+  t.equal(read('disconnections'), 'Secondary\n');
 });
 
 void t.test(

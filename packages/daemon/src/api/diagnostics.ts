@@ -99,8 +99,11 @@ export async function apiDcWait({
 /** Removes the reports on resources and alerts that the caller may not read: their text may quote any parameter. */
 export async function visibleClusterStatus(
   parts: DiagnosticsParts,
-  status: ClusterStatus,
+  full: ClusterStatus,
 ): Promise<ClusterStatus> {
+  if (parts.access.kind !== 'rules') return full;
+  const status = { ...full };
+  delete status.cabling;
   const { resourceWarnings = [], failingResources = [], alertFailures = [] } = status;
   const { resourceRetries = [], passingChecks = [] } = status;
   const count =
@@ -109,7 +112,7 @@ export async function visibleClusterStatus(
     failingResources.length +
     passingChecks.length +
     alertFailures.length;
-  if (parts.access.kind !== 'rules' || count === 0) return status;
+  if (count === 0) return status;
   const isReadable = await readableObjects(parts, ['primitive', 'alert']);
   const isShown = ({ resource }: { readonly resource: string }): boolean =>
     isReadable(resource.replace(/:\d+$/, ''));

@@ -5,6 +5,7 @@ import {
   isGuestAgent,
   isServiceClass,
   milliseconds,
+  type NodeId,
   wallClockNow,
 } from '@holdfast/base';
 import {
@@ -21,6 +22,8 @@ import {
 import { cibSnapshot, type ControllerState } from '@holdfast/controller';
 import type { ConfiguredService, Runners, UnitWarning } from '@holdfast/runners';
 import { readClusterStatus } from '@holdfast/status';
+import type { DaemonConfiguration } from '../config/node-configuration.ts';
+import { CablingSurvey } from '../services/cabling-survey.ts';
 import { GuestSurvey } from '../services/guest-survey.ts';
 import { reportEntries, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
@@ -28,6 +31,7 @@ import { type MemberReportPublisher, publishMemberReport, readMemberReports } fr
 type Driver = MemberReportPublisher & {
   readonly parts: {
     readonly root: string;
+    readonly confFile: { readonly configured: DaemonConfiguration };
     readonly runners: Pick<Runners, 'surveyUnits' | 'queryHost'>;
   };
 };
@@ -39,6 +43,7 @@ const ENTRIES_MAX = 100;
 
 export class UnitReports {
   readonly guests: GuestSurvey;
+  readonly cabling: CablingSurvey;
   readonly #driver: Driver;
   #last: { readonly at: Instant; readonly configuration: Configuration } | undefined;
   #running: Promise<readonly UnitWarning[]> = Promise.resolve([]);
@@ -47,6 +52,7 @@ export class UnitReports {
   constructor(driver: Driver) {
     this.#driver = driver;
     this.guests = openGuestSurvey(driver);
+    this.cabling = openCablingSurvey(driver, this.guests);
   }
 
   /** Starts a survey if one is due. Call this after each input to the node. */
@@ -75,6 +81,7 @@ export class UnitReports {
     if (units === undefined) return earlier;
     // Every member reads the same configuration, so an error must not end the daemon.
     const warnings = [...units, ...(await this.guests.survey().catch(() => []))];
+    await this.cabling.survey().catch(() => undefined);
     const published = reportEntries(
       readMemberReports(node, 'units').get(config.names.get(config.self) ?? ''),
     );
@@ -108,6 +115,30 @@ function openGuestSurvey({ parts }: Driver): GuestSurvey {
     self: () => controller.config.names.get(controller.config.self) ?? '',
     status: () =>
       parts.root === '/' && hasGuests()
+        ? readClusterStatus(cibSnapshot(controller), wallClockNow())
+        : undefined,
+  });
+}
+
+function openCablingSurvey({ parts }: Driver, guests: GuestSurvey): CablingSurvey {
+  const { controller } = parts.node;
+  const nameOf = (id: NodeId): string => controller.config.names.get(id) ?? '';
+  return new CablingSurvey({
+    run: (words) => parts.runners.queryHost(words),
+    self: () => nameOf(controller.config.self),
+    guestNics: (resource) => guests.nicsOf(resource),
+    links: () =>
+      parts.confFile.configured.addresses.map(({ link, bind, peers }) => ({
+        number: link,
+        addresses: new Map(
+          [[controller.config.self, bind] as const, ...peers].map(([id, { address }]) => [
+            nameOf(id),
+            address,
+          ]),
+        ),
+      })),
+    status: () =>
+      parts.root === '/' && controller.config.names.size === 2
         ? readClusterStatus(cibSnapshot(controller), wallClockNow())
         : undefined,
   });

@@ -15,6 +15,7 @@ import {
   type ValueOf,
   word,
 } from '../schema-parts.ts';
+import { cablingRecord } from './cabling.ts';
 import { nothing, outcome } from './common.ts';
 import {
   alertFailureRecord,
@@ -95,6 +96,8 @@ const clusterStatus = record({
   alertFailures: optional(list(alertFailureRecord)),
   /** The primitives whose `service-check` passes on a node that runs them. */
   passingChecks: optional(texts),
+  /** This node's interfaces and cables. Only a pair has this field. */
+  cabling: optional(cablingRecord),
   /** The URL of each member's dashboard. Absent if there are none. */
   dashboards: optional(dictionary(text)),
   /** The members whose wall clock differs from this node's. Absent if there are none. */

@@ -9,6 +9,7 @@ import {
 import type { FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
 import { isSameForecastCause } from '../model.ts';
 import { withAcceptance } from './acceptance.ts';
+import { cablingFindings } from './cabling.ts';
 import { fencingPathFindings } from './fencing.ts';
 import { sharedHypervisorFindings } from './hypervisors.ts';
 import type { FindingsInput } from './input.ts';
@@ -37,6 +38,7 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     }),
     ...fencingPathFindings(input),
     ...sharedHypervisorFindings(found),
+    ...(cluster.cabling === undefined ? [] : cablingFindings(cluster.cabling)),
     ...reported,
   ]);
   return findingsFrom(

@@ -88,18 +88,19 @@ const nodeCommand = defineShellCommand({
 
 const updateCommand = defineShellCommand({
   names: 'update',
-  help: "Give services and volumes from an earlier release this release's settings.",
+  help: "Give services and volumes from an earlier release this release's settings, or move their replication to another network.",
   details:
-    'The command lengthens start timeouts, lets the cluster run the check of a command, and stops the restart of one service from restarting those beside it. It also adds the timers and copy rates of the recipes to the DRBD files of both nodes, without a disconnection, and keeps the values that you have set. It prints its plan before it changes anything, and can be repeated. Upgrade both nodes first.',
+    'The command lengthens start timeouts, lets the cluster run the check of a command, and stops the restart of one service from restarting those beside it. It also adds the timers and copy rates of the recipes to the DRBD files of both nodes, without a disconnection, and keeps the values that you have set. It prints its plan before it changes anything, and can be repeated. With --replication-network, it instead moves the replication of volumes and databases while they run, and restores the previous settings if the standby does not reconnect. Upgrade both nodes first.',
   arguments: [
     {
       name: 'NAME',
       kind: 'resource',
       isOptional: true,
-      help: 'a service or a DRBD resource (default: all)',
+      help: 'a service, a DRBD resource or a database (default: all)',
     },
   ],
   options: [
+    REPLICATION_NETWORK_OPTION,
     { name: '--yes', help: 'apply the plan without a prompt' },
     { name: '--dry-run', help: 'print the plan, but change nothing' },
   ],

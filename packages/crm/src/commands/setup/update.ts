@@ -1,7 +1,6 @@
 /** Implements `crm setup update`. */
-import { configuredVolumes } from '@holdfast/cib';
 import { type RecipeUpdate, recipeUpdates } from '@holdfast/crm-status';
-import { type Cluster, tiedResources } from '@holdfast/status';
+import type { Cluster } from '@holdfast/status';
 import {
   type CrmShell,
   reportShellDaemonFault,
@@ -18,11 +17,13 @@ import {
 import { planTuning } from '../volume/secure/plan.ts';
 import { confirmPlan } from './confirm.ts';
 import { type NodePair, withNodePair } from './nodes.ts';
+import { moveReplication, selectReplicated } from './replication/move.ts';
 import { runCrmCommands } from './resources.ts';
 import { findHostObstacle, reportDryRun, reportObstacles } from './run-recipe.ts';
 
 type UpdateInput = {
   readonly name?: string | undefined;
+  readonly replicationNetwork?: string | undefined;
   readonly yes: boolean;
   readonly dryRun: boolean;
 };
@@ -36,10 +37,11 @@ type VolumeUpdates = {
 };
 
 export async function updateSetups(shell: CrmShell, input: UpdateInput): Promise<ShellExitCode> {
-  const { name } = input;
+  const { name, replicationNetwork: network } = input;
   const status = await readCrmStatus(shell);
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
   const { found } = status.value;
+  if (network !== undefined) return moveReplication(shell, found, { ...input, network });
   const resources = selectVolumes(found, name);
   const isKnown = resources.length > 0 || found.resources.some(({ xmlId }) => xmlId === name);
   if (name !== undefined && !isKnown)
@@ -66,14 +68,7 @@ export async function updateSetups(shell: CrmShell, input: UpdateInput): Promise
 function selectVolumes(found: Cluster, name: string | undefined): readonly string[] {
   // The files can be changed only in a pair. A user who names a volume is told so.
   if (name === undefined && found.nodes.length !== 2) return [];
-  const service = found.resources.find(({ xmlId }) => xmlId === name);
-  const tied = service === undefined ? [] : tiedResources(found)(service);
-  const selected = configuredVolumes(found.cib.configuration).filter(
-    (each) =>
-      [undefined, each.name, each.primitive, each.clone].includes(name) ||
-      tied.some(({ xmlId }) => xmlId === each.clone),
-  );
-  return [...new Set(selected.map((each) => each.name))];
+  return [...new Set(selectReplicated(found, name).flatMap(({ volume }) => volume ?? []))];
 }
 
 export async function planVolumeUpdates(

@@ -43,6 +43,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
   const resumeWait = describeResumeWait(world.parts.node.controller, world.now());
   const sources = { world, reading, thread, quorum, nameOf };
   const reported = daemonFindings(sources);
+  const cabling = world.diagnostics.units.cabling.latest;
   const cluster = {
     cluster: conf.totem.clusterName ?? '',
     node: self.name,
@@ -64,6 +65,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
     ...memberReports(world, ring.members.map(nameOf)),
     ...memberDashboards(world.parts.node),
     ...(world.lastShutdown.record && { lastShutdown: world.lastShutdown.record }),
+    ...(cabling && { cabling }),
     controller: reading.activity,
     warnings: warningTexts(sources, reported),
     counters: counters(thread),

@@ -38,9 +38,14 @@ const FIND_MISSING = `for item; do
 done`;
 
 /** Returns the command that runs the SQL on its standard input as the superuser. */
-export function psqlCommand(binaries: string, port: number, socketDirectory: string): string {
+export function psqlCommand(
+  binaries: string,
+  port: number,
+  socketDirectory: string,
+  user = 'postgres',
+): string {
   return shellLine(
-    ...['runuser', '-u', 'postgres', '--', `${binaries}/psql`, '-XAtqw', '--set=ON_ERROR_STOP=1'],
+    ...['runuser', '-u', user, '--', `${binaries}/psql`, '-XAtqw', '--set=ON_ERROR_STOP=1'],
     ...(socketDirectory === '' ? [] : [`--host=${socketDirectory}`]),
     ...[`--port=${port}`, '--dbname=postgres'],
   );

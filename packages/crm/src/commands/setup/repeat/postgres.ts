@@ -13,6 +13,7 @@ import {
   editAdvice,
   EQUAL,
   type FinishedSetup,
+  moveAdvice,
   parameterOf,
   type Setting,
   type Settings,
@@ -60,7 +61,7 @@ function networkSetting({ cib, nodes }: PlanningContext, id: string): Setting {
     if (!addresses.ok) return addresses;
     return isOnNetwork(names, requested, addresses.value)
       ? EQUAL
-      : ok({ current: addresses.value.join(','), fix: editAdvice(id)() });
+      : ok({ current: addresses.value.join(','), fix: moveAdvice(id, requested) });
   };
 }
 

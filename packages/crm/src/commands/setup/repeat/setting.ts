@@ -109,6 +109,10 @@ export function setAdvice(
   return (value) => `run ${shellLine('crm', 'resource', kind, id, 'set', name, value)}`;
 }
 
+export function moveAdvice(id: string, network: string): string {
+  return `run ${shellLine('crm', 'setup', 'update', id, '--replication-network', network)}`;
+}
+
 export function editAdvice(...ids: readonly string[]): () => string {
   return () => `run crm configure edit ${ids.join(' ')}`;
 }

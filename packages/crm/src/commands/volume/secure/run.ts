@@ -2,17 +2,10 @@
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import { hideDrbdSecrets } from '@holdfast/drbd';
 import { fetchCib } from '../../../core/cib/change.ts';
-import {
-  type CrmShell,
-  reportShellError,
-  SHELL_EXIT_OK,
-  SHELL_EXIT_UNSAFE,
-  type ShellExitCode,
-} from '../../../core/shell.ts';
-import { confirmPlan } from '../../setup/confirm.ts';
+import { type CrmShell, reportShellError, type ShellExitCode } from '../../../core/shell.ts';
 import type { NodePair } from '../../setup/nodes.ts';
 import type { RecipeStep } from '../../setup/plan.ts';
-import { printPlan, reportDryRun, reportObstacles } from '../../setup/run-recipe.ts';
+import { applyLiveChanges, type LiveChange } from '../../setup/replication/live-change.ts';
 import { generateLinkSecret } from '../../setup/service/link-secret.ts';
 import { findNetworkAddresses } from '../../setup/service/replication-network.ts';
 import { CONNECT_SECONDS } from './apply.ts';
@@ -36,30 +29,36 @@ export async function secureVolume(
   nodes: NodePair,
   input: SecureInput,
 ): Promise<ShellExitCode> {
-  const { resource, yes } = input;
   const addresses = await findAddresses(shell, nodes, input.replicationNetwork);
   if (!addresses.ok) return reportShellError(shell, addresses.fault);
-  const request = { resource, addresses: addresses.value, newSecret: generateLinkSecret() };
+  const change = await planSecuredLink(shell, nodes, input.resource, addresses.value);
+  return change.ok
+    ? applyLiveChanges(shell, [change.value], input)
+    : reportShellError(shell, change.fault);
+}
+
+/** `addresses` is empty if the network stays. */
+export async function planSecuredLink(
+  shell: CrmShell,
+  nodes: NodePair,
+  resource: string,
+  addresses: LinkRequest['addresses'],
+): Promise<Result<LiveChange, string>> {
+  const request = { resource, addresses, newSecret: generateLinkSecret() };
   const task: LinkTask = { nodes, resource, planner: (pair) => planLink(pair, request) };
   const plan = await inspectAndPlanLink(task);
-  if (!plan.ok) return reportShellError(shell, plan.fault);
+  if (!plan.ok) return plan;
   const { changes } = plan.value;
-  const warnings = [...new Set(changes.flatMap(({ activation }) => WARNINGS[activation] ?? []))];
+  const warnings = changes.flatMap(({ activation }) => WARNINGS[activation] ?? []);
   if (changes.some(({ exposedFiles }) => exposedFiles.length > 0))
     warnings.push(
       'an existing secret has been readable by all users; to replace it, edit it on the primary and run this command again',
     );
-  printPlan(
-    shell,
-    { steps: changes.map((each) => describeChange(each, resource)), losses: [], warnings },
-    [],
-  );
-  if (input.dryRun) return reportDryRun(shell);
-  if (changes.length === 0) return SHELL_EXIT_OK;
-  const confirmed = await confirmPlan(shell, [], { yes, overwrite: [] });
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  const errors = await carryOutLinkPlan(shell, task, plan.value, !yes);
-  return errors.length > 0 ? reportObstacles(shell, errors) : SHELL_EXIT_OK;
+  return ok({
+    steps: changes.map((each) => describeChange(each, resource)),
+    warnings,
+    apply: (mayBeStale) => carryOutLinkPlan(shell, task, plan.value, mayBeStale),
+  });
 }
 
 async function findAddresses(

@@ -22,7 +22,12 @@ import {
   runningServices,
   type Service,
 } from './services.ts';
-import { missingDataWarnings, standbyWarnings, warningsAgainst } from './warnings.ts';
+import {
+  conflictWarnings,
+  missingDataWarnings,
+  standbyWarnings,
+  warningsAgainst,
+} from './warnings.ts';
 
 export type RecoveryQuestion = {
   readonly input: ReadinessInput;
@@ -144,6 +149,7 @@ function moveObstacles({ input, preflights }: RecoveryQuestion, move: Move): rea
   return [
     ...(missing.length > 0 ? missing : preflightObstacles(preflights, move)),
     ...(refusals.length > 0 ? refusals : standbyWarnings(warnings, move)),
+    ...conflictWarnings(warnings, move),
     ...unrepairedStart(preflights, move),
     ...disk,
   ];

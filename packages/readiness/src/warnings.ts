@@ -56,6 +56,16 @@ export function standbyWarnings(
     }));
 }
 
+/** Returns the warning that another host uses an address, whose start on the next node would therefore fail. */
+export function conflictWarnings(
+  warnings: readonly ResourceWarningRecord[],
+  { resource }: Move,
+): readonly Obstacle[] {
+  return warningsOf(warnings, resource.xmlId)
+    .filter(({ code }) => code === 'address-conflict')
+    .map(obstacleOf);
+}
+
 /** Returns the warnings that explain why the candidate has no promotion score. */
 export function warningsExplaining(
   warnings: readonly ResourceWarningRecord[],

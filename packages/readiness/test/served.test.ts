@@ -102,3 +102,17 @@ void t.test('a start, a refusal and a certificate are reported as what they are'
   ]);
   t.end();
 });
+
+void t.test('a failover is not ready while another host uses the address', (t) => {
+  const input = settledCluster(
+    ['a', 'b'],
+    ['property stonith-enabled=false', 'primitive ip ocf:holdfast:address params ip=192.0.2.10'],
+  );
+  const message = '192.0.2.10 is in use by 02:00:00:00:00:09';
+  const warnings = [{ node: 'a', resource: 'ip', code: 'address-conflict', message, sinceMs: 0 }];
+  t.same(forecastFailover(input).causes, []);
+  t.match(forecastFailover({ ...input, warnings }).causes, [
+    { code: 'agent-warning', text: `ip on a reports: ${message}` },
+  ]);
+  t.end();
+});

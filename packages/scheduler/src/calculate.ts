@@ -20,6 +20,7 @@ import {
   stopUnrecoveredPrograms,
 } from './constraints/check-failures.ts';
 import { applyLinkBans, findLinkBans, futileLinkBans } from './constraints/client-links.ts';
+import { applyHolds } from './constraints/holds.ts';
 import {
   applyMigrationPins,
   type MigrationPins,
@@ -94,6 +95,7 @@ function assignResources(
   applyNodeCriteria(work);
   applyCheckBans(checkBans);
   applyLinkBans(linkBans);
+  applyHolds(work);
   for (const resource of cluster.resources) orderInternally(work, resource);
   scheduleForConfigChanges(work);
   assignAll(work);

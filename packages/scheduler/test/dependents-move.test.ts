@@ -1,6 +1,6 @@
 /** Tests that a replica's primary follows a dependent that cannot stay, with the built-in agents' promotion scores. */
 import t from 'tap';
-import { decide, group, meta, RUNS, type Shape, STOPPED } from './support/cluster.ts';
+import { decide, group, meta, primitive, RUNS, type Shape, STOPPED } from './support/cluster.ts';
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -78,5 +78,62 @@ void t.test('a dead link stops nothing if the standby cannot be promoted', (t) =
     decide(stack('postgres', { app: 1 }, [DOWN, { ...UP, 'master-db': '-INFINITY' }])).summary,
     [],
   );
+  t.end();
+});
+
+const prefers = (shape: Shape, id: string, role = ''): Shape => ({
+  ...shape,
+  constraints: `${shape.constraints ?? ''}<rsc_location id="move" rsc="${id}" ${role} node="b" score="INFINITY"/>`,
+});
+
+for (const type of ['postgres', 'volume'] as const)
+  for (const hold of [
+    { '#hold-db': 'replication-down' },
+    { '#hold-db-address': 'address-conflict' },
+  ])
+    void t.test(`${type} stops nothing during ${Object.values(hold).join()}`, (t) => {
+      const held = (a: Attributes = {}): Shape => stack(type, { app: 2 }, [{ ...hold, ...a }, UP]);
+      t.same(decide(held(DOWN)).summary, [], 'for a dead link');
+      t.same(decide(prefers(held(), 'app')).summary, [], 'for the move of a dependent');
+      const primaryMoves = (shape: Shape): Shape => prefers(shape, 'db-clone', 'role="Promoted"');
+      t.same(decide(primaryMoves(held())).summary, [], 'for the move of the primary');
+      t.match(tasksOnB(primaryMoves(stack(type, { app: 2 }, []))), ['promote']);
+      t.same(
+        tasksOnB(stack(type, { app: 1 }, [DOWN, { ...UP, ...hold }])).length,
+        3,
+        'a report of the standby has no effect',
+      );
+      t.end();
+    });
+
+void t.test('the hold of a lost node does not delay the failover', (t) => {
+  const shape = stack('volume', { app: 1 }, [{ '#hold-db': 'replication-down' }, UP]);
+  t.same(
+    tasksOnB({
+      ...shape,
+      nodes: { ...shape.nodes, a: { ...shape.nodes['a'], is: 'lost' } },
+    }).toSorted(),
+    ['promote', 'start', 'start'],
+  );
+  t.end();
+});
+
+void t.test('a dead link moves the address only if one of its programs can follow', (t) => {
+  const has = (state: readonly string[]) => ({
+    'db-address address holdfast': state,
+    app: state,
+    mail: state,
+  });
+  const shape = (failure: Attributes = {}): Shape => ({
+    resources: `<group id="site"><primitive id="db-address" class="ocf" provider="holdfast" type="address"/>${primitive('app')}${primitive('mail')}</group>`,
+    defaults: { 'migration-threshold': '3', 'follow-link': 'true' },
+    nodes: {
+      a: { is: 'online', transient: DOWN, has: has(RUNS) },
+      b: { is: 'online', transient: { ...UP, ...failure }, has: has(STOPPED) },
+    },
+  });
+  t.same(tasksOnB(shape()), ['start', 'start', 'start']);
+  t.same(tasksOnB(shape(failed('mail'))), ['start', 'start']);
+  t.same(decide(shape(failed('app'))).summary, []);
   t.end();
 });

@@ -157,6 +157,8 @@ export {
   linkedResources,
   tiedResources,
 } from './service/addresses.ts';
+export type { HoldReason, ResourceHold } from './model/node-and-resource.ts';
+export { HOLD_PREFIX, resourceHolds } from './service/holds.ts';
 export { isMigrating } from './service/migration.ts';
 export { withNeededResources } from './outage/dependencies.ts';
 export {

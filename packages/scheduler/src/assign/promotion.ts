@@ -139,6 +139,9 @@ function setInitialPriority(
       if (score !== undefined) addPromotionPriority(instance, score, location);
     }
   }
+  const hold = work.promotionHolds.get(clone);
+  if (hold !== undefined && hold.node !== node && highestPromotionRoleOf(instance) !== 'Promoted')
+    addPromotionPriority(instance, MINUS_INFINITY, hold);
   for (const via of colocationsAsDependent(work, instance)) {
     applyColocation(work, instance, via.primary, via);
   }

@@ -14,6 +14,7 @@ import {
   type ClusterResource,
   followsLink,
   hasAvailableNodeStatus,
+  isProgram,
   isUsableClientLink,
   linkedResources,
   primitivesOf,
@@ -50,18 +51,34 @@ export function applyLinkBans(bans: readonly LinkBan[]): void {
 /** Returns the keys of the bans to waive after an assignment. A link that has returned is better than a dead one. */
 export function futileLinkBans(cluster: Cluster, bans: readonly LinkBan[]): readonly string[] {
   const futile = bans.filter(({ address, awaitsRetry, isDown }) =>
-    isDown ? address.assigned === undefined && !awaitsRetry : hasUnassignedPart(cluster, address),
+    isDown ? !awaitsRetry && servesNobody(cluster, address) : hasUnassignedPart(cluster, address),
   );
   const mild = futile.filter(({ isDown }) => !isDown);
   return (mild.length > 0 ? mild : futile).map(({ key }) => key);
 }
 
+/** Returns true if the address has no node, or if it would move without any of the programs that now run with it. */
+function servesNobody(cluster: Cluster, address: ClusterResource): boolean {
+  const programs = tiedParts(cluster, address).filter(
+    (each) => isProgram(each) && each.active.length > 0,
+  );
+  return isUnassigned(address) || (programs.length > 0 && programs.every(isUnassigned));
+}
+
 /** Returns true if the address, or a resource that is tied to it and should run, has no node. */
 function hasUnassignedPart(cluster: Cluster, address: ClusterResource): boolean {
+  return tiedParts(cluster, address).some(isUnassigned);
+}
+
+function tiedParts(cluster: Cluster, address: ClusterResource): readonly ClusterResource[] {
   return tiedResources(cluster)(address)
     .filter(({ variant }) => variant === 'primitive' || variant === 'group')
     .flatMap(primitivesOf)
-    .some((each) => each.assigned === undefined && isMeantToRun(each));
+    .filter(isMeantToRun);
+}
+
+function isUnassigned({ assigned }: ClusterResource): boolean {
+  return assigned === undefined;
 }
 
 function isMeantToRun(resource: ClusterResource): boolean {

@@ -86,6 +86,8 @@ const RULES: Readonly<Record<SchedulerRule, (subject: string) => string>> = {
   'no-connection': (node) => `${node} has no connection resource`,
   'link-down': (place) => `the link of ${place} is down`,
   'link-unsteady': (place) => `the link of ${place} has failed recently`,
+  'address-conflict': (id) => `another host uses the address of ${id}, so it could not start again`,
+  'replication-down': (id) => `the replication link of ${id} is down`,
   'migration-canceled': (id) => `the last live migration of ${id} was canceled`,
   'migration-unfinished': (id) => `the live migration of ${id} must be completed first`,
   'not-a-node': (node) => `${node} is not configured as a node`,

@@ -50,6 +50,8 @@ export type SchedulerRule =
   | 'no-connection'
   | 'link-down'
   | 'link-unsteady'
+  | 'address-conflict'
+  | 'replication-down'
   | 'migration-canceled'
   | 'migration-unfinished'
   | 'not-a-node'

@@ -4,6 +4,7 @@ import type {
   ResourceStatusRole,
   Cluster,
   ClusterResource,
+  ResourceHold,
   ResourceOperation,
   ScoreColocation,
 } from '@holdfast/status';
@@ -69,6 +70,8 @@ export type SchedulerWork = {
   /** Resources whose node scores already include promotion scores. */
   readonly promotionAdded: Set<ClusterResource>;
   readonly promotionCombined: Set<ClusterResource>;
+  /** The clones that must not be promoted on any other node than that of the hold. */
+  readonly promotionHolds: Map<ClusterResource, ResourceHold>;
   /** Programs that get little time to stop, because their service check has failed. */
   readonly briefStops: Set<ClusterResource>;
   readonly checkLater: (() => void)[];
@@ -117,6 +120,7 @@ export function newSchedulerWork(cluster: Cluster, wantsScores: boolean): Schedu
     choosingRoles: new Set(),
     promotionAdded: new Set(),
     promotionCombined: new Set(),
+    promotionHolds: new Map(),
     briefStops: new Set(),
     checkLater: [],
   };

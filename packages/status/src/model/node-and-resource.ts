@@ -165,11 +165,28 @@ export type ScoreCause =
   | { readonly kind: 'capacity'; readonly users: readonly ClusterResource[] }
   /** A live migration was canceled or must be completed, which keeps the resource off the other nodes. */
   | { readonly kind: 'migration'; readonly resource: ClusterResource }
+  | ResourceHold
   /** The fail count has reached `migration-threshold`, or the resource has caused repeated fencing. */
   | {
       readonly kind: 'failures' | 'fence-limit' | 'client-link';
       readonly resource: ClusterResource;
     };
+
+/**
+ * - `address-conflict`: another host uses the address, so its next start would fail.
+ * - `replication-down`: the primary has lost the link to its standby, which the agent has yet to notice.
+ */
+export const HOLD_REASONS = ['address-conflict', 'replication-down'] as const;
+
+export type HoldReason = (typeof HOLD_REASONS)[number];
+
+/** The node reports that its resource could not be started or promoted anywhere else at present. */
+export type ResourceHold = {
+  readonly kind: 'hold';
+  readonly resource: ClusterResource;
+  readonly node: ClusterNode;
+  readonly reason: HoldReason;
+};
 
 /** The reason why a resource is blocked until an administrator intervenes. */
 export type ResourceBlockCause =

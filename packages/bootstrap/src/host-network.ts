@@ -7,26 +7,62 @@ export type HostAddress = {
   readonly address: string;
   /** The address with its prefix length, such as `192.0.2.1/24`. */
   readonly cidr: string;
+  /** Whether the interface is a bridge without an uplink, which only this host's guests and containers can reach. */
+  readonly isLocalBridge?: boolean;
 };
+
+/** A network on which this host and its peer both have an address. */
+export type SharedNetwork = { readonly own: HostAddress; readonly peer: HostAddress };
 
 /** Maximum number of links to propose. More than two networks rarely fail independently. */
 const LINKS_PROPOSED_MAX = 2;
+/** The first node cannot know which of its networks is the direct cable, so the second one may add to its choice. */
+const LINKS_OFFERED_MAX = 4;
 
 /** Matches the interfaces of containers, virtual machines and tunnels, which are not suitable as cluster links. */
 const VIRTUAL =
   /^(lo|docker|br-|virbr|lxcbr|lxdbr|veth|vnet|cni|flannel|cali|podman|tun|tap|wg|zt)/;
 const LINK_LOCAL = /^(fe80:|169\.254\.)/i;
 
-/**
- * Proposes one address per network, for at most two networks. Each interface counts as one physical link, however many
- * addresses it has.
- */
+/** Proposes one address per network, for at most two networks. */
 export function proposeRingAddresses(addresses: readonly HostAddress[]): readonly HostAddress[] {
-  const usable = addresses.filter(
-    ({ name, address }) => !VIRTUAL.test(name) && !LINK_LOCAL.test(address),
+  return onePerNetwork(linkCandidates(addresses)).slice(0, LINKS_PROPOSED_MAX);
+}
+
+/** Returns the addresses that another host may be able to reach. */
+export function linkCandidates(addresses: readonly HostAddress[]): readonly HostAddress[] {
+  return addresses.filter(
+    ({ name, address, isLocalBridge = false }) =>
+      !VIRTUAL.test(name) && !isLocalBridge && !LINK_LOCAL.test(address),
   );
+}
+
+/**
+ * Returns the networks that both hosts are on, except for those of the interfaces that have one of this host's `links`.
+ * An address that both hosts have belongs to two separate networks, such as the USB connections to their BMCs.
+ */
+export function unusedSharedNetworks(
+  ours: readonly HostAddress[],
+  theirs: readonly HostAddress[],
+  links: readonly string[],
+): readonly SharedNetwork[] {
+  const peerOf = (own: HostAddress): HostAddress | undefined =>
+    linkCandidates(theirs).find(({ cidr }) => networkOfCidr(cidr) === networkOfCidr(own.cidr));
+  const used = ours.filter(({ address }) => links.some((each) => isSameAddress(each, address)));
+  const isUsed = ({ name, cidr }: HostAddress): boolean =>
+    used.some((each) => each.name === name || networkOfCidr(each.cidr) === networkOfCidr(cidr));
+  const shared = linkCandidates(ours).filter(
+    (own) => !isUsed(own) && !isSameAddress(own.address, peerOf(own)?.address ?? own.address),
+  );
+  return onePerNetwork(shared)
+    .map((own) => ({ own, peer: peerOf(own) ?? own }))
+    .slice(0, Math.max(0, LINKS_OFFERED_MAX - links.length));
+}
+
+/** Each interface counts as one physical link, however many addresses it has. */
+function onePerNetwork(addresses: readonly HostAddress[]): readonly HostAddress[] {
   const cables = new Map<string, HostAddress>();
-  for (const each of usable) {
+  for (const each of addresses) {
     const before = cables.get(each.name);
     if (before === undefined || (isIpv6(before) && !isIpv6(each))) cables.set(each.name, each);
   }
@@ -35,7 +71,7 @@ export function proposeRingAddresses(addresses: readonly HostAddress[]): readonl
     const network = networkOfCidr(each.cidr);
     if (!networks.has(network)) networks.set(network, each);
   }
-  return [...networks.values()].slice(0, LINKS_PROPOSED_MAX);
+  return [...networks.values()];
 }
 
 /** For each address of another host, returns the local address in the same network, or undefined if there is none. */

@@ -8,7 +8,14 @@ export {
   ownFenceDeviceId,
   sharedFenceDisks,
 } from './fence-kinds.ts';
-export { type HostAddress, isPossibleMemberAddress, isSameAddress } from './host-network.ts';
+export {
+  type HostAddress,
+  isPossibleMemberAddress,
+  isSameAddress,
+  linkCandidates,
+  type SharedNetwork,
+  unusedSharedNetworks,
+} from './host-network.ts';
 export { inheritedPduParameters } from './inherited-parameters.ts';
 export { formatJoinCode, JOIN_SECRET_BYTES, type JoinCode, parseJoinCode } from './join-code.ts';
 export {

@@ -66,10 +66,15 @@ export function joiningNodeQuestions(
   const links = cluster.addresses.length;
   const isWhole = found.length === links;
   const question = addressQuestion(host, isWhole ? found : []);
-  const text = `Addresses of this host, one for each link (peer addresses: ${cluster.addresses.join(', ')})`;
+  const unshared = matched.lastIndexOf(undefined);
+  const advice =
+    unshared < 0 || found.length === 0
+      ? ''
+      : `; if this host has no connection to ${cluster.addresses[unshared] ?? ''}, first run on the peer: crm corosync link remove ${unshared} && crm corosync reload`;
+  const text = `Addresses of this host, one for each link (peer addresses: ${cluster.addresses.join(', ')}${advice})`;
   const check = (answer: string): string | undefined =>
     question.check?.(answer) ??
-    (answer.split(',').length === links ? undefined : `the cluster has ${links} links`);
+    (answer.split(',').length === links ? undefined : `the cluster has ${links} links${advice}`);
   return [
     { ...question, text, check, isSettled: isWhole },
     ...fenceQuestions(node, cluster.known, answers),

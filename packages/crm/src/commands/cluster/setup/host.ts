@@ -1,24 +1,61 @@
 /** Inspects this host before it becomes a node. */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { LINKS_MAX, MCASTPORT_DEFAULT } from '@holdfast/corosync-conf';
-import { fail, ok, type Result } from '@holdfast/base';
+import { clientAttachment, fail, type IpInterface, ok, type Result } from '@holdfast/base';
 import {
   type FenceKind,
   type HostAddress,
+  isSameAddress,
+  linkCandidates,
   type NodeWatchdog,
   type SetupAnswers,
   sharedFenceDisks,
 } from '@holdfast/bootstrap';
 import { openSbdDisk } from '@holdfast/sbd';
+import { addressParameters, type Cluster, floatingAddresses } from '@holdfast/status';
 import { isSoftdog, watchdogRisk } from '@holdfast/watchdog-keeper';
 import { hostProcessesNamed } from '../../../host/processes.ts';
 import { nothingRunsInCibFile } from '../../../core/cib/file.ts';
 import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
 
+const IP_MS_MAX = 5000;
+
 export function hostAddresses(): readonly HostAddress[] {
+  const local = localBridges();
   return Object.entries(networkInterfaces()).flatMap(([name, list]) =>
-    (list ?? []).flatMap(({ address, cidr }) => (cidr === null ? [] : [{ name, address, cidr }])),
+    (list ?? []).flatMap(({ address, cidr }) =>
+      cidr === null
+        ? []
+        : { name, address, cidr, ...(local.includes(name) && { isLocalBridge: true }) },
+    ),
+  );
+}
+
+/** Returns the bridges without an uplink. Without `ip`, only their usual names identify them. */
+function localBridges(): readonly string[] {
+  try {
+    const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
+    const options = { env, encoding: 'utf8', timeout: IP_MS_MAX, stdio: 'pipe' } as const;
+    const listed = execFileSync('ip', ['-json', '-details', 'link', 'show'], options);
+    const all = JSON.parse(listed) as readonly IpInterface[];
+    return all
+      .filter(({ linkinfo }) => linkinfo?.info_kind === 'bridge')
+      .map(({ ifname }) => ifname)
+      .filter((nic) => clientAttachment(all, { nic })?.ports.includes(nic) === true);
+  } catch {
+    return [];
+  }
+}
+
+/** Returns the addresses of this member that could become links. A floating address may move away. */
+export function fixedAddresses(cluster: Cluster): readonly HostAddress[] {
+  const floating = floatingAddresses(cluster.resources).map(
+    (each) => addressParameters(cluster, each).ip,
+  );
+  return linkCandidates(hostAddresses()).filter(
+    ({ address }) => !floating.some((ip) => isSameAddress(ip, address)),
   );
 }
 

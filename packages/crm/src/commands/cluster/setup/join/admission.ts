@@ -7,12 +7,16 @@
  */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import { ARBITRATOR_CERTIFICATE_PATHS, type SetupAnswers } from '@holdfast/bootstrap';
 import {
+  ARBITRATOR_CERTIFICATE_PATHS,
+  type HostAddress,
+  type SetupAnswers,
+} from '@holdfast/bootstrap';
+import {
+  addConfLink,
   addConfNode,
   type CorosyncConf,
   describeConfFault,
@@ -26,19 +30,16 @@ import { type OwnCorosyncConf, readOwnCorosyncConf } from '../../../../host/coro
 import { fetchCib } from '../../../../core/cib/change.ts';
 import { callDaemonFromShell, type CrmShell } from '../../../../core/shell.ts';
 import { configuredFencingAnswers, isWatchdogNeeded } from '../fence/configured-fencing.ts';
+import { fixedAddresses } from '../host.ts';
 import { awaitMembers } from '../membership.ts';
-import { setupNodeName } from '../options.ts';
-import {
-  answerSshRequest,
-  readSshRequest,
-  type SshAnswers,
-  type SshRequest,
-} from '../ssh/requests.ts';
+import { answerSshRequest, type SshAnswers, type SshRequest } from '../ssh/requests.ts';
 import { findSingleResources } from '../../../../host/cluster-units.ts';
 
 export type NewMember = {
   readonly node: string;
   readonly addresses: readonly string[];
+  /** The only member's addresses on links that the cluster does not have yet. Those of the new node end `addresses`. */
+  readonly addedLinks?: readonly string[];
   /** Whether the node replaces one that is permanently lost. */
   readonly isReplacement: boolean;
   /** Whether this is a retry by a node that has already received its files. */
@@ -81,6 +82,8 @@ export type AdmissionAnswers = SshAnswers & {
     readonly hasArbitrator?: boolean;
     /** The systemd units that only the cluster may start. Older members omit this field. */
     readonly units?: readonly string[];
+    /** The member's own addresses that could become links. Members before 0.6.0 omit this field. */
+    readonly networks?: readonly HostAddress[];
     /** Wall-clock time in milliseconds since the epoch. */
     readonly now: number;
   };
@@ -147,6 +150,7 @@ async function look(shell: CrmShell): Promise<Result<AdmissionAnswers['look'], s
     needsWatchdog: isWatchdogNeeded(read.value.cib),
     hasArbitrator: status.value.quorum.device !== null,
     units: findSingleResources(read.value.cib).units,
+    networks: fixedAddresses(readClusterFromXml(read.value.cib, shell.io.now())),
     now: shell.io.now(),
   });
 }
@@ -182,7 +186,7 @@ async function planConf(
   const names = conf.nodes.map(({ name }) => name).join(', ');
   if (known === undefined) {
     if (isReplacement) return fail(`there is no node ${node} to replace; the nodes are ${names}`);
-    const grown = addConfNode(text, { addresses, name: node });
+    const grown = withNewNode(own.value, newcomer);
     return grown.ok ? ok({ ...own.value, grown: grown.value }) : grown;
   }
   if (isReplacement || isRepeated) {
@@ -198,6 +202,19 @@ async function planConf(
     grown = changed.value;
   }
   return ok({ ...own.value, grown });
+}
+
+function withNewNode(
+  { conf, text }: OwnCorosyncConf,
+  { node, addresses, addedLinks = [] }: NewMember,
+): Result<string, string> {
+  let linked = text;
+  for (const address of addedLinks) {
+    const added = addConfLink(linked, new Map([[conf.nodes[0]?.name ?? '', address]]), new Map());
+    if (!added.ok) return added;
+    linked = added.value.text;
+  }
+  return addConfNode(linked, { addresses, name: node });
 }
 
 /**
@@ -297,43 +314,6 @@ function obstacleToConf({ path, conf: own }: OwnCorosyncConf, text: string): str
 
 function hasNodesOf({ nodes }: CorosyncConf, other: CorosyncConf): boolean {
   return other.nodes.every(({ name }) => nodes.some((each) => sameNodeName(each.name, name)));
-}
-
-/**
- * Parses a request received over the network. Names and addresses are validated strictly, because they are written to
- * a file.
- */
-export function parseAdmissionRequest(text: string): Result<AdmissionRequest, string> {
-  let read: unknown;
-  try {
-    read = JSON.parse(text);
-  } catch {
-    return fail('not a valid crm cluster join request');
-  }
-  const sshRequest = readSshRequest(read);
-  return sshRequest === undefined ? readJoinRequest(read) : ok(sshRequest);
-}
-
-function readJoinRequest(read: unknown): Result<AdmissionRequest, string> {
-  const request = Object(read) as Partial<
-    NewMember & { kind: string; conf: string; isReloaded: boolean; isDry: boolean }
-  >;
-  const { kind, conf, isReloaded, isDry = false } = request;
-  if (kind === 'look') return ok({ kind });
-  if (kind === 'take-conf' && typeof conf === 'string')
-    return ok({ kind, conf, isDry, ...(isReloaded === undefined ? {} : { isReloaded }) });
-  const member = readNewMember(request);
-  return (kind === 'prepare' || kind === 'admit') && member !== undefined
-    ? ok({ kind, ...member })
-    : fail('not a valid crm cluster join request; both hosts must run the same version');
-}
-
-function readNewMember(request: Partial<NewMember>): NewMember | undefined {
-  const { node, addresses, isReplacement = false, isRepeated = false } = request;
-  if (typeof node !== 'string' || !setupNodeName(node).ok) return undefined;
-  if (!Array.isArray(addresses) || addresses.some((each) => isIP(String(each)) === 0))
-    return undefined;
-  return { node, addresses, isReplacement, isRepeated };
 }
 
 export function nameInUseText(node: string): string {

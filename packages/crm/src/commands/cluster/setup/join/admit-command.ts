@@ -8,7 +8,8 @@ export const clusterAdmitCommand = defineShellCommand({
   details:
     'Reads one JSON request from standard input and writes one response to standard output. The response may contain the cluster key.',
   run: async (shell) => {
-    const { answerAdmission, parseAdmissionRequest } = await import('./admission.ts');
+    const { answerAdmission } = await import('./admission.ts');
+    const { parseAdmissionRequest } = await import('./parse-request.ts');
     const request = parseAdmissionRequest(await shell.io.readFile('-'));
     const answer = request.ok ? await answerAdmission(shell, request.value) : request;
     shell.io.out(`${JSON.stringify(answer)}\n`);

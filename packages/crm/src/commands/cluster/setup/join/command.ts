@@ -136,7 +136,7 @@ export const clusterJoinCommand = withCrmshAlternatives(
     names: 'join',
     help: 'Add this host to the cluster that HOST belongs to.',
     details: `HOST is any member that is reachable over ssh, given as HOST, USER@HOST or USER@HOST:PORT. A user other than root needs sudo on that host. Keys from the ssh agent and ~/.ssh are tried first, and then you are prompted for a password. To join without ssh, get a code from crm cluster invite on a member and run crm cluster join --code -. If the cluster has several members, you need a code from each.
-This host receives the cluster's files, starts its daemon and waits. Only then do the other nodes admit it, without interrupting their resources. Finally, every fence device is queried about every node. The nodes also exchange SSH keys, as with crm cluster trust, so that cluster-wide commands work from any node.
+If the two nodes of a new pair share another network, the command proposes it as a further link, or prints the command that adds it. This host receives the cluster's files, starts its daemon and waits. Only then do the other nodes admit it, without interrupting their resources. Finally, every fence device is queried about every node. The nodes also exchange SSH keys, as with crm cluster trust, so that cluster-wide commands work from any node.
 On a member, the command changes nothing, and shows the options that differ (docs/operate/automation.md). To resume an interrupted join, run the command again. To roll it back, run crm cluster init --undo.`,
     arguments: JOIN_ARGUMENTS,
     options: JOIN_OPTIONS,

@@ -22,6 +22,7 @@ import { configureFencing, drillFencing, fencingDangers } from '../fence/device.
 import { hypervisorDevices, hypervisorLoginAdvice } from '../fence/hypervisor.ts';
 import { testFenceLogins } from '../fence/login.ts';
 import { writeSetupRecord } from '../record.ts';
+import { deadLinkRisks, linkAdvice, type LinkChoice } from './shared-networks.ts';
 
 /** This file is written only during a node's own setup, so it must be copied to existing nodes manually. */
 const WATCHDOG_THERE =
@@ -37,6 +38,7 @@ export type JoinedNode = {
   readonly record: SetupRecord;
   /** Problems with SSH access between the nodes. */
   readonly sshRisks: readonly string[];
+  readonly links: LinkChoice;
 };
 
 /**
@@ -45,7 +47,7 @@ export type JoinedNode = {
  */
 export async function finishJoin(
   shell: CrmShell,
-  { cluster, node, answers, kind, members, record, sshRisks }: JoinedNode,
+  { cluster, node, answers, kind, members, record, sshRisks, links }: JoinedNode,
 ): Promise<ShellExitCode> {
   const others = cluster.nodes.flatMap(({ name }) => (sameNodeName(name, node) ? [] : [name]));
   const fenced =
@@ -75,8 +77,9 @@ export async function finishJoin(
       ? []
       : await fencingDangers(shell)),
     ...sshRisks,
+    ...(await deadLinkRisks(shell, links.added)),
   ];
-  shell.io.out(risksText(dangers));
+  shell.io.out(risksText(dangers) + linkAdvice(cluster.node, node, links.offered));
   if (drilled !== SHELL_EXIT_OK)
     await explainHypervisorFailure(shell, node, answers, cluster.known);
   else if (kind !== undefined) await offerFastFailover(shell);

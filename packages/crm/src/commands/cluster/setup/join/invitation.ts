@@ -16,7 +16,8 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../../core/shell.ts';
-import { answerAdmission, parseAdmissionRequest } from './admission.ts';
+import { answerAdmission } from './admission.ts';
+import { parseAdmissionRequest } from './parse-request.ts';
 import { INVITATION_TLS, readInvitationLines } from './invitation-protocol.ts';
 
 const OPEN_MS = milliseconds(10 * 60_000);

@@ -46,6 +46,7 @@ import {
   type RepeatableSetupInput,
 } from '../repeat/member.ts';
 import { foreignFilesText, previewJoin } from './dry-run.ts';
+import { chooseLinks, type LinkChoice } from './shared-networks.ts';
 
 /** A larger clock difference makes log timestamps and failure times useless. */
 const CLOCKS_MS_MAX = 5000;
@@ -66,6 +67,7 @@ type JoinPlan = {
   /** The kind of fencing, or undefined if the replaced node already has a device. */
   readonly kind: FenceKind | undefined;
   readonly begun: SetupRecord;
+  readonly links: LinkChoice;
 };
 
 /** Joins the cluster. `reach` connects to a member, and is called only after the local checks have passed. */
@@ -149,10 +151,10 @@ async function joinOver(
   const seconds = ((monotonicNow() - beganAt) / 1000).toFixed(1);
   const members = joined.value.members.join(' and ');
   shell.io.out(`${plan.value.newcomer.node} has joined the cluster: ${members} (${seconds} s).\n`);
-  const { newcomer, answers, kind } = plan.value;
+  const { newcomer, answers, kind, links } = plan.value;
   const { node } = newcomer;
   if (newcomer.isReplacement) shell.io.out(oldMachineAdvice(node));
-  return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind });
+  return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind, links });
 }
 
 /** The member would refuse the name too, but only after the user has answered all questions. */
@@ -183,17 +185,28 @@ async function planJoin(
   );
   if (!asked.ok) return asked;
   const answers = asked.value;
+  const addresses = (answers['address'] ?? '').split(',');
+  const isExplicit = given.value['address'] !== undefined;
+  const links = await chooseLinks(shell, cluster, {
+    addresses: hostAddresses(),
+    links: addresses,
+    isExplicit,
+  });
+  if (!links.ok) return links;
+  const { added } = links.value;
   return ok({
     cluster,
     newcomer: {
       node,
-      addresses: (answers['address'] ?? '').split(','),
+      addresses: [...addresses, ...added.map(({ own }) => own.address)],
+      addedLinks: added.map(({ peer }) => peer.address),
       isReplacement,
       isRepeated: record !== undefined,
     },
     answers,
     kind: fenceKindNamed(answers['fence']),
     begun: record ?? { command: 'join', node, isComplete: false, completed: [] },
+    links: links.value,
   });
 }
 

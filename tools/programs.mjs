@@ -147,6 +147,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/volumes/volume-main.js',
         'failures and maintenance of a volume under a service, on real DRBD',
       ],
+      wiring: [
+        'test/dist-test/acceptance/wiring/accept-main.js',
+        'each cable and switch of three wirings fails under a volume and PostgreSQL, on real DRBD',
+      ],
     },
   },
   bench: {

@@ -16,11 +16,13 @@ const SALE_INTERVAL_MS = 200;
 
 export class Customer {
   readonly #hosts: SystemdHosts;
+  readonly #address: string;
   #output = '';
   #stop: (() => void) | undefined;
 
-  constructor(hosts: SystemdHosts) {
+  constructor(hosts: SystemdHosts, address = TILL_ADDRESS) {
     this.#hosts = hosts;
+    this.#address = address;
   }
 
   get receiptCount(): number {
@@ -51,7 +53,7 @@ export class Customer {
   }
 
   #start(): () => void {
-    const command = shellLine(process.execPath, MAIN, TILL_ADDRESS, String(SALE_INTERVAL_MS));
+    const command = shellLine(process.execPath, MAIN, this.#address, String(SALE_INTERVAL_MS));
     const child = this.#hosts.client.start(`exec ${command}`);
     child.stderr.pipe(process.stderr);
     child.stdout.setEncoding('utf8').on('data', (text: string) => (this.#output += text));

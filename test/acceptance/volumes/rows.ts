@@ -5,8 +5,12 @@ import { HostPool, statusOf } from '../host-pool.ts';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
 
+type Boot = () => Promise<SystemdHosts>;
+
 export type KernelRow = Pick<Row, 'name' | 'column'> & {
   readonly act: (hosts: SystemdHosts) => Promise<unknown>;
+  /** Replaces that of the list. Rows share their hosts only if they have the same function. */
+  readonly boot?: Boot;
   /** The row leaves the hosts unfit for another one. */
   readonly spendsHosts?: boolean;
 };
@@ -15,14 +19,17 @@ export type KernelRows = {
   readonly name: string;
   /** The Debian packages that the hosts install. */
   readonly packages?: readonly string[];
-  readonly boot: () => Promise<SystemdHosts>;
+  readonly boot: Boot;
   readonly rows: readonly KernelRow[];
 };
 
-export async function runKernelRows({ name, packages, boot, rows }: KernelRows): Promise<void> {
+export async function runKernelRows(list: KernelRows): Promise<void> {
+  const { name, packages, boot: usualBoot, rows } = list;
   const needs = missingKernelHosts(packages);
-  const pool = new HostPool(async () => ({ hosts: await boot() }));
-  const run = async ({ act, spendsHosts }: KernelRow): Promise<void> => {
+  const pools = new Map<Boot, HostPool<{ readonly hosts: SystemdHosts }>>();
+  const run = async ({ act, spendsHosts, boot = usualBoot }: KernelRow): Promise<void> => {
+    const pool = pools.get(boot) ?? new HostPool(async () => ({ hosts: await boot() }));
+    pools.set(boot, pool);
     const stage = await pool.take();
     try {
       await act(stage.hosts);

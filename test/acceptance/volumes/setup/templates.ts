@@ -28,7 +28,7 @@ export async function installTill({ share }: SystemdHosts, host: SystemdHost): P
   await host.must(`sh /srv/share/host.sh ${FAULTY_DISK_MIB}`);
 }
 
-async function shutDown(hosts: SystemdHosts): Promise<void> {
+export async function shutDown(hosts: SystemdHosts): Promise<void> {
   await hosts.one.must('crm --force cluster stop --all');
   await hosts.each((host) => host.shutDown());
 }

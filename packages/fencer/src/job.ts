@@ -114,7 +114,7 @@ export type FenceJob = {
   owedDelayMs: number;
   /** The time that the job has spent in delays. */
   delayedMs: number;
-  /** The part of the delays that is due to a waiver, and may change while the job runs. */
+  /** The part of the delays that lets the target fence first, and may change while the job runs. */
   yieldMs: number;
   /** The longest delay of a level so far, which every retry and every later level waits for as well. */
   longestDelayMs: number;

@@ -49,8 +49,10 @@ export type FenceOrder = {
   readonly action: FenceAction;
   /** The `priority-fencing-delay` to apply before the first device is used. It is added to the device's own delay. */
   readonly delayMs?: Milliseconds | undefined;
-  /** A further delay, because a waiver has made it the target's turn to fence. */
+  /** A further delay, because it is the target's turn to fence. */
   readonly yieldMs?: number | undefined;
+  /** The part of `yieldMs` that remains whatever becomes of a waiver, because this node cannot serve. */
+  readonly leastYieldMs?: number | undefined;
   /** Set if an administrator has requested the operation. */
   readonly isManual?: boolean | undefined;
   /** Set if the target was stopped on purpose. A reboot then restores only the power that it has cut. */

@@ -65,6 +65,13 @@ export {
 } from './proof.ts';
 export { type RaceCut, forecastRace, type RaceForecast } from './race.ts';
 export { deriveSafeFenceDelay, offInFlightMs, type SafeFenceDelay } from './safe-delay.ts';
+export {
+  fenceTurnAgainst,
+  type FenceYield,
+  fenceYieldMs,
+  type FencingPair,
+  planFenceYield,
+} from './turns.ts';
 export { withSafeFenceDelay } from './set-delay.ts';
 export {
   fenceBudgetMs,

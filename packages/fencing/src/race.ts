@@ -53,6 +53,8 @@ export type RaceCluster = {
   readonly executorOf: (order: FenceOrder, side: readonly NodeName[]) => NodeName | undefined;
   /** Returns the `priority-fencing-delay` that applies when `side` fences the target. */
   readonly priorityDelayMs: (target: NodeName, side: readonly NodeName[]) => number;
+  /** Returns what `side` adds to its delays because it cannot serve. */
+  readonly yieldMs?: (side: readonly NodeName[]) => number;
 };
 
 export function forecastRace(cluster: RaceCluster): RaceForecast {
@@ -114,7 +116,7 @@ function withoutFencing(a: readonly NodeName[], b: readonly NodeName[]): RaceCut
 }
 
 function shotAt(
-  { detectMs, fencer, executorOf, priorityDelayMs, skipsDelays = false }: RaceCluster,
+  { detectMs, fencer, executorOf, priorityDelayMs, yieldMs, skipsDelays = false }: RaceCluster,
   side: readonly NodeName[],
   target: NodeName,
 ): ForecastFence | undefined {
@@ -123,7 +125,7 @@ function shotAt(
   const by = executorOf(order, side);
   if (by === undefined || level.length === 0) return undefined;
   const wait = waitOfFenceLevel(level, target);
-  const beforeMs = detectMs + priorityDelayMs(target, side);
+  const beforeMs = detectMs + priorityDelayMs(target, side) + (yieldMs?.(side) ?? 0);
   const leastMs = skipsDelays ? detectMs : beforeMs + wait.leastMs;
   const mostMs = skipsDelays ? detectMs : beforeMs + wait.mostMs;
   const timeoutMs = level.reduce(

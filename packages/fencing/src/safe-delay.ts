@@ -60,7 +60,7 @@ const DELAY_PARAMETERS: readonly string[] = [BASE, 'pcmk_delay_max', 'delay'];
 /** Returns undefined unless each node has a device that can fence it. */
 export function deriveSafeFenceDelay(question: SafeDelayQuestion): SafeFenceDelay | undefined {
   const { nodes, fencer, priorityDelayMs } = question;
-  if (nodes.some((node) => levelsOf(fencer, node).length === 0)) return undefined;
+  if (nodes.some((node) => racingLevels(fencer, node).length === 0)) return undefined;
   if (priorityDelayMs > 0) {
     const levels = nodes.flatMap((target) => measure(question, target, []));
     const set = (delay: string): FenceDelayChange[] => [
@@ -69,11 +69,11 @@ export function deriveSafeFenceDelay(question: SafeDelayQuestion): SafeFenceDela
     return { protects: null, configuredMs: priorityDelayMs, ...conclude(question, levels, set) };
   }
   const waitMs = (node: NodeName): number =>
-    waitOfFenceLevel(levelsOf(fencer, node)[0] ?? [], node).leastMs;
+    waitOfFenceLevel(racingLevels(fencer, node)[0] ?? [], node).leastMs;
   const [one, two] = nodes;
   const [protects, target] = waitMs(two) > waitMs(one) ? [two, one] : [one, two];
   // Later levels inherit the first one's delay. Without a topology, any device may turn out to be the first.
-  const delayed = levelsOf(fencer, protects).slice(
+  const delayed = racingLevels(fencer, protects).slice(
     0,
     fenceLevelsFor(fencer, protects).length > 0 ? 1 : undefined,
   );
@@ -88,12 +88,15 @@ const OFF_IN_FLIGHT_MS = 4000;
 
 /** Returns how long a node must stay alive to conclude that no "off" was on its way to a fast device. */
 export function offInFlightMs(fencer: FencingConfig, node: NodeName): number {
-  const switches = levelsOf(fencer, node).flat().filter(isPowerSwitch);
+  const switches = racingLevels(fencer, node).flat().filter(isPowerSwitch);
   return switches.length === 0 ? 0 : OFF_IN_FLIGHT_MS + levelDischargeMs(switches);
 }
 
 /** A watchdog sends no command, and therefore takes no part in a race. */
-function levelsOf(fencer: FencingConfig, target: NodeName): readonly (readonly FenceDevice[])[] {
+export function racingLevels(
+  fencer: FencingConfig,
+  target: NodeName,
+): readonly (readonly FenceDevice[])[] {
   const hasTopology = fenceLevelsFor(fencer, target).length > 0;
   return fencePlanFor(withoutManualFencing(fencer), { target, action: 'off' }).filter((level) =>
     level.every(
@@ -110,7 +113,7 @@ function measure(
   rewritten: readonly FenceDevice[],
 ): readonly MeasuredLevel[] {
   let [waitMs, elapsedMs] = [0, 0];
-  return levelsOf(fencer, target).map((level) => {
+  return racingLevels(fencer, target).map((level) => {
     waitMs += waitOfFenceLevel(
       level.filter((each) => !rewritten.includes(each)),
       target,

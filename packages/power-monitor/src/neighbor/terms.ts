@@ -5,6 +5,8 @@ import {
   deviceHost,
   type DeviceLevel,
   fencePlanFor,
+  fenceTurnAgainst,
+  fenceYieldMs,
   isPowerSwitch,
   switchingDevicesOf,
   waitOfFenceLevel,
@@ -12,11 +14,6 @@ import {
 import { configuredLevels } from '../peers.ts';
 import type { PowerMonitorState } from '../state.ts';
 import type { PairFacts, WaiverTerms } from './protocol.ts';
-
-/** The time that the holder may spend on scheduling and queries, besides its delays. */
-const SLACK_MS = 5000;
-/** The delay may have been chosen for the peer's devices, and this node's may be slower. */
-const HEAD_START_MS_MIN = 15_000;
 
 /** Returns undefined if no delay makes this node the winner of a fence race against `peer`. */
 export function waiverTerms(
@@ -30,12 +27,10 @@ export function waiverTerms(
   if (own[0] === undefined || others[0] === undefined) return undefined;
   const leastMs = waitOfFenceLevel(own[0], self).leastMs + facts.priorityDelayMs;
   if (leastMs <= waitOfFenceLevel(others[0], peer).mostMs) return undefined;
-  const delayMs =
-    Math.max(...own.map((level) => waitOfFenceLevel(level, self).mostMs)) + facts.priorityDelayMs;
   const hosts = [...new Set(others.flat().flatMap((device) => deviceHost(device) ?? []))];
-  // A peer without evidence may serve the delay of every level, and then needs a head start.
-  const holderMs = own.length * delayMs + SLACK_MS;
-  const yieldMs = holderMs + Math.max(delayMs, HEAD_START_MS_MIN);
+  const pair = { fencer: config, self, peer, priorityDelayMs: facts.priorityDelayMs };
+  const { delayMs, sendMs: holderMs } = fenceTurnAgainst(pair, self);
+  const yieldMs = fenceYieldMs(pair);
   // A peer whose daemon restarts forgets the turns, and resumes alone after `stonith-timeout`.
   const tooLong =
     yieldMs > config.timeoutMs

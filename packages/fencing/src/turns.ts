@@ -1,0 +1,79 @@
+/**
+ * Calculates how long a node of a pair waits to let its peer fence first, because it has waived its delay or cannot
+ * serve (`docs/internals/decisions/0039-yielding.md`).
+ *
+ * Invariant: a node adds either nothing or the whole yield to its delays, and the yield is the same on both nodes. If
+ * one node adds it, the other has finished before it ends. If both do, the configured head start is unchanged. The
+ * nodes therefore need not agree on who yields. Any other amount could make both send "off" at the same time.
+ */
+import type { NodeName } from '@holdfast/base';
+import type { FencingConfig } from './fencer-types.ts';
+import { firstFenceWait, waitOfFenceLevel } from './level-wait.ts';
+import { offInFlightMs, racingLevels } from './safe-delay.ts';
+import { fencePlanFor } from './topology.ts';
+
+/** The time that the peer may spend on scheduling and queries, besides its delays. */
+const SLACK_MS = 5000;
+/** The delay may have been chosen for the other node's devices, and these may be slower. */
+const HEAD_START_MS_MIN = 15_000;
+
+export type FencingPair = {
+  readonly fencer: FencingConfig;
+  readonly self: NodeName;
+  readonly peer: NodeName;
+  readonly priorityDelayMs: number;
+};
+
+/** The times that a node needs to fence its peer. */
+type FenceTurn = {
+  /** The longest delay of a level. */
+  readonly delayMs: number;
+  /** The time until "off" is sent, if the delay of every level is served. */
+  readonly sendMs: number;
+  /** The time from then until the target has stopped. */
+  readonly headStartMs: number;
+};
+
+export function fenceTurnAgainst(
+  { fencer, priorityDelayMs }: FencingPair,
+  target: NodeName,
+): FenceTurn {
+  const levels = fencePlanFor(fencer, { target, action: 'off' });
+  const delayMs =
+    Math.max(0, ...levels.map((level) => waitOfFenceLevel(level, target).mostMs)) + priorityDelayMs;
+  return {
+    delayMs,
+    sendMs: levels.length * delayMs + SLACK_MS,
+    headStartMs: Math.max(delayMs, HEAD_START_MS_MIN, offInFlightMs(fencer, target)),
+  };
+}
+
+/** Returns the time that a yielding node adds to its delays. */
+export function fenceYieldMs(pair: FencingPair): number {
+  const turns = [pair.self, pair.peer].map((target) => fenceTurnAgainst(pair, target));
+  return Math.max(...turns.map(({ sendMs, headStartMs }) => sendMs + headStartMs));
+}
+
+export type FenceYield = {
+  /** The time to add, which is 0 if the node must not yield. */
+  readonly yieldMs: number;
+  /** How much later a restarted peer would have to resume for the node to yield, or 0. */
+  readonly missingMs: number;
+};
+
+/**
+ * Returns the yield of a node that cannot serve. A peer whose daemon has restarted requests fencing `peerResumesMs`
+ * after this node at the earliest, and must be off by then.
+ */
+export function planFenceYield(pair: FencingPair, peerResumesMs = Infinity): FenceYield {
+  const { fencer, self, peer, priorityDelayMs } = pair;
+  if ([self, peer].some((node) => racingLevels(fencer, node).length === 0))
+    return { yieldMs: 0, missingMs: 0 };
+  const yieldMs = fenceYieldMs(pair);
+  const sentMs = firstFenceWait(fencer, peer).mostMs + priorityDelayMs + yieldMs;
+  const headStartMs = Math.max(
+    ...[self, peer].map((target) => fenceTurnAgainst(pair, target).headStartMs),
+  );
+  const missingMs = sentMs + headStartMs - peerResumesMs - firstFenceWait(fencer, self).leastMs;
+  return missingMs > 0 ? { yieldMs: 0, missingMs } : { yieldMs, missingMs: 0 };
+}

@@ -61,4 +61,5 @@ export {
   checkArbitratorInvariants,
   checkArbitratorRuntimeInvariants,
 } from './server/invariants.ts';
+export { canYieldVote } from './client/yielding.ts';
 export { wouldWinArbitration } from './server/forecast.ts';

@@ -31,6 +31,7 @@ import {
   wordAt,
 } from './state.ts';
 import { recordWholeClusterVote } from './unbroken-vote.ts';
+import { endYieldingIfGranted, updateYielding } from './yielding.ts';
 import { readQdeviceFrames } from '../wire/frames.ts';
 import { isSameCluster } from '../wire/values.ts';
 
@@ -41,6 +42,7 @@ export function stepQdeviceClient(
 ): QdeviceClientEffect[] {
   const out: QdeviceClientEffect[] = [];
   take(state, input, now, out);
+  endYieldingIfGranted(state, out);
   if (state.isReplaced && state.phase.kind === 'ready')
     loseConnection(
       state,
@@ -127,12 +129,14 @@ function hasOtherIdentity({ sentIdentity, config }: QdeviceClientState): boolean
  */
 function onMembership(
   state: QdeviceClientState,
-  { ringSeq, members }: QdeviceClientInput & { kind: 'membership' },
+  { ringSeq, members, yieldReason }: QdeviceClientInput & { kind: 'membership' },
   now: Instant,
   out: QdeviceClientEffect[],
 ): void {
   const isFirst = state.ring === undefined;
+  const wasWhole = isWholeCluster(state);
   state.ring = { id: { nodeId: Math.min(...members), seq: ringSeq }, members };
+  updateYielding(state, wasWhole ? yieldReason : undefined, out);
   state.vote = undefined;
   state.listing = undefined;
   state.counted = 'none';

@@ -48,7 +48,13 @@ export type QdeviceCast = 'yes' | 'no' | 'waiting' | 'none';
 
 export type QdeviceClientInput =
   /** The members have agreed on a new membership. */
-  | { readonly kind: 'membership'; readonly ringSeq: number; readonly members: readonly NodeId[] }
+  | {
+      readonly kind: 'membership';
+      readonly ringSeq: number;
+      readonly members: readonly NodeId[];
+      /** If set, this node lets the other half of a split have the vote. A clause such as "is in standby". */
+      readonly yieldReason?: string | undefined;
+    }
   /** The votes of the membership have been counted. */
   | {
       readonly kind: 'quorum';

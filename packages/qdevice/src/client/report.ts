@@ -63,7 +63,7 @@ export function onHeuristics(
   state.heuristicsFailure = failure;
   if (heuristics !== before) out.push(heuristicsNote(failure));
   if (state.report !== undefined) report(state, out);
-  else if (heuristics !== before)
+  else if (heuristics !== before && !state.isYielding)
     sendRequest(state, (seq) => ({ kind: 'heuristics-change', seq, heuristics }), out);
 }
 

@@ -66,8 +66,9 @@ export function beginSession(
 }
 
 export function sendMembership(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
-  const { ring, heuristics, config, standing } = state;
+  const { ring, config, standing, isYielding } = state;
   if (ring === undefined) return;
+  const heuristics = isYielding ? 'fail' : config.heuristics && state.heuristics;
   sendRequest(
     state,
     (seq) => ({
@@ -76,7 +77,7 @@ export function sendMembership(state: QdeviceClientState, out: QdeviceClientEffe
       listType: 'membership',
       ringId: ring.id,
       nodes: ring.members.map((nodeId) => ({ nodeId })),
-      ...(config.heuristics !== undefined && heuristics !== undefined && { heuristics }),
+      ...(heuristics !== undefined && { heuristics }),
       ...(standing && { standing }),
     }),
     out,

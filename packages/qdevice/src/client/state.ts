@@ -125,6 +125,8 @@ export type QdeviceClientState = {
   told:
     | { readonly ringSeq: number; readonly cast: QdeviceCast; readonly until: Instant }
     | undefined;
+  /** Whether this node reports failed heuristics, whatever their result is. See yielding.ts. */
+  isYielding: boolean;
   heuristicsRun: number;
   heuristics: QdeviceHeuristics | undefined;
   /** The reason why the heuristics failed. */
@@ -168,6 +170,7 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
     counted: 'none',
     refusalSeq: undefined,
     told: undefined,
+    isYielding: false,
     heuristicsRun: 0,
     heuristics: undefined,
     heuristicsFailure: undefined,

@@ -1,14 +1,19 @@
 /** Predicts the arbitrator's vote by running its algorithm. */
 import type { QdeviceClientConfig } from '../client/protocol.ts';
+import { canYieldVote } from '../client/yielding.ts';
 import { lmsAlgorithmOf } from './algorithms.ts';
 import { bestFfsplitPartition } from './ffsplit.ts';
 import { newQnetdCluster, newQnetdNode, type QnetdNode } from './state.ts';
 
 /**
  * Returns true if `side` would get the vote after a split of the whole cluster in two. Both sides are assumed to reach
- * the arbitrator and to have the same heuristics result.
+ * the arbitrator and to have the same heuristics result, unless they yield.
  */
-export function wouldWinArbitration(config: QdeviceClientConfig, side: readonly number[]): boolean {
+export function wouldWinArbitration(
+  config: QdeviceClientConfig,
+  side: readonly number[],
+  yielding: readonly number[] = [],
+): boolean {
   const { nodes: configured, heartbeatMs, keepsActivePartition } = config;
   const nodes = [side, configured.filter((id) => !side.includes(id))].flatMap((members) => {
     const ringId = { nodeId: Math.min(...members), seq: 1 };
@@ -18,6 +23,7 @@ export function wouldWinArbitration(config: QdeviceClientConfig, side: readonly 
       members,
       keepsActivePartition,
       lastDecision: 'ack',
+      heuristics: canYieldVote(config) && yielding.includes(nodeId) ? 'fail' : undefined,
     }));
   });
   const cluster = { ...newQnetdCluster(config.clusterName, config), nodes, partition: configured };

@@ -30,6 +30,8 @@ export type WiredNode = {
   /** Every change of the vote, with its time. */
   readonly casts: { readonly atMs: number; readonly cast: QdeviceCast }[];
   inFlight: (() => void)[];
+  /** The result of the node's heuristics, if it has any. */
+  heuristicsFailure?: string | undefined;
 };
 
 export class WiredPair {
@@ -51,9 +53,9 @@ export class WiredPair {
     return node;
   }
 
-  ring(node: WiredNode, ringSeq: number, ids: readonly number[]): void {
+  ring(node: WiredNode, ringSeq: number, ids: readonly number[], yieldReason?: string): void {
     const members: NodeId[] = ids.map(nodeId);
-    this.#toClient(node, { kind: 'membership', ringSeq, members });
+    this.#toClient(node, { kind: 'membership', ringSeq, members, yieldReason });
   }
 
   /** Stops the server process; its connections are closed. */
@@ -83,6 +85,11 @@ export class WiredPair {
     checkQdeviceClientInvariants(node.state);
     for (const effect of effects) {
       if (effect.kind === 'vote') this.#count(node, effect.ringSeq, effect.cast);
+      if (effect.kind === 'run-heuristics')
+        node.inFlight.push(() => {
+          const failure = node.heuristicsFailure;
+          this.#toClient(node, { kind: 'heuristics', run: effect.run, failure });
+        });
       if (effect.kind === 'connect')
         node.inFlight.push(() => {
           this.#accept(node, effect.connection);

@@ -68,6 +68,8 @@ export type ViewOffer = {
   readonly cores?: number;
   /** Absent up to version 0.3.0, which supports neither non-ASCII resource IDs nor the resignation of a DC. */
   readonly containsFaults?: boolean;
+  /** Absent up to version 0.5.0, which never lets its peer win a split (`fencing/yielding.ts`). */
+  readonly canYield?: boolean;
   /** Present if the member is in safe mode. */
   readonly safeModeReason?: string | undefined;
   /** Changes whenever the member's machine boots. */

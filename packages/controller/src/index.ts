@@ -9,6 +9,8 @@ export { CONFIGURATION_CHANGED } from './dc/scheduler-calls.ts';
 export { fenceDevicesFor } from './fencing/fence-drills.ts';
 export { promisedResetMs } from './fencing/watchdog-promises.ts';
 export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
+export { isYieldReasonOutdated, whyMemberYields } from './fencing/yielding.ts';
+export { sameBootWaitMs } from './resume/resume.ts';
 export { withImpliedUnfencing } from './fencing/unfencing.ts';
 export { isLocalNodeBeingFenced } from './fencing/fences-across-views.ts';
 export { pendingFences } from './fencing/fence-history.ts';
@@ -28,7 +30,7 @@ export type {
 } from './inputs-and-effects.ts';
 export { withoutMemberMarks } from './store/member-marks.ts';
 export { unconfirmedCommitters, unconfirmedUntilMs } from './store/unconfirmed-commits.ts';
-export { controller, type ControllerState } from './state.ts';
+export { controller, type ControllerState, wallClockMs } from './state.ts';
 export { CLUSTER_SHUTDOWN_ATTRIBUTE } from './cluster-shutdown/announcements.ts';
 export { clusterShutdownWarnings } from './cluster-shutdown/shutdown.ts';
 export type { ClusterShutdownRecord } from './cluster-shutdown/shutdown-state.ts';

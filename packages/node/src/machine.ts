@@ -14,6 +14,7 @@ import { ringTimesAfterReload } from './ring-times.ts';
 import type { NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
 import { recordPeerFencing } from './vote-order.ts';
+import { recordYielding } from './yielding.ts';
 import {
   askQuorum,
   REFUSED,
@@ -113,6 +114,7 @@ function onRingEvent(
   now: Instant,
   effects: NodeEffect[],
 ): void {
+  if (event.kind === 'regular') recordYielding(state, now);
   const next = controllerInputFor(state, event);
   if (next !== undefined) toController(state, next, now, effects);
 }

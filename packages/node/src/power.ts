@@ -1,7 +1,8 @@
 /** Connects the power monitor to the rest of the node: what it needs to know, and what the fencer learns from it. */
-import type { Instant, NodeName } from '@holdfast/base';
+import type { Instant } from '@holdfast/base';
 import { type ControllerEffect, isNodeProvenDown, pendingFences } from '@holdfast/controller';
 import { fenceDevicesInUse, type FencerEffect, type FencerInput } from '@holdfast/fencer';
+import type { FenceOrder } from '@holdfast/fencing';
 import {
   adviseFencing,
   hasNeighborEvidence,
@@ -11,6 +12,7 @@ import {
   type PowerMonitorInput,
 } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
+import { yieldAdvice } from './yielding.ts';
 
 export function powerMembersOf(
   { config }: NodeMachine,
@@ -60,27 +62,34 @@ function drilledDevices({ controller }: NodeMachine, incarnation: string): reado
     .flatMap(({ devices }) => devices);
 }
 
-/** Returns what the power monitor adds to a fencing request, and the messages that explain it. */
+/** Returns what this node adds to a fencing request, and the messages that explain it. */
 export function fencingAdvice(
-  { power }: NodeMachine,
-  target: NodeName,
+  state: NodeMachine,
+  order: FenceOrder,
   now: Instant,
-): ReturnType<typeof adviseFencing> & { readonly yieldMs: number } {
+): ReturnType<typeof adviseFencing> & Pick<FenceOrder, 'yieldMs' | 'leastYieldMs'> {
+  const { power } = state;
+  const { target } = order;
   const advice = adviseFencing(power, target, now);
-  const notes = [...advice.notes, ...neighborNotes(power, target)];
-  return { ...advice, notes, yieldMs: yieldToPeerMs(power, target, now) };
+  const { leastYieldMs, notes } = yieldAdvice(state, order, now);
+  return {
+    ...advice,
+    notes: [...advice.notes, ...neighborNotes(power, target), ...notes],
+    leastYieldMs,
+    yieldMs: Math.max(leastYieldMs, yieldToPeerMs(power, target, now)),
+  };
 }
 
 /** Returns the inputs that change the fencer's delays. */
 export function delayUpdates({ fencer, power }: NodeMachine, now: Instant): readonly FencerInput[] {
-  return [...fencer.jobs.values()].flatMap(({ phase, target, yieldMs }): FencerInput[] => {
+  return [...fencer.jobs.values()].flatMap(({ phase, target, yieldMs, order }): FencerInput[] => {
     if (phase.kind !== 'delaying') return [];
     if (powerEvidence(power, target, now) !== undefined) return [{ kind: 'power-lost', target }];
     if (power.peers.get(target)?.isMember !== false) return [];
     if (yieldMs === 0 && hasNeighborEvidence(power, target, now))
       return [{ kind: 'neighbor-lost', target }];
     const offAt = phase.silent.size === 0 ? Math.max(now, phase.until) : now + phase.waitMs;
-    const dueMs = yieldToPeerMs(power, target, offAt);
+    const dueMs = Math.max(order.leastYieldMs ?? 0, yieldToPeerMs(power, target, offAt));
     return dueMs === yieldMs ? [] : [{ kind: 'yield', target, yieldMs: dueMs }];
   });
 }

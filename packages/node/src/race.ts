@@ -1,7 +1,11 @@
 /** Predicts the outcome of a network partition for the current cluster state. */
-import type { NodeName } from '@holdfast/base';
+import { formatDuration, milliseconds, type NodeId, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
-import { chooseFenceExecutorAmong, priorityFencingDelayMs } from '@holdfast/controller';
+import {
+  chooseFenceExecutorAmong,
+  priorityFencingDelayMs,
+  whyMemberYields,
+} from '@holdfast/controller';
 import {
   deriveSafeFenceDelay,
   type SafeFenceDelay,
@@ -10,11 +14,12 @@ import {
   readFencingConfig,
 } from '@holdfast/fencing';
 import { waiverRaceNotes } from '@holdfast/power-monitor';
-import { wouldWinArbitration } from '@holdfast/qdevice';
+import { canYieldVote, wouldWinArbitration } from '@holdfast/qdevice';
 import { wouldBeQuorateAfterSplit } from '@holdfast/quorum';
 import { drilledPaths } from './distrusted-paths.ts';
 import type { NodeMachine } from './state.ts';
 import { voteOrder } from './vote-order.ts';
+import { fenceYieldOf, yieldObstacleText } from './yielding.ts';
 
 /** The time that a device needs for a status query about a target. */
 export type FenceQueryTime = {
@@ -35,14 +40,24 @@ export function readNodeFenceRace(
 ): RaceForecast & { readonly delay?: SafeFenceDelay } {
   const { configuration } = state.controller.store;
   const skipsDelays = voteOrder(state) === 'first';
+  const nodes = [...state.config.names.values()];
+  const reasons = new Map(
+    nodes.flatMap((name) => {
+      const reason = whyMemberYields(state.controller, name, atMs);
+      return reason === undefined ? [] : [[name, reason] as const];
+    }),
+  );
+  const yieldMs = ([name]: readonly NodeName[]): number =>
+    name !== undefined && reasons.has(name) ? fenceYieldOf(state, name).yieldMs : 0;
   const forecast = forecastRace({
-    nodes: [...state.config.names.values()],
+    nodes,
     fencer: readFencingConfig(configuration),
     isFencingDisabled: !clusterOption(configuration, 'stonith-enabled'),
     skipsDelays,
     detectMs,
-    isQuorate: (side) => wouldFence(state, side),
+    isQuorate: (side) => wouldFence(state, side, [...reasons.keys()]),
     executorOf: (order, side) => chooseFenceExecutorAmong(state.controller, order, side),
+    yieldMs,
     priorityDelayMs: (target, side) =>
       priorityFencingDelayMs(state.controller, target, atMs, (each) => side.includes(each)),
   });
@@ -51,17 +66,36 @@ export function readNodeFenceRace(
     ...forecast.notes,
     ...(state.qdevice === undefined ? waiverRaceNotes(state.power) : [ARBITRATOR_NOTE]),
     ...(skipsDelays ? [SKIP_NOTE] : []),
+    ...[...reasons].flatMap(([name, reason]) => {
+      const survives = forecast.cuts.some(({ survivors }) => survivors.includes(name));
+      return yieldEffects(state, name, survives).map((effect) => `${name} ${reason}, ${effect}`);
+    }),
   ];
   return { ...forecast, notes, ...(delay && { delay }) };
+}
+
+function yieldEffects(state: NodeMachine, name: NodeName, survives: boolean): readonly string[] {
+  const { qdevice } = state;
+  const plan = fenceYieldOf(state, name);
+  if (plan.yieldMs > 0)
+    return [`so it waits ${formatDuration(milliseconds(plan.yieldMs))} longer before it fences`];
+  if (plan.missingMs > 0) return survives ? [`but ${yieldObstacleText(plan)}`] : [];
+  if (qdevice !== undefined && canYieldVote(qdevice.config))
+    return ['so it reports failed heuristics to the arbitrator in a split'];
+  return [];
 }
 
 function wouldFence(
   { config, qdevice, controller }: NodeMachine,
   side: readonly NodeName[],
+  yielding: readonly NodeName[] = [],
 ): boolean {
   if (clusterOption(controller.store.configuration, 'no-quorum-policy') === 'ignore') return true;
-  const ids = [...config.names].flatMap(([id, name]) => (side.includes(name) ? [id] : []));
-  const hasVote = qdevice !== undefined && wouldWinArbitration(qdevice.config, ids);
+  const idsOf = (names: readonly NodeName[]): readonly NodeId[] =>
+    [...config.names].flatMap(([id, name]) => (names.includes(name) ? [id] : []));
+  const ids = idsOf(side);
+  const hasVote =
+    qdevice !== undefined && wouldWinArbitration(qdevice.config, ids, idsOf(yielding));
   return wouldBeQuorateAfterSplit(config.quorum, ids, hasVote);
 }
 

@@ -67,7 +67,7 @@ function fromQuorum(
       out.push({ kind: 'answer', id: effect.id, answer: quorumRequestAnswer(effect) });
       return;
     case 'device-poll':
-      toQdevice(state, { ...effect, kind: 'membership' }, now, out);
+      toQdevice(state, { ...effect, kind: 'membership', yieldReason: state.yieldReason }, now, out);
       return;
     case 'device-counted':
       toQdevice(state, { ...effect, kind: 'counted' }, now, out);
@@ -204,7 +204,7 @@ function requestFencing(
     toController(state, { kind: 'fence-withdrawn', ids: [id], target, why: REFUSED }, now, out);
     return;
   }
-  const { notes, ...advice } = fencingAdvice(state, target, now);
+  const { notes, ...advice } = fencingAdvice(state, request, now);
   out.push(...notes);
   toFencer(
     state,

@@ -35,6 +35,8 @@ export type NodeMachine = ViewTrust & {
   stagedQdevice: NodeConfig['qdevice'];
   /** What was known about the peer's fencing of this node when both were last members. See vote-order.ts. */
   peerFencing: 'needs-vote' | 'needs-no-vote' | 'may-have-begun';
+  /** Why this node lets its lost peer win, as a clause such as "is in standby". See yielding.ts. */
+  yieldReason: string | undefined;
   readonly controller: ControllerState;
   readonly executor: ExecutorState;
   readonly fencer: FencerState;
@@ -102,6 +104,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     qdevice: config.qdevice && newQdeviceClient(config.qdevice, config.seed),
     stagedQdevice: undefined,
     peerFencing: 'may-have-begun',
+    yieldReason: undefined,
     controller: control,
     executor: executor(config.outputWaitMs),
     fencer: fencer(fencing, config.seed, disk.powerOn),

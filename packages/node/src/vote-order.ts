@@ -31,7 +31,7 @@ export function recordPeerFencing(state: NodeMachine): void {
   else state.peerFencing = isTarget ? 'may-have-begun' : 'needs-vote';
 }
 
-function doesFencingNeedVote({ config, quorum, controller }: NodeMachine): boolean {
+export function doesFencingNeedVote({ config, quorum, controller }: NodeMachine): boolean {
   return (
     config.names.size === 2 &&
     currentPartitionRules(quorum).isExclusive &&

@@ -4,6 +4,7 @@ import {
   type Instant,
   instantAfter,
   milliseconds,
+  type NodeId,
   type NodeName,
 } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
@@ -143,9 +144,7 @@ function waitMs(state: ControllerState, settings: ResumeSettings, ground: Resume
   const { config, store, resume, witness } = state;
   const tokenMs = config.ringTimes?.tokenMs ?? 0;
   const delayMs = Math.max(tokenMs, clusterOption(store.configuration, 'resume-delay'));
-  // Two nodes that start together without a ring must not fence each other together.
-  const stagger = hasLowestId(state) ? 1 : 1.5;
-  if (ground === 'timeout') return Math.ceil(stagger * delayMs);
+  if (ground === 'timeout') return staggered(state, config.self, delayMs);
   if (ground !== 'same-boot') return bootWaitMs(state, settings, delayMs);
   if (
     resume.record?.isLast === true ||
@@ -153,8 +152,19 @@ function waitMs(state: ControllerState, settings: ResumeSettings, ground: Resume
     config.quorumDevice !== undefined
   )
     return tokenMs;
-  // The peer may have begun to fence this node at any time, so the fencing delay cannot decide a race.
-  return tokenMs + Math.ceil(stagger * clusterOption(store.configuration, 'stonith-timeout'));
+  return sameBootWaitMs(state, config.self);
+}
+
+/** The peer may have begun to fence the node at any time, so the fencing delay cannot decide a race. */
+export function sameBootWaitMs(state: ControllerState, node: NodeId): number {
+  const timeoutMs = clusterOption(state.store.configuration, 'stonith-timeout');
+  return (state.config.ringTimes?.tokenMs ?? 0) + staggered(state, node, timeoutMs);
+}
+
+/** Two nodes that start together without a ring must not fence each other together. */
+function staggered(state: ControllerState, node: NodeId, lengthMs: number): number {
+  const stagger = hasLowestId(state, node) ? 1 : 1.5;
+  return Math.ceil(stagger * lengthMs);
 }
 
 /** A peer gets more time if it was stopped on purpose, or if fencing would leave it off. */

@@ -6,7 +6,7 @@
  * 4. The view is agreed.
  */
 import { mergeAttributeSettings, transientNodeAttributesOf } from '@holdfast/attributes';
-import type { Instant, NodeId } from '@holdfast/base';
+import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { formatCibVersion } from '@holdfast/cib';
 import { isCibStored, replicatedCibVersion } from '../store/cib-store.ts';
 import type { ClusterCommandEnvelope, ViewOffer, ReplicaSnapshot, ViewId } from '../commands.ts';
@@ -124,10 +124,11 @@ function hostOffer({
   safeMode,
 }: ControllerState): Pick<
   ViewOffer,
-  'sbd' | 'cores' | 'bootId' | 'containsFaults' | 'safeModeReason'
+  'sbd' | 'cores' | 'bootId' | 'containsFaults' | 'canYield' | 'safeModeReason'
 > {
   return {
     containsFaults: true,
+    canYield: true,
     safeModeReason: safeMode.own?.reason,
     ...(sbd && { sbd }),
     ...(cores !== undefined && { cores }),
@@ -219,9 +220,10 @@ export function agreeOnView(
   recordSafeModeOffers(state, view.offers);
   const { underWay: known } = state.agreement;
   state.agreement = newAgreementState();
-  state.agreement.legacyMembers = view.members
-    .filter((id) => view.offers.get(id)?.containsFaults !== true)
-    .map((id) => nodeNameOf(state, id));
+  const offering = (test: (offer: ViewOffer | undefined) => boolean): readonly NodeName[] =>
+    view.members.filter((id) => test(view.offers.get(id))).map((id) => nodeNameOf(state, id));
+  state.agreement.legacyMembers = offering((offer) => offer?.containsFaults !== true);
+  state.agreement.membersThatCanYield = offering((offer) => offer?.canYield === true);
   eraseHistorySafely(state, () => {
     admitMembers(state, view.offers);
     judgeAbsentNodes(state, view.offers);

@@ -99,6 +99,8 @@ export type RingState = {
 export type AgreementState = {
   /** The members that run 0.3.0 or earlier (`view/older-names.ts`). */
   legacyMembers: readonly NodeName[];
+  /** The members that run 0.6.0 or later (`fencing/yielding.ts`). */
+  membersThatCanYield: readonly NodeName[];
   /**
    * Members that a fencing operation from an earlier view may still power off. Scheduling waits until the operation
    * has finished.
@@ -138,6 +140,7 @@ export function newRingState(): RingState {
 export function newAgreementState(): AgreementState {
   return {
     legacyMembers: [],
+    membersThatCanYield: [],
     fencesInFlight: [],
     expectedFenceEnds: new Set(),
     supersededFences: new Set(),

@@ -17,17 +17,22 @@ import { resourcesOfSet } from '../references.ts';
 import { type Dependency, mandatoryDependencies } from './dependencies.ts';
 import { type ServiceTask, servingParts, taskOfRole } from './parts.ts';
 
-export function intendedStops(
-  cluster: Cluster,
-): (primitive: ClusterResource, task: ServiceTask) => boolean {
+type IsHeld = (primitive: ClusterResource, task: ServiceTask) => boolean;
+
+export function intendedStops(cluster: Cluster): IsHeld {
   if (cluster.options.stopsAll) return () => true;
-  const held = new Set([
+  return heldWithDependents(cluster, [
     ...cluster.resources.flatMap(servingParts).flatMap(heldByOptions),
     ...cluster.cib.configuration.constraints.flatMap((each) =>
       each.kind === 'ticket' ? heldByTicket(cluster, each) : [],
     ),
     ...heldByRules(cluster),
   ]);
+}
+
+/** Extends the tasks that `keysOf` has listed to everything that depends on them. */
+export function heldWithDependents(cluster: Cluster, keys: readonly string[]): IsHeld {
+  const held = new Set(keys);
   const isHeld = (resource: ClusterResource, task: string): boolean =>
     servingParts(resource).some(({ xmlId }) => held.has(`${task} ${xmlId}`));
   const isUnmet = ({ needed: { resources, task }, isAnyEnough = false }: Dependency): boolean =>
@@ -46,7 +51,7 @@ export function intendedStops(
 }
 
 /** A resource that must not start cannot be promoted either. */
-function keysOf(resources: readonly ClusterResource[], task: string): readonly string[] {
+export function keysOf(resources: readonly ClusterResource[], task: string): readonly string[] {
   if (task !== 'start' && task !== 'promote') return [];
   return resources
     .flatMap(servingParts)

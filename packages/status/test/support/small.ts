@@ -14,14 +14,16 @@ const NOW = epochMs(1_700_000_100_000);
 type Parts = {
   readonly properties?: string;
   readonly resources?: string;
+  readonly constraints?: string;
   readonly status?: string;
 };
 
-function cibOf({ properties = '', resources = '', status = '' }: Parts): Cib {
+function cibOf({ properties = '', resources = '', constraints = '', status = '' }: Parts): Cib {
   const text = `<cib have-quorum="true" dc-uuid="1"><configuration>
     <crm_config><cluster_property_set id="s">${properties}</cluster_property_set></crm_config>
     <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
     <resources><primitive id="shot" class="stonith" type="fence_x"/>${resources}</resources>
+    <constraints>${constraints}</constraints>
     </configuration><status>${status}</status></cib>`;
   const read = readCib(text);
   if (!read.ok) throw new Error(JSON.stringify(read.fault));

@@ -141,12 +141,14 @@ export function performEffect(effect: NodeEffect, targets: EffectTargets): void 
   (HANDLERS[effect.kind] as (effect: NodeEffect, targets: EffectTargets) => void)(effect, targets);
 }
 
-/** Releases before 0.4.0 do not set `containsFaults` in their offers, which is how their peers recognize them. */
+/** Removes the fields that an older release does not set in its offers. The daemon and its peers then do without them. */
 function asSentByRelease({ settings }: Daemon, payload: Uint8Array): Uint8Array {
   const protocol = settings.ring.protocol?.newest ?? Infinity;
-  if (!hasMemberBefore({ protocol }, '0.4.0')) return payload;
+  const isLegacy = hasMemberBefore({ protocol }, '0.4.0');
+  if (!isLegacy && settings.neverYields !== true) return payload;
   const text = new TextDecoder().decode(payload);
-  const older = text.replace('"containsFaults":true', '"containsFaults":null');
+  const fields = isLegacy ? /"(containsFaults|canYield)":true/g : /"(canYield)":true/;
+  const older = text.replace(fields, '"$1":null');
   return older === text ? payload : new TextEncoder().encode(older);
 }
 

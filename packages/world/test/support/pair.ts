@@ -27,6 +27,8 @@ export type PairOptions = {
   /** The agent and the parameters of the PDU, other than its host map. By default, a delay protects hatwo. */
   readonly pdu?: Readonly<Record<string, string>>;
   readonly isOwnershipChecked?: boolean;
+  /** The node that behaves like 0.5.0 in a split. */
+  readonly neverYields?: string;
   readonly meterLagMs?: number;
   readonly holdUpMs?: number;
   readonly properties?: Readonly<Record<string, string>>;
@@ -124,6 +126,7 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
       settings: {
         ring: ringConfig(conf.value, self),
         node: nodeMachineSettings(conf.value, self, quorum.value),
+        neverYields: options.neverYields === namesOf(options)[index],
       },
       watchdogMs: (options.fencing ?? 'pdu') === 'pdu' ? undefined : milliseconds(5000),
       sbd: options.fencing === 'sbd' ? SBD_FILE : undefined,

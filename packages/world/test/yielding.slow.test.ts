@@ -1,0 +1,139 @@
+/** Tests that a node of a pair that cannot serve lets its peer win a split, and still fences a peer that hangs. */
+import { assert } from '@holdfast/base';
+import { readNodeFenceRace } from '@holdfast/node';
+import type { Host } from '@holdfast/world';
+import t from 'tap';
+import { type Pair, type PairOptions, simulatedPair } from './support/pair.js';
+
+/** haone wins every split in these designs, unless it yields. */
+const DESIGNS = {
+  pdu: { pdu: { pcmk_delay_base: 'haone:10s' } },
+  sbd: { fencing: 'sbd' },
+  arbitrator: { pdu: { pcmk_delay_base: 'haone:10s' }, hasArbitrator: true, waitsForAll: true },
+  watchdog: { fencing: 'watchdog' },
+} as const satisfies Record<string, PairOptions>;
+
+function set({ world }: Pair, host: Host, name: string, value: string): void {
+  const request = { node: host.name, name, value, lifetime: 'reboot', user: 'root' } as const;
+  host.request(`${name}-${world.now()}`, { kind: 'set-attribute', ...request });
+}
+
+function pairWith(options: PairOptions, ...standbys: readonly ('haone' | 'hatwo')[]): Pair {
+  const properties = { 'resume-policy': 'safe', ...options.properties };
+  const pair = simulatedPair({ level: 'memberships', ...options, properties });
+  for (const name of standbys) set(pair, pair[name], 'standby', 'on');
+  pair.world.run(10_000);
+  return pair;
+}
+
+function forecast({ hatwo: { daemon } }: Pair) {
+  assert(daemon !== undefined, 'the daemon is running');
+  const { cuts, notes } = readNodeFenceRace(daemon.node, 2200, 0);
+  return { survivors: cuts[0]?.survivors.join(), shots: cuts[0]?.shots, notes: notes.join('\n') };
+}
+
+/** Cuts the ring, and returns the predicted survivor, the nodes that went down, and the seconds without `web`. */
+function split(pair: Pair, lengthMs = 600_000): readonly unknown[] {
+  const { world } = pair;
+  const { survivors } = forecast(pair);
+  const victims = new Set<string>();
+  world.on('powered-off', ({ node }) => victims.add(node));
+  world.network.partition([['haone'], ['hatwo']], lengthMs);
+  let downS = 0;
+  for (let second = 0; second < 80; second += 1) {
+    world.run(1000);
+    if (world.hosts.every(({ services }) => !services.running().includes('web'))) downS += 1;
+  }
+  return [survivors, world.violation?.text ?? [...victims].join(), downS];
+}
+
+void t.test('a node in standby does not switch off the serving node', (t) => {
+  for (const [name, design] of Object.entries(DESIGNS))
+    for (const lengthMs of [15_000, 600_000])
+      t.same(split(pairWith(design, 'haone'), lengthMs), ['hatwo', 'haone', 0], name);
+  t.end();
+});
+
+void t.test('the usual winner stays if its peer is in standby, or both are', (t) => {
+  for (const [name, design] of Object.entries(DESIGNS)) {
+    t.same(split(pairWith(design, 'hatwo')), ['haone', 'hatwo', 0], name);
+    t.same(split(pairWith(design, 'haone', 'hatwo')), ['haone', 'hatwo', 80], name);
+  }
+  t.end();
+});
+
+void t.test('a node in standby fences a peer that hangs, and logs why it has waited', (t) => {
+  for (const [name, design] of Object.entries(DESIGNS)) {
+    const pair = pairWith(design, 'haone');
+    const { world, haone, hatwo, runUntil } = pair;
+    hatwo.freeze(600_000);
+    world.run(12_000);
+    set(pair, haone, 'standby', 'off');
+    runUntil('haone takes over', () => haone.services.running().includes('web'));
+    t.equal(world.violation, undefined, name);
+    t.match(world.history.lines().join('\n'), /is in standby, so it (waits \d+ ms|reports failed)/);
+  }
+  t.end();
+});
+
+void t.test(
+  'the forecast has the time of the "off", which leaving standby does not change',
+  (t) => {
+    const pair = pairWith(DESIGNS.pdu, 'haone');
+    const { world, haone, hatwo } = pair;
+    const { shots, notes } = forecast(pair);
+    t.same(
+      shots?.map(({ mostMs }) => mostMs),
+      [32_200, 12_200],
+    );
+    t.match(notes, /haone is in standby, so it waits 30s longer/);
+    const frozenAt = world.now();
+    let tookMs = NaN;
+    world.on('fence-ordered', () => (tookMs ||= world.now() - frozenAt));
+    hatwo.freeze(600_000);
+    world.run(12_000);
+    set(pair, haone, 'standby', 'off');
+    world.run(30_000);
+    t.ok(Math.abs(tookMs - 32_200) < 1000, `"off" is sent after ${tookMs} ms`);
+    t.end();
+  },
+);
+
+void t.test('a node yields while it is still stopping the service', (t) => {
+  const pair = pairWith(DESIGNS.pdu);
+  const { world, haone, hatwo } = pair;
+  world.on('effect', ({ effect }) => {
+    if (effect.kind === 'run' && effect.op.task === 'stop')
+      world.network.partition([['haone'], ['hatwo']]);
+  });
+  set(pair, haone, 'standby', 'on');
+  world.run(40_000);
+  t.same([hatwo.services.running(), haone.services.running()], [['web'], []]);
+  t.end();
+});
+
+void t.test('0.5.0 does not yield, and is not predicted to', (t) => {
+  for (const design of [DESIGNS.pdu, DESIGNS.arbitrator]) {
+    t.has(split(pairWith({ ...design, neverYields: 'haone' }, 'haone')), ['haone', 'hatwo']);
+    t.same(split(pairWith({ ...design, neverYields: 'hatwo' }, 'haone')), ['hatwo', 'haone', 0]);
+  }
+  t.end();
+});
+
+void t.test('a node does not yield if a restarted peer could resume meanwhile', (t) => {
+  const pair = pairWith({ ...DESIGNS.pdu, properties: { 'stonith-timeout': '20s' } }, 'haone');
+  t.match(forecast(pair).notes, /haone is in standby, but .* increase stonith-timeout by 7 s/);
+  t.has(split(pair), ['haone', 'hatwo']);
+  t.end();
+});
+
+void t.test('fencing by hand does not wait', (t) => {
+  const { world, haone, hatwo } = pairWith(DESIGNS.pdu, 'haone');
+  world.network.partition([['haone'], ['hatwo']], 4000);
+  world.run(10_000);
+  t.equal(haone.daemon?.node.yieldReason, 'is in standby');
+  haone.request('fence', { kind: 'fence', node: hatwo.name, action: 'off' });
+  world.run(10_000);
+  t.equal(hatwo.isPowered(), false);
+  t.end();
+});

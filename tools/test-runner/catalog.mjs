@@ -199,6 +199,7 @@ export const SEARCH_STEPS = [
   simulation('--fast --seeds 50 --exercise lease-expiry'),
   simulation('--fast --seeds 50 --exercise lone-starts'),
   simulation('--fast --seeds 100 --exercise short-delays'),
+  simulation('--fast --seeds 100 --exercise yielding'),
   simulation('--fast --seeds 100 --exercise disk-faults'),
   simulation('--fast --seeds 100 --exercise live-migration'),
   turn(5, 'accept -- power-cuts --cuts 20 --plant none --seed SEED'),

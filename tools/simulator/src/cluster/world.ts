@@ -67,6 +67,7 @@ export function worldOf(
         ...settings,
         node: { ...settings.node, canProbeNeighbors: cluster.hasNeighborProbes },
         ring: { ...settings.ring, protocol: { ...RING_PROTOCOL_VERSIONS, newest } },
+        neverYields: cluster.neverYields === NODE_NAMES[index],
       },
       cibFile: isLast && cluster.hasBlankNode === true ? undefined : cibFile,
       watchdogMs: cluster.watchdogMs === undefined ? undefined : milliseconds(cluster.watchdogMs),

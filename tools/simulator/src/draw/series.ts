@@ -8,6 +8,7 @@ import { drawShortDelays } from './short-delays.ts';
 import { drawTechnician } from './technician.ts';
 import { drawTicketMerges } from './tickets.ts';
 import { drawDiskFaults, drawLiveMigration } from './volume.ts';
+import { drawYielding } from './yielding.ts';
 
 type Series = (random: Prng, nodes: number | undefined) => Omit<Scenario, 'seed' | 'level'>;
 
@@ -17,6 +18,7 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['lease-expiry', drawLeaseExpiries],
   ['lone-starts', drawLoneStarts],
   ['short-delays', drawShortDelays],
+  ['yielding', drawYielding],
   ['disk-faults', drawDiskFaults],
   ['live-migration', drawLiveMigration],
   ['advice', drawAdvice],

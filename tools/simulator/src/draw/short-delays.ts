@@ -11,7 +11,7 @@ const EPISODES = 6;
 const LOSS_MS = 20_000;
 
 /** The relays may be half as slow again as in the drills, which is the margin of the derived delay. */
-function drawPair(random: Prng, relayMs: number): ClusterDesign {
+export function drawPair(random: Prng, relayMs: number): ClusterDesign {
   const fencing = pick(random, [
     'shared-pdu',
     'shared-pdu',
@@ -57,7 +57,7 @@ const lateReaction: Episode = (site) => {
   return [...cut(site), { atMs, kind: 'stall', node, forMs: between(random, 0, 1400) }];
 };
 
-const arbitratorOutage: Episode = (site) => {
+export const arbitratorOutage: Episode = (site) => {
   const { random, cluster } = site;
   const timeoutMs = arbitratorTimeoutMs(cluster);
   const outage = (): Step => ({
@@ -76,7 +76,7 @@ const arbitratorOutage: Episode = (site) => {
 };
 
 /** The switch also carries the connections to the arbitrator. */
-const totalOutage: Episode = (site) =>
+export const totalOutage: Episode = (site) =>
   switchReboot(site).flatMap((step) => [
     step,
     ...nodeNames(site.cluster).map((node) => ({
@@ -88,7 +88,7 @@ const totalOutage: Episode = (site) =>
   ]);
 
 /** A node loses the vote just after it has sent "off". Its target may have been unreachable until about then. */
-const changeOfSides: Episode = (site) => {
+export const changeOfSides: Episode = (site) => {
   const { random, cluster, node } = site;
   const kinds = ['crash-daemon', 'cut-from-arbitrator', 'reset-arbitrator-connection'];
   const loss =

@@ -49,6 +49,7 @@ const SCHEMA: JSONSchemaType<MutationEntry> = {
         'lease-expiry',
         'lone-starts',
         'short-delays',
+        'yielding',
         'disk-faults',
         'live-migration',
         'advice',

@@ -22,6 +22,7 @@ import { watchDualFencing, whyOperatorIsNeeded } from '../checks/unattended.ts';
 import { longestFailoverMs } from '../draw/single-failures.ts';
 import { watchStoppedHosts } from '../checks/stopped-hosts.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
+import { YieldingChecker } from '../checks/yielding.ts';
 import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
 import { INSTANCE, INSTANCE_LIMIT } from '../exercises/elements.ts';
@@ -127,9 +128,12 @@ class Run {
     this.fencing = new FencingChecker(world, cluster, waivers);
     this.explained = watchExplanations(world, cluster, this.fencing.requested);
     this.#availability = new AvailabilityChecker(world, cluster);
+    const yielding =
+      cluster.isYieldingChecked === true ? new YieldingChecker(world, cluster) : undefined;
     this.player = new Player(this.stage, (step, node) => {
       this.#idleSince = undefined;
       this.#availability.onStep(step, node);
+      yielding?.onStep(step, node);
     });
     this.#repairs = new Repairs(this.stage, (element) => {
       this.fencing.onManualSwitch(element);
@@ -286,5 +290,5 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchMerges(world, cluster);
   watchDeliveryOrder(world);
   watchLeases(world);
-  if (cluster.isUnattended === true) watchDualFencing(world);
+  if (cluster.isUnattended === true || cluster.isYieldingChecked === true) watchDualFencing(world);
 }

@@ -91,6 +91,8 @@ const CLUSTER = object(
       constraintForm: { enum: CONSTRAINT_FORMS },
       hasBlankNode: FLAG,
       olderProtocol: integer(2, 8),
+      neverYields: NODE,
+      isYieldingChecked: FLAG,
       hasLauncher: FLAG,
       isUnattended: FLAG,
       fenceAgents: { enum: FENCE_AGENT_KINDS },

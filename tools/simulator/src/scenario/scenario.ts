@@ -106,6 +106,10 @@ export type ClusterDesign = {
   readonly hasBlankNode?: boolean;
   /** The newest ring protocol of the last node until it is upgraded, if it runs an older release. */
   readonly olderProtocol?: number;
+  /** The node that behaves like 0.5.0 in a split, whose ring protocol is the current one. */
+  readonly neverYields?: string;
+  /** Whether the survivor of each cut is checked, and that fencing never switches off both nodes. */
+  readonly isYieldingChecked?: boolean;
   readonly hasLauncher?: boolean;
   /** Whether a drill has verified every fencing level, so that a power loss ends the membership timeouts. */
   readonly isDrilled?: boolean;

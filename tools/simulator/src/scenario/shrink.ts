@@ -89,6 +89,7 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'holdUpMs',
     'hasBlankNode',
     'olderProtocol',
+    'neverYields',
     'heuristics',
     'ticketLossPolicy',
   ])

@@ -1,10 +1,12 @@
-/** Faults of a whole site and of its power wiring. They are drawn only for runs without an operator. */
+/** Faults of a whole site and of its power wiring. They are drawn only for runs without an operator, and for `yielding`. */
 import { DEVICE_BEHAVIORS, type World } from '@holdfast/world';
 import type { ClusterDesign } from '../scenario/scenario.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
 
 function siteFault(apply: StepKind['apply']): StepKind {
-  return { weight: 1, suits: ({ isUnattended }: ClusterDesign) => isUnattended === true, apply };
+  const suits = ({ isUnattended, isYieldingChecked }: ClusterDesign): boolean =>
+    isUnattended === true || isYieldingChecked === true;
+  return { weight: 1, suits, apply };
 }
 
 function controllersOf({ hardware }: World): readonly string[] {

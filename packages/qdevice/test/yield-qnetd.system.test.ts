@@ -46,7 +46,7 @@ function startClient(port: number, config: QdeviceClientConfig) {
 for (const algorithm of ['ffsplit', 'lms'] as const)
   void t.test(
     `${algorithm} prefers the node that does not yield`,
-    { skip: missing('corosync-qnetd') },
+    { skip: missing({ packages: ['corosync-qnetd'] }) },
     async (t) => {
       const server = await startQnetd(`${PEERS}/usr/bin/corosync-qnetd`);
       const start = (id: number) =>

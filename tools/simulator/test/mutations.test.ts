@@ -28,6 +28,7 @@ const AREAS = [
   'views',
   'volumes',
   'watchdog',
+  'yielding',
 ];
 const EDIT = { file: 'packages/quorum/dist/votes.js', find: 'aa', replace: '$&' };
 const ENTRY = { name: 'example', change: 'A bug.', harm: 'Data is lost.', edits: [EDIT] };

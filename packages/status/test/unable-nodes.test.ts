@@ -55,6 +55,7 @@ void t.test('the state of a node can keep every service off it', (t) => {
 
 void t.test('a service that the node still provides counts only if it has to stay', (t) => {
   t.equal(why({ own: STANDBY, ran: RUNS }), 'is in standby');
+  t.equal(why({ own: { ...STANDBY, '#hold-web': 'address-conflict' }, ran: RUNS }), undefined);
   t.equal(why({ own: STANDBY, peer: STANDBY, ran: RUNS }), undefined);
   t.equal(why({ own: { maintenance: 'true' }, ran: RUNS }), undefined);
   const resources = dummy('web', meta('web', 'is-managed', 'false'));

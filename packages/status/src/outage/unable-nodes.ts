@@ -16,6 +16,7 @@ import {
   linkedResources,
   tiedResources,
 } from '../service/addresses.ts';
+import { resourceHolds } from '../service/holds.ts';
 import { isProgram } from '../service/parts.ts';
 import { heldWithDependents, intendedStops, keysOf } from './intended-stops.ts';
 import { type ServiceTask, servingParts } from './parts.ts';
@@ -28,6 +29,7 @@ export function isUnableToServe(cluster: Cluster, name: NodeName): boolean {
   if (node === undefined) return false;
   const services = wantedServices(cluster);
   if (services.length === 0 || !services.every(barredOn(cluster, node))) return false;
+  if (resourceHolds(cluster).some((hold) => hold.node === node)) return false;
   const others = cluster.nodes
     .filter((each) => each !== node)
     .map((each) => barredOn(cluster, each));

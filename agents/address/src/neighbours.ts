@@ -1,10 +1,7 @@
-/**
- * Detects duplicate addresses and announces addresses with ARP and IPv6 neighbor advertisements. Node.js has no raw
- * sockets, so this module uses Perl, which is installed on every Debian system and supports raw sockets with a core
- * module.
- */
+/** Detects duplicate addresses and announces addresses with ARP and IPv6 neighbor advertisements. */
 import { isIPv6 } from 'node:net';
 import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfast/agent';
+import { NEIGHBOR_SCRIPT } from '@holdfast/base';
 import { findInterface, type HostNetwork } from './host-addresses.ts';
 
 export type ConflictCheck =
@@ -17,21 +14,9 @@ type NeighbourPlace = {
   readonly nic: string;
 };
 
-/**
- * Code shared by both Perl scripts. The numbers are Linux constants for socket families, types and options, and the
- * ARP and ICMPv6 message types. Clients wait for these scripts, so they avoid two delays of about 10 ms: loading the
- * Socket module, and binding a packet socket that is already receiving.
- */
-const SHARED = `
-my ($ip, $index, $mac, $count, $ms, @local) = @ARGV;
-die "only Ethernet interfaces are supported\\n" if length $mac != 17;
-sub ipv6 { require Socket; Socket::inet_pton(10, $_[0]) }
-my $target = $ip =~ /:/ ? ipv6($ip) : pack 'C4', split /[.]/, $ip;
-my $own = pack 'H12', $mac =~ tr/://dr;
-sub arp { my ($kind, $sender) = @_; "\\xff" x 6 . $own . pack('nnnCCn', 0x806, 1, 0x800, 6, 4, $kind) . $own . $sender . "\\0" x 6 . $target }
-sub link_socket {
-  socket(S, 17, 3, 0) && bind(S, pack 'SnlSCCa8', 17, 0x806, $index, 0, 0, 0, '') or die "$!\\n";
-}
+const SHARED = `${NEIGHBOR_SCRIPT}
+my ($ip, $count, $ms, @local) = @ARGV;
+my $target = packed($ip);
 `;
 
 /**
@@ -41,33 +26,27 @@ sub link_socket {
 const PROBE = `${SHARED}
 link_socket();
 for (1 .. $count) {
-  send(S, arp(1, "\\0" x 4), 0) or die "$!\\n";
-  my $left = $ms / 1000 / $count;
-  while ($left > 0) {
-    vec(my $ready = '', fileno(S), 1) = 1;
-    (my $found, $left) = select($ready, undef, undef, $left);
-    last unless $found > 0 && defined recv(S, my $frame, 1500, 0);
-    my ($sender, $its) = (substr($frame, 22, 6), substr($frame, 28, 4));
-    $sender = join ':', unpack '(H2)6', $sender;
-    next if $its ne $target || grep { $_ eq $sender } @local;
+  transmit(arp(1, "\\0" x 4, $target));
+  receive($ms / 1000 / $count, sub {
+    my $sender = mac_text(substr $_[0], 22, 6);
+    return 0 if substr($_[0], 28, 4) ne $target || grep { $_ eq $sender } @local;
     print $sender;
     exit 3;
-  }
+  });
 }`;
 
 const ANNOUNCE = `${SHARED}
 my ($place, @frames);
 if ($ip =~ /:/) {
-  socket(S, 10, 3, 58) && setsockopt(S, 41, 18, pack 'i', 255) && setsockopt(S, 41, 17, pack 'i', $index)
-    && bind(S, pack 'SnNa16L', 10, 0, 0, $target, $index) or die "$!\\n";
-  $place = pack 'SnNa16L', 10, 0, 0, ipv6('ff02::1'), $index;
+  ipv6_socket($target);
+  $place = ipv6_place(packed('ff02::1'));
   @frames = (pack('CCnN', 136, 0, 0, 0x20000000) . $target . "\\2\\1" . $own);
 } else {
   link_socket();
-  @frames = (arp(1, $target), arp(2, $target));
+  @frames = (arp(1, $target, $target), arp(2, $target, $target));
 }
 for (1 .. $count) {
-  for (@frames) { defined($place ? send(S, $_, 0, $place) : send(S, $_, 0)) or die "$!\\n" }
+  transmit($_, $place) for @frames;
   select(undef, undef, undef, $ms / 1000 / $count) if $_ < $count;
 }`;
 
@@ -129,5 +108,5 @@ function runScript(
   [script, ...values]: readonly [string, ...(number | string)[]],
 ): Promise<Ran> {
   const { index = 0, hardwareAddress = '' } = findInterface(network, nic) ?? {};
-  return run(['perl', '-e', script, ip, String(index), hardwareAddress, ...values.map(String)]);
+  return run(['perl', '-e', script, String(index), hardwareAddress, ip, ...values.map(String)]);
 }

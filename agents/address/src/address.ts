@@ -29,7 +29,7 @@ import {
   readRecord,
   storeRecord,
 } from './record.ts';
-import { findSubnetError } from './subnet.ts';
+import { describeMissingSubnet, findSubnetError } from './subnet.ts';
 
 export type AddressSettings = AddressPlace & {
   /** Duration of the check for a duplicate address; 0 disables the check. */
@@ -110,11 +110,7 @@ export async function startAddress(context: Context, settings: AddressSettings):
     return failed(
       `${ip} is already configured on ${stray.nic} of this node; remove it, or set nic=${stray.nic}`,
     );
-  if (nic === undefined)
-    return failed(
-      `no interface on this node is in the subnet of ${ip}; set nic and cidr_netmask`,
-      OCF.notInstalled,
-    );
+  if (nic === undefined) return failed(describeMissingSubnet(network, ip), OCF.notInstalled);
   if (findInterface(network, nic) === undefined)
     return failed(`interface ${nic} does not exist on this node`, OCF.notInstalled);
   if (settings.watchesLink && !(await waitForLink(context, nic)))

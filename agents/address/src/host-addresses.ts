@@ -27,6 +27,8 @@ export type HostInterface = {
   readonly hardwareAddress: string;
   /** False for loopback, tunnels and other links without ARP or neighbor discovery. */
   readonly hasNeighbours: boolean;
+  /** The interface is enabled, but has no carrier. */
+  readonly isUnplugged: boolean;
 };
 
 export type HostNetwork = {
@@ -67,6 +69,7 @@ export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
       index: ifindex,
       hardwareAddress: address,
       hasNeighbours: !flags.includes('NOARP') && !flags.includes('LOOPBACK'),
+      isUnplugged: flags.includes('NO-CARRIER'),
     })),
     addresses: links.flatMap(({ ifname: nic = '', addr_info: entries = [] }) =>
       entries.flatMap(({ local, address: peer, prefixlen: prefix, ...flags }) =>

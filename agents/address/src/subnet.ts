@@ -1,4 +1,4 @@
-/** Rejects the two addresses of an IPv4 subnet that no host may use. */
+/** Explains why an address does not fit the node's subnets. */
 import { isIPv4 } from 'node:net';
 import { addressesInSubnetOf, type HostNetwork } from './host-addresses.ts';
 import type { AddressPlace } from './ownership.ts';
@@ -27,4 +27,15 @@ export function findSubnetError(
     return `ip=${ip} is the ${role} address of ${base}/${length}; choose an unused address in the subnet`;
   }
   return undefined;
+}
+
+/** A network manager assigns no address to an interface without a link, so the configuration may be correct. */
+export function describeMissingSubnet({ interfaces, addresses }: HostNetwork, ip: string): string {
+  const waiting = interfaces
+    .filter(({ isUnplugged }) => isUnplugged)
+    .map(({ name }) => name)
+    .filter((name) => addresses.every((each) => each.nic !== name || each.ip.startsWith('fe80:')));
+  const cable =
+    waiting.length === 0 ? '' : `restore the link of ${waiting.slice(0, 4).join(' or ')}, or `;
+  return `no interface on this node is in the subnet of ${ip}; ${cable}set nic and cidr_netmask`;
 }

@@ -6,7 +6,7 @@ import { servedPair } from './support/served-pair.ts';
 
 const PINNED = { constraints: locationXml('site', 'a', 'INFINITY') };
 
-/** A script lists the unplugged nodes and a duration in milliseconds for each period. */
+/** A script lists the unplugged nodes and a duration in milliseconds for each period. A capital is a wrong VLAN. */
 const ROWS = [
   ['a pulled cable', 'a:800', 'ab'],
   ['a repaired cable', 'a:800 :30000', 'ab'],
@@ -26,6 +26,15 @@ const ROWS = [
     'aa',
     { constraints: locationXml('web', 'b', '-INFINITY') },
   ],
+  ['a wrong VLAN', 'A:8000 A:8000 A:8000', 'ab'],
+  ["the standby's wrong VLAN", 'B:8000 B:8000 B:8000', 'a'],
+  [
+    'a preferred node that is replugged in the wrong VLAN',
+    'A:12000 A:12000 a:800 A:60000',
+    'ab',
+    PINNED,
+  ],
+  ['a preferred node whose VLAN is repaired', 'A:12000 A:12000 :40000', 'aba', PINNED],
   ['follow-link=false', 'a:5000', 'a', { meta: { 'follow-link': 'false' } }],
 ] as const;
 
@@ -34,7 +43,9 @@ for (const [title, script, starts, site] of ROWS)
     const pair = servedPair(site);
     for (const [nodes = '', ms] of script.split(' ').map((step) => step.split(':'))) {
       pair.unplugged.clear();
-      for (const node of nodes) pair.unplugged.add(node);
+      pair.misplaced.clear();
+      for (const node of nodes)
+        (/[a-z]/.test(node) ? pair.unplugged : pair.misplaced).add(node.toLowerCase());
       pair.pass(Number(ms));
     }
     t.same([pair.starts, pair.isRunning], [starts, true]);

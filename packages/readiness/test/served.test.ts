@@ -2,6 +2,7 @@ import t from 'tap';
 import { forecastFailover, type ServiceCheckFacts } from '@holdfast/readiness';
 import type { ServiceCheckRecord } from '@holdfast/recovery';
 import { readClusterStatus } from '@holdfast/status';
+import { clientLinkFindings } from '#src/findings/client-links.js';
 import { serviceCheckFindings } from '#src/findings/service-checks.js';
 import { settledCluster } from './support/settled.ts';
 
@@ -113,6 +114,49 @@ void t.test('a failover is not ready while another host uses the address', (t) =
   t.same(forecastFailover(input).causes, []);
   t.match(forecastFailover({ ...input, warnings }).causes, [
     { code: 'agent-warning', text: `ip on a reports: ${message}` },
+  ]);
+  t.end();
+});
+
+void t.test('nodes that cannot reach each other are reported with the evidence', (t) => {
+  const failing = { ...UNEVENTFUL, node: 'b', resource: 'web', isPassing: false, failure: null };
+  const findings = (node: string, value: string, clientFailure: string | null, meta = '') => {
+    const { cib, now } = settledCluster(
+      ['a', 'b'],
+      [
+        'property stonith-enabled=false',
+        'primitive ip ocf:holdfast:address params ip=192.0.2.10',
+        'primitive web systemd:nginx',
+        `group site ip web meta ${CHECKED} ${meta}`,
+      ],
+    );
+    const found = readClusterStatus(cib, now);
+    const attributes = found.nodeByName.get(node)?.attributes as Map<string, string>;
+    attributes
+      .set('#link-ip', value.includes('gateway') ? 'up' : 'down')
+      .set('#separated-ip', value);
+    const records = [{ ...failing, clientFailure }];
+    return [
+      ...clientLinkFindings(found),
+      ...serviceCheckFindings(found, { records, rehearsed }),
+    ].map(({ impact, text }) => `${impact}: ${text}`);
+  };
+  t.same(findings('a', '192.0.2.254', null), [
+    'down: a has no link for ip (the gateway 192.0.2.254 responds to b, but not to a), so clients cannot reach it',
+  ]);
+  t.same(findings('b', '192.0.2.254', 'timeout'), [
+    'no-failover: b has no link for ip (the gateway 192.0.2.254 responds to a, but not to b)',
+  ]);
+  for (const failure of [null, 'timeout'])
+    t.matchOnly(findings('b', 'no-gateway', failure), [
+      /^no-failover: b cannot reach a .* no gateway responds/,
+    ]);
+  t.same(findings('b', 'has-gateway', null), [], 'isolated ports are not a fault');
+  t.matchOnly(findings('b', 'has-gateway', 'timeout'), [
+    /^no-failover: .* does not tell them apart/,
+  ]);
+  t.matchOnly(findings('b', 'no-gateway', 'timeout', 'harmless-warnings=service-unreachable'), [
+    /b cannot use web over the client network/,
   ]);
   t.end();
 });

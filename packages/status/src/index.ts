@@ -153,9 +153,14 @@ export {
   clientLinkState,
   floatingAddresses,
   followsLink,
+  formatSeparation,
   isAddressAgent,
+  isLinkedAgent,
   isUsableClientLink,
   linkedResources,
+  type Separation,
+  SEPARATION_PREFIX,
+  separationOf,
   tiedResources,
 } from './service/addresses.ts';
 export type { HoldReason, ResourceHold } from './model/node-and-resource.ts';

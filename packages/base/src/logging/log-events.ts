@@ -111,7 +111,7 @@ export const LOG_EVENTS = {
     'operation-timed-out': 'An operation has exceeded its timeout.',
     'will-not-die': 'The process of an operation was killed but has not exited.',
     'client-link':
-      'The interface of a floating address has lost or regained its link, or cannot be watched.',
+      'The interface of a floating address has lost or regained its link or its gateway, or cannot be watched.',
     'service-check':
       'The service check of a resource has failed, or has not passed since its start.',
     'process-exited': 'A process of a resource has exited, so its monitor is run early.',

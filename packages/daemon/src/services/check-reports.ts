@@ -1,4 +1,5 @@
-/** Reads the members' reports of their service checks. */
+/** Reads the members' reports of their service checks and client networks. */
+import { isIP } from 'node:net';
 import { CHECK_NOTICES } from '@holdfast/base';
 import type { NodeMachine } from '@holdfast/node';
 import type { ServiceCheckFacts } from '@holdfast/readiness';
@@ -11,6 +12,7 @@ import {
 } from '../members/report-values.ts';
 import { readMemberReports } from '../members/reports.ts';
 import { isNewerRecord, readRehearsalRecord } from '../rehearsal/record.ts';
+import type { NetworkReport } from './gateway-decision.ts';
 
 export function serviceCheckRecords(
   machine: NodeMachine,
@@ -53,4 +55,29 @@ export function serviceCheckFacts(
       readRehearsalRecord({}),
     );
   return { records: serviceCheckRecords(machine, members), rehearsed: checked };
+}
+
+export function networkReports(
+  machine: NodeMachine,
+  members: readonly string[],
+): readonly NetworkReport[] {
+  const reports = readMemberReports(machine, 'networks');
+  return members.flatMap((node) =>
+    reportEntries(reports.get(node)).map((entry) => ({
+      node,
+      addresses: reportTexts(entry['addresses']).filter(isIP),
+      macs: reportTexts(entry['macs']),
+      gateways: reportTexts(entry['gateways']).filter(isIP),
+      advertised: reportTexts(entry['advertised']).filter(isIP),
+      unreached: reportTexts(entry['unreached']),
+      gateway: reportText(entry['gateway']) || null,
+      hasEcho: entry['hasEcho'] === true,
+      confirmations: reportTime(entry['confirmations']) ?? 0,
+      isCutOff: entry['isCutOff'] === true,
+    })),
+  );
+}
+
+function reportTexts(value: unknown): readonly string[] {
+  return Array.isArray(value) ? value.map(reportText) : [];
 }

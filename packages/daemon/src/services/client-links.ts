@@ -1,5 +1,5 @@
 /** Publishes the state of this node's link for each floating address and guest. The scheduler acts on it. */
-import { note, type Note } from '@holdfast/base';
+import { note } from '@holdfast/base';
 import {
   addressParameters,
   CLIENT_LINK_PREFIX,
@@ -9,39 +9,59 @@ import {
   type ClusterNode,
   type ClusterResource,
   floatingAddresses,
+  formatSeparation,
   isAddressAgent,
+  isUsableClientLink,
   linkedResources,
+  type Separation,
+  SEPARATION_PREFIX,
 } from '@holdfast/status';
-import {
-  type HostInterface,
-  type LinkObservation,
-  observeGuestLink,
-  observeLink,
-} from './interfaces.ts';
-import { LinkHistory } from './link-state.ts';
+import type { NetworkReport } from './gateway-decision.ts';
+import type { HostInterface, LinkObservation } from './interfaces.ts';
+import { type LinkCondition, LinkHistory } from './link-state.ts';
+import { type NetworkDrivers, NetworkWatch } from './network-watch.ts';
+import { observeResourceNetwork, type ResourceNetwork } from './resource-network.ts';
+import { retriableStart, StartRetry } from './start-retry.ts';
 
-type Drivers = {
+type Drivers = NetworkDrivers & {
   readonly setAttribute: (name: string, value: string | null) => void;
   readonly runMonitor: (resource: string) => void;
+  /** Clears the failed start of a resource on this node. */
+  readonly retryStart: (resource: string) => void;
   /** Returns the interfaces of this host to which a guest is attached. */
   readonly guestNics: (resource: string) => readonly string[];
-  readonly log: (entry: Note) => void;
 };
 
 type Situation = {
   readonly cluster: Cluster;
   readonly self: ClusterNode;
   readonly interfaces: readonly HostInterface[];
+  /** The reports of the other members. */
+  readonly reports: readonly NetworkReport[];
   readonly now: number;
+};
+
+type Review = {
+  /** True if a link is changing, so that the next review is due soon. */
+  readonly isChanging: boolean;
+  readonly reports: readonly NetworkReport[];
 };
 
 type Watched = {
   readonly place: string;
   readonly history: LinkHistory;
+  readonly retry: StartRetry;
   interfaces?: readonly HostInterface[];
-  seen?: LinkObservation | undefined;
+  seen?: ResourceNetwork;
+  condition: LinkCondition;
   hasReturned?: boolean;
   monitoredAt: number;
+};
+
+type Verdict = {
+  readonly state: ClientLinkState | undefined;
+  readonly separation?: Separation | undefined;
+  readonly isChanging?: boolean;
 };
 
 /** A program that keeps removing the address must not make its monitor run in a loop. */
@@ -51,93 +71,119 @@ const CONDITIONS = {
   up: 'is usable again',
   'no-link': 'has no link',
   'no-subnet': "has lost the node's own address",
+  'cut-off': 'reaches no other node, and only other nodes reach the gateway',
 } as const;
 
 export class ClientLinks {
   readonly #drivers: Drivers;
-  readonly #watched = new Map<string, Watched>();
+  readonly #networks: NetworkWatch;
+  #watched = new Map<string, Watched>();
 
   constructor(drivers: Drivers) {
     this.#drivers = drivers;
+    this.#networks = new NetworkWatch(drivers);
   }
 
-  /** Returns true if a link is changing, so that the next review is due soon. */
-  review(situation: Situation): boolean {
+  review(situation: Situation): Review {
     const { cluster, self } = situation;
     const addresses = floatingAddresses(cluster.resources);
     const floating = addresses.map((each) => addressParameters(cluster, each, self).ip);
-    const states = new Map(
-      linkedResources(cluster.resources).map((each) => [
-        `${CLIENT_LINK_PREFIX}${each.xmlId}`,
-        this.#stateOf(each, situation, floating),
-      ]),
+    const all = linkedResources(cluster.resources).map(
+      (resource) => [resource, this.#observe(resource, situation, floating)] as const,
     );
-    for (const id of this.#watched.keys())
-      if (!states.has(`${CLIENT_LINK_PREFIX}${id}`)) this.#watched.delete(id);
-    for (const name of new Set([...states.keys(), ...self.attributes.keys()]))
-      if (name.startsWith(CLIENT_LINK_PREFIX) && states.get(name) !== self.attributes.get(name))
-        this.#drivers.setAttribute(name, states.get(name) ?? null);
-    return [...this.#watched].some(([id, { seen }]) => {
-      const state = states.get(`${CLIENT_LINK_PREFIX}${id}`);
-      return state === 'unsettled' || (state === 'down' && seen?.condition === 'up');
-    });
+    this.#watched = new Map(all.map(([{ xmlId }, watched]) => [xmlId, watched]));
+    const networks = all.flatMap(([, { seen }]) => seen?.networks ?? []);
+    const reports = this.#networks.review({ ...situation, self: self.name, networks, floating });
+    const wanted = new Map<string, string | undefined>();
+    let isChanging = false;
+    for (const [resource, watched] of all) {
+      this.#retryIfDue(resource, watched, situation);
+      const { state, separation, ...verdict } = this.#judge(resource, watched, situation);
+      wanted.set(
+        `${SEPARATION_PREFIX}${resource.xmlId}`,
+        separation && formatSeparation(separation),
+      );
+      wanted.set(`${CLIENT_LINK_PREFIX}${resource.xmlId}`, state);
+      isChanging ||= verdict.isChanging === true;
+    }
+    for (const name of new Set([...wanted.keys(), ...self.attributes.keys()]))
+      if (isLinkAttribute(name) && wanted.get(name) !== self.attributes.get(name))
+        this.#drivers.setAttribute(name, wanted.get(name) ?? null);
+    return { isChanging, reports };
   }
 
-  #stateOf(
-    address: ClusterResource,
-    situation: Situation,
+  #observe(
+    resource: ClusterResource,
+    { cluster, self, interfaces }: Situation,
     floating: readonly string[],
-  ): ClientLinkState | undefined {
-    const { cluster, self, interfaces, now } = situation;
-    const parameters = addressParameters(cluster, address, self);
-    const nics = this.#drivers.guestNics(address.xmlId);
-    const watched = this.#watch(address.xmlId, JSON.stringify([parameters, nics]));
+  ): Watched {
+    const { agent, xmlId } = resource;
+    const guestNics = isAddressAgent(agent) ? undefined : this.#drivers.guestNics(xmlId);
+    const parameters = { ...addressParameters(cluster, resource, self), guestNics };
+    const place = JSON.stringify(parameters);
+    const known = this.#watched.get(xmlId);
+    const watched = known?.place === place ? known : newWatch(place);
     if (watched.interfaces !== interfaces) {
       watched.interfaces = interfaces;
-      const place = { ...parameters, floating, subnetNic: watched.seen?.subnetNic };
-      const seen = isAddressAgent(address.agent)
-        ? observeLink(interfaces, place)
-        : observeGuestLink(interfaces, nics, watched.seen);
-      this.#record(address.xmlId, watched, seen);
+      watched.seen = observeResourceNetwork(interfaces, { ...parameters, floating }, watched.seen);
     }
-    if (watched.seen === undefined) return undefined;
-    if (isRestorable(address) && address.active.includes(self))
-      this.#tend(address.xmlId, watched, now);
-    const peers = cluster.nodes
-      .filter((node) => node !== self)
-      .map((node) => clientLinkState(address, node));
-    const { condition } = watched.seen;
-    return watched.history.next(
-      { condition, peers, published: clientLinkState(address, self) },
-      now,
-    );
-  }
-
-  #watch(id: string, place: string): Watched {
-    const known = this.#watched.get(id);
-    if (known?.place === place) return known;
-    const watched = { place, history: new LinkHistory(), monitoredAt: -Infinity };
-    this.#watched.set(id, watched);
     return watched;
   }
 
-  #record(resource: string, watched: Watched, seen: LinkObservation | undefined): void {
-    const before = watched.seen?.condition ?? 'up';
-    watched.seen = seen;
-    if (seen === undefined || seen.condition === before) return;
-    watched.hasReturned = seen.condition === 'up';
-    const text = `${seen.nic}, the interface for ${resource}, ${CONDITIONS[seen.condition]}`;
+  #judge(resource: ClusterResource, watched: Watched, situation: Situation): Verdict {
+    const { cluster, self, now } = situation;
+    if (watched.seen?.link === undefined) return { state: undefined };
+    const { link, networks } = watched.seen;
+    const verdict = this.#networks.verdictOn(networks, now);
+    const separation = link.condition === 'up' ? verdict.separation : undefined;
+    this.#record(resource.xmlId, watched, link, separation);
+    const { condition } = watched;
+    const isHere = resource.active.includes(self);
+    if (isRestorable(resource) && isHere) this.#tend(resource.xmlId, watched, now);
+    const peers = cluster.nodes
+      .filter((node) => node !== self)
+      .map((node) => clientLinkState(resource, node));
+    const published = clientLinkState(resource, self);
+    const state = watched.history.next({ condition, peers, published }, now);
+    // A service must not come to a node that may be cut off.
+    const isAvoided = verdict.isInDoubt && isUsableClientLink(state) && !isHere;
+    const isChanging = state === 'unsettled' || (state === 'down' && condition === 'up');
+    return { state: isAvoided ? 'unsettled' : state, separation, isChanging };
+  }
+
+  #record(
+    resource: string,
+    watched: Watched,
+    link: LinkObservation,
+    separation: Separation | undefined,
+  ): void {
+    const isCutOff = separation?.kind === 'cut-off';
+    const condition = isCutOff ? 'cut-off' : link.condition;
+    if (condition === watched.condition) return;
+    watched.condition = condition;
+    watched.hasReturned = condition === 'up';
+    const gateway = isCutOff ? ` ${separation.gateway}` : '';
+    const text = `${link.nic}, the interface for ${resource}, ${CONDITIONS[condition]}${gateway}`;
     this.#drivers.log(
       note(watched.hasReturned ? 'notice' : 'warning', 'client-link', text, { resource }),
     );
   }
 
+  #retryIfDue(resource: ClusterResource, { retry, seen }: Watched, situation: Situation): void {
+    const { cluster, self, now } = situation;
+    if (!retry.next(seen?.prerequisites, retriableStart(cluster, resource, self), now)) return;
+    const text = `the network for ${resource.xmlId} has become available; clearing its failed start on this node`;
+    this.#drivers.log(note('notice', 'client-link', text, { resource: resource.xmlId }));
+    this.#drivers.retryStart(resource.xmlId);
+  }
+
   /** The monitor adds a missing address again, and announces it after the link has returned. */
   #tend(resource: string, watched: Watched, now: number): void {
-    const { seen, hasReturned = false, monitoredAt } = watched;
+    const { hasReturned = false, monitoredAt } = watched;
+    const link = watched.seen?.link;
     if (
-      seen?.condition !== 'up' ||
-      (seen.hasAddress && !hasReturned) ||
+      watched.condition !== 'up' ||
+      (link?.hasAddress !== false && !hasReturned) ||
       now - monitoredAt < MONITOR_PAUSE_MS
     )
       return;
@@ -150,4 +196,13 @@ export class ClientLinks {
 /** An administrator may move an unmanaged address by hand. */
 export function isRestorable({ agent, isManaged, isFailed }: ClusterResource): boolean {
   return agent?.provider === 'holdfast' && isAddressAgent(agent) && isManaged && !isFailed;
+}
+
+function newWatch(place: string): Watched {
+  const [history, retry] = [new LinkHistory(), new StartRetry()];
+  return { place, history, retry, condition: 'up', monitoredAt: -Infinity };
+}
+
+function isLinkAttribute(name: string): boolean {
+  return name.startsWith(CLIENT_LINK_PREFIX) || name.startsWith(SEPARATION_PREFIX);
 }

@@ -1,9 +1,9 @@
 /** Reads the host's interfaces whenever the kernel reports that a link or an address has changed. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { errorMessage, monotonicNow } from '@holdfast/base';
 import type { HostInterface } from './interfaces.ts';
+import { readNetworkJson } from './network-tools.ts';
 
 /**
  * Subscribes to the netlink groups for links, IPv4 addresses and IPv6 addresses, and prints a line at first and for each
@@ -19,10 +19,8 @@ while (print "\\n") {
   recv(S, my $event, 1, 0);
 }`;
 
-const PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
 /** Limits the cost on a host whose containers keep adding interfaces. */
 const PAUSE_MS = 100;
-const READ_MS_MAX = 10_000;
 const RESTART_MS = 60_000;
 
 type Listener = {
@@ -83,14 +81,8 @@ export class InterfaceWatch {
   }
 
   async #read(): Promise<readonly HostInterface[]> {
-    const options = { env: { PATH }, timeout: READ_MS_MAX, maxBuffer: 2 ** 26 };
     try {
-      const { stdout } = await promisify(execFile)(
-        'ip',
-        ['-json', '-details', 'address', 'show'],
-        options,
-      );
-      return JSON.parse(stdout) as readonly HostInterface[];
+      return await readNetworkJson<HostInterface>('ip', '-details', 'address', 'show');
     } catch (cause) {
       if (this.interfaces?.length !== 0)
         this.#listener.onError(

@@ -4,6 +4,9 @@ import { BlockList, isIP } from 'node:net';
 /** An entry of `ip -json -details address show`. */
 export type HostInterface = {
   readonly ifname: string;
+  readonly ifindex?: number;
+  /** The MAC address. */
+  readonly address?: string;
   readonly flags?: readonly string[];
   /** The bond or bridge to which the interface belongs. */
   readonly master?: string;
@@ -14,7 +17,13 @@ export type HostInterface = {
     readonly info_slave_kind?: string;
     readonly info_slave_data?: { readonly state?: string };
   };
-  readonly addr_info?: readonly { readonly local?: string; readonly prefixlen?: number }[];
+  readonly addr_info?: readonly {
+    readonly local?: string;
+    readonly prefixlen?: number;
+    readonly scope?: string;
+    readonly tentative?: boolean;
+    readonly temporary?: boolean;
+  }[];
 };
 
 export type LinkObservation = {
@@ -95,32 +104,46 @@ function interfacesInSubnet(
 }
 
 /** Without a prefix, this compares two addresses, however they are spelled. */
-function contains(network: string, prefix: number | undefined, ip: string): boolean {
+export function contains(network: string, prefix: number | undefined, ip: string): boolean {
   const version = isIP(ip);
   if (version === 0 || version !== isIP(network)) return false;
-  if (version === 4 && (prefix ?? 32) === 32) return network === ip;
-  const [list, family] = [new BlockList(), version === 4 ? 'ipv4' : 'ipv6'] as const;
-  list.addSubnet(network, prefix ?? 128, family);
-  return list.check(ip, family);
+  if (version === 4) return ipv4Subnet(network, prefix) === ipv4Subnet(ip, prefix);
+  const list = new BlockList();
+  list.addSubnet(network, prefix ?? 128, 'ipv6');
+  return list.check(ip, 'ipv6');
+}
+
+function ipv4Subnet(ip: string, prefix = 32): number {
+  const value = ip.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0);
+  return Math.floor(value / 2 ** (32 - prefix));
 }
 
 /**
  * The carrier of an interface is not enough: a bridge keeps it as long as a guest is attached, and so does a bond that
  * does not monitor its ports.
  */
-function hasLink(
-  all: readonly HostInterface[],
-  { ifname, flags = [], link, linkinfo }: HostInterface,
-): boolean {
+export function hasLink(all: readonly HostInterface[], nic: HostInterface): boolean {
+  const { flags = [] } = nic;
   if (!flags.includes('LOWER_UP') || flags.includes('NO-CARRIER')) return false;
-  const hasParent = /^(vlan|macvlan|ipvlan|macsec)$/.test(linkinfo?.info_kind ?? '');
-  const lower = all.filter((each) =>
-    hasParent ? each.ifname === link : each.master === ifname && !isGuestPort(each),
-  );
+  const lower = lowerInterfaces(all, nic);
   return (
     lower.length === 0 ||
-    lower.some((each) => (hasParent || isForwarding(each)) && hasLink(all, each))
+    lower.some((each) => (hasParent(nic) || isForwarding(each)) && hasLink(all, each))
   );
+}
+
+/** Returns the parent of a VLAN or a similar interface, or the uplinks of a bond or a bridge. */
+export function lowerInterfaces(
+  all: readonly HostInterface[],
+  nic: HostInterface,
+): readonly HostInterface[] {
+  return all.filter((each) =>
+    hasParent(nic) ? each.ifname === nic.link : each.master === nic.ifname && !isGuestPort(each),
+  );
+}
+
+function hasParent({ linkinfo }: HostInterface): boolean {
+  return /^(vlan|macvlan|ipvlan|macsec)$/.test(linkinfo?.info_kind ?? '');
 }
 
 function isForwarding({ linkinfo }: HostInterface): boolean {
@@ -128,7 +151,7 @@ function isForwarding({ linkinfo }: HostInterface): boolean {
 }
 
 /** If the node is itself a container, its uplink is a veth interface too, which only the name tells apart. */
-function isGuestPort({ ifname, linkinfo }: HostInterface): boolean {
+export function isGuestPort({ ifname, linkinfo }: HostInterface): boolean {
   if (linkinfo?.info_slave_kind !== 'bridge') return false;
   const kind = linkinfo.info_kind;
   if (kind === 'veth') return !/^(eth|en|host)/.test(ifname);

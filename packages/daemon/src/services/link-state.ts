@@ -9,7 +9,7 @@ import { type ClientLinkState, isUsableClientLink } from '@holdfast/status';
 import type { LinkObservation } from './interfaces.ts';
 
 /** A network manager that is restarted needs several seconds to configure the node's own address again. */
-const LOSS_MS = { 'no-link': 500, 'no-subnet': 10_000 } as const;
+const LOSS_MS = { 'no-link': 500, 'no-subnet': 10_000, 'cut-off': 0 } as const;
 const HOLD_MS = 15_000;
 /** Each further loss within this period doubles the time for which the node is avoided. */
 const MEMORY_MS = 600_000;
@@ -17,8 +17,11 @@ const LOSSES_MAX = 5;
 const FLAPS = 3;
 const FLAP_PERIOD_MS = 60_000;
 
+/** `cut-off` means that the gateway responds only to other nodes, which has already been confirmed. */
+export type LinkCondition = LinkObservation['condition'] | 'cut-off';
+
 type LinkFacts = {
-  readonly condition: LinkObservation['condition'];
+  readonly condition: LinkCondition;
   /** The state that all members currently have for this node. */
   readonly published: ClientLinkState | undefined;
   readonly peers: readonly (ClientLinkState | undefined)[];

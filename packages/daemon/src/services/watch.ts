@@ -1,14 +1,6 @@
 /** Connects the client links and the service checks to a running node. */
 import { isDeepStrictEqual } from 'node:util';
-import {
-  errorMessage,
-  isGuestAgent,
-  monotonicNow,
-  nodeName,
-  note,
-  OCF,
-  wallClockNow,
-} from '@holdfast/base';
+import { errorMessage, monotonicNow, nodeName, note, OCF, wallClockNow } from '@holdfast/base';
 import { isConfinedNode } from '@holdfast/base/confinement';
 import { type Configuration, everyResource, type NvSet } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
@@ -27,16 +19,18 @@ import {
   type ClusterNode,
   type ClusterResource,
   isAddressAgent,
+  isLinkedAgent,
   linkedResources,
   readClusterStatus,
 } from '@holdfast/status';
 import { type MemberReportPublisher, publishMemberReport } from '../members/reports.ts';
 import type { DaemonLog } from '../process/log.ts';
-import { serviceCheckRecords } from './check-reports.ts';
+import { networkReports, serviceCheckRecords } from './check-reports.ts';
 import { runServiceCheck } from './check-runner.ts';
 import { ClientLinks, isRestorable } from './client-links.ts';
 import type { GuestSurvey } from './guest-survey.ts';
 import { InterfaceWatch } from './interface-watch.ts';
+import { queryNetwork, RouteCache } from './network-query.ts';
 
 type Driver = MemberReportPublisher & {
   readonly parts: { readonly root: string; readonly log: Pick<DaemonLog, 'write'> };
@@ -62,6 +56,7 @@ export class ServiceWatch {
   readonly #driver: Driver;
   readonly #interfaces: InterfaceWatch;
   readonly #links: ClientLinks;
+  readonly #routes = new RouteCache();
   readonly #checks = newServiceChecks();
   /** A playground must not contact the hosts that a configuration names. */
   readonly #isConfined: boolean;
@@ -69,6 +64,7 @@ export class ServiceWatch {
   readonly #sending = new Set<string>();
   readonly #timer: NodeJS.Timeout;
   #soon: NodeJS.Timeout | undefined;
+  #earlyTick: NodeJS.Immediate | undefined;
   #identity: readonly unknown[] = [];
   #reading: Reading | undefined;
   #isClosed = false;
@@ -83,6 +79,16 @@ export class ServiceWatch {
       log: log.write,
       guestNics: (resource) => guests?.nicsOf(resource) ?? [],
       setAttribute: this.#setAttribute.bind(this),
+      query: (query, onResult) => {
+        void queryNetwork(query, this.#routes).then((result) => {
+          onResult(result);
+          this.#onLinkEvent();
+        });
+      },
+      retryStart: (resource) => {
+        const operation = { task: 'start', intervalMs: 0 };
+        void driver.request({ kind: 'cleanup', resource, node: nodeName(this.#name()), operation });
+      },
       runMonitor: (resource) => {
         driver.nodeInput({ kind: 'monitor-due', resource });
       },
@@ -94,8 +100,14 @@ export class ServiceWatch {
     return this.#read()?.services ?? [];
   }
 
-  /** Allows the recurring monitor of a running address to add the address again. */
+  /**
+   * Allows the recurring monitor of a running address to add the address again.
+   *
+   * A node that has just joined must publish its links before its probes end, or the scheduler takes them to be up.
+   */
   prepare(op: Operation): Operation {
+    if (op.intervalMs === 0 && op.task === 'monitor' && isLinkedAgent(op.agent))
+      this.#earlyTick ??= setImmediate(this.#onTick);
     if (op.intervalMs === 0 || !isAddressAgent(op.agent)) return op;
     const action = this.#driver.parts.node.controller.local.running.get(op.userData);
     const address = this.#reading?.addresses.find(({ xmlId }) => xmlId === op.resource);
@@ -123,6 +135,7 @@ export class ServiceWatch {
   }
 
   readonly #onTick = (): void => {
+    this.#earlyTick = undefined;
     this.#withReading((reading) => {
       if (reading.addresses.length > 0) this.#interfaces.keepOpen();
       else this.#interfaces.close();
@@ -155,19 +168,23 @@ export class ServiceWatch {
     const { interfaces, isReading } = this.#interfaces;
     clearTimeout(this.#soon);
     if (isReading || (interfaces === undefined && reading.addresses.length > 0)) return;
-    if (this.#links.review({ ...reading, interfaces: interfaces ?? [], now: monotonicNow() }))
-      this.#soon = setTimeout(this.#onLinkEvent, UNSETTLED_REVIEW_MS).unref();
+    const { node } = this.#driver.parts;
+    const { isChanging, reports } = this.#links.review({
+      ...reading,
+      interfaces: interfaces ?? [],
+      reports: networkReports(node, onlinePeers(reading)),
+      now: monotonicNow(),
+    });
+    if (isChanging) this.#soon = setTimeout(this.#onLinkEvent, UNSETTLED_REVIEW_MS).unref();
+    if (!isDeepStrictEqual(reports, networkReports(node, [reading.self.name])))
+      this.#publish('networks', reports);
   }
 
   #reviewChecks(reading: Reading): void {
     const { node } = this.#driver.parts;
-    const { cluster, self } = reading;
-    const peers = cluster.nodes
-      .filter((each) => each.isOnline && each !== self)
-      .map(({ name }) => name);
     const situation = {
       ...reading,
-      records: serviceCheckRecords(node, peers),
+      records: serviceCheckRecords(node, onlinePeers(reading)),
       executor: node.executor,
     };
     for (const effect of stepServiceChecks(
@@ -188,16 +205,10 @@ export class ServiceWatch {
           if (answer.failure !== undefined) this.#withReading(this.#reviewChecks.bind(this));
         });
         break;
-      case 'report': {
-        const entries = effect.records;
-        if (!isDeepStrictEqual(entries, serviceCheckRecords(node, [this.#name()])))
-          void publishMemberReport(
-            this.#driver,
-            'checks',
-            entries.length === 0 ? null : { entries },
-          );
+      case 'report':
+        if (!isDeepStrictEqual(effect.records, serviceCheckRecords(node, [this.#name()])))
+          this.#publish('checks', effect.records);
         break;
-      }
       case 'monitor-due':
         this.#driver.nodeInput(effect);
         break;
@@ -206,19 +217,28 @@ export class ServiceWatch {
     }
   }
 
+  #publish(name: 'checks' | 'networks', entries: readonly object[]): void {
+    this.#sendOnce(`${name} ${JSON.stringify(entries)}`, () =>
+      publishMemberReport(this.#driver, name, entries.length === 0 ? null : { entries }),
+    );
+  }
+
   #setAttribute(name: string, value: string | null): void {
-    const key = `${name} ${value ?? ''}`;
-    if (this.#sending.has(key)) return;
-    this.#sending.add(key);
     const update = {
       kind: 'set',
       name: { exact: name },
       node: nodeName(this.#name()),
       value,
     } as const;
-    void this.#driver
-      .request({ kind: 'update-attributes', update })
-      .then(() => this.#sending.delete(key));
+    this.#sendOnce(`${name} ${value ?? ''}`, () =>
+      this.#driver.request({ kind: 'update-attributes', update }),
+    );
+  }
+
+  #sendOnce(key: string, send: () => Promise<unknown>): void {
+    if (this.#sending.has(key)) return;
+    this.#sending.add(key);
+    void send().then(() => this.#sending.delete(key));
   }
 
   #name(): string {
@@ -245,13 +265,16 @@ export class ServiceWatch {
   }
 }
 
+function onlinePeers({ cluster, self }: Reading): readonly string[] {
+  return cluster.nodes.filter((each) => each.isOnline && each !== self).map(({ name }) => name);
+}
+
 function needsWatch({ resources, resourceDefaults }: Configuration): boolean {
   return (
     resourceDefaults.some(setsCheck) ||
     [...everyResource(resources)].some(
       (each) =>
-        each.meta.some(setsCheck) ||
-        (each.kind === 'primitive' && (isAddressAgent(each.agent) || isGuestAgent(each.agent))),
+        each.meta.some(setsCheck) || (each.kind === 'primitive' && isLinkedAgent(each.agent)),
     )
   );
 }

@@ -27,6 +27,9 @@ import {
   readClusterStatus,
 } from '@holdfast/status';
 import { ClientLinks } from '#src/services/client-links.js';
+import type { NetworkReport } from '#src/services/gateway-decision.js';
+import type { HostInterface } from '#src/services/interfaces.js';
+import { simulatedRound } from './client-network.ts';
 
 type Site = {
   readonly meta?: Readonly<Record<string, string>>;
@@ -40,9 +43,13 @@ type Site = {
 };
 
 const ADDRESS = `<primitive id="ip" class="ocf" provider="holdfast" type="address"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.10"/></instance_attributes><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>`;
-const LINKED = [
-  { ifname: 'eth1', flags: ['LOWER_UP'], addr_info: [{ local: '192.0.2.1', prefixlen: 24 }] },
+const linkedAs = (local: string): readonly HostInterface[] => [
+  {
+    ...{ ifname: 'eth1', flags: ['LOWER_UP'], address: '02:00:00:00:00:01' },
+    addr_info: [{ local, prefixlen: 24 }],
+  },
 ];
+const LINKED = { a: linkedAs('192.0.2.1'), b: linkedAs('192.0.2.2') };
 /** The network manager has also removed the addresses. */
 const UNPLUGGED = [{ ifname: 'eth1', flags: ['NO-CARRIER'] }];
 
@@ -61,10 +68,13 @@ export const designOf = ({
 
 class ServedPair {
   readonly unplugged = new Set<string>();
+  /** The nodes whose port is in the wrong VLAN. */
+  readonly misplaced = new Set<string>();
   readonly records = new Map<string, readonly ServiceCheckRecord[]>();
   /** Returns the result of a check that the node runs. */
   respond: (node: string, resource: string) => string | undefined = () => undefined;
   readonly #warnings: ExecutorState['warnings'] = new Map();
+  readonly #reports = new Map<string, readonly NetworkReport[]>();
   readonly #pair: ReturnType<typeof startDesign>;
   readonly #reviews: readonly (() => void)[];
   #now = 0;
@@ -137,6 +147,11 @@ class ServedPair {
     const links = new ClientLinks({
       log,
       guestNics: (resource) => (resource === 'web' ? ['eth1'] : []),
+      query: ({ peers }, onResult) => {
+        const isIsolated = this.misplaced.size + this.unplugged.size > 0;
+        onResult(simulatedRound(peers, { isIsolated, hasGateway: !this.misplaced.has(node) }));
+      },
+      retryStart: (resource) => ask(c, host, { kind: 'cleanup', resource, node }),
       runMonitor: (resource) => {
         feed(c, host, { kind: 'monitor-due', resource });
       },
@@ -151,9 +166,12 @@ class ServedPair {
       const cluster = readClusterStatus(cibSnapshot(host.machine.controller), epochMs(0));
       const self = cluster.nodeByName.get(node);
       assert(self !== undefined, 'the node is configured');
-      const interfaces = this.unplugged.has(node) ? UNPLUGGED : LINKED;
-      links.review({ cluster, self, interfaces, now: this.#now });
-      const records = this.records.get(node === 'a' ? 'b' : 'a') ?? [];
+      const interfaces = this.unplugged.has(node) ? UNPLUGGED : LINKED[node === 'a' ? 'a' : 'b'];
+      const peer = node === 'a' ? 'b' : 'a';
+      const reports = this.#reports.get(peer) ?? [];
+      const review = links.review({ cluster, self, interfaces, reports, now: this.#now });
+      this.#reports.set(node, review.reports);
+      const records = this.records.get(peer) ?? [];
       const executor = { lanes: host.machine.executor.lanes, warnings: this.#warnings };
       const situation = { cluster, self, records, services: checkedServices(cluster), executor };
       for (const effect of stepServiceChecks(checks, { kind: 'review', situation }, this.#now))

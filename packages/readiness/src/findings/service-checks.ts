@@ -12,10 +12,12 @@ import {
   type ClusterResource,
   floatingAddresses,
   primitivesOf,
+  separationOf,
   tiedResources,
   topAncestorOf,
 } from '@holdfast/status';
 import { needsFailover } from '../services.ts';
+import { isMeantToBeUnreachable, separationFinding } from './client-links.ts';
 
 export type ServiceCheckFacts = {
   readonly records: readonly ServiceCheckRecord[];
@@ -34,7 +36,7 @@ export function serviceCheckFindings(
     records.some(({ resource }) => resource === part.xmlId);
   const running = services.filter(({ nodes }) => nodes.length > 0);
   return [
-    ...running.flatMap((service) => failureOf(service, records) ?? []),
+    ...running.flatMap((service) => failureOf(found, service, records) ?? []),
     ...running.flatMap((service) => noticesOf(service, records)),
     ...leftNodes(found),
     ...outdatedRecipes(found),
@@ -78,9 +80,11 @@ function wouldMove(resource: ClusterResource): boolean {
 }
 
 function failureOf(
-  { resource, nodes, isAgentsOwn }: CheckedService,
+  found: Cluster,
+  service: CheckedService,
   all: readonly ServiceCheckRecord[],
 ): Finding | undefined {
+  const { resource, nodes, isAgentsOwn } = service;
   const { xmlId: subject } = resource;
   const records = all.filter((each) => each.resource === subject);
   const failed = records.filter(({ failure }) => failure !== null && !isAgentsOwn);
@@ -97,10 +101,27 @@ function failureOf(
     return newFinding(isServed ? 'instance-failing' : 'check-failed', text, details);
   }
   const client = records.find(({ clientFailure }) => clientFailure !== null);
-  if (client === undefined) return undefined;
-  const text = `${client.node} cannot use ${subject} over the client network: ${client.clientFailure ?? ''}`;
+  return client && clientFailureOf(found, service, client);
+}
+
+/** A node that does not reach the active node at all has learned nothing about the service. */
+function clientFailureOf(
+  found: Cluster,
+  { resource, address }: CheckedService,
+  { node, clientFailure }: ServiceCheckRecord,
+): Finding | undefined {
+  const { xmlId: subject } = resource;
+  const client = found.nodes.find(({ name }) => name === node);
+  if (address !== undefined && client !== undefined && !isMeantToBeUnreachable(resource)) {
+    const separation = separationOf(address, client);
+    if (separation?.kind === 'has-gateway')
+      return separationFinding(address, client, 'the gateway does not tell them apart');
+    // The findings about links cover the other kinds.
+    if (separation !== undefined) return undefined;
+  }
+  const text = `${node} cannot use ${subject} over the client network, so other clients may not be able to either: ${clientFailure ?? ''}`;
   const fix = 'check the firewalls and the switch ports of both nodes';
-  return newFinding('service-unreachable', text, { subject, node: client.node, fix });
+  return newFinding('service-unreachable', text, { subject, node, fix });
 }
 
 function noticesOf(

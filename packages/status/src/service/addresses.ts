@@ -19,6 +19,20 @@ const LINK_STATES = ['up', 'returned', 'unsettled', 'down'] as const;
 
 export type ClientLinkState = (typeof LINK_STATES)[number];
 
+/**
+ * The ID of an address or a guest follows this prefix. The transient attribute exists only while the node reaches no
+ * other node on the clients' network. Its value is a `Separation`: the gateway's address, or else the `kind`.
+ */
+export const SEPARATION_PREFIX = '#separated-';
+
+export type Separation =
+  /** The gateway responds to another node, but not to this one, whose link is therefore `down`. */
+  | { readonly kind: 'cut-off'; readonly gateway: string }
+  /** No gateway responds to any node, or there is none. */
+  | { readonly kind: 'no-gateway' }
+  /** A gateway responds to this node, and has not singled out another. */
+  | { readonly kind: 'has-gateway' };
+
 const ADDRESS_AGENTS: ReadonlySet<string | undefined> = new Set([
   'address',
   'IPaddr',
@@ -28,6 +42,10 @@ const ADDRESS_AGENTS: ReadonlySet<string | undefined> = new Set([
 
 export function isAddressAgent(agent: ClusterResource['agent']): boolean {
   return agent?.class === 'ocf' && ADDRESS_AGENTS.has(agent.type);
+}
+
+export function isLinkedAgent(agent: ClusterResource['agent']): boolean {
+  return isAddressAgent(agent) || isGuestAgent(agent);
 }
 
 /** Returns the addresses that run on one node at a time. */
@@ -42,7 +60,7 @@ export function linkedResources(resources: readonly ClusterResource[]): readonly
   return resources
     .filter(({ variant }) => variant === 'primitive' || variant === 'group')
     .flatMap(primitivesOf)
-    .filter(({ agent, isRemoved }) => !isRemoved && (isAddressAgent(agent) || isGuestAgent(agent)))
+    .filter(({ agent, isRemoved }) => !isRemoved && isLinkedAgent(agent))
     .filter(({ agent }) => /^(holdfast|heartbeat)$/.test(agent?.provider ?? ''));
 }
 
@@ -67,6 +85,18 @@ export function clientLinkState(
 ): ClientLinkState | undefined {
   const value = node.attributes.get(`${CLIENT_LINK_PREFIX}${xmlId}`);
   return node.isOnline && !node.isUnclean ? LINK_STATES.find((each) => each === value) : undefined;
+}
+
+export function formatSeparation(separation: Separation): string {
+  return separation.kind === 'cut-off' ? separation.gateway : separation.kind;
+}
+
+export function separationOf(address: ClusterResource, node: ClusterNode): Separation | undefined {
+  const value = node.attributes.get(`${SEPARATION_PREFIX}${address.xmlId}`);
+  if (value === undefined || clientLinkState(address, node) === undefined) return undefined;
+  return value === 'no-gateway' || value === 'has-gateway'
+    ? { kind: value }
+    : { kind: 'cut-off', gateway: value };
 }
 
 export function isUsableClientLink(state: ClientLinkState | undefined): boolean {

@@ -1,0 +1,91 @@
+/** Runs the rounds of requests on each client network. All addresses and guests on a network share its rounds. */
+import { note, type Note } from '@holdfast/base';
+import type { Separation } from '@holdfast/status';
+import type { ClientNetwork } from './client-network.ts';
+import { GatewayDecision, type NetworkReport } from './gateway-decision.ts';
+import { contains } from './interfaces.ts';
+import type { NetworkQuery, QueryResult } from './network-query.ts';
+
+export type NetworkDrivers = {
+  readonly query: (query: NetworkQuery, onResult: (result: QueryResult) => void) => void;
+  readonly log: (entry: Note) => void;
+};
+
+/** `isUsable` is false while the node has no carrier or no address on a network that it had before. */
+export type KnownNetwork = { readonly network: ClientNetwork; readonly isUsable: boolean };
+
+type NetworkVerdict = { readonly separation: Separation | undefined; readonly isInDoubt: boolean };
+
+type Situation = {
+  readonly self: string;
+  readonly networks: readonly KnownNetwork[];
+  readonly floating: readonly string[];
+  /** The reports of the other members. */
+  readonly reports: readonly NetworkReport[];
+  readonly now: number;
+};
+
+type Watched = { readonly decision: GatewayDecision; error?: string | undefined };
+
+export class NetworkWatch {
+  readonly #drivers: NetworkDrivers;
+  #watched = new Map<string, Watched>();
+
+  constructor(drivers: NetworkDrivers) {
+    this.#drivers = drivers;
+  }
+
+  /** Begins the rounds that are due, and returns this node's reports. */
+  review(situation: Situation): readonly NetworkReport[] {
+    const networks = new Map(situation.networks.map((each) => [keyOf(each.network), each]));
+    const before = this.#watched;
+    this.#watched = new Map();
+    return [...networks].flatMap(([key, { network, isUsable }]) => {
+      const watched = before.get(key) ?? { decision: new GatewayDecision(situation.self) };
+      this.#watched.set(key, watched);
+      if (isUsable) this.#queryIfDue(watched, network, situation);
+      else watched.decision.interrupt();
+      // To the other members, a node that cannot send requests looks like one with an older release.
+      if (!isUsable || watched.error !== undefined) return [];
+      return { ...watched.decision.report(), addresses: network.addresses, macs: network.macs };
+    });
+  }
+
+  /** Returns the worst result of the networks, of which a guest may have several. */
+  verdictOn(networks: readonly KnownNetwork[], now: number): NetworkVerdict {
+    const decisions = networks.flatMap(
+      ({ network }) => this.#watched.get(keyOf(network))?.decision ?? [],
+    );
+    const separations = decisions.flatMap((each) => each.separation(now) ?? []);
+    return {
+      separation: separations.find(({ kind }) => kind === 'cut-off') ?? separations[0],
+      isInDoubt: decisions.some((each) => each.isInDoubt(now)),
+    };
+  }
+
+  #queryIfDue(
+    watched: Watched,
+    network: ClientNetwork,
+    { reports, floating, now }: Situation,
+  ): void {
+    const neighbors = reports.filter(
+      ({ addresses: [address = ''] }) =>
+        contains(network.address, network.prefix, address) && !network.addresses.includes(address),
+    );
+    const peers = watched.decision.beginRound(neighbors, now);
+    if (peers === undefined) return;
+    this.#drivers.query({ network, peers, floating }, (result) => {
+      const error = result.kind === 'failed' ? result.reason : undefined;
+      if (error !== undefined && error !== watched.error) {
+        const text = `cannot query the other nodes on ${network.nic}, so only its carrier is watched: ${error}`;
+        this.#drivers.log(note('warning', 'client-link', text));
+      }
+      watched.error = error;
+      watched.decision.endRound(peers, result.kind === 'done' ? result.round : undefined);
+    });
+  }
+}
+
+function keyOf({ nic, address }: ClientNetwork): string {
+  return `${nic} ${address}`;
+}

@@ -23,7 +23,7 @@ const ROWS = [
   [
     'an application that is banned from the peer',
     'a:800 :2000',
-    'aa',
+    'a',
     { constraints: locationXml('web', 'b', '-INFINITY') },
   ],
   ['a wrong VLAN', 'A:8000 A:8000 A:8000', 'ab'],

@@ -10,6 +10,12 @@ import { addFencingDelay, isSameFix } from './advice/fixes.ts';
 import type { Design } from './design/design.ts';
 import { type Failure, failuresOf, serviceRowStatements, stepsOf } from './failures.ts';
 import { type Finding, volumeFindings, wiringFindings } from './findings.ts';
+import {
+  adviseNetwork,
+  type NetworkResult,
+  networkResult,
+  unmodeledCabling,
+} from './network-effects.ts';
 import { pairsOf } from './pairs.ts';
 import { restartsOf } from './restarts.ts';
 import { explainIdleCluster } from './run/baseline.ts';
@@ -20,7 +26,7 @@ import { seconds, shortListOf } from './text.ts';
 /** `label` is the row's number, such as `7`, or `3+7` for a pair of failures. */
 export type PlannedRow = { readonly label: string; readonly failures: readonly Failure[] };
 
-export type Row = PlannedRow & ScenarioResult;
+export type Row = PlannedRow & ScenarioResult & { readonly network: NetworkResult };
 
 /** A design whose simulated cluster has started, with the failures to analyze. */
 export type Plan = {
@@ -122,7 +128,8 @@ function levelOf({ nodes }: Design, failures: readonly Failure[]): Level {
 }
 
 export function runRow(design: Design, row: PlannedRow): Row {
-  return { ...row, ...runScenario(design, row.failures, levelOf(design, row.failures)) };
+  const result = runScenario(design, row.failures, levelOf(design, row.failures));
+  return { ...row, ...result, network: networkResult(design, row.failures, result.outcome) };
 }
 
 /** Finds a row by its number or ID. Two of them, joined by `+`, select a pair of failures. */
@@ -149,7 +156,15 @@ export function* analyze(plan: Plan, { withPairs = false } = {}): Generator<Prog
   const pairs = withPairs ? yield* runRows(plan.design, pairsOf(rows), 'pairs') : undefined;
   const all = [...first, ...(pairs ?? [])];
   const untied = volumeFindings(plan.design);
-  const findings = [...wiringFindings(plan.design), ...untied, ...raceFindings(plan, rows)];
+  const findings = [
+    ...wiringFindings(plan.design),
+    ...untied,
+    ...raceFindings(plan, rows),
+    ...unmodeledCabling(
+      plan.design,
+      rows.map(({ network }) => network),
+    ),
+  ];
   const unsettled = all
     .filter(({ outcome }) => outcome.cause === 'unsettled')
     .map(({ label }) => label);
@@ -238,9 +253,10 @@ function weakPointsOf(
     const [failure] = row.failures;
     const advice =
       failure && adviser({ design: plan.design, findings, busiest, failure, outcome: row.outcome });
-    if (advice === undefined) continue;
-    const key = JSON.stringify(advice);
-    points.set(key, { ...advice, rows: [...(points.get(key)?.rows ?? []), row] });
+    for (const each of [...(advice ? [advice] : []), ...adviseNetwork(plan.design, row.network)]) {
+      const key = JSON.stringify(each);
+      points.set(key, { ...each, rows: [...(points.get(key)?.rows ?? []), row] });
+    }
   }
   const isUnsafe = (point: WeakPoint): number =>
     Number(point.rows.some(({ outcome }) => outcome.verdict === 'unsafe'));

@@ -13,6 +13,11 @@ import { addSecondMethod, correctHostMap, type Fix, switchAllSupplies } from './
 import type { Design } from './design/design.ts';
 import { findPart, ownerOf, type Part, supplyName } from './layout/model.ts';
 
+/** The codes of the findings about cables and switches, which `crm cluster health` reports too. */
+export const CABLING_KINDS = ['replication-shares-cable', 'single-link', 'single-switch'] as const;
+
+type CablingKind = (typeof CABLING_KINDS)[number];
+
 export type Finding = {
   readonly kind:
     | 'crossed-plug'
@@ -20,7 +25,8 @@ export type Finding = {
     | 'unswitched-supply'
     | 'bmc-only'
     | 'fence-race'
-    | 'untied-volume';
+    | 'untied-volume'
+    | CablingKind;
   /** True if the cluster can consider a running node to be off. */
   readonly isUnsafe: boolean;
   /** Empty if the finding concerns no particular node. */
@@ -79,7 +85,7 @@ function switchedOutlets(
 }
 
 /** Returns true if the element has no power once the given outlets are off. */
-function isCutBy(design: Design, element: string, outlets: readonly string[]): boolean {
+export function isCutBy(design: Design, element: string, outlets: readonly string[]): boolean {
   const upstream = new Set([element]);
   for (const each of upstream) {
     if (outlets.includes(each)) continue;

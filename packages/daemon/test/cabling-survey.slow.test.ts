@@ -102,3 +102,15 @@ void t.test('the finding outlasts the addresses of a pulled cable', async (t) =>
   await opened.survey();
   t.equal(fixesOf(opened.latest).length, 2);
 });
+
+void t.test('only a ring that one port can take down gets advice', async (t) => {
+  const adviceOf = async (wiring: keyof typeof WIRINGS, links: readonly string[]) =>
+    cablingFindings(await survey(wiring, { links, replication: LAN }))
+      .filter(({ code }) => code === 'single-link')
+      .map(({ text }) => text);
+  t.match(await adviceOf('twoCards', [LAN]), [/only link uses eth0.*writes to mirror and db wait/]);
+  t.match(await adviceOf('twoCards', [DIRECT]), [/eth1.*fails, a node is fenced$/]);
+  t.match(await adviceOf('oneCard', [LAN, DIRECT]), [/^all links of the ring use eth0/]);
+  t.same(await adviceOf('twoCards', [LAN, DIRECT]), []);
+  t.same(await adviceOf('bond', [LAN]), []);
+});

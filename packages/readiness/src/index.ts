@@ -20,7 +20,7 @@ export {
 } from './preflight.ts';
 export { needsFailover, runningServices, metaList } from './services.ts';
 export { withAcceptance } from './findings/acceptance.ts';
-export { cablingFindings } from './findings/cabling.ts';
+export { cablingFindings, exposedRingAddresses } from './findings/cabling.ts';
 export { cibFileFindings, collectFindings } from './findings/collect.ts';
 export { fencingSettingFindings } from './findings/fencing.ts';
 export type { ServiceCheckFacts } from './findings/service-checks.ts';

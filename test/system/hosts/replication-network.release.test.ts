@@ -59,6 +59,16 @@ async function rollsBack(t: Test, { one, two }: SystemdHosts, fix: string) {
   await two.must(`ip rule del ${blocked}`);
 }
 
+/** The node has neither its peer nor its own replication address, as on a direct cable without a carrier. */
+async function startsWithoutAddress(t: Test, { two }: SystemdHosts) {
+  const started = await two.must(STARTED);
+  await two.must(`crm --wait node standby haone
+    crm resource param db set addresses 'haone:10.80.0.1 hatwo:10.80.0.2'
+    crm --wait resource restart db-clone`);
+  await two.until(sql('insert into sales values (0)'));
+  t.not(await two.must(STARTED), started);
+}
+
 void t.test(
   'a database moves its replication off the cable of its clients, and then survives the loss of that cable',
   { skip: missingSystemdHosts() },
@@ -74,6 +84,8 @@ void t.test(
       code: 1,
       out: /WARNING: db replicates over the cable of its clients \(eth1\)/,
     });
+    t.notMatch(health.out + (await two.crm('verify')).err, /second (ring )?link/);
+    t.match((await two.crm('analyze')).out, 'db: no failover');
     const [fix = ''] = /crm setup update db \S+ \S+/.exec(await one.must('crm status')) ?? [];
     t.equal(fix, 'crm setup update db --replication-network haone=10.78.0.1,hatwo=10.78.0.2');
 
@@ -89,6 +101,7 @@ void t.test(
     t.equal((await two.run('cat /tmp/failed')).out, '', 'no commit has failed');
     t.match(await one.must(`${fix} --yes`), 'Nothing needs to be changed.');
     await one.must(`${SETUP} --yes --replication-network 10.78.0.0/24`);
+    t.notMatch((await two.crm('analyze')).out, 'no failover');
 
     await one.until('crm status', /^(?![^]*NOT ready)/);
     await one.setClientLink('down');
@@ -97,6 +110,7 @@ void t.test(
       await two.must(sql('select n from sales order by n')),
       await two.must('cat /tmp/acknowledged'),
     );
+    await startsWithoutAddress(t, hosts);
     t.same(await hosts.fencings(), []);
   },
 );

@@ -135,6 +135,7 @@ const ENTRIES = [
   ['disks', 'operate/disk-failures.md', ['disk-stalled', 'peer-stalled']],
   ['repairing', 'operate/volume-maintenance.md', ['copies-differ']],
   ['DRBD', 'operate/volume-link.md', ['kernel-module', 'volume-link']],
+  ['cables', 'operate/findings.md#cables-and-switches', ['single-link', 'single-switch']],
   ['replication', 'operate/volume-link.md#moving-the-replication', ['replication-shares-cable']],
   ['corosync.conf', 'operate/quorum.md#changing-corosyncconf', ['conf-changed']],
   ['shutdown', 'operate/ups.md', ['cluster-shutdown']],

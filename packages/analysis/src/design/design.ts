@@ -1,5 +1,5 @@
 /** Combines corosync.conf, the CIB, the watchdog settings and the wiring file into the design that is analyzed. */
-import { fail, milliseconds, type NodeName, ok, type Result } from '@holdfast/base';
+import { type Cabling, fail, milliseconds, type NodeName, ok, type Result } from '@holdfast/base';
 import {
   clusterOption,
   type Configuration,
@@ -30,6 +30,7 @@ import { impossibleTimes, type WatchdogSettings } from '@holdfast/watchdog';
 import type { HostSpec, Wiring } from '@holdfast/world';
 import { checkLayout } from '../layout/check.ts';
 import { type CompleteLayout, completeLayout, type SelfFencing } from '../layout/derive.ts';
+import { readTraffic, type Traffic } from '../layout/derive-traffic.ts';
 import { wiringOf } from '../layout/graph.ts';
 import { EMPTY_LAYOUT, findPart, partsOf, type WiringError } from '../layout/model.ts';
 import { parseWiring } from '../layout/parse.ts';
@@ -39,6 +40,8 @@ import { type Service, servicesOf } from './services.ts';
 export type DesignInput = {
   readonly conf: CorosyncConf;
   readonly cib: XmlElement;
+  /** The interfaces of a node of the running pair. */
+  readonly cabling?: Cabling | undefined;
   readonly wiring?: { readonly file: string; readonly text: string } | undefined;
   /** The SBD settings that all nodes share. `settings` is undefined if the file is known not to exist. */
   readonly sbd?:
@@ -52,6 +55,7 @@ export type Design = {
   readonly configuration: Configuration;
   readonly fencing: FencingConfig;
   readonly services: readonly Service[];
+  readonly traffic: Traffic;
   readonly layout: CompleteLayout;
   readonly wiring: Wiring;
   readonly hosts: readonly HostSpec[];
@@ -74,7 +78,8 @@ export function readDesign(input: DesignInput): Result<Design, readonly string[]
   const { configuration } = readConfiguration(root);
   const fencing = readFencingConfig(configuration);
   const nodes = conf.nodes.map(({ name }) => name);
-  const physical = readLayout(input, configuration, fencing);
+  const traffic = readTraffic(root, input.cabling);
+  const physical = readLayout(input, configuration, fencing, traffic);
   if (!physical.ok) {
     const file = input.wiring?.file ?? 'the derived wiring';
     return fail(
@@ -97,6 +102,7 @@ export function readDesign(input: DesignInput): Result<Design, readonly string[]
     configuration,
     fencing,
     services,
+    traffic,
     layout,
     wiring,
     hosts: hosts.value,
@@ -120,6 +126,7 @@ function readLayout(
   input: DesignInput,
   configuration: Configuration,
   fencing: FencingConfig,
+  traffic: Traffic,
 ): Result<Pick<Design, 'layout' | 'wiring'>, readonly WiringError[]> {
   const { conf } = input;
   const nodes = conf.nodes.map(({ name }) => name);
@@ -130,11 +137,12 @@ function readLayout(
     nodes,
     links: conf.totem.links.map(({ link }) => link),
     devices: everyFenceDevice(configuration).map(({ device }) => device.id),
+    carried: [...traffic.clients, ...traffic.replicas].map(({ id }) => id),
     hasArbitrator: confArbitratorDevice(conf.quorum) !== undefined,
     disks: selfFencing.disks.length,
   });
   if (!checked.ok) return checked;
-  const layout = completeLayout(checked.value, { conf, fencing, selfFencing });
+  const layout = completeLayout(checked.value, { conf, fencing, selfFencing, traffic });
   if (!layout.ok) return fail([layout.fault]);
   const wiring = wiringOf(layout.value, fencing, nodes);
   return wiring.ok ? ok({ layout: layout.value, wiring: wiring.value }) : fail([wiring.fault]);

@@ -19,6 +19,8 @@ export type ClusterNames = {
   readonly nodes: readonly string[];
   readonly links: readonly number[];
   readonly devices: readonly string[];
+  /** The resources that a link can carry. */
+  readonly carried: readonly string[];
   readonly hasArbitrator: boolean;
   readonly disks: number;
 };
@@ -152,13 +154,20 @@ function deviceError(layout: Layout, part: Part, { devices }: ClusterNames): str
   return undefined;
 }
 
-function linkError(layout: Layout, link: Link, { links }: ClusterNames): string | undefined {
+function linkError(
+  layout: Layout,
+  link: Link,
+  { links, carried }: ClusterNames,
+): string | undefined {
   const { number, via } = link;
   if (!links.includes(number))
     return `corosync.conf has no link ${number}; add ring${number}_addr to each node, or remove this line`;
   const first = layout.links.find((each) => each.number === number);
   if (first !== link)
     return `link ${number} is already defined on line ${first?.line ?? 0}; merge the two lines`;
+  const unknown = link.carries.find((id) => !carried.includes(id));
+  if (unknown !== undefined)
+    return `${quote(unknown)} is not a volume, database, floating address or guest; ${carried.length === 0 ? 'remove it' : suggest(unknown, carried)}`;
   return via.map((name) => referenceError(layout, name, ['switch', 'cable'])).find(isDefined);
 }
 

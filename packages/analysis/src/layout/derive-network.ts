@@ -1,5 +1,5 @@
 /** Derives the links and switches that the wiring file leaves out from the addresses in the configuration. */
-import { listOf } from '@holdfast/base';
+import { type Cabling, listOf } from '@holdfast/base';
 import { confArbitratorDevice, type CorosyncConf } from '@holdfast/corosync-conf';
 import { type FencingConfig, deviceHost } from '@holdfast/fencing';
 import { addPart, changePart, type LayoutDraft } from './draft.ts';
@@ -9,6 +9,7 @@ export function deriveNetwork(
   draft: LayoutDraft,
   conf: CorosyncConf,
   fencing: FencingConfig,
+  cabling: Cabling | undefined,
 ): void {
   const hasSwitches = partsOf(draft, 'switch').length > 0;
   for (const { link } of conf.totem.links) {
@@ -21,11 +22,10 @@ export function deriveNetwork(
         part.network.length === 0 &&
         subnetOf(addressOf(part, conf, fencing)) === subnet,
     );
-    draft.links.push({
-      number: link,
-      line: undefined,
-      via: neighbors.length > 0 ? [addSwitch(draft, link, neighbors)] : [],
-    });
+    const via = neighbors.length > 0 ? [addSwitch(draft, link, neighbors)] : [];
+    const isBonded = cabling?.links.find(({ number }) => number === link)?.attachment.isBonded;
+    const bond = isBonded === true ? via.map((first) => addBondSwitch(draft, link, first)) : [];
+    draft.links.push({ number: link, line: undefined, via: [...via, ...bond], carries: [] });
     if (neighbors.length === 0 && conf.nodes.length > 1)
       draft.assumptions.push(`Link ${link} shares no switch or cable with anything else.`);
   }
@@ -47,6 +47,15 @@ function addSwitch(draft: LayoutDraft, link: number, neighbors: readonly Part[])
     `One switch, ${name}, carries link ${link} and the traffic to ${listOf(neighbors.map((part) => part.name))}, because their addresses are in the same /24 network.`,
   );
   return name;
+}
+
+function addBondSwitch(draft: LayoutDraft, link: number, first: string): string {
+  const second = addPart(draft, newPart('switch', `${first}b`, { network: [first] }));
+  for (const name of [first, second]) attachNodes(draft, [name]);
+  draft.assumptions.push(
+    `Link ${link} is a bond, whose other port is on a second switch, ${second}.`,
+  );
+  return second;
 }
 
 /** If a link uses a single switch, every node must be connected to that switch. */

@@ -7,6 +7,7 @@ import { ARBITRATOR } from '@holdfast/world';
 import { seconds } from '../text.ts';
 import { deriveFenceHardware } from './derive-fencing.ts';
 import { deriveNetwork } from './derive-network.ts';
+import { deriveTraffic, type Traffic } from './derive-traffic.ts';
 import { addPart, changePart, type LayoutDraft } from './draft.ts';
 import { findPart, type Layout, newPart, partsOf, type Times, type WiringError } from './model.ts';
 
@@ -27,13 +28,14 @@ type Cluster = {
   readonly conf: CorosyncConf;
   readonly fencing: FencingConfig;
   readonly selfFencing: SelfFencing;
+  readonly traffic: Traffic;
 };
 
 const DEFAULT_TIMES = { boot: 60_000, start: 1000, stop: 1000 };
 
 export function completeLayout(
   written: Layout,
-  { conf, fencing, selfFencing }: Cluster,
+  { conf, fencing, selfFencing, traffic }: Cluster,
 ): Result<CompleteLayout, WiringError> {
   const draft: LayoutDraft = {
     parts: [...written.parts],
@@ -50,7 +52,8 @@ export function completeLayout(
   if (!derived.ok) return derived;
   deriveSelfFencing(draft, selfFencing);
   notePower(draft);
-  deriveNetwork(draft, conf, fencing);
+  deriveNetwork(draft, conf, fencing, traffic.cabling);
+  deriveTraffic(draft, conf, traffic);
   const slowestMs = Math.max(...partsOf(draft, 'node').map(({ watchdogMs }) => watchdogMs ?? 0));
   const times = { ...DEFAULT_TIMES, msgwait: WATCHDOG_FACTOR * slowestMs, ...written.times };
   if (selfFencing.disks.length > 0)

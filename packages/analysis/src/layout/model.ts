@@ -40,6 +40,8 @@ export type Link = {
   readonly number: number;
   readonly line: number | undefined;
   readonly via: readonly string[];
+  /** The volumes and databases that replicate over this network, and the addresses and guests whose clients use it. */
+  readonly carries: readonly string[];
 };
 
 export const TIME_NAMES = ['boot', 'start', 'stop', 'msgwait'] as const;

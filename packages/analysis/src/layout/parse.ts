@@ -42,7 +42,7 @@ const KEYS: Readonly<Record<Keyword, readonly string[]>> = {
   controller: ['power', 'network', 'device'],
   arbitrator: ['power', 'network', 'node'],
   disk: ['power', 'network'],
-  link: ['via'],
+  link: ['via', 'carries'],
   times: TIME_NAMES,
 };
 
@@ -154,7 +154,12 @@ function addStatement(layout: Draft, statement: Statement): string | undefined {
   if (keyword === 'link') {
     if (!/^\d$/.test(name) || Number(name) > LINK_MAX)
       return `${quote(name)} is not a valid link number; use the N of ringN_addr, from 0 to ${LINK_MAX}`;
-    layout.links.push({ number: Number(name), line, via: listOf(values, 'via') });
+    layout.links.push({
+      number: Number(name),
+      line,
+      via: listOf(values, 'via'),
+      carries: listOf(values, 'carries'),
+    });
     return undefined;
   }
   if (keyword !== 'node' && !/^[\p{L}\p{N}_][\p{L}\p{N}_.-]{0,62}$/u.test(name))

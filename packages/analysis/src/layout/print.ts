@@ -7,7 +7,12 @@ export function formatLayout(layout: Layout): readonly string[] {
   ).map((name) => [name, durationOf(layout.times[name])] as const);
   return [
     ...PART_KINDS.flatMap((kind) => partsOf(layout, kind).map(formatPart)),
-    ...layout.links.map(({ number, via }) => statement(`link ${number}`, [['via', via.join(',')]])),
+    ...layout.links.map(({ number, via, carries }) =>
+      statement(`link ${number}`, [
+        ['via', via.join(',')],
+        ['carries', carries.join(',')],
+      ]),
+    ),
     statement('times', times),
   ];
 }

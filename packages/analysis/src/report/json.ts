@@ -33,7 +33,7 @@ function problemJson({ rows, problem, fix }: WeakPoint): object {
   return { rows: rows.map(({ label }) => label), problem, fix };
 }
 
-function rowJson({ label, failures, outcome, runs }: Row): object {
+function rowJson({ label, failures, outcome, network, runs }: Row): object {
   return {
     row: label,
     id: failures.map(({ id }) => id).join('+'),
@@ -46,6 +46,7 @@ function rowJson({ label, failures, outcome, runs }: Row): object {
     unavailable: outcome.unavailable,
     switchedOff: outcome.switchedOff,
     unconfirmed: outcome.unconfirmed,
+    network: network.effects,
     runs,
   };
 }

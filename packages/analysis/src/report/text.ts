@@ -4,7 +4,9 @@ import { type Fix, isSameFix } from '../advice/fixes.ts';
 import type { Analysis, Plan, Row } from '../analyze.ts';
 import type { Design } from '../design/design.ts';
 import { stepsOf } from '../failures.ts';
+import { CABLING_KINDS } from '../findings.ts';
 import { formatLayout } from '../layout/print.ts';
+import { networkEffectsText } from '../network-effects.ts';
 import { severityOf } from '../run/scenario.ts';
 import { shortListOf, wrap } from '../text.ts';
 import { detailText, verdictText } from './verdicts.ts';
@@ -34,8 +36,10 @@ function bullets(texts: Lines): Lines {
 export function formatAnalysis(analysis: Analysis): string {
   const { rows, restarts, weakPoints, findings, assumptions, limitations } = analysis;
   const isRepeated = (fix: Fix): boolean => weakPoints.some((point) => isSameFix(point.fix, fix));
-  const problems = findings.flatMap(({ text, isUnsafe, fix }, index) => {
-    const isSameAsNext = isSameFix(findings[index + 1]?.fix, fix);
+  const cabling = findings.filter(isAboutCables);
+  const others = findings.filter((each) => !isAboutCables(each));
+  const problems = others.flatMap(({ text, isUnsafe, fix }, index) => {
+    const isSameAsNext = isSameFix(others[index + 1]?.fix, fix);
     return [
       ...bullets([`${isUnsafe ? 'UNSAFE: ' : ''}${text}`]),
       ...(isRepeated(fix) || isSameAsNext ? [] : fixLines(fix)),
@@ -47,12 +51,25 @@ export function formatAnalysis(analysis: Analysis): string {
     table(rows, titleOf),
     pairLines(analysis),
     section('Problems with fencing', problems),
-    section('Single points of failure', problemLines(weakPoints)),
+    section('Single points of failure', [
+      ...problemLines(weakPoints),
+      ...cabling.flatMap(({ text, fix }) => [...bullets([text]), ...fixLines(fix)]),
+    ]),
     section('Restarts and blackouts', restarts.length === 0 ? [] : table(restarts, titleOf)),
     problemLines(analysis.restartProblems),
     section('Not analyzed', bullets(limitations)),
     wrap('', conclusionOf(analysis), WIDTH),
   );
+}
+
+function isAboutCables({ kind }: Analysis['findings'][number]): boolean {
+  return CABLING_KINDS.some((each) => each === kind);
+}
+
+function rowDetail({ outcome, network }: Row): string {
+  return [detailText(outcome), ...networkEffectsText(network)]
+    .filter((text) => text !== '')
+    .join('; ');
 }
 
 function problemLines(weakPoints: Analysis['weakPoints']): Lines {
@@ -88,12 +105,7 @@ function titleOf({ failures }: Row): string {
 function table(rows: readonly Row[], title: (row: Row) => string): Lines {
   const cells = [
     ['Row', 'Failure', 'Result', 'Details'],
-    ...rows.map((row) => [
-      row.label,
-      title(row),
-      verdictText(row.outcome),
-      detailText(row.outcome),
-    ]),
+    ...rows.map((row) => [row.label, title(row), verdictText(row.outcome), rowDetail(row)]),
   ];
   const labelWidth = Math.max(...cells.map(([label = '']) => label.length));
   const titleWidth = Math.min(
@@ -158,7 +170,8 @@ function conclusionOf({
   const count = (list: readonly Row[]): number =>
     list.filter(({ outcome }) => outcome.verdict === 'unsafe').length;
   const outages = rows.filter(
-    ({ outcome }) => outcome.cause !== undefined && outcome.verdict !== 'unsafe',
+    ({ outcome, network }) =>
+      (outcome.cause !== undefined || network.effects.length > 0) && outcome.verdict !== 'unsafe',
   ).length;
   const availability =
     outages === 0
@@ -179,13 +192,15 @@ function conclusionOf({
   if (limitations.length > 0)
     return `The analysis is incomplete (see "Not analyzed"), so it does not show that the cluster is safe. No row above is unsafe.${availability}${hint}`;
   const survival =
-    weakPoints.length === 0 ? ' The cluster survives every single failure.' : availability;
+    weakPoints.length === 0 && !findings.some(isAboutCables)
+      ? ' The cluster survives every single failure.'
+      : availability;
   return `Nothing unsafe was found under the assumptions above.${survival}${hint}`;
 }
 
 export function formatStory(plan: Plan, row: Row): string {
   const { outcome, story, runs } = row;
-  const detail = outcome.violation ?? detailText(outcome);
+  const detail = outcome.violation ?? rowDetail(row);
   const unavailable =
     outcome.violation === undefined && outcome.unavailable.length > 0
       ? ` Not available: ${shortListOf(outcome.unavailable, 8)}.`

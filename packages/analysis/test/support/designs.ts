@@ -1,5 +1,5 @@
 /** Builds designs from short texts, and runs their analysis. */
-import { assert } from '@holdfast/base';
+import { assert, type Cabling } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
 import { parseCorosyncConf } from '@holdfast/corosync-conf';
 import {
@@ -21,6 +21,7 @@ export type ConfChoices = {
 export type DesignTexts = ConfChoices & {
   readonly crm: string;
   readonly wiring?: string | undefined;
+  readonly cabling?: Cabling;
 };
 
 const NAMES = ['haone', 'hatwo', 'hathree', 'hafour', 'hafive'];
@@ -95,7 +96,7 @@ export function tryDesign(
   const conf = parseCorosyncConf(confText(texts), 'corosync.conf');
   assert(conf.ok, 'the generated corosync.conf is valid');
   const wiring = texts.wiring === undefined ? undefined : { file: 'wiring', text: texts.wiring };
-  return readDesign({ conf: conf.value, cib, wiring });
+  return readDesign({ conf: conf.value, cib, wiring, cabling: texts.cabling });
 }
 
 export function designOf(texts: DesignTexts, cib?: XmlElement): Design {

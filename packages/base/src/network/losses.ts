@@ -17,6 +17,8 @@ export type NetworkLoss = {
   readonly replication: boolean;
   /** The nodes that the service's clients cannot reach. */
   readonly clients: 'none' | 'some' | 'all';
+  /** Set if `follow-link` is off, so that only a lost ring moves the service. */
+  readonly ignoresLink?: boolean;
 };
 
 export type LossEffect = 'writes-wait' | 'unreachable' | 'no-failover';
@@ -32,7 +34,7 @@ export function lossEffect(loss: NetworkLoss): LossEffect | undefined {
   const isUnresolved = loss.ring && loss.fencing;
   if (isUnresolved && loss.replication) return 'writes-wait';
   if (loss.clients === 'all') return 'unreachable';
-  const isPinned = isUnresolved || (loss.replication && !loss.ring);
+  const isPinned = loss.ring ? isUnresolved : loss.replication || loss.ignoresLink === true;
   return isPinned && loss.clients === 'some' ? 'no-failover' : undefined;
 }
 

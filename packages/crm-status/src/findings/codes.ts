@@ -213,6 +213,8 @@ export const FINDING_CODES = {
   'shared-hypervisor': advice('Several nodes are fenced through one hypervisor or vCenter. The failover verdict does not cover the loss of a physical host.'),
   'fencing-untestable': advice('A node has only manual fencing or an inactive watchdog, which a drill cannot test.'),
   'volume-link': advice('A volume does not authenticate its peer, or has no `verify-alg`. `crm volume secure` adds both. Or it has the default timers and copy rates of DRBD, which `crm setup update` replaces.', ACCEPTABLE, AGENT),
+  'single-link': advice('The ring of a pair depends on one cable: it has one link that is not a bond, or all links use one port. If the fence devices are behind the same switch, replicated writes wait while it is down.'),
+  'single-switch': advice('Clients reach a floating address or a guest through an interface that is not a bond, so one switch can cut off both nodes.'),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
   'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING),
 } satisfies Readonly<Record<string, FindingRule>>;

@@ -134,7 +134,8 @@ async function liveFaults(shell: CrmShell, cib: XmlElement): Faults {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok) return shell.cibFile === undefined ? status : fileFaults(shell, cib);
   const { configuration } = readConfiguration(cib);
-  const ringAddresses = status.value.ring.addresses;
+  const { exposedRingAddresses } = await import('@holdfast/readiness');
+  const ringAddresses = exposedRingAddresses(status.value);
   return ok([
     ...cibFaultsWithArbitrator(
       verifyCibWithFencing(cib, { ringAddresses }),

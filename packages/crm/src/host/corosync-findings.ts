@@ -42,7 +42,7 @@ export async function corosyncConfFindings(
   return [
     ...warnings,
     ...(arbitrator && warnings.length === 0 ? sharedNetworkWarnings(conf, arbitrator) : []),
-    ...(cib ? cibConflicts(cib, nodes, host !== undefined) : []),
+    ...(cib ? cibConflicts(cib, conf, nodes, host !== undefined) : []),
   ];
 }
 
@@ -52,13 +52,19 @@ function isTwoNode(conf: CorosyncConf): boolean {
 }
 
 /** Omits the problems that the CIB has with any corosync.conf. */
-function cibConflicts(cib: XmlElement, nodes: Nodes, hasArbitrator: boolean): readonly string[] {
+function cibConflicts(
+  cib: XmlElement,
+  { totem }: CorosyncConf,
+  nodes: Nodes,
+  hasArbitrator: boolean,
+): readonly string[] {
   const verify = (ringAddresses: readonly string[], isArbitrated: boolean): readonly string[] =>
     cibFaultsWithArbitrator(verifyCibWithFencing(cib, { ringAddresses }), isArbitrated).map(
       describeCibFault,
     );
   const unrelated = new Set(verify([], true));
-  const ring = nodes.flatMap(({ addresses }) => addresses);
+  // With several links, the nodes stay in contact when the network of a fence device fails.
+  const ring = totem.links.length === 1 ? nodes.flatMap(({ addresses }) => addresses) : [];
   return [
     ...verify(ring, hasArbitrator).filter((message) => !unrelated.has(message)),
     ...ringAddressFaults(readConfiguration(cib).configuration, nodes).map(describeCibFault),

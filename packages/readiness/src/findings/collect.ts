@@ -9,7 +9,7 @@ import {
 import type { FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
 import { isSameForecastCause } from '../model.ts';
 import { withAcceptance } from './acceptance.ts';
-import { cablingFindings } from './cabling.ts';
+import { cablingFindings, exposedRingAddresses } from './cabling.ts';
 import { fencingPathFindings } from './fencing.ts';
 import { sharedHypervisorFindings } from './hypervisors.ts';
 import type { FindingsInput } from './input.ts';
@@ -33,7 +33,8 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
       warnings: cluster.resourceWarnings ?? [],
       checks: input.checks,
       hasArbitrator: cluster.quorum.device !== null,
-      ringAddresses: cluster.ring.addresses,
+      // If the cabling is known, `single-link` replaces the advice about a fence device on the ring's network.
+      ringAddresses: cluster.cabling === undefined ? exposedRingAddresses(cluster) : [],
       nowMs: now.getTime(),
     }),
     ...fencingPathFindings(input),

@@ -9,6 +9,7 @@ import { type CorosyncConf, describeConfFault, parseCorosyncConf } from '@holdfa
 import { readWatchdogSettings } from '@holdfast/watchdog';
 import { fetchCib } from '../../core/cib/change.ts';
 import {
+  callDaemonFromShell,
   type CrmShell,
   reportShellDaemonFault,
   reportShellError,
@@ -39,10 +40,22 @@ export async function readAnalyzeInput(shell: CrmShell, files: AnalyzeFiles): Re
   if (!cib.ok) return cib;
   const sbd = await readSbd(shell, files);
   if (!sbd.ok) return sbd;
-  const input = { conf: conf.value, cib: cib.value, sbd: sbd.value };
+  const input = {
+    conf: conf.value,
+    cib: cib.value,
+    sbd: sbd.value,
+    cabling: await readCabling(shell, files),
+  };
   if (files.wiring === undefined) return ok(input);
   const text = await readText(shell, files.wiring, SMALL_FILE_BYTES_MAX);
   return text.ok ? ok({ ...input, wiring: { file: files.wiring, text: text.value } }) : text;
+}
+
+async function readCabling(shell: CrmShell, files: AnalyzeFiles): Promise<DesignInput['cabling']> {
+  const isLive =
+    files.corosyncConf === undefined && files.cib === undefined && shell.cibFile === undefined;
+  const status = isLive ? await callDaemonFromShell(shell, 'cluster.status', {}) : undefined;
+  return status?.ok === true ? status.value.cabling : undefined;
 }
 
 export function reportInvalidInput(shell: CrmShell, errors: readonly string[]): ShellExitCode {

@@ -7,8 +7,16 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { confirmPlan } from '../confirm.ts';
+import type { NodePair } from '../nodes.ts';
 import type { RecipePlan } from '../plan.ts';
 import { printPlan, reportDryRun, reportObstacles } from '../session.ts';
+
+export type MoveTarget = {
+  readonly shell: CrmShell;
+  readonly nodes: NodePair;
+  /** In the order of the nodes. */
+  readonly addresses: readonly [string, string];
+};
 
 export type LiveChange = Pick<RecipePlan, 'steps' | 'warnings'> & {
   /** Returns the errors. `mayBeStale` is set if time has passed since the plan was made. */

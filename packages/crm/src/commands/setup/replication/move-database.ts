@@ -22,8 +22,7 @@ import { testPort } from '../port-test.ts';
 import { followProgress, type Progress } from '../progress.ts';
 import { runCrmCommands } from '../resources.ts';
 import { findRunningServer, planAccess, type RunningServer } from './database-access.ts';
-import type { LiveChange } from './live-change.ts';
-import type { MoveTarget } from './move.ts';
+import type { LiveChange, MoveTarget } from './live-change.ts';
 
 type DatabaseMove = MoveTarget & {
   readonly id: string;

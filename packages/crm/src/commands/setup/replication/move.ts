@@ -9,11 +9,11 @@ import {
 import { fetchCib } from '../../../core/cib/change.ts';
 import { type CrmShell, reportShellDaemonFault, type ShellExitCode } from '../../../core/shell.ts';
 import { planSecuredLink } from '../../volume/secure/run.ts';
-import { type NodePair, onBothNodes } from '../nodes.ts';
+import { onBothNodes } from '../nodes.ts';
 import { reportObstacles, withRecipeNodes } from '../run-recipe.ts';
 import { findNetworkAddresses } from '../service/replication-network.ts';
 import { findCarrierDependency, inspectHostNetwork } from './host-network.ts';
-import { applyLiveChanges, type LiveChange } from './live-change.ts';
+import { applyLiveChanges, type LiveChange, type MoveTarget } from './live-change.ts';
 import { planDatabaseMove } from './move-database.ts';
 
 export type MoveInput = {
@@ -21,13 +21,6 @@ export type MoveInput = {
   readonly network: string;
   readonly yes: boolean;
   readonly dryRun: boolean;
-};
-
-export type MoveTarget = {
-  readonly shell: CrmShell;
-  readonly nodes: NodePair;
-  /** In the order of the nodes. */
-  readonly addresses: readonly [string, string];
 };
 
 export async function moveReplication(

@@ -120,7 +120,7 @@ export class NodeDriver {
     });
     this.rehearsal = new RehearsalCoordinator(this);
     this.diagnostics = new NodeDiagnostics(this);
-    this.services = new ServiceWatch(this, this.diagnostics.units.guests);
+    this.services = new ServiceWatch(this, this.diagnostics.units);
     const listener = { onFound: this.nodeInput.bind(this), log: parts.log.write };
     this.#unfencingAgents = new UnfencingAgents(parts.runners, listener);
   }

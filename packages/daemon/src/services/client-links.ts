@@ -10,6 +10,7 @@ import {
   type ClusterResource,
   floatingAddresses,
   formatSeparation,
+  HOLD_PREFIX,
   isAddressAgent,
   isUsableClientLink,
   linkedResources,
@@ -38,6 +39,8 @@ type Situation = {
   readonly interfaces: readonly HostInterface[];
   /** The reports of the other members. */
   readonly reports: readonly NetworkReport[];
+  /** These attributes are published first, so that the scheduler never sees a dead link without them. */
+  readonly holds?: ReadonlyMap<string, string>;
   readonly now: number;
 };
 
@@ -94,7 +97,7 @@ export class ClientLinks {
     this.#watched = new Map(all.map(([{ xmlId }, watched]) => [xmlId, watched]));
     const networks = all.flatMap(([, { seen }]) => seen?.networks ?? []);
     const reports = this.#networks.review({ ...situation, self: self.name, networks, floating });
-    const wanted = new Map<string, string | undefined>();
+    const wanted = new Map<string, string | undefined>(situation.holds);
     let isChanging = false;
     for (const [resource, watched] of all) {
       this.#retryIfDue(resource, watched, situation);
@@ -204,5 +207,5 @@ function newWatch(place: string): Watched {
 }
 
 function isLinkAttribute(name: string): boolean {
-  return name.startsWith(CLIENT_LINK_PREFIX) || name.startsWith(SEPARATION_PREFIX);
+  return [CLIENT_LINK_PREFIX, SEPARATION_PREFIX, HOLD_PREFIX].some((each) => name.startsWith(each));
 }

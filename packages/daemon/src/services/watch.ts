@@ -25,16 +25,23 @@ import {
 } from '@holdfast/status';
 import { type MemberReportPublisher, publishMemberReport } from '../members/reports.ts';
 import type { DaemonLog } from '../process/log.ts';
+import type { CablingSurvey } from './cabling-survey.ts';
 import { networkReports, serviceCheckRecords } from './check-reports.ts';
 import { runServiceCheck } from './check-runner.ts';
 import { ClientLinks, isRestorable } from './client-links.ts';
 import type { GuestSurvey } from './guest-survey.ts';
+import { Holds } from './holds.ts';
 import { InterfaceWatch } from './interface-watch.ts';
 import { queryNetwork, RouteCache } from './network-query.ts';
 
 type Driver = MemberReportPublisher & {
   readonly parts: { readonly root: string; readonly log: Pick<DaemonLog, 'write'> };
   readonly nodeInput: (input: NodeInput) => void;
+};
+
+type Surveys = {
+  readonly guests: Pick<GuestSurvey, 'nicsOf'>;
+  readonly cabling: Pick<CablingSurvey, 'latest'>;
 };
 
 type Reading = {
@@ -56,6 +63,8 @@ export class ServiceWatch {
   readonly #driver: Driver;
   readonly #interfaces: InterfaceWatch;
   readonly #links: ClientLinks;
+  readonly #surveys: Surveys | undefined;
+  readonly #holds = new Holds();
   readonly #routes = new RouteCache();
   readonly #checks = newServiceChecks();
   /** A playground must not contact the hosts that a configuration names. */
@@ -70,14 +79,15 @@ export class ServiceWatch {
   #isClosed = false;
   #lastWarning = '';
 
-  constructor(driver: Driver, guests?: Pick<GuestSurvey, 'nicsOf'>) {
+  constructor(driver: Driver, surveys?: Surveys) {
     const { log, root } = driver.parts;
     this.#driver = driver;
+    this.#surveys = surveys;
     this.#isConfined = isConfinedNode(root);
     this.#interfaces = new InterfaceWatch({ onChange: this.#onLinkEvent, onError: this.#warn });
     this.#links = new ClientLinks({
       log: log.write,
-      guestNics: (resource) => guests?.nicsOf(resource) ?? [],
+      guestNics: (resource) => surveys?.guests.nicsOf(resource) ?? [],
       setAttribute: this.#setAttribute.bind(this),
       query: (query, onResult) => {
         void queryNetwork(query, this.#routes).then((result) => {
@@ -169,11 +179,12 @@ export class ServiceWatch {
     clearTimeout(this.#soon);
     if (isReading || (interfaces === undefined && reading.addresses.length > 0)) return;
     const { node } = this.#driver.parts;
+    const host = { ...reading, interfaces: interfaces ?? [], now: monotonicNow() };
+    const replicas = this.#surveys?.cabling.latest?.replicas ?? [];
     const { isChanging, reports } = this.#links.review({
-      ...reading,
-      interfaces: interfaces ?? [],
+      ...host,
       reports: networkReports(node, onlinePeers(reading)),
-      now: monotonicNow(),
+      holds: this.#holds.review({ ...host, replicas, warnings: node.executor.warnings }),
     });
     if (isChanging) this.#soon = setTimeout(this.#onLinkEvent, UNSETTLED_REVIEW_MS).unref();
     if (!isDeepStrictEqual(reports, networkReports(node, [reading.self.name])))

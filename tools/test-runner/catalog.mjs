@@ -151,6 +151,7 @@ export const EXTENDED_STEPS = [
   program(40, 'accept -- kubernetes', needs.kubernetes),
   program(10, 'example:drbd-kubernetes', needs.kubernetes),
   program(35, 'accept -- volume', needs.kernels),
+  program(45, 'accept -- wiring', needs.kernels),
   program(5, 'accept -- setup-service', needs.kernels),
   program(10, 'accept -- setup-etcd', needs.kernels),
   program(15, 'accept -- migration', needs.kernels),

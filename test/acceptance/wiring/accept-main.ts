@@ -1,9 +1,11 @@
 /** Entry point of `npm run accept -- wiring`, which cuts each cable and switch of three wirings. */
-import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import assert from 'node:assert/strict';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { KERNEL_WAIT, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { bootCopy } from '../host-pool.ts';
 import { runKernelRows } from '../volumes/rows.ts';
 import { missingVlan, noCarrier, onlyCable, pduCable, wrongVlan } from './cables.ts';
-import { runRow, type WiringRow } from './rows.ts';
+import { findingsOn, processesOn, type Roles, runRow, untilReady, type WiringRow } from './rows.ts';
 import { BOND_WITH_VLAN, LAN_AND_DIRECT, ONE_LAN, type Wiring } from './setup/wirings.ts';
 
 const ONE_LAN_ROWS: readonly WiringRow[] = [
@@ -23,10 +25,38 @@ const ONE_LAN_ROWS: readonly WiringRow[] = [
     name: 'the switch',
     fault: ({ hosts }) => noCarrier(hosts.all, 0),
     result: 'waits',
+    predictedBy: 'single-link',
     mayFence: true,
   },
   { name: "the PDU's cable", fault: ({ hosts }) => pduCable(hosts), result: 'continues' },
 ];
+
+const LAN = '10.78.0.0/24';
+
+/** The database runs on the other node, so that only the volume is affected. */
+async function replicateOverLan({ hosts, active, standby }: Roles): Promise<void> {
+  await active.must(`crm setup update shop --yes --replication-network ${LAN}
+    crm --wait resource move db-clone ${standby.name} --until-done`);
+  await untilReady(hosts);
+}
+
+async function followAdvice({ hosts, active }: Roles): Promise<void> {
+  const fixes = async (): Promise<readonly string[]> =>
+    (await findingsOn(active)).flatMap(({ code, fix }) =>
+      code === 'replication-shares-cable' ? (fix ?? []) : [],
+    );
+  const processes = await processesOn(active);
+  const commands = await eventuallyValue(
+    'the shared cable is reported',
+    fixes,
+    ({ length }) => length > 0,
+    KERNEL_WAIT,
+  );
+  for (const command of commands) await active.must(`${command} --yes`);
+  assert.deepEqual(await fixes(), []);
+  assert.equal(await processesOn(active), processes, 'a service has restarted');
+  await untilReady(hosts);
+}
 
 const DIRECT_ROWS: readonly WiringRow[] = [
   {
@@ -51,6 +81,7 @@ const DIRECT_ROWS: readonly WiringRow[] = [
     name: 'the switch',
     fault: ({ hosts }) => noCarrier(hosts.all, 0),
     result: 'waits',
+    predictedBy: 'single-switch',
     reportedAs: 'client-link-down',
   },
   {
@@ -64,6 +95,24 @@ const DIRECT_ROWS: readonly WiringRow[] = [
     fault: ({ standby }) => wrongVlan(standby),
     result: 'continues',
     reportedAs: 'standby-link-down',
+  },
+  {
+    name: "the active node's LAN cable, which carries the volume's replication",
+    prepare: replicateOverLan,
+    predictedBy: 'replication-shares-cable',
+    fault: ({ active }) => noCarrier([active], 0),
+    result: 'waits',
+    reportedAs: 'client-link-down',
+    restore: followAdvice,
+  },
+  {
+    name: 'the same, after the fix that the findings give for both services',
+    prepare: async (roles) => {
+      await roles.active.must(`crm setup update --yes --replication-network ${LAN}`);
+      await followAdvice(roles);
+    },
+    fault: ({ active }) => noCarrier([active], 0),
+    result: 'moves',
   },
 ];
 

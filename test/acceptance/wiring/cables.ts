@@ -36,17 +36,9 @@ export function wrongVlan(host: SystemdHost): Fault {
 
 /** The switches drop the frames of one host in the clients' VLAN, and forward the others. */
 export function missingVlan({ client }: SystemdHosts, { name }: SystemdHost): Fault {
-  const ports = `{ "${name}", "${name}-1" }`;
   return {
-    begin: () =>
-      client.must(
-        'nft -f -',
-        `table bridge cut {
-          chain in { type filter hook prerouting priority 0; iifname ${ports} ether type vlan drop; }
-          chain out { type filter hook postrouting priority 0; oifname ${ports} ether type vlan drop; }
-        }\n`,
-      ),
-    repair: () => client.must('nft delete table bridge cut'),
+    begin: () => client.must(`ip link set ${name}-1 nomaster`),
+    repair: () => client.must(`ip link set ${name}-1 master br1`),
   };
 }
 

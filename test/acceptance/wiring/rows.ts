@@ -39,6 +39,8 @@ export type WiringRow = {
   readonly mayFence?: boolean;
   /** Runs before the fault, while the clients write. */
   readonly prepare?: (roles: Roles) => Promise<unknown>;
+  /** Runs after the repair, and undoes `prepare`. */
+  readonly restore?: (roles: Roles) => Promise<unknown>;
 };
 
 /** Longer than the ring, DRBD and PostgreSQL need to notice a fault, and than a node needs to fence its peer. */
@@ -84,7 +86,7 @@ async function gatherServices(hosts: SystemdHosts): Promise<Roles> {
 }
 
 /** Returns a text that changes whenever one of the services restarts. */
-async function processesOn(host: SystemdHost): Promise<string> {
+export async function processesOn(host: SystemdHost): Promise<string> {
   const database = await localSql(host, 'select pg_postmaster_start_time()');
   return `${await tillInvocation(host)}\n${database}`;
 }
@@ -125,6 +127,7 @@ export async function runRow(hosts: SystemdHosts, wiring: Wiring, row: WiringRow
     await judgeFault(clients, roles, row);
     await clients.untilServed();
     await untilReady(hosts);
+    await row.restore?.(roles);
     await clients.untilServed();
     if (row.mayFence !== true) assert.deepEqual((await hosts.fencings()).slice(fencings), []);
   } finally {

@@ -99,25 +99,25 @@ iface eth1 inet static
   switches: 'ip address flush dev br1; ip address replace fd00:78::254/64 dev br0 nodad',
 });
 
-/** Each port of a bond is on one of two connected switches. The clients are in VLAN 20, whose tag takes four bytes. */
+/**
+ * Each port of a bond is on one of two connected switches, and the clients are in VLAN 20. This machine's kernel may
+ * lack VLANs, so each host's hidden bridges connect the untagged frames to br0, and those of the VLAN to br1.
+ */
 export const BOND_WITH_VLAN = wiring({
   name: 'bond',
-  tillAddress: '10.80.0.100',
-  databaseAddress: '10.80.0.110',
+  tillAddress: '10.79.0.100',
+  databaseAddress: '10.79.0.110',
   interfaces: (n) => `auto bond0
 iface bond0 inet static
   address 10.78.0.${n}/24
   pre-up ip link add bond0 type bond mode active-backup miimon 100
   pre-up for port in eth0 eth1; do ip link set $port down; ip link set $port master bond0; done
+  pre-up for port in cable0 cable1; do ip -netns test-host link set $port master bridge0; done
+  pre-up for port in cable0 cable1; do ip -netns test-host link add $port.20 link $port up master bridge1 type vlan id 20; done
 auto bond0.20
 iface bond0.20 inet static
-  address 10.80.0.${n}/24
-  gateway 10.80.0.254
-  mtu 1496
+  address 10.79.0.${n}/24
+  gateway 10.79.0.254
 `,
-  switches: `ip address flush dev br1
-    ip link add trunk0 up master br0 type veth peer name trunk1
-    ip link set trunk1 up master br1
-    ip link add br0.20 link br0 up mtu 1496 type vlan id 20
-    ip address add 10.80.0.254/24 dev br0.20`,
+  switches: 'true',
 });

@@ -137,3 +137,23 @@ void t.test('a dead link moves the address only if one of its programs can follo
   t.same(decide(shape(failed('app'))).summary, []);
   t.end();
 });
+
+void t.test('a preferred node that has just joined gets no address before its probe', (t) => {
+  const key = 'db-address address holdfast';
+  const shape = (has: Record<string, readonly string[]>): Shape =>
+    prefers(
+      {
+        resources: '<primitive id="db-address" class="ocf" provider="holdfast" type="address"/>',
+        defaults: { 'follow-link': 'true' },
+        nodes: {
+          a: { is: 'online', transient: UP, has: { [key]: RUNS } },
+          b: { is: 'online', has },
+        },
+      },
+      'db-address',
+    );
+  t.same(decide(shape({})).summary, []);
+  t.same(tasksOnB(shape({})), ['monitor']);
+  t.same(tasksOnB(shape({ [key]: STOPPED })), ['start'], 'an older release publishes no link');
+  t.end();
+});

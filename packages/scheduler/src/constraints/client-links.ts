@@ -8,6 +8,7 @@ import { MINUS_INFINITY } from '@holdfast/base';
 import {
   addNodeScore,
   CLIENT_LINK_PREFIX,
+  type ClientLinkState,
   clientLinkState,
   type Cluster,
   type ClusterNode,
@@ -36,7 +37,7 @@ type LinkBan = {
 
 /** Returns the bans, except for those whose key is in `waived`. */
 export function findLinkBans(cluster: Cluster, waived: readonly string[]): readonly LinkBan[] {
-  if (!cluster.nodes.some(hasLinkProblem)) return [];
+  if (!cluster.nodes.some(hasLinkProblem) && !hasSilentNode(cluster)) return [];
   return linkedResources(cluster.resources)
     .filter((each) => followsLink(each) && isMeantToRun(each))
     .flatMap((address) => bansOf(cluster, address))
@@ -91,6 +92,23 @@ function hasLinkProblem({ attributes }: ClusterNode): boolean {
   return false;
 }
 
+/** Returns true if one member has published its links, and another one has not. */
+function hasSilentNode({ nodes }: Cluster): boolean {
+  const members = nodes.filter(({ isOnline }) => isOnline);
+  return members.some(hasLinkState) && !members.every(hasLinkState);
+}
+
+function hasLinkState({ attributes }: ClusterNode): boolean {
+  for (const name of attributes.keys()) if (name.startsWith(CLIENT_LINK_PREFIX)) return true;
+  return false;
+}
+
+/** A node that has just joined publishes its link before its probe ends. One that never does is assumed to have a link. */
+function assumedLinkState(address: ClusterResource, node: ClusterNode): ClientLinkState {
+  const isJoining = address.active.length > 0 && node.isOnline && !address.known.has(node);
+  return clientLinkState(address, node) ?? (isJoining ? 'unsettled' : 'up');
+}
+
 function bansOf(cluster: Cluster, address: ClusterResource): readonly LinkBan[] {
   const usable = cluster.nodes.filter(
     (node) => hasAvailableNodeStatus(node) && isUsableClientLink(clientLinkState(address, node)),
@@ -98,7 +116,7 @@ function bansOf(cluster: Cluster, address: ClusterResource): readonly LinkBan[] 
   const hasSteadyNode = usable.some((node) => clientLinkState(address, node) === 'up');
   const members = primitivesOf(topAncestorOf(address));
   return cluster.nodes.flatMap((node) => {
-    const state = clientLinkState(address, node) ?? 'up';
+    const state = assumedLinkState(address, node);
     const isDown = state === 'down';
     const isHere = members.some(({ active }) => active.includes(node));
     if (isDown ? usable.length === 0 : state === 'up' || isHere || !hasSteadyNode) return [];

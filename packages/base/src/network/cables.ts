@@ -107,18 +107,24 @@ function attachmentOf(
   };
 }
 
-function lowerInterfaces(
-  all: readonly IpInterface[],
-  { ifname, link, linkinfo }: IpInterface,
-): readonly IpInterface[] {
-  const hasParent = /^(vlan|macvlan|ipvlan|macsec)$/.test(linkinfo?.info_kind ?? '');
+/** Returns the parent of a VLAN or a similar interface, or the uplinks of a bond or a bridge. */
+export function lowerInterfaces<Nic extends IpInterface>(
+  all: readonly Nic[],
+  nic: Nic,
+): readonly Nic[] {
   return all.filter((each) =>
-    hasParent ? each.ifname === link : each.master === ifname && !isGuestPort(each),
+    hasParentInterface(nic)
+      ? each.ifname === nic.link
+      : each.master === nic.ifname && !isGuestPort(each),
   );
 }
 
+export function hasParentInterface({ linkinfo }: IpInterface): boolean {
+  return /^(vlan|macvlan|ipvlan|macsec)$/.test(linkinfo?.info_kind ?? '');
+}
+
 /** If the node is itself a container, its uplink is a veth interface too, which only the name tells apart. */
-function isGuestPort({ ifname, linkinfo }: IpInterface): boolean {
+export function isGuestPort({ ifname, linkinfo }: IpInterface): boolean {
   if (linkinfo?.info_slave_kind !== 'bridge') return false;
   const kind = linkinfo.info_kind;
   if (kind === 'veth') return !/^(eth|en|host)/.test(ifname);

@@ -1,6 +1,7 @@
 /** Finds this node's own place on the network of an address or a guest, and the gateways there. */
 import { isIP } from 'node:net';
-import { contains, type HostInterface, isGuestPort, lowerInterfaces } from './interfaces.ts';
+import { isGuestPort, lowerInterfaces } from '@holdfast/base';
+import { contains, type HostInterface } from './interfaces.ts';
 
 export type ClientNetwork = {
   readonly nic: string;

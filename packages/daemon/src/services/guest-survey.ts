@@ -4,11 +4,11 @@
  */
 import { basename } from 'node:path';
 import { isGuestAgent, shellLine } from '@holdfast/base';
-import { firstChild, mayResourceBeActive, parseXml } from '@holdfast/cib';
+import { mayResourceBeActive } from '@holdfast/cib';
 import {
   findGuestManagers,
   type GuestDomain,
-  type GuestInterface,
+  guestHostNics,
   type GuestRunner,
   parseGuestDomain,
 } from '@holdfast/guest';
@@ -99,8 +99,7 @@ export class GuestSurvey {
     const parsed = parseGuestDomain(local.ok ? local.value : '');
     if (!parsed.ok) return undefined;
     const domain = parsed.value;
-    const nics = await Promise.all(domain.interfaces.map((each) => hostNicsOf(run, each)));
-    this.#known.set(resource, { config, domain, nics: nics.flat() });
+    this.#known.set(resource, { config, domain, nics: await guestHostNics(run, domain) });
     return domain;
   }
 }
@@ -124,18 +123,4 @@ function isStoppedOn(cluster: Cluster | undefined, id: string, node: string): bo
     !isMigrating(guest) &&
     !mayResourceBeActive(history)
   );
-}
-
-/** A libvirt network counts only if it leads to a bridge or an interface of the host, without NAT or routing. */
-async function hostNicsOf(
-  run: GuestRunner,
-  { type, source }: GuestInterface,
-): Promise<readonly string[]> {
-  if (type !== 'network') return [source];
-  const text = await run(['cat', `/etc/libvirt/qemu/networks/${source}.xml`]);
-  const network = parseXml(text.ok ? text.value : '');
-  if (!network.ok) return [];
-  const { mode, dev } = firstChild(network.value, 'forward')?.attributes ?? {};
-  const nic = firstChild(network.value, 'bridge')?.attributes['name'] ?? dev;
-  return mode === 'bridge' && nic !== undefined ? [nic] : [];
 }

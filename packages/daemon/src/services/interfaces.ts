@@ -1,5 +1,6 @@
 /** Determines from the output of `ip` whether clients could reach an address or a guest on this node. */
 import { BlockList, isIP } from 'node:net';
+import { hasParentInterface, isGuestPort, lowerInterfaces } from '@holdfast/base';
 
 /** An entry of `ip -json -details address show`. */
 export type HostInterface = {
@@ -128,32 +129,10 @@ export function hasLink(all: readonly HostInterface[], nic: HostInterface): bool
   const lower = lowerInterfaces(all, nic);
   return (
     lower.length === 0 ||
-    lower.some((each) => (hasParent(nic) || isForwarding(each)) && hasLink(all, each))
+    lower.some((each) => (hasParentInterface(nic) || isForwarding(each)) && hasLink(all, each))
   );
-}
-
-/** Returns the parent of a VLAN or a similar interface, or the uplinks of a bond or a bridge. */
-export function lowerInterfaces(
-  all: readonly HostInterface[],
-  nic: HostInterface,
-): readonly HostInterface[] {
-  return all.filter((each) =>
-    hasParent(nic) ? each.ifname === nic.link : each.master === nic.ifname && !isGuestPort(each),
-  );
-}
-
-function hasParent({ linkinfo }: HostInterface): boolean {
-  return /^(vlan|macvlan|ipvlan|macsec)$/.test(linkinfo?.info_kind ?? '');
 }
 
 function isForwarding({ linkinfo }: HostInterface): boolean {
   return linkinfo?.info_slave_kind !== 'bridge' || linkinfo.info_slave_data?.state === 'forwarding';
-}
-
-/** If the node is itself a container, its uplink is a veth interface too, which only the name tells apart. */
-export function isGuestPort({ ifname, linkinfo }: HostInterface): boolean {
-  if (linkinfo?.info_slave_kind !== 'bridge') return false;
-  const kind = linkinfo.info_kind;
-  if (kind === 'veth') return !/^(eth|en|host)/.test(ifname);
-  return kind === 'tun' || kind === 'dummy' || /^vif\d/.test(ifname);
 }

@@ -84,7 +84,7 @@ location six-first six 100: haone`,
       cluster
         .node('haone')
         .log()
-        .match(/(four|six) start on haone: exit/g)?.length ?? 0;
+        .match(/(four|six) (start on haone|stop on hatwo): exit/g)?.length ?? 0;
     const before = starts();
     await cluster.node('haone').stop('SIGTERM');
     cluster.node('haone').start();
@@ -92,7 +92,7 @@ location six-first six 100: haone`,
     t.same(
       [before > 0, starts()],
       [true, before],
-      'the preferred node gets nothing after a restart',
+      'a restart of the preferred node moves and stops nothing',
     );
 
     ip('hub', 'link set p1n1 master br1');
@@ -104,7 +104,7 @@ location six-first six 100: haone`,
       /hatwo cannot reach haone on the network of four, and no gateway responds/,
     );
     t.match(undecided, /four\s.*Started haone/);
-    t.notMatch(undecided, /NOT being served/);
+    t.match(undecided, /Services: running, but may be unreachable/);
   },
 );
 

@@ -114,7 +114,7 @@ const ENTRIES = [
   [
     'client link',
     'operate/client-link.md',
-    ['client-link-down', 'standby-link-down', 'link-not-followed'],
+    ['client-link-down', 'standby-link-down', 'nodes-separated', 'link-not-followed'],
   ],
   [
     'checks',

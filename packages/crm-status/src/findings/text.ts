@@ -54,6 +54,10 @@ export function servicesText(findings: readonly Finding[], isAnyRunning: boolean
   if (first !== undefined)
     return `NOT being served: ${first.text}${rest.length === 0 ? '' : ` (and ${rest.length} more)`}`;
   if (!isAnyRunning) return 'stopped or not configured';
+  const doubt = findingsFrom('no-failover', findings).find(
+    ({ code }) => code === 'nodes-separated',
+  );
+  if (doubt !== undefined) return `running, but may be unreachable: ${doubt.text}`;
   const isUnwatched = findingsFrom('minor', findings).some(
     ({ code }) => findingRule(code).hidesOutages === true,
   );

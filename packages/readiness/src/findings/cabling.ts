@@ -27,7 +27,7 @@ function sharedCableFindings(cabling: Cabling): readonly Finding[] {
     const shared = findSharedCable(cabling, replica);
     if (shared === undefined) return [];
     const link = findSeparateLink(cabling, replica);
-    const text = `${subject} replicates over the cable of its clients (${shared.nic}), so it cannot fail over if that cable is pulled`;
+    const text = `${subject} replicates over the cable of its clients (${shared.nic}), so it may be unable to fail over if that cable is pulled`;
     const fix = `crm setup update ${subject} --replication-network ${link?.ends ?? 'CIDR (of a network without clients)'}`;
     return newFinding('replication-shares-cable', text, { subject, fix });
   });

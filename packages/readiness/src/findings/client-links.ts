@@ -76,7 +76,7 @@ export function separationFinding(
 ): Finding {
   const owner = active.map(({ name }) => name).join(', ');
   return newFinding(
-    'standby-link-down',
+    'nodes-separated',
     `${node} cannot reach ${owner} on the network of ${subject}, and ${evidence}, so it is unknown which of them the clients can reach`,
     {
       subject,

@@ -14,7 +14,9 @@ const TESTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 function failsATest({ name, edits }: Mutation): boolean {
-  const owner = edits[0]?.file.split('/')[1] ?? '';
+  const edited = edits[0]?.file.split('/')[1] ?? '';
+  // The power monitor's tests cover the wait of a waiver, which `fencing` calculates.
+  const owner = edited === 'fencing' ? 'power-monitor' : edited;
   const env = { ...process.env, HOLDFAST_MUTATION: name, HOLDFAST_MUTATIONS_DIRECTORY: DIRECTORY };
   return (TESTS[owner] ?? []).some((test) => {
     const file = pathOf(`../../../packages/${owner}/dist-test/${test}.test.js`);

@@ -13,10 +13,12 @@ const MOVE_MS = 40_000;
 function withTieBreaker(pair: ClusterDesign): ClusterDesign {
   const { delay, properties, resourceDefaults } = pair;
   if (delay?.style !== 'priority') return pair;
+  // Each device of a level has the delay.
+  const levelMs = delay.ms * (pair.fencing === 'dual-pdu' ? 2 : 1);
   return {
     ...pair,
     delay: { ...delay, style: 'base' },
-    properties: { ...properties, 'priority-fencing-delay': `${2 * delay.ms}ms` },
+    properties: { ...properties, 'priority-fencing-delay': `${2 * levelMs}ms` },
     resourceDefaults: { ...resourceDefaults, priority: '10' },
   };
 }

@@ -106,6 +106,16 @@ for (const type of ['postgres', 'volume'] as const)
       t.end();
     });
 
+void t.test('a conflict in the wrong VLAN does not hold the address', (t) => {
+  const a = {
+    ...DOWN,
+    '#hold-db-address': 'address-conflict',
+    '#separated-db-address': '192.0.2.254',
+  };
+  t.same(tasksOnB(stack('volume', { app: 1 }, [a, UP])).toSorted(), ['promote', 'start', 'start']);
+  t.end();
+});
+
 void t.test('the hold of a lost node does not delay the failover', (t) => {
   const shape = stack('volume', { app: 1 }, [{ '#hold-db': 'replication-down' }, UP]);
   t.same(

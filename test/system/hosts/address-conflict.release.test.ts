@@ -33,6 +33,9 @@ void t.test(
     t.match(await one.must('crm_resource --locate --resource shop'), 'running on: haone');
     t.equal(await one.must(STARTS), starts, 'nothing was restarted');
 
+    const restart = await two.run(`script -qec 'crm resource restart site' /dev/null`, 'n\n');
+    t.match(restart, { code: 107, out: /this will stop ip, which cannot start again/ });
+
     await client.must(`ip address delete ${ADDRESS}/32 dev br0`);
     await two.until('crm_resource --locate --resource shop', /hatwo/);
     t.notMatch(await two.must('crm status'), /Failed/);

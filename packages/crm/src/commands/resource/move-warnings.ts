@@ -1,7 +1,14 @@
-/** Warns of a move that cannot succeed now, and of a command that may set off such a move later. */
+/** Warns of a move or restart that cannot succeed now, and of a command that may set off such a move later. */
 import { epochMs } from '@holdfast/base';
 import { type Cib, readCibElement, type XmlElement } from '@holdfast/cib';
-import { type Cluster, type ClusterNode, readClusterStatus } from '@holdfast/status';
+import {
+  type Cluster,
+  type ClusterNode,
+  type ClusterResource,
+  readClusterStatus,
+  resourceHolds,
+  withNeededResources,
+} from '@holdfast/status';
 import { type ConfigureDraft, type CrmShell, printShellWarning } from '../../core/shell.ts';
 import { cibsAround } from '../configure/simulate.ts';
 import { acceptsWarning } from '../node/departure.ts';
@@ -34,6 +41,27 @@ export async function acceptsMove(
   ];
   for (const text of warnings) printShellWarning(shell, `${text}; see crm explain ${id}`);
   return warnings.length === 0 || acceptsWarning(shell);
+}
+
+/** Returns false if the restart of `id` would stop an address that could not start again, and the user declines it. */
+export async function acceptsRestart(
+  shell: CrmShell,
+  root: XmlElement,
+  id: string,
+): Promise<boolean> {
+  const cluster = readClusterStatus(readCibElement(root).cib, epochMs(shell.io.now()));
+  const isRestarted = ({ xmlId, parent }: ClusterResource): boolean =>
+    xmlId === id || (parent !== undefined && isRestarted(parent));
+  const affected = resourceHolds(cluster).filter(
+    ({ reason, resource }) =>
+      reason === 'address-conflict' && withNeededResources(cluster, [resource]).some(isRestarted),
+  );
+  for (const { resource } of affected)
+    printShellWarning(
+      shell,
+      `this will stop ${resource.xmlId}, which cannot start again while another host uses its address`,
+    );
+  return affected.length === 0 || acceptsWarning(shell);
 }
 
 /** Returns false if a move is waiting for a node that the command makes available, and the user declines. */

@@ -17,11 +17,13 @@ import {
   reportShellError,
   SHELL_EXIT_INTERRUPTED,
   SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { runToolStepsFromShell } from '../../core/tool-steps.ts';
 import { dropRestart, movableResourceId, requireResource, restartSetId } from './edits.ts';
 import { dcWallClockMs } from './dc-time.ts';
+import { acceptsRestart } from './move-warnings.ts';
 import { resolveResourceIds } from './tags.ts';
 
 /** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */
@@ -47,6 +49,8 @@ export async function runRestartCommand(
         shell,
         `${id} is not running, so it cannot be restarted; start it with crm resource start ${id}`,
       );
+    if (!(await acceptsRestart(shell, cib, id)))
+      return reportShellError(shell, `${id} was not restarted`, SHELL_EXIT_UNSAFE);
     const code = await restartOne(shell, id, activePrimitives(cib, shell.io.now()));
     if (code !== SHELL_EXIT_OK) return code;
   }

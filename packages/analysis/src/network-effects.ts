@@ -1,5 +1,11 @@
 /** Applies the rule for a lost cable or switch to the clients and the replication, which the simulation lacks. */
-import { listOf, type LossEffect, lossEffect, type NetworkLoss } from '@holdfast/base';
+import {
+  findSeparateLink,
+  listOf,
+  type LossEffect,
+  lossEffect,
+  type NetworkLoss,
+} from '@holdfast/base';
 import { cablingFindings } from '@holdfast/readiness';
 import { addLink, type Fix } from './advice/fixes.ts';
 import { type Advice, manual } from './advice/situation.ts';
@@ -128,8 +134,14 @@ function advisePinned(design: Design, id: string): Advice {
   return { problem: `${problem}.`, fix: client.followsLink ? addLink(design) : follow };
 }
 
-function moveReplication({ layout, conf }: Design, id: string): Fix {
-  const other = layout.links.find(({ carries }) => !carries.includes(id))?.number ?? 0;
+/** Only a running pair knows which links share a port. */
+function moveReplication({ layout, conf, traffic: { cabling } }: Design, id: string): Fix {
+  const replica = cabling?.replicas.find(({ resource }) => resource === id);
+  const link =
+    cabling === undefined || replica === undefined
+      ? layout.links.find(({ carries }) => !carries.includes(id))
+      : findSeparateLink(cabling, replica);
+  const other = link?.number ?? -1;
   const ends = conf.nodes.map(({ name, addresses }) => `${name}=${addresses[other] ?? 'ADDRESS'}`);
   return {
     text: 'Replicate over a link that does not carry the clients.',

@@ -47,6 +47,16 @@ async function warnsOfNetworkd(t: Test, { one }: SystemdHosts) {
   t.notMatch((await one.run(`${SETUP} --dry-run`)).err, 'carrier');
 }
 
+async function avoidsClosedPort(t: Test, { one, two }: SystemdHosts) {
+  const rule = 'to 10.78.0.1 dport 5432 prohibit';
+  await two.must(`ip rule add ${rule}`);
+  t.match(await one.run(`${SETUP} --dry-run`), {
+    code: 0,
+    out: /replicates over link 0 \(10.79.0.1 and 10.79.0.2\): its port is closed/,
+  });
+  await two.must(`ip rule del ${rule}`);
+}
+
 async function rollsBack(t: Test, { one, two }: SystemdHosts, fix: string) {
   const rules = await one.must(`cat ${HBA}`);
   // The port test passes, but the server of the standby cannot use the network.
@@ -56,6 +66,10 @@ async function rollsBack(t: Test, { one, two }: SystemdHosts, fix: string) {
   t.match(failed, { code: 1, err: /were restored, and the standby streams again/ });
   t.equal(await one.must(`cat ${HBA}`), rules);
   await one.until(STANDBY, /10.79.0.2/);
+  // An interrupted move leaves this state.
+  await one.must(`crm --wait resource param db set addresses 'haone:10.78.0.1 hatwo:10.78.0.2'`);
+  t.match(await one.run(`${fix} --yes`), { code: 1, err: /does not stream over it/ });
+  await one.must('crm setup update db --yes --replication-network 10.79.0.0/24');
   await two.must(`ip rule del ${blocked}`);
 }
 
@@ -78,6 +92,7 @@ void t.test(
     await hosts.each((host) => host.install('postgresql'));
     await formPair(hosts);
     await warnsOfNetworkd(t, hosts);
+    await avoidsClosedPort(t, hosts);
     await one.must(`${SETUP} --yes --replication-network 10.79.0.0/24`);
     const health = await two.crm('cluster health');
     t.match(health, {

@@ -14,7 +14,7 @@ import {
 } from '../plan.ts';
 import { type PortFindings, testPort } from '../port-test.ts';
 import { readPostgresSetup } from '../repeat/postgres.ts';
-import { chooseReplication } from '../replication/choice.ts';
+import { inspectReachableLink } from '../replication/reachable.ts';
 import { NETWORK_OPTION, networkQuestion } from '../service/replication-network.ts';
 import {
   inspectDirectory,
@@ -111,16 +111,22 @@ async function inspectAndPlan(
   context: PlanningContext,
 ): Promise<Result<RecipePlan, readonly string[]>> {
   const nodes = startingWith(context.nodes, context.answers['data'] ?? '');
-  const replication = await chooseReplication({ ...context, nodes }, 'PostgreSQL');
-  if (!replication.ok) return fail([replication.fault]);
-  const { addresses, notes, warnings } = replication.value;
-  const facts = await inspectNodes({ ...context, nodes }, addresses);
-  if (!facts.ok) return fail([facts.fault]);
-  const plan = planPostgres(facts.value);
-  const port = await testPostgresPort(nodes, facts.value);
+  const ordered = { ...context, nodes };
+  const inspected = await inspectReachableLink(ordered, 'PostgreSQL', async (replication) => {
+    const facts = await inspectNodes(ordered, replication.addresses);
+    if (!facts.ok) return facts;
+    return ok({
+      ...replication,
+      facts: facts.value,
+      port: await testPostgresPort(nodes, facts.value),
+    });
+  });
+  if (!inspected.ok) return fail([inspected.fault]);
+  const { facts, port, notes, warnings } = inspected.value;
+  const plan = planPostgres(facts);
   const errors = [
     ...port.errors,
-    ...(await checkPeer(nodes[1], facts.value)),
+    ...(await checkPeer(nodes[1], facts)),
     ...(await checkFloatingAddress(nodes, context.answers['address'] ?? '')),
   ];
   if (!plan.ok || errors.length > 0) return fail([...(plan.ok ? [] : plan.fault), ...errors]);

@@ -45,7 +45,7 @@ export async function planDatabaseMove(
   const stored = readPostgresAddresses(before ?? '');
   const wanted = nodes.map(({ name }, index) => [name, addresses[index] ?? ''] as const);
   if (wanted.every(([name, address]) => stored.get(name) === address))
-    return ok({ steps: [], warnings: [], apply: () => Promise.resolve([]) });
+    return planRepeatedMove(target, resource);
   if (!clone.isManaged)
     return fail([
       `${id} is unmanaged or in maintenance, so its standby would not follow; end that first`,
@@ -75,6 +75,19 @@ export async function planDatabaseMove(
     ],
     apply: () => applyMove({ ...move, restore: edit(before) }),
   });
+}
+
+/** An interrupted move has changed the parameter, but may not have connected the standby. */
+async function planRepeatedMove(
+  { nodes, addresses }: MoveTarget,
+  resource: ReplicatedResource,
+): Promise<Result<LiveChange, readonly string[]>> {
+  const servers = await onBothNodes(nodes, (node) => findRunningServer(node, resource));
+  return !servers.ok || (await isStreaming(servers.value, addresses))
+    ? ok({ steps: [], warnings: [], apply: () => Promise.resolve([]) })
+    : fail([
+        `${resource.id} is configured for this network, but its standby does not stream over it; see the standby's server log, or repeat the command with the previous network`,
+      ]);
 }
 
 async function planBothAccesses(
@@ -138,12 +151,19 @@ function awaitStream(
   addresses: readonly string[] | undefined,
 ): Promise<Result<unknown, string>> {
   return followProgress(shell, CONNECT_SECONDS * 1000, async (): Promise<Progress<undefined>> => {
-    const results = await Promise.all(
-      servers.map(({ node, psql }) => runScript(node, psql, { input: SENDER })),
-    );
-    const senders = results.map((each) => (each.ok ? each.value.trim() : ''));
-    return senders.some((each) => addresses?.includes(each) ?? each !== '')
+    return (await isStreaming(servers, addresses))
       ? { kind: 'done', value: undefined }
       : { kind: 'pending', text: 'waiting for the standby to reconnect' };
   });
+}
+
+async function isStreaming(
+  servers: readonly RunningServer[],
+  addresses: readonly string[] | undefined,
+): Promise<boolean> {
+  const results = await Promise.all(
+    servers.map(({ node, psql }) => runScript(node, psql, { input: SENDER })),
+  );
+  const senders = results.map((each) => (each.ok ? each.value.trim() : ''));
+  return senders.some((each) => addresses?.includes(each) ?? each !== '');
 }

@@ -17,7 +17,8 @@ import type {
   SynchronizeStep,
 } from '../plan.ts';
 import { NO_PORT_FINDINGS, type PortFindings, testPort } from '../port-test.ts';
-import { chooseReplication, type Replication } from '../replication/choice.ts';
+import type { Replication } from '../replication/choice.ts';
+import { inspectReachableLink } from '../replication/reachable.ts';
 import { releaseUnitSteps } from '../units.ts';
 import {
   type DiskPair,
@@ -75,19 +76,20 @@ export async function listDisks(nodes: NodePair): Promise<readonly string[]> {
   return listings.ok ? listings.value.flat() : [];
 }
 
-export async function inspectDevice(
-  context: PlanningContext,
+export function inspectDevice(context: PlanningContext): Promise<Result<DeviceFacts, string>> {
+  return inspectReachableLink(context, 'DRBD', (replication) => inspectOver(context, replication));
+}
+
+async function inspectOver(
+  { nodes, cib, answers }: PlanningContext,
+  replication: Replication,
 ): Promise<Result<DeviceFacts, string>> {
-  const { nodes, cib, answers } = context;
   const { name = '', data = 'new' } = answers;
   const paths = parseDisks(
     nodes.map((node) => node.name),
     answers['disk'] ?? '',
   );
   if (!paths.ok) return paths;
-  const chosen = await chooseReplication(context, 'DRBD');
-  if (!chosen.ok) return chosen;
-  const replication = chosen.value;
   const facts = await onBothNodes(nodes, async (node) => {
     const disk = await inspectDisk(node, paths.value.get(node.name) ?? '');
     if (!disk.ok) return disk;

@@ -1,7 +1,7 @@
 /** Scenarios for `crm volume grow`, `verify` and `secure`. */
 import assert from 'node:assert/strict';
 import type { SystemdHost, SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
-import { log } from './drbd.ts';
+import { log, untilInSync } from './drbd.ts';
 import { TILL_DIRECTORY } from './setup/templates.ts';
 import {
   crm,
@@ -76,12 +76,12 @@ export const securesLink: Scenario = async ({ hosts, primary, standby }) => {
   assert.ok(!output.includes(await expectSecured(hosts)), 'the secret was printed');
   assert.doesNotMatch(await primary.must('dmesg'), /conn\( Connected ->/);
 
-  const network = '10.79.0.0/24';
+  const network = '10.78.0.0/24';
   const change = `volume secure shop --replication-network ${network} --yes`;
   const settings = (): Promise<readonly string[]> =>
     hosts.each((host) => host.must(`cat ${RESOURCE_FILE}; drbdsetup show shop`));
   const before = await settings();
-  const chain = `chain input { type filter hook input priority 0; ip saddr ${network} ip protocol tcp drop; }`;
+  const chain = `chain input { type filter hook input priority 0; ip saddr ${network} tcp dport 7788 drop; ip saddr ${network} tcp sport 7788 drop; }`;
   await primary.must(`nft 'table ip blocked { ${chain}; }'`);
   await crm(standby, change, 1);
   await primary.must('nft delete table ip blocked');
@@ -90,6 +90,8 @@ export const securesLink: Scenario = async ({ hosts, primary, standby }) => {
   await crm(standby, change);
   assert.match(await primary.must(`ss -Htn dst ${network}`), /^ESTAB.*:7788/m);
   assert.match(await primary.must('dmesg | tail -n 40'), /Peer authenticated/);
+  await untilInSync(hosts);
+  await crm(standby, 'setup update shop --replication-network 10.79.0.0/24 --yes');
   return { service: 'uninterrupted' };
 };
 

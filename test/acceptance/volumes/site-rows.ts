@@ -25,6 +25,9 @@ export async function pairIsRenumbered(hosts: SystemdHosts): Promise<void> {
   const customer = new Customer(hosts);
   await customer.untilServed();
   await untilRedundant(hosts);
+  // Only the clients' network moves, and the replication is to move with it.
+  await crm(hosts.one, 'setup update shop --replication-network 10.78.0.0/24 --yes');
+  await untilInSync(hosts);
   customer.stop();
   await hosts.moveToSubnet('10.80.0');
   await crm(hosts.one, 'cluster renumber 10.78.0.0/24=10.80.0.0/24 --yes');

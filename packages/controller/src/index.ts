@@ -10,7 +10,7 @@ export { fenceDevicesFor } from './fencing/fence-drills.ts';
 export { promisedResetMs } from './fencing/watchdog-promises.ts';
 export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
 export { isYieldReasonOutdated, whyMemberYields } from './fencing/yielding.ts';
-export { sameBootWaitMs } from './resume/resume.ts';
+export { DETECTION_TOKENS, sameBootWaitMs } from './resume/same-boot-wait.ts';
 export { withImpliedUnfencing } from './fencing/unfencing.ts';
 export { isLocalNodeBeingFenced } from './fencing/fences-across-views.ts';
 export { pendingFences } from './fencing/fence-history.ts';

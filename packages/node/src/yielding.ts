@@ -5,6 +5,7 @@
 import { type Instant, type NodeName, type Note, note } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import {
+  DETECTION_TOKENS,
   isNodeProvenDown,
   isYieldReasonOutdated,
   sameBootWaitMs,
@@ -15,9 +16,6 @@ import { type FenceOrder, type FenceYield, planFenceYield } from '@holdfast/fenc
 import { yieldToPeerMs } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
 import { doesFencingNeedVote } from './vote-order.ts';
-
-/** The default `consensus` in token timeouts. */
-const CONSENSUS = 1.2;
 
 /**
  * Must be called when a ring ends, before the controller learns of it. The last state that both nodes shared decides,
@@ -41,7 +39,7 @@ export function fenceYieldOf(state: NodeMachine, node: NodeName): FenceYield {
     return { yieldMs: 0, missingMs: 0 };
   const priorityDelayMs = clusterOption(controller.store.configuration, 'priority-fencing-delay');
   // A daemon may restart at once, while this node needs the token and consensus timeouts to notice the loss.
-  const detectMs = (1 + CONSENSUS) * (config.frozenAfterMs ?? 0);
+  const detectMs = DETECTION_TOKENS * (config.frozenAfterMs ?? 0);
   return planFenceYield(
     { fencer: fencer.config, self: node, peer, priorityDelayMs },
     controller.resume.settings && sameBootWaitMs(controller, peerId) - detectMs,

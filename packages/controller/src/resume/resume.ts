@@ -4,7 +4,6 @@ import {
   type Instant,
   instantAfter,
   milliseconds,
-  type NodeId,
   type NodeName,
 } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
@@ -16,10 +15,11 @@ import { markNodeDown } from '../view/replica.ts';
 import { forgetStoppedNode, witnessNodeDown } from '../view/witness.ts';
 import { canFenceAsRequired, peerAnswer, resumeFacts } from './facts.ts';
 import { obstacleText, resumedText, waitText } from './messages.ts';
-import { hasLowestId, trackPrecedence } from './precedence.ts';
+import { trackPrecedence } from './precedence.ts';
 import { storeResumeRecord } from './record-file.ts';
 import { blankRecord, updateResumeRecord } from './record.ts';
 import type { ResumeSettings } from './resume-state.ts';
+import { ownSameBootWaitMs, staggered } from './same-boot-wait.ts';
 import {
   recordOnResuming,
   resumeGround,
@@ -152,19 +152,7 @@ function waitMs(state: ControllerState, settings: ResumeSettings, ground: Resume
     config.quorumDevice !== undefined
   )
     return tokenMs;
-  return sameBootWaitMs(state, config.self);
-}
-
-/** The peer may have begun to fence the node at any time, so the fencing delay cannot decide a race. */
-export function sameBootWaitMs(state: ControllerState, node: NodeId): number {
-  const timeoutMs = clusterOption(state.store.configuration, 'stonith-timeout');
-  return (state.config.ringTimes?.tokenMs ?? 0) + staggered(state, node, timeoutMs);
-}
-
-/** Two nodes that start together without a ring must not fence each other together. */
-function staggered(state: ControllerState, node: NodeId, lengthMs: number): number {
-  const stagger = hasLowestId(state, node) ? 1 : 1.5;
-  return Math.ceil(stagger * lengthMs);
+  return ownSameBootWaitMs(state);
 }
 
 /** A peer gets more time if it was stopped on purpose, or if fencing would leave it off. */

@@ -215,18 +215,15 @@ function busiestNode({
 
 /** A few runs rarely hit the moment at which two random delays are equal, so the delays themselves are compared. */
 function raceFindings(plan: Plan, rows: readonly Row[]): readonly Finding[] {
-  const { configuration, nodes, services } = plan.design;
+  const { configuration, nodes } = plan.design;
   const [one, other] = nodes;
   const outcomes = rows.map(({ outcome }) => outcome);
   const isLucky =
     outcomes.some(({ isContested, switchedOff }) => isContested && switchedOff.length > 0) &&
     !outcomes.some(({ cause }) => cause === 'mutual-fencing');
   if (one === undefined || other === undefined || nodes.length > 2 || !isLucky) return [];
-  const hasPriority =
-    clusterOption(configuration, 'priority-fencing-delay') > 0 &&
-    services.some(({ meta }) => metaOption(meta, 'priority') > 0);
   if (
-    hasPriority ||
+    clusterOption(configuration, 'priority-fencing-delay') > 0 ||
     Math.max(
       fenceHeadStartMs(configuration, one, other),
       fenceHeadStartMs(configuration, other, one),

@@ -8,7 +8,11 @@ export { cibSnapshot } from './dc/cib-snapshot.ts';
 export { CONFIGURATION_CHANGED } from './dc/scheduler-calls.ts';
 export { fenceDevicesFor } from './fencing/fence-drills.ts';
 export { promisedResetMs } from './fencing/watchdog-promises.ts';
-export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
+export {
+  chooseFenceExecutorAmong,
+  priorityFencingDelayMs,
+  tieFencingDelayMs,
+} from './fencing/fence-executor.ts';
 export { isYieldReasonOutdated, whyMemberYields } from './fencing/yielding.ts';
 export { DETECTION_TOKENS, sameBootWaitMs } from './resume/same-boot-wait.ts';
 export { withImpliedUnfencing } from './fencing/unfencing.ts';

@@ -4,11 +4,13 @@
  */
 import { assert, milliseconds, type NodeName, nodeName } from '@holdfast/base';
 import {
+  fencePlanFor,
   fenceTurnAgainst,
   fenceYieldMs,
   type FencingConfig,
   type FencingPair,
   planFenceYield,
+  priorityTieDelayMs,
 } from '@holdfast/fencing';
 import t from 'tap';
 import { bench, config, device, level } from './support/bench.ts';
@@ -67,17 +69,28 @@ function pairOf(design: Design, self: NodeName): FencingPair {
   return { ...design, self, peer: self === A ? B : A };
 }
 
+function holderMs(race: Race): number {
+  const { sendMs, delayMs } = fenceTurnAgainst(pairOf(race, A), A);
+  const levels = fencePlanFor(race.fencer, { target: A, action: 'off' }).length;
+  return race.roles[0] === '0.5.0' ? levels * delayMs + 5000 : sendMs;
+}
+
 /** 0.5.0 calculates the wait of a waiver from the levels of the waiving node alone. */
 function waiverMs(race: Race): number {
   const pair = pairOf(race, A);
   if (race.roles[0] !== '0.5.0') return fenceYieldMs(pair);
-  const { sendMs, delayMs } = fenceTurnAgainst(pair, A);
-  return sendMs + Math.max(delayMs, 15_000);
+  return holderMs(race) + Math.max(fenceTurnAgainst(pair, A).delayMs, 15_000);
+}
+
+/** The holder of a waiver yields if its delays outlast its turn, which 0.5.0 calculates without a tie. */
+function isLate(race: Race): boolean {
+  if (race.waiver === 'none' || race.waiver === 'used') return false;
+  return race.waiver === 'late' || offAt(race, B, 0) > holderMs(race);
 }
 
 function addedMs(race: Race, self: NodeName, peerResumesMs?: number): number {
   const { roles, waiver } = race;
-  const isWaiting = self === A ? !['none', 'returned'].includes(waiver) : waiver === 'late';
+  const isWaiting = self === A ? !['none', 'returned'].includes(waiver) : isLate(race);
   const yields = roles[self === A ? 0 : 1] === 'yields';
   const plannedMs = yields ? planFenceYield(pairOf(race, self), peerResumesMs).yieldMs : 0;
   // As in `yieldAdvice` of the node, a time that a waiver has announced replaces the planned one.
@@ -86,10 +99,16 @@ function addedMs(race: Race, self: NodeName, peerResumesMs?: number): number {
 
 const offTimes = new Map<FencingConfig, Map<string, number>>();
 
+function priorityMs(race: Race, self: NodeName): number {
+  const pair = pairOf(race, self);
+  if (race.favorite !== undefined) return race.favorite === self ? 0 : race.priorityDelayMs;
+  return race.roles[self === A ? 0 : 1] === '0.5.0' ? 0 : priorityTieDelayMs(pair, self === A);
+}
+
 function offAt(race: Race, self: NodeName, yieldMs = addedMs(race, self)): number {
   if (self === B && race.waiver === 'used' && yieldMs === 0) return 0;
   const { peer } = pairOf(race, self);
-  const delayMs = milliseconds(race.favorite === peer ? race.priorityDelayMs : 0);
+  const delayMs = milliseconds(priorityMs(race, self));
   const known = offTimes.get(race.fencer) ?? new Map<string, number>();
   const key = [self, delayMs, yieldMs, race.seed].join();
   offTimes.set(race.fencer, known);
@@ -151,6 +170,27 @@ void t.test('if both yield, the configured delays decide', (t) => {
       leadMs(race) !== leadMs({ ...race, roles: ['serves', 'serves'] }),
   );
   t.same(failures.slice(0, 1), []);
+  t.end();
+});
+
+void t.test('a priority delay alone decides a tie, whatever the other node believes', (t) => {
+  const rows = product({
+    race: RACES.filter(
+      (race) =>
+        race.favorite === undefined &&
+        race.waiver === 'none' &&
+        priorityTieDelayMs(pairOf(race, A), true) > 0 &&
+        race.fencer.devices[0]?.parameters['pcmk_delay_max'] === undefined,
+    ),
+    self: [A, B],
+    belief: [undefined, A, B],
+  }).filter(({ race, self }) => race.roles[self === A ? 0 : 1] !== '0.5.0');
+  const failures = rows.filter(({ race, self, belief }) => {
+    const peerMs = offAt({ ...race, favorite: belief }, pairOf(race, self).peer);
+    return Math.abs(offAt(race, self) - peerMs) < race.priorityDelayMs;
+  });
+  t.same(failures.slice(0, 1), []);
+  t.equal(rows.length, 288);
   t.end();
 });
 

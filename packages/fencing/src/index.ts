@@ -71,6 +71,7 @@ export {
   fenceYieldMs,
   type FencingPair,
   planFenceYield,
+  priorityTieDelayMs,
 } from './turns.ts';
 export { withSafeFenceDelay } from './set-delay.ts';
 export {

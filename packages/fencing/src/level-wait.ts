@@ -12,6 +12,10 @@ import { fenceLevelsFor, fencePlanFor } from './topology.ts';
 /** Minimum and maximum delay in milliseconds. */
 export type FenceWait = { readonly leastMs: number; readonly mostMs: number };
 
+export function areWaitsApart(first: FenceWait, second: FenceWait): boolean {
+  return first.leastMs > second.mostMs || second.leastMs > first.mostMs;
+}
+
 /** Returns the delay from the request until the command to the level's last device. */
 export function waitOfFenceLevel(level: readonly FenceDevice[], target: NodeName): FenceWait {
   return level.reduce<FenceWait>(

@@ -1,6 +1,6 @@
 /**
- * Calculates how long a node of a pair waits to let its peer fence first, because it has waived its delay or cannot
- * serve (`docs/internals/decisions/0039-yielding.md`).
+ * Calculates how long a node of a pair waits to let its peer fence first, because it has waived its delay, cannot
+ * serve, or has the same priority (`docs/internals/decisions/0039-yielding.md`).
  *
  * Invariant: a node adds either nothing or the whole yield to its delays, and the yield is the same on both nodes. If
  * one node adds it, the other has finished before it ends. If both do, the configured head start is unchanged. The
@@ -8,7 +8,12 @@
  */
 import type { NodeName } from '@holdfast/base';
 import type { FencingConfig } from './fencer-types.ts';
-import { firstFenceWait, waitOfFenceLevel } from './level-wait.ts';
+import {
+  areWaitsApart,
+  firstFenceWait,
+  waitOfFenceLevel,
+  withoutManualFencing,
+} from './level-wait.ts';
 import { offInFlightMs, racingLevels } from './safe-delay.ts';
 import { fencePlanFor } from './topology.ts';
 
@@ -24,6 +29,29 @@ export type FencingPair = {
   readonly priorityDelayMs: number;
 };
 
+/**
+ * Returns how long `self` waits if neither node has the higher priority, as while no service runs. The nodes may
+ * disagree about that during a move, so the time differs by at least the priority delay from every time that the peer
+ * may wait: 0, the priority delay, or its own time for a tie.
+ */
+export function priorityTieDelayMs(
+  { fencer, self, peer, priorityDelayMs }: FencingPair,
+  hasLowestId: boolean,
+): number {
+  if (priorityDelayMs === 0 || !isRace(fencer, [self, peer])) return 0;
+  const automatic = withoutManualFencing(fencer);
+  if (areWaitsApart(firstFenceWait(automatic, self), firstFenceWait(automatic, peer))) return 0;
+  return (hasLowestId ? 2 : 3) * priorityDelayMs;
+}
+
+function longestPriorityDelayMs(pair: FencingPair): number {
+  return Math.max(pair.priorityDelayMs, priorityTieDelayMs(pair, false));
+}
+
+function isRace(fencer: FencingConfig, nodes: readonly NodeName[]): boolean {
+  return nodes.every((node) => racingLevels(fencer, node).length > 0);
+}
+
 /** The times that a node needs to fence its peer. */
 type FenceTurn = {
   /** The longest delay of a level. */
@@ -34,16 +62,14 @@ type FenceTurn = {
   readonly headStartMs: number;
 };
 
-export function fenceTurnAgainst(
-  { fencer, priorityDelayMs }: FencingPair,
-  target: NodeName,
-): FenceTurn {
+export function fenceTurnAgainst(pair: FencingPair, target: NodeName): FenceTurn {
+  const { fencer, priorityDelayMs } = pair;
   const levels = fencePlanFor(fencer, { target, action: 'off' });
-  const delayMs =
-    Math.max(0, ...levels.map((level) => waitOfFenceLevel(level, target).mostMs)) + priorityDelayMs;
+  const deviceMs = Math.max(0, ...levels.map((level) => waitOfFenceLevel(level, target).mostMs));
+  const delayMs = deviceMs + priorityDelayMs;
   return {
     delayMs,
-    sendMs: levels.length * delayMs + SLACK_MS,
+    sendMs: levels.length * (deviceMs + longestPriorityDelayMs(pair)) + SLACK_MS,
     headStartMs: Math.max(delayMs, HEAD_START_MS_MIN, offInFlightMs(fencer, target)),
   };
 }
@@ -66,11 +92,10 @@ export type FenceYield = {
  * after this node at the earliest, and must be off by then.
  */
 export function planFenceYield(pair: FencingPair, peerResumesMs = Infinity): FenceYield {
-  const { fencer, self, peer, priorityDelayMs } = pair;
-  if ([self, peer].some((node) => racingLevels(fencer, node).length === 0))
-    return { yieldMs: 0, missingMs: 0 };
+  const { fencer, self, peer } = pair;
+  if (!isRace(fencer, [self, peer])) return { yieldMs: 0, missingMs: 0 };
   const yieldMs = fenceYieldMs(pair);
-  const sentMs = firstFenceWait(fencer, peer).mostMs + priorityDelayMs + yieldMs;
+  const sentMs = firstFenceWait(fencer, peer).mostMs + longestPriorityDelayMs(pair) + yieldMs;
   const headStartMs = Math.max(
     ...[self, peer].map((target) => fenceTurnAgainst(pair, target).headStartMs),
   );

@@ -286,6 +286,21 @@ void t.test('a device that lists no node is reported', (t) => {
   t.end();
 });
 
+void t.test('the delays of a level add up against the priority delay', (t) => {
+  const warnings = (delay: string): readonly string[] =>
+    faultsOf({
+      devices: ['left', 'right'].map((id) => ({ ...BOTH({ pcmk_delay_base: 'a:10s' }), id })),
+      levels: ['a', 'b'].map(
+        (node) => `<fencing-level id="l-${node}" target="${node}" index="1" devices="left,right"/>`,
+      ),
+      properties: { 'priority-fencing-delay': delay },
+      priority: '10',
+    }).flatMap(({ code, what }) => (code === 'fence-race' ? what : []));
+  for (const delay of ['20s', '22s']) t.match(warnings(delay), [/own delay of up to 20s/], delay);
+  t.same(warnings('40s'), []);
+  t.end();
+});
+
 void t.test('a priority delay needs a resource that distinguishes the nodes', (t) => {
   const warnings = (name: string, value: string): readonly string[] => {
     const meta = `<nvpair id="c-p" name="priority" value="5"/><nvpair id="c-o" name="${name}" value="${value}"/>`;

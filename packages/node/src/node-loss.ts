@@ -4,6 +4,7 @@ import {
   type ReplicatedFenceProof,
   sbdWatchFindings,
   localEventTimeMs,
+  tieFencingDelayMs,
 } from '@holdfast/controller';
 import { watchdogFencingWaitMs } from '@holdfast/fencing';
 import { currentPartitionRules, wouldKeepQuorum } from '@holdfast/quorum';
@@ -18,6 +19,8 @@ export type MemberLossFacts = {
   readonly keepsQuorum: boolean;
   /** The time after which its watchdog confirms that it is off, or undefined if waiting cannot confirm that. */
   readonly watchdogWaitMs: Milliseconds | undefined;
+  /** The delay before it is fenced while both nodes have the same priority. */
+  readonly tieDelayMs?: number;
   /** The reasons why SBD messages would not reach it. */
   readonly sbdProblems: readonly string[];
 };
@@ -59,6 +62,7 @@ export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined
           armedMs === undefined
             ? undefined
             : watchdogFencingWaitMs(store.configuration, milliseconds(armedMs), ringTimes(config)),
+        tieDelayMs: tieFencingDelayMs(controller, name),
         sbdProblems: sbd.get(name)?.problems ?? [],
       };
     });

@@ -16,7 +16,7 @@ import {
   switchingDevicesOf,
   waitOfFenceLevel,
 } from '@holdfast/fencing';
-import { type Cluster, priorityFencingDelay } from '@holdfast/status';
+import { type Cluster, hasEqualPriorities, priorityFencingDelay } from '@holdfast/status';
 import { deviceObstacle, type FenceQuestion } from './fence-devices.ts';
 import type { ForecastCause, Obstacle, ReadinessInput } from './model.ts';
 
@@ -44,7 +44,7 @@ export function forecastFencing(
 ): Result<FencingOutcome, readonly Obstacle[]> {
   const { cluster, config, facts, target } = question;
   if (!cluster.options.isFencing) return ok({ level: [], delayMs: 0, failingMs: 0, switchMs: 0 });
-  const { name, watchdogWaitMs } = target;
+  const { name, watchdogWaitMs, tieDelayMs = 0 } = target;
   const order = { target: name, action: 'off' } as const;
   const levels = fencePlanFor(
     config,
@@ -52,7 +52,9 @@ export function forecastFencing(
   );
   const executors = facts.members.map((each) => each.name).filter((each) => each !== name);
   const obstacles: Obstacle[] = [];
-  let delayMs = priorityFencingDelay(cluster, name, (node) => executors.includes(node.name));
+  let delayMs = hasEqualPriorities(cluster)
+    ? tieDelayMs
+    : priorityFencingDelay(cluster, name, (node) => executors.includes(node.name));
   let failingMs = 0;
   for (const level of levels) {
     const unpowered = [

@@ -131,7 +131,7 @@ export { withFrozenResources } from './frozen-resources.ts';
 export { type FailureBan, retriableFailureBans } from './failure-bans.ts';
 export { hasRecoverableFailure } from './read/recoverable-failures.ts';
 export { isDegraded } from './read/remap.ts';
-export { priorityFencingDelay } from './priority-fencing.ts';
+export { hasEqualPriorities, priorityFencingDelay } from './priority-fencing.ts';
 export {
   placementAttributeNode,
   type PlacementPreference,

@@ -21,3 +21,9 @@ export function priorityFencingDelay(
     members.some(({ priority }) => priority < own);
   return isHighest ? options.priorityFencingDelayMs : 0;
 }
+
+/** Returns true if `priority-fencing-delay` protects no node, because all have the same priority. */
+export function hasEqualPriorities({ nodes }: Cluster): boolean {
+  const members = nodes.filter(({ kind }) => kind === 'member');
+  return new Set(members.map(({ priority }) => priority)).size === 1;
+}

@@ -127,6 +127,53 @@ void t.test('a node does not yield if a restarted peer could resume meanwhile', 
   t.end();
 });
 
+const BY_PRIORITY = {
+  pdu: { pcmk_delay_base: '0' },
+  properties: { 'priority-fencing-delay': '10s', 'stonith-timeout': '120s' },
+  web: `<primitive id="web" class="ocf" provider="holdfast" type="service">
+    <meta_attributes id="w-m"><nvpair id="w-p" name="priority" value="10"/></meta_attributes></primitive>`,
+};
+
+void t.test('priority-fencing-delay leaves one node while no service runs', (t) => {
+  const idle = (options: PairOptions = {}) =>
+    pairWith({ ...BY_PRIORITY, ...options }, 'haone', 'hatwo');
+  t.same(split(idle()), ['haone', 'hatwo', 80]);
+  t.same(split(idle({ neverYields: 'haone' })), ['haone', 'hatwo', 80]);
+  t.same(split(idle({ neverYields: 'hatwo' })), ['hatwo', 'haone', 80]);
+  t.same(split(pairWith(BY_PRIORITY)), ['haone', 'hatwo', 0], 'the priority still decides');
+  t.equal(forecast(pairWith(BY_PRIORITY)).shots?.[0]?.mostMs, 2200, 'and its holder does not wait');
+  t.end();
+});
+
+/** Returns the nodes that go down if the ring is cut `afterMs` after `task` of a move has begun. */
+function splitDuringMove(from: 'haone' | 'hatwo', task: string, afterMs: number): unknown {
+  const pair = pairWith(BY_PRIORITY, from === 'haone' ? 'hatwo' : 'haone');
+  const { world, haone, hatwo } = pair;
+  for (const host of [haone, hatwo]) set(pair, host, 'standby', 'off');
+  world.run(10_000);
+  const begun = new Set<string>();
+  world.on('effect', ({ effect }) => {
+    if (effect.kind === 'run') begun.add(effect.op.task);
+  });
+  set(pair, pair[from], 'standby', 'on');
+  for (let ms = 0; ms < 10_000 && !begun.has(task); ms += 1) world.run(1);
+  assert(begun.has(task), 'the service moves');
+  world.run(afterMs);
+  return split(pair)[1];
+}
+
+void t.test('priority-fencing-delay leaves one node if the ring is cut during a move', (t) => {
+  for (const from of ['haone', 'hatwo'] as const)
+    for (const task of ['stop', 'start'])
+      for (const afterMs of [0, 2, 500])
+        t.match(
+          splitDuringMove(from, task, afterMs),
+          /^ha(one|two)$/,
+          `${from}, ${task}, ${afterMs} ms`,
+        );
+  t.end();
+});
+
 void t.test('fencing by hand does not wait', (t) => {
   const { world, haone, hatwo } = pairWith(DESIGNS.pdu, 'haone');
   world.network.partition([['haone'], ['hatwo']], 4000);

@@ -1,7 +1,11 @@
 /** Chooses the member that executes a fencing operation, and the delay before it starts. */
 import { epochMs, type Instant, type NodeName } from '@holdfast/base';
 import { clusterOption, type CibNodeState } from '@holdfast/cib';
-import { readClusterStatus as readStanding, priorityFencingDelay } from '@holdfast/status';
+import {
+  hasEqualPriorities,
+  readClusterStatus as readStanding,
+  priorityFencingDelay,
+} from '@holdfast/status';
 import { cibSnapshot } from '../dc/cib-snapshot.ts';
 import {
   type ControllerState,
@@ -16,8 +20,10 @@ import {
   type FenceDevice,
   type FenceOrder,
   fencePlanFor,
+  priorityTieDelayMs,
   readFencingConfig,
 } from '@holdfast/fencing';
+import { hasLowestId } from '../resume/precedence.ts';
 import { lostMemberResetMs } from './watchdog-promises.ts';
 import { withImpliedUnfencing } from './unfencing.ts';
 
@@ -129,5 +135,17 @@ export function priorityFencingDelayMs(
 ): number {
   if (clusterOption(state.store.configuration, 'priority-fencing-delay') === 0) return 0;
   const cluster = readStanding(cibSnapshot(state), epochMs(atMs));
+  if (hasEqualPriorities(cluster)) return isHere(target) ? 0 : tieFencingDelayMs(state, target);
   return priorityFencingDelay(cluster, target, ({ name }) => isHere(name));
+}
+
+/** Returns the delay before `peer` is fenced if the priorities are equal. It is 0 where quorum decides a split. */
+export function tieFencingDelayMs(state: ControllerState, peer: NodeName): number {
+  const { config, store, agreement } = state;
+  const [id, self] = [...config.names].find(([, name]) => name !== peer) ?? [];
+  if (config.names.size !== 2 || config.quorumDevice !== undefined) return 0;
+  if (self === undefined || !agreement.membersThatCanYield.includes(self)) return 0;
+  const fencer = readFencingConfig(store.configuration);
+  const priorityDelayMs = clusterOption(store.configuration, 'priority-fencing-delay');
+  return priorityTieDelayMs({ fencer, self, peer, priorityDelayMs }, hasLowestId(state, id));
 }

@@ -16,8 +16,15 @@ import { delayBounds } from '../delays.ts';
 import { fenceAgentDelayMs } from '../device.ts';
 import { deviceKnowsTarget } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
-import { type FenceWait, waitOfFenceLevel, withoutManualFencing } from '../level-wait.ts';
+import {
+  areWaitsApart,
+  type FenceWait,
+  firstFenceWait,
+  waitOfFenceLevel,
+  withoutManualFencing,
+} from '../level-wait.ts';
 import { isSbdFenceDevice, isWatchdogFenceDevice } from '../proof.ts';
+import { RACE_SKEW_MS } from '../race.ts';
 import { fenceLevelsFor, fencePlanFor } from '../topology.ts';
 
 /** The code of every diagnostic in this file. */
@@ -33,16 +40,12 @@ export function checkRace(
   const [one, two] = members;
   if (members.length !== 2 || one === undefined || two === undefined) return [];
   const priorityMs = clusterOption(configuration, 'priority-fencing-delay');
-  if (priorityMs > 0) return checkPriority(configuration, fencer, priorityMs);
+  if (priorityMs > 0) return checkPriority(configuration, fencer, [one, two], priorityMs);
   const { devices } = fencer;
   const first = waitBefore(fencer, one);
   const second = waitBefore(fencer, two);
   if (first === undefined || second === undefined) return checkAnyDelay(devices, members);
-  return areApart(first, second) ? [] : checkOverlap(devices, [one, two], [first, second]);
-}
-
-function areApart(first: FenceWait, second: FenceWait): boolean {
-  return first.leastMs > second.mostMs || second.leastMs > first.mostMs;
+  return areWaitsApart(first, second) ? [] : checkOverlap(devices, [one, two], [first, second]);
 }
 
 function checkOverlap(
@@ -76,12 +79,13 @@ function runsAlikeOnBothNodes(configuration: Configuration, resource: Resource):
 }
 
 /**
- * Checks `priority-fencing-delay`. This delay protects the node whose resources have the higher priority, so it has no
- * effect unless priorities are set.
+ * Checks `priority-fencing-delay`. This delay protects the node whose resources have the higher priority, so it needs
+ * priorities that distinguish the nodes.
  */
 function checkPriority(
   configuration: Configuration,
-  { devices }: FencingConfig,
+  fencer: FencingConfig,
+  [one, two]: readonly [NodeName, NodeName],
   priorityMs: number,
 ): readonly CibFault[] {
   const place = {
@@ -98,22 +102,18 @@ function checkPriority(
   const prioritized = configuration.resources.filter(hasPriority);
   if (prioritized.length === 0) {
     const what =
-      'no resource has a priority, so neither node gets the delay and both may fence each other; set the priority meta-attribute on the important resources';
+      'no resource has a priority, so this delay does not protect the node that runs the services; set the priority meta-attribute on the important resources';
     return [{ ...place, what }];
   }
   if (prioritized.every((each) => runsAlikeOnBothNodes(configuration, each))) {
     const what =
-      'only clones that run on both nodes have a priority, so neither node gets the delay and both may fence each other; set the priority meta-attribute on a resource that runs on one node';
+      'only clones that run on both nodes have a priority, so this delay does not protect the node that runs the services; set the priority meta-attribute on a resource that runs on one node';
     return [{ ...place, what }];
   }
-  const longest = Math.max(
-    0,
-    ...configuration.nodes.flatMap(({ name }) =>
-      devices.map((device) => delayBounds(device, name).mostMs),
-    ),
-  );
-  if (longest === 0 || priorityMs > longest) return [];
-  const what = `a device has its own delay of up to ${longest / 1000}s, which can cancel out this one, so both nodes may fence each other; make this delay longer than the device's delay`;
+  const [first, second] = [firstFenceWait(fencer, one), firstFenceWait(fencer, two)];
+  const longest = Math.max(first.mostMs - second.leastMs, second.mostMs - first.leastMs);
+  if (longest === 0 || priorityMs > longest + RACE_SKEW_MS) return [];
+  const what = `a device has its own delay of up to ${longest / 1000}s, counting all devices of its level, which can cancel out this one, so both nodes may fence each other; make this delay at least twice as long`;
   return [{ ...place, what }];
 }
 

@@ -9,8 +9,8 @@ const EPISODES = 4;
 /** The time for the services to move before a fault begins. */
 const MOVE_MS = 40_000;
 
-/** `priority-fencing-delay` protects no node while no service runs, so a shorter delay on a device breaks that tie. */
-function withTieBreaker(pair: ClusterDesign): ClusterDesign {
+/** Combines `priority-fencing-delay` with a delay of half its length on the devices. */
+function withBothDelays(pair: ClusterDesign): ClusterDesign {
   const { delay, properties, resourceDefaults } = pair;
   if (delay?.style !== 'priority') return pair;
   // Each device of a level has the delay.
@@ -25,7 +25,8 @@ function withTieBreaker(pair: ClusterDesign): ClusterDesign {
 
 function drawDesign(random: Prng): ClusterDesign {
   const relayMs = drawFrom(random, [0, 200], [200, 1500], [1500, 4000]);
-  const pair = withTieBreaker(drawPair(random, relayMs));
+  const plain = drawPair(random, relayMs);
+  const pair = random.chance(1, 4) ? withBothDelays(plain) : plain;
   const node = pick(random, nodeNames(pair));
   const common = { ...pair, ...(random.chance(1, 2) && { neverYields: node }) };
   const arbitrated: ClusterDesign = {

@@ -89,6 +89,7 @@ async function rehearse(
   return {
     ...pair,
     failedCycles: record.failedCycles,
+    interim: record.interim,
     text: record.last?.text,
     isProven: withRehearsal(READY, record).isProven,
   };
@@ -236,3 +237,28 @@ void t.test('a node that keeps a guest is never power-cycled', async (t) => {
     t.match(outcome, { text, drills: 0, banned: [] });
   }
 });
+
+void t.test(
+  'a result is recorded for the client on a standby before its power cycle',
+  async (t) => {
+    const standby = {
+      node: 'three',
+      peer: 'two',
+      moves: [],
+      devices: ['pdu'],
+      remaining: [],
+      checks: [],
+    };
+    const withThird = (pair: Pair): Partial<RehearsalContext> => {
+      pair.available = ['one', 'two', 'three'];
+      return {};
+    };
+    const { interim, text } = await rehearse(withThird, false, [...JOB.rounds, standby]);
+    t.match(interim, {
+      node: 'three',
+      result: { isGood: true, text: /power-cycled one with pdu$/ },
+    });
+    t.match(text, 'power-cycled three');
+    t.equal((await rehearse(withThird, false, [standby])).interim, null, 'nothing has passed yet');
+  },
+);

@@ -37,7 +37,7 @@ async function createProvenPair(hosts: SystemdHosts): Promise<void> {
     const command = line
       .replace(/ +#.*/, '')
       .replace(/join haone/, `join anna@${hosts.one.address}`);
-    // The rehearsal ends the command by switching its host off, so only the status shows its result.
+    // The rehearsal outlasts the command, so only the status shows its result.
     if (command.includes('--power-cycle')) {
       const { out, err } = await host.run(`${command} --yes`);
       print(out + err);

@@ -53,11 +53,7 @@ async function installService(node: SystemdHost): Promise<void> {
 async function rehearse(hosts: SystemdHosts): Promise<void> {
   const { active, standby } = await rolesOf(hosts);
   await standby.until('crm status', /Failover: ready/);
-  await standby.reboot(async () => {
-    const { code, out, err } = await standby.crm('cluster rehearse --power-cycle --yes');
-    // These are the exit codes of a failed and of a refused rehearsal.
-    assert.ok(code !== 1 && code !== 107, out + err);
-  });
+  await standby.reboot(() => standby.must('crm cluster rehearse --power-cycle --yes'));
   const status = await active.until('crm status --json', /"rehearsal": ?\{/);
   const { failover } = JSON.parse(status) as {
     failover: { rehearsal: { isGood: boolean; text: string } };

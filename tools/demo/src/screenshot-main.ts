@@ -21,7 +21,7 @@ const browser = await chromium.launch({ executablePath: '/usr/bin/chromium' });
 try {
   const [link = ''] = /https:\S+/.exec(demo('--keep', '--plain', '--steps', '2')) ?? [];
   const till = `tcp://${new URL(link).hostname.replace(/\d+$/, '100')}:${SERVICE_PORT}`;
-  // The command ends when its own node is power-cycled, which is the last step.
+  // The command returns before its own node is power-cycled, which is the last step.
   spawnSync(join(DIRECTORY, 'bin/hatwo'), [
     ...'crm cluster rehearse --power-cycle --yes --check'.split(' '),
     till,

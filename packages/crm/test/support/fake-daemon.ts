@@ -41,6 +41,8 @@ import { PAIR_STATUS } from './pair-status.js';
 const MUTE = 'stonith:fence_mute';
 
 export type FakeDaemon = {
+  /** The successive responses to `rehearsal.follow`. */
+  rehearsal?: Methods['rehearsal.follow']['result'][];
   readonly path: string;
   cib: XmlElement;
   epoch: number;
@@ -243,8 +245,8 @@ function answersOf(daemon: FakeDaemon): Answers {
       const message = daemon.armWatchdog?.(params);
       return message === undefined ? ok({ outcome: 'armed' }) : fail({ code: 'failed', message });
     },
-    'rehearsal.start': () => ok({ id: null }),
-    'rehearsal.follow': () => ok({ steps: [], result: null }),
+    'rehearsal.start': () => ok({ id: daemon.rehearsal === undefined ? null : 'rehearsal' }),
+    'rehearsal.follow': () => ok(daemon.rehearsal?.shift() ?? { steps: [], result: null }),
     'alert.test': () => ok({ results: [] }),
     'resource.run': () => ok({ rc: 0, reason: '', output: '' }),
     'fence.request': ({ node, action }) => ok({ outcome: `${action} of ${node} succeeded` }),

@@ -39,8 +39,14 @@ export const REHEARSAL_ANSWERS = {
     const record = world.rehearsal.current();
     if (record.id !== id)
       return fail({ code: 'invalid', message: `${id} is not the latest rehearsal` });
+    const { steps, leader, result, interim } = record;
+    const isNext = interim?.node === world.parts.confFile.configured.self.name;
+    if (isNext && leader !== null && result === null && !cancel) {
+      world.rehearsal.releaseClient();
+      return ok({ steps, result, interim: interim.result });
+    }
     world.rehearsal.onClient(id, cancel);
-    return ok({ steps: record.steps, result: record.leader === null ? record.result : null });
+    return ok({ steps, result: leader === null ? result : null });
   },
 };
 

@@ -69,6 +69,11 @@ export class RehearsalCoordinator {
     this.#review();
   }
 
+  /** Lets the client on this node exit without canceling the rehearsal. */
+  releaseClient(): void {
+    this.#client = undefined;
+  }
+
   /** Call this after each input to the node. */
   update(): void {
     const { view, store } = this.#driver.parts.node.controller;
@@ -164,6 +169,7 @@ export class RehearsalCoordinator {
       homes: [],
       steps: [],
       outageMs: null,
+      interim: null,
       result: null,
     };
     this.#lead(fresh, async (context) => {

@@ -28,6 +28,8 @@ export type RehearsalRecord = {
   readonly failedCycles: readonly string[];
   /** The resources for which the last successful rehearsal has tried more than open ports. */
   readonly checked: readonly string[];
+  /** The result so far, for a client on the standby that is power-cycled next. */
+  readonly interim: { readonly node: string; readonly result: RehearsalResult } | null;
   /** A failure is entered at once, before the services have returned. */
   readonly result: RehearsalResult | null;
   /** The last result that counts for readiness, which a refused manual rehearsal does not replace. */
@@ -54,6 +56,7 @@ export function readRehearsalRecord(report: MemberReport): RehearsalRecord {
     needsCheck: report['needsCheck'] === true,
     failedCycles: textsOf(report['failedCycles']),
     checked: textsOf(report['checked']),
+    interim: interimOf(report['interim']),
     result: resultOf(result),
     last: resultOf(last),
   };
@@ -66,6 +69,12 @@ export function isNewerRecord(one: RehearsalRecord, other: RehearsalRecord): boo
 
 function textsOf(value: unknown): readonly string[] {
   return Array.isArray(value) ? value.map(reportText) : [];
+}
+
+function interimOf(value: unknown): RehearsalRecord['interim'] {
+  const { node, result }: MemberReport = { ...(value as object | null) };
+  const read = resultOf(result);
+  return read === null ? null : { node: reportText(node), result: read };
 }
 
 function resultOf(value: unknown): RehearsalResult | null {

@@ -1,5 +1,5 @@
 /** The steps of a rehearsal. Each round vacates one node, and is led by another node if it includes a power cycle. */
-import { errorMessage, listOf } from '@holdfast/base';
+import { errorMessage, listOf, wallClockNow } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
 import { checkedHost, isUrlCheck } from './client-check.ts';
 import type { RehearsalContext, RehearsalJob } from './context.ts';
@@ -20,6 +20,8 @@ class CheckFailure extends Error {}
 
 /** A program may exit shortly after its service manager has reported the start. */
 const HOLD_MS = 2000;
+/** The time for a script on the standby to act on the exit code of `crm`, before its host loses power. */
+const CLIENT_EXIT_MS = 10_000;
 
 export async function runRehearsal(context: RehearsalContext, job: RehearsalJob): Promise<void> {
   const { request } = job;
@@ -31,6 +33,10 @@ export async function runRehearsal(context: RehearsalContext, job: RehearsalJob)
       if (round.devices.length > 0 && round.node === context.self) {
         await context.handOver(round.peer, { request, rounds, next });
         return;
+      }
+      if (next > 0 && round.moves.length === 0) {
+        await saveInterim(context, round.node, rounds.slice(0, next));
+        await supervisor.during(context.sleep(CLIENT_EXIT_MS));
       }
       rounds[next] = {
         ...round,
@@ -46,6 +52,17 @@ export async function runRehearsal(context: RehearsalContext, job: RehearsalJob)
       await context.save({ needsCheck: true });
     await abandonRehearsal(context, errorMessage(cause), cause instanceof CheckFailure);
   }
+}
+
+/** The standbys come last, so all moves have passed by now. */
+function saveInterim(
+  context: RehearsalContext,
+  node: string,
+  passed: readonly RehearsalRound[],
+): Promise<void> {
+  const { outageMs } = context.record();
+  const result = { atMs: wallClockNow(), isGood: true, text: summaryOf(passed), outageMs };
+  return context.save({ interim: { node, result } });
 }
 
 /** Returns the checks that were run. */

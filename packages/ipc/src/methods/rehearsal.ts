@@ -63,6 +63,11 @@ export const REHEARSAL_METHODS = {
   /** Returns the progress. The rehearsal is canceled if the client that started it does not call this for 10 s. */
   'rehearsal.follow': {
     params: record({ id: word, cancel: flag }),
-    result: record({ steps: texts, result: orNull(rehearsalResult) }),
+    result: record({
+      steps: texts,
+      result: orNull(rehearsalResult),
+      /** The result so far, if all moves have passed and this node is power-cycled next. The client may then exit. Since 0.6.0. */
+      interim: optional(rehearsalResult),
+    }),
   },
 };

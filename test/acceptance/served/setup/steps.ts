@@ -56,8 +56,7 @@ async function configure({ one, two }: SystemdHosts, application: Application): 
 /** The rehearsal outlives its command, whose host loses power. */
 export async function rehearse(hosts: SystemdHosts): Promise<void> {
   const { standby } = await rolesOf(hosts);
-  const { out, err } = await standby.crm('cluster rehearse --power-cycle --yes');
-  if (!err.includes(`power-cycling ${standby.name}`)) throw new Error(`${out}${err}`);
+  await standby.reboot(() => standby.must('crm cluster rehearse --power-cycle --yes'));
   for (const host of hosts.all)
     await host.until('sleep 3; crm status', /Failover: ready and proven/);
 }

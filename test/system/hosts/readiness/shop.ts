@@ -115,10 +115,9 @@ export async function readinessOn(
   });
 }
 
-/** Rehearses while the shop runs on haone. The command ends with the last step, the power cycle of its own host. */
+/** Rehearses while the shop runs on haone. The command returns before the last step, the power cycle of its own host. */
 export async function provePair({ one, two }: SystemdHosts): Promise<void> {
-  const { err } = await two.crm('cluster rehearse --yes --power-cycle');
-  if (!err.includes('power-cycling hatwo')) throw new Error(err);
+  await two.reboot(() => two.must('crm cluster rehearse --yes --power-cycle'));
   for (const host of [one, two]) await readinessOn(host, ({ isProven }) => isProven === true);
 }
 

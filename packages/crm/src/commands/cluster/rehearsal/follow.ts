@@ -44,19 +44,39 @@ export async function followRehearsal(
         );
         return reportShellDaemonFault(shell, progress.fault);
       }
-      const { steps, result } = progress.value;
+      const { steps, result, interim } = progress.value;
       for (const step of steps.slice(shown)) printShellInfo(shell, step);
       shown = steps.length;
+      if (interim !== undefined && !params.cancel)
+        return await reportInterim(shell, interim, output);
       if (result === null) continue;
       await printResult(shell, result, output);
-      const code = params.cancel ? SHELL_EXIT_INTERRUPTED : SHELL_EXIT_FAILED;
-      return result.isGood
-        ? SHELL_EXIT_OK
-        : reportShellError(shell, `the rehearsal failed: ${result.text}`, code);
+      return exitCodeOf(shell, result, params.cancel);
     }
   } finally {
     removeHandler?.();
   }
+}
+
+function exitCodeOf(shell: CrmShell, result: RehearsalResult, isCanceled: boolean): ShellExitCode {
+  if (result.isGood) return SHELL_EXIT_OK;
+  const code = isCanceled ? SHELL_EXIT_INTERRUPTED : SHELL_EXIT_FAILED;
+  return reportShellError(shell, `the rehearsal failed: ${result.text}`, code);
+}
+
+/** Ends the command while its host still has power, so that a script gets an exit code. */
+async function reportInterim(
+  shell: CrmShell,
+  result: RehearsalResult,
+  { rounds, json }: Output,
+): Promise<ShellExitCode> {
+  if (json)
+    await printJson(shell, { rounds, result, isOwnHostNext: true }, await readVerdict(shell, 0));
+  else printPass(shell, 'has passed so far', result);
+  shell.io[json ? 'err' : 'out'](
+    'This host is next: it is power-cycled in about 10s. Afterward, crm status shows the final result.\n',
+  );
+  return SHELL_EXIT_OK;
 }
 
 /** The last move makes the cluster recalculate its verdict, which names the next step. */
@@ -77,11 +97,22 @@ async function printResult(
   { rounds, json }: Output,
 ): Promise<void> {
   const failover = await readVerdict(shell, result.isGood ? VERDICT_POLLS_MAX : 0);
-  const { isGood, text, outageMs } = result;
-  const delay = json ? await fetchFenceDelay(shell) : undefined;
-  if (json) shell.io.out(`${JSON.stringify({ rounds, result, failover, delay }, undefined, 2)}\n`);
-  if (json || !isGood) return;
-  shell.io.out(`The rehearsal passed: ${text}.\n`);
-  if (outageMs !== null) shell.io.out(`Longest outage: ${(outageMs / 1000).toFixed(1)}s\n`);
+  if (json) await printJson(shell, { rounds, result }, failover);
+  if (json || !result.isGood) return;
+  printPass(shell, 'passed', result);
   for (const line of failoverLines(failover, shell.io.now())) shell.io.out(`${line}\n`);
+}
+
+async function printJson(
+  shell: CrmShell,
+  fields: object,
+  failover: FailoverReadiness | undefined,
+): Promise<void> {
+  const delay = await fetchFenceDelay(shell);
+  shell.io.out(`${JSON.stringify({ ...fields, failover, delay }, undefined, 2)}\n`);
+}
+
+function printPass(shell: CrmShell, verb: string, { text, outageMs }: RehearsalResult): void {
+  shell.io.out(`The rehearsal ${verb}: ${text}.\n`);
+  if (outageMs !== null) shell.io.out(`Longest outage: ${(outageMs / 1000).toFixed(1)}s\n`);
 }

@@ -17,7 +17,7 @@ import {
   type ShellExitCode,
 } from '../core/shell.ts';
 import { defineShellCommand, type ShellCommand, type ShellLevel } from '../core/level.ts';
-import { requireResource, setMeta } from './resource/edits.ts';
+import { requireResource, setMeta } from '../core/cib/resource-edits.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 

@@ -24,7 +24,7 @@ import { analyzeCommand } from './analyze/definition.ts';
 import { optionsCommand } from './options.ts';
 import { reportCommand } from './report/command.ts';
 import { SIMULATE_OPTIONS } from './simulate/table.ts';
-import { printMonitorWarnings, printResourceWarnings } from './configure/resource-warnings.ts';
+import { printMonitorWarnings, printResourceWarnings } from '../core/draft/resource-warnings.ts';
 import { verifyAgentSetup } from './configure/verify-agents.ts';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 

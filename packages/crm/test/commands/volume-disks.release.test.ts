@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
-import { probeNode } from '#src/commands/setup/nodes.js';
-import { PROBE_FILESYSTEM, readFilesystem } from '#src/commands/volume/maintenance/grow-facts.js';
-import { inspectNewDisk } from '#src/commands/volume/maintenance/new-disk.js';
-import { findResources, readPair } from '#src/commands/volume/maintenance/pair.js';
+import { probeNode } from '#src/change/nodes.js';
+import { PROBE_FILESYSTEM, readFilesystem } from '#src/workloads/volume/maintenance/grow-facts.js';
+import { inspectNewDisk } from '#src/workloads/volume/maintenance/new-disk.js';
+import { findResources, readPair } from '#src/workloads/volume/maintenance/pair.js';
 import t from 'tap';
 import { createHost, resourceText } from '../support/disk-host.js';
 import { errorsOf, MIB, valueOf } from '../support/recipe-facts.js';

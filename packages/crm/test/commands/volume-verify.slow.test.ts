@@ -1,5 +1,5 @@
 /** Tests `crm volume verify` against the recorded states of DRBD 9. */
-import { verifyOnSchedule } from '#src/commands/volume/maintenance/verify.js';
+import { verifyOnSchedule } from '#src/workloads/volume/maintenance/verify.js';
 import t from 'tap';
 import { statusOf, VOLUME_KIB, volumeNodes } from '../support/volume-nodes.js';
 

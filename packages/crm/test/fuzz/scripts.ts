@@ -5,7 +5,7 @@
 import type { Prng } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject, shellNormalForm } from '@holdfast/crm-language';
-import { discardDraft } from '#src/commands/configure/draft.js';
+import { discardDraft } from '#src/core/draft/draft.js';
 import { configureLevel } from '#src/commands/configure/level.js';
 import { runScript } from '#src/core/run.js';
 import { type InProcess, shellFor } from '../support/crm.js';

@@ -1,9 +1,9 @@
 /** Runs the outputs of `crm` on a healthy pair whose daemon serves a given list of findings. */
 import { parseXml } from '@holdfast/cib';
 import type { Finding } from '@holdfast/ipc';
-import { resourceProgress } from '#src/commands/setup/readiness.js';
-import { readStatusWithFindings } from '#src/commands/status/command.js';
 import type { Test } from 'tap';
+import { resourceProgress } from '#src/workloads/common/readiness.js';
+import { readStatusWithFindings } from '#src/core/status.js';
 import { shellFor } from './crm.js';
 import { fakeDaemon } from './fake-daemon.js';
 import { cibText, CONF, GOAL } from './recipe-cluster.js';

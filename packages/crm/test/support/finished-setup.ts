@@ -3,9 +3,9 @@ import { ok } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { parseCrmObject, putCrmObject } from '@holdfast/crm-language';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
-import type { Recipe, RecipePlan } from '#src/commands/setup/plan.js';
-import { compareSetup } from '#src/commands/setup/repeat/setting.js';
+import type { RecipeNode } from '#src/change/nodes.js';
+import type { Recipe, RecipePlan } from '#src/workloads/common/plan.js';
+import { compareSetup } from '#src/workloads/common/setting.js';
 import { cibWith, valueOf } from './recipe-facts.js';
 import { scriptedNode } from './scripted-node.js';
 

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type NodePair, type RecipeNode, runScript } from '#src/commands/setup/nodes.js';
+import { type NodePair, type RecipeNode, runScript } from '#src/change/nodes.js';
 import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import type { Test } from 'tap';
 import { valueOf } from './recipe-facts.js';

@@ -1,5 +1,5 @@
 /** A pair on which the database of a recipe runs. */
-import type { RecipeGoal } from '#src/commands/setup/plan.js';
+import type { RecipeGoal } from '#src/workloads/common/plan.js';
 
 export const NODES = ['haone', 'hatwo'];
 export const CONF = `totem {\nversion: 2\n}\nnodelist {\n${NODES.map((name, index) => `node {\nring0_addr: 192.0.2.${index + 1}\nname: ${name}\nnodeid: ${index + 1}\n}\n`).join('')}}\n`;

@@ -1,22 +1,19 @@
 /** Findings about two healthy hosts, which tests of the recipes modify. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseXml, type XmlElement } from '@holdfast/cib';
-import { parseProbeOutput } from '#src/commands/setup/nodes.js';
-import type { DiskFacts } from '#src/commands/setup/service/disk.js';
-import type { DrbdFacts } from '#src/commands/setup/service/drbd.js';
-import { readLaunchFacts } from '#src/commands/setup/service/launch.js';
-import type { ServiceParts } from '#src/commands/setup/service/plan.js';
-import {
-  type InspectedProgram,
-  programWorkload,
-} from '#src/commands/setup/service/program-workload.js';
-import type { ProgramFacts, ServiceProgram } from '#src/commands/setup/service/program.js';
+import { parseProbeOutput } from '#src/change/nodes.js';
+import type { DiskFacts } from '#src/workloads/volume/disk.js';
+import type { DrbdFacts } from '#src/workloads/volume/drbd.js';
+import { readLaunchFacts } from '#src/workloads/units/launch.js';
+import type { ServiceParts } from '#src/workloads/service/plan.js';
+import { type InspectedProgram, programWorkload } from '#src/workloads/units/plan.js';
+import type { ProgramFacts, ServiceProgram } from '#src/workloads/units/program.js';
 import {
   emptyContent,
   planVolume,
   type VolumeFacts,
   type VolumeNodeFacts,
-} from '#src/commands/setup/service/volume.js';
+} from '#src/workloads/volume/plan.js';
 
 export const MIB = 1024 * 1024;
 

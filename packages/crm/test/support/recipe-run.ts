@@ -2,8 +2,9 @@
 import { parseXml } from '@holdfast/cib';
 import type { Test } from 'tap';
 import { fail, ok } from '@holdfast/base';
-import type { Recipe, RecipePlan, RecipeStep } from '#src/commands/setup/plan.js';
-import { type RecipeInput, runRecipe } from '#src/commands/setup/run-recipe.js';
+import type { Recipe, RecipePlan, RecipeStep } from '#src/workloads/common/plan.js';
+import type { RecipeInput } from '#src/recipes/session.js';
+import { runRecipe } from '#src/recipes/run.js';
 import type { ShellIo } from '#src/core/shell.js';
 import { type InProcess, shellFor } from './crm.js';
 import { fakeDaemon, type FakeDaemon } from './fake-daemon.js';

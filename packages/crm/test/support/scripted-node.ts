@@ -1,5 +1,5 @@
 import { ok } from '@holdfast/base';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
+import type { RecipeNode } from '#src/change/nodes.js';
 
 /** Returns a node whose commands print the result of `respond`, or fail if that is undefined. */
 export function scriptedNode(

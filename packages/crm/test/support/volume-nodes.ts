@@ -5,7 +5,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseXml } from '@holdfast/cib';
 import { recordedAnswers } from '@holdfast/drbd/test/recordings.js';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
+import type { RecipeNode } from '#src/change/nodes.js';
 import type { ShellIo } from '#src/core/shell.js';
 import type { Test } from 'tap';
 import { type InProcess, shellFor } from './crm.js';

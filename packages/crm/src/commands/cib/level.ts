@@ -29,7 +29,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { findCibToImport } from './import.ts';
-import { commitBesideDraft } from '../configure/draft.ts';
+import { commitBesideDraft } from '../../core/draft/draft.ts';
 import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 import { withCurrentRecords } from '../../core/cib/data-records.ts';

@@ -5,7 +5,7 @@ import { wayOutText } from '../explain/explanation.ts';
 import { readClusterFacts } from '../explain/facts.ts';
 import { findBlockedStops } from '../explain/stop.ts';
 import { callDaemonFromShell, type CrmShell, printShellInfo } from '../../core/shell.ts';
-import { readCrmStatus } from '../status/command.ts';
+import { readCrmStatus } from '../../core/status.ts';
 
 const LOOK_EVERY_MS = 2000;
 /** Number of polls after which a message is repeated. */

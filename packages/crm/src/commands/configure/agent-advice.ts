@@ -18,7 +18,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { agentNameOf } from './checks.ts';
+import { agentNameOf } from '../../core/draft/checks.ts';
 
 type Primitive = {
   readonly element: XmlElement;

@@ -1,5 +1,4 @@
 /** Implements the `configure` commands that read or modify the draft. */
-import { type Result } from '@holdfast/base';
 import {
   childElements,
   CLUSTER_PROPERTIES,
@@ -16,11 +15,8 @@ import {
   everyResourceElement,
   findCrmObject,
   findResourceElement,
-  moveConstraintsIn,
   moveConstraintsOut,
   nvpairValue,
-  parseCrmObject,
-  putCrmObject,
   removeCrmObject,
   showSelectedObjects,
   takeObscuredNames,
@@ -32,7 +28,6 @@ import {
   type ConfigureDraft,
   type CrmShell,
   printShellInfo,
-  printShellWarning,
   reportShellError,
   SHELL_EXIT_FAILED,
   SHELL_EXIT_OK,
@@ -40,52 +35,9 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { withCibStatus } from '../../core/cib/change.ts';
-import { checkObject, describeObjectFault } from './checks.ts';
-import { withDraft } from './draft.ts';
-import { rememberObjectPlace } from './object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 import { withCurrentRecords } from '../../core/cib/data-records.ts';
-
-/** Adds one object to the draft. On any error, the draft is left unchanged. */
-export async function putObjectInDraft(
-  shell: CrmShell,
-  draft: ConfigureDraft,
-  words: readonly string[],
-  isUpdate = false,
-): Promise<ShellExitCode> {
-  const parsed = parseCrmObject(words);
-  if (!parsed.ok) return reportShellError(shell, parsed.fault);
-  const checked = await checkObject(shell, draft.cib, parsed.value, words);
-  if (!checked.ok) {
-    for (const fault of checked.fault.map(describeObjectFault)) {
-      if (shell.options.isForced) printShellWarning(shell, fault);
-      else reportShellError(shell, fault);
-    }
-    if (!shell.options.isForced) return SHELL_EXIT_FAILED;
-  }
-  const object = checked.ok ? checked.value : parsed.value;
-  const put = putCrmObject(draft.cib, object, { comments: shell.comments, isUpdate });
-  if (!put.ok) return reportShellError(shell, put.fault);
-  const moved = moveConstraintsIn(draft.cib, put.value, object);
-  for (const note of moved.notes) printShellInfo(shell, note);
-  draft.cib = moved.cib;
-  shell.comments = [];
-  rememberObjectPlace(shell, object);
-  return SHELL_EXIT_OK;
-}
-
-/** Applies a change to the draft, and reports its error if it fails. */
-export function changeDraft(
-  shell: CrmShell,
-  change: (cib: XmlElement) => Result<XmlElement, string>,
-): Promise<ShellExitCode> {
-  return withDraft(shell, (draft) => {
-    const changed = change(draft.cib);
-    if (!changed.ok) return reportShellError(shell, changed.fault);
-    draft.cib = changed.value;
-    return SHELL_EXIT_OK;
-  });
-}
+import { changeDraft } from '../../core/draft/objects.ts';
 
 /** Implements `show [xml] [selection]`. */
 export async function showObjects(

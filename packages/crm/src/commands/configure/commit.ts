@@ -12,7 +12,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { commitDraft, DRAFT_CHANGES } from './draft.ts';
+import { commitDraft, DRAFT_CHANGES } from '../../core/draft/draft.ts';
 import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
 
 export const CONFIGURE_COMMIT_COMMANDS: readonly ShellCommand[] = [

@@ -24,7 +24,7 @@ import {
   type CrmShell,
 } from '../../core/shell.ts';
 import { describeTextFaults, type TextFault, takeText } from './text.ts';
-import { linesOfXmlElements, rememberObjectPlace } from './object-locations.ts';
+import { linesOfXmlElements, rememberObjectPlace } from '../../core/draft/object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 import { withCurrentRecords } from '../../core/cib/data-records.ts';
 

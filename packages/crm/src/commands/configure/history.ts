@@ -15,8 +15,8 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { discardDraft, withDraft } from './draft.ts';
-import { confirmVersionEffects } from './simulate.ts';
+import { discardDraft, withDraft } from '../../core/draft/draft.ts';
+import { confirmVersionEffects } from '../../core/draft/simulate.ts';
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from '../../core/level.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 import { withCurrentRecords } from '../../core/cib/data-records.ts';

@@ -8,10 +8,9 @@ import {
   renameCrmObject,
   setDraftValue,
 } from '@holdfast/crm-language';
+import { changeDraft, putObjectInDraft } from '../../core/draft/objects.ts';
 import {
-  changeDraft,
   eraseConfiguration,
-  putObjectInDraft,
   removeObjects,
   showObjects,
   showProperty,
@@ -23,13 +22,13 @@ import {
   leaveConfigureLevel,
   verifyDraft,
   withDraft,
-} from './draft.ts';
+} from '../../core/draft/draft.ts';
 import { setDefaultTimeouts, validatePrimitive } from './agent-advice.ts';
 import { editDraft, filterDraft } from './edit.ts';
 import { loadDraft, saveDraft, writeDraftText } from './files.ts';
 import { CONFIGURE_COMMIT_COMMANDS } from './commit.ts';
 import { CONFIGURE_HISTORY_COMMANDS } from './history.ts';
-import { simulateDraft } from './simulate.ts';
+import { simulateDraft } from '../../core/draft/simulate.ts';
 import {
   defineFreeShellCommand,
   defineShellCommand,

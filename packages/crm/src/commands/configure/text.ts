@@ -18,8 +18,8 @@ import {
   splitCommandLine,
 } from '@holdfast/crm-language';
 import { printShellInfo, printShellWarning, type CrmShell } from '../../core/shell.ts';
-import { checkObject, describeObjectFault } from './checks.ts';
-import { linesOfXmlElements, rememberObjectPlace } from './object-locations.ts';
+import { checkObject, describeObjectFault } from '../../core/draft/checks.ts';
+import { linesOfXmlElements, rememberObjectPlace } from '../../core/draft/object-locations.ts';
 
 /** One command or XML element of the text, with the comments that precede it. */
 export type TextObject = {

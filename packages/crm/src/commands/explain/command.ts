@@ -2,9 +2,9 @@
 import type { XmlElement } from '@holdfast/cib';
 import { suggestShellWord } from '@holdfast/crm-language';
 import { isExplainedFinding, type StatusWithFindings, subjectNotices } from '@holdfast/crm-status';
-import { requireResource } from '../resource/edits.ts';
+import { requireResource } from '../../core/cib/resource-edits.ts';
 import { runSimulateCommand } from '../simulate/command.ts';
-import { readStatusWithFindings } from '../status/command.ts';
+import { readStatusWithFindings } from '../../core/status.ts';
 import { cibNodeNames, fetchCib, findCibNodeName } from '../../core/cib/change.ts';
 import {
   callDaemonFromShell,

@@ -5,7 +5,7 @@ import type { RpcFault } from '@holdfast/ipc';
 import { everyResourcePart } from '@holdfast/status';
 import { readNodeHistories } from '../history/fetch.ts';
 import { parseMomentSpan } from '../history/find-decision.ts';
-import { readCrmStatus } from '../status/command.ts';
+import { readCrmStatus } from '../../core/status.ts';
 import {
   callDaemonFromShell,
   type CrmShell,

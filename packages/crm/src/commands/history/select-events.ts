@@ -1,6 +1,6 @@
 /** Selects the events that concern particular resources or nodes. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import { requireResource } from '../resource/edits.ts';
+import { requireResource } from '../../core/cib/resource-edits.ts';
 import { fetchCib, findCibNodeName, unknownNodeText } from '../../core/cib/change.ts';
 import type { CrmShell } from '../../core/shell.ts';
 import type { ClusterEvent } from './merge.ts';

@@ -29,7 +29,8 @@ export const postgresShellLevel: ShellLevel = {
       names: 'wait',
       help: 'Wait until the primary runs and a standby can take over.',
       options: [RESOURCE_OPTION],
-      run: async (shell, input) => (await import('./adopt.ts')).waitForPostgres(shell, input),
+      run: async (shell, input) =>
+        (await import('../../workloads/postgres/adopt.ts')).waitForPostgres(shell, input),
     }),
     defineShellCommand({
       names: 'restore',
@@ -42,7 +43,8 @@ export const postgresShellLevel: ShellLevel = {
         LOSS_OPTION,
         { name: '--dry-run', help: 'print the plan, but change nothing' },
       ],
-      run: async (shell, input) => (await import('./restore.ts')).restorePostgres(shell, input),
+      run: async (shell, input) =>
+        (await import('../../workloads/postgres/restore.ts')).restorePostgres(shell, input),
     }),
     defineShellCommand({
       names: 'upgrade',
@@ -57,7 +59,8 @@ export const postgresShellLevel: ShellLevel = {
         directoryOption('--waldir', 'new WAL directory, if pg_wal is a symbolic link'),
         ...PLAN_OPTIONS,
       ],
-      run: async (shell, input) => (await import('./upgrade.ts')).upgradePostgres(shell, input),
+      run: async (shell, input) =>
+        (await import('../../workloads/postgres/upgrade.ts')).upgradePostgres(shell, input),
     }),
     defineShellCommand({
       names: 'adopt',
@@ -66,7 +69,8 @@ export const postgresShellLevel: ShellLevel = {
         'Starts the database on NODE, even if that copy is outdated, restored or upgraded. The data of the other nodes is saved and replaced.',
       arguments: [{ name: 'NODE', kind: 'node' }],
       options: [RESOURCE_OPTION, LOSS_OPTION],
-      run: async (shell, input) => (await import('./adopt.ts')).adoptPostgres(shell, input),
+      run: async (shell, input) =>
+        (await import('../../workloads/postgres/adopt.ts')).adoptPostgres(shell, input),
     }),
   ],
 };

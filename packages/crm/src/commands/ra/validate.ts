@@ -12,7 +12,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { checkObject } from '../configure/checks.ts';
+import { checkObject } from '../../core/draft/checks.ts';
 import { knownPrivateNames } from '../../core/cib/private-parameters.ts';
 
 const VALIDATE_MS_MAX = 20_000;

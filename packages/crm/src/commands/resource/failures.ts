@@ -29,7 +29,7 @@ import {
   type CrmShell,
 } from '../../core/shell.ts';
 import type { CleanupExtent } from './cleanup-probes.ts';
-import { requireResource } from './edits.ts';
+import { requireResource } from '../../core/cib/resource-edits.ts';
 import { acceptsResumedMoves } from './move-warnings.ts';
 import { resolveResourceIds } from './tags.ts';
 

@@ -18,8 +18,8 @@ import {
   type ShellCommand,
   type ShellLevel,
 } from '../../core/level.ts';
-import { confirmDraftEffects } from '../configure/simulate.ts';
-import { requireResource, setMeta, setResourcePair } from './edits.ts';
+import { confirmDraftEffects } from '../../core/draft/simulate.ts';
+import { requireResource, setMeta, setResourcePair } from '../../core/cib/resource-edits.ts';
 import { RESOURCE_MOVE_COMMANDS } from './move.ts';
 import { runCleanupCommand, runFailcountCommand, runRefreshCommand } from './failures.ts';
 import { PREFLIGHT_COMMANDS } from './preflight/commands.ts';
@@ -261,7 +261,7 @@ async function changePair(
   shell: CrmShell,
   edit: Parameters<typeof changeCib>[1],
 ): Promise<ShellExitCode> {
-  const { printResourceWarnings } = await import('../configure/resource-warnings.ts');
+  const { printResourceWarnings } = await import('../../core/draft/resource-warnings.ts');
   return changeCib(shell, edit, async (_, draft) => {
     await printResourceWarnings(shell, draft.cib, draft.before);
     return confirmDraftEffects(shell, draft);

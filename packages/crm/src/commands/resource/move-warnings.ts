@@ -10,7 +10,7 @@ import {
   withNeededResources,
 } from '@holdfast/status';
 import { type ConfigureDraft, type CrmShell, printShellWarning } from '../../core/shell.ts';
-import { cibsAround } from '../configure/simulate.ts';
+import { cibsAround } from '../../core/draft/simulate.ts';
 import { acceptsWarning } from '../node/departure.ts';
 
 /** Returns false if the move or ban of `id` would miss its target or stop a service, and the user declines it. */

@@ -12,7 +12,7 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../../core/shell.ts';
-import { confirmDraftEffects } from '../configure/simulate.ts';
+import { confirmDraftEffects } from '../../core/draft/simulate.ts';
 import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
 import {
   banNode,
@@ -21,9 +21,9 @@ import {
   preferNode,
   requireResource,
   type ShellCibEdit,
-} from './edits.ts';
+} from '../../core/cib/resource-edits.ts';
 import { clearCanceledMigrations } from './canceled-migrations.ts';
-import { dcWallClockMs } from './dc-time.ts';
+import { dcWallClockMs } from '../../core/dc-time.ts';
 import { acceptsMove } from './move-warnings.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;

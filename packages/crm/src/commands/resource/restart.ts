@@ -3,9 +3,8 @@
  * expires, the cluster starts the resource again, even if the shell has exited.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { monotonicNow, ok, type Result } from '@holdfast/base';
-import { newXmlElement, withChildren, type XmlElement } from '@holdfast/cib';
-import { replaceXmlElement } from '@holdfast/crm-language';
+import { monotonicNow } from '@holdfast/base';
+import type { XmlElement } from '@holdfast/cib';
 import { activePrimitives, readClusterFromXml, runningOn } from '@holdfast/crm-status';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { changeCib, fetchCib } from '../../core/cib/change.ts';
@@ -21,10 +20,10 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { runToolStepsFromShell } from '../../core/tool-steps.ts';
-import { dropRestart, movableResourceId, requireResource, restartSetId } from './edits.ts';
-import { dcWallClockMs } from './dc-time.ts';
+import { dcWallClockMs } from '../../core/dc-time.ts';
 import { acceptsRestart } from './move-warnings.ts';
 import { resolveResourceIds } from './tags.ts';
+import { overrideUntil } from '../../core/cib/resource-edits.ts';
 
 /** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */
 const RESTART_MS_MAX = 180_000;
@@ -157,42 +156,4 @@ function isAnyStarting(shell: CrmShell, cib: XmlElement): boolean {
   return readClusterFromXml(cib, shell.io.now()).nodes.some(({ running }) =>
     running.some(({ isStartPending }) => isStartPending),
   );
-}
-
-/**
- * Applies `meta`, which by default stops the resource, until the given time. If `until` is undefined, removes the rule
- * so that the resource's own settings apply again.
- */
-export function overrideUntil(
-  cib: XmlElement,
-  id: string,
-  until: Date | undefined,
-  meta: Readonly<Record<string, string>> = { 'target-role': 'Stopped' },
-): Result<XmlElement, string> {
-  const found = requireResource(cib, movableResourceId(cib, id));
-  if (!found.ok) return found;
-  const resource = found.value;
-  const bare = dropRestart(resource);
-  const next =
-    until === undefined
-      ? bare
-      : withChildren(bare, [temporarySet(restartSetId(resource), until, meta), ...bare.children]);
-  return ok(replaceXmlElement(cib, resource, next));
-}
-
-/** Returns a meta-attribute set that overrides all other settings until the given time. */
-function temporarySet(
-  set: string,
-  until: Date,
-  meta: Readonly<Record<string, string>>,
-): XmlElement {
-  const end = until.toISOString().replace(/\.\d+/, '');
-  const rule = newXmlElement('rule', { id: `${set}-rule`, score: '0', 'boolean-op': 'and' }, [
-    newXmlElement('date_expression', { id: `${set}-until`, operation: 'lt', end }),
-  ]);
-  const pairs = Object.entries(meta).map(([name, value]) =>
-    newXmlElement('nvpair', { id: `${set}-${name}`, name, value }),
-  );
-  const attributes = { id: set, score: 'INFINITY' };
-  return newXmlElement('meta_attributes', attributes, [rule, ...pairs]);
 }

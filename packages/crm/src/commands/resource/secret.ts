@@ -22,8 +22,12 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { confirmImmediateEffects } from '../configure/simulate.ts';
-import { requireResource, setResourcePair, type ShellCibEdit } from './edits.ts';
+import { confirmImmediateEffects } from '../../core/draft/simulate.ts';
+import {
+  requireResource,
+  setResourcePair,
+  type ShellCibEdit,
+} from '../../core/cib/resource-edits.ts';
 
 type SecretInput = SecretPlace & {
   readonly action: 'set' | 'stash' | 'unstash' | 'delete' | 'show' | 'check' | 'sync';

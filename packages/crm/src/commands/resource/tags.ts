@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, type XmlElement } from '@holdfast/cib';
 import { cibSectionElements, everyResourceElement } from '@holdfast/crm-language';
-import { requireResource } from './edits.ts';
+import { requireResource } from '../../core/cib/resource-edits.ts';
 
 /** Returns the ID of each named or tagged resource once, in the given order. */
 export function resolveResourceIds(

@@ -20,7 +20,7 @@ import {
   printShellInfo,
   reportShellError,
 } from '../../core/shell.ts';
-import { requireResource } from './edits.ts';
+import { requireResource } from '../../core/cib/resource-edits.ts';
 
 const DIRECTORY = '/var/lib/heartbeat/trace_ra';
 

@@ -11,7 +11,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
-import { requireResource } from './edits.ts';
+import { requireResource } from '../../core/cib/resource-edits.ts';
 
 /** Exit code for an unknown resource or node. */
 const NOT_FOUND: ShellExitCode = 105;

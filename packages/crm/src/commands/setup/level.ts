@@ -1,7 +1,7 @@
 /** The `setup` level, whose recipes configure a complete replicated service, and the `script` level that lists them. */
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../core/shell.ts';
-import { kubernetesCommand } from './kubernetes/command.ts';
+import { kubernetesCommand } from './kubernetes.ts';
 import {
   ADDRESS_OPTION,
   PLAN_OPTIONS,
@@ -9,10 +9,10 @@ import {
   RECIPE_OPTIONS,
   REPLICATION_NETWORK_OPTION,
 } from './options.ts';
-import { removeCommand } from './remove/command.ts';
-import { deployCommand } from './service/compose/command.ts';
-import { serviceCommand } from './service/command.ts';
-import { vmCommand } from './vm/command.ts';
+import { removeCommand } from './remove.ts';
+import { deployCommand } from './deploy.ts';
+import { serviceCommand } from './service.ts';
+import { vmCommand } from './vm.ts';
 
 const postgresCommand = defineShellCommand({
   names: 'postgres',
@@ -49,8 +49,8 @@ const postgresCommand = defineShellCommand({
     ...RECIPE_OPTIONS,
   ],
   run: async (shell, input) => {
-    const { runRecipe } = await import('./run-recipe.ts');
-    const { POSTGRES_RECIPE } = await import('./postgres/recipe.ts');
+    const { runRecipe } = await import('../../recipes/run.ts');
+    const { POSTGRES_RECIPE } = await import('../../workloads/postgres/recipe.ts');
     const { address, data, synchronous, port, name } = input;
     const options = {
       address,
@@ -81,7 +81,7 @@ const nodeCommand = defineShellCommand({
     JSON_OPTION,
   ],
   run: async (shell, input) => {
-    const { prepareNode } = await import('./replacement/command.ts');
+    const { prepareNode } = await import('../../recipes/prepare-node.ts');
     return prepareNode(shell, input);
   },
 });
@@ -105,7 +105,7 @@ const updateCommand = defineShellCommand({
     { name: '--dry-run', help: 'print the plan, but change nothing' },
   ],
   run: async (shell, input) => {
-    const { updateSetups } = await import('./update.ts');
+    const { updateSetups } = await import('../../recipes/update.ts');
     return updateSetups(shell, input);
   },
 });

@@ -1,5 +1,6 @@
 /** The options that several recipes have. */
 import { JSON_OPTION } from '../../core/level.ts';
+import { IMAGE_DIRECTORY } from '../../workloads/guest/image-directory.ts';
 
 export const ADDRESS_OPTION = {
   name: '--address',
@@ -19,8 +20,6 @@ export const REPLICATION_NETWORK_OPTION = {
   value: { name: 'CIDR', kind: 'text' },
   help: 'subnet for replication, or NODE=ADDRESS,NODE=ADDRESS',
 } as const;
-
-export const IMAGE_DIRECTORY = '/var/lib/libvirt/images';
 
 export const EXPORT_OPTION = {
   name: '--to',

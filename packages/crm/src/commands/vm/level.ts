@@ -17,7 +17,8 @@ const editCommand = defineShellCommand({
     },
     DRY_RUN,
   ],
-  run: async (shell, input) => (await import('./change.ts')).editGuest(shell, input),
+  run: async (shell, input) =>
+    (await import('../../workloads/guest/change.ts')).editGuest(shell, input),
 });
 
 const growCommand = defineShellCommand({
@@ -27,7 +28,8 @@ const growCommand = defineShellCommand({
     'To enlarge the volume, run "volume grow" first. The guest sees the new size when the cluster next starts it. A disk cannot shrink again.',
   arguments: [{ name: 'NAME', kind: 'resource' }],
   options: [DRY_RUN],
-  run: async (shell, input) => (await import('./change.ts')).growGuest(shell, input),
+  run: async (shell, input) =>
+    (await import('../../workloads/guest/change.ts')).growGuest(shell, input),
 });
 
 export const vmShellLevel: ShellLevel = { name: 'vm', commands: [editCommand, growCommand] };

@@ -7,7 +7,7 @@ import {
   type DrbdHost,
   planDrbdBackup,
 } from '@holdfast/drbd';
-import { formatVolumeBytes } from './text.ts';
+import { formatVolumeBytes } from '../../workloads/volume/text.ts';
 
 /** Plans the image files. If there is not enough free space, returns an error that suggests a fix. */
 export async function planVolumeCopy(

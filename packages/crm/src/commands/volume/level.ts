@@ -1,8 +1,8 @@
 /** The `volume` level: status and maintenance of DRBD-replicated disks, and split-brain recovery. */
 import { reportShellError, SHELL_EXIT_USAGE } from '../../core/shell.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
-import { secureCommand } from './secure/command.ts';
-import { RESOURCE, VOLUME_MAINTENANCE_COMMANDS } from './maintenance/commands.ts';
+import { secureCommand } from './secure.ts';
+import { RESOURCE, VOLUME_MAINTENANCE_COMMANDS } from './maintenance.ts';
 
 export const volumeShellLevel: ShellLevel = {
   name: 'volume',

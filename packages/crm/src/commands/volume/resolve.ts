@@ -23,9 +23,9 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { askVolumeCopies, drbdHostOf, onVolumeNode } from './copies.ts';
+import { askVolumeCopies, drbdHostOf, onVolumeNode } from '../../workloads/volume/copies.ts';
 import { copyVolume, planVolumeCopy } from './backup.ts';
-import { describeVolumeCopy, formatVolumeBytes } from './text.ts';
+import { describeVolumeCopy, formatVolumeBytes } from '../../workloads/volume/text.ts';
 
 export type ResolveRequest = {
   readonly resource: string;

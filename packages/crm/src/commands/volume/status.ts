@@ -18,9 +18,17 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { askVolumeCopies, drbdHostOf, onVolumeNode } from './copies.ts';
-import { needsObservation, type ObservationClock, observeCopy } from './observation.ts';
-import { describeVolumeCopy, describeVolumeProblem, describeVolumeState } from './text.ts';
+import { askVolumeCopies, drbdHostOf, onVolumeNode } from '../../workloads/volume/copies.ts';
+import {
+  needsObservation,
+  type ObservationClock,
+  observeCopy,
+} from '../../workloads/volume/observation.ts';
+import {
+  describeVolumeCopy,
+  describeVolumeProblem,
+  describeVolumeState,
+} from '../../workloads/volume/text.ts';
 
 type Volume = {
   readonly name: string;

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { missing } from '@holdfast/base/test/needs.js';
 import { parseCrmObject, splitCommandLine } from '@holdfast/crm-language';
 import t from 'tap';
-import { checkResourceParameters } from '#src/commands/configure/parameters.js';
+import { checkResourceParameters } from '#src/core/draft/parameters.js';
 import { readAgentMetadata, type ShellAgentMetadata } from '#src/core/agents.js';
 
 const ROWS: readonly (readonly [line: string, fault?: string])[] = [

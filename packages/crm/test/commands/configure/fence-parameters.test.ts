@@ -1,7 +1,7 @@
 /** Tests validation of fence device parameters against the agent's metadata. */
 import t from 'tap';
 import { parseXml, type XmlElement } from '@holdfast/cib';
-import { checkResourceParameters } from '#src/commands/configure/parameters.js';
+import { checkResourceParameters } from '#src/core/draft/parameters.js';
 import type { ShellAgentMetadata } from '#src/core/agents.js';
 
 function deviceWith(parameters: Readonly<Record<string, string>>): XmlElement {

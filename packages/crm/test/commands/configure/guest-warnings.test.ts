@@ -3,7 +3,7 @@ import { loadConfiguration } from '@holdfast/crm-language/test/support/configura
 import { readClusterFromXml } from '@holdfast/crm-status';
 import { primitivesOf } from '@holdfast/status';
 import t from 'tap';
-import { adviceWarnings, timedResource } from '#src/commands/configure/timeout-warnings.js';
+import { adviceWarnings, timedResource } from '#src/core/draft/timeout-warnings.js';
 import { valueOf } from '../../support/recipe-facts.js';
 
 const ACTIONS = [

@@ -1,7 +1,7 @@
 /** Tests the decisions that keep the data of a Compose project during a takeover and a deployment. */
 import { type ComposeProject, readComposeSettings } from '@holdfast/compose';
 import t from 'tap';
-import { findStorageChanges } from '#src/commands/setup/service/compose/deploy/plan.js';
+import { findStorageChanges } from '#src/workloads/compose/deploy/plan.js';
 import {
   type Container,
   type EngineFacts,
@@ -9,15 +9,11 @@ import {
   findNameDoubts,
   findTakeoverErrors,
   identifyProject,
-} from '#src/commands/setup/service/compose/existing.js';
-import { findMissingNeeds } from '#src/commands/setup/service/compose/host.js';
-import {
-  findWrapperUnits,
-  releaseSteps,
-  unitResources,
-} from '#src/commands/setup/service/compose/release.js';
-import { containerProgress } from '#src/commands/setup/service/compose/deploy/resource.js';
-import { composeTimeouts, jobWarnings } from '#src/commands/setup/service/compose/workload.js';
+} from '#src/workloads/compose/existing.js';
+import { findMissingNeeds } from '#src/workloads/compose/host.js';
+import { findWrapperUnits, releaseSteps, unitResources } from '#src/workloads/compose/release.js';
+import { containerProgress } from '#src/workloads/compose/deploy/resource.js';
+import { composeTimeouts, jobWarnings } from '#src/workloads/compose/plan.js';
 import { cibWith } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
 

@@ -1,6 +1,6 @@
 /** Tests that a setup does not replace the data with an empty or newly installed database. */
 import { execFileSync } from 'node:child_process';
-import { type DataRequest, planData } from '#src/commands/setup/service/data/plan.js';
+import { type DataRequest, planData } from '#src/workloads/volume/data/plan.js';
 import t from 'tap';
 import { errorsOf, MIB } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';

@@ -3,16 +3,16 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
-import { diskSteps, findDiskLosses } from '#src/commands/setup/service/disk-plan.js';
-import { inspectDisk, verifyDiskUnchanged } from '#src/commands/setup/service/disk.js';
-import { inspectDrbd } from '#src/commands/setup/service/drbd.js';
-import { checkMountPoint } from '#src/commands/setup/service/mount-point.js';
-import { inspectProgram } from '#src/commands/setup/service/program.js';
+import type { RecipeNode } from '#src/change/nodes.js';
+import { diskSteps, findDiskLosses } from '#src/workloads/volume/disk-plan.js';
+import { inspectDisk, verifyDiskUnchanged } from '#src/workloads/volume/disk.js';
+import { inspectDrbd } from '#src/workloads/volume/drbd.js';
+import { checkMountPoint } from '#src/workloads/volume/mount-point.js';
+import { inspectProgram } from '#src/workloads/units/program.js';
 import t from 'tap';
 import { commandsOf, createHost, type Host, resourceText } from '../../support/disk-host.js';
 import { cibWith, valueOf } from '../../support/recipe-facts.js';
-import { prepareVolume } from '#src/commands/setup/replacement/volume.js';
+import { prepareVolume } from '#src/workloads/volume/prepare.js';
 
 const skip = missing({ root: true, loopDevices: true, packages: ['drbd-utils'] });
 

@@ -1,15 +1,10 @@
 /** Takes over real directories with the real tools. Each node has its own /srv and /var/lib. */
 import { missing } from '@holdfast/base/test/needs.js';
-import {
-  type NodePair,
-  type RecipeNode,
-  runScript,
-  startingWith,
-} from '#src/commands/setup/nodes.js';
-import type { RecipeStep } from '#src/commands/setup/plan.js';
-import { fillVolume } from '#src/commands/setup/service/data/fill.js';
-import { DATA_FUNCTIONS } from '#src/commands/setup/service/data/functions.js';
-import { type DataRequest, planData } from '#src/commands/setup/service/data/plan.js';
+import { type NodePair, type RecipeNode, runScript, startingWith } from '#src/change/nodes.js';
+import type { RecipeStep } from '#src/workloads/common/plan.js';
+import { fillVolume } from '#src/workloads/volume/data/fill.js';
+import { DATA_FUNCTIONS } from '#src/workloads/volume/data/functions.js';
+import { type DataRequest, planData } from '#src/workloads/volume/data/plan.js';
 import t, { type Test } from 'tap';
 import { createHost } from '../../support/disk-host.js';
 import { errorsOf, MIB, valueOf } from '../../support/recipe-facts.js';

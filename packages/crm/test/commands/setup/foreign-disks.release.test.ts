@@ -2,16 +2,16 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
+import type { RecipeNode } from '#src/change/nodes.js';
 import {
   diskSteps,
   findDiskErrors,
   findDiskLosses,
   findWarningsOfDisk,
   markedDisk,
-} from '#src/commands/setup/service/disk-plan.js';
-import { inspectDisk, verifyDiskUnchanged } from '#src/commands/setup/service/disk.js';
-import { runStep, type StepContext, undoStep } from '#src/commands/setup/steps.js';
+} from '#src/workloads/volume/disk-plan.js';
+import { inspectDisk, verifyDiskUnchanged } from '#src/workloads/volume/disk.js';
+import { runStep, type StepContext, undoStep } from '#src/recipes/steps.js';
 import t from 'tap';
 import { commandsOf, createHost, resourceText } from '../../support/disk-host.js';
 import { valueOf } from '../../support/recipe-facts.js';

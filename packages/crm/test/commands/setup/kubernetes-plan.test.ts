@@ -3,17 +3,17 @@ import { answerSetupUnattended, checkSetupAnswer } from '@holdfast/bootstrap';
 import {
   findNewClusterErrors,
   findRunningClusterErrors,
-} from '#src/commands/setup/kubernetes/checks.js';
-import { planCompletion } from '#src/commands/setup/kubernetes/completion.js';
-import { etcdDatastore } from '#src/commands/setup/kubernetes/etcd.js';
-import { readKubernetesHost } from '#src/commands/setup/kubernetes/hosts.js';
-import { planExistingCluster, planNewCluster } from '#src/commands/setup/kubernetes/plan.js';
-import { kubernetesQuestions } from '#src/commands/setup/kubernetes/questions.js';
-import { parseProbeOutput } from '#src/commands/setup/nodes.js';
-import { formatSteps } from '#src/commands/setup/plan-text.js';
-import { emptyCompletion } from '#src/commands/setup/repeat/kubernetes.js';
-import { planService } from '#src/commands/setup/service/plan.js';
-import { KUBERNETES_RECIPE } from '#src/commands/setup/kubernetes/recipe.js';
+} from '#src/workloads/kubernetes/checks.js';
+import { planCompletion } from '#src/workloads/kubernetes/completion.js';
+import { etcdDatastore } from '#src/workloads/kubernetes/etcd.js';
+import { readKubernetesHost } from '#src/workloads/kubernetes/hosts.js';
+import { planExistingCluster, planNewCluster } from '#src/workloads/kubernetes/plan.js';
+import { kubernetesQuestions } from '#src/workloads/kubernetes/questions.js';
+import { parseProbeOutput } from '#src/change/nodes.js';
+import { formatSteps } from '#src/recipes/plan-text.js';
+import { emptyCompletion } from '#src/workloads/kubernetes/inspect.js';
+import { planService } from '#src/workloads/service/plan.js';
+import { KUBERNETES_RECIPE } from '#src/workloads/kubernetes/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, serviceFacts, valueOf } from '../../support/recipe-facts.js';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { ok } from '@holdfast/base';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
-import { type PortTest, testPort } from '#src/commands/setup/port-test.js';
+import type { RecipeNode } from '#src/change/nodes.js';
+import { type PortTest, testPort } from '#src/workloads/common/port-test.js';
 import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import t from 'tap';
 

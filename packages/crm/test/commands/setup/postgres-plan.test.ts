@@ -1,18 +1,18 @@
 /** Tests the plan of `crm setup postgres` for hosts in various states. */
-import { formatSteps } from '#src/commands/setup/plan-text.js';
-import type { PostgresInstance } from '#src/commands/setup/postgres/instances.js';
+import { formatSteps } from '#src/recipes/plan-text.js';
+import type { PostgresInstance } from '#src/workloads/postgres/instances.js';
 import {
   checkPassword,
   isStoredPassword,
   scramVerifier,
-} from '#src/commands/setup/postgres/password.js';
+} from '#src/workloads/postgres/password.js';
 import {
   planPostgres,
   type PostgresFacts,
   type PostgresNodeFacts,
-} from '#src/commands/setup/postgres/plan.js';
-import type { SourceServer } from '#src/commands/setup/postgres/source.js';
-import { POSTGRES_RECIPE } from '#src/commands/setup/postgres/recipe.js';
+} from '#src/workloads/postgres/plan.js';
+import type { SourceServer } from '#src/workloads/postgres/source.js';
+import { POSTGRES_RECIPE } from '#src/workloads/postgres/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, valueOf } from '../../support/recipe-facts.js';

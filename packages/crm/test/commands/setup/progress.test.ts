@@ -1,5 +1,5 @@
 /** Tests the rate and the end that the recipes show for a copy. */
-import { startCopyMeter } from '#src/commands/setup/progress.js';
+import { startCopyMeter } from '#src/change/progress.js';
 import t from 'tap';
 
 const MIB = 2 ** 20;

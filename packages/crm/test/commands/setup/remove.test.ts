@@ -1,7 +1,7 @@
 /** Tests which resources `crm setup remove` takes, and which database it names as the newest. */
 import { parseXml } from '@holdfast/cib';
-import { newestDatabase } from '#src/commands/setup/remove/postgres.js';
-import { findRemovableSetup, idOf } from '#src/commands/setup/remove/setups.js';
+import { newestDatabase } from '#src/workloads/postgres/remove.js';
+import { findRemovableSetup, idOf } from '#src/workloads/common/setups.js';
 import t from 'tap';
 import { errorsOf, valueOf } from '../../support/recipe-facts.js';
 

@@ -1,5 +1,5 @@
 /** Tests the results and exit codes of a recipe that is repeated or interrupted. */
-import { planService } from '#src/commands/setup/service/plan.js';
+import { planService } from '#src/workloads/service/plan.js';
 import t from 'tap';
 import { configuredBy } from '../../support/finished-setup.js';
 import { serviceFacts, valueOf } from '../../support/recipe-facts.js';

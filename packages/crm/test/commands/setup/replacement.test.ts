@@ -1,8 +1,8 @@
 /** Tests what is planned for a replacement node. */
-import { formatSteps } from '#src/commands/setup/plan-text.js';
-import { parseDisks } from '#src/commands/setup/replacement/command.js';
-import { planVolume, type VolumeFacts } from '#src/commands/setup/replacement/volume.js';
-import { formatDrbdResource } from '#src/commands/setup/service/drbd.js';
+import { formatSteps } from '#src/recipes/plan-text.js';
+import { parseDisks } from '#src/recipes/prepare-node.js';
+import { planVolume, type VolumeFacts } from '#src/workloads/volume/prepare.js';
+import { formatDrbdResource } from '#src/workloads/volume/drbd.js';
 import { findSingleResources } from '#src/host/cluster-units.js';
 import t from 'tap';
 import {

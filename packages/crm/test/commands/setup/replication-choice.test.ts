@@ -1,9 +1,9 @@
 /** Tests the link over which the recipes replicate. */
 import { WIRINGS } from '@holdfast/base/test/interfaces.js';
-import type { PlanningContext } from '#src/commands/setup/plan.js';
-import { chooseReplication, type Replicator } from '#src/commands/setup/replication/choice.js';
-import { inspectDevice, planDevice } from '#src/commands/setup/service/device.js';
-import { formatSteps } from '#src/commands/setup/plan-text.js';
+import type { PlanningContext } from '#src/workloads/common/plan.js';
+import { chooseReplication, type Replicator } from '#src/workloads/common/replication/choice.js';
+import { inspectDevice, planDevice } from '#src/workloads/volume/device.js';
+import { formatSteps } from '#src/recipes/plan-text.js';
 import t from 'tap';
 import { cibWith, valueOf } from '../../support/recipe-facts.js';
 import { CONF } from '../../support/recipe-cluster.js';

@@ -2,11 +2,11 @@
 import { ok } from '@holdfast/base';
 import { parseDrbdLink } from '@holdfast/drbd';
 import { recordedAnswers, recordedStatus } from '@holdfast/drbd/test/recordings.js';
-import { kubernetesQuestions } from '#src/commands/setup/kubernetes/questions.js';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
-import { findNetworkAddresses } from '#src/commands/setup/service/replication-network.js';
-import type { LinkFacts } from '#src/commands/volume/secure/inspect.js';
-import { planLink } from '#src/commands/volume/secure/plan.js';
+import { kubernetesQuestions } from '#src/workloads/kubernetes/questions.js';
+import type { RecipeNode } from '#src/change/nodes.js';
+import { findNetworkAddresses } from '#src/workloads/common/replication/network.js';
+import type { LinkFacts } from '#src/workloads/volume/secure/inspect.js';
+import { planLink } from '#src/workloads/volume/secure/plan.js';
 import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import t from 'tap';
 import { cibWith } from '../../support/recipe-facts.js';

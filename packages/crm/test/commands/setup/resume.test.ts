@@ -1,8 +1,8 @@
 /** Tests what a user can do after a setup has failed at its last step. */
 import { ok } from '@holdfast/base';
 import t, { type Test } from 'tap';
-import type { RecipeStep } from '#src/commands/setup/plan.js';
-import { serviceCheckQuestions } from '#src/commands/setup/service/checks.js';
+import type { RecipeStep } from '#src/workloads/common/plan.js';
+import { serviceCheckQuestions } from '#src/workloads/common/checks.js';
 import { fixture, PLAN } from '../../support/recipe-run.js';
 
 const COPY: RecipeStep = {

@@ -3,13 +3,13 @@ import { readClusterFromXml } from '@holdfast/crm-status';
 import { parseXml } from '@holdfast/cib';
 import { forecastFailover } from '@holdfast/readiness';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
-import { resourceProgress } from '#src/commands/setup/readiness.js';
-import { findStaleOriginal } from '#src/commands/setup/resources.js';
-import { readStatusWithFindings } from '#src/commands/status/command.js';
-import t from 'tap';
+import { resourceProgress } from '#src/workloads/common/readiness.js';
+import { findStaleOriginal } from '#src/workloads/common/resources.js';
+import { readStatusWithFindings } from '#src/core/status.js';
 import { cibText, type ClusterState, GOAL, NODES } from '../../support/recipe-cluster.js';
 import { valueOf } from '../../support/recipe-facts.js';
 import { fixture, PLAN } from '../../support/recipe-run.js';
+import t from 'tap';
 
 const RECORD = '/var/lib/holdfast-setup/test.json';
 

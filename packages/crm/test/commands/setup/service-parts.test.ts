@@ -2,14 +2,11 @@
 import { ok } from '@holdfast/base';
 import { answerSetupUnattended, checkSetupAnswer, type SetupAnswers } from '@holdfast/bootstrap';
 import { parseXml } from '@holdfast/cib';
-import { formatSteps } from '#src/commands/setup/plan-text.js';
-import { findCompanion } from '#src/commands/setup/service/companion.js';
-import { planService, withoutStorage } from '#src/commands/setup/service/plan.js';
-import {
-  type InspectedProgram,
-  programWorkload,
-} from '#src/commands/setup/service/program-workload.js';
-import { serviceQuestions } from '#src/commands/setup/service/questions.js';
+import { formatSteps } from '#src/recipes/plan-text.js';
+import { findCompanion } from '#src/workloads/service/companion.js';
+import { planService, withoutStorage } from '#src/workloads/service/plan.js';
+import { type InspectedProgram, programWorkload } from '#src/workloads/units/plan.js';
+import { serviceQuestions } from '#src/workloads/service/questions.js';
 import t from 'tap';
 import { cibText, type ClusterState, NODES } from '../../support/recipe-cluster.js';
 import {

@@ -3,16 +3,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkSetupAnswer } from '@holdfast/bootstrap';
 import { splitCommandLine } from '@holdfast/crm-language';
-import { findSubnetErrors } from '#src/commands/setup/address.js';
-import { parseProbeOutput } from '#src/commands/setup/nodes.js';
-import { isResumable } from '#src/commands/setup/plan.js';
-import { formatSteps } from '#src/commands/setup/plan-text.js';
-import { readDiskFacts } from '#src/commands/setup/service/disk.js';
-import { readDrbdFacts } from '#src/commands/setup/service/drbd.js';
-import { findMountErrors } from '#src/commands/setup/service/mount-point.js';
-import { planService, type ServiceParts } from '#src/commands/setup/service/plan.js';
-import { readProgramFacts } from '#src/commands/setup/service/program.js';
-import { serviceQuestions } from '#src/commands/setup/service/questions.js';
+import { findSubnetErrors } from '#src/workloads/common/address.js';
+import { parseProbeOutput } from '#src/change/nodes.js';
+import { isResumable } from '#src/workloads/common/plan.js';
+import { formatSteps } from '#src/recipes/plan-text.js';
+import { readDiskFacts } from '#src/workloads/volume/disk.js';
+import { readDrbdFacts } from '#src/workloads/volume/drbd.js';
+import { findMountErrors } from '#src/workloads/volume/mount-point.js';
+import { planService, type ServiceParts } from '#src/workloads/service/plan.js';
+import { readProgramFacts } from '#src/workloads/units/program.js';
+import { serviceQuestions } from '#src/workloads/service/questions.js';
 import t from 'tap';
 import {
   cibWith,

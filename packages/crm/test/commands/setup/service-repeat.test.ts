@@ -1,11 +1,11 @@
 /** Tests that the options of `crm setup service` are read back from what its planners have configured. */
 import { ok } from '@holdfast/base';
 import { composeParameters } from '@holdfast/compose';
-import { primitiveObject } from '#src/commands/setup/objects.js';
-import { planService, withoutStorage } from '#src/commands/setup/service/plan.js';
-import { programWorkload } from '#src/commands/setup/service/program-workload.js';
-import { parseServiceProgram } from '#src/commands/setup/service/program.js';
-import { SERVICE_RECIPE } from '#src/commands/setup/service/recipe.js';
+import { primitiveObject } from '#src/workloads/common/objects.js';
+import { planService, withoutStorage } from '#src/workloads/service/plan.js';
+import { programWorkload } from '#src/workloads/units/plan.js';
+import { parseServiceProgram } from '#src/workloads/units/program.js';
+import { SERVICE_RECIPE } from '#src/workloads/service/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, inspectedProgram, serviceFacts, valueOf } from '../../support/recipe-facts.js';

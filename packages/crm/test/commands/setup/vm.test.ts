@@ -7,14 +7,14 @@ import {
   planGuestLayout,
   replicatedGuestXml,
 } from '@holdfast/guest';
-import { formatSteps } from '#src/commands/setup/plan-text.js';
-import { newRecord } from '#src/commands/setup/record.js';
-import { findMissingCheckProgram } from '#src/commands/setup/service/checks.js';
-import { findGuestErrors } from '#src/commands/setup/vm/images.js';
-import { type GuestFacts, planGuest } from '#src/commands/setup/vm/plan.js';
-import { vmQuestions } from '#src/commands/setup/vm/questions.js';
-import { chooseSource, type PlacedGuest } from '#src/commands/setup/vm/source.js';
-import { VM_RECIPE } from '#src/commands/setup/vm/recipe.js';
+import { formatSteps } from '#src/recipes/plan-text.js';
+import { newRecord } from '#src/recipes/record.js';
+import { findMissingCheckProgram } from '#src/workloads/common/checks.js';
+import { findGuestErrors } from '#src/workloads/guest/images.js';
+import { type GuestFacts, planGuest } from '#src/workloads/guest/plan.js';
+import { vmQuestions } from '#src/workloads/guest/questions.js';
+import { chooseSource, type PlacedGuest } from '#src/workloads/guest/source.js';
+import { VM_RECIPE } from '#src/workloads/guest/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, serviceNode, valueOf } from '../../support/recipe-facts.js';

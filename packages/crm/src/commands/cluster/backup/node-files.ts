@@ -13,7 +13,7 @@ import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterHostAccess } from '../../../host/cluster-hosts.ts';
 import { clusterKeyPath } from '../../../host/cluster-key.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
-import { K3S_SERVER, SHARED_KEYS } from '../../setup/kubernetes/files.ts';
+import { K3S_SERVER, SHARED_KEYS } from '../../../workloads/kubernetes/files.ts';
 
 /** Paths relative to the root directory. A path that does not exist on a node is skipped. */
 export type BackupPaths = {

@@ -10,7 +10,7 @@ import {
   findClusterHosts,
   onClusterHosts,
 } from '../../../host/cluster-hosts.ts';
-import { readStatusWithFindings } from '../../status/command.ts';
+import { readStatusWithFindings } from '../../../core/status.ts';
 import {
   callDaemonFromShell,
   type CrmShell,

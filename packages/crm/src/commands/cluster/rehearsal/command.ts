@@ -18,7 +18,7 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { fetchFenceDelay } from '../../fence/race.ts';
-import { confirmPlan } from '../../setup/confirm.ts';
+import { confirmPlan } from '../../../change/confirm.ts';
 import { followRehearsal } from './follow.ts';
 import { rehearsalPlanText } from './plan-text.ts';
 import { isInWindow } from './window.ts';

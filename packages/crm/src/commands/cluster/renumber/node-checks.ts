@@ -9,7 +9,7 @@ import type { CrmShell } from '../../../core/shell.ts';
 import { readHostInterfaces } from '../../../host/interfaces.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
-import { RECIPE_DIRECTORY } from '../../setup/plan.ts';
+import { RECIPE_DIRECTORY } from '../../../workloads/common/plan.ts';
 import { queryFenceDevice } from '../setup/fence/login.ts';
 import { type AddressMapping, mapAddress } from './mapping.ts';
 import {

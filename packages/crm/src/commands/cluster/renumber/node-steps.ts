@@ -22,7 +22,7 @@ import { cancelRestartTimer } from '../../../host/restart-timer.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
 import { isSystemdNode, startDaemonOfHost } from '../../../host/service.ts';
 import { STATE_DIRECTORY } from '../../../host/stored-cib.ts';
-import { readCrmStatus } from '../../status/command.ts';
+import { readCrmStatus } from '../../../core/status.ts';
 import { type AddressMapping, mapAddress } from './mapping.ts';
 import {
   ADDRESS_AGENTS,

@@ -5,7 +5,7 @@ import { type ConfNode, type CorosyncConf, findLocalConfNode } from '@holdfast/c
 import type { CrmShell } from '../../../core/shell.ts';
 import { type ClusterHostAccess, crmOnHost, THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { sshOptionsForNode } from '../../../host/ssh/peers.ts';
-import { type NodePair, onBothNodes, runScript } from '../../setup/nodes.ts';
+import { type NodePair, onBothNodes, runScript } from '../../../change/nodes.ts';
 import { type AddressMapping, mapAddress, reverseMapping } from './mapping.ts';
 import type { NodeStep, StepRequest } from './node-steps.ts';
 

@@ -14,9 +14,9 @@ import {
 import { crmOnHost } from '../../../host/cluster-hosts.ts';
 import { readOwnCorosyncConf } from '../../../host/corosync-file.ts';
 import { isSystemdNode } from '../../../host/service.ts';
-import { checkFloatingAddress } from '../../setup/address.ts';
-import { confirmPlan } from '../../setup/confirm.ts';
-import { onBothNodes, runScript } from '../../setup/nodes.ts';
+import { checkFloatingAddress } from '../../../workloads/common/address.ts';
+import { confirmPlan } from '../../../change/confirm.ts';
+import { onBothNodes, runScript } from '../../../change/nodes.ts';
 import { isInRule, parseMapping } from './mapping.ts';
 import {
   mappingText,

@@ -3,9 +3,9 @@ import type { Result } from '@holdfast/base';
 import { alarmingFindings, findingRule, findingsFrom, findingText } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import { callDaemonFromShell, closeShell, type CrmShell } from '../../../core/shell.ts';
-import { checkCluster } from '../../setup/cluster-checks.ts';
-import { followProgress, type Progress } from '../../setup/progress.ts';
-import { readStatusWithFindings } from '../../status/command.ts';
+import { checkCluster } from '../../../change/cluster-checks.ts';
+import { followProgress, type Progress } from '../../../change/progress.ts';
+import { readStatusWithFindings } from '../../../core/status.ts';
 
 /** With one of these settings, the pair does not become ready by itself. */
 const SETTINGS: readonly string[] = ['standby', 'maintenance', 'unmanaged', 'constraint'];

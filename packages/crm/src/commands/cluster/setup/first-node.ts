@@ -25,7 +25,7 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { catchHostFault } from '../../../host/system-errors.ts';
-import { askSetupQuestions } from './questions.ts';
+import { askSetupQuestions } from '../../../core/questions/questions.ts';
 import { carryOutSetup, foreignSetupFiles } from './run-steps.ts';
 import {
   interruptedSetupRecord,

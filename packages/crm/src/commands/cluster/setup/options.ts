@@ -7,6 +7,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
+import { passwordInFile } from '../../../core/questions/questions.ts';
 
 export const NODE_OPTIONS = [
   {
@@ -138,11 +139,6 @@ export async function givenSetupAnswers(
     }
   }
   return ok(answers);
-}
-
-/** Returns the first line of a password file, which may end with LF, CRLF or CR. */
-export function passwordInFile(text: string): string {
-  return text.split(/[\r\n]/)[0] ?? '';
 }
 
 /** Validates a node name. The name identifies the node throughout the cluster, so `localhost` is not allowed. */

@@ -4,7 +4,7 @@ import type { PreflightRecord } from '@holdfast/ipc';
 import { hasPreflightResult, hasUnknownFiles } from '@holdfast/readiness';
 import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
 import { type ClusterHost, findClusterHosts, onClusterHosts } from '../../../host/cluster-hosts.ts';
-import { runScript } from '../../setup/nodes.ts';
+import { runScript } from '../../../change/nodes.ts';
 import { filesDifferingFrom, runPreflight } from './results.ts';
 
 export type FileVersion = {

@@ -13,7 +13,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { primitivesIn, requireResource } from '../edits.ts';
+import { primitivesIn, requireResource } from '../../../core/cib/resource-edits.ts';
 
 type Results = Methods['resource.preflight']['result'];
 

@@ -11,7 +11,7 @@ import {
 } from '../../../core/shell.ts';
 import { onClusterHosts, THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { reportHostAnswers } from '../../cluster/run-on-nodes.ts';
-import { type RecipeNode, runScript } from '../../setup/nodes.ts';
+import { type RecipeNode, runScript } from '../../../change/nodes.ts';
 import { type FileDifference, findDifferences } from './differences.ts';
 
 /** Backups are kept elsewhere, because a service would read a copy in its configuration directory. */

@@ -8,7 +8,7 @@ import { decodeCibFile, encodeCibFile } from '@holdfast/cib';
 import { parseMapping } from '#src/commands/cluster/renumber/mapping.js';
 import { runNodeStep, type StepRequest } from '#src/commands/cluster/renumber/node-steps.js';
 import { renumberPair } from '#src/commands/cluster/renumber/renumber.js';
-import type { RecipeNode } from '#src/commands/setup/nodes.js';
+import type { RecipeNode } from '#src/change/nodes.js';
 import { withChangeReport } from '#src/core/change-report.js';
 import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import t, { type Test } from 'tap';

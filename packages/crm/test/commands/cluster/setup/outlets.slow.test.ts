@@ -2,7 +2,7 @@
 import { answersFromFenceDevice, fenceKindNamed } from '@holdfast/bootstrap';
 import { bench } from '@holdfast/lab/test/bench.js';
 import { testFenceLogins } from '#src/commands/cluster/setup/fence/login.js';
-import { askSetupQuestions } from '#src/commands/cluster/setup/questions.js';
+import { askSetupQuestions } from '#src/core/questions/questions.js';
 import { type CrmShell, openShell } from '#src/core/shell.js';
 import t from 'tap';
 

@@ -1,5 +1,5 @@
 import { joiningNodeQuestions, type SetupAnswers, type SetupQuestion } from '@holdfast/bootstrap';
-import { askSetupQuestions } from '#src/commands/cluster/setup/questions.js';
+import { askSetupQuestions } from '#src/core/questions/questions.js';
 import { givenSetupAnswers } from '#src/commands/cluster/setup/options.js';
 import { openShell, type CrmShell } from '#src/core/shell.js';
 import t from 'tap';

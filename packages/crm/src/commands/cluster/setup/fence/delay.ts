@@ -8,7 +8,7 @@ import { type FenceKind, ownFenceDeviceId } from '@holdfast/bootstrap';
 import { clusterOption, readConfiguration, type XmlElement } from '@holdfast/cib';
 import { everyResourceElement, nvpairValue } from '@holdfast/crm-language';
 import { fenceHeadStartMs } from '@holdfast/fencing';
-import { setResourcePair } from '../../../resource/edits.ts';
+import { setResourcePair } from '../../../../core/cib/resource-edits.ts';
 import { neededFenceDelay } from './configured-fencing.ts';
 
 const DELAY = 'pcmk_delay_base';

@@ -13,8 +13,8 @@ import {
 } from '@holdfast/cib';
 import { changeCibSection } from '@holdfast/crm-language';
 import { type FenceLevel, fenceLevelsFor, readFencingConfig } from '@holdfast/fencing';
-import { putObjectInDraft } from '../../../configure/commands.ts';
-import { commitDraft, withDraft } from '../../../configure/draft.ts';
+import { putObjectInDraft } from '../../../../core/draft/objects.ts';
+import { commitDraft, withDraft } from '../../../../core/draft/draft.ts';
 import { fetchCib } from '../../../../core/cib/change.ts';
 import {
   callDaemonFromShell,

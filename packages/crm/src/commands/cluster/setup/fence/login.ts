@@ -5,7 +5,7 @@ import { fenceDeviceParametersFor } from '@holdfast/fencing';
 import type { CrmShell } from '../../../../core/shell.ts';
 import { runLocalFenceAgent } from '../../../../host/local-agents.ts';
 import { describeListedMachines, hypervisorLoginAdvice, isHypervisorDevice } from './hypervisor.ts';
-import { printOutlets } from './outlets.ts';
+import { printOutlets } from '../../../../core/questions/outlets.ts';
 
 const STATUS_MS_MAX = 20_000;
 /** The exit code of the `status` action if the target is off. */

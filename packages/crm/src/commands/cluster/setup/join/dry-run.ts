@@ -15,7 +15,7 @@ import {
   reportSetupFaults,
   setupNodeName,
 } from '../options.ts';
-import { invalidOptions } from '../questions.ts';
+import { invalidOptions } from '../../../../core/questions/questions.ts';
 import { interruptedSetupRecord, obstacleToSetup } from '../record.ts';
 import { foreignSetupFiles } from '../run-steps.ts';
 

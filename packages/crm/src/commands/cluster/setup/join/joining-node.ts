@@ -22,7 +22,7 @@ import {
 } from '../../../../core/shell.ts';
 import { type AdmissionAnswers, nameInUseText, type NewMember } from './admission.ts';
 import { hypervisorDevices, missingHypervisorFiles } from '../fence/hypervisor.ts';
-import { askSetupQuestions } from '../questions.ts';
+import { askSetupQuestions } from '../../../../core/questions/questions.ts';
 import { carryOutSetup, foreignSetupFiles, stopInterruptedSetup } from '../run-steps.ts';
 import {
   clusterConfNodes,

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, ok, type Result, shellLine } from '@holdfast/base';
 import { type HostAddress, type SharedNetwork, unusedSharedNetworks } from '@holdfast/bootstrap';
 import { callDaemonFromShell, type CrmShell } from '../../../../core/shell.ts';
-import { askSetupQuestions } from '../questions.ts';
+import { askSetupQuestions } from '../../../../core/questions/questions.ts';
 import type { AdmissionAnswers } from './admission.ts';
 
 type Cluster = AdmissionAnswers['look'];

@@ -1,0 +1,111 @@
+/** Defines `crm setup service`. */
+import { resolve } from 'node:path';
+import { defineShellCommand } from '../../core/level.ts';
+import {
+  ADDRESS_OPTION,
+  DISK_OPTION,
+  PROCEDURE,
+  RECIPE_OPTIONS,
+  REPLICATION_NETWORK_OPTION,
+} from './options.ts';
+
+export const serviceCommand = defineShellCommand({
+  names: 'service',
+  help: 'Set up units, commands or a Compose project, with a floating address and an optional replicated disk.',
+  details: `${PROCEDURE} It succeeds when the service runs, passes its check and could fail over. With --disk, both nodes need DRBD; without --disk or --with, no files are replicated.`,
+  options: [
+    DISK_OPTION,
+    REPLICATION_NETWORK_OPTION,
+    {
+      name: '--data',
+      value: { name: 'new|NODE', kind: 'text' },
+      help: "new: create an ext4 filesystem; NODE: keep the filesystem on that node's disk",
+    },
+    {
+      name: '--mount',
+      value: { name: 'DIR', kind: 'text' },
+      help: 'mount point; with --with, a directory on the existing filesystem',
+    },
+    {
+      name: '--copy-from',
+      value: { name: 'NODE', kind: 'text' },
+      help: 'node whose existing files are copied to the volume, if both have some',
+    },
+    {
+      name: '--with',
+      value: { name: 'RESOURCE', kind: 'text' },
+      help: 'run on the node of this database, service or volume',
+    },
+    ADDRESS_OPTION,
+    {
+      name: '--service',
+      value: { name: 'UNIT|COMMAND', kind: 'text' },
+      isRepeated: true,
+      help: 'systemd unit, such as shop.service, or a command line; several start in the given order',
+    },
+    {
+      name: '--compose',
+      value: { name: 'FILE', kind: 'file' },
+      help: 'Compose file of the project to run, instead of --service',
+    },
+    {
+      name: '--engine',
+      value: { name: 'ENGINE', kind: ['docker', 'podman'] },
+      help: 'container engine for --compose',
+    },
+    {
+      name: '--project',
+      value: { name: 'NAME', kind: 'text' },
+      help: 'name of the Compose project (default: its current name)',
+    },
+    {
+      name: '--local',
+      value: { name: 'VOLUME|PATH', kind: 'text' },
+      isRepeated: true,
+      help: 'volume or bind mount of the Compose project that is not replicated',
+    },
+    {
+      name: '--user',
+      value: { name: 'USER', kind: 'text' },
+      help: 'user who runs the command and owns a new filesystem (default: root)',
+    },
+    {
+      name: '--check',
+      value: { name: 'PORT|URL|COMMAND', kind: 'text' },
+      help: 'port, URL or command that shows whether the service works; default: none',
+    },
+    {
+      name: '--ready',
+      value: { name: 'PORT|URL|COMMAND', kind: 'text' },
+      help: 'readiness check of a command, which only the start must pass',
+    },
+    {
+      name: '--name',
+      value: { name: 'NAME', kind: 'text' },
+      help: 'name of the resource group and the DRBD resource (default: that of the mount point, or else of the first service or the project)',
+    },
+    ...RECIPE_OPTIONS,
+  ],
+  run: async (shell, input) => {
+    const usageError = [...input.service, ...input.local].some((each) => each.includes('\n'))
+      ? 'each --service and --local must be on one line'
+      : undefined;
+    const { runRecipe } = await import('../../recipes/run.ts');
+    const { SERVICE_RECIPE } = await import('../../workloads/service/recipe.ts');
+    const { data, mount, address, user, check, ready, name, engine, project, compose } = input;
+    const options = {
+      ...{ data, mount, address, user, check, ready, name, engine, project, with: input.with },
+      disk: joined(input.disk, ','),
+      service: joined(input.service, '\n'),
+      local: joined(input.local, '\n'),
+      compose: compose === undefined || compose === '' ? compose : resolve(compose),
+      'copy-from': input.copyFrom,
+      'replication-network': input.replicationNetwork,
+    };
+    return runRecipe(shell, SERVICE_RECIPE, { ...input, options, usageError });
+  },
+});
+
+function joined(values: readonly string[], separator: string): string | undefined {
+  return values.length === 0 ? undefined : values.join(separator);
+}

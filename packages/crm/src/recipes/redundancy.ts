@@ -1,0 +1,47 @@
+/** Waits until the replicated data of a recipe has a second copy that could take over. */
+import type { Result } from '@holdfast/base';
+import type { CrmShell } from '../core/shell.ts';
+import { readStatusWithFindings } from '../core/status.ts';
+import { type NodePair, startingWith } from '../change/nodes.ts';
+import type { RecipeGoal } from '../workloads/common/plan.ts';
+import { standbyProgress } from '../workloads/postgres/standby.ts';
+import { followProgress, type Progress, startCopyMeter } from '../change/progress.ts';
+import { volumeProgress } from '../workloads/volume/synchronize.ts';
+import {
+  STALL_MS,
+  examinedProgress,
+  resourceProgress,
+  nodeWithRole,
+} from '../workloads/common/readiness.ts';
+
+/** Returns the lasting weaknesses, and a sentence that states where the resources run. */
+export function waitUntilRedundant(
+  shell: CrmShell,
+  nodes: NodePair,
+  goal: RecipeGoal,
+): Promise<Result<string, string>> {
+  const meter = startCopyMeter();
+  return followProgress(
+    shell,
+    STALL_MS + (goal.bootMs ?? 0),
+    async (): Promise<Progress<string>> => {
+      const status = await readStatusWithFindings(shell);
+      if (!status.ok) return { kind: 'failed', error: status.fault.message };
+      const resources = resourceProgress(status.value, goal);
+      const primary = nodeWithRole(status.value.found, goal.replicated, 'Promoted');
+      if (resources.kind === 'failed' || primary === undefined) return resources;
+      const pair = startingWith(nodes, primary.name);
+      const replication =
+        goal.replica.kind === 'drbd'
+          ? await volumeProgress(pair, goal.replica.resource)
+          : await standbyProgress(pair, goal.replica.psql, meter);
+      if (replication.kind === 'done')
+        return resources.kind === 'done'
+          ? examinedProgress(shell, (each) => resourceProgress(each, goal))
+          : resources;
+      // While no data is being transferred, the cluster's status gives the more specific reason.
+      const isIdle = replication.kind === 'pending' && (replication.position ?? 0) === 0;
+      return isIdle && resources.kind === 'pending' ? resources : replication;
+    },
+  );
+}

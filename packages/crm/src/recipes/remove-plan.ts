@@ -1,0 +1,125 @@
+/** Derives the removal of a setup from the configuration and the hosts. */
+import { fail, formatAgentName, ok, ownValue, type Result } from '@holdfast/base';
+import { type Cluster, everyResourcePart } from '@holdfast/status';
+import { fetchCib } from '../core/cib/change.ts';
+import type { CrmShell } from '../core/shell.ts';
+import { readCrmStatus } from '../core/status.ts';
+import { KUBERNETES_AGENT, KUBERNETES_DIRECTORY } from '../workloads/kubernetes/files.ts';
+import type { NodePair } from '../change/nodes.ts';
+import { readRecord } from './record.ts';
+import { listPrimitives, type ConfiguredPrimitive } from '../workloads/common/preparation.ts';
+import { composeRemoval } from '../workloads/compose/remove.ts';
+import { VM_AGENT } from '../workloads/guest/definition.ts';
+import { guestRemoval } from '../workloads/guest/remove.ts';
+import type { PlannedPart, RemovalContext, RemovalPart } from '../workloads/common/removal.ts';
+import { postgresRemoval } from '../workloads/postgres/remove.ts';
+import { findRemovableSetup, resourceIds, type Setup } from '../workloads/common/setups.ts';
+import { volumeRemoval } from '../workloads/volume/remove.ts';
+
+export type Removal = Setup & {
+  readonly primitives: readonly ConfiguredPrimitive[];
+  readonly parts: readonly RemovalPart[];
+};
+
+type PlanPart = (
+  context: RemovalContext,
+  primitive: ConfiguredPrimitive,
+) => PlannedPart | Promise<PlannedPart>;
+
+const PARTS: Readonly<Record<string, PlanPart>> = {
+  'ocf:holdfast:compose': ({ nodes }, primitive) => composeRemoval(nodes, primitive),
+  'ocf:holdfast:volume': volumeRemoval,
+  'ocf:holdfast:postgres': postgresRemoval,
+  [VM_AGENT]: guestRemoval,
+  [KUBERNETES_AGENT]: kubernetesRemoval,
+};
+
+export async function planRemoval(
+  shell: CrmShell,
+  nodes: NodePair,
+  { name, stamp, to }: Pick<RemovalContext, 'stamp' | 'to'> & { readonly name: string },
+): Promise<Result<Removal, readonly string[]>> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail([current.fault.message]);
+  const setup = findRemovableSetup(current.value.cib, name);
+  const ids = setup.ok ? resourceIds(setup.value) : [];
+  const unfinished = await findUnfinishedSetup(nodes, [name, ...ids]);
+  if (unfinished !== undefined) return fail([unfinished]);
+  if (!setup.ok) return setup;
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return fail([status.fault.message]);
+  const cluster = status.value.found;
+  const obstacle = findStopObstacle(cluster, ids);
+  if (obstacle !== undefined) return fail([obstacle]);
+  const primitives = listPrimitives(cluster, nodes[0].name).filter(({ id }) => ids.includes(id));
+  const parts: RemovalPart[] = [];
+  for (const primitive of primitives) {
+    const plan = ownValue(PARTS, formatAgentName(primitive.agent)) ?? otherRemoval;
+    const part = await plan(
+      { shell, nodes, cib: current.value.cib, cluster, primitives, stamp, to },
+      primitive,
+    );
+    if (!part.ok) return part;
+    parts.push(part.value);
+  }
+  return ok({ ...setup.value, primitives, parts });
+}
+
+async function findUnfinishedSetup(
+  nodes: NodePair,
+  ids: readonly string[],
+): Promise<string | undefined> {
+  for (const recipe of ['service', 'postgres', 'kubernetes', 'vm']) {
+    const record = await readRecord({ nodes, recipe });
+    if (!record.ok) return record.fault;
+    const { name, with: host } = record.value?.plan.answers ?? {};
+    const id = ids.find((each) => each === name || each === host);
+    if (id !== undefined)
+      return `an unfinished setup uses ${id}; resume it with crm setup ${recipe}, or roll it back with crm setup ${recipe} --undo`;
+  }
+  return undefined;
+}
+
+function findStopObstacle(
+  { nodes, resources, options }: Cluster,
+  ids: readonly string[],
+): string | undefined {
+  const offline = nodes.find(({ isOnline, isUnclean }) => !isOnline || isUnclean);
+  if (offline !== undefined)
+    return `${offline.name} is offline, and may have newer data; run crm cluster start on that node first`;
+  if (options.isMaintenance)
+    return 'the cluster stops nothing in maintenance mode; run crm maintenance off first';
+  const node = nodes.find(({ isMaintenance }) => isMaintenance)?.name;
+  if (node !== undefined)
+    return `the cluster stops nothing on ${node}, which is in maintenance; run crm node ready ${node} first`;
+  const unmanaged = everyResourcePart(resources).find(
+    ({ xmlId, isManaged }) => ids.includes(xmlId) && !isManaged,
+  );
+  if (unmanaged === undefined) return undefined;
+  const { xmlId: id, isMaintenance } = unmanaged;
+  return `${id} is not managed, so the cluster cannot stop it; run crm resource ${isMaintenance ? `maintenance ${id} off` : `manage ${id}`} first`;
+}
+
+function kubernetesRemoval({ primitives }: RemovalContext): PlannedPart {
+  const has = (type: string): boolean => primitives.some(({ agent }) => agent.type === type);
+  return ok({
+    warnings: [
+      ...(has('volume') || has('postgres')
+        ? ['the Kubernetes API will stop, because its datastore is stopped']
+        : []),
+      ...(has('address') ? ['clients and kubelets will lose the floating address of the API'] : []),
+      'Kubernetes will no longer be notified of fenced nodes',
+    ],
+    summary: [
+      `Kubernetes was not reset. The service account kube-system/holdfast and the keys in ${KUBERNETES_DIRECTORY} remain.`,
+    ],
+  });
+}
+
+function otherRemoval(_: RemovalContext, { agent }: ConfiguredPrimitive): PlannedPart {
+  return ok(
+    agent.class === 'systemd'
+      ? { summary: [`The unit ${agent.type} is stopped, and was not enabled again.`] }
+      : {},
+  );
+}

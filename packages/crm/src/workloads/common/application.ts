@@ -1,0 +1,53 @@
+/** The part of `crm setup service` that runs the application: units and commands, or a Compose project. */
+import type { Result } from '@holdfast/base';
+import type { CrmObject } from './objects.ts';
+import type { DataCopy, PlanningContext, RecipeStep, RecipeGoal, RecipePlan } from './plan.ts';
+
+export type Planned<Value> = Promise<Result<Value, readonly string[]>>;
+
+export type WorkloadContext = PlanningContext & {
+  readonly name: string;
+  /** The directory whose files are replicated, or undefined if there is none. */
+  readonly directory: string | undefined;
+  /** The mount point that contains `directory`, if the volume belongs to another resource. */
+  readonly sharedDirectory?: string | undefined;
+};
+
+export type Workload = {
+  /** In start order. The last one is `NAME-service`, which has the check. */
+  readonly primitives: readonly CrmObject[];
+  /** The owner of a new, empty filesystem, as `UID:GID`. */
+  readonly owner: string;
+  /** The nodes on which the application is running now. */
+  readonly activeOn: readonly string[];
+  /** Steps that cause no outage, such as copying files and images to the other node. */
+  readonly prepare: readonly RecipeStep[];
+  /** Steps that stop the application on both nodes, and keep the hosts from starting it. */
+  readonly release: readonly RecipeStep[];
+  /** Each node's data outside the mount point that belongs on the volume. */
+  readonly copies: Readonly<Record<string, readonly DataCopy[]>>;
+  readonly warnings: readonly string[];
+  readonly summary: readonly string[];
+};
+
+/** A stop waits for blocked writes. If a disk hangs, the volume releases them within about 80 s. */
+export const STOP_SECONDS = 120;
+
+/** Returns the values of an option that can be repeated. Its answer has one value on each line. */
+export function repeatedAnswer(answer: string | undefined): readonly string[] {
+  return answer?.split('\n') ?? [];
+}
+
+/** A new volume, an existing resource, or nothing. Its steps include those that release the workload. */
+export type ServiceStorage = Pick<
+  RecipePlan,
+  'steps' | 'losses' | 'warnings' | 'notes' | 'summary'
+> & {
+  /** Primitives outside the service's group. */
+  readonly primitives: readonly CrmObject[];
+  /** The first members of the group. */
+  readonly members: readonly CrmObject[];
+  /** The clone and the constraints. */
+  readonly ties: readonly CrmObject[];
+  readonly goal?: Omit<RecipeGoal, 'dependents'>;
+};

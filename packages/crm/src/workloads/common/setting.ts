@@ -1,0 +1,134 @@
+/**
+ * The settings of a finished setup. They are read from the live configuration, because a record of the original
+ * options would be wrong after any later change, such as a new address or a replaced disk.
+ */
+import { isIPv6, SocketAddress } from 'node:net';
+import { fail, ok, ownValue, type Result, shellLine } from '@holdfast/base';
+import type { SetupAnswers } from '@holdfast/bootstrap';
+import { everyElement, type XmlElement } from '@holdfast/cib';
+import { findResourceElement, nvpairValue } from '@holdfast/crm-language';
+import type { Difference } from '../../core/change-report.ts';
+
+export type Mismatch = {
+  readonly current: string | undefined;
+  /** Replaces the option's value in the report. */
+  readonly requested?: string;
+  /** How to change the setting, as in `run crm …`. Undefined if the setup has to be removed first. */
+  readonly fix?: string | undefined;
+};
+
+/** The value is undefined if the setup has the requested setting. */
+export type Comparison = Result<Mismatch | undefined, string>;
+
+export type Setting = (requested: string) => Comparison | Promise<Comparison>;
+
+export type Settings = Readonly<Record<string, Setting>>;
+
+export type FinishedSetup = {
+  readonly name: string;
+  /** By option. An option that is neither here nor in `unstored` counts as not set. */
+  readonly settings: Settings;
+  /** The options that leave no setting behind, such as the source of the first copy. */
+  readonly unstored: readonly string[];
+};
+
+export type SetupDifference = { readonly difference: Difference; readonly fix: string | undefined };
+
+export const EQUAL: Comparison = ok(undefined);
+
+export async function compareSetup(
+  { name, settings, unstored }: FinishedSetup,
+  given: SetupAnswers,
+): Promise<Result<readonly SetupDifference[], string>> {
+  const all: Settings = { name: valueSetting(name), ...settings };
+  const found: SetupDifference[] = [];
+  for (const [setting, value] of Object.entries(given)) {
+    if (unstored.includes(setting)) continue;
+    const compared = await (ownValue(all, setting) ?? valueSetting(undefined))(value);
+    if (!compared.ok) return fail(`--${setting} cannot be compared: ${compared.fault}`);
+    if (compared.value === undefined) continue;
+    const { current = null, requested = value, fix } = compared.value;
+    found.push({ difference: { setting, current, requested }, fix });
+  }
+  return ok(found);
+}
+
+type ValueOptions = {
+  readonly normalize?: (value: string) => string | number;
+  readonly fix?: ((requested: string) => string) | undefined;
+};
+
+export function valueSetting(
+  current: string | undefined,
+  { normalize = String, fix }: ValueOptions = {},
+): Setting {
+  return (requested) =>
+    current !== undefined && normalize(current) === normalize(requested)
+      ? EQUAL
+      : ok({ current, fix: fix?.(requested) });
+}
+
+export function addressSetting(cib: XmlElement, name: string): Setting {
+  const id = `${name}-address`;
+  const current = parameterOf(cib, id, 'ip');
+  return valueSetting(current, {
+    normalize: normalizeAddress,
+    fix: current === undefined ? undefined : addressAdvice(cib, id, current),
+  });
+}
+
+/** A check or another resource that names the address would fail if only the address resource changed. */
+function addressAdvice(cib: XmlElement, id: string, current: string): (value: string) => string {
+  const separator = isIPv6(current) ? /[^\w:]/ : /[^\w.]/;
+  const uses = [...everyElement(cib)].filter(({ attributes }) =>
+    (attributes['value'] ?? '').split(separator).includes(current),
+  );
+  if (uses.length <= 1) return setAdvice('param', id, 'ip');
+  return (value) =>
+    `run ${shellLine('crm', 'cluster', 'renumber', `${current}=${value}`)}, which also changes the other uses of the address and restarts all resources`;
+}
+
+export function normalizeAddress(address: string): string {
+  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
+}
+
+export function checkSetting(cib: XmlElement, id: string): Setting {
+  return valueSetting(metaOf(cib, id, 'service-check') ?? 'none', {
+    fix: (check) =>
+      check === 'none'
+        ? `run crm resource meta ${id} delete service-check`
+        : setAdvice('meta', id, 'service-check')(check),
+  });
+}
+
+export function setAdvice(
+  kind: 'param' | 'meta',
+  id: string,
+  name: string,
+): (value: string) => string {
+  return (value) => `run ${shellLine('crm', 'resource', kind, id, 'set', name, value)}`;
+}
+
+export function moveAdvice(id: string, network: string): string {
+  return `run ${shellLine('crm', 'setup', 'update', id, '--replication-network', network)}`;
+}
+
+export function editAdvice(...ids: readonly string[]): () => string {
+  return () => `run crm configure edit ${ids.join(' ')}`;
+}
+
+/** Returns the type of the resource's agent, if it is one of Holdfast's. */
+export function agentOf(cib: XmlElement, id: string): string | undefined {
+  const attributes = findResourceElement(cib, id)?.attributes;
+  return attributes?.['provider'] === 'holdfast' ? attributes['type'] : undefined;
+}
+
+export function parameterOf(cib: XmlElement, id: string, name: string): string | undefined {
+  const resource = findResourceElement(cib, id);
+  return resource && nvpairValue(resource, 'instance_attributes', name);
+}
+
+export function metaOf(cib: XmlElement, id: string, name: string): string | undefined {
+  const resource = findResourceElement(cib, id);
+  return resource && nvpairValue(resource, 'meta_attributes', name);
+}

@@ -1,0 +1,68 @@
+/** Reads the options of `crm setup vm` back from the cluster. */
+import { ok } from '@holdfast/base';
+import { type NodePair, onBothNodes } from '../../change/nodes.ts';
+import type { PlanningContext } from '../common/plan.ts';
+import {
+  listManagedGuests,
+  type ManagedGuest,
+  withGuestName,
+  withUsableName,
+} from './definition.ts';
+import { listGuests } from './libvirt.ts';
+import { secondsOf } from './questions.ts';
+import {
+  agentOf,
+  checkSetting,
+  type Comparison,
+  editAdvice,
+  EQUAL,
+  type FinishedSetup,
+  metaOf,
+  parameterOf,
+  valueSetting,
+} from '../common/setting.ts';
+import { volumeSettings } from '../volume/inspect.ts';
+
+export async function readGuestSetup(context: PlanningContext): Promise<FinishedSetup | undefined> {
+  const { nodes, cib, answers } = context;
+  const guests = (await listManagedGuests(nodes, cib)).filter(
+    ({ id }) => agentOf(cib, id) === 'vm',
+  );
+  const guest =
+    guests.find(({ domain }) => [domain.name, domain.uuid].includes(answers['domain'] ?? '')) ??
+    guests.find(({ id }) => id === answers['name']);
+  if (guest === undefined) return undefined;
+  const { id } = guest;
+  const duration = {
+    normalize: secondsOf,
+    fix: (): string =>
+      `${editAdvice(id)()}, and adjust the timeout of the start or stop operation too`,
+  };
+  return {
+    name: id,
+    settings: {
+      ...volumeSettings(context, id),
+      domain: (name) => compareDomain(nodes, guest, name),
+      check: checkSetting(cib, id),
+      'boot-timeout': valueSetting(metaOf(cib, id, 'service-check-timeout'), duration),
+      'shutdown-timeout': valueSetting(parameterOf(cib, id, 'shutdown_timeout'), duration),
+    },
+    unstored: ['copy-from'],
+  };
+}
+
+/** The setup renames a guest whose name is unusable. If libvirt still knows such a name, it belongs to another guest. */
+async function compareDomain(
+  nodes: NodePair,
+  { id, domain }: ManagedGuest,
+  name: string,
+): Promise<Comparison> {
+  if (name === domain.name || name === domain.uuid) return EQUAL;
+  const mismatch = ok({ current: domain.name });
+  if (withUsableName(withGuestName(domain, name), id).name !== domain.name) return mismatch;
+  const listed = await onBothNodes(nodes, listGuests);
+  if (!listed.ok) return listed;
+  return listed.value.flat().some((each) => [each.domain.name, each.uuid].includes(name))
+    ? mismatch
+    : EQUAL;
+}

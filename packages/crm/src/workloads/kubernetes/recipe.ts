@@ -1,0 +1,70 @@
+/** The recipe `crm setup kubernetes`: inspects both nodes and passes the findings to the planners. */
+import { fail, ok, type Result } from '@holdfast/base';
+import { checkFloatingAddress } from '../common/address.ts';
+import { withLocalFirst } from '../../change/nodes.ts';
+import {
+  backupStamp,
+  type PlanningContext,
+  type Recipe,
+  type RecipeCompletion,
+  type RecipePlan,
+} from '../common/plan.ts';
+import { emptyCompletion, readKubernetesSetup } from './inspect.ts';
+import { SERVICE_RECIPE } from '../service/recipe.ts';
+import { findNewClusterErrors, findProgramErrors, findRunningClusterErrors } from './checks.ts';
+import { findAgent, planCompletion, withFurthestFirst } from './completion.ts';
+import { planEtcd } from './etcd.ts';
+import { inspectKubernetesHosts } from './hosts.ts';
+import { planKine } from './kine.ts';
+import { planExistingCluster, planNewCluster } from './plan.ts';
+import { kubernetesQuestions } from './questions.ts';
+
+export const KUBERNETES_RECIPE: Recipe = {
+  name: 'kubernetes',
+  questions: kubernetesQuestions,
+  readSetup: readKubernetesSetup,
+  survey: SERVICE_RECIPE.survey,
+  plan: inspectAndPlan,
+  planCompletion: inspectAndComplete,
+  isUnique: true,
+};
+
+async function inspectAndComplete(
+  context: PlanningContext,
+): Promise<Result<RecipeCompletion, readonly string[]> | undefined> {
+  const { nodes, cib, answers: given } = context;
+  if (findAgent(cib) === undefined) return undefined;
+  // The other options have been compared with the setup, unless its resources were renamed.
+  const isCompared = readKubernetesSetup(context) !== undefined;
+  const answers = Object.fromEntries(
+    Object.entries(given).filter(
+      ([option]) => !isCompared || option === 'run-kubeadm' || option === 'kubeconfig',
+    ),
+  );
+  const hosts = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
+  if (!hosts.ok) return fail([hosts.fault]);
+  const empty = isCompared ? emptyCompletion(hosts.value, given) : undefined;
+  return empty === undefined
+    ? planCompletion({ cib, answers, hosts: hosts.value, stamp: backupStamp() })
+    : ok(empty);
+}
+
+async function inspectAndPlan(
+  context: PlanningContext,
+): Promise<Result<RecipePlan, readonly string[]>> {
+  const { nodes, answers } = context;
+  const inspected = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
+  if (!inspected.ok) return fail([inspected.fault]);
+  const hosts = withFurthestFirst(inspected.value);
+  const { address, datastore: kind } = answers;
+  const facts = { ...context, hosts, clients: [{ ip: address }], stamp: backupStamp() };
+  const errors = [
+    ...(kind === 'existing' ? findRunningClusterErrors : findNewClusterErrors)(hosts, answers),
+    ...findProgramErrors(hosts, answers['run-kubeadm'] === undefined ? [] : ['kubelet', 'kubectl']),
+    ...(address === undefined ? [] : await checkFloatingAddress(nodes, address)),
+  ];
+  if (kind === 'existing') return errors.length > 0 ? fail(errors) : planExistingCluster(facts);
+  const datastore = await (kind === 'kine' ? planKine : planEtcd)(facts);
+  if (!datastore.ok) return fail([...errors, ...datastore.fault]);
+  return errors.length > 0 ? fail(errors) : planNewCluster(facts, datastore.value);
+}

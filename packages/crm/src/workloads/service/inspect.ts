@@ -1,0 +1,156 @@
+/** Reads the options of `crm setup service` back from the cluster. */
+import { posix } from 'node:path';
+import { ok, wallClockNow } from '@holdfast/base';
+import type { XmlElement } from '@holdfast/cib';
+import { cibSectionElements, findResourceElement } from '@holdfast/crm-language';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import { probeNode } from '../../change/nodes.ts';
+import type { PlanningContext, RepeatContext } from '../common/plan.ts';
+import { idOf, listSetups, resourceIds, type Setup } from '../common/setups.ts';
+import { findCompanionResource } from './companion.ts';
+import { parseServiceProgram } from '../units/program.ts';
+import { normalizeMountPoint } from '../volume/answers.ts';
+import { repeatedAnswer } from '../common/application.ts';
+import { composeSettings } from '../compose/inspect.ts';
+import {
+  addressSetting,
+  agentOf,
+  checkSetting,
+  editAdvice,
+  EQUAL,
+  type FinishedSetup,
+  metaOf,
+  normalizeAddress,
+  parameterOf,
+  type Setting,
+  type Settings,
+  valueSetting,
+} from '../common/setting.ts';
+import { volumeSettings } from '../volume/inspect.ts';
+
+/** systemd forgets the names in `Alias=` when the setup disables the unit. */
+const LIST_ALIASES = `{ systemctl show --property=Names --value -- "$1"; systemctl cat -- "$1" | sed -n 's/^Alias *=//p'; } | tr ' ' '\\n' | emit name`;
+
+export function readServiceSetup(context: RepeatContext): FinishedSetup | undefined {
+  const { cib } = context;
+  const setup = findService(context);
+  if (setup === undefined) return undefined;
+  const { name } = setup;
+  const last = `${name}-service`;
+  const members = resourceIds(setup).filter((id) => id.startsWith(`${name}-`));
+  const ids = members.slice(0, members.indexOf(last) + 1);
+  const companion = companionOf(cib, name);
+  const mount = mountOf(cib, ids);
+  // A unit on the volume of another resource has no setting for its directory.
+  const isMountUnknown = companion !== undefined && mount === undefined;
+  return {
+    name,
+    settings: {
+      ...volumeSettings(context, name),
+      ...(agentOf(cib, last) === 'compose'
+        ? composeSettings(context, name)
+        : programSettings(context, ids)),
+      ...checkSettings(context, last),
+      address: addressSetting(cib, name),
+      mount: valueSetting(mount, { normalize: normalizeMountPoint }),
+      with: valueSetting(companion, { normalize: (id) => resolveCompanion(cib, id) }),
+    },
+    unstored: ['data', 'copy-from', ...(isMountUnknown ? ['mount'] : [])],
+  };
+}
+
+/** The default name changes with `--mount` or `--service`, so the address identifies a service too. */
+function findService({ cib, answers, given }: RepeatContext): Setup | undefined {
+  const services = listSetups(cib).filter((each) =>
+    resourceIds(each).includes(`${each.name}-service`),
+  );
+  const named = services.find(({ name }) => name === answers['name']);
+  const { address } = given;
+  if (named !== undefined || address === undefined || 'name' in given) return named;
+  return services.find(
+    ({ name }) =>
+      normalizeAddress(parameterOf(cib, `${name}-address`, 'ip') ?? '') ===
+      normalizeAddress(address),
+  );
+}
+
+function companionOf(cib: XmlElement, name: string): string | undefined {
+  return cibSectionElements(cib, 'constraints')
+    .filter((each) => each.attributes['rsc'] === name && idOf(each).startsWith(`${name}-with-`))
+    .map(({ attributes }) => attributes['with-rsc'])
+    .find((id) => id !== `${name}-volumes`);
+}
+
+function resolveCompanion(cib: XmlElement, id: string): string {
+  const found = findCompanionResource(readClusterFromXml(cib, wallClockNow()), id);
+  return found.ok ? found.value.xmlId : id;
+}
+
+/** The filesystem comes first. Without one, a command runs in the directory, and a project has a subdirectory of it. */
+function mountOf(cib: XmlElement, ids: readonly string[]): string | undefined {
+  return ids.flatMap((id) => {
+    const volumes = parameterOf(cib, id, 'volume_directory');
+    return volumes === undefined
+      ? (parameterOf(cib, id, 'directory') ?? [])
+      : posix.dirname(volumes);
+  })[0];
+}
+
+function programSettings(context: PlanningContext, ids: readonly string[]): Settings {
+  const { cib } = context;
+  const commands = ids.filter((id) => agentOf(cib, id) === 'service');
+  const users = new Set(commands.map((id) => parameterOf(cib, id, 'user') ?? 'root'));
+  return {
+    service: programsSetting(
+      context,
+      ids.filter((id) => programOf(cib, id) !== undefined),
+    ),
+    user:
+      users.size === 0
+        ? valueSetting('root')
+        : valueSetting([...users].join(','), { fix: editAdvice(...commands) }),
+  };
+}
+
+function programOf(cib: XmlElement, id: string): string | undefined {
+  const attributes = findResourceElement(cib, id)?.attributes;
+  return attributes?.['class'] === 'systemd'
+    ? attributes['type']?.replace(/(\.service)?$/, '.service')
+    : parameterOf(cib, id, 'command');
+}
+
+function programsSetting({ cib, nodes }: PlanningContext, ids: readonly string[]): Setting {
+  const programs = ids.flatMap((id) => programOf(cib, id) ?? []);
+  const current = programs.join('\n');
+  return async (requested) => {
+    const wanted = repeatedAnswer(requested);
+    if (wanted.length !== programs.length) return ok({ current });
+    for (const [index, program] of programs.entries()) {
+      if (program === wanted[index]) continue;
+      if (parseServiceProgram(program, '').kind === 'command')
+        return ok({ current, fix: editAdvice(...ids)() });
+      const aliases = await probeNode(nodes[0], LIST_ALIASES, [program]);
+      if (!aliases.ok) return aliases;
+      if (!aliases.value.all('name').includes(wanted[index] ?? '')) return ok({ current });
+    }
+    return EQUAL;
+  };
+}
+
+/** Before 0.6.0, a command had its check in a parameter. */
+function checkSettings({ cib, answers }: PlanningContext, id: string): Settings {
+  const stored = (prefix: string): readonly string[] =>
+    ['tcp', 'url', 'command'].flatMap((kind) => parameterOf(cib, id, `${prefix}_${kind}`) ?? []);
+  const oneOf = (values: readonly (string | undefined)[], option: string): Setting =>
+    valueSetting(values.find((each) => each === answers[option]) ?? values[0] ?? 'none', {
+      fix: editAdvice(id),
+    });
+  const monitors = stored('monitor');
+  return {
+    check:
+      monitors.length === 0
+        ? checkSetting(cib, id)
+        : oneOf([...monitors, metaOf(cib, id, 'service-check')], 'check'),
+    ready: oneOf(stored('ready'), 'ready'),
+  };
+}

@@ -1,0 +1,70 @@
+/** Combines the storage, the address and the workload of a service into one plan. */
+import { fail, ok, type Result } from '@holdfast/base';
+import { addressObject, findIdConflicts, findValueConflicts, objectId } from '../common/objects.ts';
+import type { PlanningContext, RecipePlan } from '../common/plan.ts';
+import { serviceCheckAdvice } from '../common/checks.ts';
+import type { Workload, ServiceStorage } from '../common/application.ts';
+
+export type ServiceParts = Omit<PlanningContext, 'nodes'> & {
+  readonly workload: Result<Workload, readonly string[]>;
+  readonly storage: Result<ServiceStorage, readonly string[]>;
+};
+
+export function planService(parts: ServiceParts): Result<RecipePlan, readonly string[]> {
+  const { cib, answers, workload, storage } = parts;
+  const { address, name = '' } = answers;
+  const errors = [
+    ...[storage, workload].flatMap((part) => (part.ok ? [] : part.fault)),
+    ...findValueConflicts(cib, address === undefined ? [] : [address]),
+  ];
+  if (!workload.ok || !storage.ok)
+    return fail([...errors, ...findIdConflicts(cib, [['group', name]])]);
+  const plan = combine(parts, workload.value, storage.value);
+  const objects = plan.steps.flatMap((step) => (step.kind === 'configure' ? step.objects : []));
+  errors.push(...findIdConflicts(cib, objects));
+  return errors.length > 0 ? fail(errors) : ok(plan);
+}
+
+export function withoutStorage({ release }: Pick<Workload, 'release'>): ServiceStorage {
+  return {
+    ...{ steps: release, losses: [], warnings: [], primitives: [], members: [], ties: [] },
+    summary: ["The service's files are not replicated; keep them equal on both nodes."],
+  };
+}
+
+function combine(
+  { cib, answers }: ServiceParts,
+  workload: Workload,
+  storage: ServiceStorage,
+): RecipePlan {
+  const { name = '', address } = answers;
+  const isOnTrial = answers['with'] !== undefined;
+  const members = [
+    ...storage.members,
+    ...(address === undefined ? [] : [addressObject(cib, `${name}-address`, address)]),
+    ...workload.primitives,
+  ];
+  const ids = members.map(objectId);
+  const group = ['group', name, ...ids, ...(isOnTrial ? ['meta', 'critical=false'] : [])];
+  return {
+    answers,
+    steps: [
+      ...workload.prepare,
+      ...storage.steps,
+      { kind: 'configure', objects: [...storage.primitives, ...members, group, ...storage.ties] },
+    ],
+    losses: storage.losses,
+    ...(storage.notes && { notes: storage.notes }),
+    warnings: [...storage.warnings, ...workload.warnings],
+    ...(storage.goal === undefined
+      ? { started: ids }
+      : { goal: { ...storage.goal, dependents: ids } }),
+    ...(isOnTrial && { trialGroup: name }),
+    summary: [
+      ...(address === undefined ? [] : [`Clients connect to ${address}.`]),
+      ...storage.summary,
+      ...workload.summary,
+      ...serviceCheckAdvice(answers, `${name}-service`),
+    ],
+  };
+}

@@ -1,0 +1,128 @@
+/** The recipe `crm setup service`: inspects both nodes and passes the findings to the planners. */
+import { fail, isBelow, ok, type Result } from '@holdfast/base';
+import { checkFloatingAddress, findKeepalivedWarnings } from '../common/address.ts';
+import { onBothNodes, startingWith } from '../../change/nodes.ts';
+import type { PlanningContext, Recipe, RecipePlan } from '../common/plan.ts';
+import { readServiceSetup } from './inspect.ts';
+import { findCompanion, planBeside } from './companion.ts';
+import { planComposeCorrections } from '../compose/corrections.ts';
+import { planComposeWorkload } from '../compose/plan.ts';
+import { planData } from '../volume/data/plan.ts';
+import { diskPairOf, inspectDevice, listDisks } from '../volume/device.ts';
+import { volumeBytes } from '../volume/disk-plan.ts';
+import { checkMountPoint } from '../volume/mount-point.ts';
+import { planService, withoutStorage } from './plan.ts';
+import { planProgramWorkload } from '../units/plan.ts';
+import { hasDisk, serviceQuestions } from './questions.ts';
+import { normalizeMountPoint } from '../volume/answers.ts';
+import { emptyContent, planVolume, type VolumeContent, type VolumeFacts } from '../volume/plan.ts';
+import type { Planned, Workload } from '../common/application.ts';
+
+export const SERVICE_RECIPE: Recipe = {
+  name: 'service',
+  questions: serviceQuestions,
+  readSetup: readServiceSetup,
+  survey: listDisks,
+  plan: async (context) => withAddressChecked(context, await planByStorage(context)),
+  planCorrections: planComposeCorrections,
+};
+
+/** Plans a service on a new volume for another recipe. The mount point must be empty, and stays writable. */
+export async function planOnEmptyVolume(context: PlanningContext): Planned<RecipePlan> {
+  const volume = await inspectVolume(context, { allowsFiles: false });
+  if (!volume.ok) return fail([volume.fault]);
+  const workload = await planWorkload(context, volume.value.directory);
+  const storage = planVolume(
+    volume.value,
+    workload.ok ? ok(emptyContent(workload.value)) : fail([]),
+  );
+  return withAddressChecked(context, planService({ ...context, workload, storage }));
+}
+
+async function withAddressChecked(
+  { nodes, answers: { address } }: PlanningContext,
+  plan: Result<RecipePlan, readonly string[]>,
+): Planned<RecipePlan> {
+  if (address === undefined) return plan;
+  const errors = await checkFloatingAddress(nodes, address);
+  if (!plan.ok) return fail([...plan.fault, ...errors]);
+  if (errors.length > 0) return fail(errors);
+  const warnings = [...plan.value.warnings, ...(await findKeepalivedWarnings(nodes, address))];
+  return ok({ ...plan.value, warnings });
+}
+
+async function planByStorage(context: PlanningContext): Planned<RecipePlan> {
+  if (context.answers['with'] !== undefined) return planWithCompanion(context);
+  if (hasDisk(context.answers)) return planOnVolume(context);
+  const workload = await planWorkload(context, undefined);
+  const storage = workload.ok ? ok(withoutStorage(workload.value)) : fail([]);
+  return planService({ ...context, workload, storage });
+}
+
+function planWorkload(
+  context: PlanningContext,
+  directory: string | undefined,
+  sharedDirectory?: string,
+): Planned<Workload> {
+  const { name = '', compose } = context.answers;
+  const plan = compose === undefined ? planProgramWorkload : planComposeWorkload;
+  return plan({ ...context, name, directory, sharedDirectory });
+}
+
+async function planWithCompanion(context: PlanningContext): Planned<RecipePlan> {
+  const companion = findCompanion(context);
+  if (!companion.ok) return fail([companion.fault]);
+  const { directory, mountPoints } = companion.value;
+  const shared = mountPoints.find((each) => isBelow(each, directory ?? ''));
+  const workload = await planWorkload(context, directory, shared);
+  const storage = workload.ok
+    ? await planBeside(context, companion.value, workload.value)
+    : fail([]);
+  return planService({ ...context, workload, storage });
+}
+
+async function planOnVolume(context: PlanningContext): Planned<RecipePlan> {
+  const volume = await inspectVolume(context, { allowsFiles: true });
+  if (!volume.ok) return fail([volume.fault]);
+  const workload = await planWorkload(context, volume.value.directory);
+  const [one, other] = volume.value.nodes;
+  const isUsable = workload.ok && one.mountErrors.length + other.mountErrors.length === 0;
+  const content = isUsable ? await planContent(context, volume.value, workload.value) : fail([]);
+  const isOtherSource = content.ok && content.value.source === other.disk.node;
+  const storage = planVolume(
+    isOtherSource ? { ...volume.value, nodes: [other, one] } : volume.value,
+    content,
+  );
+  return planService({ ...context, workload, storage });
+}
+
+async function planContent(
+  { nodes, answers }: PlanningContext,
+  volume: VolumeFacts,
+  workload: Workload,
+): Planned<VolumeContent> {
+  const sizeBytes = volumeBytes(diskPairOf(volume));
+  const data = await planData({
+    ...{ nodes, workload, directory: volume.directory, copyFrom: answers['copy-from'] },
+    isContainerized: 'compose' in answers,
+    target: volume.keepsData ? { kind: 'kept' } : { kind: 'new', sizeBytes },
+  });
+  return data.ok ? ok({ ...data.value, owner: workload.owner }) : data;
+}
+
+async function inspectVolume(
+  context: PlanningContext,
+  { allowsFiles }: { readonly allowsFiles: boolean },
+): Promise<Result<VolumeFacts, string>> {
+  const { data = '', mount = '' } = context.answers;
+  const nodes = startingWith(context.nodes, data);
+  const device = await inspectDevice({ ...context, nodes });
+  if (!device.ok) return device;
+  const directory = normalizeMountPoint(mount);
+  const facts = await onBothNodes(nodes, async (node) => {
+    const found = device.value.nodes[node === nodes[0] ? 0 : 1];
+    const errors = await checkMountPoint(node, directory, found.disk, { allowsFiles });
+    return errors.ok ? ok({ ...found, mountErrors: errors.value }) : errors;
+  });
+  return facts.ok ? ok({ ...device.value, directory, nodes: facts.value }) : facts;
+}

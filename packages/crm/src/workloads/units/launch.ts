@@ -1,0 +1,145 @@
+/** Finds out what a unit or a command starts, and what else would start it. */
+import { isBelow, ok, ownValue, quadletAdvice, type Result, runsCompose } from '@holdfast/base';
+import { splitCommandLine } from '@holdfast/crm-language';
+import { probeNode, type ProbeOutput, type RecipeNode } from '../../change/nodes.ts';
+import type { ServiceProgram } from './program.ts';
+
+export type LaunchFacts = {
+  readonly node: string;
+  /** The unit's own name, which differs from an alias. Empty for a command. */
+  readonly id: string;
+  readonly runsCompose: boolean;
+  /** How to keep the unit from starting at boot, if `systemctl disable` cannot do that. */
+  readonly bootAdvice: string | undefined;
+  readonly hasDynamicUser: boolean;
+  /** The units that systemd starts together with this one. */
+  readonly needs: readonly string[];
+  /** The enabled or running services that start this unit. */
+  readonly starters: readonly string[];
+  readonly stateDirectories: readonly string[];
+};
+
+/** The default data directories in /var/lib, by the name of the unit. */
+const DATABASES: Readonly<Record<string, readonly string[]>> = {
+  ...Object.fromEntries(
+    ['redis', 'valkey', 'etcd', 'influxdb', 'rabbitmq'].map((name) => [name, [name]]),
+  ),
+  ...{ mariadb: ['mysql'], mysql: ['mysql'], mysqld: ['mysql'] },
+  postgresql: ['postgresql', 'pgsql'],
+  mongod: ['mongodb', 'mongo'],
+};
+
+/** Prints each shell script among the arguments. */
+const READ_SCRIPTS = String.raw`for word; do
+  [ -f "$word" ] || word=$(command -v -- "$word") || continue
+  [ -f "$word" ] && [ -s "$word" ] || continue
+  case $word in *.sh) ;; *) head -c 80 -- "$word" | head -n 1 | grep -qaE '^#!.*sh( |$)' || continue ;; esac
+  { head -c 65536 -- "$word"; echo; } | emit text
+done`;
+
+const INSPECT_UNIT = String.raw`require systemctl
+unit=$1
+value() { systemctl show --property="$1" --value -- "$unit"; }
+systemctl show --property=Id,SourcePath,DynamicUser,StateDirectory,Requires,Wants,BindsTo,WantedBy,RequiredBy -- "$unit"
+set -f
+for other in $(value WantedBy,RequiredBy,BoundBy); do
+  if systemctl -q is-active -- "$other" || [ "$(systemctl is-enabled -- "$other")" = enabled ]; then printf 'starter=%s\n' "$other"; fi
+done
+commands=$(value ExecStartPre,ExecStart,ExecStartPost | sed 's/.* argv\[\]=//; s/ ; ignore_errors=.*//')
+printf '%s\n' "$commands" | emit text
+cd -- "$(value WorkingDirectory | sed 's/^[-!]//')" 2>/dev/null
+set -- $commands
+${READ_SCRIPTS}`;
+
+const INSPECT_COMMAND = String.raw`printf '%s\n' "$*" | emit text
+set -f
+set -- "$1" $*
+${READ_SCRIPTS}`;
+
+export async function inspectLaunch(
+  node: RecipeNode,
+  program: ServiceProgram,
+): Promise<Result<LaunchFacts, string>> {
+  const args = program.kind === 'unit' ? ok([program.unit]) : splitCommandLine(program.command);
+  if (!args.ok) return args;
+  const output = await probeNode(
+    node,
+    program.kind === 'unit' ? INSPECT_UNIT : INSPECT_COMMAND,
+    args.value,
+  );
+  return output.ok ? ok(readLaunchFacts(node.name, output.value)) : output;
+}
+
+export function readLaunchFacts(node: string, { first, all }: ProbeOutput): LaunchFacts {
+  const words = (...keys: readonly string[]): readonly string[] =>
+    keys.flatMap(all).flatMap((line) => line.split(' '));
+  const startsAtBoot = words('WantedBy', 'RequiredBy').some((unit) => unit.endsWith('.target'));
+  return {
+    node,
+    id: first('Id'),
+    runsCompose: runsCompose(all('text').join('\n')),
+    bootAdvice: startsAtBoot ? quadletAdvice(first('SourcePath')) : undefined,
+    hasDynamicUser: first('DynamicUser') === 'yes',
+    needs: words('Requires', 'Wants', 'BindsTo'),
+    starters: all('starter').filter((unit) => unit.endsWith('.service')),
+    stateDirectories: words('StateDirectory').map((each) => `/var/lib/${each}`),
+  };
+}
+
+/** `later` describes the programs that the cluster starts after this one. */
+export function findLaunchErrors(
+  name: string,
+  facts: LaunchFacts,
+  later: readonly LaunchFacts[],
+): readonly string[] {
+  const { node, id, bootAdvice, needs } = facts;
+  if (facts.runsCompose)
+    return [
+      `${name} starts a Compose project, whose containers the cluster could neither monitor nor keep off the other node; use --compose FILE instead of --service`,
+    ];
+  return [
+    ...(bootAdvice === undefined
+      ? []
+      : [`${node}: Quadlet starts ${name} at every boot; ${bootAdvice}`]),
+    ...later
+      .filter((other) => id !== '' && other.id === id)
+      .map(() => `${name} is listed twice; remove one --service`),
+    ...later
+      .filter((other) => needs.includes(other.id) && !other.needs.includes(id))
+      .map((other) => `${name} depends on ${other.id}; put --service ${other.id} before it`),
+  ];
+}
+
+export function findLaunchWarnings(
+  { node, id, starters, stateDirectories }: LaunchFacts,
+  listed: readonly string[],
+  directory: string | undefined,
+): readonly string[] {
+  const local = stateDirectories.filter(
+    (each) => directory === undefined || !isBelow(directory, each),
+  );
+  const fix =
+    directory === undefined
+      ? 'use --disk and --mount'
+      : `make sure that it is in ${directory}, or use --disk with the data directory as --mount`;
+  return [
+    ...(local.length > 0 || isLocalDatabase(id, directory)
+      ? [
+          `${id} keeps data in ${local.join(' and ') || 'local files by default'}, which the other node will lack after a failover; to replicate the data, ${fix}`,
+        ]
+      : []),
+    ...starters
+      .filter((unit) => !listed.includes(unit))
+      .map(
+        (unit) =>
+          `${node}: ${unit} can start ${id} outside the cluster's control; add --service ${unit}, or remove the dependency`,
+      ),
+  ];
+}
+
+function isLocalDatabase(id: string, directory: string | undefined): boolean {
+  const names = ownValue(DATABASES, id.replace(/(-server|-\d+)?[.@].*/, ''));
+  const isReplicated = (path: string): boolean =>
+    directory !== undefined && (isBelow(directory, path) || isBelow(path, directory));
+  return names !== undefined && !names.some((name) => isReplicated(`/var/lib/${name}`));
+}

@@ -1,0 +1,74 @@
+/**
+ * Builds the shell commands that find, mark and remove DRBD's internal metadata.
+ *
+ * A path can lead to another disk after a reboot, and many virtual disks have no serial number. The setup therefore
+ * stores a random mark as the device UUID of the metadata that it creates. It resumes or rolls back only on a disk
+ * that has this mark.
+ */
+import { shellLine } from '@holdfast/base';
+import type { MarkedDisk } from '../common/plan.ts';
+
+/** The superblock is the last whole block of this size. libblkid misses it if a partial block follows. */
+const BLOCK_BYTES = 4096;
+const MAGIC_OFFSET = 60;
+/** The device UUID is in the first 8 bytes from here with DRBD 8.4, and in the next 8 with DRBD 9. */
+const UUID_OFFSET = 40;
+
+/** Succeeds if `$device`, which has `$size` bytes, contains metadata of DRBD 8 or 9. */
+export const HAS_METADATA = `od -An -tx1 -N4 -j $((size / ${BLOCK_BYTES} * ${BLOCK_BYTES} - ${BLOCK_BYTES - MAGIC_OFFSET})) "$device" 2>/dev/null | grep -q '83 74 02 6[bcd]'`;
+
+export function markCommand({ path, mark }: MarkedDisk): string {
+  const write = (format: string): string =>
+    shellLine('drbdmeta', '-', format, path, 'internal', 'write-dev-uuid', mark);
+  return `${write('v08')} 2>/dev/null || ${write('v09')}`;
+}
+
+export function hasMarkCommand({ path, mark, sizeBytes }: MarkedDisk): string {
+  const read = shellLine(
+    'od',
+    '-An',
+    '-tx1',
+    '-N16',
+    `-j${superblockOffset(sizeBytes) + UUID_OFFSET}`,
+    path,
+  );
+  return `${read} 2>/dev/null | tr -d ' ' | grep -q ${shellLine(mark)}`;
+}
+
+/** wipefs always runs, because it refuses a disk that is in use. */
+export function removeMetadataCommands({ path, sizeBytes }: MarkedDisk): readonly string[] {
+  const wipe = shellLine('wipefs', '--quiet', '--all', '--types', 'drbd', path);
+  if (sizeBytes % BLOCK_BYTES === 0) return [wipe];
+  const seek = `seek=${superblockOffset(sizeBytes) + MAGIC_OFFSET}`;
+  return [
+    wipe,
+    shellLine(
+      'dd',
+      'if=/dev/zero',
+      `of=${path}`,
+      'bs=1',
+      'count=4',
+      seek,
+      'conv=nocreat,fsync',
+      'status=none',
+    ),
+  ];
+}
+
+export function undoMetadataCommands(disk: MarkedDisk): readonly string[] {
+  const warning = `warning=${disk.path} does not have the DRBD metadata of this setup, and was left unchanged`;
+  return [
+    `if ${hasMarkCommand(disk)}; then`,
+    ...removeMetadataCommands(disk),
+    `else ${shellLine('echo', warning)}; fi`,
+  ];
+}
+
+/** Returns true for the rollback in a plan that release 0.3.0 has stored, which cannot identify its disk. */
+export function isUnverifiedWipe([first = '']: readonly string[]): boolean {
+  return first.startsWith('wipefs ');
+}
+
+function superblockOffset(sizeBytes: number): number {
+  return (Math.floor(sizeBytes / BLOCK_BYTES) - 1) * BLOCK_BYTES;
+}

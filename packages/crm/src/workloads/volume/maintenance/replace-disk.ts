@@ -1,0 +1,231 @@
+/**
+ * Plans `crm volume replace-disk`. The copies stay connected throughout, so the fence-peer handler is not called. In
+ * each pair, the copy that gets the new disk comes first.
+ */
+import { fail, ok, quoteShellWord, type Result, shellLine } from '@holdfast/base';
+import { drbdFailedDiskPath, type DrbdFailedDisk, setDrbdDiskPath } from '@holdfast/drbd';
+import type { CrmShell } from '../../../core/shell.ts';
+import type { NodePair } from '../../../change/nodes.ts';
+import { removeMetadataCommands } from '../disk-metadata.ts';
+import { diskSteps, findDiskLosses, findWarningsOfDisk, markedDisk } from '../disk-plan.ts';
+import { runStep } from '../../../recipes/steps.ts';
+import { readResourceFile } from '../resource-file.ts';
+import { cleanupStep, type Instance, moveStep, readInstance } from './cluster.ts';
+import { inspectNewDisk, type NewDisk } from './new-disk.ts';
+import {
+  type Copy,
+  type CopyPair,
+  isPrimary,
+  onBothCopies,
+  readPair,
+  selectVolume,
+  volumeStatus,
+} from './pair.ts';
+import { commandsStep, type MaintenanceStep, type Planned } from './procedure.ts';
+import {
+  findInitialObstacle,
+  findReplacementObstacle,
+  hasDisk,
+  isConnected,
+} from './replace-checks.ts';
+import { followResync } from './resync.ts';
+
+type ReplaceRequest = {
+  readonly resource: string;
+  readonly node: string;
+  readonly disk: string | undefined;
+  readonly volume: number | undefined;
+  readonly noWait: boolean;
+};
+
+type Replacement = {
+  readonly pair: CopyPair;
+  readonly volume: number;
+  readonly noWait: boolean;
+};
+
+export async function planDiskReplacement(
+  shell: CrmShell,
+  nodes: NodePair,
+  request: ReplaceRequest,
+): Promise<Planned> {
+  const read = await readPair(nodes, request.resource, request.node);
+  if (!read.ok) return fail([read.fault]);
+  const pair = read.value;
+  const selected = selectVolume(pair[0], request.volume);
+  if (!selected.ok) return fail([selected.fault]);
+  const { volume } = selected.value;
+  const obstacle = await findInitialObstacle(pair, volume);
+  if (obstacle !== undefined) return fail([obstacle]);
+  const path = request.disk ?? selected.value.disk;
+  const wanted = { path, hasDisk: hasDisk(pair[0], volume) };
+  const disk = await inspectNewDisk(shell, pair, selected.value, wanted);
+  if (!disk.ok) return disk;
+  const replacement = { pair, volume, noWait: request.noWait };
+  if (disk.value !== undefined) return planNewDisk(shell, replacement, disk.value);
+  shell.io.out(`${pair[0].node.name} already uses ${path}; --disk names another disk.\n`);
+  return ok({
+    ...{ pair, steps: [], losses: [], warnings: [] },
+    finish: () => followResync(shell, pair[1], replacement),
+  });
+}
+
+async function planNewDisk(
+  shell: CrmShell,
+  replacement: Replacement,
+  disk: NewDisk,
+): Promise<Planned> {
+  const { pair } = replacement;
+  const [copy, source] = pair;
+  const files = await fileSteps(replacement, disk.target.stablePath);
+  if (!files.ok) return fail([files.fault]);
+  const instance = await readInstance(shell, copy);
+  if (!instance.ok) return fail([instance.fault]);
+  // A copy that the cluster regards as stopped must be started by the cluster.
+  const stopped =
+    copy.status === undefined && instance.value?.isRunning === false ? instance.value : undefined;
+  const move = await handoverSteps(shell, replacement);
+  if (!move.ok) return fail([move.fault]);
+  const later = `The disk is prepared, and will be synchronized when the cluster starts it on ${copy.node.name}; see crm status`;
+  return ok({
+    pair,
+    steps: [...move.value, ...replacementSteps(replacement, disk, files.value, stopped)],
+    losses: disk.isPrepared ? [] : findDiskLosses({ ...disk, keepsData: true }),
+    warnings: [...findWarningsOfDisk(disk.target), ...findWarnings(replacement)],
+    finish: async () =>
+      stopped?.isAvailable === false ? ok(later) : followResync(shell, source, replacement),
+  });
+}
+
+/** The cluster demotes a primary without a disk, so the other node must first show that it can run the service. */
+async function handoverSteps(
+  shell: CrmShell,
+  { pair: [copy, source], volume }: Replacement,
+): Promise<Result<readonly MaintenanceStep[], string>> {
+  if (!isPrimary(copy) || !hasDisk(copy, volume)) return ok([]);
+  const instance = await readInstance(shell, source);
+  if (!instance.ok) return instance;
+  if (instance.value === undefined) return ok([]);
+  return instance.value.isAvailable
+    ? ok([moveStep(source, instance.value)])
+    : fail(
+        `the service must first move to ${source.node.name}; end any standby or maintenance mode`,
+      );
+}
+
+/** The agent would otherwise try to attach a disk that appears, and take DRBD down again when it finds no metadata. */
+function reserveStep(copy: Copy): MaintenanceStep {
+  const path = quoteShellWord(drbdFailedDiskPath(copy.resource.name));
+  const record: DrbdFailedDisk = { reason: 'it is being replaced', isSuperseded: true };
+  const write = `${shellLine('echo', JSON.stringify(record))} >${path}`;
+  return commandsStep(
+    copy,
+    'keep the cluster from attaching the disk',
+    `[ ! -e ${path} ] || ${write}`,
+  );
+}
+
+async function fileSteps(
+  { pair, volume }: Replacement,
+  disk: string,
+): Promise<Result<readonly MaintenanceStep[], string>> {
+  const { name: resource, host, volumes } = pair[0].resource;
+  const isConfigured = volumes.some((each) => each.volume === volume && each.disk === disk);
+  const nodes = [pair[0].node, pair[1].node] as const;
+  const edit = async ({
+    node,
+  }: Copy): Promise<Result<{ path: string; content: string } | undefined, string>> => {
+    const file = await readResourceFile(node, resource);
+    if (!file.ok) return file;
+    const { path, text } = file.value;
+    const edited = setDrbdDiskPath(text, { resource, host, volume }, disk);
+    if (!edited.ok)
+      return isConfigured
+        ? ok(undefined)
+        : fail(
+            `${node.name}: ${path}: ${edited.fault}; set the disk to ${disk} on both nodes yourself, and run the command again`,
+          );
+    return ok(edited.value === text ? undefined : { path, content: edited.value });
+  };
+  const stepOf = (copy: Copy, path: string): MaintenanceStep => ({
+    ...commandsStep(copy, `set the disk of ${host} to ${disk} in ${path}`),
+    // The file may have been edited while the user read the plan.
+    perform: async (shell) => {
+      const file = await edit(copy);
+      if (!file.ok || file.value === undefined) return file;
+      const step = { kind: 'file', node: copy.node.name, ...file.value } as const;
+      return runStep({ shell, nodes, password: undefined }, step);
+    },
+  });
+  const files = await onBothCopies(pair, edit);
+  if (!files.ok) return files;
+  return ok(
+    pair.flatMap((copy, index) => {
+      const file = files.value[index];
+      return file === undefined ? [] : [stepOf(copy, file.path)];
+    }),
+  );
+}
+
+/**
+ * The disk is erased, initialized and attached in one step, which finishes even if crm is interrupted. Old metadata
+ * is removed before the configuration names the disk, because a reboot would otherwise attach unrelated data.
+ */
+function replacementSteps(
+  replacement: Replacement,
+  disk: NewDisk,
+  files: readonly MaintenanceStep[],
+  stopped: Instance | undefined,
+): readonly MaintenanceStep[] {
+  const { pair, volume } = replacement;
+  const [copy] = pair;
+  const { name } = copy.resource;
+  const { target } = disk;
+  const object = quoteShellWord(`${name}/${volume}`);
+  const findObstacle = (now: CopyPair): string | undefined => findReplacementObstacle(now, volume);
+  const before = copy.status === undefined ? [reserveStep(copy)] : [];
+  if (files.length > 0 && target.signatures.some(({ type }) => type === 'drbd')) {
+    const commands = removeMetadataCommands(markedDisk(target));
+    before.push(commandsStep(copy, `remove the old metadata from ${target.path}`, ...commands));
+  }
+  if (hasDisk(copy, volume))
+    before.push(commandsStep(copy, 'detach the old disk', `drbdadm detach ${object}`));
+  const attach = isConnected(copy)
+    ? `drbdadm attach ${object}`
+    : shellLine('drbdadm', 'adjust', name);
+  const after = [
+    ...(stopped === undefined ? [attach] : []),
+    shellLine('rm', '-f', drbdFailedDiskPath(name)),
+  ];
+  const steps = diskSteps({ ...disk, keepsData: true }, object, [target]).flatMap(
+    (step): readonly MaintenanceStep[] =>
+      step.kind === 'commands'
+        ? [
+            ...[...before, ...files].map((each) => ({ ...each, findObstacle })),
+            { ...step, commands: [...step.commands, ...after], findObstacle },
+          ]
+        : [step],
+  );
+  return stopped === undefined ? steps : [...steps, cleanupStep(copy, stopped)];
+}
+
+function findWarnings({ pair: [target, source], volume }: Replacement): readonly string[] {
+  const { name } = source.node;
+  return [
+    ...(volumeStatus(target, volume)?.disk === 'UpToDate'
+      ? [
+          `${name} will have the only current copy until the new disk is synchronized; keep the old disk until then`,
+        ]
+      : []),
+    ...(target.status === undefined && target.resource.volumes.length > 1
+      ? [
+          'DRBD starts only if all volumes of the resource have a disk; if it does not, replace the others with --volume',
+        ]
+      : []),
+    ...(isPrimary(target)
+      ? [
+          `${target.node.name} is the primary, so the service moves to ${name}, which interrupts it briefly`,
+        ]
+      : []),
+  ];
+}

@@ -1,0 +1,113 @@
+/** Plans the new volume of a service, and its filesystem, from what was found on the two nodes. */
+import { fail, installAdvice, ok, type Result, shellLine } from '@holdfast/base';
+import { type CrmObject, findValueConflicts, primitiveObject } from '../common/objects.ts';
+import type { SynchronizeStep } from '../common/plan.ts';
+import type { DataPlan } from './data/plan.ts';
+import {
+  type DeviceFacts,
+  type DeviceNodeFacts,
+  diskPairOf,
+  findDeviceErrors,
+  planDevice,
+  volumeObject,
+} from './device.ts';
+import { type DiskPair, findDiskErrors, lacksExtTools, soleFilesystem } from './disk-plan.ts';
+import { type ServiceStorage, STOP_SECONDS, type Workload } from '../common/application.ts';
+
+export type VolumeNodeFacts = DeviceNodeFacts & { readonly mountErrors: readonly string[] };
+
+export type VolumeFacts = DeviceFacts<VolumeNodeFacts> & { readonly directory: string };
+
+export type VolumeContent = DataPlan & Pick<Workload, 'owner'>;
+
+/** The errors of the volume are reported even if its content could not be planned. */
+export function planVolume(
+  facts: VolumeFacts,
+  planned: Result<VolumeContent, readonly string[]>,
+): Result<ServiceStorage, readonly string[]> {
+  const { directory, keepsData } = facts;
+  const disks = diskPairOf(facts);
+  const errors = findErrors(facts, disks);
+  if (!planned.ok) return fail([...errors, ...planned.fault]);
+  if (errors.length > 0) return fail(errors);
+  const content = planned.value;
+  const { steps, synchronize, warnings, ...device } = planDevice(facts);
+  return ok({
+    ...device,
+    steps: [
+      ...steps,
+      ...(content.release.length > 0 ? [connectionStep(synchronize)] : []),
+      ...content.release,
+      keepsData ? synchronize : withNewFilesystem(synchronize, content),
+      ...content.steps,
+    ],
+    warnings: [
+      ...warnings,
+      ...(lacksExtTools(disks, disks.target)
+        ? [
+            `${disks.target.node}: the filesystem will not be checked before it is mounted there; install e2fsprogs`,
+          ]
+        : []),
+      ...content.warnings,
+    ],
+    primitives: [volumeObject(facts)],
+    members: [filesystemObject(facts, synchronize.device)],
+    summary: [`Files in ${directory} are replicated.`, ...content.summary],
+  });
+}
+
+export function emptyContent({ owner, release }: Workload): VolumeContent {
+  return { owner, release, source: undefined, copies: [], steps: [], warnings: [], summary: [] };
+}
+
+function findErrors(facts: VolumeFacts, disks: DiskPair): readonly string[] {
+  const { cib, directory, nodes } = facts;
+  const [source] = nodes;
+  return [
+    ...findDeviceErrors(facts),
+    // Without these programs, the facts about an existing filesystem are incomplete.
+    ...(lacksExtTools(disks, source.disk)
+      ? [
+          `${source.disk.node}: the programs for ext4 are not installed; ${installAdvice(source.drbd.family, 'e2fsprogs')}`,
+        ]
+      : findDiskErrors(disks)),
+    ...nodes.flatMap(({ mountErrors }) => mountErrors),
+    ...findValueConflicts(cib, [directory]),
+  ];
+}
+
+/** A disk that DRBD cannot attach, or a rejected handshake, must end the setup before it causes an outage. */
+function connectionStep({ kind, node, resource, device, port }: SynchronizeStep): SynchronizeStep {
+  return { kind, node, resource, device, port, onlyConnects: true };
+}
+
+function withNewFilesystem(
+  step: SynchronizeStep,
+  { owner, copies }: VolumeContent,
+): SynchronizeStep {
+  const extended = `nodiscard,root_owner=${owner}`;
+  return {
+    ...step,
+    mkfs: shellLine('mkfs.ext4', '-q', '-E', extended, step.device),
+    ...(copies.length > 0 && { copies }),
+  };
+}
+
+function filesystemObject(
+  { cib, name, directory, keepsData, nodes }: VolumeFacts,
+  device: string,
+): CrmObject {
+  const fstype = keepsData ? soleFilesystem(nodes[0].disk)?.type : 'ext4';
+  return primitiveObject(cib, {
+    id: `${name}-filesystem`,
+    agent: 'ocf:holdfast:filesystem',
+    parameters: { device, directory, fstype },
+    // A filesystem that has turned read-only may have read bad data from this node's disk.
+    meta: { 'migration-threshold': '1' },
+    operations: [
+      ['start', 60],
+      ['stop', STOP_SECONDS],
+      ['monitor', 40, 'interval=20s'],
+    ],
+  });
+}

@@ -14,13 +14,17 @@ async function shellsOn(t: Test, c: Cluster, host: Host) {
     request: (request) => ask(c, host, request)(),
     metadata: agent.metadata(),
   });
-  const runWith = (confirm?: () => Promise<boolean>) => async (line: string) => {
-    const shell = await shellFor({ path }, false, '/nonexistent', { confirm });
+  const runWith = (io: Parameters<typeof shellFor>[3]) => async (line: string) => {
+    const shell = await shellFor({ path }, false, '/nonexistent', io);
     const code = await shell.runCommand(...line.split(' '));
     shell.place.shell.client?.close();
     return { code, err: shell.said.err };
   };
-  return { script: runWith(), terminal: runWith(() => Promise.resolve(false)) };
+  const terminal = runWith({
+    confirm: () => Promise.resolve(false),
+    ask: () => Promise.resolve('n'),
+  });
+  return { script: runWith({}), terminal };
 }
 
 const DECLINED = { code: 107, err: 'ERROR: nothing was stopped\n' };
@@ -68,7 +72,7 @@ void t.test(
     });
     await script('node standby b');
     const err =
-      /will stop web, which no other node can take over\n {2}b is on standby; fix: crm node online b\n(ERROR|$)/;
+      /will stop web, which no other node can take over\n {2}b is on standby; fix: crm node online b\n(ERROR|INFO: continuing|$)/;
     for (const line of [
       'node standby a',
       'node attribute a set standby yes',

@@ -10,6 +10,8 @@ export type ProcessStat = {
   readonly parent: number;
   readonly group: number;
   readonly session: number;
+  /** The process group that may read from the controlling terminal, or -1 without one. */
+  readonly foregroundGroup: number;
   readonly cpuTicks: number;
   /** The CPU time of the children that the process has waited for. */
   readonly childrenCpuTicks: number;
@@ -35,6 +37,7 @@ export function parseProcessStat(text = ''): ProcessStat | undefined {
     parent: numberAt(1),
     group: numberAt(2),
     session: numberAt(3),
+    foregroundGroup: numberAt(5),
     cpuTicks: numberAt(11) + numberAt(12),
     childrenCpuTicks: numberAt(13) + numberAt(14),
     startTime: fields[19] ?? '',

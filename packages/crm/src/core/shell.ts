@@ -12,6 +12,7 @@ import type { XmlElement } from '@holdfast/cib';
 import type { CorosyncConfHostView } from '@holdfast/corosync-conf';
 import type { SshConnection, SshOptions } from '@holdfast/remote';
 import type { ShellScreen, ShellSize } from './terminal/screen.ts';
+import type { TerminalQuestion } from './terminal/prompt.ts';
 
 /** Response timeout in milliseconds. A change waits for every member to write it to disk. */
 const ANSWER_MS_MAX = 30_000;
@@ -48,10 +49,7 @@ export type ShellIo = {
    * Prompts for a line, without echo if it is secret, and returns undefined if the user cancels. Absent if the
    * session is not interactive.
    */
-  readonly ask?: (
-    prompt: string,
-    how: { readonly isSecret: boolean; readonly signal?: AbortSignal | undefined },
-  ) => Promise<string | undefined>;
+  readonly ask?: (prompt: string, how: TerminalQuestion) => Promise<string | undefined>;
   readonly readFile: (path: string, bytesMax?: number) => Promise<string>;
   /** `-` is standard input. */
   readonly readBytes: (path: string, bytesMax?: number) => Promise<Uint8Array>;

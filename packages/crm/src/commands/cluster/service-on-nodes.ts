@@ -20,12 +20,7 @@ import {
   onClusterHosts,
 } from '../../host/cluster-hosts.ts';
 import { readOwnCorosyncConf } from '../../host/corosync-file.ts';
-import {
-  acceptsWarning,
-  FORECAST_SHOWN,
-  printResumptionNote,
-  warnOfDeparture,
-} from '../node/departure.ts';
+import { FORECAST_SHOWN, printResumptionNote, warnOfDeparture } from '../node/departure.ts';
 
 export type ServiceAction = 'start' | 'stop' | 'restart' | 'enable' | 'disable';
 type Step = Exclude<ServiceAction, 'restart'>;
@@ -74,7 +69,7 @@ async function acceptsStartupFencing(
     shell,
     'the first nodes to gain quorum will fence a node that starts later; to prevent this, set quorum.wait_for_all to 1',
   );
-  return acceptsWarning(shell);
+  return shell.io.confirm === undefined || askConfirmation(shell, 'Continue?');
 }
 
 /** Asks for confirmation, and makes sure that no node is stopped unless all of them can be reached. */

@@ -1,8 +1,8 @@
 /** Warns before a command takes nodes away, if that would cost the quorum or a service. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { DepartureCost, Methods, RpcFault } from '@holdfast/ipc';
+import { acceptsByDefault } from '../../core/countdown.ts';
 import {
-  askConfirmation,
   callDaemonFromShell,
   type CrmShell,
   printShellInfo,
@@ -58,9 +58,9 @@ export async function acceptsStandby(shell: CrmShell, nodes: readonly string[]):
   return !isCostly(cost) || acceptsWarning(shell);
 }
 
-/** Asks on a terminal whether to continue. A script always continues. */
-export async function acceptsWarning(shell: CrmShell): Promise<boolean> {
-  return shell.io.confirm === undefined || askConfirmation(shell, 'Continue?');
+/** Returns false if a user at the terminal declines to continue. */
+export function acceptsWarning(shell: CrmShell): Promise<boolean> {
+  return acceptsByDefault(shell, 'Continue?');
 }
 
 export function isCostly(cost: DepartureCost | undefined): boolean {

@@ -49,7 +49,7 @@ export const nodeLevel: ShellLevel = {
       names: 'standby',
       help: 'Put a node in standby, moving all resources off it.',
       details:
-        'Warns if a service has nowhere to go, and then asks for confirmation on a terminal.',
+        'Warns if a service has nowhere to go, and then waits 10 s on a terminal, so that you can cancel. The interactive shell waits for an answer.',
       arguments: [
         NODES,
         {

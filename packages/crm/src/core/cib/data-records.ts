@@ -1,12 +1,7 @@
 /** Protects the cluster's data records from commands that replace the configuration, and from unintended removal. */
 import { guardCibDataRecords, keepCibDataRecords, type XmlElement } from '@holdfast/cib';
-import {
-  askConfirmation,
-  type ConfigureDraft,
-  type CrmShell,
-  printShellInfo,
-  printShellWarning,
-} from '../shell.ts';
+import { acceptsByDefault, LONG_COUNTDOWN_MS } from '../countdown.ts';
+import { type ConfigureDraft, type CrmShell, printShellInfo, printShellWarning } from '../shell.ts';
 
 /** Returns `replacement` with the records of `current`. A shadow copy gets the current records when it is committed. */
 export function withCurrentRecords(
@@ -36,7 +31,11 @@ export function asksAboutRecordLoss({ io, isScript, options }: CrmShell): boolea
 }
 
 export function askAboutRecordLoss(shell: CrmShell): Promise<boolean> {
-  return askConfirmation(shell, 'Continue, and accept the possible loss of data?');
+  return acceptsByDefault(
+    shell,
+    'Continue, and accept the possible loss of data?',
+    LONG_COUNTDOWN_MS,
+  );
 }
 
 /** States the loss, if there is one. Returns false if the user declines it. A script always continues. */

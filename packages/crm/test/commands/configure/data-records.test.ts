@@ -50,6 +50,16 @@ for (const line of [
     }
   });
 
+void t.test('a shell script with a terminal gets a countdown instead of a question', async (t) => {
+  const { shell, questions, isSent } = await terminal(t, false);
+  const ask = (_: string, { signal }: { readonly signal?: AbortSignal }) =>
+    Promise.resolve(signal === undefined ? 'n' : 'y');
+  Object.assign(shell.place.shell.io, { ask });
+  t.equal(await shell.runCommand('configure', 'delete', FENCE), 0);
+  t.match(shell.said.err, /continuing in 30s unless/);
+  t.same({ questions, isSent: isSent() }, { questions: [], isSent: true });
+});
+
 void t.test('the interactive shell asks once, at the commit', async (t) => {
   const { shell, questions, isSent } = await terminal(t, false);
   shell.place.shell.isDialogue = true;

@@ -10,13 +10,16 @@ import {
   type SetupAnswers,
   type SetupQuestion,
 } from '@holdfast/bootstrap';
-import type { CrmShell } from '../shell.ts';
+import { askWithin, LONG_COUNTDOWN_MS } from '../countdown.ts';
+import { type CrmShell, printShellInfo } from '../shell.ts';
 import { readPresentedFingerprint } from '../../host/presented-certificate.ts';
 import { outletPrinter, printOutlets } from './outlets.ts';
 
 type QuestionsFor = (answers: SetupAnswers) => readonly SetupQuestion[];
 
-const GIVEN_UP = 'nothing was done';
+export const GIVEN_UP = 'nothing was done';
+/** A script for 0.4.0 gives every option of a recipe except this one. */
+const LATER_OPTION = 'check';
 
 /**
  * Returns the answers to all questions. `given` holds those from command-line options; invalid ones are reported
@@ -54,6 +57,7 @@ async function prompted(
   given: SetupAnswers,
 ): Promise<Result<SetupAnswers, readonly string[]>> {
   let answers = given;
+  let hasUser = false;
   const showOutlets = outletPrinter(shell);
   for (;;) {
     // An answer, such as the fencing method, can change the meaning of the options.
@@ -66,10 +70,35 @@ async function prompted(
     const answer =
       next.isSettled === true
         ? next.proposal
-        : await askOne(shell, await withPresentedCertificate(shell, next, answers));
+        : !hasUser && isOnlyLaterQuestion(next, questions, answers)
+          ? await askExpiring(shell, next, next.proposal)
+          : await askOne(shell, await withPresentedCertificate(shell, next, answers));
     if (answer === undefined) return fail([GIVEN_UP]);
+    hasUser ||= next.isSettled !== true;
     answers = { ...answers, [next.option]: answer };
   }
+}
+
+function isOnlyLaterQuestion(
+  next: SetupQuestion,
+  questions: readonly SetupQuestion[],
+  answers: SetupAnswers,
+): boolean {
+  const open = questions.filter((each) => !(each.option in answers) && each.isSettled !== true);
+  return next.option === LATER_OPTION && open.length === 1;
+}
+
+/** Returns `fallback` if the question gets no answer in time, and undefined if the user cancels. */
+export async function askExpiring(
+  shell: CrmShell,
+  question: SetupQuestion,
+  fallback: string | undefined,
+): Promise<string | undefined> {
+  if (shell.isDialogue) return askOne(shell, question);
+  printShellInfo(shell, `the next question is skipped after ${LONG_COUNTDOWN_MS / 1000}s`);
+  const typed = await askWithin(shell, promptFor(shell, question), LONG_COUNTDOWN_MS);
+  if (typed === undefined) return fallback;
+  return validAnswer(shell, question, typed) ?? askOne(shell, question);
 }
 
 /** Returns an error for each option that no question uses, such as `--fence-plug` with `--fence manual`. */
@@ -128,17 +157,24 @@ async function withPresentedCertificate(
 
 /** Prompts until the answer is valid. Returns undefined if the user cancels. */
 async function askOne(shell: CrmShell, question: SetupQuestion): Promise<string | undefined> {
-  const { choices = [], proposal = '', isSecret = false } = question;
   const prompt = promptFor(shell, question);
   for (;;) {
-    const typed = await shell.io.ask?.(prompt, { isSecret });
+    const typed = await shell.io.ask?.(prompt, { isSecret: question.isSecret ?? false });
     if (typed === undefined) return undefined;
-    const word = typed.trim();
-    const answer = word === '' ? proposal : (choices[Number(word) - 1]?.word ?? word);
-    const fault = checkPromptedAnswer(question, answer);
-    if (fault === undefined) return answer;
-    shell.io.err(`${fault}\n`);
+    const answer = validAnswer(shell, question, typed);
+    if (answer !== undefined) return answer;
   }
+}
+
+/** Returns the answer that the line selects, or prints the error and returns undefined. */
+function validAnswer(shell: CrmShell, question: SetupQuestion, typed: string): string | undefined {
+  const { choices = [], proposal = '' } = question;
+  const word = typed.trim();
+  const answer = word === '' ? proposal : (choices[Number(word) - 1]?.word ?? word);
+  const fault = checkPromptedAnswer(question, answer);
+  if (fault === undefined) return answer;
+  shell.io.err(`${fault}\n`);
+  return undefined;
 }
 
 /** Prints the choices, if there are any, and returns the prompt. */

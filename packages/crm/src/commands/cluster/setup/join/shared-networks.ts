@@ -1,16 +1,21 @@
 /** Proposes the other networks that the two nodes of a new pair share as further links. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { monotonicNow, ok, type Result, shellLine } from '@holdfast/base';
-import { type HostAddress, type SharedNetwork, unusedSharedNetworks } from '@holdfast/bootstrap';
+import { fail, monotonicNow, ok, type Result, shellLine } from '@holdfast/base';
+import {
+  type HostAddress,
+  type SetupQuestion,
+  type SharedNetwork,
+  unusedSharedNetworks,
+} from '@holdfast/bootstrap';
 import { callDaemonFromShell, type CrmShell } from '../../../../core/shell.ts';
-import { askSetupQuestions } from '../../../../core/questions/questions.ts';
+import { askExpiring, GIVEN_UP } from '../../../../core/questions/questions.ts';
 import type { AdmissionAnswers } from './admission.ts';
 
 type Cluster = AdmissionAnswers['look'];
 
 export type LinkChoice = {
   readonly added: readonly SharedNetwork[];
-  /** The networks about which the user could not be asked. */
+  /** The networks about which the user could not be asked, or did not answer. */
   readonly offered: readonly SharedNetwork[];
 };
 
@@ -25,6 +30,7 @@ export type JoiningHost = {
 /** A link comes up within two pings. */
 const LINK_MS_MAX = 5000;
 const POLL_MS = 200;
+const UNANSWERED = '';
 
 /** A larger cluster needs the addresses of all nodes, so it gets no proposal. */
 export async function chooseLinks(
@@ -35,16 +41,23 @@ export async function chooseLinks(
   const shared =
     nodes.length === 1 ? unusedSharedNetworks(host.addresses, networks, host.links) : [];
   if (host.isExplicit || shell.io.ask === undefined) return ok({ added: [], offered: shared });
-  const questions = shared.map(({ own, peer }) => ({
+  const added: SharedNetwork[] = [];
+  for (const [index, network] of shared.entries()) {
+    const answer = await askExpiring(shell, linkQuestion(node, network), UNANSWERED);
+    if (answer === undefined) return fail([GIVEN_UP]);
+    if (answer === UNANSWERED) return ok({ added, offered: shared.slice(index) });
+    if (/^y/i.test(answer)) added.push(network);
+  }
+  return ok({ added, offered: [] });
+}
+
+function linkQuestion(node: string, { own, peer }: SharedNetwork): SetupQuestion {
+  return {
     option: own.address,
     text: `${node} (${peer.address}) and this host (${own.address} on ${own.name}) share another network. Use it as a link too?`,
     proposal: 'yes',
-    check: (answer: string) => (/^(y|yes|n|no)$/i.test(answer) ? undefined : 'enter yes or no'),
-  }));
-  const asked = await askSetupQuestions(shell, () => questions, {});
-  if (!asked.ok) return asked;
-  const added = shared.filter(({ own }) => /^y/i.test(asked.value[own.address] ?? ''));
-  return ok({ added, offered: [] });
+    check: (answer) => (/^(y|yes|n|no)$/i.test(answer) ? undefined : 'enter yes or no'),
+  };
 }
 
 /** Returns the commands that add the networks as links, or an empty string if there are none. */

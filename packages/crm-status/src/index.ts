@@ -85,3 +85,20 @@ export {
   warningLines,
 } from './findings/text.ts';
 export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';
+export {
+  LEGACY_RECIPE_PATHS,
+  parseLegacyChangeRecord,
+  recipeChange,
+} from './changes/legacy-records.ts';
+export {
+  CHANGE_RECORDS_PATH,
+  type ChangeIdentity,
+  type ChangeOwner,
+  type ChangeRecord,
+  type ChangeRecords,
+  isSameChange,
+  NO_CHANGE_RECORDS,
+  parseChangeRecords,
+  SETUP_DIRECTORY,
+  unfinishedChangeAdvice,
+} from './changes/record.ts';

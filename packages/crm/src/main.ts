@@ -10,13 +10,22 @@ import { runCrm } from './run-crm.ts';
  */
 let hasReader = true;
 process.stdout.on('error', (cause: NodeJS.ErrnoException) => {
-  if (!hasReader) return;
+  if (!hasReader || isHangup(cause)) return;
   if (cause.code !== 'EPIPE') throw cause;
   hasReader = false;
   // Run any cleanup handlers, as after Ctrl-C. For example, the service started by "crm ra test" must not be left
   // running.
   if (!process.emit('SIGINT')) process.exit(128 + constants.signals.SIGPIPE);
 });
+
+process.stderr.on('error', (cause: NodeJS.ErrnoException) => {
+  if (!isHangup(cause)) throw cause;
+});
+
+/** A change to the hosts continues without its terminal. Any other command dies of SIGHUP. */
+function isHangup({ code }: NodeJS.ErrnoException): boolean {
+  return code === 'EIO' && process.listenerCount('SIGHUP') > 0;
+}
 
 allowSlowConnections();
 void runCrm(process.argv.slice(2), {

@@ -1,42 +1,85 @@
-/** Obtains the user's consent to a plan. */
+/** Shows a plan, and obtains the user's consent to it. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { askConfirmation, type CrmShell } from '../core/shell.ts';
+import { printOutline, printPlan } from './plan-text.ts';
+import type { ChangePlan, DataLoss } from './plan.ts';
 
 export type Consent = {
   readonly yes: boolean;
   readonly overwrite: readonly string[];
 };
 
+/** A user who is asked sees an outline, and the whole plan on request. A script's log always gets the whole plan. */
+export async function presentPlan(
+  shell: CrmShell,
+  plan: ChangePlan,
+  { yes = false, overwrite = [] }: Partial<Consent>,
+): Promise<Result<undefined, string>> {
+  const { confirm } = shell.io;
+  const question = yes || shell.options.isForced ? null : questionOf(plan);
+  const isAgreed = question === null;
+  const isAsked = !isAgreed && confirm !== undefined;
+  const showDetails = (): void => {
+    printPlan(shell, plan, { withImpacts: true });
+  };
+  if (isAsked) printOutline(shell, plan);
+  else printPlan(shell, plan);
+  const confirmed = await confirmLosses(shell, plan, overwrite, isAsked ? showDetails : undefined);
+  if (!confirmed.ok || isAgreed) return confirmed;
+  if (confirm === undefined) return fail('nothing was changed; to apply the plan, add --yes');
+  return (await confirm(question, undefined, showDetails))
+    ? ok(undefined)
+    : fail('nothing was changed');
+}
+
+function questionOf({ steps, question = 'Apply this plan?' }: ChangePlan): string | null {
+  return steps.length === 0 ? null : question;
+}
+
 /**
  * Each loss must be confirmed with its own token, which names the node and the content. Neither `--yes` nor `--force`
  * does that, because a script that passes them may have been written for other disks.
  */
+async function confirmLosses(
+  { io: { ask } }: CrmShell,
+  { losses = [] }: Pick<ChangePlan, 'losses'>,
+  overwrite: readonly string[],
+  showDetails?: () => void,
+): Promise<Result<undefined, string>> {
+  const unconfirmed = losses.filter(({ token }) => !overwrite.includes(token));
+  if (unconfirmed.length > 0 && ask === undefined) {
+    const options = unconfirmed.map(({ token }) => `--overwrite ${token}`).join(' ');
+    return fail(`nothing was changed, because the plan replaces data; to confirm, add ${options}`);
+  }
+  for (const { description, token } of unconfirmed) {
+    const typed = await askToken(ask, `${description}.\nType ${token} to confirm`, showDetails);
+    if (typed !== token) return fail(`nothing was changed; ${token} was not confirmed`);
+  }
+  return ok(undefined);
+}
+
+async function askToken(
+  ask: CrmShell['io']['ask'],
+  prompt: string,
+  showDetails?: () => void,
+): Promise<string | undefined> {
+  const hint = showDetails === undefined ? '' : ' (or d for details)';
+  for (;;) {
+    const typed = (await ask?.(`${prompt}${hint}: `, { isSecret: false }))?.trim();
+    if (typed !== 'd' || showDetails === undefined) return typed;
+    showDetails();
+  }
+}
+
 export async function confirmPlan(
   shell: CrmShell,
   losses: readonly DataLoss[],
   { yes, overwrite }: Consent,
 ): Promise<Result<undefined, readonly string[]>> {
-  const unconfirmed = losses.filter(({ token }) => !overwrite.includes(token));
-  const { ask, confirm } = shell.io;
-  if (unconfirmed.length > 0 && ask === undefined) {
-    const options = unconfirmed.map(({ token }) => `--overwrite ${token}`).join(' ');
-    return fail([
-      `nothing was changed, because the plan replaces data; to confirm, add ${options}`,
-    ]);
-  }
-  for (const { description, token } of unconfirmed) {
-    const typed = await ask?.(`${description}.\nType ${token} to confirm: `, { isSecret: false });
-    if (typed?.trim() !== token) return fail([`nothing was changed; ${token} was not confirmed`]);
-  }
+  const confirmed = await confirmLosses(shell, { losses }, overwrite);
+  if (!confirmed.ok) return fail([confirmed.fault]);
   if (yes || (await askConfirmation(shell, 'Apply this plan?'))) return ok(undefined);
   return fail([
-    `nothing was changed${confirm === undefined ? '; to apply the plan, add --yes' : ''}`,
+    `nothing was changed${shell.io.confirm === undefined ? '; to apply the plan, add --yes' : ''}`,
   ]);
 }
-
-/** Existing data that a plan replaces. */
-export type DataLoss = {
-  readonly description: string;
-  /** The text that the user must enter to confirm. It names the node and the content. */
-  readonly token: string;
-};

@@ -152,14 +152,24 @@ export function parseProbeOutput(text: string): ProbeOutput {
   return { all, first: (key) => all(key)[0] ?? '' };
 }
 
+/** Connects to both nodes, and requires that the local daemon responds. */
 export async function withRecipeNodes(
+  shell: CrmShell,
+  act: (nodes: NodePair) => Promise<ShellExitCode>,
+): Promise<ShellExitCode> {
+  const reachable = findHostObstacle(shell) === undefined ? await fetchCib(shell) : undefined;
+  return reachable?.ok === false
+    ? reportShellDaemonFault(shell, reachable.fault)
+    : withPairOfHosts(shell, act);
+}
+
+/** Connects to both nodes, whether or not their daemons run. */
+export async function withPairOfHosts(
   shell: CrmShell,
   act: (nodes: NodePair) => Promise<ShellExitCode>,
 ): Promise<ShellExitCode> {
   const obstacle = findHostObstacle(shell);
   if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_USAGE);
-  const reachable = await fetchCib(shell);
-  if (!reachable.ok) return reportShellDaemonFault(shell, reachable.fault);
   const result = await withNodePair(shell, act);
   return result.ok ? result.value : reportShellError(shell, result.fault);
 }

@@ -1,8 +1,9 @@
 /** Formats a plan for the user to review. */
-
-export type PlanEntry = { readonly title: string; readonly details: readonly string[] };
+import { type CrmShell, printShellWarning } from '../core/shell.ts';
+import type { ChangePlan, PlanEntry } from './plan.ts';
 
 const INDENT = '     ';
+const OUTLINE_TITLES_MAX = 8;
 
 export function formatEntries(entries: readonly PlanEntry[], from = 0): string {
   const lines = entries.flatMap(({ title, details }, index) =>
@@ -14,4 +15,64 @@ export function formatEntries(entries: readonly PlanEntry[], from = 0): string {
         ],
   );
   return `${lines.join('\n')}\n`;
+}
+
+/** Prints every step with its commands. `withImpacts` repeats the worst effects, which have scrolled away by then. */
+export function printPlan(shell: CrmShell, plan: ChangePlan, { withImpacts = false } = {}): void {
+  const { steps, from, losses = [] } = plan;
+  const numbered =
+    steps.length === 0
+      ? 'Nothing needs to be changed.\n'
+      : `\nPlan:\n${formatEntries(steps, from)}\n`;
+  shell.io.out(plan.text ?? numbered);
+  printRemarks(shell, plan);
+  for (const { description, token } of losses)
+    printShellWarning(shell, `${description} (confirm with --overwrite ${token})`);
+  if (withImpacts) printIndented(shell, impactsOf(plan));
+}
+
+/** Prints what a user must know before the question. The disks that are erased and the services that stop come last. */
+export function printOutline(shell: CrmShell, plan: ChangePlan): void {
+  const { change, steps, from = 0, losses = [] } = plan;
+  const titles = steps.slice(from).map(({ title }) => title);
+  const omitted = titles.length - OUTLINE_TITLES_MAX;
+  const [headline = '', ...lines] = plan.summary ?? [
+    `crm ${change.kind} for ${change.subject}:`,
+    ...(omitted > 1
+      ? [...titles.slice(0, OUTLINE_TITLES_MAX), `and ${omitted} more steps`]
+      : titles),
+  ];
+  printRemarks(shell, plan);
+  shell.io.out(`\n${headline}\n`);
+  printIndented(shell, [
+    ...lines,
+    ...impactsOf(plan),
+    ...losses.map(({ description }) => `REPLACE DATA: ${description}.`),
+  ]);
+}
+
+function impactsOf({ steps, from = 0 }: ChangePlan): readonly string[] {
+  return [...new Set(steps.slice(from).flatMap(({ impact }) => impact ?? []))];
+}
+
+function printRemarks(shell: CrmShell, { notes = [], warnings = [] }: ChangePlan): void {
+  for (const note of notes) shell.io.out(`${note}\n`);
+  for (const warning of warnings) printShellWarning(shell, warning);
+}
+
+function printIndented({ io }: CrmShell, lines: readonly string[]): void {
+  for (const line of lines) io.out(`  ${line}\n`);
+}
+
+/** Returns the fields that `--json` has for a plan. */
+export function planFields(plan: ChangePlan): Readonly<Record<string, unknown>> {
+  const { change, steps, from = 0, losses = [], warnings = [] } = plan;
+  return {
+    subject: change.subject,
+    steps: steps
+      .slice(from)
+      .map(({ title, details, impact = null }) => ({ title, details, impact })),
+    losses,
+    warnings,
+  };
 }

@@ -15,6 +15,8 @@ export type Difference = {
 export type ChangeReport = {
   /** Records that the command has changed something or, in a dry run, that it would. */
   readonly changed: () => void;
+  /** Adds the fields of a plan to the JSON result. */
+  readonly planned: (fields: Readonly<Record<string, unknown>>) => void;
   /** Records the differences, and prints one line for each. */
   readonly differs: (differences: readonly Difference[]) => void;
 };
@@ -26,8 +28,6 @@ export const HIDDEN_SETTING = '(hidden)';
 export type SettingValues = Readonly<Record<string, string | undefined>>;
 
 export const DRY_RUN_OPTION = { name: '--dry-run', help: 'only show what would be done' } as const;
-
-const ERROR_PREFIX = 'ERROR: ';
 
 /**
  * Runs a repeatable command. With `json`, the command gets a shell that never prompts and prints only to standard
@@ -45,6 +45,9 @@ export async function withChangeReport(
   const report: ChangeReport = {
     changed: () => {
       result.changed = true;
+    },
+    planned: (fields) => {
+      Object.assign(result, fields);
     },
     differs: (found) => {
       differences.push(...found);
@@ -106,9 +109,8 @@ function unattendedIo(io: ShellIo, errors: string[]): ShellIo {
     outBytes: (bytes: Uint8Array): void => {
       io.err(new TextDecoder().decode(bytes));
     },
-    err: (text: string): void => {
-      if (text.startsWith(ERROR_PREFIX)) errors.push(text.slice(ERROR_PREFIX.length).trim());
-      io.err(text);
+    onError: (text: string): void => {
+      errors.push(text);
     },
     confirm: undefined,
   };

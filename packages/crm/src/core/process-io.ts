@@ -74,9 +74,22 @@ export function openProcessIo(
       process.once('SIGINT', run);
       return () => process.removeListener('SIGINT', run);
     },
+    deferHangup,
     host: viewHost,
     connect: (host, options = {}) => connect(host, options, isAttended),
     ...network,
+  };
+}
+
+function deferHangup(): () => void {
+  let hasHungUp = false;
+  const defer = (): void => {
+    hasHungUp = true;
+  };
+  process.on('SIGHUP', defer);
+  return () => {
+    process.removeListener('SIGHUP', defer);
+    if (hasHungUp) process.kill(process.pid, 'SIGHUP');
   };
 }
 
@@ -151,7 +164,17 @@ function openScreen(): ShellScreen {
   return openTerminalScreen();
 }
 
-async function confirm(question: string, signal?: AbortSignal): Promise<boolean> {
-  const answer = await ask(`${question} (y/n) `, { isSecret: false, signal });
-  return /^y(es)?$/i.test((answer ?? '').trim());
+async function confirm(
+  question: string,
+  signal?: AbortSignal,
+  showDetails?: () => void,
+): Promise<boolean> {
+  const choices = showDetails === undefined ? '(y/n)' : '(y/n, d for details)';
+  for (;;) {
+    const answer = (
+      (await ask(`${question} ${choices} `, { isSecret: false, signal })) ?? ''
+    ).trim();
+    if (showDetails === undefined || !/^d(etails)?$/i.test(answer)) return /^y(es)?$/i.test(answer);
+    showDetails();
+  }
 }

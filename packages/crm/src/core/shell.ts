@@ -43,8 +43,12 @@ export type ShellIo = {
   readonly err: (text: string) => void;
   /** Writes raw bytes to standard output. */
   readonly outBytes: (bytes: Uint8Array) => void;
-  /** Asks the user a yes/no question. Undefined if the session is not interactive. */
-  readonly confirm: ((question: string, signal?: AbortSignal) => Promise<boolean>) | undefined;
+  /** Receives the text of each error that is printed. */
+  readonly onError?: (text: string) => void;
+  /** Asks the user a yes/no question, and offers `showDetails`. Undefined if the session is not interactive. */
+  readonly confirm:
+    | ((question: string, signal?: AbortSignal, showDetails?: () => void) => Promise<boolean>)
+    | undefined;
   /**
    * Prompts for a line, without echo if it is secret, and returns undefined if the user cancels. Absent if the
    * session is not interactive.
@@ -74,6 +78,8 @@ export type ShellIo = {
    * exits the program.
    */
   readonly onInterrupt?: (run: () => void) => () => void;
+  /** Keeps the process running if it loses its terminal, until the returned function is called. */
+  readonly deferHangup?: () => () => void;
   /** Returns the size of the output terminal. Absent if output does not go to a terminal. */
   readonly size?: () => ShellSize;
   /** Opens the terminal in full-screen mode. Absent if the session is not interactive. */
@@ -243,8 +249,13 @@ export function reportShellError(
   text: string,
   code: ShellExitCode = SHELL_EXIT_FAILED,
 ): ShellExitCode {
-  shell.io.err(`ERROR: ${placeOf(shell)}${text}\n`);
+  printError(shell, `${placeOf(shell)}${text}`);
   return code;
+}
+
+function printError({ io }: CrmShell, text: string): void {
+  io.onError?.(text.trim());
+  io.err(`ERROR: ${text}\n`);
 }
 
 function placeOf({ place }: CrmShell): string {
@@ -261,9 +272,13 @@ export function printShellInfo(shell: CrmShell, text: string): void {
 
 /** Prints a daemon error with its details, and returns the corresponding exit code. */
 export function reportShellDaemonFault(shell: CrmShell, fault: RpcFault): ShellExitCode {
-  shell.io.err(`ERROR: ${placeOf(shell)}${fault.message}\n`);
-  for (const detail of fault.details ?? []) shell.io.err(`ERROR:   ${detail}\n`);
-  return EXIT_CODES[fault.code];
+  reportShellError(shell, fault.message);
+  for (const detail of fault.details ?? []) printError(shell, `  ${detail}`);
+  return exitCodeOfFault(fault);
+}
+
+export function exitCodeOfFault({ code }: RpcFault): ShellExitCode {
+  return EXIT_CODES[code];
 }
 
 const EXIT_CODES: Readonly<Record<RpcFault['code'], ShellExitCode>> = {

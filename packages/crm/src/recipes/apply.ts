@@ -1,170 +1,88 @@
-/** Applies a confirmed plan or rolls it back, and records the progress before each step. */
-import { ok, type Result } from '@holdfast/base';
-import { findingBlocks } from '@holdfast/crm-status';
-import {
-  callDaemonFromShell,
-  type CrmShell,
-  printShellWarning,
-  reportShellError,
-  SHELL_EXIT_OK,
-  type ShellExitCode,
-} from '../core/shell.ts';
-import { stepTitle } from './plan-text.ts';
-import type { RecipePlan, RecipeStep } from '../workloads/common/plan.ts';
-import { waitUntilRedundant } from './redundancy.ts';
-import { waitUntilServing } from '../workloads/common/readiness.ts';
-import {
-  currentOwner,
-  type RecipeRecord,
-  type RecordLocation,
-  removeRecord,
-  writeRecord,
-} from './record.ts';
-import { runCrmCommands } from '../workloads/common/resources.ts';
+/** Turns the stored plan of a setup into a change that applies it or rolls it back. */
+import { recipeChange } from '@holdfast/crm-status';
+import { ok } from '@holdfast/base';
+import type { ChangePlan, ChangeStep } from '../change/plan.ts';
+import type { RecipeStep } from '../workloads/common/plan.ts';
+import { finishSetup, waitForStandby } from './finish.ts';
+import { outlineSetup } from './outline.ts';
+import { stepEntry } from './plan-text.ts';
+import { type SetupProgress, setupName } from './record.ts';
+import type { Session } from './session.ts';
 import { runStep, undoStep } from './steps.ts';
-import type { StepResult } from '../workloads/common/host-steps.ts';
 
-export type RecipeRun = RecordLocation & {
-  readonly shell: CrmShell;
-  /** The directory to which a rollback copies the disks of a guest. */
-  readonly to?: string | undefined;
-};
-
-/** Stores changes to the record on both nodes. */
-type SaveProgress = (changes: Partial<RecipeRecord>) => Promise<StepResult>;
-
-/** Runs the remaining steps, starting with the one that was interrupted, and waits until a failover is possible. */
-export async function applyPlan(
-  run: RecipeRun,
-  record: RecipeRecord,
-  password: string | undefined,
-): Promise<ShellExitCode> {
-  const { shell, nodes, recipe } = run;
-  const { plan } = record;
-  const result = await withRecord(run, record, async (save) => {
-    for (const [index, step] of plan.steps.entries()) {
-      if (index < record.started - 1) continue;
-      shell.io.out(`[${index + 1}/${plan.steps.length}] ${stepTitle(step)}\n`);
-      const wasManaged =
-        record.wasManaged ||
-        plan.steps.slice(0, index + 1).some(({ kind }) => kind === 'configure');
-      const saved = await save({ started: index + 1, wasManaged });
-      const done = saved.ok ? await runStep({ shell, nodes, password }, step) : saved;
-      if (!done.ok) return done;
-    }
-    return finish(run, plan);
-  });
-  if (!result.ok) {
-    reportShellError(shell, result.fault);
-    const hint =
-      (plan.answers['check'] ?? 'none') === 'none' ? '' : ' (with a new --check if that was wrong)';
-    return reportShellError(
-      shell,
-      `the setup is incomplete; correct the problem and run crm setup ${recipe} again${hint}, or roll it back with crm setup ${recipe} --undo`,
-    );
-  }
-  shell.io.out(`\n${[result.value, ...plan.summary].join('\n')}\n`);
-  shell.io.out(await rehearsalAdvice(shell));
-  return SHELL_EXIT_OK;
+/** The change continues with the step that was interrupted. */
+export function setupChange(
+  { shell, nodes, definition }: Session,
+  { plan, started, wasManaged }: SetupProgress,
+  password?: string,
+): ChangePlan {
+  const name = setupName(definition.name, plan.answers);
+  const change = recipeChange(definition.name, name);
+  const configured = plan.steps.findIndex(({ kind }) => kind === 'configure');
+  const hint =
+    (plan.answers['check'] ?? 'none') === 'none' ? '' : ' (with a new --check if that was wrong)';
+  return {
+    change,
+    steps: plan.steps.map((step, index) => ({
+      ...stepEntry(step),
+      data: {
+        plan,
+        started: index + 1,
+        wasManaged: wasManaged || (configured !== -1 && index >= configured),
+      } satisfies SetupProgress,
+      run: () => runStep({ shell, nodes, password }, step),
+    })),
+    from: Math.max(0, started - 1),
+    summary: outlineSetup(definition.name, nodes, plan.answers),
+    finish: () => finishSetup(shell, plan),
+    wait: () => waitForStandby(shell, nodes, name, plan),
+    advice: `the setup is incomplete; correct the problem and run ${change.command} again${hint}, or roll it back with ${change.undoCommand ?? ''}`,
+  };
 }
 
-async function finish(
-  { shell, nodes }: RecipeRun,
-  { goal, started, trialGroup }: RecipePlan,
-): Promise<Result<string, string>> {
-  if (goal !== undefined) return waitUntilRedundant(shell, nodes, goal);
-  if (started === undefined) return ok('The resources run.');
-  const serving = await waitUntilServing(shell, started);
-  if (!serving.ok || trialGroup === undefined) return serving;
-  const tied = await runCrmCommands(shell, [
-    ['resource', 'meta', trialGroup, 'set', 'critical', 'true'],
-  ]);
-  return tied.ok ? waitUntilServing(shell, started) : tied;
-}
-
-/** Includes the power cycles if the fence devices have yet to be proven. */
-async function rehearsalAdvice(shell: CrmShell): Promise<string> {
-  const readiness = await callDaemonFromShell(shell, 'cluster.readiness', {});
-  const { causes = [], unproven = [] } = readiness.ok ? readiness.value : {};
-  if (causes.some((cause) => findingBlocks(cause, 'rehearsal')))
-    return '\nBefore crm cluster rehearse can prove the failover, fix the problems that this command lists:\n\n    crm explain readiness\n';
-  const shouldCycle =
-    unproven.some(({ code }) => code === 'not-drilled') &&
-    !causes.some((cause) => findingBlocks(cause, 'power-cycle'));
-  return `\nBefore you rely on the cluster, rehearse a failover:\n\n    crm cluster rehearse${shouldCycle ? ' --power-cycle' : ''}\n`;
-}
-
-/** Rolls back the started steps in reverse order. An interrupted rollback can be repeated. */
-export async function rollBack(
-  run: RecipeRun,
-  record: RecipeRecord,
-  isDryRun: boolean,
-): Promise<ShellExitCode> {
-  const { shell, recipe } = run;
-  const { plan } = record;
-  const steps = [...plan.steps.slice(0, record.started).entries()]
+/** Rolls back the started steps in reverse order. A record can be weeks old, and its resources may be in production. */
+export function rollbackChange(
+  { shell, nodes, definition, input }: Session,
+  progress: SetupProgress,
+  needsConsent: boolean,
+): ChangePlan {
+  const { plan, started, wasManaged } = progress;
+  const name = setupName(definition.name, plan.answers);
+  const change = recipeChange(definition.name, name);
+  const effective = [...plan.steps.slice(0, started).entries()]
     .filter(([, step]) => hasEffectToUndo(step))
     .toReversed();
   const keptNoteOf = (step: RecipeStep): string | undefined =>
-    record.wasManaged && 'keptNote' in step ? step.keptNote : undefined;
-  if (isDryRun) {
-    for (const [, step] of steps) {
-      const kept = keptNoteOf(step);
-      shell.io.out(
-        kept === undefined ? `would roll back: ${stepTitle(step)}\n` : `would keep: ${kept}\n`,
-      );
-    }
-    return SHELL_EXIT_OK;
-  }
-  const result = await withRecord(run, record, async (save) => {
-    for (const [index, step] of steps) {
-      const kept = keptNoteOf(step);
-      if (kept !== undefined) {
-        printShellWarning(shell, kept);
-        continue;
-      }
-      shell.io.out(`rolling back: ${stepTitle(step)}\n`);
-      const undone = await undoStep(
-        { ...run, plan, wasManaged: record.wasManaged, password: undefined },
-        step,
-      );
-      const saved = undone.ok ? await save({ started: index }) : undone;
-      if (!saved.ok) return saved;
-    }
-    return ok(undefined);
+    wasManaged && 'keptNote' in step ? step.keptNote : undefined;
+  const context = { shell, nodes, plan, wasManaged, to: input.to, password: undefined };
+  const steps = effective
+    .filter(([, step]) => keptNoteOf(step) === undefined)
+    .map(([index, step]): ChangeStep => ({
+      title: `rolling back: ${stepEntry(step).title}`,
+      details: step.kind === 'commands' ? step.undo : [],
+      impact: step.kind === 'configure' ? `STOP and delete the resources of ${name}.` : undefined,
+      data: { plan, started: index + 1, wasManaged } satisfies SetupProgress,
+      run: () => undoStep(context, step),
+    }));
+  const preview = effective.map(([, step]) => {
+    const kept = keptNoteOf(step);
+    return kept === undefined
+      ? `would roll back: ${stepEntry(step).title}\n`
+      : `would keep: ${kept}\n`;
   });
-  if (!result.ok) {
-    reportShellError(shell, result.fault);
-    const text = `the rollback is incomplete; correct the problem and run crm setup ${recipe} --undo again`;
-    return reportShellError(shell, text);
-  }
-  shell.io.out('The setup was rolled back.\n');
-  return SHELL_EXIT_OK;
+  return {
+    change,
+    steps,
+    text: input.dryRun || (needsConsent && !input.yes) ? preview.join('') : '',
+    summary: [`Roll back the unfinished setup of ${name}.`],
+    warnings: input.dryRun ? [] : effective.flatMap(([, step]) => keptNoteOf(step) ?? []),
+    question: needsConsent ? 'Roll back these steps?' : null,
+    finish: () => Promise.resolve(ok('The setup was rolled back.')),
+    advice: `the rollback is incomplete; correct the problem and run ${change.undoCommand ?? ''} again`,
+  };
 }
 
 function hasEffectToUndo(step: RecipeStep): boolean {
   if (step.kind === 'commands') return step.undo.length > 0;
   return !['verify-disk', 'copy', 'images'].includes(step.kind);
-}
-
-/** Runs `act` as the owner of the record. The record is removed if `act` succeeds, and kept otherwise. */
-async function withRecord<Value>(
-  run: RecipeRun,
-  initial: RecipeRecord,
-  act: (save: SaveProgress) => Promise<Result<Value, string>>,
-): Promise<Result<Value, string>> {
-  let record: RecipeRecord = { ...initial, owner: await currentOwner(run.nodes) };
-  const save: SaveProgress = async (changes) => {
-    const written = await writeRecord(run, { ...record, ...changes });
-    if (written.ok) record = written.value;
-    return written;
-  };
-  const result = await act(save);
-  if (!result.ok) {
-    // If this write fails, the next run still finds that the owner has exited.
-    await save({ owner: null });
-    return result;
-  }
-  const removed = await removeRecord(run);
-  return removed.ok ? result : removed;
 }

@@ -1,72 +1,59 @@
 /** Formats the steps of a plan for the user to review. */
 import { posix } from 'node:path';
 import { assertNever, shellLine } from '@holdfast/base';
-import { hideDrbdSecrets } from '@holdfast/drbd';
 import type { RecipeStep, SynchronizeStep } from '../workloads/common/plan.ts';
-import { DATA_FUNCTIONS } from '../workloads/volume/data/functions.ts';
 import { copiesFiles, copiesInBackground } from '../workloads/volume/synchronize.ts';
 import { importDetails } from '../workloads/guest/import.ts';
-import { type PlanEntry, formatEntries } from '../change/plan-text.ts';
+import { formatEntries } from '../change/plan-text.ts';
+import { hostStepEntry, type StepEntry } from '../workloads/common/host-steps.ts';
 
 /** Returns the numbered steps from index `from` on, each with its commands or file content. */
 export function formatSteps(steps: readonly RecipeStep[], from = 0): string {
   return formatEntries(steps.map(stepEntry), from);
 }
 
-export function stepEntry(step: RecipeStep): PlanEntry {
-  return { title: stepTitle(step), details: stepDetails(step) };
-}
-
 export function stepTitle(step: RecipeStep): string {
+  return stepEntry(step).title;
+}
+
+export function stepEntry(step: RecipeStep): StepEntry {
   switch (step.kind) {
     case 'commands':
-      return `${step.node}: ${step.title}`;
     case 'file':
-      return `${step.node}: create ${step.path}`;
-    case 'verify-disk':
-      return `${step.node}: verify that ${step.path} has not changed since it was inspected`;
-    case 'synchronize':
-      return synchronizeTitle(step);
-    case 'guest':
-      return `${step.node}: move the guest ${step.domain} to the volume`;
     case 'copy':
-      return `copy ${step.isPartial === true ? 'files in ' : ''}${step.path} from ${step.node} to the other node`;
+      return hostStepEntry(step);
+    case 'verify-disk':
+      return plain(`${step.node}: verify that ${step.path} has not changed since it was inspected`);
+    case 'synchronize':
+      return { title: synchronizeTitle(step), details: synchronizeDetails(step) };
+    case 'guest':
+      return {
+        title: `${step.node}: move the guest ${step.domain} to the volume`,
+        details: importDetails(step),
+        impact: step.wasActive
+          ? `STOP the guest ${step.domain} while its disks are copied.`
+          : undefined,
+      };
     case 'images':
-      return `copy images from ${step.node} to the other node`;
+      return { title: `copy images from ${step.node} to the other node`, details: step.images };
     case 'password':
-      return `${step.node}: set the password of the role postgres`;
+      return plain(`${step.node}: set the password of the role postgres`);
     case 'secret':
-      return `store the password of ${step.resource} on both nodes, outside the cluster configuration`;
+      return plain(
+        `store the password of ${step.resource} on both nodes, outside the cluster configuration`,
+      );
     case 'configure':
-      return 'add the resources to the cluster configuration';
+      return {
+        title: 'add the resources to the cluster configuration',
+        details: step.objects.flatMap((object) => formatObject(object).split('\n')),
+      };
     default:
       return assertNever(step);
   }
 }
 
-function stepDetails(step: RecipeStep): readonly string[] {
-  switch (step.kind) {
-    case 'commands':
-      return step.commands.filter((command) => command !== DATA_FUNCTIONS);
-    case 'file':
-      return hideDrbdSecrets(step.content).trimEnd().split('\n');
-    case 'synchronize':
-      return synchronizeDetails(step);
-    case 'guest':
-      return importDetails(step);
-    case 'copy':
-      return step.files;
-    case 'images':
-      return step.images;
-    case 'configure':
-      return step.objects.flatMap((object) => formatObject(object).split('\n'));
-    case 'verify-disk':
-    case 'password':
-    case 'secret':
-      return [];
-    default:
-      return assertNever(step);
-  }
+function plain(title: string): StepEntry {
+  return { title, details: [] };
 }
 
 function synchronizeTitle(step: SynchronizeStep): string {

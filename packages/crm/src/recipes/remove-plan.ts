@@ -1,12 +1,12 @@
 /** Derives the removal of a setup from the configuration and the hosts. */
 import { fail, formatAgentName, ok, ownValue, type Result } from '@holdfast/base';
 import { type Cluster, everyResourcePart } from '@holdfast/status';
+import { unfinishedChangeAdvice } from '@holdfast/crm-status';
 import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
 import { readCrmStatus } from '../core/status.ts';
 import { KUBERNETES_AGENT, KUBERNETES_DIRECTORY } from '../workloads/kubernetes/files.ts';
 import type { NodePair } from '../change/nodes.ts';
-import { readRecord } from './record.ts';
 import { listPrimitives, type ConfiguredPrimitive } from '../workloads/common/preparation.ts';
 import { composeRemoval } from '../workloads/compose/remove.ts';
 import { VM_AGENT } from '../workloads/guest/definition.ts';
@@ -15,6 +15,8 @@ import type { PlannedPart, RemovalContext, RemovalPart } from '../workloads/comm
 import { postgresRemoval } from '../workloads/postgres/remove.ts';
 import { findRemovableSetup, resourceIds, type Setup } from '../workloads/common/setups.ts';
 import { volumeRemoval } from '../workloads/volume/remove.ts';
+import { readChangeRecords } from '../change/records.ts';
+import { progressOf } from './record.ts';
 
 export type Removal = Setup & {
   readonly primitives: readonly ConfiguredPrimitive[];
@@ -69,13 +71,13 @@ async function findUnfinishedSetup(
   nodes: NodePair,
   ids: readonly string[],
 ): Promise<string | undefined> {
-  for (const recipe of ['service', 'postgres', 'kubernetes', 'vm']) {
-    const record = await readRecord({ nodes, recipe });
-    if (!record.ok) return record.fault;
-    const { name, with: host } = record.value?.plan.answers ?? {};
+  const stored = await readChangeRecords(nodes);
+  if (!stored.ok) return stored.fault;
+  for (const record of stored.value.records) {
+    const { name, with: host } = progressOf(record)?.plan.answers ?? {};
     const id = ids.find((each) => each === name || each === host);
     if (id !== undefined)
-      return `an unfinished setup uses ${id}; resume it with crm setup ${recipe}, or roll it back with crm setup ${recipe} --undo`;
+      return `an unfinished setup uses ${id}; ${unfinishedChangeAdvice(record)}`;
   }
   return undefined;
 }

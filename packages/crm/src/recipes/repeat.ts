@@ -1,52 +1,52 @@
 /** Runs a recipe whose setup exists: compares the given options, and completes a setup that takes two runs. */
 import { answerSetupUnattended } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
-import {
-  printShellWarning,
-  reportShellError,
-  SHELL_EXIT_OK,
-  SHELL_EXIT_UNSAFE,
-  SHELL_EXIT_USAGE,
-  type ShellExitCode,
-} from '../core/shell.ts';
+import { fail, ok } from '@holdfast/base';
+import { recipeChange } from '@holdfast/crm-status';
+import { printShellWarning, SHELL_EXIT_USAGE } from '../core/shell.ts';
 import { findInvalidAnswers, givenAnswers, onOneLine, readPasswordFile } from './answers.ts';
-import { confirmPlan } from '../change/confirm.ts';
 import type { RecipeCompletion, RecipePlan } from '../workloads/common/plan.ts';
-import { printPlan, type Session } from './session.ts';
-import { reportDryRun, reportObstacles } from '../change/report.ts';
-import { runSteps } from './steps.ts';
+import type { Session } from './session.ts';
 import {
   compareSetup,
   type FinishedSetup,
   type SetupDifference,
 } from '../workloads/common/setting.ts';
-
-const IDENTIFYING_OPTIONS = ['name', 'address', 'service', 'compose', 'domain'];
+import type { PlanOutcome, Outcome, ChangePlan } from '../change/plan.ts';
+import { changeStep } from './steps.ts';
+import { IDENTIFYING_OPTIONS, setupName } from './record.ts';
 
 /** Returns undefined if the options describe a new setup. */
 export async function repeatSetup(
   session: Session,
   cib: XmlElement,
-): Promise<ShellExitCode | undefined> {
+): Promise<PlanOutcome | undefined> {
   const { shell, nodes, definition, input } = session;
   const setup = await findSetup(session, cib);
-  const code = setup === undefined ? SHELL_EXIT_OK : await compareOptions(session, setup);
-  if (code !== SHELL_EXIT_OK) return code;
+  const compared = setup && (await compareOptions(session, setup));
+  if (compared?.ok === false) return compared;
   const answers = givenAnswers(input);
   const planned = await definition.planCompletion?.({ nodes, cib, answers });
   if (planned !== undefined) {
-    if (!planned.ok) return reportObstacles(shell, planned.fault);
-    if (planned.value.steps.length > 0) return completeSetup(session, planned.value);
+    if (!planned.ok) return planned;
+    if (planned.value.steps.length > 0)
+      return ok(
+        completeSetup(session, planned.value, setup?.name ?? setupName(definition.name, answers)),
+      );
     for (const warning of planned.value.warnings) printShellWarning(shell, warning);
   }
-  if (setup === undefined) return undefined;
+  return setup && reportFinished(session, setup);
+}
+
+function reportFinished({ shell, input }: Session, setup: FinishedSetup): PlanOutcome {
+  const answers = givenAnswers(input);
   shell.io.out(`${setup.name} is already set up; nothing was changed.\n`);
   const skipped = setup.unstored
     .filter((option) => option in answers)
     .map((option) => `--${option}`);
   if (skipped.length > 0)
     shell.io.out(`Options that are not stored, and were not compared: ${skipped.join(', ')}\n`);
-  return SHELL_EXIT_OK;
+  return ok(undefined);
 }
 
 /** A script that runs a recipe for several setups must get past the finished ones to resume the unfinished one. */
@@ -75,17 +75,16 @@ async function findSetup(
   return await definition.readSetup({ nodes, cib, answers, given });
 }
 
-async function compareOptions(session: Session, setup: FinishedSetup): Promise<ShellExitCode> {
-  const { shell, definition, input, report } = session;
+async function compareOptions(session: Session, setup: FinishedSetup): Promise<Outcome> {
+  const { shell, definition, input, differs } = session;
   const password = await readPasswordFile(shell, input.passwordFile);
-  if (!password.ok) return reportObstacles(shell, password.fault, SHELL_EXIT_USAGE);
+  if (!password.ok) return fail({ errors: password.fault, code: SHELL_EXIT_USAGE });
   const given = { ...givenAnswers(input), ...password.value };
   const invalid = findInvalidAnswers(session, given);
-  if (invalid.length > 0) return reportObstacles(shell, invalid, SHELL_EXIT_USAGE);
+  if (invalid.length > 0) return fail({ errors: invalid, code: SHELL_EXIT_USAGE });
   const found = await compareSetup(setup, given);
-  if (!found.ok) return reportShellError(shell, found.fault);
-  if (found.value.length === 0) return SHELL_EXIT_OK;
-  report.differs(
+  if (!found.ok || found.value.length === 0) return found;
+  differs(
     found.value.map(({ difference: { setting, current, requested } }) => ({
       setting,
       current: current === null ? null : onOneLine(current),
@@ -94,7 +93,7 @@ async function compareOptions(session: Session, setup: FinishedSetup): Promise<S
   );
   const hint =
     definition.isUnique === true || 'name' in given ? '' : '; a second setup needs its own --name';
-  return reportObstacles(shell, [
+  return fail([
     `${setup.name} is already set up with other settings, so nothing was changed${hint}`,
     ...changeAdvice(setup.name, found.value),
   ]);
@@ -110,18 +109,12 @@ function changeAdvice(name: string, found: readonly SetupDifference[]): readonly
   });
 }
 
-async function completeSetup(
-  { shell, nodes, input, report }: Session,
-  plan: RecipeCompletion,
-): Promise<ShellExitCode> {
-  printPlan(shell, { ...plan, losses: [] }, []);
-  if (input.dryRun) return reportDryRun(shell, report);
-  const confirmed = await confirmPlan(shell, [], input);
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  report.changed();
-  const done = await runSteps(shell, nodes, plan.steps);
-  if (!done.ok)
-    return reportObstacles(shell, [done.fault, 'correct the problem and run the command again']);
-  shell.io.out(`\n${plan.summary.join('\n')}\n`);
-  return SHELL_EXIT_OK;
+function completeSetup(session: Session, plan: RecipeCompletion, name: string): ChangePlan {
+  const { command } = recipeChange(session.definition.name, name);
+  return {
+    change: { kind: `setup ${session.definition.name}`, subject: name, command },
+    steps: plan.steps.map((step) => changeStep(session, step)),
+    warnings: plan.warnings,
+    finish: () => Promise.resolve(ok(`\n${plan.summary.join('\n')}`)),
+  };
 }

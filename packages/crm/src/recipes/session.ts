@@ -1,26 +1,25 @@
-/** The input of a running recipe, and the reports that the commands of `crm setup` have in common. */
-import { type CrmShell, printShellWarning } from '../core/shell.ts';
-import type { GivenAnswers } from './answers.ts';
-import type { RecipeRun } from './apply.ts';
+/** The input of a running recipe. */
 import type { Consent } from '../change/confirm.ts';
-import { formatSteps } from './plan-text.ts';
+import type { ChangeContext } from '../change/plan.ts';
+import { type CrmShell, printShellWarning } from '../core/shell.ts';
 import type { Recipe, RecipePlan } from '../workloads/common/plan.ts';
-import type { SetupReport } from '../change/report.ts';
+import type { GivenAnswers } from './answers.ts';
+import { formatSteps } from './plan-text.ts';
 
 export type RecipeInput = Consent &
-  Pick<RecipeRun, 'to'> &
   GivenAnswers & {
     readonly dryRun: boolean;
     readonly json: boolean;
     readonly undo: boolean;
+    /** The directory to which a rollback copies the disks of a guest. */
+    readonly to?: string | undefined;
     /** A problem with the options that the parser cannot detect. */
     readonly usageError?: string | undefined;
   };
 
-export type Session = RecipeRun & {
+export type Session = ChangeContext & {
   readonly definition: Recipe;
   readonly input: RecipeInput;
-  readonly report: SetupReport;
 };
 
 export function printPlan(

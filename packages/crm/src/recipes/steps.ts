@@ -16,18 +16,19 @@ import { copyImages } from '../workloads/compose/images.ts';
 import { isUnverifiedWipe } from '../workloads/volume/disk-metadata.ts';
 import { verifyDiskUnchanged } from '../workloads/volume/disk.ts';
 import { synchronizeDisks } from '../workloads/volume/synchronize.ts';
-import { stepTitle } from './plan-text.ts';
+import { stepTitle, stepEntry } from './plan-text.ts';
 import { waitUntilStarted } from '../workloads/common/readiness.ts';
 import { importGuest } from '../workloads/guest/import.ts';
 import { type GuestRollback, undoImport } from '../workloads/guest/undo.ts';
 import {
   type StepResult,
-  writeFile,
   removeFile,
   printWarnings,
   runCommands,
-  copyDirectory,
+  hostStep,
+  type StepPlace,
 } from '../workloads/common/host-steps.ts';
+import type { ChangeStep } from '../change/plan.ts';
 
 export type StepContext = {
   readonly shell: CrmShell;
@@ -44,17 +45,15 @@ export async function runStep(
   const [node, peer] = nodesOfStep(context, step);
   switch (step.kind) {
     case 'commands':
-      return printWarnings(shell, node, await runCommands(node, step.commands));
     case 'file':
-      return writeFile(shell, [node, peer], step);
+    case 'copy':
+      return hostStep(context, step).run();
     case 'verify-disk':
       return verifyDiskUnchanged(node, step);
     case 'synchronize':
       return synchronizeDisks(shell, [node, peer], step);
     case 'guest':
       return importGuest(shell, [node, peer], step);
-    case 'copy':
-      return copyDirectory(node, peer, step);
     case 'images':
       return copyImages([node, peer], step);
     case 'password':
@@ -66,6 +65,11 @@ export async function runStep(
     default:
       return assertNever(step);
   }
+}
+
+/** Returns a step of a change that needs neither a password nor a rollback. */
+export function changeStep({ shell, nodes }: StepPlace, step: RecipeStep): ChangeStep {
+  return { ...stepEntry(step), run: () => runStep({ shell, nodes, password: undefined }, step) };
 }
 
 /** Runs steps that need neither a password nor a record of their progress. */

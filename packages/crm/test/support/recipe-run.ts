@@ -1,4 +1,5 @@
 /** Runs a recipe on a pair that records its commands instead of running them. */
+import { CHANGE_RECORDS_PATH, type ChangeRecord, parseChangeRecords } from '@holdfast/crm-status';
 import { parseXml } from '@holdfast/cib';
 import type { Test } from 'tap';
 import { fail, ok } from '@holdfast/base';
@@ -36,6 +37,8 @@ type Fixture = {
   readonly commands: string[];
   /** The files on the nodes, by `NODE:PATH`. */
   readonly files: Map<string, string>;
+  /** Returns the records of the second node. */
+  readonly records: () => readonly ChangeRecord[];
   readonly failing: Set<string>;
   readonly setState: (state: ClusterState) => void;
   readonly run: (input?: Partial<RecipeInput>) => Promise<number>;
@@ -103,5 +106,7 @@ export async function fixture(
   };
   const run: Fixture['run'] = (input) =>
     runRecipe(shell.place.shell, recipe, { ...defaults, ...input });
-  return { shell, daemon, commands, files, failing, setState, run };
+  const records: Fixture['records'] = () =>
+    parseChangeRecords(files.get(`hatwo:${CHANGE_RECORDS_PATH}`) ?? '')?.records ?? [];
+  return { shell, daemon, commands, files, records, failing, setState, run };
 }

@@ -13,6 +13,7 @@ import { clusterInviteCommand } from './setup/join/invite-command.ts';
 import { clusterJoinCommand } from './setup/join/command.ts';
 import { clusterTrustCommand } from './setup/trust-command.ts';
 import { CLUSTER_BACKUP_COMMANDS } from './backup/commands.ts';
+import { changesCommand } from './changes.ts';
 import { CLUSTER_RENUMBER_COMMANDS } from './renumber/commands.ts';
 import { CLUSTER_SERVICE_COMMANDS } from './service.ts';
 import { clusterRehearseCommand } from './rehearsal/command.ts';
@@ -40,6 +41,7 @@ export const clusterLevel: ShellLevel = {
     clusterTrustCommand,
     ...CLUSTER_BACKUP_COMMANDS,
     ...CLUSTER_RENUMBER_COMMANDS,
+    changesCommand,
     clusterAdmitCommand,
   ],
 };

@@ -1,10 +1,21 @@
 /** Runs and rolls back the steps that every workload uses: shell commands, files and copies. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { hasDrbdSecret } from '@holdfast/drbd';
+import { hasDrbdSecret, hideDrbdSecrets } from '@holdfast/drbd';
 import { type CrmShell, printShellWarning } from '../../core/shell.ts';
-import { type NodePair, parseProbeOutput, type RecipeNode, runScript } from '../../change/nodes.ts';
-import { backupStamp, type RecipeStep } from './plan.ts';
+import {
+  type NodePair,
+  parseProbeOutput,
+  type RecipeNode,
+  runScript,
+  startingWith,
+} from '../../change/nodes.ts';
+import { backupStamp, type HostStep, type FileStep, type CopyStep } from './plan.ts';
 import { fillLinkSecret } from './replication/link-secret.ts';
+import type { ChangeContext, ChangeStep } from '../../change/plan.ts';
+
+export type StepPlace = Pick<ChangeContext, 'shell' | 'nodes'>;
+
+export type StepEntry = Pick<ChangeStep, 'title' | 'details' | 'impact'>;
 
 export type StepResult = Result<unknown, string>;
 
@@ -14,15 +25,44 @@ const COMMANDS_TIMEOUT_MS = 24 * 60 * 60_000;
 /** A command that has started must finish even if the user interrupts crm, because resize2fs would leave damage. */
 const UNINTERRUPTIBLE = "trap '' INT HUP PIPE; set -e";
 
+/** Begins a command that only defines shell functions. A printed plan shows their calls instead. */
+export const FUNCTION_LIBRARY_START = String.raw`die() { printf '%s\n' "$1" >&2; exit 1; }`;
+
 /** Copies the file `$1` to `$2`, unless its content equals the input. */
 const SAVE_OTHER_CONTENT = `if [ -e "$1" ] && ! cmp -s - "$1"; then
   cp -p --backup=numbered -- "$1" "$2" || exit
   echo "warning=the previous content of $1 was saved as $2"
 fi`;
 
-type FileStep = Extract<RecipeStep, { kind: 'file' }>;
+export function hostStep(
+  { shell, nodes }: StepPlace,
+  step: HostStep,
+): StepEntry & { readonly run: () => Promise<StepResult> } {
+  const pair = startingWith(nodes, step.node);
+  const [node, peer] = pair;
+  const run = async (): Promise<StepResult> => {
+    if (step.kind === 'file') return writeFile(shell, pair, step);
+    return step.kind === 'copy'
+      ? copyDirectory(node, peer, step)
+      : printWarnings(shell, node, await runCommands(node, step.commands));
+  };
+  return { ...hostStepEntry(step), run };
+}
 
-export async function writeFile(
+export function hostStepEntry(step: HostStep): StepEntry {
+  if (step.kind === 'commands') {
+    const details = step.commands.filter((command) => !command.startsWith(FUNCTION_LIBRARY_START));
+    return { title: `${step.node}: ${step.title}`, details, impact: step.impact };
+  }
+  if (step.kind === 'file') {
+    const details = hideDrbdSecrets(step.content).trimEnd().split('\n');
+    return { title: `${step.node}: create ${step.path}`, details };
+  }
+  const what = `${step.isPartial === true ? 'files in ' : ''}${step.path}`;
+  return { title: `copy ${what} from ${step.node} to the other node`, details: step.files };
+}
+
+async function writeFile(
   shell: CrmShell,
   [node, peer]: NodePair,
   step: FileStep,
@@ -80,10 +120,10 @@ export async function runCommands(
 }
 
 /** tar restores owners by name, so the files are readable even if postgres has different IDs on the two nodes. */
-export async function copyDirectory(
+async function copyDirectory(
   from: RecipeNode,
   to: RecipeNode,
-  { path, files, isPartial }: Extract<RecipeStep, { kind: 'copy' }>,
+  { path, files, isPartial }: CopyStep,
 ): Promise<StepResult> {
   const members =
     isPartial === true

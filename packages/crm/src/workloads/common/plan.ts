@@ -3,15 +3,18 @@ import { type ClientPlace, type Result, shellLine, wallClockNow } from '@holdfas
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { ComposeEngine } from '@holdfast/compose';
+import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import type { NodePair } from '../../change/nodes.ts';
 import type { RingLink } from './replication/ring-links.ts';
 import type { FinishedSetup } from './setting.ts';
-import type { DataLoss } from '../../change/confirm.ts';
+import type { DataLoss } from '../../change/plan.ts';
 
 export type CommandsStep = {
   readonly kind: 'commands';
   readonly node: string;
   readonly title: string;
+  /** Names a disk that the step erases, or a service that it stops. */
+  readonly impact?: string | undefined;
   readonly commands: readonly string[];
   /**
    * Commands that roll the step back. They must also succeed if the step was interrupted, or is already undone. Output
@@ -92,18 +95,35 @@ export type GuestStep = {
   readonly backupDirectory: string;
 };
 
-export type RecipeStep =
+export type FileStep = {
+  readonly kind: 'file';
+  readonly node: string;
+  readonly path: string;
+  readonly content: string;
+};
+
+export type CopyStep = {
+  readonly kind: 'copy';
+  readonly node: string;
+  readonly path: string;
+  readonly files: readonly string[];
+  /** Whether only `files` are copied. */
+  readonly isPartial?: boolean;
+};
+
+/** The steps that belong to no particular workload. */
+export type HostStep =
   | CommandsStep
+  /** Writes a file. A rollback deletes it. In both cases, a file with other content is kept under another name. */
+  | FileStep
+  /** Copies a directory from `node` to the other node. */
+  | CopyStep;
+
+export type RecipeStep =
+  | HostStep
   | GuestStep
   | ImagesStep
   | SynchronizeStep
-  /** Writes a file. A rollback deletes it. In both cases, a file with other content is kept under another name. */
-  | {
-      readonly kind: 'file';
-      readonly node: string;
-      readonly path: string;
-      readonly content: string;
-    }
   /** Verifies that a disk still has the content that the plan describes. */
   | {
       readonly kind: 'verify-disk';
@@ -111,15 +131,6 @@ export type RecipeStep =
       readonly path: string;
       readonly checksum: string;
       readonly isBlank?: boolean;
-    }
-  /** Copies a directory from `node` to the other node. */
-  | {
-      readonly kind: 'copy';
-      readonly node: string;
-      readonly path: string;
-      readonly files: readonly string[];
-      /** Whether only `files` are copied. */
-      readonly isPartial?: boolean;
     }
   /** Sets the password of the role postgres. `psql` is the command that connects to the server. */
   | { readonly kind: 'password'; readonly node: string; readonly psql: string }
@@ -210,8 +221,8 @@ export type Recipe = {
 /** The answer that holds the password. */
 export const PASSWORD_OPTION = 'password-file';
 
-/** The directory for the record of a setup in progress, and for copies of the files that a setup has replaced. */
-export const RECIPE_DIRECTORY = '/var/lib/holdfast-setup';
+/** The directory for copies of the files that a setup has replaced. */
+export const RECIPE_DIRECTORY = SETUP_DIRECTORY;
 
 /**
  * Returns true if an interrupted setup can continue at this step.

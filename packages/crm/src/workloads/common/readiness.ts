@@ -28,6 +28,33 @@ import { type CrmObject, primitiveIds } from './objects.ts';
 /** Longer than the start timeouts, so that a resource that does not start is reported with its own error. */
 export const STALL_MS = 6 * 60_000;
 
+/** Waits until clients can use the service. The other node's instance may need hours for its first start. */
+export function waitUntilServed(
+  shell: CrmShell,
+  { replicated, dependents, bootMs = 0 }: Partial<RecipeGoal> & Pick<RecipeGoal, 'dependents'>,
+): Promise<Result<string, string>> {
+  const ids = [...(replicated === undefined ? [] : [replicated]), ...dependents];
+  return followProgress(shell, STALL_MS + bootMs, async (): Promise<Progress<string>> => {
+    const status = await readCrmStatus(shell);
+    if (!status.ok) return { kind: 'failed', error: status.fault.message };
+    const { found, cluster } = status.value;
+    const error = findFailure(found, ids);
+    if (error !== undefined) return { kind: 'failed', error };
+    if (replicated !== undefined && nodeWithRole(found, replicated, 'Promoted') === undefined)
+      return waiting(withWarning(status.value, ids, `waiting for ${replicated} to be promoted`));
+    const stopped = dependents.find((id) => nodeWithRole(found, id, 'Started') === undefined);
+    if (stopped !== undefined) return waiting(`waiting for ${stopped} to start`);
+    const isCopying = found.nodes.some(({ running }) =>
+      running.some(({ xmlId, isStartPending }) => xmlId === replicated && isStartPending),
+    );
+    const obstacle =
+      cluster.controller === 'idle' || isCopying
+        ? awaitedCheck(status.value, ids)
+        : 'waiting for the cluster to finish its actions';
+    return obstacle === undefined ? { kind: 'done', value: '' } : waiting(obstacle);
+  });
+}
+
 /** Like `waitUntilRedundant`, for primitives that run together and have no replica of their own. */
 export function waitUntilServing(
   shell: CrmShell,
@@ -130,7 +157,7 @@ function outcome(
 
 /** An agent's warning usually says why its instance is not in its role yet. */
 function withWarning(
-  { cluster }: StatusWithFindings,
+  { cluster }: Pick<StatusWithFindings, 'cluster'>,
   ids: readonly string[],
   text: string,
 ): string {

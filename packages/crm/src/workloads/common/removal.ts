@@ -4,7 +4,7 @@ import type { XmlElement } from '@holdfast/cib';
 import type { Cluster } from '@holdfast/status';
 import type { CrmShell } from '../../core/shell.ts';
 import type { NodePair } from '../../change/nodes.ts';
-import type { PlanEntry } from '../../change/plan-text.ts';
+import type { PlanEntry } from '../../change/plan.ts';
 import type { CommandsStep, RecipeCompletion } from './plan.ts';
 import type { ConfiguredPrimitive } from './preparation.ts';
 

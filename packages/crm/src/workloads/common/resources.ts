@@ -1,5 +1,5 @@
 /** Adds the resources of a recipe to the cluster configuration, and removes them in a rollback. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import {
   DATA_RECORD_WARNING,
   fencedCloneId,
@@ -18,6 +18,7 @@ import { type CrmObject, objectId, primitiveIds, topResourceIds } from './object
 import type { RecipePlan } from './plan.ts';
 import { followProgress, type Progress } from '../../change/progress.ts';
 import { nodeWithRole } from './readiness.ts';
+import type { ChangeStep } from '../../change/plan.ts';
 
 const STOP_STALL_MS = 10 * 60_000;
 
@@ -152,6 +153,15 @@ function cleanUp(shell: CrmShell, objects: readonly CrmObject[]): Promise<Result
 
 function existingIds(cib: XmlElement, objects: readonly CrmObject[]): readonly string[] {
   return objects.map(objectId).filter((id) => findCrmObject(cib, id) !== undefined);
+}
+
+export function crmCommandsStep(
+  shell: CrmShell,
+  title: string,
+  commands: readonly (readonly string[])[],
+): ChangeStep {
+  const details = commands.map((words) => shellLine('crm', ...words));
+  return { title, details, run: () => runCrmCommands(shell, commands) };
 }
 
 export async function runCrmCommands(

@@ -19,6 +19,7 @@ export function releaseUnitSteps(
       kind: 'commands',
       node,
       title: `${actions.map(([action]) => action).join(' and ')} ${unit}, because the cluster takes over its job`,
+      impact: isActive ? `STOP ${unit} on ${node}; from now on, the cluster starts it.` : undefined,
       commands: actions.map(([action]) => shellLine('systemctl', action, unit)),
       undo: actions.map(([, reverse]) => shellLine('systemctl', reverse, unit)),
     },

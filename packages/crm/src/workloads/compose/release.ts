@@ -161,26 +161,24 @@ function containerSteps(
   if (restarted.length + running.length === 0) return [];
   const attempt = (...words: readonly string[]): string =>
     `${engineLine(engine, ...words)} || ${shellLine('echo', `warning=${engine} ${words.join(' ')} failed; run ${engine} compose up -d`)}`;
-  return [
-    commandsStep(
-      node,
-      `stop the containers of ${project}, and keep ${engine} from restarting them`,
-      [
-        ...restarted.map((each) =>
-          engineLine(engine, 'update', '--restart=no', containerName(each)),
-        ),
-        engineLine(engine, 'compose', '--project-name', project, 'stop'),
-        `${engineLine(engine, 'ps', '-q', '--filter', `label=${PROJECT_LABEL}=${project}`)} | xargs -r ${engineLine(engine, 'stop')}`,
-      ],
-      [
-        ...restarted.map((each) =>
-          attempt('update', `--restart=${restartPolicy(each)}`, containerName(each)),
-        ),
-        // The engine lists the newest container first, and Compose creates dependencies first.
-        ...running.toReversed().map((each) => attempt('start', containerName(each))),
-      ],
-    ),
-  ];
+  const step = commandsStep(
+    node,
+    `stop the containers of ${project}, and keep ${engine} from restarting them`,
+    [
+      ...restarted.map((each) => engineLine(engine, 'update', '--restart=no', containerName(each))),
+      engineLine(engine, 'compose', '--project-name', project, 'stop'),
+      `${engineLine(engine, 'ps', '-q', '--filter', `label=${PROJECT_LABEL}=${project}`)} | xargs -r ${engineLine(engine, 'stop')}`,
+    ],
+    [
+      ...restarted.map((each) =>
+        attempt('update', `--restart=${restartPolicy(each)}`, containerName(each)),
+      ),
+      // The engine lists the newest container first, and Compose creates dependencies first.
+      ...running.toReversed().map((each) => attempt('start', containerName(each))),
+    ],
+  );
+  const impact = `STOP the containers of ${project} on ${node}; from now on, the cluster starts them.`;
+  return [running.length > 0 ? { ...step, impact } : step];
 }
 
 function restartPolicy({ HostConfig }: Container): string {

@@ -49,6 +49,7 @@ export function stopServerSteps(
     kind: 'commands',
     node,
     title: `stop the server of ${directory}, and do not start it at boot`,
+    impact: isRunning ? `STOP the PostgreSQL server of ${directory} on ${node}.` : undefined,
     commands: actions.map(([command = '']) => command),
     undo: actions.map(([, undo = '']) => undo),
   };

@@ -12,7 +12,7 @@ import {
   primitiveObject,
   promotionObjects,
 } from '../common/objects.ts';
-import type { DataLoss } from '../../change/confirm.ts';
+import type { DataLoss } from '../../change/plan.ts';
 import { PASSWORD_OPTION, type RecipePlan, type RecipeStep } from '../common/plan.ts';
 import { contentWarnings } from './contents.ts';
 import {

@@ -1,7 +1,7 @@
 /** Decides whether two disks can form a replicated volume, what they would lose, and how they are prepared. */
 import { shellLine } from '@holdfast/base';
 import { formatVolumeBytes } from './text.ts';
-import type { DataLoss } from '../../change/confirm.ts';
+import type { DataLoss } from '../../change/plan.ts';
 import type { MarkedDisk, RecipeStep } from '../common/plan.ts';
 import { markCommand, removeMetadataCommands, undoMetadataCommands } from './disk-metadata.ts';
 import type { DiskFacts, DiskSignature } from './disk.ts';
@@ -204,6 +204,7 @@ export function diskSteps(
         kind: 'commands',
         node,
         title: `${isKept ? 'keep the filesystem on' : 'erase'} ${disk.path} and create DRBD's metadata`,
+        impact: isKept ? keptDiskImpact(pair) : erasedDiskImpact(disk),
         commands: [
           ...preparation,
           ...oldMetadata,
@@ -215,6 +216,19 @@ export function diskSteps(
       },
     ];
   });
+}
+
+export function erasedDiskImpact({ node, path, sizeBytes, signatures, scan }: DiskFacts): string {
+  const content =
+    signatures.length === 0 && scan !== 'data' ? 'appears to be blank' : 'contains data';
+  return `ERASE ${path} on ${node} (${formatVolumeBytes(sizeBytes)}; ${content}).`;
+}
+
+function keptDiskImpact(pair: DiskPair): string | undefined {
+  const { node, path } = pair.source;
+  return shrunkBytes(pair) === undefined
+    ? undefined
+    : `SHRINK the filesystem of ${path} on ${node}; its files are kept.`;
 }
 
 function eraseCommands({ stablePath, signatures, scan }: DiskFacts): readonly string[] {

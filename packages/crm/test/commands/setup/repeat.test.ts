@@ -97,7 +97,7 @@ void t.test('Ctrl-C reports how to continue, and ends the process', async (t) =>
   t.equal(await run({ json: true }), 130);
   t.match(takeResult(shell.said), {
     changed: true,
-    errors: [/^interrupted; to resume .* crm setup test --undo$/],
+    errors: [/^interrupted; to continue, .* crm setup test --name test --undo$/],
   });
   t.same(kills.args(), [[process.pid, 'SIGINT']]);
 });

@@ -1,5 +1,5 @@
 /** Tests how a recipe is confirmed, interrupted, repeated and rolled back. Commands are recorded but not run. */
-import { readClusterFromXml } from '@holdfast/crm-status';
+import { CHANGE_RECORDS_PATH as RECORD, readClusterFromXml } from '@holdfast/crm-status';
 import { parseXml } from '@holdfast/cib';
 import { forecastFailover } from '@holdfast/readiness';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
@@ -11,14 +11,12 @@ import { valueOf } from '../../support/recipe-facts.js';
 import { fixture, PLAN } from '../../support/recipe-run.js';
 import t from 'tap';
 
-const RECORD = '/var/lib/holdfast-setup/test.json';
-
 void t.test('a plan is printed, applied and verified, and leaves no record', async (t) => {
-  const { shell, commands, files, run } = await fixture(t);
+  const { shell, commands, records, run } = await fixture(t);
   t.equal(await run(), 0, shell.said.err);
   t.same(commands, ['haone: do-first', 'hatwo: do-second']);
   t.match(shell.said.out, /do-second[^]*\[1\/3\][^]*can fail over to hatwo.\nAll done./);
-  t.equal(files.size, 0);
+  t.same(records(), []);
 });
 
 void t.test('a dry run tests fencing as the real run does, and changes nothing', async (t) => {
@@ -83,7 +81,7 @@ void t.test('a cluster that could not fail over is rejected before any change', 
 void t.test(
   'an early interruption is rolled back, and the loss must be confirmed again',
   async (t) => {
-    const { commands, files, failing, run } = await fixture(t);
+    const { commands, files, records, failing, run } = await fixture(t);
     failing.add('do-second');
     t.equal(await run(), 1);
     failing.clear();
@@ -91,7 +89,7 @@ void t.test(
     files.delete(`haone:${RECORD}`);
     t.equal(await run({ overwrite: [] }), 107);
     t.same(commands.slice(2), ['hatwo: undo-second', 'haone: undo-first']);
-    t.equal(files.size, 0);
+    t.same(records(), []);
   },
 );
 
@@ -99,7 +97,7 @@ void t.test('a late failure is resumed without repeating earlier steps', async (
   const { shell, commands, setState, run } = await fixture(t);
   setState({ startCode: 1 });
   t.equal(await run(), 1);
-  t.match(shell.said.err, /db_start_0 failed on hatwo[^]*crm setup test --undo/);
+  t.match(shell.said.err, /db_start_0 failed on hatwo[^]*crm setup test --name test --undo/);
   setState({});
   t.equal(await run({ options: { mount: '/srv/b' } }), 64, 'other answers are rejected');
   t.equal(await run({ options: { mount: '/srv/a' }, overwrite: [] }), 0);
@@ -129,7 +127,7 @@ void t.test('a setup that was completed by hand is not rolled back', async (t) =
   const mount = `<primitive id="fs" class="ocf" type="Filesystem"><instance_attributes id="i"><nvpair id="d" name="directory" value="/srv/a"/></instance_attributes></primitive>`;
   daemon.cib = valueOf(parseXml(cibText({}).replace('<resources>', `<resources>${mount}`)));
   t.equal(await run(), 107);
-  t.match(shell.said.err, `delete ${RECORD}`);
+  t.match(shell.said.err, 'crm cluster changes --discard test');
   t.notMatch(commands.join(), 'undo');
 });
 

@@ -8,7 +8,6 @@ import {
   replicatedGuestXml,
 } from '@holdfast/guest';
 import { formatSteps } from '#src/recipes/plan-text.js';
-import { newRecord } from '#src/recipes/record.js';
 import { findMissingCheckProgram } from '#src/workloads/common/checks.js';
 import { findGuestErrors } from '#src/workloads/guest/images.js';
 import { type GuestFacts, planGuest } from '#src/workloads/guest/plan.js';
@@ -104,7 +103,6 @@ void t.test('the plan has time for a boot and a shutdown, and no password', (t) 
   ])
     t.match(text, part);
   t.notMatch(JSON.stringify(plan), /sesame|mkfs/);
-  t.equal(newRecord(plan).format, 2);
   t.end();
 });
 

@@ -2,7 +2,8 @@
 import { fail, isBelow, ok, parseJsonText, type Result, shellLine } from '@holdfast/base';
 import { onBothNodes, type RecipeNode, runScript } from '../../../change/nodes.ts';
 import type { RecipeStep } from '../../common/plan.ts';
-import { isOwnerRunning, type RecipeOwner } from '../../../recipes/record.ts';
+import type { ChangeOwner } from '@holdfast/crm-status';
+import { isOwnerRunning } from '../../../change/lock.ts';
 import { runStep } from '../../../recipes/steps.ts';
 import type { StepResult } from '../../common/host-steps.ts';
 import { directoryOf, readProject } from '../host.ts';
@@ -26,7 +27,7 @@ export type Deployment = {
   readonly previous?: Release | undefined;
   /** The reason why the new version was rejected. Once this is set, that version is not started again. */
   readonly failure?: string;
-  readonly owner: RecipeOwner | null;
+  readonly owner: ChangeOwner | null;
 };
 
 const SURPLUS_MAX = 200;

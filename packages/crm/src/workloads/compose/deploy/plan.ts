@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { ComposeProject } from '@holdfast/compose';
 import { onBothNodes } from '../../../change/nodes.ts';
-import type { DataLoss } from '../../../change/confirm.ts';
+import type { DataLoss } from '../../../change/plan.ts';
 import type { RecipeStep } from '../../common/plan.ts';
 import type { Planned } from '../../common/application.ts';
 import { type Container, containersOf } from '../existing.ts';

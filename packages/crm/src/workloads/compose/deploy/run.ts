@@ -16,7 +16,7 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { confirmPlan, type Consent } from '../../../change/confirm.ts';
-import { currentOwner } from '../../../recipes/record.ts';
+import { currentOwner } from '../../../change/lock.ts';
 import {
   reportDryRun,
   reportObstacles,
@@ -123,7 +123,7 @@ async function confirmAndDeploy(
   const deployment = {
     next: { version: plan.version, local },
     previous: plan.previous && { version: plan.previous, local: settings.local },
-    owner: await currentOwner(nodes),
+    owner: await currentOwner(shell, nodes),
   };
   return restarts ? deploy(ready.value, deployment, input) : repair(ready.value, deployment);
 }
@@ -181,7 +181,11 @@ async function resume(
   if (pending.value === undefined)
     return reportShellError(shell, 'another command has finished this deployment');
   input.report.changed();
-  const code = await deploy(target, { ...pending.value, owner: await currentOwner(nodes) }, input);
+  const code = await deploy(
+    target,
+    { ...pending.value, owner: await currentOwner(shell, nodes) },
+    input,
+  );
   // The file may have changed since, so success must not be reported for it without a comparison.
   if (code !== SHELL_EXIT_OK || input.compose === undefined) return code;
   const fresh = await readTarget(shell, nodes, id);

@@ -1,4 +1,5 @@
 /** The shell functions with which steps copy, verify and protect directories. A printed plan shows only the calls. */
+import { FUNCTION_LIBRARY_START } from '../../common/host-steps.ts';
 import { RECIPE_DIRECTORY } from '../../common/plan.ts';
 
 /**
@@ -8,7 +9,7 @@ import { RECIPE_DIRECTORY } from '../../common/plan.ts';
 const MARKS = `${RECIPE_DIRECTORY}/originals`;
 
 /** sh has no pipefail, so `checksum` reports the failure of its command through another descriptor. */
-const INSPECTION = String.raw`die() { printf '%s\n' "$1" >&2; exit 1; }
+const INSPECTION = String.raw`${FUNCTION_LIBRARY_START}
 has_files() { [ -n "$(ls -A -- "$1" 2>/dev/null | head -n 1)" ]; }
 checksum() {
   sum=$({ { "$@" || echo failed >&3; } | sha256sum; } 3>&1)

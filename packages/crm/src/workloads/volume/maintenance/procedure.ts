@@ -9,7 +9,8 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { confirmPlan, type DataLoss } from '../../../change/confirm.ts';
+import { confirmPlan } from '../../../change/confirm.ts';
+import type { DataLoss } from '../../../change/plan.ts';
 import { stepTitle } from '../../../recipes/plan-text.ts';
 import type { CommandsStep, RecipeStep } from '../../common/plan.ts';
 import { printPlan } from '../../../recipes/session.ts';

@@ -103,7 +103,11 @@ const JOIN: JoinInput = {
   dryRun: false,
 };
 
-const REPORT = { changed: (): void => undefined, differs: (): void => undefined };
+const REPORT = {
+  changed: (): void => undefined,
+  differs: (): void => undefined,
+  planned: (): void => undefined,
+};
 
 /** Returns a fake member of a cluster of haone and hatwo, as a joining host sees it. */
 function pair(known: SetupAnswers, needsWatchdog?: boolean): Asked {

@@ -1,0 +1,84 @@
+/**
+ * The records of running and unfinished changes to the hosts (`docs/internals/decisions/0040-one-runner.md`). `crm`
+ * writes them on both nodes, and the daemons report them.
+ */
+import { parseJsonText, shellLine } from '@holdfast/base';
+
+/** Also holds the records of 0.5.0 and earlier, and copies of the files that a setup has replaced. */
+export const SETUP_DIRECTORY = '/var/lib/holdfast-setup';
+export const CHANGE_RECORDS_PATH = `${SETUP_DIRECTORY}/changes/records.json`;
+
+export type ChangeOwner = {
+  readonly node: string;
+  readonly pid: number;
+  /** The start time of the process, which distinguishes it from a later one with the same PID. */
+  readonly startTicks: string;
+  /** Absent in a record of 0.5.0 or earlier. */
+  readonly bootId?: string;
+  readonly user?: string;
+};
+
+/** What a change is. It contains no secrets. */
+export type ChangeIdentity = {
+  /** The command without its arguments, such as `volume grow`. */
+  readonly kind: string;
+  /** The name of the service, volume, guest or database. */
+  readonly subject: string;
+  /** The command line that finishes the change. */
+  readonly command: string;
+  readonly undoCommand?: string;
+  /** What the change leaves behind while it is unfinished, such as "db stays stopped". */
+  readonly consequence?: string;
+};
+
+export type ChangeRecord = ChangeIdentity & {
+  /** The process that is running the change, unless it has died. Null if it has exited after a failure. */
+  readonly owner: ChangeOwner | null;
+  /** Null in a record of 0.5.0 or earlier. */
+  readonly startedAtMs: number | null;
+  /** The last step that was started. It may be incomplete. */
+  readonly step: { readonly number: number; readonly count: number; readonly title: string } | null;
+  /** Whatever the command needs in order to continue, such as a stored plan. */
+  readonly data?: unknown;
+  /** The file from which a record of 0.5.0 or earlier was read. */
+  readonly legacyPath?: string;
+};
+
+export type ChangeRecords = {
+  readonly format: 1;
+  /** Increases with every write. If a write has reached only one node, the higher number identifies the newer copy. */
+  readonly serial: number;
+  readonly records: readonly ChangeRecord[];
+};
+
+export const NO_CHANGE_RECORDS: ChangeRecords = { format: 1, serial: 0, records: [] };
+
+export function isSameChange(one: ChangeIdentity, other: ChangeIdentity): boolean {
+  return one.kind === other.kind && one.subject === other.subject;
+}
+
+/** Returns undefined if the text is damaged or has another format. */
+export function parseChangeRecords(text: string): ChangeRecords | undefined {
+  const parsed = parseJsonText(text);
+  const { format, serial, records } = (parsed.ok ? (parsed.value ?? {}) : {}) as Record<
+    string,
+    unknown
+  >;
+  const isValid =
+    format === 1 && Number.isInteger(serial) && Array.isArray(records) && records.every(isRecord);
+  return isValid ? ({ format, serial, records } as ChangeRecords) : undefined;
+}
+
+function isRecord(value: unknown): boolean {
+  const { kind, subject, command, owner, step } = (value ?? {}) as Record<string, unknown>;
+  return (
+    [kind, subject, command].every((each) => typeof each === 'string') &&
+    [owner, step].every((each) => typeof each === 'object')
+  );
+}
+
+/** Names the commands that end an unfinished change. */
+export function unfinishedChangeAdvice({ subject, command, undoCommand }: ChangeIdentity): string {
+  const undo = undoCommand === undefined ? '' : `; to roll it back, run ${undoCommand}`;
+  return `to finish it, run ${command}${undo}; if you have finished it by hand, run ${shellLine('crm', 'cluster', 'changes', '--discard', subject)}`;
+}

@@ -1,0 +1,89 @@
+/** Implements `crm cluster changes`. */
+import { fail, ok, type Result } from '@holdfast/base';
+import { type ChangeRecord, unfinishedChangeAdvice } from '@holdfast/crm-status';
+import { withChangeReport } from '../core/change-report.ts';
+import {
+  type CrmShell,
+  reportShellError,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../core/shell.ts';
+import { currentOwner, findRunningChange, isOwnerRunning, withChangeLock } from './lock.ts';
+import { type NodePair, withPairOfHosts } from './nodes.ts';
+import { openRecordWriter, readChangeRecords } from './records.ts';
+
+export function listChanges(shell: CrmShell, json: boolean): Promise<ShellExitCode> {
+  return withPairOfHosts(shell, async (nodes) => {
+    const stored = await readChangeRecords(nodes);
+    if (!stored.ok) return reportShellError(shell, stored.fault);
+    const changes = [];
+    for (const record of stored.value.records)
+      changes.push({ record, isRunning: await isOwnerRunning(nodes, record.owner) });
+    const text = json
+      ? JSON.stringify({ changes: changes.map(changeFields) }, undefined, 2)
+      : changes.map(describeChange).join('\n') || 'No change is running or unfinished.';
+    shell.io.out(`${text}\n`);
+    return SHELL_EXIT_OK;
+  });
+}
+
+type Listed = { readonly record: ChangeRecord; readonly isRunning: boolean };
+
+function changeFields({ record, isRunning }: Listed): Readonly<Record<string, unknown>> {
+  const { kind, subject, command, undoCommand = null, startedAtMs, step, owner } = record;
+  const state = isRunning ? 'running' : 'unfinished';
+  const runner = isRunning && owner !== null ? { node: owner.node, pid: owner.pid } : null;
+  return { kind, subject, state, command, undoCommand, startedAtMs, step, owner: runner };
+}
+
+function describeChange({ record, isRunning }: Listed): string {
+  const { kind, subject, step, owner, consequence } = record;
+  const state = isRunning
+    ? `is running on ${owner?.node ?? ''} (PID ${owner?.pid ?? ''})`
+    : 'is unfinished';
+  return [
+    `${subject}: crm ${kind} ${state}`,
+    ...(step === null ? [] : [`step ${step.number} of ${step.count}: ${step.title}`]),
+    ...(isRunning ? [] : [consequence ?? [], unfinishedChangeAdvice(record).split('; ')].flat()),
+  ].join('\n  ');
+}
+
+export function discardChanges(
+  outer: CrmShell,
+  subject: string,
+  json: boolean,
+): Promise<ShellExitCode> {
+  return withChangeReport(outer, { json, dryRun: false }, (shell, report) =>
+    withPairOfHosts(shell, async (nodes) => {
+      const owner = await currentOwner(shell, nodes);
+      const locked = await withChangeLock(nodes, { kind: 'cluster changes', subject }, owner, () =>
+        discard(nodes, subject),
+      );
+      const done = locked.ok ? locked.value : locked;
+      if (!done.ok) return reportShellError(shell, done.fault);
+      report.changed();
+      for (const { kind } of done.value)
+        shell.io.out(`The record of crm ${kind} for ${subject} was discarded.\n`);
+      return SHELL_EXIT_OK;
+    }),
+  );
+}
+
+async function discard(
+  nodes: NodePair,
+  subject: string,
+): Promise<Result<readonly ChangeRecord[], string>> {
+  const stored = await readChangeRecords(nodes);
+  if (!stored.ok) return stored;
+  const records = stored.value.records.filter((each) => each.subject === subject);
+  if (records.length === 0)
+    return fail(`no change of ${subject} is unfinished; see crm cluster changes`);
+  const running = await findRunningChange(nodes, records);
+  if (running !== undefined) return fail(running);
+  const write = openRecordWriter(nodes, stored.value);
+  for (const record of records) {
+    const removed = await write(record, undefined);
+    if (!removed.ok) return removed;
+  }
+  return ok(records);
+}

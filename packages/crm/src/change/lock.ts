@@ -1,0 +1,101 @@
+/**
+ * The lock that lets one change run at a time. A file on each node names its owner, and is replaced under `flock` only
+ * if it is unchanged. An owner whose process has ended holds nothing, so the lock never has to be broken.
+ */
+import { hostname } from 'node:os';
+import { fail, ok, parseJsonText, type Result } from '@holdfast/base';
+import type { ChangeIdentity, ChangeOwner, ChangeRecord } from '@holdfast/crm-status';
+import type { CrmShell } from '../core/shell.ts';
+import { type NodePair, type RecipeNode, runScript } from './nodes.ts';
+
+export type LockHolder = Pick<ChangeRecord, 'kind' | 'subject' | 'owner'>;
+
+export const CHANGE_LOCK_PATH = '/run/holdfast-change.lock';
+
+/** Replaces the content `$2` of the file `$1` with `$3`. */
+const SWAP = `umask 077; exec 9>>"$1" && flock 9 || exit
+if [ "$(cat "$1")" = "$2" ]; then printf %s "$3" >"$1"; else echo taken; fi`;
+
+/** Prints the boot ID, and the start time of the process `$1` unless it has ended. */
+const IDENTIFY = `cat /proc/sys/kernel/random/boot_id
+sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | grep -v '^Z' | cut -d ' ' -f 20`;
+
+export async function currentOwner(shell: CrmShell, nodes: NodePair): Promise<ChangeOwner> {
+  const local = nodes.find(({ isLocal }) => isLocal);
+  const { pid } = process;
+  const found = local && (await identifyProcess(local, pid));
+  const identity = found?.ok === true ? found.value : { startTicks: '' };
+  return { node: local?.name ?? hostname(), pid, ...identity, user: shell.options.user };
+}
+
+async function identifyProcess(
+  node: RecipeNode,
+  pid: number,
+): Promise<Result<{ bootId: string; startTicks: string }, string>> {
+  const output = await runScript(node, IDENTIFY, { args: [String(pid)] });
+  if (!output.ok) return output;
+  const [bootId = '', startTicks = ''] = output.value.split('\n');
+  return ok({ bootId, startTicks });
+}
+
+/** Returns true if the owner is another process that may still be running. */
+export async function isOwnerRunning(nodes: NodePair, owner: ChangeOwner | null): Promise<boolean> {
+  const node = nodes.find(({ name }) => name === owner?.node);
+  if (owner === null || node === undefined || owner.startTicks === '') return false;
+  if (node.isLocal && owner.pid === process.pid) return false;
+  const found = await identifyProcess(node, owner.pid);
+  if (!found.ok) return true;
+  const { bootId, startTicks } = found.value;
+  return startTicks === owner.startTicks && (owner.bootId ?? bootId) === bootId;
+}
+
+/** Returns the reason why no other change may begin, if one of the holders is running. */
+export async function findRunningChange(
+  nodes: NodePair,
+  holders: readonly LockHolder[],
+): Promise<string | undefined> {
+  for (const { kind, subject, owner } of holders)
+    if (owner !== null && (await isOwnerRunning(nodes, owner)))
+      return `crm ${kind} is already running on ${owner.node} (PID ${owner.pid}${owner.user === undefined ? '' : `, user ${owner.user}`}) for ${subject}; wait until it has finished`;
+  return undefined;
+}
+
+/** Runs `act` with the lock of both nodes. They are taken in the order of their names, so one of two commands wins. */
+export async function withChangeLock<Value>(
+  nodes: NodePair,
+  { kind, subject }: Pick<ChangeIdentity, 'kind' | 'subject'>,
+  owner: ChangeOwner,
+  act: () => Promise<Value>,
+): Promise<Result<Value, string>> {
+  const text = JSON.stringify({ kind, subject, owner });
+  const held: RecipeNode[] = [];
+  try {
+    for (const node of nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
+      const taken = await takeLock(nodes, node, text);
+      if (!taken.ok) return taken;
+      held.push(node);
+    }
+    return ok(await act());
+  } finally {
+    await Promise.all(
+      held.map((node) => runScript(node, SWAP, { args: [CHANGE_LOCK_PATH, text, ''] })),
+    );
+  }
+}
+
+async function takeLock(
+  nodes: NodePair,
+  node: RecipeNode,
+  text: string,
+): Promise<Result<unknown, string>> {
+  const file = await node.access.readFile(CHANGE_LOCK_PATH);
+  if (!file.ok) return fail(`${node.name}: ${file.fault}`);
+  const before = file.value?.toString('utf8') ?? '';
+  const holder = parseJsonText(before);
+  const running = await findRunningChange(nodes, holder.ok ? [holder.value as LockHolder] : []);
+  if (running !== undefined) return fail(running);
+  const swapped = await runScript(node, SWAP, { args: [CHANGE_LOCK_PATH, before, text] });
+  return swapped.ok && swapped.value.trim() === 'taken'
+    ? fail('another change has just started; wait until it has finished')
+    : swapped;
+}

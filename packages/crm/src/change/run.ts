@@ -1,0 +1,148 @@
+/**
+ * Runs every change to the hosts of a pair: it connects, plans, prints, asks, locks, records, applies and waits
+ * (`docs/internals/decisions/0040-one-runner.md`).
+ */
+import { fail, ok } from '@holdfast/base';
+import {
+  type ChangeRecord,
+  type ChangeRecords,
+  isSameChange,
+  unfinishedChangeAdvice,
+} from '@holdfast/crm-status';
+import { type ChangeReport, withChangeReport } from '../core/change-report.ts';
+import {
+  type CrmShell,
+  reportShellError,
+  SHELL_EXIT_FAILED,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  type ShellExitCode,
+} from '../core/shell.ts';
+import { applyChange } from './apply.ts';
+import { presentPlan, type Consent } from './confirm.ts';
+import { type Interruption, withInterruption } from './interruption.ts';
+import { findRunningChange } from './lock.ts';
+import { type NodePair, withRecipeNodes } from './nodes.ts';
+import { planFields, printPlan } from './plan-text.ts';
+import { asChangeFailure, type ChangePlan, type Outcome, type Planner } from './plan.ts';
+import { readChangeRecords } from './records.ts';
+
+export type ChangeOptions = Partial<Consent> & {
+  readonly dryRun: boolean;
+  readonly json: boolean;
+};
+
+/** Calls `act` with both nodes, or reports why it cannot. */
+export type Connector = (
+  shell: CrmShell,
+  act: (nodes: NodePair) => Promise<ShellExitCode>,
+) => Promise<ShellExitCode>;
+
+type Run = {
+  readonly shell: CrmShell;
+  readonly nodes: NodePair;
+  readonly options: ChangeOptions;
+  readonly report: ChangeReport;
+  readonly interruption: Interruption;
+};
+
+export function runChange(
+  outer: CrmShell,
+  options: ChangeOptions,
+  planner: Planner,
+  connect: Connector = withRecipeNodes,
+): Promise<ShellExitCode> {
+  return withInterruption(outer, (interruption) =>
+    withChangeReport(outer, options, (shell, report) =>
+      interruption.race(
+        shell,
+        connect(shell, async (nodes) => {
+          const result = await planAndRun({ shell, nodes, options, report, interruption }, planner);
+          if (result.ok) return SHELL_EXIT_OK;
+          const { errors, code = SHELL_EXIT_FAILED } = asChangeFailure(result.fault);
+          for (const error of errors) reportShellError(shell, error);
+          return code;
+        }),
+      ),
+    ),
+  );
+}
+
+async function planAndRun(run: Run, planner: Planner): Promise<Outcome> {
+  const { shell, nodes, options, report } = run;
+  const stored = await readChangeRecords(nodes);
+  if (!stored.ok) return stored;
+  const unfinished = stored.value.records;
+  const running = await findRunningChange(nodes, unfinished);
+  if (running !== undefined) return fail(running);
+  const planned = await planner({ shell, nodes, unfinished, differs: report.differs });
+  if (!planned.ok || planned.value === undefined) return planned;
+  const plan = planned.value;
+  const obstacle = findUnfinishedObstacle(plan, unfinished);
+  if (obstacle !== undefined) return fail(obstacle);
+  report.planned(planFields(plan));
+  const done = options.dryRun ? dryRun(run, plan) : await carryOut(run, plan, stored.value);
+  return done.ok && !options.dryRun && plan.next !== undefined ? planAndRun(run, plan.next) : done;
+}
+
+function findUnfinishedObstacle(
+  { change, isRepair = false, steps }: ChangePlan,
+  unfinished: readonly ChangeRecord[],
+): string | undefined {
+  const other = unfinished.find(
+    (each) => each.subject === change.subject && each.kind !== change.kind,
+  );
+  return other === undefined || isRepair || steps.length === 0
+    ? undefined
+    : `crm ${other.kind} for ${other.subject} is unfinished; ${unfinishedChangeAdvice(other)}`;
+}
+
+function dryRun({ shell, report }: Run, plan: ChangePlan): Outcome {
+  printPlan(shell, plan);
+  if (plan.steps.length > 0) report.changed();
+  shell.io.out('This was a dry run; nothing was changed.\n');
+  return ok(undefined);
+}
+
+async function carryOut(run: Run, plan: ChangePlan, planned: ChangeRecords): Promise<Outcome> {
+  const { shell, nodes, options, report, interruption } = run;
+  const { change, steps } = plan;
+  const confirmed = await presentPlan(shell, plan, options);
+  if (!confirmed.ok) return fail({ errors: [confirmed.fault], code: SHELL_EXIT_UNSAFE });
+  const onBegin = (): void => {
+    if (steps.length > 0) report.changed();
+    interruption.advise(unfinishedAdvice(plan));
+  };
+  const isRecorded = planned.records.some((each) => isSameChange(each, change));
+  const applied =
+    steps.length > 0 || isRecorded
+      ? await outliveTerminal(shell, () => applyChange({ shell, nodes, plan, planned, onBegin }))
+      : ((await plan.finish?.()) ?? ok(''));
+  if (!applied.ok) return applied;
+  printMessage(shell, applied.value);
+  if (plan.wait === undefined) return applied;
+  interruption.advise('the change is complete, and the cluster continues by itself');
+  const waited = await plan.wait();
+  if (waited.ok) printMessage(shell, waited.value);
+  return waited;
+}
+
+function unfinishedAdvice({ change: { undoCommand, consequence } }: ChangePlan): string {
+  const undo = undoCommand === undefined ? [] : [`to roll back, run ${undoCommand}`];
+  return [consequence ?? [], 'to continue, run the command again on either node', undo]
+    .flat()
+    .join('; ');
+}
+
+async function outliveTerminal<Value>(shell: CrmShell, act: () => Promise<Value>): Promise<Value> {
+  const release = shell.io.deferHangup?.();
+  try {
+    return await act();
+  } finally {
+    release?.();
+  }
+}
+
+function printMessage({ io }: CrmShell, text: string): void {
+  if (text !== '') io.out(`${text}\n`);
+}

@@ -1,0 +1,21 @@
+/** Defines `cluster changes`. */
+import { defineShellCommand, JSON_OPTION } from '../../core/level.ts';
+
+export const changesCommand = defineShellCommand({
+  names: 'changes',
+  help: 'List the running and unfinished changes to the hosts, such as a setup that was interrupted.',
+  details:
+    'The command reads the records of both nodes over SSH. Discard a record only if you have finished or reverted the change by hand, because it can then no longer be resumed or rolled back.',
+  options: [
+    {
+      name: '--discard',
+      value: { name: 'NAME', kind: 'text' },
+      help: 'forget the unfinished changes of this service, volume or guest',
+    },
+    JSON_OPTION,
+  ],
+  run: async (shell, { discard, json }) => {
+    const { discardChanges, listChanges } = await import('../../change/list.ts');
+    return discard === undefined ? listChanges(shell, json) : discardChanges(shell, discard, json);
+  },
+});

@@ -44,6 +44,17 @@ export async function applyChange(application: Application): Promise<Outcome<str
   return result.ok ? result.value : result;
 }
 
+/** Applies a plan that has neither a lock nor a record. Returns the closing message. */
+export async function applyUnrecorded(
+  application: Pick<Application, 'shell' | 'plan' | 'onBegin'>,
+): Promise<Outcome<string>> {
+  const { plan, onBegin } = application;
+  const obstacle = (await plan.recheck?.()) ?? (await plan.steps[plan.from ?? 0]?.guard?.());
+  if (obstacle !== undefined) return fail(obstacle);
+  onBegin();
+  return runRemainingSteps(application, { update: () => Promise.resolve(ok(undefined)) });
+}
+
 function openJournal({ shell, nodes, plan, planned }: Application, owner: ChangeOwner): Journal {
   const { change, continues } = plan;
   const adopted = continues === undefined ? [] : [{ ...continues, ...change }];
@@ -88,16 +99,16 @@ async function runSteps(application: Application, journal: Journal): Promise<Out
 }
 
 async function runRemainingSteps(
-  { shell, plan }: Application,
-  journal: Journal,
+  { shell, plan }: Pick<Application, 'shell' | 'plan'>,
+  journal: Pick<Journal, 'update'>,
 ): Promise<Outcome<string>> {
   const { steps, from = 0 } = plan;
   for (const [index, step] of [...steps.entries()].slice(from)) {
     if (index > from) {
       const obstacle = await step.guard?.();
-      const saved =
-        obstacle === undefined ? await journal.update(progressAt(plan, index)) : fail(obstacle);
-      if (!saved.ok) return saved;
+      if (obstacle !== undefined) return fail(obstacle);
+      const saved = await journal.update(progressAt(plan, index));
+      if (!saved.ok && step.isUrgent !== true) return saved;
     }
     shell.io.out(`[${index + 1}/${steps.length}] ${step.title}\n`);
     const done = await step.run({ save: (data) => journal.update({ data }) });

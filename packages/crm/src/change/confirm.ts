@@ -16,7 +16,9 @@ export async function presentPlan(
   { yes = false, overwrite = [] }: Partial<Consent>,
 ): Promise<Result<undefined, string>> {
   const { confirm } = shell.io;
-  const question = yes || shell.options.isForced ? null : questionOf(plan);
+  const { consentOption = '--yes' } = plan;
+  const isForced = shell.options.isForced && consentOption === '--yes';
+  const question = yes || isForced ? null : questionOf(plan);
   const isAgreed = question === null;
   const isAsked = !isAgreed && confirm !== undefined;
   const showDetails = (): void => {
@@ -26,7 +28,8 @@ export async function presentPlan(
   else printPlan(shell, plan);
   const confirmed = await confirmLosses(shell, plan, overwrite, isAsked ? showDetails : undefined);
   if (!confirmed.ok || isAgreed) return confirmed;
-  if (confirm === undefined) return fail('nothing was changed; to apply the plan, add --yes');
+  if (confirm === undefined)
+    return fail(`nothing was changed; to apply the plan, add ${consentOption}`);
   return (await confirm(question, undefined, showDetails))
     ? ok(undefined)
     : fail('nothing was changed');

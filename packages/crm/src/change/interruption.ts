@@ -13,6 +13,22 @@ export type Interruption = {
   readonly race: (shell: CrmShell, work: Promise<ShellExitCode>) => Promise<ShellExitCode>;
 };
 
+const SIGNALS = ['SIGINT', 'SIGHUP', 'SIGTERM'] as const;
+
+function ignoreSignal(): void {
+  // A listener keeps the signal from ending the process.
+}
+
+/** Runs a short action that would leave the nodes in different states if it were interrupted. */
+export async function withoutSignals<Value>(act: () => Promise<Value>): Promise<Value> {
+  for (const signal of SIGNALS) process.on(signal, ignoreSignal);
+  try {
+    return await act();
+  } finally {
+    for (const signal of SIGNALS) process.off(signal, ignoreSignal);
+  }
+}
+
 export async function withInterruption(
   { io, isDialogue }: CrmShell,
   act: (interruption: Interruption) => Promise<ShellExitCode>,
@@ -33,6 +49,7 @@ export async function withInterruption(
       race: (shell, work) =>
         new Promise((resolve, reject) => {
           handler.end = (advice) => {
+            if (process.listeners('SIGINT').includes(ignoreSignal)) return;
             handler.hasRun = true;
             shell.io.err('\n');
             resolve(reportShellError(shell, `interrupted; ${advice}`, SHELL_EXIT_INTERRUPTED));

@@ -35,6 +35,8 @@ export type ChangeStep = PlanEntry & {
   readonly impact?: string | undefined;
   /** Replaces the record's `data` before the step begins. */
   readonly data?: unknown;
+  /** Set if the step ends an outage, and must therefore run even if one node cannot record it. */
+  readonly isUrgent?: boolean;
   /** Returns an obstacle. It is called directly before the step, because a user may confirm a plan hours later. */
   readonly guard?: () => Promise<string | undefined>;
   readonly run: (context: StepContext) => Promise<Outcome>;
@@ -59,6 +61,8 @@ export type ChangePlan = {
   readonly text?: string;
   /** Replaces "Apply this plan?". Null if the command itself is the consent. */
   readonly question?: string | null;
+  /** The option that replaces the question instead of `--yes`. `--force` then does not. */
+  readonly consentOption?: string;
   /** Returns an obstacle if the facts on which the consent rests have changed. It is called with the lock held. */
   readonly recheck?: () => Promise<string | undefined>;
   /** Waits for the effect of the steps, and returns the closing message. The change is unfinished until it succeeds. */
@@ -83,6 +87,22 @@ export type PlanOutcome = Outcome<ChangePlan | undefined>;
 
 /** Inspects the hosts, and changes nothing. */
 export type Planner = (context: ChangeContext) => Promise<PlanOutcome>;
+
+export function unfinishedRecord(
+  { unfinished }: Pick<ChangeContext, 'unfinished'>,
+  { kind, subject }: Pick<ChangeIdentity, 'kind' | 'subject'>,
+): ChangeRecord | undefined {
+  return unfinished.find((each) => each.kind === kind && each.subject === subject);
+}
+
+/** Returns the arguments for those options of a change's command that have a value. */
+export function optionWords(
+  options: Readonly<Record<`--${string}`, string | number | undefined>>,
+): readonly string[] {
+  return Object.entries(options).flatMap(([name, value]) =>
+    value === undefined ? [] : [name, String(value)],
+  );
+}
 
 export function daemonFailure(fault: RpcFault): Outcome<never> {
   return fail({ errors: [fault.message, ...(fault.details ?? [])], code: exitCodeOfFault(fault) });

@@ -3,12 +3,7 @@
  * (`docs/internals/decisions/0040-one-runner.md`).
  */
 import { fail, ok } from '@holdfast/base';
-import {
-  type ChangeRecord,
-  type ChangeRecords,
-  isSameChange,
-  unfinishedChangeAdvice,
-} from '@holdfast/crm-status';
+import { type ChangeRecord, isSameChange, unfinishedChangeAdvice } from '@holdfast/crm-status';
 import { type ChangeReport, withChangeReport } from '../core/change-report.ts';
 import {
   type CrmShell,
@@ -18,29 +13,40 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../core/shell.ts';
-import { applyChange } from './apply.ts';
+import { applyChange, applyUnrecorded } from './apply.ts';
 import { presentPlan, type Consent } from './confirm.ts';
 import { type Interruption, withInterruption } from './interruption.ts';
 import { findRunningChange } from './lock.ts';
 import { type NodePair, withRecipeNodes } from './nodes.ts';
 import { planFields, printPlan } from './plan-text.ts';
-import { asChangeFailure, type ChangePlan, type Outcome, type Planner } from './plan.ts';
+import {
+  asChangeFailure,
+  type ChangePlan,
+  type Outcome,
+  type Planner,
+  type PlanOutcome,
+} from './plan.ts';
 import { readChangeRecords } from './records.ts';
 
 export type ChangeOptions = Partial<Consent> & {
   readonly dryRun: boolean;
   readonly json: boolean;
+  /** The exit code if the user does not consent. The default is 107. */
+  readonly refusalCode?: ShellExitCode;
 };
 
-/** Calls `act` with both nodes, or reports why it cannot. */
+/**
+ * Calls `act` with both nodes, or reports why it cannot. A change that must also work without a pair may instead give
+ * its plan to `actUnrecorded`, which takes no lock and leaves no record.
+ */
 export type Connector = (
   shell: CrmShell,
   act: (nodes: NodePair) => Promise<ShellExitCode>,
+  actUnrecorded: (planned: PlanOutcome) => Promise<ShellExitCode>,
 ) => Promise<ShellExitCode>;
 
 type Run = {
   readonly shell: CrmShell;
-  readonly nodes: NodePair;
   readonly options: ChangeOptions;
   readonly report: ChangeReport;
   readonly interruption: Interruption;
@@ -53,23 +59,48 @@ export function runChange(
   connect: Connector = withRecipeNodes,
 ): Promise<ShellExitCode> {
   return withInterruption(outer, (interruption) =>
-    withChangeReport(outer, options, (shell, report) =>
-      interruption.race(
+    withChangeReport(outer, options, (shell, report) => {
+      const run = { shell, options, report, interruption };
+      return interruption.race(
         shell,
-        connect(shell, async (nodes) => {
-          const result = await planAndRun({ shell, nodes, options, report, interruption }, planner);
-          if (result.ok) return SHELL_EXIT_OK;
-          const { errors, code = SHELL_EXIT_FAILED } = asChangeFailure(result.fault);
-          for (const error of errors) reportShellError(shell, error);
-          return code;
-        }),
-      ),
-    ),
+        connect(
+          shell,
+          async (nodes) => exitCodeOf(shell, await planAndRun(run, nodes, planner)),
+          async (planned) => exitCodeOf(shell, await runUnrecorded(run, planned)),
+        ),
+      );
+    }),
   );
 }
 
-async function planAndRun(run: Run, planner: Planner): Promise<Outcome> {
-  const { shell, nodes, options, report } = run;
+/** Runs a change that needs no pair, and whose effect the cluster reports by itself. */
+export function runUnrecordedChange(
+  outer: CrmShell,
+  options: ChangeOptions,
+  planner: (shell: CrmShell) => Promise<PlanOutcome>,
+): Promise<ShellExitCode> {
+  const connect: Connector = async (shell, _, act) => act(await planner(shell));
+  return runChange(outer, options, ({ shell }) => planner(shell), connect);
+}
+
+function exitCodeOf(shell: CrmShell, result: Outcome): ShellExitCode {
+  if (result.ok) return SHELL_EXIT_OK;
+  const { errors, code = SHELL_EXIT_FAILED } = asChangeFailure(result.fault);
+  for (const error of errors) reportShellError(shell, error);
+  return code;
+}
+
+async function runUnrecorded(run: Run, planned: PlanOutcome): Promise<Outcome> {
+  if (!planned.ok || planned.value === undefined) return planned;
+  const plan = planned.value;
+  run.report.planned(planFields(plan));
+  return run.options.dryRun
+    ? dryRun(run, plan)
+    : carryOut(run, plan, (onBegin) => applyUnrecorded({ shell: run.shell, plan, onBegin }));
+}
+
+async function planAndRun(run: Run, nodes: NodePair, planner: Planner): Promise<Outcome> {
+  const { shell, options, report } = run;
   const stored = await readChangeRecords(nodes);
   if (!stored.ok) return stored;
   const unfinished = stored.value.records;
@@ -81,8 +112,15 @@ async function planAndRun(run: Run, planner: Planner): Promise<Outcome> {
   const obstacle = findUnfinishedObstacle(plan, unfinished);
   if (obstacle !== undefined) return fail(obstacle);
   report.planned(planFields(plan));
-  const done = options.dryRun ? dryRun(run, plan) : await carryOut(run, plan, stored.value);
-  return done.ok && !options.dryRun && plan.next !== undefined ? planAndRun(run, plan.next) : done;
+  if (options.dryRun) return dryRun(run, plan);
+  const isIdle =
+    plan.steps.length === 0 && !unfinished.some((each) => isSameChange(each, plan.change));
+  const done = await carryOut(run, plan, async (onBegin) =>
+    isIdle
+      ? ((await plan.finish?.()) ?? ok(''))
+      : applyChange({ shell, nodes, plan, planned: stored.value, onBegin }),
+  );
+  return done.ok && plan.next !== undefined ? planAndRun(run, nodes, plan.next) : done;
 }
 
 function findUnfinishedObstacle(
@@ -104,20 +142,20 @@ function dryRun({ shell, report }: Run, plan: ChangePlan): Outcome {
   return ok(undefined);
 }
 
-async function carryOut(run: Run, plan: ChangePlan, planned: ChangeRecords): Promise<Outcome> {
-  const { shell, nodes, options, report, interruption } = run;
-  const { change, steps } = plan;
+async function carryOut(
+  { shell, options, report, interruption }: Run,
+  plan: ChangePlan,
+  apply: (onBegin: () => void) => Promise<Outcome<string>>,
+): Promise<Outcome> {
+  const { steps } = plan;
+  const { refusalCode: code = SHELL_EXIT_UNSAFE } = options;
   const confirmed = await presentPlan(shell, plan, options);
-  if (!confirmed.ok) return fail({ errors: [confirmed.fault], code: SHELL_EXIT_UNSAFE });
+  if (!confirmed.ok) return fail({ errors: [confirmed.fault], code });
   const onBegin = (): void => {
     if (steps.length > 0) report.changed();
     interruption.advise(unfinishedAdvice(plan));
   };
-  const isRecorded = planned.records.some((each) => isSameChange(each, change));
-  const applied =
-    steps.length > 0 || isRecorded
-      ? await outliveTerminal(shell, () => applyChange({ shell, nodes, plan, planned, onBegin }))
-      : ((await plan.finish?.()) ?? ok(''));
+  const applied = await outliveTerminal(shell, () => apply(onBegin));
   if (!applied.ok) return applied;
   printMessage(shell, applied.value);
   if (plan.wait === undefined) return applied;

@@ -99,6 +99,7 @@ export {
   isSameChange,
   NO_CHANGE_RECORDS,
   parseChangeRecords,
+  runningChangeText,
   SETUP_DIRECTORY,
   unfinishedChangeAdvice,
 } from './changes/record.ts';

@@ -16,6 +16,7 @@ async function plan({
   mode = 'none',
   hasWatchdog = false,
   failedCycles = [] as string[],
+  change = null as string | null,
 }): Promise<string> {
   const read =
     readCib(`<cib epoch="1" admin_epoch="0" num_updates="0" have-quorum="1"><configuration>
@@ -35,6 +36,7 @@ async function plan({
     now: () => 0,
     watchdogOf: () => (hasWatchdog ? 'dog' : undefined),
     isIdle: () => true,
+    runningChange: () => Promise.resolve(change),
     preflight: () => Promise.resolve(),
     readiness: () => Promise.resolve({ state: 'ready', isCurrent: true, causes: [], nodes }),
     status: () => readClusterStatus(read.value.cib, epochMs(0)),
@@ -50,6 +52,10 @@ async function plan({
   const rounds = await planRehearsal(context, request, readRehearsalRecord({ failedCycles }));
   return rounds.map(({ node, devices }) => [node, ...devices].join(' ')).join(', ');
 }
+
+void t.test('a rehearsal is refused during a change to the hosts', async (t) => {
+  await t.rejects(plan({ change: 'crm setup vm is running' }), /setup vm is running; wait/);
+});
 
 void t.test('the standby is power-cycled last, unless it is set aside', async (t) => {
   t.equal(await plan({}), 'two pdu, one pdu');

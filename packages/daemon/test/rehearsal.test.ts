@@ -65,6 +65,7 @@ async function rehearse(
       available: pair.available,
       failures: new Map(),
     }),
+    runningChange: () => Promise.resolve(null),
     fenceDelay: () => undefined,
     setFenceDelay: done,
     isIdle: () => true,

@@ -3,6 +3,7 @@ import type { MethodName } from './schemas.ts';
 /** Methods that change nothing in the cluster. The read-only socket serves only these. */
 export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'attribute.query',
+  'change.status',
   'cib.history',
   'cib.query',
   'cib.refusals',

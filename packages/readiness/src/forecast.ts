@@ -1,5 +1,5 @@
 /** Predicts for each member whether every service would keep running, or run again, if that member failed now. */
-import { findingsFrom, isLatentCause } from '@holdfast/crm-status';
+import { findingRule, findingsFrom, isLatentCause } from '@holdfast/crm-status';
 import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
 import type { Finding, NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
@@ -53,7 +53,8 @@ export function forecastFailover(
   const nodes = forecasts.map(({ readiness }) => readiness);
   const state = causes.length === 0 ? 'ready' : 'not-ready';
   const doubts = findings
-    .filter(({ impact, isAccepted }) => impact === 'unproven' && !isAccepted)
+    .filter(({ code, impact }) => impact === 'unproven' || findingRule(code).preventsProof === true)
+    .filter(({ isAccepted }) => !isAccepted)
     .map(({ code, subject, text, fix }) => ({
       code,
       subject,

@@ -42,6 +42,7 @@ const ENTRIES = [
     'guide/rehearse.md',
     ['not-drilled', 'not-started', 'changed', 'check-not-rehearsed', 'rehearsing'],
   ],
+  ['changes', 'operate/changes.md', ['change-running', 'change-unfinished']],
   ['failed rehearsal', 'guide/rehearse.md#if-the-rehearsal-fails', ['rehearsal-failed']],
   [
     'drills',

@@ -77,6 +77,13 @@ function isRecord(value: unknown): boolean {
   );
 }
 
+export function runningChangeText(
+  { kind, subject }: Pick<ChangeIdentity, 'kind' | 'subject'>,
+  { node, pid, user }: ChangeOwner,
+): string {
+  return `crm ${kind} for ${subject} is running on ${node} (PID ${pid}${user === undefined ? '' : `, user ${user}`})`;
+}
+
 /** Names the commands that end an unfinished change. */
 export function unfinishedChangeAdvice({ subject, command, undoCommand }: ChangeIdentity): string {
   const undo = undoCommand === undefined ? '' : `; to roll it back, run ${undoCommand}`;

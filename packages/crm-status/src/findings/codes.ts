@@ -26,6 +26,8 @@ export type FindingRule = {
   readonly isLasting?: true;
   /** Whether a service could be down without the cluster noticing. */
   readonly hidesOutages?: true;
+  /** Whether the failover counts as unproven, although the finding has another impact. */
+  readonly preventsProof?: true;
   /** Whether an agent reports the finding, as a warning with this code. */
   readonly isFromAgent?: true;
   /** What the finding prevents. `takeover` is the fencing of a member whose disk hangs, and `setup` is a recipe. */
@@ -184,10 +186,12 @@ export const FINDING_CODES = {
   'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE, UNWATCHED),
   'alert-failed': attention('The last call of an alert program has failed.', { label: 'failed alert' }),
   'rehearsal-failed': attention('The last rehearsal has failed.'),
+  'change-unfinished': attention('A command that changes the hosts, such as a setup, has failed or was interrupted. Other changes of that service wait for it.', { preventsProof: true, label: 'unfinished change' }),
   'forecast-failed': attention('Failover readiness could not be calculated.', { label: 'failover readiness unknown' }),
   'daemon-warning': attention('A daemon of a release before 0.5.0 reports a warning, which has no code.'),
 
   'past-failure': minor('An operation has failed, and the resource has recovered.', FAILURE, ACCEPTABLE, { label: 'failed resource' }),
+  'change-running': minor('A command is changing the hosts. Other changes and rehearsals are refused until it has finished.', { preventsProof: true }),
   'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', HEALTH_WARNING, ACCEPTABLE, AGENT),
 
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. A watchdog must have reset the node with its current timeout."),

@@ -6,10 +6,10 @@ import {
   type ChangeRecords,
   isSameChange,
 } from '@holdfast/crm-status';
+import { findRehearsal, notifyDaemons } from './daemons.ts';
 import { currentOwner, withChangeLock } from './lock.ts';
 import { asChangeFailure, type ChangeContext, type ChangePlan, type Outcome } from './plan.ts';
 import { openRecordWriter, readChangeRecords, type RecordWriter } from './records.ts';
-import { findRehearsal } from './rehearsal.ts';
 
 type Application = Pick<ChangeContext, 'shell' | 'nodes'> & {
   readonly plan: ChangePlan;
@@ -41,6 +41,7 @@ export async function applyChange(application: Application): Promise<Outcome<str
       ? runSteps(application, openJournal(application, owner))
       : fail(obstacle);
   });
+  await notifyDaemons(shell);
   return result.ok ? result.value : result;
 }
 

@@ -8,6 +8,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../core/shell.ts';
+import { notifyDaemons } from './daemons.ts';
 import { currentOwner, findRunningChange, isOwnerRunning, withChangeLock } from './lock.ts';
 import { type NodePair, withPairOfHosts } from './nodes.ts';
 import { openRecordWriter, readChangeRecords } from './records.ts';
@@ -62,6 +63,7 @@ export function discardChanges(
       const done = locked.ok ? locked.value : locked;
       if (!done.ok) return reportShellError(shell, done.fault);
       report.changed();
+      await notifyDaemons(shell);
       for (const { kind } of done.value)
         shell.io.out(`The record of crm ${kind} for ${subject} was discarded.\n`);
       return SHELL_EXIT_OK;

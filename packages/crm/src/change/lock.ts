@@ -4,7 +4,12 @@
  */
 import { hostname } from 'node:os';
 import { fail, ok, parseJsonText, type Result } from '@holdfast/base';
-import type { ChangeIdentity, ChangeOwner, ChangeRecord } from '@holdfast/crm-status';
+import {
+  type ChangeIdentity,
+  type ChangeOwner,
+  type ChangeRecord,
+  runningChangeText,
+} from '@holdfast/crm-status';
 import type { CrmShell } from '../core/shell.ts';
 import { type NodePair, type RecipeNode, runScript } from './nodes.ts';
 
@@ -56,7 +61,7 @@ export async function findRunningChange(
 ): Promise<string | undefined> {
   for (const { kind, subject, owner } of holders)
     if (owner !== null && (await isOwnerRunning(nodes, owner)))
-      return `crm ${kind} is already running on ${owner.node} (PID ${owner.pid}${owner.user === undefined ? '' : `, user ${owner.user}`}) for ${subject}; wait until it has finished`;
+      return `another change is already running: ${runningChangeText({ kind, subject }, owner)}; wait until it has finished`;
   return undefined;
 }
 

@@ -2,6 +2,7 @@
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import { hasMemberBefore } from '@holdfast/controller';
 import type { Methods, RehearsalRequest, RpcFault } from '@holdfast/ipc';
+import { surveyChanges } from '../members/changes.ts';
 import { callMember, openRehearsalCluster } from '../rehearsal/cluster.ts';
 import { planRehearsal } from '../rehearsal/plan.ts';
 import type { DiagnosticsParts } from './diagnostics.ts';
@@ -9,6 +10,8 @@ import type { DiagnosticsParts } from './diagnostics.ts';
 type Response<Name extends keyof Methods> = Result<Methods[Name]['result'], RpcFault>;
 
 export const REHEARSAL_ANSWERS = {
+  'change.status': async ({ world }: DiagnosticsParts): Promise<Response<'change.status'>> =>
+    ok(await surveyChanges(world)),
   'rehearsal.plan': (
     parts: DiagnosticsParts,
     request: RehearsalRequest,

@@ -25,6 +25,7 @@ import { type PreflightDriver, PreflightWatch } from '../preflight/watch.ts';
 import type { RehearsalCall } from '../rehearsal/context.ts';
 import type { WatchdogCall } from '../watchdog/service.ts';
 import { StandbyLog } from './standby-log.ts';
+import { ChangeReports } from './change-reports.ts';
 import { MemberCalls } from './calls.ts';
 import { type MissingFilePublisher, openMissingFilePublisher } from './missing-files.ts';
 import { openPowerReportPublisher } from './power-reports.ts';
@@ -52,10 +53,15 @@ type Driver = PreflightDriver & {
     readonly alerts: AlertCaller;
   };
   readonly nodeInput: (input: NodeInput) => void;
-  readonly rehearsal: { readonly serve: (call: RehearsalCall) => Promise<unknown> };
+  readonly rehearsal: {
+    readonly serve: (call: RehearsalCall) => Promise<unknown>;
+    readonly current: () => { readonly leader: string | null };
+  };
   readonly watchdogs: { readonly serve: (call: WatchdogCall) => Promise<unknown> };
   readonly now: () => Instant;
 };
+
+export type MemberChanges = Methods['change.status']['result'];
 
 type Request =
   | {
@@ -65,6 +71,7 @@ type Request =
   | { readonly method: 'rehearsal'; readonly params: RehearsalCall }
   | { readonly method: 'watchdog'; readonly params: WatchdogCall }
   | { readonly method: 'agent.units'; readonly params: object }
+  | { readonly method: 'change.status'; readonly params: object }
   | { readonly method: 'dc.wait'; readonly params: object }
   | { readonly method: 'clock.read'; readonly params: object }
   | {
@@ -84,6 +91,7 @@ type Responses = {
   readonly rehearsal: unknown;
   readonly watchdog: unknown;
   readonly 'agent.units': readonly UnitWarning[];
+  readonly 'change.status': MemberChanges;
   readonly 'dc.wait': Methods['cluster.waiting']['result']['wait'];
   readonly 'clock.read': number;
   readonly 'resource.log': Methods['resource.log']['result'];
@@ -117,6 +125,7 @@ export class NodeDiagnostics {
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
   readonly #missingFiles: MissingFilePublisher;
+  readonly #changes: ChangeReports;
   readonly units: UnitReports;
   readonly #calls: MemberCalls;
   readonly #standby = new StandbyLog();
@@ -131,6 +140,7 @@ export class NodeDiagnostics {
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#missingFiles = openMissingFilePublisher(driver);
+    this.#changes = new ChangeReports(driver);
     this.units = new UnitReports(driver);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
@@ -157,6 +167,7 @@ export class NodeDiagnostics {
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();
     this.#missingFiles.update(now);
+    this.#changes.update(now);
     this.units.update(now);
     this.preflight.update();
     this.unlisted.publish();
@@ -178,13 +189,14 @@ export class NodeDiagnostics {
 
   async #serve(request: Request): Promise<Result<unknown, RpcFault>> {
     const { node, runners, alerts } = this.#driver.parts;
-    const { config, store } = node.controller;
+    const { store } = node.controller;
     if (request.method === 'clock.read') return ok(wallClockNow());
     if (request.method === 'dc.wait') return ok(dcWaitAt(node.controller, this.#driver.now()));
     if (request.method === 'rehearsal')
       return ok(await this.#driver.rehearsal.serve(request.params));
     if (request.method === 'watchdog')
       return ok(await this.#driver.watchdogs.serve(request.params));
+    if (request.method === 'change.status') return ok(await this.#changeStatus());
     if (request.method === 'agent.units') return ok(await this.units.survey());
     if (request.method === 'resource.preflight') {
       await this.#missingFiles.refresh();
@@ -199,10 +211,21 @@ export class NodeDiagnostics {
       return ok({ parts: await runners.readLog(params, { secrets, privateNames }) });
     }
     if (request.method === 'alert.relay') return ok(await alerts.relayIncident(request.params));
-    const alert = store.configuration.alerts.find(({ id }) => id === request.params.alert);
+    return this.#testAlert(request.params);
+  }
+
+  async #changeStatus(): Promise<MemberChanges> {
+    const running = await this.#changes.refresh();
+    return { running, isRehearsing: this.#driver.rehearsal.current().leader !== null };
+  }
+
+  async #testAlert(params: Methods['alert.test']['params']): Promise<Result<unknown, RpcFault>> {
+    const { node, alerts } = this.#driver.parts;
+    const { config, store } = node.controller;
+    const alert = store.configuration.alerts.find(({ id }) => id === params.alert);
     if (alert === undefined)
-      return fail({ code: 'invalid', message: `there is no alert ${request.params.alert}` });
-    return ok({ results: await alerts.test(alert, request.params.node, config.self) });
+      return fail({ code: 'invalid', message: `there is no alert ${params.alert}` });
+    return ok({ results: await alerts.test(alert, params.node, config.self) });
   }
 
   #publishAlertFailures(now: Instant): void {

@@ -25,6 +25,7 @@ type ReportName =
   | 'agents'
   | 'units'
   | 'checks'
+  | 'changes'
   | 'networks'
   | 'preflight'
   | 'rehearsal'

@@ -13,6 +13,7 @@ import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { ReadinessInput } from '@holdfast/readiness';
 import type { ConfFile } from '../config/conf-file.ts';
 import { timeConflicts } from '../config/timeout-conflicts.ts';
+import { changeFindings } from '../members/change-reports.ts';
 import { memberDiskTroubles } from '../members/disk-reports.ts';
 import { missingFileRecords } from '../members/missing-files.ts';
 import {
@@ -84,7 +85,7 @@ export function readReadinessInput(sources: ReadinessSources): ReadinessReading 
       .map(({ name }) => ({ node: name, text: watchdogDrillObstacle(node, name) })),
     untestedPaths: untestedFencePaths(node),
     suspensions: clusterSuspensions(node, cib.dc),
-    reported: timeoutFindings(sources),
+    reported: [...timeoutFindings(sources), ...changeFindings(node)],
     detectMs: tokenMs + consensusMs,
   };
   const { nodes, tickets } = cib.status;

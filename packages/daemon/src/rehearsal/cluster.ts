@@ -14,6 +14,7 @@ import {
 import type { RingThread } from '@holdfast/ring-thread';
 import { type Cluster, readClusterStatus } from '@holdfast/status';
 import { outcome } from '../api/errors.ts';
+import { surveyChanges } from '../members/changes.ts';
 import type { NodeDiagnostics } from '../members/diagnostics.ts';
 import { examineMembers } from '../members/preflight.ts';
 import type { AlertCaller } from '../node/alert-caller.ts';
@@ -99,6 +100,7 @@ export function openRehearsalCluster(
       member === undefined
         ? driver.readiness.current()
         : callMember(driver, member, { kind: 'readiness' }),
+    runningChange: async () => (await surveyChanges(driver)).running,
     preflight: async () => {
       const { unanswered } = valueOf(await examineMembers(driver, {}));
       const { available } = readSituation(status());

@@ -32,6 +32,8 @@ export type RehearsalCluster = {
   readonly membership: () => string | undefined;
   /** Returns the verdict of a member, by default of this one. */
   readonly readiness: (node?: string) => Promise<FailoverReadiness>;
+  /** Describes the change to the hosts that is running, or resolves with null. */
+  readonly runningChange: () => Promise<string | null>;
   readonly preflight: () => Promise<void>;
   readonly fenceDelay: () => SafeFenceDelay | undefined;
   readonly setFenceDelay: (delay: SafeFenceDelay) => Promise<void>;

@@ -58,8 +58,7 @@ export async function planRehearsal(
   request: RehearsalRequest,
   record: RehearsalRecord,
 ): Promise<readonly RehearsalRound[]> {
-  if (record.needsCheck && request.checks.length === 0)
-    throw new Error('a --check has failed in an earlier rehearsal; specify it again');
+  await requireOpportunity(context, request, record);
   await settledReadiness(context);
   await context.preflight();
   const readiness = await settledReadiness(context);
@@ -110,6 +109,18 @@ export async function planRehearsal(
   }
   requireFailedCycles(rounds, record, (node) => cluster.nodeByName.has(node) && canCycle(node));
   return rounds;
+}
+
+/** A rehearsal that really starts has announced itself by now, so a change that begins later will see it. */
+async function requireOpportunity(
+  context: RehearsalCluster,
+  request: RehearsalRequest,
+  record: RehearsalRecord,
+): Promise<void> {
+  if (record.needsCheck && request.checks.length === 0)
+    throw new Error('a --check has failed in an earlier rehearsal; specify it again');
+  const change = await context.runningChange();
+  if (change !== null) throw new Error(`${change}; wait until it has finished`);
 }
 
 /** Throws unless the rounds repeat every failed power cycle that the fence devices still allow. */

@@ -56,6 +56,15 @@ const rehearsalRound = record({
 export type RehearsalRound = ValueOf<typeof rehearsalRound>;
 
 export const REHEARSAL_METHODS = {
+  /** Asks every member whether a change to the hosts or a rehearsal is in progress, since they exclude each other. Since 0.6.0. */
+  'change.status': {
+    params: record({}),
+    result: record({
+      /** Describes the running change and its process. */
+      running: orNull(text),
+      isRehearsing: flag,
+    }),
+  },
   /** Runs the preflight and client checks, and changes nothing. Fails with `unsafe` if the cluster is not ready. */
   'rehearsal.plan': { params: rehearsalRequest, result: record({ rounds: list(rehearsalRound) }) },
   /** Starts a rehearsal. `id` is null if a scheduled rehearsal was skipped. */

@@ -30,6 +30,7 @@ import type { RingThreadStatus } from '@holdfast/ring-thread';
 import type { RingProtocolStatus } from '@holdfast/totem';
 import { runningRingLayout } from '../../config/ring-layout.ts';
 import { memberCertificateWarnings } from '../../members/certificate-reports.ts';
+import { changeFindings } from '../../members/change-reports.ts';
 import { peersDiskWarnings } from '../../members/disk-reports.ts';
 import { powerMisreportWarnings } from '../../members/power-reports.ts';
 import { clusterSuspensions } from '../../members/suspensions.ts';
@@ -62,6 +63,7 @@ export function daemonFindings(sources: Sources): readonly Finding[] {
     ),
     ...findingsOf(clusterWarnings(sources), null),
     ...timeoutFindings(world.parts),
+    ...changeFindings(world.parts.node),
     ...findingsOf(localWarnings(sources), world.parts.confFile.configured.self.name),
   ];
 }

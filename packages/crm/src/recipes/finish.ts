@@ -6,7 +6,8 @@ import type { Outcome } from '../change/plan.ts';
 import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
 import type { RecipePlan } from '../workloads/common/plan.ts';
 import { waitUntilServed, waitUntilServing } from '../workloads/common/readiness.ts';
-import { runCrmCommands } from '../workloads/common/resources.ts';
+import { commitEdits, withoutOverride } from '../workloads/common/override.ts';
+import { metaEdit } from '../workloads/common/setting-updates.ts';
 import { waitUntilRedundant } from './redundancy.ts';
 
 export async function finishSetup(
@@ -15,9 +16,12 @@ export async function finishSetup(
 ): Promise<Outcome<string>> {
   const served = await waitUntilServed(shell, goal ?? { dependents: started });
   if (!served.ok || trialGroup === undefined) return served;
-  const tied = await runCrmCommands(shell, [
-    ['resource', 'meta', trialGroup, 'set', 'critical', 'true'],
-  ]);
+  const tied = await commitEdits(
+    shell,
+    trialGroup,
+    withoutOverride(trialGroup),
+    metaEdit(trialGroup, 'critical', 'true'),
+  );
   return tied.ok ? served : tied;
 }
 

@@ -1,20 +1,16 @@
 /** Runs a recipe whose setup exists: compares the given options, and completes a setup that takes two runs. */
-import { answerSetupUnattended } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { fail, ok } from '@holdfast/base';
 import { recipeChange } from '@holdfast/crm-status';
-import { printShellWarning, SHELL_EXIT_USAGE } from '../core/shell.ts';
-import { findInvalidAnswers, givenAnswers, onOneLine, readPasswordFile } from './answers.ts';
+import { printShellWarning } from '../core/shell.ts';
+import { givenAnswers } from './answers.ts';
 import type { RecipeCompletion, RecipePlan } from '../workloads/common/plan.ts';
 import type { Session } from './session.ts';
-import {
-  compareSetup,
-  type FinishedSetup,
-  type SetupDifference,
-} from '../workloads/common/setting.ts';
+import { compareSetup, type FinishedSetup } from '../workloads/common/setting.ts';
 import type { PlanOutcome, Outcome, ChangePlan } from '../change/plan.ts';
 import { changeStep } from './steps.ts';
 import { IDENTIFYING_OPTIONS, setupName } from './record.ts';
+import { findSetup, findDifferences, changeAdvice } from './differences.ts';
 
 /** Returns undefined if the options describe a new setup. */
 export async function repeatSetup(
@@ -65,48 +61,21 @@ export async function namesOtherSetup(
   return !differences.ok || differences.value.length < own.length;
 }
 
-async function findSetup(
-  { nodes, definition, input }: Session,
-  cib: XmlElement,
-): Promise<FinishedSetup | undefined> {
-  const names = nodes.map(({ name }) => name);
-  const given = givenAnswers(input);
-  const { answers } = answerSetupUnattended((known) => definition.questions(names, known), given);
-  return await definition.readSetup({ nodes, cib, answers, given });
-}
-
 async function compareOptions(session: Session, setup: FinishedSetup): Promise<Outcome> {
-  const { shell, definition, input, differs } = session;
-  const password = await readPasswordFile(shell, input.passwordFile);
-  if (!password.ok) return fail({ errors: password.fault, code: SHELL_EXIT_USAGE });
-  const given = { ...givenAnswers(input), ...password.value };
-  const invalid = findInvalidAnswers(session, given);
-  if (invalid.length > 0) return fail({ errors: invalid, code: SHELL_EXIT_USAGE });
-  const found = await compareSetup(setup, given);
+  const { definition, input } = session;
+  const found = await findDifferences(session, setup);
   if (!found.ok || found.value.length === 0) return found;
-  differs(
-    found.value.map(({ difference: { setting, current, requested } }) => ({
-      setting,
-      current: current === null ? null : onOneLine(current),
-      requested: requested === null ? null : onOneLine(requested),
-    })),
-  );
+  const canUpdate =
+    definition.isUnique !== true && found.value.every(({ update }) => update !== undefined);
   const hint =
-    definition.isUnique === true || 'name' in given ? '' : '; a second setup needs its own --name';
+    definition.isUnique === true || input.options['name'] !== undefined
+      ? ''
+      : '; a second setup needs its own --name';
   return fail([
     `${setup.name} is already set up with other settings, so nothing was changed${hint}`,
     ...changeAdvice(setup.name, found.value),
+    ...(canUpdate ? ['or add --update, which makes these changes'] : []),
   ]);
-}
-
-function changeAdvice(name: string, found: readonly SetupDifference[]): readonly string[] {
-  const again = `set it up again after crm setup remove ${name}, which stops it and reports how to reuse its data`;
-  return [...new Set(found.map(({ fix }) => fix))].map((fix) => {
-    const options = found
-      .filter((each) => each.fix === fix)
-      .map(({ difference }) => `--${difference.setting}`);
-    return `to change ${options.join(', ')} of ${name}, ${fix ?? again}`;
-  });
 }
 
 function completeSetup(session: Session, plan: RecipeCompletion, name: string): ChangePlan {

@@ -19,6 +19,7 @@ import { isResumable, PASSWORD_OPTION, type Recipe } from '../workloads/common/p
 import { readRingLinks } from '../workloads/common/replication/ring-links.ts';
 import { collectAnswers } from './answers.ts';
 import { rollbackChange, setupChange } from './apply.ts';
+import { updateSetup } from './change-settings.ts';
 import {
   findSharedWithUnfinished,
   findUnfinishedSetup,
@@ -34,7 +35,10 @@ export function runRecipe(
   definition: Recipe,
   input: RecipeInput,
 ): Promise<ShellExitCode> {
-  const { usageError } = input;
+  const usageError =
+    input.undo && input.update === true
+      ? '--undo and --update cannot be combined'
+      : input.usageError;
   const refuse: Connector | undefined =
     usageError === undefined
       ? undefined
@@ -51,7 +55,8 @@ async function dispatch(session: Session): Promise<PlanOutcome> {
   if (!current.ok) return daemonFailure(current.fault);
   const { cib } = current.value;
   if (progress === undefined || (await namesOtherSetup(session, cib, progress.plan))) {
-    if (!input.undo) return (await repeatSetup(session, cib)) ?? startSetup(session, {});
+    const repeat = input.update === true ? updateSetup : repeatSetup;
+    if (!input.undo) return (await repeat(session, cib)) ?? startSetup(session, {});
     const others = session.unfinished.flatMap(({ undoCommand }) => undoCommand ?? []);
     return fail([
       `there is no unfinished crm setup ${definition.name} to roll back${others.length > 0 ? ' with these options' : ''}`,

@@ -11,6 +11,7 @@ export type RecipeInput = Consent &
     readonly dryRun: boolean;
     readonly json: boolean;
     readonly undo: boolean;
+    readonly update?: boolean;
     /** The directory to which a rollback copies the disks of a guest. */
     readonly to?: string | undefined;
     /** A problem with the options that the parser cannot detect. */

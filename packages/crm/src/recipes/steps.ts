@@ -123,9 +123,9 @@ export async function undoStep(
 
 async function configure(
   shell: CrmShell,
-  { objects, waits }: Extract<RecipeStep, { kind: 'configure' }>,
+  { objects, waits, trialGroup }: Extract<RecipeStep, { kind: 'configure' }>,
 ): Promise<StepResult> {
-  const added = await addResources(shell, objects);
+  const added = await addResources(shell, objects, trialGroup);
   return added.ok && waits === true ? waitUntilStarted(shell, objects) : added;
 }
 

@@ -8,6 +8,7 @@ import {
   PROCEDURE,
   RECIPE_OPTIONS,
   REPLICATION_NETWORK_OPTION,
+  UPDATE_OPTION,
 } from './options.ts';
 import { removeCommand } from './remove.ts';
 import { deployCommand } from './deploy.ts';
@@ -47,6 +48,7 @@ const postgresCommand = defineShellCommand({
       help: 'name of the resource (default: db)',
     },
     ...RECIPE_OPTIONS,
+    UPDATE_OPTION,
   ],
   run: async (shell, input) => {
     const { runRecipe } = await import('../../recipes/run.ts');

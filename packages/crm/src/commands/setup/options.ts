@@ -44,5 +44,10 @@ export const RECIPE_OPTIONS = [
   { name: '--undo', help: 'roll back an interrupted or failed setup' },
 ] as const;
 
+export const UPDATE_OPTION = {
+  name: '--update',
+  help: "change an existing setup to match the given options, and give it this release's defaults",
+} as const;
+
 export const PROCEDURE =
   'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node. If the setup is finished, the command only compares the given options with it, and fails if they differ.';

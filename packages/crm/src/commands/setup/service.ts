@@ -7,6 +7,7 @@ import {
   PROCEDURE,
   RECIPE_OPTIONS,
   REPLICATION_NETWORK_OPTION,
+  UPDATE_OPTION,
 } from './options.ts';
 
 export const serviceCommand = defineShellCommand({
@@ -85,6 +86,7 @@ export const serviceCommand = defineShellCommand({
       help: 'name of the resource group and the DRBD resource (default: that of the mount point, or else of the first service or the project)',
     },
     ...RECIPE_OPTIONS,
+    UPDATE_OPTION,
   ],
   run: async (shell, input) => {
     const usageError = [...input.service, ...input.local].some((each) => each.includes('\n'))

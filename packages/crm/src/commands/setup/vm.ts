@@ -6,6 +6,7 @@ import {
   PROCEDURE,
   RECIPE_OPTIONS,
   REPLICATION_NETWORK_OPTION,
+  UPDATE_OPTION,
 } from './options.ts';
 
 export const vmCommand = defineShellCommand({
@@ -49,6 +50,7 @@ export const vmCommand = defineShellCommand({
       help: 'name of the resource and the DRBD resource (default: that of the guest)',
     },
     ...RECIPE_OPTIONS,
+    UPDATE_OPTION,
     EXPORT_OPTION,
   ],
   run: async (shell, input) => {

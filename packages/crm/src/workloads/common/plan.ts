@@ -142,6 +142,8 @@ export type RecipeStep =
       readonly objects: readonly (readonly string[])[];
       /** Whether the step ends only when the resources run, because later steps need them. */
       readonly waits?: boolean;
+      /** As in the plan. Up to 0.5.0, the group's definition had the setting, which did not expire. */
+      readonly trialGroup?: string;
     };
 
 /** The resources that must be running when the recipe finishes. */
@@ -171,7 +173,7 @@ export type RecipePlan = {
   readonly goal?: RecipeGoal;
   /** The primitives that must be running when a plan without a goal finishes. */
   readonly started?: readonly string[];
-  /** A group that has `critical=false` until the setup succeeds, so that a failed start moves no other resource. */
+  /** A group that has `critical=false` until the setup succeeds, or for an hour, so that a failed start moves no other resource. */
   readonly trialGroup?: string;
   /** The node that had the database before. A rollback restarts it there, so that node must have the newest data. */
   readonly originalNode?: string;

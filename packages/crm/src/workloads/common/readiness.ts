@@ -28,17 +28,33 @@ import { type CrmObject, primitiveIds } from './objects.ts';
 /** Longer than the start timeouts, so that a resource that does not start is reported with its own error. */
 export const STALL_MS = 6 * 60_000;
 
+type ServedLimits = {
+  /** The result of `failureKeys` for the failures that do not count. */
+  readonly knownFailures?: readonly string[];
+  readonly stallMs?: number;
+};
+
+export function failureKeys({ failures }: Cluster): readonly string[] {
+  return failures.map(failureKey);
+}
+
+function failureKey({ node, entry }: Cluster['failures'][number]): string {
+  return `${node.name} ${entry.operationKey} ${entry.callId}`;
+}
+
 /** Waits until clients can use the service. The other node's instance may need hours for its first start. */
 export function waitUntilServed(
   shell: CrmShell,
   { replicated, dependents, bootMs = 0 }: Partial<RecipeGoal> & Pick<RecipeGoal, 'dependents'>,
+  { knownFailures = [], stallMs = STALL_MS + bootMs }: ServedLimits = {},
 ): Promise<Result<string, string>> {
   const ids = [...(replicated === undefined ? [] : [replicated]), ...dependents];
-  return followProgress(shell, STALL_MS + bootMs, async (): Promise<Progress<string>> => {
+  return followProgress(shell, stallMs, async (): Promise<Progress<string>> => {
     const status = await readCrmStatus(shell);
     if (!status.ok) return { kind: 'failed', error: status.fault.message };
     const { found, cluster } = status.value;
-    const error = findFailure(found, ids);
+    const failures = found.failures.filter((each) => !knownFailures.includes(failureKey(each)));
+    const error = findFailure({ failures }, ids);
     if (error !== undefined) return { kind: 'failed', error };
     if (replicated !== undefined && nodeWithRole(found, replicated, 'Promoted') === undefined)
       return waiting(withWarning(status.value, ids, `waiting for ${replicated} to be promoted`));
@@ -167,7 +183,10 @@ function withWarning(
   return warning === undefined ? text : `${text}; ${warning.node}: ${warning.message}`;
 }
 
-export function findFailure({ failures }: Cluster, ids: readonly string[]): string | undefined {
+export function findFailure(
+  { failures }: Pick<Cluster, 'failures'>,
+  ids: readonly string[],
+): string | undefined {
   const failure = failures.find(
     ({ resource, entry }) => ids.includes(resource.xmlId) && !isDegraded(entry),
   );

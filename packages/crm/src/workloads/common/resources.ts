@@ -11,7 +11,8 @@ import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Cluster } from '@holdfast/status';
 import { fetchCib } from '../../core/cib/change.ts';
 import { closeShell, type CrmShell, openShell, SHELL_EXIT_OK } from '../../core/shell.ts';
-import { putObjectInDraft } from '../../core/draft/objects.ts';
+import { type CibEdit, commitEdits, expiringOverride, IN_PLACE } from './override.ts';
+import { changeDraft, putObjectInDraft } from '../../core/draft/objects.ts';
 import { commitDraft, withDraft } from '../../core/draft/draft.ts';
 import { readCrmStatus } from '../../core/status.ts';
 import { type CrmObject, objectId, primitiveIds, topResourceIds } from './objects.ts';
@@ -26,18 +27,21 @@ const STOP_STALL_MS = 10 * 60_000;
 export async function addResources(
   shell: CrmShell,
   objects: readonly CrmObject[],
+  trialGroup?: string,
 ): Promise<Result<unknown, string>> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
   const existing = existingIds(current.value.cib, objects);
-  if (existing.length === objects.length) return cleanUp(shell, objects);
+  const trial = trialGroup === undefined ? ok : await expiringOverride(shell, trialGroup, IN_PLACE);
+  if (existing.length === objects.length) return cleanUp(shell, objects, trial);
   const code = await withInnerShell(shell, (inner) =>
     withDraft(inner, async (draft) => {
       for (const object of objects.filter((each) => !existing.includes(objectId(each)))) {
         const added = await putObjectInDraft(inner, draft, object);
         if (added !== SHELL_EXIT_OK) return added;
       }
-      return commitDraft(inner, false);
+      const tried = await changeDraft(inner, trial);
+      return tried === SHELL_EXIT_OK ? commitDraft(inner, false) : tried;
     }),
   );
   return code === SHELL_EXIT_OK ? ok(undefined) : fail('the configuration was rejected');
@@ -143,12 +147,24 @@ export async function removeRecords(
   return runCrmCommands(shell, commands);
 }
 
-function cleanUp(shell: CrmShell, objects: readonly CrmObject[]): Promise<Result<unknown, string>> {
-  return runCrmCommands(shell, [
-    ...primitiveIds(objects).map((id) => ['resource', 'cleanup', id]),
-    // An interrupted rollback may have stopped the resources.
-    ...topResourceIds(objects).map((id) => ['resource', 'start', id]),
-  ]);
+/** An interrupted rollback may have stopped the resources. Starting a group ends its trial, so that comes second. */
+async function cleanUp(
+  shell: CrmShell,
+  objects: readonly CrmObject[],
+  trial: CibEdit,
+): Promise<Result<unknown, string>> {
+  const top = topResourceIds(objects);
+  const started = await runCrmCommands(
+    shell,
+    top.map((id) => ['resource', 'start', id]),
+  );
+  const tried = started.ok ? await commitEdits(shell, top.join(', '), trial) : started;
+  return tried.ok
+    ? runCrmCommands(
+        shell,
+        primitiveIds(objects).map((id) => ['resource', 'cleanup', id]),
+      )
+    : tried;
 }
 
 function existingIds(cib: XmlElement, objects: readonly CrmObject[]): readonly string[] {

@@ -7,7 +7,14 @@ import { fail, ok, ownValue, type Result, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import { findResourceElement, nvpairValue } from '@holdfast/crm-language';
+import type { NodePair } from '../../change/nodes.ts';
 import type { Difference } from '../../core/change-report.ts';
+import {
+  addressUpdate,
+  checkUpdate,
+  type PlannedUpdate,
+  replaceAddress,
+} from './setting-updates.ts';
 
 export type Mismatch = {
   readonly current: string | undefined;
@@ -15,6 +22,8 @@ export type Mismatch = {
   readonly requested?: string;
   /** How to change the setting, as in `run crm …`. Undefined if the setup has to be removed first. */
   readonly fix?: string | undefined;
+  /** Plans the change for `--update`, if that can make it. */
+  readonly update?: (() => PlannedUpdate | Promise<PlannedUpdate>) | undefined;
 };
 
 /** The value is undefined if the setup has the requested setting. */
@@ -32,7 +41,9 @@ export type FinishedSetup = {
   readonly unstored: readonly string[];
 };
 
-export type SetupDifference = { readonly difference: Difference; readonly fix: string | undefined };
+export type SetupDifference = Pick<Mismatch, 'fix' | 'update'> & {
+  readonly difference: Difference;
+};
 
 export const EQUAL: Comparison = ok(undefined);
 
@@ -47,8 +58,8 @@ export async function compareSetup(
     const compared = await (ownValue(all, setting) ?? valueSetting(undefined))(value);
     if (!compared.ok) return fail(`--${setting} cannot be compared: ${compared.fault}`);
     if (compared.value === undefined) continue;
-    const { current = null, requested = value, fix } = compared.value;
-    found.push({ difference: { setting, current, requested }, fix });
+    const { current = null, requested = value, fix, update } = compared.value;
+    found.push({ difference: { setting, current, requested }, fix, update });
   }
   return ok(found);
 }
@@ -56,32 +67,37 @@ export async function compareSetup(
 type ValueOptions = {
   readonly normalize?: (value: string) => string | number;
   readonly fix?: ((requested: string) => string) | undefined;
+  readonly update?: ((requested: string) => PlannedUpdate | Promise<PlannedUpdate>) | undefined;
 };
 
 export function valueSetting(
   current: string | undefined,
-  { normalize = String, fix }: ValueOptions = {},
+  { normalize = String, fix, update }: ValueOptions = {},
 ): Setting {
   return (requested) =>
     current !== undefined && normalize(current) === normalize(requested)
       ? EQUAL
-      : ok({ current, fix: fix?.(requested) });
+      : ok({ current, fix: fix?.(requested), update: update && (() => update(requested)) });
 }
 
-export function addressSetting(cib: XmlElement, name: string): Setting {
+/** Without `nodes`, `--update` cannot change the address. */
+export function addressSetting(cib: XmlElement, name: string, nodes?: NodePair): Setting {
   const id = `${name}-address`;
   const current = parameterOf(cib, id, 'ip');
   return valueSetting(current, {
     normalize: normalizeAddress,
     fix: current === undefined ? undefined : addressAdvice(cib, id, current),
+    update:
+      nodes && current !== undefined
+        ? (address) => addressUpdate({ nodes, cib }, id, [current, address])
+        : undefined,
   });
 }
 
 /** A check or another resource that names the address would fail if only the address resource changed. */
 function addressAdvice(cib: XmlElement, id: string, current: string): (value: string) => string {
-  const separator = isIPv6(current) ? /[^\w:]/ : /[^\w.]/;
-  const uses = [...everyElement(cib)].filter(({ attributes }) =>
-    (attributes['value'] ?? '').split(separator).includes(current),
+  const uses = [...everyElement(cib)].filter(
+    ({ attributes: { value = '' } }) => replaceAddress(value, current, '') !== value,
   );
   if (uses.length <= 1) return setAdvice('param', id, 'ip');
   return (value) =>
@@ -98,6 +114,7 @@ export function checkSetting(cib: XmlElement, id: string): Setting {
       check === 'none'
         ? `run crm resource meta ${id} delete service-check`
         : setAdvice('meta', id, 'service-check')(check),
+    update: (check) => ok(checkUpdate(id, check)),
   });
 }
 

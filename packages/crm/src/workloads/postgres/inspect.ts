@@ -7,6 +7,7 @@ import { findReplicationAddresses } from '../common/address.ts';
 import { onBothNodes } from '../../change/nodes.ts';
 import { PASSWORD_OPTION, type PlanningContext } from '../common/plan.ts';
 import { isOnNetwork, NETWORK_OPTION } from '../common/replication/network.ts';
+import { parameterEdit, type SettingUpdate } from '../common/setting-updates.ts';
 import {
   addressSetting,
   agentOf,
@@ -30,8 +31,11 @@ export function readPostgresSetup(context: PlanningContext): FinishedSetup | und
     name,
     settings: {
       ...databaseSettings(context, name),
-      address: addressSetting(cib, name),
-      synchronous: valueSetting(synchronousAnswer(cib, name), { fix: editAdvice(name) }),
+      address: addressSetting(cib, name, context.nodes),
+      synchronous: valueSetting(synchronousAnswer(cib, name), {
+        fix: editAdvice(name),
+        update: (answer) => ok(synchronousUpdate(name, answer)),
+      }),
     },
     unstored: ['data'],
   };
@@ -69,6 +73,23 @@ function synchronousAnswer(cib: XmlElement, id: string): string {
   const isSet = (name: string): boolean => parseBoolean(parameterOf(cib, id, name)) === true;
   if (!isSet('synchronous')) return 'no';
   return isSet('synchronous_strict') ? 'strict' : 'yes';
+}
+
+const SYNCHRONOUS_EFFECTS: Readonly<Record<string, string>> = {
+  no: 'a failover can then lose the latest commits',
+  yes: 'commits then wait for the standby, unless it is down',
+  strict: 'commits then wait for as long as the standby is down',
+};
+
+/** The agent reloads these parameters without a restart. */
+function synchronousUpdate(id: string, answer: string): SettingUpdate {
+  return {
+    text: `set --synchronous of ${id} to ${answer}; ${SYNCHRONOUS_EFFECTS[answer] ?? ''}`,
+    edits: [
+      parameterEdit(id, 'synchronous', String(answer !== 'no')),
+      parameterEdit(id, 'synchronous_strict', answer === 'strict' ? 'true' : null),
+    ],
+  };
 }
 
 function passwordSetting(

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { ok, wallClockNow } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
-import { cibSectionElements, findResourceElement } from '@holdfast/crm-language';
+import { cibSectionElements } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import { probeNode } from '../../change/nodes.ts';
 import type { PlanningContext, RepeatContext } from '../common/plan.ts';
@@ -10,7 +10,9 @@ import { idOf, listSetups, resourceIds, type Setup } from '../common/setups.ts';
 import { findCompanionResource } from './companion.ts';
 import { parseServiceProgram } from '../units/program.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
-import { repeatedAnswer } from '../common/application.ts';
+import { agentCheckUpdate, planProgramsUpdate, programOf } from '../units/update.ts';
+import type { PlannedUpdate } from '../common/setting-updates.ts';
+import { repeatedAnswer, type WorkloadContext } from '../common/application.ts';
 import { composeSettings } from '../compose/inspect.ts';
 import {
   addressSetting,
@@ -49,9 +51,9 @@ export function readServiceSetup(context: RepeatContext): FinishedSetup | undefi
       ...volumeSettings(context, name),
       ...(agentOf(cib, last) === 'compose'
         ? composeSettings(context, name)
-        : programSettings(context, ids)),
+        : programSettings({ ...context, name, directory: mount }, ids)),
       ...checkSettings(context, last),
-      address: addressSetting(cib, name),
+      address: addressSetting(cib, name, context.nodes),
       mount: valueSetting(mount, { normalize: normalizeMountPoint }),
       with: valueSetting(companion, { normalize: (id) => resolveCompanion(cib, id) }),
     },
@@ -96,13 +98,13 @@ function mountOf(cib: XmlElement, ids: readonly string[]): string | undefined {
   })[0];
 }
 
-function programSettings(context: PlanningContext, ids: readonly string[]): Settings {
+function programSettings(context: WorkloadContext, ids: readonly string[]): Settings {
   const { cib } = context;
   const commands = ids.filter((id) => agentOf(cib, id) === 'service');
   const users = new Set(commands.map((id) => parameterOf(cib, id, 'user') ?? 'root'));
   return {
     service: programsSetting(
-      context,
+      { ...context, answers: { ...context.answers, user: [...users][0] ?? 'root' } },
       ids.filter((id) => programOf(cib, id) !== undefined),
     ),
     user:
@@ -112,26 +114,22 @@ function programSettings(context: PlanningContext, ids: readonly string[]): Sett
   };
 }
 
-function programOf(cib: XmlElement, id: string): string | undefined {
-  const attributes = findResourceElement(cib, id)?.attributes;
-  return attributes?.['class'] === 'systemd'
-    ? attributes['type']?.replace(/(\.service)?$/, '.service')
-    : parameterOf(cib, id, 'command');
-}
-
-function programsSetting({ cib, nodes }: PlanningContext, ids: readonly string[]): Setting {
+function programsSetting(context: WorkloadContext, ids: readonly string[]): Setting {
+  const { cib, nodes, answers } = context;
   const programs = ids.flatMap((id) => programOf(cib, id) ?? []);
   const current = programs.join('\n');
   return async (requested) => {
     const wanted = repeatedAnswer(requested);
-    if (wanted.length !== programs.length) return ok({ current });
+    const update = (): Promise<PlannedUpdate> =>
+      planProgramsUpdate({ ...context, answers: { ...answers, service: requested } }, ids);
+    if (wanted.length !== programs.length) return ok({ current, update });
     for (const [index, program] of programs.entries()) {
       if (program === wanted[index]) continue;
       if (parseServiceProgram(program, '').kind === 'command')
-        return ok({ current, fix: editAdvice(...ids)() });
+        return ok({ current, fix: editAdvice(...ids)(), update });
       const aliases = await probeNode(nodes[0], LIST_ALIASES, [program]);
       if (!aliases.ok) return aliases;
-      if (!aliases.value.all('name').includes(wanted[index] ?? '')) return ok({ current });
+      if (!aliases.value.all('name').includes(wanted[index] ?? '')) return ok({ current, update });
     }
     return EQUAL;
   };
@@ -141,9 +139,10 @@ function programsSetting({ cib, nodes }: PlanningContext, ids: readonly string[]
 function checkSettings({ cib, answers }: PlanningContext, id: string): Settings {
   const stored = (prefix: string): readonly string[] =>
     ['tcp', 'url', 'command'].flatMap((kind) => parameterOf(cib, id, `${prefix}_${kind}`) ?? []);
-  const oneOf = (values: readonly (string | undefined)[], option: string): Setting =>
+  const oneOf = (values: readonly (string | undefined)[], option: 'check' | 'ready'): Setting =>
     valueSetting(values.find((each) => each === answers[option]) ?? values[0] ?? 'none', {
       fix: editAdvice(id),
+      update: (check) => agentCheckUpdate(cib, id, option, check),
     });
   const monitors = stored('monitor');
   return {

@@ -45,13 +45,17 @@ function combine(
     ...workload.primitives,
   ];
   const ids = members.map(objectId);
-  const group = ['group', name, ...ids, ...(isOnTrial ? ['meta', 'critical=false'] : [])];
+  const group = ['group', name, ...ids];
   return {
     answers,
     steps: [
       ...workload.prepare,
       ...storage.steps,
-      { kind: 'configure', objects: [...storage.primitives, ...members, group, ...storage.ties] },
+      {
+        kind: 'configure',
+        objects: [...storage.primitives, ...members, group, ...storage.ties],
+        ...(isOnTrial && { trialGroup: name }),
+      },
     ],
     losses: storage.losses,
     ...(storage.notes && { notes: storage.notes }),

@@ -44,6 +44,13 @@ const ROOT = '0:0';
 const RESERVED_SUFFIX = /^(service(-\d+)?|address|filesystem|volumes?|(with|after)-.*)$/;
 
 export async function planProgramWorkload(context: WorkloadContext): Planned<Workload> {
+  const programs = await inspectPrograms(context);
+  return programs.ok ? programWorkload(context, programs.value) : programs;
+}
+
+export async function inspectPrograms(
+  context: WorkloadContext,
+): Planned<readonly InspectedProgram[]> {
   const { service, user = 'root' } = context.answers;
   const programs: InspectedProgram[] = [];
   for (const each of repeatedAnswer(service)) {
@@ -51,7 +58,16 @@ export async function planProgramWorkload(context: WorkloadContext): Planned<Wor
     if (!inspected.ok) return fail([inspected.fault]);
     programs.push(inspected.value);
   }
-  return programWorkload(context, programs);
+  return ok(programs);
+}
+
+/** Returns the steps that hand the units over to the cluster, the last one first. */
+export function releaseSteps(programs: readonly InspectedProgram[]): Workload['release'] {
+  return programs
+    .toReversed()
+    .flatMap(({ program, facts }) =>
+      program.kind === 'unit' ? facts.flatMap((each) => releaseUnitSteps(program.unit, each)) : [],
+    );
 }
 
 export function programWorkload(
@@ -79,13 +95,7 @@ export function programWorkload(
     ),
     owner: states.find(({ owner }) => owner !== ROOT && owner !== '')?.owner ?? ROOT,
     activeOn: [...new Set(states.filter(({ isActive }) => isActive).map(({ node }) => node))],
-    release: programs
-      .toReversed()
-      .flatMap(({ program, facts }) =>
-        program.kind === 'unit'
-          ? facts.flatMap((each) => releaseUnitSteps(program.unit, each))
-          : [],
-      ),
+    release: releaseSteps(programs),
     ...{
       prepare: [],
       copies: {},

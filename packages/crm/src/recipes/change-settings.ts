@@ -1,0 +1,135 @@
+/**
+ * Implements `--update` of the recipes. The settings that differ are changed in one commit, which is taken back if the
+ * service is not served afterward.
+ */
+import { fail, ok, type Result } from '@holdfast/base';
+import type { SetupAnswers } from '@holdfast/bootstrap';
+import { formatXml, type XmlElement } from '@holdfast/cib';
+import {
+  type ChangeIdentity,
+  isSameChange,
+  recipeChange,
+  recipeUpdates,
+} from '@holdfast/crm-status';
+import { checkCluster } from '../change/cluster-checks.ts';
+import { daemonFailure, type PlanOutcome } from '../change/plan.ts';
+import { fetchCib } from '../core/cib/change.ts';
+import type { CrmShell } from '../core/shell.ts';
+import { readCrmStatus } from '../core/status.ts';
+import { combinedEdit } from '../workloads/common/override.ts';
+import { crmCommandsStep } from '../workloads/common/resources.ts';
+import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
+import type { FinishedSetup, SetupDifference } from '../workloads/common/setting.ts';
+import { listSetups } from '../workloads/common/setups.ts';
+import { givenAnswers } from './answers.ts';
+import { changeAdvice, findDifferences, findSetup } from './differences.ts';
+import type { Session } from './session.ts';
+import { planTrial } from './settings-trial.ts';
+
+/** A new list of programs decides which resource has the check, and a new check may already have the new address. */
+const ORDER = ['service', 'check', 'ready'];
+
+/** Returns undefined if the options describe a new setup. */
+export async function updateSetup(
+  given: Session,
+  cib: XmlElement,
+): Promise<PlanOutcome | undefined> {
+  const setup = await findSetup(given, cib);
+  if (setup === undefined) return undefined;
+  const change = updateChange(given.definition.name, setup.name);
+  const earlier = given.unfinished.find((each) => isSameChange(each, change))?.data as
+    | SetupAnswers
+    | undefined;
+  const options = { ...earlier, ...givenAnswers(given.input) };
+  const session = { ...given, input: { ...given.input, options } };
+  const differences = await findDifferences(session, (await findSetup(session, cib)) ?? setup);
+  if (!differences.ok) return differences;
+  const updates = await planUpdates(setup, differences.value);
+  if (!updates.ok) return updates;
+  return planChange(session, { change, cib, isResumed: earlier !== undefined }, updates.value);
+}
+
+async function planChange(
+  session: Session,
+  {
+    change,
+    cib,
+    isResumed,
+  }: { readonly change: ChangeIdentity; readonly cib: XmlElement; readonly isResumed: boolean },
+  updates: readonly SettingUpdate[],
+): Promise<PlanOutcome> {
+  const { shell, input } = session;
+  const name = change.subject;
+  const edited = combinedEdit(updates.flatMap(({ edits }) => edits))(cib);
+  if (!edited.ok) return edited;
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return daemonFailure(status.fault);
+  const { found } = status.value;
+  const defaults = recipeUpdates(found)
+    .filter(({ service }) => service === name)
+    .map(({ text, commands }) => crmCommandsStep(shell, text, commands));
+  const trial = planTrial({ session, name, cib, found, updates });
+  const steps = [...defaults, ...trial.steps].map((step) => ({ ...step, data: input.options }));
+  if (steps.length === 0 && !isResumed) {
+    shell.io.out(`${name} is up to date; nothing was changed.\n`);
+    return ok(undefined);
+  }
+  const { errors } = await checkCluster(shell);
+  if (errors.length > 0) return fail(errors);
+  return ok({
+    change,
+    steps,
+    summary: [
+      `Update ${name}:`,
+      ...defaults.map(({ title }) => title),
+      ...updates.map(({ text }) => text),
+    ],
+    warnings: updates.flatMap(({ warnings = [] }) => warnings),
+    recheck: () => findChangedSetup(shell, cib, name),
+    finish: trial.finish,
+  });
+}
+
+async function findChangedSetup(
+  shell: CrmShell,
+  planned: XmlElement,
+  name: string,
+): Promise<string | undefined> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return current.fault.message;
+  const textOf = (cib: XmlElement): string | undefined =>
+    listSetups(cib)
+      .find((each) => each.name === name)
+      ?.resources.map((each) => formatXml(each))
+      .join('');
+  return textOf(current.value.cib) === textOf(planned)
+    ? undefined
+    : `${name} has changed since the plan was made; run the command again`;
+}
+
+/** The options are in the record, because a check may contain a secret that the status must not show. */
+function updateChange(recipe: string, name: string): ChangeIdentity {
+  const { kind, subject, command } = recipeChange(recipe, name);
+  return { kind: `${kind} --update`, subject, command: `${command} --update` };
+}
+
+async function planUpdates(
+  { name }: FinishedSetup,
+  differences: readonly SetupDifference[],
+): Promise<Result<readonly SettingUpdate[], readonly string[]>> {
+  const fixed = differences.filter(({ update }) => update === undefined);
+  if (fixed.length > 0)
+    return fail([
+      `--update cannot change these settings of ${name}, so nothing was changed`,
+      ...changeAdvice(name, fixed),
+    ]);
+  const rank = ({ difference }: SetupDifference): number =>
+    [...ORDER, difference.setting].indexOf(difference.setting);
+  const updates: SettingUpdate[] = [];
+  for (const { update } of differences.toSorted((a, b) => rank(a) - rank(b))) {
+    const planned = await update?.();
+    if (planned?.ok === false) return planned;
+    if (planned !== undefined) updates.push(planned.value);
+  }
+  return ok(updates);
+}

@@ -1,0 +1,224 @@
+/** Commits the new settings of a setup, and restores the previous ones if its service is not served with them. */
+import { setTimeout } from 'node:timers/promises';
+import { fail, ok, type Result } from '@holdfast/base';
+import { childElements, sameXml, withChildren, type XmlElement } from '@holdfast/cib';
+import {
+  changeCibSection,
+  cibSectionElements,
+  everyResourceElement,
+  findResourceElement,
+} from '@holdfast/crm-language';
+import { type Cluster, everyResourcePart, resourceStatusTargetRole } from '@holdfast/status';
+import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
+import { fetchCib } from '../core/cib/change.ts';
+import type { CrmShell } from '../core/shell.ts';
+import { hostStep, type StepResult } from '../workloads/common/host-steps.ts';
+import {
+  type CibEdit,
+  combinedEdit,
+  commitEdits,
+  expiringOverride,
+  IN_PLACE,
+  withoutOverride,
+} from '../workloads/common/override.ts';
+import { failureKeys, nodeWithRole, waitUntilServed } from '../workloads/common/readiness.ts';
+import { runCrmCommands, stopAndWait } from '../workloads/common/resources.ts';
+import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
+import { idOf, listSetups, resourceIds } from '../workloads/common/setups.ts';
+import type { Session } from './session.ts';
+
+type Trial = {
+  readonly session: Session;
+  readonly name: string;
+  /** The configuration and the status before the change. */
+  readonly cib: XmlElement;
+  readonly found: Cluster;
+  readonly updates: readonly SettingUpdate[];
+};
+
+/** The daemons need this long to notice a new check, and to withdraw the result of the old one. */
+const SETTLE_MS = 3000;
+/** The time for a new check to pass if nothing is restarted. */
+const CHECK_MS = 30_000;
+/** If the command is interrupted, the programs start again after this time. */
+const STOP_MS = 10 * 60_000;
+const SECTIONS = ['resources', 'constraints'];
+
+export function planTrial(trial: Trial): Required<Pick<ChangePlan, 'steps' | 'finish'>> {
+  const { session, name, updates } = trial;
+  const { shell } = session;
+  const state: { revert?: CibEdit } = {};
+  const commit: ChangeStep = {
+    title: `change the settings of ${name}`,
+    details: updates.map(({ text }) => text),
+    impact: updates.flatMap(({ impact }) => impact ?? []).join(' ') || undefined,
+    run: async () => {
+      const done = await applyEdit(
+        shell,
+        name,
+        combinedEdit(updates.flatMap(({ edits }) => edits)),
+      );
+      if (done.ok) state.revert = done.value;
+      return done;
+    },
+  };
+  const handovers = updates
+    .flatMap(({ steps = [] }) => steps)
+    .map((step) => hostStep(session, step));
+  return {
+    steps: updates.length === 0 ? [] : [...handovers, commit],
+    finish: () => conclude(trial, state.revert),
+  };
+}
+
+/** Returns the edit that takes the commit back. */
+async function applyEdit(
+  shell: CrmShell,
+  name: string,
+  edit: CibEdit,
+): Promise<Result<CibEdit, string>> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const before = withoutOverrides(name)(current.value.cib);
+  const after = before.ok ? edit(before.value) : before;
+  if (!before.ok) return before;
+  if (!after.ok) return after;
+  const replaced = findReplacedProgram(before.value, after.value);
+  const stopped = replaced === undefined ? ok(undefined) : await stopMember(shell, replaced);
+  if (!stopped.ok) return stopped;
+  const isGroup = findResourceElement(after.value, name)?.name === 'group';
+  const inPlace = isGroup ? [await expiringOverride(shell, name, IN_PLACE)] : [];
+  const committed = await commitEdits(shell, name, withoutOverrides(name), edit, ...inPlace);
+  return committed.ok ? ok(inverseEdit(before.value, after.value)) : committed;
+}
+
+function withoutOverrides(name: string): CibEdit {
+  return (cib) => {
+    const setup = listSetups(cib).find((each) => each.name === name);
+    return combinedEdit((setup === undefined ? [] : resourceIds(setup)).map(withoutOverride))(cib);
+  };
+}
+
+/**
+ * Returns the first resource that loses its ID. If it were still running, the cluster would stop the program under its
+ * old ID after it had found it under the new one.
+ */
+export function findReplacedProgram(before: XmlElement, after: XmlElement): string | undefined {
+  return everyResourceElement(before)
+    .filter(
+      (each) =>
+        findResourceElement(after, idOf(each))?.attributes['type'] !== each.attributes['type'],
+    )
+    .map(idOf)[0];
+}
+
+/** The later members of its group stop first. */
+async function stopMember(shell: CrmShell, id: string): Promise<StepResult> {
+  const stop = await expiringOverride(
+    shell,
+    id,
+    { ...IN_PLACE, 'target-role': 'Stopped' },
+    STOP_MS,
+  );
+  const held = await commitEdits(shell, id, stop);
+  return held.ok ? stopAndWait(shell, [], [id]) : held;
+}
+
+/** Restores only the objects that the commit has changed, so that other changes in the meantime stay. */
+export function inverseEdit(before: XmlElement, after: XmlElement): CibEdit {
+  const restore = (cib: XmlElement, section: string): XmlElement => {
+    const changed = cibSectionElements(before, section).filter(
+      (old) => !cibSectionElements(after, section).some((each) => sameXml(each, old)),
+    );
+    return changeCibSection(cib, section, (element) =>
+      withChildren(
+        element,
+        element.children.map(
+          (child) =>
+            changed.find((old) => child.kind === 'element' && idOf(old) === idOf(child)) ?? child,
+        ),
+      ),
+    );
+  };
+  return (cib) => ok(SECTIONS.reduce(restore, cib));
+}
+
+async function conclude(trial: Trial, revert: CibEdit | undefined): Promise<Outcome<string>> {
+  const { session, name, found, cib } = trial;
+  const { shell } = session;
+  const served = await verify(trial);
+  if (!served.ok && revert !== undefined && isRunning(found, membersOf(cib, name)))
+    return takeBack(trial, revert, served.fault);
+  const released = await commitEdits(shell, name, withoutOverrides(name));
+  if (!released.ok) return released;
+  return served.ok
+    ? ok(`${name} is up to date.`)
+    : fail({
+        errors: [
+          served.fault,
+          `${name} has the new settings, but is not being served; see crm explain ${name}`,
+        ],
+        isSettled: true,
+      });
+}
+
+async function takeBack(trial: Trial, revert: CibEdit, error: string): Promise<Outcome<string>> {
+  const { session, name, updates } = trial;
+  const { shell } = session;
+  shell.io.out(`${name} does not work with the new settings. Restoring the previous ones …\n`);
+  const reverted = await applyEdit(shell, name, revert);
+  if (!reverted.ok) return fail([error, reverted.fault]);
+  for (const step of updates.flatMap(({ steps = [] }) => steps).toReversed()) {
+    const undone = await hostStep(session, { ...step, commands: step.undo }).run();
+    if (!undone.ok) return fail([error, undone.fault]);
+  }
+  const cleared = restarts(updates)
+    ? await runCrmCommands(shell, [['resource', 'cleanup', name]])
+    : reverted;
+  const served = cleared.ok ? await conclude(trial, undefined) : cleared;
+  const outcome = served.ok
+    ? `the previous settings of ${name} were restored`
+    : `${name} does not work with the previous settings either; see crm explain ${name}`;
+  return fail({ errors: [error, outcome], isSettled: true });
+}
+
+/** A program that is appended to a list has no impact, but must start. */
+function restarts(updates: readonly SettingUpdate[]): boolean {
+  return updates.some(({ impact, steps }) => impact !== undefined || steps !== undefined);
+}
+
+/** Returns the primitives that run on the active node only. */
+function membersOf(cib: XmlElement, name: string): readonly string[] {
+  const setup = listSetups(cib).find((each) => each.name === name);
+  return (setup?.resources ?? [])
+    .flatMap((each) => (each.name === 'group' ? childElements(each, 'primitive') : each))
+    .filter((each) => each.name === 'primitive')
+    .map(idOf);
+}
+
+function isRunning(found: Cluster, ids: readonly string[]): boolean {
+  return ids.every((id) => nodeWithRole(found, id, 'Started') !== undefined);
+}
+
+/** A service that an administrator has stopped is not tried. */
+async function verify({
+  session: { shell },
+  name,
+  found,
+  updates,
+}: Trial): Promise<Result<unknown, string>> {
+  await setTimeout(SETTLE_MS);
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const dependents = membersOf(current.value.cib, name);
+  const isDisabled = everyResourcePart(found.resources).some(
+    (each) =>
+      [name, ...dependents].includes(each.xmlId) && resourceStatusTargetRole(each) === 'Stopped',
+  );
+  if (isDisabled) return ok(undefined);
+  const limits = {
+    knownFailures: failureKeys(found),
+    ...(!restarts(updates) && { stallMs: CHECK_MS }),
+  };
+  return waitUntilServed(shell, { dependents }, limits);
+}

@@ -1,149 +1,81 @@
-/**
- * Implements `crm setup node`. The steps are derived from the configuration and from both hosts, so an interrupted run
- * needs no record and can simply be repeated.
- */
-import { fail, formatAgentName, ok, type Result, sameNodeName } from '@holdfast/base';
-import type { Cluster } from '@holdfast/status';
-import { fetchCib } from '../core/cib/change.ts';
+/** Implements `crm setup node`. */
+import { fail, ok, sameNodeName, shellLine } from '@holdfast/base';
+import { startingWith } from '../change/nodes.ts';
 import {
-  type CrmShell,
-  reportShellError,
-  SHELL_EXIT_OK,
-  SHELL_EXIT_UNSAFE,
-  type ShellExitCode,
-} from '../core/shell.ts';
-import { findSingleResources } from '../host/cluster-units.ts';
-import { PACEMAKER_SECRETS } from '../host/secret-files.ts';
-import { readCrmStatus } from '../core/status.ts';
-import { confirmPlan, type Consent } from '../change/confirm.ts';
-import { type NodePair, startingWith, withRecipeNodes } from '../change/nodes.ts';
-import { backupStamp, type RecipeStep } from '../workloads/common/plan.ts';
+  asChangeFailure,
+  type ChangeContext,
+  type Outcome,
+  type PlanOutcome,
+} from '../change/plan.ts';
+import { type ChangeOptions, runChange } from '../change/run.ts';
+import type { CrmShell, ShellExitCode } from '../core/shell.ts';
 import { nodeWithRole } from '../workloads/common/readiness.ts';
 import { runCrmCommands } from '../workloads/common/resources.ts';
-import { printPlan } from './session.ts';
-import {
-  reportDryRun,
-  reportObstacles,
-  type SetupReport,
-  withSetupReport,
-} from '../change/report.ts';
-import { COMPOSE_AGENT } from '../workloads/compose/host.ts';
-import { inspectProgram } from '../workloads/units/program.ts';
-import { runSteps } from './steps.ts';
-import { releaseUnitSteps } from '../workloads/common/units.ts';
-import { VM_AGENT } from '../workloads/guest/definition.ts';
-import {
-  type ConfiguredPrimitive,
-  copyDifferingFiles,
-  type Preparation,
-  type Replacement,
-  listPrimitives,
-} from '../workloads/common/preparation.ts';
-import { prepareCompose } from '../workloads/compose/prepare.ts';
-import { prepareGuest } from '../workloads/guest/prepare.ts';
-import { prepareKubernetes } from '../workloads/kubernetes/prepare.ts';
-import { preparePostgres } from '../workloads/postgres/prepare.ts';
-import { prepareVolume } from '../workloads/volume/prepare.ts';
+import { planHost, readSite, type Site } from './hosts.ts';
+import { changeStep } from './steps.ts';
+import { workloadOf } from './workloads.ts';
 
-type NodeInput = Consent & {
-  readonly node: string;
-  readonly disk: readonly string[];
-  readonly dryRun: boolean;
-  readonly json: boolean;
-};
+type NodeInput = ChangeOptions & { readonly node: string; readonly disk: readonly string[] };
 
-const PREPARATIONS: Readonly<Record<string, typeof preparePostgres>> = {
-  'ocf:holdfast:postgres': preparePostgres,
-  'ocf:holdfast:volume': prepareVolume,
-};
-
-const WORKLOAD_PREPARATIONS: typeof PREPARATIONS = {
-  [COMPOSE_AGENT]: prepareCompose,
-  [VM_AGENT]: prepareGuest,
-};
-
-export function prepareNode(outer: CrmShell, input: NodeInput): Promise<ShellExitCode> {
-  return withSetupReport(outer, input, (shell, report) => planAndApply(shell, input, report));
+export function prepareNode(shell: CrmShell, input: NodeInput): Promise<ShellExitCode> {
+  return runChange(shell, input, (context) => planNode(context, input));
 }
 
-function planAndApply(
-  shell: CrmShell,
-  input: NodeInput,
-  report: SetupReport,
-): Promise<ShellExitCode> {
-  return withRecipeNodes(shell, async (pair) => {
-    const replacement = await readReplacement(shell, pair, input);
-    if (!replacement.ok) return reportShellError(shell, replacement.fault);
-    const { nodes } = replacement.value;
-    shell.io.out(`Checking ${nodes[1].name} against ${nodes[0].name} …\n`);
-    const plan = await planNode(replacement.value);
-    if (!plan.ok) return reportObstacles(shell, plan.fault);
-    const { steps, losses } = plan.value;
-    printPlan(shell, plan.value, []);
-    if (input.dryRun) return reportDryRun(shell, steps.length > 0 ? report : undefined);
-    const confirmed = await confirmPlan(shell, losses, {
-      ...input,
-      yes: input.yes || steps.length === 0,
-    });
-    if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
+async function planNode(context: ChangeContext, input: NodeInput): Promise<PlanOutcome> {
+  const { shell } = context;
+  const site = await readReplacement(context, input);
+  if (!site.ok) return site;
+  const [survivor, { name }] = site.value.nodes;
+  shell.io.out(`Checking ${name} against ${survivor.name} …\n`);
+  const plan = await planHost(site.value);
+  if (!plan.ok) return plan;
+  const { steps, losses, warnings } = plan.value;
+  const disks = input.disk.flatMap((each) => ['--disk', each]);
+  const command = shellLine('crm', 'setup', 'node', name, ...disks);
+  return ok({
+    ...{ change: { kind: 'setup node', subject: name, command }, isRepair: true, losses, warnings },
+    steps: steps.map((step) => changeStep(context, step)),
     // The node may have left standby while the user read the plan.
-    const current = await readReplacement(shell, pair, input);
-    if (current.ok && steps.length > 0) report.changed();
-    const done = current.ok ? await applySteps(shell, current.value, steps) : current;
-    if (!done.ok)
-      return reportShellError(
-        shell,
-        `${done.fault}; correct the problem and run the command again`,
-      );
-    shell.io.out(
-      `${nodes[1].name} is prepared. To copy the data to it, run crm node online ${nodes[1].name}\n`,
-    );
-    return SHELL_EXIT_OK;
+    recheck: async () => {
+      const current = await readReplacement(context, input);
+      return current.ok ? undefined : asChangeFailure(current.fault).errors.join('; ');
+    },
+    finish: async () => {
+      // A probe that found something missing keeps the resource off the node.
+      const probes = site.value.primitives.map(({ id }) => ['resource', 'refresh', id, name]);
+      const done = await runCrmCommands(shell, probes);
+      return done.ok
+        ? ok(`${name} is prepared. To copy the data to it, run crm node online ${name}`)
+        : done;
+    },
   });
 }
 
 async function readReplacement(
-  shell: CrmShell,
-  pair: NodePair,
+  { shell, nodes }: ChangeContext,
   input: NodeInput,
-): Promise<Result<Replacement, string>> {
-  const named = pair.find(({ name }) => sameNodeName(name, input.node));
+): Promise<Outcome<Site>> {
+  const named = nodes.find(({ name }) => sameNodeName(name, input.node));
   if (named === undefined)
     return fail(
-      `unknown node ${input.node}; known nodes: ${pair.map(({ name }) => name).join(', ')}`,
+      `unknown node ${input.node}; known nodes: ${nodes.map(({ name }) => name).join(', ')}`,
     );
-  const [node, survivor] = startingWith(pair, named.name);
-  const status = await readCrmStatus(shell);
-  if (!status.ok) return fail(status.fault.message);
-  const primitives = listPrimitives(status.value.found, node.name);
-  const obstacle = findObstacle(status.value.found, [survivor, node], primitives);
-  if (obstacle !== undefined) return fail(obstacle);
-  const disks = parseDisks(
-    input.disk,
-    primitives.flatMap(({ parameters }) => parameters['drbd_resource'] ?? []),
-  );
-  if (!disks.ok) return disks;
-  const current = await fetchCib(shell);
-  if (!current.ok) return fail(current.fault.message);
-  return ok({
-    nodes: [survivor, node],
-    cib: current.value.cib,
-    primitives,
-    disks: disks.value,
-    stamp: backupStamp(),
-  });
+  const [node, survivor] = startingWith(nodes, named.name);
+  const site = await readSite({ shell, nodes: [survivor, node] }, 'replace', input.disk);
+  const obstacle = site.ok ? findObstacle(site.value) : undefined;
+  return obstacle === undefined ? site : fail(obstacle);
 }
 
 /** Only a promoted instance on the other node proves that the user has not named the node with the data. */
-function findObstacle(
-  cluster: Cluster,
-  [survivor, { name }]: NodePair,
-  primitives: readonly ConfiguredPrimitive[],
-): string | undefined {
+function findObstacle({
+  cluster,
+  nodes: [survivor, { name }],
+  primitives,
+}: Site): string | undefined {
   const unproven = primitives.find(
-    ({ id, agent }) =>
-      formatAgentName(agent) in PREPARATIONS &&
-      nodeWithRole(cluster, id, 'Promoted')?.name !== survivor.name,
+    (each) =>
+      workloadOf(each)?.inspect !== undefined &&
+      nodeWithRole(cluster, each.id, 'Promoted')?.name !== survivor.name,
   );
   if (unproven !== undefined)
     return `${unproven.id} is not promoted on ${survivor.name}, so that node cannot be the source for ${name}; check that ${name} is the new node, and see crm explain ${unproven.id}`;
@@ -151,79 +83,4 @@ function findObstacle(
   return node?.isStandby === true && node.running.length === 0
     ? undefined
     : `${name} must be in standby and run no resources; run crm --wait node standby ${name}`;
-}
-
-export function parseDisks(
-  values: readonly string[],
-  volumes: readonly string[],
-): Result<ReadonlyMap<string, string>, string> {
-  const disks = new Map<string, string>();
-  for (const value of values) {
-    const [, volume = volumes.length === 1 ? volumes[0] : undefined, path] =
-      /^(?:([^/=]+)=)?(\/[\w/.:@+-]+)$/.exec(value) ?? [];
-    if (volume === undefined || path === undefined || !volumes.includes(volume))
-      return fail(
-        `--disk ${value}: expected VOLUME=/dev/…; the volumes are: ${volumes.join(', ') || 'none'}`,
-      );
-    if ([...disks.values()].includes(path))
-      return fail(`--disk ${value}: each volume needs its own disk`);
-    disks.set(volume, path);
-  }
-  return ok(disks);
-}
-
-async function planNode(replacement: Replacement): Promise<Preparation> {
-  const parts = [
-    await copyDifferingFiles(replacement.nodes, `/${PACEMAKER_SECRETS}`),
-    await prepareKubernetes(replacement),
-    await prepareUnits(replacement),
-  ];
-  for (const primitive of replacement.primitives) {
-    const agent = formatAgentName(primitive.agent);
-    const prepare = WORKLOAD_PREPARATIONS[agent] ?? PREPARATIONS[agent];
-    if (prepare !== undefined) parts.push(await prepare(replacement, primitive));
-  }
-  const errors = parts.flatMap((part) => (part.ok ? [] : part.fault));
-  if (errors.length > 0) return fail([...new Set(errors)]);
-  const plans = parts.flatMap((part) => (part.ok ? [part.value] : []));
-  return ok({
-    steps: plans.flatMap(({ steps }) => steps),
-    losses: plans.flatMap(({ losses }) => losses),
-    warnings: plans.flatMap(({ warnings }) => warnings),
-  });
-}
-
-/** A package may have been installed after the node joined. */
-async function prepareUnits({
-  nodes: [, node],
-  cib,
-  primitives,
-}: Replacement): Promise<Preparation> {
-  const { ids } = findSingleResources(cib);
-  const steps: RecipeStep[] = [];
-  const warnings: string[] = [];
-  for (const { id, agent } of primitives.filter(
-    (each) => ids.includes(each.id) && each.agent.class === 'systemd',
-  )) {
-    const facts = await inspectProgram(node, { kind: 'unit', unit: agent.type });
-    if (!facts.ok) return fail([facts.fault]);
-    if (!facts.value.isPresent)
-      warnings.push(`${node.name}: ${id} needs the unit ${agent.type}; install it`);
-    steps.push(...releaseUnitSteps(agent.type, facts.value));
-  }
-  return ok({ steps, losses: [], warnings });
-}
-
-async function applySteps(
-  shell: CrmShell,
-  { nodes, primitives }: Replacement,
-  steps: readonly RecipeStep[],
-): Promise<Result<unknown, string>> {
-  const done = await runSteps(shell, nodes, steps);
-  if (!done.ok) return done;
-  // A probe that found something missing keeps the resource off the node.
-  return runCrmCommands(
-    shell,
-    primitives.map(({ id }) => ['resource', 'refresh', id, nodes[1].name]),
-  );
 }

@@ -1,39 +1,21 @@
 /** Derives the removal of a setup from the configuration and the hosts. */
-import { fail, formatAgentName, ok, ownValue, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import { type Cluster, everyResourcePart } from '@holdfast/status';
 import { unfinishedChangeAdvice } from '@holdfast/crm-status';
 import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
 import { readCrmStatus } from '../core/status.ts';
-import { KUBERNETES_AGENT, KUBERNETES_DIRECTORY } from '../workloads/kubernetes/files.ts';
 import type { NodePair } from '../change/nodes.ts';
 import { listPrimitives, type ConfiguredPrimitive } from '../workloads/common/preparation.ts';
-import { composeRemoval } from '../workloads/compose/remove.ts';
-import { VM_AGENT } from '../workloads/guest/definition.ts';
-import { guestRemoval } from '../workloads/guest/remove.ts';
-import type { PlannedPart, RemovalContext, RemovalPart } from '../workloads/common/removal.ts';
-import { postgresRemoval } from '../workloads/postgres/remove.ts';
+import type { RemovalContext, RemovalPart } from '../workloads/common/removal.ts';
 import { findRemovableSetup, resourceIds, type Setup } from '../workloads/common/setups.ts';
-import { volumeRemoval } from '../workloads/volume/remove.ts';
 import { readChangeRecords } from '../change/records.ts';
 import { progressOf } from './record.ts';
+import { workloadOf } from './workloads.ts';
 
 export type Removal = Setup & {
   readonly primitives: readonly ConfiguredPrimitive[];
   readonly parts: readonly RemovalPart[];
-};
-
-type PlanPart = (
-  context: RemovalContext,
-  primitive: ConfiguredPrimitive,
-) => PlannedPart | Promise<PlannedPart>;
-
-const PARTS: Readonly<Record<string, PlanPart>> = {
-  'ocf:holdfast:compose': ({ nodes }, primitive) => composeRemoval(nodes, primitive),
-  'ocf:holdfast:volume': volumeRemoval,
-  'ocf:holdfast:postgres': postgresRemoval,
-  [VM_AGENT]: guestRemoval,
-  [KUBERNETES_AGENT]: kubernetesRemoval,
 };
 
 export async function planRemoval(
@@ -56,11 +38,8 @@ export async function planRemoval(
   const primitives = listPrimitives(cluster, nodes[0].name).filter(({ id }) => ids.includes(id));
   const parts: RemovalPart[] = [];
   for (const primitive of primitives) {
-    const plan = ownValue(PARTS, formatAgentName(primitive.agent)) ?? otherRemoval;
-    const part = await plan(
-      { shell, nodes, cib: current.value.cib, cluster, primitives, stamp, to },
-      primitive,
-    );
+    const context = { shell, nodes, cib: current.value.cib, cluster, primitives, stamp, to };
+    const part = (await workloadOf(primitive)?.remove(context, primitive)) ?? ok({});
     if (!part.ok) return part;
     parts.push(part.value);
   }
@@ -100,28 +79,4 @@ function findStopObstacle(
   if (unmanaged === undefined) return undefined;
   const { xmlId: id, isMaintenance } = unmanaged;
   return `${id} is not managed, so the cluster cannot stop it; run crm resource ${isMaintenance ? `maintenance ${id} off` : `manage ${id}`} first`;
-}
-
-function kubernetesRemoval({ primitives }: RemovalContext): PlannedPart {
-  const has = (type: string): boolean => primitives.some(({ agent }) => agent.type === type);
-  return ok({
-    warnings: [
-      ...(has('volume') || has('postgres')
-        ? ['the Kubernetes API will stop, because its datastore is stopped']
-        : []),
-      ...(has('address') ? ['clients and kubelets will lose the floating address of the API'] : []),
-      'Kubernetes will no longer be notified of fenced nodes',
-    ],
-    summary: [
-      `Kubernetes was not reset. The service account kube-system/holdfast and the keys in ${KUBERNETES_DIRECTORY} remain.`,
-    ],
-  });
-}
-
-function otherRemoval(_: RemovalContext, { agent }: ConfiguredPrimitive): PlannedPart {
-  return ok(
-    agent.class === 'systemd'
-      ? { summary: [`The unit ${agent.type} is stopped, and was not enabled again.`] }
-      : {},
-  );
 }

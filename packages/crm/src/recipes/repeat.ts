@@ -1,13 +1,14 @@
-/** Runs a recipe whose setup exists: compares the given options, and completes a setup that takes two runs. */
+/** Runs a recipe whose setup exists: compares the given options, completes a setup that takes two runs, and repairs the hosts. */
 import type { XmlElement } from '@holdfast/cib';
 import { fail, ok } from '@holdfast/base';
-import { recipeChange } from '@holdfast/crm-status';
+import { type ChangeIdentity, isSameChange, recipeChange } from '@holdfast/crm-status';
 import { printShellWarning } from '../core/shell.ts';
 import { givenAnswers } from './answers.ts';
 import type { RecipeCompletion, RecipePlan } from '../workloads/common/plan.ts';
 import type { Session } from './session.ts';
 import { compareSetup, type FinishedSetup } from '../workloads/common/setting.ts';
 import type { PlanOutcome, Outcome, ChangePlan } from '../change/plan.ts';
+import { planHostRepair } from './hosts.ts';
 import { changeStep } from './steps.ts';
 import { IDENTIFYING_OPTIONS, setupName } from './record.ts';
 import { findSetup, findDifferences, changeAdvice } from './differences.ts';
@@ -31,7 +32,26 @@ export async function repeatSetup(
       );
     for (const warning of planned.value.warnings) printShellWarning(shell, warning);
   }
-  return setup && reportFinished(session, setup);
+  return setup && repairSetup(session, setup);
+}
+
+async function repairSetup(session: Session, setup: FinishedSetup): Promise<PlanOutcome> {
+  const { name } = setup;
+  const repair = await planHostRepair(session, name);
+  if (!repair.ok) return repair;
+  const change = repeatedChange(session, name);
+  // An interrupted repair may have completed its last step.
+  const isRecorded = session.unfinished.some((each) => isSameChange(each, change));
+  if (repair.value.steps.length === 0 && !isRecorded) return reportFinished(session, setup);
+  const finish = (): Promise<Outcome<string>> =>
+    Promise.resolve(ok(`Both nodes are prepared for ${name} again.`));
+  return ok({ ...repair.value, change, isRepair: true, finish });
+}
+
+/** Such a change cannot be rolled back. */
+function repeatedChange({ definition }: Session, name: string): ChangeIdentity {
+  const { kind, subject, command } = recipeChange(definition.name, name);
+  return { kind, subject, command };
 }
 
 function reportFinished({ shell, input }: Session, setup: FinishedSetup): PlanOutcome {
@@ -79,9 +99,8 @@ async function compareOptions(session: Session, setup: FinishedSetup): Promise<O
 }
 
 function completeSetup(session: Session, plan: RecipeCompletion, name: string): ChangePlan {
-  const { command } = recipeChange(session.definition.name, name);
   return {
-    change: { kind: `setup ${session.definition.name}`, subject: name, command },
+    change: repeatedChange(session, name),
     steps: plan.steps.map((step) => changeStep(session, step)),
     warnings: plan.warnings,
     finish: () => Promise.resolve(ok(`\n${plan.summary.join('\n')}`)),

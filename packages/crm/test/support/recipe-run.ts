@@ -40,6 +40,8 @@ type Fixture = {
   /** Returns the records of the second node. */
   readonly records: () => readonly ChangeRecord[];
   readonly failing: Set<string>;
+  /** The output of the scripts that contain a text. */
+  readonly outputs: Map<string, string>;
   readonly setState: (state: ClusterState) => void;
   readonly run: (input?: Partial<RecipeInput>) => Promise<number>;
 };
@@ -53,6 +55,7 @@ export async function fixture(
   const commands: string[] = [];
   const files = new Map<string, string>();
   const failing = new Set<string>();
+  const outputs = new Map<string, string>();
   const connect: ShellIo['connect'] = (host) => {
     const node = NODES[Number(host.at(-1)) - 1] ?? '';
     return Promise.resolve(
@@ -63,9 +66,9 @@ export async function fixture(
           if (command.startsWith('rm -f')) files.delete(`${node}:${path}`);
           if (command.includes('do-')) commands.push(`${node}: ${command}`);
           if (failing.has(command)) return Promise.resolve(fail('the connection was lost'));
-          return Promise.resolve(
-            ok({ code: 0, stdout: Buffer.from('streaming hatwo\n'), stderr: '' }),
-          );
+          const [, output = 'streaming hatwo\n'] =
+            [...outputs].find(([text]) => script.includes(text)) ?? [];
+          return Promise.resolve(ok({ code: 0, stdout: Buffer.from(output), stderr: '' }));
         },
         readFile: (path) => {
           const text = files.get(`${node}:${path}`);
@@ -108,5 +111,5 @@ export async function fixture(
     runRecipe(shell.place.shell, recipe, { ...defaults, ...input });
   const records: Fixture['records'] = () =>
     parseChangeRecords(files.get(`hatwo:${CHANGE_RECORDS_PATH}`) ?? '')?.records ?? [];
-  return { shell, daemon, commands, files, records, failing, setState, run };
+  return { shell, daemon, commands, files, records, failing, outputs, setState, run };
 }

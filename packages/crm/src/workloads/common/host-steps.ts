@@ -58,7 +58,7 @@ export function hostStepEntry(step: HostStep): StepEntry {
     const details = hideDrbdSecrets(step.content).trimEnd().split('\n');
     return { title: `${step.node}: create ${step.path}`, details };
   }
-  const what = `${step.isPartial === true ? 'files in ' : ''}${step.path}`;
+  const what = `${step.isPartial === true || step.keepsExisting === true ? 'files in ' : ''}${step.path}`;
   return { title: `copy ${what} from ${step.node} to the other node`, details: step.files };
 }
 
@@ -123,7 +123,7 @@ export async function runCommands(
 async function copyDirectory(
   from: RecipeNode,
   to: RecipeNode,
-  { path, files, isPartial }: CopyStep,
+  { path, files, isPartial, keepsExisting }: CopyStep,
 ): Promise<StepResult> {
   const members =
     isPartial === true
@@ -135,8 +135,9 @@ async function copyDirectory(
   const archive = await runScript(from, pack, { args });
   if (!archive.ok) return archive;
   const input = Buffer.from(archive.value, 'base64');
-  return runScript(to, 'mkdir -p -- "$1" && tar -C "$1" -xpf - && sync -f -- "$1"', {
-    args,
-    input,
-  });
+  // A directory that is new gets the original's mode, which --skip-old-files would prevent.
+  const keep = keepsExisting === true ? '[ ! -d "$1" ] || option=--skip-old-files' : '';
+  const unpack = `option=; ${keep}
+mkdir -p -- "$1" && tar -C "$1" $option -xpf - && sync -f -- "$1"`;
+  return runScript(to, unpack, { args, input });
 }

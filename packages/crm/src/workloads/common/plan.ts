@@ -109,6 +109,8 @@ export type CopyStep = {
   readonly files: readonly string[];
   /** Whether only `files` are copied. */
   readonly isPartial?: boolean;
+  /** Whether the files that the other node already has stay as they are. */
+  readonly keepsExisting?: boolean;
 };
 
 /** The steps that belong to no particular workload. */

@@ -1,5 +1,5 @@
-/** The types and steps that the preparations of a replacement node share. */
-import { type AgentName, fail, ok, type Result } from '@holdfast/base';
+/** The types and steps that the workloads share when they prepare a host. */
+import { type AgentName, fail, formatAgentName, ok, type Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { type Cluster, everyResourcePart, instanceParameters } from '@holdfast/status';
 import { type NodePair, onBothNodes, runScript } from '../../change/nodes.ts';
@@ -11,43 +11,88 @@ export type ConfiguredPrimitive = {
   readonly parameters: Readonly<Record<string, string>>;
 };
 
-export type Replacement = {
-  /** The surviving node, and the new one. */
+/**
+ * - `repair`: the service may be running. Only missing files are written, and nothing is stopped, moved or erased.
+ * - `replace`: the node is in standby, and gets the files of the other one. Its storage is made ready for a copy.
+ * - `rebuild`: like `repair`, but the cluster runs nothing, so whatever a package has started is stopped.
+ */
+export type Purpose = 'repair' | 'replace' | 'rebuild';
+
+export type HostContext = {
+  readonly purpose: Purpose;
+  /** The node that serves as the model, and the one that is prepared. */
   readonly nodes: NodePair;
   readonly cib: XmlElement;
+  /** All primitives of the cluster. */
   readonly primitives: readonly ConfiguredPrimitive[];
-  /** The values of `--disk`, by DRBD resource. */
-  readonly disks: ReadonlyMap<string, string>;
+  /** Returns the value of `--disk` for a node and a DRBD resource. */
+  readonly diskOf: (node: string, volume: string) => string | undefined;
   readonly stamp: string;
 };
 
-export type Preparation = Result<
-  Pick<RecipePlan, 'steps' | 'losses' | 'warnings'>,
-  readonly string[]
->;
+export type HostPlan = Pick<RecipePlan, 'steps' | 'losses' | 'warnings'> & {
+  /** Commands of `crm` that follow the steps. */
+  readonly crmCommands?: readonly (readonly string[])[];
+  /** Tells the administrator where to restore the data after a rebuild. */
+  readonly advice?: readonly string[];
+  /** Set if the rebuild could not prepare the storage, which must therefore stay stopped. */
+  readonly isUnprepared?: boolean;
+};
 
-/** Returns the files in a directory of the surviving node that are missing or different on the new one. */
-export async function findDifferingFiles(
-  nodes: NodePair,
+export type Preparation = Result<HostPlan, readonly string[]>;
+
+export function preparationOf(
+  steps: HostPlan['steps'],
+  warnings: HostPlan['warnings'] = [],
+): Preparation {
+  return ok({ steps, losses: [], warnings });
+}
+
+/** Returns one plan, or the errors of all parts. */
+export function joinPreparations(parts: readonly Preparation[]): Preparation {
+  const errors = parts.flatMap((part) => (part.ok ? [] : part.fault));
+  if (errors.length > 0) return fail([...new Set(errors)]);
+  const plans = parts.flatMap((part) => (part.ok ? [part.value] : []));
+  return ok({
+    steps: plans.flatMap(({ steps }) => steps),
+    losses: plans.flatMap(({ losses }) => losses),
+    warnings: [...new Set(plans.flatMap(({ warnings }) => warnings))],
+    crmCommands: plans.flatMap(({ crmCommands = [] }) => crmCommands),
+    advice: plans.flatMap(({ advice = [] }) => advice),
+  });
+}
+
+export function isAgent(name: string): (agent: AgentName) => boolean {
+  return (agent) => formatAgentName(agent) === name;
+}
+
+/** Returns the files in a directory of the first node that the second one needs. Only a replacement loses its own. */
+export async function findNeededFiles(
+  { nodes, purpose }: Pick<HostContext, 'nodes' | 'purpose'>,
   directory: string,
 ): Promise<Result<readonly string[], string>> {
   const script = '[ ! -d "$1" ] || find "$1/" -type f -exec sha256sum {} +';
   const sums = await onBothNodes(nodes, (node) => runScript(node, script, { args: [directory] }));
   if (!sums.ok) return sums;
-  const [wanted = [], present = []] = sums.value.map((text) => text.split('\n'));
-  return ok(
-    wanted
-      .filter((line) => !present.includes(line))
-      .map((line) => line.replace(/^\S+ +/, ''))
-      .sort(),
+  const pathOf = (line: string): string => line.replace(/^\S+ +/, '');
+  const [wanted = [], present = []] = sums.value.map((text) =>
+    text.split('\n').map((line) => (purpose === 'replace' ? line : pathOf(line))),
   );
+  const needed = wanted.filter((line) => !present.includes(line));
+  return ok((purpose === 'replace' ? needed.map(pathOf) : needed).sort());
 }
 
-export async function copyDifferingFiles(nodes: NodePair, path: string): Promise<Preparation> {
-  const files = await findDifferingFiles(nodes, path);
+/** Copies the needed files of a directory, if one of them is essential. */
+export async function copyNeededFiles(
+  context: Pick<HostContext, 'nodes' | 'purpose'>,
+  path: string,
+  isEssential: (file: string) => boolean = () => true,
+): Promise<Preparation> {
+  const files = await findNeededFiles(context, path);
   if (!files.ok) return fail([files.fault]);
-  const copy = { kind: 'copy', node: nodes[0].name, path, files: files.value } as const;
-  return ok({ steps: files.value.length === 0 ? [] : [copy], losses: [], warnings: [] });
+  const copy = { kind: 'copy', node: context.nodes[0].name, path, files: files.value } as const;
+  if (context.purpose === 'replace') return preparationOf(files.value.length === 0 ? [] : [copy]);
+  return preparationOf(files.value.some(isEssential) ? [{ ...copy, keepsExisting: true }] : []);
 }
 
 export function listPrimitives(cluster: Cluster, node: string): readonly ConfiguredPrimitive[] {

@@ -5,7 +5,7 @@ import { findResourceElement, nvpairValues } from '@holdfast/crm-language';
 import { type NodePair, withLocalFirst } from '../../change/nodes.ts';
 import type { PlanningContext } from '../common/plan.ts';
 import { compareWithDeployed } from './deploy/plan.ts';
-import { readProject } from './host.ts';
+import { readChecksums, readProject } from './host.ts';
 import { readCurrentVersion } from './versions.ts';
 import { repeatedAnswer } from '../common/application.ts';
 import { type Comparison, EQUAL, type Settings, valueSetting } from '../common/setting.ts';
@@ -48,6 +48,9 @@ async function compareProject(
   const deployed = await readCurrentVersion(nodes, settings);
   if (!deployed.ok) return deployed;
   if (deployed.value === undefined) return EQUAL;
+  // A repair restores a Compose file that this node has lost.
+  const present = await readChecksums(nodes[0], settings.files);
+  if (present.ok && present.value.size < settings.files.length) return EQUAL;
   const project = await readProject(nodes[0], settings);
   if (!project.ok) return fail(project.fault.join('; '));
   const compared = await compareWithDeployed(

@@ -58,6 +58,17 @@ export async function releaseSteps(
   ]);
 }
 
+/** Keeps systemd from starting the project at boot, and stops nothing. */
+export async function disableSteps(
+  node: RecipeNode,
+  settings: ComposeSettings,
+): Promise<Result<readonly RecipeStep[], string>> {
+  const listing = await runScript(node, LIST_UNITS);
+  if (!listing.ok) return listing;
+  const units = findWrapperUnits(listing.value, settings);
+  return ok(units.flatMap((unit) => unitSteps(node.name, { ...unit, isActive: false })));
+}
+
 /** Returns the resources that run a service unit. `group` is set if the group has other members. */
 export function unitResources(cib: XmlElement): readonly UnitResource[] {
   return everyResourceElement(cib).flatMap(

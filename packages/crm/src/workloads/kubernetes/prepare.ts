@@ -1,13 +1,16 @@
-/** Gives a replacement node the files of `crm setup kubernetes`. */
-import { fail, formatAgentName, ok } from '@holdfast/base';
+/** Gives a node the files of `crm setup kubernetes`. */
+import { fail, ok } from '@holdfast/base';
 import { findProgramErrors } from './checks.ts';
-import { KUBERNETES_AGENT, KUBERNETES_DIRECTORY } from './files.ts';
+import { KUBERNETES_DIRECTORY } from './files.ts';
 import { inspectKubernetesHosts } from './hosts.ts';
-import { copyDifferingFiles, type Preparation, type Replacement } from '../common/preparation.ts';
+import { copyNeededFiles, type HostContext, type Preparation } from '../common/preparation.ts';
 
-export async function prepareKubernetes({ nodes, primitives }: Replacement): Promise<Preparation> {
-  if (primitives.every(({ agent }) => formatAgentName(agent) !== KUBERNETES_AGENT))
-    return ok({ steps: [], losses: [], warnings: [] });
+export async function prepareKubernetes(context: HostContext): Promise<Preparation> {
+  const { purpose, nodes, primitives } = context;
+  if (purpose === 'repair')
+    return copyNeededFiles(context, KUBERNETES_DIRECTORY, (file) =>
+      /\/(agent\.conf|(etcd|kubelet|kubeadm-[^/]+)\.yaml|pki\/\w+\.(crt|key))$/.test(file),
+    );
   const hosts = await inspectKubernetesHosts(nodes, {});
   if (!hosts.ok) return fail([hosts.fault]);
   const [survivor, { node, installation }] = hosts.value;
@@ -18,10 +21,16 @@ export async function prepareKubernetes({ nodes, primitives }: Replacement): Pro
       : []),
   ]);
   if (errors.length > 0) return fail(errors);
-  const copy = await copyDifferingFiles(nodes, KUBERNETES_DIRECTORY);
-  if (!copy.ok || installation !== '') return copy;
+  const copy = await copyNeededFiles(context, KUBERNETES_DIRECTORY);
+  if (!copy.ok || installation !== '' || purpose === 'rebuild') return copy;
   return ok({
     ...copy.value,
     warnings: [`${node} has not joined Kubernetes; when it is online, run crm setup kubernetes`],
   });
+}
+
+export function rebuildKubernetes(): Promise<Preparation> {
+  const advice =
+    'Kubernetes itself cannot be rebuilt. Restore its datastore and install it again, as described under "Rebuilding both nodes" in docs/operate/backup.md.';
+  return Promise.resolve(ok({ steps: [], losses: [], warnings: [], advice: [advice] }));
 }

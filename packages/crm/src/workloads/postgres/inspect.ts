@@ -111,7 +111,9 @@ function passwordSetting(
       return file.ok ? ok(file.value?.toString('utf8').trimEnd()) : fail(`${name}: ${file.fault}`);
     });
     if (!stored.ok) return stored;
-    if (stored.value.every((each) => each === requested)) return EQUAL;
+    // A repair copies the file to a node that has lost it.
+    const present = stored.value.filter((each) => each !== undefined);
+    if (present.length > 0 && present.every((each) => each === requested)) return EQUAL;
     return ok({
       current: stored.value.includes(undefined) ? undefined : HIDDEN_SETTING,
       requested: HIDDEN_SETTING,

@@ -189,7 +189,7 @@ function readBinaries({ all }: ProbeOutput): PostgresHost['binaries'] {
 /** Returns the known instance in this directory, or else inspects the directory. */
 export async function inspectDirectory(
   node: RecipeNode,
-  host: PostgresHost,
+  host: Pick<PostgresHost, 'instances'>,
   directory: string,
 ): Promise<Result<PostgresInstance, string>> {
   const known = host.instances.find((each) => each.directory === directory);

@@ -116,14 +116,21 @@ export function separateConfiguration(
 }
 
 /** Returns the other servers of a node that have the port or the configuration directory that the cluster needs. */
-function competitors(facts: PostgresSite, node: PostgresNodeFacts): readonly PostgresInstance[] {
-  const { debianCluster } = facts.nodes[0].data;
-  return node.host.instances.filter(
+export function findCompetitors(
+  { host, data }: Pick<PostgresNodeFacts, 'host' | 'data'>,
+  port: number,
+  debianCluster: string,
+): readonly PostgresInstance[] {
+  return host.instances.filter(
     (each) =>
-      each !== node.data &&
-      ((each.port === facts.port && (each.isRunning || each.isAutomatic || each.isUnitEnabled)) ||
+      each !== data &&
+      ((each.port === port && (each.isRunning || each.isAutomatic || each.isUnitEnabled)) ||
         (debianCluster !== '' && each.debianCluster === debianCluster)),
   );
+}
+
+function competitors(facts: PostgresSite, node: PostgresNodeFacts): readonly PostgresInstance[] {
+  return findCompetitors(node, facts.port, facts.nodes[0].data.debianCluster);
 }
 
 export function findNodeErrors(facts: PostgresSite, node: PostgresNodeFacts): readonly string[] {

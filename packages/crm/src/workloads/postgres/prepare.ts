@@ -1,5 +1,6 @@
-/** Plans the preparation of a replacement node for a PostgreSQL standby. The agent copies the data itself. */
+/** Prepares a node for a PostgreSQL pair. The agent copies the data itself. */
 import { isIP } from 'node:net';
+import { posix } from 'node:path';
 import {
   fail,
   ok,
@@ -8,15 +9,17 @@ import {
   type Result,
 } from '@holdfast/base';
 import { findReplicationAddresses } from '../common/address.ts';
-import { onBothNodes } from '../../change/nodes.ts';
+import { onBothNodes, type RecipeNode, runScript } from '../../change/nodes.ts';
 import type { RecipeStep } from '../common/plan.ts';
-import { freeDirectoryStep, saveConfigurationStep } from './handover.ts';
+import { freeDirectoryStep, saveConfigurationStep, stopServerSteps } from './handover.ts';
 import { reloadDropIn, reloadSteps } from './host-tools.ts';
-import { inspectDirectory, inspectPostgresHost } from './instances.ts';
+import { inspectDirectory, inspectPostgresHost, type PostgresInstance } from './instances.ts';
 import {
   directoryLoss,
+  findCompetitors,
   findNodeErrors,
   isKept,
+  type PostgresNodeFacts,
   type PostgresSite,
   separateConfiguration,
   stopServersSteps,
@@ -25,13 +28,126 @@ import { checkPeer, testPostgresPort } from './recipe.ts';
 import { psqlCommand, querySource, type SourceServer } from './source.ts';
 import {
   type ConfiguredPrimitive,
-  findDifferingFiles,
+  copyNeededFiles,
+  findNeededFiles,
+  type HostContext,
+  type HostPlan,
+  joinPreparations,
   type Preparation,
-  type Replacement,
+  preparationOf,
 } from '../common/preparation.ts';
 
-export async function preparePostgres(
-  replacement: Replacement,
+export type Servers = Pick<PostgresNodeFacts, 'host' | 'data'>;
+
+const HAS_SERVER = 'test -x "$1/postgres"';
+
+export function preparePostgres(
+  context: HostContext,
+  primitive: ConfiguredPrimitive,
+): Promise<Preparation> {
+  return (context.purpose === 'replace' ? prepareReplacement : prepareHost)(context, primitive);
+}
+
+export function dataDirectoryOf({ parameters }: ConfiguredPrimitive): string {
+  return (parameters['pgdata'] ?? '').replace(/\/+$/, '');
+}
+
+export function portOf({ parameters: { port = '5432' } }: ConfiguredPrimitive): number {
+  return Number(port);
+}
+
+export async function inspectServers(
+  node: RecipeNode,
+  primitive: ConfiguredPrimitive,
+): Promise<Result<Servers, string>> {
+  const host = await inspectPostgresHost(node);
+  if (!host.ok) return host;
+  const data = await inspectDirectory(node, host.value, dataDirectoryOf(primitive));
+  return data.ok ? ok({ host: host.value, data: data.value }) : data;
+}
+
+/** Frees the port from the empty servers that a package has created. A server with data is only reported. */
+export function releasePort(servers: Servers, primitive: ConfiguredPrimitive): HostPlan {
+  // The resource's own server may be listed under another path.
+  const found = findCompetitors(servers, portOf(primitive), '').filter(
+    ({ system }) => system === '' || system !== servers.data.system,
+  );
+  const { node, binaries } = servers.host;
+  return {
+    steps: found
+      .filter(({ content }) => content !== 'database')
+      .flatMap((each) => stopServerSteps(each, binaries.get(each.version) ?? '')),
+    losses: [],
+    warnings: found
+      .filter(({ content }) => content === 'database')
+      .map(
+        ({ directory }) =>
+          `${node}: the server of ${directory} has data, and needs the port of ${primitive.id}; move it to another port`,
+      ),
+  };
+}
+
+/** Leaves the data directory and a server that runs on it as they are. */
+async function prepareHost(
+  context: HostContext,
+  primitive: ConfiguredPrimitive,
+): Promise<Preparation> {
+  const { id, parameters } = primitive;
+  const servers = await inspectServers(context.nodes[1], primitive);
+  if (!servers.ok) return fail([servers.fault]);
+  const { host, data } = servers.value;
+  const { bindir, config_file: configFile = '' } = parameters;
+  if (
+    bindir !== undefined &&
+    !(await runScript(context.nodes[1], HAS_SERVER, { args: [bindir] })).ok
+  )
+    return fail([
+      `${host.node}: ${id} needs ${bindir}/postgres; install that version of PostgreSQL`,
+    ]);
+  const reload =
+    bindir === undefined ? ok([]) : await missingReloadSteps(context, servers.value, id, bindir);
+  return joinPreparations([
+    ok(releasePort(servers.value, primitive)),
+    preparationOf(stopServerSteps({ ...data, isRunning: false, isUnitActive: false }, '')),
+    configFile.startsWith('/etc/postgresql/')
+      ? await copyNeededFiles(context, posix.dirname(configFile), (file) =>
+          [posix.basename(configFile), 'pg_hba.conf'].includes(posix.basename(file)),
+        )
+      : preparationOf([]),
+    reload.ok ? preparationOf(reload.value) : fail([reload.fault]),
+    ...(context.purpose === 'repair' ? [await checkDirectory(context, data)] : []),
+  ]);
+}
+
+/** The agent fills an empty directory, but neither creates its parent nor replaces another database. */
+async function checkDirectory(
+  { nodes: [peer] }: HostContext,
+  { node, directory, parent, system, isRunning }: PostgresInstance,
+): Promise<Preparation> {
+  const fix = `put the node in standby, and run crm setup node ${node}`;
+  if (parent === 'missing')
+    return fail([`${node}: ${posix.dirname(directory)} is missing; mount its disk, or ${fix}`]);
+  if (isRunning || system === '') return preparationOf([]);
+  const other = await inspectDirectory(peer, { instances: [] }, directory);
+  if (!other.ok) return fail([other.fault]);
+  return other.value.isRunning && other.value.system !== system
+    ? fail([`${node}: ${directory} has another database than ${peer.name}; ${fix}`])
+    : preparationOf([]);
+}
+
+async function missingReloadSteps(
+  { nodes: [, node] }: HostContext,
+  { host, data: { directory } }: Servers,
+  name: string,
+  binaries: string,
+): Promise<Result<readonly RecipeStep[], string>> {
+  const dropIn = await node.access.readFile(reloadDropIn(name));
+  if (!dropIn.ok) return dropIn;
+  return ok(dropIn.value === undefined ? reloadSteps(host, { name, binaries, directory }) : []);
+}
+
+async function prepareReplacement(
+  replacement: HostContext,
   primitive: ConfiguredPrimitive,
 ): Promise<Preparation> {
   const inspected = await inspectSite(replacement, primitive);
@@ -62,21 +178,20 @@ export async function preparePostgres(
 }
 
 async function inspectSite(
-  { nodes, stamp }: Replacement,
-  { id, parameters }: ConfiguredPrimitive,
+  { nodes, stamp }: HostContext,
+  primitive: ConfiguredPrimitive,
 ): Promise<Result<PostgresSite, string>> {
-  const directory = (parameters['pgdata'] ?? '').replace(/\/+$/, '');
+  const { id, parameters } = primitive;
+  const directory = dataDirectoryOf(primitive);
   const addresses = await findReplicationAddresses(
     nodes,
     readPostgresAddresses(parameters['addresses'] ?? ''),
   );
   if (!addresses.ok) return addresses;
   const facts = await onBothNodes(nodes, async (node) => {
-    const host = await inspectPostgresHost(node);
-    if (!host.ok) return host;
-    const data = await inspectDirectory(node, host.value, directory);
+    const servers = await inspectServers(node, primitive);
     const address = addresses.value[node === nodes[0] ? 0 : 1];
-    return data.ok ? ok({ host: host.value, data: data.value, address }) : data;
+    return servers.ok ? ok({ ...servers.value, address }) : servers;
   });
   if (!facts.ok) return facts;
   const [{ data: source }, { host }] = facts.value;
@@ -124,21 +239,16 @@ function findAddressErrors(
 }
 
 async function fileSteps(
-  { nodes }: Replacement,
-  { nodes: [{ data: source }, { host }], server, binaries, stamp }: PostgresSite,
+  context: HostContext,
+  { nodes: [{ data: source }, target], server, binaries, stamp }: PostgresSite,
   name: string,
 ): Promise<Result<readonly RecipeStep[], string>> {
-  const dropIn = await nodes[1].access.readFile(reloadDropIn(name));
-  if (!dropIn.ok) return dropIn;
-  const reload =
-    dropIn.value === undefined
-      ? reloadSteps(host, { name, binaries, directory: source.directory })
-      : [];
+  const reload = await missingReloadSteps(context, target, name, binaries);
   const path = server && separateConfiguration(source, server);
-  if (path === undefined) return ok(reload);
-  const files = await findDifferingFiles(nodes, path);
+  if (!reload.ok || path === undefined) return reload;
+  const files = await findNeededFiles(context, path);
   if (!files.ok) return files;
   const copy = { kind: 'copy', node: source.node, path, files: files.value } as const;
-  const save = saveConfigurationStep(host.node, path, `${stamp}-${name}`);
-  return ok(files.value.length === 0 ? reload : [save, copy, ...reload]);
+  const save = saveConfigurationStep(target.host.node, path, `${stamp}-${name}`);
+  return files.value.length === 0 ? reload : ok([save, copy, ...reload.value]);
 }

@@ -85,12 +85,17 @@ function withNewFilesystem(
   step: SynchronizeStep,
   { owner, copies }: VolumeContent,
 ): SynchronizeStep {
-  const extended = `nodiscard,root_owner=${owner}`;
   return {
     ...step,
-    mkfs: shellLine('mkfs.ext4', '-q', '-E', extended, step.device),
+    mkfs: mkfsCommand('ext4', owner, step.device),
     ...(copies.length > 0 && { copies }),
   };
+}
+
+/** `owner` is `UID:GID`. Only the ext filesystems can be created with one. */
+export function mkfsCommand(type: string, owner: string, device: string): string {
+  const options = type.startsWith('ext') ? ['-E', `nodiscard,root_owner=${owner}`] : [];
+  return shellLine(`mkfs.${type}`, '-q', ...options, device);
 }
 
 function filesystemObject(

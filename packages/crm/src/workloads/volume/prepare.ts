@@ -1,9 +1,9 @@
-/** Plans the preparation of a replacement node for a volume of `crm setup service`. DRBD copies the data itself. */
+/** Prepares a node for a volume of the recipes. DRBD copies the data itself. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { formatVolumeBytes } from './text.ts';
-import { LIST_ADDRESSES, onBothNodes, probeNode } from '../../change/nodes.ts';
+import { LIST_ADDRESSES, type NodePair, onBothNodes, probeNode } from '../../change/nodes.ts';
 import type { RecipeStep } from '../common/plan.ts';
-import { testPort } from '../common/port-test.ts';
+import { type PortFindings, testPort } from '../common/port-test.ts';
 import { protectStep } from './data/steps.ts';
 import { loadDrbdStep } from './device.ts';
 import { removeMetadataCommands } from './disk-metadata.ts';
@@ -28,11 +28,25 @@ import {
   findProgramErrors,
   findUnitErrors,
   inspectProgram,
-  parseServiceProgram,
   programName,
 } from '../units/program.ts';
 import { releaseUnitSteps } from '../common/units.ts';
-import type { ConfiguredPrimitive, Preparation, Replacement } from '../common/preparation.ts';
+import {
+  type ConfiguredPrimitive,
+  type HostContext,
+  joinPreparations,
+  type Preparation,
+  preparationOf,
+} from '../common/preparation.ts';
+import { configuredProgram } from '../units/prepare.ts';
+import {
+  hasDrbdMetadata,
+  hasVolumeCopy,
+  hostSection,
+  isRecipeFile,
+  readResourceFiles,
+  withDisk,
+} from './definition.ts';
 
 export type VolumeFacts = {
   readonly name: string;
@@ -49,39 +63,81 @@ export type VolumeFacts = {
 
 const BLOCK_BYTES = 4096;
 
-/** A section of the file that `formatDrbdResource` writes. */
-const HOST_SECTION =
-  /^\s*on (\S+) \{[^{}]*?\bdisk "([^"]+)";\s*address (?:ipv6 \[)?([^\s\]]+)\]?:(\d+);/gm;
-
 export async function prepareVolume(
-  replacement: Replacement,
-  { id, parameters }: ConfiguredPrimitive,
+  context: HostContext,
+  primitive: ConfiguredPrimitive,
+): Promise<Preparation> {
+  const name = primitive.parameters['drbd_resource'] ?? '';
+  const files = await readResourceFiles(context.nodes, name);
+  if (!files.ok) return fail([files.fault]);
+  if (context.purpose !== 'replace') {
+    const host = await hostSteps(context, name, files.value);
+    // The rebuild writes the file itself, because the disks may have other paths.
+    if (!host.ok || context.purpose === 'rebuild') return host;
+    return joinPreparations([host, await checkCopy(context, name, files.value)]);
+  }
+  return isRecipeFile(context.nodes, files.value[0])
+    ? prepareReplacement(context, name, files.value)
+    : preparationOf([], [foreignVolumeWarning(primitive)]);
+}
+
+export function foreignVolumeWarning({ id }: ConfiguredPrimitive): string {
+  return `${id} was not created by crm setup service; prepare its disk as described in docs/operate/volumes.md`;
+}
+
+/** Restores the resource file and the mount point, and keeps the host from starting DRBD itself. */
+async function hostSteps(
+  context: HostContext,
+  name: string,
+  [content, own]: VolumeFacts['files'],
+): Promise<Preparation> {
+  const { purpose, nodes, primitives } = context;
+  const drbd = await inspectDrbd(nodes[1], name);
+  if (!drbd.ok) return fail([drbd.fault]);
+  const { node, resources, startsAtBoot } = drbd.value;
+  const isMissing = own === '' && content !== '' && !resources.includes(name);
+  // The unit may be all that starts a resource outside the cluster.
+  const isEnabled =
+    startsAtBoot &&
+    resources.every((each) =>
+      primitives.some(({ parameters }) => parameters['drbd_resource'] === each),
+    );
+  return preparationOf([
+    ...releaseUnitSteps('drbd.service', { node, isEnabled, isActive: false }),
+    ...(isMissing && purpose === 'repair'
+      ? [{ kind: 'file', node, path: resourceFile(name), content } as const]
+      : []),
+    ...(await protectionSteps(context, name)),
+  ]);
+}
+
+/** A repair never writes to a disk. */
+async function checkCopy(
+  { nodes: [, node] }: HostContext,
+  name: string,
+  files: VolumeFacts['files'],
+): Promise<Preparation> {
+  const found = await hasVolumeCopy(node, name, files);
+  if (!found.ok) return fail([found.fault]);
+  return found.value
+    ? preparationOf([])
+    : fail([
+        `${node.name}: the disk of ${name} is missing or has no copy of the volume; reconnect it, or run crm volume replace-disk ${name} --node ${node.name} --disk DISK`,
+      ]);
+}
+
+async function prepareReplacement(
+  replacement: HostContext,
+  name: string,
+  files: VolumeFacts['files'],
 ): Promise<Preparation> {
   const { nodes } = replacement;
-  const name = parameters['drbd_resource'] ?? '';
-  const files = await onBothNodes(nodes, async ({ access }) => {
-    const file = await access.readFile(resourceFile(name));
-    return file.ok ? ok(file.value?.toString('utf8') ?? '') : file;
-  });
-  if (!files.ok) return fail([files.fault]);
-  if (nodes.some((node) => hostSection(files.value[0], node.name).disk === '')) {
-    const warning = `${id} was not created by crm setup service; prepare its disk as described in docs/operate/volumes.md`;
-    return ok({ steps: [], losses: [], warnings: [warning] });
-  }
-  const facts = await inspectVolume(replacement, name, files.value);
+  const facts = await inspectVolume(replacement, name, files);
   if (!facts.ok) return fail([facts.fault]);
   const plan = planVolume(facts.value);
   const errors = await checkGroup(replacement, facts.value);
   if (!plan.ok || errors.length > 0) return fail([...(plan.ok ? [] : plan.fault), ...errors]);
-  const section = (index: 0 | 1): ReturnType<typeof hostSection> =>
-    hostSection(files.value[0], nodes[index].name);
-  const port = await testPort(nodes, {
-    user: 'DRBD',
-    port: section(1).port,
-    runsOnFirst: true,
-    needsOneDirection: true,
-    addresses: [section(0).address, section(1).address],
-  });
+  const port = await testVolumePort(nodes, files[0], true);
   if (port.errors.length > 0) return fail(port.errors);
   return ok({
     ...plan.value,
@@ -90,50 +146,58 @@ export async function prepareVolume(
   });
 }
 
-function mountPointOf(
-  { primitives }: Pick<Replacement, 'primitives'>,
+export function testVolumePort(
+  nodes: NodePair,
+  file: string,
+  runsOnFirst: boolean,
+): Promise<PortFindings> {
+  const [one, other] = [hostSection(file, nodes[0].name), hostSection(file, nodes[1].name)];
+  return testPort(nodes, {
+    ...{ user: 'DRBD', port: other.port, runsOnFirst, needsOneDirection: true },
+    addresses: [one.address, other.address],
+  });
+}
+
+/** Returns the parameters of the volume's filesystem. A guest has none. */
+export function filesystemOf(
+  { primitives }: Pick<HostContext, 'primitives'>,
   name: string,
-): string | undefined {
-  return primitives.find(({ id }) => id === `${name}-filesystem`)?.parameters['directory'];
+): ConfiguredPrimitive['parameters'] {
+  return primitives.find(({ id }) => id === `${name}-filesystem`)?.parameters ?? {};
 }
 
 /** The volume of etcd is not protected, because only the cluster starts that server. */
 async function protectionSteps(
-  { nodes: [, node], primitives }: Replacement,
+  { purpose, nodes: [, node], primitives }: HostContext,
   name: string,
 ): Promise<readonly RecipeStep[]> {
-  const directory = mountPointOf({ primitives }, name);
+  const { directory } = filesystemOf({ primitives }, name);
   const isEtcd = primitives.some(
     ({ id, agent }) => agent.type === 'kubernetes' && id.replace(/-node$/, '-etcd') === name,
   );
   if (directory === undefined || isEtcd) return [];
-  const output = await probeNode(node, `lsattr -d "$1/" | cut -d ' ' -f 1 | emit flags`, [
-    directory,
-  ]);
-  return output.ok && output.value.first('flags').includes('i')
-    ? []
-    : [protectStep(node.name, directory)];
-}
-
-function hostSection(
-  file: string,
-  node: string,
-): { text: string; disk: string; address: string; port: number } {
-  const [text = '', , disk = '', address = '', port] =
-    [...file.matchAll(HOST_SECTION)].find(
-      ([, host]) => host?.toLowerCase() === node.toLowerCase(),
-    ) ?? [];
-  return { text, disk, address, port: Number(port) };
+  const script = `[ ! -e "$1" ] || echo exists=yes; lsattr -d "$1/" | cut -d ' ' -f 1 | emit flags`;
+  const output = await probeNode(node, script, [directory]);
+  // Some filesystems cannot protect a directory, and a repeated recipe must not try again each time.
+  const isDone =
+    output.ok &&
+    (purpose === 'repair'
+      ? output.value.first('exists') !== ''
+      : output.value.first('flags').includes('i'));
+  return isDone ? [] : [protectStep(node.name, directory)];
 }
 
 async function inspectVolume(
-  { nodes: [survivor, node], disks }: Replacement,
+  { nodes: [survivor, node], diskOf }: HostContext,
   name: string,
   files: VolumeFacts['files'],
 ): Promise<Result<VolumeFacts, string>> {
   const source = await inspectDisk(survivor, hostSection(files[0], survivor.name).disk);
   if (!source.ok) return source;
-  const target = await inspectDisk(node, disks.get(name) ?? hostSection(files[0], node.name).disk);
+  const target = await inspectDisk(
+    node,
+    diskOf(node.name, name) ?? hostSection(files[0], node.name).disk,
+  );
   if (!target.ok) return fail(`${target.fault}, and name the new one with --disk ${name}=DISK`);
   const drbd = await inspectDrbd(node, name);
   if (!drbd.ok) return drbd;
@@ -156,27 +220,31 @@ async function inspectVolume(
   });
 }
 
+/** Writes the resource file on each node whose file differs. */
+export function fileSteps(
+  name: string,
+  content: string,
+  disks: readonly DiskFacts[],
+  files: VolumeFacts['files'],
+): readonly RecipeStep[] {
+  return disks.flatMap(({ node }, index): readonly RecipeStep[] =>
+    files[index] === content ? [] : [{ kind: 'file', node, path: resourceFile(name), content }],
+  );
+}
+
 /** The surviving node's disk is never written. */
 export function planVolume(facts: VolumeFacts): Preparation {
   const { name, files, source, target, drbd } = facts;
-  const errors = findVolumeErrors(facts);
+  const errors = [...findHostErrors(facts), ...findReplacementErrors(facts)];
   if (errors.length > 0) return fail(errors);
   const { node } = target;
-  const { text, disk } = hostSection(files[0], node);
-  const content = files[0].replace(text, () =>
-    text.replace(`"${disk}"`, () => `"${target.stablePath}"`),
-  );
-  const writes = [source, target].flatMap((each, index): readonly RecipeStep[] =>
-    files[index] === content
-      ? []
-      : [{ kind: 'file', node: each.node, path: resourceFile(name), content }],
-  );
+  const writes = fileSteps(name, withDisk(files[0], target), [source, target], files);
   const steps = [
     ...releaseUnitSteps('drbd.service', { node, isEnabled: drbd.startsAtBoot, isActive: false }),
     ...writes,
   ];
   // Existing metadata may record newer data than the survivor has, which only DRBD can tell.
-  if (target.signatures.some(({ type }) => type === 'drbd')) {
+  if (hasDrbdMetadata(target)) {
     const warning = `${node}: ${target.path} already has DRBD metadata and is kept; if it belongs to another volume, erase it with ${removeMetadataCommands(markedDisk(target)).join(' && ')} and run this command again`;
     return ok({ steps, losses: [], warnings: [warning] });
   }
@@ -188,15 +256,14 @@ export function planVolume(facts: VolumeFacts): Preparation {
   });
 }
 
-function findVolumeErrors({
+export function findHostErrors({
   name,
   files,
   source,
   target,
   drbd,
-  volumeBytes,
   addresses,
-}: VolumeFacts): readonly string[] {
+}: Omit<VolumeFacts, 'volumeBytes'>): readonly string[] {
   const { node, aliases } = target;
   const { address } = hostSection(files[0], node);
   // A restored backup already defines this resource. DRBD lists the disks of both hosts, which may have one path.
@@ -214,7 +281,6 @@ function findVolumeErrors({
   };
   return [
     ...findDrbdErrors(others, target, name),
-    ...findReplacementErrors({ source, target, volumeBytes }),
     ...(addresses.includes(address)
       ? []
       : [
@@ -246,19 +312,17 @@ export function volumeCapacityBytes(diskBytes: number): number {
 }
 
 /** Repeats the recipe's checks of the mount point, the program and its user. */
-async function checkGroup(
-  { nodes, primitives }: Replacement,
-  { name, target }: VolumeFacts,
+export async function checkGroup(
+  { nodes, primitives }: HostContext,
+  { name, target }: Pick<VolumeFacts, 'name' | 'target'>,
 ): Promise<readonly string[]> {
-  const directory = mountPointOf({ primitives }, name);
+  const { directory } = filesystemOf({ primitives }, name);
   const service = primitives.find(({ id }) => id === `${name}-service`);
   if (directory === undefined || service === undefined) return [];
   const mount = await checkMountPoint(nodes[1], directory, target);
   if (!mount.ok) return [mount.fault];
-  if (service.agent.class === 'ocf' && service.agent.type !== 'service') return mount.value;
-  const { command = service.agent.type.replace(/(\.service)?$/, '.service'), user = 'root' } =
-    service.parameters;
-  const program = parseServiceProgram(command, user);
+  const program = configuredProgram(service);
+  if (program === undefined) return mount.value;
   const facts = await onBothNodes(nodes, (node) => inspectProgram(node, program));
   if (!facts.ok) return [facts.fault];
   return [

@@ -1,6 +1,6 @@
 /** Tests the results and exit codes of a recipe that is repeated or interrupted. */
 import { planService } from '#src/workloads/service/plan.js';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { configuredBy } from '../../support/finished-setup.js';
 import { serviceFacts, valueOf } from '../../support/recipe-facts.js';
 import { fixture, PLAN } from '../../support/recipe-run.js';
@@ -14,9 +14,39 @@ function takeResult(said: { out: string }): unknown {
   return JSON.parse(out);
 }
 
+/** Returns a pair that is prepared for the shop. */
+async function shopFixture(t: Test): ReturnType<typeof fixture> {
+  const pair = await fixture(t);
+  pair.daemon.cib = configuredBy(SHOP, pair.daemon.cib);
+  for (const step of SHOP.steps)
+    if (step.kind === 'file') pair.files.set(`${step.node}:${step.path}`, step.content);
+  pair.outputs.set('echo metadata=yes', 'metadata=yes');
+  pair.outputs.set('echo exists=yes', 'exists=yes');
+  pair.outputs.set('TriggeredBy', 'LoadState=loaded');
+  return pair;
+}
+
+void t.test('a repeated recipe restores a missing file, and keeps an edited one', async (t) => {
+  const { shell, files } = await shopFixture(t);
+  const path = '/etc/drbd.d/shop.res';
+  const edited = `# edited\n${files.get(`haone:${path}`) ?? ''}`;
+  files.set(`haone:${path}`, edited);
+  t.equal(await shell.runCommand(...SETUP, '192.0.2.9'), 0, shell.said.err);
+  t.match(takeResult(shell.said), { changed: false });
+  files.delete(`hatwo:${path}`);
+  t.equal(await shell.runCommand(...SETUP, '192.0.2.9', '--dry-run'), 0, shell.said.err);
+  t.match(takeResult(shell.said), { changed: true, steps: [{ title: `hatwo: create ${path}` }] });
+});
+
+void t.test('a repeated recipe never creates a volume again', async (t) => {
+  const { shell, outputs } = await shopFixture(t);
+  outputs.delete('echo metadata=yes');
+  t.equal(await shell.runCommand(...SETUP, '192.0.2.9', '--data', 'new', '--yes'), 1);
+  t.match(takeResult(shell.said), { changed: false, errors: [/neither node has the data/] });
+});
+
 void t.test('a repeated recipe only reads, and needs no confirmation', async (t) => {
-  const { shell, daemon, files } = await fixture(t);
-  daemon.cib = configuredBy(SHOP, daemon.cib);
+  const { shell, daemon, files } = await shopFixture(t);
   t.equal(await shell.runCommand(...SETUP, '192.0.2.9'), 0, shell.said.err);
   t.same(takeResult(shell.said), { changed: false, dryRun: false, differences: [], errors: [] });
   t.equal(await shell.runCommand(...SETUP, '192.0.2.8', '--yes'), 1);
@@ -29,7 +59,7 @@ void t.test('a repeated recipe only reads, and needs no confirmation', async (t)
     t.equal(await shell.runCommand(...SETUP, ...words), 64);
     t.match(takeResult(shell.said), { changed: false, differences: [], errors: [/--/] });
   }
-  t.same([files.size, daemon.asked.filter(({ method }) => !/query|status/.test(method))], [0, []]);
+  t.same([files.size, daemon.asked.filter(({ method }) => !/query|status/.test(method))], [2, []]);
 });
 
 void t.test('an address that a check uses is changed by renumbering', async (t) => {
@@ -51,8 +81,7 @@ void t.test('an address that a check uses is changed by renumbering', async (t) 
 });
 
 void t.test('only the unfinished one of two setups is resumed', async (t) => {
-  const { shell, daemon, files } = await fixture(t);
-  daemon.cib = configuredBy(SHOP, daemon.cib);
+  const { shell, files } = await shopFixture(t);
   for (const name of ['web', 'shop']) {
     const plan = {
       ...PLAN,

@@ -1,6 +1,6 @@
 /** Tests what is planned for a replacement node. */
 import { formatSteps } from '#src/recipes/plan-text.js';
-import { parseDisks } from '#src/recipes/prepare-node.js';
+import { parseDisks } from '#src/recipes/hosts.js';
 import { planVolume, type VolumeFacts } from '#src/workloads/volume/prepare.js';
 import { formatDrbdResource } from '#src/workloads/volume/drbd.js';
 import { findSingleResources } from '#src/host/cluster-units.js';
@@ -70,9 +70,14 @@ void t.test('an unsuitable disk or address is refused', (t) => {
 });
 
 void t.test('--disk needs a volume only if there are several', (t) => {
-  t.same(valueOf(parseDisks(['/dev/sdc'], ['shop'])), new Map([['shop', '/dev/sdc']]));
-  t.match(parseDisks(['/dev/sdc'], ['a', 'b']), { fault: 'the volumes are: a, b' });
-  t.notOk(parseDisks(['a=/dev/sdc', 'b=/dev/sdc'], ['a', 'b']).ok);
+  const parse = (volumes: readonly string[], ...values: readonly string[]) =>
+    parseDisks(values, volumes, ['haone', 'hatwo']);
+  t.equal(valueOf(parse(['shop'], '/dev/sdc'))('hatwo', 'shop'), '/dev/sdc');
+  t.match(parse(['a', 'b'], '/dev/sdc'), { fault: 'the volumes are: a, b' });
+  t.notOk(parse(['a', 'b'], 'a=/dev/sdc', 'b=/dev/sdc').ok);
+  const diskOf = valueOf(parse(['a', 'b'], 'haone:a=/dev/sdc', 'hatwo:b=/dev/sdc'));
+  t.same([diskOf('haone', 'a'), diskOf('hatwo', 'a')], ['/dev/sdc', undefined]);
+  t.match(parse(['a'], 'other:/dev/sdc'), { fault: 'unknown node' });
   t.end();
 });
 

@@ -70,6 +70,7 @@ export {
   type FenceYield,
   fenceYieldMs,
   type FencingPair,
+  longestFenceTurnMs,
   planFenceYield,
   priorityTieDelayMs,
 } from './turns.ts';

@@ -12,8 +12,8 @@ import { fenceLevelsFor, fencePlanFor } from './topology.ts';
 /** Minimum and maximum delay in milliseconds. */
 export type FenceWait = { readonly leastMs: number; readonly mostMs: number };
 
-export function areWaitsApart(first: FenceWait, second: FenceWait): boolean {
-  return first.leastMs > second.mostMs || second.leastMs > first.mostMs;
+export function areWaitsApart(first: FenceWait, second: FenceWait, marginMs = 0): boolean {
+  return Math.max(first.leastMs - second.mostMs, second.leastMs - first.mostMs) > marginMs;
 }
 
 /** Returns the delay from the request until the command to the level's last device. */

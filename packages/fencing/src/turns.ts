@@ -14,6 +14,7 @@ import {
   waitOfFenceLevel,
   withoutManualFencing,
 } from './level-wait.ts';
+import { RACE_SKEW_MS } from './race.ts';
 import { offInFlightMs, racingLevels } from './safe-delay.ts';
 import { fencePlanFor } from './topology.ts';
 
@@ -32,16 +33,19 @@ export type FencingPair = {
 /**
  * Returns how long `self` waits if neither node has the higher priority, as while no service runs. The nodes may
  * disagree about that during a move, so the time differs by at least the priority delay from every time that the peer
- * may wait: 0, the priority delay, or its own time for a tie.
+ * may wait: 0, the priority delay, or its own time for a tie. It is 0 if a restarted peer could resume meanwhile.
  */
 export function priorityTieDelayMs(
   { fencer, self, peer, priorityDelayMs }: FencingPair,
   hasLowestId: boolean,
+  peerResumesMs = Infinity,
 ): number {
   if (priorityDelayMs === 0 || !isRace(fencer, [self, peer])) return 0;
   const automatic = withoutManualFencing(fencer);
-  if (areWaitsApart(firstFenceWait(automatic, self), firstFenceWait(automatic, peer))) return 0;
-  return (hasLowestId ? 2 : 3) * priorityDelayMs;
+  const [own, other] = [firstFenceWait(automatic, self), firstFenceWait(automatic, peer)];
+  if (areWaitsApart(own, other, RACE_SKEW_MS)) return 0;
+  const tieMs = (hasLowestId ? 2 : 3) * priorityDelayMs;
+  return other.mostMs + tieMs + HEAD_START_MS_MIN > peerResumesMs + own.leastMs ? 0 : tieMs;
 }
 
 function longestPriorityDelayMs(pair: FencingPair): number {
@@ -78,6 +82,23 @@ export function fenceTurnAgainst(pair: FencingPair, target: NodeName): FenceTurn
 export function fenceYieldMs(pair: FencingPair): number {
   const turns = [pair.self, pair.peer].map((target) => fenceTurnAgainst(pair, target));
   return Math.max(...turns.map(({ sendMs, headStartMs }) => sendMs + headStartMs));
+}
+
+/** Returns how long a restarted daemon must allow for its peer to fence it, if that peer also yields in a tie. */
+export function longestFenceTurnMs(pair: FencingPair): number {
+  const turns = [pair.self, pair.peer].map((target) => ({
+    target,
+    ...fenceTurnAgainst(pair, target),
+  }));
+  if (priorityTieDelayMs(pair, false) > 0)
+    return (
+      fenceYieldMs(pair) +
+      Math.max(...turns.map((turn) => turn.sendMs)) +
+      Math.max(...turns.map((turn) => turn.headStartMs))
+    );
+  return Math.max(
+    ...turns.map(({ target, sendMs }) => sendMs + offInFlightMs(pair.fencer, target)),
+  );
 }
 
 export type FenceYield = {

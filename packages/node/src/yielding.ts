@@ -5,10 +5,9 @@
 import { type Instant, type NodeName, type Note, note } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import {
-  DETECTION_TOKENS,
   isNodeProvenDown,
   isYieldReasonOutdated,
-  sameBootWaitMs,
+  peerResumesMs,
   wallClockMs,
   whyMemberYields,
 } from '@holdfast/controller';
@@ -38,12 +37,8 @@ export function fenceYieldOf(state: NodeMachine, node: NodeName): FenceYield {
   if (peerId === undefined || peer === undefined || doesFencingNeedVote(state))
     return { yieldMs: 0, missingMs: 0 };
   const priorityDelayMs = clusterOption(controller.store.configuration, 'priority-fencing-delay');
-  // A daemon may restart at once, while this node needs the token and consensus timeouts to notice the loss.
-  const detectMs = DETECTION_TOKENS * (config.frozenAfterMs ?? 0);
-  return planFenceYield(
-    { fencer: fencer.config, self: node, peer, priorityDelayMs },
-    controller.resume.settings && sameBootWaitMs(controller, peerId) - detectMs,
-  );
+  const pair = { fencer: fencer.config, self: node, peer, priorityDelayMs };
+  return planFenceYield(pair, peerResumesMs(controller, peerId));
 }
 
 /** Completes "NODE is in standby, but". */

@@ -129,7 +129,7 @@ void t.test('a node does not yield if a restarted peer could resume meanwhile', 
 
 const BY_PRIORITY = {
   pdu: { pcmk_delay_base: '0' },
-  properties: { 'priority-fencing-delay': '10s', 'stonith-timeout': '120s' },
+  properties: { 'priority-fencing-delay': '10s' },
   web: `<primitive id="web" class="ocf" provider="holdfast" type="service">
     <meta_attributes id="w-m"><nvpair id="w-p" name="priority" value="10"/></meta_attributes></primitive>`,
 };
@@ -161,6 +161,29 @@ function splitDuringMove(from: 'haone' | 'hatwo', task: string, afterMs: number)
   world.run(afterMs);
   return split(pair)[1];
 }
+
+void t.test('a tie does not keep a node in standby from yielding', (t) => {
+  const { pdu, properties } = BY_PRIORITY;
+  t.same(split(pairWith({ pdu, properties }, 'haone')), ['hatwo', 'haone', 0]);
+  const slight = { ...BY_PRIORITY, pdu: { pcmk_delay_base: 'hatwo:1s' } };
+  t.has(
+    split(pairWith(slight, 'haone', 'hatwo')),
+    ['haone', 'hatwo'],
+    'a delay of 1 s decides nothing',
+  );
+  t.end();
+});
+
+void t.test('a tie is not waited out while a restarted peer of 0.5.0 could resume', (t) => {
+  const properties = { 'priority-fencing-delay': '20s' };
+  const waitOf = (options: PairOptions) => {
+    const pair = pairWith({ pdu: BY_PRIORITY.pdu, properties, ...options });
+    return forecast(pair).shots?.map(({ mostMs }) => mostMs - 2200);
+  };
+  t.same(waitOf({}), [40_000, 60_000]);
+  t.same(waitOf({ neverYields: 'haone' }), [0, 0]);
+  t.end();
+});
 
 void t.test('priority-fencing-delay leaves one node if the ring is cut during a move', (t) => {
   for (const from of ['haone', 'hatwo'] as const)

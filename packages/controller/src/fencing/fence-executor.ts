@@ -24,6 +24,7 @@ import {
   readFencingConfig,
 } from '@holdfast/fencing';
 import { hasLowestId } from '../resume/precedence.ts';
+import { peerResumesMs } from '../resume/same-boot-wait.ts';
 import { lostMemberResetMs } from './watchdog-promises.ts';
 import { withImpliedUnfencing } from './unfencing.ts';
 
@@ -147,5 +148,10 @@ export function tieFencingDelayMs(state: ControllerState, peer: NodeName): numbe
   if (self === undefined || !agreement.membersThatCanYield.includes(self)) return 0;
   const fencer = readFencingConfig(store.configuration);
   const priorityDelayMs = clusterOption(store.configuration, 'priority-fencing-delay');
-  return priorityTieDelayMs({ fencer, self, peer, priorityDelayMs }, hasLowestId(state, id));
+  const [peerId] = [...config.names].find(([, name]) => name === peer) ?? [];
+  return priorityTieDelayMs(
+    { fencer, self, peer, priorityDelayMs },
+    hasLowestId(state, id),
+    peerId && peerResumesMs(state, peerId),
+  );
 }

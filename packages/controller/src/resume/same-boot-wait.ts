@@ -1,21 +1,40 @@
 /** Calculates how long a restarted daemon waits before it concludes that its peer is not fencing it. */
 import type { NodeId } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
-import { fenceTurnAgainst, offInFlightMs, readFencingConfig } from '@holdfast/fencing';
+import {
+  type FencingPair,
+  longestFenceTurnMs,
+  priorityTieDelayMs,
+  readFencingConfig,
+} from '@holdfast/fencing';
 import type { ControllerState } from '../state.ts';
 import { hasLowestId } from './precedence.ts';
 
 /** The time to notice a loss, in token timeouts, with the default `consensus`. */
-export const DETECTION_TOKENS = 2.2;
+const DETECTION_TOKENS = 2.2;
 
 /** The peer may have begun to fence this node at any time, so the fencing delay cannot decide a race. */
-export function ownSameBootWaitMs(state: ControllerState): number {
-  const { self } = state.config;
-  return Math.max(sameBootWaitMs(state, self), staggered(state, self, longestFencingMs(state)));
+export function ownSameBootWaitMs(state: ControllerState, node = state.config.self): number {
+  return Math.max(sameBootWaitMs(state, node), staggered(state, node, longestFencingMs(state)));
+}
+
+/**
+ * Returns how long after this node a peer whose daemon has restarted requests fencing at the earliest. A daemon may
+ * restart at once, while this node needs the token and consensus timeouts to notice the loss.
+ */
+export function peerResumesMs(state: ControllerState, peer: NodeId): number {
+  const { settings, canYield } = state.resume;
+  const pair = fencingPairOf(state);
+  if (settings === undefined || pair === undefined) return Infinity;
+  // Without a tie, the user is told how much longer `stonith-timeout` would have to be.
+  const coversTie = canYield.get(peer) === true && priorityTieDelayMs(pair, false) > 0;
+  return (
+    (coversTie ? ownSameBootWaitMs(state, peer) : sameBootWaitMs(state, peer)) - detectionMs(state)
+  );
 }
 
 /** Returns the time that a node of any release waits at least. */
-export function sameBootWaitMs(state: ControllerState, node: NodeId): number {
+function sameBootWaitMs(state: ControllerState, node: NodeId): number {
   const timeoutMs = clusterOption(state.store.configuration, 'stonith-timeout');
   return (state.config.ringTimes?.tokenMs ?? 0) + staggered(state, node, timeoutMs);
 }
@@ -27,15 +46,21 @@ export function staggered(state: ControllerState, node: NodeId, lengthMs: number
 }
 
 /** `stonith-timeout` does not include the delays. The result is the same on both nodes, which keeps them staggered. */
-function longestFencingMs({ config, store: { configuration } }: ControllerState): number {
+function longestFencingMs(state: ControllerState): number {
+  const pair = fencingPairOf(state);
+  return pair === undefined ? 0 : detectionMs(state) + longestFenceTurnMs(pair);
+}
+
+function detectionMs({ config }: ControllerState): number {
+  return DETECTION_TOKENS * (config.ringTimes?.tokenMs ?? 0);
+}
+
+function fencingPairOf({
+  config,
+  store: { configuration },
+}: ControllerState): FencingPair | undefined {
   const [self, peer] = config.names.values();
-  if (self === undefined || peer === undefined) return 0;
-  const fencer = readFencingConfig(configuration);
+  if (self === undefined || peer === undefined) return undefined;
   const priorityDelayMs = clusterOption(configuration, 'priority-fencing-delay');
-  const turnsMs = [self, peer].map(
-    (target) =>
-      fenceTurnAgainst({ fencer, self, peer, priorityDelayMs }, target).sendMs +
-      offInFlightMs(fencer, target),
-  );
-  return DETECTION_TOKENS * (config.ringTimes?.tokenMs ?? 0) + Math.max(...turnsMs);
+  return { fencer: readFencingConfig(configuration), self, peer, priorityDelayMs };
 }

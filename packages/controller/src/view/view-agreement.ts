@@ -224,6 +224,7 @@ export function agreeOnView(
     view.members.filter((id) => test(view.offers.get(id))).map((id) => nodeNameOf(state, id));
   state.agreement.legacyMembers = offering((offer) => offer?.containsFaults !== true);
   state.agreement.membersThatCanYield = offering((offer) => offer?.canYield === true);
+  for (const [id, offer] of view.offers) state.resume.canYield.set(id, offer.canYield === true);
   eraseHistorySafely(state, () => {
     admitMembers(state, view.offers);
     judgeAbsentNodes(state, view.offers);

@@ -22,9 +22,9 @@ process.stderr.on('error', (cause: NodeJS.ErrnoException) => {
   if (!isHangup(cause)) throw cause;
 });
 
-/** A change to the hosts continues without its terminal. Any other command dies of SIGHUP. */
+/** A change to the hosts continues without its terminal or its reader. */
 function isHangup({ code }: NodeJS.ErrnoException): boolean {
-  return code === 'EIO' && process.listenerCount('SIGHUP') > 0;
+  return (code === 'EIO' || code === 'EPIPE') && process.listenerCount('SIGHUP') > 0;
 }
 
 allowSlowConnections();

@@ -6,8 +6,9 @@ import {
   type ChangeRecords,
   isSameChange,
 } from '@holdfast/crm-status';
+import { type CrmShell, printShellWarning } from '../core/shell.ts';
 import { findRehearsal, notifyDaemons } from './daemons.ts';
-import { currentOwner, withChangeLock } from './lock.ts';
+import { withChangeLock } from './lock.ts';
 import { asChangeFailure, type ChangeContext, type ChangePlan, type Outcome } from './plan.ts';
 import { openRecordWriter, readChangeRecords, type RecordWriter } from './records.ts';
 
@@ -29,12 +30,11 @@ type Journal = {
 /** Returns the closing message. */
 export async function applyChange(application: Application): Promise<Outcome<string>> {
   const { shell, nodes, plan, planned } = application;
-  const owner = await currentOwner(shell, nodes);
-  const result = await withChangeLock(nodes, plan.change, owner, async () => {
+  const result = await withChangeLock(application, plan.change, async (owner) => {
     const current = await readChangeRecords(nodes);
     if (!current.ok) return current;
     // A rollback must never remove the work of another change.
-    if (JSON.stringify(current.value) !== JSON.stringify(planned))
+    if (!isSameState(current.value, planned))
       return fail('another change has run since the plan was made; run the command again');
     const obstacle = await plan.recheck?.();
     return obstacle === undefined
@@ -56,11 +56,30 @@ export async function applyUnrecorded(
   return runRemainingSteps(application, { update: () => Promise.resolve(ok(undefined)) });
 }
 
+function isSameState(one: ChangeRecords, other: ChangeRecords): boolean {
+  return (
+    one.serial === other.serial && JSON.stringify(one.records) === JSON.stringify(other.records)
+  );
+}
+
+/** A repair must also be possible while the disk with the records is full. */
+function tolerantWriter(shell: CrmShell, write: RecordWriter): RecordWriter {
+  let hasWarned = false;
+  return async (change, record) => {
+    const written = await write(change, record);
+    if (!written.ok && !hasWarned)
+      printShellWarning(shell, `the progress cannot be recorded: ${written.fault}`);
+    hasWarned ||= !written.ok;
+    return ok(undefined);
+  };
+}
+
 function openJournal({ shell, nodes, plan, planned }: Application, owner: ChangeOwner): Journal {
   const { change, continues } = plan;
   const adopted = continues === undefined ? [] : [{ ...continues, ...change }];
   const records = [...planned.records, ...adopted];
-  const write = openRecordWriter(nodes, { ...planned, records });
+  const writer = openRecordWriter(nodes, { ...planned, records });
+  const write = plan.isRepair === true ? tolerantWriter(shell, writer) : writer;
   const before = records.find((each) => isSameChange(each, change));
   const startedAtMs = before?.startedAtMs ?? shell.io.now();
   const earlier = { startedAtMs, step: before?.step ?? null, data: before?.data };
@@ -87,7 +106,10 @@ async function runSteps(application: Application, journal: Journal): Promise<Out
     return fail(obstacle);
   }
   onBegin();
-  const result = await runRemainingSteps(application, journal);
+  const result = await runRemainingSteps(application, journal).catch(async (cause: unknown) => {
+    await journal.update({ owner: null });
+    throw cause;
+  });
   if (result.ok) {
     const removed = await journal.remove();
     return removed.ok ? result : removed;

@@ -17,12 +17,11 @@ export async function presentPlan(
 ): Promise<Result<undefined, string>> {
   const { confirm } = shell.io;
   const { consentOption = '--yes' } = plan;
-  const isForced = shell.options.isForced && consentOption === '--yes';
-  const question = yes || isForced ? null : questionOf(plan);
+  const question = yes ? null : questionOf(shell, plan);
   const isAgreed = question === null;
   const isAsked = !isAgreed && confirm !== undefined;
   const showDetails = (): void => {
-    printPlan(shell, plan, { withImpacts: true });
+    printPlan(shell, plan);
   };
   if (isAsked) printOutline(shell, plan);
   else printPlan(shell, plan);
@@ -35,8 +34,11 @@ export async function presentPlan(
     : fail('nothing was changed');
 }
 
-function questionOf({ steps, question = 'Apply this plan?' }: ChangePlan): string | null {
-  return steps.length === 0 ? null : question;
+function questionOf(
+  { options }: CrmShell,
+  { steps, question = 'Apply this plan?', consentOption }: ChangePlan,
+): string | null {
+  return steps.length === 0 || (options.isForced && consentOption === undefined) ? null : question;
 }
 
 /**

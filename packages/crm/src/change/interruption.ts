@@ -1,4 +1,7 @@
-/** Handles Ctrl-C during a change. The process reports how to continue, and then dies of the signal. */
+/**
+ * Handles signals during a change. After Ctrl-C, the process reports how to continue, and then dies of the signal. A
+ * hangup takes effect only when the change has ended.
+ */
 import {
   type CrmShell,
   reportShellError,
@@ -9,6 +12,8 @@ import {
 export type Interruption = {
   /** From now on, Ctrl-C prints this advice. */
   readonly advise: (advice: string) => void;
+  readonly deferHangup: () => void;
+  readonly allowHangup: () => void;
   /** Returns the result of `work`, unless the user interrupts it. */
   readonly race: (shell: CrmShell, work: Promise<ShellExitCode>) => Promise<ShellExitCode>;
 };
@@ -40,8 +45,17 @@ export async function withInterruption(
   } = {};
   // In the interactive shell, Ctrl-C does not end the process.
   const onInterrupt = isDialogue ? undefined : io.onInterrupt;
+  let endDeferral: (() => void) | undefined;
+  const allowHangup = (): void => {
+    endDeferral?.();
+    endDeferral = undefined;
+  };
   try {
     return await act({
+      deferHangup: () => {
+        endDeferral ??= io.deferHangup?.();
+      },
+      allowHangup,
       advise: (advice) => {
         handler.remove?.();
         handler.remove = onInterrupt?.(() => handler.end?.(advice));
@@ -59,6 +73,7 @@ export async function withInterruption(
     });
   } finally {
     handler.remove?.();
+    allowHangup();
     if (handler.hasRun === true) process.kill(process.pid, 'SIGINT');
   }
 }

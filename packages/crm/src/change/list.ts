@@ -9,9 +9,9 @@ import {
   type ShellExitCode,
 } from '../core/shell.ts';
 import { notifyDaemons } from './daemons.ts';
-import { currentOwner, findRunningChange, isOwnerRunning, withChangeLock } from './lock.ts';
+import { findRunningChange, isOwnerRunning, withChangeLock } from './lock.ts';
 import { type NodePair, withPairOfHosts } from './nodes.ts';
-import { openRecordWriter, readChangeRecords } from './records.ts';
+import { healChangeRecords, openRecordWriter, readChangeRecords } from './records.ts';
 
 export function listChanges(shell: CrmShell, json: boolean): Promise<ShellExitCode> {
   return withPairOfHosts(shell, async (nodes) => {
@@ -56,9 +56,10 @@ export function discardChanges(
 ): Promise<ShellExitCode> {
   return withChangeReport(outer, { json, dryRun: false }, (shell, report) =>
     withPairOfHosts(shell, async (nodes) => {
-      const owner = await currentOwner(shell, nodes);
-      const locked = await withChangeLock(nodes, { kind: 'cluster changes', subject }, owner, () =>
-        discard(nodes, subject),
+      const locked = await withChangeLock(
+        { shell, nodes },
+        { kind: 'cluster changes', subject },
+        () => discard(nodes, subject),
       );
       const done = locked.ok ? locked.value : locked;
       if (!done.ok) return reportShellError(shell, done.fault);
@@ -78,6 +79,8 @@ async function discard(
   const stored = await readChangeRecords(nodes);
   if (!stored.ok) return stored;
   const records = stored.value.records.filter((each) => each.subject === subject);
+  const healed = stored.value.isDivergent ? await healChangeRecords(nodes) : stored;
+  if (!healed.ok) return healed;
   if (records.length === 0)
     return fail(`no change of ${subject} is unfinished; see crm cluster changes`);
   const running = await findRunningChange(nodes, records);

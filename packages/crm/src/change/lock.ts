@@ -21,16 +21,32 @@ export const CHANGE_LOCK_PATH = '/run/holdfast-change.lock';
 const SWAP = `umask 077; exec 9>>"$1" && flock 9 || exit
 if [ "$(cat "$1")" = "$2" ]; then printf %s "$3" >"$1"; else echo taken; fi`;
 
-/** Prints the boot ID, and the start time of the process `$1` unless it has ended. */
-const IDENTIFY = `cat /proc/sys/kernel/random/boot_id
-sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | grep -v '^Z' | cut -d ' ' -f 20`;
+const STEP_PATH = '/run/holdfast-change.step';
 
-export async function currentOwner(shell: CrmShell, nodes: NodePair): Promise<ChangeOwner> {
+/** Returns the command that prints the start time of a process, unless it has ended. */
+function startTicksCommand(pid: string): string {
+  return `sed 's/.*) //' "/proc/${pid}/stat" 2>/dev/null | grep -v '^Z' | cut -d ' ' -f 20`;
+}
+
+const IDENTIFY = `cat /proc/sys/kernel/random/boot_id\n${startTicksCommand('$1')}`;
+
+/** Begins a script that outlives an interrupted `crm`. The lock cannot be taken until that script has ended. */
+export const HOLD_LOCK = `{ echo "$$ $(${startTicksCommand('$$')})" >${STEP_PATH}; } 2>/dev/null || true`;
+
+const FIND_STEP = `if [ -s ${STEP_PATH} ] && read -r pid ticks <${STEP_PATH} && [ "$(${startTicksCommand('$pid')})" = "\${ticks:-none}" ]; then
+  echo "step $pid"; exit
+fi`;
+
+export async function currentOwner(
+  shell: CrmShell,
+  nodes: NodePair,
+): Promise<Result<ChangeOwner, string>> {
   const local = nodes.find(({ isLocal }) => isLocal);
   const { pid } = process;
-  const found = local && (await identifyProcess(local, pid));
-  const identity = found?.ok === true ? found.value : { startTicks: '' };
-  return { node: local?.name ?? hostname(), pid, ...identity, user: shell.options.user };
+  const found = local === undefined ? ok({ startTicks: '' }) : await identifyProcess(local, pid);
+  return found.ok
+    ? ok({ node: local?.name ?? hostname(), pid, ...found.value, user: shell.options.user })
+    : found;
 }
 
 async function identifyProcess(
@@ -67,12 +83,13 @@ export async function findRunningChange(
 
 /** Runs `act` with the lock of both nodes. They are taken in the order of their names, so one of two commands wins. */
 export async function withChangeLock<Value>(
-  nodes: NodePair,
+  { shell, nodes }: { readonly shell: CrmShell; readonly nodes: NodePair },
   { kind, subject }: Pick<ChangeIdentity, 'kind' | 'subject'>,
-  owner: ChangeOwner,
-  act: () => Promise<Value>,
+  act: (owner: ChangeOwner) => Promise<Value>,
 ): Promise<Result<Value, string>> {
-  const text = JSON.stringify({ kind, subject, owner });
+  const owner = await currentOwner(shell, nodes);
+  if (!owner.ok) return owner;
+  const text = JSON.stringify({ kind, subject, owner: owner.value });
   const held: RecipeNode[] = [];
   try {
     for (const node of nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
@@ -80,7 +97,7 @@ export async function withChangeLock<Value>(
       if (!taken.ok) return taken;
       held.push(node);
     }
-    return ok(await act());
+    return ok(await act(owner.value));
   } finally {
     await Promise.all(
       held.map((node) => runScript(node, SWAP, { args: [CHANGE_LOCK_PATH, text, ''] })),
@@ -96,11 +113,27 @@ async function takeLock(
   const file = await node.access.readFile(CHANGE_LOCK_PATH);
   if (!file.ok) return fail(`${node.name}: ${file.fault}`);
   const before = file.value?.toString('utf8') ?? '';
-  const holder = parseJsonText(before);
-  const running = await findRunningChange(nodes, holder.ok ? [holder.value as LockHolder] : []);
+  const running = await findRunningChange(nodes, await holdersIn(nodes, before));
   if (running !== undefined) return fail(running);
-  const swapped = await runScript(node, SWAP, { args: [CHANGE_LOCK_PATH, before, text] });
-  return swapped.ok && swapped.value.trim() === 'taken'
+  const script = `${FIND_STEP}\n${SWAP}`;
+  const swapped = await runScript(node, script, { args: [CHANGE_LOCK_PATH, before, text] });
+  const [word, pid = ''] = swapped.ok ? swapped.value.trim().split(' ') : [];
+  if (word === 'step')
+    return fail(
+      `${node.name}: a step of an interrupted change is still running (PID ${pid}); wait until it has ended`,
+    );
+  return word === 'taken'
     ? fail('another change has just started; wait until it has finished')
     : swapped;
+}
+
+/** An interactive shell outlives its command. It has released at least its own node, even if it has lost the other. */
+async function holdersIn(nodes: NodePair, text: string): Promise<readonly LockHolder[]> {
+  const parsed = parseJsonText(text);
+  const holder = parsed.ok ? (parsed.value as LockHolder | null) : null;
+  const home = nodes.find(({ name }) => name === holder?.owner?.node);
+  const file = await home?.access.readFile(CHANGE_LOCK_PATH);
+  return holder === null || (file?.ok === true && file.value?.toString('utf8') !== text)
+    ? []
+    : [holder];
 }

@@ -42,8 +42,11 @@ type ScriptOptions = {
   readonly timeoutMs?: number;
 };
 
-/** sudo and ssh omit /usr/sbin from PATH. The user postgres may be unable to enter the current directory. */
-const PRELUDE = 'export PATH="$PATH:/usr/sbin:/sbin" LC_ALL=C; cd /; umask 022';
+/**
+ * sudo and ssh omit /usr/sbin from PATH. The user postgres may be unable to enter the current directory. A change
+ * continues if it loses its terminal.
+ */
+const PRELUDE = 'export PATH="$PATH:/usr/sbin:/sbin" LC_ALL=C; cd /; umask 022; trap "" HUP';
 /** `emit KEY` prints each line of its input as a value of KEY. */
 const PROBE_PRELUDE = `emit() { sed "s/^/$1=/"; }
 has() { command -v -- "$1" >/dev/null 2>&1; }

@@ -17,8 +17,8 @@ export function formatEntries(entries: readonly PlanEntry[], from = 0): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** Prints every step with its commands. `withImpacts` repeats the worst effects, which have scrolled away by then. */
-export function printPlan(shell: CrmShell, plan: ChangePlan, { withImpacts = false } = {}): void {
+/** Prints every step with its commands. The worst effects are repeated at the end, because they have scrolled away. */
+export function printPlan(shell: CrmShell, plan: ChangePlan): void {
   const { steps, from, losses = [] } = plan;
   const numbered =
     steps.length === 0
@@ -28,7 +28,7 @@ export function printPlan(shell: CrmShell, plan: ChangePlan, { withImpacts = fal
   printRemarks(shell, plan);
   for (const { description, token } of losses)
     printShellWarning(shell, `${description} (confirm with --overwrite ${token})`);
-  if (withImpacts) printIndented(shell, impactsOf(plan));
+  printIndented(shell, impactsOf(plan));
 }
 
 /** Prints what a user must know before the question. The disks that are erased and the services that stop come last. */

@@ -80,6 +80,8 @@ export type ChangeContext = Pick<ChangeReport, 'differs'> & {
   readonly nodes: NodePair;
   /** The unfinished changes of all subjects. */
   readonly unfinished: readonly ChangeRecord[];
+  /** Set if another process is still running one of them. A plan with steps is then refused. */
+  readonly running?: { readonly subject: string; readonly error: string } | undefined;
 };
 
 /** The value is undefined if the planner has printed that there is nothing to do. */

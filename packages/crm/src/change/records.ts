@@ -11,55 +11,98 @@ import {
   parseChangeRecords,
   parseLegacyChangeRecord,
 } from '@holdfast/crm-status';
-import { type NodePair, onBothNodes, runScript } from './nodes.ts';
+import { type NodePair, onBothNodes, type RecipeNode, runScript } from './nodes.ts';
+
+/** `isDivergent` is set if one node has missed the last write, or has been replaced. */
+export type StoredChanges = ChangeRecords & { readonly isDivergent: boolean };
 
 /** Includes the unfinished setups of earlier releases. */
-export async function readChangeRecords(nodes: NodePair): Promise<Result<ChangeRecords, string>> {
-  const copies = await readCopies(nodes, CHANGE_RECORDS_PATH, parseChangeRecords);
-  if (!copies.ok) return copies;
-  const [newest = NO_CHANGE_RECORDS] = copies.value.toSorted((a, b) => b.serial - a.serial);
-  let { records } = newest;
+export async function readChangeRecords(nodes: NodePair): Promise<Result<StoredChanges, string>> {
+  const newest = await readNewestCopy(nodes);
+  if (!newest.ok) return newest;
+  let { records } = newest.value;
   for (const path of LEGACY_RECIPE_PATHS) {
     const read = await readLegacyRecords(nodes, path);
     if (!read.ok) return read;
     const [legacy] = read.value.toSorted((a, b) => legacySerial(b) - legacySerial(a));
     if (legacy === undefined) continue;
     // The file outlasts its converted record if a command is interrupted between the two.
-    const converted = records.find((each) => isSameChange(each, legacy));
+    const converted = records.find(
+      (each) => isSameChange(each, legacy) && planText(each) === planText(legacy),
+    );
     records = [...withoutChange(records, legacy), { ...(converted ?? legacy), legacyPath: path }];
   }
-  return ok({ ...newest, records });
+  return ok({ ...newest.value, records });
+}
+
+function planText({ data }: ChangeRecord): string {
+  return JSON.stringify((data as { readonly plan?: unknown } | undefined)?.plan);
+}
+
+/** A damaged copy counts as missing if the other one is intact. One of a later format does not. */
+async function readNewestCopy(nodes: NodePair): Promise<Result<StoredChanges, string>> {
+  const texts = await onBothNodes(nodes, (node) => readText(node, CHANGE_RECORDS_PATH));
+  if (!texts.ok) return texts;
+  const copies = texts.value.map((text) => parseChangeRecords(text ?? ''));
+  const [newest] = copies.flatMap((each) => each ?? []).toSorted((a, b) => b.serial - a.serial);
+  const unusable = nodes.find((_, index) => {
+    const text = texts.value[index];
+    return (
+      text !== undefined &&
+      copies[index] === undefined &&
+      (newest === undefined || /^\{"format":(?!1,)/.test(text))
+    );
+  });
+  if (unusable !== undefined) return fail(damagedText(unusable, CHANGE_RECORDS_PATH));
+  return ok({ ...(newest ?? NO_CHANGE_RECORDS), isDivergent: texts.value[0] !== texts.value[1] });
+}
+
+/** Gives both nodes the newer copy, or else the older one would return when the other node is replaced. Needs the lock. */
+export async function healChangeRecords(nodes: NodePair): Promise<Result<unknown, string>> {
+  const newest = await readNewestCopy(nodes);
+  return newest.ok ? writeCopies(nodes, newest.value) : newest;
+}
+
+function writeCopies(
+  nodes: NodePair,
+  { format, serial, records }: ChangeRecords,
+): Promise<Result<unknown, string>> {
+  const text = JSON.stringify({ format, serial, records }, withoutLegacyPath);
+  return onBothNodes(nodes, async ({ name, access }) => {
+    const result = await access.writeFile(CHANGE_RECORDS_PATH, text, 0o600);
+    return result.ok ? result : fail(`${name}: ${result.fault}`);
+  });
+}
+
+async function readText(
+  { name, access }: RecipeNode,
+  path: string,
+): Promise<Result<string | undefined, string>> {
+  const file = await access.readFile(path);
+  return file.ok ? ok(file.value?.toString('utf8')) : fail(`${name}: ${file.fault}`);
+}
+
+function damagedText({ name }: RecipeNode, path: string): string {
+  return `${name}: ${path} is damaged or was written by a later version of Holdfast; upgrade this node, or remove the file`;
 }
 
 /** Returns the copies that the nodes have of one record of 0.5.0 or earlier. */
-export function readLegacyRecords(
+export async function readLegacyRecords(
   nodes: NodePair,
   path: string,
 ): Promise<Result<readonly ChangeRecord[], string>> {
-  return readCopies(nodes, path, (text) => parseLegacyChangeRecord(path, text));
+  const copies = await onBothNodes<readonly ChangeRecord[]>(nodes, async (node) => {
+    const text = await readText(node, path);
+    if (!text.ok) return text;
+    if (text.value === undefined) return ok([]);
+    const record = parseLegacyChangeRecord(path, text.value);
+    return record === undefined ? fail(damagedText(node, path)) : ok([record]);
+  });
+  return copies.ok ? ok(copies.value.flat()) : copies;
 }
 
 function legacySerial({ data }: ChangeRecord): number {
   return (data as { readonly serial: number }).serial;
-}
-
-async function readCopies<Value>(
-  nodes: NodePair,
-  path: string,
-  parse: (text: string) => Value | undefined,
-): Promise<Result<readonly Value[], string>> {
-  const copies = await onBothNodes<readonly Value[]>(nodes, async ({ name, access }) => {
-    const file = await access.readFile(path);
-    if (!file.ok) return fail(`${name}: ${file.fault}`);
-    if (file.value === undefined) return ok([]);
-    const value = parse(file.value.toString('utf8'));
-    return value === undefined
-      ? fail(
-          `${name}: ${path} is damaged or was written by another version of Holdfast; remove it to continue`,
-        )
-      : ok([value]);
-  });
-  return copies.ok ? ok(copies.value.flat()) : copies;
 }
 
 /** Replaces or removes the record of one change. It must be used only while the lock is held. */
@@ -76,11 +119,7 @@ export function openRecordWriter(nodes: NodePair, initial: ChangeRecords): Recor
     records = [...withoutChange(records, change), ...(record === undefined ? [] : [record])];
     // Another change's file stays as it is, so that an earlier release can still finish it.
     const own = records.filter((each) => each.startedAtMs !== null);
-    const text = JSON.stringify({ ...initial, serial, records: own }, withoutLegacyPath);
-    const written = await onBothNodes(nodes, async ({ name, access }) => {
-      const result = await access.writeFile(CHANGE_RECORDS_PATH, text, 0o600);
-      return result.ok ? result : fail(`${name}: ${result.fault}`);
-    });
+    const written = await writeCopies(nodes, { ...initial, serial, records: own });
     return written.ok && legacyPath !== undefined
       ? onBothNodes(nodes, (node) => runScript(node, 'rm -f -- "$1"', { args: [legacyPath] }))
       : written;

@@ -3,7 +3,12 @@
  * (`docs/internals/decisions/0040-one-runner.md`).
  */
 import { fail, ok } from '@holdfast/base';
-import { type ChangeRecord, isSameChange, unfinishedChangeAdvice } from '@holdfast/crm-status';
+import {
+  type ChangeRecord,
+  type ChangeRecords,
+  isSameChange,
+  unfinishedChangeAdvice,
+} from '@holdfast/crm-status';
 import { type ChangeReport, withChangeReport } from '../core/change-report.ts';
 import {
   type CrmShell,
@@ -16,17 +21,18 @@ import {
 import { applyChange, applyUnrecorded } from './apply.ts';
 import { presentPlan, type Consent } from './confirm.ts';
 import { type Interruption, withInterruption } from './interruption.ts';
-import { findRunningChange } from './lock.ts';
+import { findRunningChange, withChangeLock } from './lock.ts';
 import { type NodePair, withRecipeNodes } from './nodes.ts';
 import { planFields, printPlan } from './plan-text.ts';
 import {
   asChangeFailure,
+  type ChangeContext,
   type ChangePlan,
   type Outcome,
   type Planner,
   type PlanOutcome,
 } from './plan.ts';
-import { readChangeRecords } from './records.ts';
+import { healChangeRecords, readChangeRecords } from './records.ts';
 
 export type ChangeOptions = Partial<Consent> & {
   readonly dryRun: boolean;
@@ -103,22 +109,50 @@ async function planAndRun(run: Run, nodes: NodePair, planner: Planner): Promise<
   const { shell, options, report } = run;
   const stored = await readChangeRecords(nodes);
   if (!stored.ok) return stored;
-  const unfinished = stored.value.records;
-  const running = await findRunningChange(nodes, unfinished);
-  if (running !== undefined) return fail(running);
-  const planned = await planner({ shell, nodes, unfinished, differs: report.differs });
-  if (!planned.ok || planned.value === undefined) return planned;
-  const plan = planned.value;
-  const obstacle = findUnfinishedObstacle(plan, unfinished);
+  const { records: unfinished, isDivergent } = stored.value;
+  const running = await findRunning(nodes, unfinished);
+  if (isDivergent && running === undefined && !options.dryRun)
+    await withChangeLock({ shell, nodes }, { kind: 'cluster changes', subject: 'all' }, () =>
+      healChangeRecords(nodes),
+    );
+  const context = { shell, nodes, unfinished, running, differs: report.differs };
+  const planned = await planner(context);
+  // The other change may be the cause of the obstacle.
+  if (!planned.ok) return running === undefined ? planned : fail(running.error);
+  return planned.value === undefined ? planned : runPlan(run, planned.value, context, stored.value);
+}
+
+async function findRunning(
+  nodes: NodePair,
+  records: readonly ChangeRecord[],
+): Promise<ChangeContext['running']> {
+  for (const record of records) {
+    const error = await findRunningChange(nodes, [record]);
+    if (error !== undefined) return { subject: record.subject, error };
+  }
+  return undefined;
+}
+
+async function runPlan(
+  run: Run,
+  plan: ChangePlan,
+  { shell, nodes, running }: ChangeContext,
+  stored: ChangeRecords,
+): Promise<Outcome> {
+  const { options, report } = run;
+  const changesHosts = plan.steps.length > 0 && !options.dryRun;
+  if (running !== undefined && (changesHosts || running.subject === plan.change.subject))
+    return fail(running.error);
+  const obstacle = findUnfinishedObstacle(plan, stored.records);
   if (obstacle !== undefined) return fail(obstacle);
   report.planned(planFields(plan));
   if (options.dryRun) return dryRun(run, plan);
   const isIdle =
-    plan.steps.length === 0 && !unfinished.some((each) => isSameChange(each, plan.change));
+    plan.steps.length === 0 && !stored.records.some((each) => isSameChange(each, plan.change));
   const done = await carryOut(run, plan, async (onBegin) =>
     isIdle
       ? ((await plan.finish?.()) ?? ok(''))
-      : applyChange({ shell, nodes, plan, planned: stored.value, onBegin }),
+      : applyChange({ shell, nodes, plan, planned: stored, onBegin }),
   );
   return done.ok && plan.next !== undefined ? planAndRun(run, nodes, plan.next) : done;
 }
@@ -130,14 +164,15 @@ function findUnfinishedObstacle(
   const other = unfinished.find(
     (each) => each.subject === change.subject && each.kind !== change.kind,
   );
-  return other === undefined || isRepair || steps.length === 0
+  const continues = unfinished.some((each) => isSameChange(each, change));
+  return other === undefined || isRepair || continues || steps.length === 0
     ? undefined
     : `crm ${other.kind} for ${other.subject} is unfinished; ${unfinishedChangeAdvice(other)}`;
 }
 
 function dryRun({ shell, report }: Run, plan: ChangePlan): Outcome {
   printPlan(shell, plan);
-  if (plan.steps.length > 0) report.changed();
+  if (plan.steps.length > 0 || plan.next !== undefined) report.changed();
   shell.io.out('This was a dry run; nothing was changed.\n');
   return ok(undefined);
 }
@@ -154,11 +189,13 @@ async function carryOut(
   const onBegin = (): void => {
     if (steps.length > 0) report.changed();
     interruption.advise(unfinishedAdvice(plan));
+    interruption.deferHangup();
   };
-  const applied = await outliveTerminal(shell, () => apply(onBegin));
+  const applied = await apply(onBegin);
   if (!applied.ok) return applied;
   printMessage(shell, applied.value);
   if (plan.wait === undefined) return applied;
+  interruption.allowHangup();
   interruption.advise('the change is complete, and the cluster continues by itself');
   const waited = await plan.wait();
   if (waited.ok) printMessage(shell, waited.value);
@@ -170,15 +207,6 @@ function unfinishedAdvice({ change: { undoCommand, consequence } }: ChangePlan):
   return [consequence ?? [], 'to continue, run the command again on either node', undo]
     .flat()
     .join('; ');
-}
-
-async function outliveTerminal<Value>(shell: CrmShell, act: () => Promise<Value>): Promise<Value> {
-  const release = shell.io.deferHangup?.();
-  try {
-    return await act();
-  } finally {
-    release?.();
-  }
 }
 
 function printMessage({ io }: CrmShell, text: string): void {

@@ -2,11 +2,12 @@
 import { recipeChange } from '@holdfast/crm-status';
 import { ok } from '@holdfast/base';
 import type { ChangePlan, ChangeStep } from '../change/plan.ts';
+import { fetchCib } from '../core/cib/change.ts';
 import type { RecipeStep } from '../workloads/common/plan.ts';
 import { finishSetup, waitForStandby } from './finish.ts';
 import { outlineSetup } from './outline.ts';
 import { stepEntry } from './plan-text.ts';
-import { type SetupProgress, setupName } from './record.ts';
+import { findRollbackObstacle, type SetupProgress, setupName } from './record.ts';
 import type { Session } from './session.ts';
 import { runStep, undoStep } from './steps.ts';
 
@@ -76,6 +77,12 @@ export function rollbackChange(
     text: input.dryRun || (needsConsent && !input.yes) ? preview.join('') : '',
     summary: [`Roll back the unfinished setup of ${name}.`],
     warnings: input.dryRun ? [] : effective.flatMap(([, step]) => keptNoteOf(step) ?? []),
+    recheck: async () => {
+      const current = await fetchCib(shell);
+      return current.ok
+        ? findRollbackObstacle(current.value.cib, name, progress)
+        : current.fault.message;
+    },
     question: needsConsent ? 'Roll back these steps?' : null,
     finish: () => Promise.resolve(ok('The setup was rolled back.')),
     advice: `the rollback is incomplete; correct the problem and run ${change.undoCommand ?? ''} again`,

@@ -1,8 +1,13 @@
 /** The progress that a setup stores in its record, and the choice of the unfinished setup that a command means. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { answerSetupUnattended, type SetupAnswers } from '@holdfast/bootstrap';
+import type { XmlElement } from '@holdfast/cib';
+import { everyResourceElement } from '@holdfast/crm-language';
 import type { ChangeRecord } from '@holdfast/crm-status';
+import { repeatedAnswer } from '../workloads/common/application.ts';
+import { objectId } from '../workloads/common/objects.ts';
 import type { RecipePlan } from '../workloads/common/plan.ts';
+import { findDependents, idOf } from '../workloads/common/setups.ts';
 import { givenAnswers } from './answers.ts';
 import type { Session } from './session.ts';
 
@@ -16,6 +21,7 @@ export type SetupProgress = {
 
 const APPLICATION_OPTIONS = ['service', 'compose', 'domain'];
 export const IDENTIFYING_OPTIONS = ['name', 'address', ...APPLICATION_OPTIONS];
+const CORRECTABLE_OPTIONS = ['check', 'ready'];
 /** The rollback of one setup would damage another one with the same value. */
 const EXCLUSIVE_OPTIONS = ['address', 'disk', 'mount', ...APPLICATION_OPTIONS];
 
@@ -48,7 +54,8 @@ function isNamed({ nodes, definition, input }: Session, stored: SetupAnswers): b
   const given = givenAnswers(input);
   const name = setupName(definition.name, stored);
   if (given['name'] !== undefined) return given['name'] === name;
-  if (input.undo) return agree(IDENTIFYING_OPTIONS, given, stored);
+  const compared = Object.keys(given).filter((option) => !CORRECTABLE_OPTIONS.includes(option));
+  if (input.undo) return agree(compared, given, stored);
   const names = nodes.map((node) => node.name);
   const { answers } = answerSetupUnattended((known) => definition.questions(names, known), given);
   return answers['name'] === name || agree(APPLICATION_OPTIONS, given, stored);
@@ -64,12 +71,46 @@ export function findSharedWithUnfinished(
   answers: SetupAnswers,
 ): string | undefined {
   for (const record of unfinished) {
-    const stored = progressOf(record)?.plan.answers ?? {};
-    const option = EXCLUSIVE_OPTIONS.find(
-      (each) => each in stored && stored[each] !== 'none' && stored[each] === answers[each],
+    const { subject, command, undoCommand = '' } = record;
+    const stored = progressOf(record)?.plan.answers;
+    if (stored === undefined) continue;
+    const ending = `finish it with ${command}, or roll it back with ${undoCommand}`;
+    const option = ['name', ...EXCLUSIVE_OPTIONS].find((each) =>
+      valuesOf(stored[each]).some((value) => valuesOf(answers[each]).includes(value)),
     );
-    if (option !== undefined || (record.subject === answers['name'] && progressOf(record)))
-      return `the unfinished setup of ${record.subject} has the same --${option ?? 'name'}; finish it with ${record.command}, or roll it back with ${record.undoCommand ?? ''}`;
+    if (option !== undefined)
+      return `the unfinished setup of ${subject} has the same --${option}; ${ending}`;
+    if (`${answers['with'] ?? ''}-`.startsWith(`${subject}-`))
+      return `--with: the setup of ${subject} is unfinished; ${ending}`;
   }
   return undefined;
+}
+
+/** An answer may list several units or disks, and a disk may name its node. */
+function valuesOf(answer = 'none'): readonly string[] {
+  return answer
+    .split(/\n|,(?=[\w.-]+=\/)/)
+    .map((value) => value.replace(/^[\w.-]+=(?=\/)|\.service$|\/$/g, ''))
+    .filter((value) => value !== 'none');
+}
+
+/** Returns the reason why a rollback would damage resources that have been added since the setup. */
+export function findRollbackObstacle(
+  cib: XmlElement,
+  name: string,
+  { plan }: SetupProgress,
+): string | undefined {
+  const own = plan.steps.flatMap((step) =>
+    step.kind === 'configure' ? step.objects.map(objectId) : [],
+  );
+  const units = repeatedAnswer(plan.answers['service']).filter((each) => each.endsWith('.service'));
+  const user = everyResourceElement(cib).find(
+    ({ attributes: { id = '', class: standard, type = '' } }) =>
+      !own.includes(id) &&
+      standard === 'systemd' &&
+      units.includes(type.replace(/(\.service)?$/, '.service')),
+  );
+  if (user !== undefined)
+    return `${idOf(user)} now runs a unit of ${name}, which the rollback would give back to the hosts; run crm cluster changes --discard ${name} instead`;
+  return findDependents(cib, name)[0];
 }

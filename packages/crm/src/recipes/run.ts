@@ -21,6 +21,7 @@ import { collectAnswers } from './answers.ts';
 import { rollbackChange, setupChange } from './apply.ts';
 import { updateSetup } from './change-settings.ts';
 import {
+  findRollbackObstacle,
   findSharedWithUnfinished,
   findUnfinishedSetup,
   type SetupProgress,
@@ -63,10 +64,24 @@ async function dispatch(session: Session): Promise<PlanOutcome> {
       ...others.map((command) => `another setup is unfinished; to roll it back, run ${command}`),
     ]);
   }
+  return continueSetup(session, progress, cib);
+}
+
+async function continueSetup(
+  session: Session,
+  progress: SetupProgress,
+  cib: XmlElement,
+): Promise<PlanOutcome> {
+  const { definition, input, running } = session;
   const { plan, started, wasManaged } = progress;
-  if (input.undo) return ok(rollbackChange(session, progress, wasManaged));
-  return plan.steps.slice(0, started).some(isResumable)
-    ? resumeSetup(session, progress, cib)
+  const name = setupName(definition.name, plan.answers);
+  if (running?.subject === name) return fail(running.error);
+  if (!input.undo && plan.steps.slice(0, started).some(isResumable))
+    return resumeSetup(session, progress, cib);
+  const obstacle = findRollbackObstacle(cib, name, progress);
+  if (obstacle !== undefined) return fail({ errors: [obstacle], code: SHELL_EXIT_UNSAFE });
+  return input.undo
+    ? ok(rollbackChange(session, progress, wasManaged))
     : restartSetup(session, progress, cib);
 }
 
@@ -99,7 +114,8 @@ async function restartSetup(
 
 /** `earlier` holds the answers of an interrupted setup, which the command line can override. */
 async function startSetup(session: Session, earlier: SetupAnswers): Promise<PlanOutcome> {
-  const { shell, nodes, definition, unfinished } = session;
+  const { shell, nodes, definition, unfinished, running, input } = session;
+  if (running !== undefined && !input.dryRun) return fail(running.error);
   const cluster = await checkCluster(shell);
   if (cluster.errors.length > 0) return fail(cluster.errors);
   const answers = await collectAnswers(session, earlier);
@@ -134,7 +150,8 @@ async function findChangedResources(
     everyResourceElement(cib)
       .map(({ attributes }) => attributes['id'])
       .join(' ');
-  return current.ok && ids(current.value.cib) !== ids(planned)
+  if (!current.ok) return current.fault.message;
+  return ids(current.value.cib) !== ids(planned)
     ? 'the resources have changed since the plan was made; run the command again'
     : undefined;
 }

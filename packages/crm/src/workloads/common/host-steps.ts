@@ -9,6 +9,7 @@ import {
   runScript,
   startingWith,
 } from '../../change/nodes.ts';
+import { HOLD_LOCK } from '../../change/lock.ts';
 import { backupStamp, type HostStep, type FileStep, type CopyStep } from './plan.ts';
 import { fillLinkSecret } from './replication/link-secret.ts';
 import type { ChangeContext, ChangeStep } from '../../change/plan.ts';
@@ -115,7 +116,7 @@ export async function runCommands(
   commands: readonly string[],
 ): Promise<Result<string, string>> {
   if (commands.length === 0) return ok('');
-  const script = [UNINTERRUPTIBLE, ...commands].join('\n');
+  const script = [UNINTERRUPTIBLE, HOLD_LOCK, ...commands].join('\n');
   return runScript(node, script, { timeoutMs: COMMANDS_TIMEOUT_MS });
 }
 

@@ -17,11 +17,9 @@ export function findRemovableSetup(
   name: string,
 ): Result<Setup, readonly string[]> {
   const setups = listSetups(cib);
-  const ownerOf = (id: string): Setup | undefined =>
-    setups.find((each) => resourceIds(each).includes(id));
   const setup = setups.find((each) => each.name === name);
   if (setup === undefined) {
-    const owner = ownerOf(name)?.name;
+    const owner = ownerOf(setups, name)?.name;
     const names = setups.map((each) => each.name).join(', ') || 'none';
     return fail([
       owner === undefined
@@ -30,22 +28,32 @@ export function findRemovableSetup(
     ]);
   }
   const ids = resourceIds(setup);
-  const dependents = cibSectionElements(cib, 'constraints').flatMap((constraint) =>
-    dependentsIn(constraint, ids).map((id) => {
-      const owner = ownerOf(id)?.name;
-      return owner !== undefined && idOf(constraint).startsWith(`${owner}-`)
-        ? `${owner} depends on ${name}; run crm setup remove ${owner} first`
-        : `${id} depends on ${name}; delete that resource or the constraint ${idOf(constraint)} first`;
-    }),
-  );
   const added = ids
     .filter((id) => id !== name && !id.startsWith(`${name}-`))
     .map(
       (id) =>
         `${id} was added to ${name} after the setup; delete it, or take it out of its group with crm configure modgroup`,
     );
-  const errors = [...new Set([...dependents, ...added])];
+  const errors = [...new Set([...findDependents(cib, name), ...added])];
   return errors.length === 0 ? ok(setup) : fail(errors);
+}
+
+/** Returns an error for each resource that could not run without the named setup. */
+export function findDependents(cib: XmlElement, name: string): readonly string[] {
+  const setups = listSetups(cib);
+  const ids = setups.filter((each) => each.name === name).flatMap(resourceIds);
+  return cibSectionElements(cib, 'constraints').flatMap((constraint) =>
+    dependentsIn(constraint, ids).map((id) => {
+      const owner = ownerOf(setups, id)?.name;
+      return owner !== undefined && idOf(constraint).startsWith(`${owner}-`)
+        ? `${owner} depends on ${name}; run crm setup remove ${owner} first`
+        : `${id} depends on ${name}; delete that resource or the constraint ${idOf(constraint)} first`;
+    }),
+  );
+}
+
+function ownerOf(setups: readonly Setup[], id: string): Setup | undefined {
+  return setups.find((each) => resourceIds(each).includes(id));
 }
 
 /** Returns each group or clone before its members. */

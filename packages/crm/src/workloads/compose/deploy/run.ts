@@ -108,7 +108,7 @@ async function confirmAndDeploy(
   plan: DeployPlan,
   local: readonly string[],
 ): Promise<ShellExitCode> {
-  const { shell, nodes, settings } = target;
+  const { shell, settings } = target;
   const restarts =
     plan.changes.length > 0 || local.length > settings.local.length || !target.isRunning;
   printDeployPlan(target, plan, restarts);
@@ -123,7 +123,7 @@ async function confirmAndDeploy(
   const deployment = {
     next: { version: plan.version, local },
     previous: plan.previous && { version: plan.previous, local: settings.local },
-    owner: await currentOwner(shell, nodes),
+    owner: await ownerOf(target),
   };
   return restarts ? deploy(ready.value, deployment, input) : repair(ready.value, deployment);
 }
@@ -181,11 +181,7 @@ async function resume(
   if (pending.value === undefined)
     return reportShellError(shell, 'another command has finished this deployment');
   input.report.changed();
-  const code = await deploy(
-    target,
-    { ...pending.value, owner: await currentOwner(shell, nodes) },
-    input,
-  );
+  const code = await deploy(target, { ...pending.value, owner: await ownerOf(target) }, input);
   // The file may have changed since, so success must not be reported for it without a comparison.
   if (code !== SHELL_EXIT_OK || input.compose === undefined) return code;
   const fresh = await readTarget(shell, nodes, id);
@@ -287,4 +283,9 @@ async function conclude({ shell, id }: Target, text: string): Promise<ShellExitC
     for (const { message } of problems) printShellWarning(shell, `${node}: ${message}`);
   shell.io.out(`${text}\n`);
   return SHELL_EXIT_OK;
+}
+
+async function ownerOf({ shell, nodes }: Target): Promise<Deployment['owner']> {
+  const owner = await currentOwner(shell, nodes);
+  return owner.ok ? owner.value : null;
 }

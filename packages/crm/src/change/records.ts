@@ -10,18 +10,21 @@ import {
   NO_CHANGE_RECORDS,
   parseChangeRecords,
   parseLegacyChangeRecord,
+  SETUP_DIRECTORY,
 } from '@holdfast/crm-status';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from './nodes.ts';
 
 /** `isDivergent` is set if one node has missed the last write, or has been replaced. */
 export type StoredChanges = ChangeRecords & { readonly isDivergent: boolean };
 
-/** Includes the unfinished setups of earlier releases. */
+/** Includes the unfinished setups and deployments of earlier releases. */
 export async function readChangeRecords(nodes: NodePair): Promise<Result<StoredChanges, string>> {
   const newest = await readNewestCopy(nodes);
   if (!newest.ok) return newest;
   let { records } = newest.value;
-  for (const path of LEGACY_RECIPE_PATHS) {
+  const deployments = await listLegacyDeployments(nodes);
+  if (!deployments.ok) return deployments;
+  for (const path of [...LEGACY_RECIPE_PATHS, ...deployments.value]) {
     const read = await readLegacyRecords(nodes, path);
     if (!read.ok) return read;
     const [legacy] = read.value.toSorted((a, b) => legacySerial(b) - legacySerial(a));
@@ -101,8 +104,20 @@ export async function readLegacyRecords(
   return copies.ok ? ok(copies.value.flat()) : copies;
 }
 
+async function listLegacyDeployments(nodes: NodePair): Promise<Result<readonly string[], string>> {
+  const args = [`${SETUP_DIRECTORY}/compose`];
+  const lists = await onBothNodes(nodes, (node) =>
+    runScript(node, 'ls -d -- "$1"/*/pending 2>/dev/null; true', { args }),
+  );
+  if (!lists.ok) return lists;
+  const paths = lists.value.join('\n').split('\n');
+  return ok([...new Set(paths.filter((path) => path.endsWith('/pending')))].sort());
+}
+
+/** A deployment has no serial number. Its newer copy is the one that records a failure. */
 function legacySerial({ data }: ChangeRecord): number {
-  return (data as { readonly serial: number }).serial;
+  const { serial, failure } = data as { readonly serial?: number; readonly failure?: string };
+  return serial ?? Number(failure !== undefined);
 }
 
 /** Replaces or removes the record of one change. It must be used only while the lock is held. */

@@ -2,6 +2,8 @@
 import { type CrmShell, printShellWarning } from '../core/shell.ts';
 import type { ChangePlan, PlanEntry } from './plan.ts';
 
+export const DRY_RUN_TEXT = 'This was a dry run; nothing was changed.\n';
+
 const INDENT = '     ';
 const OUTLINE_TITLES_MAX = 8;
 

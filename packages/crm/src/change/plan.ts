@@ -6,6 +6,9 @@ import type { ChangeReport } from '../core/change-report.ts';
 import { type CrmShell, exitCodeOfFault, type ShellExitCode } from '../core/shell.ts';
 import type { NodePair } from './nodes.ts';
 
+/** The subject of a change that concerns every service. */
+export const CLUSTER_SUBJECT = 'cluster';
+
 /** Existing data that a plan replaces. */
 export type DataLoss = {
   readonly description: string;
@@ -46,6 +49,8 @@ export type ChangePlan = {
   readonly change: ChangeIdentity;
   /** Set if an unfinished change of the same subject must not hold up this one. */
   readonly isRepair?: boolean;
+  /** Set if the steps only renew what the hosts already have, so that `--json` reports no change. */
+  readonly isRenewal?: boolean;
   /** A record of an earlier release that the change continues, if the runner has not read it. */
   readonly continues?: ChangeRecord | undefined;
   readonly steps: readonly ChangeStep[];

@@ -23,7 +23,7 @@ import { presentPlan, type Consent } from './confirm.ts';
 import { type Interruption, withInterruption } from './interruption.ts';
 import { findRunningChange, withChangeLock } from './lock.ts';
 import { type NodePair, withRecipeNodes } from './nodes.ts';
-import { planFields, printPlan } from './plan-text.ts';
+import { planFields, printPlan, DRY_RUN_TEXT } from './plan-text.ts';
 import {
   asChangeFailure,
   type ChangeContext,
@@ -100,9 +100,14 @@ async function runUnrecorded(run: Run, planned: PlanOutcome): Promise<Outcome> {
   if (!planned.ok || planned.value === undefined) return planned;
   const plan = planned.value;
   run.report.planned(planFields(plan));
-  return run.options.dryRun
-    ? dryRun(run, plan)
-    : carryOut(run, plan, (onBegin) => applyUnrecorded({ shell: run.shell, plan, onBegin }));
+  if (run.options.dryRun) return dryRun(run, plan);
+  return carryOut(run, plan, (begin) => {
+    const onBegin = (): void => {
+      begin();
+      run.interruption.advise('to continue, run the command again');
+    };
+    return applyUnrecorded({ shell: run.shell, plan, onBegin });
+  });
 }
 
 async function planAndRun(run: Run, nodes: NodePair, planner: Planner): Promise<Outcome> {
@@ -172,8 +177,8 @@ function findUnfinishedObstacle(
 
 function dryRun({ shell, report }: Run, plan: ChangePlan): Outcome {
   printPlan(shell, plan);
-  if (plan.steps.length > 0 || plan.next !== undefined) report.changed();
-  shell.io.out('This was a dry run; nothing was changed.\n');
+  if (changesSomething(plan) || plan.next !== undefined) report.changed();
+  shell.io.out(DRY_RUN_TEXT);
   return ok(undefined);
 }
 
@@ -182,12 +187,11 @@ async function carryOut(
   plan: ChangePlan,
   apply: (onBegin: () => void) => Promise<Outcome<string>>,
 ): Promise<Outcome> {
-  const { steps } = plan;
   const { refusalCode: code = SHELL_EXIT_UNSAFE } = options;
   const confirmed = await presentPlan(shell, plan, options);
   if (!confirmed.ok) return fail({ errors: [confirmed.fault], code });
   const onBegin = (): void => {
-    if (steps.length > 0) report.changed();
+    if (changesSomething(plan)) report.changed();
     interruption.advise(unfinishedAdvice(plan));
     interruption.deferHangup();
   };
@@ -200,6 +204,10 @@ async function carryOut(
   const waited = await plan.wait();
   if (waited.ok) printMessage(shell, waited.value);
   return waited;
+}
+
+function changesSomething({ steps, isRenewal = false }: ChangePlan): boolean {
+  return steps.length > 0 && !isRenewal;
 }
 
 function unfinishedAdvice({ change: { undoCommand, consequence } }: ChangePlan): string {

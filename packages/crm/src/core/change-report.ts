@@ -1,6 +1,13 @@
 /** The result of a repeatable command: whether it changed anything, and which settings differed. */
 import { errorMessage } from '@holdfast/base';
-import { type CrmShell, SHELL_EXIT_OK, type ShellExitCode, type ShellIo } from './shell.ts';
+import {
+  type CrmShell,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+  type ShellIo,
+  reportShellError,
+  SHELL_EXIT_USAGE,
+} from './shell.ts';
 
 /** A setting whose current value is not the requested one. Null means that it is not set. */
 export type Difference = {
@@ -74,6 +81,17 @@ export async function withChangeReport(
     Object.assign(shell, inner, { io, options, isDialogue });
     io.out(`${JSON.stringify(result, undefined, 2)}\n`);
   }
+}
+
+/** Reports a problem with the options that the parser cannot detect. */
+export function reportUsageError(
+  shell: CrmShell,
+  options: { readonly json: boolean; readonly dryRun: boolean },
+  text: string,
+): Promise<ShellExitCode> {
+  return withChangeReport(shell, options, (inner) =>
+    Promise.resolve(reportShellError(inner, text, SHELL_EXIT_USAGE)),
+  );
 }
 
 /** Releases up to 0.4.0 accepted `crm --json cluster init`, so only the command's own `--json` may change its behavior. */

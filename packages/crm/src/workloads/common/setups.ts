@@ -56,6 +56,11 @@ function ownerOf(setups: readonly Setup[], id: string): Setup | undefined {
   return setups.find((each) => resourceIds(each).includes(id));
 }
 
+/** Returns the name of the setup that a resource belongs to, or its own ID if it was configured by hand. */
+export function setupNameOf(cib: XmlElement, id: string): string {
+  return ownerOf(listSetups(cib), id)?.name ?? id;
+}
+
 /** Returns each group or clone before its members. */
 export function resourceIds({ resources }: Pick<Setup, 'resources'>): readonly string[] {
   return resources.flatMap((each) =>

@@ -9,7 +9,8 @@ import type { RecipeNode } from '#src/change/nodes.js';
 import type { ShellIo } from '#src/core/shell.js';
 import type { Test } from 'tap';
 import { type InProcess, shellFor } from './crm.js';
-import { fakeDaemon } from './fake-daemon.js';
+import { withChangeRecords } from './change-records.js';
+import { fakeDaemon, type FakeDaemon } from './fake-daemon.js';
 import { cibText, type ClusterState, CONF } from './recipe-cluster.js';
 import { MIB, valueOf } from './recipe-facts.js';
 
@@ -26,6 +27,7 @@ export type VolumeNode = RecipeNode & {
 
 export type VolumeNodes = {
   readonly shell: InProcess;
+  readonly daemon: FakeDaemon;
   readonly n1: VolumeNode;
   readonly n2: VolumeNode;
   /** The changes so far, as `NODE: COMMAND`. */
@@ -131,9 +133,10 @@ export async function volumeNodes(
     return ok(undefined);
   };
   const [n1, n2] = [createNode('n1', change), createNode('n2', change)];
+  const [one, two] = [withChangeRecords(n1.access), withChangeRecords(n2.access)];
   const connect: ShellIo['connect'] = (host) =>
     Promise.resolve(
-      ok({ ...(host.endsWith('1') ? n1 : n2).access, target: { host, port: 22, user: 'root' } }),
+      ok({ ...(host.endsWith('1') ? one : two), target: { host, port: 22, user: 'root' } }),
     );
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon, false, '/', { connect, ...io });
@@ -142,7 +145,7 @@ export async function volumeNodes(
   for (const directory of ['holdfast', 'corosync'])
     shell.files.set(`/etc/${directory}/corosync.conf`, renamed(CONF));
   const nodes: VolumeNodes = {
-    ...{ shell, n1, n2, log: [], effects: new Map(), stepsLeft: Infinity },
+    ...{ shell, daemon, n1, n2, log: [], effects: new Map(), stepsLeft: Infinity },
     enter: (...states) => {
       for (const node of [n1, n2]) node.statuses = states.map((each) => statusOf(node.name, each));
     },

@@ -1,15 +1,12 @@
 /** Defines the commands that maintain a volume while its service runs. */
 import { hostname } from 'node:os';
-import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
-import {
-  type CrmShell,
-  reportShellError,
-  SHELL_EXIT_USAGE,
-  type ShellExitCode,
-} from '../../core/shell.ts';
+import { defineShellCommand, type ShellCommand, JSON_OPTION } from '../../core/level.ts';
+import type { CrmShell, ShellExitCode } from '../../core/shell.ts';
 import type { NodePair } from '../../change/nodes.ts';
 import { PLAN_OPTIONS } from '../setup/options.ts';
-import type { PlanInput, Planned } from '../../workloads/volume/maintenance/procedure.ts';
+import { withChangeReport, withoutGlobalJson, reportUsageError } from '../../core/change-report.ts';
+import type { ChangeOptions } from '../../change/run.ts';
+import type { Planner } from '../../change/plan.ts';
 
 export const RESOURCE = {
   name: 'RESOURCE',
@@ -19,7 +16,11 @@ export const RESOURCE = {
 
 const NODE = { name: 'NODE', kind: 'node' } as const;
 const [, YES, DRY_RUN] = PLAN_OPTIONS;
-const CONSENT_OPTIONS = [{ ...YES, help: 'apply the plan without a prompt' }, DRY_RUN] as const;
+const CONSENT_OPTIONS = [
+  { ...YES, help: 'apply the plan without a prompt' },
+  DRY_RUN,
+  JSON_OPTION,
+] as const;
 const RESYNC_OPTIONS = [
   {
     name: '--volume',
@@ -47,21 +48,25 @@ export const VOLUME_MAINTENANCE_COMMANDS: readonly ShellCommand[] = [
       },
       ...RESYNC_OPTIONS,
       ...PLAN_OPTIONS,
+      JSON_OPTION,
     ],
     run: async (shell, input) => {
       const { resource, node, disk } = input;
       if (node === undefined)
         return refuse(
           shell,
+          input,
           `specify the node that gets the new disk: crm volume replace-disk ${resource} --node NODE`,
         );
       if (disk !== undefined && !/^\/[\w/.:@+-]+$/.test(disk))
-        return refuse(shell, `--disk ${disk}: expected the path of a device, such as /dev/sdc`);
+        return refuse(
+          shell,
+          input,
+          `--disk ${disk}: expected the path of a device, such as /dev/sdc`,
+        );
       const { planDiskReplacement } =
         await import('../../workloads/volume/maintenance/replace-disk.ts');
-      return maintain(shell, input, (nodes) =>
-        planDiskReplacement(shell, nodes, { ...input, node }),
-      );
+      return maintain(shell, input, (context) => planDiskReplacement(context, { ...input, node }));
     },
   }),
   defineShellCommand({
@@ -82,9 +87,9 @@ export const VOLUME_MAINTENANCE_COMMANDS: readonly ShellCommand[] = [
       const { parseDiskSize, planGrowth } =
         await import('../../workloads/volume/maintenance/grow.ts');
       const size = input.size === undefined ? undefined : parseDiskSize(input.size);
-      if (size?.ok === false) return refuse(shell, size.fault);
+      if (size?.ok === false) return refuse(shell, input, size.fault);
       const sizeBytes = size?.value;
-      return maintain(shell, input, (nodes) => planGrowth(shell, nodes, { ...input, sizeBytes }));
+      return maintain(shell, input, (context) => planGrowth(context, { ...input, sizeBytes }));
     },
   }),
   defineShellCommand({
@@ -106,29 +111,37 @@ export const VOLUME_MAINTENANCE_COMMANDS: readonly ShellCommand[] = [
     ],
     run: async (shell, input) => {
       const { resource, repairFrom, scheduled } = input;
-      const { repairVolume, verifyOnSchedule, verifyVolumes } =
+      const { planVolumeRepair, verifyOnSchedule, verifyVolumes } =
         await import('../../workloads/volume/maintenance/verify.ts');
       if (repairFrom !== undefined)
         return resource === undefined || scheduled
-          ? refuse(shell, '--repair-from needs a RESOURCE, and cannot be used with --scheduled')
-          : withNodes(shell, (nodes) =>
-              repairVolume(shell, nodes, { ...input, resource, repairFrom }),
+          ? refuse(
+              shell,
+              input,
+              '--repair-from needs a RESOURCE, and cannot be used with --scheduled',
+            )
+          : maintain(shell, input, (context) =>
+              planVolumeRepair(context, { ...input, resource, repairFrom }),
             );
-      if (!scheduled) return withNodes(shell, (nodes) => verifyVolumes(shell, nodes, input));
-      if (shell.cibFile !== undefined || shell.options.root !== '/')
+      if (scheduled && (shell.cibFile !== undefined || shell.options.root !== '/'))
         return refuse(
           shell,
+          input,
           '--scheduled acts on this host, so it cannot be used with --root or with a copy of the configuration',
         );
       const { THIS_HOST: access } = await import('../../host/cluster-hosts.ts');
       const node = { name: hostname(), address: '', isLocal: true, access };
-      return verifyOnSchedule(shell, node, input);
+      return withChangeReport(shell, withoutGlobalJson(shell, input), (inner) =>
+        scheduled
+          ? verifyOnSchedule(inner, node, input)
+          : withNodes(inner, (nodes) => verifyVolumes(inner, nodes, input)),
+      );
     },
   }),
 ];
 
-function refuse(shell: CrmShell, text: string): ShellExitCode {
-  return reportShellError(shell, text, SHELL_EXIT_USAGE);
+function refuse(shell: CrmShell, options: ChangeOptions, text: string): Promise<ShellExitCode> {
+  return reportUsageError(shell, withoutGlobalJson(shell, options), text);
 }
 
 async function withNodes(
@@ -144,9 +157,9 @@ async function withNodes(
 
 async function maintain(
   shell: CrmShell,
-  input: PlanInput,
-  plan: (nodes: NodePair) => Promise<Planned>,
+  options: ChangeOptions,
+  planner: Planner,
 ): Promise<ShellExitCode> {
-  const { runMaintenance } = await import('../../workloads/volume/maintenance/procedure.ts');
-  return withNodes(shell, async (nodes) => runMaintenance(shell, await plan(nodes), input));
+  const { runChange } = await import('../../change/run.ts');
+  return runChange(shell, withoutGlobalJson(shell, options), planner, withNodes);
 }

@@ -1,15 +1,15 @@
 /** Finds the cluster resource that manages a DRBD resource, and plans the steps that concern it. */
-import { fail, isGuestAgent, ok, type Result, shellLine } from '@holdfast/base';
+import { fail, isGuestAgent, ok, type Result } from '@holdfast/base';
 import { everyResourcePart, instanceParameters, isMigrating } from '@holdfast/status';
 import type { CrmShell } from '../../../core/shell.ts';
 import { followProgress, type Progress } from '../../../change/progress.ts';
 import { nodeWithRole } from '../../common/readiness.ts';
 import { listPrimitives } from '../../common/preparation.ts';
-import { runCrmCommands } from '../../common/resources.ts';
 import type { StepResult } from '../../common/host-steps.ts';
 import { readCrmStatus } from '../../../core/status.ts';
 import type { Copy } from './pair.ts';
-import { commandsStep, type MaintenanceStep } from './procedure.ts';
+import type { ChangeStep } from '../../../change/plan.ts';
+import { crmCommandsStep } from '../../common/resources.ts';
 
 /** The cluster's view of one copy. */
 export type Instance = {
@@ -57,22 +57,21 @@ export async function findGuestOf(shell: CrmShell, volume: string): Promise<stri
   )?.xmlId;
 }
 
-export function cleanupStep(copy: Copy, { id }: Instance): MaintenanceStep {
-  const command = ['resource', 'cleanup', id, copy.node.name];
-  return {
-    ...commandsStep(copy, `let the cluster start ${id}`, shellLine('crm', ...command)),
-    perform: (shell) => runCrmCommands(shell, [command]),
-  };
+export function cleanupStep(shell: CrmShell, { node }: Copy, { id }: Instance): ChangeStep {
+  const command = ['resource', 'cleanup', id, node.name];
+  return crmCommandsStep(shell, `${node.name}: let the cluster start ${id}`, [command]);
 }
 
 /** The cluster completes the move and removes its constraint even if this command is interrupted. */
-export function moveStep(to: Copy, { id }: Instance): MaintenanceStep {
+export function moveStep(shell: CrmShell, to: Copy, { id }: Instance): ChangeStep {
   const { name } = to.node;
   const command = ['resource', 'move', id, name, '--until-done'];
+  const request = crmCommandsStep(shell, `${name}: take over the service`, [command]);
   return {
-    ...commandsStep(to, 'take over the service', shellLine('crm', ...command)),
-    perform: async (shell) => {
-      const requested = await runCrmCommands(shell, [command]);
+    ...request,
+    impact: `MOVE the service of ${to.resource.name} to ${name}, which interrupts it.`,
+    run: async (context) => {
+      const requested = await request.run(context);
       return requested.ok ? waitUntilPromoted(shell, id, name) : requested;
     },
   };

@@ -5,7 +5,7 @@
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import { isDrbdVerifying } from '@holdfast/drbd';
 import type { CrmShell } from '../../../core/shell.ts';
-import { type NodePair, probeNode, runScript } from '../../../change/nodes.ts';
+import { probeNode, runScript } from '../../../change/nodes.ts';
 import { followProgress, type Progress } from '../../../change/progress.ts';
 import { volumeCapacityBytes } from '../prepare.ts';
 import { formatVolumeBytes } from '../text.ts';
@@ -20,11 +20,19 @@ import {
   PRINT_VOLUME_BYTES,
   readPair,
 } from './pair.ts';
-import { commandsStep, type MaintenanceStep, type Planned } from './procedure.ts';
 import { describeProblem, followResync, problemsOf } from './resync.ts';
+import {
+  type ChangeContext,
+  type ChangeStep,
+  type PlanOutcome,
+  optionWords,
+  unfinishedRecord,
+} from '../../../change/plan.ts';
+import { commandsStep, guarded, volumeChange } from './steps.ts';
 
 type GrowRequest = {
   readonly resource: string;
+  readonly size: string | undefined;
   readonly sizeBytes: number | undefined;
   readonly volume: number | undefined;
   readonly noWait: boolean;
@@ -48,10 +56,10 @@ export function parseDiskSize(text: string): Result<number, string> {
 }
 
 export async function planGrowth(
-  shell: CrmShell,
-  nodes: NodePair,
+  context: ChangeContext,
   request: GrowRequest,
-): Promise<Planned> {
+): Promise<PlanOutcome> {
+  const { shell, nodes } = context;
   const read = await readPair(nodes, request.resource);
   if (!read.ok) return fail([read.fault]);
   const pair = primaryFirst(read.value);
@@ -66,7 +74,7 @@ export async function planGrowth(
   if (error !== undefined) return fail([error]);
   const isRaw = sides.value[0].filesystem === undefined;
   return planLayers(
-    pair,
+    context,
     sides.value,
     request,
     isRaw ? await findGuestOf(shell, request.resource) : undefined,
@@ -125,12 +133,17 @@ function describeDisk({ copy, disk, diskBytes }: Layers): string {
 }
 
 function planLayers(
-  pair: CopyPair,
+  context: ChangeContext,
   sides: Sides,
-  { resource, noWait, sizeBytes }: GrowRequest,
+  request: GrowRequest,
   guest: string | undefined,
-): Planned {
-  const [primary] = sides;
+): PlanOutcome {
+  const { shell } = context;
+  const { resource, noWait, sizeBytes } = request;
+  const options = optionWords({ '--size': request.size, '--volume': request.volume });
+  const change = volumeChange('grow', resource, options);
+  const [primary, secondary] = sides;
+  const pair = [primary.copy, secondary.copy] as const;
   const { volume, volumeBytes } = primary;
   const capacity = Math.min(
     ...sides.map(({ hasInternalMetadata, newBytes }) =>
@@ -141,21 +154,27 @@ function planLayers(
   const obstacle = grows ? findResizeObstacle(pair) : undefined;
   if (obstacle !== undefined) return fail([obstacle]);
   const bytes = grows ? capacity : volumeBytes;
+  const below = [
+    ...sides.flatMap((side) => extendSteps(shell, side)),
+    resizeStep(shell, primary, bytes),
+  ];
   const steps = [
-    ...(grows ? [...sides.flatMap(extendSteps), resizeStep(primary, bytes)] : []),
-    ...filesystemSteps(primary, bytes),
+    ...(grows ? below : []).map((step) => guarded(step, pair, findResizeObstacle)),
+    ...filesystemSteps(shell, primary, bytes).map((step) => guarded(step, pair, findRoleObstacle)),
   ];
   const limits = findLimits(sides, sizeBytes);
-  const isIdle = steps.length === 0 && problemsOf(pair[0]).length === 0;
+  const isIdle =
+    steps.length + problemsOf(pair[0]).length === 0 &&
+    unfinishedRecord(context, change) === undefined;
   if (isIdle && limits.length > 0) return fail(limits);
   const hint = `${resource} already fills its disks; to grow it, enlarge both disks or use a larger --size`;
   const warnings = isIdle ? [hint] : [...limits, ...findFilesystemWarnings(primary, guest)];
   if (grows) warnings.push('no failover is possible until the new space is synchronized');
-  const finish = (shell: CrmShell): Promise<Result<string, string>> => {
-    shell.io.out(`${resource} has ${formatVolumeBytes(bytes)}.\n`);
-    return followResync(shell, pair[0], { volume, noWait: noWait && !isIdle });
-  };
-  return ok({ pair, steps, losses: [], warnings, finish });
+  return ok({
+    ...{ change, steps, warnings },
+    finish: () => Promise.resolve(ok(`${resource} has ${formatVolumeBytes(bytes)}.`)),
+    wait: () => followResync(shell, pair[0], { volume, noWait: noWait && !isIdle }),
+  });
 }
 
 function findLimits([one, other]: Sides, sizeBytes: number | undefined): readonly string[] {
@@ -178,15 +197,22 @@ function findFilesystemWarnings(
   ];
 }
 
-function extendSteps({ copy, lvm, diskBytes, newBytes }: Side): readonly MaintenanceStep[] {
+function extendSteps(
+  shell: CrmShell,
+  { copy, lvm, diskBytes, newBytes }: Side,
+): readonly ChangeStep[] {
   if (lvm === undefined || newBytes === diskBytes) return [];
   const title = `extend ${lvm.path} to ${formatVolumeBytes(newBytes)}`;
   const command = shellLine('lvextend', '--size', `${newBytes}b`, lvm.path);
-  return [{ ...commandsStep(copy, title, command), findObstacle: findResizeObstacle }];
+  return [commandsStep(shell, copy, title, [command])];
 }
 
 /** With DRBD 8.4, the device grows only after the command has returned, when the peer has reported its new size. */
-function resizeStep({ copy, volume, minor, volumeBytes }: Side, bytes: number): MaintenanceStep {
+function resizeStep(
+  shell: CrmShell,
+  { copy, volume, minor, volumeBytes }: Side,
+  bytes: number,
+): ChangeStep {
   const command = shellLine('drbdadm', 'resize', `${copy.resource.name}/${volume}`);
   const title = `grow the volume from ${formatVolumeBytes(volumeBytes)} to ${formatVolumeBytes(bytes)}`;
   const poll = async (): Promise<Progress<undefined>> => {
@@ -197,9 +223,8 @@ function resizeStep({ copy, volume, minor, volumeBytes }: Side, bytes: number): 
       : { kind: 'pending', text: 'waiting for the new size' };
   };
   return {
-    ...commandsStep(copy, title, command),
-    findObstacle: findResizeObstacle,
-    perform: async (shell) => {
+    ...commandsStep(shell, copy, title, [command]),
+    run: async () => {
       const resized = await runScript(copy.node, command);
       if (!resized.ok) return resized;
       const grown = await followProgress(shell, RESIZE_MS, poll);
@@ -209,8 +234,11 @@ function resizeStep({ copy, volume, minor, volumeBytes }: Side, bytes: number): 
   };
 }
 
-function filesystemSteps({ copy, filesystem }: Side, bytes: number): readonly MaintenanceStep[] {
+function filesystemSteps(
+  shell: CrmShell,
+  { copy, filesystem }: Side,
+  bytes: number,
+): readonly ChangeStep[] {
   if (filesystem === undefined || bytes - filesystem.bytes < SLACK_BYTES) return [];
-  const step = commandsStep(copy, 'grow the filesystem', filesystem.growCommand);
-  return [{ ...step, findObstacle: findRoleObstacle }];
+  return [commandsStep(shell, copy, 'grow the filesystem', [filesystem.growCommand])];
 }

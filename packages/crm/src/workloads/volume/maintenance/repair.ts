@@ -10,8 +10,9 @@ import { formatVolumeBytes } from '../text.ts';
 import { moveStep, readInstance } from './cluster.ts';
 import { findComparisonObstacle } from './compare.ts';
 import { type CopyPair, findMigrationObstacle, isPrimary } from './pair.ts';
-import { commandsStep, type MaintenanceStep, type Planned } from './procedure.ts';
 import { differingBytes, followResync, problemsOf } from './resync.ts';
+import type { ChangeStep, PlanOutcome, ChangePlan } from '../../../change/plan.ts';
+import { commandsStep, guarded, volumeChange } from './steps.ts';
 
 /**
  * - `marked`: DRBD 9.0.29 and later can copy the marked blocks while they are connected.
@@ -26,53 +27,56 @@ export function pairDifferingBytes(pair: CopyPair, volume?: number): number {
 }
 
 /** Returns the rest of an interrupted repair, or undefined if the state is not that of one. */
-export function planRemainingRepair(pair: CopyPair): Planned | undefined {
+export function planRemainingRepair(shell: CrmShell, pair: CopyPair): ChangePlan | undefined {
   const [source, target] = pair;
   const problems = problemsOf(target);
   const isTarget = problems.every(
     ({ kind, peer }) => kind === 'resynchronizing' && peer === undefined,
   );
-  if (problems.length > 0 && isTarget) return repairPlan(pair, [], []);
+  if (problems.length > 0 && isTarget) return repairPlan(shell, pair, []);
   const states = [...new Set(problems.map(({ state }) => state))].join();
   if (!isPrimary(source) || states !== 'StandAlone,Outdated') return undefined;
   const connect = shellLine('drbdadm', 'connect', target.resource.name);
-  return repairPlan(pair, [commandsStep(target, 'reconnect the copy', connect)], []);
+  return repairPlan(shell, pair, [commandsStep(shell, target, 'reconnect the copy', [connect])]);
 }
 
-export async function planRepair(shell: CrmShell, pair: CopyPair): Promise<Planned> {
+export async function planRepair(shell: CrmShell, pair: CopyPair): Promise<PlanOutcome> {
   const [source, target] = pair;
   const [from, to] = [source.node.name, target.node.name];
   const obstacle = findMigrationObstacle(pair) ?? findComparisonObstacle(source);
   if (obstacle !== undefined) return fail([obstacle]);
   const method = await chooseMethod(pair);
   if (!method.ok) return fail([method.fault]);
-  const overwrite = overwriteStep(pair, method.value);
+  const overwrite = overwriteStep(shell, pair, method.value);
   const warnings =
     method.value === 'full'
       ? [`DRBD has to copy the whole disk, and the copy on ${to} is unusable until it has finished`]
       : [];
-  if (!isPrimary(target)) return repairPlan(pair, [overwrite], warnings);
+  if (!isPrimary(target)) return ok({ ...repairPlan(shell, pair, [overwrite]), warnings });
   const instance = await readInstance(shell, source);
   if (!instance.ok) return fail([instance.fault]);
   if (instance.value?.isAvailable !== true)
     return fail([
       `${source.resource.name} is in use on ${to}, and the cluster cannot move it to ${from}; end any standby or maintenance mode, or demote it yourself`,
     ]);
-  const move = {
-    ...moveStep(source, instance.value),
-    findObstacle: ([now]: CopyPair) => findComparisonObstacle(now),
-  };
+  const move = guarded(moveStep(shell, source, instance.value), pair, ([now]) =>
+    findComparisonObstacle(now),
+  );
   const outage = `the service is interrupted while it moves to ${from}; it has used the damaged copy, so check its data afterward`;
-  return repairPlan(pair, [move, overwrite], [...warnings, outage]);
+  return ok({ ...repairPlan(shell, pair, [move, overwrite]), warnings: [...warnings, outage] });
 }
 
-function repairPlan(
-  pair: CopyPair,
-  steps: readonly MaintenanceStep[],
-  warnings: readonly string[],
-): Planned {
-  const finish = (shell: CrmShell): Promise<Result<string, string>> => followResync(shell, pair[0]);
-  return ok({ pair, steps, warnings, losses: [], finish });
+export function repairPlan(
+  shell: CrmShell,
+  [source]: CopyPair,
+  steps: readonly ChangeStep[],
+): ChangePlan {
+  return {
+    change: volumeChange('verify', source.resource.name, ['--repair-from', source.node.name]),
+    isRepair: true,
+    steps,
+    wait: () => followResync(shell, source),
+  };
 }
 
 async function chooseMethod(pair: CopyPair): Promise<Result<Method, string>> {
@@ -83,7 +87,7 @@ async function chooseMethod(pair: CopyPair): Promise<Result<Method, string>> {
   return ok(version.startsWith('8.') && pair.some(isPrimary) ? 'reconnect' : 'full');
 }
 
-function overwriteStep(pair: CopyPair, method: Method): MaintenanceStep {
+function overwriteStep(shell: CrmShell, pair: CopyPair, method: Method): ChangeStep {
   const [source, target] = pair;
   const { name, volumes } = target.resource;
   const word = quoteShellWord(name);
@@ -95,10 +99,14 @@ function overwriteStep(pair: CopyPair, method: Method): MaintenanceStep {
           .filter(({ volume }) => pairDifferingBytes(pair, volume) > 0)
           .map(({ volume }) => shellLine('drbdadm', 'invalidate', ...options, `${name}/${volume}`));
   const title = `overwrite ${formatVolumeBytes(pairDifferingBytes(pair))} with the data of ${source.node.name}`;
-  return {
-    ...commandsStep(target, title, `drbdadm role ${word} | grep -q ^Secondary`, ...commands),
-    findObstacle: (now) => findOverwriteObstacle(now, method),
+  const step = {
+    ...commandsStep(shell, target, title, [
+      `drbdadm role ${word} | grep -q ^Secondary`,
+      ...commands,
+    ]),
+    impact: `OVERWRITE the copy of ${name} on ${target.node.name} where it differs from that on ${source.node.name}.`,
   };
+  return guarded(step, pair, (now) => findOverwriteObstacle(now, method));
 }
 
 function findOverwriteObstacle(pair: CopyPair, method: Method): string | undefined {

@@ -4,11 +4,10 @@
  */
 import { fail, ok, quoteShellWord, type Result, shellLine } from '@holdfast/base';
 import { drbdFailedDiskPath, type DrbdFailedDisk, setDrbdDiskPath } from '@holdfast/drbd';
+import type { ChangeIdentity } from '@holdfast/crm-status';
 import type { CrmShell } from '../../../core/shell.ts';
-import type { NodePair } from '../../../change/nodes.ts';
 import { removeMetadataCommands } from '../disk-metadata.ts';
 import { diskSteps, findDiskLosses, findWarningsOfDisk, markedDisk } from '../disk-plan.ts';
-import { runStep } from '../../../recipes/steps.ts';
 import { readResourceFile } from '../resource-file.ts';
 import { cleanupStep, type Instance, moveStep, readInstance } from './cluster.ts';
 import { inspectNewDisk, type NewDisk } from './new-disk.ts';
@@ -21,7 +20,6 @@ import {
   selectVolume,
   volumeStatus,
 } from './pair.ts';
-import { commandsStep, type MaintenanceStep, type Planned } from './procedure.ts';
 import {
   findInitialObstacle,
   findReplacementObstacle,
@@ -29,6 +27,11 @@ import {
   isConnected,
 } from './replace-checks.ts';
 import { followResync } from './resync.ts';
+import { type ChangeStep, type PlanOutcome, optionWords } from '../../../change/plan.ts';
+import { commandsStep, guarded, volumeChange } from './steps.ts';
+import { hostStep, type StepPlace } from '../../common/host-steps.ts';
+import { verifyDiskUnchanged } from '../disk.ts';
+import type { RecipeNode } from '../../../change/nodes.ts';
 
 type ReplaceRequest = {
   readonly resource: string;
@@ -38,17 +41,17 @@ type ReplaceRequest = {
   readonly noWait: boolean;
 };
 
-type Replacement = {
+type Replacement = StepPlace & {
+  readonly change: ChangeIdentity;
   readonly pair: CopyPair;
   readonly volume: number;
   readonly noWait: boolean;
 };
 
 export async function planDiskReplacement(
-  shell: CrmShell,
-  nodes: NodePair,
+  { shell, nodes }: StepPlace,
   request: ReplaceRequest,
-): Promise<Planned> {
+): Promise<PlanOutcome> {
   const read = await readPair(nodes, request.resource, request.node);
   if (!read.ok) return fail([read.fault]);
   const pair = read.value;
@@ -61,21 +64,20 @@ export async function planDiskReplacement(
   const wanted = { path, hasDisk: hasDisk(pair[0], volume) };
   const disk = await inspectNewDisk(shell, pair, selected.value, wanted);
   if (!disk.ok) return disk;
-  const replacement = { pair, volume, noWait: request.noWait };
-  if (disk.value !== undefined) return planNewDisk(shell, replacement, disk.value);
+  const options = {
+    '--node': pair[0].node.name,
+    '--disk': request.disk,
+    '--volume': request.volume,
+  };
+  const change = volumeChange('replace-disk', request.resource, optionWords(options));
+  const replacement = { shell, nodes, change, pair, volume, noWait: request.noWait };
+  if (disk.value !== undefined) return planNewDisk(replacement, disk.value);
   shell.io.out(`${pair[0].node.name} already uses ${path}; --disk names another disk.\n`);
-  return ok({
-    ...{ pair, steps: [], losses: [], warnings: [] },
-    finish: () => followResync(shell, pair[1], replacement),
-  });
+  return ok({ change, steps: [], wait: () => followResync(shell, pair[1], replacement) });
 }
 
-async function planNewDisk(
-  shell: CrmShell,
-  replacement: Replacement,
-  disk: NewDisk,
-): Promise<Planned> {
-  const { pair } = replacement;
+async function planNewDisk(replacement: Replacement, disk: NewDisk): Promise<PlanOutcome> {
+  const { shell, change, pair } = replacement;
   const [copy, source] = pair;
   const files = await fileSteps(replacement, disk.target.stablePath);
   if (!files.ok) return fail([files.fault]);
@@ -84,54 +86,53 @@ async function planNewDisk(
   // A copy that the cluster regards as stopped must be started by the cluster.
   const stopped =
     copy.status === undefined && instance.value?.isRunning === false ? instance.value : undefined;
-  const move = await handoverSteps(shell, replacement);
+  const move = await handoverSteps(replacement);
   if (!move.ok) return fail([move.fault]);
   const later = `The disk is prepared, and will be synchronized when the cluster starts it on ${copy.node.name}; see crm status`;
   return ok({
-    pair,
+    change,
+    isRepair: true,
     steps: [...move.value, ...replacementSteps(replacement, disk, files.value, stopped)],
     losses: disk.isPrepared ? [] : findDiskLosses({ ...disk, keepsData: true }),
     warnings: [...findWarningsOfDisk(disk.target), ...findWarnings(replacement)],
-    finish: async () =>
+    wait: async () =>
       stopped?.isAvailable === false ? ok(later) : followResync(shell, source, replacement),
   });
 }
 
 /** The cluster demotes a primary without a disk, so the other node must first show that it can run the service. */
-async function handoverSteps(
-  shell: CrmShell,
-  { pair: [copy, source], volume }: Replacement,
-): Promise<Result<readonly MaintenanceStep[], string>> {
+async function handoverSteps({
+  shell,
+  pair: [copy, source],
+  volume,
+}: Replacement): Promise<Result<readonly ChangeStep[], string>> {
   if (!isPrimary(copy) || !hasDisk(copy, volume)) return ok([]);
   const instance = await readInstance(shell, source);
   if (!instance.ok) return instance;
   if (instance.value === undefined) return ok([]);
   return instance.value.isAvailable
-    ? ok([moveStep(source, instance.value)])
+    ? ok([moveStep(shell, source, instance.value)])
     : fail(
         `the service must first move to ${source.node.name}; end any standby or maintenance mode`,
       );
 }
 
 /** The agent would otherwise try to attach a disk that appears, and take DRBD down again when it finds no metadata. */
-function reserveStep(copy: Copy): MaintenanceStep {
+function reserveStep(shell: CrmShell, copy: Copy): ChangeStep {
   const path = quoteShellWord(drbdFailedDiskPath(copy.resource.name));
   const record: DrbdFailedDisk = { reason: 'it is being replaced', isSuperseded: true };
   const write = `${shellLine('echo', JSON.stringify(record))} >${path}`;
-  return commandsStep(
-    copy,
-    'keep the cluster from attaching the disk',
+  return commandsStep(shell, copy, 'keep the cluster from attaching the disk', [
     `[ ! -e ${path} ] || ${write}`,
-  );
+  ]);
 }
 
 async function fileSteps(
-  { pair, volume }: Replacement,
+  { shell, nodes, pair, volume }: Replacement,
   disk: string,
-): Promise<Result<readonly MaintenanceStep[], string>> {
+): Promise<Result<readonly ChangeStep[], string>> {
   const { name: resource, host, volumes } = pair[0].resource;
   const isConfigured = volumes.some((each) => each.volume === volume && each.disk === disk);
-  const nodes = [pair[0].node, pair[1].node] as const;
   const edit = async ({
     node,
   }: Copy): Promise<Result<{ path: string; content: string } | undefined, string>> => {
@@ -147,14 +148,14 @@ async function fileSteps(
           );
     return ok(edited.value === text ? undefined : { path, content: edited.value });
   };
-  const stepOf = (copy: Copy, path: string): MaintenanceStep => ({
-    ...commandsStep(copy, `set the disk of ${host} to ${disk} in ${path}`),
+  const stepOf = (copy: Copy, path: string): ChangeStep => ({
+    ...commandsStep(shell, copy, `set the disk of ${host} to ${disk} in ${path}`, []),
     // The file may have been edited while the user read the plan.
-    perform: async (shell) => {
+    run: async () => {
       const file = await edit(copy);
       if (!file.ok || file.value === undefined) return file;
       const step = { kind: 'file', node: copy.node.name, ...file.value } as const;
-      return runStep({ shell, nodes, password: undefined }, step);
+      return hostStep({ shell, nodes }, step).run();
     },
   });
   const files = await onBothCopies(pair, edit);
@@ -174,22 +175,22 @@ async function fileSteps(
 function replacementSteps(
   replacement: Replacement,
   disk: NewDisk,
-  files: readonly MaintenanceStep[],
+  files: readonly ChangeStep[],
   stopped: Instance | undefined,
-): readonly MaintenanceStep[] {
-  const { pair, volume } = replacement;
+): readonly ChangeStep[] {
+  const { shell, pair, volume } = replacement;
   const [copy] = pair;
   const { name } = copy.resource;
   const { target } = disk;
   const object = quoteShellWord(`${name}/${volume}`);
   const findObstacle = (now: CopyPair): string | undefined => findReplacementObstacle(now, volume);
-  const before = copy.status === undefined ? [reserveStep(copy)] : [];
+  const before = copy.status === undefined ? [reserveStep(shell, copy)] : [];
   if (files.length > 0 && target.signatures.some(({ type }) => type === 'drbd')) {
     const commands = removeMetadataCommands(markedDisk(target));
-    before.push(commandsStep(copy, `remove the old metadata from ${target.path}`, ...commands));
+    before.push(commandsStep(shell, copy, `remove the old metadata from ${target.path}`, commands));
   }
   if (hasDisk(copy, volume))
-    before.push(commandsStep(copy, 'detach the old disk', `drbdadm detach ${object}`));
+    before.push(commandsStep(shell, copy, 'detach the old disk', [`drbdadm detach ${object}`]));
   const attach = isConnected(copy)
     ? `drbdadm attach ${object}`
     : shellLine('drbdadm', 'adjust', name);
@@ -198,15 +199,25 @@ function replacementSteps(
     shellLine('rm', '-f', drbdFailedDiskPath(name)),
   ];
   const steps = diskSteps({ ...disk, keepsData: true }, object, [target]).flatMap(
-    (step): readonly MaintenanceStep[] =>
-      step.kind === 'commands'
-        ? [
-            ...[...before, ...files].map((each) => ({ ...each, findObstacle })),
-            { ...step, commands: [...step.commands, ...after], findObstacle },
-          ]
-        : [step],
+    (step): readonly ChangeStep[] => {
+      if (step.kind === 'verify-disk') return [verifyDiskStep(copy.node, step)];
+      if (step.kind !== 'commands') return [];
+      const erase = hostStep(replacement, { ...step, commands: [...step.commands, ...after] });
+      return [...before, ...files, erase].map((each) => guarded(each, pair, findObstacle));
+    },
   );
-  return stopped === undefined ? steps : [...steps, cleanupStep(copy, stopped)];
+  return stopped === undefined ? steps : [...steps, cleanupStep(shell, copy, stopped)];
+}
+
+function verifyDiskStep(
+  node: RecipeNode,
+  disk: Parameters<typeof verifyDiskUnchanged>[1],
+): ChangeStep {
+  return {
+    title: `${node.name}: verify that ${disk.path} has not changed since it was inspected`,
+    details: [],
+    run: () => verifyDiskUnchanged(node, disk),
+  };
 }
 
 function findWarnings({ pair: [target, source], volume }: Replacement): readonly string[] {

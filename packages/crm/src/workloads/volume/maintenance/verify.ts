@@ -1,5 +1,5 @@
 /** Implements `crm volume verify`: the comparison by a user or by the timer, and the repair. */
-import { fail, type Result } from '@holdfast/base';
+import { type Result, ok } from '@holdfast/base';
 import { type DrbdResource, isDrbdVerifying } from '@holdfast/drbd';
 import {
   type CrmShell,
@@ -9,7 +9,6 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import type { NodePair, RecipeNode } from '../../../change/nodes.ts';
-import { reportDryRun } from '../../../change/report.ts';
 import { formatVolumeBytes } from '../text.ts';
 import { compareCopies, findComparisonObstacle } from './compare.ts';
 import {
@@ -22,11 +21,12 @@ import {
   readCopy,
   readPair,
 } from './pair.ts';
-import { type PlanInput, runMaintenance } from './procedure.ts';
-import { pairDifferingBytes, planRemainingRepair, planRepair } from './repair.ts';
+import { pairDifferingBytes, planRemainingRepair, planRepair, repairPlan } from './repair.ts';
 import { differingBytes } from './resync.ts';
+import type { ChangeContext, PlanOutcome } from '../../../change/plan.ts';
+import { DRY_RUN_TEXT } from '../../../change/plan-text.ts';
 
-type VerifyRequest = PlanInput & { readonly resource: string | undefined };
+type VerifyRequest = { readonly resource: string | undefined; readonly dryRun: boolean };
 
 export function verifyVolumes(
   shell: CrmShell,
@@ -72,23 +72,25 @@ function findReasonToSkip(copy: Copy): string | undefined {
   return isOwnTask ? undefined : `the timer on ${peer} compares it`;
 }
 
-export async function repairVolume(
-  shell: CrmShell,
-  nodes: NodePair,
-  request: PlanInput & { readonly resource: string; readonly repairFrom: string },
-): Promise<ShellExitCode> {
-  let pair = await readPair(nodes, request.resource, request.repairFrom);
-  if (!pair.ok) return reportShellError(shell, pair.fault);
-  const remaining = planRemainingRepair(pair.value);
-  if (remaining !== undefined) return runMaintenance(shell, remaining, request);
-  if (!hasKnownDifferences(pair.value)) {
-    const compared = await compareCopies(shell, primaryFirst(pair.value)[1], request.dryRun);
-    if (!compared.ok || differingBytes(compared.value) === 0)
-      return report(shell, compared, request.dryRun);
-    pair = await onBothCopies(pair.value, readCopy);
+/** The comparison changes nothing, so it is a part of the planning, and needs no lock. */
+export async function planVolumeRepair(
+  { shell, nodes }: ChangeContext,
+  request: VerifyRequest & { readonly resource: string; readonly repairFrom: string },
+): Promise<PlanOutcome> {
+  const { resource, repairFrom, dryRun } = request;
+  const pair = await readPair(nodes, resource, repairFrom);
+  if (!pair.ok) return pair;
+  const remaining = planRemainingRepair(shell, pair.value);
+  if (remaining !== undefined) return ok(remaining);
+  if (hasKnownDifferences(pair.value)) return planRepair(shell, pair.value);
+  const compared = await compareCopies(shell, primaryFirst(pair.value)[1], dryRun);
+  if (!compared.ok) return compared;
+  if (differingBytes(compared.value) === 0) {
+    const { change } = repairPlan(shell, pair.value, []);
+    return ok({ change, steps: [], text: dryRun ? '' : `${resource}: the copies are identical\n` });
   }
-  const plan = pair.ok ? await planRepair(shell, pair.value) : fail([pair.fault]);
-  return runMaintenance(shell, plan, request);
+  const current = await onBothCopies(pair.value, readCopy);
+  return current.ok ? planRepair(shell, current.value) : current;
 }
 
 function hasKnownDifferences(pair: CopyPair): boolean {
@@ -111,7 +113,10 @@ async function forEachResource(
 
 function report(shell: CrmShell, compared: Result<Copy, string>, dryRun: boolean): ShellExitCode {
   if (!compared.ok) return reportShellError(shell, compared.fault);
-  if (dryRun) return reportDryRun(shell);
+  if (dryRun) {
+    shell.io.out(DRY_RUN_TEXT);
+    return SHELL_EXIT_OK;
+  }
   const { name } = compared.value.resource;
   const bytes = differingBytes(compared.value);
   if (bytes === 0) {

@@ -1,59 +1,76 @@
-/** Implements `crm setup update --replication-network`, which moves the replication of running volumes and databases. */
-import { fail, ok, ownAttachment, type Result } from '@holdfast/base';
+/** Plans `crm setup update --replication-network`, which moves the replication of running volumes and databases. */
+import { fail, ok, ownAttachment, type Result, shellLine } from '@holdfast/base';
 import {
   type Cluster,
   type ReplicatedResource,
   replicatedResources,
   tiedResources,
 } from '@holdfast/status';
+import type { XmlElement } from '@holdfast/cib';
+import { type ChangeIdentity, readClusterFromXml } from '@holdfast/crm-status';
 import { fetchCib } from '../core/cib/change.ts';
-import { type CrmShell, reportShellDaemonFault, type ShellExitCode } from '../core/shell.ts';
 import { planSecuredLink } from '../workloads/volume/secure/run.ts';
-import { onBothNodes, withRecipeNodes } from '../change/nodes.ts';
-import { reportObstacles } from '../change/report.ts';
+import { onBothNodes } from '../change/nodes.ts';
 import { findNetworkAddresses } from '../workloads/common/replication/network.ts';
 import {
   findCarrierDependency,
   inspectHostNetwork,
 } from '../workloads/common/replication/host-network.ts';
 import {
-  applyLiveChanges,
   type LiveChange,
   type MoveTarget,
+  combineLiveChanges,
 } from '../workloads/common/replication/live-change.ts';
 import { planDatabaseMove } from '../workloads/postgres/move-database.ts';
+import {
+  type ChangeContext,
+  type PlanOutcome,
+  optionWords,
+  daemonFailure,
+  CLUSTER_SUBJECT,
+} from '../change/plan.ts';
+import { setupNameOf } from '../workloads/common/setups.ts';
 
-export type MoveInput = {
-  readonly name?: string | undefined;
-  readonly network: string;
-  readonly yes: boolean;
-  readonly dryRun: boolean;
-};
+export type MoveInput = { readonly name?: string | undefined; readonly network: string };
 
-export async function moveReplication(
-  shell: CrmShell,
-  cluster: Cluster,
-  input: MoveInput,
-): Promise<ShellExitCode> {
-  const resources = selectReplicated(cluster, input.name);
+/** Returns the identity of `crm setup update`, whose subject is the whole cluster unless a name is given. */
+export function updateChange(
+  cib: XmlElement,
+  name: string | undefined,
+  network?: string,
+): ChangeIdentity {
+  const options = optionWords({ '--replication-network': network });
+  return {
+    kind: ['setup update', ...options.slice(0, 1)].join(' '),
+    subject: name === undefined ? CLUSTER_SUBJECT : setupNameOf(cib, name),
+    command: shellLine('crm', 'setup', 'update', ...(name === undefined ? [] : [name]), ...options),
+  };
+}
+
+export async function planReplicationMove(
+  context: ChangeContext,
+  { name, network }: MoveInput,
+): Promise<PlanOutcome> {
+  const { shell, nodes } = context;
+  const current = await fetchCib(shell);
+  if (!current.ok) return daemonFailure(current.fault);
+  const { cib } = current.value;
+  const cluster = readClusterFromXml(cib, shell.io.now());
+  const resources = selectReplicated(cluster, name);
   if (resources.length === 0) {
     const known = replicatedResources(cluster).map(({ id }) => id);
-    return reportObstacles(shell, [
+    return fail(
       known.length === 0
         ? 'the cluster has neither a volume nor a database of ocf:holdfast:postgres'
-        : `${input.name ?? ''} has no replicated data; specify one of ${known.join(', ')}`,
-    ]);
+        : `${name ?? ''} has no replicated data; specify one of ${known.join(', ')}`,
+    );
   }
-  return withRecipeNodes(shell, async (nodes) => {
-    const current = await fetchCib(shell);
-    if (!current.ok) return reportShellDaemonFault(shell, current.fault);
-    const addresses = await findNetworkAddresses(nodes, current.value.cib, input.network);
-    if (!addresses.ok) return reportObstacles(shell, [addresses.fault]);
-    const moves = await planMoves({ shell, nodes, addresses: addresses.value }, resources);
-    return moves.ok
-      ? applyLiveChanges(shell, moves.value, input)
-      : reportObstacles(shell, moves.fault);
-  });
+  const addresses = await findNetworkAddresses(nodes, cib, network);
+  if (!addresses.ok) return addresses;
+  const moves = await planMoves({ shell, nodes, addresses: addresses.value }, resources);
+  return moves.ok
+    ? ok(combineLiveChanges(context, updateChange(cib, name, network), moves.value))
+    : moves;
 }
 
 /** `name` is a volume, a database, its clone, a DRBD resource, or a service that uses one of them. */

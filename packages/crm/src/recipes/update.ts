@@ -1,13 +1,18 @@
 /** Implements `crm setup update`. */
-import { type RecipeUpdate, recipeUpdates } from '@holdfast/crm-status';
+import {
+  type RecipeUpdate,
+  recipeUpdates,
+  type ChangeIdentity,
+  readClusterFromXml,
+} from '@holdfast/crm-status';
 import type { Cluster } from '@holdfast/status';
+import { fail, ok } from '@holdfast/base';
 import {
   type CrmShell,
-  reportShellDaemonFault,
-  SHELL_EXIT_OK,
   type ShellExitCode,
+  reportShellError,
+  SHELL_EXIT_FAILED,
 } from '../core/shell.ts';
-import { readCrmStatus } from '../core/status.ts';
 import {
   carryOutLinkPlan,
   inspectAndPlanLink,
@@ -15,17 +20,24 @@ import {
   type LinkTask,
 } from '../workloads/volume/secure/change.ts';
 import { planTuning } from '../workloads/volume/secure/plan.ts';
-import { confirmPlan } from '../change/confirm.ts';
 import { type NodePair, withNodePair, findHostObstacle } from '../change/nodes.ts';
-import { moveReplication, selectReplicated } from './move-replication.ts';
-import { runCrmCommands } from '../workloads/common/resources.ts';
-import { reportDryRun, reportObstacles } from '../change/report.ts';
+import { selectReplicated, planReplicationMove, updateChange } from './move-replication.ts';
+import {
+  type ChangeStep,
+  type ChangePlan,
+  daemonFailure,
+  type Planner,
+  type Outcome,
+  type ChangeFailure,
+  asChangeFailure,
+} from '../change/plan.ts';
+import { runChange, type ChangeOptions, type Connector } from '../change/run.ts';
+import { fetchCib } from '../core/cib/change.ts';
+import { crmCommandsStep } from '../workloads/common/resources.ts';
 
-type UpdateInput = {
+type UpdateInput = ChangeOptions & {
   readonly name?: string | undefined;
   readonly replicationNetwork?: string | undefined;
-  readonly yes: boolean;
-  readonly dryRun: boolean;
 };
 
 type VolumeUpdate = { readonly task: LinkTask; readonly plan: LinkPlan };
@@ -36,32 +48,55 @@ type VolumeUpdates = {
   readonly errors: readonly string[];
 };
 
-export async function updateSetups(shell: CrmShell, input: UpdateInput): Promise<ShellExitCode> {
+type Selection = {
+  readonly change: ChangeIdentity;
+  readonly services: readonly RecipeUpdate[];
+  readonly resources: readonly string[];
+};
+
+export function updateSetups(outer: CrmShell, input: UpdateInput): Promise<ShellExitCode> {
   const { name, replicationNetwork: network } = input;
-  const status = await readCrmStatus(shell);
-  if (!status.ok) return reportShellDaemonFault(shell, status.fault);
-  const { found } = status.value;
-  if (network !== undefined) return moveReplication(shell, found, { ...input, network });
+  if (network !== undefined)
+    return runChange(outer, input, (context) => planReplicationMove(context, { name, network }));
+  const errors: string[] = [];
+  const planner: Planner = async ({ shell, nodes }) => {
+    const selected = await select(shell, name);
+    if (!selected.ok) return selected;
+    const updates = await planVolumeUpdates(nodes, selected.value.resources);
+    errors.push(...updates.errors);
+    return ok(updatePlan(shell, selected.value, updates));
+  };
+  // The services are updated in the configuration alone, which needs neither root nor a pair.
+  const connect: Connector = async (shell, act, actUnrecorded) => {
+    const selected = await select(shell, name);
+    if (!selected.ok) return actUnrecorded(selected);
+    const { resources } = selected.value;
+    const obstacle = resources.length === 0 ? '' : findHostObstacle(shell);
+    const done = obstacle === undefined ? await withNodePair(shell, act) : fail(obstacle);
+    if (!done.ok && resources.length > 0)
+      errors.push(`cannot check ${resources.join(', ')}: ${done.fault}`);
+    const code = done.ok
+      ? done.value
+      : await actUnrecorded(ok(updatePlan(shell, selected.value, { volumes: [], errors })));
+    for (const error of errors) reportShellError(shell, error);
+    return errors.length > 0 ? SHELL_EXIT_FAILED : code;
+  };
+  return runChange(outer, { ...input, refusalCode: SHELL_EXIT_FAILED }, planner, connect);
+}
+
+async function select(shell: CrmShell, name: string | undefined): Promise<Outcome<Selection>> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return daemonFailure(current.fault);
+  const { cib } = current.value;
+  const found = readClusterFromXml(cib, shell.io.now());
   const resources = selectVolumes(found, name);
   const isKnown = resources.length > 0 || found.resources.some(({ xmlId }) => xmlId === name);
   if (name !== undefined && !isKnown)
-    return reportObstacles(shell, [
-      `there is no service or volume named ${name}; crm status lists the groups`,
-    ]);
+    return fail(`there is no service or volume named ${name}; crm status lists the groups`);
   const services = recipeUpdates(found).filter(({ service, companion }) =>
     [undefined, service, companion].includes(name),
   );
-  const update = (volumes: VolumeUpdates): Promise<ShellExitCode> =>
-    applyUpdates(shell, services, volumes, input);
-  if (resources.length === 0) return update({ volumes: [], errors: [] });
-  const withoutVolumes = (reason: string): Promise<ShellExitCode> =>
-    update({ volumes: [], errors: [`cannot check ${resources.join(', ')}: ${reason}`] });
-  const obstacle = findHostObstacle(shell);
-  if (obstacle !== undefined) return withoutVolumes(obstacle);
-  const done = await withNodePair(shell, async (nodes) =>
-    update(await planVolumeUpdates(nodes, resources)),
-  );
-  return done.ok ? done.value : withoutVolumes(done.fault);
+  return ok({ change: updateChange(cib, name), services, resources });
 }
 
 /** Returns the DRBD resources. `name` is such a resource, its resource in the cluster, or a service that uses it. */
@@ -86,37 +121,41 @@ export async function planVolumeUpdates(
   return { volumes, errors };
 }
 
-export async function applyUpdates(
+export function updatePlan(
   shell: CrmShell,
-  services: readonly RecipeUpdate[],
+  { change, services }: Pick<Selection, 'change' | 'services'>,
   { volumes, errors }: VolumeUpdates,
-  { yes, dryRun }: UpdateInput,
-): Promise<ShellExitCode> {
-  const finish = (more: readonly string[]): ShellExitCode =>
-    errors.length + more.length > 0 ? reportObstacles(shell, [...errors, ...more]) : SHELL_EXIT_OK;
+): ChangePlan {
+  const failures: ChangeFailure[] = [];
+  const volumeSteps = volumes.map((update): ChangeStep => ({
+    title: `update the settings of the volume ${update.task.resource} on both nodes`,
+    details: describeVolumeUpdate(update),
+    run: async () => {
+      const done = await carryOutLinkPlan(shell, update.task, update.plan);
+      if (!done.ok) failures.push(asChangeFailure(done.fault));
+      return ok(undefined);
+    },
+  }));
+  const steps = [
+    ...volumeSteps,
+    ...services.map(({ text, commands }) => crmCommandsStep(shell, text, commands)),
+  ];
   const texts = [...volumes.flatMap(describeVolumeUpdate), ...services.map(({ text }) => text)];
-  if (texts.length === 0) {
-    if (errors.length === 0) shell.io.out('Nothing needs to be updated.\n');
-    return finish([]);
-  }
-  shell.io.out(`Plan:\n${texts.map((text) => `  - ${text}\n`).join('')}`);
-  if (dryRun) {
-    reportDryRun(shell);
-    return finish([]);
-  }
-  const confirmed = await confirmPlan(shell, [], { yes, overwrite: [] });
-  if (!confirmed.ok) return finish(confirmed.fault);
-  const failures: string[] = [];
-  for (const [index, { task, plan }] of volumes.entries())
-    failures.push(...(await carryOutLinkPlan(shell, task, plan, !yes || index > 0)));
-  if (services.length === 0) return finish(failures);
-  const applied = await runCrmCommands(
-    shell,
-    services.flatMap(({ commands }) => commands),
-  );
-  if (applied.ok) shell.io.out('The services have been updated.\n');
-  else failures.push(`${applied.fault}; to continue, repeat the command`);
-  return finish(failures);
+  const idle = errors.length === 0 ? 'Nothing needs to be updated.\n' : '';
+  const finish = (): Outcome<string> =>
+    failures.length === 0
+      ? ok(services.length === 0 ? '' : 'The services have been updated.')
+      : fail({
+          errors: failures.flatMap((each) => each.errors),
+          isSettled: failures.every(({ isSettled }) => isSettled === true),
+        });
+  return {
+    change,
+    steps,
+    text: steps.length === 0 ? idle : `Plan:\n${texts.map((text) => `  - ${text}\n`).join('')}`,
+    summary: ['Plan:', ...texts.map((text) => `- ${text}`)],
+    finish: () => Promise.resolve(finish()),
+  };
 }
 
 function describeVolumeUpdate({ task, plan }: VolumeUpdate): readonly string[] {

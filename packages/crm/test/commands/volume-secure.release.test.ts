@@ -4,14 +4,17 @@ import { missing } from '@holdfast/base/test/needs.js';
 import { explainDrbdFailure, readDrbdResources } from '@holdfast/drbd';
 import { drbdHostOf } from '#src/workloads/volume/copies.js';
 import { planService } from '#src/workloads/service/plan.js';
-import { runSteps, undoStep } from '#src/recipes/steps.js';
-import { applyUpdates, planVolumeUpdates } from '#src/recipes/update.js';
+import { runStep, undoStep } from '#src/recipes/steps.js';
+import { planVolumeUpdates, updatePlan } from '#src/recipes/update.js';
 import { carryOutLinkPlan } from '#src/workloads/volume/secure/change.js';
-import { type SecureInput, secureVolume } from '#src/workloads/volume/secure/run.js';
+import { planSecuring, type SecureInput } from '#src/workloads/volume/secure/run.js';
 import { cibOf, REPLICATED_DISK } from '@holdfast/analysis/test/support/designs.js';
 import { readClusterFromXml } from '@holdfast/crm-status';
-import { applyLiveChanges } from '#src/workloads/common/replication/live-change.js';
+import { combineLiveChanges } from '#src/workloads/common/replication/live-change.js';
 import { planMoves, selectReplicated } from '#src/recipes/move-replication.js';
+import { ok } from '@holdfast/base';
+import { type ChangeOptions, runChange } from '#src/change/run.js';
+import { connectorOf } from '../support/change-records.js';
 import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from '../support/crm.js';
 import { fakeDaemon } from '../support/fake-daemon.js';
@@ -30,9 +33,12 @@ resource shop {
 }
 `;
 
+const OPTIONS = { yes: true, dryRun: false, json: false };
+const change = { kind: 'setup update', subject: 'shop', command: 'crm setup update shop' };
+
 type Fixture = LinkPair &
   Pick<InProcess, 'said'> & {
-    readonly secure: (input?: Partial<SecureInput>) => Promise<number>;
+    readonly secure: (input?: Partial<SecureInput & ChangeOptions>) => Promise<number>;
     readonly update: (dryRun?: boolean) => Promise<number>;
     readonly files: () => readonly string[];
   };
@@ -44,21 +50,30 @@ async function runningPair(t: Test, version: '8.4.11' | '9.2.12' = '8.4.11'): Pr
     FILE,
   );
   const { place, said } = await shellFor(await fakeDaemon(t));
+  const connect = connectorOf(pair.nodes);
   return {
     ...pair,
     said,
     secure: (input) =>
-      secureVolume(place.shell, pair.nodes, {
-        resource: 'shop',
-        yes: true,
-        dryRun: false,
-        ...input,
-      }),
-    update: async (dryRun = false) =>
-      applyUpdates(place.shell, [], await planVolumeUpdates(pair.nodes, ['shop']), {
-        yes: true,
-        dryRun,
-      }),
+      runChange(
+        place.shell,
+        { ...OPTIONS, ...input },
+        (context) => planSecuring(context, { resource: 'shop', ...input }),
+        connect,
+      ),
+    update: async (dryRun = false) => {
+      const plan = updatePlan(
+        place.shell,
+        { change, services: [] },
+        await planVolumeUpdates(pair.nodes, ['shop']),
+      );
+      return runChange(
+        place.shell,
+        { ...OPTIONS, dryRun },
+        () => Promise.resolve(ok(plan)),
+        connect,
+      );
+    },
     files: () => pair.nodes.map(({ name }) => pair.read(`${name}/site/a.conf`)),
   };
 }
@@ -117,9 +132,10 @@ for (const version of ['8.4.11', '9.2.12'] as const) {
       const drbd = { version: Number.parseInt(version, 10) };
       const plan = valueOf(planService(serviceFacts({ drbd }, { drbd })));
       const steps = plan.steps.filter(({ kind }) => kind === 'file');
-      valueOf(await runSteps(shell, nodes, steps.slice(0, 1)));
+      const context = { shell, nodes, password: undefined };
+      for (const step of steps.slice(0, 1)) valueOf(await runStep(context, step));
       const text = read('haone/shop.res');
-      valueOf(await runSteps(shell, nodes, steps));
+      for (const step of steps) valueOf(await runStep(context, step));
       t.match(text, SECRET);
       t.same([read('haone/shop.res'), read('hatwo/shop.res')], [text, text]);
       t.equal(statSync(`${directory}/hatwo/shop.res`).mode & 0o777, 0o600);
@@ -145,14 +161,16 @@ void t.test(
   'an update changes both nodes or neither, and connects nothing',
   { skip },
   async (t) => {
-    const { update, files, said, read, onBoth } = await runningPair(t);
+    const { update, files, said, read, onBoth, nodes } = await runningPair(t);
     await onBoth('touch "$PAIR/haone.refuses"');
     t.equal(await update(), 1);
     t.match(said.err, /were restored/);
     t.notMatch(read('haone.active') + read('hatwo.active'), /ping-int/);
     await onBoth('drbdadm disconnect shop');
-    t.equal(await update(), 1);
-    t.match(said.err, /shop is StandAlone on haone; first connect/);
+    t.match(await planVolumeUpdates(nodes, ['shop']), {
+      volumes: [],
+      errors: [/shop is StandAlone on haone; first connect/],
+    });
     t.same(files(), [FILE, FILE]);
   },
 );
@@ -199,7 +217,12 @@ void t.test('crm setup update moves a volume of any agent', { skip }, async (t) 
     selectReplicated(cluster, 'files'),
   );
   t.equal(
-    await applyLiveChanges(place.shell, valueOf(planned), { yes: true, dryRun: false }),
+    await runChange(
+      place.shell,
+      OPTIONS,
+      (context) => Promise.resolve(ok(combineLiveChanges(context, change, valueOf(planned)))),
+      connectorOf(nodes),
+    ),
     0,
     said.err,
   );
@@ -238,7 +261,7 @@ void t.test(
     await onBoth("echo '# another resource' >>site/a.conf");
     const { place } = await shellFor(await fakeDaemon(t));
     for (const { task, plan } of volumes)
-      t.same(await carryOutLinkPlan(place.shell, task, plan, true), []);
+      t.same(await carryOutLinkPlan(place.shell, task, plan), ok(undefined));
     for (const text of files()) t.match(text, /ping-int 1;[^]*# another resource/);
   },
 );

@@ -14,6 +14,7 @@ import { removeCommand } from './remove.ts';
 import { deployCommand } from './deploy.ts';
 import { serviceCommand } from './service.ts';
 import { vmCommand } from './vm.ts';
+import { withoutGlobalJson } from '../../core/change-report.ts';
 
 const postgresCommand = defineShellCommand({
   names: 'postgres',
@@ -105,10 +106,11 @@ const updateCommand = defineShellCommand({
     REPLICATION_NETWORK_OPTION,
     { name: '--yes', help: 'apply the plan without a prompt' },
     { name: '--dry-run', help: 'print the plan, but change nothing' },
+    JSON_OPTION,
   ],
   run: async (shell, input) => {
     const { updateSetups } = await import('../../recipes/update.ts');
-    return updateSetups(shell, input);
+    return updateSetups(shell, withoutGlobalJson(shell, input));
   },
 });
 

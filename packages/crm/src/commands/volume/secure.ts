@@ -1,6 +1,7 @@
 /** Defines `crm volume secure`. */
-import { defineShellCommand } from '../../core/level.ts';
+import { defineShellCommand, JSON_OPTION } from '../../core/level.ts';
 import { REPLICATION_NETWORK_OPTION } from '../setup/options.ts';
+import { withoutGlobalJson } from '../../core/change-report.ts';
 
 export const secureCommand = defineShellCommand({
   names: 'secure',
@@ -12,10 +13,13 @@ export const secureCommand = defineShellCommand({
     REPLICATION_NETWORK_OPTION,
     { name: '--yes', help: 'apply the plan without a prompt' },
     { name: '--dry-run', help: 'check the nodes and print the plan, but change nothing' },
+    JSON_OPTION,
   ],
   run: async (shell, input) => {
-    const { withRecipeNodes } = await import('../../change/nodes.ts');
-    const { secureVolume } = await import('../../workloads/volume/secure/run.ts');
-    return withRecipeNodes(shell, (nodes) => secureVolume(shell, nodes, input));
+    const { runChange } = await import('../../change/run.ts');
+    const { planSecuring } = await import('../../workloads/volume/secure/run.ts');
+    return runChange(shell, withoutGlobalJson(shell, input), (context) =>
+      planSecuring(context, input),
+    );
   },
 });

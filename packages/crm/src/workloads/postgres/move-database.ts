@@ -22,7 +22,13 @@ import { testPort } from '../common/port-test.ts';
 import { followProgress, type Progress } from '../../change/progress.ts';
 import { runCrmCommands } from '../common/resources.ts';
 import { findRunningServer, planAccess, type RunningServer } from './database-access.ts';
-import type { LiveChange, MoveTarget } from '../common/replication/live-change.ts';
+import {
+  type LiveChange,
+  type MoveTarget,
+  nestedDetails,
+} from '../common/replication/live-change.ts';
+import type { Outcome } from '../../change/plan.ts';
+import { hostStepEntry } from '../common/host-steps.ts';
 
 type DatabaseMove = MoveTarget & {
   readonly id: string;
@@ -63,17 +69,21 @@ export async function planDatabaseMove(
   ];
   const change = edit(formatPostgresAddresses(new Map([...stored, ...wanted])));
   const move = { ...target, id, servers: servers.value, access: access.value, change };
-  const step: CommandsStep = {
-    ...{ kind: 'commands', node: id, title: 'connect the standby to the new address' },
-    ...{ commands: [shellLine('crm', ...change)], undo: [] },
+  const connect = {
+    title: `${id}: connect the standby to the new address`,
+    details: [shellLine('crm', ...change)],
+  };
+  const step = {
+    title: `move the replication of ${id} to the new addresses`,
+    details: nestedDetails([...access.value.map(hostStepEntry), connect]),
+    run: () => applyMove({ ...move, restore: edit(before) }),
   };
   return ok({
-    steps: [...access.value, step],
+    steps: [step],
     warnings: [
       ...tested.warnings,
       `synchronous commits of ${id} pause while its standby reconnects; without a connection after ${CONNECT_SECONDS} s, the previous settings are restored`,
     ],
-    apply: () => applyMove({ ...move, restore: edit(before) }),
   });
 }
 
@@ -84,7 +94,7 @@ async function planRepeatedMove(
 ): Promise<Result<LiveChange, readonly string[]>> {
   const servers = await onBothNodes(nodes, (node) => findRunningServer(node, resource));
   return !servers.ok || (await isStreaming(servers.value, addresses))
-    ? ok({ steps: [], warnings: [], apply: () => Promise.resolve([]) })
+    ? ok({ steps: [] })
     : fail([
         `${resource.id} is configured for this network, but its standby does not stream over it; see the standby's server log, or repeat the command with the previous network`,
       ]);
@@ -106,10 +116,13 @@ async function planBothAccesses(
   return steps.ok ? ok(steps.value.flat()) : steps;
 }
 
-async function applyMove(move: DatabaseMove): Promise<readonly string[]> {
+async function applyMove(move: DatabaseMove): Promise<Outcome> {
   const { shell, id, change, restore } = move;
   const allowed = await runAccessSteps(move, 'commands');
-  if (allowed.length > 0) return [...allowed, ...(await runAccessSteps(move, 'undo'))];
+  if (allowed.length > 0) {
+    const errors = await runAccessSteps(move, 'undo');
+    return fail({ errors: [...allowed, ...errors], isSettled: errors.length === 0 });
+  }
   shell.io.out(
     `Moving ${id}; to undo this after an interruption, run ${shellLine('crm', ...restore)}\n`,
   );
@@ -117,18 +130,19 @@ async function applyMove(move: DatabaseMove): Promise<readonly string[]> {
   const moved = changed.ok ? await awaitStream(move, move.addresses) : changed;
   if (moved.ok) {
     shell.io.out(`The standby of ${id} streams over the new network.\n`);
-    return [];
+    return ok(undefined);
   }
   const restored = await runCrmCommands(shell, [restore]);
-  if (!restored.ok) return [moved.fault, `${restored.fault}; repeat that command`];
+  if (!restored.ok) return fail([moved.fault, `${restored.fault}; repeat that command`]);
   const undone = await runAccessSteps(move, 'undo');
   const resumed = await awaitStream(move, undefined);
   const state = resumed.ok ? 'the standby streams again' : 'the standby does not stream yet';
-  return [
+  const errors = [
     `${id}: ${moved.fault}; see the standby's server log`,
     ...undone,
     `the previous settings were restored, and ${state}`,
   ];
+  return fail({ errors, isSettled: undone.length === 0 });
 }
 
 /** Returns the errors. */

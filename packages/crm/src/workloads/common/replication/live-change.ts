@@ -1,16 +1,17 @@
-/** Prints, confirms and applies changes to the replication of running volumes and databases. */
-import {
-  callDaemonFromShell,
-  type CrmShell,
-  SHELL_EXIT_OK,
-  SHELL_EXIT_UNSAFE,
-  type ShellExitCode,
-} from '../../../core/shell.ts';
-import { confirmPlan } from '../../../change/confirm.ts';
+/** Combines the changes to the replication of running volumes and databases. */
+import { fail, ok } from '@holdfast/base';
+import type { ChangeIdentity } from '@holdfast/crm-status';
+import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
 import type { NodePair } from '../../../change/nodes.ts';
-import type { RecipePlan } from '../plan.ts';
-import { printPlan } from '../../../recipes/session.ts';
-import { reportDryRun, reportObstacles } from '../../../change/report.ts';
+import {
+  type ChangeContext,
+  type ChangeStep,
+  type ChangePlan,
+  unfinishedRecord,
+  type Outcome,
+  type PlanEntry,
+  asChangeFailure,
+} from '../../../change/plan.ts';
 
 export type MoveTarget = {
   readonly shell: CrmShell;
@@ -19,28 +20,40 @@ export type MoveTarget = {
   readonly addresses: readonly [string, string];
 };
 
-export type LiveChange = Pick<RecipePlan, 'steps' | 'warnings'> & {
-  /** Returns the errors. `mayBeStale` is set if time has passed since the plan was made. */
-  readonly apply: (mayBeStale: boolean) => Promise<readonly string[]>;
-};
+export type LiveChange = Pick<ChangePlan, 'steps' | 'warnings' | 'wait'>;
 
-export async function applyLiveChanges(
-  shell: CrmShell,
+export function combineLiveChanges(
+  context: ChangeContext,
+  change: ChangeIdentity,
   planned: readonly LiveChange[],
-  { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
-): Promise<ShellExitCode> {
+): ChangePlan {
   const changes = planned.filter(({ steps }) => steps.length > 0);
-  const warnings = [...new Set(changes.flatMap((each) => each.warnings))];
-  printPlan(shell, { steps: changes.flatMap(({ steps }) => steps), warnings, losses: [] }, []);
-  if (dryRun) return reportDryRun(shell);
-  if (changes.length === 0) return SHELL_EXIT_OK;
-  const confirmed = await confirmPlan(shell, [], { yes, overwrite: [] });
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  let errors: readonly string[] = [];
-  // A network that has failed for one resource would only interrupt the replication of the next.
-  for (const [index, { apply }] of changes.entries())
-    if (errors.length === 0) errors = await apply(!yes || index > 0);
-  // Both daemons examine their hosts again, so that a finding about the old network ends at once.
-  await callDaemonFromShell(shell, 'agent.units', {});
-  return errors.length > 0 ? reportObstacles(shell, errors) : SHELL_EXIT_OK;
+  const isResumed = unfinishedRecord(context, change) !== undefined;
+  const steps = changes
+    .flatMap((each) => each.steps)
+    .map((step, index): ChangeStep => ({
+      ...step,
+      run: async (stepContext) => {
+        const done = await step.run(stepContext);
+        // Both daemons examine their hosts again, so that a finding about the old network ends at once.
+        await callDaemonFromShell(context.shell, 'agent.units', {});
+        // A step puts back only its own work.
+        if (done.ok || (index === 0 && !isResumed)) return done;
+        return fail({ ...asChangeFailure(done.fault), isSettled: false });
+      },
+    }));
+  const wait = async (): Promise<Outcome<string>> => {
+    for (const each of changes) {
+      const waited = await each.wait?.();
+      if (waited?.ok === false) return waited;
+    }
+    return ok('');
+  };
+  const warnings = [...new Set(changes.flatMap((each) => each.warnings ?? []))];
+  return { change, steps, warnings, wait };
+}
+
+/** Returns the details of one step that does the work of all these entries. */
+export function nestedDetails(entries: readonly PlanEntry[]): readonly string[] {
+  return entries.flatMap(({ title, details }) => [title, ...details.map((line) => `  ${line}`)]);
 }

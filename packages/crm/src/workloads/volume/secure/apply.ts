@@ -18,10 +18,10 @@ import { posix } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { type NodePair, type RecipeNode, runScript, startingWith } from '../../../change/nodes.ts';
 import type { LinkChange } from './plan.ts';
+import { withoutSignals } from '../../../change/interruption.ts';
 
 /** DRBD tries to connect every 10 s by default. */
 export const CONNECT_SECONDS = 45;
-const SIGNALS = ['SIGINT', 'SIGHUP', 'SIGTERM'] as const;
 
 /** Output is collected in a variable, because a write to a closed SSH channel would make DRBD's programs fail. */
 const FUNCTIONS = `trap '' INT HUP PIPE TERM
@@ -89,7 +89,7 @@ type End = {
 };
 
 /** Returns the errors. */
-export async function applyLinkChanges(
+export function applyLinkChanges(
   nodes: NodePair,
   resource: string,
   changes: readonly LinkChange[],
@@ -102,8 +102,10 @@ export async function applyLinkChanges(
       staged: [`${stem}.new`, `${stem}.old`],
     };
   });
-  const ignore = (): void => undefined;
-  for (const signal of SIGNALS) process.on(signal, ignore);
+  return withoutSignals(() => stageAndSwitch(ends, resource));
+}
+
+async function stageAndSwitch(ends: readonly End[], resource: string): Promise<readonly string[]> {
   try {
     const errors = errorsOf(await Promise.all(ends.map(stage)));
     return errors.length > 0 ? errors : await switchEnds(ends, resource);
@@ -113,7 +115,6 @@ export async function applyLinkChanges(
         runScript(node, 'flock "${1%/*}" rm -f -- "$@"', { args: staged }),
       ),
     );
-    for (const signal of SIGNALS) process.off(signal, ignore);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Plans, applies and verifies a change of a volume's resource files, for `crm volume secure` and `crm setup update`.
- * The plan follows from the state of both nodes, so a repeated run needs no record.
+ * The plan follows from the state of both nodes, so the record needs only the command.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { fail, ok, type Result } from '@holdfast/base';
@@ -13,6 +13,7 @@ import { STALL_MS } from '../maintenance/resync.ts';
 import { applyLinkChanges } from './apply.ts';
 import { inspectLink } from './inspect.ts';
 import type { LinkChange, LinkPlanner } from './plan.ts';
+import type { Outcome } from '../../../change/plan.ts';
 
 export type LinkTask = {
   readonly nodes: NodePair;
@@ -36,30 +37,52 @@ export async function inspectAndPlanLink({
   return changes.ok ? ok({ changes: changes.value, isConnected }) : changes;
 }
 
-/** Returns the errors. `mayBeStale` is set if time has passed since the plan was made, for example at a prompt. */
+/** The nodes are inspected again, because an earlier step may have edited the same file. */
 export async function carryOutLinkPlan(
   shell: CrmShell,
   task: LinkTask,
   plan: LinkPlan,
-  mayBeStale: boolean,
-): Promise<readonly string[]> {
+): Promise<Outcome> {
   const { nodes, resource } = task;
-  const current = mayBeStale ? await inspectAndPlanLink(task) : ok(plan);
-  if (!current.ok || !isDeepStrictEqual(effectsOf(current.value), effectsOf(plan)))
-    return [`${resource} has changed since the plan was made; run the command again`];
+  const current = await inspectAndPlanLink(task);
+  if (!current.ok || !hasSameEffects(current.value, plan)) {
+    const error = `${resource} has changed since the plan was made; run the command again`;
+    return fail({ errors: [error], isSettled: true });
+  }
   shell.io.out('Changing both nodes; this step cannot be interrupted …\n');
   const errors = await applyLinkChanges(nodes, resource, current.value.changes);
+  const after = await inspectAndPlanLink(task);
   if (errors.length > 0)
-    return [
-      ...new Set(errors),
-      'correct the problem and run the command again, which also verifies that both nodes have the same settings',
-    ];
-  const verified = await verify(shell, task, plan);
-  if (!verified.ok) return [verified.fault];
+    return fail({
+      errors: [...new Set(errors)],
+      isSettled: after.ok && hasSameEffects(after.value, plan),
+    });
+  if (!after.ok) return after;
+  const error = findIncompleteSwitch(resource, plan, after.value);
+  if (error !== undefined) return fail(error);
   shell.io.out(
     `Both nodes have the new settings of ${resource}. Older backups lack them, so run crm cluster backup.\n`,
   );
-  return [];
+  return ok(undefined);
+}
+
+/** Waits until the standby has caught up, if the plan has disconnected it. */
+export async function followReconnection(
+  shell: CrmShell,
+  { nodes, resource }: LinkTask,
+  plan: LinkPlan,
+): Promise<Outcome<string>> {
+  if (!reconnects(plan)) return ok('');
+  const synchronized = await followProgress(shell, STALL_MS, () => volumeProgress(nodes, resource));
+  return synchronized.ok ? ok('') : synchronized;
+}
+
+function reconnects({ changes }: LinkPlan): boolean {
+  return changes.some(({ activation }) => activation === 'lead' || activation === 'reconnect');
+}
+
+function hasSameEffects(one: LinkPlan, other: LinkPlan): boolean {
+  return isDeepStrictEqual(effectsOf(one), effectsOf(other));
 }
 
 /** The rest of a file may have changed since the user saw the plan, for example for another resource in it. */
@@ -73,26 +96,14 @@ function effectsOf({ changes, isConnected }: LinkPlan): unknown {
   return [effects, isConnected];
 }
 
-async function verify(
-  shell: CrmShell,
-  task: LinkTask,
+function findIncompleteSwitch(
+  resource: string,
   before: LinkPlan,
-): Promise<Result<unknown, string>> {
-  const { nodes, resource } = task;
-  const after = await inspectAndPlanLink(task);
-  if (!after.ok) return after;
-  const hasReconnected = before.changes.some(
-    ({ activation }) => activation === 'lead' || activation === 'reconnect',
-  );
-  if ((hasReconnected || before.isConnected) && !after.value.isConnected)
-    return fail(
-      `both nodes have the new settings, but ${resource} is not connected; see crm volume status ${resource} and the kernel log`,
-    );
-  if (after.value.changes.length > 0)
-    return fail(
-      `the new settings of ${resource} are not active on both nodes; run the command again`,
-    );
-  return hasReconnected
-    ? followProgress(shell, STALL_MS, () => volumeProgress(nodes, resource))
-    : after;
+  after: LinkPlan,
+): string | undefined {
+  if ((reconnects(before) || before.isConnected) && !after.isConnected)
+    return `both nodes have the new settings, but ${resource} is not connected; see crm volume status ${resource} and the kernel log`;
+  return after.changes.length > 0
+    ? `the new settings of ${resource} are not active on both nodes`
+    : undefined;
 }

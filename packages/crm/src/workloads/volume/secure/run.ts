@@ -1,22 +1,35 @@
-/** Implements `crm volume secure`. */
+/** Plans `crm volume secure`. */
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import { hideDrbdSecrets } from '@holdfast/drbd';
 import { fetchCib } from '../../../core/cib/change.ts';
-import { type CrmShell, reportShellError, type ShellExitCode } from '../../../core/shell.ts';
+import type { CrmShell } from '../../../core/shell.ts';
 import type { NodePair } from '../../../change/nodes.ts';
-import type { RecipeStep } from '../../common/plan.ts';
-import { applyLiveChanges, type LiveChange } from '../../common/replication/live-change.ts';
+import {
+  type LiveChange,
+  combineLiveChanges,
+  nestedDetails,
+} from '../../common/replication/live-change.ts';
 import { generateLinkSecret } from '../../common/replication/link-secret.ts';
 import { findNetworkAddresses } from '../../common/replication/network.ts';
 import { CONNECT_SECONDS } from './apply.ts';
-import { carryOutLinkPlan, inspectAndPlanLink, type LinkTask } from './change.ts';
+import {
+  carryOutLinkPlan,
+  inspectAndPlanLink,
+  type LinkTask,
+  followReconnection,
+} from './change.ts';
 import { type Activation, type LinkChange, type LinkRequest, planLink } from './plan.ts';
+import {
+  type ChangeContext,
+  type PlanOutcome,
+  optionWords,
+  type PlanEntry,
+} from '../../../change/plan.ts';
+import { volumeChange } from '../maintenance/steps.ts';
 
 export type SecureInput = {
   readonly resource: string;
   readonly replicationNetwork?: string | undefined;
-  readonly yes: boolean;
-  readonly dryRun: boolean;
 };
 
 const WARNINGS: Readonly<Partial<Record<Activation, string>>> = {
@@ -24,17 +37,19 @@ const WARNINGS: Readonly<Partial<Record<Activation, string>>> = {
   reconnect: 'the copies are disconnected, and will be connected and resynchronized',
 };
 
-export async function secureVolume(
-  shell: CrmShell,
-  nodes: NodePair,
-  input: SecureInput,
-): Promise<ShellExitCode> {
-  const addresses = await findAddresses(shell, nodes, input.replicationNetwork);
-  if (!addresses.ok) return reportShellError(shell, addresses.fault);
-  const change = await planSecuredLink(shell, nodes, input.resource, addresses.value);
-  return change.ok
-    ? applyLiveChanges(shell, [change.value], input)
-    : reportShellError(shell, change.fault);
+export async function planSecuring(
+  context: ChangeContext,
+  { resource, replicationNetwork }: SecureInput,
+): Promise<PlanOutcome> {
+  const { shell, nodes } = context;
+  const addresses = await findAddresses(shell, nodes, replicationNetwork);
+  if (!addresses.ok) return addresses;
+  const link = await planSecuredLink(shell, nodes, resource, addresses.value);
+  if (!link.ok) return link;
+  const options = optionWords({ '--replication-network': replicationNetwork });
+  const plan = combineLiveChanges(context, volumeChange('secure', resource, options), [link.value]);
+  // The command also reconnects copies whose secrets differ.
+  return ok({ ...plan, isRepair: true });
 }
 
 /** `addresses` is empty if the network stays. */
@@ -54,10 +69,15 @@ export async function planSecuredLink(
     warnings.push(
       'an existing secret has been readable by all users; to replace it, edit it on the primary and run this command again',
     );
+  const step = {
+    title: `change the replication link of ${resource} on both nodes`,
+    details: nestedDetails(changes.map((each) => describeChange(each, resource))),
+    run: () => carryOutLinkPlan(shell, task, plan.value),
+  };
   return ok({
-    steps: changes.map((each) => describeChange(each, resource)),
+    steps: changes.length === 0 ? [] : [step],
     warnings,
-    apply: (mayBeStale) => carryOutLinkPlan(shell, task, plan.value, mayBeStale),
+    wait: () => followReconnection(shell, task, plan.value),
   });
 }
 
@@ -82,14 +102,11 @@ async function findAddresses(
 function describeChange(
   { node, file, settings, activation, exposedFiles }: LinkChange,
   resource: string,
-): RecipeStep {
+): PlanEntry {
   const verbs = activation === 'options' ? ['adjust'] : ['disconnect', 'adjust'];
   return {
-    kind: 'commands',
-    node,
-    undo: [],
-    title: `${settings.length > 0 ? 'edit' : 'reload'} ${file.path}, and restrict it to root`,
-    commands: [
+    title: `${node}: ${settings.length > 0 ? 'edit' : 'reload'} ${file.path}, and restrict it to root`,
+    details: [
       ...settings.map(hideDrbdSecrets),
       ...(activation === 'none' ? [] : verbs).map((verb) => shellLine('drbdadm', verb, resource)),
       ...exposedFiles.map((path) => `${shellLine('chmod', 'o=', path)}  # contains a secret`),

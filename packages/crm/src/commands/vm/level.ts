@@ -1,5 +1,6 @@
 /** The `vm` level, which changes the guests of `crm setup vm`. */
-import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
+import { defineShellCommand, type ShellLevel, JSON_OPTION } from '../../core/level.ts';
+import { withoutGlobalJson } from '../../core/change-report.ts';
 
 const DRY_RUN = { name: '--dry-run', help: 'check the change, but install nothing' } as const;
 
@@ -16,9 +17,15 @@ const editCommand = defineShellCommand({
       help: 'file with the new definition; - for standard input',
     },
     DRY_RUN,
+    JSON_OPTION,
   ],
-  run: async (shell, input) =>
-    (await import('../../workloads/guest/change.ts')).editGuest(shell, input),
+  run: async (shell, input) => {
+    const { runChange } = await import('../../change/run.ts');
+    const { planGuestEdit } = await import('../../workloads/guest/change.ts');
+    return runChange(shell, withoutGlobalJson(shell, input), (context) =>
+      planGuestEdit(context, input),
+    );
+  },
 });
 
 const growCommand = defineShellCommand({
@@ -27,9 +34,14 @@ const growCommand = defineShellCommand({
   details:
     'To enlarge the volume, run "volume grow" first. The guest sees the new size when the cluster next starts it. A disk cannot shrink again.',
   arguments: [{ name: 'NAME', kind: 'resource' }],
-  options: [DRY_RUN],
-  run: async (shell, input) =>
-    (await import('../../workloads/guest/change.ts')).growGuest(shell, input),
+  options: [DRY_RUN, JSON_OPTION],
+  run: async (shell, input) => {
+    const { runChange } = await import('../../change/run.ts');
+    const { planGuestGrowth } = await import('../../workloads/guest/change.ts');
+    return runChange(shell, withoutGlobalJson(shell, input), (context) =>
+      planGuestGrowth(context, input.name),
+    );
+  },
 });
 
 export const vmShellLevel: ShellLevel = { name: 'vm', commands: [editCommand, growCommand] };

@@ -1,17 +1,15 @@
-/** Implements `crm vm edit` and `crm vm grow`. */
+/** Plans `crm vm edit` and `crm vm grow`. */
 import { isDeepStrictEqual } from 'node:util';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, ok, type Result, shellLine } from '@holdfast/base';
 import { growGuestLayout, guestLayoutOf, replicatedGuestXml } from '@holdfast/guest';
+import type { ChangeIdentity } from '@holdfast/crm-status';
 import {
   callDaemonFromShell,
   type CrmShell,
   printShellWarning,
   reportShellError,
-  SHELL_EXIT_OK,
-  type ShellExitCode,
 } from '../../core/shell.ts';
-import { runScript, withRecipeNodes } from '../../change/nodes.ts';
-import { reportDryRun, reportObstacles } from '../../change/report.ts';
+import { runScript, onBothNodes } from '../../change/nodes.ts';
 import { writeDefinition } from './definition.ts';
 import { formatVolumeBytes } from '../volume/text.ts';
 import {
@@ -21,67 +19,115 @@ import {
   readCopies,
   readInstalledGuest,
 } from './installed.ts';
+import {
+  type ChangeContext,
+  type PlanOutcome,
+  type ChangePlan,
+  unfinishedRecord,
+} from '../../change/plan.ts';
 
-type ChangeInput = {
-  readonly name: string;
-  readonly dryRun: boolean;
-  readonly file?: string | undefined;
-};
+type EditInput = { readonly name: string; readonly file?: string | undefined };
 
-export function editGuest(shell: CrmShell, input: ChangeInput): Promise<ShellExitCode> {
-  const attempt = async (guest: InstalledGuest, draft: string): Promise<ShellExitCode> => {
-    const edited = await readEdited(shell, draft, input.file);
-    if (!edited.ok) return reportShellError(shell, edited.fault);
-    const change = await checkChange(guest, edited.value);
-    if (change.ok) return install(shell, guest, change.value, input);
-    const code = reportObstacles(shell, [...change.fault, 'the definition was not changed']);
-    const isRepeated =
-      input.file === undefined && (await shell.io.confirm?.('Edit it again?')) === true;
-    return isRepeated ? attempt(guest, edited.value) : code;
+export async function planGuestEdit(
+  context: ChangeContext,
+  { name, file }: EditInput,
+): Promise<PlanOutcome> {
+  const { shell } = context;
+  const read = await readGuest(context, name);
+  if (!read.ok) return read;
+  const guest = read.value;
+  // A definition may contain passwords, so the record names a file instead.
+  const staged = `${guest.path}.next`;
+  const change = {
+    kind: 'vm edit',
+    subject: name,
+    command: shellLine('crm', 'vm', 'edit', name, '--file', staged),
   };
-  return withGuest(shell, input, (guest) => attempt(guest, guest.text));
+  const attempt = async (edited: Result<string, string>): Promise<PlanOutcome> => {
+    if (!edited.ok) return edited;
+    const checked = await checkChange(guest, edited.value);
+    if (checked.ok)
+      return ok(
+        withStaging(installation(shell, guest, change, checked.value), guest, checked.value),
+      );
+    const errors = [...checked.fault, 'the definition was not changed'];
+    if (file !== undefined || shell.io.confirm === undefined) return fail(errors);
+    for (const error of errors) reportShellError(shell, error);
+    return (await shell.io.confirm('Edit it again?'))
+      ? attempt(await readEdited(shell, edited.value, file))
+      : fail([]);
+  };
+  const isResumed = file === staged && unfinishedRecord(context, change) !== undefined;
+  return attempt(await (isResumed ? readStaged(guest) : readEdited(shell, guest.text, file)));
 }
 
-export function growGuest(shell: CrmShell, input: ChangeInput): Promise<ShellExitCode> {
-  return withGuest(shell, input, async (guest) => {
-    const { id, nodes, domain, device } = guest;
-    const size = await runScript(nodes[0], 'blockdev --getsize64 "$1"', { args: [device] });
-    if (!size.ok) return reportShellError(shell, `${size.fault}; start the volume of ${id} first`);
-    const before = guestLayoutOf(domain);
-    const layout = growGuestLayout(before, Number(size.value));
-    const last = layout.disks.at(-1);
-    if (last === undefined || layout.totalBytes <= before.totalBytes)
-      return reportShellError(
-        shell,
-        `the volume of ${id} has no free space; enlarge it with crm volume grow`,
+/** The file is missing before the first step and after the last. In both cases, the installed definition counts. */
+async function readStaged({ nodes, path, text }: InstalledGuest): Promise<Result<string, string>> {
+  const copies = await onBothNodes(nodes, (node) =>
+    runScript(node, '[ ! -e "$1" ] || cat -- "$1"', { args: [`${path}.next`] }),
+  );
+  return copies.ok ? ok(copies.value.find((each) => each !== '') ?? text) : copies;
+}
+
+/** Keeps the new definition on both nodes while it is installed, so that either node can finish the change. */
+function withStaging(
+  plan: ChangePlan,
+  { nodes, path }: InstalledGuest,
+  { text }: GuestChange,
+): ChangePlan {
+  const staged = `${path}.next`;
+  const stage = {
+    title: `store the new definition in ${staged} on both nodes`,
+    details: [],
+    run: () => writeDefinition(nodes, staged, text),
+  };
+  return {
+    ...plan,
+    steps: plan.steps.length === 0 ? [] : [stage, ...plan.steps],
+    finish: async () => {
+      const removed = await onBothNodes(nodes, (node) =>
+        runScript(node, 'rm -f -- "$1"', { args: [staged] }),
       );
-    shell.io.out(`The disk ${last.target} grows to ${formatVolumeBytes(last.sizeBytes)}.\n`);
-    return install(
+      return removed.ok ? ((await plan.finish?.()) ?? ok('')) : removed;
+    },
+  };
+}
+
+export async function planGuestGrowth(context: ChangeContext, name: string): Promise<PlanOutcome> {
+  const { shell } = context;
+  const read = await readGuest(context, name);
+  if (!read.ok) return read;
+  const { id, nodes, domain, device, text } = read.value;
+  const change = { kind: 'vm grow', subject: name, command: shellLine('crm', 'vm', 'grow', name) };
+  const install = (definition: string): PlanOutcome =>
+    ok(installation(shell, read.value, change, { text: definition, warnings: [] }));
+  const size = await runScript(nodes[0], 'blockdev --getsize64 "$1"', { args: [device] });
+  if (!size.ok) return fail(`${size.fault}; start the volume of ${id} first`);
+  const before = guestLayoutOf(domain);
+  const layout = growGuestLayout(before, Number(size.value));
+  const last = layout.disks.at(-1);
+  if (last === undefined || layout.totalBytes <= before.totalBytes)
+    return unfinishedRecord(context, change) === undefined
+      ? fail(`the volume of ${id} has no free space; enlarge it with crm volume grow`)
+      : install(text);
+  shell.io.out(`The disk ${last.target} grows to ${formatVolumeBytes(last.sizeBytes)}.\n`);
+  return install(replicatedGuestXml(domain, device, layout));
+}
+
+async function readGuest(
+  { shell, nodes }: ChangeContext,
+  name: string,
+): Promise<Result<InstalledGuest, string>> {
+  const guest = await readInstalledGuest(shell, nodes, name);
+  if (!guest.ok) return guest;
+  const { copies, text, path } = guest.value;
+  const source = guest.value.nodes[copies[0] === text ? 0 : 1];
+  if (copies[0] !== copies[1])
+    printShellWarning(
       shell,
-      guest,
-      { text: replicatedGuestXml(domain, device, layout), warnings: [] },
-      input,
+      `${path} differs between the nodes; the copy of ${source.name} is taken as current`,
     );
-  });
-}
-
-function withGuest(
-  shell: CrmShell,
-  { name }: ChangeInput,
-  act: (guest: InstalledGuest) => Promise<ShellExitCode>,
-): Promise<ShellExitCode> {
-  return withRecipeNodes(shell, async (nodes) => {
-    const guest = await readInstalledGuest(shell, nodes, name);
-    if (!guest.ok) return reportShellError(shell, guest.fault);
-    const { copies, text, path } = guest.value;
-    const source = guest.value.nodes[copies[0] === text ? 0 : 1];
-    if (copies[0] !== copies[1])
-      printShellWarning(
-        shell,
-        `${path} differs between the nodes; the copy of ${source.name} is taken as current`,
-      );
-    return act(guest.value);
-  });
+  return guest;
 }
 
 async function readEdited(
@@ -98,34 +144,43 @@ async function readEdited(
   }
 }
 
-async function install(
+function installation(
   shell: CrmShell,
   guest: InstalledGuest,
+  change: ChangeIdentity,
   { text, warnings }: GuestChange,
-  { dryRun }: ChangeInput,
-): Promise<ShellExitCode> {
+): ChangePlan {
   const { id, nodes, path, copies } = guest;
-  if (copies.every((each) => each === text)) {
-    shell.io.out(`The definition of ${id} is unchanged.\n`);
-    return SHELL_EXIT_OK;
-  }
-  for (const warning of warnings) printShellWarning(shell, warning);
-  if (dryRun) return reportDryRun(shell);
-  const current = await readCopies(nodes, path);
-  if (!current.ok) return reportShellError(shell, current.fault);
-  if (!isDeepStrictEqual(current.value.copies, copies))
-    return reportShellError(shell, `${path} has changed in the meantime; run the command again`);
-  const saved = await writeDefinition(nodes, `${path}.previous`, guest.text);
+  if (copies.every((each) => each === text))
+    return { change, steps: [], text: `The definition of ${id} is unchanged.\n` };
+  const save = {
+    title: `save the current definition in ${path}.previous on both nodes`,
+    details: [],
+    run: () => writeDefinition(nodes, `${path}.previous`, guest.text),
+  };
   // The active node is last, so that an interrupted command is repeated from the same definition.
-  const written = saved.ok ? await writeDefinition(nodes.toReversed(), path, text) : saved;
-  if (!written.ok)
-    return reportShellError(
-      shell,
-      `${written.fault}; the nodes may have different definitions, so run the command again`,
-    );
-  await callDaemonFromShell(shell, 'resource.preflight', {});
-  shell.io.out(
-    `The definition is installed on both nodes. The previous one is in ${path}.previous.\nIt takes effect when the cluster next starts ${id}, but not at a migration or a reboot from inside.\nTo apply it now, run crm resource restart ${id}\n`,
-  );
-  return SHELL_EXIT_OK;
+  const installs = nodes.toReversed().map((node) => ({
+    title: `${node.name}: install the new definition in ${path}`,
+    details: [],
+    run: () => writeDefinition([node], path, text),
+  }));
+  return {
+    change: { ...change, consequence: `the nodes may have different definitions of ${id}` },
+    steps: [save, ...installs],
+    warnings,
+    question: null,
+    recheck: async () => {
+      const current = await readCopies(nodes, path);
+      if (!current.ok) return current.fault;
+      return isDeepStrictEqual(current.value.copies, copies)
+        ? undefined
+        : `${path} has changed in the meantime; run the command again`;
+    },
+    finish: async () => {
+      await callDaemonFromShell(shell, 'resource.preflight', {});
+      return ok(
+        `The definition is installed on both nodes. The previous one is in ${path}.previous.\nIt takes effect when the cluster next starts ${id}, but not at a migration or a reboot from inside.\nTo apply it now, run crm resource restart ${id}`,
+      );
+    },
+  };
 }

@@ -1,6 +1,7 @@
 /** The definition of `crm setup remove`. */
-import { defineShellCommand } from '../../core/level.ts';
+import { defineShellCommand, JSON_OPTION } from '../../core/level.ts';
 import { EXPORT_OPTION } from './options.ts';
+import { withoutGlobalJson } from '../../core/change-report.ts';
 
 export const removeCommand = defineShellCommand({
   names: 'remove',
@@ -12,9 +13,13 @@ export const removeCommand = defineShellCommand({
     EXPORT_OPTION,
     { name: '--yes', help: 'apply the plan without a prompt' },
     { name: '--dry-run', help: 'print the plan, but change nothing' },
+    JSON_OPTION,
   ],
   run: async (shell, input) => {
-    const { removeSetup } = await import('../../recipes/remove.ts');
-    return removeSetup(shell, input);
+    const { runChange } = await import('../../change/run.ts');
+    const { planSetupRemoval } = await import('../../recipes/remove.ts');
+    return runChange(shell, withoutGlobalJson(shell, input), (context) =>
+      planSetupRemoval(context, input),
+    );
   },
 });

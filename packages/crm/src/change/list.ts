@@ -56,15 +56,9 @@ export function discardChanges(
 ): Promise<ShellExitCode> {
   return withChangeReport(outer, { json, dryRun: false }, (shell, report) =>
     withPairOfHosts(shell, async (nodes) => {
-      const locked = await withChangeLock(
-        { shell, nodes },
-        { kind: 'cluster changes', subject },
-        () => discard(nodes, subject),
-      );
-      const done = locked.ok ? locked.value : locked;
+      const done = await discardRecords(shell, nodes, { subject });
       if (!done.ok) return reportShellError(shell, done.fault);
       report.changed();
-      await notifyDaemons(shell);
       for (const { kind } of done.value)
         shell.io.out(`The record of crm ${kind} for ${subject} was discarded.\n`);
       return SHELL_EXIT_OK;
@@ -72,13 +66,29 @@ export function discardChanges(
   );
 }
 
+type Selection = { readonly subject: string; readonly kind?: string };
+
+/** Returns the records that were removed. */
+export async function discardRecords(
+  shell: CrmShell,
+  nodes: NodePair,
+  selection: Selection,
+): Promise<Result<readonly ChangeRecord[], string>> {
+  const holder = { kind: 'cluster changes', subject: selection.subject };
+  const locked = await withChangeLock({ shell, nodes }, holder, () => discard(nodes, selection));
+  await notifyDaemons(shell);
+  return locked.ok ? locked.value : locked;
+}
+
 async function discard(
   nodes: NodePair,
-  subject: string,
+  { subject, kind }: Selection,
 ): Promise<Result<readonly ChangeRecord[], string>> {
   const stored = await readChangeRecords(nodes);
   if (!stored.ok) return stored;
-  const records = stored.value.records.filter((each) => each.subject === subject);
+  const records = stored.value.records.filter(
+    (each) => each.subject === subject && each.kind === (kind ?? each.kind),
+  );
   const healed = stored.value.isDivergent ? await healChangeRecords(nodes) : stored;
   if (!healed.ok) return healed;
   if (records.length === 0)

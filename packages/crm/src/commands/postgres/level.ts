@@ -1,6 +1,7 @@
 /** The `postgres` level, whose commands replace the database of a pair as a whole. */
-import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
+import { defineShellCommand, type ShellLevel, JSON_OPTION } from '../../core/level.ts';
 import { PLAN_OPTIONS } from '../setup/options.ts';
+import { withoutGlobalJson } from '../../core/change-report.ts';
 
 const RESOURCE_OPTION = {
   name: '--resource',
@@ -42,9 +43,13 @@ export const postgresShellLevel: ShellLevel = {
         RESOURCE_OPTION,
         LOSS_OPTION,
         { name: '--dry-run', help: 'print the plan, but change nothing' },
+        JSON_OPTION,
       ],
       run: async (shell, input) =>
-        (await import('../../workloads/postgres/restore.ts')).restorePostgres(shell, input),
+        (await import('../../workloads/postgres/restore.ts')).restorePostgres(
+          shell,
+          withoutGlobalJson(shell, input),
+        ),
     }),
     defineShellCommand({
       names: 'upgrade',
@@ -58,9 +63,13 @@ export const postgresShellLevel: ShellLevel = {
         directoryOption('--pgdata', 'new data directory (default: named after the old one)'),
         directoryOption('--waldir', 'new WAL directory, if pg_wal is a symbolic link'),
         ...PLAN_OPTIONS,
+        JSON_OPTION,
       ],
       run: async (shell, input) =>
-        (await import('../../workloads/postgres/upgrade.ts')).upgradePostgres(shell, input),
+        (await import('../../workloads/postgres/upgrade.ts')).upgradePostgres(
+          shell,
+          withoutGlobalJson(shell, input),
+        ),
     }),
     defineShellCommand({
       names: 'adopt',

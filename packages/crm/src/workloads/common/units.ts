@@ -1,6 +1,6 @@
 /** Hands a systemd unit over to the cluster. */
 import { shellLine } from '@holdfast/base';
-import type { RecipeStep } from './plan.ts';
+import type { HostStep } from './plan.ts';
 
 type UnitState = { readonly node: string; readonly isEnabled: boolean; readonly isActive: boolean };
 
@@ -8,7 +8,7 @@ type UnitState = { readonly node: string; readonly isEnabled: boolean; readonly 
 export function releaseUnitSteps(
   unit: string,
   { node, isEnabled, isActive }: UnitState,
-): readonly RecipeStep[] {
+): readonly HostStep[] {
   const actions = [
     ...(isEnabled ? [['disable', 'enable'] as const] : []),
     ...(isActive ? [['stop', 'start'] as const] : []),

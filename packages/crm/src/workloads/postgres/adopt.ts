@@ -1,4 +1,4 @@
-/** Implements `crm postgres adopt` and `wait`, which need no access to the other hosts. */
+/** Implements `crm postgres adopt` and `wait`, which also work without access to the other hosts. */
 import { sameNodeName } from '@holdfast/base';
 import {
   type CrmShell,
@@ -17,6 +17,7 @@ import {
   stopDatabase,
   waitForStandby,
 } from './database.ts';
+import { abandonChange } from '../../change/abandon.ts';
 
 export type LossConsent = { readonly acceptDataLoss: boolean };
 
@@ -47,11 +48,13 @@ export async function adoptPostgres(
   if (refusal !== undefined) return refusal;
   const stopped = await stopDatabase(shell, database.value);
   const started = stopped.ok ? await startDatabase(shell, stopped.value, node) : stopped;
-  return started.ok ? SHELL_EXIT_OK : reportShellError(shell, started.fault);
+  if (!started.ok) return reportShellError(shell, started.fault);
+  await abandonChange(shell, { kind: 'postgres restore', subject: database.value.id });
+  return SHELL_EXIT_OK;
 }
 
 /** `--force` does not accept the loss, because scripts pass it to every command. */
-export async function refuseUnacceptedLoss(
+async function refuseUnacceptedLoss(
   shell: CrmShell,
   { acceptDataLoss }: LossConsent,
   source: string,

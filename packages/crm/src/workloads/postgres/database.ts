@@ -1,6 +1,6 @@
 /** Finds a PostgreSQL resource in the cluster's status, and stops it, starts it and waits for it. */
-import { fail, formatAgentName, ok, type Result } from '@holdfast/base';
-import type { CrmStatus } from '@holdfast/crm-status';
+import { fail, formatAgentName, ok, type Result, shellLine } from '@holdfast/base';
+import type { CrmStatus, ChangeIdentity } from '@holdfast/crm-status';
 import { type ClusterNode, everyResourcePart, instanceParameters } from '@holdfast/status';
 import type { CrmShell } from '../../core/shell.ts';
 import { followProgress, type Progress } from '../../change/progress.ts';
@@ -53,6 +53,16 @@ export async function readDatabase(
   const parameters = Object.fromEntries(instanceParameters(found, part, primary));
   const { pgdata = '', user = 'postgres' } = parameters;
   return ok({ id, clone, parameters, pgdata, user, primary: primary?.name, status: status.value });
+}
+
+/** Returns the identity of `crm postgres VERB ARGS…`. */
+export function databaseChange(
+  { id }: Database,
+  verb: string,
+  args: readonly string[],
+): ChangeIdentity {
+  const command = shellLine('crm', 'postgres', verb, ...args, '--resource', id);
+  return { kind: `postgres ${verb}`, subject: id, command };
 }
 
 export function recordOf(
@@ -136,6 +146,15 @@ export function waitForStandby(shell: CrmShell, database: Database): Promise<Ste
     const standby = primary === undefined ? undefined : status.found.nodes.find(isReady);
     return standby && `The standby on ${standby.name} can take over.`;
   });
+}
+
+/** Like `waitForStandby`, for the `wait` of a change. */
+export async function followStandby(
+  shell: CrmShell,
+  database: Database,
+): Promise<Result<string, string>> {
+  const ready = await waitForStandby(shell, database);
+  return ready.ok ? ok('') : ready;
 }
 
 export function isStopped({ id, status: { found, cluster } }: Database): boolean {

@@ -2,7 +2,12 @@
 import { posix } from 'node:path';
 import { isIPv6 } from 'node:net';
 import { shellLine } from '@holdfast/base';
-import { type CommandsStep, RECIPE_DIRECTORY, type RecipeStep } from '../common/plan.ts';
+import {
+  type CommandsStep,
+  RECIPE_DIRECTORY,
+  type RecipeStep,
+  type HostStep,
+} from '../common/plan.ts';
 import { releaseUnitSteps } from '../common/units.ts';
 import type { PostgresInstance } from './instances.ts';
 import type { SourceServer } from './source.ts';
@@ -22,10 +27,7 @@ const AGENT_FILES = [
 const WAL_SENDERS_MIN = 3;
 
 /** Returns the steps that stop a server and keep the host from starting it at boot. */
-export function stopServerSteps(
-  instance: PostgresInstance,
-  binaries: string,
-): readonly RecipeStep[] {
+export function stopServerSteps(instance: PostgresInstance, binaries: string): readonly HostStep[] {
   const { node, directory, unit, isUnitEnabled: isEnabled, isRunning, debianCluster } = instance;
   if (debianCluster === '' && instance.isUnitActive)
     return releaseUnitSteps(unit, { node, isEnabled, isActive: isRunning });
@@ -60,7 +62,7 @@ export function stopServerSteps(
 }
 
 /** Returns the step that frees a directory for a new database or a copy. No data is deleted, even in a rollback. */
-export function freeDirectoryStep(instance: PostgresInstance, stamp: string): RecipeStep {
+export function freeDirectoryStep(instance: PostgresInstance, stamp: string): HostStep {
   const { node, directory, content, parent } = instance;
   const [data, saved] = [shellLine(directory), shellLine(savedDirectory(directory, stamp))];
   const setAside = `[ -z "$(ls -A ${data} 2>/dev/null)" ] || mv -T ${data} ${shellLine(`${directory}.undone-${stamp}`)}`;
@@ -169,7 +171,7 @@ export function neededSettings(
  * Returns the step that saves the standby's own configuration directory before it is replaced. The backup is not kept
  * in /etc/postgresql, where Debian's tools would take it for another cluster.
  */
-export function saveConfigurationStep(node: string, path: string, stamp: string): RecipeStep {
+export function saveConfigurationStep(node: string, path: string, stamp: string): HostStep {
   const directory = shellLine(path);
   const saved = shellLine(`${backupDirectory(stamp)}/configuration`);
   return {

@@ -1,6 +1,6 @@
 /** Keeps Debian's tools working for a server that the cluster runs. */
-import type { RecipeStep } from '../common/plan.ts';
 import type { PostgresHost, PostgresInstance } from './instances.ts';
+import type { HostStep } from '../common/plan.ts';
 
 export const RELOAD_SYSTEMD = '[ ! -d /run/systemd/system ] || systemctl daemon-reload';
 
@@ -19,7 +19,7 @@ export function reloadSteps(
     binaries,
     directory,
   }: { readonly name: string; readonly binaries: string; readonly directory: string },
-): readonly RecipeStep[] {
+): readonly HostStep[] {
   if (!hasDebianTools) return [];
   const quote = (path: string): string => JSON.stringify(path).replace(/[%$]/g, '$&$&');
   const content = `# The cluster runs this server. The reload has no effect while it is stopped.

@@ -1,7 +1,7 @@
 /** Plans a major upgrade. No step changes the old configuration or moves the old data, so the old version can return. */
 import { posix } from 'node:path';
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import type { RecipePlan, RecipeStep } from '../common/plan.ts';
+import type { RecipePlan, HostStep } from '../common/plan.ts';
 import { freeDirectoryStep, saveConfigurationStep, stopServerSteps } from './handover.ts';
 import { reloadSteps } from './host-tools.ts';
 import { directoryLoss } from './plan.ts';
@@ -9,10 +9,10 @@ import { type UpgradeFacts, type UpgradeNode, withVersion } from './upgrade-fact
 
 export type UpgradePlan = Pick<RecipePlan, 'losses' | 'warnings'> & {
   /** The steps that run while the old version is in service. */
-  readonly preparation: readonly RecipeStep[];
-  readonly conversion: RecipeStep;
+  readonly preparation: readonly HostStep[];
+  readonly conversion: HostStep;
   /** The steps that run when the new version is in service. */
-  readonly completion: readonly RecipeStep[];
+  readonly completion: readonly HostStep[];
   /** The new values of the resource's parameters. */
   readonly parameters: Readonly<Record<string, string>>;
 };
@@ -101,7 +101,7 @@ function logicalLoss({ server, nodes: [{ old }] }: UpgradeFacts): RecipePlan['lo
   return [{ description, token: 'logical-replication' }];
 }
 
-function commandsStep(node: string, title: string, commands: readonly string[]): RecipeStep {
+function commandsStep(node: string, title: string, commands: readonly string[]): HostStep {
   return { kind: 'commands', node, title, commands, undo: [] };
 }
 
@@ -112,7 +112,7 @@ function asPostgres(...command: readonly string[]): string {
 function directorySteps(
   { bindir, stamp, waldir, pgdata, version }: Upgrade,
   { next }: UpgradeNode,
-): readonly RecipeStep[] {
+): readonly HostStep[] {
   // The database of an earlier attempt takes its tablespaces along, because the new one needs the same paths.
   const tablespaces = commandsStep(next.node, `move the tablespaces of ${pgdata} aside`, [
     `for path in ${shellLine(pgdata)}/pg_tblspc/*/PG_${version}_*; do link=\${path%/*}; [ -L "$link" ] || continue`,
@@ -132,7 +132,7 @@ function directorySteps(
   return [...steps, commandsStep(next.node, `create ${waldir}`, commands)];
 }
 
-function createStep(upgrade: Upgrade): RecipeStep {
+function createStep(upgrade: Upgrade): HostStep {
   const { bindir, pgdata, nodes } = upgrade;
   const [{ old }] = nodes;
   const copy = `cp -a -- "$file" ${shellLine(pgdata)}`;
@@ -160,7 +160,7 @@ function initdbOptions({ server: { first }, version, waldir }: Upgrade): readonl
 }
 
 /** Each node keeps its own settings. Links are followed, so that the old version's files are not edited through them. */
-function configurationSteps(upgrade: Upgrade, { host }: UpgradeNode): readonly RecipeStep[] {
+function configurationSteps(upgrade: Upgrade, { host }: UpgradeNode): readonly HostStep[] {
   const [from, to] = [posix.dirname(upgrade.oldConfigFile), posix.dirname(upgrade.configFile)];
   return [
     saveConfigurationStep(host.node, to, upgrade.stamp),

@@ -1,5 +1,5 @@
 /** Reads the recorded files with the code of a checkout, and asks it where data belongs. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Names } from '../interfaces.ts';
 import { fieldsOf } from '../stored-state.ts';
@@ -18,7 +18,22 @@ export const GUEST_IMAGES = [
 /** The state area at the start of the guest's volume. */
 export const GUEST_VOLUME = '/volume-of-till';
 
-async function projectFacts(call: Call, root: string): Promise<Facts> {
+/** Since 0.6.0, the file of an earlier release is read as the record of a change. */
+async function readDeployment(checkout: string, root: string, settings: unknown): Promise<unknown> {
+  const call = callerOf(checkout);
+  if (!existsSync(join(checkout, 'packages/crm/src/change')))
+    return call('setup/service/compose/deploy/install#readDeployment', {
+      nodes: nodesBelow(root),
+      settings,
+    });
+  const path = await call<string>('setup/service/compose/versions#storePath', settings, 'pending');
+  const text = readFileSync(join(root, path), 'utf8');
+  return (await call<{ readonly data: unknown }>('crm-status#parseLegacyChangeRecord', path, text))
+    .data;
+}
+
+async function projectFacts(checkout: string, root: string): Promise<Facts> {
+  const call = callerOf(checkout);
   const [project, settings] = await inspectProject(call);
   const nodes = nodesBelow(root);
   const storage = await call<readonly Record<'key' | 'directory' | 'volume', string>[]>(
@@ -42,10 +57,7 @@ async function projectFacts(call: Call, root: string): Promise<Facts> {
       id: undefined,
     },
     'deployed version': { ...deployed, checksums: [...deployed.checksums] },
-    'interrupted deployment': await call('setup/service/compose/deploy/install#readDeployment', {
-      nodes,
-      settings,
-    }),
+    'interrupted deployment': await readDeployment(checkout, root, settings),
   };
 }
 
@@ -88,7 +100,7 @@ async function dataFacts(checkout: string, root: string): Promise<Facts> {
 export async function readSetups(checkout: string, root: string): Promise<Names> {
   const call = callerOf(checkout);
   const facts = {
-    ...(await projectFacts(call, root)),
+    ...(await projectFacts(checkout, root)),
     ...(await guestFacts(call, root)),
     ...(await dataFacts(checkout, root)),
   };

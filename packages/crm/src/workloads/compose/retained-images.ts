@@ -3,9 +3,9 @@ import { posix } from 'node:path';
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import { type ComposeSettings, inspectImages } from '@holdfast/compose';
 import { type NodePair, onBothNodes, type RecipeNode } from '../../change/nodes.ts';
-import type { RecipeStep } from '../common/plan.ts';
 import { commandsStep, engineLine, runnerOn } from './host.ts';
 import { storePath, type Version } from './versions.ts';
+import type { HostStep, ImagesStep } from '../common/plan.ts';
 
 type Image = Version['images'][number];
 
@@ -32,7 +32,7 @@ export async function retainImagesSteps(
   settings: ComposeSettings,
   { images }: Version,
   otherNames: readonly string[] = [],
-): Promise<Result<readonly RecipeStep[], string>> {
+): Promise<Result<readonly (HostStep | ImagesStep)[], string>> {
   const { engine } = settings;
   const names = [
     ...images.flatMap((each) => [each.name, retainingTag(settings, each)]),
@@ -56,7 +56,7 @@ export async function retainImagesSteps(
   }
   const movable = images.filter((each) => !isPinned(each));
   return ok(
-    hosts.value.flatMap(({ node, digests }): readonly RecipeStep[] => {
+    hosts.value.flatMap(({ node, digests }): readonly (HostStep | ImagesStep)[] => {
       const own = movable.filter((each) => nameIn(digests, each) !== undefined);
       const tags = own.map((each) =>
         engineLine(engine, 'tag', nameIn(digests, each) ?? '', retainingTag(settings, each)),
@@ -78,7 +78,7 @@ export function nameImagesStep(
   node: string,
   settings: ComposeSettings,
   { images }: Version,
-): RecipeStep {
+): HostStep {
   const commands = images
     .filter((each) => !isPinned(each))
     .map((each) => engineLine(settings.engine, 'tag', retainingTag(settings, each), each.name));

@@ -16,12 +16,7 @@ import {
 } from '@holdfast/base';
 import type { ComposeProject, ComposeSettings } from '@holdfast/compose';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../../change/nodes.ts';
-import {
-  backupStamp,
-  type CommandsStep,
-  RECIPE_DIRECTORY,
-  type RecipeStep,
-} from '../common/plan.ts';
+import { backupStamp, type CommandsStep, RECIPE_DIRECTORY, type HostStep } from '../common/plan.ts';
 import { type Checksums, commandsStep, directoryOf, parseChecksums } from './host.ts';
 
 export type Version = {
@@ -78,7 +73,7 @@ export function storeSteps(
     readonly version: Version;
     readonly replacement?: string | undefined;
   },
-): readonly RecipeStep[] {
+): readonly HostStep[] {
   const [{ name: node }] = nodes;
   const path = storePath(settings, version.id);
   const first = quoteShellWord(`tree${settings.files[0] ?? ''}`);
@@ -174,7 +169,7 @@ export function markCurrentStep(
 }
 
 /** Returns the content of a file of the store on each node. A missing file is empty. */
-export function readStoreFile(
+function readStoreFile(
   nodes: NodePair,
   settings: ComposeSettings,
   name: string,

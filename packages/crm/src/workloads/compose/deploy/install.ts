@@ -1,69 +1,33 @@
-/** Installs a stored version on both nodes, and keeps the record of a deployment in progress. */
-import { fail, isBelow, ok, parseJsonText, type Result, shellLine } from '@holdfast/base';
-import { onBothNodes, type RecipeNode, runScript } from '../../../change/nodes.ts';
-import type { RecipeStep } from '../../common/plan.ts';
-import type { ChangeOwner } from '@holdfast/crm-status';
-import { isOwnerRunning } from '../../../change/lock.ts';
-import { runStep } from '../../../recipes/steps.ts';
-import type { StepResult } from '../../common/host-steps.ts';
+/** Installs a stored version on both nodes. */
+import { fail, isBelow, ok, type Result, shellLine } from '@holdfast/base';
+import { onBothNodes, type RecipeNode, runScript, startingWith } from '../../../change/nodes.ts';
+import { type StepResult, hostStep } from '../../common/host-steps.ts';
 import { directoryOf, readProject } from '../host.ts';
 import { nameImagesStep, releaseImagesCommand } from '../retained-images.ts';
 import {
   installFilesStep,
   markCurrentStep,
-  readStoreFile,
   readVersion,
   type StoredVersion,
   storePath,
   type Version,
 } from '../versions.ts';
 import type { Target } from './resource.ts';
+import { copyImages } from '../images.ts';
+import type { HostStep, ImagesStep } from '../../common/plan.ts';
 
 /** A stored version, with the value of the parameter `local` that belongs to it. */
 export type Release = { readonly version: Version; readonly local: readonly string[] };
 
+/** The record's data from the moment at which both versions are stored on both nodes. */
 export type Deployment = {
   readonly next: Release;
   readonly previous?: Release | undefined;
   /** The reason why the new version was rejected. Once this is set, that version is not started again. */
   readonly failure?: string;
-  readonly owner: ChangeOwner | null;
 };
 
 const SURPLUS_MAX = 200;
-
-/** Returns an interrupted deployment, or an error if one is still running. */
-export async function readDeployment({
-  nodes,
-  settings,
-}: Target): Promise<Result<Deployment | undefined, string>> {
-  const copies = await readStoreFile(nodes, settings, 'pending');
-  if (!copies.ok) return copies;
-  const records = copies.value.filter((text) => text !== '').map((text) => parseJsonText(text));
-  const valid = records.flatMap((each) => (each.ok ? (each.value as Deployment) : []));
-  if (valid.length < records.length)
-    return fail(`${storePath(settings, 'pending')} is damaged; remove it on both nodes`);
-  for (const { owner } of valid)
-    if (owner !== null && (await isOwnerRunning(nodes, owner)))
-      return fail(
-        `crm setup deploy is already running on ${owner.node} (PID ${owner.pid}); wait until it has finished`,
-      );
-  return ok(valid.find(({ failure }) => failure !== undefined) ?? valid[0]);
-}
-
-export function writeDeployment(
-  { nodes, settings }: Target,
-  deployment: Deployment,
-): Promise<StepResult> {
-  return onBothNodes(nodes, async ({ name, access }) => {
-    const written = await access.writeFile(
-      storePath(settings, 'pending'),
-      JSON.stringify(deployment),
-      0o600,
-    );
-    return written.ok ? written : fail(`${name}: ${written.fault}`);
-  });
-}
 
 /** Records the installed version, and deletes all versions except the two of this deployment. */
 export async function endDeployment(
@@ -84,6 +48,7 @@ export async function endDeployment(
     runQuietly(target, [markCurrentStep(name, settings, installed.version)]),
   );
   if (!marked.ok) return marked;
+  // Release 0.5.0 recorded a deployment in the file `pending`.
   const script = [
     `set -e; cd ${storePath(settings)}; rm -f pending`,
     shellLine('find', '.', ...others, '-exec', 'rm', '-r', '{}', '+'),
@@ -139,10 +104,12 @@ async function installOn(
 
 export async function runQuietly(
   { shell, nodes }: Target,
-  steps: readonly RecipeStep[],
+  steps: readonly (HostStep | ImagesStep)[],
 ): Promise<StepResult> {
   for (const step of steps) {
-    const done = await runStep({ shell, nodes, password: undefined }, step);
+    const done = await (step.kind === 'images'
+      ? copyImages(startingWith(nodes, step.node), step)
+      : hostStep({ shell, nodes }, step).run());
     if (!done.ok) return done;
   }
   return ok(undefined);

@@ -3,7 +3,6 @@ import { fail, ok, type Result } from '@holdfast/base';
 import type { ComposeProject } from '@holdfast/compose';
 import { onBothNodes } from '../../../change/nodes.ts';
 import type { DataLoss } from '../../../change/plan.ts';
-import type { RecipeStep } from '../../common/plan.ts';
 import type { Planned } from '../../common/application.ts';
 import { type Container, containersOf } from '../existing.ts';
 import {
@@ -24,6 +23,7 @@ import {
 } from '../versions.ts';
 import { unusedOverrideWarnings } from '../plan.ts';
 import type { Target } from './resource.ts';
+import type { HostStep, ImagesStep } from '../../common/plan.ts';
 
 export type DeployPlan = {
   readonly project: ComposeProject;
@@ -34,7 +34,7 @@ export type DeployPlan = {
   /** Whether the other node already has these files and images. */
   readonly isPeerCurrent: boolean;
   /** Steps that store both versions on both nodes, without affecting the installed one. */
-  readonly steps: readonly RecipeStep[];
+  readonly steps: readonly (HostStep | ImagesStep)[];
   readonly losses: readonly DataLoss[];
   readonly warnings: readonly string[];
 };

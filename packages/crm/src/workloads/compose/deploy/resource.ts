@@ -36,7 +36,7 @@ import { COMPOSE_AGENT } from '../host.ts';
 
 export type Target = {
   readonly shell: CrmShell;
-  /** The local node comes first. */
+  /** The node that has the new version comes first. */
   readonly nodes: NodePair;
   readonly id: string;
   readonly settings: ComposeSettings;
@@ -65,10 +65,14 @@ export async function readTarget(
   if (!status.ok) return fail(status.fault.message);
   const { found } = status.value;
   const parts = everyResourcePart(found.resources);
-  const [resource, second] = parts
-    .filter(({ xmlId }) => xmlId === name)
-    .flatMap(primitivesOf)
-    .filter(isProject);
+  const settingsOf = (each: ClusterResource): ComposeSettings =>
+    readComposeSettings(Object.fromEntries(instanceParameters(found, each, each.active[0])));
+  const named = parts.filter(({ xmlId }) => xmlId === name).flatMap(primitivesOf);
+  // An interrupted deployment of 0.5.0 is reported under the name of its project.
+  const [resource, second] =
+    named.length > 0
+      ? named.filter(isProject)
+      : parts.filter((each) => isProject(each) && settingsOf(each).project === name);
   if (resource?.primitive === undefined || second !== undefined) {
     const known = parts
       .filter(isProject)
@@ -85,9 +89,7 @@ export async function readTarget(
     configuredTimeoutMs(found.cib.configuration, primitive, action) ?? DEFAULT_TIMEOUT_MS;
   return ok({
     ...{ shell, nodes, id, startMs: timeoutMs('start'), stopMs: timeoutMs('stop') },
-    settings: readComposeSettings(
-      Object.fromEntries(instanceParameters(found, resource, active[0])),
-    ),
+    settings: settingsOf(resource),
     isDisabled: resourceStatusTargetRole(resource) === 'Stopped',
     isRunning: active.length > 0,
   });

@@ -1,291 +1,218 @@
 /**
  * Implements `crm setup deploy`. Both versions are stored on both nodes, and the deployment is recorded, before the
- * project stops. Every later step can be repeated, so either node can finish an interrupted deployment.
+ * project stops, so either node can finish an interrupted deployment.
  */
 import { resolve } from 'node:path';
-import { fail, parseDurationLeniently, type Result } from '@holdfast/base';
-import {
-  callDaemonFromShell,
-  type CrmShell,
-  printShellWarning,
-  reportShellError,
-  SHELL_EXIT_FAILED,
-  SHELL_EXIT_OK,
-  SHELL_EXIT_UNSAFE,
-  SHELL_EXIT_USAGE,
-  type ShellExitCode,
-} from '../../../core/shell.ts';
-import { confirmPlan, type Consent } from '../../../change/confirm.ts';
-import { currentOwner } from '../../../change/lock.ts';
-import {
-  reportDryRun,
-  reportObstacles,
-  type SetupReport,
-  withSetupReport,
-} from '../../../change/report.ts';
-import { withRecipeNodes } from '../../../change/nodes.ts';
+import { fail, ok, shellLine } from '@holdfast/base';
+import type { ChangeIdentity } from '@holdfast/crm-status';
+import type { CrmShell, ShellExitCode } from '../../../core/shell.ts';
 import type { StepResult } from '../../common/host-steps.ts';
-import { readCurrentVersion, storePath } from '../versions.ts';
+import { storePath } from '../versions.ts';
 import { composeTimeouts } from '../plan.ts';
-import {
-  type Deployment,
-  endDeployment,
-  installRelease,
-  readDeployment,
-  type Release,
-  runQuietly,
-  writeDeployment,
-} from './install.ts';
+import { type Deployment, endDeployment, installRelease, runQuietly } from './install.ts';
 import { type DeployPlan, planDeploy } from './plan.ts';
+import { raiseTimeouts, readTarget, type Target } from './resource.ts';
 import {
-  endOverride,
-  raiseTimeouts,
-  readTarget,
-  setLocalStorage,
-  stopProject,
-  type Target,
-  tryProject,
-} from './resource.ts';
+  type ChangeContext,
+  type ChangeStep,
+  type PlanOutcome,
+  type ChangePlan,
+  optionWords,
+  unfinishedRecord,
+  type Outcome,
+  type StepContext,
+} from '../../../change/plan.ts';
+import { reportUsageError } from '../../../core/change-report.ts';
+import { runChange, type ChangeOptions } from '../../../change/run.ts';
+import { startingWith, withLocalFirst } from '../../../change/nodes.ts';
+import { switchVersion, printPreflight } from './switch.ts';
 
-type DeployOptions = Consent & {
+type DeployInput = ChangeOptions & {
   readonly name: string;
   readonly compose?: string | undefined;
   readonly local: readonly string[];
   readonly timeout?: string | undefined;
-  readonly dryRun: boolean;
-  readonly json: boolean;
 };
 
-type DeployInput = DeployOptions & { readonly report: SetupReport };
+/** The record's data until both versions are stored. */
+type Source = {
+  /** The node that has the files and images. */
+  readonly node: string;
+  readonly compose: string | undefined;
+  readonly local: readonly string[];
+};
 
-export function runDeploy(outer: CrmShell, options: DeployOptions): Promise<ShellExitCode> {
-  return withSetupReport(outer, options, (shell, report) =>
-    dispatch(shell, { ...options, report }),
-  );
+type Job = {
+  readonly target: Target;
+  readonly change: ChangeIdentity;
+  readonly input: DeployInput;
+};
+
+export function runDeploy(shell: CrmShell, input: DeployInput): Promise<ShellExitCode> {
+  const { timeout } = input;
+  return timeout === undefined || /^[1-9]\d{0,4}(s|m|min|h)?$/.test(timeout)
+    ? runChange(shell, input, (context) => dispatch(context, input))
+    : reportUsageError(shell, input, `--timeout ${timeout}: expected a duration such as 30s or 5m`);
 }
 
-async function dispatch(shell: CrmShell, input: DeployInput): Promise<ShellExitCode> {
-  const { timeout } = input;
-  if (timeout !== undefined && !/^[1-9]\d{0,4}(s|m|min|h)?$/.test(timeout))
-    return reportShellError(
-      shell,
-      `--timeout ${timeout}: expected a duration such as 30s or 5m`,
-      SHELL_EXIT_USAGE,
-    );
-  return withRecipeNodes(shell, async ([one, other]) => {
-    const target = await readTarget(shell, other.isLocal ? [other, one] : [one, other], input.name);
-    if (!target.ok) return reportShellError(shell, target.fault);
-    const pending = await readDeployment(target.value);
-    if (!pending.ok) return reportShellError(shell, pending.fault);
-    return pending.value === undefined
-      ? start(target.value, input)
-      : resume(target.value, input, pending.value);
+async function dispatch(context: ChangeContext, input: DeployInput): Promise<PlanOutcome> {
+  const { shell, nodes, unfinished } = context;
+  const read = await readTarget(shell, withLocalFirst(nodes), input.name);
+  if (!read.ok) return read;
+  const target = read.value;
+  const change = {
+    kind: 'setup deploy',
+    subject: target.id.replace(/-service$/, ''),
+    command: shellLine(
+      'crm',
+      'setup',
+      'deploy',
+      input.name,
+      ...optionWords({ '--timeout': input.timeout }),
+    ),
+  };
+  const job = { target, change, input };
+  const own = unfinishedRecord(context, change);
+  const record =
+    own ??
+    unfinished.find(({ legacyPath }) => legacyPath === storePath(target.settings, 'pending'));
+  const data = record?.data as Deployment | Source | undefined;
+  if (data === undefined || !('next' in data))
+    return planDeployment(job, sourceOf(job, data), record !== undefined);
+  return ok({
+    ...resumption(job, data),
+    continues: own === undefined ? record : undefined,
+    // The file may have changed since, so success must not be reported for it without a comparison.
+    ...(input.compose !== undefined && { next: (later) => dispatch(later, input) }),
   });
 }
 
-async function start(target: Target, input: DeployInput): Promise<ShellExitCode> {
-  const { shell, nodes, id, settings } = target;
-  if (target.isDisabled)
-    return reportShellError(
-      shell,
-      `${id} is stopped, so a new version could not be checked; run crm resource start ${input.name}`,
-    );
-  shell.io.out(`Checking the files and images on ${nodes[0].name} …\n`);
-  const local = [
-    ...new Set([...settings.local, ...input.local.flatMap((each) => each.split(','))]),
-  ];
-  const planned = await planDeploy(
-    { ...target, settings: { ...settings, local } },
-    input.compose && resolve(input.compose),
-  );
-  if (!planned.ok) return reportObstacles(shell, planned.fault);
-  return confirmAndDeploy(target, input, planned.value, local);
+function sourceOf({ target, input }: Job, recorded: Source | undefined): Source {
+  const local = input.local.flatMap((each) => each.split(','));
+  return recorded !== undefined && input.compose === undefined
+    ? { ...recorded, local: [...recorded.local, ...local] }
+    : { node: target.nodes[0].name, compose: input.compose && resolve(input.compose), local };
 }
 
-async function confirmAndDeploy(
-  target: Target,
-  input: DeployInput,
-  plan: DeployPlan,
-  local: readonly string[],
-): Promise<ShellExitCode> {
-  const { shell, settings } = target;
+async function planDeployment(job: Job, source: Source, isResumed: boolean): Promise<PlanOutcome> {
+  const target = { ...job.target, nodes: startingWith(job.target.nodes, source.node) };
+  const { shell, nodes, id, settings } = target;
+  if (target.isDisabled)
+    return fail(
+      `${id} is stopped, so a new version could not be checked; run crm resource start ${job.input.name}`,
+    );
+  shell.io.out(`Checking the files and images on ${nodes[0].name} …\n`);
+  const local = [...new Set([...settings.local, ...source.local])];
+  const planned = await planDeploy({ ...target, settings: { ...settings, local } }, source.compose);
+  if (!planned.ok) return planned;
+  const plan = planned.value;
   const restarts =
     plan.changes.length > 0 || local.length > settings.local.length || !target.isRunning;
-  printDeployPlan(target, plan, restarts);
-  const report = restarts || !plan.isPeerCurrent ? input.report : undefined;
-  if (input.dryRun) return reportDryRun(shell, report);
-  const confirmed = await confirmPlan(shell, plan.losses, input);
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  report?.changed();
-  const ready = await stage(target, plan);
-  if (!ready.ok)
-    return reportObstacles(shell, [ready.fault, 'the running version was not changed']);
   const deployment = {
     next: { version: plan.version, local },
     previous: plan.previous && { version: plan.previous, local: settings.local },
-    owner: await ownerOf(target),
   };
-  return restarts ? deploy(ready.value, deployment, input) : repair(ready.value, deployment);
-}
-
-function printDeployPlan({ shell, nodes, id }: Target, plan: DeployPlan, restarts: boolean): void {
-  for (const change of plan.changes) shell.io.out(`  ${change}\n`);
-  shell.io.out(
+  const store: ChangeStep = {
+    title: 'store the files and images on both nodes',
+    details: plan.changes,
+    data: source,
+    run: async () => {
+      const stored = await storeVersions(target, plan);
+      return stored.ok
+        ? stored
+        : fail({
+            errors: [stored.fault, 'the running version was not changed'],
+            isSettled: !isResumed,
+          });
+    },
+  };
+  const rest = (restarts ? switching : renewal)({ ...job, target }, deployment);
+  const file = source.compose === undefined ? '' : `, and needs ${source.compose} there`;
+  const lines = [
+    ...plan.changes.map((each) => `  ${each}`),
     restarts
-      ? `This version will be copied to ${nodes[1].name}, and ${id} will be restarted. A rollback does not revert changes to the data, such as migrations.\n`
-      : `This version is already deployed. Anything that ${nodes[1].name} lacks will be copied, without a restart.\n`,
-  );
-  for (const warning of plan.warnings) printShellWarning(shell, warning);
-  for (const { description, token } of plan.losses)
-    printShellWarning(shell, `${description} (confirm with --overwrite ${token})`);
+      ? `This version will be copied to ${nodes[1].name}, and ${id} will be restarted. A rollback does not revert changes to the data, such as migrations.`
+      : `This version is already deployed. Anything that ${nodes[1].name} lacks will be copied, without a restart.`,
+  ];
+  return ok({
+    ...rest,
+    change: {
+      ...job.change,
+      consequence: `the deployment takes the new version from ${source.node}${file}`,
+    },
+    steps: [store, ...rest.steps],
+    isRenewal: !restarts && plan.isPeerCurrent,
+    text: `${lines.join('\n')}\n`,
+    summary: [`Deploy ${job.change.subject}:`, ...lines.map((line) => line.trim())],
+    losses: plan.losses,
+    warnings: plan.warnings,
+  });
 }
 
-/** The prompt and the copy can take any amount of time, so the cluster is examined again afterwards. */
-async function stage(
-  target: Target,
-  { steps, project, previous }: DeployPlan,
-): Promise<Result<Target, string>> {
-  const { shell, nodes, id, settings } = target;
-  shell.io.out('Storing the files and images on both nodes …\n');
+async function storeVersions(target: Target, { steps, project }: DeployPlan): Promise<StepResult> {
   const stored = await runQuietly(target, steps);
-  if (!stored.ok) return stored;
-  const raised = await raiseTimeouts(target, composeTimeouts(project));
-  if (!raised.ok) return raised;
-  const fresh = await readTarget(shell, nodes, id);
-  const current = await readCurrentVersion(nodes, settings);
-  if (!current.ok) return current;
-  const pending = await readDeployment(target);
-  if (!pending.ok) return pending;
-  const isOvertaken =
-    pending.value !== undefined || (previous !== undefined && previous.id !== current.value?.id);
-  return isOvertaken
-    ? fail('another deployment has started since the plan was made; run the command again')
-    : fresh;
+  return stored.ok ? raiseTimeouts(target, composeTimeouts(project)) : stored;
 }
 
-async function resume(
-  target: Target,
-  input: DeployInput,
-  deployment: Deployment,
-): Promise<ShellExitCode> {
-  const { shell, nodes, id } = target;
+function resumption(job: Job, deployment: Deployment): ChangePlan {
   const action = deployment.failure === undefined ? 'finished' : 'rolled back';
-  shell.io.out(
-    `The interrupted deployment of version ${deployment.next.version.id} will be ${action}, and ${id} will be restarted. Later changes need another deployment.\n`,
+  const text = `The interrupted deployment of version ${deployment.next.version.id} will be ${action}, and ${job.target.id} will be restarted. Later changes need another deployment.`;
+  return { ...switching(job, deployment), text: `${text}\n`, summary: [text] };
+}
+
+function switching(job: Job, deployment: Deployment): ChangePlan {
+  const { id } = job.target;
+  const title = `restart ${id}, and check it`;
+  const entry = { title, impact: `RESTART ${id}.`, data: deployment };
+  return installation(job, entry, (target, { save }) =>
+    switchVersion(target, deployment, job.input.timeout, save),
   );
-  if (input.dryRun) return reportDryRun(shell, input.report);
-  const confirmed = await confirmPlan(shell, [], input);
-  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
-  const pending = await readDeployment(target);
-  if (!pending.ok) return reportShellError(shell, pending.fault);
-  if (pending.value === undefined)
-    return reportShellError(shell, 'another command has finished this deployment');
-  input.report.changed();
-  const code = await deploy(target, { ...pending.value, owner: await ownerOf(target) }, input);
-  // The file may have changed since, so success must not be reported for it without a comparison.
-  if (code !== SHELL_EXIT_OK || input.compose === undefined) return code;
-  const fresh = await readTarget(shell, nodes, id);
-  return fresh.ok ? start(fresh.value, input) : reportShellError(shell, fresh.fault);
 }
 
-async function repair(target: Target, deployment: Deployment): Promise<ShellExitCode> {
-  const installed = await installRelease(target, deployment.next);
-  const ended = installed.ok ? await endDeployment(target, deployment, deployment.next) : installed;
-  return ended.ok
-    ? conclude(target, 'Both nodes have the deployed version.')
-    : reportShellError(target.shell, ended.fault);
-}
-
-async function deploy(
-  target: Target,
-  deployment: Deployment,
-  { timeout }: DeployInput,
-): Promise<ShellExitCode> {
-  const { next, failure } = deployment;
-  if (failure !== undefined) return rollBack(target, deployment, failure);
-  const recorded = await writeDeployment(target, deployment);
-  if (!recorded.ok) return abandon(target, recorded.fault);
-  const installed = await switchTo(target, next, 'new');
-  const tried = installed.ok
-    ? await tryProject(target, 'new', parseDurationLeniently(timeout))
-    : installed;
-  if (!tried.ok) return rollBack(target, deployment, tried.fault);
-  const ended = await finish(target, deployment, next);
-  return ended.ok
-    ? conclude(target, `The new version runs on ${tried.value}, and is installed on both nodes.`)
-    : abandon(target, ended.fault);
-}
-
-async function rollBack(
-  target: Target,
-  deployment: Deployment,
-  failure: string,
-): Promise<ShellExitCode> {
-  const { shell, settings } = target;
-  const { next, previous } = deployment;
-  reportShellError(shell, `the new version has failed: ${failure}`);
-  if (previous === undefined) {
-    const ended = await finish(target, deployment, next);
-    return ended.ok
-      ? reportShellError(shell, 'there is no version to roll back to; deploy a corrected one')
-      : abandon(target, ended.fault);
-  }
-  // The rollback must also take place if one node cannot record it.
-  await writeDeployment(target, { ...deployment, failure });
-  const installed = await switchTo(target, previous, 'previous');
-  if (!installed.ok) return abandon(target, installed.fault);
-  const tried = await tryProject(target, 'previous');
-  const ended = await finish(target, deployment, previous);
-  if (!ended.ok) return abandon(target, ended.fault);
-  shell.io.out(
-    `The rejected files are kept in ${storePath(settings, next.version.id, 'files.tar')}.\n`,
+function renewal(job: Job, deployment: Deployment): ChangePlan {
+  return installation(
+    job,
+    { title: 'install the files and images on both nodes' },
+    async (target) => {
+      const installed = await installRelease(target, deployment.next);
+      const ended = installed.ok
+        ? await endDeployment(target, deployment, deployment.next)
+        : installed;
+      return ended.ok ? ok('Both nodes have the deployed version.') : ended;
+    },
   );
-  if (!tried.ok)
-    return reportObstacles(shell, [
-      `the previous version has failed too: ${tried.fault}`,
-      'the new version may have changed the data; restore the data, or deploy a corrected version',
-    ]);
-  await conclude(
-    target,
-    `The deployment was rolled back. The previous version runs on ${tried.value}.`,
-  );
-  return SHELL_EXIT_FAILED;
 }
 
-async function switchTo(target: Target, release: Release, adjective: string): Promise<StepResult> {
-  target.shell.io.out(`Restarting ${target.id} with the ${adjective} version …\n`);
-  const stopped = await stopProject(target);
-  const set = stopped.ok ? await setLocalStorage(target, release.local) : stopped;
-  return set.ok ? installRelease(target, release) : set;
-}
-
-async function finish(
-  target: Target,
-  deployment: Deployment,
-  installed: Release,
-): Promise<StepResult> {
-  const released = await endOverride(target);
-  return released.ok ? endDeployment(target, deployment, installed) : released;
-}
-
-async function abandon(target: Target, error: string): Promise<ShellExitCode> {
-  await endOverride(target);
-  return reportObstacles(target.shell, [
-    error,
-    `the deployment is incomplete; correct the problem and run crm setup deploy ${target.id} again`,
-  ]);
-}
-
-/** The last preflight results may date from the middle of the deployment. */
-async function conclude({ shell, id }: Target, text: string): Promise<ShellExitCode> {
-  const examined = await callDaemonFromShell(shell, 'resource.preflight', { resources: [id] });
-  for (const { node, problems } of examined.ok ? examined.value.records : [])
-    for (const { message } of problems) printShellWarning(shell, `${node}: ${message}`);
-  shell.io.out(`${text}\n`);
-  return SHELL_EXIT_OK;
-}
-
-async function ownerOf({ shell, nodes }: Target): Promise<Deployment['owner']> {
-  const owner = await currentOwner(shell, nodes);
-  return owner.ok ? owner.value : null;
+/** The prompt and the copy can take any amount of time, so the cluster is examined again before `install`. */
+function installation(
+  { target: planned, change }: Job,
+  entry: Pick<ChangeStep, 'title' | 'impact' | 'data'>,
+  install: (target: Target, context: StepContext) => Promise<Outcome<string>>,
+): ChangePlan {
+  let target = planned;
+  let message = '';
+  const step: ChangeStep = {
+    ...entry,
+    details: [],
+    guard: async () => {
+      const fresh = await readTarget(target.shell, target.nodes, target.id);
+      if (!fresh.ok) return fresh.fault;
+      target = fresh.value;
+      return undefined;
+    },
+    run: async (context) => {
+      const done = await install(target, context);
+      if (done.ok) message = done.value;
+      return done;
+    },
+  };
+  return {
+    change,
+    steps: [step],
+    finish: async () => {
+      await printPreflight(target);
+      return ok(message);
+    },
+    advice: `the deployment is incomplete; correct the problem and run ${change.command} again`,
+  };
 }

@@ -1,6 +1,5 @@
 /** Defines `cluster renumber`. Its implementation is loaded on demand. */
 import { errorMessage, fail } from '@holdfast/base';
-import { withChangeReport } from '../../../core/change-report.ts';
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from '../../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../../core/shell.ts';
 import type { StepRequest } from './node-steps.ts';
@@ -28,10 +27,8 @@ If the pair cannot be renumbered, for example because it runs Kubernetes, nothin
       { name: '--dry-run', help: 'check the nodes and list the changes, but change nothing' },
       JSON_OPTION,
     ],
-    run: (outer, input) =>
-      withChangeReport(outer, input, async (shell, report) =>
-        (await import('./renumber.ts')).renumberCluster(shell, report, input.mapping, input),
-      ),
+    run: async (shell, input) =>
+      (await import('./renumber.ts')).renumberCluster(shell, input.mapping, input),
   }),
   defineShellCommand({
     names: 'renumber-step',

@@ -5,6 +5,11 @@ import { runNetworkCheck } from '@holdfast/base/network-check';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
 import { fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 import { webPaths } from '@holdfast/web-settings';
+import {
+  CHANGE_RECORDS_PATH,
+  parseChangeRecords,
+  unfinishedChangeAdvice,
+} from '@holdfast/crm-status';
 import type { CrmShell } from '../../../core/shell.ts';
 import { readHostInterfaces } from '../../../host/interfaces.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
@@ -20,6 +25,7 @@ import {
   resourcesOf,
   VOLUME_AGENTS,
 } from './node-files.ts';
+import { progressOf } from '../../../recipes/record.ts';
 
 export const ADDRESS_AGENTS = /^(address|IPaddr2?)$/;
 const CONNECT_MS = 10_000;
@@ -42,6 +48,7 @@ export async function findRefusals(root: string, changes: NodeChanges): Promise<
     ...setups.map(
       (path) => `${path} records an unfinished crm setup; complete it, or roll it back with --undo`,
     ),
+    ...(await findUnfinishedSetups(root)),
     ...((quorum.waitForAll ?? quorum.twoNode)
       ? []
       : [
@@ -54,6 +61,17 @@ export async function findRefusals(root: string, changes: NodeChanges): Promise<
       ),
     ...findCollisions(changes),
   ];
+}
+
+/** The stored plan of a setup contains the old addresses. */
+async function findUnfinishedSetups(root: string): Promise<readonly string[]> {
+  const stored = parseChangeRecords((await readBytesAsText(join(root, CHANGE_RECORDS_PATH))) ?? '');
+  return (stored?.records ?? [])
+    .filter((record) => progressOf(record) !== undefined)
+    .map(
+      (record) =>
+        `crm ${record.kind} for ${record.subject} is unfinished; ${unfinishedChangeAdvice(record)}`,
+    );
 }
 
 function exclusiveAddresses({ own, cib }: NodeChanges): readonly string[] {

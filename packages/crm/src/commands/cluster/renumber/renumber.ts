@@ -1,13 +1,11 @@
 /** Checks both nodes, and then leads them through the steps in `node-steps.ts`. */
-import { fail, ok, type Result } from '@holdfast/base';
-import type { ChangeReport, Difference } from '../../../core/change-report.ts';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { type Difference, reportUsageError } from '../../../core/change-report.ts';
 import {
   type CrmShell,
   printShellInfo,
   printShellWarning,
   reportShellError,
-  SHELL_EXIT_OK,
-  SHELL_EXIT_UNSAFE,
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
@@ -15,9 +13,8 @@ import { crmOnHost } from '../../../host/cluster-hosts.ts';
 import { readOwnCorosyncConf } from '../../../host/corosync-file.ts';
 import { isSystemdNode } from '../../../host/service.ts';
 import { checkFloatingAddress } from '../../../workloads/common/address.ts';
-import { confirmPlan } from '../../../change/confirm.ts';
 import { onBothNodes, runScript } from '../../../change/nodes.ts';
-import { isInRule, parseMapping } from './mapping.ts';
+import { isInRule, parseMapping, type AddressMapping } from './mapping.ts';
 import {
   mappingText,
   type NodeInspection,
@@ -26,58 +23,80 @@ import {
 } from './node-steps.ts';
 import { connectPair, type Renumbering, runStep } from './pair.ts';
 import { verifyPair } from './verify.ts';
+import {
+  type ChangeContext,
+  type ChangeStep,
+  type PlanOutcome,
+  type Outcome,
+  CLUSTER_SUBJECT,
+  type Planner,
+} from '../../../change/plan.ts';
+import { runChange, type ChangeOptions, type Connector } from '../../../change/run.ts';
 
-type Options = { readonly noStart: boolean; readonly yes: boolean; readonly dryRun: boolean };
-type Job = Renumbering & Options & { readonly report: ChangeReport };
-type Plan = Job & {
-  readonly states: readonly NodeInspection[];
-  readonly steps: readonly NodeStep[];
-};
+type Options = ChangeOptions & { readonly noStart: boolean };
+type Job = Renumbering & Options & Pick<ChangeContext, 'shell' | 'differs'>;
+type Plan = Job & { readonly states: readonly NodeInspection[] };
 
 const EXIT_REFUSED: ShellExitCode = 3;
 const SHUTDOWN_MINUTES = 20;
 
+const TITLES = {
+  stop: 'make sure that nothing runs on either node',
+  block: 'keep the daemons from starting',
+  rewrite: `change the files; the originals are kept in /${ORIGINALS_DIRECTORY}`,
+  release: 'let the daemons start again',
+  start: 'start the cluster',
+} as const satisfies Partial<Record<NodeStep, string>>;
+
+type ChangingStep = keyof typeof TITLES;
+
 export async function renumberCluster(
   shell: CrmShell,
-  report: ChangeReport,
   words: readonly string[],
   options: Options,
+  connect: (mapping: AddressMapping) => Connector = connectorFor,
 ): Promise<ShellExitCode> {
-  const mapping = parseMapping(words);
-  if (!mapping.ok) return reportShellError(shell, mapping.fault, SHELL_EXIT_USAGE);
-  if (!isSystemdNode(shell.options.root))
-    return refuse(shell, ['systemd does not manage this node']);
-  if (process.geteuid?.() !== 0)
-    return reportShellError(shell, 'this command requires root; run it with sudo');
-  const own = await readOwnCorosyncConf(shell);
-  if (!own.ok) return reportShellError(shell, own.fault);
-  const nodes = await connectPair(shell, own.value.conf, mapping.value);
-  if (!nodes.ok) return refuse(shell, [nodes.fault]);
-  try {
-    return await renumberPair(shell, {
-      ...options,
-      report,
-      nodes: nodes.value,
-      mapping: mapping.value,
-    });
-  } finally {
-    for (const { access } of nodes.value) access.end();
-  }
+  const parsed = parseMapping(words);
+  if (!parsed.ok) return reportUsageError(shell, options, parsed.fault);
+  const mapping = parsed.value;
+  const planner: Planner = (context) => planRenumbering({ ...options, ...context, mapping });
+  const code = await runChange(shell, options, planner, connect(mapping));
+  if (code === EXIT_REFUSED) printShellInfo(shell, 'nothing was changed');
+  return code;
 }
 
-export async function renumberPair(shell: CrmShell, job: Job): Promise<ShellExitCode> {
+/** The daemons may be stopped, and the hosts may have either set of addresses. */
+function connectorFor(mapping: AddressMapping): Connector {
+  return async (shell, act) => {
+    if (!isSystemdNode(shell.options.root))
+      return reportShellError(shell, 'systemd does not manage this node', EXIT_REFUSED);
+    if (process.geteuid?.() !== 0)
+      return reportShellError(shell, 'this command requires root; run it with sudo');
+    const own = await readOwnCorosyncConf(shell);
+    if (!own.ok) return reportShellError(shell, own.fault);
+    const nodes = await connectPair(shell, own.value.conf, mapping);
+    if (!nodes.ok) return reportShellError(shell, nodes.fault, EXIT_REFUSED);
+    try {
+      return await act(nodes.value);
+    } finally {
+      for (const { access } of nodes.value) access.end();
+    }
+  };
+}
+
+async function planRenumbering(job: Job): Promise<PlanOutcome> {
   const inspected = await runStep<NodeInspection>(job, 'inspect');
-  if (!inspected.ok) return refuse(shell, [inspected.fault]);
+  if (!inspected.ok) return refuse([inspected.fault]);
   const states = inspected.value;
   if (states[0].identity !== states[1].identity)
-    return refuse(shell, [
+    return refuse([
       `the host that responds for ${job.nodes[1].name} has another cluster name or key; check the addresses`,
     ]);
   const other = states
     .flatMap(({ unfinished }) => unfinished ?? [])
     .find((text) => text !== mappingText(job.mapping));
   if (other !== undefined)
-    return refuse(shell, [`a renumbering is unfinished; first run crm cluster renumber ${other}`]);
+    return refuse([`a renumbering is unfinished; first run crm cluster renumber ${other}`]);
   const needsHosts = states.some(
     ({ hasRingNames, unfinished }) => hasRingNames || unfinished !== undefined,
   );
@@ -90,19 +109,20 @@ export async function renumberPair(shell: CrmShell, job: Job): Promise<ShellExit
     );
   const unused = job.mapping.find((rule) => !stored.some(({ current }) => isInRule(rule, current)));
   if (unused !== undefined)
-    return reportShellError(
-      shell,
-      `${unused.text}: the cluster uses neither side; see crm corosync show and crm configure show`,
-      SHELL_EXIT_USAGE,
-    );
-  const steps = remainingSteps(states, job.noStart);
-  if (steps.length > 0) return confirmAndApply(shell, { ...job, states, steps });
-  printShellInfo(shell, 'the cluster already has these addresses; nothing was changed');
-  return job.noStart || job.dryRun ? SHELL_EXIT_OK : finish(shell, job);
+    return fail({
+      errors: [
+        `${unused.text}: the cluster uses neither side; see crm corosync show and crm configure show`,
+      ],
+      code: SHELL_EXIT_USAGE,
+    });
+  return planSteps({ ...job, states }, remainingSteps(states, job.noStart));
 }
 
-function remainingSteps(states: readonly NodeInspection[], noStart: boolean): readonly NodeStep[] {
-  const start: readonly NodeStep[] = noStart ? [] : ['start'];
+function remainingSteps(
+  states: readonly NodeInspection[],
+  noStart: boolean,
+): readonly ChangingStep[] {
+  const start: readonly ChangingStep[] = noStart ? [] : ['start'];
   const blocked = states.filter(({ unfinished }) => unfinished !== undefined).length;
   const differs = states.some(({ found }) => found.some((each) => each.current !== each.requested));
   if (differs || blocked === states.length)
@@ -111,29 +131,47 @@ function remainingSteps(states: readonly NodeInspection[], noStart: boolean): re
   return states.every(({ daemon }) => daemon === 'paired') ? [] : start;
 }
 
-async function confirmAndApply(shell: CrmShell, plan: Plan): Promise<ShellExitCode> {
-  const { report, steps, yes } = plan;
-  if (steps.includes('rewrite')) {
-    report.differs(listDifferences(plan));
-    const refusals = await findObstacles(plan);
-    if (refusals.length > 0) return refuse(shell, refusals);
-    printWarnings(shell, plan);
-    shell.io.out('All resources and both daemons will be stopped for the change.\n');
-  } else shell.io.out('The files already have the new addresses; only the start remains.\n');
-  if (plan.dryRun) {
-    report.changed();
-    return SHELL_EXIT_OK;
+async function planSteps(plan: Plan, names: readonly ChangingStep[]): Promise<PlanOutcome> {
+  const { shell, mapping, noStart } = plan;
+  const words = [...mapping.map(({ text }) => text), ...(noStart ? ['--no-start'] : [])];
+  const steps = names.map((name): ChangeStep => ({
+    title: TITLES[name],
+    details: [],
+    run: () => runStep(plan, name),
+  }));
+  const common = {
+    change: {
+      kind: 'cluster renumber',
+      subject: CLUSTER_SUBJECT,
+      command: shellLine('crm', 'cluster', 'renumber', ...words),
+      consequence: 'the cluster may stay stopped',
+    },
+    // On a new network, no other change can be finished before this one.
+    isRepair: true,
+    steps,
+    advice: 'to continue, repeat this command on either node',
+  };
+  const wait = (): Promise<Outcome<string>> => conclude(plan);
+  if (names.length === 0) {
+    printShellInfo(shell, 'the cluster already has these addresses; nothing was changed');
+    return ok({ ...common, text: '', ...(!noStart && { wait }) });
   }
-  const confirmed = await confirmPlan(shell, [], { yes, overwrite: [] });
-  if (!confirmed.ok) return reportShellError(shell, confirmed.fault.join('\n'), SHELL_EXIT_UNSAFE);
-  report.changed();
-  const applied = await apply(shell, plan);
-  return applied.ok
-    ? finish(shell, plan)
-    : reportShellError(
-        shell,
-        `${applied.fault}\n  To continue, repeat this command on either node`,
-      );
+  if (!names.includes('rewrite'))
+    return ok({
+      ...common,
+      wait,
+      notes: ['The files already have the new addresses; only the start remains.'],
+    });
+  plan.differs(listDifferences(plan));
+  const refusals = await findObstacles(plan);
+  if (refusals.length > 0) return refuse(refusals);
+  return ok({
+    ...common,
+    steps: [shutdownStep(plan), ...steps],
+    warnings: listWarnings(plan),
+    notes: ['All resources and both daemons will be stopped for the change.'],
+    wait,
+  });
 }
 
 function listDifferences({ nodes, states }: Plan): readonly Difference[] {
@@ -150,11 +188,11 @@ function listDifferences({ nodes, states }: Plan): readonly Difference[] {
   return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-function printWarnings(shell: CrmShell, { nodes, states }: Plan): void {
-  for (const text of new Set(states.flatMap(({ warnings }) => warnings))) {
+function listWarnings({ nodes, states }: Plan): readonly string[] {
+  return [...new Set(states.flatMap(({ warnings }) => warnings))].map((text) => {
     const affected = nodes.filter((_, index) => states[index]?.warnings.includes(text) === true);
-    printShellWarning(shell, `${affected.map(({ name }) => name).join(', ')}: ${text}`);
-  }
+    return `${affected.map(({ name }) => name).join(', ')}: ${text}`;
+  });
 }
 
 async function findObstacles(plan: Plan): Promise<readonly string[]> {
@@ -174,20 +212,16 @@ async function findObstacles(plan: Plan): Promise<readonly string[]> {
   return errors;
 }
 
-async function apply(shell: CrmShell, plan: Plan): Promise<Result<unknown, string>> {
-  if (plan.steps.includes('stop')) {
-    shell.io.out('Stopping the cluster …\n');
-    const stopped = await shutDown(plan);
-    if (!stopped.ok) return fail(`${stopped.fault}; no address was changed`);
-  }
-  for (const step of plan.steps) {
-    if (step === 'rewrite')
-      shell.io.out(`Changing the files; the originals are kept in /${ORIGINALS_DIRECTORY} …\n`);
-    if (step === 'start') shell.io.out('Starting the cluster …\n');
-    const done = await runStep(plan, step);
-    if (!done.ok) return done;
-  }
-  return ok(undefined);
+function shutdownStep(plan: Plan): ChangeStep {
+  return {
+    title: 'stop the cluster',
+    details: [],
+    impact: 'STOP all resources and both daemons.',
+    run: async () => {
+      const stopped = await shutDown(plan);
+      return stopped.ok ? stopped : fail(`${stopped.fault}; no address was changed`);
+    },
+  };
 }
 
 function shutDown({ nodes, states }: Plan): Promise<Result<unknown, string>> {
@@ -203,27 +237,22 @@ function shutDown({ nodes, states }: Plan): Promise<Result<unknown, string>> {
   });
 }
 
-async function finish(shell: CrmShell, { noStart }: Options): Promise<ShellExitCode> {
+async function conclude({ shell, noStart }: Job): Promise<Outcome<string>> {
   if (noStart) {
     printShellInfo(
       shell,
       'the cluster is renumbered and stopped; boot both hosts with their new addresses',
     );
-    return SHELL_EXIT_OK;
+    return ok('');
   }
   const verified = await verifyPair(shell);
   if (!verified.ok)
-    return reportShellError(
-      shell,
-      `the cluster has the new addresses, but ${verified.fault}; see crm status`,
-    );
+    return fail(`the cluster has the new addresses, but ${verified.fault}; see crm status`);
   for (const text of verified.value) printShellWarning(shell, text);
   printShellInfo(shell, 'the cluster is running with the new addresses');
-  return SHELL_EXIT_OK;
+  return ok('');
 }
 
-function refuse(shell: CrmShell, reasons: readonly string[]): ShellExitCode {
-  for (const reason of new Set(reasons)) reportShellError(shell, reason);
-  printShellInfo(shell, 'nothing was changed');
-  return EXIT_REFUSED;
+function refuse(reasons: readonly string[]): Outcome<never> {
+  return fail({ errors: [...new Set(reasons)], code: EXIT_REFUSED });
 }

@@ -4,14 +4,14 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'no
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fail, ok, RENUMBER_MARKER_PATH } from '@holdfast/base';
+import { CHANGE_RECORDS_PATH, recipeChange } from '@holdfast/crm-status';
 import { decodeCibFile, encodeCibFile } from '@holdfast/cib';
-import { parseMapping } from '#src/commands/cluster/renumber/mapping.js';
 import { runNodeStep, type StepRequest } from '#src/commands/cluster/renumber/node-steps.js';
-import { renumberPair } from '#src/commands/cluster/renumber/renumber.js';
+import { renumberCluster } from '#src/commands/cluster/renumber/renumber.js';
 import type { RecipeNode } from '#src/change/nodes.js';
-import { withChangeReport } from '#src/core/change-report.js';
 import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import t, { type Test } from 'tap';
+import { connectorOf } from '../../../support/change-records.js';
 import { type InProcess, shellFor } from '../../../support/crm.js';
 import { temporaryRoot } from '../../../support/joining.js';
 
@@ -25,6 +25,14 @@ const CONF = 'etc/holdfast/corosync.conf';
 const NODES = [1, 2].map((n) => `node {\nname: n${n}\nnodeid: ${n}\nring0_addr: 192.0.2.${n}\n}\n`);
 const CONF_TEXT = `totem {\nversion: 2\ncluster_name: shop\n}\nnodelist {\n${NODES.join('')}}
 quorum {\nprovider: corosync_votequorum\ntwo_node: 1\n}\n`;
+
+const UNFINISHED_SETUP = JSON.stringify({
+  format: 1,
+  serial: 1,
+  records: [
+    { ...recipeChange('service', 'shop'), owner: null, step: null, data: { plan: { steps: [] } } },
+  ],
+});
 
 function cibText(epoch: number, type = 'postgres'): string {
   const file = decodeCibFile(`<cib epoch="${epoch}"><configuration><resources>
@@ -72,14 +80,10 @@ function nodeAt(name: string, root: string, lostStep = ''): RecipeNode {
 }
 
 async function renumber([one, two]: Roots, rule = SUBNET, lostStep = ''): Promise<unknown> {
-  const mapping = parseMapping([rule]);
-  assert(mapping.ok);
   const { place, said } = await shellAt(one);
   const nodes = [nodeAt('n1', one), nodeAt('n2', two, lostStep)] as const;
   const options = { json: true, dryRun: false, yes: true, noStart: true };
-  const code = await withChangeReport(place.shell, options, (shell, report) =>
-    renumberPair(shell, { ...options, report, nodes, mapping: mapping.value }),
-  );
+  const code = await renumberCluster(place.shell, [rule], options, () => connectorOf(nodes));
   return { code, ...(JSON.parse(said.out) as object) };
 }
 
@@ -112,6 +116,7 @@ void t.test('a refusal changes nothing', async (t) => {
   const cases: readonly (readonly [RegExp, Files, string?])[] = [
     [/Kubernetes cannot/, { [CIB]: cibText(4, 'kubernetes') }],
     [/unfinished crm setup/, { 'var/lib/holdfast-setup/postgres.json': '{}' }],
+    [/crm setup service for shop is unfinished/, { [CHANGE_RECORDS_PATH]: UNFINISHED_SETUP }],
     [/wait_for_all/, { [CONF]: CONF_TEXT.replace('two_node: 1', '') }],
     [/another cluster/, { [CONF]: CONF_TEXT.replace('shop', 'other') }],
     [

@@ -143,7 +143,8 @@ testEachVersion(
     t.match(shell.said.out, 'Changes made only on hatwo will be discarded: up to 4 KiB');
     const path = '/var/lib/holdfast-volumes/r0-20261125T000000-volume0.img';
     t.same(ran, [`hatwo: /dev/vdb ${path} ${DISK_SECTORS * 512}`]);
-    t.match(shell.said.out, `Copy: hatwo:${path}\nhatwo is resynchronizing from haone.\n`);
+    t.match(shell.said.out, `Copy: hatwo:${path}\n`);
+    t.match(shell.said.out, /hatwo is resynchronizing from haone.\n$/);
     for (const node of NODES) t.same(drbd.writes(node), ['kept'], node);
     t.equal(drbd.status('haone')?.role, 'Primary', 'haone stayed primary');
   },
@@ -157,7 +158,8 @@ testEachVersion(
     const resolve = (place: Bench, ...more: readonly string[]): Promise<number> =>
       place.shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone', ...more);
     t.equal(await resolve(silent), 107);
-    t.match(silent.shell.said.err, 'use --yes to run without confirmation');
+    t.match(silent.shell.said.err, 'add --yes');
+    t.equal(await resolve(silent, '--dry-run', '--yes'), 0);
     const refusing = await bench(t, version, false);
     split(refusing.drbd);
     t.equal(await resolve(refusing), 107);

@@ -1,8 +1,8 @@
 /** The `volume` level: status and maintenance of DRBD-replicated disks, and split-brain recovery. */
-import { reportShellError, SHELL_EXIT_USAGE } from '../../core/shell.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
 import { secureCommand } from './secure.ts';
 import { RESOURCE, VOLUME_MAINTENANCE_COMMANDS } from './maintenance.ts';
+import { withoutGlobalJson, reportUsageError, DRY_RUN_OPTION } from '../../core/change-report.ts';
 
 export const volumeShellLevel: ShellLevel = {
   name: 'volume',
@@ -36,15 +36,22 @@ export const volumeShellLevel: ShellLevel = {
           help: 'directory for the backup copy, on the other node',
         },
         { name: '--no-copy', help: 'do not back up the discarded data' },
+        DRY_RUN_OPTION,
+        JSON_OPTION,
       ],
-      run: async (shell, { resource, keep, yes, copyTo, noCopy }) => {
+      run: async (shell, input) => {
+        const { resource, keep, copyTo, noCopy } = input;
+        const options = withoutGlobalJson(shell, input);
         if (keep === undefined) {
           const text = `specify the node whose data to keep: crm volume resolve ${resource} --keep NODE`;
-          return reportShellError(shell, text, SHELL_EXIT_USAGE);
+          return reportUsageError(shell, options, text);
         }
-        const { resolveSplitBrain } = await import('./resolve.ts');
+        const { runUnrecordedChange } = await import('../../change/run.ts');
+        const { planResolution } = await import('./resolve.ts');
         const copy = { keepsCopy: !noCopy, directory: copyTo };
-        return resolveSplitBrain(shell, { resource, keep, isAgreed: yes, ...copy });
+        return runUnrecordedChange(shell, options, (inner) =>
+          planResolution(inner, { resource, keep, ...copy }),
+        );
       },
     }),
     secureCommand,

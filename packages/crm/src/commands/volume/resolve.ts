@@ -1,4 +1,7 @@
-/** `crm volume resolve`: keeps one node's data. The other node's data is backed up, discarded and resynchronized. */
+/**
+ * Plans `crm volume resolve`, which keeps one node's data. The other node's data is backed up, discarded and
+ * resynchronized. The cluster may have any size, and a split brain is a finding until it is resolved.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -13,24 +16,16 @@ import {
   readDrbdCopies,
   readDrbdStatus,
 } from '@holdfast/drbd';
-import {
-  askConfirmation,
-  type CrmShell,
-  printShellInfo,
-  reportShellError,
-  SHELL_EXIT_FAILED,
-  SHELL_EXIT_OK,
-  SHELL_EXIT_UNSAFE,
-  type ShellExitCode,
-} from '../../core/shell.ts';
+import { type CrmShell, reportShellError, SHELL_EXIT_UNSAFE } from '../../core/shell.ts';
 import { askVolumeCopies, drbdHostOf, onVolumeNode } from '../../workloads/volume/copies.ts';
 import { copyVolume, planVolumeCopy } from './backup.ts';
 import { describeVolumeCopy, formatVolumeBytes } from '../../workloads/volume/text.ts';
+import type { ChangeStep, PlanOutcome } from '../../change/plan.ts';
+import { volumeChange } from '../../workloads/volume/maintenance/steps.ts';
 
 export type ResolveRequest = {
   readonly resource: string;
   readonly keep: string;
-  readonly isAgreed: boolean;
   readonly keepsCopy: boolean;
   /** Directory for the backup on the node whose data is discarded, or undefined for the default. */
   readonly directory: string | undefined;
@@ -40,16 +35,16 @@ const COPY_MS_MAX = 24 * 60 * 60_000;
 const CONNECT_MS = 60_000;
 const POLL_MS = 1000;
 
-export async function resolveSplitBrain(
+export async function planResolution(
   shell: CrmShell,
   request: ResolveRequest,
-): Promise<ShellExitCode> {
+): Promise<PlanOutcome> {
   const asked = await askVolumeCopies(shell, request.resource);
-  if (!asked.ok) return reportShellError(shell, asked.fault);
+  if (!asked.ok) return asked;
   for (const fault of asked.value.faults) reportShellError(shell, fault);
-  if (asked.value.copies.length === 0) return SHELL_EXIT_FAILED;
+  if (asked.value.copies.length === 0) return fail([]);
   const plan = planDrbdRecovery(asked.value.copies, request.keep);
-  if (!plan.ok) return reportShellError(shell, plan.fault);
+  if (!plan.ok) return plan;
   const { kept, dropped } = plan.value;
   const lost = formatVolumeBytes(drbdUnsyncedBytes(dropped));
   shell.io.out(`${describeVolumeCopy(kept)}${describeVolumeCopy(dropped)}`);
@@ -60,17 +55,35 @@ export async function resolveSplitBrain(
   const copy = request.keepsCopy
     ? await planCopy(shell, dropped, request.directory)
     : ok(undefined);
-  if (!copy.ok) return reportShellError(shell, copy.fault, SHELL_EXIT_UNSAFE);
+  if (!copy.ok) return fail({ errors: [copy.fault], code: SHELL_EXIT_UNSAFE });
   const where =
     copy.value === undefined
       ? 'No backup copy will be made.'
       : `A backup copy of that node's disk will be saved there in ${copy.value.directory}.`;
-  const question = `${where} Discard the data on ${dropped.node}?`;
-  if (!request.isAgreed && !(await askConfirmation(shell, question))) {
-    const text = 'nothing was discarded; use --yes to run without confirmation';
-    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
-  }
-  return carryOut(shell, plan.value, copy.value);
+  const { name } = kept.resource;
+  return ok({
+    change: volumeChange('resolve', name, ['--keep', kept.node]),
+    steps: [
+      ...(copy.value === undefined ? [] : [copyStep(shell, dropped.node, copy.value)]),
+      {
+        title: `${dropped.node}: discard the changes to ${name}`,
+        details: [`drbdadm connect --discard-my-data ${name}`],
+        impact: `DISCARD up to ${lost} of changes on ${dropped.node}.`,
+        run: () =>
+          onVolumeNode(shell, dropped.node, (access) =>
+            discardData(drbdHostOf(access), plan.value),
+          ),
+      },
+      {
+        title: `${kept.node}: connect the copies`,
+        details: [],
+        run: () =>
+          onVolumeNode(shell, kept.node, (access) => connectKept(drbdHostOf(access), kept)),
+      },
+    ],
+    question: `${where} Discard the data on ${dropped.node}?`,
+    finish: () => Promise.resolve(ok(`${dropped.node} is resynchronizing from ${kept.node}.`)),
+  });
 }
 
 function planCopy(
@@ -83,28 +96,18 @@ function planCopy(
   return onVolumeNode(shell, node, (access) => planVolumeCopy(drbdHostOf(access), resource, place));
 }
 
-async function carryOut(
-  shell: CrmShell,
-  recovery: DrbdRecovery,
-  copy: DrbdBackup | undefined,
-): Promise<ShellExitCode> {
-  const { kept, dropped } = recovery;
-  const replaced = await onVolumeNode(shell, dropped.node, async (access) => {
-    if (copy !== undefined) {
-      printShellInfo(shell, `copying ${formatVolumeBytes(copy.bytes)} on ${dropped.node}`);
-      const copied = await copyVolume(drbdHostOf(access, COPY_MS_MAX), copy);
-      if (!copied.ok) return fail(`${copied.fault}; nothing was discarded`);
-    }
-    return discardData(drbdHostOf(access), recovery);
-  });
-  if (!replaced.ok) return reportShellError(shell, replaced.fault);
-  const connected = await onVolumeNode(shell, kept.node, (access) =>
-    connectKept(drbdHostOf(access), kept),
-  );
-  for (const file of copy?.files ?? []) shell.io.out(`Copy: ${dropped.node}:${file.path}\n`);
-  if (!connected.ok) return reportShellError(shell, connected.fault);
-  shell.io.out(`${dropped.node} is resynchronizing from ${kept.node}.\n`);
-  return SHELL_EXIT_OK;
+function copyStep(shell: CrmShell, node: string, copy: DrbdBackup): ChangeStep {
+  return {
+    title: `${node}: back up ${formatVolumeBytes(copy.bytes)}`,
+    details: copy.files.map(({ path }) => path),
+    run: () =>
+      onVolumeNode(shell, node, async (access) => {
+        const copied = await copyVolume(drbdHostOf(access, COPY_MS_MAX), copy);
+        if (!copied.ok) return fail(`${copied.fault}; nothing was discarded`);
+        for (const { path } of copy.files) shell.io.out(`Copy: ${node}:${path}\n`);
+        return copied;
+      }),
+  };
 }
 
 /**

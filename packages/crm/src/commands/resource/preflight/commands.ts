@@ -1,5 +1,7 @@
 /** The commands that examine the standby nodes and keep their files equal. */
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from '../../../core/level.ts';
+import { withoutGlobalJson, DRY_RUN_OPTION } from '../../../core/change-report.ts';
+import { SHELL_EXIT_FAILED } from '../../../core/shell.ts';
 
 const RESOURCES = [
   {
@@ -37,8 +39,16 @@ export const PREFLIGHT_COMMANDS: readonly ShellCommand[] = [
         name: '--overwrite',
         help: 'also replace newer files, and remove those that this node lacks',
       },
+      DRY_RUN_OPTION,
+      JSON_OPTION,
     ],
-    run: async (shell, { resource, ...options }) =>
-      (await import('./sync.ts')).syncResourceFiles(shell, resource, options),
+    run: async (shell, { resource, overwrite, ...input }) => {
+      const { runUnrecordedChange } = await import('../../../change/run.ts');
+      const { planFileSync } = await import('./sync.ts');
+      const options = { ...withoutGlobalJson(shell, input), refusalCode: SHELL_EXIT_FAILED };
+      return runUnrecordedChange(shell, options, (inner) =>
+        planFileSync(inner, resource, overwrite),
+      );
+    },
   }),
 ];

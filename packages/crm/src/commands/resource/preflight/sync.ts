@@ -1,18 +1,12 @@
 /** `crm resource sync-files`: copies the files that must be equal from this node to the others. */
 import { dirname, join } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
-import {
-  askConfirmation,
-  type CrmShell,
-  reportShellError,
-  SHELL_EXIT_FAILED,
-  SHELL_EXIT_OK,
-  type ShellExitCode,
-} from '../../../core/shell.ts';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { type CrmShell, SHELL_EXIT_OK } from '../../../core/shell.ts';
 import { onClusterHosts, THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { reportHostAnswers } from '../../cluster/run-on-nodes.ts';
 import { type RecipeNode, runScript } from '../../../change/nodes.ts';
 import { type FileDifference, findDifferences } from './differences.ts';
+import { type PlanOutcome, type Outcome, CLUSTER_SUBJECT } from '../../../change/plan.ts';
 
 /** Backups are kept elsewhere, because a service would read a copy in its configuration directory. */
 const BACKUPS = '/var/backups/holdfast';
@@ -26,47 +20,48 @@ cat >"$new"; [ "$(wc -c <"$new")" = "$4" ]
 [ ! -f "$path" ] || cp --attributes-only --preserve=all -L -- "$path" "$new"
 chown -- "$2" "$new"; chmod -- "$3" "$new"; touch -d "@$5" -- "$new"; sync -- "$new"; mv -T -- "$new" "$path"`;
 
-type SyncOptions = { readonly overwrite: boolean; readonly yes: boolean };
-
-export async function syncResourceFiles(
+/** The cluster may have any size, a node may be down, and files that still differ are a finding. */
+export async function planFileSync(
   shell: CrmShell,
   ids: readonly string[],
-  options: SyncOptions,
-): Promise<ShellExitCode> {
+  overwrite: boolean,
+): Promise<PlanOutcome> {
   const found = await findDifferences(shell, ids, 'must-match');
-  if (!found.ok) return reportShellError(shell, found.fault);
+  if (!found.ok) return found;
   const { files, isComplete } = found.value;
-  if (files.length === 0)
-    shell.io.out(isComplete ? 'No file needs to be copied.\n' : 'No file was copied.\n');
-  else if ((await confirmAndCopy(shell, files, options)) !== SHELL_EXIT_OK)
-    return SHELL_EXIT_FAILED;
-  const after = files.length === 0 ? found : await findDifferences(shell, ids, 'must-match');
-  if (!after.ok) return reportShellError(shell, after.fault);
-  const remaining = [...after.value.others, ...after.value.files.map(({ path }) => path)];
-  if (remaining.length > 0)
-    return reportShellError(
-      shell,
-      `the nodes still differ in ${remaining.join(', ')}; correct this by hand`,
-    );
-  return after.value.isComplete ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
-}
-
-async function confirmAndCopy(
-  shell: CrmShell,
-  files: readonly FileDifference[],
-  options: SyncOptions,
-): Promise<ShellExitCode> {
-  for (const file of files) shell.io.out(`${file.host.name}: ${actionText(file)}\n`);
-  const conflict = options.overwrite ? undefined : files.find(isNewerThere);
+  const command = shellLine('crm', 'resource', 'sync-files', ...ids);
+  const change = {
+    kind: 'resource sync-files',
+    subject: ids.join(' ') || CLUSTER_SUBJECT,
+    command,
+  };
+  const finish = async (): Promise<Outcome<string>> => {
+    const after = files.length === 0 ? found : await findDifferences(shell, ids, 'must-match');
+    if (!after.ok) return after;
+    const remaining = [...after.value.others, ...after.value.files.map(({ path }) => path)];
+    if (remaining.length > 0)
+      return fail(`the nodes still differ in ${remaining.join(', ')}; correct this by hand`);
+    return after.value.isComplete ? ok('') : fail([]);
+  };
+  if (files.length === 0) {
+    const text = isComplete ? 'No file needs to be copied.\n' : 'No file was copied.\n';
+    return ok({ change, steps: [], text, finish });
+  }
+  const details = files.map((file) => `${file.host.name}: ${actionText(file)}`);
+  const text = `${details.join('\n')}\n`;
+  const conflict = overwrite ? undefined : files.find(isNewerThere);
   if (conflict !== undefined) {
-    const { path, host } = conflict;
-    return reportShellError(
-      shell,
-      `${path} may have been changed on ${host.name}, so nothing was copied; run this command there, or add --overwrite`,
+    shell.io.out(text);
+    return fail(
+      `${conflict.path} may have been changed on ${conflict.host.name}, so nothing was copied; run this command there, or add --overwrite`,
     );
   }
-  if (!options.yes && !(await askConfirmation(shell, 'Make these changes?')))
-    return reportShellError(shell, 'nothing was copied; add --yes to skip the confirmation');
+  const steps = [{ title: 'copy the files', details, run: () => copyFiles(shell, files) }];
+  const summary = ['Copy the files of this node:', ...details];
+  return ok({ change, steps, text, summary, question: 'Make these changes?', finish });
+}
+
+async function copyFiles(shell: CrmShell, files: readonly FileDifference[]): Promise<Outcome> {
   const backup = join(BACKUPS, new Date(shell.io.now()).toISOString());
   const hosts = [...new Set(files.map(({ host }) => host))];
   const answers = await onClusterHosts(shell, hosts, (access, host) =>
@@ -76,7 +71,8 @@ async function confirmAndCopy(
       backup,
     ),
   );
-  return reportHostAnswers(shell, answers, `updated; any replaced files are in ${backup}`);
+  const code = reportHostAnswers(shell, answers, `updated; any replaced files are in ${backup}`);
+  return code === SHELL_EXIT_OK ? ok(undefined) : fail([]);
 }
 
 function isNewerThere({ here, there }: FileDifference): boolean {

@@ -49,6 +49,22 @@ function inventoryOf(hosts: SystemdHosts): string {
   return JSON.stringify({ holdfast: { hosts: Object.fromEntries(variables), vars } });
 }
 
+/** With only the variables of 0.4.0, the role leaves an existing node alone, as it did then. */
+async function checkDifferingNodes(hosts: SystemdHosts): Promise<void> {
+  const playWith = (variables: object) =>
+    play(hosts, 'playbook.yml', '--extra-vars', JSON.stringify(variables));
+  const renamed = { holdfast_cluster_name: 'other' };
+  const old = { holdfast_alerts: {} };
+  assertStopped(await playWith(renamed), /differs in --name/);
+  const differing = await playWith({ ...old, ...renamed });
+  assertUnchanged(differing);
+  assert.match(differing.text, /WARNING[^]*differs\s+in\s+--name/);
+  await hosts.two.must('crm --force cluster stop');
+  assertUnchanged(await playWith(old));
+  await hosts.two.must('crm cluster start');
+  await untilStatus(hosts.two, ONLINE);
+}
+
 async function checkRole(hosts: SystemdHosts): Promise<void> {
   assertStopped(await play(hosts, 'playbook.yml', '--limit=hatwo'), /needs exactly the two hosts/);
   assertChanged(await play(hosts, 'playbook.yml', '--check'));
@@ -64,6 +80,8 @@ async function checkRole(hosts: SystemdHosts): Promise<void> {
   assertChanged(await play(hosts, 'playbook.yml', '--check', '--extra-vars', otherPassword));
   for (const words of [[], ['--check']])
     assertUnchanged(await play(hosts, 'playbook.yml', ...words));
+
+  await checkDifferingNodes(hosts);
 
   print('replacing the first host');
   await typeOn(hosts.two, 'crm configure primitive kept ocf:holdfast:dummy');

@@ -6,6 +6,7 @@ options  options without their dashes; a list repeats an option, and true gives 
 secrets  options that take a file, each with the content of that file
 stdin    a secret for the standard input
 pending  true if check mode has skipped a change on which the command may depend
+advisory true if the command only compares, and its failure is a warning
 """
 import json
 import os
@@ -55,6 +56,7 @@ def main():
             "secrets": {"type": "dict", "default": {}, "no_log": True},
             "stdin": {"type": "str", "no_log": True},
             "pending": {"type": "bool", "default": False},
+            "advisory": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -67,6 +69,9 @@ def main():
     except ValueError:
         code, report = code or 1, {"changed": False, "differences": [], "errors": [(err or out).strip()]}
     differences, errors = report["differences"], "; ".join(report["errors"])
+    if code != 0 and module.params["advisory"]:
+        module.warn(f"{os.uname().nodename} was left as it is: {errors}")
+        module.exit_json(changed=False, differences=differences, stderr=err)
     if code != 0 and module.check_mode and module.params["pending"] and not differences:
         if os.path.exists(CRM):
             module.warn(f"the dry run failed, possibly because check mode has skipped an earlier change: {errors}")

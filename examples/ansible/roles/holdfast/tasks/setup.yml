@@ -10,6 +10,7 @@
            holdfast_arbitrator if holdfast_options.fence | default('') == 'watchdog' and not holdfast_is_node else {}) }}
     secrets: '{{ holdfast_node_secrets }}'
     pending: '{{ not holdfast_was_installed }}'
+    advisory: '{{ holdfast_is_node and not holdfast_require_match | bool }}'
   when: holdfast_is_node or inventory_hostname == holdfast_first
 
 - name: Add the second host

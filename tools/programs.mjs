@@ -51,6 +51,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/guide/accept-main.js',
         'the commands of the guide, compared with the output that it shows',
       ],
+      'previous-guide': [
+        'test/dist-test/acceptance/guide/previous-main.js',
+        "the commands of the latest release's guide as a script, with and without a terminal",
+      ],
       install: [
         'test/dist-test/acceptance/install/accept-main.js',
         'cluster setup on two fresh hosts, as a new user performs it',

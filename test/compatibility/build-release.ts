@@ -36,6 +36,10 @@ export function missingRelease({ version, commit }: Release): string | false {
   return status !== 0 && `needs git and commit ${commit} (${version}): run git fetch --unshallow`;
 }
 
+export function releasedFile({ commit }: Release, path: string): string {
+  return execFileSync('git', ['-C', CLONE, 'show', `${commit}:${path}`], { encoding: 'utf8' });
+}
+
 /** Returns the directory of the built release. The build is cached in the temporary directory. */
 export async function builtRelease({ commit }: Release): Promise<string> {
   const uid = process.getuid?.() ?? 0;

@@ -97,6 +97,7 @@ export const RELEASE_STEPS = [
   script('accept -- upgrade', needs.hosts('nginx')),
   script('accept -- install', needs.hosts()),
   script('accept -- guide', needs.hosts('postgresql')),
+  script('accept -- previous-guide', needs.hosts('postgresql')),
   // PostgreSQL: hang of the standby, and client cable.
   script(`accept -- served ${rows(30, 33)}`, needs.hosts('postgresql')),
   // Beside a control: an exiting worker, a password, and a frozen application that shares a volume.

@@ -25,8 +25,6 @@ const QUERIES = new Set(['crm status', 'crm cluster health']);
 const QUERY_INTERVAL_MS = 1000;
 /** After a command has failed, the later states may never be reached. */
 const WAIT_AFTER_FAILURE_MS = 30_000;
-/** The exit codes of a rehearsal that has failed, has wrong options, or was refused. */
-const REHEARSAL_ERRORS = new Set<number | null>([1, 64, 107]);
 
 export class GuideReader {
   readonly mismatches: string[] = [];
@@ -89,11 +87,9 @@ export class GuideReader {
 async function runCommand(host: SystemdHost, command: string): Promise<Outcome> {
   if (command.startsWith('apt '))
     return runWithoutTerminal(host, `apt-get update -qq; ${command} -qy --no-install-recommends`);
-  if (command.startsWith('crm cluster rehearse')) {
-    // A rehearsal can outlast the terminal's time limit, and it ends the command by switching the host off.
-    const { code, screen } = await runWithoutTerminal(host, `${command} --yes`);
-    return { code: REHEARSAL_ERRORS.has(code) ? code : 0, screen };
-  }
+  // A rehearsal can outlast the terminal's time limit.
+  if (command.startsWith('crm cluster rehearse'))
+    return runWithoutTerminal(host, `${command} --yes`);
   return typeAtTerminal([...host.enter, 'script', '-qec', command, '/dev/null'], ANSWERS);
 }
 

@@ -38,7 +38,11 @@ export function readPage(page: string): string {
 
 /** Returns the text below a level 2 heading. */
 export function readSection(page: string, heading: string): string {
-  const sections = readPage(page).split(/^## /m);
+  return sectionOf(readPage(page), heading, page);
+}
+
+export function sectionOf(markdown: string, heading: string, page: string): string {
+  const sections = markdown.split(/^## /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`));
   if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
   return section;

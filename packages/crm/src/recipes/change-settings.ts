@@ -12,7 +12,7 @@ import {
   recipeUpdates,
 } from '@holdfast/crm-status';
 import { checkCluster } from '../change/cluster-checks.ts';
-import { daemonFailure, type PlanOutcome } from '../change/plan.ts';
+import { asChangeFailure, daemonFailure, type Outcome, type PlanOutcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
 import { readCrmStatus } from '../core/status.ts';
@@ -23,6 +23,7 @@ import type { FinishedSetup, SetupDifference } from '../workloads/common/setting
 import { listSetups } from '../workloads/common/setups.ts';
 import { givenAnswers } from './answers.ts';
 import { changeAdvice, findDifferences, findSetup } from './differences.ts';
+import { type HostRepair, planHostRepair } from './hosts.ts';
 import type { Session } from './session.ts';
 import { planTrial } from './settings-trial.ts';
 
@@ -68,8 +69,11 @@ async function planChange(
   const defaults = recipeUpdates(found)
     .filter(({ service }) => service === name)
     .map(({ text, commands }) => crmCommandsStep(shell, text, commands));
+  const repair = await planRepair(session, name, updates);
+  if (!repair.ok) return repair;
   const trial = planTrial({ session, name, cib, found, updates });
-  const steps = [...defaults, ...trial.steps].map((step) => ({ ...step, data: input.options }));
+  const preparation = [...repair.value.steps, ...defaults];
+  const steps = [...preparation, ...trial.steps].map((step) => ({ ...step, data: input.options }));
   if (steps.length === 0 && !isResumed) {
     shell.io.out(`${name} is up to date; nothing was changed.\n`);
     return ok(undefined);
@@ -81,13 +85,25 @@ async function planChange(
     steps,
     summary: [
       `Update ${name}:`,
-      ...defaults.map(({ title }) => title),
+      ...preparation.map(({ title }) => title),
       ...updates.map(({ text }) => text),
     ],
-    warnings: updates.flatMap(({ warnings = [] }) => warnings),
+    warnings: [repair.value, ...updates].flatMap(({ warnings = [] }) => warnings),
     recheck: () => findChangedSetup(shell, cib, name),
     finish: trial.finish,
   });
+}
+
+/** What a host lacks may be the very unit that the update replaces. */
+async function planRepair(
+  session: Session,
+  name: string,
+  updates: readonly SettingUpdate[],
+): Promise<Outcome<HostRepair>> {
+  const repair = await planHostRepair(session, name);
+  return repair.ok || updates.length === 0
+    ? repair
+    : ok({ steps: [], warnings: asChangeFailure(repair.fault).errors });
 }
 
 async function findChangedSetup(

@@ -21,7 +21,7 @@ import {
   type PlannedUpdate,
 } from '../common/setting-updates.ts';
 import { parameterOf } from '../common/setting.ts';
-import { inspectPrograms, programWorkload, releaseSteps } from './plan.ts';
+import { type InspectedProgram, inspectPrograms, programWorkload, releaseSteps } from './plan.ts';
 import type { ServiceProgram } from './program.ts';
 
 /** A program of the new list. `oldId` is its present resource, if it has one. */
@@ -44,18 +44,25 @@ export async function planProgramsUpdate(
   context: WorkloadContext,
   ids: readonly string[],
 ): Promise<PlannedUpdate> {
-  const { cib, name } = context;
   const programs = await inspectPrograms(context);
-  if (!programs.ok) return programs;
+  return programs.ok ? programsUpdate(context, ids, programs.value) : programs;
+}
+
+export function programsUpdate(
+  context: Omit<WorkloadContext, 'nodes'>,
+  ids: readonly string[],
+  programs: readonly InspectedProgram[],
+): PlannedUpdate {
+  const { cib, name } = context;
   const others = withoutMembers(name, ids)(cib);
   if (!others.ok) return fail([others.fault]);
-  const workload = programWorkload({ ...context, cib: others.value, answers: {} }, programs.value);
+  const workload = programWorkload({ ...context, cib: others.value, answers: {} }, programs);
   if (!workload.ok) return workload;
-  const wanted = programs.value.map(({ program }) => program);
+  const wanted = programs.map(({ program }) => program);
   const slots = matchSlots(cib, ids, wanted, workload.value.primitives);
   const removed = ids.filter((id) => !slots.some(({ oldId }) => oldId === id));
   const released = removed.flatMap((id) => programOf(cib, id) ?? []);
-  const added = programs.value.filter((_, index) => slots[index]?.oldId === undefined);
+  const added = programs.filter((_, index) => slots[index]?.oldId === undefined);
   return ok({
     text: `run ${listOf(slots.map(({ text }) => text))}, in this order`,
     steps: releaseSteps(added).filter((step) => step.kind === 'commands'),

@@ -40,7 +40,7 @@ async function reportsFailedSetup(t: Test, hosts: SystemdHosts) {
   const finding = /crm setup service for till is unfinished[^]*crm setup service --name till/;
   t.match(await two.crm('cluster health'), { code: 1, out: finding });
   t.match(await two.must('crm status'), finding);
-  t.match(await two.must('crm configure show till'), /rule date lt .* critical=false/);
+  t.match(await two.must('crm configure show till'), /date lt .* critical=false/);
 
   const beside = await two.crm('setup service --with till --service wiki.service --yes');
   t.match(beside, { code: 64, err: 'the setup of till is unfinished' });
@@ -150,7 +150,7 @@ async function updatesPrograms(t: Test, hosts: SystemdHosts) {
     shown,
     new RegExp(`primitive shop-service systemd:cache[^]*?service-check="?http://${MOVED}:8080`),
   );
-  t.notMatch(await one.must('crm configure show'), /rule date/);
+  t.notMatch(await one.must('crm configure show'), /date lt/);
 
   t.match(await update('--service shop.service'), { code: 0, err: 'cache.service is stopped' });
   t.equal((await active.run('systemctl is-active shop')).code, 0, 'the service has not moved');

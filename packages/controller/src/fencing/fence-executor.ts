@@ -23,7 +23,7 @@ import {
   priorityTieDelayMs,
   readFencingConfig,
 } from '@holdfast/fencing';
-import { hasLowestId } from '../resume/precedence.ts';
+import { hasLowestId } from '../lowest-id.ts';
 import { peerResumesMs } from '../resume/same-boot-wait.ts';
 import { lostMemberResetMs } from './watchdog-promises.ts';
 import { withImpliedUnfencing } from './unfencing.ts';

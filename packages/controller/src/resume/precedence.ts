@@ -5,19 +5,16 @@
  * in which it then begins with the lower ID. A node gives it up before it passes it on, so a lost message leaves it
  * with neither. If each node judged by its own replica instead, a cut during a move could leave it with both.
  */
-import type { NodeId, NodeName } from '@holdfast/base';
+import type { NodeName } from '@holdfast/base';
 import { keepAttributesForRejoin } from '../attributes/kept-attributes.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { hasLowestId } from '../lowest-id.ts';
 import { hasMemberBefore } from '../releases.ts';
 import { type ControllerState, hasOtherMembers, localNodeName } from '../state.ts';
 import { describeActiveResource } from '../view/lost-node.ts';
 
 /** The body of the member message that passes the precedence to its recipient. */
 export const PRECEDENCE_MESSAGE = 'resume-precedence';
-
-export function hasLowestId({ config }: ControllerState, id: NodeId = config.self): boolean {
-  return id === Math.min(...config.names.keys());
-}
 
 /** Must be called before the offer for a ring with the peer is sent. */
 export function resetPrecedence(state: ControllerState): void {

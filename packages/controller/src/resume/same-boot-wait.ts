@@ -8,7 +8,7 @@ import {
   readFencingConfig,
 } from '@holdfast/fencing';
 import type { ControllerState } from '../state.ts';
-import { hasLowestId } from './precedence.ts';
+import { hasLowestId } from '../lowest-id.ts';
 
 /** The time to notice a loss, in token timeouts, with the default `consensus`. */
 const DETECTION_TOKENS = 2.2;

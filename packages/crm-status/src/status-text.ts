@@ -16,6 +16,7 @@ import {
   liveCrmMonFacts,
 } from '@holdfast/pacemaker-tools';
 import {
+  awaitsRebuild,
   type Cluster,
   countInstances,
   describeResourceStatus,
@@ -114,7 +115,7 @@ function statusSections(
       : section('Inactive Resources', inactiveLines(found).map(statusBulletLine))),
     ...section(
       'Standby and Maintenance',
-      overrideLines(failover, now.getTime()).map(statusBulletLine),
+      [...overrideLines(failover, now.getTime()), ...restoreLines(found)].map(statusBulletLine),
     ),
     ...section(
       'Moves and Bans (remove with "crm resource clear RESOURCE")',
@@ -139,6 +140,12 @@ const PLACES: ReadonlySet<string> = new Set([
   'Full List of Resources',
   'Inactive Resources',
 ]);
+
+function restoreLines(found: Cluster): readonly string[] {
+  return awaitsRebuild(found)
+    ? ['the cluster was restored from a backup; to prepare its services, run crm setup rebuild']
+    : [];
+}
 
 /** Returns the section, or an empty list if it has no lines. */
 function section(title: string, lines: readonly string[]): readonly CrmMonTextSection[] {

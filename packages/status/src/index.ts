@@ -179,3 +179,5 @@ export { allowedStartMs, START_TIME_MS } from './service/start-time.ts';
 export { onFailOf } from './read/on-fail.ts';
 export { isLastFailure, recordedResourceName } from './read/recoverable-failures.ts';
 export { type ReplicatedResource, replicatedResources } from './replicated.ts';
+export { intendedStops } from './outage/intended-stops.ts';
+export { awaitsRebuild, isRestored, RESTORED_PROPERTY } from './restored.ts';

@@ -267,6 +267,12 @@ export const CLUSTER_PROPERTIES = [
   defineOption('dc-version', 'text', '', 'set by the cluster: version of the DC'),
   defineOption('last-lrm-refresh', 'integer', '0', 'set by tools to request new probes'),
   defineOption(
+    'restored-from-backup',
+    'text',
+    '',
+    'set by crm cluster restore until crm setup rebuild has run: the time of the backup',
+  ),
+  defineOption(
     'pe-error-series-max',
     'integer',
     '-1',

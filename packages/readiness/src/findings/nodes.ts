@@ -7,12 +7,13 @@ import {
   silentMembers,
 } from '@holdfast/crm-status';
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
-import type { Cluster, ClusterNode } from '@holdfast/status';
+import { awaitsRebuild, type Cluster, type ClusterNode } from '@holdfast/status';
 
 export function nodeFindings(
-  { nodes, options }: Cluster,
+  cluster: Cluster,
   { hasDc, isQuorate }: { readonly hasDc: boolean; readonly isQuorate: boolean },
 ): readonly Finding[] {
+  const { nodes, options } = cluster;
   const findings: Finding[] = [];
   const details = { fix: 'see crm explain quorum' };
   if (!hasDc) findings.push(newFinding('no-dc', 'the cluster has no DC', details));
@@ -22,7 +23,9 @@ export function nodeFindings(
   }
   if (options.isMaintenance) {
     const text = 'the cluster is in maintenance mode and will not recover anything';
-    const fix = 'crm configure property maintenance-mode=false';
+    const fix = awaitsRebuild(cluster)
+      ? 'crm setup rebuild'
+      : 'crm configure property maintenance-mode=false';
     findings.push(newFinding('maintenance-mode', text, { fix }));
   }
   return [...findings, ...nodes.flatMap((node) => nodeFinding(node) ?? [])];

@@ -89,6 +89,27 @@ const nodeCommand = defineShellCommand({
   },
 });
 
+const rebuildCommand = defineShellCommand({
+  names: 'rebuild',
+  help: 'Prepare both nodes for their services after crm cluster restore.',
+  details:
+    'The command creates empty volumes and databases, unless a node still has a copy, which is then used. It ends maintenance mode and starts the storage and the addresses, but keeps the applications stopped, so that you can restore their data. It prints its plan before it changes anything. After an interruption, run it again.',
+  options: [
+    {
+      name: '--disk',
+      value: { name: '[NODE:][VOLUME=]DISK', kind: 'text' },
+      isRepeated: true,
+      help: "block device for a volume (default: the path of the old node's disk)",
+    },
+    ...PLAN_OPTIONS,
+    JSON_OPTION,
+  ],
+  run: async (shell, input) => {
+    const { rebuildPair } = await import('../../recipes/rebuild.ts');
+    return rebuildPair(shell, input);
+  },
+});
+
 const updateCommand = defineShellCommand({
   names: 'update',
   help: "Give services and volumes from an earlier release this release's settings, or move their replication to another network.",
@@ -118,7 +139,14 @@ const RECIPE_COMMANDS = [serviceCommand, postgresCommand, kubernetesCommand, vmC
 
 export const setupShellLevel: ShellLevel = {
   name: 'setup',
-  commands: [...RECIPE_COMMANDS, deployCommand, nodeCommand, updateCommand, removeCommand],
+  commands: [
+    ...RECIPE_COMMANDS,
+    deployCommand,
+    nodeCommand,
+    rebuildCommand,
+    updateCommand,
+    removeCommand,
+  ],
 };
 
 export const scriptShellLevel: ShellLevel = {

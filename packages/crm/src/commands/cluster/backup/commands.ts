@@ -31,7 +31,7 @@ If a node is unreachable, the archive is written without that node's files, and 
   defineShellCommand({
     names: 'restore',
     help: 'Restore this node from an archive that crm cluster backup created.',
-    details: `Run this command on each node. It restores the node's files and the configuration, and starts the daemon. The restored cluster is in maintenance mode, so that no service starts before its data has been restored.
+    details: `Run this command on each node. It restores the node's files and the configuration, and starts the daemon. The restored cluster is in maintenance mode, so that no service starts before its data has been restored. If it uses the recipes, continue with crm setup rebuild.
 If another node has survived and is running, this node adopts the configuration of that node instead, and may start resources at once. In that case, first run crm node standby NODE on the survivor.`,
     arguments: [{ name: 'FILE', kind: 'file' }],
     options: [

@@ -9,10 +9,13 @@ import {
   systemdUnitName,
 } from '@holdfast/base';
 import { everyElement, type XmlElement } from '@holdfast/cib';
+import { readComposeSettings } from '@holdfast/compose';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
+import { nvpairValues } from '@holdfast/crm-language';
 import type { ClusterHostAccess } from '../../../host/cluster-hosts.ts';
 import { clusterKeyPath } from '../../../host/cluster-key.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
+import { directoryOf } from '../../../workloads/compose/host.ts';
 import { K3S_SERVER, SHARED_KEYS } from '../../../workloads/kubernetes/files.ts';
 
 /** Paths relative to the root directory. A path that does not exist on a node is skipped. */
@@ -62,12 +65,22 @@ export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElem
       ...STANDARD_PATHS,
       ...(key === undefined ? [] : [relative(root, key)]),
       ...primitives.flatMap(({ attributes }) => AGENT_CONFIGURATION.get(attributes['type']) ?? []),
+      ...primitives.flatMap(composePaths),
     ]),
     unlessPackaged: inRoot([
       ...primitives.flatMap(agentPaths),
       ...referenced.filter((path) => isAbsolute(path)).map((path) => path.slice(1)),
     ]),
   };
+}
+
+/** The other files of a project can exceed the size of an archive. */
+function composePaths(primitive: XmlElement): readonly string[] {
+  if (primitive.attributes['type'] !== 'compose') return [];
+  const settings = readComposeSettings(nvpairValues(primitive, 'instance_attributes'));
+  return [...settings.files, `${directoryOf(settings)}/.env`]
+    .filter((path) => isAbsolute(path))
+    .map((path) => path.slice(1));
 }
 
 function agentPaths({ attributes }: XmlElement): readonly string[] {

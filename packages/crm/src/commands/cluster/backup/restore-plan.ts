@@ -12,7 +12,9 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { COROSYNC_CONF_PLACES } from '@holdfast/corosync-conf';
+import { RESTORED_PROPERTY } from '@holdfast/status';
 import type { CrmShell } from '../../../core/shell.ts';
+import { listSetups } from '../../../workloads/common/setups.ts';
 import { hostAddresses } from '../setup/host.ts';
 import { type Backup, type BackupManifest, unpackBackup } from './archive.ts';
 import { decryptBackup, isEncryptedBackup, obtainPassphrase } from './encryption.ts';
@@ -36,6 +38,8 @@ export type RestorePlan = {
   /** The content of the node's `cib.xml`. */
   readonly cibFile: string;
   readonly cib: XmlElement;
+  /** Whether the cluster has services that `crm setup rebuild` prepares. */
+  readonly needsRebuild: boolean;
   /** Existing files that are replaced only with `--force`. */
   readonly conflicts: readonly string[];
   /** Files that are not in the backup but would take precedence over it. */
@@ -56,7 +60,7 @@ export async function planRestore(
   const [filesFrom = ''] = node.value.hasFiles ? [node.value.name] : nodeFiles.keys();
   const entries = await readSavedEntries(nodeFiles.get(filesFrom) ?? Buffer.alloc(0));
   if (!entries.ok) return entries;
-  const cibFile = restoredCibFile(cib);
+  const cibFile = restoredCibFile(cib, manifest);
   if (!cibFile.ok) return fail(`cannot restore from ${source.file}: ${cibFile.fault}`);
   const existing = findExistingCluster(shell.options.root, entries.value, cibFile.value.cibFile);
   return ok({
@@ -116,12 +120,21 @@ function selectNode(
  * Returns the configuration in maintenance mode, with term 0. A node that has had quorum is in a later term, so a
  * restored node adopts the configuration of a survivor. All nodes that are restored from one archive get the same file.
  */
-function restoredCibFile(xml: string): Result<Pick<RestorePlan, 'cibFile' | 'cib'>, string> {
+function restoredCibFile(
+  xml: string,
+  { nodes, createdAt }: BackupManifest,
+): Result<Pick<RestorePlan, 'cibFile' | 'cib' | 'needsRebuild'>, string> {
   const cib = parseXml(xml);
   if (!cib.ok) return fail(`cib.xml is not valid XML: ${cib.fault.what}`);
   // The archive's records describe the data at the time of the backup.
-  const root = setCibClusterProperty(withoutCibDataRecords(cib.value), 'maintenance-mode', 'true');
-  return ok({ cibFile: encodeCibFile({ root, term: 0 }), cib: root });
+  const paused = setCibClusterProperty(
+    withoutCibDataRecords(cib.value),
+    'maintenance-mode',
+    'true',
+  );
+  const needsRebuild = nodes.length === 2 && listSetups(paused).length > 0;
+  const root = needsRebuild ? setCibClusterProperty(paused, RESTORED_PROPERTY, createdAt) : paused;
+  return ok({ cibFile: encodeCibFile({ root, term: 0 }), cib: root, needsRebuild });
 }
 
 /** Files that already have the restored content are not conflicts, so an interrupted restore can be repeated. */

@@ -18,6 +18,7 @@ import { writeHostFile } from '../../../host/replace-file.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
 import { isSystemdNode, setDaemonAtBoot, startDaemonOfHost } from '../../../host/service.ts';
 import { catchHostFault } from '../../../host/system-errors.ts';
+import { stopPackageServers } from '../../../workloads/postgres/package-servers.ts';
 import { checkSetupPreconditions } from '../setup/host.ts';
 import { setFileAside, SETUP_STATE_MODE } from '../setup/rollback.ts';
 import { compareWithHost, installEntry } from './restore-files.ts';
@@ -154,6 +155,8 @@ async function releaseServices(shell: CrmShell, plan: RestorePlan): Promise<Resu
   }
   const released = await releaseUnits(shell, units);
   if (!released.ok) return released;
+  const freed = await stopPackageServers(shell, plan.cib, plan.node.name);
+  if (!freed.ok) return freed;
   const { running } = await probeConfiguredResources(root, plan.cib, plan.node.name, ids);
   return running.length === 0
     ? ok(undefined)
@@ -183,7 +186,7 @@ async function startNode(shell: CrmShell, node: string): Promise<Result<void, st
 
 function printNextSteps(
   shell: CrmShell,
-  { manifest, node }: RestorePlan,
+  { manifest, node, needsRebuild }: RestorePlan,
   isStopped: boolean,
 ): void {
   const names = manifest.nodes.map(({ name }) => name);
@@ -197,8 +200,12 @@ function printNextSteps(
           'Set up SSH access between the nodes: crm cluster trust',
           `Test fencing: ${names.map((name) => `crm fence drill ${name}`).join('; ')}`,
         ]),
-    'Restore the application data.',
-    'End maintenance mode, which starts the services: crm resource refresh; crm maintenance off',
+    ...(needsRebuild
+      ? ['Prepare the services, so that you can restore their data: crm setup rebuild']
+      : [
+          'Restore the application data.',
+          'End maintenance mode, which starts the services: crm resource refresh; crm maintenance off',
+        ]),
   ];
   const list = steps.map((step, index) => `  ${index + 1}. ${step}\n`).join('');
   shell.io.out(`

@@ -100,7 +100,12 @@ async function backUpAndRestore(hosts: SystemdHosts): Promise<void> {
 
 /** The first line of each block is a comment that names the hosts on which it runs. */
 async function runSection(hosts: SystemdHosts, heading: string): Promise<void> {
-  for (const block of codeBlocks(readSection(BACKUP, heading), 'sh')) {
+  // This cluster uses no recipe.
+  const section = readSection(BACKUP, heading).replace(
+    /^### Services from the recipes[^]*?^###/m,
+    '',
+  );
+  for (const block of codeBlocks(section, 'sh')) {
     if (block.includes('cluster trust')) await untilStatus(hosts.one, '* Online: [ haone hatwo ]');
     const script = block.replace('cluster trust', `cluster trust anna@${hosts.two.address}`).trim();
     const targets = /^# on (each|both)/.test(block) ? hosts.all : [hosts.one];

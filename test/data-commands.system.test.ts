@@ -11,6 +11,7 @@ const ON_REAL_DRBD: Readonly<Record<string, readonly string[]>> = {
   'cluster renumber': ['volume --row 26 --row 27'],
   'setup kubernetes': ['setup-etcd'],
   'setup node': ['volume --row 26'],
+  'setup rebuild': ['setup-rebuild'],
   'setup remove': ['setup-service --row 1', 'setup-vm'],
   'setup service': ['setup-service --row 1 --row 2'],
   'setup update': ['replication/settings.release'],

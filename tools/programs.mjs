@@ -119,6 +119,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/volumes/etcd-main.js',
         'the etcd of `crm setup kubernetes` through three power cuts, on real DRBD',
       ],
+      'setup-rebuild': [
+        'test/dist-test/acceptance/volumes/rebuild-main.js',
+        'a pair with a database, an application and a share is lost and rebuilt, on real DRBD',
+      ],
       'setup-postgres': [
         'test/dist-test/acceptance/recipes/postgres-main.js',
         '`crm setup postgres` for a new and an existing database, on two hosts with systemd',

@@ -114,6 +114,7 @@ export const RELEASE_STEPS = [
   onKernels(`volume ${rows(26, 27)}`),
   onKernels(`setup-service ${rows(1, 2)}`),
   onKernels(`setup-etcd ${rows(1)}`),
+  onKernels('setup-rebuild'),
   onKernels('setup-vm'),
 ];
 

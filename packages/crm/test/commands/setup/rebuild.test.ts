@@ -3,8 +3,10 @@ import { formatSteps } from '#src/recipes/plan-text.js';
 import type { DiskFacts } from '#src/workloads/volume/disk.js';
 import { formatDrbdResource } from '#src/workloads/volume/drbd.js';
 import { planRebuiltVolume, type RebuiltNode } from '#src/workloads/volume/rebuild.js';
+import { setCibClusterProperty } from '@holdfast/cib';
 import t from 'tap';
 import { errorsOf, MIB, serviceNode, valueOf } from '../../support/recipe-facts.js';
+import { fixture } from '../../support/recipe-run.js';
 
 type Changes = Partial<Omit<RebuiltNode, 'disk'>> & { readonly disk?: Partial<DiskFacts> };
 
@@ -79,4 +81,17 @@ void t.test('a disk with another path is written to both files', (t) => {
     { node: 'hatwo', content },
   ]);
   t.end();
+});
+
+void t.test('only a restored cluster in maintenance mode is rebuilt', async (t) => {
+  for (const [property, error] of [
+    ['maintenance-mode', 'nothing to rebuild'],
+    ['restored-from-backup', 'run crm maintenance on'],
+  ] as const) {
+    const { shell, daemon, files } = await fixture(t);
+    daemon.cib = setCibClusterProperty(daemon.cib, property, 'true');
+    t.equal(await shell.run('setup rebuild --yes'), 1);
+    t.match(shell.said.err, error);
+    t.equal(files.size, 0);
+  }
 });

@@ -61,7 +61,8 @@ async function excludesOthers(t: Test, hosts: SystemdHosts) {
   const setup = `crm setup service --service wiki.service --address ${WIKI} --yes`;
   one.start(`echo $$ >/run/pid; exec ${setup} >/run/setup.log 2>&1`);
   await one.until('test -e /run/wiki.stopping');
-  const running = /crm setup service for wiki is running on haone \(PID \d+, user root\)/;
+  const running =
+    /crm setup service for wiki is (already )?running on haone \(PID \d+, user root\)/;
   t.match(await two.must('crm status'), running);
   t.match(await two.crm('cluster rehearse --power-cycle --yes'), { code: 107, err: running });
   t.match(await two.crm('setup service --with shop --service cache.service --yes'), {

@@ -80,8 +80,9 @@ function isRecord(value: unknown): boolean {
 export function runningChangeText(
   { kind, subject }: Pick<ChangeIdentity, 'kind' | 'subject'>,
   { node, pid, user }: ChangeOwner,
+  verb = 'is running',
 ): string {
-  return `crm ${kind} for ${subject} is running on ${node} (PID ${pid}${user === undefined ? '' : `, user ${user}`})`;
+  return `crm ${kind} for ${subject} ${verb} on ${node} (PID ${pid}${user === undefined ? '' : `, user ${user}`})`;
 }
 
 /** Names the commands that end an unfinished change. */

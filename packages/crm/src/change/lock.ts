@@ -77,7 +77,7 @@ export async function findRunningChange(
 ): Promise<string | undefined> {
   for (const { kind, subject, owner } of holders)
     if (owner !== null && (await isOwnerRunning(nodes, owner)))
-      return `another change is already running: ${runningChangeText({ kind, subject }, owner)}; wait until it has finished`;
+      return `${runningChangeText({ kind, subject }, owner, 'is already running')}; wait until it has finished`;
   return undefined;
 }
 

@@ -5,19 +5,13 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { formatXml, type XmlElement } from '@holdfast/cib';
-import {
-  type ChangeIdentity,
-  isSameChange,
-  recipeChange,
-  recipeUpdates,
-} from '@holdfast/crm-status';
+import { type ChangeIdentity, isSameChange, recipeChange } from '@holdfast/crm-status';
 import { checkCluster } from '../change/cluster-checks.ts';
 import { asChangeFailure, daemonFailure, type Outcome, type PlanOutcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
 import { readCrmStatus } from '../core/status.ts';
 import { combinedEdit } from '../workloads/common/override.ts';
-import { crmCommandsStep } from '../workloads/common/resources.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import type { FinishedSetup, SetupDifference } from '../workloads/common/setting.ts';
 import { listSetups } from '../workloads/common/setups.ts';
@@ -26,6 +20,7 @@ import { changeAdvice, findDifferences, findSetup } from './differences.ts';
 import { type HostRepair, planHostRepair } from './hosts.ts';
 import type { Session } from './session.ts';
 import { planTrial } from './settings-trial.ts';
+import { planDefaults } from './update.ts';
 
 /** A new list of programs decides which resource has the check, and a new check may already have the new address. */
 const ORDER = ['service', 'check', 'ready'];
@@ -66,13 +61,11 @@ async function planChange(
   const status = await readCrmStatus(shell);
   if (!status.ok) return daemonFailure(status.fault);
   const { found } = status.value;
-  const defaults = recipeUpdates(found)
-    .filter(({ service }) => service === name)
-    .map(({ text, commands }) => crmCommandsStep(shell, text, commands));
+  const defaults = await planDefaults(session, found, change);
   const repair = await planRepair(session, name, updates);
   if (!repair.ok) return repair;
   const trial = planTrial({ session, name, cib, found, updates });
-  const preparation = [...repair.value.steps, ...defaults];
+  const preparation = [...repair.value.steps, ...defaults.steps];
   const steps = [...preparation, ...trial.steps].map((step) => ({ ...step, data: input.options }));
   if (steps.length === 0 && !isResumed) {
     shell.io.out(`${name} is up to date; nothing was changed.\n`);
@@ -88,9 +81,13 @@ async function planChange(
       ...preparation.map(({ title }) => title),
       ...updates.map(({ text }) => text),
     ],
-    warnings: [repair.value, ...updates].flatMap(({ warnings = [] }) => warnings),
+    warnings: [repair.value, defaults, ...updates].flatMap(({ warnings = [] }) => warnings),
     recheck: () => findChangedSetup(shell, cib, name),
-    finish: trial.finish,
+    finish: async () => {
+      const tried = await trial.finish();
+      const tuned = await defaults.finish?.();
+      return tried.ok && tuned?.ok === false ? tuned : tried;
+    },
   });
 }
 

@@ -30,6 +30,7 @@ import {
   type Outcome,
   type ChangeFailure,
   asChangeFailure,
+  type ChangeContext,
 } from '../change/plan.ts';
 import { runChange, type ChangeOptions, type Connector } from '../change/run.ts';
 import { fetchCib } from '../core/cib/change.ts';
@@ -163,4 +164,15 @@ function describeVolumeUpdate({ task, plan }: VolumeUpdate): readonly string[] {
     const reload = activation === 'none' ? '' : `, and run drbdadm adjust ${task.resource}`;
     return `${node}: add "${settings.join(' ')}" to ${file.path}${reload}`;
   });
+}
+
+/** Plans this release's settings for one setup, as a part of its recipe's `--update`. */
+export async function planDefaults(
+  { shell, nodes }: ChangeContext,
+  found: Cluster,
+  change: ChangeIdentity,
+): Promise<ChangePlan> {
+  const updates = await planVolumeUpdates(nodes, selectVolumes(found, change.subject));
+  const services = recipeUpdates(found).filter(({ service }) => service === change.subject);
+  return { ...updatePlan(shell, { change, services }, updates), warnings: updates.errors };
 }

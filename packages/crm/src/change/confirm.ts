@@ -1,8 +1,8 @@
 /** Shows a plan, and obtains the user's consent to it. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { askConfirmation, type CrmShell } from '../core/shell.ts';
+import type { CrmShell } from '../core/shell.ts';
 import { printOutline, printPlan } from './plan-text.ts';
-import type { ChangePlan, DataLoss } from './plan.ts';
+import type { ChangePlan } from './plan.ts';
 
 export type Consent = {
   readonly yes: boolean;
@@ -74,17 +74,4 @@ async function askToken(
     if (typed !== 'd' || showDetails === undefined) return typed;
     showDetails();
   }
-}
-
-export async function confirmPlan(
-  shell: CrmShell,
-  losses: readonly DataLoss[],
-  { yes, overwrite }: Consent,
-): Promise<Result<undefined, readonly string[]>> {
-  const confirmed = await confirmLosses(shell, { losses }, overwrite);
-  if (!confirmed.ok) return fail([confirmed.fault]);
-  if (yes || (await askConfirmation(shell, 'Apply this plan?'))) return ok(undefined);
-  return fail([
-    `nothing was changed${shell.io.confirm === undefined ? '; to apply the plan, add --yes' : ''}`,
-  ]);
 }

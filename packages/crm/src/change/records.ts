@@ -90,7 +90,7 @@ function damagedText({ name }: RecipeNode, path: string): string {
 }
 
 /** Returns the copies that the nodes have of one record of 0.5.0 or earlier. */
-export async function readLegacyRecords(
+async function readLegacyRecords(
   nodes: NodePair,
   path: string,
 ): Promise<Result<readonly ChangeRecord[], string>> {

@@ -4,17 +4,7 @@ import { assertNever, shellLine } from '@holdfast/base';
 import type { RecipeStep, SynchronizeStep } from '../workloads/common/plan.ts';
 import { copiesFiles, copiesInBackground } from '../workloads/volume/synchronize.ts';
 import { importDetails } from '../workloads/guest/import.ts';
-import { formatEntries } from '../change/plan-text.ts';
 import { hostStepEntry, type StepEntry } from '../workloads/common/host-steps.ts';
-
-/** Returns the numbered steps from index `from` on, each with its commands or file content. */
-export function formatSteps(steps: readonly RecipeStep[], from = 0): string {
-  return formatEntries(steps.map(stepEntry), from);
-}
-
-export function stepTitle(step: RecipeStep): string {
-  return stepEntry(step).title;
-}
 
 export function stepEntry(step: RecipeStep): StepEntry {
   switch (step.kind) {

@@ -16,7 +16,7 @@ import { copyImages } from '../workloads/compose/images.ts';
 import { isUnverifiedWipe } from '../workloads/volume/disk-metadata.ts';
 import { verifyDiskUnchanged } from '../workloads/volume/disk.ts';
 import { synchronizeDisks } from '../workloads/volume/synchronize.ts';
-import { stepTitle, stepEntry } from './plan-text.ts';
+import { stepEntry } from './plan-text.ts';
 import { waitUntilStarted } from '../workloads/common/readiness.ts';
 import { importGuest } from '../workloads/guest/import.ts';
 import { type GuestRollback, undoImport } from '../workloads/guest/undo.ts';
@@ -70,20 +70,6 @@ export async function runStep(
 /** Returns a step of a change that needs neither a password nor a rollback. */
 export function changeStep({ shell, nodes }: StepPlace, step: RecipeStep): ChangeStep {
   return { ...stepEntry(step), run: () => runStep({ shell, nodes, password: undefined }, step) };
-}
-
-/** Runs steps that need neither a password nor a record of their progress. */
-export async function runSteps(
-  shell: CrmShell,
-  nodes: NodePair,
-  steps: readonly RecipeStep[],
-): Promise<StepResult> {
-  for (const [index, step] of steps.entries()) {
-    shell.io.out(`[${index + 1}/${steps.length}] ${stepTitle(step)}\n`);
-    const done = await runStep({ shell, nodes, password: undefined }, step);
-    if (!done.ok) return done;
-  }
-  return ok(undefined);
 }
 
 export async function undoStep(

@@ -10,7 +10,7 @@ import { readKubernetesHost } from '#src/workloads/kubernetes/hosts.js';
 import { planExistingCluster, planNewCluster } from '#src/workloads/kubernetes/plan.js';
 import { kubernetesQuestions } from '#src/workloads/kubernetes/questions.js';
 import { parseProbeOutput } from '#src/change/nodes.js';
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import { emptyCompletion } from '#src/workloads/kubernetes/inspect.js';
 import { planService } from '#src/workloads/service/plan.js';
 import { KUBERNETES_RECIPE } from '#src/workloads/kubernetes/recipe.js';

@@ -1,5 +1,5 @@
 /** Tests the plan of `crm setup postgres` for hosts in various states. */
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import type { PostgresInstance } from '#src/workloads/postgres/instances.js';
 import {
   checkPassword,

@@ -1,5 +1,5 @@
 /** Tests when a rebuild creates an empty volume, and when it keeps or refuses a disk. */
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import type { DiskFacts } from '#src/workloads/volume/disk.js';
 import { formatDrbdResource } from '#src/workloads/volume/drbd.js';
 import { planRebuiltVolume, type RebuiltNode } from '#src/workloads/volume/rebuild.js';

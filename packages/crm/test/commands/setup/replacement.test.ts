@@ -1,5 +1,5 @@
 /** Tests what is planned for a replacement node. */
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import { parseDisks } from '#src/recipes/hosts.js';
 import { planVolume, type VolumeFacts } from '#src/workloads/volume/prepare.js';
 import { formatDrbdResource } from '#src/workloads/volume/drbd.js';

@@ -3,7 +3,7 @@ import { WIRINGS } from '@holdfast/base/test/interfaces.js';
 import type { PlanningContext } from '#src/workloads/common/plan.js';
 import { chooseReplication, type Replicator } from '#src/workloads/common/replication/choice.js';
 import { inspectDevice, planDevice } from '#src/workloads/volume/device.js';
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import t from 'tap';
 import { cibWith, valueOf } from '../../support/recipe-facts.js';
 import { CONF } from '../../support/recipe-cluster.js';

@@ -2,7 +2,7 @@
 import { ok } from '@holdfast/base';
 import { answerSetupUnattended, checkSetupAnswer, type SetupAnswers } from '@holdfast/bootstrap';
 import { parseXml } from '@holdfast/cib';
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import { findCompanion } from '#src/workloads/service/companion.js';
 import { planService, withoutStorage } from '#src/workloads/service/plan.js';
 import { type InspectedProgram, programWorkload } from '#src/workloads/units/plan.js';

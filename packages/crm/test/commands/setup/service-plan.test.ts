@@ -6,7 +6,7 @@ import { splitCommandLine } from '@holdfast/crm-language';
 import { findSubnetErrors } from '#src/workloads/common/address.js';
 import { parseProbeOutput } from '#src/change/nodes.js';
 import { isResumable } from '#src/workloads/common/plan.js';
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import { readDiskFacts } from '#src/workloads/volume/disk.js';
 import { readDrbdFacts } from '#src/workloads/volume/drbd.js';
 import { findMountErrors } from '#src/workloads/volume/mount-point.js';

@@ -7,7 +7,7 @@ import {
   planGuestLayout,
   replicatedGuestXml,
 } from '@holdfast/guest';
-import { formatSteps } from '#src/recipes/plan-text.js';
+import { formatSteps } from '../../support/plan-text.js';
 import { findMissingCheckProgram } from '#src/workloads/common/checks.js';
 import { findGuestErrors } from '#src/workloads/guest/images.js';
 import { type GuestFacts, planGuest } from '#src/workloads/guest/plan.js';

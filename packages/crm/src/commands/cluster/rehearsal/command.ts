@@ -16,9 +16,9 @@ import {
   SHELL_EXIT_UNSAFE,
   SHELL_EXIT_USAGE,
   type ShellExitCode,
+  askConfirmation,
 } from '../../../core/shell.ts';
 import { fetchFenceDelay } from '../../fence/race.ts';
-import { confirmPlan } from '../../../change/confirm.ts';
 import { followRehearsal } from './follow.ts';
 import { rehearsalPlanText } from './plan-text.ts';
 import { isInWindow } from './window.ts';
@@ -125,8 +125,10 @@ async function planAndStart(
       rehearsalPlanText(rounds) + (await delayPlanText(shell, request)),
     );
   if (dryRun) return SHELL_EXIT_OK;
-  const consent = await confirmPlan(shell, [], { yes, overwrite: [] });
-  if (!consent.ok) return reportShellError(shell, consent.fault.join(' '), SHELL_EXIT_UNSAFE);
+  if (!yes && !(await askConfirmation(shell, 'Apply this plan?'))) {
+    const hint = shell.io.confirm === undefined ? '; to apply the plan, add --yes' : '';
+    return reportShellError(shell, `nothing was changed${hint}`, SHELL_EXIT_UNSAFE);
+  }
   return start(shell, request, { rounds, json });
 }
 

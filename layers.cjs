@@ -5,6 +5,39 @@ const PACKAGES = require('./packages/layers.json');
 // Pure packages contain only logic and import no Node.js module.
 const PURE = Object.keys(PACKAGES).filter((name) => PACKAGES[name].pure);
 
+// The directories of packages/crm/src, from the top. Each imports only those after it, and core and host.
+const WORKLOADS = [
+  'kubernetes',
+  'postgres',
+  'guest',
+  'service',
+  'compose',
+  'volume',
+  'units',
+  'common',
+];
+const SHELL_LAYERS = [
+  'commands',
+  'recipes',
+  ...WORKLOADS.map((name) => `workloads/${name}`),
+  'change',
+];
+// These levels import one another only in this direction, so they form no cycle.
+const SHELL_LEVELS = ['resource', 'cluster', 'volume', 'setup'].map((name) => `commands/${name}`);
+
+function downwardRules(directories) {
+  return directories.slice(1).map((directory, index) => {
+    const above = directories.slice(0, index + 1);
+    return {
+      name: `crm-${directory.replace('/', '-')}`,
+      severity: 'error',
+      comment: `${directory} does not import: ${above.join(', ')}`,
+      from: { path: `^packages/crm/src/${directory}/` },
+      to: { path: `^packages/crm/src/(${above.join('|')})/` },
+    };
+  });
+}
+
 module.exports = {
   forbidden: [
     {
@@ -75,6 +108,15 @@ module.exports = {
       comment: "The shell's core and the host functions that it uses do not import commands.",
       from: { path: '^packages/crm/src/(core|host)/' },
       to: { path: '^packages/crm/src/', pathNot: '^packages/crm/src/(core|host)/' },
+    },
+    ...downwardRules(SHELL_LAYERS),
+    ...downwardRules(SHELL_LEVELS),
+    {
+      name: 'crm-known-workloads',
+      severity: 'error',
+      comment: 'Every workload has a place in WORKLOADS of layers.cjs.',
+      from: { path: '^packages/crm/src/' },
+      to: { path: `^packages/crm/src/workloads/(?!(${WORKLOADS.join('|')})/)` },
     },
     {
       name: 'no-unused-files',

@@ -75,6 +75,7 @@ async function restores(t: Test, hosts: SystemdHosts) {
   const unreachable = 'pgbackrest --stanza=main --delta --type=name --target=absent restore';
   t.match((await restore(unreachable)).err, /the recovery failed.*crm postgres adopt/s);
   await primary.must(`crm postgres adopt ${primary.name} --accept-data-loss; crm postgres wait`);
+  t.match(await standby.must('crm cluster changes'), /No change/);
   t.equal(await primary.must(ROWS), '0\n', 'an abandoned restore changes nothing');
   await follow(hosts, 'Point-in-time', { prefix: `TARGET='${target}'\n` });
   t.equal(await primary.must(ROWS), '150\n');
@@ -83,6 +84,37 @@ async function restores(t: Test, hosts: SystemdHosts) {
   t.equal(await primary.must(local), '150|t\n', 'the former primary follows the restored one');
   await primary.must('ls /var/lib/postgresql/15/main.saved/replaced-*');
   await primary.must('crm --wait resource restart db-clone; crm postgres wait');
+}
+
+/** The command dies while the database is stopped, and the other node takes the change up again. */
+async function interruptUpgrade(t: Test, primary: SystemdHost, standby: SystemdHost) {
+  const program = '/usr/lib/postgresql/17/bin/pg_dump';
+  const pause = 'touch /tmp/paused; while [ -e /tmp/paused ]; do sleep 0.2; done';
+  await primary.must(`mv ${program} ${program}.real`);
+  await primary.write(
+    program,
+    `#!/bin/sh\n[ $# = 1 ] && exec ${program}.real "$1"\n${pause}; exit 1\n`,
+    0o755,
+  );
+  await standby.must('systemd-run --unit upgrade crm postgres upgrade 17 --yes');
+  await primary.until('test -e /tmp/paused');
+  await standby.must('systemctl kill --signal KILL upgrade');
+  const command = 'crm postgres upgrade 17 --resource db';
+  t.match(
+    await primary.until('crm cluster changes', /unfinished/),
+    new RegExp(`stays stopped[^]*run ${command}\n`),
+  );
+  t.match((await primary.run(`${command} --yes`)).err, /is still running/);
+  await primary.must(`mv ${program}.real ${program}; rm /tmp/paused`);
+  await primary.until('! pgrep -x pg_upgrade');
+  // The missing program ends the second attempt before it has changed anything.
+  await standby.must('mv /usr/lib/postgresql/17/bin/pg_upgrade /root');
+  t.match(await primary.run(`${command} --yes`), {
+    out: /The primary runs on/,
+    err: /does not have the programs/,
+  });
+  await standby.must('mv /root/pg_upgrade /usr/lib/postgresql/17/bin; crm postgres wait');
+  t.match(await standby.must('crm cluster changes'), /No change/);
 }
 
 async function upgrades(t: Test, hosts: SystemdHosts) {
@@ -103,6 +135,7 @@ async function upgrades(t: Test, hosts: SystemdHosts) {
   await hosts.each((host) => host.must('install -d -o postgres /srv/space'));
   await primary.must(sql("create tablespace space location '/srv/space'"));
   await primary.must(sql('alter table sales set tablespace space'));
+  await interruptUpgrade(t, primary, standby);
   for (const name of ['pg_restore', 'pg_dump']) {
     const program = `/usr/lib/postgresql/17/bin/${name}`;
     await primary.must(`mv ${program} ${program}.real`);

@@ -9,6 +9,9 @@ import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import type { Test } from 'tap';
 import { valueOf } from './recipe-facts.js';
 
+/** The interruption test replaces the functions of `THIS_HOST` with those of a node. */
+const MACHINE = { ...THIS_HOST };
+
 const DRBD = String.raw`#!/bin/sh
 cd "$PAIR"
 settings() { grep -E 'secret|-alg|address' "$1.active" | sort -u; }
@@ -76,13 +79,13 @@ export function createLinkPair(t: Test, version: '8.4.11' | '9.2.12'): LinkPair 
       ...['unshare', '--uts', '--mount', '--net', 'sh', '-c', ENTER, String(number)],
     ];
     const access: RecipeNode['access'] = {
-      ...THIS_HOST,
+      ...MACHINE,
       run: (command, options) => {
         argv.push(...command);
-        return THIS_HOST.run([...prefix, ...command], options);
+        return MACHINE.run([...prefix, ...command], options);
       },
-      readFile: (path) => THIS_HOST.readFile(outside(path)),
-      writeFile: (path, ...rest) => THIS_HOST.writeFile(outside(path), ...rest),
+      readFile: (path) => MACHINE.readFile(outside(path)),
+      writeFile: (path, ...rest) => MACHINE.writeFile(outside(path), ...rest),
     };
     return { name, address: `192.0.2.${number}`, isLocal: false, access };
   };

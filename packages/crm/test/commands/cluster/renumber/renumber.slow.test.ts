@@ -1,30 +1,25 @@
 /** Renumbers two stopped nodes whose files are in temporary directories. */
-import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { fail, ok, RENUMBER_MARKER_PATH } from '@holdfast/base';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { RENUMBER_MARKER_PATH } from '@holdfast/base';
 import { CHANGE_RECORDS_PATH, recipeChange } from '@holdfast/crm-status';
-import { decodeCibFile, encodeCibFile } from '@holdfast/cib';
-import { runNodeStep, type StepRequest } from '#src/commands/cluster/renumber/node-steps.js';
 import { renumberCluster } from '#src/commands/cluster/renumber/renumber.js';
-import type { RecipeNode } from '#src/change/nodes.js';
-import { THIS_HOST } from '#src/host/cluster-hosts.js';
-import t, { type Test } from 'tap';
 import { connectorOf } from '../../../support/change-records.js';
-import { type InProcess, shellFor } from '../../../support/crm.js';
-import { temporaryRoot } from '../../../support/joining.js';
+import {
+  type Files,
+  SUBNET,
+  CIB,
+  RESUME,
+  CONF,
+  CONF_TEXT,
+  cibText,
+  nodeRoot,
+  shellAt,
+  nodeAt,
+} from '../../../support/renumber-nodes.js';
+import t from 'tap';
 
-type Files = Readonly<Record<string, string>>;
 type Roots = readonly [string, string];
-
-const SUBNET = '192.0.2.0/24=198.51.100.0/24';
-const CIB = 'var/lib/holdfast/cib.xml';
-const RESUME = 'var/lib/holdfast/resume.json';
-const CONF = 'etc/holdfast/corosync.conf';
-const NODES = [1, 2].map((n) => `node {\nname: n${n}\nnodeid: ${n}\nring0_addr: 192.0.2.${n}\n}\n`);
-const CONF_TEXT = `totem {\nversion: 2\ncluster_name: shop\n}\nnodelist {\n${NODES.join('')}}
-quorum {\nprovider: corosync_votequorum\ntwo_node: 1\n}\n`;
 
 const UNFINISHED_SETUP = JSON.stringify({
   format: 1,
@@ -33,51 +28,6 @@ const UNFINISHED_SETUP = JSON.stringify({
     { ...recipeChange('service', 'shop'), owner: null, step: null, data: { plan: { steps: [] } } },
   ],
 });
-
-function cibText(epoch: number, type = 'postgres'): string {
-  const file = decodeCibFile(`<cib epoch="${epoch}"><configuration><resources>
-    <primitive id="db" class="ocf" provider="holdfast" type="${type}"><instance_attributes id="a">
-      <nvpair id="b" name="pgdata" value="/data"/>
-      <nvpair id="c" name="addresses" value="n1:192.0.2.1"/>
-      <nvpair id="d" name="password" value="192.0.2.9"/>
-    </instance_attributes></primitive></resources></configuration></cib>`);
-  assert(file.ok);
-  return encodeCibFile({ ...file.value, term: 7 });
-}
-
-function nodeRoot(t: Test, others: Files = {}): string {
-  const root = temporaryRoot(t);
-  const files: Files = {
-    [CONF]: CONF_TEXT,
-    [CIB]: cibText(4),
-    [RESUME]: '{}',
-    'data/postgresql.conf': "hba_file = '/rules'",
-    rules: '# é\nhost all all 192.0.2.1/32 md5',
-    ...others,
-  };
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), text, { mode: 0o640, encoding: 'latin1' });
-  }
-  return root;
-}
-
-function shellAt(root: string): Promise<InProcess> {
-  return shellFor({ path: join(root, 'absent.sock') }, false, root, {
-    readFile: (path) => readFile(path, 'utf8'),
-  });
-}
-
-function nodeAt(name: string, root: string, lostStep = ''): RecipeNode {
-  const run: RecipeNode['access']['run'] = async (_command, options) => {
-    assert(typeof options?.input === 'string');
-    const request = JSON.parse(options.input) as StepRequest;
-    if (request.step === lostStep) return fail('the connection was lost');
-    const answer = await runNodeStep((await shellAt(root)).place.shell, request);
-    return ok({ code: 0, stdout: Buffer.from(JSON.stringify(answer)), stderr: '' });
-  };
-  return { name, address: '', isLocal: false, access: { ...THIS_HOST, run } };
-}
 
 async function renumber([one, two]: Roots, rule = SUBNET, lostStep = ''): Promise<unknown> {
   const { place, said } = await shellAt(one);

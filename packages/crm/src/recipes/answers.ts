@@ -4,7 +4,8 @@ import { checkSetupAnswer, type SetupAnswers, type SetupQuestion } from '@holdfa
 import type { CrmShell } from '../core/shell.ts';
 import { passwordInFile, askSetupQuestions } from '../core/questions/questions.ts';
 import type { NodePair } from '../change/nodes.ts';
-import { PASSWORD_OPTION, type Recipe } from '../workloads/common/plan.ts';
+import { PASSWORD_OPTION } from '../workloads/common/plan.ts';
+import type { Recipe } from '../workloads/common/recipe.ts';
 
 export type GivenAnswers = {
   /** The answers that were given as options. */

@@ -1,7 +1,7 @@
 /** The input of a running recipe. */
 import type { Consent } from '../change/confirm.ts';
 import type { ChangeContext } from '../change/plan.ts';
-import type { Recipe } from '../workloads/common/plan.ts';
+import type { Recipe } from '../workloads/common/recipe.ts';
 import type { GivenAnswers } from './answers.ts';
 
 export type RecipeInput = Consent &

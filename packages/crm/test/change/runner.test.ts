@@ -1,11 +1,11 @@
 /** Tests the question, the records and the choice of an unfinished setup. Commands are recorded but not run. */
 import { ok } from '@holdfast/base';
 import { CHANGE_RECORDS_PATH } from '@holdfast/crm-status';
-import type { Recipe } from '#src/workloads/common/plan.js';
+import type { Recipe } from '#src/workloads/common/recipe.js';
 import { planService } from '#src/workloads/service/plan.js';
-import t, { type Test } from 'tap';
 import { serviceFacts, valueOf } from '../support/recipe-facts.js';
 import { fixture, PLAN } from '../support/recipe-run.js';
+import t, { type Test } from 'tap';
 
 const LEGACY = '/var/lib/holdfast-setup/service.json';
 

@@ -3,7 +3,8 @@ import { CHANGE_RECORDS_PATH, type ChangeRecord, parseChangeRecords } from '@hol
 import { parseXml } from '@holdfast/cib';
 import type { Test } from 'tap';
 import { fail, ok } from '@holdfast/base';
-import type { Recipe, RecipePlan, RecipeStep } from '#src/workloads/common/plan.js';
+import type { Recipe } from '#src/workloads/common/recipe.js';
+import type { RecipePlan, RecipeStep } from '#src/workloads/common/plan.js';
 import type { RecipeInput } from '#src/recipes/session.js';
 import { runRecipe } from '#src/recipes/run.js';
 import type { ShellIo } from '#src/core/shell.js';

@@ -1,12 +1,11 @@
 /** The plan of a recipe. A plan is plain data without secrets, so that it can be printed, stored and resumed. */
-import { type ClientPlace, type Result, shellLine, wallClockNow } from '@holdfast/base';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
+import { type ClientPlace, shellLine, wallClockNow } from '@holdfast/base';
+import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { ComposeEngine } from '@holdfast/compose';
 import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import type { NodePair } from '../../change/nodes.ts';
 import type { RingLink } from './replication/ring-links.ts';
-import type { FinishedSetup } from './setting.ts';
 import type { DataLoss } from '../../change/plan.ts';
 
 export type CommandsStep = {
@@ -197,30 +196,6 @@ export type PlanningContext = {
 
 /** `answers` includes the defaults, and `given` does not. */
 export type RepeatContext = PlanningContext & { readonly given: SetupAnswers };
-
-export type Recipe = {
-  readonly name: string;
-  /** Set if a pair can have only one such setup. */
-  readonly isUnique?: boolean;
-  /** Returns the setup that the options refer to, or undefined if it does not exist. */
-  readonly readSetup: (
-    context: RepeatContext,
-  ) => FinishedSetup | undefined | Promise<FinishedSetup | undefined>;
-  readonly questions: (nodes: readonly string[], answers: SetupAnswers) => readonly SetupQuestion[];
-  /** Returns lines that help a user at a terminal to answer the questions. */
-  readonly survey: (nodes: NodePair) => Promise<readonly string[]>;
-  /** Inspects both nodes without changing them, and returns the plan or all obstacles that were found. */
-  readonly plan: (context: PlanningContext) => Promise<Result<RecipePlan, readonly string[]>>;
-  /** Returns the steps that apply the user's corrections before a setup is resumed. They can be repeated. */
-  readonly planCorrections?: (
-    nodes: NodePair,
-    plan: RecipePlan,
-  ) => Promise<Result<readonly RecipeStep[], readonly string[]>>;
-  /** For a recipe that is run twice. Returns undefined if the first run has not taken place. */
-  readonly planCompletion?: (
-    context: PlanningContext,
-  ) => Promise<Result<RecipeCompletion, readonly string[]> | undefined>;
-};
 
 /** The answer that holds the password. */
 export const PASSWORD_OPTION = 'password-file';

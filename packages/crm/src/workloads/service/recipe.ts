@@ -2,7 +2,8 @@
 import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import { checkFloatingAddress, findKeepalivedWarnings } from '../common/address.ts';
 import { onBothNodes, startingWith } from '../../change/nodes.ts';
-import type { PlanningContext, Recipe, RecipePlan } from '../common/plan.ts';
+import type { PlanningContext, RecipePlan } from '../common/plan.ts';
+import type { Recipe } from '../common/recipe.ts';
 import { readServiceSetup } from './inspect.ts';
 import { findCompanion, planBeside } from './companion.ts';
 import { planComposeCorrections } from '../compose/corrections.ts';

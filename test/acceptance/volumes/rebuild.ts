@@ -49,7 +49,7 @@ export async function openShop(hosts: SystemdHosts): Promise<void> {
       '[Service]\nExecStart=/usr/bin/python3 /opt/shop.py\n[Install]\nWantedBy=multi-user.target\n',
     );
   });
-  for (const recipe of [SETUP_DATABASE, SETUP_SHOP, SETUP_FILES]) log(await two.must(recipe));
+  for (const recipe of [SETUP_DATABASE, SETUP_SHOP, SETUP_FILES]) await two.must(recipe);
   await one.must(`${PSQL} -c "create table orders as values (1, 'tea'), (2, 'cake')"
     echo paid >invoice; ${SMB} 'put invoice'`);
   await expectData(hosts);
@@ -91,7 +91,7 @@ async function rebuild(
   const { one } = hosts;
   await one.until('crm status', /run crm setup rebuild/);
   const output = await one.must(`crm setup rebuild --yes ${options}`);
-  log(output);
+  log(output.slice(output.indexOf('[1/')));
   for (const host of hosts.all) await host.must('! systemctl is-active shop smbd');
   await restoreData();
   await one.must(/^ +(crm resource start .*)$/m.exec(output)?.[1] ?? 'false');

@@ -36,18 +36,27 @@ void t.test('a database, an application and a share', { skip }, async (t) => {
     await active.must(`echo '# edited' | tee -a ${DROP_IN} >>${RESOURCE}`);
     for (const recipe of RECIPES) t.match(await two.must(`${recipe} --json`), '"changed": false');
     await hosts.each((host) => host.must('systemctl enable shop smbd'));
-    await standby.must(`chattr -i /srv/files || true; rm -r /srv/files ${DROP_IN} ${RESOURCE} ${SECRET}
+    await standby.must(`chattr -i /srv/files || true; rm -r /srv/files ${DROP_IN} ${RESOURCE}
       echo auto >$(echo /etc/postgresql/*/main/start.conf)`);
     t.equal((await two.run(SETUP_FILES.replace('--yes', ''))).code, 107);
     for (const recipe of RECIPES) t.match(await two.must(`${recipe} --json`), '"changed": true');
     for (const recipe of RECIPES) t.match(await two.must(`${recipe} --json`), '"changed": false');
     await standby.must(`ls /srv/files ${DROP_IN}; grep ^manual /etc/postgresql/*/main/start.conf`);
-    t.equal(await standby.must(`stat -c %a ${RESOURCE} ${SECRET}`), '600\n600\n');
+    t.equal(await standby.must(`stat -c %a ${RESOURCE}`), '600\n');
     t.match(await active.read(DROP_IN), '# edited');
     for (const host of hosts.all)
       t.equal((await host.run('systemctl is-enabled shop smbd')).out, 'disabled\ndisabled\n');
     t.same(await hosts.each((host) => host.must(PROCESSES)), processes);
     await expectData(hosts);
+  });
+
+  // The cluster stops an instance whose secret is missing.
+  await t.test('a repair restores a secret, and clears the failure', async (t) => {
+    await two.must(`rm ${SECRET}`);
+    await two.until('crm status', /Unable to load CIB secrets/);
+    t.match(await two.must(SETUP_DATABASE), 'clear the failures');
+    t.equal(await two.must(`stat -c %a ${SECRET}`), '600\n');
+    await one.until('crm status', /Failover: ready/);
   });
 
   await t.test('--data new --yes creates nothing while the data is out of reach', async (t) => {

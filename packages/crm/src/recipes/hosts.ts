@@ -57,9 +57,17 @@ export async function planHostRepair(
   const steps = plan.value.steps.map((step) => changeStep(context, step));
   // A start or probe that has failed for lack of a file keeps the resource off the node.
   const failed = cluster.failures
-    .filter(({ resource }) => ids.includes(resource.xmlId))
-    .map(({ resource }) => resource.xmlId);
-  const commands = [...new Set(failed)].map((id) => ['resource', 'cleanup', id]);
+    .filter(
+      ({ resource, entry }) =>
+        ids.includes(resource.xmlId) && /_(start|monitor)_0$/.test(entry.operationKey),
+    )
+    .filter(({ node }) =>
+      plan.value.steps.some(
+        (step) => 'node' in step && (step.node === node.name || step.kind === 'copy'),
+      ),
+    )
+    .map(({ resource, node }) => `${resource.xmlId} ${node.name}`);
+  const commands = [...new Set(failed)].map((each) => ['resource', 'cleanup', ...each.split(' ')]);
   if (steps.length > 0 && commands.length > 0)
     steps.push(crmCommandsStep(context.shell, 'clear the failures', commands));
   return ok({ steps, warnings: plan.value.warnings });

@@ -14,6 +14,7 @@ import {
   primitivesOf,
   RESTORED_PROPERTY,
   topAncestorOf,
+  resourceStatusTargetRole,
 } from '@holdfast/status';
 import { setCibClusterProperty } from '@holdfast/cib';
 import {
@@ -37,7 +38,6 @@ import {
 } from '../workloads/common/preparation.ts';
 import { nodeWithRole, waitUntilServed } from '../workloads/common/readiness.ts';
 import { crmCommandsStep } from '../workloads/common/resources.ts';
-import { listSetups, resourceIds } from '../workloads/common/setups.ts';
 import { planBothHosts, readSite, type Site } from './hosts.ts';
 import { changeStep } from './steps.ts';
 import { workloadOf } from './workloads.ts';
@@ -56,6 +56,9 @@ const CHANGE = { kind: 'setup rebuild', subject: 'cluster' };
 
 /** These resources run after a rebuild, so that the administrator can restore the data. */
 const STORAGE_AGENT = /^ocf:holdfast:(volume|filesystem|postgres|address)$/;
+
+/** These agents only publish node attributes, on which the placement of the storage may depend. */
+const MONITORING_AGENT = /^(ping|ethmonitor|ifspeed|SysInfo|Health\w+)$/;
 
 export function rebuildPair(shell: CrmShell, input: RebuildInput): Promise<ShellExitCode> {
   return runChange(shell, input, (context) => planRebuild(context, input));
@@ -93,6 +96,11 @@ async function planRebuild(context: ChangeContext, input: RebuildInput): Promise
 function findObstacle(cluster: Cluster): string | undefined {
   if (!isRestored(cluster))
     return 'there is nothing to rebuild, because crm cluster restore has not left services to prepare; to repair a host, repeat its recipe or run crm setup node';
+  const promoted = cluster.nodes
+    .flatMap(({ running }) => running)
+    .find(({ role }) => role === 'Promoted');
+  if (promoted !== undefined)
+    return `${promoted.xmlId} is in use, and a rebuild would stop it; repeat the recipes to repair the hosts, or stop all resources first`;
   const offline = cluster.nodes.find(({ isOnline, isUnclean }) => !isOnline || isUnclean);
   if (offline !== undefined)
     return `${offline.name} is offline, and may have data; restore or start that node first`;
@@ -120,15 +128,17 @@ async function planWorkloads(
   return { plan: joinPreparations(parts), unprepared };
 }
 
-/** Includes resources that were configured by hand, except for plain clones, such as that of a ping. */
-function listApplications({ cib, cluster }: Site): readonly string[] {
-  const own = listSetups(cib).flatMap(resourceIds);
-  const isApplication = (part: ClusterResource): boolean => {
-    const { variant, isPromotable } = topAncestorOf(part);
-    const isPlainClone = variant === 'clone' && !isPromotable && !own.includes(part.xmlId);
-    return part.agent?.class !== 'stonith' && !isStorage(part) && !isPlainClone;
-  };
-  return wantedPrimitives(cluster, isApplication).map(({ xmlId }) => xmlId);
+/**
+ * Includes resources that were configured by hand, and those that only wait for a stopped database or volume, which the
+ * administrator must start to restore the data.
+ */
+function listApplications({ cluster }: Site): readonly string[] {
+  const parts = cluster.resources
+    .flatMap(primitivesOf)
+    .filter((part) => !part.isRemoved && resourceStatusTargetRole(part) !== 'Stopped')
+    .filter((part) => part.agent?.class !== 'stonith' && !isStorage(part))
+    .filter(({ agent }) => !MONITORING_AGENT.test(agent?.type ?? ''));
+  return [...new Set(parts.map(({ xmlId }) => xmlId))];
 }
 
 function isStorage({ agent }: ClusterResource): boolean {
@@ -136,14 +146,11 @@ function isStorage({ agent }: ClusterResource): boolean {
 }
 
 /** Leaves out what the configuration keeps stopped. */
-function wantedPrimitives(
-  cluster: Cluster,
-  isSelected: (part: ClusterResource) => boolean,
-): readonly ClusterResource[] {
+function wantedStorage(cluster: Cluster): readonly ClusterResource[] {
   const isHeld = intendedStops(cluster);
   const parts = cluster.resources
     .flatMap(primitivesOf)
-    .filter((part) => !part.isRemoved && isSelected(part) && !isHeld(part, 'start'));
+    .filter((part) => !part.isRemoved && isStorage(part) && !isHeld(part, 'start'));
   return [...new Map(parts.map((part) => [part.xmlId, part])).values()];
 }
 
@@ -199,7 +206,7 @@ function rebuildChange(
 async function finishRebuild(shell: CrmShell, progress: Progress): Promise<Outcome<string>> {
   const before = await readCrmStatus(shell);
   if (!before.ok) return daemonFailure(before.fault);
-  const storage = wantedPrimitives(before.value.found, isStorage);
+  const storage = wantedStorage(before.value.found);
   for (const part of storage) {
     const goal = topAncestorOf(part).isPromotable
       ? { replicated: part.xmlId, dependents: [] }

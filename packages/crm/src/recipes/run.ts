@@ -7,7 +7,13 @@ import { checkCluster } from '../change/cluster-checks.ts';
 import { daemonFailure, type PlanOutcome } from '../change/plan.ts';
 import { type Connector, runChange } from '../change/run.ts';
 import { fetchCib } from '../core/cib/change.ts';
-import { type CrmShell, reportShellError, SHELL_EXIT_UNSAFE, SHELL_EXIT_USAGE, type ShellExitCode } from '../core/shell.ts';
+import {
+  type CrmShell,
+  reportShellError,
+  SHELL_EXIT_UNSAFE,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../core/shell.ts';
 import { findValueConflicts } from '../workloads/common/objects.ts';
 import { isResumable, PASSWORD_OPTION } from '../workloads/common/plan.ts';
 import type { Recipe } from '../workloads/common/recipe.ts';
@@ -15,7 +21,13 @@ import { readRingLinks } from '../workloads/common/replication/ring-links.ts';
 import { collectAnswers } from './answers.ts';
 import { rollbackChange, setupChange } from './apply.ts';
 import { updateSetup } from './change-settings.ts';
-import { findRollbackObstacle, findSharedWithUnfinished, findUnfinishedSetup, type SetupProgress, setupName } from './record.ts';
+import {
+  findRollbackObstacle,
+  findSharedWithUnfinished,
+  findUnfinishedSetup,
+  type SetupProgress,
+  setupName,
+} from './record.ts';
 import { namesOtherSetup, repeatSetup } from './repeat.ts';
 import { resumeSetup } from './resume.ts';
 import type { RecipeInput, Session } from './session.ts';

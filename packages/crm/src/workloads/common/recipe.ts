@@ -3,7 +3,13 @@ import type { Result } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { NodePair } from '../../change/nodes.ts';
 import type { FinishedSetup } from './setting.ts';
-import type { RecipeStep, RecipePlan, RecipeCompletion, PlanningContext, RepeatContext } from './plan.ts';
+import type {
+  RecipeStep,
+  RecipePlan,
+  RecipeCompletion,
+  PlanningContext,
+  RepeatContext,
+} from './plan.ts';
 
 export type Recipe = {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** Gives a node the files, the images and the stored versions of a Compose project. */
 import { fail, ok, shellLine } from '@holdfast/base';
 import { type ComposeSettings, readComposeSettings } from '@holdfast/compose';
-import { startingWith } from '../../change/nodes.ts';
+import { startingWith, withLocalFirst } from '../../change/nodes.ts';
 import type { RebuildContext } from '../common/kind.ts';
 import {
   type ConfiguredPrimitive,
@@ -92,11 +92,12 @@ async function restoreImages(
     : fail([`${retain.fault}; pull or build it, and run crm setup deploy`]);
 }
 
-/** A backup has neither images nor versions. The project of the node that has all its parts becomes the first version. */
+/** A backup has neither images nor versions. This node's project becomes the first version, unless only the other one has all its parts. */
 export async function rebuildCompose(
-  { nodes }: RebuildContext,
+  context: RebuildContext,
   { parameters }: ConfiguredPrimitive,
 ): Promise<Preparation> {
+  const nodes = withLocalFirst(context.nodes);
   const settings = readComposeSettings(parameters);
   const deployed = await readCurrentVersion(nodes, settings);
   if (!deployed.ok) return fail([deployed.fault]);

@@ -1,6 +1,14 @@
 /** The recipe `crm setup vm`: inspects both nodes and passes the findings to the planner. */
 import { fail, ok } from '@holdfast/base';
-import { findGuestManagers, guestDefinitionPath, guestHostNics, parseGuestDomain, planGuestLayout, replicatedGuestXml, VIRTUAL_DOMAIN_AGENT } from '@holdfast/guest';
+import {
+  findGuestManagers,
+  guestDefinitionPath,
+  guestHostNics,
+  parseGuestDomain,
+  planGuestLayout,
+  replicatedGuestXml,
+  VIRTUAL_DOMAIN_AGENT,
+} from '@holdfast/guest';
 import { onBothNodes, probeNode, type RecipeNode, startingWith } from '../../change/nodes.ts';
 import { backupStamp, type PlanningContext, type RecipePlan } from '../common/plan.ts';
 import type { Recipe } from '../common/recipe.ts';
@@ -9,7 +17,13 @@ import { findMissingCheckProgram } from '../common/checks.ts';
 import { inspectDevice, listDisks, planDevice } from '../volume/device.ts';
 import type { DiskFacts } from '../volume/disk.ts';
 import type { Planned } from '../common/application.ts';
-import { examineHosts, listManagedGuests, type ManagedGuest, problemsOn, withUsableName } from './definition.ts';
+import {
+  examineHosts,
+  listManagedGuests,
+  type ManagedGuest,
+  problemsOn,
+  withUsableName,
+} from './definition.ts';
 import { inspectImages, listUsedPaths } from './images.ts';
 import { listGuests, runnerOf, statePaths } from './libvirt.ts';
 import { planGuest } from './plan.ts';

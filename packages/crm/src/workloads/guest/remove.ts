@@ -31,7 +31,11 @@ export async function guestRemoval(
   const isRunning = nodeWithRole(cluster, id, 'Started') !== undefined;
   const commands = [
     `${VIRSH} define ${shellLine(plan.value.definition)}`,
-    ...(isRunning ? [`[ "$(${VIRSH} domstate --domain ${shellLine(name)})" = running ] || ${VIRSH} start --domain ${shellLine(name)}`] : []),
+    ...(isRunning
+      ? [
+          `[ "$(${VIRSH} domstate --domain ${shellLine(name)})" = running ] || ${VIRSH} start --domain ${shellLine(name)}`,
+        ]
+      : []),
   ];
   return ok({
     actions: [

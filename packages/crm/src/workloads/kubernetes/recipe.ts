@@ -2,7 +2,12 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { checkFloatingAddress } from '../common/address.ts';
 import { withLocalFirst } from '../../change/nodes.ts';
-import { backupStamp, type PlanningContext, type RecipeCompletion, type RecipePlan } from '../common/plan.ts';
+import {
+  backupStamp,
+  type PlanningContext,
+  type RecipeCompletion,
+  type RecipePlan,
+} from '../common/plan.ts';
 import type { Recipe } from '../common/recipe.ts';
 import { emptyCompletion, readKubernetesSetup } from './inspect.ts';
 import { SERVICE_RECIPE } from '../service/recipe.ts';

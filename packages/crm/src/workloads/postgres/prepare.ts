@@ -93,17 +93,17 @@ async function prepareHost(
   primitive: ConfiguredPrimitive,
 ): Promise<Preparation> {
   const { id, parameters } = primitive;
-  const servers = await inspectServers(context.nodes[1], primitive);
-  if (!servers.ok) return fail([servers.fault]);
-  const { host, data } = servers.value;
+  const [, node] = context.nodes;
   const { bindir, config_file: configFile = '' } = parameters;
-  if (
-    bindir !== undefined &&
-    !(await runScript(context.nodes[1], HAS_SERVER, { args: [bindir] })).ok
-  )
+  if (bindir !== undefined && !(await runScript(node, HAS_SERVER, { args: [bindir] })).ok)
     return fail([
-      `${host.node}: ${id} needs ${bindir}/postgres; install that version of PostgreSQL`,
+      `${node.name}: ${id} needs ${bindir}/postgres; install that version of PostgreSQL`,
     ]);
+  const servers = await inspectServers(node, primitive);
+  // A build outside the distribution's directories has nothing that the recipe would repair.
+  if (!servers.ok)
+    return bindir === undefined ? fail([servers.fault]) : preparationOf([], [servers.fault]);
+  const { data } = servers.value;
   const reload =
     bindir === undefined ? ok([]) : await missingReloadSteps(context, servers.value, id, bindir);
   return joinPreparations([

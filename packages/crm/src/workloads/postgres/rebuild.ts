@@ -16,7 +16,7 @@ import { dataDirectoryOf, inspectServers, portOf, type Servers } from './prepare
 const LIST_UNMOUNTED = `findmnt --fstab --noheadings --output TARGET | grep ^/ |
 while IFS= read -r path; do mountpoint -q -- "$path" || printf 'unmounted=%s\\n' "$path"; done`;
 
-/** A database without tables is a package's own, unless the cluster has run it or both nodes have the same one. */
+/** A database without tables is a package's own, unless the cluster has run it or one node is the other's standby. */
 export async function findDatabaseHolders(
   { nodes, cib }: HostContext,
   primitive: ConfiguredPrimitive,
@@ -26,7 +26,9 @@ export async function findDatabaseHolders(
   );
   if (!found.ok) return fail([found.fault]);
   const [one, other] = found.value;
-  const isOurs = hasDataRecords(cib, primitive) || one.system === other.system;
+  const isOurs =
+    hasDataRecords(cib, primitive) ||
+    (one.system === other.system && (one.isStandby || other.isStandby));
   return ok(
     found.value
       .filter(

@@ -5,15 +5,31 @@ import { formatVolumeBytes } from '../volume/text.ts';
 import { ADDRESS_QUESTION, checkFloatingAddress } from '../common/address.ts';
 import { type NodePair, onBothNodes, type RecipeNode, startingWith } from '../../change/nodes.ts';
 import { nameQuestion } from '../common/objects.ts';
-import { backupStamp, PASSWORD_OPTION, type PlanningContext, type RecipePlan } from '../common/plan.ts';
+import {
+  backupStamp,
+  PASSWORD_OPTION,
+  type PlanningContext,
+  type RecipePlan,
+} from '../common/plan.ts';
 import type { Recipe } from '../common/recipe.ts';
 import { type PortFindings, testPort } from '../common/port-test.ts';
 import { readPostgresSetup } from './inspect.ts';
 import { inspectReachableLink } from '../common/replication/reachable.ts';
 import { NETWORK_OPTION, networkQuestion } from '../common/replication/network.ts';
-import { inspectDirectory, inspectPostgresHost, type PostgresHost, type PostgresInstance } from './instances.ts';
+import {
+  inspectDirectory,
+  inspectPostgresHost,
+  type PostgresHost,
+  type PostgresInstance,
+} from './instances.ts';
 import { checkPassword } from './password.ts';
-import { isKept, planPostgres, type PostgresFacts, type PostgresSite, separateConfiguration } from './plan.ts';
+import {
+  isKept,
+  planPostgres,
+  type PostgresFacts,
+  type PostgresSite,
+  separateConfiguration,
+} from './plan.ts';
 import { checkCopyRequirements, psqlCommand, querySource, type SourceServer } from './source.ts';
 
 type HostPair = readonly [PostgresHost, PostgresHost];

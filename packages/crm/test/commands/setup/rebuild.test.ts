@@ -84,11 +84,13 @@ void t.test('a disk with another path is written to both files', (t) => {
 });
 
 void t.test('only a restored cluster in maintenance mode is rebuilt', async (t) => {
-  for (const [property, error] of [
-    ['maintenance-mode', 'nothing to rebuild'],
-    ['restored-from-backup', 'run crm maintenance on'],
+  for (const [property, promoted, error] of [
+    ['maintenance-mode', '', 'nothing to rebuild'],
+    ['restored-from-backup', '', 'run crm maintenance on'],
+    ['restored-from-backup', 'haone', 'db is in use'],
   ] as const) {
-    const { shell, daemon, files } = await fixture(t);
+    const { shell, daemon, files, setState } = await fixture(t);
+    setState({ promoted });
     daemon.cib = setCibClusterProperty(daemon.cib, property, 'true');
     t.equal(await shell.run('setup rebuild --yes'), 1);
     t.match(shell.said.err, error);

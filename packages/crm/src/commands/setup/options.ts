@@ -50,4 +50,4 @@ export const UPDATE_OPTION = {
 } as const;
 
 export const PROCEDURE =
-  'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node. If the setup is finished, the command only compares the given options with it, and fails if they differ.';
+  'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node. If the setup is finished, the command fails if the given options differ from it, and otherwise restores what the hosts lack.';

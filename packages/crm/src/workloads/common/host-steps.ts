@@ -116,7 +116,7 @@ export async function runCommands(
   commands: readonly string[],
 ): Promise<Result<string, string>> {
   if (commands.length === 0) return ok('');
-  const script = [UNINTERRUPTIBLE, HOLD_LOCK, ...commands].join('\n');
+  const script = [`${UNINTERRUPTIBLE}; ${HOLD_LOCK}`, ...commands].join('\n');
   return runScript(node, script, { timeoutMs: COMMANDS_TIMEOUT_MS });
 }
 

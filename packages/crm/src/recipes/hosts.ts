@@ -55,12 +55,9 @@ export async function planHostRepair(
   const plan = await planBothHosts(site.value, ids);
   if (!plan.ok) return plan;
   const steps = plan.value.steps.map((step) => changeStep(context, step));
-  // A start or probe that has failed for lack of a file keeps the resource off the node.
+  // An operation that has failed for lack of a file keeps the resource off the node.
   const failed = cluster.failures
-    .filter(
-      ({ resource, entry }) =>
-        ids.includes(resource.xmlId) && /_(start|monitor)_0$/.test(entry.operationKey),
-    )
+    .filter(({ resource }) => ids.includes(resource.xmlId))
     .filter(({ node }) =>
       plan.value.steps.some(
         (step) => 'node' in step && (step.node === node.name || step.kind === 'copy'),

@@ -1,7 +1,13 @@
 /** Reads `--disk` and `--replication-network` back from DRBD's configuration. */
 import { ok, type Result, shellLine } from '@holdfast/base';
 import { parseDrbdLink } from '@holdfast/drbd';
-import { type NodePair, onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
+import {
+  type NodePair,
+  onBothNodes,
+  probeNode,
+  type RecipeNode,
+  startingWith,
+} from '../../change/nodes.ts';
 import type { PlanningContext } from '../common/plan.ts';
 import { readVolumeCopy } from './remove.ts';
 import { parseDisks } from './answers.ts';
@@ -13,6 +19,7 @@ import {
   type Settings,
   valueSetting,
 } from '../common/setting.ts';
+import { readResourceFiles, hostSection } from './definition.ts';
 
 export function volumeSettings({ cib, nodes }: PlanningContext, name: string): Settings {
   const resource = parameterOf(cib, `${name}-volume`, 'drbd_resource');
@@ -35,6 +42,19 @@ export async function isAmongFiles(
   return output.ok ? ok(output.value.first('same') !== '') : output;
 }
 
+/** A node that has lost its resource file gets that of its peer in the repair. */
+async function readConfiguredDisk(
+  nodes: NodePair,
+  node: RecipeNode,
+  resource: string,
+): Promise<Result<{ readonly node: RecipeNode; readonly disk: string }, string>> {
+  const copy = await readVolumeCopy(node, resource);
+  if (copy.ok) return copy;
+  const files = await readResourceFiles(startingWith(nodes, node.name), resource);
+  const { disk } = hostSection(files.ok && files.value[0] === '' ? files.value[1] : '', node.name);
+  return disk === '' ? copy : ok({ node, disk });
+}
+
 async function compareDisks(
   nodes: NodePair,
   resource: string,
@@ -44,7 +64,7 @@ async function compareDisks(
     nodes.map(({ name }) => name),
     requested,
   );
-  const copies = await onBothNodes(nodes, (node) => readVolumeCopy(node, resource));
+  const copies = await onBothNodes(nodes, (node) => readConfiguredDisk(nodes, node, resource));
   if (!copies.ok) return copies;
   const current = copies.value.map(({ node, disk }) => `${node.name}=${disk}`).join(',');
   if (!wanted.ok) return ok({ current });
@@ -76,7 +96,8 @@ async function compareNetwork(
   resource: string,
   requested: string,
 ): Promise<Comparison> {
-  const copy = await readVolumeCopy(nodes[0], resource);
+  const first = await readVolumeCopy(nodes[0], resource);
+  const copy = first.ok ? first : await readVolumeCopy(nodes[1], resource);
   if (!copy.ok) return copy;
   const { endpoints } = parseDrbdLink(copy.value.resource.definition ?? '', resource);
   const addresses = endpoints.map((each) => each.replace(/:\d+$/, ''));

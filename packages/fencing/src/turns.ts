@@ -33,7 +33,7 @@ export type FencingPair = {
 /**
  * Returns how long `self` waits if neither node has the higher priority, as while no service runs. The nodes may
  * disagree about that during a move, so the time differs by at least the priority delay from every time that the peer
- * may wait: 0, the priority delay, or its own time for a tie. It is 0 if a restarted peer could resume meanwhile.
+ * may wait: 0, the priority delay, or its own time for a tie. It is shorter if a restarted peer could resume meanwhile.
  */
 export function priorityTieDelayMs(
   { fencer, self, peer, priorityDelayMs }: FencingPair,
@@ -45,7 +45,14 @@ export function priorityTieDelayMs(
   const [own, other] = [firstFenceWait(automatic, self), firstFenceWait(automatic, peer)];
   if (areWaitsApart(own, other, RACE_SKEW_MS)) return 0;
   const tieMs = (hasLowestId ? 2 : 3) * priorityDelayMs;
-  return other.mostMs + tieMs + HEAD_START_MS_MIN > peerResumesMs + own.leastMs ? 0 : tieMs;
+  const roomMs = peerResumesMs + own.leastMs - other.mostMs;
+  if (tieMs + HEAD_START_MS_MIN <= roomMs) return tieMs;
+  // The peer sends "off" at once, after the priority delay, or when it resumes. The middle of the wider gap is safest.
+  const middleMs =
+    roomMs > 2 * priorityDelayMs
+      ? (priorityDelayMs + roomMs) / 2
+      : Math.min(priorityDelayMs, roomMs) / 2;
+  return Math.round(Math.max(0, Math.min(tieMs, middleMs)));
 }
 
 function longestPriorityDelayMs(pair: FencingPair): number {

@@ -174,14 +174,16 @@ void t.test('a tie does not keep a node in standby from yielding', (t) => {
   t.end();
 });
 
-void t.test('a tie is not waited out while a restarted peer of 0.5.0 could resume', (t) => {
+void t.test('the wait for a tie ends before a restarted peer of 0.5.0 could resume', (t) => {
   const properties = { 'priority-fencing-delay': '20s' };
   const waitOf = (options: PairOptions) => {
     const pair = pairWith({ pdu: BY_PRIORITY.pdu, properties, ...options });
     return forecast(pair).shots?.map(({ mostMs }) => mostMs - 2200);
   };
   t.same(waitOf({}), [40_000, 60_000]);
-  t.same(waitOf({ neverYields: 'haone' }), [0, 0]);
+  t.same(waitOf({ neverYields: 'haone' }), [0, 39_400]);
+  const short = { ...properties, 'stonith-timeout': '20s' };
+  t.same(waitOf({ neverYields: 'hatwo', properties: short }), [10_000, 0]);
   t.end();
 });
 

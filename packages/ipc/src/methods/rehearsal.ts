@@ -12,6 +12,7 @@ import {
   type ValueOf,
   word,
 } from '../schema-parts.ts';
+import { nothing } from './common.ts';
 import { rehearsalResult } from './readiness.ts';
 
 export const REHEARSAL_TIMEOUT_MS = { min: 1000, max: 3_600_000 } as const;
@@ -58,7 +59,7 @@ export type RehearsalRound = ValueOf<typeof rehearsalRound>;
 export const REHEARSAL_METHODS = {
   /** Asks every member whether a change to the hosts or a rehearsal is in progress, since they exclude each other. Since 0.6.0. */
   'change.status': {
-    params: record({}),
+    params: nothing,
     result: record({
       /** Describes the running change and its process. */
       running: orNull(text),

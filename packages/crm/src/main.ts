@@ -2,6 +2,7 @@
 /** The entry point of `crm`. */
 import { constants } from 'node:os';
 import { allowSlowConnections } from '@holdfast/base/connections';
+import { isHangupDeferred } from './core/process-io.ts';
 import { runCrm } from './run-crm.ts';
 
 /**
@@ -24,7 +25,7 @@ process.stderr.on('error', (cause: NodeJS.ErrnoException) => {
 
 /** A change to the hosts continues without its terminal or its reader. */
 function isHangup({ code }: NodeJS.ErrnoException): boolean {
-  return (code === 'EIO' || code === 'EPIPE') && process.listenerCount('SIGHUP') > 0;
+  return (code === 'EIO' || code === 'EPIPE') && isHangupDeferred();
 }
 
 allowSlowConnections();

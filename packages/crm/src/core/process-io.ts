@@ -81,14 +81,22 @@ export function openProcessIo(
   };
 }
 
+let deferrals = 0;
+
+export function isHangupDeferred(): boolean {
+  return deferrals > 0;
+}
+
 function deferHangup(): () => void {
   let hasHungUp = false;
   const defer = (): void => {
     hasHungUp = true;
   };
   process.on('SIGHUP', defer);
+  deferrals += 1;
   return () => {
     process.removeListener('SIGHUP', defer);
+    deferrals -= 1;
     if (hasHungUp) process.kill(process.pid, 'SIGHUP');
   };
 }

@@ -14,6 +14,7 @@ export {
   tieFencingDelayMs,
 } from './fencing/fence-executor.ts';
 export { isYieldReasonOutdated, whyMemberYields } from './fencing/yielding.ts';
+export { fencingPairOf } from './fencing/pair.ts';
 export { peerResumesMs } from './resume/same-boot-wait.ts';
 export { withImpliedUnfencing } from './fencing/unfencing.ts';
 export { isLocalNodeBeingFenced } from './fencing/fences-across-views.ts';

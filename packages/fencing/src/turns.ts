@@ -37,14 +37,14 @@ export type FencingPair = {
  */
 export function priorityTieDelayMs(
   { fencer, self, peer, priorityDelayMs }: FencingPair,
-  hasLowestId: boolean,
+  goesFirst: boolean,
   peerResumesMs = Infinity,
 ): number {
   if (priorityDelayMs === 0 || !isRace(fencer, [self, peer])) return 0;
   const automatic = withoutManualFencing(fencer);
   const [own, other] = [firstFenceWait(automatic, self), firstFenceWait(automatic, peer)];
   if (areWaitsApart(own, other, RACE_SKEW_MS)) return 0;
-  const tieMs = (hasLowestId ? 2 : 3) * priorityDelayMs;
+  const tieMs = (goesFirst ? 2 : 3) * priorityDelayMs;
   const roomMs = peerResumesMs + own.leastMs - other.mostMs;
   if (tieMs + HEAD_START_MS_MIN <= roomMs) return tieMs;
   // The peer sends "off" at once, after the priority delay, or when it resumes. The middle of the wider gap is safest.

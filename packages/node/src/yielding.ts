@@ -3,8 +3,8 @@
  * (`docs/internals/decisions/0039-yielding.md`).
  */
 import { type Instant, type NodeName, type Note, note } from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
 import {
+  fencingPairOf,
   isNodeProvenDown,
   isYieldReasonOutdated,
   peerResumesMs,
@@ -36,8 +36,7 @@ export function fenceYieldOf(state: NodeMachine, node: NodeName): FenceYield {
   const [peerId, peer] = [...config.names].find(([, name]) => name !== node) ?? [];
   if (peerId === undefined || peer === undefined || doesFencingNeedVote(state))
     return { yieldMs: 0, missingMs: 0 };
-  const priorityDelayMs = clusterOption(controller.store.configuration, 'priority-fencing-delay');
-  const pair = { fencer: fencer.config, self: node, peer, priorityDelayMs };
+  const pair = fencingPairOf(controller, node, peer, fencer.config);
   return planFenceYield(pair, peerResumesMs(controller, peerId));
 }
 

@@ -25,6 +25,7 @@ import {
 } from '@holdfast/fencing';
 import { hasLowestId } from '../lowest-id.ts';
 import { peerResumesMs } from '../resume/same-boot-wait.ts';
+import { fencingPairOf } from './pair.ts';
 import { lostMemberResetMs } from './watchdog-promises.ts';
 import { withImpliedUnfencing } from './unfencing.ts';
 
@@ -142,15 +143,13 @@ export function priorityFencingDelayMs(
 
 /** Returns the delay before `peer` is fenced if the priorities are equal. It is 0 where quorum decides a split. */
 export function tieFencingDelayMs(state: ControllerState, peer: NodeName): number {
-  const { config, store, agreement } = state;
+  const { config, agreement } = state;
   const [id, self] = [...config.names].find(([, name]) => name !== peer) ?? [];
   if (config.names.size !== 2 || config.quorumDevice !== undefined) return 0;
   if (self === undefined || !agreement.membersThatCanYield.includes(self)) return 0;
-  const fencer = readFencingConfig(store.configuration);
-  const priorityDelayMs = clusterOption(store.configuration, 'priority-fencing-delay');
   const [peerId] = [...config.names].find(([, name]) => name === peer) ?? [];
   return priorityTieDelayMs(
-    { fencer, self, peer, priorityDelayMs },
+    fencingPairOf(state, self, peer),
     hasLowestId(state, id),
     peerId && peerResumesMs(state, peerId),
   );

@@ -1,13 +1,9 @@
 /** Calculates how long a restarted daemon waits before it concludes that its peer is not fencing it. */
 import type { NodeId } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
-import {
-  type FencingPair,
-  longestFenceTurnMs,
-  priorityTieDelayMs,
-  readFencingConfig,
-} from '@holdfast/fencing';
+import { type FencingPair, longestFenceTurnMs, priorityTieDelayMs } from '@holdfast/fencing';
 import type { ControllerState } from '../state.ts';
+import { fencingPairOf } from '../fencing/pair.ts';
 import { hasLowestId } from '../lowest-id.ts';
 
 /** The time to notice a loss, in token timeouts, with the default `consensus`. */
@@ -24,7 +20,7 @@ export function ownSameBootWaitMs(state: ControllerState, node = state.config.se
  */
 export function peerResumesMs(state: ControllerState, peer: NodeId): number {
   const { settings, canYield } = state.resume;
-  const pair = fencingPairOf(state);
+  const pair = configuredPair(state);
   if (settings === undefined || pair === undefined) return Infinity;
   // Without a tie, the user is told how much longer `stonith-timeout` would have to be.
   const coversTie = canYield.get(peer) === true && priorityTieDelayMs(pair, false) > 0;
@@ -47,7 +43,7 @@ export function staggered(state: ControllerState, node: NodeId, lengthMs: number
 
 /** `stonith-timeout` does not include the delays. The result is the same on both nodes, which keeps them staggered. */
 function longestFencingMs(state: ControllerState): number {
-  const pair = fencingPairOf(state);
+  const pair = configuredPair(state);
   return pair === undefined ? 0 : detectionMs(state) + longestFenceTurnMs(pair);
 }
 
@@ -55,12 +51,7 @@ function detectionMs({ config }: ControllerState): number {
   return DETECTION_TOKENS * (config.ringTimes?.tokenMs ?? 0);
 }
 
-function fencingPairOf({
-  config,
-  store: { configuration },
-}: ControllerState): FencingPair | undefined {
-  const [self, peer] = config.names.values();
-  if (self === undefined || peer === undefined) return undefined;
-  const priorityDelayMs = clusterOption(configuration, 'priority-fencing-delay');
-  return { fencer: readFencingConfig(configuration), self, peer, priorityDelayMs };
+function configuredPair(state: ControllerState): FencingPair | undefined {
+  const [self, peer] = state.config.names.values();
+  return self === undefined || peer === undefined ? undefined : fencingPairOf(state, self, peer);
 }

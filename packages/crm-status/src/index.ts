@@ -102,4 +102,5 @@ export {
   runningChangeText,
   SETUP_DIRECTORY,
   unfinishedChangeAdvice,
+  unfinishedChangeChoices,
 } from './changes/record.ts';

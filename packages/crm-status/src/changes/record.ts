@@ -86,7 +86,18 @@ export function runningChangeText(
 }
 
 /** Names the commands that end an unfinished change. */
-export function unfinishedChangeAdvice({ subject, command, undoCommand }: ChangeIdentity): string {
-  const undo = undoCommand === undefined ? '' : `; to roll it back, run ${undoCommand}`;
-  return `to finish it, run ${command}${undo}; if you have finished it by hand, run ${shellLine('crm', 'cluster', 'changes', '--discard', subject)}`;
+export function unfinishedChangeChoices({
+  subject,
+  command,
+  undoCommand,
+}: ChangeIdentity): readonly string[] {
+  return [
+    `to finish it, run ${command}`,
+    ...(undoCommand === undefined ? [] : [`to roll it back, run ${undoCommand}`]),
+    `if you have finished it by hand, run ${shellLine('crm', 'cluster', 'changes', '--discard', subject)}`,
+  ];
+}
+
+export function unfinishedChangeAdvice(change: ChangeIdentity): string {
+  return unfinishedChangeChoices(change).join('; ');
 }

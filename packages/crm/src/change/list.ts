@@ -1,6 +1,10 @@
 /** Implements `crm cluster changes`. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { type ChangeRecord, unfinishedChangeAdvice } from '@holdfast/crm-status';
+import {
+  type ChangeRecord,
+  runningChangeText,
+  unfinishedChangeChoices,
+} from '@holdfast/crm-status';
 import { withChangeReport } from '../core/change-report.ts';
 import {
   type CrmShell,
@@ -39,13 +43,12 @@ function changeFields({ record, isRunning }: Listed): Readonly<Record<string, un
 
 function describeChange({ record, isRunning }: Listed): string {
   const { kind, subject, step, owner, consequence } = record;
-  const state = isRunning
-    ? `is running on ${owner?.node ?? ''} (PID ${owner?.pid ?? ''})`
-    : 'is unfinished';
   return [
-    `${subject}: crm ${kind} ${state}`,
+    isRunning && owner !== null
+      ? runningChangeText(record, owner)
+      : `crm ${kind} for ${subject} is unfinished`,
     ...(step === null ? [] : [`step ${step.number} of ${step.count}: ${step.title}`]),
-    ...(isRunning ? [] : [consequence ?? [], unfinishedChangeAdvice(record).split('; ')].flat()),
+    ...(isRunning ? [] : [consequence ?? [], unfinishedChangeChoices(record)].flat()),
   ].join('\n  ');
 }
 
@@ -94,7 +97,7 @@ async function discard(
   if (records.length === 0)
     return fail(`no change of ${subject} is unfinished; see crm cluster changes`);
   const running = await findRunningChange(nodes, records);
-  if (running !== undefined) return fail(running);
+  if (running !== undefined) return fail(running.error);
   const write = openRecordWriter(nodes, stored.value);
   for (const record of records) {
     const removed = await write(record, undefined);

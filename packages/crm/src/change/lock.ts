@@ -12,6 +12,7 @@ import {
 } from '@holdfast/crm-status';
 import type { CrmShell } from '../core/shell.ts';
 import { type NodePair, type RecipeNode, runScript } from './nodes.ts';
+import type { RunningChange } from './plan.ts';
 
 export type LockHolder = Pick<ChangeRecord, 'kind' | 'subject' | 'owner'>;
 
@@ -74,10 +75,13 @@ export async function isOwnerRunning(nodes: NodePair, owner: ChangeOwner | null)
 export async function findRunningChange(
   nodes: NodePair,
   holders: readonly LockHolder[],
-): Promise<string | undefined> {
+): Promise<RunningChange | undefined> {
   for (const { kind, subject, owner } of holders)
     if (owner !== null && (await isOwnerRunning(nodes, owner)))
-      return `${runningChangeText({ kind, subject }, owner, 'is already running')}; wait until it has finished`;
+      return {
+        subject,
+        error: `${runningChangeText({ kind, subject }, owner, 'is already running')}; wait until it has finished`,
+      };
   return undefined;
 }
 
@@ -114,7 +118,7 @@ async function takeLock(
   if (!file.ok) return fail(`${node.name}: ${file.fault}`);
   const before = file.value?.toString('utf8') ?? '';
   const running = await findRunningChange(nodes, await holdersIn(nodes, before));
-  if (running !== undefined) return fail(running);
+  if (running !== undefined) return fail(running.error);
   const script = `${FIND_STEP}\n${SWAP}`;
   const swapped = await runScript(node, script, { args: [CHANGE_LOCK_PATH, before, text] });
   const [word, pid = ''] = swapped.ok ? swapped.value.trim().split(' ') : [];

@@ -86,8 +86,10 @@ export type ChangeContext = Pick<ChangeReport, 'differs'> & {
   /** The unfinished changes of all subjects. */
   readonly unfinished: readonly ChangeRecord[];
   /** Set if another process is still running one of them. A plan with steps is then refused. */
-  readonly running?: { readonly subject: string; readonly error: string } | undefined;
+  readonly running?: RunningChange | undefined;
 };
+
+export type RunningChange = { readonly subject: string; readonly error: string };
 
 /** The value is undefined if the planner has printed that there is nothing to do. */
 export type PlanOutcome = Outcome<ChangePlan | undefined>;

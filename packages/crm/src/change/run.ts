@@ -64,18 +64,12 @@ export function runChange(
   planner: Planner,
   connect: Connector = withRecipeNodes,
 ): Promise<ShellExitCode> {
-  return withInterruption(outer, (interruption) =>
-    withChangeReport(outer, options, (shell, report) => {
-      const run = { shell, options, report, interruption };
-      return interruption.race(
-        shell,
-        connect(
-          shell,
-          async (nodes) => exitCodeOf(shell, await planAndRun(run, nodes, planner)),
-          async (planned) => exitCodeOf(shell, await runUnrecorded(run, planned)),
-        ),
-      );
-    }),
+  return withRun(outer, options, (run) =>
+    connect(
+      run.shell,
+      async (nodes) => exitCodeOf(run.shell, await planAndRun(run, nodes, planner)),
+      async (planned) => exitCodeOf(run.shell, await runUnrecorded(run, planned)),
+    ),
   );
 }
 
@@ -85,8 +79,21 @@ export function runUnrecordedChange(
   options: ChangeOptions,
   planner: (shell: CrmShell) => Promise<PlanOutcome>,
 ): Promise<ShellExitCode> {
-  const connect: Connector = async (shell, _, act) => act(await planner(shell));
-  return runChange(outer, options, ({ shell }) => planner(shell), connect);
+  return withRun(outer, options, async (run) =>
+    exitCodeOf(run.shell, await runUnrecorded(run, await planner(run.shell))),
+  );
+}
+
+function withRun(
+  outer: CrmShell,
+  options: ChangeOptions,
+  act: (run: Run) => Promise<ShellExitCode>,
+): Promise<ShellExitCode> {
+  return withInterruption(outer, (interruption) =>
+    withChangeReport(outer, options, (shell, report) =>
+      interruption.race(shell, act({ shell, options, report, interruption })),
+    ),
+  );
 }
 
 function exitCodeOf(shell: CrmShell, result: Outcome): ShellExitCode {
@@ -115,7 +122,7 @@ async function planAndRun(run: Run, nodes: NodePair, planner: Planner): Promise<
   const stored = await readChangeRecords(nodes);
   if (!stored.ok) return stored;
   const { records: unfinished, isDivergent } = stored.value;
-  const running = await findRunning(nodes, unfinished);
+  const running = await findRunningChange(nodes, unfinished);
   if (isDivergent && running === undefined && !options.dryRun)
     await withChangeLock({ shell, nodes }, { kind: 'cluster changes', subject: 'all' }, () =>
       healChangeRecords(nodes),
@@ -125,17 +132,6 @@ async function planAndRun(run: Run, nodes: NodePair, planner: Planner): Promise<
   // The other change may be the cause of the obstacle.
   if (!planned.ok) return running === undefined ? planned : fail(running.error);
   return planned.value === undefined ? planned : runPlan(run, planned.value, context, stored.value);
-}
-
-async function findRunning(
-  nodes: NodePair,
-  records: readonly ChangeRecord[],
-): Promise<ChangeContext['running']> {
-  for (const record of records) {
-    const error = await findRunningChange(nodes, [record]);
-    if (error !== undefined) return { subject: record.subject, error };
-  }
-  return undefined;
 }
 
 async function runPlan(

@@ -103,7 +103,7 @@ void t.test('crm cluster changes lists a record, and discards it', async (t) => 
   t.equal(await shell.runCommand('cluster', 'changes'), 0);
   t.match(
     shell.said.out,
-    /shop: crm setup service is unfinished\n {2}step 3 of 3: .*\n.*--name shop\n.*--undo/,
+    /crm setup service for shop is unfinished\n {2}step 3 of 3: .*\n.*--name shop\n.*--undo/,
   );
   t.equal(await shell.runCommand('cluster', 'changes', '--discard', 'wiki'), 1);
   t.equal(await shell.runCommand('cluster', 'changes', '--discard', 'shop'), 0);

@@ -3,7 +3,6 @@ import { type ClientPlace, shellLine, wallClockNow } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { ComposeEngine } from '@holdfast/compose';
-import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import type { NodePair } from '../../change/nodes.ts';
 import type { RingLink } from './replication/ring-links.ts';
 import type { DataLoss } from '../../change/plan.ts';
@@ -199,9 +198,6 @@ export type RepeatContext = PlanningContext & { readonly given: SetupAnswers };
 
 /** The answer that holds the password. */
 export const PASSWORD_OPTION = 'password-file';
-
-/** The directory for copies of the files that a setup has replaced. */
-export const RECIPE_DIRECTORY = SETUP_DIRECTORY;
 
 /**
  * Returns true if an interrupted setup can continue at this step.

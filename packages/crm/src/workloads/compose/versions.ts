@@ -15,8 +15,9 @@ import {
   shellLine,
 } from '@holdfast/base';
 import type { ComposeProject, ComposeSettings } from '@holdfast/compose';
+import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../../change/nodes.ts';
-import { backupStamp, type CommandsStep, RECIPE_DIRECTORY, type HostStep } from '../common/plan.ts';
+import { backupStamp, type CommandsStep, type HostStep } from '../common/plan.ts';
 import { type Checksums, commandsStep, directoryOf, parseChecksums } from './host.ts';
 
 export type Version = {
@@ -44,7 +45,7 @@ done <paths; rm -r tree`;
 const STORED_CHECKSUMS = `tar -xf "$1/files.tar" --to-command='printf "%s /%s\\0" "$(sha256sum)" "$TAR_FILENAME"'`;
 
 export function storePath({ project }: ComposeSettings, ...names: readonly string[]): string {
-  return posix.join(RECIPE_DIRECTORY, 'compose', project.replace(/[^\w-]|^$/g, '_'), ...names);
+  return posix.join(SETUP_DIRECTORY, 'compose', project.replace(/[^\w-]|^$/g, '_'), ...names);
 }
 
 export function newVersion({ images, storage }: ComposeProject): Version {

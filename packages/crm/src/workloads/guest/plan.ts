@@ -6,6 +6,7 @@ import {
   guestMigrationTimeoutSeconds,
   planGuestLayout,
 } from '@holdfast/guest';
+import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import { formatVolumeBytes } from '../volume/text.ts';
 import {
   type CrmObject,
@@ -17,7 +18,6 @@ import {
   type CommandsStep,
   type GuestImage,
   type GuestStep,
-  RECIPE_DIRECTORY,
   type RecipePlan,
 } from '../common/plan.ts';
 import { serviceCheckAdvice, unitCheckMeta } from '../common/checks.ts';
@@ -65,7 +65,7 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
     ...findIdConflicts(cib, objects),
   ];
   if (errors.length > 0) return fail(errors);
-  const backupDirectory = `${RECIPE_DIRECTORY}/guests/${name}-${stamp}`;
+  const backupDirectory = `${SETUP_DIRECTORY}/guests/${name}-${stamp}`;
   const move: GuestStep = {
     ...{ kind: 'guest', node: guest.node, domain: guest.domain.name, uuid: guest.uuid },
     ...{ images, volume: synchronize, wasActive: isActive(guest), backupDirectory },

@@ -1,5 +1,6 @@
 /** Combines the datastore, the API address, the agent and the distribution's configuration into one plan. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import {
   addressObject,
   type CrmObject,
@@ -7,12 +8,7 @@ import {
   findValueConflicts,
   primitiveObject,
 } from '../common/objects.ts';
-import {
-  PASSWORD_OPTION,
-  RECIPE_DIRECTORY,
-  type RecipePlan,
-  type RecipeStep,
-} from '../common/plan.ts';
+import { PASSWORD_OPTION, type RecipePlan, type RecipeStep } from '../common/plan.ts';
 import { findAgentWarnings, findFencingWarnings, findHostWarnings } from './checks.ts';
 import { credentialSteps } from './credential.ts';
 import type { Datastore, KubernetesContext } from './datastore.ts';
@@ -138,7 +134,7 @@ function checked(
 }
 
 function directoryStep(node: string, stamp: string): RecipeStep {
-  const saved = `${RECIPE_DIRECTORY}/kubernetes.undone-${stamp}`;
+  const saved = `${SETUP_DIRECTORY}/kubernetes.undone-${stamp}`;
   return {
     ...{ kind: 'commands', node, title: `create ${KUBERNETES_DIRECTORY}` },
     commands: [`mkdir -p ${KUBERNETES_DIRECTORY}`],

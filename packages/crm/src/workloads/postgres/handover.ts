@@ -2,12 +2,8 @@
 import { posix } from 'node:path';
 import { isIPv6 } from 'node:net';
 import { shellLine } from '@holdfast/base';
-import {
-  type CommandsStep,
-  RECIPE_DIRECTORY,
-  type RecipeStep,
-  type HostStep,
-} from '../common/plan.ts';
+import { SETUP_DIRECTORY } from '@holdfast/crm-status';
+import { type CommandsStep, type RecipeStep, type HostStep } from '../common/plan.ts';
 import { releaseUnitSteps } from '../common/units.ts';
 import type { PostgresInstance } from './instances.ts';
 import type { SourceServer } from './source.ts';
@@ -211,7 +207,7 @@ function createBackupDirectory(stamp: string): string {
 }
 
 function backupDirectory(stamp: string): string {
-  return `${RECIPE_DIRECTORY}/${stamp}`;
+  return `${SETUP_DIRECTORY}/${stamp}`;
 }
 
 /** Files that already have the names of the agent's files are saved, and the rollback puts them back. */

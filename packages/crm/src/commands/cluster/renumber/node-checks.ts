@@ -8,13 +8,13 @@ import { webPaths } from '@holdfast/web-settings';
 import {
   CHANGE_RECORDS_PATH,
   parseChangeRecords,
+  SETUP_DIRECTORY,
   unfinishedChangeAdvice,
 } from '@holdfast/crm-status';
 import type { CrmShell } from '../../../core/shell.ts';
 import { readHostInterfaces } from '../../../host/interfaces.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
-import { RECIPE_DIRECTORY } from '../../../workloads/common/plan.ts';
 import { queryFenceDevice } from '../setup/fence/login.ts';
 import { type AddressMapping, mapAddress } from './mapping.ts';
 import {
@@ -34,7 +34,7 @@ const OTHER_FILES_MAX = 20;
 export async function findRefusals(root: string, changes: NodeChanges): Promise<readonly string[]> {
   const { mapping, own, cib } = changes;
   const { quorum, nodes } = own.conf;
-  const setups = await listDirectory(join(root, RECIPE_DIRECTORY), /\.json$/);
+  const setups = await listDirectory(join(root, SETUP_DIRECTORY), /\.json$/);
   const isServiceMoved = exclusiveAddresses(changes).some(
     (each) => mapAddress(mapping, each) !== each,
   );

@@ -1,9 +1,9 @@
 /** Finds the reasons why existing files cannot be taken over, before anything is stopped. */
 import { posix } from 'node:path';
 import { isBelow, shellLine } from '@holdfast/base';
+import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import { formatVolumeBytes } from '../text.ts';
 import { probeNode, type RecipeNode } from '../../../change/nodes.ts';
-import { RECIPE_DIRECTORY } from '../../common/plan.ts';
 import {
   hasFiles,
   isMountPoint,
@@ -16,7 +16,7 @@ import {
 /** A node needs these directories while it does not have the volume. */
 const HOST_DIRECTORIES = [
   ...['/usr/bin', '/usr/sbin', '/usr/lib64', '/usr/lib/holdfast', '/usr/local', '/usr/share'],
-  ...['/root/.ssh', '/var/log', '/var/tmp', RECIPE_DIRECTORY],
+  ...['/root/.ssh', '/var/log', '/var/tmp', SETUP_DIRECTORY],
   ...['corosync', 'drbd.d', 'holdfast', 'ssh', 'systemd'].map((name) => `/etc/${name}`),
   ...['corosync', 'dpkg', 'holdfast', 'pacemaker', 'rpm', 'systemd'].map(
     (name) => `/var/lib/${name}`,

@@ -1,12 +1,12 @@
 /** The shell functions with which steps copy, verify and protect directories. A printed plan shows only the calls. */
 import { FUNCTION_LIBRARY_START } from '../../common/host-steps.ts';
-import { RECIPE_DIRECTORY } from '../../common/plan.ts';
+import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 
 /**
  * Holds the fingerprints of directories at the time when they were `copied`, and when they were `replaced` by the
  * volume. A fingerprint covers the change time of every file, so it reveals a service that has run in between.
  */
-const MARKS = `${RECIPE_DIRECTORY}/originals`;
+const MARKS = `${SETUP_DIRECTORY}/originals`;
 
 /** sh has no pipefail, so `checksum` reports the failure of its command through another descriptor. */
 const INSPECTION = String.raw`${FUNCTION_LIBRARY_START}

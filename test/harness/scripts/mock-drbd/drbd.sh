@@ -2,8 +2,8 @@
 # A mock of DRBD 9's drbdadm, drbdsetup and drbdmeta on two systemd hosts. Each resource has a file of its own.
 #
 # Nothing is replicated: /dev/drbdN is a loop device that both hosts share, and exists only on a primary. The backing
-# disks hold only the metadata's signature. A resource is up on a host while a process there holds its lock file, so
-# a host that hangs or is disconnected keeps its role until it loses power.
+# disks hold only the metadata's signature, and flags that always mean UpToDate. A resource is up on a host while a
+# process there holds its lock file, so a host that hangs or is disconnected keeps its role until it loses power.
 #
 # If one of two primaries loses power, the other reports suspended I/O, as after a failure of the fence-peer handler.
 # Its writes are not blocked.
@@ -147,7 +147,7 @@ case $command in
 esac
 select_resource
 case $command in
-  'drbdadm create-md') write_metadata "$(dump | sed -n "/on $own /,/}/s/^ *disk \"\(.*\)\";/\1/p")" 60 8374026d ;;
+  'drbdadm create-md') write_metadata "$(dump | sed -n "/on $own /,/}/s/^ *disk \"\(.*\)\";/\1/p")" 59 118374026d ;;
   'drbdadm up') is_up "$own" || up ;;
   'drbdadm adjust') if is_up "$own"; then allow_two_primaries no; else up; fi ;;
   'drbdadm new-current-uuid') touch "$state/has-data" ;;

@@ -13,6 +13,12 @@ const BLOCK_BYTES = 4096;
 const MAGIC_OFFSET = 60;
 /** The device UUID is in the first 8 bytes from here with DRBD 8.4, and in the next 8 with DRBD 9. */
 const UUID_OFFSET = 40;
+/** The last byte of the flags, which precede the magic number in both formats. */
+const FLAGS_OFFSET = 59;
+const FLAG_CONSISTENT = 0x01;
+const FLAG_UP_TO_DATE = 0x10;
+
+export type CopyState = 'copy' | 'outdated' | 'inconsistent';
 
 /** Succeeds if `$device`, which has `$size` bytes, contains metadata of DRBD 8 or 9. */
 export const HAS_METADATA = `od -An -tx1 -N4 -j $((size / ${BLOCK_BYTES} * ${BLOCK_BYTES} - ${BLOCK_BYTES - MAGIC_OFFSET})) "$device" 2>/dev/null | grep -q '83 74 02 6[bcd]'`;
@@ -33,6 +39,33 @@ export function hasMarkCommand({ path, mark, sizeBytes }: MarkedDisk): string {
     path,
   );
   return `${read} 2>/dev/null | tr -d ' ' | grep -q ${shellLine(mark)}`;
+}
+
+/** Unlike drbdmeta, this command also works while DRBD holds the disk. */
+export function readFlagsCommand({ path, sizeBytes }: MarkedDisk): string {
+  return shellLine(
+    'od',
+    '-An',
+    '-tu1',
+    '-N1',
+    `-j${superblockOffset(sizeBytes) + FLAGS_OFFSET}`,
+    path,
+  );
+}
+
+/** Interprets the output of `readFlagsCommand`. A disk whose flags are unreadable counts as a copy, so that it is kept. */
+export function parseCopyState(output: string): CopyState {
+  const flags = Number.parseInt(output, 10);
+  if (Number.isNaN(flags)) return 'copy';
+  if ((flags & FLAG_CONSISTENT) === 0) return 'inconsistent';
+  return (flags & FLAG_UP_TO_DATE) === 0 ? 'outdated' : 'copy';
+}
+
+/** Changes only that flag, so the generations still decide between two copies. The disk must not be in use. */
+export function markUpToDateCommand(path: string): string {
+  const write = (format: string, ...options: readonly string[]): string =>
+    shellLine('drbdmeta', '--force', ...options, '-', format, path, 'internal', 'set-gi', ':::::1');
+  return `${write('v08')} 2>/dev/null || ${write('v09', '--node-id=0')}`;
 }
 
 /** wipefs always runs, because it refuses a disk that is in use. */

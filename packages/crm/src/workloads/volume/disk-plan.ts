@@ -169,7 +169,7 @@ function describeContent({
 }
 
 /** Names the content by its type and its label or UUID, so that the token does not match another disk. */
-function contentToken({ signatures, checksum }: DiskFacts): string {
+export function contentToken({ signatures, checksum }: DiskFacts): string {
   const main = signatures.find(({ type }) => type !== 'drbd' && type !== 'PMBR') ?? signatures[0];
   const { type = 'data', label = '', uuid = '' } = main ?? {};
   const identity = label || uuid.slice(0, 8) || checksum.replace(/.*-/, '');

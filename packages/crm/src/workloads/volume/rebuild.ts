@@ -1,6 +1,6 @@
 /**
  * Plans a volume of a restored cluster. If a disk still has a copy, DRBD copies it to the other one. An empty volume is
- * created only if no disk of either node could be a copy.
+ * created only if no disk of either node could be a usable copy.
  *
  * The new metadata gets a mark that is derived from the rebuild's seed. A repeated rebuild thus tells its own unfinished
  * work, which it completes, from a copy, which it never promotes or formats.
@@ -27,7 +27,13 @@ import {
   withDisk,
 } from './definition.ts';
 import { loadDrbdStep } from './device.ts';
-import { HAS_METADATA, hasMarkCommand } from './disk-metadata.ts';
+import {
+  type CopyState,
+  HAS_METADATA,
+  hasMarkCommand,
+  parseCopyState,
+  readFlagsCommand,
+} from './disk-metadata.ts';
 import {
   diskSteps,
   findDiskErrors,
@@ -47,13 +53,14 @@ import {
   foreignVolumeWarning,
   testVolumePort,
 } from './prepare.ts';
+import { acceptOutdatedCopy, warnOfInconsistentCopy } from './unusable-copies.ts';
 
 export type RebuiltNode = {
   readonly disk: DiskFacts;
   readonly drbd: DrbdFacts;
   readonly addresses: readonly string[];
   /** `unfinished` means that this rebuild has created the metadata. */
-  readonly state: 'copy' | 'unfinished' | 'none';
+  readonly state: CopyState | 'unfinished' | 'none';
   /** Other disks that have DRBD's metadata, and belong to no other resource. */
   readonly strays: readonly string[];
 };
@@ -126,6 +133,7 @@ async function inspectNode(
   if (!drbd.ok) return drbd;
   const script = `${LIST_ADDRESSES}\n${LIST_METADATA}\nreadlink -m -- "$1" | emit configured
 shift; for path; do readlink -m -- "$path"; done | emit named
+${readFlagsCommand(markedDisk(disk))} | emit flags
 ${hasMarkCommand(markedDisk(disk))} && echo marked=yes`;
   const named = primitives.flatMap(
     ({ parameters }) => diskOf(node.name, parameters['drbd_resource'] ?? '') ?? [],
@@ -134,7 +142,7 @@ ${hasMarkCommand(markedDisk(disk))} && echo marked=yes`;
   if (!output.ok) return output;
   const { first, all } = output.value;
   const others = drbd.value.disks.filter((each) => each !== first('configured'));
-  const stateWithMetadata = first('marked') === '' ? 'copy' : 'unfinished';
+  const stateWithMetadata = first('marked') === '' ? parseCopyState(first('flags')) : 'unfinished';
   return ok({
     ...{ disk, drbd: drbd.value, addresses: all('address') },
     state: hasDrbdMetadata(disk) ? stateWithMetadata : 'none',
@@ -166,7 +174,25 @@ function deviceOf(file: string): string {
   return /^\s*device\s+"?(\/dev\/drbd\d+)/m.exec(file)?.[1] ?? '';
 }
 
+/**
+ * DRBD brings any disk with metadata up to date from a current copy. Without one, an outdated copy takes that role, and
+ * an inconsistent one is erased like other content. Both need the user's consent.
+ */
 export function planRebuiltVolume(volume: RebuiltVolume): Preparation {
+  const { name, nodes } = volume;
+  if (nodes.some(({ state }) => state === 'copy')) return planDisks(volume);
+  const resolve = (node: RebuiltNode): readonly [RebuiltNode, Preparation] => {
+    const { state, disk } = node;
+    if (state === 'outdated') return [{ ...node, state: 'copy' }, acceptOutdatedCopy(name, disk)];
+    return state === 'inconsistent'
+      ? [{ ...node, state: 'none' }, warnOfInconsistentCopy(name, disk)]
+      : [node, preparationOf([])];
+  };
+  const [[one, first], [other, second]] = [resolve(nodes[0]), resolve(nodes[1])];
+  return joinPreparations([first, second, planDisks({ ...volume, nodes: [one, other] })]);
+}
+
+function planDisks(volume: RebuiltVolume): Preparation {
   const { name, nodes, files, filesystem } = volume;
   const errors = findErrors(volume);
   if (errors.length > 0) return fail(errors);
@@ -215,7 +241,7 @@ function findErrors({ name, nodes, files }: RebuiltVolume): readonly string[] {
       ...(other.state === 'copy' && own.state === 'none'
         ? findReplacementErrors({ ...pair, volumeBytes: 0 })
         : []),
-      ...(own.state === 'copy' ? [] : own.strays).map(
+      ...(own.state === 'copy' || (hasCopy && isOldCopy(own)) ? [] : own.strays).map(
         (path) =>
           `${node}: ${path} has DRBD's metadata, and may be a copy of ${name}; name it with --disk ${node}:VOLUME=${path}, or erase it with wipefs --all`,
       ),
@@ -228,4 +254,8 @@ function findErrors({ name, nodes, files }: RebuiltVolume): readonly string[] {
     ...(hasCopy ? [] : findDiskErrors(pair)),
     ...findVersionErrors(nodes.map(({ drbd }) => drbd)),
   ];
+}
+
+function isOldCopy({ state }: RebuiltNode): boolean {
+  return state === 'outdated' || state === 'inconsistent';
 }

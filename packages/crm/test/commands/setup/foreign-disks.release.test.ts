@@ -4,6 +4,11 @@ import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import type { RecipeNode } from '#src/change/nodes.js';
 import {
+  markUpToDateCommand,
+  parseCopyState,
+  readFlagsCommand,
+} from '#src/workloads/volume/disk-metadata.js';
+import {
   diskSteps,
   findDiskErrors,
   findDiskLosses,
@@ -151,4 +156,25 @@ void t.test('a simulated multipath claims the disk or the DRBD device', { skip }
     t.equal(disk.uses.join().includes('multipath'), isClaimed);
     t.equal(findWarningsOfDisk(disk).join().includes('multipath'), isClaimed);
   }
+});
+
+void t.test('the state of a copy is read and changed as by drbdmeta', { skip }, async (t) => {
+  for (const [format, peers, option] of [
+    ['v08', '', ''],
+    ['v09', '1', '--node-id=1'],
+  ] as const) {
+    const { device, sh, inspect } = createHost(t, ODD_SIZE);
+    const drbdmeta = (words: string) => sh(`drbdmeta --force - ${format} "$1" internal ${words}`);
+    const disk = markedDisk(await inspect());
+    const state = async () => parseCopyState(await sh(readFlagsCommand(disk)));
+    await drbdmeta(`create-md ${peers}`);
+    t.equal(await state(), 'inconsistent');
+    await drbdmeta(`set-gi 10:20:30:40:1:0 ${option}`);
+    t.equal(await state(), 'outdated');
+    const before = await drbdmeta(`get-gi ${option}`);
+    await sh(markUpToDateCommand(device));
+    t.equal(await state(), 'copy');
+    t.equal(await drbdmeta(`get-gi ${option}`), before.replace('40:1:0', '40:1:1'));
+  }
+  t.equal(parseCopyState(''), 'copy', 'a disk that cannot be read is kept');
 });

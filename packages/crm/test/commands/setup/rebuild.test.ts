@@ -63,6 +63,28 @@ void t.test('other content needs confirmation, and a possible copy elsewhere is 
   t.end();
 });
 
+void t.test('without a current copy, an inconsistent one is erased with consent', (t) => {
+  const partial: Changes = { state: 'inconsistent', disk: METADATA };
+  const { steps, losses, warnings } = valueOf(plan({}, partial));
+  t.match(steps.at(-1), { kind: 'synchronize', isBlank: false, mkfs: /ext4/ });
+  t.matchOnly(losses, [{ token: /^hatwo:drbd:/, description: /destroyed/ }]);
+  t.match(warnings, [/hatwo: .* is inconsistent/]);
+  t.equal(valueOf(plan(partial, partial)).losses.length, 2);
+  t.match(errorsOf(plan({}, { ...partial, strays: ['/dev/sdc'] })), '/dev/sdc has DRBD');
+  t.match(valueOf(plan(partial, COPY)), { steps: [], losses: [], advice: [/found on hatwo/] });
+  t.end();
+});
+
+void t.test('without a current copy, an outdated one is used with consent', (t) => {
+  const old: Changes = { state: 'outdated', disk: METADATA };
+  t.matchOnly(valueOf(plan(old, {})).losses, [{ token: /^haone:outdated:/, description: /kept/ }]);
+  t.match(textOf(old, {}), /haone: verify.*set-gi.*hatwo: erase/s);
+  t.notMatch(textOf(old, {}), /haone: erase|mkfs/);
+  t.match(errorsOf(plan({ ...old, disk: { uses: ['is held by drbd3'] } }, {})), 'release it');
+  t.match(valueOf(plan(old, COPY)), { steps: [], losses: [] });
+  t.end();
+});
+
 void t.test('an interrupted rebuild completes its own disks', (t) => {
   const own: Changes = { state: 'unfinished', disk: { ...METADATA, uses: ['is held by drbd3'] } };
   t.matchOnly(

@@ -13,12 +13,13 @@ export type GuestStateFiles = Pick<GuestDomain, 'uuid' | 'nvram' | 'tpmDirectory
 
 /**
  * - `seed` initializes the area from the files that exist.
+ * - `probe` prints `empty` if neither slot has a header, not even a damaged one.
  * - `restore` replaces the local files.
  * - `claim` stores the files, and makes this host the writer.
  * - `save` stores the files, unless another host has become the writer, whose state is newer.
  * - `watch` saves after each change, until a save fails or the process whose PID follows the command exits.
  */
-type StateAction = 'seed' | 'restore' | 'claim' | 'save' | 'watch';
+type StateAction = 'seed' | 'probe' | 'restore' | 'claim' | 'save' | 'watch';
 
 const SCRIPT = String.raw`set -euo pipefail
 action=$1 device=$2 uuid=$3 nvram=$4 tpm=$5
@@ -52,6 +53,15 @@ load() {
     mv archive current
   done
   ((serial > 0)) || die "$device has no valid state area; it was not prepared by crm setup vm, or has been overwritten"
+}
+
+probe() {
+  local each
+  for each in 0 1; do
+    get header $((256 + each * slot_blocks)) 1
+    ! grep -qa holdfast-guest- header || return 0
+  done
+  echo empty
 }
 
 collect() {
@@ -119,6 +129,7 @@ watch() {
 
 case $action in
   seed) truncate -s ${STATE_AREA_BYTES} zeros; put zeros 0; serial=0 writer=; store ;;
+  probe) probe ;;
   restore) load; mkdir files; tar -C files -xpmzf current; replace files/nvram "$nvram"; replace files/tpm "$tpm" ;;
   claim) load; store ;;
   save) save ;;

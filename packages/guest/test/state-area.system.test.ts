@@ -28,8 +28,19 @@ void t.test('the newest complete state is restored', (t) => {
     const { status, stderr } = spawnSync(program, words, { encoding: 'utf8' });
     return status === 0 ? readFileSync(nvram, 'utf8') : stderr;
   };
+  const probe = (device: string): string => {
+    const [program = '', ...words] = guestStateCommand('probe', device, {
+      uuid: UUID,
+      nvram,
+      tpmDirectory,
+    });
+    return spawnSync(program, words, { encoding: 'utf8' }).stdout;
+  };
   t.match(run('save'), /no valid state area/);
+  t.equal(probe(volume), 'empty\n');
+  t.equal(probe(`${volume}.absent`), '', 'an unreadable volume is not empty');
   t.equal(run('seed'), 'first');
+  t.equal(probe(volume), '');
   writeFileSync(nvram, 'second');
   t.equal(run('save', { tpmDirectory: undefined }), 'second');
 

@@ -70,3 +70,10 @@ export function exportState(
 ): Promise<Result<unknown, string>> {
   return runScript(node, '"$@"', { args: guestStateCommand('restore', volume.device, domain) });
 }
+
+/** Returns true if the volume holds no guest, as after a rebuild. Returns false if the node cannot read it. */
+export async function isVolumeEmpty(node: RecipeNode, domain: GuestDomain): Promise<boolean> {
+  const args = guestStateCommand('probe', domain.disks[0]?.path ?? '', domain);
+  const output = await runScript(node, '"$@"', { args });
+  return output.ok && output.value.trim() === 'empty';
+}

@@ -1,6 +1,6 @@
 /** Plans the removal of a virtual machine, which becomes a plain libvirt guest with its current data. */
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import { guestLayoutOf } from '@holdfast/guest';
+import { guestLayoutOf, type GuestDomain } from '@holdfast/guest';
 import { type NodePair, onBothNodes, runScript, startingWith } from '../../change/nodes.ts';
 import { setAsideCommand } from '../common/plan.ts';
 import { nodeWithRole } from '../common/readiness.ts';
@@ -8,7 +8,13 @@ import type { ConfiguredPrimitive } from '../common/preparation.ts';
 import { runCrmCommands } from '../common/resources.ts';
 import { volumeProgress, withPromotedVolume } from '../volume/synchronize.ts';
 import { readDefinition } from './definition.ts';
-import { exportImages, exportState, type GuestExport, planExport } from './export.ts';
+import {
+  exportImages,
+  exportState,
+  type GuestExport,
+  isVolumeEmpty,
+  planExport,
+} from './export.ts';
 import { VIRSH } from './libvirt.ts';
 import { jobFile } from './transfer.ts';
 import { type PlannedPart, type RemovalContext, stepOnBothNodes } from '../common/removal.ts';
@@ -18,13 +24,40 @@ export async function guestRemoval(
   context: RemovalContext,
   { id, parameters: { config = '', volume = '' } }: ConfiguredPrimitive,
 ): Promise<PlannedPart> {
-  const { cluster, stamp, to } = context;
+  const { stamp } = context;
   const local = context.nodes.find(({ isLocal }) => isLocal) ?? context.nodes[0];
   const nodes = startingWith(context.nodes, lastWriter(context, `${id}-volume`) ?? local.name);
   const [node] = nodes;
   const idle = await checkVolume(nodes, volume);
   const domain = idle.ok ? await readDefinition(node, config) : idle;
-  const plan = domain.ok ? await planExport(node, domain.value, `${id}-${stamp}`, to) : domain;
+  if (!domain.ok) return fail([domain.fault]);
+  const guest = { id, volume, domain: domain.value };
+  const part: PlannedPart = (await isVolumeEmpty(node, domain.value))
+    ? ok({
+        warnings: [`the volume ${volume} holds no guest, so no disks are copied from it`],
+        summary: [`Restore ${domain.value.name} in libvirt from a backup, and run crm setup vm.`],
+      })
+    : await planReturn({ ...context, nodes }, guest);
+  if (!part.ok) return part;
+  const setAside = stepOnBothNodes(nodes, `set ${config} aside`, [
+    setAsideCommand(config, `removed-${stamp}`),
+    setAsideCommand(`${config}.previous`, `removed-${stamp}`),
+  ]);
+  return ok({ ...part.value, lastSteps: [...(part.value.lastSteps ?? []), ...setAside] });
+}
+
+/** Gives the guest back to libvirt on the first node. */
+async function planReturn(
+  context: RemovalContext,
+  {
+    id,
+    volume,
+    domain,
+  }: { readonly id: string; readonly volume: string; readonly domain: GuestDomain },
+): Promise<PlannedPart> {
+  const { cluster, nodes, stamp, to } = context;
+  const [node] = nodes;
+  const plan = await planExport(node, domain, `${id}-${stamp}`, to);
   if (!plan.ok) return fail([plan.fault]);
   const { name } = plan.value.domain;
   const paths = plan.value.images.map(({ path }) => path);
@@ -42,12 +75,7 @@ export async function guestRemoval(
       {
         title: `${node.name}: copy the current disks of ${name} from the volume, and verify them`,
         details: paths,
-        run: () =>
-          exportGuest(
-            { ...context, nodes },
-            { clone: `${id}-volumes`, resource: volume },
-            plan.value,
-          ),
+        run: () => exportGuest(context, { clone: `${id}-volumes`, resource: volume }, plan.value),
       },
     ],
     lastSteps: [
@@ -58,10 +86,6 @@ export async function guestRemoval(
         commands,
         undo: [],
       },
-      ...stepOnBothNodes(nodes, `set ${config} aside`, [
-        setAsideCommand(config, `removed-${stamp}`),
-        setAsideCommand(`${config}.previous`, `removed-${stamp}`),
-      ]),
     ],
     warnings: isRunning
       ? [
@@ -103,6 +127,11 @@ async function exportGuest(
   const unmanaged = await runCrmCommands(shell, [['resource', 'unmanage', clone]]);
   if (!unmanaged.ok) return unmanaged;
   const exported = await withPromotedVolume(shell, nodes, volume, async () => {
+    // The plan could not read a volume that was stopped.
+    if (await isVolumeEmpty(nodes[0], domain))
+      return fail(
+        `the volume ${resource} holds no guest; to remove it without a copy, run ${shellLine('crm', '--wait', 'resource', 'start', clone)} first`,
+      );
     const restored = await exportState(transfer, domain);
     return restored.ok ? exportImages(transfer, plan) : restored;
   });

@@ -31,6 +31,6 @@ export async function prepareKubernetes(context: HostContext): Promise<Preparati
 
 export function rebuildKubernetes(): Promise<Preparation> {
   const advice =
-    'Kubernetes itself cannot be rebuilt. Restore its datastore and install it again, as described under "Rebuilding both nodes" in docs/operate/backup.md.';
+    'Kubernetes itself cannot be rebuilt. Restore its datastore, start the applications, and install it again (with kubeadm, run crm setup kubernetes --run-kubeadm); see "Rebuilding both nodes" in docs/operate/backup.md.';
   return Promise.resolve(ok({ steps: [], losses: [], warnings: [], advice: [advice] }));
 }

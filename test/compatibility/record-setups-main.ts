@@ -7,10 +7,11 @@ import { builtRelease, LATEST_RELEASE } from './build-release.ts';
 import { writeRecording } from './recordings.ts';
 import { temporaryRoot } from './setups/host-files.ts';
 import { readSetups } from './setups/read.ts';
-import { writeSetups } from './setups/write.ts';
+import { compileFacts, writeSetups } from './setups/write.ts';
 
 const { version } = LATEST_RELEASE;
 const release = await builtRelease(LATEST_RELEASE);
+await compileFacts(release);
 await t.test('the release writes and reads its files', async (t) => {
   const files = await writeSetups(t, release);
   writeRecording(`files-${version}.json`, files);

@@ -1,12 +1,18 @@
 /** Opens the files that the recipes, deployments and agents of a release have left on a host. */
 import { differencesAfter } from '@holdfast/crm/test/support/finished-setup.js';
 import { fixture } from '@holdfast/crm/test/support/recipe-run.js';
+import { parseChangeRecords } from '@holdfast/crm-status';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import type { Test } from 'tap';
 import { lostNames, type Names } from '../interfaces.ts';
 import { NODES } from '../pair.ts';
 import { recorded } from '../recordings.ts';
-import { type HostFiles, SETUP_DIRECTORY, temporaryRoot } from '../setups/host-files.ts';
+import {
+  type HostFiles,
+  RECORDS_FILE,
+  SETUP_DIRECTORY,
+  temporaryRoot,
+} from '../setups/host-files.ts';
 import { exportOf } from '../setups/internals.ts';
 import { type Engine, hostWith, runComposeAgent } from '../setups/project.ts';
 import { readSetups } from '../setups/read.ts';
@@ -20,9 +26,10 @@ async function testRecipeRecord(t: Test, name: string, files: Texts): Promise<vo
     CHECKOUT,
     `setup/${name}/recipe#${name.toUpperCase()}_RECIPE`,
   );
-  const path = `${SETUP_DIRECTORY}/${name}.json`;
+  const path = RECORDS_FILE in files ? RECORDS_FILE : `${SETUP_DIRECTORY}/${name}.json`;
   const text = files[path] ?? '';
-  const { plan } = JSON.parse(text) as { readonly plan: Plan };
+  const record = parseChangeRecords(text)?.records.find(({ kind }) => kind === `setup ${name}`);
+  const { plan } = (record?.data ?? JSON.parse(text)) as { readonly plan: Plan };
   const differences = await differencesAfter(recipe, plan, plan.answers, { files });
   t.strictSame(differences, {}, 'the options are read back from the finished setup');
 
@@ -47,8 +54,12 @@ async function testRunningProject(t: Test, files: Texts): Promise<void> {
   t.match(await runComposeAgent(CHECKOUT, 'monitor', engine, host), /^7:/);
 }
 
-export async function testSetups(t: Test, version: string): Promise<void> {
+export function testSetups(t: Test, version: string): Promise<void> {
   const files = recorded(`files-${version}.json`) as HostFiles;
+  return testSetupFiles(t, files, recorded(`setups-${version}.json`) as Names);
+}
+
+export async function testSetupFiles(t: Test, files: HostFiles, expected: Names): Promise<void> {
   const texts = Object.fromEntries(
     Object.entries(files).flatMap(([path, each]) =>
       typeof each === 'string' ? [[path, each]] : [],
@@ -56,7 +67,7 @@ export async function testSetups(t: Test, version: string): Promise<void> {
   );
   const today = await readSetups(CHECKOUT, temporaryRoot(t, files));
   t.strictSame(
-    lostNames(recorded(`setups-${version}.json`) as Names, today),
+    lostNames(expected, today),
     [],
     'the records have the same meaning, and the data has the same place',
   );

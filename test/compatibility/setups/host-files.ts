@@ -11,6 +11,8 @@ import type { Test } from 'tap';
 export type HostFiles = Readonly<Record<string, string | { readonly gzip: string }>>;
 
 export const SETUP_DIRECTORY = '/var/lib/holdfast-setup';
+/** Holds all unfinished changes since 0.6.0. */
+export const RECORDS_FILE = `${SETUP_DIRECTORY}/changes/records.json`;
 
 /** The state area of a guest needs direct I/O, which /tmp may not support. */
 export function temporaryRoot(t: Test, files: HostFiles = {}): string {

@@ -1,9 +1,10 @@
 /** Reads the recorded files with the code of a checkout, and asks it where data belongs. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ChangeRecords } from '@holdfast/crm-status';
 import type { Names } from '../interfaces.ts';
 import { fieldsOf } from '../stored-state.ts';
-import { mustRun, nodesBelow } from './host-files.ts';
+import { mustRun, nodesBelow, RECORDS_FILE } from './host-files.ts';
 import { type Call, callerOf, exportOf } from './internals.ts';
 import { inspectProject } from './project.ts';
 
@@ -21,11 +22,11 @@ export const GUEST_VOLUME = '/volume-of-till';
 /** Since 0.6.0, the file of an earlier release is read as the record of a change. */
 async function readDeployment(checkout: string, root: string, settings: unknown): Promise<unknown> {
   const call = callerOf(checkout);
-  if (!existsSync(join(checkout, 'packages/crm/src/change')))
-    return call('setup/service/compose/deploy/install#readDeployment', {
-      nodes: nodesBelow(root),
-      settings,
-    });
+  if (existsSync(join(root, RECORDS_FILE))) {
+    const stored = readFileSync(join(root, RECORDS_FILE), 'utf8');
+    const { records } = await call<ChangeRecords>('crm-status#parseChangeRecords', stored);
+    return records.find(({ kind }) => kind === 'setup deploy')?.data;
+  }
   const path = await call<string>('setup/service/compose/versions#storePath', settings, 'pending');
   const text = readFileSync(join(root, path), 'utf8');
   return (await call<{ readonly data: unknown }>('crm-status#parseLegacyChangeRecord', path, text))

@@ -1,16 +1,21 @@
 /** Has a release write the files that its recipes, deployments and agents keep. Only the hosts' findings are made up. */
 import { join } from 'node:path';
-import { assert } from '@holdfast/base';
+import { assert, type Result } from '@holdfast/base';
 import { build } from 'esbuild';
 import type { Test } from 'tap';
 import { filesBelow, type HostFiles, mustRun, nodesBelow } from './host-files.ts';
 import { SETUP_DIRECTORY, temporaryRoot, writeBelow } from './host-files.ts';
-import { type Call, callerOf } from './internals.ts';
+import { type Call, callerOf, exportOf } from './internals.ts';
 import { type Engine, hostWith, inspectProject, PROJECT_FILE, runComposeAgent } from './project.ts';
 import { GUEST_IMAGES, GUEST_UUID, GUEST_VOLUME } from './read.ts';
 
 type Step = { readonly kind: string; readonly path: string; readonly content: string } & {
   readonly commands: readonly string[];
+};
+
+type Change = {
+  readonly change: object;
+  readonly steps: readonly { readonly title: string; readonly data: unknown }[];
 };
 
 const FACTS = 'crm/dist-test/support/recipe-facts';
@@ -65,20 +70,42 @@ async function planPostgres(call: Call): Promise<unknown> {
   });
 }
 
-/** Each setup was interrupted in its last step. */
-async function writeRecipeRecords(call: Call, root: string): Promise<void> {
+/** Returns the records of setups that were interrupted in their last step. */
+async function recipeRecords(call: Call, root: string): Promise<readonly object[]> {
   const planners = { service: planService, vm: planGuest, postgres: planPostgres };
-  for (const [recipe, planner] of Object.entries(planners)) {
-    const plan = (await planner(call)) as { readonly steps: readonly Step[] };
-    const record = await call<object>('setup/record#newRecord', plan);
-    const progress = { started: plan.steps.length, wasManaged: true };
-    const location = { nodes: nodesBelow(root), recipe };
-    await call('setup/record#writeRecord', location, { ...record, ...progress });
+  const records = [];
+  for (const [name, planner] of Object.entries(planners)) {
+    const { change, steps } = await call<Change>(
+      'crm/dist/recipes/apply#setupChange',
+      { nodes: nodesBelow(root), definition: { name } },
+      { plan: await planner(call), started: 0, wasManaged: false },
+    );
+    const { title, data } = steps.at(-1) ?? {};
+    records.push({ ...change, step: { number: steps.length, count: steps.length, title }, data });
+  }
+  return records;
+}
+
+async function writeRecords(
+  release: string,
+  root: string,
+  records: readonly object[],
+): Promise<void> {
+  const write = await callerOf(release)<
+    (change: object, record: object) => Promise<Result<unknown, string>>
+  >(
+    'crm/dist/change/records#openRecordWriter',
+    nodesBelow(root),
+    await exportOf(release, 'crm-status#NO_CHANGE_RECORDS'),
+  );
+  for (const record of records) {
+    const written = await write(record, { ...record, owner: null, startedAtMs: Date.UTC(2027, 0) });
+    assert(written.ok, 'the record is written');
   }
 }
 
-/** Stores a deployed version, and a rejected one whose rollback was interrupted. */
-async function writeDeployments(call: Call, root: string): Promise<void> {
+/** Stores a deployed version, and a rejected one. Returns the record of the interrupted rollback. */
+async function writeDeployments(call: Call, root: string): Promise<object> {
   const [found, settings] = await inspectProject(call);
   const project = { ...(found as object), files: [PROJECT_FILE] };
   const nodes = nodesBelow(root);
@@ -96,12 +123,14 @@ async function writeDeployments(call: Call, root: string): Promise<void> {
     for (const step of steps) await runStep(step, root);
     releases.push({ version, local: [] });
   }
-  const deployment = { previous: releases[0], next: releases[1], failure: 'no start', owner: null };
-  await call(
-    'setup/service/compose/deploy/install#writeDeployment',
-    { nodes, settings },
-    deployment,
-  );
+  const data = { previous: releases[0], next: releases[1], failure: 'no start' };
+  return {
+    kind: 'setup deploy',
+    subject: 'shop',
+    command: 'crm setup deploy shop',
+    step: null,
+    data,
+  };
 }
 
 async function runStep({ kind, path, content, commands }: Step, root: string): Promise<void> {
@@ -138,17 +167,21 @@ async function writeVolumeRecords(call: Call, root: string): Promise<void> {
   writeBelow(root, await call('drbd#drbdFailedDiskPath', 'shop'), JSON.stringify(failed));
 }
 
-export async function writeSetups(t: Test, release: string): Promise<HostFiles> {
-  // The release's own description of healthy hosts has the fields that its planners expect.
+/** Compiles the release's own description of healthy hosts, which has the fields that its planners expect. */
+export async function compileFacts(release: string): Promise<void> {
   await build({
     entryPoints: [join(release, 'packages/crm/test/support/recipe-facts.ts')],
     outfile: join(release, `packages/${FACTS}.js`),
     format: 'esm',
   });
+}
+
+/** `release` is a checkout of 0.6.0 or later. Unless its tests are built, it needs `compileFacts` first. */
+export async function writeSetups(t: Test, release: string): Promise<HostFiles> {
   const call = callerOf(release);
   const root = temporaryRoot(t);
-  await writeRecipeRecords(call, root);
-  await writeDeployments(call, root);
+  const records = [...(await recipeRecords(call, root)), await writeDeployments(call, root)];
+  await writeRecords(release, root, records);
   await writeGuest(t, call, root);
   await writeVolumeRecords(call, root);
   const engine: Engine = { status: 'absent' };

@@ -1,9 +1,12 @@
 /** Whether a failing check counts. `check-recovery.slow.test.ts` covers what happens then. */
+import { pass } from '@holdfast/node/test/support/cluster.js';
 import {
   locationXml,
   metaXml,
   primitiveXml,
 } from '@holdfast/node/test/support/failing-resources.js';
+import { isCurrentPass } from '@holdfast/recovery';
+import { checkedServices } from '@holdfast/status';
 import t from 'tap';
 import { servedPair } from './support/served-pair.ts';
 
@@ -129,3 +132,24 @@ for (const code of ['peer-stalled', 'container-suspended'])
     t.equal(pair.starts, 'ab', 'the wait is limited');
     t.end();
   });
+
+void t.test('a pass counts neither for another check nor for a later start', (t) => {
+  const pair = servedPair(CHECKED);
+  const passes = () =>
+    pair.records
+      .get('a')
+      ?.map((each) => [each.isPassing, isCurrentPass(each, checkedServices(pair.status))]);
+  const meta = { 'service-check': 'http://192.0.2.10/new' };
+  for (const changes of [[meta], [{ ...meta, 'target-role': 'Stopped' }, meta]]) {
+    for (const each of changes) {
+      pair.configure({ meta: each });
+      pass(pair.cluster, 1000, 250);
+    }
+    t.ok(pair.isRunning);
+    t.same(passes(), [[true, false]], 'before the next review');
+    pair.pass(5000);
+    t.same(passes(), [[true, true]]);
+  }
+  t.equal(pair.starts, 'aa');
+  t.end();
+});

@@ -10,6 +10,7 @@ import { cibSnapshot, type OperatorAnswer } from '@holdfast/controller';
 import type { NodeInput } from '@holdfast/node';
 import { ask } from '@holdfast/node/test/support/cluster.js';
 import { startDesign } from '@holdfast/node/test/support/failing-resources.js';
+import { isCurrentPass } from '@holdfast/recovery';
 import { readClusterStatus } from '@holdfast/status';
 import t, { type Test } from 'tap';
 import { planServiceChecks, runServiceTarget } from '#src/rehearsal/service-checks.js';
@@ -51,9 +52,10 @@ async function watchesNode(t: Test): Promise<void> {
   const untilLink = (state: string) =>
     eventually(`the link is ${state}`, () => read().nodes[0]?.attributes.get('#link-ip') === state);
   await untilLink('up');
-  await eventually(
-    'the check passes',
-    () => serviceCheckRecords(a.machine, ['a'])[0]?.isPassing === true,
+  await eventually('the check passes', () =>
+    serviceCheckRecords(a.machine, ['a']).some(
+      (each) => each.passId !== undefined && isCurrentPass(each, watch.checked()),
+    ),
   );
 
   const plan = () =>

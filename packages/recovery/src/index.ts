@@ -1,4 +1,5 @@
 export { auxiliaryUnit } from './auxiliary.ts';
 export { mayBeLocal } from './circumstances.ts';
 export { newServiceChecks, type ServiceChecks, stepServiceChecks } from './machine.ts';
+export { isCurrentPass } from './passes.ts';
 export type { CheckSituation, ServiceCheckEffect, ServiceCheckRecord } from './protocol.ts';

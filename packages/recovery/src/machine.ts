@@ -17,6 +17,7 @@ import {
   mayBeLocal,
   startTimeoutMs,
 } from './circumstances.ts';
+import { passIdOf } from './passes.ts';
 import { NO_RECOVERIES, planRecovery, type RecoveryPlan, SETTLED_MS } from './policy.ts';
 import type {
   CheckSituation,
@@ -109,6 +110,7 @@ function recordOf(
     node: situation.self.name,
     resource: service.resource.xmlId,
     isPassing,
+    ...(isPassing && { passId: passIdOf(service, situation.self) }),
     failure,
     clientFailure,
     ...tally,

@@ -10,6 +10,8 @@ export type ServiceCheckRecord = RecoveryTally & {
   readonly resource: string;
   /** Whether the service runs on this node and passes its check there. */
   readonly isPassing: boolean;
+  /** The result of `passIdOf` if the check passes. Releases before 0.6.0 do not report it. */
+  readonly passId?: string;
   /** The reason for the last failure on this node. It outlasts restarts and moves, until the check passes. */
   readonly failure: string | null;
   /** The reason why this node cannot use the service as a client. */

@@ -8,10 +8,12 @@ import {
   everyResourceElement,
   findResourceElement,
 } from '@holdfast/crm-language';
+import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { type Cluster, everyResourcePart, resourceStatusTargetRole } from '@holdfast/status';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
-import type { CrmShell } from '../core/shell.ts';
+import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
+import { runToolStepsFromShell } from '../core/tool-steps.ts';
 import { hostStep, type StepResult } from '../workloads/common/host-steps.ts';
 import {
   type CibEdit,
@@ -36,8 +38,10 @@ type Trial = {
   readonly updates: readonly SettingUpdate[];
 };
 
-/** The daemons need this long to notice a new check, and to withdraw the result of the old one. */
-const SETTLE_MS = 3000;
+/** A daemon before 0.6.0 does not report which check has passed, and needs this long to withdraw an old result. */
+const OLD_DAEMON_MS = 3000;
+/** While the cluster is busy, failures are looked for at this interval. */
+const IDLE_WAIT_MS = 2000;
 /** The time for a new check to pass if nothing is restarted. */
 const CHECK_MS = 30_000;
 /** If the command is interrupted, the programs start again after this time. */
@@ -207,7 +211,6 @@ async function verify({
   found,
   updates,
 }: Trial): Promise<Result<unknown, string>> {
-  await setTimeout(SETTLE_MS);
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
   const dependents = membersOf(current.value.cib, name);
@@ -220,5 +223,25 @@ async function verify({
     knownFailures: failureKeys(found),
     ...(!restarts(updates) && { stallMs: CHECK_MS }),
   };
-  return waitUntilServed(shell, { dependents }, limits);
+  return confirmServed(shell, () => waitUntilServed(shell, { dependents }, limits));
+}
+
+/** Repeats `wait` once the DC has acted on the commit. Until then, another node reports the old state as idle. */
+async function confirmServed(
+  shell: CrmShell,
+  wait: () => Promise<StepResult>,
+): Promise<StepResult> {
+  for (let waitedMs = 0; waitedMs < CHECK_MS; waitedMs += IDLE_WAIT_MS) {
+    const served = await wait();
+    if (!served.ok) return served;
+    const now = shell.io.now();
+    const idle = await runToolStepsFromShell(shell, awaitIdleCluster(now, now + IDLE_WAIT_MS));
+    if (!idle.ok) return fail(idle.fault.message);
+    if (idle.value === 'idle') break;
+  }
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!status.ok) return fail(status.fault.message);
+  const { passingChecks = [], areChecksCurrent = passingChecks.length === 0 } = status.value;
+  if (!areChecksCurrent) await setTimeout(OLD_DAEMON_MS);
+  return wait();
 }

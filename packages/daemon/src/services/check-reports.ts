@@ -30,6 +30,7 @@ function readRecord(node: string, entry: MemberReport): ServiceCheckRecord {
     node,
     resource: reportText(entry['resource']),
     isPassing: entry['isPassing'] === true,
+    ...(typeof entry['passId'] === 'string' && { passId: entry['passId'] }),
     failure: reportText(entry['failure']) || null,
     clientFailure: reportText(entry['clientFailure']) || null,
     recoveries: reportTime(entry['recoveries']) ?? 0,

@@ -96,6 +96,8 @@ const clusterStatus = record({
   alertFailures: optional(list(alertFailureRecord)),
   /** The primitives whose `service-check` passes on a node that runs them. */
   passingChecks: optional(texts),
+  /** True if these passes are known to follow the last start and the last change of the check. */
+  areChecksCurrent: optional(flag),
   /** This node's interfaces and cables. Only a pair has this field. */
   cabling: optional(cablingRecord),
   /** The URL of each member's dashboard. Absent if there are none. */

@@ -8,6 +8,7 @@ import {
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
 import { readNodeMachine } from '@holdfast/node';
+import { isCurrentPass } from '@holdfast/recovery';
 import type { RingThreadStatus } from '@holdfast/ring-thread';
 import { memberDiskTroubles } from '../../members/disk-reports.ts';
 import { apiQuorumStatus } from '../quorum.ts';
@@ -84,11 +85,14 @@ function memberReports(
   | 'alertFailures'
   | 'clockSkews'
   | 'passingChecks'
+  | 'areChecksCurrent'
 > {
   const machine = world.parts.node;
   const clockSkews = world.diagnostics.clocks.records(members);
   const failing = failingResources(machine.controller, world.now());
-  const passing = serviceCheckRecords(machine, members).filter(({ isPassing }) => isPassing);
+  const passing = serviceCheckRecords(machine, members).filter((each) =>
+    isCurrentPass(each, world.services.checked()),
+  );
   const resourceRetries = [
     ...pausedRetries(machine.controller, world.now()),
     ...upcomingBanRetries(machine.controller, world.now()),
@@ -102,6 +106,9 @@ function memberReports(
     ...(clockSkews.length > 0 && { clockSkews }),
     alertFailures: alertFailureRecords(readMemberReports(machine, 'alerts'), members),
     passingChecks: [...new Set(passing.map(({ resource }) => resource))],
+    ...(passing.length > 0 && {
+      areChecksCurrent: passing.every(({ passId }) => passId !== undefined),
+    }),
   };
 }
 

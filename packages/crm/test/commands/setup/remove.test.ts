@@ -1,9 +1,13 @@
 /** Tests which resources `crm setup remove` takes, and which database it names as the newest. */
+import { ok } from '@holdfast/base';
 import { parseXml } from '@holdfast/cib';
+import type { RemovalContext } from '#src/workloads/common/removal.js';
+import { guestRemoval } from '#src/workloads/guest/remove.js';
 import { newestDatabase } from '#src/workloads/postgres/remove.js';
 import { findRemovableSetup, idOf } from '#src/workloads/common/setups.js';
 import t from 'tap';
-import { errorsOf, valueOf } from '../../support/recipe-facts.js';
+import { cibWith, errorsOf, valueOf } from '../../support/recipe-facts.js';
+import { scriptedNode } from '../../support/scripted-node.js';
 
 const primitive = (id: string, type = 'service'): string =>
   `<primitive id="${id}" class="ocf" provider="holdfast" type="${type}"/>`;
@@ -97,4 +101,42 @@ void t.test('the newest database is named only if it is known', (t) => {
       why,
     );
   t.end();
+});
+
+void t.test('a guest is copied from its volume, unless that is known to be empty', async (t) => {
+  const definition = Buffer.from(
+    "<domain type='kvm'><name>till</name><memory>65536</memory><devices/></domain>",
+  );
+  for (const [probed, copies] of [
+    ['empty\n', false],
+    ['', true],
+    [undefined, true],
+  ] as const) {
+    const nodes = ['haone', 'hatwo'].map((name) => {
+      const node = scriptedNode(name, (words) =>
+        words.includes('probe') ? probed : 'free=99999999\n',
+      );
+      return {
+        ...node,
+        access: { ...node.access, readFile: () => Promise.resolve(ok(definition)) },
+      };
+    });
+    const context = { nodes, cib: cibWith(), cluster: { nodes: [] }, stamp: 'T' };
+    const { actions = [], lastSteps = [] } = valueOf(
+      await guestRemoval(context as unknown as RemovalContext, {
+        id: 'till',
+        agent: { class: 'ocf', provider: 'holdfast', type: 'vm' },
+        parameters: { config: '/till.xml', volume: 'till' },
+      }),
+    );
+    t.equal(actions.length, Number(copies));
+    t.same(
+      lastSteps.map(({ title }) => title),
+      [
+        ...(copies ? ['give till back to libvirt'] : []),
+        'set /till.xml aside',
+        'set /till.xml aside',
+      ],
+    );
+  }
 });

@@ -72,29 +72,31 @@ export function markUpToDateCommand(path: string): string {
 export function removeMetadataCommands({ path, sizeBytes }: MarkedDisk): readonly string[] {
   const wipe = shellLine('wipefs', '--quiet', '--all', '--types', 'drbd', path);
   if (sizeBytes % BLOCK_BYTES === 0) return [wipe];
-  const seek = `seek=${superblockOffset(sizeBytes) + MAGIC_OFFSET}`;
-  return [
-    wipe,
-    shellLine(
-      'dd',
-      'if=/dev/zero',
-      `of=${path}`,
-      'bs=1',
-      'count=4',
-      seek,
-      'conv=nocreat,fsync',
-      'status=none',
-    ),
-  ];
+  return [wipe, zeroCommand(path, 1, superblockOffset(sizeBytes) + MAGIC_OFFSET, 4)];
 }
 
-export function undoMetadataCommands(disk: MarkedDisk): readonly string[] {
+/**
+ * A disk that was blank is also zeroed from `blankFromBytes` to its end. The next setup would otherwise take the rest of
+ * the metadata for data.
+ */
+export function undoMetadataCommands(disk: MarkedDisk, blankFromBytes?: number): readonly string[] {
   const warning = `warning=${disk.path} does not have the DRBD metadata of this setup, and was left unchanged`;
   return [
     `if ${hasMarkCommand(disk)}; then`,
     ...removeMetadataCommands(disk),
+    ...(blankFromBytes === undefined ? [] : [zeroEndCommand(disk, blankFromBytes)]),
     `else ${shellLine('echo', warning)}; fi`,
   ];
+}
+
+function zeroEndCommand({ path, sizeBytes }: MarkedDisk, fromBytes: number): string {
+  const first = Math.floor(fromBytes / BLOCK_BYTES);
+  const count = Math.floor(sizeBytes / BLOCK_BYTES) - first;
+  return zeroCommand(path, BLOCK_BYTES, first, count);
+}
+
+function zeroCommand(path: string, blockBytes: number, first: number, count: number): string {
+  return `dd if=/dev/zero ${shellLine(`of=${path}`)} bs=${blockBytes} count=${count} seek=${first} conv=nocreat,fsync status=none`;
 }
 
 /** Returns true for the rollback in a plan that release 0.3.0 has stored, which cannot identify its disk. */

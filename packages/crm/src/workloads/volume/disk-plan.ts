@@ -196,10 +196,11 @@ export function diskSteps(
     const marked = markedDisk(disk);
     const removeMetadata = removeMetadataCommands(marked);
     const isKept = keepsData && disk === source;
+    const isBlank = disk.scan !== 'data';
     const oldMetadata = disk.signatures.some(({ type }) => type === 'drbd') ? removeMetadata : [];
     const preparation = isKept ? shrinkCommands(pair) : eraseCommands(disk);
     return [
-      { kind: 'verify-disk', node, path, checksum, isBlank: disk.scan !== 'data' },
+      { kind: 'verify-disk', node, path, checksum, isBlank },
       {
         kind: 'commands',
         node,
@@ -211,7 +212,7 @@ export function diskSteps(
           `drbdadm create-md --force ${resource}`,
           markCommand(marked),
         ],
-        undo: undoMetadataCommands(marked),
+        undo: undoMetadataCommands(marked, isBlank ? usableBytes(disk.sizeBytes) : undefined),
         keptNote: `${node}: ${path} keeps its data and DRBD's metadata, which records the newer copy; to remove the metadata, run ${removeMetadata.join(' && ')}`,
       },
     ];

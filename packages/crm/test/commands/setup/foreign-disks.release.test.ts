@@ -93,7 +93,7 @@ for (const size of ['32M', ODD_SIZE])
         const createMetadata = `drbdmeta --force 93 ${create}`;
         await sh(commandsOf(steps, 'commands').replace(/drbdadm .*/, () => createMetadata));
         await sh(commandsOf(steps, 'undo'));
-        t.same((await inspect()).signatures, []);
+        t.has(await inspect(), { signatures: [], scan: 'blank' });
 
         await sh(`blkdiscard -fz "$1"; ${createMetadata}`);
         t.match(await sh(commandsOf(steps, 'undo')), 'was left unchanged');

@@ -27,7 +27,7 @@ const TEXT_LENGTH_MAX = 500;
 export class ChangeReports {
   readonly #driver: Driver;
   #checkedAt: Instant | undefined;
-  #isRunningHere = false;
+  #timer: NodeJS.Timeout | undefined;
   #latest: Promise<string | null> = Promise.resolve(null);
   #pending = 0;
 
@@ -37,10 +37,9 @@ export class ChangeReports {
 
   /** Starts a check if one is due. Call this after each input to the node. */
   update(now: Instant): void {
-    const pause = this.#isRunningHere ? CHECK_EVERY.running : CHECK_EVERY.idle;
     if (
       this.#pending > 0 ||
-      (this.#checkedAt !== undefined && now < instantAfter(this.#checkedAt, pause))
+      (this.#checkedAt !== undefined && now < instantAfter(this.#checkedAt, CHECK_EVERY.idle))
     )
       return;
     this.#checkedAt = now;
@@ -65,7 +64,10 @@ export class ChangeReports {
       entries.push(entryOf(record, owner?.node === self && (await isLocalOwnerRunning(owner))));
     }
     const running = entries.map(({ running }) => reportText(running)).find((text) => text !== '');
-    this.#isRunningHere = running !== undefined;
+    clearTimeout(this.#timer);
+    // An idle node may have no input for half a minute.
+    if (running !== undefined)
+      this.#timer = setTimeout(() => void this.refresh(), CHECK_EVERY.running).unref();
     const report = serial === 0 && entries.length === 0 ? undefined : { serial, entries };
     if (JSON.stringify(report) !== JSON.stringify(readMemberReports(node, 'changes').get(self)))
       await publishMemberReport(this.#driver, 'changes', report ?? null);

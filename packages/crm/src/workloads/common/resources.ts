@@ -2,6 +2,7 @@
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import {
   DATA_RECORD_WARNING,
+  everyElement,
   fencedCloneId,
   findCibDataRecords,
   type XmlElement,
@@ -33,7 +34,7 @@ export async function addResources(
   if (!current.ok) return fail(current.fault.message);
   const existing = existingIds(current.value.cib, objects);
   const trial = trialGroup === undefined ? ok : await expiringOverride(shell, trialGroup, IN_PLACE);
-  if (existing.length === objects.length) return cleanUp(shell, objects, trial);
+  if (existing.length === objects.length) return cleanUp(shell, current.value.cib, objects, trial);
   const code = await withInnerShell(shell, (inner) =>
     withDraft(inner, async (draft) => {
       for (const object of objects.filter((each) => !existing.includes(objectId(each)))) {
@@ -148,15 +149,17 @@ export async function removeRecords(
 }
 
 /** An interrupted rollback may have stopped the resources. Starting a group ends its trial, so that comes second. */
+/** An interrupted rollback or the administrator may have stopped the resources. */
 async function cleanUp(
   shell: CrmShell,
+  cib: XmlElement,
   objects: readonly CrmObject[],
   trial: CibEdit,
 ): Promise<Result<unknown, string>> {
   const top = topResourceIds(objects);
   const started = await runCrmCommands(
     shell,
-    top.map((id) => ['resource', 'start', id]),
+    top.filter((id) => hasTargetRole(cib, id)).map((id) => ['resource', 'start', id]),
   );
   const tried = started.ok ? await commitEdits(shell, top.join(', '), trial) : started;
   return tried.ok
@@ -165,6 +168,12 @@ async function cleanUp(
         primitiveIds(objects).map((id) => ['resource', 'cleanup', id]),
       )
     : tried;
+}
+
+function hasTargetRole(cib: XmlElement, id: string): boolean {
+  const resource = findCrmObject(cib, id);
+  const elements = resource === undefined ? [] : [...everyElement(resource)];
+  return elements.some(({ attributes }) => attributes['name'] === 'target-role');
 }
 
 function existingIds(cib: XmlElement, objects: readonly CrmObject[]): readonly string[] {

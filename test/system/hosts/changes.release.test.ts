@@ -112,10 +112,14 @@ async function updatesCheck(t: Test, hosts: SystemdHosts) {
     code: 1,
     err: '--update',
   });
-  t.match(await update('--check 8099'), {
+  // The other node restores the settings of an update that was interrupted after its commit.
+  await hosts.one.must(`crm setup service --name shop --check 8099 --update --yes >/dev/null &
+    until crm configure show shop-service | grep 8099; do kill -0 $!; done; kill -KILL $!`);
+  t.match(await update(''), {
     code: 1,
     err: 'previous settings of shop were restored',
   });
+  t.notMatch(await two.must('crm configure show shop shop-service'), /8099|date lt/);
   t.match(await update(`--check http://${SHOP}:8080/doc/`), { code: 0 });
   t.match(await two.must('crm configure show shop-service'), `${SHOP}:8080/doc/`);
   t.match(await update(`--check http://${SHOP}:8080/doc/ --json`), {

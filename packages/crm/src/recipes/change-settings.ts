@@ -3,7 +3,6 @@
  * service is not served afterward.
  */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import { formatXml, type XmlElement } from '@holdfast/cib';
 import { type ChangeIdentity, isSameChange, recipeChange } from '@holdfast/crm-status';
 import { checkCluster } from '../change/cluster-checks.ts';
@@ -19,7 +18,7 @@ import { givenAnswers } from './answers.ts';
 import { changeAdvice, findDifferences, findSetup } from './differences.ts';
 import { type HostRepair, planHostRepair } from './hosts.ts';
 import type { Session } from './session.ts';
-import { planTrial } from './settings-trial.ts';
+import { planTrial, type UpdateProgress } from './settings-trial.ts';
 import { planDefaults } from './update.ts';
 
 /** A new list of programs decides which resource has the check, and a new check may already have the new address. */
@@ -31,18 +30,21 @@ export async function updateSetup(
   cib: XmlElement,
 ): Promise<PlanOutcome | undefined> {
   const setup = await findSetup(given, cib);
-  if (setup === undefined) return undefined;
+  if (setup === undefined) {
+    given.shell.io.out('The options match no existing setup, so they describe a new one.\n');
+    return undefined;
+  }
   const change = updateChange(given.definition.name, setup.name);
   const earlier = given.unfinished.find((each) => isSameChange(each, change))?.data as
-    | SetupAnswers
+    | UpdateProgress
     | undefined;
-  const options = { ...earlier, ...givenAnswers(given.input) };
+  const options = { ...earlier?.options, ...givenAnswers(given.input) };
   const session = { ...given, input: { ...given.input, options } };
   const differences = await findDifferences(session, (await findSetup(session, cib)) ?? setup);
   if (!differences.ok) return differences;
   const updates = await planUpdates(setup, differences.value);
   if (!updates.ok) return updates;
-  return planChange(session, { change, cib, isResumed: earlier !== undefined }, updates.value);
+  return planChange(session, { change, cib, earlier }, updates.value);
 }
 
 async function planChange(
@@ -50,8 +52,12 @@ async function planChange(
   {
     change,
     cib,
-    isResumed,
-  }: { readonly change: ChangeIdentity; readonly cib: XmlElement; readonly isResumed: boolean },
+    earlier,
+  }: {
+    readonly change: ChangeIdentity;
+    readonly cib: XmlElement;
+    readonly earlier: UpdateProgress | undefined;
+  },
   updates: readonly SettingUpdate[],
 ): Promise<PlanOutcome> {
   const { shell, input } = session;
@@ -64,10 +70,11 @@ async function planChange(
   const defaults = await planDefaults(session, found, change);
   const repair = await planRepair(session, name, updates);
   if (!repair.ok) return repair;
-  const trial = planTrial({ session, name, cib, found, updates });
+  const data = { options: input.options, previous: earlier?.previous };
+  const trial = planTrial({ ...data, session, name, cib, found, updates });
   const preparation = [...repair.value.steps, ...defaults.steps];
-  const steps = [...preparation, ...trial.steps].map((step) => ({ ...step, data: input.options }));
-  if (steps.length === 0 && !isResumed) {
+  const steps = [...preparation, ...trial.steps].map((step) => ({ ...step, data }));
+  if (steps.length === 0 && earlier === undefined) {
     shell.io.out(`${name} is up to date; nothing was changed.\n`);
     return ok(undefined);
   }
@@ -76,6 +83,7 @@ async function planChange(
   return ok({
     change,
     steps,
+    ...(steps.length === 0 && { text: `Checking that ${name} works with its new settings.\n` }),
     summary: [
       `Update ${name}:`,
       ...preparation.map(({ title }) => title),

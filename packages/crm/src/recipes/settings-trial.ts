@@ -1,13 +1,8 @@
 /** Commits the new settings of a setup, and restores the previous ones if its service is not served with them. */
 import { setTimeout } from 'node:timers/promises';
 import { fail, ok, type Result } from '@holdfast/base';
-import { childElements, sameXml, withChildren, type XmlElement } from '@holdfast/cib';
-import {
-  changeCibSection,
-  cibSectionElements,
-  everyResourceElement,
-  findResourceElement,
-} from '@holdfast/crm-language';
+import { childElements, type XmlElement } from '@holdfast/cib';
+import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { type Cluster, everyResourcePart, resourceStatusTargetRole } from '@holdfast/status';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
@@ -28,8 +23,16 @@ import { runCrmCommands, stopAndWait } from '../workloads/common/resources.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import { idOf, listSetups, resourceIds } from '../workloads/common/setups.ts';
 import type { Session } from './session.ts';
+import { changedObjects, type PreviousSettings, restoringEdit } from './previous-settings.ts';
 
-type Trial = {
+/** The record of an update. */
+export type UpdateProgress = {
+  readonly options: Session['input']['options'];
+  /** Is set before the commit. */
+  readonly previous?: PreviousSettings | undefined;
+};
+
+type Trial = UpdateProgress & {
   readonly session: Session;
   readonly name: string;
   /** The configuration and the status before the change. */
@@ -46,54 +49,61 @@ const IDLE_WAIT_MS = 2000;
 const CHECK_MS = 30_000;
 /** If the command is interrupted, the programs start again after this time. */
 const STOP_MS = 10 * 60_000;
-const SECTIONS = ['resources', 'constraints'];
 
 export function planTrial(trial: Trial): Required<Pick<ChangePlan, 'steps' | 'finish'>> {
   const { session, name, updates } = trial;
   const { shell } = session;
-  const state: { revert?: CibEdit } = {};
+  let previous = previousSettings(trial);
   const commit: ChangeStep = {
     title: `change the settings of ${name}`,
     details: updates.map(({ text }) => text),
     impact: updates.flatMap(({ impact }) => impact ?? []).join(' ') || undefined,
-    run: async () => {
-      const done = await applyEdit(
-        shell,
-        name,
-        combinedEdit(updates.flatMap(({ edits }) => edits)),
-      );
-      if (done.ok) state.revert = done.value;
-      return done;
-    },
+    run: ({ save }) =>
+      applyEdit(shell, name, combinedEdit(updates.flatMap(({ edits }) => edits)), (objects) => {
+        previous = { ...previous, objects: [...previous.objects, ...objects] };
+        return save({ options: trial.options, previous } satisfies UpdateProgress);
+      }),
   };
   const handovers = updates
     .flatMap(({ steps = [] }) => steps)
     .map((step) => hostStep(session, step));
   return {
     steps: updates.length === 0 ? [] : [...handovers, commit],
-    finish: () => conclude(trial, state.revert),
+    finish: () => conclude(trial, previous),
   };
 }
 
-/** Returns the edit that takes the commit back. */
+/** Continues those of an interrupted run. */
+function previousSettings({ previous, updates, found, cib, name }: Trial): PreviousSettings {
+  return {
+    objects: previous?.objects ?? [],
+    steps: [...(previous?.steps ?? []), ...updates.flatMap(({ steps = [] }) => steps)],
+    needsRestart: previous?.needsRestart === true || restarts(updates),
+    wasRunning: previous?.wasRunning ?? isRunning(found, membersOf(cib, name)),
+  };
+}
+
+/** `keep` receives the objects that are about to change. */
 async function applyEdit(
   shell: CrmShell,
   name: string,
   edit: CibEdit,
-): Promise<Result<CibEdit, string>> {
+  keep?: (objects: readonly XmlElement[]) => Promise<StepResult>,
+): Promise<StepResult> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
   const before = withoutOverrides(name)(current.value.cib);
   const after = before.ok ? edit(before.value) : before;
   if (!before.ok) return before;
   if (!after.ok) return after;
+  const kept = await keep?.(changedObjects(before.value, after.value));
+  if (kept?.ok === false) return kept;
   const replaced = findReplacedProgram(before.value, after.value);
   const stopped = replaced === undefined ? ok(undefined) : await stopMember(shell, replaced);
   if (!stopped.ok) return stopped;
   const isGroup = findResourceElement(after.value, name)?.name === 'group';
   const inPlace = isGroup ? [await expiringOverride(shell, name, IN_PLACE)] : [];
-  const committed = await commitEdits(shell, name, withoutOverrides(name), edit, ...inPlace);
-  return committed.ok ? ok(inverseEdit(before.value, after.value)) : committed;
+  return commitEdits(shell, name, withoutOverrides(name), edit, ...inPlace);
 }
 
 function withoutOverrides(name: string): CibEdit {
@@ -128,31 +138,12 @@ async function stopMember(shell: CrmShell, id: string): Promise<StepResult> {
   return held.ok ? stopAndWait(shell, [], [id]) : held;
 }
 
-/** Restores only the objects that the commit has changed, so that other changes in the meantime stay. */
-export function inverseEdit(before: XmlElement, after: XmlElement): CibEdit {
-  const restore = (cib: XmlElement, section: string): XmlElement => {
-    const changed = cibSectionElements(before, section).filter(
-      (old) => !cibSectionElements(after, section).some((each) => sameXml(each, old)),
-    );
-    return changeCibSection(cib, section, (element) =>
-      withChildren(
-        element,
-        element.children.map(
-          (child) =>
-            changed.find((old) => child.kind === 'element' && idOf(old) === idOf(child)) ?? child,
-        ),
-      ),
-    );
-  };
-  return (cib) => ok(SECTIONS.reduce(restore, cib));
-}
-
-async function conclude(trial: Trial, revert: CibEdit | undefined): Promise<Outcome<string>> {
-  const { session, name, found, cib } = trial;
+async function conclude(trial: Trial, previous: PreviousSettings): Promise<Outcome<string>> {
+  const { session, name } = trial;
   const { shell } = session;
-  const served = await verify(trial);
-  if (!served.ok && revert !== undefined && isRunning(found, membersOf(cib, name)))
-    return takeBack(trial, revert, served.fault);
+  const served = await verify(trial, previous);
+  if (!served.ok && previous.objects.length > 0 && previous.wasRunning)
+    return takeBack(trial, previous, served.fault);
   const released = await commitEdits(shell, name, withoutOverrides(name));
   if (!released.ok) return released;
   return served.ok
@@ -166,20 +157,24 @@ async function conclude(trial: Trial, revert: CibEdit | undefined): Promise<Outc
       });
 }
 
-async function takeBack(trial: Trial, revert: CibEdit, error: string): Promise<Outcome<string>> {
-  const { session, name, updates } = trial;
+async function takeBack(
+  trial: Trial,
+  previous: PreviousSettings,
+  error: string,
+): Promise<Outcome<string>> {
+  const { session, name } = trial;
   const { shell } = session;
   shell.io.out(`${name} does not work with the new settings. Restoring the previous ones …\n`);
-  const reverted = await applyEdit(shell, name, revert);
+  const reverted = await applyEdit(shell, name, restoringEdit(previous.objects));
   if (!reverted.ok) return fail([error, reverted.fault]);
-  for (const step of updates.flatMap(({ steps = [] }) => steps).toReversed()) {
+  for (const step of previous.steps.toReversed()) {
     const undone = await hostStep(session, { ...step, commands: step.undo }).run();
     if (!undone.ok) return fail([error, undone.fault]);
   }
-  const cleared = restarts(updates)
+  const cleared = previous.needsRestart
     ? await runCrmCommands(shell, [['resource', 'cleanup', name]])
     : reverted;
-  const served = cleared.ok ? await conclude(trial, undefined) : cleared;
+  const served = cleared.ok ? await conclude(trial, { ...previous, objects: [] }) : cleared;
   const outcome = served.ok
     ? `the previous settings of ${name} were restored`
     : `${name} does not work with the previous settings either; see crm explain ${name}`;
@@ -205,12 +200,10 @@ function isRunning(found: Cluster, ids: readonly string[]): boolean {
 }
 
 /** A service that an administrator has stopped is not tried. */
-async function verify({
-  session: { shell },
-  name,
-  found,
-  updates,
-}: Trial): Promise<Result<unknown, string>> {
+async function verify(
+  { session: { shell }, name, found }: Trial,
+  { needsRestart }: PreviousSettings,
+): Promise<Result<unknown, string>> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
   const dependents = membersOf(current.value.cib, name);
@@ -221,7 +214,7 @@ async function verify({
   if (isDisabled) return ok(undefined);
   const limits = {
     knownFailures: failureKeys(found),
-    ...(!restarts(updates) && { stallMs: CHECK_MS }),
+    ...(!needsRestart && { stallMs: CHECK_MS }),
   };
   return confirmServed(shell, () => waitUntilServed(shell, { dependents }, limits));
 }

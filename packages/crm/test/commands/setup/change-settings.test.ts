@@ -2,7 +2,7 @@
 import { ok } from '@holdfast/base';
 import { childElements, formatXml, type XmlElement } from '@holdfast/cib';
 import { findResourceElement } from '@holdfast/crm-language';
-import { findReplacedProgram, inverseEdit } from '#src/recipes/settings-trial.js';
+import { findReplacedProgram } from '#src/recipes/settings-trial.js';
 import { combinedEdit } from '#src/workloads/common/override.js';
 import {
   addressUpdate,
@@ -19,6 +19,7 @@ import t from 'tap';
 import { configuredBy } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, inspectedProgram, valueOf } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
+import { changedObjects, restoringEdit } from '#src/recipes/previous-settings.js';
 
 const CHECK = 'http://192.0.2.9/';
 
@@ -84,7 +85,10 @@ void t.test('a new list of programs equals a new setup, apart from settings made
     t.equal(new Set(all).size, all.length, 'the IDs are unique');
     t.equal(findReplacedProgram(before, after), stoppedFirst);
     t.match(valueOf(update).impact, `STOP ${stopped},`);
-    t.equal(formatXml(valueOf(inverseEdit(before, after)(after))), formatXml(before));
+    t.equal(
+      formatXml(valueOf(restoringEdit(changedObjects(before, after))(after))),
+      formatXml(before),
+    );
   }
   t.end();
 });

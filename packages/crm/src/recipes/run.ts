@@ -102,7 +102,7 @@ async function restartSetup(
     return fail({ errors: [error], code: SHELL_EXIT_UNSAFE });
   }
   shell.io.out(
-    'An earlier setup was interrupted. It is rolled back before the setup starts again.\n',
+    'An earlier setup was interrupted. It is rolled back before the setup starts again.\nIf the new plan is not applied, the next attempt needs all options.\n',
   );
   const errors = input.dryRun ? (await checkCluster(shell)).errors : [];
   if (errors.length > 0) return fail(errors);

@@ -10,6 +10,7 @@ import { stepEntry } from './plan-text.ts';
 import { findRollbackObstacle, type SetupProgress, setupName } from './record.ts';
 import type { Session } from './session.ts';
 import { runStep, undoStep } from './steps.ts';
+import { withCurrentDiskRollback } from '../workloads/volume/disk-plan.ts';
 
 /** The change continues with the step that was interrupted. */
 export function setupChange(
@@ -50,7 +51,7 @@ export function rollbackChange(
   const { plan, started, wasManaged } = progress;
   const name = setupName(definition.name, plan.answers);
   const change = recipeChange(definition.name, name);
-  const effective = [...plan.steps.slice(0, started).entries()]
+  const effective = [...withCurrentDiskRollback(plan.steps).slice(0, started).entries()]
     .filter(([, step]) => hasEffectToUndo(step))
     .toReversed();
   const keptNoteOf = (step: RecipeStep): string | undefined =>

@@ -35,10 +35,10 @@ void t.test('setups that 0.5.0 has begun', { skip }, async (t) => {
   );
   await formPair(hosts);
   await prepareShop(hosts);
-  // The first setup has written its data, and is resumed. The second is rolled back, and starts again.
+  // That release records a step after printing it, so the named step does not run.
   for (const [line, word] of [
     [SETUP_SHOP, 'create the filesystem'],
-    [`${SETUP_DATABASE} ${PASSWORD}`, 'password'],
+    [`${SETUP_DATABASE} ${PASSWORD}`, 'add the resources'],
   ] as const)
     t.match(
       await runUntilKilled(one, `crm ${line}`, `^(?!.*${word})`, '/var/lib/holdfast-setup'),

@@ -120,6 +120,11 @@ export {
 } from './text/program-help.ts';
 // The name used in version 0.1.0, which agents need for the type of `log`.
 export type { LogSeverity as Severity } from './logging/note.ts';
+export {
+  COMPARED_TEXT_BYTES_MAX,
+  withoutAlignment,
+  withoutCommentLines,
+} from './text/significant-text.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';
 export {
   CHECK_KINDS,

@@ -52,6 +52,7 @@ export {
   type RehearsalRequest,
   type RehearsalRound,
 } from './methods/rehearsal.ts';
+export { NODE_COMMAND_BYTES_MAX, type ServiceFile } from './methods/files.ts';
 export type { PreflightFindings, PreflightRecord, StartRecord } from './methods/preflight.ts';
 export type {
   RpcLogPart,

@@ -9,6 +9,7 @@ import { DECISION_METHODS } from './methods/decisions.ts';
 import { FENCING_METHODS } from './methods/fencing.ts';
 import { FINDING_METHODS } from './methods/findings.ts';
 import { NODE_FACT_METHODS } from './methods/node-facts.ts';
+import { FILE_METHODS } from './methods/files.ts';
 import { PREFLIGHT_METHODS } from './methods/preflight.ts';
 import { REHEARSAL_METHODS } from './methods/rehearsal.ts';
 import { READINESS_METHODS } from './methods/readiness.ts';
@@ -28,6 +29,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...READINESS_METHODS,
   ...FINDING_METHODS,
   ...PREFLIGHT_METHODS,
+  ...FILE_METHODS,
   ...REHEARSAL_METHODS,
   ...DECISION_METHODS,
   ...WEB_METHODS,

@@ -32,6 +32,8 @@ const UNREAD_BYTES_MAX = 64 * 1024 * 1024;
 /** Identifies the socket on which a request arrived, which determines what the caller may see and do. */
 export type Caller = {
   readonly readOnly: boolean;
+  /** Set only for the socket of the daemon's own user. */
+  readonly isRoot?: true;
   /** The owner of the socket, if ACLs determine the user's permissions. */
   readonly user?: { readonly name: string; readonly groups: readonly string[] } | undefined;
   /**

@@ -46,7 +46,7 @@ export type Move = Pick<Service, 'resource' | 'task'> & {
 
 export function metaList(
   { meta }: ClusterResource,
-  name: 'harmless-warnings' | 'shared-files',
+  name: 'harmless-warnings' | 'shared-files' | 'local-files',
 ): readonly string[] {
   return (metaOption(meta, name) ?? '').split(/[\s,]+/).filter((each) => each !== '');
 }

@@ -44,6 +44,12 @@ export const META_ATTRIBUTES = [
     'files and directories that must be equal on all nodes, separated by spaces or commas',
   ),
   defineOption(
+    'local-files',
+    'paths',
+    '',
+    'files and directories that are never copied to another node',
+  ),
+  defineOption(
     'harmless-warnings',
     'text',
     '',

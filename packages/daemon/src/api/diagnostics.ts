@@ -160,7 +160,7 @@ function attributeCount(element: XmlElement): number {
   );
 }
 
-function findNode({ parts }: NodeDriver, name: string): Result<NodeName, RpcFault> {
+export function findNode({ parts }: NodeDriver, name: string): Result<NodeName, RpcFault> {
   const names = [...parts.node.controller.config.names.values()];
   const found = names.find((each) => sameNodeName(each, name));
   const message = `there is no node ${name}; the nodes are ${names.join(', ')}`;

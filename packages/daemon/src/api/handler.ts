@@ -61,6 +61,7 @@ import { WEB_ANSWERS } from '../web/answers.ts';
 import type { WebService } from '../web/service.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { changeApiTicket } from './tickets.ts';
+import { apiNodeCommand, apiResourceFiles } from './files.ts';
 
 type ApiParts = {
   readonly world: NodeDriver;
@@ -172,6 +173,8 @@ const ANSWERS: Answers = {
   'resource.log': apiResourceLog,
   'cluster.waiting': apiDcWait,
   'resource.preflight': ({ world }, params) => examineMembers(world, params),
+  'resource.files': apiResourceFiles,
+  'node.command': apiNodeCommand,
   'agent.units': apiUnitWarnings,
   'alert.test': apiAlertTest,
   'fence.request': async (parts, { node, action }) =>

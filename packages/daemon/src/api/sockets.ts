@@ -37,7 +37,8 @@ export async function openSockets(
   };
   try {
     const handler = toolHandler({ ...parts, api, workers, privateParameters });
-    servers.push(await serve({ path: paths.socket, handler: api }));
+    const caller = { readOnly: false, isRoot: true } as const;
+    servers.push(await serve({ path: paths.socket, handler: api, caller }));
     servers.push(await serveToolSocket({ path: paths.toolSocket, handler }));
     // Only root can create sockets owned by other users.
     if (process.getuid?.() === 0) {

@@ -37,7 +37,7 @@ export class MemberCalls {
     const obstacle = isLocal ? undefined : memberMessageObstacle(controller, node);
     if (obstacle !== undefined) return Promise.resolve(fail({ code: 'failed', message: obstacle }));
     if (this.#pending.size >= PENDING_MAX) {
-      const message = `${PENDING_MAX} requests for logs or alert tests are already in progress; try again`;
+      const message = `${PENDING_MAX} requests to other members are already in progress; try again`;
       return Promise.resolve(fail({ code: 'not-ready', message }));
     }
     return new Promise((resolve) => {

@@ -9,6 +9,7 @@ import {
   milliseconds,
   type NodeName,
   ok,
+  ownValue,
   type Result,
   monotonicNow,
   wallClockNow,
@@ -40,6 +41,7 @@ import { UnlistedDaemons } from './unlisted-daemons.ts';
 import { ClockSkew } from './clock-skew.ts';
 import { CertificateReports } from './certificate-reports.ts';
 import { dcWaitAt } from '@holdfast/controller';
+import { MemberCommands } from './commands.ts';
 
 type Driver = PreflightDriver & {
   readonly parts: {
@@ -68,6 +70,8 @@ type Request =
       readonly method: 'resource.preflight';
       readonly params: Methods['resource.preflight']['params'];
     }
+  | { readonly method: 'resource.files'; readonly params: Methods['resource.files']['params'] }
+  | { readonly method: 'node.command'; readonly params: Methods['node.command']['params'] }
   | { readonly method: 'rehearsal'; readonly params: RehearsalCall }
   | { readonly method: 'watchdog'; readonly params: WatchdogCall }
   | { readonly method: 'agent.units'; readonly params: object }
@@ -88,6 +92,8 @@ type Request =
 
 type Responses = {
   readonly 'resource.preflight': Methods['resource.preflight']['result']['records'];
+  readonly 'resource.files': Methods['resource.files']['result'];
+  readonly 'node.command': Methods['node.command']['result'];
   readonly rehearsal: unknown;
   readonly watchdog: unknown;
   readonly 'agent.units': readonly UnitWarning[];
@@ -99,6 +105,10 @@ type Responses = {
   readonly 'alert.test': Methods['alert.test']['result'];
   readonly 'drbd.generations': DrbdGenerationsByResource;
 };
+
+type Served = Result<unknown, RpcFault>;
+type Server<Asked> = (request: Asked) => Served | Promise<Served>;
+type Servers = { readonly [Asked in Request as Asked['method']]: Server<Asked> };
 
 /** A broken alert fails on every event, so its failure count is sent at most once per interval. */
 const ALERT_REFRESH_EVERY = milliseconds(10_000);
@@ -128,6 +138,7 @@ export class NodeDiagnostics {
   readonly #changes: ChangeReports;
   readonly units: UnitReports;
   readonly #calls: MemberCalls;
+  readonly #commands: MemberCommands;
   readonly #standby = new StandbyLog();
   #alertRevision = 0;
   #alertRefreshAt: Instant | undefined;
@@ -142,6 +153,7 @@ export class NodeDiagnostics {
     this.#missingFiles = openMissingFilePublisher(driver);
     this.#changes = new ChangeReports(driver);
     this.units = new UnitReports(driver);
+    this.#commands = new MemberCommands(driver.parts.root);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
       send: (to, body) => {
@@ -187,31 +199,33 @@ export class NodeDiagnostics {
     this.#calls.receive(from, body);
   }
 
-  async #serve(request: Request): Promise<Result<unknown, RpcFault>> {
-    const { node, runners, alerts } = this.#driver.parts;
-    const { store } = node.controller;
-    if (request.method === 'clock.read') return ok(wallClockNow());
-    if (request.method === 'dc.wait') return ok(dcWaitAt(node.controller, this.#driver.now()));
-    if (request.method === 'rehearsal')
-      return ok(await this.#driver.rehearsal.serve(request.params));
-    if (request.method === 'watchdog')
-      return ok(await this.#driver.watchdogs.serve(request.params));
-    if (request.method === 'change.status') return ok(await this.#changeStatus());
-    if (request.method === 'agent.units') return ok(await this.units.survey());
-    if (request.method === 'resource.preflight') {
+  readonly #servers: Servers = {
+    'clock.read': () => ok(wallClockNow()),
+    'dc.wait': () => ok(dcWaitAt(this.#driver.parts.node.controller, this.#driver.now())),
+    rehearsal: async ({ params }) => ok(await this.#driver.rehearsal.serve(params)),
+    watchdog: async ({ params }) => ok(await this.#driver.watchdogs.serve(params)),
+    'change.status': async () => ok(await this.#changeStatus()),
+    'agent.units': async () => ok(await this.units.survey()),
+    'resource.preflight': async ({ params }) => {
       await this.#missingFiles.refresh();
-      return ok(await this.preflight.examine(request.params.resources));
-    }
-    if (request.method === 'drbd.generations')
-      return ok(await readLocalDrbdGenerations(request.params.resources));
-    if (request.method === 'resource.log') {
-      // Secrets are masked here because only this node has access to its secret files.
-      const { params, privateNames } = request;
-      const secrets = cibSecretValues(store.root, privateNames);
+      return ok(await this.preflight.examine(params.resources));
+    },
+    'resource.files': async ({ params }) => ok(await this.preflight.listFiles(params.resources)),
+    'node.command': ({ params }) => this.#commands.serve(params),
+    'drbd.generations': async ({ params }) => ok(await readLocalDrbdGenerations(params.resources)),
+    // Secrets are masked here because only this node has access to its secret files.
+    'resource.log': async ({ params, privateNames }) => {
+      const { node, runners } = this.#driver.parts;
+      const secrets = cibSecretValues(node.controller.store.root, privateNames);
       return ok({ parts: await runners.readLog(params, { secrets, privateNames }) });
-    }
-    if (request.method === 'alert.relay') return ok(await alerts.relayIncident(request.params));
-    return this.#testAlert(request.params);
+    },
+    'alert.relay': async ({ params }) => ok(await this.#driver.parts.alerts.relayIncident(params)),
+    'alert.test': ({ params }) => this.#testAlert(params),
+  };
+
+  async #serve(request: Request): Promise<Served> {
+    const serve = ownValue(this.#servers, request.method) as Server<Request> | undefined;
+    return serve?.(request) ?? fail({ code: 'unsupported', message: 'that node is too old' });
   }
 
   async #changeStatus(): Promise<MemberChanges> {

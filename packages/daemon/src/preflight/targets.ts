@@ -21,6 +21,8 @@ export type PreflightTarget = {
   readonly request: PreflightRequest | undefined;
 };
 
+export type FileTarget = { readonly resource: string; readonly fileRequest: PreflightRequest };
+
 /** Limits the work and the size of the report, which every membership change carries. */
 const TARGETS_MAX = 100;
 
@@ -28,7 +30,7 @@ export function preflightTargets(
   cib: Cib,
   self: LocalNode,
   now: EpochMs,
-): readonly PreflightTarget[] {
+): readonly (PreflightTarget & FileTarget)[] {
   const cluster = readClusterStatus(cib, now);
   const histories = cib.status.nodes.find(({ name }) => name === self.name)?.history ?? [];
   const parts = cluster.resources
@@ -59,14 +61,19 @@ export function preflightTargets(
   return chosen.map(({ part, local }) => {
     const history = histories.find(({ resource }) => resource === local.op.resource)?.ops ?? [];
     const mayRun = history.length > 0 && needsFailover(part);
+    const request = {
+      ...local,
+      resources,
+      sharedFiles: metaList(part, 'shared-files'),
+      localFiles: metaList(part, 'local-files'),
+    };
     return {
       resource: part.xmlId,
       settings: preflightSettings(cluster, part, self.name),
       history,
       isManaged: part.isManaged && cluster.nodeByName.get(self.name)?.isMaintenance !== true,
-      request: mayRun
-        ? { ...local, resources, sharedFiles: metaList(part, 'shared-files') }
-        : undefined,
+      request: mayRun ? request : undefined,
+      fileRequest: { ...request, listsFiles: true },
     };
   });
 }

@@ -20,6 +20,7 @@ import { Examiner } from './examiner.ts';
 import { rebootProblems } from './reboot-checks.ts';
 import { preflightRecordsIn, preflightReport } from './report.ts';
 import { preflightTargets } from './targets.ts';
+import { listLocalFiles, type LocalFileList } from './file-list.ts';
 
 export type PreflightDriver = MemberReportPublisher & {
   readonly parts: {
@@ -93,6 +94,15 @@ export class PreflightWatch {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
     return this.#examiner.records.filter(({ resource }) => isRequested(resource));
+  }
+
+  /** Lists the files of these resources, or of all. */
+  listFiles(resources: readonly string[] | undefined): Promise<LocalFileList> {
+    const { node, confFile, runners } = this.#driver.parts;
+    const { self } = confFile.configured;
+    const targets = preflightTargets(cibSnapshot(node.controller), self, wallClockNow());
+    const wanted = targets.filter(({ resource }) => resources?.includes(resource) ?? true);
+    return listLocalFiles(runners, self.name, wanted);
   }
 
   close(): void {

@@ -31,7 +31,7 @@ export const STAND_IN = { class: 'ocf', provider: 'playground', type: 'stand-in'
 
 /** These options refer to other hosts, to this host's files and users, or to the original cluster. */
 const OMITTED_OPTION =
-  /^(remote-.*|container|shared-files|service-check.*|trace_ra|enable-acl|have-watchdog|fenc(e|ing)-reaction|cluster-(name|infrastructure)|dc-version)$/;
+  /^(remote-.*|container|(shared|local)-files|service-check.*|trace_ra|enable-acl|have-watchdog|fenc(e|ing)-reaction|cluster-(name|infrastructure)|dc-version)$/;
 
 type Rewrite = {
   readonly copier: ElementCopier;

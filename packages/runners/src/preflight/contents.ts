@@ -2,10 +2,16 @@
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { type FileHandle, open, readdir } from 'node:fs/promises';
-import { sha256, UNKNOWN_DIGEST, wallClockNow } from '@holdfast/base';
+import {
+  COMPARED_TEXT_BYTES_MAX,
+  sha256,
+  UNKNOWN_DIGEST,
+  wallClockNow,
+  withoutAlignment,
+  withoutCommentLines,
+} from '@holdfast/base';
 import type { FoundPath, PathState } from './paths.ts';
 
-const TEXT_BYTES_MAX = 256 * 1024;
 /** A larger file is represented by its size and by this many bytes from its beginning. */
 const HASHED_BYTES_MAX = 16 * 2 ** 20;
 const CHUNK_BYTES = 64 * 1024;
@@ -62,32 +68,23 @@ export async function readBytes(handle: FileHandle, at: number, length: number):
   return buffer.subarray(0, bytesRead);
 }
 
-/** Leaves out blank lines and whole-line comments. `#!` and `#include` are not comments. */
 async function significantText(
   handle: FileHandle,
   { stats }: FoundPath,
   encoding: BufferEncoding = 'utf8',
 ): Promise<string | undefined> {
-  if (stats.size > TEXT_BYTES_MAX) return undefined;
+  if (stats.size > COMPARED_TEXT_BYTES_MAX) return undefined;
   const bytes = await readBytes(handle, 0, stats.size);
   if (bytes.includes(0)) return undefined;
-  const lines = bytes.toString(encoding).split('\n');
-  return lines.filter((line) => !/^\s*($|#(?!!|include)|;(?![;&])|\/\/\s)/.test(line)).join('\n');
+  return withoutCommentLines(bytes.toString(encoding));
 }
 
 /** Returns a small text file without its comments. */
 export const readText = fileReader(significantText);
 
-/** Removes the spacing between a setting's name and value. An uppercase name may be a shell's, where it matters. */
-function withoutAlignment(text: string): string {
-  return text
-    .replace(/^([ \t]*[a-z][\w.-]*)[ \t]*=[ \t]*/gm, '$1=')
-    .replace(/^([ \t]*[\w.-]+:?)[ \t]+/gm, '$1 ');
-}
-
 const readFileDigest = fileReader(async (handle, file) => {
   const text = await significantText(handle, file, 'latin1');
-  if (text !== undefined) return shortDigest(text.startsWith('#!') ? text : withoutAlignment(text));
+  if (text !== undefined) return shortDigest(withoutAlignment(text));
   const hash = createHash('sha256');
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   for (let at = 0; at < Math.min(file.stats.size, HASHED_BYTES_MAX); at += CHUNK_BYTES)

@@ -1,6 +1,6 @@
 /** Checks files, directories and the disks that hold them. */
 import { statfs } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import {
   isBelow,
   isLeftoverFile,
@@ -154,7 +154,9 @@ async function treeDigest(inspection: Inspection, top: string): Promise<string> 
     if (digest === UNKNOWN_DIGEST) return digest;
     if (digest !== undefined) lines.push(`${path} ${digest}`);
     const all = seen.has(state.path) ? [] : await listDirectory(inspection, path);
-    const names = all.filter((name) => !isLeftoverFile(name));
+    const names = all.filter(
+      (name) => !isLeftoverFile(name) && !isLocalFile(inspection, join(path, name)),
+    );
     seen.add(state.path);
     const room = SHARED_ENTRIES_MAX - paths.length;
     if (names.length > room)
@@ -162,4 +164,8 @@ async function treeDigest(inspection: Inspection, top: string): Promise<string> 
     paths.push(...names.slice(0, room).map((name) => join(path, name)));
   }
   return shortDigest(lines.join('\n'));
+}
+
+export function isLocalFile({ request }: Inspection, path: string): boolean {
+  return request.localFiles?.some((each) => isBelow(resolve('/', each), path)) === true;
 }

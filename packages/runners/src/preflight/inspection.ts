@@ -32,6 +32,8 @@ export class Inspection {
   readonly problems: Problem[] = [];
   unknown = new Set<string>();
   files = new Map<string, PreflightFindings['files'][number]>();
+  /** The configuration files, environment files, certificates and keys that have been found. */
+  readonly settings = new Set<string>();
   /** The digests of the guesses that have passed. */
   readonly confirmed = new Set<string>();
   /** The command lines, scripts and configuration files that have been searched, by name. */
@@ -93,6 +95,11 @@ export class Inspection {
       file.path.startsWith('/run/') || this.isCreated(path) ? undefined : await readDigest(file);
     if (digest !== undefined && this.files.get(name)?.mustMatch !== true)
       this.files.set(name, { name, path, digest, mustMatch });
+  }
+
+  /** Adds a path to the resource's list of files, unless the start creates it. */
+  listSetting(path: string): void {
+    if (!this.isCreated(path)) this.settings.add(path);
   }
 
   /** Returns true if the start may create the path. */

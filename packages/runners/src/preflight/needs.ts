@@ -19,6 +19,7 @@ export async function checkNeed(inspection: Inspection, need: Need): Promise<voi
       return checkProgramNeed(inspection, need, account);
     case 'file':
       await checkFile(inspection, need.path, account);
+      inspection.listSetting(need.path);
       return inspection.record(need.path, need.mustMatch === true);
     case 'directory':
       return checkDirectory(inspection, need.path, account, need.access);

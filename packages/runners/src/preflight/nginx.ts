@@ -13,6 +13,8 @@ type Check = (inspection: Inspection, value: string) => Promise<unknown>;
 
 const TOKEN = /#.*|"(?:\\[^]|[^"\\])*"|'(?:\\[^]|[^'\\])*'|["'{};]|(?:\\[^]|\$\{|[^\s{;])+/g;
 const PLAIN_PATH = /^\/[^$*?[\\]*$/;
+const SETTING_FILE =
+  /ssl_(\w*certificate(_key)?|dhparam|crl|password_file)$|^auth_basic_user_file$/;
 const FILES_MAX = 60;
 const ROOTS_MAX = 8;
 
@@ -47,6 +49,8 @@ export async function guessNginxConfiguration(inspection: Inspection): Promise<v
       ),
     ),
   ];
+  for (const path of values(SETTING_FILE, /^[^$:]+$/))
+    inspection.listSetting(resolve(dirname(top), path));
   for (const [kind, name, value, check] of CHECKS)
     await inspection.guess(`nginx ${kind}`, async () => {
       for (const each of values(name, value)) await check(inspection, each);
@@ -92,6 +96,7 @@ async function readConfiguration(
       for (const each of await expandPattern(inspection, resolve(dirname(top), pattern)))
         paths.add(each);
   }
+  for (const path of paths) inspection.listSetting(path);
   await inspection.guess('nginx syntax', () => {
     for (const defect of defects) inspection.problem('file-invalid', defect);
   });

@@ -34,6 +34,7 @@ export async function examineOcfResource(inspection: Inspection, agent: OcfAgent
   await examineGuest(inspection, hasPreflight);
   if (hasPreflight) return callPreflight(inspection, agent);
   await checkParameters(inspection);
+  if (inspection.request.listsFiles) return;
   const script = (own && (await inspection.text(own))) ?? '';
   if (agent.actions.includes('validate-all') && mayValidate(op.agent, script))
     await validate(inspection, agent, script);

@@ -35,6 +35,8 @@ type Drivers = {
   readonly responds: (mountPoint: string) => Promise<boolean>;
 };
 
+type Link = { readonly path: string; readonly uid: number };
+
 const LINKS_MAX = 20;
 
 export class HostPaths {
@@ -43,6 +45,8 @@ export class HostPaths {
   hasMetExcluded = false;
   readonly #drivers: Drivers;
   readonly #states = new Map<string, PathState>();
+  /** The links that have been followed, each with those that it leads through. */
+  readonly #links = new Map<string, readonly Link[]>();
   readonly #provided = new Map<string, string>();
 
   constructor(drivers: Drivers) {
@@ -62,17 +66,24 @@ export class HostPaths {
     this.hasMetExcluded = false;
   }
 
-  async look(path: string, links = 0): Promise<PathState> {
-    let state = await this.#enter('/', undefined, links);
+  async look(path: string): Promise<PathState> {
+    return (await this.trace(path)).state;
+  }
+
+  /** Also returns the symbolic links on the way. */
+  async trace(path: string, depth = 0): Promise<{ state: PathState; links: readonly Link[] }> {
+    const links: Link[] = [];
+    let state = await this.#enter('/', undefined, depth);
     for (const name of path.split('/').filter((each) => each !== '' && each !== '.')) {
       const next = join(state.path, name);
       const why = this.#provided.get(next);
       this.hasMetExcluded ||= why !== undefined;
       if (why !== undefined) state = { kind: 'unknown', path: next, why };
       else if (state.kind !== 'found') state = { ...state, path: next };
-      else state = name === '..' ? (state.parent ?? state) : await this.#enter(next, state, links);
+      else state = name === '..' ? (state.parent ?? state) : await this.#enter(next, state, depth);
+      links.push(...(this.#links.get(next) ?? []));
     }
-    return state;
+    return { state, links };
   }
 
   async #enter(path: string, parent: FoundPath | undefined, links: number): Promise<PathState> {
@@ -91,10 +102,12 @@ export class HostPaths {
       if (!stats.isSymbolicLink()) return { kind: 'found', path, stats, parent };
       if (links >= LINKS_MAX) return { kind: 'missing', path, parent };
       const target = await readlink(path);
-      return await this.look(
+      const followed = await this.trace(
         target.startsWith('/') ? target : `${dirname(path)}/${target}`,
         links + 1,
       );
+      this.#links.set(path, [{ path, uid: stats.uid }, ...new Set(followed.links)]);
+      return followed.state;
     } catch (cause) {
       const { code = '' } = cause as NodeJS.ErrnoException;
       if (['ENOENT', 'ENOTDIR'].includes(code)) return { kind: 'missing', path, parent };

@@ -16,6 +16,8 @@ const OUTPUT =
 const WRITTEN_DIRECTORY = /^\/(run|var\/lib)\/|\b(logs?|data|spool|cache|state|run)\b/;
 const CONFIGURATION =
   /^\/etc\/|\.(conf|cfg|cnf|ini|toml|ya?ml|env|properties|pem|crt|key)$|(conf|config|settings)(\.json|\.xml)?$/;
+/** Key stores, and directories from which a service reads every file. */
+const OTHER_SETTINGS = /\.(p12|pfx|jks|der|key)$|^\/etc\/.+(\/.+\.d|\/(certs|ssl|tls))$/;
 const TEXTS_MAX = 24;
 const PATHS_PER_TEXT_MAX = 40;
 
@@ -140,6 +142,7 @@ async function guessConfiguration(
   await inspection.guess(`exists ${path}`, () => checkFile(inspection, path, undefined));
   await inspection.guess(`readable ${path}`, () => checkFile(inspection, path, launch.account));
   const text = await inspection.text(path);
+  if (text !== undefined || OTHER_SETTINGS.test(path)) inspection.listSetting(path);
   if (text === undefined || !noteText(inspection, path, text)) return;
   await inspection.record(path, false);
   // The text has no comments, and a file that consists of comments is valid.

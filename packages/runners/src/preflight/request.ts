@@ -14,11 +14,25 @@ export type PreflightRequest = LocalResource & {
   readonly resources: readonly LocalResource[];
   /** The paths in the meta-attribute `shared-files`. */
   readonly sharedFiles: readonly string[];
+  /** The paths in the meta-attribute `local-files`. */
+  readonly localFiles?: readonly string[];
+  /** Set if only the list of files is needed. The resource may then be stopped. */
+  readonly listsFiles?: true;
   /** The `learned` facts of the other nodes. */
   readonly learned?: readonly string[];
 };
 
+/** An entry of the socket method `resource.files`. */
+export type ListedFile = {
+  readonly path: string;
+  readonly source: string;
+  readonly kind: 'shared' | 'setting' | 'local' | 'program';
+  readonly isIndirect: boolean;
+};
+
 export type PreflightFindings = {
+  /** Present if `listsFiles` was set. */
+  readonly listed?: readonly ListedFile[];
   readonly problems: readonly { readonly code: string; readonly message: string }[];
   readonly unknown: readonly string[];
   readonly files: readonly {

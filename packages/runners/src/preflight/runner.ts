@@ -19,7 +19,7 @@ import { hideSecrets } from '../ocf/secrets.ts';
 import { printableLine } from '../output/printable-text.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
 import { isDoneWithin } from '../time-limit.ts';
-import { recordSharedFile } from './files.ts';
+import { isLocalFile, recordSharedFile } from './files.ts';
 import { guestRunner } from './guests.ts';
 import { Inspection, type InspectionHost } from './inspection.ts';
 import { type Instance, observeInstance } from './instance.ts';
@@ -29,6 +29,9 @@ import { examineOcfResource } from './ocf.ts';
 import { otherResources, providedPath } from './provided.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
 import { examineUnit } from './units.ts';
+import { listServiceFiles } from './file-list.ts';
+
+type Examined = Pick<PreflightFindings, 'learned' | 'listed'>;
 
 const AGENT_MS = milliseconds(10_000);
 const DEADLINE_MS = 15_000;
@@ -57,10 +60,10 @@ export class PreflightRunner {
     const controller = new AbortController();
     const inspection = new Inspection(request, this.#host(controller.signal));
     this.#running.set(inspection, controller);
-    let learned: readonly string[] = [];
+    let result: Examined = {};
     let failure: string | undefined;
     const work = this.#examine(inspection)
-      .then((facts) => (learned = facts))
+      .then((examined) => (result = examined))
       .catch((cause: unknown) => (failure ??= errorMessage(cause)))
       .finally(() => this.#running.delete(inspection));
     if (!(await isDoneWithin(work, DEADLINE_MS))) {
@@ -69,10 +72,11 @@ export class PreflightRunner {
     }
     const clean = await this.#cleaner(request.op);
     if (failure !== undefined) throw new Error(clean(failure));
-    learned = learned
+    const { learned: facts = [], ...list } = result;
+    const learned = facts
       .filter((fact) => !fact.includes(' ') || clean(fact) === fact)
       .slice(0, FACTS_MAX);
-    return { ...findingsOf(inspection, clean), ...(learned.length > 0 && { learned }) };
+    return { ...findingsOf(inspection, clean), ...list, ...(learned.length > 0 && { learned }) };
   };
 
   /** Runs a command that examines the host, with a timeout. */
@@ -102,8 +106,7 @@ export class PreflightRunner {
     return { run, signal, env, processesOf: (id) => watches.processesOf(id) };
   }
 
-  /** Returns the facts for the other nodes. */
-  async #examine(inspection: Inspection): Promise<readonly string[]> {
+  async #examine(inspection: Inspection): Promise<Examined> {
     const { request, paths } = inspection;
     const { op } = request;
     await this.#tools.secrets.loadWith(
@@ -120,12 +123,14 @@ export class PreflightRunner {
     await (op.agent.class === 'ocf'
       ? this.#examineOcf(inspection, op)
       : this.#examineService(inspection, op));
+    if (request.listsFiles) return { listed: await listServiceFiles(inspection) };
     if (!request.isActive) await checkLearned(inspection, request.learned ?? []);
     for (const path of request.sharedFiles) await recordSharedFile(inspection, path);
     inspection.host.signal.throwIfAborted();
-    return this.#learn(inspection, instance);
+    return { learned: await this.#learn(inspection, instance) };
   }
 
+  /** Returns the facts for the other nodes. */
   async #learn(inspection: Inspection, instance: Instance | undefined): Promise<readonly string[]> {
     const { op, resources, isActive } = inspection.request;
     for (const id of this.#instances.keys())
@@ -197,6 +202,7 @@ function findingsOf(inspection: Inspection, clean: (text: string) => string): Pr
       ...file,
       name: clean(file.name),
       path: clean(file.path),
+      mustMatch: file.mustMatch && !isLocalFile(inspection, file.path),
     })),
   };
 }

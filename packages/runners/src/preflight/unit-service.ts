@@ -67,6 +67,7 @@ async function readEnvironment(inspection: Inspection, unit: UnitSettings): Prom
       if (state.path.startsWith('/run/') || unit.ExecStartPreEx.includes(path)) continue;
       const text = await inspection.text(path);
       if (text !== undefined) inspection.texts.set(path, text);
+      inspection.listSetting(path);
       await inspection.record(path, false);
       Object.assign(env, parseAssignments(text?.split('\n') ?? []));
     }

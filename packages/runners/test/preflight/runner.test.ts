@@ -116,3 +116,41 @@ void t.test('a shared file that cannot be examined has no known digest', async (
     ['unknown', 'unknown'],
   );
 });
+
+void t.test(
+  'the list of files has the links on the way, and leaves out volumes and the host',
+  async (t) => {
+    const { directory, sh } = place(t);
+    sh(`mkdir -p letsencrypt/live/shop letsencrypt/archive letsencrypt/renewal volume pg conf
+    touch letsencrypt/archive/1.pem letsencrypt/renewal/shop.conf volume/x pg/hba other own
+    ln -s ../../archive/1.pem letsencrypt/live/shop/cert.pem
+    ln -s ../other conf/a; ln -s ../volume/x conf/b; ln -s /etc/passwd conf/c; ln -s d conf/d`);
+    const preflight = open(t, 'preflight', 'echo "$OCF_RESKEY_lines" >&2');
+    const lines = ['letsencrypt/live/shop/cert.pem', 'volume/x', 'pg/hba', '../../etc/hosts']
+      .map((path) => `holdfast-need:{"kind":"file","path":"${directory}/${path}"}`)
+      .join('\n');
+    const { listed = [] } = await preflight({
+      op: operation('ocf:test:app', 'preflight', {
+        parameters: { lines, pgdata: `${directory}/pg` },
+      }),
+      resources: volume(`${directory}/volume`),
+      sharedFiles: [`${directory}/conf/`, `${directory}/volume/x`],
+      localFiles: [`${directory}/own`],
+      listsFiles: true,
+    });
+    const entries = listed.filter(({ kind }) => kind !== 'program');
+    t.same(
+      [...new Set(entries.map(({ kind, path }) => `${kind} ${path.replace(directory, '')}`))],
+      [
+        'local /own',
+        'shared /conf',
+        'shared /conf/a',
+        'shared /other',
+        'setting /letsencrypt/live/shop/cert.pem',
+        'setting /letsencrypt/archive/1.pem',
+        'setting /letsencrypt/live/shop',
+        'setting /letsencrypt/renewal/shop.conf',
+      ],
+    );
+  },
+);

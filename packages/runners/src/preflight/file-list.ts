@@ -1,0 +1,109 @@
+/** Lists the files that belong to a resource, for comparisons, copies and backups. */
+import { join, resolve } from 'node:path';
+import { isBelow, isLeftoverFile } from '@holdfast/base';
+import { listDirectory } from './files.ts';
+import type { Inspection } from './inspection.ts';
+import type { PathState } from './paths.ts';
+import type { ListedFile } from './request.ts';
+
+/** These belong to a package or to one host, however a service refers to them. Only `shared-files` can list them. */
+const OF_THE_HOST = [
+  /^\/(boot|dev|proc|run|sys|s?bin|lib\w*|usr(?!\/local\/)|var\/(log|cache|spool))(\/|$)/,
+  /^\/etc(\/(ssl|pki)(\/(certs|private|tls))?)?$/,
+  /^\/etc\/(alternatives|ca-certificates|corosync|crypttab|drbd|fstab|group|g?shadow|holdfast|hostid|hostname|hosts|iscsi|kubernetes|localtime|lvm|machine-id|mailname|netplan|network|NetworkManager|nsswitch|os-release|pam|passwd|pki\/ca-trust|resolv|security|ssh|ssl\/certs\/ca|sudoers|sysconfig\/network|systemd\/network)\b/,
+  /\/\.ssh(\/|$)|ssl-cert-snakeoil|\/localhost\.(crt|key)$|\.keytab$/,
+];
+const CERTBOT_LINEAGE = /^(.*\/letsencrypt)\/live\/([^/]+)/;
+const VISITS_MAX = 5000;
+
+export async function listServiceFiles(inspection: Inspection): Promise<readonly ListedFile[]> {
+  const { files, settings, request } = inspection;
+  const shared = [...files.values()].filter(({ mustMatch }) => mustMatch).map(({ path }) => path);
+  const programs = [...files.values()]
+    .map(({ path }) => path)
+    .filter((path) => !shared.includes(path) && !settings.has(path));
+  const direct = (kind: ListedFile['kind'], paths: Iterable<string>): readonly ListedFile[] =>
+    [...paths]
+      .filter((path) => path.startsWith('/'))
+      .map((path) => ({ path: resolve(path), source: resolve(path), kind, isIndirect: false }));
+  const list = new FileList(inspection);
+  for (const file of [
+    ...direct('local', request.localFiles ?? []),
+    ...direct('shared', [...request.sharedFiles, ...shared]),
+    ...direct('setting', settings),
+    ...direct('program', programs),
+  ])
+    await list.add(file);
+  for (const file of list.files.flatMap(renewalFiles)) await list.add(file);
+  return list.files;
+}
+
+/** With these files, the other node can renew certbot's certificate after a failover. */
+function renewalFiles({ path, kind }: ListedFile): readonly ListedFile[] {
+  const [source, top = '', name = ''] = CERTBOT_LINEAGE.exec(path) ?? [];
+  if (source === undefined) return [];
+  const common = kind === 'local' ? [] : ['accounts', 'renewal-hooks'];
+  return [`live/${name}`, `renewal/${name}.conf`, ...common].map((each) => ({
+    path: join(top, each),
+    source,
+    kind: kind === 'local' ? kind : 'setting',
+    isIndirect: true,
+  }));
+}
+
+class FileList {
+  readonly files: ListedFile[] = [];
+  readonly #inspection: Inspection;
+  readonly #seen = new Set<string>();
+  #visits = 0;
+
+  constructor(inspection: Inspection) {
+    this.#inspection = inspection;
+  }
+
+  /** Adds a path, the links on the way to it, and the targets of the links below it. */
+  async add(file: ListedFile): Promise<void> {
+    const { state, links } = await this.#inspection.paths.trace(file.path);
+    if (!(await this.#isListable(file, state))) return;
+    const owner = state.kind === 'found' ? state.stats.uid : 0;
+    // A user must not make root copy another user's file by linking to it.
+    if (links.some(({ uid }) => uid !== 0 && uid !== owner)) return;
+    for (const { path } of links) if (!isOfTheHost(path)) this.#push(file, path);
+    if (this.#push(file, state.path)) await this.#addLinksBelow(file, state.path);
+  }
+
+  async #isListable({ path, kind, isIndirect }: ListedFile, state: PathState): Promise<boolean> {
+    if (state.kind !== 'found' && state.kind !== 'missing') return false;
+    if (['shared', 'local'].includes(kind) && !isIndirect) return true;
+    // PostgreSQL copies its data directory itself, and needs an empty one for that.
+    const { request, paths } = this.#inspection;
+    const data = request.op.parameters['pgdata'];
+    if (data !== undefined && isBelow((await paths.look(data)).path, state.path)) return false;
+    return state.kind === 'found' && ![path, state.path].some(isOfTheHost);
+  }
+
+  #push(file: ListedFile, path: string): boolean {
+    const key = [file.kind, file.source, path].join('\0');
+    if (this.#seen.has(key)) return false;
+    this.#seen.add(key);
+    this.files.push({ ...file, path, isIndirect: file.isIndirect || path !== file.source });
+    return true;
+  }
+
+  async #addLinksBelow(file: ListedFile, directory: string): Promise<void> {
+    for (const name of await listDirectory(this.#inspection, directory)) {
+      if (isLeftoverFile(name) || (this.#visits += 1) > VISITS_MAX) continue;
+      const path = join(directory, name);
+      const state = await this.#inspection.paths.look(path);
+      if (state.kind !== 'found') continue;
+      if (state.path === path) await this.#addLinksBelow(file, path);
+      // A directory elsewhere may hold data.
+      else if (state.stats.isFile() || isBelow('/etc', state.path))
+        await this.add({ ...file, path, isIndirect: true });
+    }
+  }
+}
+
+function isOfTheHost(path: string): boolean {
+  return OF_THE_HOST.some((pattern) => pattern.test(path));
+}

@@ -152,7 +152,7 @@ export const FINDING_CODES = {
   'conf-differs': attention('The nodes have different `corosync.conf` files or keys.', HEALTH_ERROR),
   'conf-unreadable': attention('`crm cluster health` cannot read the list of nodes.', HEALTH_ERROR),
   'versions-differ': attention('The nodes run different releases.'),
-  'ssh-failed': attention('`crm cluster health` cannot query a node over SSH.'),
+  'ssh-failed': attention('`crm cluster health` cannot query a node through the daemons or over SSH.'),
   'clock-skew': attention('The clocks of the nodes differ.', ACCEPTABLE),
   'time-zone': attention('Date rules may be evaluated in an unintended time zone.', ACCEPTABLE),
   certificate: attention('A certificate of the dashboard or the arbitrator expires soon, or has expired.', ACCEPTABLE),

@@ -28,6 +28,7 @@ const METHOD_TIMEOUTS: ReadonlyMap<MethodName, number> = new Map<MethodName, num
   ['fence.drill', FENCE_MS_MAX],
   ['alert.test', FENCE_MS_MAX],
   ['resource.preflight', FENCE_MS_MAX],
+  ['resource.files', FENCE_MS_MAX],
   ['rehearsal.plan', FENCE_MS_MAX],
   ['cluster.stop', STOP_MS_MAX],
   // A forecast is only advice, and must not hold up an urgent command.
@@ -36,7 +37,7 @@ const METHOD_TIMEOUTS: ReadonlyMap<MethodName, number> = new Map<MethodName, num
 
 /** Read-only methods. `crm -w` waits for the effects of all other methods. */
 const READING_METHODS =
-  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|readiness|forecast|preflight|log|test|read)$|^explain$|^web\./;
+  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|readiness|forecast|preflight|files|command|log|test|read)$|^explain$|^web\./;
 
 export type ShellIo = {
   readonly out: (text: string) => void;

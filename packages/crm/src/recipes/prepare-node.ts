@@ -14,6 +14,7 @@ import { runCrmCommands } from '../workloads/common/resources.ts';
 import { planHost, readSite, type Site } from './hosts.ts';
 import { changeStep } from './steps.ts';
 import { workloadOf } from './workloads.ts';
+import { planServiceFiles } from './node-files.ts';
 
 type NodeInput = ChangeOptions & { readonly node: string; readonly disk: readonly string[] };
 
@@ -29,12 +30,17 @@ async function planNode(context: ChangeContext, input: NodeInput): Promise<PlanO
   shell.io.out(`Checking ${name} against ${survivor.name} …\n`);
   const plan = await planHost(site.value);
   if (!plan.ok) return plan;
+  const files = await planServiceFiles(shell, site.value.nodes);
+  if (!files.ok) return files;
   const { steps, losses, warnings } = plan.value;
   const disks = input.disk.flatMap((each) => ['--disk', each]);
   const command = shellLine('crm', 'setup', 'node', name, ...disks);
   return ok({
-    ...{ change: { kind: 'setup node', subject: name, command }, isRepair: true, losses, warnings },
-    steps: steps.map((step) => changeStep(context, step)),
+    change: { kind: 'setup node', subject: name, command },
+    isRepair: true,
+    losses,
+    warnings: [...warnings, ...files.value.warnings],
+    steps: [...steps.map((step) => changeStep(context, step)), ...files.value.steps],
     // The node may have left standby while the user read the plan.
     recheck: async () => {
       const current = await readReplacement(context, input);

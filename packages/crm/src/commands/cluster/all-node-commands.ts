@@ -32,7 +32,7 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
   }),
   defineShellCommand({
     names: 'copy',
-    help: 'Copy a local file to the same path on the other nodes.',
+    help: 'Copy a local file, link or directory to the same path on the other nodes.',
     arguments: [{ name: 'FILE', kind: 'file' }, NODES],
     run: async (shell, { file, node }) =>
       (await import('./run-on-nodes.ts')).copyToCluster(shell, file, node),

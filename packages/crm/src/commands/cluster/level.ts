@@ -43,6 +43,11 @@ export const clusterLevel: ShellLevel = {
     ...CLUSTER_RENUMBER_COMMANDS,
     changesCommand,
     clusterAdmitCommand,
+    defineShellCommand({
+      names: 'files',
+      help: 'Serve the files of the resources to root on another node (internal use only).',
+      run: async (shell) => (await import('./file-server.ts')).serveFileRequest(shell),
+    }),
   ],
 };
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { fail, ok } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import {
   type ClusterHost,
   type ClusterHostAnswer,
@@ -18,6 +18,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
+import { copyTree, isFollowedLink } from './copy-tree.ts';
 
 /** A copied file is held in memory. */
 const COPY_BYTES_MAX = 2 * 1024 ** 3;
@@ -57,7 +58,7 @@ function withNames(name: string, text: string): string {
   return text === '' ? '' : lines.map((line) => `${name}: ${line}\n`).join('');
 }
 
-/** Copies a local file to the same path on the other nodes, preserving its permissions. */
+/** Copies a local file, link or directory to the same path on the other nodes, preserving its permissions. */
 export async function copyToCluster(
   shell: CrmShell,
   file: string,
@@ -65,14 +66,17 @@ export async function copyToCluster(
 ): Promise<ShellExitCode> {
   const path = resolve(file);
   const status = await stat(path).catch(() => undefined);
-  if (status?.isFile() !== true)
-    return reportShellError(shell, `${path} does not exist or is not a regular file`);
+  if (status === undefined || !(status.isFile() || status.isDirectory()))
+    return reportShellError(shell, `${path} does not exist or is not a regular file or directory`);
   const hosts = await findClusterHosts(shell, nodes);
   if (!hosts.ok) return reportShellError(shell, hosts.fault);
-  const content = await shell.io.readBytes(path, COPY_BYTES_MAX);
+  const isTree = status.isDirectory() || isFollowedLink(path);
+  const content = isTree ? undefined : await shell.io.readBytes(path, COPY_BYTES_MAX);
   const others = hosts.value.filter(({ isLocal }) => !isLocal);
-  const answers = await onClusterHosts(shell, others, (access) =>
-    access.writeFile(path, content, status.mode & 0o777),
+  const answers = await onClusterHosts(shell, others, (access, host) =>
+    content === undefined
+      ? copyTree(shell, path, host, access)
+      : access.writeFile(path, content, status.mode & 0o777),
   );
   return reportHostAnswers(shell, answers, `wrote ${path}`);
 }
@@ -112,10 +116,7 @@ export async function diffOnCluster(
     const read = await access.readFile(path);
     if (!read.ok) return read;
     if (read.value === undefined) return fail(`${path} does not exist`);
-    const labels = ['--label', `${self}:${path}`, '--label', `${name}:${path}`];
-    const end = await runHostProgramWithInput('diff', ['-u', ...labels, path, '-'], read.value);
-    if (end.code === 0 || end.code === 1) return ok(end.stdout.toString('utf8'));
-    return fail(end.stderr.trim());
+    return diffWithLocalFile(path, [self, name], read.value);
   });
   for (const { host, answer } of answers) {
     if (!answer.ok) reportShellError(shell, `${host.name}: ${answer.fault}`);
@@ -123,6 +124,19 @@ export async function diffOnCluster(
   }
   const isSame = answers.every(({ answer }) => answer.ok && answer.value === '');
   return isSame ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+/** `nodes` are the names of this node and of the one that has `content`. */
+export async function diffWithLocalFile(
+  path: string,
+  nodes: readonly [string, string],
+  content: Buffer,
+): Promise<Result<string, string>> {
+  const labels = nodes.flatMap((name) => ['--label', `${name}:${path}`]);
+  const end = await runHostProgramWithInput('diff', ['-u', ...labels, path, '-'], content);
+  return end.code === 0 || end.code === 1
+    ? ok(end.stdout.toString('utf8'))
+    : fail(end.stderr.trim());
 }
 
 async function compareDigests(

@@ -1,17 +1,13 @@
-/** Fetches the history of all nodes, and individual decisions. Other nodes are queried over ssh, as in `crm report`. */
+/** Fetches the history of all nodes, and individual decisions. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Methods } from '@holdfast/ipc';
-import {
-  type ClusterHostAccess,
-  crmOnHost,
-  findClusterHosts,
-  onClusterHosts,
-} from '../../host/cluster-hosts.ts';
+import { type ClusterHost, findClusterHosts } from '../../host/cluster-hosts.ts';
 import { isLegacyUnknownCommand } from '../../host/legacy-text.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import { callDaemonFromShell, type CrmShell, printShellWarning } from '../../core/shell.ts';
 import { type ClusterDecision, type ClusterHistory, mergeNodeHistories } from './merge.ts';
 import { type NodeHistory, readNodeHistory } from './node-history.ts';
+import { runOnMember } from '../../host/member-command.ts';
 
 /** Timeout for a node's response. It is short because a user is waiting. */
 const ANSWER_MS_MAX = 20_000;
@@ -63,14 +59,15 @@ async function askOtherNodes(
   const [from, to] = [fromMs, toMs].map((ms) => new Date(ms).toISOString());
   const words = ['list', '--raw', '--from', from ?? '', '--to', to ?? ''];
   const asked = others.filter(({ name }) => members.includes(name));
-  const answers = await onClusterHosts(shell, asked, async (access) => {
-    const answer = await askHistory(shell, access, words);
-    return answer.ok ? ok(answer.value as NodeHistory) : answer;
-  });
+  const answers = await Promise.all(
+    asked.map(async (host) => ({ host, answer: await askHistory(shell, host, words) })),
+  );
   const absent = others.filter(({ name }) => !members.includes(name));
   return [
     ...answers.map(({ host, answer }) =>
-      answer.ok ? answer : fail(`the history from ${host.name} is unavailable: ${answer.fault}`),
+      answer.ok
+        ? ok(answer.value as NodeHistory)
+        : fail(`the history from ${host.name} is unavailable: ${answer.fault}`),
     ),
     ...absent.map(({ name }) =>
       fail(`the history from ${name} is unavailable: the node is not a cluster member`),
@@ -80,12 +77,14 @@ async function askOtherNodes(
 
 /** Runs `crm history` on another node. Members trust each other, so the output is not validated. */
 async function askHistory(
-  { options }: CrmShell,
-  access: ClusterHostAccess,
+  shell: CrmShell,
+  host: ClusterHost,
   words: readonly string[],
 ): Promise<Result<unknown, string>> {
-  const command = crmOnHost(['--root', options.root, 'history', ...words]);
-  const end = await access.run(command, { timeoutMs: ANSWER_MS_MAX });
+  const end = await runOnMember(shell, host, {
+    words: ['history', ...words],
+    timeoutMs: ANSWER_MS_MAX,
+  });
   if (!end.ok) return end;
   const { code, stdout, stderr } = end.value;
   const [said = ''] = stderr.trim().split('\n');
@@ -110,14 +109,8 @@ export async function fetchDecision(
   if (shell.options.isEmbedded === true && !own.ok) return fail(own.fault.message);
   const hosts = await findClusterHosts(shell, [node]);
   if (!hosts.ok) return hosts;
-  const [answer] = await onClusterHosts(
-    shell,
-    hosts.value.filter(({ isLocal }) => !isLocal),
-    async (access) => {
-      const found = await askHistory(shell, access, ['show', String(number), '--raw']);
-      return found.ok ? ok(found.value as WholeDecision) : found;
-    },
-  );
-  if (answer !== undefined) return answer.answer;
+  const host = hosts.value.find(({ isLocal }) => !isLocal);
+  const found = host && (await askHistory(shell, host, ['show', String(number), '--raw']));
+  if (found !== undefined) return found.ok ? ok(found.value as WholeDecision) : found;
   return fail(own.ok ? `decision ${number} on ${node} is no longer available` : own.fault.message);
 }

@@ -7,9 +7,7 @@ import { fail, type Result } from '@holdfast/base';
 import {
   type ClusterHost,
   type ClusterHostAnswer,
-  crmOnHost,
   findClusterHosts,
-  onClusterHosts,
   selectClusterHosts,
 } from '../../host/cluster-hosts.ts';
 import {
@@ -36,6 +34,7 @@ import { collectHostTexts } from './host-texts.ts';
 import { collectReportSecrets } from './known-secrets.ts';
 import { createRedactor } from './redaction.ts';
 import { parseReportWindow, type ReportWindow } from './time-window.ts';
+import { runOnMember } from '../../host/member-command.ts';
 
 export type ReportRequest = {
   /** Archive path: `-` for standard output, or undefined for a new file in the current directory. */
@@ -144,18 +143,16 @@ function collectFromOthers(
   { folder, window, clean }: Collection,
 ): Promise<readonly ClusterHostAnswer<void>[]> {
   const [from, to] = [window.fromMs, window.toMs].map((ms) => new Date(ms).toISOString());
-  const words = crmOnHost([
-    ...['--root', shell.options.root, 'report', '--single-node'],
-    ...['--from', from ?? '', '--to', to ?? '', '-'],
-  ]);
+  const words = ['report', '--single-node', '--from', from ?? '', '--to', to ?? '', '-'];
   const others = hosts.filter(({ isLocal }) => !isLocal);
-  return onClusterHosts(shell, others, async (access, { name }): Promise<Result<void, string>> => {
-    const end = await access.run(words, { timeoutMs: NODE_MS_MAX });
+  const collect = async (host: ClusterHost): Promise<Result<void, string>> => {
+    const end = await runOnMember(shell, host, { words, timeoutMs: NODE_MS_MAX });
     if (!end.ok) return end;
     const { code, stdout, stderr } = end.value;
     if (code !== 0) return fail(`crm report failed on that node: ${stderr.trim()}`);
-    return unpackNodeReport(join(folder, name), stdout, clean);
-  });
+    return unpackNodeReport(join(folder, host.name), stdout, clean);
+  };
+  return Promise.all(others.map(async (host) => ({ host, answer: await collect(host) })));
 }
 
 const CONTENTS = `In the directory of each node:

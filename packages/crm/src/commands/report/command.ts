@@ -4,7 +4,7 @@ import { defineShellCommand } from '../../core/level.ts';
 export const reportCommand = defineShellCommand({
   names: 'report',
   help: 'Collect the logs, configuration and state of all nodes into one archive, without secrets.',
-  details: `The archive unpacks into a single directory; start with 0-overview.txt. Other nodes are queried over ssh, and the overview lists any that could not be reached. Values of parameters such as password are masked in every file, and keys are not read.`,
+  details: `The archive unpacks into a single directory; start with 0-overview.txt. The overview lists any nodes that could not be reached. Values of parameters such as password are masked in every file, and keys are not read.`,
   arguments: [
     {
       name: 'FILE',

@@ -6,7 +6,12 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
 import { installedCommand } from '@holdfast/base/installation';
-import { type ListenAddress, WEB_USER, type WebSettings } from '@holdfast/web-settings';
+import {
+  type ListenAddress,
+  readWebSettings,
+  WEB_USER,
+  type WebSettings,
+} from '@holdfast/web-settings';
 import { changeBootUnit, enabledBootUnits } from '../../host/boot-units.ts';
 import {
   type PresentedCertificate,
@@ -80,6 +85,13 @@ export async function startWebProcess(
     if (certificate !== undefined) return ok(certificate);
   }
   return fail(`the web process did not respond within ${WAIT_MS_MAX / 1000} s`);
+}
+
+/** Starts the unit if the restored settings enable it. Returns an error message, or undefined on success. */
+export async function resumeWebProcess(root: string): Promise<string | undefined> {
+  const settings = await readWebSettings(root);
+  if (!settings.ok) return settings.fault;
+  return settings.value.enabled && isSystemdNode(root) ? (await startUnit(root))() : undefined;
 }
 
 /** Returns the reason why the process has exited, or undefined while it is running. */

@@ -1,6 +1,6 @@
 /**
- * The backup archive: a gzip-compressed tar file that contains `manifest.json`, `cib.xml`, and one
- * `nodes/NAME.tar` with each node's files. An administrator can unpack it with tar alone.
+ * The backup archive: a gzip-compressed tar file that contains `manifest.json`, `cib.xml`, and for each node
+ * `nodes/NAME.tar` and, since 0.6.0, `services/NAME.tar`. An administrator can unpack it with tar alone.
  */
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -30,35 +30,39 @@ export type Backup = {
   readonly cib: string;
   /** A tar file for each node, with paths relative to the root directory. */
   readonly nodeFiles: ReadonlyMap<string, Buffer>;
+  /** The same for the listed files of the services. */
+  readonly serviceFiles?: ReadonlyMap<string, Buffer>;
 };
 
 export const BACKUP_FORMAT = 1;
 
-function memberOfNode(name: string): string {
-  return `nodes/${encodeURIComponent(name)}.tar`;
+function memberOfNode(name: string, directory = 'nodes'): string {
+  return `${directory}/${encodeURIComponent(name)}.tar`;
 }
 
 export async function packBackup({
   manifest,
   cib,
   nodeFiles,
+  serviceFiles = new Map(),
 }: Backup): Promise<Result<Buffer, string>> {
   const members = new Map<string, Buffer>([
     ['manifest.json', Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)],
     ['cib.xml', Buffer.from(cib)],
     ...[...nodeFiles].map(([name, files]) => [memberOfNode(name), files] as const),
+    ...[...serviceFiles].map(([name, files]) => [memberOfNode(name, 'services'), files] as const),
   ]);
   // The margin covers tar's headers and padding.
   const size = [...members.values()].reduce((sum, { length }) => sum + length, 1024 * 1024);
   if (size > BACKUP_BYTES_MAX)
     return fail(`${BACKUP_TOO_LARGE}; remove large files from /etc/holdfast`);
-  for (const [name, files] of nodeFiles) {
+  for (const [name, files] of [...nodeFiles, ...serviceFiles]) {
     const listed = await listTarMembers(files);
     if (!listed.ok) return fail(`the files of ${name} could not be restored: ${listed.fault}`);
   }
   const directory = await mkdtemp(join(tmpdir(), 'holdfast-backup-'));
   try {
-    await mkdir(join(directory, 'nodes'));
+    for (const name of ['nodes', 'services']) await mkdir(join(directory, name));
     for (const [name, content] of members)
       await writeFile(join(directory, name), content, { mode: 0o600 });
     const words = ['-C', directory, '--owner=0', '--group=0', '-czf', '-', ...members.keys()];
@@ -91,13 +95,15 @@ export async function unpackBackup(compressed: Buffer): Promise<Result<Backup, s
   if (cibBytes === undefined) return fail('cib.xml is missing');
   const cib = decodeTextFile(cibBytes);
   if (!cib.ok) return fail(`cib.xml: ${cib.fault}`);
-  const nodeFiles = new Map<string, Buffer>();
+  const [nodeFiles, serviceFiles] = [new Map<string, Buffer>(), new Map<string, Buffer>()];
   for (const { name } of manifest.value.nodes.filter(({ hasFiles }) => hasFiles)) {
     const files = await read(memberOfNode(name));
     if (files === undefined) return fail(`${memberOfNode(name)} is missing`);
     nodeFiles.set(name, files);
+    const services = await read(memberOfNode(name, 'services'));
+    if (services !== undefined) serviceFiles.set(name, services);
   }
-  return ok({ manifest: manifest.value, cib: cib.value, nodeFiles });
+  return ok({ manifest: manifest.value, cib: cib.value, nodeFiles, serviceFiles });
 }
 
 function decompress(compressed: Buffer): Result<Buffer, string> {

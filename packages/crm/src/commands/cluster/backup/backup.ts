@@ -16,13 +16,22 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { findClusterHosts, onClusterHosts } from '../../../host/cluster-hosts.ts';
+import { type ClusterHost, findClusterHosts } from '../../../host/cluster-hosts.ts';
 import { readOwnCorosyncConf } from '../../../host/corosync-file.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
 import { catchHostFault } from '../../../host/system-errors.ts';
 import { type Backup, BACKUP_FORMAT, packBackup } from './archive.ts';
 import { encryptBackup, obtainPassphrase } from './encryption.ts';
-import { collectNodeFiles, selectBackupPaths } from './node-files.ts';
+import {
+  type BackupPaths,
+  collectNodeFiles,
+  collectOwnNodeFiles,
+  selectBackupPaths,
+} from './node-files.ts';
+import { collectServiceFiles } from './service-files.ts';
+import { fileServerCommand } from '../../../host/files/operations.ts';
+import { readServiceFiles } from '../../../host/files/service-files.ts';
+import { outputOfCommand, runOnMember } from '../../../host/member-command.ts';
 
 type BackupInput = {
   readonly file: string | undefined;
@@ -62,8 +71,7 @@ async function writeBackup(
   if (!packed.ok) return packed;
   const bytes =
     passphrase.value === undefined ? packed.value : encryptBackup(packed.value, passphrase.value);
-  const { nodeFiles, manifest } = backup.value;
-  const isComplete = nodeFiles.size === manifest.nodes.length;
+  const { nodeFiles, isComplete } = backup.value;
   // The existing archive may be the only remaining copy of a lost node's files.
   const destination = isComplete || !existsSync(file) ? file : `${file}.partial`;
   await writeHostFile(destination, bytes, { mode: 0o600 });
@@ -95,7 +103,10 @@ function checkDestination(file: string, isForced: boolean): string | undefined {
   return isForced ? undefined : `${file} already exists; specify another name, or use --force`;
 }
 
-async function collectBackup(shell: CrmShell, cluster: string): Promise<Result<Backup, string>> {
+async function collectBackup(
+  shell: CrmShell,
+  cluster: string,
+): Promise<Result<Backup & ServicePart, string>> {
   const { root } = shell.options;
   const own = await readOwnCorosyncConf(shell);
   if (!own.ok) return own;
@@ -105,8 +116,8 @@ async function collectBackup(shell: CrmShell, cluster: string): Promise<Result<B
   const paths = selectBackupPaths(root, conf, read.value.cib);
   const hosts = await findClusterHosts(shell);
   if (!hosts.ok) return hosts;
-  const answers = await onClusterHosts(shell, hosts.value, (access, { isLocal }) =>
-    collectNodeFiles(access, isLocal ? root : '', paths),
+  const answers = await Promise.all(
+    hosts.value.map(async (host) => ({ host, answer: await collectFrom(shell, host, paths) })),
   );
   const nodeFiles = new Map<string, Buffer>();
   for (const { host, answer } of answers) {
@@ -124,5 +135,52 @@ async function collectBackup(shell: CrmShell, cluster: string): Promise<Result<B
       hasFiles: nodeFiles.has(name),
     })),
   };
-  return ok({ manifest, cib: formatCib(read.value.cib), nodeFiles });
+  const services = await collectServices(
+    shell,
+    hosts.value.filter(({ name }) => nodeFiles.has(name)),
+  );
+  const isComplete = services.isComplete && nodeFiles.size === conf.nodes.length;
+  return ok({ ...services, manifest, cib: formatCib(read.value.cib), nodeFiles, isComplete });
+}
+
+async function collectFrom(
+  shell: CrmShell,
+  host: ClusterHost,
+  paths: BackupPaths,
+): Promise<Result<Buffer, string>> {
+  if (host.isLocal) return collectOwnNodeFiles(shell);
+  const result = await runOnMember(shell, host, {
+    ...fileServerCommand({ operation: 'backup' }),
+    overSsh: (access) => collectNodeFiles(access, '', paths),
+  });
+  return outputOfCommand(result);
+}
+
+type ServicePart = Required<Pick<Backup, 'serviceFiles'>> & { readonly isComplete: boolean };
+
+/** The services of a node with another root directory do not have their files there. */
+async function collectServices(
+  shell: CrmShell,
+  hosts: readonly ClusterHost[],
+): Promise<ServicePart> {
+  const serviceFiles = new Map<string, Buffer>();
+  if (shell.options.root !== '/') return { serviceFiles, isComplete: true };
+  const list = await readServiceFiles(shell);
+  const { files = [], gaps = [] } = list.ok ? list.value : {};
+  const errors = list.ok ? [] : [list.fault];
+  for (const host of files.length === 0 ? [] : hosts) {
+    const packed = await collectServiceFiles(shell, host, files);
+    if (packed.ok) serviceFiles.set(host.name, packed.value);
+    else errors.push(packed.fault);
+  }
+  // The lists of the other nodes stand in for one that is missing.
+  for (const { node, resource, reason } of gaps)
+    if (resource !== undefined)
+      printShellWarning(
+        shell,
+        `the files of ${resource} could not be listed on ${node}: ${reason}`,
+      );
+  for (const error of errors)
+    printShellWarning(shell, `the files of the services are not included: ${error}`);
+  return { serviceFiles, isComplete: errors.length === 0 };
 }

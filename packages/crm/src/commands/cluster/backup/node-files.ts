@@ -3,7 +3,6 @@ import { dirname, isAbsolute, normalize, relative } from 'node:path';
 import {
   environmentFiles,
   fail,
-  ok,
   type Result,
   SSH_TRUST_DIRECTORY,
   systemdUnitName,
@@ -12,11 +11,16 @@ import { everyElement, type XmlElement } from '@holdfast/cib';
 import { readComposeSettings } from '@holdfast/compose';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import { nvpairValues } from '@holdfast/crm-language';
-import type { ClusterHostAccess } from '../../../host/cluster-hosts.ts';
+import { type ClusterHostAccess, THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { clusterKeyPath } from '../../../host/cluster-key.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
 import { directoryOf } from '../../../workloads/compose/host.ts';
 import { K3S_SERVER, SHARED_KEYS } from '../../../workloads/kubernetes/files.ts';
+import { readWebSettings, webPaths } from '@holdfast/web-settings';
+import { fetchCibConfiguration } from '../../../core/cib/change.ts';
+import type { CrmShell } from '../../../core/shell.ts';
+import { readOwnCorosyncConf } from '../../../host/corosync-file.ts';
+import { type CommandResult, outputOfCommand } from '../../../host/member-command.ts';
 
 /** Paths relative to the root directory. A path that does not exist on a node is skipped. */
 export type BackupPaths = {
@@ -28,6 +32,7 @@ export type BackupPaths = {
 const STANDARD_PATHS = [
   'etc/holdfast',
   'etc/corosync',
+  webPaths('').directory,
   ...environmentFiles('holdfast'),
   'etc/systemd/system/holdfast.service.d',
   'etc/systemd/system/holdfast-resources.service.d',
@@ -47,7 +52,12 @@ const AGENT_CONFIGURATION: ReadonlyMap<string | undefined, readonly string[]> = 
 /** Parameters of fence agents whose value is a file that the agent needs. */
 const FILE_PARAMETERS = /^(passw(or)?d_script|snmp_priv_passwd_script|identity_file)$/;
 
-export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElement): BackupPaths {
+export function selectBackupPaths(
+  root: string,
+  conf: CorosyncConf,
+  cib: XmlElement,
+  further: readonly string[] = [],
+): BackupPaths {
   const key = clusterKeyPath(conf);
   const elements = [...everyElement(cib)];
   const primitives = elements.filter(({ name }) => name === 'primitive' || name === 'template');
@@ -63,7 +73,7 @@ export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElem
   return {
     always: inRoot([
       ...STANDARD_PATHS,
-      ...(key === undefined ? [] : [relative(root, key)]),
+      ...[key ?? [], further].flat().map((path) => relative(root, path)),
       ...primitives.flatMap(({ attributes }) => AGENT_CONFIGURATION.get(attributes['type']) ?? []),
       ...primitives.flatMap(composePaths),
     ]),
@@ -122,22 +132,24 @@ for path do
 done | sort -zu | tar -c -f - --dereference --hard-dereference --no-recursion --null -T -`;
 
 /** Returns the node's files as a tar file. `root` is empty for another host, which uses its own root directory. */
-export async function collectNodeFiles(
+export function collectNodeFiles(
   access: ClusterHostAccess,
   root: string,
   { always, unlessPackaged }: BackupPaths,
-): Promise<Result<Buffer, string>> {
-  const ran = await access.run([
-    'sh',
-    '-c',
-    COLLECT,
-    'sh',
-    root,
-    ...always,
-    '--',
-    ...unlessPackaged,
-  ]);
-  if (!ran.ok) return ran;
-  const { code, stdout, stderr } = ran.value;
-  return code === 0 ? ok(stdout) : fail(stderr.trim().split('\n')[0] ?? '');
+): Promise<CommandResult> {
+  return access.run(['sh', '-c', COLLECT, 'sh', root, ...always, '--', ...unlessPackaged]);
+}
+
+/** Includes a certificate that the administrator has given to the dashboard. */
+export async function collectOwnNodeFiles(shell: CrmShell): Promise<Result<Buffer, string>> {
+  const { root } = shell.options;
+  const own = await readOwnCorosyncConf(shell);
+  if (!own.ok) return own;
+  const read = await fetchCibConfiguration(shell);
+  if (!read.ok) return fail(read.fault.message);
+  const web = await readWebSettings(root);
+  const tls = web.ok ? web.value.tls : undefined;
+  const further = tls ? [tls.certificate, tls.key] : [];
+  const paths = selectBackupPaths(root, own.value.conf, read.value.cib, further);
+  return outputOfCommand(await collectNodeFiles(THIS_HOST, root, paths));
 }

@@ -20,9 +20,14 @@ export type SavedEntry = {
 };
 
 /** Returns the files and directories in a tar file, with each directory before its contents. */
-export async function readSavedEntries(
+export function readSavedEntries(tar: Buffer): Promise<Result<readonly SavedEntry[], string>> {
+  return withUnpackedFiles(tar, (top) => Promise.resolve(ok(listEntries(top, ''))));
+}
+
+export async function withUnpackedFiles<Value>(
   tar: Buffer,
-): Promise<Result<readonly SavedEntry[], string>> {
+  read: (top: string) => Promise<Result<Value, string>>,
+): Promise<Result<Value, string>> {
   const listed = await listTarMembers(tar);
   if (!listed.ok) return fail(`could not unpack the node's files: ${listed.fault}`);
   const directory = await mkdtemp(join(tmpdir(), 'holdfast-restore-'));
@@ -35,7 +40,7 @@ export async function readSavedEntries(
       tar,
     );
     if (code !== 0) return fail(`could not unpack the node's files: ${stderr.trim()}`);
-    return ok(listEntries(join(directory, 'files'), ''));
+    return await read(join(directory, 'files'));
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

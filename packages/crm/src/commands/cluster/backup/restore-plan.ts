@@ -20,6 +20,7 @@ import { type Backup, type BackupManifest, unpackBackup } from './archive.ts';
 import { decryptBackup, isEncryptedBackup, obtainPassphrase } from './encryption.ts';
 import { BACKUP_BYTES_MAX, BACKUP_TOO_LARGE } from './limits.ts';
 import { compareWithHost, readSavedEntries, type SavedEntry } from './restore-files.ts';
+import { planServiceRestore, type ServiceRestore } from './service-files.ts';
 
 export type RestoreSource = {
   readonly file: string;
@@ -35,6 +36,7 @@ export type RestorePlan = {
   /** The node whose files are used. It differs from `node` if that node was unreachable during the backup. */
   readonly filesFrom: string;
   readonly entries: readonly SavedEntry[];
+  readonly services: ServiceRestore | undefined;
   /** The content of the node's `cib.xml`. */
   readonly cibFile: string;
   readonly cib: XmlElement;
@@ -60,6 +62,8 @@ export async function planRestore(
   const [filesFrom = ''] = node.value.hasFiles ? [node.value.name] : nodeFiles.keys();
   const entries = await readSavedEntries(nodeFiles.get(filesFrom) ?? Buffer.alloc(0));
   if (!entries.ok) return entries;
+  const services = await planServices(shell, backup.value, filesFrom);
+  if (!services.ok) return services;
   const cibFile = restoredCibFile(cib, manifest);
   if (!cibFile.ok) return fail(`cannot restore from ${source.file}: ${cibFile.fault}`);
   const existing = findExistingCluster(shell.options.root, entries.value, cibFile.value.cibFile);
@@ -68,9 +72,19 @@ export async function planRestore(
     node: node.value,
     filesFrom,
     entries: entries.value,
+    services: services.value,
     ...cibFile.value,
     ...existing,
   });
+}
+
+async function planServices(
+  { options }: CrmShell,
+  { serviceFiles }: Backup,
+  node: string,
+): Promise<Result<ServiceRestore | undefined, string>> {
+  const archive = options.root === '/' ? serviceFiles?.get(node) : undefined;
+  return archive === undefined ? ok(undefined) : planServiceRestore(archive);
 }
 
 async function readBackup(

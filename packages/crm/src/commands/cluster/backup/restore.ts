@@ -21,7 +21,7 @@ import { catchHostFault } from '../../../host/system-errors.ts';
 import { stopPackageServers } from '../../../workloads/postgres/package-servers.ts';
 import { checkSetupPreconditions } from '../setup/host.ts';
 import { setFileAside, SETUP_STATE_MODE } from '../setup/rollback.ts';
-import { compareWithHost, installEntry } from './restore-files.ts';
+import { compareWithHost, type EntryState, installEntry } from './restore-files.ts';
 import {
   planRestore,
   RESTORED_CIB_PATH,
@@ -30,6 +30,8 @@ import {
 } from './restore-plan.ts';
 import { findSingleResources, releaseUnits } from '../../../host/cluster-units.ts';
 import { probeConfiguredResources } from '../migration/resource-probes.ts';
+import { restoreServiceFiles } from './service-files.ts';
+import { resumeWebProcess } from '../../web/process.ts';
 
 type RestoreInput = RestoreSource & {
   readonly dryRun: boolean;
@@ -70,6 +72,8 @@ async function applyPlan(
       shell,
       `the files were restored, but holdfastd could not be started: ${started.fault}\nAfter fixing this, run crm cluster enable and crm cluster start`,
     );
+  const webError = await resumeWebProcess(shell.options.root);
+  if (webError !== undefined) printShellWarning(shell, `the dashboard did not start: ${webError}`);
   printNextSteps(shell, plan, input.noStart);
   return SHELL_EXIT_OK;
 }
@@ -97,7 +101,7 @@ async function checkHost(shell: CrmShell): Promise<string | undefined> {
 
 function describePlan(shell: CrmShell, plan: RestorePlan, listsFiles: boolean): void {
   const { root } = shell.options;
-  const { manifest, node, filesFrom, entries, obsolete } = plan;
+  const { manifest, node, filesFrom, obsolete } = plan;
   shell.io.out(
     `Backup of cluster ${manifest.cluster} from ${manifest.createdAt}; this host is ${node.name}.\n`,
   );
@@ -107,19 +111,29 @@ function describePlan(shell: CrmShell, plan: RestorePlan, listsFiles: boolean): 
       `the backup has no files from ${node.name}, so those from ${filesFrom} are used`,
     );
   if (!listsFiles) return;
-  const files = entries.filter(({ content }) => content !== undefined);
   const rows = [
     ...obsolete.map((path) => ['moved aside', path] as const),
-    ...files.map((entry) => [compareWithHost(root, entry), entry.path] as const),
+    ...[...fileStates(root, plan)].map(([path, state]) => [state, path] as const),
     ['new', RESTORED_CIB_PATH] as const,
   ];
   for (const [state, path] of rows) shell.io.out(`  ${state.padEnd(12)} ${join(root, path)}\n`);
 }
 
-async function installFiles(
-  shell: CrmShell,
-  { entries, obsolete, cibFile }: RestorePlan,
-): Promise<Result<void, string>> {
+function fileStates(
+  root: string,
+  { entries, services }: RestorePlan,
+): ReadonlyMap<string, EntryState> {
+  const states = new Map<string, EntryState>();
+  for (const entry of entries.filter(({ content }) => content !== undefined))
+    states.set(`/${entry.path}`, compareWithHost(root, entry));
+  for (const path of services?.paths ?? []) states.set(path, 'unchanged');
+  for (const { path, there } of services?.changes ?? [])
+    states.set(path, there ? 'replaced' : 'new');
+  return states;
+}
+
+async function installFiles(shell: CrmShell, plan: RestorePlan): Promise<Result<void, string>> {
+  const { entries, obsolete, cibFile, services } = plan;
   const { root } = shell.options;
   for (const path of obsolete)
     printShellInfo(
@@ -130,11 +144,14 @@ async function installFiles(
   await mkdir(join(root, CLUSTER_STATE_PATH, '..'), { recursive: true });
   await mkdir(join(root, CLUSTER_STATE_PATH), { recursive: true, mode: SETUP_STATE_MODE });
   await writeHostFile(join(root, RESTORED_CIB_PATH), cibFile, { mode: 0o600 });
+  // A file that is in both lists must be restored as the link that it was.
+  const restored = services && (await restoreServiceFiles(shell, services));
+  if (restored?.ok === false) return restored;
   for (const entry of entries) {
     const kept = await installEntry(shell, entry);
     if (kept !== undefined) printShellInfo(shell, `${join(root, entry.path)} was moved to ${kept}`);
   }
-  const count = entries.filter(({ content }) => content !== undefined).length;
+  const count = fileStates(root, plan).size;
   shell.io.out(`Restored the configuration and ${count} files.\n`);
   return ok(undefined);
 }

@@ -1,15 +1,9 @@
-/** Implements `cluster health`, which queries every node over ssh and compares the responses. */
+/** Implements `cluster health`, which queries every node and compares the responses. */
 import { hostname } from 'node:os';
 import { fail, ok, type Result } from '@holdfast/base';
 import { newFinding, type StatusWithFindings } from '@holdfast/crm-status';
 import { withAcceptance } from '@holdfast/readiness';
-import {
-  type ClusterHost,
-  type ClusterHostAccess,
-  crmOnHost,
-  findClusterHosts,
-  onClusterHosts,
-} from '../../../host/cluster-hosts.ts';
+import { type ClusterHost, findClusterHosts } from '../../../host/cluster-hosts.ts';
 import { readStatusWithFindings } from '../../../core/status.ts';
 import {
   callDaemonFromShell,
@@ -20,6 +14,7 @@ import {
 } from '../../../core/shell.ts';
 import { collectHealthFacts, type NodeHealthFacts } from './facts.ts';
 import { compareNodes, type HealthFinding, healthFindings } from './findings.ts';
+import { runOnMember } from '../../../host/member-command.ts';
 
 type Asked = { readonly facts: NodeHealthFacts; readonly offsetMs: number };
 
@@ -32,8 +27,8 @@ export async function checkClusterHealth(
   const known = hosts.ok ? hosts.value : [];
   const self = known.find((host) => host.isLocal)?.name ?? hostname();
   const others = isLocal ? [] : known.filter((host) => !host.isLocal);
-  const answers = await onClusterHosts(shell, others, (access, host) =>
-    askNode(shell, access, host),
+  const answers = await Promise.all(
+    others.map(async (host) => ({ host, answer: await askNode(shell, host) })),
   );
   const asked = answers.flatMap(({ answer }) => (answer.ok ? [answer.value] : []));
   // These requests bring the warnings about systemd units and the readiness up to date.
@@ -73,15 +68,10 @@ async function readOwnStatus(shell: CrmShell, node: string): Promise<Partial<Sta
  * Queries a node's health data. The node reads its clock at some point between the request and the response, so only a
  * reading outside that interval counts as an offset.
  */
-async function askNode(
-  shell: CrmShell,
-  access: ClusterHostAccess,
-  { name }: ClusterHost,
-): Promise<Result<Asked, string>> {
-  const { root } = shell.options;
-  const words = crmOnHost(['--root', root, '--json', 'cluster', 'health', '--local']);
+async function askNode(shell: CrmShell, host: ClusterHost): Promise<Result<Asked, string>> {
+  const words = ['--json', 'cluster', 'health', '--local'];
   const askedAt = shell.io.now();
-  const end = await access.run(words);
+  const end = await runOnMember(shell, host, { words });
   const answeredAt = shell.io.now();
   if (!end.ok) return end;
   try {
@@ -92,7 +82,7 @@ async function askNode(
     if (facts === undefined) return fail('the node returned no health data');
     const ahead = Math.max(0, facts.nowMs - answeredAt);
     return ok({
-      facts: { ...facts, node: name },
+      facts: { ...facts, node: host.name },
       offsetMs: ahead || -Math.max(0, askedAt - facts.nowMs),
     });
   } catch {

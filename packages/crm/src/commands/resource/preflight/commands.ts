@@ -24,14 +24,14 @@ export const PREFLIGHT_COMMANDS: readonly ShellCommand[] = [
   }),
   defineShellCommand({
     names: 'diff',
-    help: 'Shows how the unit files, programs and shared files of resources differ between this node and the others.',
+    help: 'Shows how the units, programs, settings and shared files of resources differ between this node and the others.',
     arguments: RESOURCES,
     run: async (shell, { resource }) =>
       (await import('./diff.ts')).diffResourceFiles(shell, resource),
   }),
   defineShellCommand({
     names: 'sync-files',
-    help: 'Copies the files that must be equal from this node to the others, and keeps a backup of those it replaces.',
+    help: 'Copies the units, settings, certificates and shared files of resources from this node to the others, and keeps a backup of those it replaces.',
     arguments: RESOURCES,
     options: [
       { name: '--yes', help: 'do not ask for confirmation' },
@@ -39,16 +39,24 @@ export const PREFLIGHT_COMMANDS: readonly ShellCommand[] = [
         name: '--overwrite',
         help: 'also replace newer files, and remove those that this node lacks',
       },
+      {
+        name: '--only',
+        value: { name: 'PATH', kind: 'file' },
+        isRepeated: true,
+        help: 'copy only this file or directory, and the targets of its links',
+      },
       DRY_RUN_OPTION,
       JSON_OPTION,
     ],
-    run: async (shell, { resource, overwrite, ...input }) => {
+    run: async (shell, input) => {
       const { runUnrecordedChange } = await import('../../../change/run.ts');
       const { planFileSync } = await import('./sync.ts');
-      const options = { ...withoutGlobalJson(shell, input), refusalCode: SHELL_EXIT_FAILED };
-      return runUnrecordedChange(shell, options, (inner) =>
-        planFileSync(inner, resource, overwrite),
-      );
+      const options = {
+        ...withoutGlobalJson(shell, input),
+        overwrite: [],
+        refusalCode: SHELL_EXIT_FAILED,
+      };
+      return runUnrecordedChange(shell, options, (inner) => planFileSync(inner, input));
     },
   }),
 ];

@@ -6,28 +6,51 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { diffOnCluster } from '../../cluster/run-on-nodes.ts';
+import type { FileNodes } from '../../../host/files/changes.ts';
+import { holdsPrivateKey } from '../../../host/files/node-specific.ts';
+import type { FileVersion } from '../../../host/files/operations.ts';
+import type { FileDifference } from '../../../host/files/service-files.ts';
+import { diffWithLocalFile } from '../../cluster/run-on-nodes.ts';
 import { findDifferences } from './differences.ts';
+
+const KEY_PATH = /\.key$|key\d*\.pem$|\/private\//;
 
 /** Exits with 1 if anything differs, like diff(1). */
 export async function diffResourceFiles(
   shell: CrmShell,
   ids: readonly string[],
 ): Promise<ShellExitCode> {
-  const found = await findDifferences(shell, ids, 'all');
+  const found = await findDifferences(shell, ids);
   if (!found.ok) return reportShellError(shell, found.fault);
-  const { files, others, isComplete } = found.value;
-  for (const name of others) shell.io.out(`${name} differs between the nodes\n`);
-  for (const { host, path, here, there } of files) {
-    if (here === undefined) shell.io.out(`${path} exists on ${host.name}, but not here\n`);
-    else if (there === undefined) shell.io.out(`${path} is missing on ${host.name}\n`);
-    else if (here.link !== there.link)
-      shell.io.out(
-        `${path} links to ${here.link || 'nothing'} here, and to ${there.link || 'nothing'} on ${host.name}\n`,
-      );
-    else await diffOnCluster(shell, path, [host.name], false);
-  }
-  if (files.length + others.length > 0 || !isComplete) return SHELL_EXIT_FAILED;
+  const { peers, others, isComplete } = found.value;
+  const texts = [...new Set(others.map(({ name }) => `${name} differs between the nodes\n`))];
+  for (const { nodes, files } of peers)
+    for (const file of files.filter(({ kind, isCosmetic }) => kind !== 'local' && !isCosmetic))
+      texts.push(await describe(nodes, file));
+  shell.io.out(texts.join(''));
+  if (texts.length > 0 || !isComplete) return SHELL_EXIT_FAILED;
   shell.io.out('No differences were found, apart from any comments and blank lines.\n');
   return SHELL_EXIT_OK;
+}
+
+async function describe([own, { name }]: FileNodes, file: FileDifference): Promise<string> {
+  const { path, here, there, texts } = file;
+  if (here === undefined) return `${path} exists on ${name}, but not here\n`;
+  if (there === undefined) return `${path} is missing on ${name}\n`;
+  if (here.type === 'l' || there.type === 'l')
+    return `${path} links to ${targetOf(here)} here, and to ${targetOf(there)} on ${name}\n`;
+  if (here.digest === there.digest)
+    return `${path} has ${rightsOf(here)} here, and ${rightsOf(there)} on ${name}\n`;
+  if (texts === undefined || KEY_PATH.test(path) || texts.some(holdsPrivateKey))
+    return `${path} differs between the nodes\n`;
+  const diff = await diffWithLocalFile(path, [own.name, name], Buffer.from(texts[1], 'latin1'));
+  return diff.ok ? diff.value : `${path} differs between the nodes (${diff.fault})\n`;
+}
+
+function targetOf({ type, digest }: FileVersion): string {
+  return type === 'l' ? digest : 'nothing';
+}
+
+function rightsOf({ owner, mode }: FileVersion): string {
+  return `owner ${owner} and mode ${mode}`;
 }

@@ -1,162 +1,164 @@
-/** Finds, over ssh, the individual files behind the digests in which the nodes differ. */
-import { fail, isLeftoverFile, ok, type Result } from '@holdfast/base';
-import type { PreflightRecord } from '@holdfast/ipc';
-import { hasPreflightResult, hasUnknownFiles } from '@holdfast/readiness';
+/** Finds the files of resources in which the other nodes differ from this one. */
+import { fail, isBelow, ok, type Result } from '@holdfast/base';
+import type { PreflightRecord, ServiceFile } from '@holdfast/ipc';
+import { hasUnknownFiles } from '@holdfast/readiness';
 import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
-import { type ClusterHost, findClusterHosts, onClusterHosts } from '../../../host/cluster-hosts.ts';
-import { runScript } from '../../../change/nodes.ts';
-import { filesDifferingFrom, runPreflight } from './results.ts';
+import { findClusterHosts } from '../../../host/cluster-hosts.ts';
+import type { FileNodes } from '../../../host/files/changes.ts';
+import { memberFileNode } from '../../../host/files/operations.ts';
+import {
+  compareServiceFiles,
+  type FileDifference,
+  readServiceFiles,
+} from '../../../host/files/service-files.ts';
+import { filesDifferingFrom, runPreflight, selectPrimitives } from './results.ts';
 
-export type FileVersion = {
-  readonly digest: string;
-  readonly modifiedAt: number;
-  readonly mode: string;
-  readonly owner: string;
-  /** The target of a symbolic link, or an empty string for a regular file. */
-  readonly link: string;
-};
-
-export type FileDifference = {
-  readonly host: ClusterHost;
-  readonly path: string;
-  readonly here: FileVersion | undefined;
-  readonly there: FileVersion | undefined;
-};
-
-type Differences = {
+export type PeerDifferences = {
+  readonly nodes: FileNodes;
   readonly files: readonly FileDifference[];
-  /** The differences that `files` does not explain, such as the ID of a user. */
-  readonly others: readonly string[];
+};
+
+/** A difference that the listed files do not explain, such as a program or the ID of a user. */
+type OtherDifference = PreflightRecord['files'][number] & { readonly resource: string };
+
+export type Differences = {
+  readonly peers: readonly PeerDifferences[];
+  readonly others: readonly OtherDifference[];
   /** False if a node was not examined, or only in part. */
   readonly isComplete: boolean;
 };
 
-/** Stays on one filesystem and follows no links within a directory, because they may lead to the cluster's volumes. */
-const LIST_FILES = String.raw`for path; do
-  [ ! -e "$path" ] || find -H "$path" -xdev -type f -printf '%T@/%m/%u:%g/\0' -exec sha256sum --zero {} ';' \
-    -o -type l -printf '%T@/%m/%u:%g/%l\0link  %p\0' || exit
-done`;
-/** Each node may have its own key, whose contents are not displayed. */
-const PRIVATE_KEY = /\.key$|key\.pem$|\/private\//;
-const LISTED_FILE = /([^/]+)\/(\d+)\/([^/]+)\/([^\0]*)\0(\w+) {2}([^\0]+)\0/g;
+type Selection = {
+  readonly resources: readonly string[] | undefined;
+  readonly only: readonly string[];
+  readonly absent: readonly string[];
+};
 
 export async function findDifferences(
   shell: CrmShell,
   ids: readonly string[],
-  scope: 'all' | 'must-match',
+  only: readonly string[] = [],
 ): Promise<Result<Differences, string>> {
-  const results = await runPreflight(shell, ids);
+  const resources = await selectPrimitives(shell, ids);
+  if (!resources.ok) return fail(resources.fault.message);
+  const results = await runPreflight(shell, resources.value);
   if (!results.ok) return fail(results.fault.message);
   const { records, unanswered } = results.value;
-  const differing = records
-    .flatMap((record) =>
-      filesDifferingFrom(record, records).map((file) => ({
-        ...file,
-        isOneSided: isUnusedSomewhere(file.name, record, records),
-      })),
-    )
-    .filter(({ mustMatch }) => mustMatch || scope === 'all');
+  const differing = differingDigests(records);
   const partial = records.filter(hasUnknownFiles);
   for (const { resource, node, problems, unknown } of partial)
     printShellWarning(
       shell,
       `${resource} was not examined completely on ${node}: ${problems[0]?.message ?? unknown[0] ?? 'a file is unreadable'}`,
     );
-  const paths = new Set(
-    [...differing, ...filesOfPeers(partial, records)]
-      .filter(({ mustMatch }) => mustMatch || scope === 'all')
-      .filter(({ path, mustMatch }) => mustMatch || !PRIVATE_KEY.test(path))
-      .map(({ path }) => path)
-      .filter((path) => path.startsWith('/')),
-  );
-  const files =
-    paths.size === 0
-      ? ok([])
-      : await compareFiles(
-          shell,
-          [...paths],
-          records.map(({ node }) => node),
-        );
-  if (!files.ok) return files;
-  const others = differing
-    .filter(
-      ({ path }) => !paths.has(path) || !files.value.some((each) => each.path.startsWith(path)),
+  const selection = {
+    resources: resources.value,
+    only,
+    absent: unanswered.map(({ node }) => node),
+  };
+  const peers = await compareWithPeers(shell, records, selection);
+  if (!peers.ok) return peers;
+  const { compared, files } = peers.value;
+  const explained = files
+    .filter(({ path }) =>
+      compared.some((peer) => peer.files.some((each) => isBelow(path, each.path))),
     )
-    .map(({ name, isOneSided }) => (isOneSided ? `the use of ${name}` : name));
+    .map(({ source }) => source);
   return ok({
-    files: files.value,
-    others: [...new Set(others)],
+    peers: compared,
+    others:
+      only.length > 0
+        ? []
+        : differing.filter(({ path }) => !explained.includes(path.replace(/\/+$/, ''))),
     isComplete: unanswered.length + partial.length === 0,
   });
 }
 
-/** A missing file may be the reason why a check has ended early, so the files of the other nodes are compared directly. */
-function filesOfPeers(
-  partial: readonly PreflightRecord[],
-  records: readonly PreflightRecord[],
-): PreflightRecord['files'] {
-  return partial.filter(hasPreflightResult).flatMap(({ resource, files: listed }) =>
-    records
-      .filter((each) => each.resource === resource && !partial.includes(each))
-      .flatMap(({ files }) => files)
-      .filter(({ name }) => listed.every((each) => each.name !== name)),
+function differingDigests(records: readonly PreflightRecord[]): readonly OtherDifference[] {
+  const all = records.flatMap((record) =>
+    filesDifferingFrom(record, records).map((file) => {
+      const { resource } = record;
+      const isOneSided = records.some(
+        (each) => each.resource === resource && each.files.every(({ name }) => name !== file.name),
+      );
+      return { ...file, resource, name: isOneSided ? `the use of ${file.name}` : file.name };
+    }),
   );
+  return [...new Map(all.map((each) => [`${each.name} ${each.path}`, each])).values()];
 }
 
-function isUnusedSomewhere(
-  name: string,
-  { resource }: PreflightRecord,
-  records: readonly PreflightRecord[],
-): boolean {
-  return records.some(
-    (each) => each.resource === resource && each.files.every((file) => file.name !== name),
-  );
-}
-
-/** A leftover counts only if it is itself one of the compared paths. */
-function isCompared(path: string, tops: readonly string[]): boolean {
-  return tops.some(
-    (top) => path.startsWith(top) && !path.slice(top.length).split('/').some(isLeftoverFile),
-  );
-}
-
-async function compareFiles(
+async function compareWithPeers(
   shell: CrmShell,
-  paths: readonly string[],
-  nodes: readonly string[],
-): Promise<Result<readonly FileDifference[], string>> {
-  if (process.geteuid?.() !== 0) return fail('this command requires root; run it with sudo');
-  const hosts = await findClusterHosts(shell, nodes);
-  if (!hosts.ok) return hosts;
-  const answers = await onClusterHosts(shell, hosts.value, (access, host) =>
-    runScript({ ...host, access }, LIST_FILES, { args: paths }),
+  records: readonly PreflightRecord[],
+  { resources, only, absent }: Selection,
+): Promise<
+  Result<{ compared: readonly PeerDifferences[]; files: readonly ServiceFile[] }, string>
+> {
+  const listed = await listFilesToCompare(shell, records, { resources, only });
+  if (!listed.ok) return listed;
+  const files = listed.value;
+  const unknown = only.find((top) =>
+    files.every((file) =>
+      [file.path, file.source].every((path) => !isBelow(top, path) && !isBelow(path, top)),
+    ),
   );
-  const listings = [];
-  for (const { host, answer } of answers) {
-    if (!answer.ok) return answer;
-    listings.push({ host, files: parseListing(answer.value) });
-  }
-  const own = listings.find(({ host }) => host.isLocal)?.files;
+  if (unknown !== undefined)
+    return fail(`--only ${unknown}: no resource is known to use it; list it in shared-files`);
+  if (files.length === 0) return ok({ compared: [], files });
+  const hosts = await findClusterHosts(shell);
+  if (!hosts.ok) return hosts;
+  const own = hosts.value.find(({ isLocal }) => isLocal);
   if (own === undefined)
     return fail(`run this command on ${hosts.value.map(({ name }) => name).join(' or ')}`);
-  return ok(
-    listings.flatMap(({ host, files }) =>
-      [...new Set([...own.keys(), ...files.keys()])]
-        .filter((path) => isCompared(path, paths))
-        .sort()
-        .map((path) => ({ host, path, here: own.get(path), there: files.get(path) }))
-        .filter(({ here, there }) => here?.digest !== there?.digest || here?.link !== there?.link),
-    ),
-  );
+  const compared: PeerDifferences[] = [];
+  for (const host of hosts.value.filter((each) => each !== own && !absent.includes(each.name))) {
+    const nodes = [memberFileNode(shell, own), memberFileNode(shell, host, resources)] as const;
+    const found = await compareServiceFiles(nodes, files, only);
+    if (!found.ok) return found;
+    compared.push({ nodes, files: found.value });
+  }
+  return ok({ compared, files });
 }
 
-function parseListing(text: string): ReadonlyMap<string, FileVersion> {
-  return new Map(
-    [...text.matchAll(LISTED_FILE)].map(
-      ([, time, mode = '', owner = '', link = '', digest = '', path = '']) => [
-        path,
-        { digest, modifiedAt: Number(time), mode, owner, link },
-      ],
-    ),
-  );
+async function listFilesToCompare(
+  shell: CrmShell,
+  records: readonly PreflightRecord[],
+  { resources, only }: Pick<Selection, 'resources' | 'only'>,
+): Promise<Result<readonly ServiceFile[], string>> {
+  const differing = differingDigests(records).filter(({ path }) => path.startsWith('/'));
+  if (process.geteuid?.() !== 0)
+    return differing.length + only.length === 0
+      ? ok([])
+      : fail('this command requires root; run it with sudo');
+  const list = await readServiceFiles(shell, resources);
+  if (!list.ok) return list;
+  const { files, gaps } = list.value;
+  // Equal units may be in different directories, or have different descriptions.
+  const equalUnits = records
+    .filter(
+      (record) =>
+        !records.some((each) => each.resource === record.resource && hasUnknownFiles(each)),
+    )
+    .flatMap((record) => record.files)
+    .filter(
+      ({ path }) => path.includes('/systemd/') && differing.every((each) => each.path !== path),
+    )
+    .map(({ path }) => path);
+  // A daemon of an earlier release has no list, and reports only digests.
+  const unlisted = differing
+    .filter(({ path, mustMatch }) => mustMatch && files.every(({ source }) => source !== path))
+    .filter(() => files.length === 0 || gaps.length > 0)
+    .map(
+      ({ resource, path }) =>
+        ({ node: '', resource, path, source: path, kind: 'shared', isIndirect: false }) as const,
+    );
+  // A resource that is stopped or needs no failover is included only on request.
+  const isNamed = resources !== undefined || only.length > 0;
+  const wanted = files
+    .filter(({ resource }) => isNamed || records.some((each) => each.resource === resource))
+    .filter(({ kind, source }) => kind === 'local' || !equalUnits.includes(source))
+    .filter(
+      ({ kind, source }) => kind !== 'program' || differing.some(({ path }) => path === source),
+    );
+  return ok([...wanted, ...unlisted]);
 }

@@ -1,5 +1,5 @@
 /** `crm resource preflight`: repeats the checks on all members and shows their results. */
-import { fail, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import type { Methods, PreflightRecord, RpcFault } from '@holdfast/ipc';
 import { differingFiles, hasPreflightResult } from '@holdfast/readiness';
 import { fetchCib } from '../../../core/cib/change.ts';
@@ -17,11 +17,11 @@ import { primitivesIn, requireResource } from '../../../core/cib/resource-edits.
 
 type Results = Methods['resource.preflight']['result'];
 
-/** `ids` may name groups and clones. If it is empty, all resources are examined. */
-export async function runPreflight(
+/** `ids` may name groups and clones. If it is empty, the result is undefined, which means all resources. */
+export async function selectPrimitives(
   shell: CrmShell,
   ids: readonly string[],
-): Promise<Result<Results, RpcFault>> {
+): Promise<Result<readonly string[] | undefined, RpcFault>> {
   const read = await fetchCib(shell);
   if (!read.ok) return read;
   const resources: string[] = [];
@@ -30,19 +30,21 @@ export async function runPreflight(
     if (!found.ok) return fail({ code: 'failed', message: found.fault });
     resources.push(...primitivesIn(found.value).map(({ attributes }) => attributes['id'] ?? ''));
   }
+  return ok(ids.length === 0 ? undefined : resources);
+}
+
+export async function runPreflight(
+  shell: CrmShell,
+  resources: readonly string[] | undefined,
+): Promise<Result<Results, RpcFault>> {
   const results = await callDaemonFromShell(
     shell,
     'resource.preflight',
-    ids.length === 0 ? {} : { resources },
+    resources === undefined ? {} : { resources },
   );
   if (!results.ok) return results;
   for (const { node, reason } of results.value.unanswered)
     printShellWarning(shell, `${node} was not examined: ${reason}`);
-  if (results.value.records.length === 0)
-    printShellInfo(
-      shell,
-      'nothing was examined; fence devices and resources that are stopped or need no failover are left out',
-    );
   return results;
 }
 
@@ -61,9 +63,15 @@ export async function showPreflight(
   ids: readonly string[],
   isJson: boolean,
 ): Promise<ShellExitCode> {
-  const results = await runPreflight(shell, ids);
+  const resources = await selectPrimitives(shell, ids);
+  const results = resources.ok ? await runPreflight(shell, resources.value) : resources;
   if (!results.ok) return reportShellDaemonFault(shell, results.fault);
   const { records, unanswered } = results.value;
+  if (records.length === 0)
+    printShellInfo(
+      shell,
+      'nothing was examined; fence devices and resources that are stopped or need no failover are left out',
+    );
   const order = records.map(({ resource }) => resource);
   const rows = records
     .toSorted((a, b) => order.indexOf(a.resource) - order.indexOf(b.resource))

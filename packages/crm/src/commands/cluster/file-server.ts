@@ -1,0 +1,59 @@
+/** Implements `cluster files`, which the daemon runs for root on another member. It serves only the listed files. */
+import { dirname, resolve } from 'node:path';
+import { fail, isBelow, parseJsonText, type Result } from '@holdfast/base';
+import { NODE_COMMAND_BYTES_MAX } from '@holdfast/ipc';
+import {
+  type CrmShell,
+  reportShellError,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { THIS_HOST } from '../../host/cluster-hosts.ts';
+import { FILE_BACKUPS, type FileRequest, runFileRequest } from '../../host/files/operations.ts';
+import { FILE_SCRIPTS } from '../../host/files/scripts.ts';
+import { isCopiedKind, readServiceFiles } from '../../host/files/service-files.ts';
+import { outputOfCommand } from '../../host/member-command.ts';
+import { collectOwnNodeFiles } from './backup/node-files.ts';
+
+type Header = (FileRequest | { readonly operation: 'backup' }) & {
+  readonly resources?: readonly string[];
+  readonly archiveBytes: number;
+};
+
+export async function serveFileRequest(shell: CrmShell): Promise<ShellExitCode> {
+  const input = Buffer.from(await shell.io.readBytes('-', NODE_COMMAND_BYTES_MAX.total));
+  const end = input.indexOf('\n');
+  const parsed = parseJsonText(input.toString('utf8', 0, end));
+  const header = parsed.ok ? (parsed.value as Header | null) : null;
+  const archive = input.subarray(end + 1);
+  const output =
+    header?.archiveBytes === archive.length
+      ? await serve(shell, header, archive)
+      : fail('the request is incomplete');
+  if (!output.ok) return reportShellError(shell, output.fault);
+  shell.io.outBytes(output.value);
+  return SHELL_EXIT_OK;
+}
+
+async function serve(
+  shell: CrmShell,
+  request: Header,
+  archive: Buffer,
+): Promise<Result<Buffer, string>> {
+  if (request.operation === 'backup') return collectOwnNodeFiles(shell);
+  if (!Object.hasOwn(FILE_SCRIPTS, request.operation))
+    return fail('this release does not know the request; upgrade the node');
+  const list = await readServiceFiles(shell, request.resources);
+  if (!list.ok) return list;
+  const isInstall = request.operation === 'install';
+  if (isInstall && dirname(resolve(request.backup)) !== FILE_BACKUPS)
+    return fail(`backups must be in ${FILE_BACKUPS}`);
+  const paths = isInstall ? request.changes.map(({ path }) => path) : request.paths;
+  const listed = list.value.files.filter((each) => !isInstall || isCopiedKind(each));
+  const unlisted = paths.find(
+    (path) => /\/\.\.(\/|$)|\0/.test(path) || !listed.some((each) => isBelow(each.path, path)),
+  );
+  return unlisted === undefined
+    ? outputOfCommand(await runFileRequest(THIS_HOST, request, archive))
+    : fail(`${unlisted} is not among the files of a resource`);
+}

@@ -71,10 +71,23 @@ async function throughFaults(
       await second.reboot(() => second.powerOff());
       await untilSettled(hosts);
     });
-    return await writes.compare(() => readNumbers(hosts));
+    const result = await writes.compare(() => readNumbers(hosts));
+    tell('moves the service while a client has a file open');
+    await reclaimAfterMove(hosts);
+    return result;
   } finally {
     await writes.stop();
   }
+}
+
+async function reclaimAfterMove(hosts: SystemdHosts): Promise<void> {
+  const active = await untilSettled(hosts);
+  const client = readFileSync(join(CHECKOUT, 'test/acceptance/examples/nfs-open.py'), 'utf8');
+  const command = '/usr/bin/python3 - 10.78.0.100 /srv/files/open';
+  await active.must('touch /srv/files/open');
+  await hosts.client.must(`${command} open`, client);
+  await active.must(`crm --wait resource move files ${hosts.peerOf(active).name}`);
+  await hosts.client.must(`${command} reclaim`, client);
 }
 
 /** Returns the host that runs the service. */

@@ -10,7 +10,7 @@ import {
   type Result,
 } from '@holdfast/agent';
 import { type GuestDomain, parseGuestDomain } from '@holdfast/guest';
-import { type Operation, waitUntil, within } from './operation.ts';
+import { type Operation, virsh, waitUntil, within } from './operation.ts';
 
 export type ProcessId = Pick<ProcessEntry, 'pid' | 'startTime'>;
 export type RunningGuest = { readonly name: string; readonly qemu: ProcessId };
@@ -36,6 +36,14 @@ export async function readDefinition({
   } catch (cause) {
     return fail(`cannot read ${config}: ${errorMessage(cause)}`);
   }
+}
+
+export async function readLiveDomain(
+  operation: Operation,
+  name: string,
+): Promise<Result<GuestDomain, string>> {
+  const dumped = await virsh(operation, 'dumpxml', name);
+  return dumped.ok ? parseGuestDomain(dumped.value) : dumped;
 }
 
 /** A process that is exiting has no arguments but may still have the volume open, so the record comes first. */

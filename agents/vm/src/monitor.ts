@@ -1,8 +1,8 @@
 /** Determines whether the guest is healthy. */
 import { failed, notRunning, type Outcome, success, withWarnings } from '@holdfast/agent';
 import { shellLine } from '@holdfast/base';
-import { virshCommand } from '@holdfast/guest';
-import { findGuest, isAlive, type RunningGuest } from './guest.ts';
+import { guestLiveChanges, type GuestProblem, virshCommand } from '@holdfast/guest';
+import { findGuest, isAlive, readDefinition, readLiveDomain, type RunningGuest } from './guest.ts';
 import { type Operation, runCommand, virsh, within } from './operation.ts';
 import { describeUnsavedState, followState, FOREIGN_GUEST } from './state.ts';
 import { isVolumeSuspended } from './volume.ts';
@@ -26,6 +26,29 @@ export async function monitorGuest(operation: Operation): Promise<Outcome> {
   operation.watchProcess?.(guest.qemu.pid);
   const health = await readHealth(operation, guest);
   if (!isAlive(operation, guest.qemu)) return notRunning('QEMU has exited');
+  const outcome = await judgeHealth(operation, guest, health);
+  if (outcome.code !== success.code || health.kind === 'unknown') return outcome;
+  return withWarnings(outcome, await findLiveChanges(operation, guest));
+}
+
+async function findLiveChanges(
+  operation: Operation,
+  { name }: RunningGuest,
+): Promise<readonly GuestProblem[]> {
+  const [live, defined] = await Promise.all([
+    readLiveDomain(operation, name),
+    readDefinition(operation),
+  ]);
+  if (!live.ok || !defined.ok) return [];
+  const { resource, parameters } = operation;
+  return guestLiveChanges(live.value, { resource, path: parameters.config, domain: defined.value });
+}
+
+async function judgeHealth(
+  operation: Operation,
+  guest: RunningGuest,
+  health: Health,
+): Promise<Outcome> {
   switch (health.kind) {
     case 'failed':
       return failed(health.reason);

@@ -12,14 +12,15 @@ import {
   resourceIdentity,
   type Result,
 } from '@holdfast/agent';
+import { guestStateCommand, type GuestStateFiles, hasGuestState } from '@holdfast/guest';
 import {
-  guestStateCommand,
-  type GuestStateFiles,
-  hasGuestState,
-  parseGuestDomain,
-} from '@holdfast/guest';
-import { isAlive, type ProcessId, type RunningGuest, signalAndWait } from './guest.ts';
-import { type Operation, runCommand, virsh, within } from './operation.ts';
+  isAlive,
+  type ProcessId,
+  readLiveDomain,
+  type RunningGuest,
+  signalAndWait,
+} from './guest.ts';
+import { type Operation, runCommand, within } from './operation.ts';
 import { isVolumeSuspended } from './volume.ts';
 
 type Storage = GuestStateFiles & { readonly device: string };
@@ -84,8 +85,7 @@ export function describeUnsavedState(reason: string): string {
 
 /** The file may already describe the next start, so this queries the running guest. */
 async function readStorage(operation: Operation, name: string): Promise<Result<Storage, string>> {
-  const dumped = await virsh(operation, 'dumpxml', name);
-  const domain = dumped.ok ? parseGuestDomain(dumped.value) : dumped;
+  const domain = await readLiveDomain(operation, name);
   if (!domain.ok) return domain;
   const { uuid, nvram, tpmDirectory, disks } = domain.value;
   const device = disks.find(({ slice }) => slice !== undefined)?.path;

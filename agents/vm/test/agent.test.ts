@@ -84,6 +84,9 @@ function setUp(changes: Partial<Machine>, responses: Responses = {}) {
 }
 
 void t.test('monitor', async (t) => {
+  const attached = (device: string): Responses => ({
+    dumpxml: DOMAIN.replace('</devices>', `${device}$&`),
+  });
   const frozen = { domblkerror: FAILURE, domcontrol: 'occupied (21.5s)' };
   const rows: readonly (readonly [Partial<Machine>, Responses, RegExp])[] = [
     [{}, {}, /^0: $/],
@@ -93,6 +96,9 @@ void t.test('monitor', async (t) => {
     [{ state: 'paused (user)' }, {}, /^0: guest-paused/],
     [{}, { domstate: FAILURE }, /^0: libvirt-unavailable/],
     [{}, { dumpxml: DOMAIN.replace('<slice/>', '') }, /^1.*does not use the volume/],
+    [{}, attached('<disk/>'), /^0: guest-local-disk$/],
+    [{ state: 'paused (user)' }, attached('<disk/>'), /^0: guest-paused,guest-local-disk$/],
+    [{}, attached("<hostdev type='usb'/>"), /^0: guest-live-change$/],
     [{}, frozen, /^1: QEMU does not respond/],
     [{ drbd: SUSPENDED }, frozen, /^0/],
     [{}, { 'state claim': FAILURE }, /^0: guest-state-unsaved/],

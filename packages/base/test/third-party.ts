@@ -38,6 +38,12 @@ const SOURCES = {
     subdirectory: '',
     hasCases: (path) => hasFiles(path, 'elements.json', 'recorded.json'),
   },
+  workloads: {
+    variable: 'HOLDFAST_WORKLOAD_CASES',
+    expected: 'a directory with Compose projects, libvirt domains and expectations.json',
+    subdirectory: '',
+    hasCases: (path) => hasFiles(path, 'expectations.json'),
+  },
   guide: {
     variable: 'HOLDFAST_DRBD_GUIDE',
     expected: "the Markdown file of Canonical Kubernetes' two-node guide",

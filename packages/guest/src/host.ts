@@ -23,6 +23,13 @@ export type GuestHostReport = {
 };
 
 const HOST_CPU_MODES = ['host-passthrough', 'host-model', 'maximum'];
+const HOST_FILES = [
+  'os/loader',
+  'devices/rng/backend',
+  'devices/graphics/gl@rendernode',
+  'devices/video/model/acceleration@rendernode',
+  'devices/interface/script@path',
+];
 const PINS = [
   ['CPU', 'cpu', ['vcpu@cpuset', 'cputune/*@cpuset']],
   ['NUMA node', 'node', ['numatune/*@nodeset']],
@@ -38,9 +45,7 @@ export async function examineGuestHost(
   domain: GuestDomain,
 ): Promise<GuestHostReport> {
   const { xml } = domain;
-  const files = [
-    ...new Set([...domain.files, ...valuesAt(xml, 'os/loader'), ...logDirectories(xml)]),
-  ];
+  const files = [...new Set([...domain.files, ...hostFiles(xml), ...logDirectories(xml)])];
   const reached = await run(virshCommand('uri'));
   if (!reached.ok) {
     const message = `libvirt is not available; check that libvirtd or virtqemud is installed and enabled (${reached.fault})`;
@@ -69,8 +74,19 @@ export async function missingGuestFiles(
     return [{ code, message: `cannot examine ${paths.join(', ')}: ${missing.fault}` }];
   return outputLines(missing).map((path) => ({
     code,
-    message: `${path} does not exist; ${path.startsWith('/usr/share/') ? 'install the package that contains it' : "copy it to this host, or remove it from the guest's definition"}`,
+    message: `${path} does not exist; ${missingFileFix(path)}`,
   }));
+}
+
+function missingFileFix(path: string): string {
+  if (path.startsWith('/usr/share/')) return 'install the package that contains it';
+  return `${path.startsWith('/dev/') ? 'add the device' : 'copy it'} to this host, or remove it from the guest's definition`;
+}
+
+function hostFiles(xml: XmlElement): readonly string[] {
+  return HOST_FILES.flatMap((path) => valuesAt(xml, path)).filter((file) =>
+    /^\/(?!dev\/u?random$)/.test(file),
+  );
 }
 
 function logDirectories(xml: XmlElement): readonly string[] {

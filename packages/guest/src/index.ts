@@ -1,3 +1,4 @@
+export { guestCautions } from './cautions.ts';
 export {
   type GuestProblem,
   type GuestRunner,
@@ -14,6 +15,7 @@ export {
 } from './domain.ts';
 export { examineGuestHost, type GuestHostReport, missingGuestFiles } from './host.ts';
 export { growGuestLayout, type GuestLayout, guestLayoutOf, planGuestLayout } from './layout.ts';
+export { guestLiveChanges } from './live-changes.ts';
 export { findGuestManagers } from './managers.ts';
 export { checkGuestMemory } from './memory.ts';
 export {
@@ -24,6 +26,6 @@ export {
   type GuestPeer,
   type GuestPeerLogin,
 } from './migration.ts';
-export { guestHostNics } from './networks.ts';
+export { guestHostNics, localNetworkWarnings } from './networks.ts';
 export { guestChangeRefusals, guestMigrationBlockers, guestRefusals } from './refusals.ts';
 export { guestStateCommand, type GuestStateFiles, hasGuestState } from './state-area.ts';

@@ -3,7 +3,7 @@ import { shellLine } from '@holdfast/base';
 import { parseXml } from '@holdfast/cib';
 import { type GuestProblem, type GuestRunner, outputLines, virshCommand } from './commands.ts';
 import type { GuestDomain, GuestInterface } from './domain.ts';
-import { valueAt, valuesAt } from './elements.ts';
+import { hasElement, valueAt, valuesAt } from './elements.ts';
 
 export async function networkProblems(
   run: GuestRunner,
@@ -27,13 +27,39 @@ export async function guestHostNics(
   const nics = await Promise.all(
     interfaces.map(async ({ type, source }) => {
       if (type !== 'network') return [source];
-      const text = await run(['cat', `/etc/libvirt/qemu/networks/${source}.xml`]);
-      const network = parseXml(text.ok ? text.value : '');
+      const network = await readNetwork(run, source);
       if (!network.ok || valueAt(network.value, 'forward@mode') !== 'bridge') return [];
       return valueAt(network.value, 'bridge@name') ?? valueAt(network.value, 'forward@dev') ?? [];
     }),
   );
   return nics.flat();
+}
+
+/** Each host has its own instance of a network with NAT or routing, and of an isolated one. */
+export async function localNetworkWarnings(
+  run: GuestRunner,
+  { interfaces }: GuestDomain,
+): Promise<readonly GuestProblem[]> {
+  const warnings: GuestProblem[] = [];
+  const names = interfaces.filter(({ type }) => type === 'network').map(({ source }) => source);
+  for (const name of new Set(names)) {
+    const network = await readNetwork(run, name);
+    if (!network.ok) continue;
+    const mode =
+      valueAt(network.value, 'forward@mode') ??
+      (hasElement(network.value, 'forward') ? 'nat' : 'isolated');
+    if (/^(nat|route|open|isolated)$/.test(mode))
+      warnings.push({
+        code: 'guest-local-network',
+        message: `the libvirt network ${name} (${mode.replace('nat', 'NAT')}) is local to each node, so connections, DHCP leases and forwarded ports do not follow the guest; if clients or other guests must reach it, use a bridge`,
+      });
+  }
+  return warnings;
+}
+
+async function readNetwork(run: GuestRunner, name: string): Promise<ReturnType<typeof parseXml>> {
+  const text = await run(['cat', `/etc/libvirt/qemu/networks/${name}.xml`]);
+  return parseXml(text.ok ? text.value : '');
 }
 
 async function linkProblem(

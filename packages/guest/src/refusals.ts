@@ -10,6 +10,8 @@ type Rule = readonly [path: string, pattern: RegExp, describe: (value: string) =
 
 const LOCAL = 'is passed through from the host and cannot follow the guest';
 
+export const SINGLE_HOST_ADDRESS = /^(?!127\.|(0\.0\.0\.0|::[01]?|localhost)$)/;
+
 const RULES: readonly Rule[] = [
   // VirtualDomain splits a name at spaces, and virsh reads a number as the ID of a running guest.
   [
@@ -36,7 +38,7 @@ const RULES: readonly Rule[] = [
   ],
   ...['devices/graphics@listen', 'devices/graphics/listen@address'].map((path): Rule => [
     path,
-    /^(?!127\.|(0\.0\.0\.0|::[01]?|localhost)$)/,
+    SINGLE_HOST_ADDRESS,
     (address) =>
       `the display listens on ${address}, which only one host has; use 127.0.0.1 or 0.0.0.0`,
   ]),

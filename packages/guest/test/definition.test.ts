@@ -2,8 +2,10 @@
 import t from 'tap';
 import {
   growGuestLayout,
+  guestCautions,
   guestChangeRefusals,
   guestLayoutOf,
+  guestLiveChanges,
   guestMigrationBlockers,
   guestRefusals,
   localGuestXml,
@@ -90,6 +92,47 @@ void t.test('a change must keep the data reachable', (t) => {
   for (const [from, to, expected] of rows) {
     const refusals = guestChangeRefusals(parsed(REPLICATED), parsed(REPLICATED.replace(from, to)));
     t.match(refusals.map(({ message }) => message).join(), expected, `${from} to ${to}`);
+  }
+  t.end();
+});
+
+void t.test('additions to a running guest are named', (t) => {
+  const card = "<interface type='network'><source network='lan'/></interface>";
+  const resolved = "<interface type='bridge'><source network='lan' bridge='br0'/></interface>";
+  const definition = {
+    resource: 'till',
+    path: '/till.xml',
+    domain: guest(card, '<vcpu current="1">4</vcpu>'),
+  };
+  const rows = [
+    [guest(`${resolved}<input type='mouse'/><disk device='cdrom'/>`), /^$/],
+    [guest(card + card), /lacks: network interface on lan;/],
+    [guest(disk('vdb')), /vdb \(\/vdb\).*detach-disk till vdb$/],
+    [guest(disk('sda', '<readonly/>')), /medium \/sda/],
+    [guest('', '<vcpu>4</vcpu>'), /3 of 4 CPUs/],
+  ] as const;
+  for (const [live, expected] of rows)
+    t.match(
+      guestLiveChanges(live, definition)
+        .map(({ message }) => message)
+        .join(),
+      expected,
+    );
+  t.end();
+});
+
+void t.test('ties to a host are warnings, not refusals', (t) => {
+  const rows = [
+    ["<interface type='user'/>", /type user/],
+    ['<pstore/>', /crash records/],
+    ['<lease/>', /lock manager/],
+    ["<audio type='alsa'/>", /alsa/],
+    ["<rng><backend type='unix'><source mode='connect' path='/egd'/></backend></rng>", /\/egd/],
+    ["<serial type='tcp'><source mode='bind' host='10.0.0.1'/></serial>", /10.0.0.1/],
+  ] as const;
+  for (const [device, expected] of rows) {
+    t.match(guestCautions(guest(device)), [expected]);
+    t.same(guestRefusals(guest(device)), []);
   }
   t.end();
 });

@@ -8,6 +8,7 @@ import {
   examineGuestHost,
   findGuestManagers,
   type GuestRunner,
+  localNetworkWarnings,
 } from '#src/index.js';
 import { guest } from './support.ts';
 
@@ -83,4 +84,18 @@ void t.test('a migration uses the recorded login', async (t) => {
   );
   t.match(await checkGuestMigration(host, peer), [{ message: /same UUID/ }]);
   t.match(await checkGuestMigration(hostWith({}), peer), [{ message: /crm cluster trust/ }]);
+});
+
+void t.test('a network that is local to each host gets a warning', async (t) => {
+  const domain = guest("<interface type='network'><source network='default'/></interface>");
+  const warnings = (forward: string): Promise<unknown> =>
+    localNetworkWarnings(hostWith({ 'default.xml': `<network>${forward}</network>` }), domain);
+  for (const forward of ["<forward mode='nat'/>", '<forward/>'])
+    t.match(await warnings(forward), [{ message: /default \(NAT\)/ }]);
+  t.same(await warnings("<forward mode='bridge'/>"), []);
+});
+
+void t.test('the devices that a guest opens must exist', async (t) => {
+  const domain = guest('<rng><backend>/dev/hwrng</backend></rng>');
+  t.same((await examineGuestHost(hostWith({}), domain)).files, ['/dev/hwrng']);
 });

@@ -56,13 +56,17 @@ export function standbyWarnings(
     }));
 }
 
-/** Returns the warning that another host uses an address, whose start on the next node would therefore fail. */
+/** Returns the warnings that the next node could not take an address, or would start a guest without its data. */
 export function conflictWarnings(
   warnings: readonly ResourceWarningRecord[],
   { resource }: Move,
 ): readonly Obstacle[] {
   return warningsOf(warnings, resource.xmlId)
-    .filter(({ code }) => code === 'address-conflict')
+    .filter(
+      ({ code }) =>
+        code === 'address-conflict' ||
+        (code === 'guest-local-disk' && !isDeclaredHarmless(resource, code)),
+    )
     .map(obstacleOf);
 }
 

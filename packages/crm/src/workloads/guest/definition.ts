@@ -5,10 +5,12 @@ import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 import {
   checkGuestMemory,
   examineGuestHost,
+  guestCautions,
   type GuestDomain,
   guestMigrationBlockers,
   type GuestProblem,
   guestRefusals,
+  localNetworkWarnings,
   missingGuestFiles,
   parseGuestDomain,
 } from '@holdfast/guest';
@@ -145,4 +147,13 @@ export function problemsOn(
   problems: readonly GuestProblem[],
 ): readonly string[] {
   return problems.map(({ message }) => `${name}: ${message}`);
+}
+
+/** Returns the warnings about parts of the guest that do not prevent its start, but stay behind when it moves. */
+export async function findHostTies(
+  node: RecipeNode,
+  domain: GuestDomain,
+): Promise<readonly string[]> {
+  const networks = await localNetworkWarnings(runnerOf(node), domain);
+  return [...networks.map(({ message }) => message), ...guestCautions(domain)];
 }

@@ -22,6 +22,7 @@ import { nodeWithRole } from '../common/readiness.ts';
 import { listPrimitives } from '../common/preparation.ts';
 import {
   findHostErrors,
+  findHostTies,
   type ManagedGuest,
   readDefinition,
   readDefinitionText,
@@ -119,7 +120,7 @@ export async function checkChange(
   const seconds = guestMigrationTimeoutSeconds(domain);
   const advice = `more memory takes longer to migrate; set the timeout of migrate_to to at least ${seconds}s with crm configure edit ${id}`;
   const warnings = seconds > guestMigrationTimeoutSeconds(guest.domain) ? [advice] : [];
-  return ok({ text, warnings });
+  return ok({ text, warnings: [...warnings, ...(await findHostTies(nodes[0], domain))] });
 }
 
 function findMissingMac({ xml }: GuestDomain): readonly string[] {

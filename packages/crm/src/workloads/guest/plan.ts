@@ -39,6 +39,7 @@ export type GuestFacts = GuestSource & {
   readonly images: readonly GuestImage[];
   readonly device: DeviceFacts;
   readonly hosts: HostVerdict;
+  readonly hostTies: readonly string[];
   readonly stamp: string;
 };
 
@@ -82,7 +83,7 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
     ],
     losses,
     notes,
-    warnings: [...warnings, ...findWarnings(facts)],
+    warnings: [...warnings, ...facts.hostTies, ...findWarnings(facts)],
     goal: { ...goal, dependents: [name], bootMs: secondsOf(answers['boot-timeout']) * 1000 },
     summary: [
       `The original disks remain on ${guest.node}, and are no longer used: ${images.map(({ path }) => path).join(', ')}`,

@@ -19,6 +19,7 @@ import type { DiskFacts } from '../volume/disk.ts';
 import type { Planned } from '../common/application.ts';
 import {
   examineHosts,
+  findHostTies,
   listManagedGuests,
   type ManagedGuest,
   problemsOn,
@@ -87,6 +88,7 @@ async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
   return planGuest({
     ...source.value,
     ...{ answers, images: images.value, device: device.value, stamp: backupStamp() },
+    hostTies: await findHostTies(nodes[0], future.value),
     hosts: { ...hosts, errors: [...hosts.errors, ...findNameConflicts(site), ...conflicts.flat()] },
   });
 }

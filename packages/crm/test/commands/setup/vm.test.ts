@@ -56,6 +56,7 @@ function facts(sizeBytes = 1024 * MIB): GuestFacts {
     answers: { 'boot-timeout': '20min', 'shutdown-timeout': '10min', check: '192.0.2.20:3389' },
     device: { cib: cibWith(), name: 'till', keepsData: false, nodes },
     hosts: { errors: [], blockers: [] },
+    hostTies: [],
   };
 }
 

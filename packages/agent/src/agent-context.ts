@@ -1,5 +1,5 @@
 /** The interface through which an action accesses the host. The runner provides it to both plugins and executables. */
-import type { Result, LogSeverity } from '@holdfast/base';
+import { type LogSeverity, maskSecretsInMessage, type Result, SECRET_MASK } from '@holdfast/base';
 
 export type RunOptions = {
   readonly directory?: string;
@@ -20,7 +20,9 @@ export type Ran = {
 
 /** Returns a short reason for a command's failure: the last line of its output, or how it ended. */
 export function describeFailedCommand({ code, stdout, stderr, failure }: Ran): string {
-  const said = (stderr.trim() || stdout.trim()).split('\n').at(-1) ?? '';
+  const lines = maskSecretsInMessage(stderr.trim() || stdout.trim()).split('\n');
+  // If the last line only quotes the input, the explanation precedes it.
+  const said = lines.slice(lines.at(-1) === SECRET_MASK ? -3 : -1).join(' ');
   return failure ?? (said === '' ? `exit code ${code ?? '?'}` : said);
 }
 

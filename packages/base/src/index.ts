@@ -86,8 +86,10 @@ export {
 export {
   DRBD_SECRET_SETTING,
   isSecretName,
+  maskSecretsInMessage,
   maskSecretsInText,
   maskSecretValue,
+  secretsInParameters,
   secretsInValue,
   redactSecrets,
   redactSecretValues,

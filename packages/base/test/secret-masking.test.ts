@@ -1,5 +1,12 @@
 import t from 'tap';
-import { maskSecretValue, nearestWord, redactSecrets, secretsInValue } from '@holdfast/base';
+import {
+  maskSecretsInMessage,
+  maskSecretsInText,
+  maskSecretValue,
+  nearestWord,
+  redactSecrets,
+  secretsInValue,
+} from '@holdfast/base';
 
 const ROWS: readonly (readonly [name: string, value: string, shown: string])[] = [
   ['password', 'Zeh', '******'],
@@ -56,5 +63,51 @@ void t.test('embedded and private secrets are redacted from agent output', (t) =
 void t.test('a huge word is not compared with short names', (t) => {
   const names = Array.from({ length: 10_000 }, (_, index) => `name-${index}`);
   t.equal(nearestWord('x'.repeat(10_000_000), names), undefined);
+  t.end();
+});
+
+/** Recorded from Compose, systemd, psql and virsh. */
+const LEAKS = [
+  'failed to read /p/.env: line 3: unterminated quoted value "Zeh9 Zeh9',
+  "line 2: unterminated quoted value 'Zeh9",
+  'line 1: unexpected character "!" in variable name "DB Zeh9!x"',
+  'Invalid template: "Zeh9${x"',
+  'level=warning msg="The \\"Zeh9\\" variable is not set."',
+  'You may need to escape any $ with another $.\nDB=Zeh9${',
+  "yaml: unknown anchor 'Zeh9' referenced",
+  'yaml: cannot decode !!str `Zeh9` as a !!int',
+  'yaml: invalid map key: map[string]interface {}{"Zeh9":interface {}(nil)}',
+  'z.service:4: Invalid environment assignment, ignoring: Zeh9',
+  'z.service:5: Invalid syntax, ignoring: "DB=Zeh9',
+  'Failed to resolve specifiers in DB=Zeh%z9, ignoring: Invalid slot',
+  "invalid UTF-8 value for key X: 'Zeh9', ignoring.",
+  "Ignoring invalid environment assignment 'export DB=Zeh9': /p/e",
+  'missing "=" after "Zeh9" in connection info string',
+  'invalid percent-encoded token: "Zeh%9x"',
+  'host address in URI: "postgres://a:Zeh9@[/d"',
+  "<graphics type='vnc' passwd='a&Zeh9'/>",
+];
+const CHECKS = ['http://a/?key=Zeh9', "curl -H 'X-Api-Key: Zeh9' a", 'probe --password Zeh9'];
+
+void t.test('messages lose the secrets that they quote', (t) => {
+  for (const text of [...LEAKS, ...CHECKS]) {
+    const masked = redactSecrets(text, {});
+    t.match(masked, /^(?!.*Zeh).*\*{6}/s, text);
+    t.equal(maskSecretsInMessage(`${masked}; correct it`).endsWith(' correct it'), true);
+    const logged = maskSecretsInText(JSON.stringify({ text, node: 'a' }));
+    t.match(JSON.parse(logged), { text: /^(?!.*Zeh)/s, node: 'a' }, 'an older log remains JSON');
+  }
+  t.end();
+});
+
+void t.test('messages keep their explanations and their advice', (t) => {
+  for (const text of [
+    '--password-file /root/pw cannot be read',
+    'wrong password: check it',
+    'services.a.environment.DB_PASSWORD: required variable DB_PASSWORD is missing a value',
+    'The "DB_HOST" variable is not set',
+    'add passwd=PASSWORD, or --overwrite hatwo:ext4',
+  ])
+    t.equal(maskSecretsInMessage(text), text);
   t.end();
 });

@@ -1,4 +1,5 @@
 /** The rules for recognizing secrets. Every output that hides secrets uses these functions. */
+import { QUOTED_INPUT } from './quoted-input.ts';
 
 /** The placeholder in the configuration for a resource-specific value that is stored in a file on every node. */
 export const SECRET_IN_FILE = 'lrm://';
@@ -55,16 +56,30 @@ export function maskSecretsInText(text: string, privateNames: PrivateNames = [])
   return replaceInText(text, { privateNames, replace: () => SECRET_MASK });
 }
 
-/** Masks the values of an agent's secret parameters in the agent's output. */
+/**
+ * Masks a sentence, such as an error, a finding or a line of a plan. Unlike `maskSecretsInText`, it keeps the word
+ * after "wrong password:" and the placeholders in advice. Call it before a text is shortened.
+ */
+export function maskSecretsInMessage(text: string): string {
+  return replaceInText(text, { privateNames: [], replace: () => SECRET_MASK, isMessage: true });
+}
+
+/** Masks an agent's message, including the values of its secret parameters. */
 export function redactSecrets(
   text: string,
   given: Readonly<Record<string, string>>,
   privateNames: PrivateNames = [],
 ): string {
   if (text === '') return text;
-  return redactSecretValues(
-    text,
-    Object.entries(given).flatMap(([name, value]) => secretsInValue(name, value, privateNames)),
+  return maskSecretsInMessage(redactSecretValues(text, secretsInParameters(given, privateNames)));
+}
+
+export function secretsInParameters(
+  given: Readonly<Record<string, string>>,
+  privateNames: PrivateNames,
+): readonly string[] {
+  return Object.entries(given).flatMap(([name, value]) =>
+    secretsInValue(name, value, privateNames),
   );
 }
 
@@ -79,6 +94,7 @@ export function redactSecretValues(text: string, secrets: readonly string[]): st
 type Replacer = {
   readonly privateNames: PrivateNames;
   readonly replace: (secret: string) => string;
+  readonly isMessage?: boolean;
 };
 
 /**
@@ -105,7 +121,9 @@ export const DRBD_SECRET_SETTING =
   /((?<![\w-])shared-secret(?:\s|#.{0,256}\n){0,64})("(?:[^"\\]|\\.){0,256}"|\\+".{0,256}?"(?=;)|(?<=\s)[^\s;"#]{1,256}(?=\s{0,64}[;#]))/g;
 /** Each pattern has two groups: the text before the secret, and the secret. */
 const PREFIXED: readonly RegExp[] = [
+  ...QUOTED_INPUT,
   DRBD_SECRET_SETTING,
+  /([?&](?:key|auth|sig|signature|jwt)=)([^\s"'<>&\\]+)/gi,
   /(:\/\/[^\s/:@"']{0,256}:)([^\s/"']{1,1024})(?=@)/g,
   // A generated password may contain slashes that were not escaped. Digits before a slash are a port.
   /(:\/\/[^\s/:@"'[]{1,256}:)(?!\d*\/)([^\s/"'@]{1,256}\/[^\s"'@]{0,256})(?=@)/g,
@@ -121,6 +139,9 @@ const ASSIGNMENT = /(?<![\w.-])(?:([\w.-]+)(?:\\*["'])?\s*[=:]\s*|(--[\w-]+)\s+)
 const VALUE = /(\\*["'])((?:(?!\1)(?:\\[\s\S]|[^\\])){0,65536})\1|\\*["']?([^\s"'<>]+)/y;
 /** Matches values of Totem's `token` timeouts, which are not secret despite their name. */
 const RING_TIME = /^\d{1,6}$/;
+/** Matches placeholders, shell substitutions, and the words that follow the name of an option in a sentence. */
+const NOT_A_VALUE =
+  /^(\$[({]|\*{6}[,;.:)]$|(PASSWORD|SECRET|TOKEN|VALUE|…|\.{3}|lrm:\/\/|and|or|is|must|needs|cannot)[,;.)]?$)/;
 
 function replaceInText(text: string, replacer: Replacer): string {
   const { replace } = replacer;
@@ -132,7 +153,7 @@ function replaceInText(text: string, replacer: Replacer): string {
   return replaceAssigned(clean, replacer);
 }
 
-function replaceAssigned(text: string, { privateNames, replace }: Replacer): string {
+function replaceAssigned(text: string, { privateNames, replace, isMessage }: Replacer): string {
   let result = '';
   let done = 0;
   for (const { 0: start, 1: assigned, 2: option = '', index } of text.matchAll(ASSIGNMENT)) {
@@ -141,10 +162,17 @@ function replaceAssigned(text: string, { privateNames, replace }: Replacer): str
     const value = readAssignedSecret(text, index + start.length, name);
     if (value === undefined) continue;
     const { quote, secret, end } = value;
+    if (isMessage === true && isProse(text.charAt(index - 1), start, secret)) continue;
     result += `${text.slice(done, index)}${start}${quote}${replace(secret)}${quote}`;
     done = end;
   }
   return result + text.slice(done);
+}
+
+/** In a message, `name: x` is an assignment only after a quote, as in a header or in JSON. */
+function isProse(before: string, start: string, value: string): boolean {
+  if (NOT_A_VALUE.test(value) || /^--no-|-(file|stdin)\W+$/.test(start)) return true;
+  return start.trimEnd().endsWith(':') && (!/["']/.test(before) || start.includes("':"));
 }
 
 function readAssignedSecret(

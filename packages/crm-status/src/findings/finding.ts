@@ -1,4 +1,5 @@
 /** Creates findings and filters them by impact. */
+import { maskSecretsInMessage } from '@holdfast/base';
 import type { Finding } from '@holdfast/ipc';
 import {
   FINDING_IMPACTS,
@@ -19,7 +20,7 @@ export function newFinding(code: FindingCode, text: string, details: FindingDeta
     subject: '',
     node: null,
     impact,
-    text,
+    text: maskSecretsInMessage(text),
     fix: null,
     sinceMs: null,
     isAccepted: false,

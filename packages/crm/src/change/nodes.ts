@@ -3,6 +3,7 @@ import {
   type DistributionFamily,
   distributionFamily,
   fail,
+  maskSecretsInMessage,
   ok,
   OS_RELEASE,
   type Result,
@@ -121,7 +122,11 @@ export async function runScript(
   if (code === 0) return ok(stdout.toString('utf8'));
   // If a local command fails without a message, `stderr` contains the text of the whole script instead.
   const output = stderr.includes(PRELUDE) ? stdout.toString('utf8') : stderr;
-  const message = hideDrbdSecrets(output).trim().split('\n').slice(-ERROR_LINES_MAX).join('\n  ');
+  const message = maskSecretsInMessage(hideDrbdSecrets(output))
+    .trim()
+    .split('\n')
+    .slice(-ERROR_LINES_MAX)
+    .join('\n  ');
   return fail(`${name}: ${message === '' ? `exit code ${code}` : message}`);
 }
 

@@ -1,4 +1,5 @@
 /** Formats a plan for the user to review. */
+import { maskSecretsInMessage } from '@holdfast/base';
 import { type CrmShell, printShellWarning } from '../core/shell.ts';
 import type { ChangePlan, PlanEntry } from './plan.ts';
 
@@ -6,6 +7,23 @@ export const DRY_RUN_TEXT = 'This was a dry run; nothing was changed.\n';
 
 const INDENT = '     ';
 const OUTLINE_TITLES_MAX = 8;
+
+/** Masks the texts of a plan for the screen, for `--json` and for the record. The steps still use the real values. */
+export function maskPlan(plan: ChangePlan): ChangePlan {
+  const { steps, warnings = [], notes, summary, text } = plan;
+  return {
+    ...plan,
+    steps: steps.map((step) => ({
+      ...step,
+      title: maskSecretsInMessage(step.title),
+      details: step.details.map(maskSecretsInMessage),
+    })),
+    warnings: warnings.map(maskSecretsInMessage),
+    notes: notes?.map(maskSecretsInMessage),
+    ...(summary && { summary: summary.map(maskSecretsInMessage) }),
+    ...(text !== undefined && { text: maskSecretsInMessage(text) }),
+  };
+}
 
 export function formatEntries(entries: readonly PlanEntry[], from = 0): string {
   const lines = entries.flatMap(({ title, details }, index) =>

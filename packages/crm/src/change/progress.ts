@@ -1,6 +1,13 @@
 /** Waits for a long operation and prints its progress. */
 import { setTimeout } from 'node:timers/promises';
-import { fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
+import {
+  fail,
+  maskSecretsInMessage,
+  monotonicNow,
+  ok,
+  type Result,
+  timerDelayMs,
+} from '@holdfast/base';
 import { describeDrbdProgress, formatVolumeBytes } from '@holdfast/drbd';
 import type { CrmShell } from '../core/shell.ts';
 
@@ -44,7 +51,7 @@ export async function followProgress<Value>(
       if (state !== last.state) last = { state, atMs: monotonicNow() };
       if (monotonicNow() - last.atMs > stallMs)
         return fail(`there was no progress for ${stallMs / 1000} s: ${progress.text}`);
-      display.show(`${progress.text}${progress.estimate ?? ''}`);
+      display.show(`${maskSecretsInMessage(progress.text)}${progress.estimate ?? ''}`);
       await setTimeout(timerDelayMs(waitMs));
     }
   } finally {

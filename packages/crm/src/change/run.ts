@@ -23,7 +23,7 @@ import { presentPlan, type Consent } from './confirm.ts';
 import { type Interruption, withInterruption } from './interruption.ts';
 import { findRunningChange, withChangeLock } from './lock.ts';
 import { type NodePair, withRecipeNodes } from './nodes.ts';
-import { planFields, printPlan, DRY_RUN_TEXT } from './plan-text.ts';
+import { maskPlan, planFields, printPlan, DRY_RUN_TEXT } from './plan-text.ts';
 import {
   asChangeFailure,
   type ChangeContext,
@@ -105,7 +105,7 @@ function exitCodeOf(shell: CrmShell, result: Outcome): ShellExitCode {
 
 async function runUnrecorded(run: Run, planned: PlanOutcome): Promise<Outcome> {
   if (!planned.ok || planned.value === undefined) return planned;
-  const plan = planned.value;
+  const plan = maskPlan(planned.value);
   run.report.planned(planFields(plan));
   if (run.options.dryRun) return dryRun(run, plan);
   return carryOut(run, plan, (begin) => {
@@ -131,7 +131,9 @@ async function planAndRun(run: Run, nodes: NodePair, planner: Planner): Promise<
   const planned = await planner(context);
   // The other change may be the cause of the obstacle.
   if (!planned.ok) return running === undefined ? planned : fail(running.error);
-  return planned.value === undefined ? planned : runPlan(run, planned.value, context, stored.value);
+  return planned.value === undefined
+    ? planned
+    : runPlan(run, maskPlan(planned.value), context, stored.value);
 }
 
 async function runPlan(

@@ -1,5 +1,5 @@
 /** The result of a repeatable command: whether it changed anything, and which settings differed. */
-import { errorMessage } from '@holdfast/base';
+import { errorMessage, maskSecretsInMessage } from '@holdfast/base';
 import {
   type CrmShell,
   SHELL_EXIT_OK,
@@ -57,8 +57,9 @@ export async function withChangeReport(
       Object.assign(result, fields);
     },
     differs: (found) => {
-      differences.push(...found);
-      for (const each of found) (json ? io.err : io.out)(differenceLine(each));
+      const shown = found.map(maskDifference);
+      differences.push(...shown);
+      for (const each of shown) (json ? io.err : io.out)(differenceLine(each));
     },
   };
   if (!json) return run(shell, report);
@@ -74,7 +75,7 @@ export async function withChangeReport(
       errors.push(`the command failed with exit code ${String(code)}; see its standard error`);
     return code;
   } catch (cause) {
-    errors.push(errorMessage(cause));
+    errors.push(maskSecretsInMessage(errorMessage(cause)));
     throw cause;
   } finally {
     // The session takes over the state that the command has left, such as its connection to the daemon.
@@ -113,6 +114,15 @@ export function settingDifferences(
       current: current[setting] ?? null,
       requested: requested[setting] ?? null,
     }));
+}
+
+function maskDifference(difference: Difference): Difference {
+  const { current, requested } = difference;
+  return {
+    ...difference,
+    current: current && maskSecretsInMessage(current),
+    requested: requested && maskSecretsInMessage(requested),
+  };
 }
 
 function differenceLine({ setting, current, requested, node }: Difference): string {

@@ -1,5 +1,5 @@
 /** The state of one shell session: its input and output, its options, and the data kept between lines. */
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, maskSecretsInMessage, ok, type Result } from '@holdfast/base';
 import {
   connectAsUser,
   type Client,
@@ -254,7 +254,8 @@ export function reportShellError(
   return code;
 }
 
-function printError({ io }: CrmShell, text: string): void {
+function printError({ io }: CrmShell, message: string): void {
+  const text = maskSecretsInMessage(message);
   io.onError?.(text.trim());
   io.err(`ERROR: ${text}\n`);
 }
@@ -264,7 +265,7 @@ function placeOf({ place }: CrmShell): string {
 }
 
 export function printShellWarning(shell: CrmShell, text: string): void {
-  shell.io.err(`WARNING: ${placeOf(shell)}${text}\n`);
+  shell.io.err(`WARNING: ${placeOf(shell)}${maskSecretsInMessage(text)}\n`);
 }
 
 export function printShellInfo(shell: CrmShell, text: string): void {

@@ -1,5 +1,5 @@
 /** The daemon's log: one JSON object per line in the log file, and plain lines on a terminal or in the journal. */
-import { type Note, type LogSeverity, wallClockNow } from '@holdfast/base';
+import { type LogSeverity, maskSecretsInMessage, type Note, wallClockNow } from '@holdfast/base';
 import { type Logger, pino } from 'pino';
 import { FailoverJournal } from '../members/failover-journal.ts';
 import { LogFile, type LostLogLines } from './log-file.ts';
@@ -46,7 +46,8 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
     failovers,
     write: (entry, data = {}) => {
       failovers.add(entry, wallClockNow());
-      const { severity, event, text, fields } = entry;
+      const { severity, event, fields } = entry;
+      const text = maskSecretsInMessage(entry.text);
       logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);
       if (echo && isNotable(entry)) {
         terminal.write(

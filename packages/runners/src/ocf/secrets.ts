@@ -7,7 +7,8 @@ import { dirname, join } from 'node:path';
 import {
   errorMessage,
   md5,
-  redactSecrets,
+  redactSecretValues,
+  secretsInParameters,
   SECRET_IN_FILE,
   SECRET_MASK,
   isSecretFileName,
@@ -141,7 +142,7 @@ export function hideSecrets(
     (left, secret) => left.replaceAll(secret, SECRET_MASK),
     text,
   );
-  return redactSecrets(clean, resolved.parameters, privateNames);
+  return redactSecretValues(clean, secretsInParameters(resolved.parameters, privateNames));
 }
 
 /** Returns the secrets read from files, together with their individual lines, longest first. */

@@ -3,11 +3,12 @@
  */
 import {
   formatDuration,
+  maskSecretsInMessage,
   maskSecretsInText,
   OCF,
   ocfExitCodeText,
   redactSecretValues,
-  secretsInValue,
+  secretsInParameters,
   wallClockNow,
 } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
@@ -81,11 +82,11 @@ export class OperationOutput {
       hasFailed ? this.#otherOutput(op, raw) : { agent: '', service: '', journal: '' },
     ]);
     // The reason may quote the service, whose output can contain more than the configured secrets.
-    const reason = others.service === '' ? raw.reason : mask.all(raw.reason);
+    const reason = others.service === '' ? maskSecretsInMessage(raw.reason) : mask.all(raw.reason);
     const result = {
       ...raw,
       reason: printableLine(reason, REASON_MAX),
-      ...(raw.warnings && { warnings: cleanAgentWarnings(raw.warnings, mask.known) }),
+      ...(raw.warnings && { warnings: cleanAgentWarnings(raw.warnings, mask.message) }),
     };
     const output = mask.all(lastWholeLines(raw.output));
     const journal = mask.all(others.journal);
@@ -112,19 +113,20 @@ export class OperationOutput {
     this.#logs.close();
   }
 
-  async #maskFor(op: Operation, mayWait: boolean): Promise<{ known: Mask; all: Mask }> {
+  async #maskFor(op: Operation, mayWait: boolean): Promise<{ message: Mask; all: Mask }> {
     const names = await this.#privateNames(op, mayWait);
     const resolved = this.#tools.secrets.resolve(op.resource, op.parameters);
-    const current = Object.entries(resolved.parameters).flatMap(([name, value]) =>
-      secretsInValue(name, value, names),
-    );
+    const current = secretsInParameters(resolved.parameters, names);
     const resource = op.resource.replace(/:\d+$/, '');
     const earlier = this.#secrets.get(resource) ?? [];
     const secrets = [...new Set([...current, ...secretFileLines(resolved), ...earlier])];
     if (secrets.length > 0 && mayWait)
       this.#secrets.set(resource, secrets.slice(0, SECRETS_PER_RESOURCE_MAX));
     const known: Mask = (text) => redactSecretValues(text, secrets);
-    return { known, all: (text) => maskSecretsInText(known(text), names) };
+    return {
+      message: (text) => maskSecretsInMessage(known(text)),
+      all: (text) => maskSecretsInText(known(text), names),
+    };
   }
 
   async #otherOutput(

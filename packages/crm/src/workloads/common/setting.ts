@@ -3,7 +3,7 @@
  * options would be wrong after any later change, such as a new address or a replaced disk.
  */
 import { isIPv6, SocketAddress } from 'node:net';
-import { fail, ok, ownValue, type Result, shellLine } from '@holdfast/base';
+import { fail, maskSecretsInMessage, ok, ownValue, type Result, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import { findResourceElement, nvpairValue } from '@holdfast/crm-language';
@@ -123,7 +123,11 @@ export function setAdvice(
   id: string,
   name: string,
 ): (value: string) => string {
-  return (value) => `run ${shellLine('crm', 'resource', kind, id, 'set', name, value)}`;
+  // A command with a masked secret would store the mask if it were pasted.
+  return (value) =>
+    maskSecretsInMessage(value) === value
+      ? `run ${shellLine('crm', 'resource', kind, id, 'set', name, value)}`
+      : editAdvice(id)();
 }
 
 export function moveAdvice(id: string, network: string): string {

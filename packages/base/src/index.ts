@@ -4,6 +4,9 @@ export {
   isServiceClass,
   type ServiceClass,
   SYSTEMD_UNIT_TYPES,
+  isTimerAgent,
+  isTimerUnit,
+  monotonicTimerAdvice,
   systemdUnitName,
   UNIT_TIMEOUT_MS_MAX,
 } from './values/agent-name.ts';

@@ -152,7 +152,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const operations = new AgentCalls(onExit, failedOperation);
   const fences = new AgentCalls(onFenceExit, failedFenceRun);
   const files = { programs: new ProgramLocations(), secrets: new SecretFiles(root), stateFolder };
-  const shared = { host, launcher, watches, units: new NodeUnits(options.unitFolder) };
+  const shared = { host, launcher, watches, units: new NodeUnits(options.unitFolder, root) };
   const base = { ...options, ...files, ...shared, hostEnvironment, childOptions };
   const ask = recordedAgentQueries(journal, life);
   const reloads = openAgentReloads(base, ask);
@@ -181,7 +181,7 @@ export function createRunners(given: RunnersOptions): Runners {
     loaded: () => host.loaded(),
     close: async () => {
       clearInterval(postponing);
-      for (const calls of [operations, fences, preflights]) calls.close();
+      for (const calls of [operations, fences, preflights, shared.units.stamps]) calls.close();
       heuristics.cancel();
       launcher.close();
       watches.close();

@@ -9,6 +9,7 @@ import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
 import type { ConfiguredService, NodeUnits } from './systemd/node-units.ts';
+import type { TimerLedger } from './systemd/timers/jobs.ts';
 
 export type AgentRunnerOptions = {
   /** The root of this node's files: `/`, or a directory if several nodes share a machine. */
@@ -34,6 +35,7 @@ export type AgentRunnerOptions = {
    * if the unit has been restarted alone a short while ago.
    */
   readonly isDispensable?: (op: Operation, isKnown: boolean) => Promise<boolean>;
+  readonly timers?: TimerLedger;
   readonly log: (note: Note) => void;
   /** systemd's directory for runtime unit files, which last until the next boot. Defaults to /run/systemd/system. */
   readonly unitFolder?: string | undefined;

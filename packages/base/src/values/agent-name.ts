@@ -39,3 +39,17 @@ export function systemdUnitName(type: string): string {
 
 /** The longest start or stop that a unit's own settings can obtain. */
 export const UNIT_TIMEOUT_MS_MAX = 2 * 3_600_000;
+
+export function isTimerUnit(name: string): boolean {
+  return /^[\w:.@\\-]+\.timer$/.test(name);
+}
+
+export function isTimerAgent(
+  agent: { readonly class: string; readonly type: string } | undefined,
+): boolean {
+  return (agent?.class === 'systemd' || agent?.class === 'service') && isTimerUnit(agent.type);
+}
+
+export function monotonicTimerAdvice(timer: string): string {
+  return `${timer} counts its intervals on each node separately, so a move can advance or delay a run; use OnCalendar= if that matters`;
+}

@@ -24,6 +24,7 @@ type ReportName =
   | 'power'
   | 'agents'
   | 'units'
+  | 'timers'
   | 'checks'
   | 'changes'
   | 'networks'

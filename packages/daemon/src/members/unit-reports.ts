@@ -27,10 +27,13 @@ import { CablingSurvey } from '../services/cabling-survey.ts';
 import { GuestSurvey } from '../services/guest-survey.ts';
 import { reportEntries, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import type { DaemonLog } from '../process/log.ts';
+import { SharedTimerLedger } from '../timers/ledger.ts';
 
 type Driver = MemberReportPublisher & {
   readonly parts: {
     readonly root: string;
+    readonly log: DaemonLog;
     readonly confFile: { readonly configured: DaemonConfiguration };
     readonly runners: Pick<Runners, 'surveyUnits' | 'queryHost'>;
   };
@@ -44,6 +47,7 @@ const ENTRIES_MAX = 100;
 export class UnitReports {
   readonly guests: GuestSurvey;
   readonly cabling: CablingSurvey;
+  readonly timers: SharedTimerLedger;
   readonly #driver: Driver;
   #last: { readonly at: Instant; readonly configuration: Configuration } | undefined;
   #running: Promise<readonly UnitWarning[]> = Promise.resolve([]);
@@ -51,12 +55,14 @@ export class UnitReports {
 
   constructor(driver: Driver) {
     this.#driver = driver;
+    this.timers = new SharedTimerLedger(driver);
     this.guests = openGuestSurvey(driver);
     this.cabling = openCablingSurvey(driver, this.guests);
   }
 
   /** Starts a survey if one is due. Call this after each input to the node. */
   update(now: Instant): void {
+    this.timers.update();
     const { configuration } = this.#driver.parts.node.controller.store;
     const pause = this.#last?.configuration === configuration ? SURVEY_EVERY : PAUSE_MIN;
     if (this.#last !== undefined && now < instantAfter(this.#last.at, pause)) return;
@@ -88,13 +94,14 @@ export class UnitReports {
     const entries = warnings
       .filter(({ isAdvice }) => !isAdvice)
       .slice(0, ENTRIES_MAX)
-      .map(({ resource, code, message }) => {
+      .map(({ resource, code, message, isHarmless }) => {
         const known = published.find((old) => old['resource'] === resource && old['code'] === code);
         return {
           resource,
           code,
           message,
           sinceMs: reportTime(known?.['sinceMs']) ?? wallClockNow(),
+          ...(isHarmless && { isHarmless }),
         };
       });
     if (JSON.stringify(entries) !== JSON.stringify(published))

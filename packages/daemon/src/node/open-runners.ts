@@ -1,7 +1,7 @@
 /** Connects the runners of agents to the node. */
 import { everyResource } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
-import { createRunners, type Runners } from '@holdfast/runners';
+import { createRunners, type Runners, type TimerLedger } from '@holdfast/runners';
 import { agentPaths } from '../config/agent-paths.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import { configuredServices } from '../members/unit-reports.ts';
@@ -15,6 +15,7 @@ export function openRunners(
   sbd: SbdAnnouncement,
 ): Runners {
   const places = agentPaths(paths);
+  const ledger = (): TimerLedger | undefined => life.world?.diagnostics.units.timers;
   return createRunners({
     root: paths.root,
     ocfPaths: places.ocf,
@@ -31,6 +32,11 @@ export function openRunners(
       life.world === undefined ? [] : configuredServices(life.world.parts.node.controller),
     isDispensable: async (op, isKnown) =>
       (await life.world?.services.isDispensable(op, isKnown)) === true,
+    timers: {
+      isShared: (timer) => ledger()?.isShared(timer) === true,
+      read: (timer) => ledger()?.read(timer),
+      write: (timer, record) => ledger()?.write(timer, record),
+    },
     log: life.log.write,
     onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
     onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),

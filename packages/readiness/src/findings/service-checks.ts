@@ -1,5 +1,5 @@
 /** The findings about service checks that fail, are missing, or have not been rehearsed. */
-import { formatDuration, isServiceClass, milliseconds } from '@holdfast/base';
+import { formatDuration, isServiceClass, isTimerAgent, milliseconds } from '@holdfast/base';
 import { newFinding, recipeUpdates } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import type { ServiceCheckRecord } from '@holdfast/recovery';
@@ -197,5 +197,6 @@ function uncheckedApplications(
 function isUntestedProgram(part: ClusterResource): boolean {
   const { agent, active } = part;
   if (agent === undefined || active.length === 0 || !needsFailover(part)) return false;
+  if (isTimerAgent(agent)) return false;
   return isServiceClass(agent.class) || ['service', 'anything', 'nginx'].includes(agent.type);
 }

@@ -1,5 +1,6 @@
 /** Examines a systemd unit and the units that it requires. */
 import { isIP } from 'node:net';
+import { isTimerUnit } from '@holdfast/base';
 import { checkAccount } from './accounts.ts';
 import type { Inspection } from './inspection.ts';
 import { checkMount } from './mounts.ts';
@@ -31,9 +32,31 @@ export async function examineUnit(
   if (unit.NeedDaemonReload === 'yes')
     inspection.unknown.add(`systemd has not loaded the latest changes of ${name}`);
   inspection.inheritsSockets = unit.TriggeredBy.includes('.socket');
-  await checkRequired(inspection, unit, new Set([unit.Id, ...resources]), 1);
+  const seen = new Set([unit.Id, ...resources]);
+  if (isTimerUnit(unit.Id)) await examineJob(inspection, unit, seen);
+  await checkRequired(inspection, unit, seen, 1);
   for (const kind of ['Condition', 'Assert']) await checkConditions(inspection, unit, kind);
   await checkByType(inspection, unit);
+}
+
+/** The files of the unit that a timer triggers are compared whether or not it is running, or would be skipped. */
+async function examineJob(
+  inspection: Inspection,
+  timer: UnitSettings,
+  seen: Set<string>,
+): Promise<void> {
+  const names = listed(timer, 'Triggers').filter((name) => !seen.has(name));
+  for (const job of await readUnitSettings(inspection, names)) {
+    seen.add(job.Id);
+    if (!checkLoaded(inspection, job, 'required unit')) continue;
+    await recordUnitFiles(inspection, job);
+    await checkRequired(inspection, job, seen, 2);
+    const unmet = await inspection.trial(() => checkConditions(inspection, job, 'Condition'));
+    const { length } = inspection.problems;
+    await checkConditions(inspection, job, 'Assert');
+    await checkByType(inspection, job);
+    if (unmet.length > 0) inspection.problems.length = length;
+  }
 }
 
 function checkLoaded(

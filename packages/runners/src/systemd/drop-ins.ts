@@ -26,6 +26,9 @@ const OLD_DROP_IN = '50-holdfast.conf';
 /** Lets systemd restart a worker that exits by design. Unlike `Restart=on-success`, this does not cover signals. */
 const RESTART_AFTER_SUCCESS = 'RestartForceExitStatus=0';
 
+/** Makes systemd keep and use a stamp for a timer that has none of its own. */
+const KEEP_STAMP = '\n[Timer]\nPersistent=true\n';
+
 const HANDOVER_TEXT = `[Unit]
 Description=Handover of the Holdfast cluster's units at shutdown
 Documentation=man:holdfastd(8)
@@ -74,17 +77,23 @@ export class UnitDropIns {
   }
 
   /** Writes the files for a unit, and returns whether systemd has to reload them. */
-  write(family: UnitFamily, daemon: UnitProperties, mayRecycle: boolean): Result<boolean, string> {
+  write(
+    family: UnitFamily,
+    daemon: UnitProperties,
+    mayRecycle: boolean,
+    needsStamp = false,
+  ): Result<boolean, string> {
     const { unit } = family;
     const paths = this.#paths(unit.Id);
     try {
       const recycles = mayRecycle && restartsAfterSuccess(unit, paths.own);
+      const addsStamp = needsStamp && (unit.Persistent !== 'yes' || this.addsStamp(unit.Id));
       const changes = [
         writeIfChanged(
           join(this.#directory, HANDOVER_UNIT),
           `${HANDOVER_TEXT}\n${afterText([daemon])}`,
         ),
-        writeIfChanged(paths.own, dropInText(unit.Id, recycles)),
+        writeIfChanged(paths.own, dropInText(unit.Id, recycles) + (addsStamp ? KEEP_STAMP : '')),
         writeIfChanged(paths.order, orderText(family)),
         removeFile(paths.old),
       ];
@@ -93,6 +102,11 @@ export class UnitDropIns {
     } catch (cause) {
       return fail(`could not write the drop-in for ${unit.Id}: ${errorMessage(cause)}`);
     }
+  }
+
+  /** Returns true if the timer is persistent only because of its drop-in. */
+  addsStamp(timer: string): boolean {
+    return hasText(this.#paths(timer).own, KEEP_STAMP);
   }
 
   /** Removes the files of these units, and returns whether there were any. */
@@ -113,7 +127,11 @@ export class UnitDropIns {
 /** The drop-in hides the unit's own setting, so an existing one is the only record of it. */
 function restartsAfterSuccess({ Restart }: UnitProperties, dropIn: string): boolean {
   if (/^(always|on-success)$/.test(Restart)) return true;
-  return existsSync(dropIn) && readFileSync(dropIn, 'utf8').includes(RESTART_AFTER_SUCCESS);
+  return hasText(dropIn, RESTART_AFTER_SUCCESS);
+}
+
+function hasText(path: string, text: string): boolean {
+  return existsSync(path) && readFileSync(path, 'utf8').includes(text);
 }
 
 function dropInText(unit: string, recycles: boolean): string {

@@ -5,6 +5,7 @@ import { type AgentName, systemdUnitName } from '@holdfast/base';
 import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
 import { UnitDropIns } from './drop-ins.ts';
 import { UnitExits } from './unit-exits.ts';
+import { TimerStamps } from './timers/stamps.ts';
 
 /** A configured resource of the class `systemd`, `service` or `lsb`. */
 export type ConfiguredService = {
@@ -27,6 +28,9 @@ const REDIRECTION = ['/run/systemd/system', '/lib/lsb/init-functions.d/40-system
 export class NodeUnits {
   readonly dropIns: UnitDropIns;
   readonly exits = new UnitExits();
+  readonly stamps: TimerStamps;
+  /** The timers whose running job is being polled. */
+  readonly followedTimers = new Set<string>();
   /** Whether the daemon is exiting, and has returned its units to systemd. */
   isReleased = false;
   /** The unit to which each known init script redirects, or undefined if the script does the work itself. */
@@ -35,7 +39,8 @@ export class NodeUnits {
   readonly #changing: string[] = [];
   readonly #observers = new Set<Set<string>>();
 
-  constructor(directory: string | undefined) {
+  constructor(directory: string | undefined, root: string) {
+    this.stamps = new TimerStamps(root);
     this.dropIns = new UnitDropIns(directory);
   }
 

@@ -29,6 +29,9 @@ import {
   type UnitProperties,
 } from './unit-properties.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
+import { jobOf } from './timers/jobs.ts';
+import { adoptTimer, CLOCK_WAIT_MS_MAX, isStampShared, restoreTimer } from './timers/runs.ts';
+import { stopTimer, TIMER_STOP_MS } from './timers/stop.ts';
 
 export type ServiceRequest = {
   readonly tools: AgentRunnerTools;
@@ -80,6 +83,7 @@ async function perform(run: UnitRun): Promise<OperationResult> {
   }
   const unit = await findUnit(run);
   if (unit === undefined) return run.work.failure;
+  if (task === 'monitor' && run.op.intervalMs === 0) await adoptTimer(run.tools, unit);
   if (task !== 'start' && task !== 'stop') return monitor(run, unit);
   return run.tools.units.change(unit.Id, () => (task === 'start' ? start : stop)(run, unit));
 }
@@ -166,9 +170,12 @@ async function start(run: UnitRun, before: UnitProperties): Promise<OperationRes
   if (!HAS_UNIT_FILE.has(LoadState)) return missing(before);
   const needed = (await work.read(neededUnitNames(before))) ?? [];
   const loaded = needed.filter((each) => each.LoadState === 'loaded');
-  run.onOwnTimeout?.(unitsTimeoutMs([before, ...loaded], 'start'));
+  const clockMs = isStampShared(run.tools, before) ? 2 * CLOCK_WAIT_MS_MAX : 0;
+  const timeoutMs = claimTimeout(run, unitsTimeoutMs([before, ...loaded], 'start') + clockMs);
   const failure = await takeControl(run, before);
   if (failure !== undefined) return failure;
+  const restored = await restoreTimer(run.tools, work, before, Math.min(timeoutMs, clockMs) / 2);
+  if (!restored.ok) return unitFailure(restored.fault);
   // The cluster decides how often to try, so systemd's start limit must not refuse an attempt.
   await work.run('reset-failed', '--', Id);
   return startAndCheck(run, before);
@@ -206,16 +213,26 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
   const { work, tools, name } = run;
   const family = await work.family(unit);
   if (family === undefined) return work.failure;
-  run.onOwnTimeout?.(unitsTimeoutMs([unit, ...family.parts], 'stop'));
+  const job = jobOf(family)?.Id;
+  const ownMs = unitsTimeoutMs([unit, ...family.parts], 'stop');
+  const timeoutMs = claimTimeout(run, job === undefined ? ownMs : Math.max(ownMs, TIMER_STOP_MS));
   if (unit.RefuseManualStop === 'yes') await takeControl(run, unit);
   const graceMs = Number(run.op.parameters['CRM_meta_stop_grace'] ?? Infinity);
-  const failure = await stopUnitFamily(work, family, graceMs);
+  const failure = await (job === undefined
+    ? stopUnitFamily(work, family, graceMs)
+    : stopTimer({ tools, work, family, job, timeoutMs, graceMs }));
   if (failure !== undefined) return failure;
   tools.units.exits.forget(unit.Id);
   storeAliasTarget(tools.stateFolder, name, undefined);
   // During a shutdown, this also releases the units that this one follows, which another agent may have to stop.
   if (tools.units.dropIns.remove([unit.Id, name])) await work.run('daemon-reload');
   return success();
+}
+
+/** Asks for the unit's own timeout, and returns the one that applies. */
+function claimTimeout({ op, onOwnTimeout }: UnitRun, ownMs: number): number {
+  onOwnTimeout?.(milliseconds(ownMs));
+  return Math.max(op.timeoutMs, Math.min(ownMs, op.timeoutLimitMs ?? 0)) || ownMs;
 }
 
 /** Installs the drop-in (C3.1.3). Returns undefined on success. */
@@ -226,7 +243,8 @@ async function takeControl(
   const { work, tools } = run;
   const [family, daemon] = await Promise.all([work.family(unit), work.look(DAEMON_UNIT)]);
   if (family === undefined || daemon === undefined) return work.failure;
-  const written = tools.units.dropIns.write(family, daemon, serviceOf(run)?.mayRecycle === true);
+  const mayRecycle = serviceOf(run)?.mayRecycle === true;
+  const written = tools.units.dropIns.write(family, daemon, mayRecycle, isStampShared(tools, unit));
   if (!written.ok) return unitFailure(written.fault);
   if (written.value) await work.run('daemon-reload');
   await work.startHandover();

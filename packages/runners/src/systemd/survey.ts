@@ -2,21 +2,19 @@
  * Examines the units of all configured resources, whether or not they run on this node. Operations alone would miss a
  * unit that changes on a passive node, and a resource that is deleted or becomes managed while it runs.
  */
-import { randomUUID } from 'node:crypto';
 import { isComposeUnit } from './compose-units.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
 import { locateService } from './init-scripts.ts';
 import type { ConfiguredService } from './node-units.ts';
-import { systemdProgramCandidates, SystemdUnitCommands, unrecorded } from './unit-commands.ts';
+import { type SystemdUnitCommands, withSystemd } from './unit-commands.ts';
 import type { UnitFamily } from './unit-family.ts';
 import { isUnitActive, UNIT_NAME, type UnitProperties } from './unit-properties.ts';
 import { neighborNames, type UnitFacts, type UnitWarning, unitWarnings } from './unit-warnings.ts';
 import type { AgentRunnerTools } from '../types.ts';
+import { adoptTimer, isStampShared, observeTimer } from './timers/runs.ts';
 
 type Named = { readonly service: ConfiguredService; readonly name: string };
 type Examined = Named & UnitFamily & Pick<UnitFacts, 'neighbors' | 'isCompose'>;
-
-const SURVEY_MS_MAX = 20_000;
 
 /** Updates the drop-ins and returns the warnings, or undefined if systemd does not respond or is shutting down. */
 export function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | undefined> {
@@ -36,10 +34,16 @@ export function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarni
       const { controlled, needsReload } = updateDropIns(tools, steady, changed, daemon);
       if (needsReload) await work.run('daemon-reload');
       if (ownDropIns(tools).length > 0) await work.startHandover();
+      for (const each of steady.filter(({ service }) => service.recorded === 'active')) {
+        if (each.unit.Persistent === 'no') await adoptTimer(tools, each.unit);
+        if (!changed.has(each.unit.Id)) await observeTimer(tools, each);
+      }
       const resources = new Set(all.map(({ unit }) => unit.Id));
       return all.flatMap((each) =>
         unitWarnings({
           ...{ ...each, resources },
+          lastRun: tools.timers?.read(each.unit.Id)?.outcome,
+          isSharedTimer: tools.timers?.isShared(each.unit.Id),
           isControlled: controlled.has(each.unit.Id),
           isStray: steady.includes(each) && isStray(each, all),
         }),
@@ -68,19 +72,6 @@ async function namedUnits(tools: AgentRunnerTools): Promise<readonly Named[]> {
     if (name !== undefined && UNIT_NAME.test(name)) named.push({ service, name });
   }
   return named;
-}
-
-async function withSystemd<Value>(
-  tools: AgentRunnerTools,
-  use: (work: SystemdUnitCommands) => Promise<Value>,
-): Promise<Value | undefined> {
-  const path = await tools.programs.search(systemdProgramCandidates(tools, 'systemctl'));
-  if (path === undefined || !tools.units.dropIns.hasDirectory()) return undefined;
-  const work = new SystemdUnitCommands(unrecorded(tools), path, `survey-${randomUUID()}`);
-  const timer = setTimeout(work.kill, SURVEY_MS_MAX);
-  return use(work).finally(() => {
-    clearTimeout(timer);
-  });
 }
 
 async function examine(work: SystemdUnitCommands, named: Named): Promise<Examined | undefined> {
@@ -114,7 +105,12 @@ function updateDropIns(
     ),
   );
   for (const family of kept) {
-    const written = dropIns.write(family, daemon, family.service.mayRecycle);
+    const written = dropIns.write(
+      family,
+      daemon,
+      family.service.mayRecycle,
+      isStampShared(tools, family.unit),
+    );
     if (written.ok && written.value) needsReload = true;
     else if (written.ok) controlled.add(family.unit.Id);
   }

@@ -23,6 +23,7 @@ const PENDING_MS = 500;
  * example after an upgrade.
  */
 const SILENT_LOOKS_MAX = 6;
+const SURVEY_MS_MAX = 20_000;
 
 export function systemdProgramCandidates(
   tools: AgentRunnerTools,
@@ -197,4 +198,18 @@ export function systemctlOf(tools: AgentRunnerTools, path: string, mark: string)
   const options = tools.childOptions;
   const env = { ...agentEnvironment(tools), LC_ALL: 'C' };
   return (args, onEnd): AgentChild => startChild({ path, args, env, options, mark }, onEnd);
+}
+
+/** Runs commands outside any operation. Returns undefined on a host without systemd. */
+export async function withSystemd<Value>(
+  tools: AgentRunnerTools,
+  use: (work: SystemdUnitCommands) => Promise<Value>,
+): Promise<Value | undefined> {
+  const path = await tools.programs.search(systemdProgramCandidates(tools, 'systemctl'));
+  if (path === undefined || !tools.units.dropIns.hasDirectory()) return undefined;
+  const work = new SystemdUnitCommands(unrecorded(tools), path, `survey-${randomUUID()}`);
+  const timer = setTimeout(work.kill, SURVEY_MS_MAX);
+  return use(work).finally(() => {
+    clearTimeout(timer);
+  });
 }

@@ -29,6 +29,10 @@ export const UNIT_PROPERTIES = [
   ...['ExecCondition', 'ExecStartPre', 'ExecStart', 'ExecStartPost'],
   ...['ExecStopPre', 'ExecStop', 'ExecStopPost'],
   ...['SourcePath', 'WorkingDirectory'],
+  'Persistent',
+  'TimersCalendar',
+  'InactiveExitTimestampMonotonic',
+  'ConditionTimestampMonotonic',
   ...RELATIONS,
 ] as const;
 

@@ -2,13 +2,21 @@
 import { formatDuration, milliseconds, quadletAdvice } from '@holdfast/base';
 import { DROP_IN } from './drop-ins.ts';
 import type { ConfiguredService } from './node-units.ts';
-import { neededUnitNames, type UnitFamily, unitStepTimeoutMs } from './unit-family.ts';
+import { neededUnitNames, unitStepTimeoutMs } from './unit-family.ts';
 import {
   isUnitActive,
   relatedUnitNames,
   type UnitProperties,
   type UnitRelation,
 } from './unit-properties.ts';
+import {
+  jobFailed,
+  jobInterrupted,
+  jobUnscheduled,
+  type TimerFacts,
+  timerMonotonic,
+} from './timers/warnings.ts';
+import { jobOf } from './timers/jobs.ts';
 
 export type UnitWarning = {
   readonly resource: string;
@@ -16,9 +24,11 @@ export type UnitWarning = {
   readonly message: string;
   /** Whether the setting may well be intended. Advice is shown on request, and not in the status. */
   readonly isAdvice: boolean;
+  /** Set if the warning says nothing about whether a failover would work. */
+  readonly isHarmless?: true;
 };
 
-export type UnitFacts = UnitFamily & {
+export type UnitFacts = TimerFacts & {
   readonly service: ConfiguredService;
   /** The units that `neighborNames` lists. */
   readonly neighbors: readonly UnitProperties[];
@@ -58,6 +68,10 @@ const CHECKS: readonly (readonly [code: string, check: Check, isAdvice?: true])[
   ['unit-unmonitored', unmonitored],
   ['unit-member-stays', memberStays],
   ['unit-member-failed', memberFailed],
+  ['job-failed', jobFailed],
+  ['job-interrupted', jobInterrupted],
+  ['job-unscheduled', jobUnscheduled],
+  ['timer-monotonic', timerMonotonic, true],
   ['unit-masked', masked, true],
   ['unit-bound', bound, true],
   ['unit-conflicts', conflicts, true],
@@ -76,7 +90,17 @@ export function unitWarnings(facts: UnitFacts): readonly UnitWarning[] {
   if (!isManaged) return [];
   return CHECKS.flatMap(([code, check, isAdvice = false]) => {
     const message = check(facts);
-    return message === undefined ? [] : [{ resource, code, message, isAdvice }];
+    return message === undefined
+      ? []
+      : [
+          {
+            resource,
+            code,
+            message,
+            isAdvice,
+            ...(code.startsWith('job-') && { isHarmless: true as const }),
+          },
+        ];
   });
 }
 
@@ -174,6 +198,7 @@ function timeLimit({ unit }: UnitFacts): string | undefined {
 }
 
 function stopTimeout({ unit, parts, service }: UnitFacts): string | undefined {
+  if (jobOf({ unit, parts }) !== undefined) return undefined;
   const { stopTimeoutMs = Infinity } = service;
   const limits = [unit, ...parts].map((each) => unitStepTimeoutMs(each, 'stop'));
   const ownMs = Math.max(...limits.filter(Number.isFinite));

@@ -101,7 +101,10 @@ const ROWS = {
   timer: {
     unit: 'job.timer',
     part: 'job.service',
-    files: { 'job.timer': '[Timer]\nOnActiveSec=1h', 'job.service': service() },
+    files: {
+      'job.timer': '[Timer]\nOnActiveSec=1h',
+      'job.service': service('Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true'),
+    },
     crash: 'systemctl stop job.timer',
   },
   target: {

@@ -1,10 +1,12 @@
 /** The verdicts of the health checks for load balancers. */
+import { isTimerAgent } from '@holdfast/base';
 import { type CrmStatus, liveDownServices } from '@holdfast/crm-status';
 import type { NodeServing } from '@holdfast/ipc';
 import {
   type ClusterResource,
   everyResourcePart,
   primitivesOf,
+  resourceStatusTargetRole,
   topAncestorOf,
 } from '@holdfast/status';
 
@@ -51,10 +53,8 @@ export function resourceHealth(
   id: string,
   role: 'promoted' | 'unpromoted' | undefined,
 ): HealthVerdict {
-  const { found, cluster, serving } = local;
-  const parts = everyResourcePart(found.resources)
-    .filter((each) => !each.isRemoved && (each.id === id || each.xmlId === id))
-    .flatMap(primitivesOf);
+  const { cluster, serving } = local;
+  const parts = primitivesNamed(local, id);
   if (parts.length === 0) return { status: 404, word: 'unknown' };
   const here = parts.filter(({ active }) => active.some(({ name }) => name === cluster.node));
   const running = new Set(here.map(({ xmlId }) => xmlId));
@@ -71,6 +71,31 @@ export function resourceHealth(
     conflict: here.some(isInConflict),
     [actual]: role !== undefined && role !== actual,
   });
+}
+
+/**
+ * Returns whether the jobs of a service belong on this node, or undefined if there is no such resource. A member that
+ * was stopped on purpose does not count, and a job may ask while its own timer is starting or stopping.
+ */
+export function isServiceActive(local: Local, id: string): boolean | undefined {
+  const parts = primitivesNamed(local, id);
+  if (parts.length === 0) return undefined;
+  const enabled = parts.filter(
+    (part) => !part.isManaged || resourceStatusTargetRole(part) !== 'Stopped',
+  );
+  const programs = enabled.filter(({ agent }) => !isTimerAgent(agent));
+  const isServing = (part: ClusterResource): boolean => {
+    const role = topAncestorOf(part).isPromotable ? 'promoted' : undefined;
+    const { status, word } = resourceHealth(local, part.id === id ? id : part.xmlId, role);
+    return status === 200 || (programs.length === 0 && /^(pending|stopping)$/.test(word));
+  };
+  return enabled.length > 0 && (programs.length > 0 ? programs : enabled).every(isServing);
+}
+
+function primitivesNamed({ found }: Local, id: string): readonly ClusterResource[] {
+  return everyResourcePart(found.resources)
+    .filter((each) => !each.isRemoved && (each.id === id || each.xmlId === id))
+    .flatMap(primitivesOf);
 }
 
 /** After partitions have merged, a resource may be active or promoted on too many nodes until the cluster resolves that. */

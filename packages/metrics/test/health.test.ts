@@ -3,7 +3,7 @@ import { readClusterFromXml } from '@holdfast/crm-status';
 import type { ClusterStatus } from '@holdfast/ipc';
 import t from 'tap';
 import { formatExposition, gauge } from '#src/exposition.js';
-import { clusterHealth, nodeHealth, resourceHealth } from '#src/health.js';
+import { clusterHealth, isServiceActive, nodeHealth, resourceHealth } from '#src/health.js';
 import { statisticsMetrics } from '#src/statistics.js';
 import { verdictMetrics } from '#src/verdict.js';
 
@@ -63,6 +63,9 @@ void t.test('only a healthy promoted instance on a quorate member passes', (t) =
     for (const [given, status, word] of rows)
       t.same(resourceHealth(local(given), id, 'promoted'), { status, word }, `${id} ${word}`);
   t.equal(resourceHealth(local({ node: 'hatwo' }), 'db', 'unpromoted').status, 200);
+  for (const [given, status, word] of rows)
+    t.equal(isServiceActive(local(given), 'db'), status === 200, word);
+  t.equal(isServiceActive(local({}), 'other'), undefined);
   t.equal(resourceHealth(local({}), 'other', undefined).status, 404);
   t.same(
     [nodeHealth(local({ rc: 9 })).word, clusterHealth(local({ rc: 9 })).word],

@@ -29,6 +29,7 @@ import { resolveResourceIds } from './tags.ts';
 import { RESOURCE_VIEW_COMMANDS } from './views.ts';
 import { traceResource, untraceResource } from './trace.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
+import { IS_ACTIVE_COMMAND } from './is-active.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 const RESOURCE_OR_TAG = { ...RESOURCE, help: 'a resource or a tag' } as const;
@@ -58,6 +59,7 @@ export const resourceLevel: ShellLevel = {
       options: [JSON_OPTION],
       run: (shell, { resource, json }) => showResourceStatus(shell, resource, json),
     }),
+    IS_ACTIVE_COMMAND,
     metaCommand('start', 'target-role', 'Started', 'Starts resources.'),
     metaCommand('stop', 'target-role', 'Stopped', 'Stops resources.'),
     metaCommand('promote', 'target-role', 'Promoted', 'Promotes a promotable clone.'),

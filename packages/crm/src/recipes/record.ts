@@ -1,5 +1,5 @@
 /** The progress that a setup stores in its record, and the choice of the unfinished setup that a command means. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, systemdUnitName } from '@holdfast/base';
 import { answerSetupUnattended, type SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement } from '@holdfast/crm-language';
@@ -103,12 +103,12 @@ export function findRollbackObstacle(
   const own = plan.steps.flatMap((step) =>
     step.kind === 'configure' ? step.objects.map(objectId) : [],
   );
-  const units = repeatedAnswer(plan.answers['service']).filter((each) => each.endsWith('.service'));
+  const units = repeatedAnswer(plan.answers['service']).filter((each) =>
+    /\.(service|timer)$/.test(each),
+  );
   const user = everyResourceElement(cib).find(
     ({ attributes: { id = '', class: standard, type = '' } }) =>
-      !own.includes(id) &&
-      standard === 'systemd' &&
-      units.includes(type.replace(/(\.service)?$/, '.service')),
+      !own.includes(id) && standard === 'systemd' && units.includes(systemdUnitName(type)),
   );
   if (user !== undefined)
     return `${idOf(user)} now runs a unit of ${name}, which the rollback would give back to the hosts; run crm cluster changes --discard ${name} instead`;

@@ -31,6 +31,7 @@ import {
 import { namesOtherSetup, repeatSetup } from './repeat.ts';
 import { resumeSetup } from './resume.ts';
 import type { RecipeInput, Session } from './session.ts';
+import { findMissingSharedFiles } from '../workloads/common/shared-files.ts';
 
 export function runRecipe(
   shell: CrmShell,
@@ -127,6 +128,8 @@ async function startSetup(session: Session, earlier: SetupAnswers): Promise<Plan
   if (!current.ok) return daemonFailure(current.fault);
   const { cib } = current.value;
   shell.io.out(`Checking ${nodes.map(({ name }) => name).join(' and ')} …\n`);
+  const missing = await findMissingSharedFiles(nodes, answers.value);
+  if (missing.length > 0) return fail(missing);
   const links = await readRingLinks(shell);
   const planned = await definition.plan({ nodes, cib, answers: answers.value, links });
   if (!planned.ok) return planned;

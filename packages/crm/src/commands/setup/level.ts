@@ -8,7 +8,9 @@ import {
   PROCEDURE,
   RECIPE_OPTIONS,
   REPLICATION_NETWORK_OPTION,
+  SHARED_FILES_OPTION,
   UPDATE_OPTION,
+  joined,
 } from './options.ts';
 import { removeCommand } from './remove.ts';
 import { deployCommand } from './deploy.ts';
@@ -48,6 +50,7 @@ const postgresCommand = defineShellCommand({
       value: { name: 'NAME', kind: 'text' },
       help: 'name of the resource (default: db)',
     },
+    SHARED_FILES_OPTION,
     ...RECIPE_OPTIONS,
     UPDATE_OPTION,
   ],
@@ -61,6 +64,7 @@ const postgresCommand = defineShellCommand({
       synchronous,
       port,
       name,
+      'shared-files': joined(input.sharedFiles, '\n'),
       'replication-network': input.replicationNetwork,
     };
     return runRecipe(shell, POSTGRES_RECIPE, { ...input, options });

@@ -21,6 +21,13 @@ export const REPLICATION_NETWORK_OPTION = {
   help: 'subnet for replication, or NODE=ADDRESS,NODE=ADDRESS',
 } as const;
 
+export const SHARED_FILES_OPTION = {
+  name: '--shared-files',
+  value: { name: 'PATH', kind: 'text' },
+  isRepeated: true,
+  help: 'further file or directory that must be equal on both nodes, such as a certificate; default: none',
+} as const;
+
 export const EXPORT_OPTION = {
   name: '--to',
   value: { name: 'DIR', kind: 'directory' },
@@ -51,3 +58,7 @@ export const UPDATE_OPTION = {
 
 export const PROCEDURE =
   'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node. If the setup is finished, the command fails if the given options differ from it, and otherwise restores what the hosts lack.';
+
+export function joined(values: readonly string[], separator: string): string | undefined {
+  return values.length === 0 ? undefined : values.join(separator);
+}

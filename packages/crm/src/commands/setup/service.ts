@@ -7,7 +7,9 @@ import {
   PROCEDURE,
   RECIPE_OPTIONS,
   REPLICATION_NETWORK_OPTION,
+  SHARED_FILES_OPTION,
   UPDATE_OPTION,
+  joined,
 } from './options.ts';
 
 export const serviceCommand = defineShellCommand({
@@ -42,7 +44,7 @@ export const serviceCommand = defineShellCommand({
       name: '--service',
       value: { name: 'UNIT|COMMAND', kind: 'text' },
       isRepeated: true,
-      help: 'systemd unit, such as shop.service, or a command line; several start in the given order',
+      help: 'systemd unit, such as shop.service or invoices.timer, or a command line; several start in the given order',
     },
     {
       name: '--compose',
@@ -85,6 +87,7 @@ export const serviceCommand = defineShellCommand({
       value: { name: 'NAME', kind: 'text' },
       help: 'name of the resource group and the DRBD resource (default: that of the mount point, or else of the first service or the project)',
     },
+    SHARED_FILES_OPTION,
     ...RECIPE_OPTIONS,
     UPDATE_OPTION,
   ],
@@ -102,12 +105,9 @@ export const serviceCommand = defineShellCommand({
       local: joined(input.local, '\n'),
       compose: compose === undefined || compose === '' ? compose : resolve(compose),
       'copy-from': input.copyFrom,
+      'shared-files': joined(input.sharedFiles, '\n'),
       'replication-network': input.replicationNetwork,
     };
     return runRecipe(shell, SERVICE_RECIPE, { ...input, options, usageError });
   },
 });
-
-function joined(values: readonly string[], separator: string): string | undefined {
-  return values.length === 0 ? undefined : values.join(separator);
-}

@@ -6,7 +6,9 @@ import {
   PROCEDURE,
   RECIPE_OPTIONS,
   REPLICATION_NETWORK_OPTION,
+  SHARED_FILES_OPTION,
   UPDATE_OPTION,
+  joined,
 } from './options.ts';
 
 export const vmCommand = defineShellCommand({
@@ -49,6 +51,7 @@ export const vmCommand = defineShellCommand({
       value: { name: 'NAME', kind: 'text' },
       help: 'name of the resource and the DRBD resource (default: that of the guest)',
     },
+    SHARED_FILES_OPTION,
     ...RECIPE_OPTIONS,
     UPDATE_OPTION,
     EXPORT_OPTION,
@@ -67,6 +70,7 @@ export const vmCommand = defineShellCommand({
       'copy-from': input.copyFrom,
       'boot-timeout': input.bootTimeout,
       'shutdown-timeout': input.shutdownTimeout,
+      'shared-files': joined(input.sharedFiles, '\n'),
       'replication-network': input.replicationNetwork,
     };
     return runRecipe(shell, VM_RECIPE, { ...input, options, usageError });

@@ -6,6 +6,7 @@ import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 import type { RecipeNode } from '../../change/nodes.ts';
 import { type CrmObject, primitiveObject } from '../common/objects.ts';
 import type { RecipeStep } from '../common/plan.ts';
+import { sharedFilesMeta } from '../common/shared-files.ts';
 import { unitCheckMeta } from '../common/checks.ts';
 import {
   type Planned,
@@ -134,7 +135,7 @@ function composeObject(
     id: `${name}-service`,
     agent: COMPOSE_AGENT,
     parameters: composeParameters(settings),
-    meta: unitCheckMeta(answers),
+    meta: { ...unitCheckMeta(answers), ...sharedFilesMeta(answers) },
     operations: [
       ['start', start],
       ['stop', stop],

@@ -22,6 +22,7 @@ import {
   valueSetting,
 } from '../common/setting.ts';
 import { volumeSettings } from '../volume/inspect.ts';
+import { sharedFilesSettings } from '../common/shared-files.ts';
 
 export async function readGuestSetup(context: PlanningContext): Promise<FinishedSetup | undefined> {
   const { nodes, cib, answers } = context;
@@ -43,6 +44,7 @@ export async function readGuestSetup(context: PlanningContext): Promise<Finished
     settings: {
       ...volumeSettings(context, id),
       domain: (name) => compareDomain(nodes, guest, name),
+      ...sharedFilesSettings(context, id, [parameterOf(cib, id, 'config') ?? '']),
       check: checkSetting(cib, id),
       'boot-timeout': valueSetting(metaOf(cib, id, 'service-check-timeout'), duration),
       'shutdown-timeout': valueSetting(parameterOf(cib, id, 'shutdown_timeout'), duration),

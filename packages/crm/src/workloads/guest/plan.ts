@@ -33,6 +33,7 @@ import { type HostVerdict, VM_AGENT, withUsableName } from './definition.ts';
 import { isActive, reinstateCommands, retireCommands } from './libvirt.ts';
 import { secondsOf } from './questions.ts';
 import type { GuestSource, PlacedGuest } from './source.ts';
+import { sharedFilesAdvice, sharedFilesMeta } from '../common/shared-files.ts';
 
 export type GuestFacts = GuestSource & {
   readonly answers: SetupAnswers;
@@ -88,6 +89,7 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
     summary: [
       `The original disks remain on ${guest.node}, and are no longer used: ${images.map(({ path }) => path).join(', ')}`,
       `Start and stop the guest with crm resource, and change it with crm vm edit ${name}.`,
+      ...sharedFilesAdvice(answers),
       ...serviceCheckAdvice(answers, name),
     ],
   });
@@ -105,7 +107,7 @@ function guestObject({ answers, guest, device: { cib, name }, hosts }: GuestFact
       'allow-migrate': String(hosts.blockers.length === 0),
       'resource-stickiness': String(STICKINESS),
       ...followLinkMeta(cib),
-      'shared-files': config,
+      ...sharedFilesMeta(answers, [config]),
       ...unitCheckMeta(answers),
       // A guest also reboots by itself, for example to install updates.
       'service-check-timeout': `${bootSeconds}s`,

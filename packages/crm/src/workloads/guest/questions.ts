@@ -4,6 +4,7 @@ import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { nameQuestion } from '../common/objects.ts';
 import { findCheckError } from '../common/checks.ts';
 import { volumeQuestions } from '../service/questions.ts';
+import { sharedFilesQuestions } from '../common/shared-files.ts';
 
 const SECONDS_MAX = 24 * 60 * 60;
 
@@ -30,6 +31,7 @@ export function vmQuestions(
     },
     durationQuestion('boot-timeout', 'Time for a boot', '5min'),
     durationQuestion('shutdown-timeout', 'Time for a shutdown', '2min'),
+    ...sharedFilesQuestions(answers),
     ...(domain === undefined ? [] : [nameQuestion(proposedName(domain))]),
   ];
 }

@@ -20,6 +20,7 @@ import {
   type Settings,
   valueSetting,
 } from '../common/setting.ts';
+import { sharedFilesSettings } from '../common/shared-files.ts';
 
 export function readPostgresSetup(context: PlanningContext): FinishedSetup | undefined {
   const {
@@ -31,6 +32,7 @@ export function readPostgresSetup(context: PlanningContext): FinishedSetup | und
     name,
     settings: {
       ...databaseSettings(context, name),
+      ...sharedFilesSettings(context, name),
       address: addressSetting(cib, name, context.nodes),
       synchronous: valueSetting(synchronousAnswer(cib, name), {
         fix: editAdvice(name),

@@ -28,6 +28,7 @@ import type { PostgresHost, PostgresInstance } from './instances.ts';
 import { isStoredPassword } from './password.ts';
 import { psqlCommand, type SourceServer } from './source.ts';
 import { reloadSteps, rotatedLogFile } from './host-tools.ts';
+import { sharedFilesAdvice, sharedFilesMeta } from '../common/shared-files.ts';
 
 export type PostgresNodeFacts = {
   readonly host: PostgresHost;
@@ -93,7 +94,7 @@ export function planPostgres(facts: PostgresFacts): Result<RecipePlan, readonly 
       replica: { kind: 'postgres', psql },
     },
     ...(server === undefined ? {} : { originalNode: first.node }),
-    summary: summaryLines(facts),
+    summary: [...summaryLines(facts), ...sharedFilesAdvice(facts.answers)],
   });
 }
 
@@ -298,6 +299,7 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
         password: SECRET_IN_FILE,
         addresses: formatPostgresAddresses(nodes.map((node) => [node.host.node, node.address])),
       },
+      meta: sharedFilesMeta(answers),
       operations: [
         ['start', 120],
         ['stop', 60],

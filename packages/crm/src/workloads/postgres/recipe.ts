@@ -31,6 +31,7 @@ import {
   separateConfiguration,
 } from './plan.ts';
 import { checkCopyRequirements, psqlCommand, querySource, type SourceServer } from './source.ts';
+import { sharedFilesQuestions } from '../common/shared-files.ts';
 
 type HostPair = readonly [PostgresHost, PostgresHost];
 
@@ -88,6 +89,7 @@ function postgresQuestions(
           : 'expected a number from 1024 to 65535',
     },
     ...(answers[NETWORK_OPTION] === undefined ? [] : [networkQuestion(nodes)]),
+    ...sharedFilesQuestions(answers),
     nameQuestion('db'),
   ];
 }

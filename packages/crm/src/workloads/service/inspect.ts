@@ -1,6 +1,6 @@
 /** Reads the options of `crm setup service` back from the cluster. */
 import { posix } from 'node:path';
-import { ok, wallClockNow } from '@holdfast/base';
+import { isTimerUnit, ok, wallClockNow } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { cibSectionElements } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
@@ -29,6 +29,7 @@ import {
   valueSetting,
 } from '../common/setting.ts';
 import { volumeSettings } from '../volume/inspect.ts';
+import { sharedFilesSettings } from '../common/shared-files.ts';
 
 /** systemd forgets the names in `Alias=` when the setup disables the unit. */
 const LIST_ALIASES = `{ systemctl show --property=Names --value -- "$1"; systemctl cat -- "$1" | sed -n 's/^Alias *=//p'; } | tr ' ' '\\n' | emit name`;
@@ -40,7 +41,9 @@ export function readServiceSetup(context: RepeatContext): FinishedSetup | undefi
   const { name } = setup;
   const last = `${name}-service`;
   const members = resourceIds(setup).filter((id) => id.startsWith(`${name}-`));
-  const ids = members.slice(0, members.indexOf(last) + 1);
+  const ids = members.filter(
+    (id, index) => index <= members.indexOf(last) || isTimerUnit(programOf(cib, id) ?? ''),
+  );
   const companion = companionOf(cib, name);
   const mount = mountOf(cib, ids);
   // A unit on the volume of another resource has no setting for its directory.
@@ -53,6 +56,7 @@ export function readServiceSetup(context: RepeatContext): FinishedSetup | undefi
         ? composeSettings(context, name)
         : programSettings({ ...context, name, directory: mount }, ids)),
       ...checkSettings(context, last),
+      ...sharedFilesSettings(context, last),
       address: addressSetting(cib, name, context.nodes),
       mount: valueSetting(mount, { normalize: normalizeMountPoint }),
       with: valueSetting(companion, { normalize: (id) => resolveCompanion(cib, id) }),

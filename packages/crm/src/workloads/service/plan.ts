@@ -4,6 +4,8 @@ import { addressObject, findIdConflicts, findValueConflicts, objectId } from '..
 import type { PlanningContext, RecipePlan } from '../common/plan.ts';
 import { serviceCheckAdvice } from '../common/checks.ts';
 import type { Workload, ServiceStorage } from '../common/application.ts';
+import { sharedFilesAdvice } from '../common/shared-files.ts';
+import { hasOnlyTimers } from '../units/timers.ts';
 
 export type ServiceParts = Omit<PlanningContext, 'nodes'> & {
   readonly workload: Result<Workload, readonly string[]>;
@@ -68,7 +70,8 @@ function combine(
       ...(address === undefined ? [] : [`Clients connect to ${address}.`]),
       ...storage.summary,
       ...workload.summary,
-      ...serviceCheckAdvice(answers, `${name}-service`),
+      ...sharedFilesAdvice(answers),
+      ...(hasOnlyTimers(answers) ? [] : serviceCheckAdvice(answers, `${name}-service`)),
     ],
   };
 }

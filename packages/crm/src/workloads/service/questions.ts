@@ -4,14 +4,13 @@ import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { ADDRESS_QUESTION } from '../common/address.ts';
 import { nameQuestion } from '../common/objects.ts';
 import { serviceCheckQuestions, checkServiceAnswer } from '../common/checks.ts';
-import { idStem } from '../units/plan.ts';
+import { idStem, mainProgramIndex } from '../units/plan.ts';
 import { parseServiceProgram, programName } from '../units/program.ts';
 import { NETWORK_OPTION, networkQuestion } from '../common/replication/network.ts';
 import { repeatedAnswer } from '../common/application.ts';
 import { parseDisks, normalizeMountPoint } from '../volume/answers.ts';
-
-const SYSTEM_DIRECTORY =
-  /^\/((boot|etc|home|root|tmp|usr|var|var\/lib)?$|(dev|proc|run|sys)(\/|$))/;
+import { isSystemDirectory, sharedFilesQuestions } from '../common/shared-files.ts';
+import { hasOnlyTimers } from '../units/timers.ts';
 
 const NO_DISK = 'none';
 const DISK_OPTIONS = ['mount', 'data', 'copy-from', NETWORK_OPTION];
@@ -51,9 +50,10 @@ export function serviceQuestions(
   const name = proposedName(answers) ?? answers['name'];
   return [
     ...(answers['with'] === undefined
-      ? [...diskQuestions(nodes, answers), ADDRESS_QUESTION]
+      ? [...diskQuestions(nodes, answers), ...forClients(answers, [ADDRESS_QUESTION])]
       : companionQuestions(nodes, answers)),
     ...(answers['compose'] === undefined ? programQuestions(answers) : composeQuestions(answers)),
+    ...sharedFilesQuestions(answers),
     ...(name === undefined ? [] : [nameQuestion(idStem(name))]),
   ];
 }
@@ -130,9 +130,8 @@ function copyQuestion(nodes: readonly string[], { data = 'new' }: SetupAnswers):
 }
 
 function programQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
-  const areUnits = repeatedAnswer(answers['service'] ?? '').map(
-    (each) => parseServiceProgram(each, '').kind === 'unit',
-  );
+  const programs = repeatedAnswer(answers['service'] ?? '');
+  const areUnits = programs.map((each) => parseServiceProgram(each, '').kind === 'unit');
   return [
     {
       option: 'service',
@@ -150,7 +149,10 @@ function programQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
         return /^\w[\w.@-]*$/.test(user) ? undefined : 'this is not a valid user name';
       },
     },
-    ...serviceCheckQuestions(answers, areUnits.at(-1) === true),
+    ...forClients(
+      answers,
+      serviceCheckQuestions(answers, areUnits[mainProgramIndex(programs)] === true),
+    ),
     ...refused(answers, ['engine', 'project', 'local'], 'this option needs --compose'),
   ];
 }
@@ -170,6 +172,13 @@ function proposedName(answers: SetupAnswers): string | undefined {
   if (compose !== undefined) return project ?? posix.dirname(compose);
   const [first] = repeatedAnswer(service);
   return first === undefined ? undefined : programName(parseServiceProgram(first, ''));
+}
+
+function forClients(
+  answers: SetupAnswers,
+  questions: readonly SetupQuestion[],
+): readonly SetupQuestion[] {
+  return hasOnlyTimers(answers) ? ifGiven(answers, questions) : questions;
 }
 
 function ifGiven(
@@ -192,7 +201,7 @@ function refused(
 
 function checkMountAnswer(answer: string): string | undefined {
   if (!answer.startsWith('/') || /\p{Cc}/u.test(answer)) return 'expected an absolute path';
-  return SYSTEM_DIRECTORY.test(normalizeMountPoint(answer))
+  return isSystemDirectory(normalizeMountPoint(answer))
     ? 'the host needs this directory; choose one such as /srv/data'
     : undefined;
 }

@@ -41,6 +41,7 @@ const INSPECT_UNIT = String.raw`require systemctl
 unit=$1
 value() { systemctl show --property="$1" --value -- "$unit"; }
 systemctl show --property=Id,SourcePath,DynamicUser,StateDirectory,Requires,Wants,BindsTo,WantedBy,RequiredBy -- "$unit"
+case $unit in *.timer) systemctl show --property=DynamicUser,StateDirectory -- "$(value Unit)" 2>/dev/null ;; esac
 set -f
 for other in $(value WantedBy,RequiredBy,BoundBy); do
   if systemctl -q is-active -- "$other" || [ "$(systemctl is-enabled -- "$other")" = enabled ]; then printf 'starter=%s\n' "$other"; fi

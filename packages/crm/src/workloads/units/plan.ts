@@ -1,6 +1,6 @@
 /** Plans the units and commands of `--service`. */
 import { posix } from 'node:path';
-import { fail, isBelow, ok, type Result, UNIT_TIMEOUT_MS_MAX } from '@holdfast/base';
+import { fail, isBelow, isTimerUnit, ok, type Result, UNIT_TIMEOUT_MS_MAX } from '@holdfast/base';
 import { START_TIME_MS } from '@holdfast/status';
 import { type NodePair, onBothNodes } from '../../change/nodes.ts';
 import { type CrmObject, findValueConflicts, primitiveObject } from '../common/objects.ts';
@@ -23,6 +23,8 @@ import {
   type Workload,
   type WorkloadContext,
 } from '../common/application.ts';
+import { sharedFilesMeta } from '../common/shared-files.ts';
+import { awaitJobSteps, findTimerErrors, findTimerWarnings } from './timers.ts';
 
 export type InspectedProgram = {
   readonly program: ServiceProgram;
@@ -66,7 +68,9 @@ export function releaseSteps(programs: readonly InspectedProgram[]): Workload['r
   return programs
     .toReversed()
     .flatMap(({ program, facts }) =>
-      program.kind === 'unit' ? facts.flatMap((each) => releaseUnitSteps(program.unit, each)) : [],
+      program.kind === 'unit'
+        ? facts.flatMap((each) => [...releaseUnitSteps(program.unit, each), ...awaitJobSteps(each)])
+        : [],
     );
 }
 
@@ -74,18 +78,20 @@ export function programWorkload(
   context: Context,
   programs: readonly InspectedProgram[],
 ): Result<Workload, readonly string[]> {
-  const errors = programs.flatMap((each, index) =>
-    findErrors(context, each, programs.slice(index + 1)),
-  );
+  const names = programs.map(({ program }) => programName(program));
+  const errors = programs.flatMap((each, index) => [
+    ...findErrors(context, each, programs.slice(index + 1)),
+    ...findTimerErrors(each.facts[0], each.launch[0], names),
+    ...findTimerErrors(each.facts[1], each.launch[1], names),
+  ]);
   if (errors.length > 0) return fail([...new Set(errors)]);
   const states = programs.flatMap(({ facts }) => facts);
-  const names = programs.map(({ program }) => programName(program));
   const warnings = programs
     .flatMap(({ launch }) => launch)
     .flatMap((each) => findLaunchWarnings(each, names, context.directory));
   return ok({
     primitives: programs.map((each, index) =>
-      index === programs.length - 1
+      index === mainProgramIndex(names)
         ? programObject(context, each, `${context.name}-service`)
         : programObject(
             { ...context, answers: {} },
@@ -99,15 +105,30 @@ export function programWorkload(
     ...{
       prepare: [],
       copies: {},
-      warnings: [...new Set(warnings), ...programs.flatMap(findStopWarnings)],
+      warnings: [
+        ...new Set(warnings),
+        ...programs.flatMap(findStopWarnings),
+        ...programs.flatMap(({ program, facts }) => findTimerWarnings(programName(program), facts)),
+      ],
       summary: [],
     },
   });
 }
 
+/** Returns the program that gets the check: the last one that is not a timer, if there is one. */
+export function mainProgramIndex(names: readonly string[]): number {
+  return Math.max(
+    0,
+    names.findLastIndex((name) => !isTimerUnit(name)),
+  );
+}
+
 /** Turns a path or the name of a unit into a part of a resource ID. */
 export function idStem(path: string): string {
-  return posix.basename(path, '.service').replace(/[^\w-]+/g, '-');
+  return posix
+    .basename(path)
+    .replace(/\.(service|timer)$/, '')
+    .replace(/[^\w-]+/g, '-');
 }
 
 /** An alias is replaced by the unit's own name, because disabling the unit may remove the alias. */
@@ -189,7 +210,7 @@ function programObject(
         user: user === 'root' ? undefined : user,
         ...readinessParameters(answers),
       },
-      meta: unitCheckMeta(answers),
+      meta: { ...unitCheckMeta(answers), ...sharedFilesMeta(answers) },
       operations: [
         ['start', START_SECONDS],
         ['stop', STOP_SECONDS],
@@ -204,7 +225,7 @@ function programObject(
     id,
     agent: `systemd:${program.unit.replace(/\.service$/, '')}`,
     parameters: {},
-    meta: unitCheckMeta(answers),
+    meta: { ...unitCheckMeta(answers), ...sharedFilesMeta(answers) },
     operations: [
       ['start', startSeconds === Infinity ? UNLIMITED_START_SECONDS : startSeconds],
       ['stop', Math.max(STOP_SECONDS, timeout('stopSeconds'))],

@@ -23,6 +23,13 @@ export type ProgramFacts = {
   /** The unit's own timeouts, or 0 if they are unknown. A start may have Infinity; an unlimited stop counts as unknown. */
   readonly startSeconds: number;
   readonly stopSeconds: number;
+  /** The unit that a timer triggers. The user, the triggers and the programs above are then those of this unit. */
+  readonly job?: {
+    readonly unit: string;
+    readonly isPresent: boolean;
+    readonly isEnabled: boolean;
+    readonly hasCalendar: boolean;
+  };
 };
 
 const FIND_OWNER = `echo "user=$user"
@@ -32,7 +39,18 @@ const INSPECT_UNIT = `require systemctl
 properties=$(systemctl show --property=LoadState,ActiveState,UnitFileState,User,TimeoutStartUSec,TimeoutStopUSec -- "$1")
 echo "$properties"
 systemctl is-enabled -- "$1" 2>/dev/null | emit boot
+own=$1
+case $own in *.timer)
+  job=$(systemctl show --property=Unit --value -- "$own")
+  if [ -n "$job" ]; then
+    systemctl show --property=TimersCalendar -- "$own"
+    set -- "$job"
+    properties=$(systemctl show --property=Id,LoadState,UnitFileState,User -- "$job")
+    printf '%s\\n' "$properties" | sed 's/^/Job/'
+  fi
+esac
 for trigger in $(systemctl show --property=TriggeredBy --value -- "$1"); do
+  [ "$trigger" != "$own" ] || continue
   if systemctl -q is-active -- "$trigger" || [ "$(systemctl is-enabled -- "$trigger" 2>/dev/null)" = enabled ]; then echo "trigger=$trigger"; fi
 done
 systemctl show --property=ExecStart --value -- "$1" | sed -n 's/^{ path=\\(\\/[^;]*\\) ;.*/\\1/p' |
@@ -46,7 +64,7 @@ ${FIND_OWNER}
 path=$(command -v -- "$1") && [ -f "$path" ] && runuser -u "$user" -- test -x "$path" && echo LoadState=loaded`;
 
 export function parseServiceProgram(service: string, user: string): ServiceProgram {
-  return /^\w[\w:.@\\-]*\.service$/.test(service)
+  return /^\w[\w:.@\\-]*\.(service|timer)$/.test(service)
     ? { kind: 'unit', unit: service }
     : { kind: 'command', command: service, user };
 }
@@ -86,6 +104,14 @@ export function readProgramFacts(node: string, { first, all }: ProbeOutput): Pro
     isActive: /^(active|activating|reloading)$/.test(first('ActiveState')),
     startSeconds: first('TimeoutStartUSec') === 'infinity' ? Infinity : seconds('TimeoutStartUSec'),
     stopSeconds: seconds('TimeoutStopUSec'),
+    ...(first('JobId') !== '' && {
+      job: {
+        unit: first('JobId'),
+        isPresent: first('JobLoadState') === 'loaded',
+        isEnabled: first('JobUnitFileState') === 'enabled',
+        hasCalendar: first('TimersCalendar') !== '',
+      },
+    }),
   };
 }
 

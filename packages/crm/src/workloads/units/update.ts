@@ -1,5 +1,5 @@
 /** Changes the list of a service's units and commands. A program that stays keeps its resource with all its settings. */
-import { CHECK_KINDS, fail, listOf, ok } from '@holdfast/base';
+import { CHECK_KINDS, fail, listOf, ok, systemdUnitName } from '@holdfast/base';
 import { withChildren, type XmlElement } from '@holdfast/cib';
 import {
   findResourceElement,
@@ -35,7 +35,7 @@ type Slot = {
 export function programOf(cib: XmlElement, id: string): string | undefined {
   const attributes = findResourceElement(cib, id)?.attributes;
   return attributes?.['class'] === 'systemd'
-    ? attributes['type']?.replace(/(\.service)?$/, '.service')
+    ? systemdUnitName(attributes['type'] ?? '')
     : parameterOf(cib, id, 'command');
 }
 
@@ -179,7 +179,7 @@ function replaceMembers(name: string, ids: readonly string[], slots: readonly Sl
     const resource = findResourceElement(cib, last);
     const checks = Object.entries(
       resource === undefined ? {} : nvpairValues(resource, 'meta_attributes'),
-    ).filter(([key]) => key.startsWith('service-check'));
+    ).filter(([key]) => key.startsWith('service-check') || key === 'shared-files');
     const moved = kept.some(({ from, to }) => from === last && to === last) ? [] : checks;
     return combinedEdit([
       ...moved.map(([key]) => metaEdit(last, key, null)),

@@ -118,6 +118,10 @@ async function usesSshIfUnencrypted(t: Test, hosts: SystemdHosts) {
     'echo 3 >/srv/keys/3; ln -sf /srv/keys/3 /etc/till/key; crm cluster copy /etc/till/key',
   );
   t.equal(await two.must(STATE), await one.must(STATE));
+  await one.must(
+    'mkdir /opt/tree; ln -s /etc/hostname /opt/tree/; crm --force cluster copy /opt/tree',
+  );
+  t.equal(await two.must('cat /opt/tree/hostname'), 'hatwo\n');
   await two.must('systemctl stop ssh');
   t.match(await one.crm('resource sync-files till --yes'), { code: 1, err: 'not encrypted' });
 }

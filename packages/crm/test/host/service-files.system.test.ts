@@ -49,7 +49,7 @@ function createPair(t: Test, kind: ServiceFile['kind'] = 'setting', path = '/mnt
 
 void t.test('a tree arrives with its links, owners and modes', { skip }, async (t) => {
   const { nodes, one, two, plan, compare } = createPair(t, 'shared');
-  two.sh(`echo old >main; echo old >link; echo same >rights; touch stale; ${AGE}`);
+  two.sh(`echo old >main; echo old >link; echo same >rights; touch stale; mkdir keys; ${AGE}`);
   one.sh(`echo new >main; echo same >rights; chown nobody rights; chmod 600 rights
     install -d -m 700 -o nobody keys empty; echo a >"keys/it's \\$(a) -key"; echo b >'-n
 ü'; ln -s main link; ln main hard`);
@@ -69,6 +69,14 @@ const SELECTIONS: readonly (readonly [string, string, string, string])[] = [
   ['a file that only the peer has', 'true', 'touch a', ''],
   ['a leftover', 'touch a~ a.dpkg-old', 'true', ''],
   ["a node's address", 'echo listen 192.0.2.1 >a', 'echo listen 192.0.2.2 >a', ''],
+  ["a new file with this node's address", 'echo listen 192.0.2.1 >a; ln -s a b', 'true', ''],
+  [
+    'an edit that names this node',
+    'echo server_name shop haone >a',
+    'echo server_name shop >a',
+    'a',
+  ],
+  ['a name that is not UTF-8', String.raw`touch a "$(printf '\351')"`, 'true', 'a'],
   ['a floating address', 'echo listen 192.0.2.100 >a', 'echo listen 192.0.2.200 >a', 'a'],
   ["a node's ID", 'echo server-id=1 >a', 'echo server-id=2 >a', ''],
   ['a list of both nodes', 'echo haone hatwo 80 >a', 'echo haone hatwo 81 >a', 'a'],
@@ -136,5 +144,15 @@ void t.test(
     t.equal(two.sh('ls ../elsewhere; chown -h root conf'), '');
     t.match(await copyFiles(nodes, changes, BACKUP), { ok: true });
     t.equal(two.sh('cat ../elsewhere/a'), '1\n');
+  },
+);
+
+void t.test(
+  'a file in a directory that was deleted here does not count as newer',
+  { skip },
+  async (t) => {
+    const { two, compare } = createPair(t, 'shared');
+    two.sh(`mkdir gone; touch gone/a; ${AGE}`);
+    t.match(valueOf(await compare()), [{ path: '/mnt/app/gone/a', isNewerThere: false }]);
   },
 );

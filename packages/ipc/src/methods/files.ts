@@ -23,8 +23,8 @@ const serviceFile = record({
   path: text,
   /** The path by which the resource refers to it. */
   source: text,
-  /** `shared` must be equal on all nodes, and a `setting` was found. `local` is only backed up, and a `program` only compared. */
-  kind: oneOf('shared', 'setting', 'local', 'program'),
+  /** `shared` must be equal on all nodes, and a `setting` was found. `database` is a setting in a data directory. `local` is only backed up, and a `program` only compared. */
+  kind: oneOf('shared', 'setting', 'database', 'local', 'program'),
   /** Whether it is listed only because another file leads to it. */
   isIndirect: flag,
 });

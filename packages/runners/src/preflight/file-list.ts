@@ -64,22 +64,21 @@ class FileList {
   /** Adds a path, the links on the way to it, and the targets of the links below it. */
   async add(file: ListedFile): Promise<void> {
     const { state, links } = await this.#inspection.paths.trace(file.path);
-    if (!(await this.#isListable(file, state))) return;
+    if (!isListable(file, state)) return;
     const owner = state.kind === 'found' ? state.stats.uid : 0;
     // A user must not make root copy another user's file by linking to it.
     if (links.some(({ uid }) => uid !== 0 && uid !== owner)) return;
-    for (const { path } of links) if (!isOfTheHost(path)) this.#push(file, path);
-    if (this.#push(file, state.path)) await this.#addLinksBelow(file, state.path);
+    for (const { path } of links)
+      if (!isOfTheHost(path)) this.#push(await this.#withKind(file, path), path);
+    const target = await this.#withKind(file, state.path);
+    if (this.#push(target, state.path)) await this.#addLinksBelow(target, state.path);
   }
 
-  async #isListable({ path, kind, isIndirect }: ListedFile, state: PathState): Promise<boolean> {
-    if (state.kind !== 'found' && state.kind !== 'missing') return false;
-    if (['shared', 'local'].includes(kind) && !isIndirect) return true;
-    // PostgreSQL copies its data directory itself, and needs an empty one for that.
+  async #withKind(file: ListedFile, path: string): Promise<ListedFile> {
     const { request, paths } = this.#inspection;
-    const data = request.op.parameters['pgdata'];
-    if (data !== undefined && isBelow((await paths.look(data)).path, state.path)) return false;
-    return state.kind === 'found' && ![path, state.path].some(isOfTheHost);
+    const data = file.kind === 'setting' ? request.op.parameters['pgdata'] : undefined;
+    const isInData = data !== undefined && isBelow((await paths.look(data)).path, path);
+    return isInData ? { ...file, kind: 'database' } : file;
   }
 
   #push(file: ListedFile, path: string): boolean {
@@ -102,6 +101,12 @@ class FileList {
         await this.add({ ...file, path, isIndirect: true });
     }
   }
+}
+
+function isListable({ path, kind, isIndirect }: ListedFile, state: PathState): boolean {
+  if (['shared', 'local'].includes(kind) && !isIndirect)
+    return ['found', 'missing'].includes(state.kind);
+  return state.kind === 'found' && ![path, state.path].some(isOfTheHost);
 }
 
 function isOfTheHost(path: string): boolean {

@@ -26,7 +26,7 @@ export type PreflightRequest = LocalResource & {
 export type ListedFile = {
   readonly path: string;
   readonly source: string;
-  readonly kind: 'shared' | 'setting' | 'local' | 'program';
+  readonly kind: 'shared' | 'setting' | 'database' | 'local' | 'program';
   readonly isIndirect: boolean;
 };
 

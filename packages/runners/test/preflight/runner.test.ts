@@ -148,6 +148,7 @@ void t.test(
         'shared /other',
         'setting /letsencrypt/live/shop/cert.pem',
         'setting /letsencrypt/archive/1.pem',
+        'database /pg/hba',
         'setting /letsencrypt/live/shop',
         'setting /letsencrypt/renewal/shop.conf',
       ],

@@ -52,6 +52,20 @@ async function renews(t: Test, hosts: SystemdHosts) {
   );
 }
 
+async function copiesSettings(t: Test, { one, two }: SystemdHosts) {
+  const rules = '/var/lib/postgresql/db/pg_hba.conf';
+  await one.must(
+    `echo host all all 192.0.2.0/24 reject >>${rules}; cd /etc/nginx/sites-enabled; mv default shop`,
+  );
+  t.match(await one.crm('resource sync-files --yes'), {
+    code: 1,
+    err: /default exists only on hatwo.*nothing was copied/,
+  });
+  await one.must('crm resource sync-files --yes --overwrite');
+  t.equal(await two.must('nginx -t; ls /etc/nginx/sites-enabled'), 'shop\n');
+  t.equal(await two.read(rules), await one.read(rules));
+}
+
 async function runsFromCron(t: Test, hosts: SystemdHosts) {
   const { one } = hosts;
   await untilReady(hosts);
@@ -127,6 +141,9 @@ void t.test('a whole shop', { skip: missingSystemdHosts(PACKAGES) }, async (t) =
   await (await hostOf(hosts, 'smbd')).must('smbpasswd -s -a anna; sync', 'cake\ncake\n');
   await hosts.three.must(`echo paid >invoice; ${SMB} 'put invoice'`);
   await t.test("certbot's hook copies the certificate", (t) => renews(t, hosts));
+  await t.test('a renamed site and a rule of the database are copied', (t) =>
+    copiesSettings(t, hosts),
+  );
   await t.test("root's cron reaches the other node", (t) => runsFromCron(t, hosts));
   await t.test('both nodes are patched', (t) => patchesBoth(t, hosts));
   await t.test('the active node loses power', (t) => losesPower(t, hosts));

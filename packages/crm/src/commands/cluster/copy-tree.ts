@@ -1,7 +1,7 @@
 /** The part of `cluster copy` that copies a directory or a link, with what the links lead to. */
 import { lstatSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../core/shell.ts';
 import { type ClusterHost, type ClusterHostAccess, THIS_HOST } from '../../host/cluster-hosts.ts';
 import {
@@ -47,7 +47,14 @@ export async function copyTree(
   const nodes = [LOCAL, directFileNode(host, access)] as const;
   const listings = tops.ok ? await listOnBoth(nodes, tops.value) : tops;
   if (!listings.ok) return listings;
-  const changes = findChanges(listings.value).filter(({ here }) => here !== undefined);
+  const changes = findChanges(listings.value)
+    .filter(({ here }) => here !== undefined)
+    // A link in a directory may lead to one of the host's own files.
+    .filter(
+      (each) =>
+        each.there === undefined ||
+        [placeOf(path), realpathSync(path)].some((top) => isBelow(top, each.path)),
+    );
   const conflict = changes.find(isTypeConflict);
   if (conflict !== undefined) return fail(`${conflict.path} is a directory on only one node`);
   const newer =
@@ -58,7 +65,7 @@ export async function copyTree(
 }
 
 async function withLinkTargets(path: string): Promise<Result<readonly string[], string>> {
-  const tops = new Set([join(realpathSync(dirname(path)), basename(path))]);
+  const tops = new Set([placeOf(path)]);
   for (const top of tops) {
     const listing = await listFiles(LOCAL, [top]);
     if (!listing.ok) return listing;
@@ -67,4 +74,9 @@ async function withLinkTargets(path: string): Promise<Result<readonly string[], 
         tops.add(linkChain(listing.value, link)[1] ?? link);
   }
   return ok([...tops]);
+}
+
+/** Resolves the links among the parents only. */
+function placeOf(path: string): string {
+  return join(realpathSync(dirname(path)), basename(path));
 }

@@ -11,7 +11,7 @@ import {
 import { THIS_HOST } from '../../host/cluster-hosts.ts';
 import { FILE_BACKUPS, type FileRequest, runFileRequest } from '../../host/files/operations.ts';
 import { FILE_SCRIPTS } from '../../host/files/scripts.ts';
-import { isCopiedKind, readServiceFiles } from '../../host/files/service-files.ts';
+import { readServiceFiles } from '../../host/files/service-files.ts';
 import { outputOfCommand } from '../../host/member-command.ts';
 import { collectOwnNodeFiles } from './backup/node-files.ts';
 
@@ -49,7 +49,9 @@ async function serve(
   if (isInstall && dirname(resolve(request.backup)) !== FILE_BACKUPS)
     return fail(`backups must be in ${FILE_BACKUPS}`);
   const paths = isInstall ? request.changes.map(({ path }) => path) : request.paths;
-  const listed = list.value.files.filter((each) => !isInstall || isCopiedKind(each));
+  const listed = list.value.files.filter(
+    (each) => !isInstall || !['local', 'program'].includes(each.kind),
+  );
   const unlisted = paths.find(
     (path) => /\/\.\.(\/|$)|\0/.test(path) || !listed.some((each) => isBelow(each.path, path)),
   );

@@ -32,24 +32,29 @@ export async function listOnBoth(
     : listOnBoth(nodes, [...tops, ...linked]);
 }
 
-/** A directory that the destination has is never changed or removed. */
+/** A directory that the destination has is never removed, and is changed only to protect its files. */
 export function findChanges([own, other]: Listings): readonly FileChange[] {
   const stateOf = ({ type, digest, mode, owner }: Partial<FileVersion> = {}): string =>
     (type === 'f' ? [digest, mode, owner] : [type, digest]).join();
   return [...new Set([...own.keys(), ...other.keys()])]
     .sort()
     .map((path) => ({ path, here: own.get(path), there: other.get(path) }))
-    .filter(({ here, there }) => stateOf(here) !== stateOf(there))
+    .filter(({ here, there }) => stateOf(here) !== stateOf(there) || isMorePrivate(here, there))
     .filter(({ here, there }) => here !== undefined || there?.type !== 'd');
+}
+
+function isMorePrivate(here: FileVersion | undefined, there: FileVersion | undefined): boolean {
+  if (here?.type !== 'd' || there?.type !== 'd') return false;
+  return (parseInt(there.mode, 8) & ~parseInt(here.mode, 8) & 0o077) !== 0;
 }
 
 /** Returns true if a directory would have to replace a file, or the reverse. */
 export function isTypeConflict({ here, there }: FileChange): boolean {
-  return here !== undefined && there !== undefined && [here.type, there.type].includes('d');
+  return here !== undefined && there !== undefined && (here.type === 'd') !== (there.type === 'd');
 }
 
 export function isNewerThere({ here, there }: FileChange): boolean {
-  if (here === undefined || there === undefined) return false;
+  if (here === undefined || there === undefined || here.type === 'd') return false;
   return here.digest === there.digest
     ? there.changedAt > here.changedAt
     : there.modifiedAt > here.modifiedAt;

@@ -31,9 +31,18 @@ function describesItsNode(nodes: readonly [Identity, Identity], texts: TextPair)
   const [ownIds, otherIds] = [here, there].map((text) => text.match(IDENTIFIER)?.join());
   if (ownIds !== undefined && otherIds !== undefined && ownIds !== otherIds) return true;
   // A file that names both nodes alike, such as a list of backends, is shared.
-  const lean = (text: string): number =>
-    Math.sign(countMentions(text, nodes[0]) - countMentions(text, nodes[1]));
-  return lean(here) > lean(there);
+  const lean = (text: string, words: (node: Identity) => readonly string[]): number =>
+    countMentions(text, words(nodes[0])) - countMentions(text, words(nodes[1]));
+  const address = (node: Identity): readonly string[] => [node.address];
+  const either = (node: Identity): readonly string[] => [
+    node.name.replace(/\.[a-z].*/i, ''),
+    node.address,
+  ];
+  // The source's name alone proves little, because the service may have the same one.
+  return (
+    (lean(there, either) < 0 && lean(here, either) >= 0) ||
+    (lean(here, address) > 0 && lean(there, address) <= 0)
+  );
 }
 
 function describedText(text: string): string {
@@ -43,10 +52,8 @@ function describedText(text: string): string {
   return holdsPrivateKey(text) ? '' : withoutCommentLines(text);
 }
 
-function countMentions(text: string, { name, address }: Identity): number {
-  const words = [name.replace(/\.[a-z].*/i, ''), address].map((each) =>
-    each.replace(/\W/g, '\\$&'),
-  );
+function countMentions(text: string, names: readonly string[]): number {
+  const words = names.map((each) => each.replace(/\W/g, '\\$&'));
   return text.match(new RegExp(`(?<![a-z\\d])(${words.join('|')})(?![a-z\\d])`, 'gi'))?.length ?? 0;
 }
 

@@ -153,6 +153,8 @@ export async function listFiles(
   if (!listed.ok) return listed;
   const plainTops = tops.map(plainPath);
   const isWanted = (path: string): boolean =>
+    // A name that is not UTF-8 cannot be passed on.
+    !path.includes('\uFFFD') &&
     plainTops.some(
       (top) => isBelow(top, path) && !path.slice(top.length).split('/').some(isLeftoverFile),
     );

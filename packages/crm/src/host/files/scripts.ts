@@ -53,12 +53,12 @@ refuse() { echo "$1, so nothing was copied" >&2; exit 255; }
 is() { case $2 in
   f) [ ! -L "$1" ] && [ -f "$1" ] && [ "$(sha256sum <"$1")" = "$3  -" ] ;;
   l) [ "$(readlink "$1")" = "$3" ] ;;
-  d) [ ! -L "$1" ] && [ -d "$1" ] ;;
+  d) [ -d "$1" ] ;;
   *) [ ! -L "$1" ] && [ ! -e "$1" ] ;;
 esac; }
 is "$new" "$2" "$4" && is "$1" "$5" "$6" || refuse "$1 has changed since the comparison"
 [ "$2" = - ] || chown -h -- "$3" "$stage/owner" 2>/dev/null || refuse "$1 belongs to $3, which does not exist on this node"
-enter "\${1%/*}" false && [ "$5" != - ] || exit 0
+enter "\${1%/*}" false && [ "$5" != - ] && [ "$5" != d ] || exit 0
 mkdir -p "$backup\${1%/*}" && cp -aT "./\${1##*/}" "$backup$1" || exit 255`;
 
 /** A replaced file keeps its ACL and SELinux label. A new directory gets its owner and mode, which may protect its files. */
@@ -74,6 +74,9 @@ const APPLY = `place() (
   fi && mv -T new "../$name" && sync ..
 )
 create() { place "$walked" -; }
+if [ "$5" = d ]; then
+  enter "$1" false && chown -- "$3" . && chmod --reference="$stage/files$1" . && exit; exit 255
+fi
 enter "\${1%/*}" create && if [ "$2" = - ]; then rm -f "./\${1##*/}"; else place "$1" "$5"; fi || exit 255
 case $1 in */systemd/*) touch "$stage/has-units" ;; esac`;
 

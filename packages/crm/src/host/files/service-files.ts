@@ -1,5 +1,5 @@
 /** Compares the listed files of services between two nodes (`docs/internals/decisions/0041-service-files.md`). */
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import {
   COMPARED_TEXT_BYTES_MAX,
   fail,
@@ -21,7 +21,13 @@ import {
   listOnBoth,
 } from './changes.ts';
 import { findNodeSpecific, type TextPair } from './node-specific.ts';
-import { type FileChange, type FileListing, type FileNode, readFiles } from './operations.ts';
+import {
+  type FileChange,
+  type FileListing,
+  type FileNode,
+  parentsOf,
+  readFiles,
+} from './operations.ts';
 
 export type ServiceFileList = Methods['resource.files']['result'];
 
@@ -33,7 +39,7 @@ export type FileDifference = FileChange & {
   readonly isCosmetic: boolean;
   /** Set if the destination may have the later change. */
   readonly isNewerThere: boolean;
-  /** Present if both are small text files, or links to them. */
+  /** Present if both are small text files, or links to them. A missing file is empty. */
   readonly texts: TextPair | undefined;
 };
 
@@ -60,9 +66,10 @@ export async function readServiceFiles(
 /** If `only` has paths, the comparison is limited to them and to what they lead to. */
 export async function compareServiceFiles(
   nodes: FileNodes,
-  files: readonly ServiceFile[],
+  list: readonly ServiceFile[],
   only: readonly string[] = [],
 ): Promise<Result<readonly FileDifference[], string>> {
+  const files = list.flatMap((file) => comparedEntry(nodes, list, file) ?? []);
   const listed = await listOnBoth(
     nodes,
     files.map(({ path }) => path),
@@ -96,6 +103,21 @@ export async function compareServiceFiles(
   );
 }
 
+/** PostgreSQL copies a database only into an empty directory, so a node that has none gets none of its settings. */
+function comparedEntry(
+  nodes: FileNodes,
+  list: readonly ServiceFile[],
+  file: ServiceFile,
+): ServiceFile | undefined {
+  if (file.kind !== 'database') return file;
+  const holders = list.filter(
+    ({ kind, resource }) => kind === file.kind && resource === file.resource,
+  );
+  return nodes.every(({ name }) => holders.some(({ node }) => node === name))
+    ? { ...file, kind: 'setting' }
+    : undefined;
+}
+
 function selectPaths(
   own: FileListing,
   files: readonly ServiceFile[],
@@ -126,7 +148,8 @@ function entryOf(
 /** A file that only the destination has was not deleted here if it is newer than the directory. */
 function mayBeNewThere(own: FileListing, { path, here, there }: FileChange): boolean {
   if (here !== undefined || there === undefined) return false;
-  return there.modifiedAt > (own.get(dirname(path))?.modifiedAt ?? -Infinity);
+  const [directory] = parentsOf(path).flatMap((parent) => own.get(parent) ?? []);
+  return there.modifiedAt > (directory?.modifiedAt ?? -Infinity);
 }
 
 function isCosmetic({ here, there }: FileChange, texts: TextPair | undefined): boolean {
@@ -140,7 +163,7 @@ async function readTexts(
   listings: Listings,
   changes: readonly FileChange[],
 ): Promise<Result<ReadonlyMap<string, TextPair>, string>> {
-  const paths = changes.filter(({ here, there }) => here && there).map(({ path }) => path);
+  const paths = changes.filter(({ here }) => here !== undefined).map(({ path }) => path);
   const [own, other] = await Promise.all([
     readTextsOn(nodes[0], listings[0], paths),
     readTextsOn(nodes[1], listings[1], paths),
@@ -148,7 +171,7 @@ async function readTexts(
   if (!own.ok) return own;
   if (!other.ok) return other;
   const pairs = paths.flatMap((path, index) => {
-    const [here, there] = [own.value[index], other.value[index]];
+    const [here, there] = [own.value[index], listings[1].has(path) ? other.value[index] : ''];
     return here === undefined || there === undefined ? [] : [[path, [here, there]] as const];
   });
   return ok(new Map(pairs));
@@ -189,20 +212,29 @@ export function selectCopies(
   return differences.filter((file) => {
     if (!isCopiedKind(file) || isTypeConflict(file)) return false;
     // The node's own settings may be what refers to the file.
+    const usesIt = (each: FileDifference): boolean =>
+      isOwn(each) && each.texts?.[1].includes(basename(file.path)) === true;
     if (file.here === undefined)
-      return overwrite && (file.kind === 'shared' || !hasSibling(file, isOwn));
+      return overwrite && (file.kind === 'shared' || !hasSibling(file, usesIt));
     // A certificate must not arrive without its key, or the reverse.
     const isSplit = KEY_OR_CERTIFICATE.test(file.path) && hasSibling(file, isNewerKey);
     return overwrite || !(file.isNewerThere || isSplit);
   });
 }
 
+/** Returns true for a setting that only the destination has, if a new one beside it may be meant to replace it. */
+export function mayBeReplaced(file: FileDifference, copies: readonly FileDifference[]): boolean {
+  const { kind, path, here } = file;
+  if (kind !== 'setting' || here !== undefined || KEY_OR_CERTIFICATE.test(path)) return false;
+  return copies.some((each) => each.there === undefined && dirname(each.path) === dirname(path));
+}
+
 /** Names the differing files that are left alone although the user has not asked for that. */
 export function skippedFileWarnings(differences: readonly FileDifference[]): readonly string[] {
-  return differences.flatMap(({ kind, path, resource, there, isCosmetic }) => {
+  return differences.flatMap(({ kind, path, resource, isCosmetic }) => {
     if (kind === 'program' && !isCosmetic)
       return `${path} differs, but programs are not copied; install it on each node, or list it in shared-files of ${resource}`;
-    return kind === 'node-specific' && there !== undefined
+    return kind === 'node-specific'
       ? `${path} is not copied, because it describes one node; to decide this yourself, list it in local-files or shared-files of ${resource}`
       : [];
   });

@@ -27,6 +27,9 @@ const HEADER_BYTES = 2048;
 /** A package installs its own units. */
 const PACKAGED_UNIT = /^(\/usr)?\/lib\/systemd\//;
 
+/** A restored node needs an empty data directory. */
+const UNSAVED_KINDS: readonly ServiceFile['kind'][] = ['program', 'database'];
+
 const LOCAL = directFileNode({ name: 'this host', address: '' }, THIS_HOST);
 
 export async function collectServiceFiles(
@@ -36,7 +39,7 @@ export async function collectServiceFiles(
 ): Promise<Result<Buffer, string>> {
   const node = memberFileNode(shell, host);
   const tops = [
-    ...new Set(files.filter(({ kind }) => kind !== 'program').map(({ path }) => path)),
+    ...new Set(files.filter(({ kind }) => !UNSAVED_KINDS.includes(kind)).map(({ path }) => path)),
   ].filter((path) => !PACKAGED_UNIT.test(path));
   const listing = await listFiles(node, tops);
   if (!listing.ok) return listing;

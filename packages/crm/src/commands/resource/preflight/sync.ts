@@ -1,4 +1,5 @@
 /** `crm resource sync-files`: copies the files of resources from this node to the others. */
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fail, ok, shellLine } from '@holdfast/base';
 import { CLUSTER_SUBJECT, type Outcome, type PlanOutcome } from '../../../change/plan.ts';
@@ -9,6 +10,7 @@ import {
   type FileDifference,
   skippedFileWarnings,
   isCopiedKind,
+  mayBeReplaced,
   selectCopies,
 } from '../../../host/files/service-files.ts';
 import { type Differences, findDifferences, type PeerDifferences } from './differences.ts';
@@ -22,23 +24,28 @@ type SyncInput = {
 /** The cluster may have any size, a node may be down, and files that still differ are a finding. */
 export async function planFileSync(shell: CrmShell, input: SyncInput): Promise<PlanOutcome> {
   const { resource: ids, overwrite } = input;
-  if (input.only.includes('')) return fail('--only: the path is empty');
+  const missing = input.only.find((path) => !existsSync(path));
+  if (missing !== undefined)
+    return fail(`${shellLine('--only', missing)}: no such file or directory`);
   const only = input.only.map((path) => resolve(path));
   const found = await findDifferences(shell, ids, only);
   if (!found.ok) return found;
   const { peers } = found.value;
-  const conflicts = overwrite ? [] : describeFiles(peers, conflictError);
-  if (conflicts.length > 0) return fail(conflicts);
   const copies = peers
     .map(({ nodes, files }) => ({ nodes, files: selectCopies(files, overwrite) }))
     .filter(({ files }) => files.length > 0);
+  const copied = copies.flatMap(({ files }) => files);
+  const conflicts = overwrite
+    ? []
+    : describeFiles(peers, (file, node) => conflictError(file, node, copied));
+  if (conflicts.length > 0) return fail(conflicts);
   const command = shellLine('crm', 'resource', 'sync-files', ...ids);
   const change = {
     kind: 'resource sync-files',
     subject: ids.join(' ') || CLUSTER_SUBJECT,
     command,
   };
-  const warnings = listWarnings(found.value, copies);
+  const warnings = listWarnings(found.value, overwrite);
   const finish = async (): Promise<Outcome<string>> => {
     const after = copies.length === 0 ? found : await findDifferences(shell, ids, only);
     return after.ok ? conclude(after.value) : after;
@@ -69,20 +76,22 @@ function describeFiles(
   );
 }
 
-function conflictError(file: FileDifference, node: string): string | undefined {
+function conflictError(
+  file: FileDifference,
+  node: string,
+  copied: readonly FileDifference[],
+): string | undefined {
+  if (mayBeReplaced(file, copied))
+    return `${file.path} exists only on ${node}, and could conflict with a new file, so nothing was copied; to remove it, add --overwrite, or else list it in local-files of ${file.resource}`;
   return file.kind === 'shared' && file.isNewerThere && !file.isCosmetic
     ? `${file.path} may have been changed on ${node}, so nothing was copied; run this command there, or add --overwrite`
     : undefined;
 }
 
-function listWarnings(
-  { peers }: Differences,
-  copies: readonly PeerDifferences[],
-): readonly string[] {
-  const copied = new Set(copies.flatMap(({ files }) => files));
+function listWarnings({ peers }: Differences, overwrite: boolean): readonly string[] {
   const extra = describeFiles(peers, (file, node) =>
-    file.kind === 'setting' && file.here === undefined && !copied.has(file)
-      ? `${file.path} exists only on ${node}; remove it there, or run this command there`
+    file.kind === 'setting' && file.here === undefined && !overwrite
+      ? `${file.path} exists only on ${node}; to remove it, add --overwrite`
       : undefined,
   );
   return [...new Set([...skippedFileWarnings(peers.flatMap(({ files }) => files)), ...extra])];

@@ -123,6 +123,8 @@ async function listPackages(inspection: Inspection, names: readonly string[]): P
 /** Returns true if the running instance cannot have created the path. */
 export function predates({ startedAtMs, main }: Inspection, state: PathState): boolean {
   if (state.kind !== 'found') return false;
+  // An earlier start as root may have created it, and will do so again after a reboot.
+  if (state.path.startsWith('/run/') && main?.launch.account === undefined) return false;
   const { uid, mode = 0 } = state.parent?.stats ?? {};
   const needsRoot = uid === 0 && (mode & 0o022) === 0;
   return state.stats.birthtimeMs < startedAtMs || (needsRoot && main?.launch.account !== undefined);

@@ -137,6 +137,7 @@ void t.test('a pair is administered from either node, and restored', options, as
 
   await t.test('an incomplete backup does not replace a complete one', async (t) => {
     const before = await two.must(`cksum ${plain}`);
+    await one.must('systemctl stop holdfast');
     const partial = await two.crm(`cluster backup ${plain} --force`);
     t.match(partial, {
       code: 1,

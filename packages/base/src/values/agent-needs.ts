@@ -27,6 +27,8 @@ export type Need =
   /** No other program may listen on the port. The defaults are TCP and all addresses. */
   | {
       readonly kind: 'port';
+      /** Whether the node or another resource must provide `address`. */
+      readonly needsAddress?: boolean;
       readonly port: number;
       readonly address?: string | undefined;
       readonly protocol?: 'tcp' | 'udp';
@@ -53,7 +55,7 @@ const FIELDS: Readonly<Record<Need['kind'], Readonly<Record<string, string>>>> =
   tool: { name: 'string' },
   file: { path: 'string', mustMatch: 'boolean?', user: 'string?' },
   directory: { path: 'string', access: 'string?', user: 'string?' },
-  port: { port: 'number', address: 'string?', protocol: 'string?' },
+  port: { port: 'number', address: 'string?', protocol: 'string?', needsAddress: 'boolean?' },
   address: { ip: 'string', nic: 'string?' },
   mount: { device: 'string', directory: 'string', type: 'string?', options: 'string?' },
   identity: { name: 'string', digest: 'string' },

@@ -9,7 +9,7 @@ import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
 import { checkOfferedPort } from './learned.ts';
 import { checkMount } from './mounts.ts';
-import { checkFloatingAddress, checkPort } from './network.ts';
+import { checkFloatingAddress, checkLocalAddress, checkPort } from './network.ts';
 import { checkTool } from './programs.ts';
 
 export async function checkNeed(inspection: Inspection, need: Need): Promise<void> {
@@ -61,9 +61,10 @@ async function checkProgramNeed(
 
 async function checkPortNeed(
   inspection: Inspection,
-  { port, protocol, address = '::' }: Extract<Need, { kind: 'port' }>,
+  { port, protocol, address = '::', needsAddress }: Extract<Need, { kind: 'port' }>,
 ): Promise<void> {
   const endpoint = { port, address, protocol: protocol === 'udp' ? 'udp' : 'tcp' } as const;
+  if (needsAddress === true) await checkLocalAddress(inspection, address);
   await checkPort(inspection, endpoint);
   await checkOfferedPort(inspection, endpoint);
 }

@@ -54,6 +54,13 @@ const PARAMETERS = {
     longdesc:
       'Volume keys, host paths, or SERVICE:/TARGET for anonymous volumes, separated by commas. Their contents do not move to the other node.',
   },
+  hostnames: {
+    type: 'string',
+    pattern: '^[\\w.-]+=[\\w.-]+(, *[\\w.-]+=[\\w.-]+)*$',
+    shortdesc: 'Host names of the containers',
+    longdesc:
+      'SERVICE=NAME, separated by commas. The default is derived from the names of the project and the service. hostname in the Compose file takes precedence.',
+  },
   stop_timeout: {
     type: 'duration',
     shortdesc: 'How long each container may take to exit before it is killed',

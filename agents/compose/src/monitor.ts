@@ -3,6 +3,7 @@ import { failed, notRunning, type Outcome, success, withWarnings } from '@holdfa
 import { hasServiceCheck, isManaged } from './cluster.ts';
 import { findContainersOnDisk, isActive, listContainers } from './containers.ts';
 import { containerWarnings, describeMember } from './findings.ts';
+import { localStateWarnings } from './local-state.ts';
 import { type Operation, runEngine, within } from './operation.ts';
 import { containerProcesses } from './processes.ts';
 import {
@@ -78,7 +79,12 @@ async function reportProject(
     const [main] = processes.get(container.id) ?? [];
     if (main !== undefined) operation.context.watchProcess?.(main);
   }
-  return withWarnings(success, containerWarnings(members, record));
+  // A search must not delay the restart of a container.
+  const maySearch = isRecurring(operation) && nextDelayMs(operation, survey) === Infinity;
+  return withWarnings(success, [
+    ...containerWarnings(members, record),
+    ...(await localStateWarnings(operation, survey, maySearch)),
+  ]);
 }
 
 /** Returns the reason why the project cannot run here. If it has a service check, the daemon decides that. */

@@ -12,7 +12,7 @@ import {
   withWarnings,
 } from '@holdfast/agent';
 import { sha256, shellLine } from '@holdfast/base';
-import { type ComposeProject, inspectComposeProject } from '@holdfast/compose';
+import { type ComposeProject, inspectComposeProject, unmetRequirements } from '@holdfast/compose';
 import { isActive, listContainers } from './containers.ts';
 import { type Operation, runCommand, runEngine, within } from './operation.ts';
 import { readRecord } from './record.ts';
@@ -44,6 +44,7 @@ export async function preflightProject(operation: Operation): Promise<Outcome> {
     ? withWarnings(needs(...(await projectNeeds(operation, project.value))), [
         ...projectProblems(operation, project.value),
         ...(await missingObjects(operation, project.value)),
+        ...(await unmetRequirements((words) => runCommand(operation, words), project.value)),
       ])
     : withWarnings(needs(...operation.settings.files.map(fileNeed)), [
         { code: 'project-unreadable', message: project.fault },
@@ -137,7 +138,8 @@ async function projectNeeds(
     ...project.ports.map(({ address, ...port }): Need => ({
       kind: 'port',
       ...port,
-      address: address === '0.0.0.0' ? undefined : address,
+      ...(address !== undefined &&
+        address !== '0.0.0.0' && { address, needsAddress: address !== '::1' }),
     })),
   ];
 }

@@ -21,6 +21,10 @@ export type ProjectRecord = {
   readonly storage?: readonly RelocatedStorage[];
   /** By container ID. */
   readonly histories?: Readonly<Record<string, History>>;
+  /** The latest search for each kind of state that would stay on this node, by the code of its warning. */
+  readonly searches?: Readonly<
+    Record<string, { readonly dueAt: number; readonly message: string }>
+  >;
   /** Set while the engine may have a request to start a container. */
   readonly hasOpenRequest?: boolean;
   /** Set once a stop has begun. No container is started afterwards, even if the stop fails. */

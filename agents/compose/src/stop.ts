@@ -1,5 +1,6 @@
 /** Stops the containers, and verifies in /proc that none of their processes remains. */
 import { failed, type Outcome, readProcessTable, success } from '@holdfast/agent';
+import { composeCommand, STOP_HOOK_SECONDS } from '@holdfast/compose';
 import { type Container, findContainersOnDisk, idsOf, listContainers } from './containers.ts';
 import { type Operation, pause, runCommand, runEngine, within } from './operation.ts';
 import { containerProcesses } from './processes.ts';
@@ -26,6 +27,7 @@ export async function stopProject(given: Operation): Promise<Outcome> {
     within(operation, remainingMs() - reserveMs),
     containers,
     listed.ok ? found : [],
+    record,
   );
   const survivors = await killProcesses(operation, containers);
   if (survivors.length > 0)
@@ -69,19 +71,38 @@ async function stopInOrder(
   operation: Operation,
   containers: readonly Container[],
   listed: readonly Container[],
+  record: ProjectRecord | undefined,
 ): Promise<void> {
   // The daemon sets this after a failed service check.
   const limitMs = Number(operation.context.meta['stop_grace']) || Infinity;
   const graceOf = (container: Container): number =>
     operation.graceMs ?? Math.min(container.graceMs, limitMs);
+  const hasHooks = (container: Container): boolean =>
+    listed.includes(container) &&
+    processesOf(operation, [container]).length > 0 &&
+    record?.services?.find(({ name }) => name === container.service)?.hasStopHooks === true;
+  const hooked = containers.filter(hasHooks);
+  const hooksMs = (container: Container): number =>
+    hooked.includes(container)
+      ? graceOf(container) + Math.min(1000 * STOP_HOOK_SECONDS, limitMs)
+      : 0;
+  const totalMs = (container: Container): number => hooksMs(container) + graceOf(container);
+  const hookRuns = new Map<string, Promise<void>>();
   const stages = stopStages(containers);
   for (const [index, stage] of stages.entries()) {
     const neededMs = stages
       .slice(index)
-      .reduce((sum, each) => sum + Math.max(...each.map(graceOf)) + ENGINE_MS, 0);
+      .reduce((sum, each) => sum + Math.max(...each.map(totalMs)) + ENGINE_MS, 0);
     const share = Math.max(0, Math.min(1, operation.remainingMs() / neededMs));
     const stops = stage.map(async (container) => {
       const graceMs = share * graceOf(container);
+      const { service } = container;
+      if (hooked.includes(container) && !hookRuns.has(service))
+        hookRuns.set(
+          service,
+          stopWithHooks(within(operation, share * hooksMs(container)), service, graceMs),
+        );
+      await hookRuns.get(service);
       const limited = within(operation, graceMs + share * ENGINE_MS);
       // A container that is not listed as running may have a start in progress.
       if (listed.includes(container))
@@ -90,6 +111,27 @@ async function stopInOrder(
     });
     await Promise.all(stops);
   }
+}
+
+/** Only Compose runs `pre_stop`. It leaves the container running if a hook fails, so the usual stop must follow. */
+async function stopWithHooks(
+  operation: Operation,
+  service: string,
+  graceMs: number,
+): Promise<void> {
+  const command = composeCommand(
+    operation.settings,
+    'stop',
+    `--timeout=${Math.ceil(graceMs / 1000)}`,
+    service,
+  );
+  const output = await runCommand(operation, command);
+  // Compose's error may quote the project's variables.
+  if (!output.ok)
+    operation.context.log(
+      'warning',
+      `the pre_stop hooks of ${service} failed or timed out; the service is stopped without them`,
+    );
 }
 
 /** Returns the containers in groups, each of which depends only on later groups. */

@@ -1,6 +1,6 @@
 /** Prepares the relocated storage, and verifies that the containers really use it. */
 import { readMounts, shellLine, visibleMount } from '@holdfast/base';
-import type { RelocatedStorage } from '@holdfast/compose';
+import { linkCommand, type RelocatedStorage } from '@holdfast/compose';
 import type { Container } from './containers.ts';
 import { type Operation, runCommand, runEngine } from './operation.ts';
 import { containerProcesses } from './processes.ts';
@@ -21,6 +21,7 @@ export async function prepareDirectories(
     const created = await runCommand(operation, ['mkdir', '-p', '-m', '755', '--', directory]);
     if (!created.ok) return created.fault;
   }
+  await linkOldPaths(operation, storage);
   // The engine cannot create a mount point inside a read-only mount.
   const nested = storage
     .filter(({ isNested }) => isNested === true)
@@ -28,6 +29,19 @@ export async function prepareDirectories(
   if (nested.length === 0) return undefined;
   const made = await runCommand(operation, ['mkdir', '-p', '-m', '755', '--', ...nested]);
   return made.ok ? undefined : made.fault;
+}
+
+/** Programs on the host may still use the old paths. The project runs without the links, so a failure is only logged. */
+async function linkOldPaths(
+  operation: Operation,
+  storage: readonly RelocatedStorage[],
+): Promise<void> {
+  for (const { kind, key, source = key, directory, isNested } of storage) {
+    if (kind !== 'bind' || isNested === true) continue;
+    const linked = await runCommand(operation, ['sh', '-c', linkCommand(source, directory)]);
+    if (!linked.ok)
+      operation.context.log('warning', `cannot link ${source} to ${directory}: ${linked.fault}`);
+  }
 }
 
 export async function checkVolumeDevices(

@@ -118,3 +118,12 @@ void t.test('a published port requests no check of the firewall', async (t) => {
   });
   t.match(await host.call('preflight'), '{"kind":"port","port":80,"protocol":"tcp"}');
 });
+
+void t.test('pre_stop hooks run first, and cannot prevent a stop', async (t) => {
+  const host = await runningHost({ web: WEB, db: { definition: { pre_stop: [{}] } } });
+  t.equal(await host.call('stop'), '0: ');
+  const commands = host.context.commands.join('\n');
+  t.match(commands, /compose .* stop --timeout=10 db\n[^]*stop -t 10 1{64}/);
+  t.notMatch(commands, /--timeout=10 web/);
+  t.equal(host.container('db').status, 'exited');
+});

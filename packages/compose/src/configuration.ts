@@ -14,12 +14,18 @@ export type MountDefinition = {
   readonly volume?: object;
 };
 
+type DeviceRequest = { readonly driver?: string };
+
 export type ServiceDefinition = {
   readonly image?: string;
   readonly restart?: string;
   readonly scale?: number;
   readonly deploy?: {
     readonly replicas?: number;
+    readonly resources?: {
+      readonly limits?: { readonly cpus?: number | string };
+      readonly reservations?: { readonly devices?: readonly DeviceRequest[] };
+    };
     readonly restart_policy?: { readonly condition?: string; readonly max_attempts?: number };
   };
   readonly depends_on?: Table<{ readonly condition?: string; readonly required?: boolean }>;
@@ -40,6 +46,29 @@ export type ServiceDefinition = {
   readonly volumes?: readonly MountDefinition[];
   readonly volumes_from?: readonly string[];
   readonly tmpfs?: string | readonly string[];
+  readonly hostname?: string;
+  readonly uts?: string;
+  readonly ipc?: string;
+  readonly pid?: string;
+  readonly network_mode?: string;
+  readonly networks?: Table<{
+    readonly ipv4_address?: string;
+    readonly mac_address?: string;
+  } | null>;
+  readonly mac_address?: string;
+  readonly external_links?: readonly string[];
+  readonly devices?: readonly (string | { readonly source: string })[];
+  readonly gpus?: readonly DeviceRequest[];
+  readonly blkio_config?: Table<
+    number | readonly { readonly path?: string; readonly Path?: string }[]
+  >;
+  readonly cpus?: number | string;
+  readonly cpuset?: string;
+  readonly runtime?: string;
+  readonly logging?: { readonly driver?: string };
+  readonly security_opt?: readonly string[];
+  readonly use_api_socket?: boolean;
+  readonly pre_stop?: readonly object[];
 };
 
 /** A volume or a network. */

@@ -19,3 +19,13 @@ export {
   readComposeSettings,
 } from './settings.ts';
 export { CONTAINER_WARNINGS } from './warnings.ts';
+export {
+  addedFiles,
+  briefList,
+  isDataFile,
+  linkCommand,
+  outsideContainers,
+  unlinkCommand,
+} from './local-state.ts';
+export { unmetRequirements } from './requirements.ts';
+export { STOP_HOOK_SECONDS } from './services.ts';

@@ -1,11 +1,13 @@
 /** Builds the model of a project from one host. Nothing on the host is changed. */
 import { ok, type Result, sha256 } from '@holdfast/base';
+import { findCaveats } from './caveats.ts';
 import { type Configuration, readConfiguration } from './configuration.ts';
 import { configsAndSecrets, findInputs, findMountedFiles } from './files.ts';
 import { inspectImages } from './images.ts';
 import { listMounts, type Mounted } from './mounts.ts';
 import { describePaths } from './paths.ts';
 import type { ComposeProject, RunEngine } from './project.ts';
+import { hostRequirements } from './requirements.ts';
 import { describeServices, imageName, publishedPorts } from './services.ts';
 import { type ComposeSettings, projectDirectory } from './settings.ts';
 import { classifyStorage, isOnVolume, storageProblems } from './storage.ts';
@@ -35,6 +37,8 @@ export async function inspectComposeProject(
     images: names.map((name) => ({ name, digest: images.value.get(name)?.digest })),
     ports: publishedPorts(configuration),
     external: externalObjects(configuration),
+    requirements: hostRequirements(configuration, settings),
+    caveats: findCaveats(configuration, stored.value.storage),
     ...stored.value,
   });
 }

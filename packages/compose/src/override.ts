@@ -28,10 +28,11 @@ export function relocatedStorage(
 export function composeOverride(project: ComposeProject, settings: ComposeSettings): string {
   const labels = { [MANAGED_PROJECT_LABEL]: project.name };
   const relocated = relocatedStorage(project, settings);
-  const services = project.services.map(({ name }): [string, object] => [
+  const services = project.services.map(({ name, needsHostname }): [string, object] => [
     name,
     {
       labels,
+      ...(needsHostname === true && { hostname: hostnameOf(project, settings, name) }),
       restart: 'no',
       deploy: { restart_policy: { condition: 'none', max_attempts: 0 } },
       volumes: relocated
@@ -40,7 +41,8 @@ export function composeOverride(project: ComposeProject, settings: ComposeSettin
           storage.uses
             .filter(({ service }) => service === name)
             .map((use) => mountOf(storage, use)),
-        ),
+        )
+        .concat(emptyFiles(project, name)),
     },
   ]);
   const volumes = relocated
@@ -56,6 +58,24 @@ export function composeOverride(project: ComposeProject, settings: ComposeSettin
     ]);
   const override = { services: Object.fromEntries(services), volumes: Object.fromEntries(volumes) };
   return JSON.stringify(override, undefined, 2).replaceAll('$', () => '$$');
+}
+
+/** The default has the form of a container ID, so it is valid whatever the service is called. */
+function hostnameOf(
+  { name }: ComposeProject,
+  { hostnames = [] }: ComposeSettings,
+  service: string,
+): string {
+  const kept = hostnames.find((each) => each.startsWith(`${service}=`));
+  return kept?.slice(service.length + 1) ?? sha256(`${name}/${service}`).slice(0, 12);
+}
+
+/** The engine would create a directory on the host, and could not mount it over the image's file. */
+function emptyFiles({ storage }: ComposeProject, name: string): readonly object[] {
+  return storage
+    .flatMap(({ isAbsent, uses }) => (isAbsent === true ? uses : []))
+    .filter(({ service }) => service === name)
+    .map(({ target }) => ({ type: 'bind', source: '/dev/null', target, read_only: true }));
 }
 
 function mountOf(

@@ -30,6 +30,8 @@ export type ComposeStorage = {
   readonly isNested?: boolean;
   /** Whether this bind mount, which is declared as local, is a single file. */
   readonly isLocalFile?: boolean;
+  /** Whether this is an optional file that the host lacks. The containers then get an empty one. */
+  readonly isAbsent?: boolean;
 };
 
 /** `unless-stopped` differs from `always` only when the engine starts, so both are `always`. */
@@ -59,7 +61,15 @@ export type ComposeService = {
   /** The longest time until the health check has a result, or 0 without a check. */
   readonly startSeconds: number;
   readonly stopSeconds: number;
+  /** Whether the agent sets the host name, which would otherwise be the ID of each new container. */
+  readonly needsHostname?: boolean;
+  readonly hasStopHooks?: boolean;
+  /** The socket through which the service can create containers. */
+  readonly engineSocket?: string | undefined;
 };
+
+/** A node has this problem unless the command `test` succeeds there. */
+export type HostRequirement = ComposeProblem & { readonly test: readonly string[] };
 
 export type PublishedPort = {
   readonly port: number;
@@ -80,6 +90,9 @@ export type ComposeProject = {
   /** The networks and volumes that must exist in the engine before a start. */
   readonly external: readonly { readonly kind: 'network' | 'volume'; readonly name: string }[];
   readonly storage: readonly ComposeStorage[];
+  readonly requirements: readonly HostRequirement[];
+  /** Describes the settings whose effect does not follow the project to another node. */
+  readonly caveats: readonly string[];
   /** Any problem prevents a setup, a deployment and a start. */
   readonly problems: readonly ComposeProblem[];
 };

@@ -5,6 +5,9 @@ import type { ComposeService, PublishedPort, RestartPolicy, ServiceDependency } 
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
 
+/** The time for the `pre_stop` hooks of a service, in addition to its grace period. */
+export const STOP_HOOK_SECONDS = 30;
+
 export function describeServices(
   configuration: Configuration,
   images: Images,
@@ -16,7 +19,13 @@ export function describeServices(
     const isServer = startSeconds > 0 || service.ports !== undefined;
     const isJob = isAwaited(configuration, name) || (/^(no|on-failure)/.test(policy) && !isServer);
     return {
-      ...{ name, image, isJob, startSeconds },
+      name,
+      image,
+      isJob,
+      startSeconds,
+      needsHostname: hostnameSource(service) === 'agent',
+      hasStopHooks: (service.pre_stop ?? []).length > 0,
+      engineSocket: engineSocketOf(service),
       mayBeJob: !isJob && policy === '' && service.ports === undefined,
       replicas: replicasOf(service),
       restart: parseRestartPolicy(policy),
@@ -33,6 +42,29 @@ export function imageName({ name, services }: Configuration, service: string): s
 
 export function replicasOf(service: ServiceDefinition | undefined): number {
   return service?.scale ?? service?.deploy?.replicas ?? 1;
+}
+
+/** A read-only mount does not restrict the requests that a socket accepts. */
+export function engineSocketOf({
+  volumes = [],
+  use_api_socket,
+}: ServiceDefinition): string | undefined {
+  if (use_api_socket === true) return '/var/run/docker.sock';
+  return volumes
+    .map(({ source = '' }) => source)
+    .find((path) => /\/(docker|podman)\.sock$|^(\/var)?\/run(\/podman)?\/?$/.test(path));
+}
+
+/** Replicas need distinct names, and a client of the engine may look up its own container by its host name. */
+export function hostnameSource(
+  service: ServiceDefinition,
+): 'file' | 'node' | 'container-id' | 'agent' {
+  const { hostname, uts, network_mode: mode = '' } = service;
+  if (hostname !== undefined || /^(service|container):/.test(mode)) return 'file';
+  if (uts === 'host' || mode === 'host') return 'node';
+  return replicasOf(service) > 1 || engineSocketOf(service) !== undefined
+    ? 'container-id'
+    : 'agent';
 }
 
 /** Leaves out the ports that the engine chooses. */

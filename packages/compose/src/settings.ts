@@ -14,6 +14,8 @@ export type ComposeSettings = {
   readonly sharedDirectory?: string | undefined;
   /** The keys of the storage that is deliberately not replicated. */
   readonly local: readonly string[];
+  /** The host names that the containers had before the setup, as `SERVICE=NAME`. */
+  readonly hostnames?: readonly string[];
 };
 
 /** Marks the containers and volumes that the agent creates. Its value is the project name. */
@@ -29,7 +31,15 @@ const FIXED_ENVIRONMENT =
   'exec env -i HOLDFAST_OP="$HOLDFAST_OP" HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"';
 
 export function composeParameters(settings: ComposeSettings): Record<string, string> {
-  const { engine, files, project, volumeDirectory, sharedDirectory, local } = settings;
+  const {
+    engine,
+    files,
+    project,
+    volumeDirectory,
+    sharedDirectory,
+    local,
+    hostnames = [],
+  } = settings;
   return {
     file: files.join(','),
     project,
@@ -37,6 +47,7 @@ export function composeParameters(settings: ComposeSettings): Record<string, str
     ...(volumeDirectory !== undefined && { volume_directory: volumeDirectory }),
     ...(sharedDirectory !== undefined && { shared_directory: sharedDirectory }),
     ...(local.length > 0 && { local: local.join(',') }),
+    ...(hostnames.length > 0 && { hostnames: hostnames.join(',') }),
   };
 }
 
@@ -44,7 +55,7 @@ export function readComposeSettings(
   parameters: Readonly<Record<string, string | undefined>>,
 ): ComposeSettings {
   const { engine, file, project = '', volume_directory: directory, local } = parameters;
-  const { shared_directory: sharedDirectory = '' } = parameters;
+  const { shared_directory: sharedDirectory = '', hostnames = '' } = parameters;
   return {
     engine: engine === 'podman' ? 'podman' : 'docker',
     files: splitList(file),
@@ -52,6 +63,7 @@ export function readComposeSettings(
     volumeDirectory: directory === '' ? undefined : directory,
     ...(sharedDirectory !== '' && { sharedDirectory }),
     local: splitList(local),
+    ...(hostnames !== '' && { hostnames: splitList(hostnames) }),
   };
 }
 

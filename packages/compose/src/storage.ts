@@ -23,6 +23,7 @@ export type StorageFacts = {
 type Placement = Pick<ComposeStorage, 'placement' | 'to' | 'isLocalFile'>;
 
 const VOLATILE_DIRECTORIES = ['/dev', '/proc', '/run', '/sys'];
+const TIME_ZONE_FILES = ['/etc/timezone', '/etc/localtime'];
 const NOUNS = { named: 'volume', anonymous: 'anonymous volume', bind: 'bind mount' };
 
 export function classifyStorage(
@@ -34,7 +35,7 @@ export function classifyStorage(
     .map((each) => classifyVolume(facts, each));
   const binds = mounts
     .filter(({ kind }) => kind === 'bind')
-    .map((each) => ({ ...each, source: facts.lookUp(each.key).real, ...placeBind(facts, each) }));
+    .map((each) => classifyBind(facts, each));
   const storage = [...volumes, ...mergeNestedBinds(binds)];
   return storage.map((each) => withParentUses(facts, storage, each));
 }
@@ -94,6 +95,27 @@ function volumePlace({ configuration }: StorageFacts, { kind, key }: Mounted): s
 
 function encodeName(name: string): string {
   return encodeURIComponent(name).replace(/^\./, '%2E');
+}
+
+/** The link that replaces a relocated directory must not change how that directory is classified. */
+function classifyBind(
+  facts: StorageFacts,
+  mounted: Mounted,
+): ComposeStorage & { readonly source: string } {
+  const { settings, lookUp } = facts;
+  const { real, kind } = lookUp(mounted.key);
+  if (TIME_ZONE_FILES.includes(mounted.key) && !isDeclaredLocal(facts, mounted.key))
+    return { ...mounted, source: real, placement: 'local', isAbsent: kind !== 'file' };
+  const directory = projectDirectory(settings);
+  const home = lookUp(directory).real;
+  const binds = `${lookUp(settings.volumeDirectory ?? '/').real}/binds`;
+  const rest = real.slice(binds.length);
+  const isLinked =
+    real.startsWith(`${binds}/`) && [directory + rest, home + rest].includes(mounted.key);
+  if (!isLinked) return { ...mounted, source: real, ...placeBind(facts, mounted) };
+  return kind !== 'file' && isWritable(mounted)
+    ? { ...mounted, source: home + rest, placement: 'relocated', to: `binds${rest}` }
+    : { ...mounted, source: home + rest, placement: 'on-volume' };
 }
 
 function placeBind(facts: StorageFacts, mounted: Mounted): Placement {

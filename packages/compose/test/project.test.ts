@@ -204,3 +204,64 @@ void t.test('the settings survive a round trip through the parameters', (t) => {
     t.same(readComposeSettings(composeParameters(settings)), settings);
   t.end();
 });
+
+void t.test('a container gets a fixed host name if it can have one', async (t) => {
+  const project = await inspect({
+    services: {
+      old: {},
+      added: {},
+      named: { hostname: 'x' },
+      host: { network_mode: 'host' },
+      uts: { uts: 'host' },
+      joined: { network_mode: 'service:old' },
+      many: { scale: 2 },
+      manager: { use_api_socket: true },
+    },
+  });
+  const override = composeOverride(project, { ...SETTINGS, hostnames: ['old=abc', 'named=def'] });
+  // Applications name their data after the default, so it must never change.
+  t.same(override.match(/(?<="hostname": ")\w+/g), ['abc', 'd59d7e6b273b']);
+});
+
+void t.test('the link at the old path does not change the storage', async (t) => {
+  const services = { web: { volumes: [bind('app/in'), bind('app/in/part', true)] } };
+  const before = await inspect({ services });
+  spawnSync('ln', ['-s', `${ROOT}/volume/binds/in`, `${ROOT}/app/in`]);
+  t.same(await inspect({ services }), before);
+});
+
+void t.test('the time zone belongs to the node', async (t) => {
+  const volumes = ['/etc/timezone', '/etc/localtime'].map((source) => ({
+    type: 'bind',
+    source,
+    target: source,
+  }));
+  t.same((await inspect({ services: { web: { volumes } } })).problems, []);
+});
+
+void t.test('settings whose effect stays on one node are named', async (t) => {
+  const mount = (source: string): object => ({ volumes: [{ type: 'bind', source, target: '/x' }] });
+  const rows: readonly (readonly [object, RegExp])[] = [
+    [mount('/run/podman/podman.sock'), /containers and volumes that it creates/],
+    [mount('/run/mysqld/mysqld.sock'), /its server must run on both/],
+    [mount('/etc/machine-id'), /differs between the nodes/],
+    [{ devices: [{ source: '/dev/sdb' }, '/dev/net/tun:/dev/net/tun'] }, /own device \/dev\/sdb/],
+    [{ network_mode: 'container:vpn', external_links: ['vpn:v'] }, /needs the container vpn;/],
+    [{ network_mode: 'host', volumes: [volume('orders')] }, /host name at every move/],
+    [{ networks: { lan: null } }, /set ipv4_address and mac_address/],
+  ];
+  const fixed = {
+    mac_address: '02:00:00:00:00:01',
+    networks: { lan: { ipv4_address: '10.0.0.2' } },
+  };
+  const { caveats } = await inspect({
+    services: {
+      ...Object.fromEntries(rows.map(([each], index) => [index, each])),
+      fixed,
+      reader: { volumes: [{ ...volume('certs'), read_only: true }] },
+    },
+    networks: { lan: { driver: 'macvlan' }, proxy: { external: true } },
+    volumes: { certs: { external: true } },
+  });
+  t.matchOnly(caveats, [...rows.map(([, pattern]) => pattern), /network proxy/, /volume certs/]);
+});

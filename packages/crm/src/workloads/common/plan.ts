@@ -39,6 +39,8 @@ export type DataCopy = {
   readonly to: string;
   /** Set if the original must not be renamed, for example because it belongs to a container engine. */
   readonly staysInPlace?: boolean;
+  /** Whether `from` becomes a symbolic link to the copy. */
+  readonly leavesLink?: boolean;
 };
 
 export type SynchronizeStep = {

@@ -23,7 +23,7 @@ export type Container = {
     readonly Status?: string;
     readonly ExitCode?: number;
   };
-  readonly Config: { readonly Labels: Labels };
+  readonly Config: { readonly Labels: Labels; readonly Hostname?: string };
   readonly HostConfig: {
     readonly VolumesFrom?: readonly string[] | null;
     readonly RestartPolicy?: { readonly Name: string; readonly MaximumRetryCount: number };
@@ -128,7 +128,7 @@ export function findCopies(
     if (storage.to === undefined) return [];
     const to = posix.join(prefix, storage.to);
     // Under another name, a nested directory would be visible through the mount of its parent.
-    const place = storage.isNested === true && { staysInPlace: true };
+    const place = storage.isNested === true ? { staysInPlace: true } : { leavesLink: true };
     if (storage.kind === 'bind') return [{ from: storage.source ?? storage.key, to, ...place }];
     const volume = findVolume(facts, project, storage);
     return volume === undefined ? [] : [{ from: volume.Mountpoint, to, staysInPlace: true }];

@@ -1,7 +1,12 @@
 /** Plans the workload of `crm setup service --compose`, including the takeover of an existing project. */
 import { posix } from 'node:path';
 import { fail, isBelow, ok } from '@holdfast/base';
-import { composeParameters, type ComposeProject, type ComposeSettings } from '@holdfast/compose';
+import {
+  composeParameters,
+  type ComposeProject,
+  type ComposeSettings,
+  STOP_HOOK_SECONDS,
+} from '@holdfast/compose';
 import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 import type { RecipeNode } from '../../change/nodes.ts';
 import { type CrmObject, primitiveObject } from '../common/objects.ts';
@@ -28,6 +33,12 @@ import {
   isUsersContainer,
 } from './existing.ts';
 import { COMPOSE_AGENT, enableEngineSteps, readProject, runnerOn } from './host.ts';
+import {
+  existingHostnames,
+  findAddressErrors,
+  findUnmetRequirements,
+  leftBehindWarnings,
+} from './node-ties.ts';
 import { releaseSteps, unitResources } from './release.ts';
 import { readDigests } from './retained-images.ts';
 import { markCurrentStep } from './versions.ts';
@@ -53,7 +64,9 @@ export async function planComposeWorkload(context: WorkloadContext): Planned<Wor
   const read = await readProject(nodes[0], given);
   if (!read.ok) return read;
   const project = read.value;
-  const settings = { ...given, project: project.name };
+  const existing = hosts.find(({ node }) => node === nodes[0].name)?.containers ?? [];
+  const hostnames = existingHostnames(existing, project);
+  const settings = { ...given, project: project.name, hostnames };
   const errors = await findErrors(context, discovery.value, project);
   if (errors.length > 0) return fail(errors);
   const distribution = await planDistribution(nodes, settings, project);
@@ -101,7 +114,13 @@ export function composeTimeouts({
   );
   return {
     start: Math.max(START_SECONDS_MIN, declared),
-    stop: services.reduce((sum, each) => sum + each.stopSeconds, STOP_SECONDS),
+    stop: services.reduce(
+      (sum, each) =>
+        sum +
+        each.stopSeconds +
+        (each.hasStopHooks === true ? each.stopSeconds + STOP_HOOK_SECONDS : 0),
+      STOP_SECONDS,
+    ),
   };
 }
 
@@ -145,10 +164,11 @@ function composeObject(
 }
 
 async function findErrors(
-  { cib, directory, sharedDirectory }: WorkloadContext,
+  context: WorkloadContext,
   { nodes, hosts, settings }: Discovery,
   project: ComposeProject,
 ): Promise<readonly string[]> {
+  const { cib, directory, sharedDirectory } = context;
   const owner = everyResourceElement(cib).find(
     (each) =>
       each.attributes['type'] === 'compose' &&
@@ -176,6 +196,8 @@ async function findErrors(
       ),
     ...(settings.project === '' ? findNameDoubts(hosts, project) : []),
     ...hosts.flatMap((each) => findTakeoverErrors(each, project)),
+    ...(await findUnmetRequirements(nodes, project)),
+    ...(await findAddressErrors(context, project)),
   ];
 }
 
@@ -187,6 +209,7 @@ async function takeoverWarnings(
   const warnings = [
     ...(await unusedOverrideWarnings(nodes[0], settings)),
     ...jobWarnings(project),
+    ...project.caveats,
     ...hosts.flatMap((each) => findOtherUsers(each, project)),
     ...findNewVolumes(hosts, project).map(
       ({ key }) =>
@@ -195,10 +218,7 @@ async function takeoverWarnings(
   ];
   for (const { host, containers } of hosts) {
     const own = containersOf(containers, project.name).filter(isUsersContainer);
-    if (own.length > 0)
-      warnings.push(
-        `${host.name}: the containers of ${project.name} will be recreated; files outside their volumes and bind mounts are lost`,
-      );
+    warnings.push(...(await leftBehindWarnings(host, settings.engine, project, own)));
     const digests = await readDigests(
       host,
       settings,

@@ -1,11 +1,18 @@
 /** Plans what `crm setup remove` does on the hosts once a Compose project has stopped. */
 import { fail, ok } from '@holdfast/base';
-import { engineCommand, MANAGED_PROJECT_LABEL, readComposeSettings } from '@holdfast/compose';
+import {
+  engineCommand,
+  inspectComposeProject,
+  MANAGED_PROJECT_LABEL,
+  readComposeSettings,
+  relocatedStorage,
+  unlinkCommand,
+} from '@holdfast/compose';
 import { type NodePair, onBothNodes, runScript } from '../../change/nodes.ts';
 import type { RecipeCompletion } from '../common/plan.ts';
 import type { ConfiguredPrimitive } from '../common/preparation.ts';
 import type { Planned } from '../common/application.ts';
-import { commandsStep, directoryOf, engineLine } from './host.ts';
+import { commandsStep, directoryOf, engineLine, runnerOn } from './host.ts';
 import { releaseImagesCommand } from './retained-images.ts';
 import { storePath } from './versions.ts';
 
@@ -22,7 +29,11 @@ export async function composeRemoval(
   if (!reachable.ok)
     return fail([`${reachable.fault}; start ${engine}, so that the containers can be removed`]);
   const store = storePath(settings);
+  const read = await inspectComposeProject(runnerOn(nodes[0]), settings);
   const commands = [
+    ...(read.ok ? relocatedStorage(read.value, settings) : [])
+      .filter(({ kind }) => kind === 'bind')
+      .map(({ key, source = key, directory }) => unlinkCommand(source, directory)),
     `${engineLine(engine, 'ps', '-aq', '--filter', `label=${MANAGED_PROJECT_LABEL}=${project}`)} | xargs -r ${engineLine(engine, 'rm')}`,
     releaseImagesCommand(settings, []),
     `rm -rf ${store}/[0-9]* ${store}/current ${store}/pending`,

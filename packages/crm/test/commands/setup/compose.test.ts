@@ -21,6 +21,8 @@ const FILE = '/opt/shop/compose.yaml';
 
 const PROJECT: ComposeProject = {
   ...{ name: 'shop', digest: '', images: [], files: [FILE], ports: [], external: [], problems: [] },
+  requirements: [],
+  caveats: [],
   services: [
     {
       name: 'web',

@@ -12,6 +12,7 @@ import {
   readChecksums,
   readProject,
 } from '../host.ts';
+import { findUnmetRequirements } from '../node-ties.ts';
 import { readDigests, retainImagesSteps } from '../retained-images.ts';
 import {
   newVersion,
@@ -68,7 +69,12 @@ export async function planDeploy(
     ...{ project, version, previous: rollback.previous },
     steps: [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()],
     losses: [...compared.value.losses, ...storage.losses, ...rollback.losses],
-    warnings: [...storage.warnings, ...(await unusedOverrideWarnings(nodes[0], settings))],
+    warnings: [
+      ...storage.warnings,
+      ...project.caveats,
+      ...(await findUnmetRequirements(nodes, project)),
+      ...(await unusedOverrideWarnings(nodes[0], settings)),
+    ],
   });
 }
 

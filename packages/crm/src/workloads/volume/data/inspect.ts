@@ -32,10 +32,11 @@ export type VolumeSpace = { readonly bytes: number; readonly inodes: number };
 /** A directory with a mount below it is refused, so it is not searched. `du -x` would miss files on btrfs and overlayfs. */
 const INSPECT = String.raw`${DATA_FUNCTIONS}
 export real="$(readlink -m -- "$1")"
+[ "$(readlink -- "$1")" != "$2" ] || real=$1
 printf 'real=%s\n' "$real"
 [ "$1" = "$2" ] || ! has_files "$2" || echo used=yes
 for kept in "$real".before-holdfast-*; do ! has_files "$kept" || printf 'kept=%s\n' "$kept"; done
-[ -e "$real" ] || exit 0
+[ -e "$real" ] && [ ! -L "$real" ] || exit 0
 [ -d "$real" ] || { echo content=other; exit; }
 findmnt --raw --noheadings --output TARGET | emit mount
 has_files "$real" || { echo content=empty; exit; }

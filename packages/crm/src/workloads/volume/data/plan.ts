@@ -18,7 +18,7 @@ import {
   type Original,
 } from './inspect.ts';
 import { chooseSource, describeData } from './source.ts';
-import { copyToMountedStep, keepOriginalStep, keptPath, protectStep } from './steps.ts';
+import { copyToMountedStep, keepOriginalStep, keptPath, linkStep, protectStep } from './steps.ts';
 
 export type DataTarget =
   | { readonly kind: 'new'; readonly sizeBytes: number }
@@ -192,11 +192,14 @@ function planTakeover(request: DataRequest, [source, peer]: DataPair, stamp: str
     originals
       .filter(hasFiles)
       .map((each) => `${node.name} keeps ${what} in ${keptPath(each, stamp)}.`);
+  const links = source.originals
+    .filter(({ leavesLink }) => leavesLink === true)
+    .flatMap((each) => request.nodes.map(({ name }) => linkStep(name, each, request.directory)));
   return {
     source: source.node.name,
     copies: [],
     release: request.workload.release.map(withoutRestart),
-    steps: [...keep(peer), ...keep(source)],
+    steps: [...keep(peer), ...keep(source), ...links],
     warnings: takeoverWarnings([source, peer]),
     summary: [
       ...kept(source, 'the original of the copied files'),

@@ -1,6 +1,7 @@
 /** Builds the steps that copy existing files, keep the originals, and protect the empty mount point. */
 import { posix } from 'node:path';
 import { shellLine } from '@holdfast/base';
+import { linkCommand, unlinkCommand } from '@holdfast/compose';
 import type { CommandsStep, DataCopy } from '../../common/plan.ts';
 import { DATA_FUNCTIONS } from './functions.ts';
 import { isMountPoint } from './inspect.ts';
@@ -24,6 +25,18 @@ export function unprotectStep(node: string, directory: string): CommandsStep {
     title: `make the empty directory ${directory} writable again (chattr -i)`,
     commands: [DATA_FUNCTIONS, shellLine('unprotect', directory)],
     undo: [],
+  };
+}
+
+/** On the standby, the link has no target, so a program cannot save files there unnoticed. */
+export function linkStep(node: string, { from, to }: DataCopy, directory: string): CommandsStep {
+  const target = posix.join(directory, to);
+  return {
+    kind: 'commands',
+    node,
+    title: `link ${from} to ${target}`,
+    commands: [linkCommand(from, target)],
+    undo: [unlinkCommand(from, target)],
   };
 }
 

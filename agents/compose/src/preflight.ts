@@ -44,7 +44,9 @@ export async function preflightProject(operation: Operation): Promise<Outcome> {
     ? withWarnings(needs(...(await projectNeeds(operation, project.value))), [
         ...projectProblems(operation, project.value),
         ...(await missingObjects(operation, project.value)),
-        ...(await unmetRequirements((words) => runCommand(operation, words), project.value)),
+        ...joinByCode(
+          await unmetRequirements((words) => runCommand(operation, words), project.value),
+        ),
       ])
     : withWarnings(needs(...operation.settings.files.map(fileNeed)), [
         { code: 'project-unreadable', message: project.fault },
@@ -59,6 +61,14 @@ export async function preflightProject(operation: Operation): Promise<Outcome> {
 
 export function inspectProject(operation: Operation): Promise<Result<ComposeProject, string>> {
   return inspectComposeProject((words) => runCommand(operation, words), operation.settings);
+}
+
+/** The daemon keeps only one warning for each code. */
+function joinByCode(warnings: readonly Warning[]): readonly Warning[] {
+  return [...new Set(warnings.map(({ code }) => code))].map((code) => ({
+    code,
+    message: warnings.flatMap((each) => (each.code === code ? each.message : [])).join('; '),
+  }));
 }
 
 function projectProblems(

@@ -104,3 +104,6 @@ export {
   unfinishedChangeAdvice,
   unfinishedChangeChoices,
 } from './changes/record.ts';
+export { incidentText, lengthText, serviceNames } from './services/incident-text.ts';
+export { serviceOverview } from './services/overview.ts';
+export { type ServiceState, serviceStates } from './services/state.ts';

@@ -83,3 +83,5 @@ export {
 } from './tool-server.ts';
 export { CLUSTER_SHUTDOWN_MS } from './methods/cluster.ts';
 export { reconnectingClient } from './reconnecting-client.ts';
+export type { ServiceRecord } from './methods/outages.ts';
+export type { ServiceIncident, ServiceOverview, ServiceStatus } from './methods/services.ts';

@@ -13,6 +13,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'fence.race',
   'cluster.findings',
   'cluster.readiness',
+  'cluster.services',
   'cluster.status',
   'cluster.stopping',
   'cluster.waiting',

@@ -17,6 +17,7 @@ import { RESOURCE_METHODS } from './methods/resources.ts';
 import { TICKET_METHODS } from './methods/tickets.ts';
 import { WEB_METHODS } from './methods/web.ts';
 import type { ValueOf } from './schema-parts.ts';
+import { SERVICE_METHODS } from './methods/services.ts';
 
 export const RPC_METHOD_SCHEMAS = {
   ...CIB_METHODS,
@@ -30,6 +31,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...FINDING_METHODS,
   ...PREFLIGHT_METHODS,
   ...FILE_METHODS,
+  ...SERVICE_METHODS,
   ...REHEARSAL_METHODS,
   ...DECISION_METHODS,
   ...WEB_METHODS,

@@ -181,3 +181,9 @@ export { isLastFailure, recordedResourceName } from './read/recoverable-failures
 export { type ReplicatedResource, replicatedResources } from './replicated.ts';
 export { intendedStops } from './outage/intended-stops.ts';
 export { awaitsRebuild, isRestored, RESTORED_PROPERTY } from './restored.ts';
+export {
+  type ClusterService,
+  clusterServices,
+  isMonitoringAgent,
+  serviceResourceIds,
+} from './service/services.ts';

@@ -37,7 +37,7 @@ const METHOD_TIMEOUTS: ReadonlyMap<MethodName, number> = new Map<MethodName, num
 
 /** Read-only methods. `crm -w` waits for the effects of all other methods. */
 const READING_METHODS =
-  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|readiness|forecast|preflight|files|command|log|test|read)$|^explain$|^web\./;
+  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|readiness|forecast|preflight|files|services|outages|command|log|test|read)$|^explain$|^web\./;
 
 export type ShellIo = {
   readonly out: (text: string) => void;

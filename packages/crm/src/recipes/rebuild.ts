@@ -10,6 +10,7 @@ import {
   type Cluster,
   type ClusterResource,
   intendedStops,
+  isMonitoringAgent,
   isRestored,
   primitivesOf,
   RESTORED_PROPERTY,
@@ -56,9 +57,6 @@ const CHANGE = { kind: 'setup rebuild', subject: 'cluster' };
 
 /** These resources run after a rebuild, so that the administrator can restore the data. */
 const STORAGE_AGENT = /^ocf:holdfast:(volume|filesystem|postgres|address)$/;
-
-/** These agents only publish node attributes, on which the placement of the storage may depend. */
-const MONITORING_AGENT = /^(ping|ethmonitor|ifspeed|SysInfo|Health\w+)$/;
 
 export function rebuildPair(shell: CrmShell, input: RebuildInput): Promise<ShellExitCode> {
   return runChange(shell, input, (context) => planRebuild(context, input));
@@ -137,7 +135,7 @@ function listApplications({ cluster }: Site): readonly string[] {
     .flatMap(primitivesOf)
     .filter((part) => !part.isRemoved && resourceStatusTargetRole(part) !== 'Stopped')
     .filter((part) => part.agent?.class !== 'stonith' && !isStorage(part))
-    .filter(({ agent }) => !MONITORING_AGENT.test(agent?.type ?? ''));
+    .filter(({ agent }) => !isMonitoringAgent(agent));
   return [...new Set(parts.map(({ xmlId }) => xmlId))];
 }
 

@@ -117,6 +117,7 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'cib.confirm': { right: 'write', section: 'configuration' },
   'cib.refusals': { right: 'read', section: 'configuration' },
   'cib.refused': { right: 'write', section: 'configuration' },
+  'cluster.services': { right: 'read' },
   'decision.list': { right: 'read' },
   'decision.query': { right: 'read' },
   explain: { right: 'read', section: 'status' },
@@ -163,6 +164,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
 
 /** Methods whose results may quote any element, and cannot be filtered. */
 const QUOTING: ReadonlySet<MethodName> = new Set<MethodName>([
+  'cluster.services',
   'decision.list',
   'decision.query',
   'log.read',

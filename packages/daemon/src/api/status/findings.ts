@@ -1,6 +1,6 @@
 /** The daemon's current list of findings. */
 import { ok, type Result, wallClockNow } from '@holdfast/base';
-import type { Finding, Methods } from '@holdfast/ipc';
+import type { FailoverReadiness, Finding, Methods } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
 import { collectFindings, type HostFacts, hostFindings } from '@holdfast/readiness';
 import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
@@ -29,7 +29,11 @@ const sourcesOf = new WeakMap<NodeDriver, Sources>();
 export async function currentFindings(
   world: NodeDriver,
   waitMs?: number,
-): Promise<{ readonly findings: readonly Finding[]; readonly found: Cluster }> {
+): Promise<{
+  readonly findings: readonly Finding[];
+  readonly found: Cluster;
+  readonly failover: FailoverReadiness;
+}> {
   const { root, confFile, node } = world.parts;
   const sources = sourcesOf.get(world) ?? {
     host: hostFactsReader(root, confFile.configured.self.name),
@@ -48,7 +52,7 @@ export async function currentFindings(
     ),
     now: new Date(wallClockNow()),
   });
-  return { findings, found };
+  return { findings, found, failover };
 }
 
 function interpretedCib(world: NodeDriver, sources: Sources): Cluster {

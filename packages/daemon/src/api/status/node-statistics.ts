@@ -46,7 +46,7 @@ function lastFailover({ parts: { log, node } }: NodeDriver): NodeStatistics['las
 }
 
 /** A promoted instance publishes `NODE=BYTES` for each of its replicas in the attribute `replica-lag-RESOURCE`. */
-function replicaLags({ parts: { node } }: NodeDriver): NodeStatistics['replicaLags'] {
+export function replicaLags({ parts: { node } }: NodeDriver): NodeStatistics['replicaLags'] {
   const { nodes } = attributesHere(node.controller);
   return [...everyResource(node.controller.store.configuration.resources)].flatMap(({ id }) =>
     [...nodes].flatMap(([source, state]) =>

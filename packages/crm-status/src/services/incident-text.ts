@@ -1,0 +1,60 @@
+/** The words for an incident in the status, the alerts and the dashboard. The browser imports this file too. */
+import type { ServiceIncident } from '@holdfast/ipc';
+
+export type IncidentText = {
+  readonly headline: string;
+  readonly lines: readonly {
+    readonly label: string;
+    readonly text: string;
+    readonly isCommand: boolean;
+  }[];
+};
+
+const NAMES_MAX = 4;
+
+export function serviceNames(names: readonly string[]): string {
+  const first = names.slice(0, Math.min(names.length, NAMES_MAX) - 1);
+  const last =
+    names.length > NAMES_MAX ? `${names.length - first.length} more` : (names.at(-1) ?? '');
+  return first.length === 0 ? last : `${first.join(', ')} and ${last}`;
+}
+
+/** Returns a length of time in its two largest units, such as `45 s` or `2 h 5 min`. */
+export function lengthText(ms: number): string {
+  const seconds = Math.max(0, Math.round(ms / 1000));
+  const parts = [
+    [Math.floor(seconds / 86_400), 'd'],
+    [Math.floor(seconds / 3600) % 24, 'h'],
+    [Math.floor(seconds / 60) % 60, 'min'],
+    [seconds % 60, 's'],
+  ] as const;
+  const first = parts.findIndex(([count]) => count > 0);
+  return first === -1
+    ? '0 s'
+    : parts
+        .slice(first, first + 2)
+        .filter(([count]) => count > 0)
+        .flat()
+        .join(' ');
+}
+
+export function incidentText(incident: ServiceIncident, nowMs: number): IncidentText {
+  const { services, sinceMs, problem, tried, next, needsPerson, advice } = incident;
+  const [is, has] = services.length === 1 ? ['is', 'has'] : ['are', 'have'];
+  const state =
+    sinceMs === null ? `${is} DOWN` : `${has} been DOWN for ${lengthText(nowMs - sinceMs)}`;
+  const waitMs = (next?.atMs ?? nowMs) - nowMs;
+  const step = `${next?.text ?? 'the cluster can do nothing more'}${waitMs >= 1000 ? ` in ${lengthText(waitMs)}` : ''}`;
+  return {
+    headline: `${serviceNames(services)} ${state}: ${problem}.`,
+    lines: [
+      ...(tried.length === 0 ? [] : [{ label: 'Done', text: tried.join('; '), isCommand: false }]),
+      {
+        label: 'Next',
+        text: `${step}; ${needsPerson ? 'YOU MUST ACT' : 'you need not act'}`,
+        isCommand: false,
+      },
+      ...advice.map(({ label, command }) => ({ label, text: command, isCommand: true })),
+    ],
+  };
+}

@@ -1,0 +1,56 @@
+/** The rows and the verdict that the status, the alerts and the dashboard share. */
+import type { Finding, ServiceIncident, ServiceOverview } from '@holdfast/ipc';
+import {
+  addressParameters,
+  type CheckedService,
+  checkedServices,
+  type Cluster,
+  serviceResourceIds,
+  topAncestorOf,
+} from '@holdfast/status';
+import { type CopyFacts, copyOf } from './copy.ts';
+import { isJob, type ServiceState, serviceStates } from './state.ts';
+import { serviceVerdict } from './verdict.ts';
+
+export type OverviewFacts = CopyFacts & {
+  readonly findings: readonly Finding[];
+  readonly now: Date;
+};
+
+/** Only a daemon knows the incidents, and which services have yet to start for the first time. */
+export function serviceOverview(
+  facts: OverviewFacts,
+  states = serviceStates(facts.found, facts.findings),
+  incidents: readonly ServiceIncident[] = [],
+): ServiceOverview {
+  const checks = new Map(
+    checkedServices(facts.found).map((each) => [topAncestorOf(each.resource), each]),
+  );
+  const services = states
+    .map((each) => ({
+      name: each.service.name,
+      state: each.state,
+      nodes: each.nodes,
+      address: addressOf(facts.found, each, checks.get(each.service.main)),
+      copy: copyOf(each, facts),
+      resources: serviceResourceIds(each.service),
+    }))
+    .sort((a, b) => Number(b.state === 'down') - Number(a.state === 'down'));
+  return { services, incidents, verdict: serviceVerdict(services, facts) };
+}
+
+function addressOf(
+  found: Cluster,
+  { service }: ServiceState,
+  check: CheckedService | undefined,
+): string | null {
+  if (isJob(service)) return null;
+  const { client } = check ?? {};
+  if (client?.kind === 'url') {
+    const { hostname, port, protocol } = client.url;
+    return `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`;
+  }
+  if (client !== undefined)
+    return `${client.host.includes(':') ? `[${client.host}]` : client.host}:${client.port}`;
+  return service.address === undefined ? null : addressParameters(found, service.address).ip;
+}

@@ -1,0 +1,85 @@
+/** Derives the state of each service from the findings. */
+import { isTimerAgent } from '@holdfast/base';
+import type { Finding, ServiceStatus } from '@holdfast/ipc';
+import {
+  type Cluster,
+  type ClusterResource,
+  type ClusterService,
+  clusterServices,
+  isProgram,
+  primitivesOf,
+  serviceResourceIds,
+} from '@holdfast/status';
+import { effectiveImpact } from '../findings/finding.ts';
+
+export type ServiceState = Pick<ServiceStatus, 'state' | 'nodes'> & {
+  readonly service: ClusterService;
+  /** The findings about its resources and its address, and a lack of quorum. */
+  readonly findings: readonly Finding[];
+};
+
+export function serviceStates(
+  found: Cluster,
+  findings: readonly Finding[],
+): readonly ServiceState[] {
+  const byResource = new Map<string, Finding[]>();
+  for (const finding of findings) {
+    // A subject may name an instance, or a resource on a node.
+    const id = finding.code === 'no-quorum' ? '' : finding.subject.replace(/(:\d+)?( on .*)?$/, '');
+    if (id !== '' || finding.code === 'no-quorum')
+      byResource.set(id, [...(byResource.get(id) ?? []), finding]);
+  }
+  return clusterServices(found).map((service) => {
+    const address = isJob(service) ? '' : (service.address?.xmlId ?? '');
+    const ids = new Set(['', ...serviceResourceIds(service), address]);
+    const own = [...ids].flatMap((id) => byResource.get(id) ?? []);
+    const nodes = servingNodes(service);
+    return { service, nodes, findings: own, state: stateOf(service, nodes, own) };
+  });
+}
+
+export function isJob({ main }: ClusterService): boolean {
+  return providers(main).every(({ agent }) => isTimerAgent(agent));
+}
+
+/** Returns the programs or, if there is none, the address or the storage. */
+function providers(main: ClusterResource): readonly ClusterResource[] {
+  const parts = primitivesOf(main).filter(({ isRemoved }) => !isRemoved);
+  return parts.some(isProgram) ? parts.filter(isProgram) : parts;
+}
+
+function servingNodes({ main }: ClusterService): readonly string[] {
+  const nodes = providers(main)
+    .filter(({ role }) => !main.isPromotable || role === 'Promoted')
+    .flatMap(({ active }) => active.map(({ name }) => name));
+  return [...new Set(nodes)].sort();
+}
+
+function stateOf(
+  service: ClusterService,
+  nodes: readonly string[],
+  findings: readonly Finding[],
+): ServiceStatus['state'] {
+  const down = findings.filter((each) => effectiveImpact(each) === 'down');
+  const ids = serviceResourceIds(service);
+  // A service that is meant to be stopped has no finding of its own.
+  if (nodes.length === 0 && !down.some(({ subject }) => ids.includes(subject))) return 'stopped';
+  if (down.length > 0) return 'down';
+  const parts = providers(service.main);
+  const isUnwatched = parts.every(
+    ({ isMaintenance, active }) => isMaintenance || active.every((node) => node.isMaintenance),
+  );
+  if (isUnwatched || findings.some(({ code }) => code === 'nodes-separated')) return 'unknown';
+  if (isJob(service)) return 'scheduled';
+  return isPartlyStopped(service, parts) ? 'stopped' : 'serving';
+}
+
+/** Clients need the address and every program. */
+function isPartlyStopped(
+  { main, resources, address }: ClusterService,
+  parts: readonly ClusterResource[],
+): boolean {
+  const needed = main.variant === 'group' ? parts.filter(({ agent }) => !isTimerAgent(agent)) : [];
+  const own = resources.flatMap(primitivesOf).filter((part) => part === address);
+  return [...needed, ...own].some(({ active }) => active.length === 0);
+}

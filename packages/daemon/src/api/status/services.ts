@@ -1,0 +1,52 @@
+/** The daemon's current view of the services. */
+import { ok, type Result, wallClockNow } from '@holdfast/base';
+import {
+  findingsFrom,
+  serviceOverview,
+  type ServiceState,
+  serviceStates,
+} from '@holdfast/crm-status';
+import type { Methods, ServiceIncident, ServiceOverview } from '@holdfast/ipc';
+import type { NodeDriver } from '../../node/driver.ts';
+import { currentFindings } from './findings.ts';
+import { replicaLags } from './node-statistics.ts';
+
+export async function currentServices(
+  world: NodeDriver,
+  waitMs?: number,
+): Promise<ServiceOverview> {
+  const { findings, found, failover } = await currentFindings(world, waitMs);
+  const facts = {
+    found,
+    findings,
+    failover,
+    replicaLags: replicaLags(world),
+    now: new Date(wallClockNow()),
+  };
+  const states = serviceStates(found, findings);
+  return serviceOverview(
+    facts,
+    states,
+    states.filter(({ state }) => state === 'down').map(incidentOf),
+  );
+}
+
+function incidentOf({ service: { name }, findings }: ServiceState): ServiceIncident {
+  const { text: problem = '', sinceMs = null } = findingsFrom('down', findings)[0] ?? {};
+  return {
+    services: [name],
+    sinceMs,
+    problem,
+    tried: [],
+    next: null,
+    needsPerson: true,
+    advice: [],
+  };
+}
+
+export async function apiServices(
+  { world }: { readonly world: NodeDriver },
+  { waitMs }: Methods['cluster.services']['params'],
+): Promise<Result<ServiceOverview, never>> {
+  return ok(await currentServices(world, waitMs));
+}

@@ -1,0 +1,29 @@
+/** The method that returns the record of each service's outages. Since 0.6.0. */
+import { count, list, oneOf, orNull, record, text, type ValueOf } from '../schema-parts.ts';
+import { nothing } from './common.ts';
+
+const serviceRecord = record({
+  service: text,
+  /** The beginning of the period that the record covers, at most 90 days ago. */
+  sinceMs: count,
+  /** The totals include outages that are no longer listed. */
+  count,
+  downMs: count,
+  unknownMs: count,
+  /** The newest is first. `endedAtMs` is null while it lasts. */
+  outages: list(
+    record({
+      state: oneOf('down', 'unknown'),
+      beganAtMs: count,
+      endedAtMs: orNull(count),
+      cause: text,
+    }),
+  ),
+});
+
+export type ServiceRecord = ValueOf<typeof serviceRecord>;
+
+export const OUTAGE_METHODS = {
+  /** Returns the outages of each service in the last 90 days. */
+  'cluster.outages': { params: nothing, result: record({ records: list(serviceRecord) }) },
+};

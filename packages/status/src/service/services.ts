@@ -1,0 +1,92 @@
+/** Groups the resources into the services that an administrator thinks of. Only the configuration is used. */
+import type { Cluster } from '../model/cluster.ts';
+import type { ClusterResource } from '../model/resource.ts';
+import { primitivesOf } from '../read/meta-attributes.ts';
+import { floatingAddresses, tiedResources } from './addresses.ts';
+import { isProgram } from './parts.ts';
+
+export type ClusterService = {
+  readonly name: string;
+  /** The top-level resource that provides the service. */
+  readonly main: ClusterResource;
+  /** That resource, followed by the addresses and the storage that belong to it. */
+  readonly resources: readonly ClusterResource[];
+  /** The floating address that clients use. It may belong to another service. */
+  readonly address: ClusterResource | undefined;
+};
+
+/** These agents only publish node attributes. */
+const MONITORING_AGENT = /^(pingd?|ethmonitor|ifspeed|SysInfo|Health\w+)$/;
+
+export function isMonitoringAgent(agent: ClusterResource['agent']): boolean {
+  return MONITORING_AGENT.test(agent?.type ?? '');
+}
+
+/**
+ * Each top-level resource with a program is a service. An address or a volume belongs to the tied service after which it
+ * is named, or else to the nearest one. If it is tied to none, it is a service itself.
+ */
+export function clusterServices(cluster: Cluster): readonly ClusterService[] {
+  const tops = cluster.resources.filter(isPartOfService);
+  const tiedTo = tiedResources(cluster);
+  const platforms = tops.filter(isKubernetes);
+  const platformOf = (top: ClusterResource): ClusterResource | undefined =>
+    platforms.find((each) => each !== top && isNamedAfter(each, top));
+  const parts = new Map(
+    tops.filter((top) => isMain(top) && !platformOf(top)).map((top) => [top, [top]]),
+  );
+  const rest = tops.filter((top) => !parts.has(top));
+  // A filesystem makes a better name than the clone below it.
+  for (const top of rest.sort((a, b) => Number(isClone(a)) - Number(isClone(b)))) {
+    const tied = tiedTo(top).filter((each) => parts.has(each));
+    const main = platformOf(top) ?? tied.find((each) => isNamedAfter(each, top)) ?? tied[0] ?? top;
+    parts.set(main, [...(parts.get(main) ?? []), top]);
+  }
+  return tops.flatMap((main) => {
+    const resources = parts.get(main);
+    if (resources === undefined) return [];
+    const isOwn = (each: ClusterResource): boolean => each.xmlId === `${nameOf(main)}-address`;
+    const own = floatingAddresses(resources);
+    const address = own.find(isOwn) ?? own[0] ?? floatingAddresses(tiedTo(main))[0];
+    return { name: nameOf(main), main, resources, address };
+  });
+}
+
+/** Returns the IDs of the service's top-level resources and primitives. */
+export function serviceResourceIds({ resources }: ClusterService): readonly string[] {
+  return [
+    ...new Set(resources.flatMap((top) => [top, ...primitivesOf(top)]).map(({ xmlId }) => xmlId)),
+  ];
+}
+
+function isPartOfService(top: ClusterResource): boolean {
+  return (
+    !top.isRemoved &&
+    primitivesOf(top).some(({ agent }) => agent?.class !== 'stonith' && !isMonitoringAgent(agent))
+  );
+}
+
+/** A recipe can also set up a volume alone. */
+function isMain(top: ClusterResource): boolean {
+  return primitivesOf(top).some(
+    (part) => isProgram(part) || part.xmlId === `${top.xmlId}-filesystem`,
+  );
+}
+
+function isClone({ variant }: ClusterResource): boolean {
+  return variant === 'clone';
+}
+
+function isKubernetes(top: ClusterResource): boolean {
+  return top.xmlId.endsWith('-nodes') && top.children[0]?.agent?.type === 'kubernetes';
+}
+
+function isNamedAfter(main: ClusterResource, top: ClusterResource): boolean {
+  return top.xmlId.startsWith(`${nameOf(main)}-`);
+}
+
+/** A clone is named after what it clones. */
+function nameOf(main: ClusterResource): string {
+  if (isKubernetes(main)) return main.xmlId.replace(/-nodes$/, '');
+  return ((isClone(main) ? main.children[0] : undefined) ?? main).xmlId;
+}

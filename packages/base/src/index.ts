@@ -200,3 +200,4 @@ export {
   lossEffect,
   type NetworkLoss,
 } from './network/losses.ts';
+export { COMMON_TASKS_HELP } from './text/common-tasks.ts';

@@ -5,7 +5,7 @@
  */
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { errorMessage, formatProgramHelp } from '@holdfast/base';
+import { errorMessage, COMMON_TASKS_HELP, formatProgramHelp } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import { parseProgramOptions } from '@holdfast/base/options';
 import { describeKeyFault, readKeyFile, writeKeyFile } from '@holdfast/datagram-crypto';
@@ -116,7 +116,7 @@ async function main(): Promise<number> {
     return HOLDFASTD_EXIT.usage;
   }
   if (given.isHelp) {
-    process.stdout.write(formatProgramHelp(HOLDFAST_HELP));
+    process.stdout.write(`${COMMON_TASKS_HELP}\n${formatProgramHelp(HOLDFAST_HELP)}`);
     return HOLDFASTD_EXIT.ok;
   }
   if (given.isVersion) {

@@ -1,4 +1,5 @@
 /** The global options of `crm`, which precede the command. */
+import { COMMON_TASKS_HELP, formatHelpRows, wrapHelpText } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import { Command, Option } from 'commander';
 
@@ -18,6 +19,8 @@ export type CrmProgramOptions = {
   /** Set if the arguments are those of `cibsecret`. */
   readonly cibsecret?: 'cib' | 'files';
 };
+
+const COMMON_OPTIONS: readonly (string | undefined)[] = ['--force', '--json', '--wait'];
 
 function collect(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
@@ -45,7 +48,24 @@ export function createCrmProgram(): Command {
     .version(installedVersion())
     .passThroughOptions()
     .enablePositionalOptions()
+    .configureHelp({ formatHelp: shortHelp })
     .helpCommand(false);
+}
+
+/** Fits one screen. The manual page describes all options. */
+function shortHelp({ options }: Command): string {
+  const shown = options.filter(({ hidden }) => !hidden);
+  const rows = shown
+    .filter(({ long }) => COMMON_OPTIONS.includes(long))
+    .map(({ flags, description }) => [flags, description] as const);
+  const others = shown.map(({ long }) => long).filter((name) => !COMMON_OPTIONS.includes(name));
+  const rest = wrapHelpText(`Other options (man crm): ${others.join(' ')}`);
+  return [
+    'Usage: crm [options] COMMAND\n',
+    COMMON_TASKS_HELP,
+    ...formatHelpRows(rows),
+    `${rest}\n`,
+  ].join('\n');
 }
 
 /** Splits a partial command line into the completed global options and the rest. */

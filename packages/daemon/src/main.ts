@@ -167,6 +167,8 @@ async function run(
     await closeDrivers(drivers);
     return server;
   }
+  // The watch stores its record when the node leaves, which must happen before the disk is closed.
+  const incidents = new IncidentWatch(world, drivers.runners);
   world.parts.left.then(
     () => endPolitely({ world, server: server.value, log }, drivers),
     life.onBroken,
@@ -174,7 +176,7 @@ async function run(
   log.write(note('notice', 'start', describeStart(configured)));
   world.start();
   watchHungDisks(world);
-  void new IncidentWatch(world, drivers.runners).run();
+  void incidents.run();
   drivers.guard?.begin(world.parts);
   return ok(undefined);
 }

@@ -9,9 +9,9 @@ import {
   type FindingCode,
   newFinding,
 } from '@holdfast/crm-status';
-import type { Finding } from '@holdfast/ipc';
+import type { Finding, ServiceIncident } from '@holdfast/ipc';
 import t from 'tap';
-import { type Incident, stepIncidents } from '#src/incidents/grouping.js';
+import { type Incident, type Observation, stepIncidents } from '#src/incidents/grouping.js';
 import { changedFindingsReport, PeerFindings } from '#src/incidents/peer-findings.js';
 import { type IncidentRecord, IncidentReporter } from '#src/incidents/reporter.js';
 import { AlertCaller } from '#src/node/alert-caller.js';
@@ -39,6 +39,32 @@ type Member = {
   readonly reporter: IncidentReporter;
 };
 
+const BLOCKED = newFinding('resource-blocked', 'web is blocked', {
+  subject: 'web',
+  fix: 'crm resource cleanup web',
+});
+
+function overviewOf(findings: readonly Finding[]): Observation['overview'] {
+  const [isDown, needsPerson] = [findings.includes(DOWN), findings.includes(BLOCKED)];
+  const next = needsPerson ? null : { text: 'web restarts', atMs: null };
+  const incident: ServiceIncident = {
+    services: ['web'],
+    sinceMs: null,
+    problem: 'it has crashed',
+    tried: [],
+    next,
+    needsPerson,
+    advice: [],
+  };
+  const state = isDown ? 'down' : 'serving';
+  return {
+    services: [
+      { name: 'web', state, nodes: ['hatwo'], address: null, copy: null, resources: ['web'] },
+    ],
+    incidents: isDown ? [incident] : [],
+  };
+}
+
 class Pair {
   readonly received: Readonly<Record<string, string>>[] = [];
   /** The first member is the DC. */
@@ -58,6 +84,7 @@ class Pair {
           this.#reports.forEach(reporter.adopt.bind(reporter));
           const observation = {
             findings,
+            overview: overviewOf(findings),
             nowMs: this.#nowMs,
             isReporter: index === 0,
             isPlanned: this.isPlanned,
@@ -189,7 +216,12 @@ void t.test('exactly the alarming codes begin an incident if they last', (t) => 
   const all = Object.keys(FINDING_CODES).map((code) => newFinding(code as FindingCode, code));
   const reported = all.filter((finding) => {
     const incidents: Incident[] = [];
-    const observation = { findings: [finding], isReporter: true, isPlanned: false };
+    const observation = {
+      findings: [finding],
+      overview: overviewOf([]),
+      isReporter: true,
+      isPlanned: false,
+    };
     return [0, 40_000].some(
       (ms) => stepIncidents(incidents, { ...observation, nowMs: START_MS + ms }).length > 0,
     );

@@ -12,6 +12,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'fence.status',
   'fence.race',
   'cluster.findings',
+  'cluster.outages',
   'cluster.readiness',
   'cluster.services',
   'cluster.status',

@@ -17,6 +17,7 @@ import { RESOURCE_METHODS } from './methods/resources.ts';
 import { TICKET_METHODS } from './methods/tickets.ts';
 import { WEB_METHODS } from './methods/web.ts';
 import type { ValueOf } from './schema-parts.ts';
+import { OUTAGE_METHODS } from './methods/outages.ts';
 import { SERVICE_METHODS } from './methods/services.ts';
 
 export const RPC_METHOD_SCHEMAS = {
@@ -32,6 +33,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...PREFLIGHT_METHODS,
   ...FILE_METHODS,
   ...SERVICE_METHODS,
+  ...OUTAGE_METHODS,
   ...REHEARSAL_METHODS,
   ...DECISION_METHODS,
   ...WEB_METHODS,

@@ -62,6 +62,7 @@ import type { WebService } from '../web/service.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { changeApiTicket } from './tickets.ts';
 import { apiNodeCommand, apiResourceFiles } from './files.ts';
+import { apiOutages } from '../outages/recorder.ts';
 import { apiServices } from './status/services.ts';
 
 type ApiParts = {
@@ -197,6 +198,7 @@ const ANSWERS: Answers = {
   'cluster.status': async (parts) =>
     ok(await visibleClusterStatus(parts, (await readDaemonStatus(parts)).cluster)),
   'cluster.findings': apiFindings,
+  'cluster.outages': apiOutages,
   'cluster.services': apiServices,
   'cluster.readiness': async (parts, { waitMs }) => ok(await apiReadiness(parts, waitMs)),
   'node.forecast': apiDepartureCost,

@@ -4,7 +4,7 @@
  */
 import type { IncidentEvent } from '@holdfast/alerts';
 import { alarmingFindings, findingRule, findingsFrom, isLatentCause } from '@holdfast/crm-status';
-import type { Finding } from '@holdfast/ipc';
+import type { Finding, ServiceOverview } from '@holdfast/ipc';
 
 type Entry = {
   readonly key: string;
@@ -32,6 +32,7 @@ export type Incident = {
 
 export type Observation = {
   readonly findings: readonly Finding[];
+  readonly overview: Pick<ServiceOverview, 'services' | 'incidents'>;
   readonly nowMs: number;
   /** False on the members that only prepare to take over the reporting. */
   readonly isReporter: boolean;

@@ -1,4 +1,4 @@
-/** Feeds the findings of a running node to its incident reporter, for as long as an alert asks for incidents. */
+/** Feeds the findings of a running node to its record of outages and, if an alert asks for incidents, to its reporter. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { receivesIncidents } from '@holdfast/alerts';
 import {
@@ -12,15 +12,17 @@ import {
 import { within } from '@holdfast/base/time-limit';
 import { cibSecretValues } from '@holdfast/cib';
 import { findingsFrom } from '@holdfast/crm-status';
-import type { Finding } from '@holdfast/ipc';
+import type { Finding, ServiceOverview } from '@holdfast/ipc';
 import type { Runners } from '@holdfast/runners';
 import type { Cluster } from '@holdfast/status';
 import { PrivateParameters } from '../api/access/private-parameters.ts';
 import { currentFindings } from '../api/status/findings.ts';
+import { currentServices } from '../api/status/services.ts';
 import { parseReport } from '../members/report-values.ts';
-import { publishMemberReport, readMemberReports } from '../members/reports.ts';
+import { memberReportTexts, publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { RelayedIncident } from '../node/alert-caller.ts';
 import type { NodeDriver } from '../node/driver.ts';
+import { outageRecorder } from '../outages/recorder.ts';
 import { readSituation } from '../rehearsal/placement.ts';
 import { INCIDENTS_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
 import { changedFindingsReport, PeerFindings } from './peer-findings.ts';
@@ -31,6 +33,8 @@ const PAUSE = { leastMs: 500, mostMs: 5000, perMsOfWork: 20, afterErrorMs: 60_00
 const INQUORATE_MS = 60_000;
 /** A longer outage is an incident even during a rehearsal. */
 const PLANNED_OUTAGE_MS = 60_000;
+/** Without an alert, an unchanged cluster is observed only this often. */
+const IDLE_MS = 55_000;
 const RESPONSE_MS = 2000;
 const TEXT_MAX = 400;
 
@@ -44,6 +48,7 @@ export class IncidentWatch {
   #stored: IncidentRecord | undefined;
   #quorateAt = monotonicNow();
   #servedAt = monotonicNow();
+  #observed = { inputs: '', at: 0 };
   #hasLeft = false;
 
   constructor(world: NodeDriver, runners: Pick<Runners, 'queryMetadata'>) {
@@ -58,7 +63,11 @@ export class IncidentWatch {
       nowMs: wallClockNow,
     });
     this.#reporter.adopt(parseReport(readAdvisoryRecord(disk.directory, INCIDENTS_FILE)));
-    void left.then(() => (this.#hasLeft = true));
+    const recorder = outageRecorder(world);
+    void left.then(() => {
+      this.#hasLeft = true;
+      recorder.store(true);
+    });
   }
 
   async run(): Promise<void> {
@@ -89,10 +98,11 @@ export class IncidentWatch {
     if (this.#isQuorate()) this.#quorateAt = monotonicNow();
     if (ids.length === 0) {
       if (this.#isQuorate() && this.#isReporter()) await this.#reporter.clear();
+      if (this.#isDue()) await this.#observeServices();
       return;
     }
     alerts.configure(configured);
-    const { findings, found } = await currentFindings(this.#world, 0);
+    const { findings, found, overview } = await this.#observeServices();
     for (const report of readMemberReports(node, 'incidents').values())
       this.#reporter.adopt(report);
     const { leader, result } = this.#world.rehearsal.current();
@@ -104,6 +114,7 @@ export class IncidentWatch {
     );
     const observation = {
       findings: [...this.#exchangeLocalFindings(own, found), ...own],
+      overview,
       nowMs: wallClockNow(),
       isReporter: this.#isReporter(),
       isPlanned: leader !== null && result === null && isBrief && !this.#isCutOff(),
@@ -113,6 +124,41 @@ export class IncidentWatch {
       node: nodeName(confFile.configured.self.name),
       placements: readSituation(found).placements,
     }));
+  }
+
+  #isDue(): boolean {
+    const { changes, parts } = this.#world;
+    const reports = (['checks', 'warnings', 'outages'] as const).map((name) =>
+      memberReportTexts(parts.node, name),
+    );
+    const [inputs, at] = [[changes.revision(), ...reports].join(), monotonicNow()];
+    const isIdle = inputs === this.#observed.inputs && at - this.#observed.at < IDLE_MS;
+    if (isIdle && !outageRecorder(this.#world).isUnsettled) return false;
+    this.#observed = { inputs, at };
+    return true;
+  }
+
+  /** Updates the record. The result omits the outage that a first start seems to be. */
+  async #observeServices(): Promise<{
+    readonly findings: readonly Finding[];
+    readonly found: Cluster;
+    readonly overview: ServiceOverview;
+  }> {
+    const recorder = outageRecorder(this.#world);
+    const current = currentFindings(this.#world, 0);
+    const overview = this.#redactedOverview(await currentServices(this.#world, 0, current));
+    const { findings, found } = await current;
+    const states = recorder.states(found, findings);
+    if (findings.some(({ code }) => code === 'no-quorum')) recorder.interrupt();
+    else if (this.#mayPublish()) recorder.observe(found, states, overview.incidents);
+    const findingsOf = (wanted: string): ReadonlySet<Finding> =>
+      new Set(states.filter(({ state }) => state === wanted).flatMap((each) => each.findings));
+    const [starting, down] = [findingsOf('starting'), findingsOf('down')];
+    return {
+      findings: findings.filter((each) => !starting.has(each) || down.has(each)),
+      found,
+      overview: { ...overview, incidents: recorder.dated(overview.incidents) },
+    };
   }
 
   /** Publishes what only this node knows, and returns what only the others know. */
@@ -150,12 +196,29 @@ export class IncidentWatch {
   }
 
   /** A finding may quote parameters, and the message leaves the site. */
-  #redacted(findings: readonly Finding[]): readonly Finding[] {
+  #redactor(): (text: string) => string {
     const { root } = this.#world.parts.node.controller.store;
     if (root !== this.#loadedRoot) void this.#privateParameters.load(root);
     this.#loadedRoot = root;
     const secrets = cibSecretValues(root, this.#privateParameters.namesIn(root));
-    const clean = (text: string): string => redactSecretValues(text, secrets).slice(0, TEXT_MAX);
+    return (text) => redactSecretValues(text, secrets).slice(0, TEXT_MAX);
+  }
+
+  #redactedOverview(overview: ServiceOverview): ServiceOverview {
+    if (overview.incidents.length === 0) return overview;
+    const clean = this.#redactor();
+    const incidents = overview.incidents.map((each) => ({
+      ...each,
+      problem: clean(each.problem),
+      tried: each.tried.map(clean),
+      next: each.next && { ...each.next, text: clean(each.next.text) },
+      advice: each.advice.filter(({ command }) => clean(command) === command),
+    }));
+    return { ...overview, incidents };
+  }
+
+  #redacted(findings: readonly Finding[]): readonly Finding[] {
+    const clean = this.#redactor();
     return findings.map((each) => ({
       ...each,
       text: clean(each.text),

@@ -20,6 +20,7 @@ type ReportName =
   | 'warnings'
   | 'alerts'
   | 'incidents'
+  | 'outages'
   | 'findings'
   | 'power'
   | 'agents'

@@ -34,6 +34,7 @@ const RING_SEQ = 'ring-seq';
 export const OVERRIDES_FILE = 'overrides.json';
 export const REHEARSAL_FILE = 'rehearsal.json';
 export const INCIDENTS_FILE = 'incidents.json';
+export const OUTAGES_FILE = 'outages.json';
 export const STARTS_FILE = 'starts.json';
 export const QUORUM_RECORD_FILE = 'quorum.json';
 const LIFE = 'life';

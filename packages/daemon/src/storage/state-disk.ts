@@ -24,6 +24,7 @@ import {
   type OVERRIDES_FILE,
   type REHEARSAL_FILE,
   type INCIDENTS_FILE,
+  type OUTAGES_FILE,
   type STARTS_FILE,
   type POWER_ON_FILE,
   type SHUTDOWN_FILE,
@@ -52,6 +53,7 @@ type RecordName =
   | typeof QUORUM_RECORD_FILE
   | typeof REHEARSAL_FILE
   | typeof INCIDENTS_FILE
+  | typeof OUTAGES_FILE
   | typeof STARTS_FILE
   | typeof OVERRIDES_FILE;
 

@@ -6,7 +6,7 @@ const serviceRecord = record({
   service: text,
   /** The beginning of the period that the record covers, at most 90 days ago. */
   sinceMs: count,
-  /** The totals include outages that are no longer listed. */
+  /** The totals include outages that are no longer listed. `count` excludes the unknown periods. */
   count,
   downMs: count,
   unknownMs: count,

@@ -117,6 +117,7 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'cib.confirm': { right: 'write', section: 'configuration' },
   'cib.refusals': { right: 'read', section: 'configuration' },
   'cib.refused': { right: 'write', section: 'configuration' },
+  'cluster.outages': { right: 'read' },
   'cluster.services': { right: 'read' },
   'decision.list': { right: 'read' },
   'decision.query': { right: 'read' },
@@ -164,6 +165,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
 
 /** Methods whose results may quote any element, and cannot be filtered. */
 const QUOTING: ReadonlySet<MethodName> = new Set<MethodName>([
+  'cluster.outages',
   'cluster.services',
   'decision.list',
   'decision.query',

@@ -1,21 +1,18 @@
 /** The daemon's current view of the services. */
 import { ok, type Result, wallClockNow } from '@holdfast/base';
-import {
-  findingsFrom,
-  serviceOverview,
-  type ServiceState,
-  serviceStates,
-} from '@holdfast/crm-status';
+import { findingsFrom, serviceOverview, type ServiceState } from '@holdfast/crm-status';
 import type { Methods, ServiceIncident, ServiceOverview } from '@holdfast/ipc';
 import type { NodeDriver } from '../../node/driver.ts';
+import { outageRecorder } from '../../outages/recorder.ts';
 import { currentFindings } from './findings.ts';
 import { replicaLags } from './node-statistics.ts';
 
 export async function currentServices(
   world: NodeDriver,
   waitMs?: number,
+  current = currentFindings(world, waitMs),
 ): Promise<ServiceOverview> {
-  const { findings, found, failover } = await currentFindings(world, waitMs);
+  const { findings, found, failover } = await current;
   const facts = {
     found,
     findings,
@@ -23,11 +20,11 @@ export async function currentServices(
     replicaLags: replicaLags(world),
     now: new Date(wallClockNow()),
   };
-  const states = serviceStates(found, findings);
+  const states = outageRecorder(world).states(found, findings);
   return serviceOverview(
     facts,
     states,
-    states.filter(({ state }) => state === 'down').map(incidentOf),
+    outageRecorder(world).dated(states.filter(({ state }) => state === 'down').map(incidentOf)),
   );
 }
 

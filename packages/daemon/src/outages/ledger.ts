@@ -1,0 +1,142 @@
+/** The histories of all services as one node knows them, and their stored and published form. */
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { type MemberReport, reportText, reportTime } from '../members/report-values.ts';
+import {
+  boundedHistory,
+  type Condition,
+  filledHistory,
+  gapFrom,
+  type History,
+  shiftedHistory,
+  withCondition,
+} from './history.ts';
+
+export type Clocks = { readonly wallMs: number; readonly monotonicMs: number };
+export type Sighting = { readonly isNew: boolean; readonly condition: Condition | undefined };
+export type PackedLedger = { readonly seenAtMs: number; readonly histories: string };
+
+type Histories = ReadonlyMap<string, History>;
+
+export const PACKED_LENGTH_MAX = 48 * 1024;
+const UNPACKED_BYTES_MAX = 16 * 1024 * 1024;
+const LISTED = { perService: 100, total: 2000 };
+const CLOCK_STEP_MS = 1000;
+/** A step this soon after the start corrects the time at which the node booted. */
+const CLOCK_SYNC_MS = 600_000;
+/** A daemon that has observed nothing for this long was frozen. */
+const UNOBSERVED_MS = 90_000;
+
+export class OutageLedger {
+  #histories: Histories;
+  #seenAtMs: number;
+  #clocks: Clocks;
+  readonly #startedAt: number;
+  /** How far the stored times were moved back, because the clock was behind them at the start. */
+  #behindMs: number;
+  #packed = { json: '', text: '' };
+
+  constructor(stored: MemberReport, clocks: Clocks) {
+    const { histories, seenAtMs, aheadMs } = unpack(stored, clocks.wallMs - 1);
+    this.#histories = histories;
+    this.#seenAtMs = seenAtMs;
+    this.#behindMs = aheadMs;
+    this.#clocks = clocks;
+    this.#startedAt = clocks.monotonicMs;
+    this.interrupt();
+  }
+
+  get histories(): Histories {
+    return this.#histories;
+  }
+
+  /** Sets the time for the other methods. If the clock was stepped, the record moves with it, so that lengths stay true. */
+  advance(clocks: Clocks): void {
+    const { wallMs, monotonicMs } = this.#clocks;
+    const stepMs = Math.round(clocks.wallMs - wallMs - (clocks.monotonicMs - monotonicMs));
+    this.#clocks = clocks;
+    if (Math.abs(stepMs) >= CLOCK_STEP_MS) {
+      const uptimeMs = monotonicMs - this.#startedAt;
+      const missedMs = uptimeMs < CLOCK_SYNC_MS ? Math.max(0, stepMs - this.#behindMs) : 0;
+      this.#shift(missedMs, wallMs - uptimeMs);
+      this.#shift(stepMs - missedMs, -Infinity);
+      this.#behindMs = Math.max(0, this.#behindMs - stepMs);
+    }
+    if (clocks.wallMs - this.#seenAtMs > UNOBSERVED_MS) this.interrupt();
+  }
+
+  /** Records that nothing is known since the last observation. */
+  interrupt(): void {
+    this.#update((each) => withCondition(each, gapFrom(this.#seenAtMs), this.#seenAtMs));
+  }
+
+  /** Records the state of every configured service, and forgets the others. */
+  observe(sightings: ReadonlyMap<string, Sighting>): void {
+    const { wallMs } = this.#clocks;
+    this.#histories = new Map(
+      [...sightings].map(([name, { isNew, condition }]) => {
+        const { sinceMs = wallMs, periods = [] } = this.#histories.get(name) ?? {};
+        return [name, withCondition({ sinceMs, isNew, periods }, condition, wallMs)];
+      }),
+    );
+    this.#seenAtMs = wallMs;
+  }
+
+  /** Merges another member's ledger. `prevails` decides about the times that both have observed. */
+  merge(report: MemberReport, prevails: boolean): void {
+    const { histories, seenAtMs } = unpack(report, this.#clocks.wallMs);
+    this.#update((own, name) => {
+      const other = histories.get(name);
+      if (other === undefined) return own;
+      return prevails
+        ? filledHistory(other, own, this.#seenAtMs)
+        : filledHistory(own, other, seenAtMs);
+    });
+  }
+
+  /** Applies the limits of age and size, and returns the result. */
+  pack(): PackedLedger {
+    const most = Math.min(LISTED.perService, Math.ceil(LISTED.total / this.#histories.size));
+    for (let listed = most; listed >= 1; listed = Math.floor(listed / 2)) {
+      this.#update((each) => boundedHistory(each, this.#clocks.wallMs, listed));
+      const json = JSON.stringify([...this.#histories]);
+      if (json !== this.#packed.json)
+        this.#packed = { json, text: gzipSync(json).toString('base64') };
+      if (this.#packed.text.length <= PACKED_LENGTH_MAX) break;
+    }
+    return { seenAtMs: this.#seenAtMs, histories: this.#packed.text };
+  }
+
+  #shift(byMs: number, startMs: number): void {
+    this.#update((each) => shiftedHistory(each, byMs, startMs));
+    if (this.#seenAtMs >= startMs) this.#seenAtMs += byMs;
+  }
+
+  #update(change: (history: History, name: string) => History): void {
+    this.#histories = new Map(
+      [...this.#histories].map(([name, each]) => [name, change(each, name)]),
+    );
+  }
+}
+
+/** Returns no histories if the report is damaged. A ledger from the future is moved back by `aheadMs`. */
+function unpack(
+  report: MemberReport,
+  nowMs: number,
+): { readonly histories: Histories; readonly seenAtMs: number; readonly aheadMs: number } {
+  const empty = { histories: new Map<string, History>(), seenAtMs: nowMs, aheadMs: 0 };
+  const seenAtMs = reportTime(report['seenAtMs']) ?? NaN;
+  if (!Number.isSafeInteger(seenAtMs)) return empty;
+  const aheadMs = Math.max(0, seenAtMs - nowMs);
+  try {
+    const bytes = Buffer.from(reportText(report['histories']), 'base64');
+    const json = gunzipSync(bytes, { maxOutputLength: UNPACKED_BYTES_MAX }).toString();
+    // Only `pack` writes this text, and gzip has verified its checksum.
+    const entries = JSON.parse(json) as readonly (readonly [string, History])[];
+    const histories = new Map(
+      entries.map(([name, each]) => [name, shiftedHistory(each, -aheadMs)]),
+    );
+    return { histories, seenAtMs: seenAtMs - aheadMs, aheadMs };
+  } catch {
+    return empty;
+  }
+}

@@ -37,7 +37,13 @@ export async function endRecordedIncidents(
   reporter.adopt(record);
   for (const minutes of [1, 2, 3])
     await reporter.observe(
-      { findings: [], nowMs: record.major + minutes * 60_000, isReporter: true, isPlanned: false },
+      {
+        findings: [],
+        overview: { services: [], incidents: [] },
+        nowMs: record.major + minutes * 60_000,
+        isReporter: true,
+        isPlanned: false,
+      },
       () => ({ site: 'pair', node: 'haone', placements: [] }),
     );
   return events;

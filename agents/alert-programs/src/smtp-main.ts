@@ -42,7 +42,7 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
       from: parameters['email_sender'] ?? `hacluster@${hostname()}`,
       to: recipient,
       subject: event.details === undefined ? `Cluster: ${event.summary}` : event.summary,
-      text: `${event.summary}\n\n${event.details ?? facts.join('\n')}\n`,
+      text: `${event.details ?? [event.summary, '', ...facts].join('\n')}\n`,
     })
     .catch(throwSmtpError);
 });

@@ -19,7 +19,7 @@ const EVENT = {
 };
 const INCIDENT = {
   CRM_alert_kind: 'incident',
-  CRM_alert_desc: 'shop: incident ended',
+  CRM_alert_desc: '[shop] OK: web is back',
   CRM_alert_details: 'Outage: about 4s',
 };
 const RETRY = { HOLDFAST_ALERT_RETRY: 'true' };
@@ -80,7 +80,7 @@ void t.test('alert_webhook posts JSON', async (t) => {
     ...RETRY,
     CRM_alert_recipient: `${hook}/404`,
   });
-  t.equal(got[1]?.body['text'], 'shop: incident ended\nOutage: about 4s');
+  t.equal(got[1]?.body['text'], '[shop] OK: web is back\nOutage: about 4s');
   t.same(away, { code: 1, stderr: `127.0.0.1:${port} returned HTTP 404` });
   const busy = { CRM_alert_recipient: `${hook}/503` };
   t.match(await run('alert_webhook', busy), { code: 1 });
@@ -134,7 +134,7 @@ void t.test('alert_smtp sends a message', async (t) => {
   t.ok(lines.includes(SUMMARY) && lines.includes('node: node1'));
   t.notOk(lines.some((line) => line.startsWith('AUTH')));
   await run('alert_smtp', { ...given, smtp_user: 'me', smtp_password: 'mine', ...INCIDENT });
-  t.ok(lines.includes('Subject: shop: incident ended') && lines.includes('Outage: about 4s'));
+  t.ok(lines.includes('Subject: [shop] OK: web is back') && lines.includes('Outage: about 4s'));
   const secret = Buffer.from('\0me\0mine').toString('base64');
   t.ok(lines.includes(`AUTH PLAIN ${secret}`));
   const none = await run('alert_smtp', { ...given, CRM_alert_recipient: '' });

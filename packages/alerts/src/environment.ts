@@ -1,6 +1,7 @@
 /** Builds the environment variables that Pacemaker passes to alert programs (C7.6). */
 import { type EpochMs, OCF } from '@holdfast/base';
 import type { AlertEvent } from './event.ts';
+import { incidentSubject } from './subject.ts';
 import { formatTimestamp } from './timestamp.ts';
 
 export type CallFacts = {
@@ -51,7 +52,7 @@ function valuesOf(event: AlertEvent): Readonly<Record<string, string | number>> 
     case 'incident':
       return {
         rc: event.phase === 'ended' ? OCF.ok : OCF.error,
-        desc: `${event.site}: ${event.description}`,
+        desc: incidentSubject(event),
         details: event.details,
         site: event.site,
         incident: event.id,

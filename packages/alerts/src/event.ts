@@ -14,8 +14,10 @@ export type IncidentEvent = {
   readonly outageMs: number;
   /** The codes of the findings that remain. */
   readonly codes: readonly string[];
-  /** One line, without the site. */
+  /** One line that begins with the state, without the site. */
   readonly description: string;
+  /** A few words for the end of that line, such as `you must act`. */
+  readonly outlook?: string;
   /** Several lines for the body of a message. */
   readonly details: string;
 };

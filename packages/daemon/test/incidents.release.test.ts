@@ -26,12 +26,12 @@ void t.test('the survivor reports the loss and the return of the DC', async (t) 
   await eventually('the incident begins', () => messages().length > 0);
   dc.start();
   await eventually('the incident ends', () => messages().length > 1);
-  t.matchOnly(messages(), [/shop: incident began \(ha/, /shop: incident ended.* are being served/]);
+  t.matchOnly(messages(), [/\[shop\] WARNING: .*ha.*services are up/, /\[shop\] OK: /]);
 
   const units = join(dc.root, 'etc/systemd/system/multi-user.target.wants');
   mkdirSync(units, { recursive: true });
   writeFileSync(join(units, 'pacemaker.service'), '');
   await sleep(INCIDENT_DELAY_MS);
   await eventually('the new DC reports what only its peer knows', () => messages().length > 2);
-  t.match(messages()[2], `incident began (${dc.name}: pacemaker.service starts at boot`);
+  t.match(messages()[2], `cause: ${dc.name}: pacemaker.service starts at boot`);
 });

@@ -72,12 +72,12 @@ class Pair {
   uplinks = ['haone', 'hatwo'];
   failure: AlertCallEnd = { kind: 'exited', code: 75, words: '' };
   isPlanned = false;
+  site = 'shop';
   readonly #reports = new Map<string, IncidentRecord>();
   #nowMs = START_MS;
 
   /** Returns the phases of all messages so far. */
   async pass(...stages: readonly Stage[]): Promise<string> {
-    const placements = [{ resource: 'web', task: 'start', nodes: ['hatwo'], count: 1 }] as const;
     for (const [seconds, ...findings] of stages)
       for (const until = this.#nowMs + seconds * 1000; this.#nowMs < until; this.#nowMs += 2000)
         for (const [index, { name, reporter }] of this.members.entries()) {
@@ -90,9 +90,8 @@ class Pair {
             isPlanned: this.isPlanned,
           };
           await reporter.observe(observation, () => ({
-            site: 'shop',
+            site: this.site,
             node: nodeName(name),
-            placements,
           }));
           await setImmediate();
         }
@@ -135,14 +134,15 @@ void t.test('the loss of the DC causes two messages', async (t) => {
   const [began, ended] = pair.received;
   t.has(began, {
     path: '/new',
-    CRM_alert_desc: 'shop: incident began (haone is offline); services are being served',
+    CRM_alert_desc: '[shop] WARNING: haone is offline (services are up)',
   });
   t.match(
     began?.['CRM_alert_details'],
-    'Outage: about 4s\nRunning: web on hatwo\nWhat to do:\n- haone is offline; fix: crm cluster start (on haone)\nReported by: hatwo',
+    'Outage: about 4 s\nWhat to do:\n- haone is offline; fix: crm cluster start (on haone)\nServices: web serving on hatwo',
   );
   t.match(ended, {
     CRM_alert_rc: '0',
+    CRM_alert_desc: '[shop] OK: web is back on hatwo after 4 s',
     CRM_alert_incident: began?.['CRM_alert_incident'],
     CRM_alert_details: /What to do: nothing/,
   });
@@ -154,6 +154,32 @@ void t.test('the loss of the DC causes two messages', async (t) => {
     pair.received.map(({ path }) => path),
     ['/new', '/new', '/old'],
   );
+});
+
+void t.test('an outage leads every message, and a person is called once', async (t) => {
+  const pair = new Pair();
+  t.equal(
+    await pair.pass([2], [100, LINK], [20, LINK, DOWN], [20, DOWN], [60, DOWN, BLOCKED]),
+    'began began ended updated',
+  );
+  const messages = pair.received.slice(1);
+  const recovering = '[shop] DOWN: web (recovering automatically)';
+  t.same(
+    messages.map((each) => each['CRM_alert_desc']),
+    [recovering, recovering, '[shop] DOWN: web (you must act)'],
+  );
+  for (const { CRM_alert_details: details } of messages) {
+    t.match(details, /^web is DOWN: it has crashed.\n {2}Next: /);
+    t.notMatch(details, /cleanup|ended/);
+  }
+});
+
+void t.test('a subject is one short line in any script', async (t) => {
+  const pair = Object.assign(new Pair(), { site: '𠮷'.repeat(40) });
+  await pair.pass([2], [50, { ...LINK, text: `a\n${'कि'.repeat(90)}` }]);
+  const subject = pair.received[0]?.['CRM_alert_desc'] ?? '';
+  t.match(subject, /^\[𠮷+…\] WARNING: a (कि)+… \(services are up\)$/u);
+  t.ok(subject.length <= 78);
 });
 
 void t.test('each course of events has its messages', async (t) => {

@@ -28,6 +28,11 @@ export type Incident = {
   outageMs: number;
   /** What the last message said. `exempt` holds the findings that are older than the alert. */
   reported: 'nothing' | 'down' | 'served' | 'exempt';
+  /** The first few of the `count` services that were down, why, and for how long before that was noticed. */
+  outage?: { services: readonly string[]; count: number; problem: string; unnoticedMs: number };
+  /** Since when the outage needs a person, and whether the last message said so. */
+  stuckAtMs?: number | undefined;
+  isStuckReported?: boolean;
 };
 
 export type Observation = {
@@ -50,7 +55,7 @@ export type IncidentNews = {
 type Present = ReadonlyMap<string, Finding>;
 
 /** A failover usually completes within `urgent`, so that the first message has its result. */
-const WAIT_MS = { urgent: 15_000, other: 40_000, gone: 15_000, settled: 60_000 };
+const WAIT_MS = { urgent: 15_000, other: 40_000, gone: 15_000, settled: 60_000, stuck: 5000 };
 /** A recovery may fall between two observations, and leave only the record of the failure. */
 const RECENT_FAILURE_MS = 10_000;
 const INCIDENTS_MAX = 10;
@@ -79,9 +84,11 @@ export function stepIncidents(
   return [...incidents].flatMap((incident) => {
     const own = new Map([...present].filter(([key]) => owns(incident, key)));
     track(incident, own, nowMs);
+    trackOutage(incident, own, observation);
     const phase = isReporter ? duePhase(incident, nowMs) : undefined;
     if (phase !== undefined) {
       incident.reported = incident.isDown ? 'down' : 'served';
+      incident.isStuckReported = incident.stuckAtMs !== undefined;
       for (const entry of incident.entries) entry.isReported = true;
     }
     const needsNoEnd = incident.reported === 'nothing' || incident.reported === 'exempt';
@@ -209,6 +216,27 @@ function track(incident: Incident, own: Present, nowMs: number): void {
   incident.switchedAtMs = nowMs;
 }
 
+function trackOutage(incident: Incident, own: Present, { overview, nowMs }: Observation): void {
+  const subjects = new Set([...own.values()].map(({ subject }) => subject));
+  const names = overview.services
+    .filter(({ resources }) => resources.some((id) => subjects.has(id)))
+    .map(({ name }) => name);
+  const all = incident.isDown ? overview.incidents : [];
+  const named = all.filter(({ services }) => services.some((name) => names.includes(name)));
+  // A finding may stand for many, or concern no resource.
+  const outages = named.length === 0 || own.has('resource-down') ? all : named;
+  incident.stuckAtMs = outages.some((each) => each.needsPerson)
+    ? (incident.stuckAtMs ?? nowMs)
+    : undefined;
+  if (outages[0] === undefined) return;
+  const { problem, sinceMs } = outages[0];
+  const outage = (incident.outage ??= { services: [], count: 0, problem, unnoticedMs: 0 });
+  const services = new Set([...outage.services, ...outages.flatMap((each) => each.services)]);
+  outage.services = [...services].slice(0, SUBJECTS_MAX);
+  outage.count = Math.max(outage.count, services.size);
+  outage.unnoticedMs = Math.max(outage.unnoticedMs, incident.switchedAtMs - (sinceMs ?? nowMs));
+}
+
 /** The text of a failure is kept current, as when a lost node is confirmed off. */
 function noteCause(incident: Incident, key: string, finding: Finding): void {
   const rank = rankOf(finding);
@@ -221,6 +249,8 @@ function duePhase(incident: Incident, nowMs: number): IncidentNews['phase'] | un
   if (reported === 'exempt') return undefined;
   if (reported === 'nothing') return hasBegun(incident, nowMs) ? 'began' : undefined;
   if (entries.length === 0) return 'ended';
+  const { stuckAtMs = nowMs, isStuckReported = false } = incident;
+  if (!isStuckReported && hasPassed(WAIT_MS.stuck, stuckAtMs, nowMs)) return 'updated';
   return isLastMessageWrong(incident, nowMs) ? 'updated' : undefined;
 }
 

@@ -1,63 +1,150 @@
 /** Words the message about an incident. */
 import type { IncidentEvent } from '@holdfast/alerts';
-import { formatDuration, listOf, milliseconds, type NodeName } from '@holdfast/base';
-import { alarmingFindings, findingText, servicesText } from '@holdfast/crm-status';
-import type { Placement } from '../rehearsal/placement.ts';
-import { type IncidentNews, type Observation, outageMsOf } from './grouping.ts';
+import { listOf, type NodeName } from '@holdfast/base';
+import {
+  alarmingFindings,
+  findingsFrom,
+  findingText,
+  incidentText,
+  lengthText,
+  serviceNames,
+} from '@holdfast/crm-status';
+import type { ServiceIncident, ServiceStatus } from '@holdfast/ipc';
+import { type Incident, type IncidentNews, type Observation, outageMsOf } from './grouping.ts';
 
-export type IncidentSite = {
-  readonly site: string;
-  readonly node: NodeName;
-  readonly placements: readonly Placement[];
-};
+export type IncidentSite = { readonly site: string; readonly node: NodeName };
+
+type Subject = Pick<IncidentEvent, 'description' | 'outlook'>;
 
 const ITEMS_MAX = 5;
 
 export function incidentEvent(
-  { phase, incident, findings: own }: IncidentNews,
-  { findings, nowMs }: Observation,
-  { site, node, placements }: IncidentSite,
+  news: IncidentNews,
+  observation: Observation,
+  { site, node }: IncidentSite,
 ): IncidentEvent {
-  const cause = incident.cause.text;
-  const services = servicesText(findings, placements.length > 0);
-  const outageMs = outageMsOf(incident, nowMs);
-  const outage = `about ${formatDuration(milliseconds(Math.ceil(outageMs / 1000) * 1000))}${incident.isDown ? ' so far' : ''}`;
-  const actions = abridged([...new Set([...own, ...alarmingFindings(findings)].map(findingText))]);
+  const { phase, incident, findings: own } = news;
+  const { overview, nowMs } = observation;
   const details = [
+    ...(overview.incidents.length > 0
+      ? outageLines(news, observation)
+      : findingLines(news, observation)),
+    `Services: ${abridged(overview.services.map(serviceText)).join('; ') || 'none'}`,
     `Began: ${new Date(incident.beganAtMs).toISOString().replace(/\.\d+/, '')}`,
-    `Cause: ${cause}`,
-    `Outage: ${outageMs === 0 ? 'none observed' : outage}`,
-    `Running: ${abridged(placementTexts(placements)).join('; ') || 'nothing'}`,
-    `What to do:${actions.map((each) => `\n- ${each}`).join('') || ' nothing'}`,
     `Reported by: ${node}`,
   ].join('\n');
-  const description = `incident ${phase} (${cause}); services are ${services}`;
-  const codes = [...new Set(own.map(({ code }) => code))];
   return {
     kind: 'incident',
     id: String(incident.beganAtMs),
     site,
     node,
     phase,
-    cause,
-    outageMs,
-    codes,
-    description,
+    cause: incident.cause.text,
+    outageMs: outageMsOf(incident, nowMs),
+    codes: [...new Set(own.map(({ code }) => code))],
+    ...(outageSubject(observation) ?? findingSubject(news, observation)),
     details,
   };
 }
 
-/** Clients use the promoted instance of a promotable clone. */
-function placementTexts(placements: readonly Placement[]): readonly string[] {
-  const promoted = placements
-    .filter(({ task }) => task === 'promote')
-    .map(({ resource }) => resource);
-  return placements
-    .filter(({ resource, task }) => task === 'promote' || !promoted.includes(resource))
-    .map(
-      ({ resource, task, nodes }) =>
-        `${resource}${task === 'promote' ? ' promoted' : ''} on ${listOf(nodes)}`,
-    );
+/** An outage is the subject of every message, whichever incident it belongs to. */
+function outageSubject(observation: Observation): Subject | undefined {
+  const names = observation.overview.incidents.flatMap(({ services }) => services);
+  const outlook = observation.overview.incidents.some((each) => each.needsPerson)
+    ? 'you must act'
+    : 'recovering automatically';
+  if (names.length > 0) return { description: `DOWN: ${serviceNames(names)}`, outlook };
+  const [down] = findingsFrom('down', observation.findings);
+  return down && { description: `DOWN: ${down.text}` };
+}
+
+function findingSubject(
+  { phase, incident, findings: own }: IncidentNews,
+  { findings, overview, nowMs }: Observation,
+): Subject {
+  const running = overview.services.filter(({ state }) => ['serving', 'scheduled'].includes(state));
+  const [alarm] = alarmingFindings(own);
+  if (alarm !== undefined) {
+    const description = `${alarm.impact === 'unsafe' ? 'UNSAFE' : 'WARNING'}: ${alarm.text}`;
+    const isServed = running.length > 0 && running.length === overview.services.length;
+    return isServed ? { description, outlook: 'services are up' } : { description };
+  }
+  const text =
+    returnText(incident, running, nowMs) ??
+    `${phase === 'ended' ? 'resolved' : 'recovered'}: ${causeOf(incident)}`;
+  const description = `OK: ${text}`;
+  return alarmingFindings(findings).length > 0
+    ? { description, outlook: 'other problems remain' }
+    : { description };
+}
+
+function returnText(
+  incident: Incident,
+  running: readonly ServiceStatus[],
+  nowMs: number,
+): string | undefined {
+  const { services = [], count = 0 } = incident.outage ?? {};
+  const back = running.filter(({ name }) => services.includes(name));
+  if (back.length === 0) return undefined;
+  const isAbridged = count > services.length;
+  const names = isAbridged ? 'services' : serviceNames(back.map(({ name }) => name));
+  const place = isAbridged ? '' : ` on ${listOf([...new Set(back.flatMap(({ nodes }) => nodes))])}`;
+  return `${names} ${back.length === 1 && !isAbridged ? 'is' : 'are'} back${place} after ${outageText(incident, nowMs)}`;
+}
+
+function outageText(incident: Incident, nowMs: number): string {
+  return lengthText(
+    Math.max(1000, outageMsOf(incident, nowMs) + (incident.outage?.unnoticedMs ?? 0)),
+  );
+}
+
+function causeOf({ outage, cause }: Incident): string {
+  return outage?.problem ?? cause.text;
+}
+
+/** The fix of a finding, such as a cleanup, could undo the recovery, so only the advice for the outage is given. */
+function outageLines(
+  { phase, incident, findings: own }: IncidentNews,
+  { overview, findings, nowMs }: Observation,
+): readonly string[] {
+  const urgentFirst = overview.incidents.toSorted(
+    (a, b) => Number(b.needsPerson) - Number(a.needsPerson),
+  );
+  const resources = overview.services
+    .filter(({ state }) => state === 'down')
+    .flatMap((each) => each.resources);
+  const others = alarmingFindings([...own, ...findings])
+    .filter(({ impact, subject }) => impact !== 'down' && !resources.includes(subject))
+    .map(({ text }) => text);
+  return [
+    ...abridged(urgentFirst.map((each) => paragraphOf(each, nowMs))),
+    ...(phase === 'ended' ? [`No longer the case: ${causeOf(incident)}`] : []),
+    ...abridged([...new Set(others)]).map((text) => `Also: ${text}`),
+  ];
+}
+
+function paragraphOf(incident: ServiceIncident, nowMs: number): string {
+  const { headline, lines } = incidentText(incident, nowMs);
+  return [headline, ...lines.map(({ label, text }) => `  ${label}: ${text}`), ''].join('\n');
+}
+
+function findingLines(
+  { incident, findings: own }: IncidentNews,
+  { findings, nowMs }: Observation,
+): readonly string[] {
+  const actions = abridged([
+    ...new Set([own, findings].flatMap(alarmingFindings).map(findingText)),
+  ]);
+  const outage = `about ${outageText(incident, nowMs)}${incident.isDown ? ' so far' : ''}`;
+  return [
+    `Cause: ${causeOf(incident)}`,
+    `Outage: ${outageMsOf(incident, nowMs) === 0 ? 'none observed' : outage}`,
+    `What to do:${actions.map((each) => `\n- ${each}`).join('') || ' nothing'}`,
+  ];
+}
+
+function serviceText({ name, state, nodes }: ServiceStatus): string {
+  return `${name} ${state === 'down' ? 'DOWN' : state}${nodes.length === 0 ? '' : ` on ${listOf(nodes)}`}`;
 }
 
 function abridged(items: readonly string[]): readonly string[] {

@@ -19,11 +19,10 @@ import { PrivateParameters } from '../api/access/private-parameters.ts';
 import { currentFindings } from '../api/status/findings.ts';
 import { currentServices } from '../api/status/services.ts';
 import { parseReport } from '../members/report-values.ts';
-import { memberReportTexts, publishMemberReport, readMemberReports } from '../members/reports.ts';
+import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { RelayedIncident } from '../node/alert-caller.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { outageRecorder } from '../outages/recorder.ts';
-import { readSituation } from '../rehearsal/placement.ts';
 import { INCIDENTS_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
 import { changedFindingsReport, PeerFindings } from './peer-findings.ts';
 import { type IncidentRecord, IncidentReporter } from './reporter.ts';
@@ -48,7 +47,7 @@ export class IncidentWatch {
   #stored: IncidentRecord | undefined;
   #quorateAt = monotonicNow();
   #servedAt = monotonicNow();
-  #observed = { inputs: '', at: 0 };
+  #observed = { revision: '', at: 0 };
   #hasLeft = false;
 
   constructor(world: NodeDriver, runners: Pick<Runners, 'queryMetadata'>) {
@@ -122,19 +121,14 @@ export class IncidentWatch {
     await this.#reporter.observe(observation, () => ({
       site: confFile.running.totem.clusterName ?? 'cluster',
       node: nodeName(confFile.configured.self.name),
-      placements: readSituation(found).placements,
     }));
   }
 
   #isDue(): boolean {
-    const { changes, parts } = this.#world;
-    const reports = (['checks', 'warnings', 'outages'] as const).map((name) =>
-      memberReportTexts(parts.node, name),
-    );
-    const [inputs, at] = [[changes.revision(), ...reports].join(), monotonicNow()];
-    const isIdle = inputs === this.#observed.inputs && at - this.#observed.at < IDLE_MS;
+    const [revision, at] = [this.#world.changes.revision(), monotonicNow()];
+    const isIdle = revision === this.#observed.revision && at - this.#observed.at < IDLE_MS;
     if (isIdle && !outageRecorder(this.#world).isUnsettled) return false;
-    this.#observed = { inputs, at };
+    this.#observed = { revision, at };
     return true;
   }
 
@@ -146,7 +140,7 @@ export class IncidentWatch {
   }> {
     const recorder = outageRecorder(this.#world);
     const current = currentFindings(this.#world, 0);
-    const overview = this.#redactedOverview(await currentServices(this.#world, 0, current));
+    const overview = await this.#redactedOverview(await currentServices(this.#world, 0, current));
     const { findings, found } = await current;
     const states = recorder.states(found, findings);
     if (findings.some(({ code }) => code === 'no-quorum')) recorder.interrupt();
@@ -204,8 +198,10 @@ export class IncidentWatch {
     return (text) => redactSecretValues(text, secrets).slice(0, TEXT_MAX);
   }
 
-  #redactedOverview(overview: ServiceOverview): ServiceOverview {
+  async #redactedOverview(overview: ServiceOverview): Promise<ServiceOverview> {
     if (overview.incidents.length === 0) return overview;
+    // Until the metadata is known, every parameter would be masked in the recorded cause.
+    await this.#privateParameters.load(this.#world.parts.node.controller.store.root);
     const clean = this.#redactor();
     const incidents = overview.incidents.map((each) => ({
       ...each,

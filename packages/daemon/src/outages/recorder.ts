@@ -70,7 +70,7 @@ class OutageRecorder {
   get isUnsettled(): boolean {
     return [...this.#ledger.histories].some(
       ([name, each]) =>
-        openPeriod(each) !== undefined ||
+        openPeriod(each)?.kind === 'down' ||
         (each.isNew && this.#entered.get(name)?.state !== 'stopped'),
     );
   }
@@ -125,6 +125,7 @@ class OutageRecorder {
   interrupt(): void {
     this.#ledger.interrupt();
     this.#merged.clear();
+    this.#published = '';
   }
 
   store(isFinal = false): void {

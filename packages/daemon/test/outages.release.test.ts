@@ -1,0 +1,68 @@
+/** Tests the record of two real daemons that have no alert. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { wallClockNow } from '@holdfast/base';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import type { Methods } from '@holdfast/ipc';
+import t from 'tap';
+import { ocfScript, startDaemonPair } from './support/pair.ts';
+
+void t.test('the record survives a failover, a damaged file and a blackout', async (t) => {
+  const { cluster, configure, waitFor, install } = await startDaemonPair(t);
+  const call = async <Name extends 'cluster.outages' | 'cluster.services'>(
+    node: string,
+    method: Name,
+    params: Methods[Name]['params'],
+  ) => {
+    const client = await cluster.node(node).connect();
+    const result = await client.call(method, params);
+    client.close();
+    return result.ok ? result.value : undefined;
+  };
+  const recordOn = async (node: string) => (await call(node, 'cluster.outages', {}))?.records[0];
+  const service = async () => (await call('haone', 'cluster.services', {}))?.services[0];
+  install('usr/lib/ocf/resource.d/t/app', ocfScript({ start: 'sleep 3' }));
+  await configure('primitive app ocf:t:app op monitor interval=1s meta resource-stickiness=100');
+  await eventuallyValue('the first start', service, (each) => each?.state === 'starting');
+  const served = await eventuallyValue('app serves', service, (each) => each?.state === 'serving');
+  t.has(await recordOn('haone'), { service: 'app', outages: [] });
+
+  const lost = cluster.node(served?.nodes[0] ?? '');
+  const survivor = lost.name === 'haone' ? 'hatwo' : 'haone';
+  const lostAtMs = wallClockNow();
+  await lost.stop('SIGKILL');
+  const record = await eventuallyValue(
+    'the outage ends',
+    () => recordOn(survivor),
+    (each) => typeof each?.outages[0]?.endedAtMs === 'number',
+  );
+  t.has(record, { count: 1, unknownMs: 0 });
+  const errorMs = (record?.outages[0]?.beganAtMs ?? 0) - lostAtMs;
+  t.ok(Math.abs(errorMs) < 1500, `the outage begins ${errorMs} ms after the loss`);
+
+  writeFileSync(join(lost.root, 'var/lib/holdfast/outages.json'), '{"seenAtMs":');
+  lost.start();
+  await waitFor(lost.name, 'status', /Online: \[ haone hatwo/);
+  const hasOutage = async (node: string) =>
+    isDeepStrictEqual((await recordOn(node))?.outages.at(-1), record?.outages[0]);
+  await eventually('the peer restores the record', () => hasOutage(lost.name));
+
+  await Promise.all(cluster.nodes.map((node) => node.stop('SIGKILL')));
+  const offAtMs = wallClockNow();
+  for (const node of cluster.nodes) node.start();
+  await waitFor(survivor, 'status', /Online: \[ haone hatwo/, /Started/);
+  const after = await eventuallyValue(
+    'the blackout ends',
+    () => recordOn(survivor),
+    (each) => each?.outages[0]?.endedAtMs !== null,
+  );
+  t.ok(
+    after?.outages.some(
+      ({ state, beganAtMs, endedAtMs }) =>
+        state === 'unknown' && beganAtMs <= offAtMs && (endedAtMs ?? 0) > offAtMs,
+    ),
+    JSON.stringify(after),
+  );
+  t.equal(after?.outages.at(-1)?.cause, record?.outages[0]?.cause);
+});

@@ -1,0 +1,116 @@
+/** Runs the ledgers of outages in virtual time. */
+import { sha256 } from '@holdfast/base';
+import t from 'tap';
+import { serviceRecord } from '#src/outages/history.js';
+import { OutageLedger, PACKED_LENGTH_MAX } from '#src/outages/ledger.js';
+
+const START_MS = Date.UTC(2027, 0, 1);
+const DAY = 86_400;
+
+/** Times are in seconds. */
+class Member {
+  readonly ledger: OutageLedger;
+  names = ['магазин'];
+  offset: number;
+  #nowMs = 0;
+
+  constructor(at = 0, stored = {}, offset = 0) {
+    this.offset = offset;
+    this.ledger = new OutageLedger(stored, this.#clocks(at));
+  }
+
+  see(at: number, cause?: string, from = at): this {
+    this.ledger.advance(this.#clocks(at));
+    const fromMs = this.#nowMs - (at - from) * 1000;
+    const conditionOf = (name: string) =>
+      cause === undefined
+        ? undefined
+        : ({ kind: 'down', fromMs, cause: sha256(name + cause) } as const);
+    this.ledger.observe(
+      new Map(this.names.map((name) => [name, { isNew: false, condition: conditionOf(name) }])),
+    );
+    return this;
+  }
+
+  /** The number of outages, their length, and the unknown time of the first service. */
+  get totals(): readonly number[] {
+    this.ledger.pack();
+    return [...this.ledger.histories].slice(0, 1).flatMap(([name, history]) => {
+      const { count, downMs, unknownMs } = serviceRecord(name, history, this.#nowMs);
+      return [count, downMs / 1000, unknownMs / 1000];
+    });
+  }
+
+  #clocks(at: number) {
+    this.#nowMs = START_MS + (at + this.offset) * 1000;
+    return { wallMs: this.#nowMs, monotonicMs: at * 1000 };
+  }
+}
+
+const veteran = (): Member =>
+  new Member().see(0).see(20, 'lost').see(21, 'lost', 10).see(30).see(40);
+
+void t.test('unobserved time is unknown', (t) => {
+  t.same(veteran().totals, [1, 20, 0], 'an outage is backdated');
+  t.same(new Member(100, veteran().ledger.pack()).see(100).totals, [1, 20, 60], 'a blackout');
+  t.same(veteran().see(1040).totals, [1, 20, 1000], 'a frozen daemon');
+  t.end();
+});
+
+void t.test('two ledgers complete each other, whichever prevails', (t) => {
+  for (const prevails of [true, false]) {
+    for (const stored of [{}, new Member().see(0).see(5).ledger.pack()]) {
+      const [old, joined] = [veteran(), new Member(40, stored).see(40)];
+      const report = joined.ledger.pack();
+      joined.ledger.merge(old.ledger.pack(), prevails);
+      old.ledger.merge(report, !prevails);
+      t.same(joined.totals, [1, 20, 0]);
+      t.same(old.ledger.pack(), joined.ledger.pack());
+    }
+    const replaced = new Member(100).see(100).see(110);
+    replaced.ledger.merge(
+      new Member(110, veteran().ledger.pack()).see(110).ledger.pack(),
+      prevails,
+    );
+    t.same(replaced.totals, [1, 20, 60], 'neither node ran for a minute');
+  }
+  t.end();
+});
+
+void t.test('a clock step changes no length', (t) => {
+  for (const offset of [-400 * DAY, -5, 5, 400 * DAY]) {
+    const member = Object.assign(veteran().see(50, 'hung'), { offset });
+    t.same(member.see(60).totals, [2, 30, 0]);
+  }
+  const reset = new Member(100, veteran().ledger.pack(), -400 * DAY).see(100);
+  t.same(
+    Object.assign(reset, { offset: 0 }).see(110).totals,
+    [1, 20, 60],
+    'a boot with a wrong clock',
+  );
+  t.end();
+});
+
+void t.test('a damaged file is ignored', (t) => {
+  const packed = veteran().ledger.pack();
+  const { histories: text } = packed;
+  for (const histories of [
+    null,
+    '',
+    text.slice(0, -12),
+    `${text.slice(0, 40)}AAAA${text.slice(44)}`,
+  ])
+    t.same(new Member(50, { ...packed, histories }).see(50).totals, [0, 0, 0]);
+  t.end();
+});
+
+void t.test('the record of 200 services is bounded, and keeps its totals for 90 days', (t) => {
+  const member = new Member();
+  member.names = Array.from({ length: 200 }, (_, index) => `s${index}`);
+  for (let at = 0; at < 300; at += 10) member.see(at, String(at)).see(at + 2);
+  t.ok(member.ledger.pack().histories.length <= PACKED_LENGTH_MAX);
+  t.same(member.totals, [30, 60, 0]);
+  t.same(member.see(89 * DAY).totals.slice(0, 2), [30, 60]);
+  t.same(member.see(91 * DAY).totals, [0, 0, 90 * DAY]);
+  t.end();
+});

@@ -24,6 +24,7 @@ export type ShellArgumentKind =
   | 'meta-attribute'
   | 'property'
   | 'resource'
+  | 'service'
   | 'text'
   /** A constraint lifetime such as `10m` or `PT1H`, kept as typed. */
   | 'lifetime'

@@ -2,6 +2,7 @@
 import type { XmlElement } from '@holdfast/cib';
 import { suggestShellWord } from '@holdfast/crm-language';
 import { isExplainedFinding, type StatusWithFindings, subjectNotices } from '@holdfast/crm-status';
+import { primitivesOf } from '@holdfast/status';
 import { requireResource } from '../../core/cib/resource-edits.ts';
 import { runSimulateCommand } from '../simulate/command.ts';
 import { readStatusWithFindings } from '../../core/status.ts';
@@ -23,6 +24,7 @@ import { reportUnreachedDaemon } from './no-daemon.ts';
 import { explainTopic } from './topic-command.ts';
 import { asExplainTopic, EXPLAIN_TOPICS, type ExplainInput } from '../../core/explain-topics.ts';
 import { readDcWaitNotices } from './dc-wait.ts';
+import { placedResourceId, serviceNamed } from '../../core/cib/resource-names.ts';
 
 export async function runExplainCommand(
   shell: CrmShell,
@@ -51,7 +53,12 @@ export async function runExplainCommand(
   }
   if (at !== undefined) {
     const { explainPastDecision } = await import('../history/explain-at.ts');
-    return explainPastDecision(shell, { at, subject, isWhole: all, isJson: json });
+    return explainPastDecision(shell, {
+      at,
+      subject: known ?? subject,
+      isWhole: all,
+      isJson: json,
+    });
   }
   if (!read.ok) return reportUnreachedDaemon(shell, read.fault);
   return known === undefined
@@ -61,7 +68,15 @@ export async function runExplainCommand(
 
 /** Returns the node name as spelled in the configuration, or the resource ID, or undefined if neither exists. */
 function findSubject(cib: XmlElement, typed: string): string | undefined {
-  return findCibNodeName(cib, typed) ?? (requireResource(cib, typed).ok ? typed : undefined);
+  const id = troubledPart(cib, typed) ?? placedResourceId(cib, typed);
+  return findCibNodeName(cib, typed) ?? (requireResource(cib, id).ok ? id : undefined);
+}
+
+/** Returns a part of the service that runs nowhere. */
+function troubledPart(cib: XmlElement, name: string): string | undefined {
+  return serviceNamed(cib, name)?.resources.find((top) =>
+    primitivesOf(top).every(({ active }) => active.length === 0),
+  )?.xmlId;
 }
 
 function unknownSubjectText(cib: XmlElement, typed: string): string {

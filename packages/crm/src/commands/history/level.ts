@@ -143,7 +143,7 @@ export const historyShellLevel: ShellLevel = {
     defineShellCommand({
       names: 'resource',
       help: 'List the events of the given resources.',
-      arguments: [{ name: 'RESOURCE', kind: 'resource', isRepeated: true }],
+      arguments: [{ name: 'RESOURCE', kind: 'service', isRepeated: true }],
       options: [...WINDOW_OPTIONS, JSON_OPTION],
       run: (shell, { resource, json, ...input }) =>
         events(shell, input, json, { kind: 'resource', names: resource }),

@@ -1,6 +1,6 @@
 /** Selects the events that concern particular resources or nodes. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import { requireResource } from '../../core/cib/resource-edits.ts';
+import { resolvePrimitives } from '../../core/cib/resource-names.ts';
 import { fetchCib, findCibNodeName, unknownNodeText } from '../../core/cib/change.ts';
 import type { CrmShell } from '../../core/shell.ts';
 import type { ClusterEvent } from './merge.ts';
@@ -18,15 +18,31 @@ export type EventSubjects = {
 export async function selectEvents(
   shell: CrmShell,
   events: readonly ClusterEvent[],
-  { kind, names }: EventSubjects,
+  { kind, names: typed }: EventSubjects,
 ): Promise<Result<readonly ClusterEvent[], string>> {
+  const names = kind === 'node' ? typed : await withPrimitives(shell, typed);
   const matches = kind === 'node' ? isAboutNodes : isAbout;
-  for (const name of names) {
+  for (const name of typed) {
     if (events.some((event) => matches(event, [name]))) continue;
     const fault = await unknownNameFault(shell, kind, name);
     if (fault !== undefined) return fail(fault);
   }
   return ok(events.filter((event) => matches(event, names)));
+}
+
+/** The log names the primitives of a service or group. */
+async function withPrimitives(
+  shell: CrmShell,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  const read = await fetchCib(shell);
+  return names.flatMap((name) => {
+    const found = read.ok ? resolvePrimitives(read.value.cib, [name]) : read;
+    return [
+      name,
+      ...(found.ok ? found.value : []).flatMap(({ attributes }) => attributes['id'] ?? []),
+    ];
+  });
 }
 
 async function unknownNameFault(
@@ -39,7 +55,7 @@ async function unknownNameFault(
   const { cib } = read.value;
   if (kind === 'node')
     return findCibNodeName(cib, name) === undefined ? unknownNodeText(cib, name) : undefined;
-  const found = requireResource(cib, name);
+  const found = resolvePrimitives(cib, [name]);
   return found.ok ? undefined : found.fault;
 }
 

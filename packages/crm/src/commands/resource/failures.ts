@@ -31,7 +31,7 @@ import {
 import type { CleanupExtent } from './cleanup-probes.ts';
 import { requireResource } from '../../core/cib/resource-edits.ts';
 import { acceptsResumedMoves } from './move-warnings.ts';
-import { resolveResourceIds } from './tags.ts';
+import { resolveResourceIds } from '../../core/cib/resource-names.ts';
 
 /**
  * Cleans up only failed resources. Other resources are not probed again, because their dependents would be restarted

@@ -12,6 +12,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { defineShellCommand } from '../../core/level.ts';
+import { placedResourceId } from '../../core/cib/resource-names.ts';
 
 /** `ExecCondition=` takes every lower code for "no", so a mistake would silently skip the job on both nodes. */
 const EXIT_UNKNOWN = 255;
@@ -21,7 +22,7 @@ export const IS_ACTIVE_COMMAND = defineShellCommand({
   help: 'Tells by its exit code whether a resource is active on this node.',
   details:
     'It exits silently with 0 if the resource runs here, and is promoted if it can be. It exits silently with 1 if not, if the daemon is stopped, or without quorum. An unknown name or a lack of permission gives an error and 255, which fails a unit in ExecCondition=.',
-  arguments: [{ name: 'RESOURCE', kind: 'resource' }],
+  arguments: [{ name: 'RESOURCE', kind: 'service' }],
   run: (shell, { resource }) => runIsActiveCommand(shell, resource),
 });
 
@@ -33,7 +34,8 @@ async function runIsActiveCommand(shell: CrmShell, name: string): Promise<ShellE
   const serving = await callDaemonFromShell(shell, 'node.serving', {});
   if (!serving.ok) return reportFault(shell, serving.fault);
   const found = readClusterFromXml(read.value.cib, shell.io.now());
-  const isActive = isServiceActive({ cluster: status.value, found, serving: serving.value }, name);
+  const id = placedResourceId(read.value.cib, name);
+  const isActive = isServiceActive({ cluster: status.value, found, serving: serving.value }, id);
   if (isActive === undefined)
     return reportShellError(
       shell,

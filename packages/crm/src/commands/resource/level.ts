@@ -25,14 +25,18 @@ import { runCleanupCommand, runFailcountCommand, runRefreshCommand } from './fai
 import { PREFLIGHT_COMMANDS } from './preflight/commands.ts';
 import { runRestartCommand } from './restart.ts';
 import { showResourceStatus } from './status.ts';
-import { resolveResourceIds } from './tags.ts';
+import { resolveResourceIds } from '../../core/cib/resource-names.ts';
 import { RESOURCE_VIEW_COMMANDS } from './views.ts';
 import { traceResource, untraceResource } from './trace.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 import { IS_ACTIVE_COMMAND } from './is-active.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
-const RESOURCE_OR_TAG = { ...RESOURCE, help: 'a resource or a tag' } as const;
+const RESOURCE_OR_TAG = {
+  name: 'RESOURCE',
+  kind: 'service',
+  help: 'a service, a resource or a tag',
+} as const;
 const RESOURCES = [{ ...RESOURCE_OR_TAG, isRepeated: true }] as const;
 const NODE = { name: 'NODE', kind: 'node', isOptional: true } as const;
 const FORCE = {
@@ -43,7 +47,11 @@ const FORCE = {
 
 const CLEANUP_WORDS = {
   arguments: [
-    { ...RESOURCE, isOptional: true, help: 'a resource or a tag; default: all resources' },
+    {
+      ...RESOURCE_OR_TAG,
+      isOptional: true,
+      help: 'a service, a resource or a tag; default: all resources',
+    },
     NODE,
   ],
   options: [FORCE],
@@ -96,7 +104,7 @@ export const resourceLevel: ShellLevel = {
     defineShellCommand({
       names: 'log',
       help: "Shows the output of a resource's agent and service, with secrets masked.",
-      arguments: [RESOURCE],
+      arguments: [RESOURCE_OR_TAG],
       options: [
         { name: '--node', value: { name: 'NODE', kind: 'node' }, help: 'default: all nodes' },
         {

@@ -16,7 +16,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { primitivesIn, requireResource } from '../../core/cib/resource-edits.ts';
+import { resolvePrimitives } from '../../core/cib/resource-names.ts';
 
 export type ResourceLogInput = {
   readonly resource: string;
@@ -50,10 +50,10 @@ export async function showResourceLog(
 ): Promise<ShellExitCode> {
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  const found = requireResource(read.value.cib, input.resource.replace(/:\d+$/, ''));
+  const found = resolvePrimitives(read.value.cib, [input.resource.replace(/:\d+$/, '')]);
   if (!found.ok) return reportShellError(shell, found.fault);
   const nodes = input.node === undefined ? await nodeNames(shell, read.value.cib) : [input.node];
-  const primitives = primitivesIn(found.value);
+  const primitives = found.value;
   const sources = nodes.flatMap((node) =>
     primitives.map(({ attributes: { id = '' } }): Source => ({
       resource: id,

@@ -25,8 +25,9 @@ import {
 import { clearCanceledMigrations } from './canceled-migrations.ts';
 import { dcWallClockMs } from '../../core/dc-time.ts';
 import { acceptsMove } from './move-warnings.ts';
+import { placedResourceId } from '../../core/cib/resource-names.ts';
 
-const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
+const RESOURCE = { name: 'RESOURCE', kind: 'service' } as const;
 const NODE = { name: 'NODE', kind: 'node', isOptional: true } as const;
 
 const MOVE_WORDS = {
@@ -89,7 +90,8 @@ async function readMoveRequest(
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
   const { cib } = read.value;
-  const resource = requireResource(cib, input.resource);
+  const id = placedResourceId(cib, input.resource);
+  const resource = requireResource(cib, id);
   if (!resource.ok) return reportShellError(shell, resource.fault, 105);
   // A node name can look like a duration.
   const isNode =
@@ -105,7 +107,7 @@ async function readMoveRequest(
     at: epochMs(shell.io.now()),
     isUntilDone: input.untilDone,
   };
-  return { id: movableResourceId(cib, input.resource), node, until, manual };
+  return { id: movableResourceId(cib, id), node, until, manual };
 }
 
 async function endOfLifetime(
@@ -128,7 +130,8 @@ function refuseBothEnds(shell: CrmShell, lifetime = ''): ShellExitCode {
 async function move(shell: CrmShell, input: MoveInput): Promise<ShellExitCode> {
   const request = await readMoveRequest(shell, input);
   if (typeof request === 'number') return request;
-  const { id, node } = request;
+  const { id } = request;
+  const node = request.node ?? (await onlyStandbyOf(shell, id));
   if (node === undefined) return leaveCurrent(shell, request);
   const code = await changeCib(
     shell,
@@ -139,6 +142,14 @@ async function move(shell: CrmShell, input: MoveInput): Promise<ShellExitCode> {
   printShellInfo(shell, `Move constraint created for ${id} to ${node}`);
   printHowItEnds(shell, request);
   return clearCanceledMigrations(shell, { resource: id });
+}
+
+/** A promoted instance is moved to its standby, because a ban would also stop the copy that it leaves behind. */
+async function onlyStandbyOf(shell: CrmShell, id: string): Promise<string | undefined> {
+  const read = await fetchCib(shell);
+  const places = read.ok ? runningOn(read.value.cib, id, shell.io.now()) : [];
+  const standbys = places.filter(({ role }) => role !== 'Promoted');
+  return places.length === 2 && standbys.length === 1 ? standbys[0]?.node : undefined;
 }
 
 async function ban(shell: CrmShell, input: MoveInput): Promise<ShellExitCode> {
@@ -199,7 +210,7 @@ async function clear(
   const found = { isThere: false };
   const clearAll = (cib: XmlElement): ShellCibEdit => {
     const named = node === undefined ? undefined : (findCibNodeName(cib, node) ?? node);
-    const next = clearMoves(cib, movableResourceId(cib, id), named);
+    const next = clearMoves(cib, movableResourceId(cib, placedResourceId(cib, id)), named);
     found.isThere = next.ok && next.value !== cib;
     return next;
   };

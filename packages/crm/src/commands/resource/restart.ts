@@ -22,7 +22,7 @@ import {
 import { runToolStepsFromShell } from '../../core/tool-steps.ts';
 import { dcWallClockMs } from '../../core/dc-time.ts';
 import { acceptsRestart } from './move-warnings.ts';
-import { resolveResourceIds } from './tags.ts';
+import { resolveResourceIds } from '../../core/cib/resource-names.ts';
 import { overrideUntil } from '../../core/cib/resource-edits.ts';
 
 /** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */

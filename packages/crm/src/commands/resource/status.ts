@@ -10,7 +10,7 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../../core/shell.ts';
-import { resolveResourceIds } from './tags.ts';
+import { resolveResourceIds } from '../../core/cib/resource-names.ts';
 
 export async function showResourceStatus(
   shell: CrmShell,

@@ -11,11 +11,11 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
-import { requireResource } from '../../core/cib/resource-edits.ts';
+import { resolvePrimitives, resolveResourceIds } from '../../core/cib/resource-names.ts';
 
 /** Exit code for an unknown resource or node. */
 const NOT_FOUND: ShellExitCode = 105;
-const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
+const RESOURCE = { name: 'RESOURCE', kind: 'service' } as const;
 
 export const RESOURCE_VIEW_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
@@ -23,7 +23,7 @@ export const RESOURCE_VIEW_COMMANDS: readonly ShellCommand[] = [
     help: 'Shows the constraints that refer to a resource.',
     arguments: [RESOURCE],
     run: (shell, { resource }) =>
-      withResourceOf(shell, resource, (cib) => showConstraints(shell, cib, resource)),
+      withResourceOf(shell, resource, (cib, ids) => showConstraints(shell, cib, ids)),
   }),
   defineShellCommand({
     names: 'operations',
@@ -49,18 +49,21 @@ export const RESOURCE_VIEW_COMMANDS: readonly ShellCommand[] = [
 async function withResourceOf(
   shell: CrmShell,
   id: string | undefined,
-  use: (cib: XmlElement) => ShellExitCode,
+  use: (cib: XmlElement, ids: readonly string[]) => ShellExitCode,
 ): Promise<ShellExitCode> {
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  const found = id === undefined ? undefined : requireResource(read.value.cib, id);
+  const found = id === undefined ? undefined : resolveResourceIds(read.value.cib, [id]);
   if (found?.ok === false) return reportShellError(shell, found.fault, NOT_FOUND);
-  return use(read.value.cib);
+  return use(read.value.cib, found?.value ?? []);
 }
 
-function showConstraints(shell: CrmShell, cib: XmlElement, id: string): ShellExitCode {
+function showConstraints(shell: CrmShell, cib: XmlElement, ids: readonly string[]): ShellExitCode {
   const request = { before: cib, cib, privateNames: [] };
-  const related = selectCrmObjects(request, [`related:${id}`]);
+  const related = selectCrmObjects(
+    request,
+    ids.map((id) => `related:${id}`),
+  );
   const constraints = related.ok ? related.value.filter(({ name }) => name.startsWith('rsc_')) : [];
   shell.io.out(showCrmObjects(request, constraints));
   return SHELL_EXIT_OK;
@@ -78,17 +81,24 @@ function showOperations(
   const wanted = names.find((name) => sameNodeName(name, typed));
   if (typed !== '' && wanted === undefined)
     return reportShellError(shell, unknownNodeText(cib, typed), NOT_FOUND);
+  const isChosen = primitiveFilter(cib, chosen.resource);
   for (const { name: node, history } of nodes) {
     if (wanted !== undefined && wanted !== node) continue;
     for (const { resource, ops } of history) {
       // A clone instance is recorded as `web:1`.
       const id = resource.replace(/:\d+$/, '');
-      if (chosen.resource !== undefined && chosen.resource !== id) continue;
+      if (!isChosen(id)) continue;
       for (const entry of ops)
         shell.io.out(`${resource} on ${node}: ${describeOperation(entry)}\n`);
     }
   }
   return SHELL_EXIT_OK;
+}
+
+function primitiveFilter(cib: XmlElement, name: string | undefined): (id: string) => boolean {
+  if (name === undefined) return () => true;
+  const found = resolvePrimitives(cib, [name]);
+  return (id) => found.ok && found.value.some(({ attributes }) => attributes['id'] === id);
 }
 
 /** Returns a description such as `monitor every 10 s: exit code 0 after 33 ms`. */

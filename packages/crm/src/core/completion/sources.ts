@@ -9,6 +9,7 @@ import { fetchAgentMetadata, fetchAgentNames } from '../agents.ts';
 import { cibNodeNames, fetchCib } from '../cib/change.ts';
 import { cibCopyNames } from '../cib/shadow-copies.ts';
 import type { CrmShell } from '../shell.ts';
+import { configuredServices } from '../cib/resource-names.ts';
 
 export type ShellCandidate = {
   readonly word: string;
@@ -47,11 +48,12 @@ export async function completionCandidates(
     case 'host':
       return inCib(shell, cibNodeNames);
     case 'resource':
-      return inCib(shell, (cib) =>
-        everyResourceElement(cib)
-          .filter(({ name }) => name !== 'template')
-          .map(idOf),
-      );
+      return inCib(shell, resourceIds);
+    case 'service':
+      return inCib(shell, (cib) => [
+        ...resourceIds(cib),
+        ...configuredServices(cib).map(({ name }) => name),
+      ]);
     case 'device':
       return inCib(shell, (cib) =>
         everyResourceElement(cib)
@@ -104,7 +106,7 @@ async function explainCandidates(
   const topics = topic === undefined ? Object.entries(EXPLAIN_TOPIC_HELP) : [];
   return [
     ...nodes,
-    ...(await completionCandidates(shell, 'resource', '')),
+    ...(await completionCandidates(shell, 'service', '')),
     ...topics.map(([word, help]) => ({ word, help })),
   ];
 }
@@ -115,6 +117,12 @@ async function inCib(
 ): Promise<readonly ShellCandidate[]> {
   const cib = await completionCib(shell);
   return cib === undefined ? [] : [...new Set(find(cib))].map((word) => ({ word }));
+}
+
+function resourceIds(cib: XmlElement): readonly string[] {
+  return everyResourceElement(cib)
+    .filter(({ name }) => name !== 'template')
+    .map(idOf);
 }
 
 function idOf({ attributes }: XmlElement): string {

@@ -6,7 +6,7 @@ import { SHELL_EXIT_FAILED } from '../../../core/shell.ts';
 const RESOURCES = [
   {
     name: 'RESOURCE',
-    kind: 'resource',
+    kind: 'service',
     isRepeated: true,
     isOptional: true,
     help: 'default: all resources',

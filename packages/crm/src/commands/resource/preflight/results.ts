@@ -13,23 +13,20 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { primitivesIn, requireResource } from '../../../core/cib/resource-edits.ts';
+import { resolvePrimitives } from '../../../core/cib/resource-names.ts';
 
 type Results = Methods['resource.preflight']['result'];
 
-/** `ids` may name groups and clones. If it is empty, the result is undefined, which means all resources. */
+/** `ids` may name services, groups and clones. If it is empty, the result is undefined, which means all resources. */
 export async function selectPrimitives(
   shell: CrmShell,
   ids: readonly string[],
 ): Promise<Result<readonly string[] | undefined, RpcFault>> {
   const read = await fetchCib(shell);
   if (!read.ok) return read;
-  const resources: string[] = [];
-  for (const id of ids) {
-    const found = requireResource(read.value.cib, id);
-    if (!found.ok) return fail({ code: 'failed', message: found.fault });
-    resources.push(...primitivesIn(found.value).map(({ attributes }) => attributes['id'] ?? ''));
-  }
+  const found = resolvePrimitives(read.value.cib, ids);
+  if (!found.ok) return fail({ code: 'failed', message: found.fault });
+  const resources = found.value.map(({ attributes }) => attributes['id'] ?? '');
   return ok(ids.length === 0 ? undefined : resources);
 }
 

@@ -27,6 +27,7 @@ commit
   );
   await node.crm('configure rsc_defaults migration-threshold=3 failure-retry=15s');
   await shows('status', /app\s[^\n]*Started hatwo.*next attempt to start web on \w+ in \d+s/s);
+  await shows('explain failover', /app moved from haone to hatwo.*failed \d+ times/s);
   await shows('explain web', /next attempt to start web/);
   writeFileSync(healthy, '');
   await shows('status', /web\s.*Started/);

@@ -31,7 +31,7 @@ rsc_defaults harmless-warnings=fence-race,unencrypted
 commit
 `;
 
-const STATEFUL_AGENT = `state="\${0%/*}/$OCF_RESOURCE_INSTANCE.state"
+export const STATEFUL_AGENT = `state="\${0%/*}/$OCF_RESOURCE_INSTANCE.state"
 case $1 in
 meta-data) echo '<resource-agent name="stateful"><parameters/><actions/></resource-agent>' ;;
 start) echo 0 >"$state" && crm_attribute -l reboot -n master-db -v 10 ;;

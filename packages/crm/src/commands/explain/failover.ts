@@ -1,6 +1,6 @@
 /**
  * Implements `crm explain failover`, which uses the logs to show how long each step of the recovery from a lost node
- * took.
+ * took, or why a service has left a running node.
  */
 import { type Failover, type FailoverStep, failoverSteps } from '@holdfast/crm-status';
 import { everyResourcePart, primitivesOf } from '@holdfast/status';
@@ -21,6 +21,8 @@ import { logFieldsOf } from '../../host/daemon-log.ts';
 import type { ClusterFacts } from './facts.ts';
 import { explainLongest, SAME_LOSS_MS } from './failover-steps.ts';
 import { explainOpenFence, nodesToFence } from './fence.ts';
+import { type FailureMove, findFailureMoves } from '../history/failure-moves.ts';
+import { explainFailureMove } from './failure-move.ts';
 
 export type FailoverQuestion = {
   /** The lost node, or undefined for the most recently lost one. */
@@ -42,6 +44,37 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
       action !== 'on' &&
       startedAtMs < question.untilMs,
   );
+  const move = chooseMove(
+    facts,
+    question,
+    Math.max(failover?.agreedMs ?? 0, fence?.startedAtMs ?? 0),
+  );
+  return move === undefined
+    ? explainLoss(facts, question, failover, fence)
+    : explainFailureMove(facts, move);
+}
+
+/** Returns the most recent move of a failed resource after `afterMs`. */
+function chooseMove(
+  { found }: ClusterFacts,
+  { node, untilMs, histories }: FailoverQuestion,
+  afterMs: number,
+): FailureMove | undefined {
+  return histories
+    .flatMap(({ events }) => findFailureMoves(events, found))
+    .filter(
+      ({ lastFailure: { node: from, atMs } }) =>
+        (node ?? from) === from && atMs > afterMs && atMs < untilMs,
+    )
+    .sort((a, b) => b.arrival.atMs - a.arrival.atMs)[0];
+}
+
+function explainLoss(
+  facts: ClusterFacts,
+  question: FailoverQuestion,
+  failover: Failover | undefined,
+  fence: ClusterFacts['fences'][number] | undefined,
+): FullAnswer {
   // A node has no log of its own loss.
   const isOwnLoss =
     fence !== undefined &&
@@ -252,7 +285,7 @@ function explainUnknown(
     return {
       ...answer,
       state,
-      reason: `no matching node loss has been logged on ${logs} in the last ${FAILOVER_DAYS} days`,
+      reason: `no matching node loss or move after a failure has been logged on ${logs} in the last ${FAILOVER_DAYS} days`,
       ways: [],
     };
   }

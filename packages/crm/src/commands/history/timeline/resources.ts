@@ -1,5 +1,5 @@
 /** Builds the timeline lanes for resources, showing where each one ran and when it failed. */
-import { logFieldsOf } from '../../../host/daemon-log.ts';
+import { type DaemonLogLine, logFieldsOf } from '../../../host/daemon-log.ts';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterEvent } from '../merge.ts';
 import {
@@ -10,7 +10,7 @@ import {
   timelineSpans,
 } from './states.ts';
 
-type Operation = {
+export type Operation = {
   readonly atMs: number;
   readonly text: string;
   readonly resource: string;
@@ -71,7 +71,7 @@ function hasOverlap(sorted: readonly TimelineSpan[]): boolean {
   return sorted.some((span, place) => span.fromMs < (sorted[place - 1]?.toMs ?? 0));
 }
 
-function readOperation(line: ClusterEvent): readonly Operation[] {
+export function readOperation(line: DaemonLogLine): readonly Operation[] {
   const { event, text, atMs } = line;
   const { node, operation } = logFieldsOf(line);
   if (node === undefined || operation === undefined || operation.task === 'notify') return [];

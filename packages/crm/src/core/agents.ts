@@ -1,4 +1,5 @@
 /** Fetches agent metadata and lists the available agents. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   fail,
   type Instant,
@@ -13,7 +14,7 @@ import { childElements, everyElement, firstChild, parseXml, type XmlElement } fr
 import type { RpcFault } from '@holdfast/ipc';
 import { explainGlueAgent } from './glue-agents.ts';
 import { rememberPrivateNames } from './cib/private-parameters.ts';
-import { callDaemonFromShell, type CrmShell } from './shell.ts';
+import { callDaemonFromShell, type CrmShell, printShellInfo } from './shell.ts';
 
 export type ShellAgentParameter = {
   readonly name: string;
@@ -65,6 +66,20 @@ export async function fetchAgentMetadata(shell: CrmShell, agent: string): Metada
   if (read.ok)
     remembered.set(agent, { answer, until: instantAfter(monotonicNow(), REMEMBERED_FOR) });
   return read;
+}
+
+const AGENT_WAIT_MS_MAX = 120_000;
+const AGENT_RETRY_MS = 200;
+
+/** Waits until a daemon that has just started can describe the agent. The next query reports any remaining error. */
+export async function awaitAgent(shell: CrmShell, agent: string): Promise<void> {
+  const end = monotonicNow() + AGENT_WAIT_MS_MAX;
+  for (let tries = 0; monotonicNow() < end; tries += 1) {
+    const answer = await fetchAgentMetadata(shell, agent);
+    if (answer.ok || answer.fault.code !== 'not-ready') return;
+    if (tries === 0) printShellInfo(shell, `waiting for ${agent} to load`);
+    await sleep(AGENT_RETRY_MS);
+  }
 }
 
 /**

@@ -43,6 +43,8 @@ const MUTE = 'stonith:fence_mute';
 export type FakeDaemon = {
   /** The successive responses to `rehearsal.follow`. */
   rehearsal?: Methods['rehearsal.follow']['result'][];
+  /** The number of metadata queries that fail before the agents have loaded. */
+  loadingQueries?: number;
   readonly path: string;
   cib: XmlElement;
   epoch: number;
@@ -298,6 +300,9 @@ function answersOf(daemon: FakeDaemon): Answers {
       }),
     'agent.broken': () => ok({ broken: daemon.brokenAgents }),
     'agent.metadata': ({ agent }) => {
+      daemon.loadingQueries = (daemon.loadingQueries ?? 0) - 1;
+      if (daemon.loadingQueries >= 0) return fail({ code: 'not-ready', message: 'still loading' });
+      if (agent === 'stonith:fence-sbd') return ok({ xml: metadata(agent, ['devices']) });
       if (agent === 'ocf:test:shop') return ok({ xml: SHOP_METADATA });
       if (agent === 'ocf:test:slow') return ok({ xml: SLOW_METADATA });
       const parameters = PARAMETERS[agent];

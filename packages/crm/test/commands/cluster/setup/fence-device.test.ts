@@ -167,3 +167,14 @@ void t.test(
     }
   },
 );
+
+void t.test('the setup waits until the daemon has loaded its agents', async (t) => {
+  const daemon = await fakeDaemon(t);
+  daemon.loadingQueries = 2;
+  const { place, said } = await shellFor(daemon);
+  const kind = fenceKindNamed('sbd');
+  if (kind === undefined) throw new Error('sbd');
+  const setup = { kind, node: 'haone', answers: { 'fence-disk': '/dev/a' }, others: [] };
+  t.equal(await configureFencing(place.shell, setup), 0, said.err);
+  t.match(said.out + said.err, /waiting for stonith:fence-sbd to load/);
+});

@@ -79,15 +79,25 @@ export function formatAge(atMs: number, now: number): string {
  */
 export function fenceProofSentence(all: readonly FencePath[], now: number): string {
   const paths = all.filter(({ isManual }) => isManual !== true);
-  const never = paths.filter(({ goodAtMs }) => goodAtMs === null).length;
+  const never = paths.filter(({ goodAtMs }) => goodAtMs === null);
+  const next = never.find(({ isWatchdog }) => isWatchdog !== true) ?? never[0];
   const failing = paths.filter(({ last }) => last?.isGood === false).length;
   const proven = paths.flatMap((path) =>
     path.goodAtMs === null ? [] : [{ ...path, at: path.goodAtMs }],
   );
   const [oldest] = proven.sort((a, b) => a.at - b.at);
   const bad = failing === 0 ? '' : `; ${failing} FAILED the last test`;
-  if (never > 0)
-    return `Fencing: ${never} of ${paths.length} paths were NEVER TESTED${bad} (crm fence drill NODE)`;
+  if (next !== undefined)
+    return `Fencing: ${never.length} of ${paths.length} paths were NEVER TESTED${bad} (${next.isWatchdog === true ? fenceDrillCommand(next) : 'crm fence drill NODE'})`;
   if (oldest === undefined) return '';
   return `Fencing: the oldest successful test was ${formatAge(oldest.at, now)} (${oldest.target} via ${oldest.device} from ${oldest.executor})${bad}`;
+}
+
+/** Returns the command that tests a path. A watchdog cannot be queried. */
+export function fenceDrillCommand({
+  target,
+  device,
+  isWatchdog,
+}: Pick<FencePath, 'target' | 'device' | 'isWatchdog'>): string {
+  return `crm fence drill ${target}${isWatchdog === true ? ` --really --device ${device}` : ''}`;
 }

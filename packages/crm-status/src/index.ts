@@ -16,6 +16,7 @@ export {
 export { fenceHistoryLine } from './fence-line.ts';
 export {
   failedFenceLines,
+  fenceDrillCommand,
   fenceProofSentence,
   formatAge,
   powerEvidenceLines,

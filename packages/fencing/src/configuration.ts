@@ -15,7 +15,20 @@ import {
 } from '@holdfast/cib';
 import type { FenceDevice, FenceLevel, FencingConfig } from './fencer-types.ts';
 
+/** The node attribute that changes when another machine takes over the node's name. */
+export const REPLACED_ATTRIBUTE = 'holdfast-replaced';
+
+/** Returns the suffix that ties the key of a drill to the node's current machine. It is empty for the first machine. */
+export function machineSuffix({ replacements }: FencingConfig, target: NodeName): string {
+  const replacement = replacements?.find(({ node }) => node === target);
+  return replacement === undefined ? '' : ` ${replacement.stamp}`;
+}
+
 export function readFencingConfig(configuration: Configuration): FencingConfig {
+  const replacements = configuration.nodes.flatMap(({ name, attributes }) => {
+    const stamp = mergeNvSets(attributes).get(REPLACED_ATTRIBUTE);
+    return stamp === undefined ? [] : { node: name, stamp };
+  });
   return {
     devices: everyFenceDevice(configuration)
       .filter((device) => !device.isDisabled)
@@ -24,6 +37,7 @@ export function readFencingConfig(configuration: Configuration): FencingConfig {
     timeoutMs: clusterOption(configuration, 'stonith-timeout'),
     isConcurrent: clusterOption(configuration, 'concurrent-fencing'),
     powerQueries: powerQueriesOf(configuration),
+    ...(replacements.length > 0 && { replacements }),
   };
 }
 

@@ -41,6 +41,8 @@ export type FencingConfig = {
    * (`fence-evidence=false`), and `evidence` to shorten a failover as well. Defaults to `none`.
    */
   readonly powerQueries?: 'none' | 'checks' | 'evidence';
+  /** The nodes whose machines have been replaced. */
+  readonly replacements?: readonly { readonly node: NodeName; readonly stamp: string }[];
 };
 
 /** The content of a fencing request, without its ID. */

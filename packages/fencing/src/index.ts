@@ -1,7 +1,12 @@
 export { canSwitchOn, fenceAgentAction, hasCustomPowerCommands } from './actions.ts';
 export { effectiveFenceAction } from './configured-actions.ts';
 export { arbitratorPlacementWarnings } from './arbitrator-placement.ts';
-export { everyFenceDevice, readFencingConfig } from './configuration.ts';
+export {
+  everyFenceDevice,
+  machineSuffix,
+  REPLACED_ATTRIBUTE,
+  readFencingConfig,
+} from './configuration.ts';
 export { randomFenceDelay } from './delays.ts';
 export {
   isRetryableFencingFailure,

@@ -13,6 +13,7 @@ import {
   isPowerSwitch,
   powerQueryKindOf,
   cutsOnlyAccess,
+  machineSuffix,
 } from '@holdfast/fencing';
 import {
   doubtedDevices,
@@ -37,6 +38,12 @@ function keyOf(
 ): string | undefined {
   const device = fencer.config.devices.find((each) => each.id === id);
   return device && key(device, target);
+}
+
+/** A drill proves nothing about a later machine, whereas a wrong path stays suspect. */
+function drillKeyOf(state: NodeMachine, id: string, target: NodeName): string | undefined {
+  const key = keyOf(state, id, target, drillKey);
+  return key && key + machineSuffix(state.fencer.config, target);
 }
 
 /** Returns the checks that have found a path to be wrong, or its meter at 0 W, and still apply. */
@@ -69,7 +76,7 @@ export function drilledPaths(state: NodeMachine): readonly ReplicatedFenceProof[
     ({ isGood, drilledPath, device, target }) =>
       isGood &&
       drilledPath !== undefined &&
-      drilledPath === keyOf(state, device, target, drillKey) &&
+      drilledPath === drillKeyOf(state, device, target) &&
       !suspects.some((each) => each.device === device && each.target === target) &&
       !hasLastDrillFailed(state, device, target),
   );
@@ -173,7 +180,7 @@ export function checkedAgainstTarget(state: NodeMachine, result: FencerResult): 
     return {
       ...result,
       drilledMs: timeUntilDown(state, result),
-      drilledPaths: devices.map((id) => keyOf(state, id, target, drillKey) ?? ''),
+      drilledPaths: devices.map((id) => drillKeyOf(state, id, target) ?? ''),
     };
   const reason = `${target} kept responding after it was switched off with ${devices.join(' and ')}; ${SURVIVAL_ADVICE}`;
   return { kind: 'fence-failed', ids, target, action, reason, isHopeless: true };

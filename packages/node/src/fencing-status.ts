@@ -30,6 +30,7 @@ export type FencePathReading = {
   readonly proof: ReplicatedFenceProof | undefined;
   /** A manual device waits for a person, so no query can test it. */
   readonly isManual: boolean;
+  readonly isWatchdog: boolean;
 };
 
 type FenceTargetReading = HostStopReading & {
@@ -87,6 +88,7 @@ function pathsTo(state: NodeMachine, target: NodeName): readonly FencePathReadin
         isManual: state.fencer.config.devices.some(
           (each) => each.id === device && isManualFenceDevice(each),
         ),
+        isWatchdog: device === watchdog,
         proof:
           device === watchdog
             ? lastWatchdogDrill(state, target)
@@ -98,9 +100,7 @@ function pathsTo(state: NodeMachine, target: NodeName): readonly FencePathReadin
   );
 }
 
-export type UntestedFencePath = Pick<FencePathReading, 'target' | 'device'> & {
-  readonly isWatchdog: boolean;
-};
+export type UntestedFencePath = Pick<FencePathReading, 'target' | 'device' | 'isWatchdog'>;
 
 /** Returns one entry for each target and device with a path that has never passed a test. */
 export function untestedFencePaths(state: NodeMachine): readonly UntestedFencePath[] {

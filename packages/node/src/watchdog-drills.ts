@@ -10,6 +10,7 @@ import {
   type FencerResult,
   IMPLIED_WATCHDOG,
   isWatchdogFenceDevice,
+  machineSuffix,
 } from '@holdfast/fencing';
 import type { NodeMachine } from './state.ts';
 
@@ -34,23 +35,29 @@ export function watchdogDeviceOf(state: NodeMachine, target: NodeName): FenceDev
 }
 
 /** A watchdog that has not fired is distrusted, because waiting for it would confirm a running node as off. */
-export function watchdogDrillInput({
-  settings,
-  ...result
-}: WatchdogDrillResult): FencerResult & { kind: 'drilled' } {
-  const path = result.isGood ? { drilledPath: settings } : { wrongPath: settings };
+export function watchdogDrillInput(
+  { fencer }: NodeMachine,
+  { settings, ...result }: WatchdogDrillResult,
+): FencerResult & { kind: 'drilled' } {
+  const drilledPath = settings + machineSuffix(fencer.config, result.target);
+  const path = result.isGood ? { drilledPath } : { wrongPath: settings };
   return { kind: 'drilled', id: '', device: STORED_ID, hasSwitched: true, ...result, ...path };
 }
 
-/** A watchdog works without an executor, so the drill of any member counts. */
+/** A watchdog works without an executor, so the drill of any member counts. An earlier machine's success does not. */
 export function lastWatchdogDrill(
   state: NodeMachine,
   target: NodeName,
 ): ReplicatedFenceProof | undefined {
-  return state.controller.replica.proofs
+  const last = state.controller.replica.proofs
     .filter((each) => each.target === target && each.device === STORED_ID)
     .sort((a, b) => (a.order ?? a.atMs) - (b.order ?? b.atMs))
     .at(-1);
+  const suffix = machineSuffix(state.fencer.config, target);
+  if (suffix === '' || last?.isGood !== true) return last;
+  return last.drilledPath?.endsWith(suffix) === true
+    ? { ...last, drilledPath: last.drilledPath.slice(0, -suffix.length) }
+    : undefined;
 }
 
 /** Returns the failed drills, once for each device that represents a watchdog. */

@@ -11,6 +11,7 @@ import {
   isWatchdogFenceDevice,
   powerQueryKindOf,
   proofKindOf,
+  machineSuffix,
 } from '@holdfast/fencing';
 import { newPairing } from './neighbor/state.ts';
 import type { PowerMember } from './protocol.ts';
@@ -53,7 +54,7 @@ export function planPeers({ state }: StepContext): void {
     peer.paths = pathsOf(config, plan.flat(), peer.name, peer.paths);
     const shared = ownDevices.filter((own) => peer.paths.some(({ device }) => device === own));
     peer.ownPaths = pathsOf(config, shared, self, peer.ownPaths);
-    peer.levels = levelsOf(plan, peer.name, peer.paths);
+    peer.levels = levelsOf(config, plan, peer.name, peer.paths);
     peer.hasWatchdogLevel = plan.flat().some(isWatchdogFenceDevice);
     if (!peer.isMember) continue;
     const observers = members.filter(({ name }) => name !== peer.name).slice(0, OBSERVERS_MAX);
@@ -66,7 +67,7 @@ export function planPeers({ state }: StepContext): void {
 /** Returns the levels of a node that can be queried, without any state. */
 export function configuredLevels(config: FencingConfig, target: NodeName): readonly PowerLevel[] {
   const plan = planOf(config, target);
-  return levelsOf(plan, target, pathsOf(config, plan.flat(), target, []));
+  return levelsOf(config, plan, target, pathsOf(config, plan.flat(), target, []));
 }
 
 function planOf(config: FencingConfig, target: NodeName): readonly DeviceLevel[] {
@@ -107,6 +108,7 @@ const NEW_PATH = {
 } as const;
 
 function levelsOf(
+  config: FencingConfig,
   plan: readonly DeviceLevel[],
   target: NodeName,
   all: readonly PowerPath[],
@@ -117,7 +119,7 @@ function levelsOf(
     if (paths.length < new Set(switches).size) return [];
     const key = levelKey(
       target,
-      paths.map((path) => path.key),
+      paths.map((path) => path.key + machineSuffix(config, target)),
     );
     return [{ devices: level.map(({ id }) => id), paths, key }];
   });

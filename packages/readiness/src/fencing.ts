@@ -1,5 +1,13 @@
 /** Predicts which fencing level the other members would use against a node. */
-import { fail, listOf, type NodeName, ok, type Result } from '@holdfast/base';
+import {
+  fail,
+  listOf,
+  type NodeName,
+  ok,
+  type Result,
+  BUILT_IN_FENCE_AGENTS,
+  parseDurationLeniently,
+} from '@holdfast/base';
 import {
   type DeviceLevel,
   deviceKindOf,
@@ -15,8 +23,10 @@ import {
   levelDischargeMs,
   switchingDevicesOf,
   waitOfFenceLevel,
+  fenceDeviceTries,
 } from '@holdfast/fencing';
 import { type Cluster, hasEqualPriorities, priorityFencingDelay } from '@holdfast/status';
+import { fenceDrillCommand } from '@holdfast/crm-status';
 import { deviceObstacle, type FenceQuestion } from './fence-devices.ts';
 import type { ForecastCause, Obstacle, ReadinessInput } from './model.ts';
 
@@ -33,6 +43,8 @@ export type FencingOutcome = {
 const UNTESTED_DEVICE_MS = 2000;
 /** The usual `msgwait` of a shared disk, assumed until a drill has measured it. */
 const UNTESTED_SBD_MS = 10_000;
+/** The default `login_timeout` of the built-in agents. */
+const BMC_LOGIN_MS = 5000;
 
 /** In a `circuit-loss`, the power fails before it reaches the node's outlet. */
 type NodeFailure = 'hang' | 'power-loss' | 'circuit-loss';
@@ -69,9 +81,22 @@ export function forecastFencing(
     if (found.some((each) => each.length === 0))
       return ok({ level, delayMs, failingMs, switchMs: levelMs(question, level) });
     obstacles.push(...(found[0] ?? []));
-    failingMs += Math.max(...level.map((device) => fenceDeviceTimeoutMs(device, 'off', config)));
+    failingMs += Math.max(...level.map((device) => failingDeviceMs(question, device, failure)));
   }
   return fail(levels.length === 0 ? [noDeviceObstacle(cluster, name)] : obstacles);
+}
+
+/** A BMC without power accepts no login, so its built-in agent gives up long before the fencer would. */
+function failingDeviceMs(
+  { config }: FenceQuestion,
+  device: FenceDevice,
+  failure: NodeFailure,
+): number {
+  const limitMs = fenceDeviceTimeoutMs(device, 'off', config);
+  const isKnownBmc = deviceKindOf(device) === 'bmc' && BUILT_IN_FENCE_AGENTS.includes(device.agent);
+  if (failure === 'hang' || !isKnownBmc) return limitMs;
+  const loginMs = parseDurationLeniently(device.parameters['login_timeout']) ?? BMC_LOGIN_MS;
+  return Math.min(limitMs, fenceDeviceTries(device, 'off') * loginMs);
 }
 
 function powerLossFix({ facts }: FenceQuestion): string {
@@ -191,7 +216,7 @@ export function withUntestedPaths(
     code: 'path-untested',
     subject: `${device} for ${target}`,
     text: `a fencing path to ${target} through ${device} has never passed a test`,
-    fix: `crm fence drill ${target}${isWatchdog ? ` --really --device ${device}` : ''}`,
+    fix: fenceDrillCommand({ target, device, isWatchdog }),
     nodes: [target],
   }));
   return [...steps, ...added];

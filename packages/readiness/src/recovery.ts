@@ -143,7 +143,12 @@ function moveObstacles({ input, preflights }: RecoveryQuestion, move: Move): rea
       fix: `free space on the disk of ${to}, or repair it`,
       sinceMs: sinceMs ?? undefined,
     }));
-  const promotion = { resource: resource.xmlId, from, to };
+  const promotion = {
+    resource: resource.xmlId,
+    from,
+    to,
+    isPair: input.facts.configuredNodes === 2,
+  };
   const refusals = task === 'promote' ? warningsAgainst(warnings, promotion) : [];
   const missing = missingFileObstacles(missingFiles, resource, to);
   return [

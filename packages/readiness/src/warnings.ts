@@ -27,16 +27,26 @@ const DISK_SPACE = 'disk-space';
 /** The codes by which a promoted volume reports that it serves the data of a peer. */
 const NEEDS_PEER: ReadonlySet<string> = new Set(['disk-lost', 'not-up-to-date']);
 
-type Promotion = { readonly resource: string; readonly from: string; readonly to: string };
+type Promotion = {
+  readonly resource: string;
+  readonly from: string;
+  readonly to: string;
+  /** In a pair, a primary that does not replicate can only mean the candidate. */
+  readonly isPair?: boolean;
+};
 
 /** Returns the warnings that predict that the promotion would fail or lose data. */
 export function warningsAgainst(
   warnings: readonly ResourceWarningRecord[],
-  { resource, from, to }: Promotion,
+  { resource, from, to, isPair = false }: Promotion,
 ): readonly Obstacle[] {
   const own = warningsOf(warnings, resource);
   const candidate = own.filter(({ node, code }) => node === to && NOT_PROMOTABLE.has(code));
-  const primary = own.filter(({ node, code }) => node === from && code === NO_STANDBY);
+  const primary = own.filter(
+    ({ node, code, isHarmless }) =>
+      node === from &&
+      (code === NO_STANDBY || (isPair && code === 'not-replicating' && isHarmless !== true)),
+  );
   return [...candidate, ...primary].slice(0, 1).map(obstacleOf);
 }
 

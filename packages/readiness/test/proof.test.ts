@@ -164,3 +164,57 @@ void t.test('smart plugs need a watchdog level, and that needs a drill of its ow
   t.same([undrilled([]), undrilled(['a'])], [['dog for a'], []]);
   t.end();
 });
+
+void t.test('a BMC without power costs its login timeouts, not the fencing timeout', (t) => {
+  for (const [device, failingMs] of [
+    ['fence-ipmi params', 10_000],
+    ['fence-redfish params login_timeout=2 pcmk_off_retries=3', 6000],
+    ['fence_ipmilan params', 60_000],
+  ] as const) {
+    const input = settledCluster(
+      ['a', 'b'],
+      [
+        `primitive bmc stonith:${device} ip=bmc pcmk_host_list=a pcmk_delay_base=15s`,
+        'primitive dog stonith:fence-watchdog',
+        'fencing_topology a: bmc dog b: dog',
+        'primitive web ocf:holdfast:dummy',
+        'location home web 100: a',
+      ],
+    );
+    const members = input.facts.members.map((each) => ({
+      ...each,
+      watchdogWaitMs: milliseconds(10_000),
+    }));
+    const { nodes } = forecastFailover({ ...input, facts: { ...input.facts, members } });
+    t.equal(nodes[0]?.estimate?.powerLossMs, 3000 + 15_000 + failingMs + 10_000, device);
+  }
+  t.end();
+});
+
+void t.test('a replacement node is set up before it leaves standby', (t) => {
+  const lines = [
+    PDU,
+    'node 2: b attributes standby=on holdfast-unprepared=true',
+    'primitive web ocf:holdfast:dummy',
+  ];
+  const { causes } = forecastFailover(settledCluster(['a', 'b'], lines));
+  t.equal(causes[0]?.fix, 'crm setup node b && crm node online b');
+  t.end();
+});
+
+void t.test('a pair is not ready while its primary still reports a degraded copy', (t) => {
+  const input = settledCluster(
+    ['a', 'b'],
+    [
+      PDU,
+      'node 1: a attributes master-web=20',
+      'node 2: b attributes master-web=10',
+      'primitive web ocf:holdfast:dummy',
+      'clone both web meta promotable=true',
+    ],
+  );
+  const warnings = [{ ...warning, node: 'a', code: 'not-replicating' }];
+  t.equal(forecastFailover(input).state, 'ready');
+  t.equal(forecastFailover({ ...input, warnings }).state, 'not-ready');
+  t.end();
+});

@@ -181,6 +181,7 @@ export { isLastFailure, recordedResourceName } from './read/recoverable-failures
 export { type ReplicatedResource, replicatedResources } from './replicated.ts';
 export { intendedStops } from './outage/intended-stops.ts';
 export { awaitsRebuild, isRestored, RESTORED_PROPERTY } from './restored.ts';
+export { endStandbyCommand, UNPREPARED_ATTRIBUTE } from './unprepared.ts';
 export {
   type ClusterService,
   clusterServices,

@@ -9,7 +9,7 @@ const TIMEOUTS_MS = 2200;
 const DELAY_MS = 5000;
 
 function drill({ world, haone, hatwo, runUntil }: Pair): void {
-  haone.request('drill', {
+  haone.request(`drill-${world.now()}`, {
     kind: 'fence',
     node: nodeName('hatwo'),
     action: 'reboot',
@@ -85,5 +85,29 @@ void t.test('a drill does not count for another outlet', (t) => {
   assert(node !== undefined && other !== undefined, 'the daemons are running');
   t.match(drilledPaths(node), [{ target: 'hatwo', executor: 'haone' }]);
   t.same(drilledPaths({ ...node, fencer: other.fencer }), []);
+  t.end();
+});
+
+void t.test('a replaced machine needs its own drill', (t) => {
+  for (const isRepeated of [false, true]) {
+    const pair = simulatedPair({ level: 'memberships' });
+    drill(pair);
+    pair.haone.request('replace', {
+      kind: 'set-attribute',
+      node: nodeName('hatwo'),
+      name: 'holdfast-replaced',
+      value: 'today',
+      lifetime: 'forever',
+      user: 'root',
+    });
+    pair.world.run(1000);
+    if (isRepeated) drill(pair);
+    assert(pair.haone.daemon !== undefined, 'the daemon is running');
+    t.equal(drilledPaths(pair.haone.daemon.node).length, Number(isRepeated));
+    const tookMs = timeToFence(pair, () => {
+      pair.world.hardware.switch('outlet-2', false);
+    });
+    t.equal(tookMs < TIMEOUTS_MS - 200, isRepeated, `${tookMs} ms`);
+  }
   t.end();
 });

@@ -5,6 +5,7 @@ import {
   untestedFencePaths,
   distrustedPaths,
   watchdogDrillInput,
+  lastWatchdogDrill,
 } from '@holdfast/node';
 import t from 'tap';
 import { type Pair, simulatedPair } from './support/pair.ts';
@@ -19,7 +20,7 @@ function survivor({ hatwo }: Pair): NodeMachine {
 
 function recordDrill(pair: Pair, isGood: boolean): void {
   const result = { target, isGood, words: '', tookMs: milliseconds(0), settings: 'dog' };
-  pair.hatwo.daemon?.input(watchdogDrillInput(result));
+  pair.hatwo.daemon?.input(watchdogDrillInput(survivor(pair), result));
   pair.world.run(1000);
 }
 
@@ -76,5 +77,23 @@ void t.test('a query neither fails a watchdog nor erases its drill', (t) => {
     distrustedPaths(survivor(pair)).map(({ device }) => device),
     ['dog', 'watchdog'],
   );
+  t.end();
+});
+
+void t.test('a replaced machine does not inherit the drill of its watchdog', (t) => {
+  const pair = simulatedPair(OPTIONS);
+  recordDrill(pair, true);
+  pair.hatwo.request('replace', {
+    kind: 'set-attribute',
+    node: target,
+    name: 'holdfast-replaced',
+    value: 'today',
+    lifetime: 'forever',
+    user: 'root',
+  });
+  pair.world.run(1000);
+  t.equal(lastWatchdogDrill(survivor(pair), target), undefined);
+  recordDrill(pair, true);
+  t.equal(lastWatchdogDrill(survivor(pair), target)?.drilledPath, 'dog');
   t.end();
 });

@@ -15,6 +15,7 @@ import { planHost, readSite, type Site } from './hosts.ts';
 import { changeStep } from './steps.ts';
 import { workloadOf } from './workloads.ts';
 import { planServiceFiles } from './node-files.ts';
+import { recordPreparation } from '../core/cib/replacement.ts';
 
 type NodeInput = ChangeOptions & { readonly node: string; readonly disk: readonly string[] };
 
@@ -50,6 +51,7 @@ async function planNode(context: ChangeContext, input: NodeInput): Promise<PlanO
       // A probe that found something missing keeps the resource off the node.
       const probes = site.value.primitives.map(({ id }) => ['resource', 'refresh', id, name]);
       const done = await runCrmCommands(shell, probes);
+      if (done.ok) await recordPreparation(shell, [name]);
       return done.ok
         ? ok(`${name} is prepared. To copy the data to it, run crm node online ${name}`)
         : done;

@@ -55,11 +55,12 @@ export function apiFencingStatus(node: NodeMachine): FencingStatus {
         ...(voteOrder(node) === 'first' && { isDelayArbitrated: true }),
       };
     }),
-    paths: paths.map(({ target, device, executor, proof, isManual }) => ({
+    paths: paths.map(({ target, device, executor, proof, isManual, isWatchdog }) => ({
       target,
       device,
       executor,
       ...(isManual && { isManual }),
+      ...(isWatchdog && { isWatchdog }),
       goodAtMs: proof?.goodAtMs ?? null,
       last:
         proof === undefined

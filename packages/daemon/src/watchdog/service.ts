@@ -141,7 +141,7 @@ export class WatchdogService {
     const verdict = await this.#exclusively(() => runWatchdogDrill(drivers, target, limitMs));
     if (verdict.isGood && lastFenceOfMember(node, target) !== earlier)
       throw new Error(`${target} was fenced for another reason during the drill; repeat the drill`);
-    this.#driver.nodeInput(watchdogDrillInput({ ...verdict, target }));
+    this.#driver.nodeInput(watchdogDrillInput(this.#driver.parts.node, { ...verdict, target }));
     if (verdict.isGood) return verdict.words;
     throw new Error(`${verdict.words}; the cluster does not rely on it until a drill passes`);
   }

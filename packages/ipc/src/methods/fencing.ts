@@ -20,6 +20,8 @@ const fencePath = record({
   executor: text,
   /** Set if the device waits for a person, so that no query can test it. */
   isManual: optional(flag),
+  /** Set if the device is the target's watchdog, which only a reset can test. */
+  isWatchdog: optional(flag),
   /** The time at which the path last worked, or null if it never has. */
   goodAtMs: orNull(count),
   /** The most recent attempt, or null if there was none. */

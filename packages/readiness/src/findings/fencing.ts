@@ -1,6 +1,11 @@
 /** The findings about the configuration of fencing, and about the results of its last uses. */
 import { type CibFault, clusterOption, type Configuration, describeCibFault } from '@holdfast/cib';
-import { FINDING_CODES, type FindingCode, newFinding } from '@holdfast/crm-status';
+import {
+  FINDING_CODES,
+  type FindingCode,
+  newFinding,
+  fenceDrillCommand,
+} from '@holdfast/crm-status';
 import {
   cibFaultsWithArbitrator,
   IMPLIED_WATCHDOG,
@@ -79,7 +84,7 @@ function failureFindings(
 ): readonly Finding[] {
   if (last?.isGood !== false) return [];
   const text = `the last use of ${device} from ${executor} failed: ${last.words}`;
-  const fix = `remove the cause, then run crm fence drill ${node}${isWatchdog ? ` --really --device ${device}` : ''}`;
+  const fix = `remove the cause, then run ${fenceDrillCommand({ target: node, device, isWatchdog })}`;
   return [
     newFinding('fence-path-failed', text, { subject: device, node, sinceMs: last.atMs, fix }),
   ];

@@ -7,7 +7,7 @@ import {
   silentMembers,
 } from '@holdfast/crm-status';
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
-import { awaitsRebuild, type Cluster, type ClusterNode } from '@holdfast/status';
+import { awaitsRebuild, type Cluster, type ClusterNode, endStandbyCommand } from '@holdfast/status';
 
 export function nodeFindings(
   cluster: Cluster,
@@ -46,7 +46,7 @@ function nodeFinding(node: ClusterNode): Finding | undefined {
   if (!isOnline) return finding('member-offline', 'offline', `crm cluster start (on ${name})`);
   if (node.isStandbyOnFail)
     return finding('standby-on-fail', 'in standby after a failure', `see crm explain ${name}`);
-  if (node.isStandby) return finding('member-standby', 'in standby', `crm node online ${name}`);
+  if (node.isStandby) return finding('member-standby', 'in standby', endStandbyCommand(node));
   return node.isMaintenance
     ? finding('maintenance-mode', 'in maintenance', `crm node ready ${name}`)
     : undefined;

@@ -10,6 +10,7 @@ import {
   isFencingAvailable,
   primitivesOf,
   statusOnFailText,
+  endStandbyCommand,
 } from '@holdfast/status';
 import { placementPreferences } from '../constraints/locations.ts';
 import type { CauseRemoval } from './cause-removal.ts';
@@ -176,7 +177,7 @@ function stateOf(
   }
   if (node.isPending) return ['pending', undefined];
   if (node.isLeaving) return ['shutting-down', undefined];
-  if (node.isStandby) return ['standby', `crm node online ${name}`, 'standby'];
+  if (node.isStandby) return ['standby', endStandbyCommand(node), 'standby'];
   return ['maintenance', `crm node ready ${name}`, 'maintenance'];
 }
 

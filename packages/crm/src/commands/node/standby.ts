@@ -17,6 +17,7 @@ import { clearCanceledMigrations } from '../resource/canceled-migrations.ts';
 import { acceptsResumedMoves } from '../resource/move-warnings.ts';
 import { acceptsStandby } from './departure.ts';
 import { resolveNodeName } from './fence.ts';
+import { recordPreparation } from '../../core/cib/replacement.ts';
 
 type NodeChoice = { readonly node: readonly string[]; readonly all: boolean };
 type Standby = { readonly value: string | null; readonly lifetime: 'forever' | 'reboot' };
@@ -51,6 +52,7 @@ export async function changeStandby(
     states.some((each) => each.name === node && each.transientAttributes['standby'] !== undefined),
   );
   return (
+    (await recordPreparation(shell, nodes.value)) ||
     (await setStandby(shell, untilReboot, { value: null, lifetime: 'reboot' })) ||
     setStandby(shell, nodes.value, { value: 'off', lifetime: 'forever' })
   );

@@ -125,6 +125,10 @@ void t.test('status shows the age of the oldest path check', async (t) => {
     fenceProofSentence([path('a', null)], NOW).includes('1 of 1 paths were NEVER TESTED'),
     true,
   );
+  t.match(
+    fenceProofSentence([{ ...path('dog', null), isWatchdog: true }], NOW),
+    '(crm fence drill hatwo --really --device dog)',
+  );
 });
 
 void t.test('an age is shown in a single unit', (t) => {

@@ -23,6 +23,7 @@ import { hypervisorDevices, hypervisorLoginAdvice } from '../fence/hypervisor.ts
 import { testFenceLogins } from '../fence/login.ts';
 import { writeSetupRecord } from '../record.ts';
 import { deadLinkRisks, linkAdvice, type LinkChoice } from './shared-networks.ts';
+import { recordReplacement } from '../../../../core/cib/replacement.ts';
 
 /** This file is written only during a node's own setup, so it must be copied to existing nodes manually. */
 const WATCHDOG_THERE =
@@ -154,7 +155,17 @@ async function explainHypervisorFailure(
   for (const text of new Set(advice)) shell.io.err(`${text}\n`);
 }
 
-export function oldMachineAdvice(node: string): string {
+export async function retireOldMachine(shell: CrmShell, node: string): Promise<ShellExitCode> {
+  shell.io.out(oldMachineAdvice(node));
+  const { WORKLOADS } = await import('../../../../recipes/workloads.ts');
+  return recordReplacement(
+    shell,
+    node,
+    ({ agent }) => agent !== undefined && WORKLOADS.some(({ owns }) => owns(agent)),
+  );
+}
+
+function oldMachineAdvice(node: string): string {
   return `
 The old machine still believes that it is ${node}, and has the cluster key and the passwords of the fence devices.
 Before it is connected to any network again, erase its disk, or run these commands on it:

@@ -19,6 +19,7 @@ import {
   reportShellError,
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
+  SHELL_EXIT_OK,
 } from '../../../../core/shell.ts';
 import { type AdmissionAnswers, nameInUseText, type NewMember } from './admission.ts';
 import { hypervisorDevices, missingHypervisorFiles } from '../fence/hypervisor.ts';
@@ -32,7 +33,7 @@ import {
 } from '../record.ts';
 import { admitEverywhere, reachOtherMembers } from './admit-on-members.ts';
 import type { AdmittingMember } from './member-connection.ts';
-import { oldMachineAdvice, finishJoin, type JoinedNode } from './finish-join.ts';
+import { retireOldMachine, finishJoin, type JoinedNode } from './finish-join.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from '../host.ts';
 import { distrustMembers, trustMembers } from './ssh.ts';
 import { joiningNodeSteps } from './joining-steps.ts';
@@ -153,7 +154,8 @@ async function joinOver(
   shell.io.out(`${plan.value.newcomer.node} has joined the cluster: ${members} (${seconds} s).\n`);
   const { newcomer, answers, kind, links } = plan.value;
   const { node } = newcomer;
-  if (newcomer.isReplacement) shell.io.out(oldMachineAdvice(node));
+  const retired = newcomer.isReplacement ? await retireOldMachine(shell, node) : SHELL_EXIT_OK;
+  if (retired !== SHELL_EXIT_OK) return retired;
   return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind, links });
 }
 

@@ -77,7 +77,7 @@ void t.test('a port and a URL are checked', async (t) => {
   });
   t.match(
     await perform('monitor', { command, monitor_url: `${base}/silent`, CRM_meta_timeout: '100' }),
-    { code: 1, reason: /no response within 80 ms/ },
+    { code: 1, reason: /no response within 0\.08 s/ },
   );
   server.close().closeAllConnections();
   t.match(await perform('monitor', parameters), {

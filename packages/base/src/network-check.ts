@@ -61,7 +61,7 @@ export async function queryService(
     await openPort(check, attempt.signal);
     return {};
   } catch (cause) {
-    if (attempt.signal.aborted) return { failure: `no response within ${timeoutMs} ms` };
+    if (attempt.signal.aborted) return { failure: `no response within ${timeoutMs / 1000} s` };
     return (cause as NodeJS.ErrnoException).code === 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'
       ? refusal('the server requires a client certificate')
       : { failure: errorMessage(cause).trim() };

@@ -64,7 +64,7 @@ void t.test('redirects on the same host are followed, and a refusal is no failur
     [`302?${unused}/`, /^check-refused: .*ECONNREFUSED/],
   ] as const)
     t.match(await verdict(`${base}/${path}`), expected, path);
-  t.equal(await verdict(`${base}/302?${other}/silent`, 100), 'no response within 100 ms');
+  t.equal(await verdict(`${base}/302?${other}/silent`, 100), 'no response within 0.1 s');
   const refused = { kind: 'url', url: new URL(`${base}/401`) } as const;
   t.equal(await runNetworkCheck(refused, 10_000), 'HTTP status 401', 'a client is not served');
 });

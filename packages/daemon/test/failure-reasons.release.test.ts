@@ -30,8 +30,9 @@ void t.test('a two-node cluster reports the reasons for failures', async (t) => 
       `primitive app ocf:t:app params pin=${SECRET} op monitor interval=1s`,
       'location l app 10: hatwo',
     );
-    const both = /app_start_0 failed on haone, hatwo: error \(last output: pin \*+ is rejected\)/;
-    const advice = /Fix: fix that, then run: crm resource cleanup app\n/;
+    const both =
+      /app(_start_0)? failed on haone, hatwo: error \(last output: pin \*+ is rejected\)/;
+    const advice = /Fix: correct the cause, then run: crm resource cleanup app\n/;
     t.match(await waitFor('haone', 'explain app', both), advice);
     t.match(await waitFor('haone', 'status', both), advice);
     const log = await crm('haone', 'resource log app --node hatwo');

@@ -82,7 +82,9 @@ void t.test('failed starts', async (t) => {
     'group stack first m-config',
   );
   for (const [id, , cause] of mistakes) {
-    const advice = new RegExp(`\\nFix: fix that, then run: crm resource cleanup m-${id}\\n`);
+    const advice = new RegExp(
+      `\\nFix: correct the cause, then run: crm resource cleanup m-${id}\\n`,
+    );
     const answer = await waitFor('haone', `explain m-${id}`, advice);
     t.comment(answer);
     t.match(

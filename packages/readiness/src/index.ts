@@ -26,3 +26,4 @@ export { fencingSettingFindings } from './findings/fencing.ts';
 export type { ServiceCheckFacts } from './findings/service-checks.ts';
 export type { FindingsInput } from './findings/input.ts';
 export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './findings/nodes.ts';
+export { serviceIncidents } from './incidents/incidents.ts';

@@ -93,7 +93,7 @@ void t.test('a start, a refusal and a certificate are reported as what they are'
       rehearsed,
     }).map(({ impact, text }) => `${impact}: ${text}`);
   t.same(findings({ isPassing: false, failure: 'refused', startLimitMs: 300_000 }), [
-    'down: web is starting on a, and has 5m to pass its service check: refused',
+    'down: nginx.service is starting on a, and has 5 min to pass its service check: port 80: refused',
   ]);
   t.same(findings({ notices: [{ code: 'check-refused', message: 'HTTP status 401' }] }), [
     'attention: web is running, but refuses its service check: HTTP status 401',

@@ -2,4 +2,9 @@ export { auxiliaryUnit } from './auxiliary.ts';
 export { mayBeLocal } from './circumstances.ts';
 export { newServiceChecks, type ServiceChecks, stepServiceChecks } from './machine.ts';
 export { isCurrentPass } from './passes.ts';
-export type { CheckSituation, ServiceCheckEffect, ServiceCheckRecord } from './protocol.ts';
+export type {
+  CheckOutage,
+  CheckSituation,
+  ServiceCheckEffect,
+  ServiceCheckRecord,
+} from './protocol.ts';

@@ -17,6 +17,7 @@ import {
   mayBeLocal,
   startTimeoutMs,
 } from './circumstances.ts';
+import { newOutage, outageReport } from './outage.ts';
 import { passIdOf } from './passes.ts';
 import { NO_RECOVERIES, planRecovery, type RecoveryPlan, SETTLED_MS } from './policy.ts';
 import type {
@@ -25,7 +26,7 @@ import type {
   ServiceCheckInput,
   ServiceCheckRecord,
 } from './protocol.ts';
-import { beginAttempt, endAttempt, failureFor, isAttemptDue, lapseFor } from './series.ts';
+import { beginAttempt, endAttempt, failureFor, hangOf, isAttemptDue, lapseFor } from './series.ts';
 import { followService, type WatchedService } from './watched.ts';
 
 export type ServiceChecks = {
@@ -89,10 +90,26 @@ function reviewService(review: Review): ServiceCheckRecord | undefined {
   if (isServing) {
     watched.isOnTrial = false;
     watched.failure = null;
+    watched.outage = undefined;
   }
   if (now - (watched.passingSince ?? now) >= SETTLED_MS) watched.tally = NO_RECOVERIES;
   const clientFailure = isHere ? null : checkAsClient(review, isServing);
-  return recordOf(review, isPassing, clientFailure);
+  return withOutage(review, recordOf(review, isPassing, clientFailure));
+}
+
+function withOutage(
+  review: Review,
+  record: ServiceCheckRecord | undefined,
+): ServiceCheckRecord | undefined {
+  const {
+    situation: { self },
+    service,
+    watched,
+  } = review;
+  if (record === undefined || watched.outage === undefined) return record;
+  const plan =
+    service.nodes.includes(self) && isCheckable(service, self) ? planOf(review) : undefined;
+  return { ...record, outage: outageReport(watched.outage, watched, plan) };
 }
 
 function recordOf(
@@ -121,7 +138,7 @@ function recordOf(
 
 /** Returns true if the check counts as passing. */
 function checkHere(review: Review): boolean {
-  const { situation, service, watched, now, effects } = review;
+  const { situation, service, watched, effects } = review;
   const { series } = watched;
   const { xmlId: resource } = service.resource;
   if (service.isAgentsOwn || !isCheckable(service, situation.self)) return false;
@@ -129,10 +146,8 @@ function checkHere(review: Review): boolean {
   if (service.isSubstitute && !watched.hasEverPassed) return false;
   if (series.passedAt !== undefined) watched.isStarting = false;
   queryAgent(review);
-  const latest = failureFor(series, 0);
-  const cause = { reason: latest, failing: latest === undefined ? [] : failingResources(review) };
-  if (isExcused(service, situation, cause, now)) watched.excusedAt = now;
   const reason = reportedFailure(review);
+  followOutage(review, reason);
   if (reason === undefined) return series.passedAt !== undefined;
   if (watched.failure === null) {
     const text = watched.isStarting ? 'has not passed yet' : 'failed';
@@ -147,6 +162,17 @@ function checkHere(review: Review): boolean {
   return false;
 }
 
+function followOutage(review: Review, reported: string | undefined): void {
+  const { situation, service, watched, now } = review;
+  const latest = failureFor(watched.series, 0);
+  const cause = { reason: latest, failing: latest === undefined ? [] : failingResources(review) };
+  const hasExcuse = isExcused(service, situation, cause, now);
+  if (hasExcuse) watched.excusedAt = now;
+  if (reported !== undefined && situation.wallMs !== undefined)
+    watched.outage ??= newOutage(watched.series, now, situation.wallMs);
+  if (watched.outage !== undefined) watched.outage.isExcused = hasExcuse;
+}
+
 function recoverIfDue(review: Review, reason: string): void {
   const { service, watched, now, effects } = review;
   const plan = planOf(review);
@@ -154,6 +180,10 @@ function recoverIfDue(review: Review, reason: string): void {
   if (now - watched.excusedAt < plan.afterMs) return;
   watched.tally = plan.tally;
   watched.excusedAt = now;
+  if (watched.outage !== undefined) {
+    watched.outage.recoveries += 1;
+    watched.outage.latest = { recovery: plan.recovery, series: watched.series };
+  }
   effects.push({
     kind: 'monitor-due',
     resource: service.resource.xmlId,
@@ -207,7 +237,9 @@ function reportedFailure({ service, watched, now }: Review): string | undefined 
   const isGuest = isGuestAgent(service.resource.agent);
   const earlyMs = isGuest ? GUEST_REPORT_MS : STARTING_REPORT_MS;
   const afterMs = Math.min(service.timeoutMs, isStarting && !isOnTrial ? earlyMs : Infinity);
-  const lapse = isGuest ? lapseFor(series, GUEST_REPORT_MS, now) : undefined;
+  const lapse = isGuest
+    ? lapseFor(series, GUEST_REPORT_MS, now)
+    : hangOf(series, service.timeoutMs);
   return (failureFor(series, afterMs) ?? lapse)?.slice(0, REASON_MAX);
 }
 

@@ -1,8 +1,21 @@
 /** The inputs and effects of the service checks. */
-import type { CheckAnswer, CheckNotice, CheckTarget, Note } from '@holdfast/base';
+import type { CheckAnswer, CheckNotice, CheckRecovery, CheckTarget, Note } from '@holdfast/base';
 import type { ExecutorInput, ExecutorState } from '@holdfast/executor';
 import type { CheckedService, Cluster, ClusterNode } from '@holdfast/status';
 import type { RecoveryTally } from './policy.ts';
+
+/** The failure of a check on one node, until the check passes on any node. The times are times of day. */
+export type CheckOutage = {
+  readonly sinceMs: number;
+  /** The recoveries that this node has made since then. */
+  readonly recoveries: number;
+  /** Null if the failure is only reported. */
+  readonly next: CheckRecovery | null;
+  /** The first failed attempt after this time begins the recovery. Null if it has begun, or if no attempt has. */
+  readonly atMs: number | null;
+  /** Whether the prompt recoveries have been used up. */
+  readonly isBackoff: boolean;
+};
 
 /** A member's report about the check of one primitive. */
 export type ServiceCheckRecord = RecoveryTally & {
@@ -14,6 +27,8 @@ export type ServiceCheckRecord = RecoveryTally & {
   readonly passId?: string;
   /** The reason for the last failure on this node. It outlasts restarts and moves, until the check passes. */
   readonly failure: string | null;
+  /** Accompanies `failure`. Releases before 0.6.0 do not report it. */
+  readonly outage?: CheckOutage;
   /** The reason why this node cannot use the service as a client. */
   readonly clientFailure: string | null;
   /** Set while the service is starting on this node: the time that it gets. */
@@ -28,6 +43,8 @@ export type CheckSituation = {
   /** The reports of the other members. */
   readonly records: readonly ServiceCheckRecord[];
   readonly executor: Pick<ExecutorState, 'lanes' | 'warnings'>;
+  /** The time of day. Without it, the reports have no `outage`. */
+  readonly wallMs?: number;
 };
 
 export type ServiceCheckInput =

@@ -81,11 +81,24 @@ export function lapseFor(
   now: number,
 ): string | undefined {
   if (now - passedAt < durationMs) return undefined;
-  return failures?.reason ?? `no response within ${durationMs / 1000}s`;
+  return failures?.reason ?? `no response within ${durationMs / 1000} s`;
 }
 
 /** Returns the latest reason if all attempts have failed for at least this long. */
 export function failureFor({ failures }: CheckSeries, durationMs: number): string | undefined {
   const { since = 0, until = 0, count = 0, reason } = failures ?? {};
   return count >= ATTEMPTS && until - since >= durationMs ? reason : undefined;
+}
+
+/** Returns the beginning of the first attempt that has failed or still hangs. */
+export function failingSince({ failures, running }: CheckSeries): number | undefined {
+  return failures?.since ?? [...running.values()][0];
+}
+
+/** Returns a reason if one attempt has timed out, and the next has been hanging for most of that time. */
+export function hangOf({ failures, running }: CheckSeries, timeoutMs: number): string | undefined {
+  if (failures === undefined || failures.until - failures.since < timeoutMs - SLACK_MS)
+    return undefined;
+  const isHanging = [...running.values()].some((at) => failures.until - at > timeoutMs / 2);
+  return isHanging ? failures.reason : undefined;
 }

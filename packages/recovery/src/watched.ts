@@ -9,6 +9,7 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import { isCheckable, isInMaintenance } from './circumstances.ts';
+import type { WatchedOutage } from './outage.ts';
 import { NO_RECOVERIES, type RecoveryTally } from './policy.ts';
 import type { CheckSituation } from './protocol.ts';
 import { type CheckSeries, newSeries } from './series.ts';
@@ -40,6 +41,7 @@ export type WatchedService = {
   /** Whether the history has a failure of this node's recovery. Only an administrator's cleanup erases it. */
   isRecorded: boolean;
   failure: string | null;
+  outage: WatchedOutage | undefined;
 };
 
 export function followService(
@@ -79,6 +81,7 @@ function newWatch(
     tally: NO_RECOVERIES,
     isRecorded: false,
     failure: null,
+    outage: undefined,
   };
 }
 

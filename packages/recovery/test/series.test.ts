@@ -1,5 +1,12 @@
 import t from 'tap';
-import { beginAttempt, endAttempt, failureFor, isAttemptDue, newSeries } from '#src/series.js';
+import {
+  beginAttempt,
+  endAttempt,
+  failureFor,
+  hangOf,
+  isAttemptDue,
+  newSeries,
+} from '#src/series.js';
 
 void t.test('one request that hangs is not a failure, but two are', (t) => {
   const series = newSeries();
@@ -10,6 +17,17 @@ void t.test('one request that hangs is not a failure, but two are', (t) => {
     return failureFor(series, 20_000);
   });
   t.strictSame(verdicts, [undefined, 'no response']);
+  t.end();
+});
+
+void t.test('a hang is reported at the first timeout if the next request hangs too', (t) => {
+  const series = newSeries();
+  for (const now of [0, 5000]) beginAttempt(series, now, now);
+  t.equal(hangOf(series, 20_000), undefined);
+  endAttempt(series, 0, { failure: 'no response' }, 20_000);
+  t.equal(hangOf(series, 20_000), 'no response');
+  endAttempt(series, 5000, {}, 21_000);
+  t.equal(hangOf(series, 20_000), undefined);
   t.end();
 });
 

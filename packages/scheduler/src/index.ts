@@ -25,3 +25,4 @@ export {
   simulateSettling,
 } from './virtual/node-loss.ts';
 export { simulateWhatIf, type WhatIfResult } from './virtual/whatif.ts';
+export { withFailedCheck } from './virtual/failed-check.ts';

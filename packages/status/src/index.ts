@@ -188,3 +188,9 @@ export {
   isMonitoringAgent,
   serviceResourceIds,
 } from './service/services.ts';
+export {
+  checkTargetText,
+  failedOperationName,
+  programName,
+  resourceFailureText,
+} from './service/failure-text.ts';

@@ -1,9 +1,9 @@
 /** Reads the members' reports of their service checks and client networks. */
 import { isIP } from 'node:net';
-import { CHECK_NOTICES } from '@holdfast/base';
+import { CHECK_NOTICES, CHECK_RECOVERIES } from '@holdfast/base';
 import type { NodeMachine } from '@holdfast/node';
 import type { ServiceCheckFacts } from '@holdfast/readiness';
-import type { ServiceCheckRecord } from '@holdfast/recovery';
+import type { CheckOutage, ServiceCheckRecord } from '@holdfast/recovery';
 import {
   type MemberReport,
   reportEntries,
@@ -26,12 +26,14 @@ export function serviceCheckRecords(
 
 function readRecord(node: string, entry: MemberReport): ServiceCheckRecord {
   const notices = reportEntries({ entries: entry['notices'] });
+  const outage = readOutage({ ...(entry['outage'] as object | undefined) });
   return {
     node,
     resource: reportText(entry['resource']),
     isPassing: entry['isPassing'] === true,
     ...(typeof entry['passId'] === 'string' && { passId: entry['passId'] }),
     failure: reportText(entry['failure']) || null,
+    ...(outage && { outage }),
     clientFailure: reportText(entry['clientFailure']) || null,
     recoveries: reportTime(entry['recoveries']) ?? 0,
     backoffs: reportTime(entry['backoffs']) ?? 0,
@@ -42,6 +44,18 @@ function readRecord(node: string, entry: MemberReport): ServiceCheckRecord {
         .filter((each) => each['code'] === code)
         .map(({ message }) => ({ code, message: reportText(message) })),
     ),
+  };
+}
+
+function readOutage(entry: MemberReport): CheckOutage | undefined {
+  const sinceMs = reportTime(entry['sinceMs']);
+  if (sinceMs === null) return undefined;
+  return {
+    sinceMs,
+    recoveries: reportTime(entry['recoveries']) ?? 0,
+    next: CHECK_RECOVERIES.find((each) => each === entry['next']) ?? null,
+    atMs: reportTime(entry['atMs']),
+    isBackoff: entry['isBackoff'] === true,
   };
 }
 

@@ -197,6 +197,7 @@ export class ServiceWatch {
       ...reading,
       records: serviceCheckRecords(node, onlinePeers(reading)),
       executor: node.executor,
+      wallMs: wallClockNow(),
     };
     for (const effect of stepServiceChecks(
       this.#checks,

@@ -77,16 +77,25 @@ class ServedPair {
   readonly #reports = new Map<string, readonly NetworkReport[]>();
   readonly #pair: ReturnType<typeof startDesign>;
   readonly #reviews: readonly (() => void)[];
+  readonly #startMs: number;
   #now = 0;
 
   constructor(site: Site = {}) {
     this.#pair = startDesign(designOf(site));
+    const ops = this.status.cib.status.nodes.flatMap(({ history }) =>
+      history.flatMap((each) => each.ops),
+    );
+    this.#startMs = 1000 * Math.max(0, ...ops.map(({ lastRcChange }) => lastRcChange));
     this.#reviews = this.#pair.c.hosts.map((host) => this.#watch(host));
   }
 
   /** The nodes on which the service has been started, such as `aab`. */
   get starts(): string {
     return startsOf(this.#pair.c);
+  }
+
+  get wallMs(): number {
+    return this.#startMs + this.#now;
   }
 
   get cluster(): Cluster {
@@ -173,7 +182,14 @@ class ServedPair {
       this.#reports.set(node, review.reports);
       const records = this.records.get(peer) ?? [];
       const executor = { lanes: host.machine.executor.lanes, warnings: this.#warnings };
-      const situation = { cluster, self, records, services: checkedServices(cluster), executor };
+      const situation = {
+        cluster,
+        self,
+        records,
+        services: checkedServices(cluster),
+        executor,
+        wallMs: this.wallMs,
+      };
       for (const effect of stepServiceChecks(checks, { kind: 'review', situation }, this.#now))
         if (effect.kind === 'report') this.records.set(node, effect.records);
         else if (effect.kind === 'monitor-due') feed(c, host, effect);

@@ -23,10 +23,13 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   const reported =
     input.reported ??
     cluster.warnings.map((text) => newFinding('daemon-warning', text, { node: cluster.node }));
+  const failing = input.checks?.records.flatMap((each) =>
+    each.failure === null ? [] : each.resource,
+  );
   const observed = withAcceptance(found, [
     ...nodeFindings(found, { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate }),
     ...memberFindings(cluster),
-    ...resourceFindings(found, silentMembers(cluster.ring)),
+    ...resourceFindings(found, silentMembers(cluster.ring), failing),
     ...failingFindings(input),
     ...standingFindings({
       found,
@@ -61,7 +64,10 @@ function withForecast(
   const { causes } = failover;
   const marked = observed.map((finding) => {
     const cause = causes.find((each) => isSameForecastCause(each, finding));
-    return cause === undefined ? finding : { ...finding, isCause: true, sinceMs: cause.sinceMs };
+    if (cause === undefined) return finding;
+    // An outage begins before the forecast learns of it.
+    const ownMs = finding.impact === 'down' ? finding.sinceMs : null;
+    return { ...finding, isCause: true, sinceMs: ownMs ?? cause.sinceMs };
   });
   const predicted = causes
     .filter((cause) => !observed.some((each) => isSameForecastCause(each, cause)))

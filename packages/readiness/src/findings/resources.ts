@@ -5,13 +5,18 @@ import {
   type Cluster,
   downServices,
   downServiceText,
-  failedOperationText,
   primitivesOf,
+  resourceFailureText,
   topAncestorOf,
 } from '@holdfast/status';
 import type { FindingsInput } from './input.ts';
 
-export function resourceFindings(found: Cluster, silent: readonly string[]): readonly Finding[] {
+/** `failing` has the resources whose service check has not passed since it failed. */
+export function resourceFindings(
+  found: Cluster,
+  silent: readonly string[],
+  failing: readonly string[] = [],
+): readonly Finding[] {
   const down = downServices(found, silent);
   const primitives = found.resources.flatMap(primitivesOf);
   const unrecovered = new Set([
@@ -29,18 +34,27 @@ export function resourceFindings(found: Cluster, silent: readonly string[]): rea
     fix: `see crm explain ${subject}`,
   });
   return [
-    ...[...latest.values()].map(({ resource: { xmlId }, node: { name }, entry }) =>
-      newFinding(
+    ...[...latest.values()].map((failure) => {
+      const {
+        resource: { xmlId },
+        node: { name },
+        entry,
+      } = failure;
+      return newFinding(
         unrecovered.has(xmlId) ? 'resource-failed' : 'past-failure',
-        `${entry.operationKey} failed on ${name}: ${failedOperationText(entry)}`,
+        resourceFailureText(failure),
         {
           subject: xmlId,
           node: name,
-          fix: `crm resource cleanup ${xmlId} ${name}`,
+          // A cleanup would cancel the recovery.
+          fix:
+            unrecovered.has(xmlId) || failing.includes(xmlId)
+              ? `see crm explain ${xmlId}`
+              : `crm resource cleanup ${xmlId} ${name}`,
           sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
         },
-      ),
-    ),
+      );
+    }),
     ...down.map((each) =>
       newFinding(
         each.resource.agent?.class === 'stonith' ? 'fence-device-down' : 'resource-down',

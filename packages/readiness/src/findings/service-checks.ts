@@ -1,6 +1,6 @@
 /** The findings about service checks that fail, are missing, or have not been rehearsed. */
-import { formatDuration, isServiceClass, isTimerAgent, milliseconds } from '@holdfast/base';
-import { newFinding, recipeUpdates } from '@holdfast/crm-status';
+import { isServiceClass, isTimerAgent } from '@holdfast/base';
+import { lengthText, newFinding, recipeUpdates } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import type { ServiceCheckRecord } from '@holdfast/recovery';
 import {
@@ -8,10 +8,12 @@ import {
   type CheckedService,
   checkedServices,
   checkFailures,
+  checkTargetText,
   type Cluster,
   type ClusterResource,
   floatingAddresses,
   primitivesOf,
+  programName,
   separationOf,
   tiedResources,
   topAncestorOf,
@@ -93,15 +95,27 @@ function failureOf(
   const local = isServed ? current : (current ?? failed[0]);
   if (local !== undefined) {
     const { node, failure, startLimitMs } = local;
-    const details = { subject, node, fix: `see crm resource log ${subject}` };
+    const details = {
+      subject,
+      node,
+      fix: `see crm resource log ${subject}`,
+      sinceMs: checkFailingSinceMs(failed),
+    };
+    const [name, reason] = [programName(resource), `${checkTargetText(service)}: ${failure ?? ''}`];
     const text =
       startLimitMs === null
-        ? `the service check of ${subject} has failed on ${node}: ${failure ?? ''}`
-        : `${subject} is starting on ${node}, and has ${formatDuration(milliseconds(startLimitMs))} to pass its service check: ${failure ?? ''}`;
+        ? `the service check of ${name} has failed on ${node}: ${reason}`
+        : `${name} is starting on ${node}, and has ${lengthText(startLimitMs)} to pass its service check: ${reason}`;
     return newFinding(isServed ? 'instance-failing' : 'check-failed', text, details);
   }
   const client = records.find(({ clientFailure }) => clientFailure !== null);
   return client && clientFailureOf(found, service, client);
+}
+
+/** A failure that has followed the service to another node began on the first. */
+export function checkFailingSinceMs(records: readonly ServiceCheckRecord[]): number | null {
+  const times = records.flatMap(({ outage }) => outage?.sinceMs ?? []);
+  return times.length === 0 ? null : Math.min(...times);
 }
 
 /** A node that does not reach the active node at all has learned nothing about the service. */

@@ -65,7 +65,7 @@ export function explainedFailureText({ operationKey, nodes, text }: ExplainedFai
 
 /** Advises fixing the cause first, because the failure would recur after a cleanup alone. */
 export function afterFixText(commands: string): string {
-  return `fix that, then run: ${commands}`;
+  return `correct the cause, then run: ${commands}`;
 }
 
 /** Returns true if the resource has also failed on a node other than `name`. */

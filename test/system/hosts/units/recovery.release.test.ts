@@ -76,7 +76,7 @@ void t.test('units of a checked service', { skip: missingSystemdHosts() }, async
   await t.test('a restart from outside gets time for its migration', async (t) => {
     const upgrade = async () => {
       await two.must('echo 25 >/run/warm-up; systemctl restart web');
-      await one.until('crm status', /shop-service is starting on hatwo/);
+      await one.until('crm status', /\.service is starting on hatwo/);
       await two.must('rm /run/warm-up');
       await untilPassing();
     };

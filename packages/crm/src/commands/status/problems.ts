@@ -14,9 +14,10 @@ import {
   type DownService,
   downServices,
   downServiceText,
-  failedOperationText,
+  failedOperationName,
   isResourceActive,
   primitivesOf,
+  resourceFailureText,
   topAncestorOf,
 } from '@holdfast/status';
 import { explainAbsentNode } from '../explain/absent-node.ts';
@@ -30,7 +31,11 @@ import { findFailedStops } from '../explain/stop.ts';
 import type { CrmShell } from '../../core/shell.ts';
 
 type Topic = keyof typeof EXPLAINED_CODES;
-type Explainer = (facts: ClusterFacts, findings: readonly Finding[]) => readonly StatusProblem[];
+type Explainer = (
+  facts: ClusterFacts,
+  findings: readonly Finding[],
+  all: readonly Finding[],
+) => readonly StatusProblem[];
 
 const EXPLAINERS: Readonly<Record<Topic, Explainer>> = {
   silence: (facts, findings) =>
@@ -46,7 +51,7 @@ const EXPLAINERS: Readonly<Record<Topic, Explainer>> = {
   disks: ({ cluster: { disks = [] } }) => disks.map(explainDiskTrouble).map(problemOf),
   links: (facts, findings) =>
     downLinks(facts, subjectsOf(findings)).map((link) => problemOf(explainDownLink(facts, link))),
-  resources: resourceProblems,
+  resources: (facts, _, all) => resourceProblems(facts, all),
   restarts: (_, findings) =>
     findings.map(({ text, subject }) => ({
       ...{ text, sinceMs: null, remedy: null },
@@ -69,7 +74,7 @@ export async function findStatusProblems(
   const explained = Object.entries(EXPLAINERS).flatMap(([topic, explain]) => {
     const codes: readonly string[] = EXPLAINED_CODES[topic as Topic];
     const findings = status.findings.filter(({ code }) => codes.includes(code));
-    return findings.length === 0 ? [] : explain(facts, findings);
+    return findings.length === 0 ? [] : explain(facts, findings, status.findings);
   });
   const warnings = status.findings.filter(({ agentCode }) => agentCode !== undefined);
   return [
@@ -82,7 +87,10 @@ function subjectsOf(findings: readonly Finding[]): readonly string[] {
   return findings.map(({ subject }) => subject);
 }
 
-function resourceProblems(facts: ClusterFacts): readonly StatusProblem[] {
+function resourceProblems(
+  facts: ClusterFacts,
+  findings: readonly Finding[],
+): readonly StatusProblem[] {
   const { found } = facts;
   const ledger = facts.ledger();
   const missing = ledger === undefined ? [] : missingProblems(found, ledger);
@@ -91,9 +99,13 @@ function resourceProblems(facts: ClusterFacts): readonly StatusProblem[] {
     (failure) =>
       !stops.some(({ resource, node }) => resource === failure.resource && node === failure.node),
   );
+  const recovering = [
+    ...subjectsOf(findings.filter(({ code }) => code === 'check-failed')),
+    ...downServices(found).flatMap(({ id, resource }) => (resource.isManaged ? id : [])),
+  ];
   return [
     ...stops.map(problemOf),
-    ...withPolicyNotes(facts, joinFailures(missing, failureProblems(failures))),
+    ...withPolicyNotes(facts, joinFailures(missing, failureProblems(failures, recovering))),
   ];
 }
 
@@ -146,24 +158,26 @@ function stoppedProblem(
     resource: top.id,
     text: `${downServiceText({ id, reason })}${why === '' ? '' : `: ${why}`}`,
     sinceMs: lastStopMs(found, new Set(primitivesOf(resource).map(({ xmlId }) => xmlId))),
-    ...remedyOf(answer),
+    ...remedyOf(found, answer),
   };
 }
 
-function remedyOf({
-  failures,
-  wayOut,
-}: NonNullable<ReturnType<Ledger['explain']>>): Omit<
-  ResourceProblem,
-  'resource' | 'text' | 'sinceMs'
-> {
+function remedyOf(
+  found: Cluster,
+  { failures, wayOut }: NonNullable<ReturnType<Ledger['explain']>>,
+): Omit<ResourceProblem, 'resource' | 'text' | 'sinceMs'> {
   if (wayOut === undefined) return { remedy: null, notes: [] };
   const remedy = wayOut.commands.join('; ');
   if (!wayOut.hasCleanup) return { remedy, notes: [] };
   return {
     remedy,
     clearsFailures: true,
-    notes: failures.map(explainedFailureText),
+    notes: failures.map((each) => {
+      const failure = found.failures.find(({ entry }) => entry.operationKey === each.operationKey);
+      return explainedFailureText(
+        failure === undefined ? each : { ...each, operationKey: failedOperationName(failure) },
+      );
+    }),
     ...(failures.some(({ hasReason }) => hasReason) && { advice: afterFixText(remedy) }),
   };
 }
@@ -180,20 +194,25 @@ function lastStopMs({ cib }: Cluster, ids: ReadonlySet<string>): number | null {
   return last === 0 ? null : last;
 }
 
-/** Returns one problem per resource and node. */
-function failureProblems(failures: Cluster['failures']): readonly ResourceProblem[] {
+/** Returns one problem per resource and node. A cleanup is not advised during a recovery, which it would reset. */
+function failureProblems(
+  failures: Cluster['failures'],
+  recovering: readonly string[],
+): readonly ResourceProblem[] {
   const latest = [
     ...new Map(failures.map((each) => [`${each.resource.xmlId} ${each.node.name}`, each])).values(),
   ];
-  return latest.map(({ resource, node, entry }) => {
+  return latest.map((failure) => {
+    const { resource, node, entry } = failure;
     const isOnlyNode = latest.filter((each) => each.resource.xmlId === resource.xmlId).length === 1;
     const remedy = `crm resource cleanup ${resource.xmlId}${isOnlyNode ? ` ${node.name}` : ''}`;
     return {
       resource: topAncestorOf(resource).id,
-      text: `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}`,
+      text: resourceFailureText(failure),
       sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
-      remedy,
-      ...(entry.exitReason !== '' && { advice: afterFixText(remedy) }),
+      ...(recovering.includes(resource.xmlId)
+        ? { remedy: null, notes: ['to see what happens next: crm status services'] }
+        : { remedy, ...(entry.exitReason !== '' && { advice: afterFixText(remedy) }) }),
     };
   });
 }

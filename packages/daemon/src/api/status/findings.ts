@@ -1,6 +1,6 @@
 /** The daemon's current list of findings. */
 import { ok, type Result, wallClockNow } from '@holdfast/base';
-import type { FailoverReadiness, Finding, Methods } from '@holdfast/ipc';
+import type { ClusterStatus, FailoverReadiness, Finding, Methods } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
 import { collectFindings, type HostFacts, hostFindings } from '@holdfast/readiness';
 import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
@@ -33,6 +33,7 @@ export async function currentFindings(
   readonly findings: readonly Finding[];
   readonly found: Cluster;
   readonly failover: FailoverReadiness;
+  readonly cluster: ClusterStatus;
 }> {
   const { root, confFile, node } = world.parts;
   const sources = sourcesOf.get(world) ?? {
@@ -52,7 +53,7 @@ export async function currentFindings(
     ),
     now: new Date(wallClockNow()),
   });
-  return { findings, found, failover };
+  return { findings, found, failover, cluster };
 }
 
 function interpretedCib(world: NodeDriver, sources: Sources): Cluster {

@@ -1,18 +1,19 @@
 /** The daemon's current view of the services. */
 import { ok, type Result, wallClockNow } from '@holdfast/base';
-import { findingsFrom, serviceOverview, type ServiceState } from '@holdfast/crm-status';
-import type { Methods, ServiceIncident, ServiceOverview } from '@holdfast/ipc';
+import { serviceOverview } from '@holdfast/crm-status';
+import type { Methods, ServiceOverview } from '@holdfast/ipc';
 import type { NodeDriver } from '../../node/driver.ts';
 import { outageRecorder } from '../../outages/recorder.ts';
 import { currentFindings } from './findings.ts';
 import { replicaLags } from './node-statistics.ts';
+import { currentIncidents } from './service-incidents.ts';
 
 export async function currentServices(
   world: NodeDriver,
   waitMs?: number,
   current = currentFindings(world, waitMs),
 ): Promise<ServiceOverview> {
-  const { findings, found, failover } = await current;
+  const { findings, found, failover, cluster } = await current;
   const facts = {
     found,
     findings,
@@ -24,21 +25,8 @@ export async function currentServices(
   return serviceOverview(
     facts,
     states,
-    outageRecorder(world).dated(states.filter(({ state }) => state === 'down').map(incidentOf)),
+    outageRecorder(world).dated(currentIncidents(world, { found, cluster }, states)),
   );
-}
-
-function incidentOf({ service: { name }, findings }: ServiceState): ServiceIncident {
-  const { text: problem = '', sinceMs = null } = findingsFrom('down', findings)[0] ?? {};
-  return {
-    services: [name],
-    sinceMs,
-    problem,
-    tried: [],
-    next: null,
-    needsPerson: true,
-    advice: [],
-  };
 }
 
 export async function apiServices(

@@ -44,6 +44,7 @@ async function planGuest(call: Call): Promise<unknown> {
     answers: { name: 'till', domain: 'till', disk: '/dev/sdb', check: '192.0.2.20:3389', ...times },
     device: { cib: await call(`${FACTS}#cibWith`), name: 'till', keepsData: false, nodes },
     hosts: { errors: [], blockers: [] },
+    hostTies: [],
   });
 }
 

@@ -141,7 +141,7 @@ const VALUE = /(\\*["'])((?:(?!\1)(?:\\[\s\S]|[^\\])){0,65536})\1|\\*["']?([^\s"
 const RING_TIME = /^\d{1,6}$/;
 /** Matches placeholders, shell substitutions, and the words that follow the name of an option in a sentence. */
 const NOT_A_VALUE =
-  /^(\$[({]|\*{6}[,;.:)]$|(PASSWORD|SECRET|TOKEN|VALUE|…|\.{3}|lrm:\/\/|and|or|is|must|needs|cannot)[,;.)]?$)/;
+  /^(\$[({]|\*{6}[,;.:)]$|(PASSWORD|SECRET|TOKEN|VALUE|\u2026|\.{3}|lrm:\/\/|and|or|is|must|needs|cannot)[,;.)]?$)/;
 
 function replaceInText(text: string, replacer: Replacer): string {
   const { replace } = replacer;

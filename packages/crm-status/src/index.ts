@@ -58,6 +58,7 @@ export {
   type CrmStatusView,
   crmStatusView,
   parseSimpleStatusArguments,
+  showsServices,
 } from './status-view.ts';
 export { failurePolicyNotes } from './failure-policy.ts';
 export {
@@ -108,3 +109,4 @@ export {
 export { incidentText, lengthText, serviceNames } from './services/incident-text.ts';
 export { serviceOverview } from './services/overview.ts';
 export { type ServiceState, serviceStates } from './services/state.ts';
+export { outagesText } from './services/table.ts';

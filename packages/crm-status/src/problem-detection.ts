@@ -51,6 +51,6 @@ export function isStatusNodeWrong({
 }
 
 /** Returns true if the format can include problems. The `crm_mon` formats cannot, because programs parse them. */
-export function showsStatusProblems({ format, isSimple }: CrmStatusView): boolean {
-  return !isSimple && format !== 'xml';
+export function showsStatusProblems({ format, isSimple, subject }: CrmStatusView): boolean {
+  return subject === 'resources' && !isSimple && format !== 'xml';
 }

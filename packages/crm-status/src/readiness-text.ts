@@ -2,12 +2,14 @@
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type {
   FailoverReadiness,
+  Finding,
   OverrideRecord,
   ReadinessCause,
   UnprovenStep,
 } from '@holdfast/ipc';
 import { formatAge } from './fence-text.ts';
 import { ageText } from './resource-warnings.ts';
+import { findingsFrom } from './findings/finding.ts';
 
 type Verdict = Pick<FailoverReadiness, 'state' | 'nodes' | 'causes' | 'isProven' | 'unproven'>;
 
@@ -71,16 +73,29 @@ export function estimateText(ms: number): string {
   return formatDuration(milliseconds(Math.ceil(ms / 1000) * 1000));
 }
 
+/** Returns the outage that the line `Services` states, if it is also the first cause of the verdict. */
+export function statedOutage(status: {
+  readonly failover?: FailoverReadiness | undefined;
+  readonly findings: readonly Finding[];
+}): Finding | undefined {
+  const [outage] = findingsFrom('down', status.findings);
+  return outage?.text === status.failover?.causes[0]?.text ? outage : undefined;
+}
+
 /** Returns the status lines, or none if there is nothing to fail over or the daemon is too old to report it. */
 export function failoverLines(
   readiness: FailoverReadiness | undefined,
   nowMs: number,
+  isCauseStated = false,
 ): readonly string[] {
   if (readiness === undefined || readiness.state === 'not-applicable') return [];
   const suffix = readiness.isCurrent ? '' : ' [being recalculated]';
   const { rehearsal } = readiness;
+  const causes = readiness.causes.map((cause, index) =>
+    index === 0 && isCauseStated ? { ...cause, text: 'a service is down' } : cause,
+  );
   return [
-    `Failover: ${failoverSummary(readiness, nowMs)}${suffix}`,
+    `Failover: ${failoverSummary({ ...readiness, causes }, nowMs)}${suffix}`,
     ...(rehearsal === undefined ? [] : [rehearsalLine(rehearsal, nowMs)]),
   ];
 }

@@ -4,6 +4,8 @@
 export const STATUS_WORDS = [
   ...(['simple', 'bynode', 'inactive', 'full', 'ops', 'timing', 'failcounts', 'tickets'] as const),
   ...(['noheaders', 'detail', 'brief', 'xml', 'html', 'live', 'verbose', 'quiet'] as const),
+  'services',
+  'outages',
 ] as const;
 
 export type StatusWord = (typeof STATUS_WORDS)[number];
@@ -14,7 +16,7 @@ export const STATUS_ARGUMENTS = [
     kind: STATUS_WORDS,
     isOptional: true,
     isRepeated: true,
-    help: 'simple: one line for monitoring; bynode: group resources by node; inactive: include inactive resources; full: show everything; live: refresh continuously',
+    help: 'services: one row for each service, and a verdict; outages: their outages in the last 90 days; simple: one line for monitoring; bynode: group resources by node; inactive: include inactive resources; full: show everything; live: refresh continuously',
   },
 ] as const;
 

@@ -5,6 +5,7 @@ import type {
   FenceRecord,
   FencingStatus,
   Finding,
+  ServiceOverview,
 } from '@holdfast/ipc';
 import {
   type CrmMonFacts,
@@ -33,9 +34,11 @@ import { markFailingResources, recentFailureFenceLines } from './resource-notice
 import { missingAgentLines } from './missing-resources.ts';
 import { manualMoveLines } from './manual-moves.ts';
 import type { StatusProblem } from './problem-detection.ts';
-import { failoverLines, overrideLines } from './readiness-text.ts';
+import { failoverLines, overrideLines, statedOutage } from './readiness-text.ts';
 import type { CrmStatusView } from './status-view.ts';
 import { describeLastChange, statusForJson } from './status-json.ts';
+import { serviceOverview } from './services/overview.ts';
+import { servicesTable } from './services/table.ts';
 
 export type CrmStatus = {
   readonly cluster: ClusterStatus;
@@ -50,8 +53,28 @@ export type CrmStatus = {
 
 export type StatusWithFindings = CrmStatus & { readonly findings: readonly Finding[] };
 
-/** Returns the complete status in the requested format. */
-export function crmStatusText(status: StatusWithFindings, view: CrmStatusView): string {
+/** Returns the complete status in the requested format. `services` is given if the view shows them. */
+export function crmStatusText(
+  status: StatusWithFindings,
+  view: CrmStatusView,
+  services?: ServiceOverview,
+): string {
+  if (services === undefined) return resourcesText(status, view);
+  const table = overviewText(services, status.now, view);
+  return view.subject === 'services' ? table : `${resourcesText(status, view)}\n${table}`;
+}
+
+function overviewText(
+  services: ServiceOverview,
+  now: Date,
+  { format, columns }: CrmStatusView,
+): string {
+  return format === 'json'
+    ? `${JSON.stringify(services, undefined, 2)}\n`
+    : servicesTable(services, now.getTime(), columns);
+}
+
+function resourcesText(status: StatusWithFindings, view: CrmStatusView): string {
   const { cluster, found, fences, now } = status;
   if (view.isSimple) return simpleStatusLine(found, status.findings);
   const { dc, version } = cluster;
@@ -68,6 +91,8 @@ export function cibFileStatusText(
   { found, findings, now }: Pick<StatusWithFindings, 'found' | 'findings' | 'now'>,
   view: CrmStatusView,
 ): string {
+  if (view.subject === 'services')
+    return overviewText(serviceOverview({ found, findings, now }), now, view);
   if (view.isSimple) return simpleStatusLine(found, findings);
   if (view.format === 'json') return jsonText({ found, now });
   const facts = { cluster: found, now, live: undefined };
@@ -102,6 +127,8 @@ function statusSections(
   const { cluster, found, fencing, failover, now } = status;
   const { monitor } = view;
   const sections = crmMonTextSections(facts, monitor);
+  const stated = view.hasHeaders ? statedOutage(status) : undefined;
+  const unstated = status.findings.filter((each) => each !== stated);
   const places = sections.filter(({ title }) => PLACES.has(title));
   const others = sections.filter(({ title }) => !PLACES.has(title));
   return [
@@ -126,7 +153,7 @@ function statusSections(
     ...section('Fenced After a Failure', recentFailureFenceLines(status).map(statusBulletLine)),
     ...section(
       'Warnings',
-      [...warningLines(cluster.warnings, status.findings), ...missingAgentLines(found)].map(
+      [...warningLines(cluster.warnings, unstated), ...missingAgentLines(found)].map(
         statusBulletLine,
       ),
     ),
@@ -219,7 +246,11 @@ function summaryLines({
     ...(changed === '' ? [] : [`* Last change:  ${changed}`]),
     `* ${plural(found.nodes.length, 'node')} configured`,
     `* ${instancesText(found)}`,
-    ...failoverLines(failover, now.getTime()).map(statusBulletLine),
+    ...failoverLines(
+      failover,
+      now.getTime(),
+      statedOutage({ failover, findings }) !== undefined,
+    ).map(statusBulletLine),
     // The user does not see the end of a rehearsal that has power-cycled both nodes.
     ...(failover?.rehearsal?.isGood === true
       ? offerLines(findings, 'fence-delay-long', 'Faster failover')

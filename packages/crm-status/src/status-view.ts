@@ -34,6 +34,7 @@ export type CrmStatusInput = Readonly<Record<StatusFlag, boolean>> & {
 
 export type CrmStatusView = {
   readonly format: (typeof FORMATS)[number];
+  readonly subject: 'resources' | 'services' | 'outages';
   readonly isSimple: boolean;
   readonly hasHeaders: boolean;
   /** Maximum line width, or undefined for no limit. */
@@ -95,6 +96,7 @@ export function crmStatusView(input: Partial<CrmStatusInput>): CrmStatusView {
   assert(sections.ok, 'all section names are valid for crm_mon');
   return {
     format,
+    subject: (['outages', 'services'] as const).find((each) => has(each)) ?? 'resources',
     isSimple: has('simple', 'simpleStatus'),
     hasHeaders: !has('noheaders', 'hideHeaders'),
     columns: input.columns,
@@ -108,6 +110,20 @@ export function crmStatusView(input: Partial<CrmStatusInput>): CrmStatusView {
       isBrief: has('brief'),
     },
   };
+}
+
+/** At a terminal, the full status ends with the services, because its beginning scrolls away. */
+export function showsServices({
+  subject,
+  format,
+  columns,
+  isSimple,
+  hasHeaders,
+}: CrmStatusView): boolean {
+  return (
+    subject === 'services' ||
+    (format === 'text' && columns !== undefined && hasHeaders && !isSimple)
+  );
 }
 
 function liveInterval(wanted: Milliseconds | undefined): Milliseconds | undefined {

@@ -21,7 +21,7 @@ const ANSWERS: readonly TypedAnswer[] = [
 ];
 
 /** These commands are repeated until the cluster has reached the state that the page shows. */
-const QUERIES = new Set(['crm status', 'crm cluster health']);
+const QUERIES = new Set(['crm status', 'crm status services', 'crm cluster health']);
 const QUERY_INTERVAL_MS = 1000;
 /** After a command has failed, the later states may never be reached. */
 const WAIT_AFTER_FAILURE_MS = 30_000;

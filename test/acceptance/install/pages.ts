@@ -74,10 +74,14 @@ export function missingLines(expected: string, actual: string): readonly string[
 }
 
 /** Waits until `crm status` prints the expected lines. */
-export async function untilStatus(host: SystemdHost, expected: string): Promise<void> {
+export async function untilStatus(
+  host: SystemdHost,
+  expected: string,
+  command = 'crm status',
+): Promise<void> {
   const { out } = await eventuallyValue(
-    `crm status on ${host.name} prints:\n${expected}`,
-    () => host.run('crm status'),
+    `${command} on ${host.name} prints:\n${expected}`,
+    () => host.run(command),
     (seen) => missingLines(expected, seen.out).length === 0,
     HOST_WAIT,
   );
@@ -91,7 +95,7 @@ export async function runTranscripts(hosts: SystemdHosts, text: string): Promise
     const [, name, command = '', expected = ''] = /^root@(\w+):~# (.*)\n([^]*)/.exec(step) ?? [];
     if (name !== 'haone' && name !== 'hatwo') throw new Error(`no prompt in: ${step}`);
     const host = hosts.host(name);
-    if (command === 'crm status') await untilStatus(host, expected);
+    if (/^crm status( services)?$/.test(command)) await untilStatus(host, expected, command);
     else {
       const { screen } = await typeOn(host, command, setupAnswers(host));
       const missing = missingLines(expected, screen);

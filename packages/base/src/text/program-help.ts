@@ -34,14 +34,18 @@ export function formatHelpRows(rows: readonly HelpRow[]): readonly string[] {
 }
 
 /** Wraps text to at most `width` characters per line, preserving existing line breaks. */
-export function wrapHelpText(text: string, width: number = WIDTH): string {
+export function wrapHelpText(
+  text: string,
+  width: number = WIDTH,
+  measure: (text: string) => number = ({ length }) => length,
+): string {
   return text
     .split('\n')
     .map((paragraph) => {
       const lines = [''];
       for (const word of paragraph.split(' ')) {
         const line = lines.at(-1) ?? '';
-        if (line !== '' && line.length + 1 + word.length > width) lines.push(word);
+        if (line !== '' && measure(line) + 1 + measure(word) > width) lines.push(word);
         else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
       }
       return lines.join('\n');

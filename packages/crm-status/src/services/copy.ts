@@ -15,8 +15,7 @@ export type CopyFacts = {
   readonly replicaLags?: NodeStatistics['replicaLags'];
 };
 
-const UNSYNCED_WARNINGS =
-  /^(copies-differ|degraded|disk-lost|no-standby|not-replicating|not-up-to-date|split-brain)$/;
+const UNSYNCED_WARNINGS = /^(copies-differ|disk-lost|no-standby|not-replicating|not-up-to-date)$/;
 
 export function copyOf(state: ServiceState, facts: CopyFacts): ServiceStatus['copy'] {
   const others = facts.found.nodes.filter(({ name }) => !state.nodes.includes(name));

@@ -1,5 +1,5 @@
 /** The words for an incident in the status, the alerts and the dashboard. The browser imports this file too. */
-import type { ServiceIncident } from '@holdfast/ipc';
+import type { ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 
 export type IncidentText = {
   readonly headline: string;
@@ -36,6 +36,22 @@ export function lengthText(ms: number): string {
         .filter(([count]) => count > 0)
         .flat()
         .join(' ');
+}
+
+export function recordText(
+  { sinceMs, count, downMs, unknownMs }: ServiceRecord,
+  nowMs: number,
+): string {
+  const period = lengthText(nowMs - sinceMs)
+    .split(' ', 2)
+    .join(' ');
+  const totals = [
+    ...(downMs > 0 ? [`down for ${lengthText(downMs)}`] : []),
+    ...(unknownMs > 0 ? [`unknown for ${lengthText(unknownMs)}`] : []),
+  ];
+  return [`${count || 'no'} ${count > 1 ? 'outages' : 'outage'} in ${period}`, ...totals].join(
+    ', ',
+  );
 }
 
 export function incidentText(incident: ServiceIncident, nowMs: number): IncidentText {

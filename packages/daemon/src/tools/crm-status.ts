@@ -2,12 +2,14 @@
  * Serves `crm status` requests from the shell's launcher. The daemon has all the data in memory and responds faster
  * than Node.js can start.
  */
-import { epochMs, wallClockNow } from '@holdfast/base';
+import { epochMs, ok, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import {
   crmStatusText,
+  type CrmStatusView,
   isExplainedFinding,
   parseSimpleStatusArguments,
+  showsServices,
   showsStatusProblems,
 } from '@holdfast/crm-status';
 import type { Caller, Handler, ToolSocketAnswer } from '@holdfast/ipc';
@@ -32,7 +34,17 @@ export async function answerCrmStatus(
   cib: Cib,
 ): Promise<ToolSocketAnswer> {
   const view = parseSimpleStatusArguments(words);
-  if (view === undefined || view.everyMs !== undefined) return CRM_STATUS_IN_SHELL;
+  if (view === undefined || view.everyMs !== undefined || view.subject === 'outages')
+    return CRM_STATUS_IN_SHELL;
+  return answerView(api, caller, view, cib);
+}
+
+async function answerView(
+  api: Handler,
+  caller: Caller,
+  view: CrmStatusView,
+  cib: Cib,
+): Promise<ToolSocketAnswer> {
   const [cluster, history, fencing, failover] = await Promise.all([
     api('cluster.status', {}, caller),
     api('fence.history', {}, caller),
@@ -56,5 +68,9 @@ export async function answerCrmStatus(
   // Explaining problems requires a scheduler run, which must not block the daemon's main thread.
   if (showsStatusProblems(view) && status.findings.some(isExplainedFinding))
     return CRM_STATUS_IN_SHELL;
-  return { code: CRM_EXIT.ok, stdout: crmStatusText(status, view), stderr: '' };
+  const services = showsServices(view)
+    ? await api('cluster.services', { waitMs: 0 }, caller)
+    : ok(undefined);
+  if (!services.ok) return CRM_STATUS_IN_SHELL;
+  return { code: CRM_EXIT.ok, stdout: crmStatusText(status, view, services.value), stderr: '' };
 }

@@ -8,6 +8,7 @@ import {
   type CrmStatusView,
   isExplainedFinding,
   readClusterFromXml,
+  showsServices,
   showsStatusProblems,
 } from '@holdfast/crm-status';
 import type { RpcFault } from '@holdfast/ipc';
@@ -15,6 +16,7 @@ import { fetchCib } from '../../core/cib/change.ts';
 import { type CrmShell, SHELL_EXIT_OK, type ShellExitCode } from '../../core/shell.ts';
 import { watchCrmStatus } from './live.ts';
 import { readStatusWithFindings } from '../../core/status.ts';
+import { readOutagesText, readServices } from './services.ts';
 
 export async function runStatusCommand(
   shell: CrmShell,
@@ -37,16 +39,18 @@ async function readStatusText(
   shell: CrmShell,
   view: CrmStatusView,
 ): Promise<Result<string, RpcFault>> {
+  if (view.subject === 'outages') return readOutagesText(shell, view);
   if (shell.cibFile !== undefined) return readFileStatusText(shell, view);
   const read = await readStatusWithFindings(shell, { needsForecast: view.format !== 'xml' });
   if (!read.ok) return read;
   const status = read.value;
+  const services = showsServices(view) ? await readServices(shell, status) : undefined;
   if (!showsStatusProblems(view) || !status.findings.some(isExplainedFinding))
-    return ok(crmStatusText(status, view));
+    return ok(crmStatusText(status, view, services));
   // Load the scheduler only when there are problems to explain.
   const { findStatusProblems } = await import('./problems.ts');
   const problems = await findStatusProblems(shell, status);
-  return ok(crmStatusText({ ...status, problems }, view));
+  return ok(crmStatusText({ ...status, problems }, view, services));
 }
 
 async function readFileStatusText(
@@ -57,8 +61,9 @@ async function readFileStatusText(
   if (!read.ok) return fail(read.fault);
   const now = shell.io.now();
   const found = readClusterFromXml(read.value.cib, now);
-  const findings = view.isSimple
-    ? (await import('@holdfast/readiness')).cibFileFindings(found)
-    : [];
+  const findings =
+    view.isSimple || view.subject === 'services'
+      ? (await import('@holdfast/readiness')).cibFileFindings(found)
+      : [];
   return ok(cibFileStatusText({ found, findings, now: new Date(now) }, view));
 }

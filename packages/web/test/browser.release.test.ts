@@ -76,6 +76,7 @@ void t.test(
     t.notMatch(await page.innerText('dialog'), 'restart', 'masking predicts no restart');
     await click('Close');
     await open('', 'Resources');
+    await page.locator('summary', { hasText: 'Resources' }).click();
     await page.getByTitle('Started on hatwo').waitFor();
     t.match(
       (await haone.crm('configure history')).out,
@@ -98,6 +99,7 @@ void t.test(
     if (screenshots !== undefined)
       await page.screenshot({ path: `${screenshots}/analysis.png`, fullPage: true });
     await open('', 'Resources');
+    await page.locator('summary', { hasText: 'Resources' }).click();
 
     await hatwo.stop('SIGKILL');
     await page.getByTitle('Started on haone').waitFor();

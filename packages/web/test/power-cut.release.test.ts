@@ -65,12 +65,13 @@ void t.test(
     t.match(await see(survivor, 'ready but not proven'), /after a power loss, .* after a hang/);
     t.equal(await survivor.locator('.verdict.ok').count(), 0, 'only a proven failover is green');
 
+    await survivor.locator('summary', { hasText: 'Resources' }).click();
     process.kill(Number(haone.read('run/holdfast/web.pid')), 'SIGKILL');
     await haone.stop('SIGKILL');
     const silent = await see(survivor, 'then fences it and recovers');
     t.match(silent, /then fences it and recovers its resources[^]*till.*\s+lost/);
     t.notMatch(silent, /another link|would take over|Services are being served/);
-    t.match(await survivor.innerText('h1'), 'Services are NOT being served');
+    t.match(await survivor.innerText('h1'), /^DOWN: .*till/);
     await see(victim, 'Continue on another node');
     t.match(
       await victim.getByText('Open the dashboard of hatwo').getAttribute('href'),

@@ -1,7 +1,7 @@
 /** The dashboard's entry point: login, navigation, and the verdict above every page. */
 import { render, type VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Action, SessionInfo } from '#src/dashboard/types.js';
+import type { Action, ClusterView, SessionInfo } from '#src/dashboard/types.js';
 import { ActionDialog } from './action-dialog.tsx';
 import { type Live, type Loaded, request, setHeaderToken, useLive } from './api.ts';
 import { ConfigurationPage } from './pages/configuration.tsx';
@@ -11,6 +11,7 @@ import { OverviewPage } from './pages/overview.tsx';
 import { TimelinePage } from './pages/timeline.tsx';
 import { WhatIfPage } from './pages/what-if.tsx';
 import { Card, duration, Icon, type PageProps } from './parts.tsx';
+import { Incidents } from './pages/services.tsx';
 
 const PAGES: readonly {
   readonly name: string;
@@ -27,10 +28,18 @@ const PAGES: readonly {
 ];
 const RETRY_MS = 3000;
 
-function Verdict({ live: { view, stale, ageMs } }: { readonly live: Live }): VNode {
+/** The other verdicts would not fit a phone with their causes, which have cards of their own. */
+function bannerOf({ overview, verdict }: ClusterView): ClusterView['verdict'] {
+  const isUnserved = overview.services.some(
+    ({ state }) => state === 'down' || state === 'starting',
+  );
+  return isUnserved ? overview.verdict : verdict;
+}
+
+function Verdict({ live: { view, stale, ageMs, nowMs } }: { readonly live: Live }): VNode {
   const { level, text } =
     stale === undefined && view
-      ? view.verdict
+      ? bannerOf(view)
       : { level: 'neutral' as const, text: stale ?? 'Connecting…' };
   useEffect(() => {
     document.title = `${view?.cluster ?? 'Holdfast'}: ${text}`;
@@ -40,6 +49,7 @@ function Verdict({ live: { view, stale, ageMs } }: { readonly live: Live }): VNo
       <Icon level={level} />
       <div>
         <h1 aria-live="polite">{text}</h1>
+        {view && stale === undefined && <Incidents view={view} nowMs={nowMs} />}
         {view && (
           <p>
             Seen from {view.node} ·{' '}

@@ -7,6 +7,8 @@ import type {
   FencingStatus,
   LinkRecord,
   QuorumDeviceRecord,
+  ServiceOverview,
+  ServiceRecord,
 } from '@holdfast/ipc';
 
 export type Level = 'ok' | 'warning' | 'critical' | 'neutral';
@@ -61,6 +63,9 @@ export type ClusterView = Pick<ClusterStatus, 'cluster' | 'node' | 'dc' | 'quoru
   readonly version: string;
   readonly verdict: { readonly level: Level; readonly text: string };
   readonly isMaintenance: boolean;
+  readonly overview: ServiceOverview;
+  /** Each has only its latest outages. */
+  readonly records: readonly ServiceRecord[];
   readonly nodes: readonly NodeRow[];
   readonly resources: readonly ResourceRow[];
   readonly problems: readonly StatusProblem[];

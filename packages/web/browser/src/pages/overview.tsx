@@ -1,4 +1,4 @@
-/** The overview: problems first, then the nodes and the resources. */
+/** The overview: the services first, then the problems, the nodes and the resources. */
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { Level, Place, ResourceRow } from '#src/dashboard/types.js';
@@ -14,6 +14,7 @@ import {
   Table,
 } from '../parts.tsx';
 import { Picture } from './picture.tsx';
+import { Services } from './services.tsx';
 
 const ROWS_SHOWN = 40;
 const ITEMS_SHOWN = 4;
@@ -180,9 +181,13 @@ function Resources({ view, act }: PageProps): VNode {
     </>
   );
   return (
-    <Card title="Resources" tools={tools}>
+    <details class="card folded">
+      <summary>
+        <h2>Resources</h2>
+      </summary>
+      <div class="tools">{tools}</div>
       {table}
-    </Card>
+    </details>
   );
 }
 
@@ -221,6 +226,7 @@ export function OverviewPage(props: PageProps): VNode {
   ]);
   return (
     <>
+      <Services {...props} />
       <div class="columns">
         <Items
           title="Problems"
@@ -232,7 +238,7 @@ export function OverviewPage(props: PageProps): VNode {
           title="Failover is not ready"
           level="warning"
           nowMs={nowMs}
-          items={view.readiness?.causes ?? []}
+          items={view.readiness?.causes.filter(({ text }) => !view.outages.includes(text)) ?? []}
         />
       </div>
       <Picture {...props} />

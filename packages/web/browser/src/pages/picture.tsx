@@ -16,6 +16,21 @@ function timesText({
   return `about ${loss}${rounded(totalMs)} after a hang`;
 }
 
+function serviceOf({ overview }: ClusterView, id: string): string {
+  return overview.services.find(({ resources }) => resources.includes(id))?.name ?? id;
+}
+
+/** The forecast counts a service that is down as lost, although a move may cure it. */
+function lossText(view: ClusterView, lost: readonly string[]): string {
+  const names = [...new Set(lost.map((id) => serviceOf(view, id)))];
+  const down = view.overview.services
+    .filter(({ state }) => state === 'down')
+    .map(({ name }) => name);
+  const running = names.filter((name) => !down.includes(name));
+  if (running.length > 0) return `${shortList(running)} would be lost`;
+  return names.length > 0 ? `${shortList(names)} might stay down` : 'the cluster would not recover';
+}
+
 export function IfItFailed({ view, node }: Omit<NodeProps, 'nowMs'>): VNode {
   const found = view.readiness?.nodes.find((each) => each.node === node.name);
   if (found === undefined) return <></>;
@@ -25,13 +40,11 @@ export function IfItFailed({ view, node }: Omit<NodeProps, 'nowMs'>): VNode {
   const ready =
     estimate === null ? 'nothing would need to move' : `${outcome} ${timesText(estimate)}`;
   const level = view.failover === 'proven' ? 'ok' : 'neutral';
-  const notReady =
-    lost.length === 0 ? 'the cluster would not recover' : `${shortList(lost)} would be lost`;
   return (
     <p class="fact">
       <Icon level={isReady ? level : 'warning'} />
       <span>
-        <b>If it failed now:</b> {isReady ? ready : notReady}
+        <b>If it failed now:</b> {isReady ? ready : lossText(view, lost)}
       </span>
     </p>
   );
@@ -61,13 +74,25 @@ function FenceFact({ view, node, nowMs }: NodeProps): VNode {
   );
 }
 
+function chipsOn(
+  view: ClusterView,
+  node: string,
+): readonly { readonly text: string; readonly kind: string }[] {
+  const copies = view.resources
+    .filter(({ places }) => places.some((each) => each.node === node && each.role === 'Unpromoted'))
+    .map(({ id }) => id);
+  return view.overview.services.flatMap(({ name, state, nodes, resources }) => {
+    if (nodes.includes(node))
+      return { text: state === 'down' ? `${name} · DOWN` : name, kind: state };
+    return resources.some((id) => copies.includes(id))
+      ? { text: `${name} · copy`, kind: 'copy' }
+      : [];
+  });
+}
+
 function NodeCard(props: NodeProps): VNode {
   const { view, node } = props;
-  const here = view.resources.flatMap(({ id, top, places, isFenceDevice }) =>
-    places
-      .filter((place) => place.node === node.name && id === top && !isFenceDevice)
-      .map((place) => ({ id, ...place })),
-  );
+  const here = chipsOn(view, node.name);
   const isPair = view.nodes.length <= 2;
   return (
     <article class={`node ${STATE_LEVELS[node.state]}`}>
@@ -80,15 +105,10 @@ function NodeCard(props: NodeProps): VNode {
       </header>
       <div class="chips">
         {isPair && here.length > 0 && here.length <= CHIPS_MAX ? (
-          here.map(({ id, role }) => (
-            <span class={`chip ${role}`}>
-              {id}
-              {role === 'Started' ? '' : ` · ${role.toLowerCase()}`}
-            </span>
-          ))
+          here.map(({ text, kind }) => <span class={`chip ${kind}`}>{text}</span>)
         ) : (
           <span class="muted">
-            {here.length} {here.length === 1 ? 'resource' : 'resources'}
+            {here.length} {here.length === 1 ? 'service' : 'services'}
           </span>
         )}
       </div>
@@ -118,7 +138,7 @@ function Wires({ view }: { readonly view: ClusterView }): VNode {
         return (
           source && (
             <div class={`wire arrow ${source === nodes[0]?.name ? 'right' : 'left'}`}>
-              {id} from {source}
+              {serviceOf(view, id)} from {source}
             </div>
           )
         );

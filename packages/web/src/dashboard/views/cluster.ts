@@ -8,6 +8,7 @@ import {
   hasRunningServices,
   isExplainedFinding,
   liveDownServices,
+  serviceOverview,
   silentMembers,
   warningLines,
 } from '@holdfast/crm-status';
@@ -20,12 +21,16 @@ import type { Outcome, Query } from './request.ts';
 import { nodeRow, resourceRows } from './rows.ts';
 import { verdictOf } from './verdict.ts';
 
+type ServiceView = Pick<ClusterView, 'overview' | 'records'>;
+type ResourceView = Omit<ClusterView, keyof ServiceView>;
+
 type Cached = {
   readonly snapshot: ClusterSnapshot;
   readonly inputs: string;
-  readonly view: ClusterView;
+  readonly view: ResourceView;
 };
 
+const OUTAGES_MAX = 10;
 const CACHED_RIGHTS_MAX = 8;
 /** A change is shown at once, and the forecast of a large cluster follows in a later view. */
 const READINESS_WAIT_MS = 100;
@@ -58,15 +63,30 @@ export const clusterView: Query<ClusterView> = async (
     cached?.inputs === inputs ? cached.view : await viewOf(caller, snapshot, readiness, findings);
   if (cached === undefined && byRights.size >= CACHED_RIGHTS_MAX) byRights.clear();
   byRights.set(rights, { snapshot, inputs, view });
-  return ok(view);
+  const facts = { ...snapshot, findings, failover: readiness ?? undefined };
+  return ok({ ...view, ...(await serviceView(caller, facts)) });
 };
+
+/** A daemon of an earlier release and a user who may read only a part of the CIB get the rows alone. */
+async function serviceView(
+  { client }: EmbeddedCaller,
+  facts: Parameters<typeof serviceOverview>[0],
+): Promise<ServiceView> {
+  const overview = await client.call('cluster.services', { waitMs: 0 });
+  const record = await client.call('cluster.outages', {});
+  const records = record.ok ? record.value.records : [];
+  return {
+    overview: overview.ok ? overview.value : serviceOverview(facts),
+    records: records.map((each) => ({ ...each, outages: each.outages.slice(0, OUTAGES_MAX) })),
+  };
+}
 
 async function viewOf(
   caller: EmbeddedCaller,
   snapshot: ClusterSnapshot,
   readiness: ClusterView['readiness'],
   findings: readonly Finding[],
-): Promise<ClusterView> {
+): Promise<ResourceView> {
   const { cluster, found, fences, fencing, arbitrator } = snapshot;
   const down = liveDownServices(snapshot);
   const silent = silentMembers(cluster.ring);

@@ -17,11 +17,11 @@ const guideBlock = (heading: string, language: string): string =>
   codeBlocks(readGuide('files', heading), language).join('');
 
 const SOFTWARE = {
-  '/opt/shop.py': `import http.server, subprocess
+  '/opt/shop.py': `import http.server, os, subprocess
 class Orders(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         orders = subprocess.check_output(["psql", "-XAtc", "table orders"]) if self.path == "/orders" else b""
-        self.send_response(200)
+        self.send_response(500 if os.path.exists("/run/shop.broken") else 200)
         self.end_headers()
         self.wfile.write(orders)
 http.server.ThreadingHTTPServer(("127.0.0.1", 8080), Orders).serve_forever()

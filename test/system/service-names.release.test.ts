@@ -5,8 +5,6 @@ import { clusterFor } from '@holdfast/harness/cluster.js';
 import t from 'tap';
 import { STATEFUL_AGENT } from './monitoring/web-pair.ts';
 
-t.setTimeout(240_000);
-
 void t.test('an application and its database are operated by their names', async (t) => {
   const cluster = clusterFor(t);
   cluster.install('usr/lib/ocf/resource.d/test/stateful', STATEFUL_AGENT);

@@ -51,7 +51,7 @@ export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<Sh
       kind.isShared && others.length > 0 ? configuredFenceDeviceId(draft.cib, kind) : undefined;
     const answered = shared === undefined ? kind.devices(node, answers) : [];
     const devices = answered.map((device) => withInheritedParameters(shell, draft.cib, device));
-    for (const { agent } of devices) await awaitAgent(shell, `stonith:${agent}`);
+    await Promise.all(devices.map(({ agent }) => awaitAgent(shell, `stonith:${agent}`)));
     for (const words of fencingCommands(kind, devices, others.length === 0)) {
       const put = await putObjectInDraft(shell, draft, words, true);
       if (put !== SHELL_EXIT_OK) return put;

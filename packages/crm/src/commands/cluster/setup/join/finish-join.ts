@@ -53,18 +53,14 @@ export async function finishJoin(
   const others = cluster.nodes.flatMap(({ name }) => (sameNodeName(name, node) ? [] : [name]));
   const fenced =
     kind === undefined
-      ? SHELL_EXIT_OK
+      ? await retireOldMachine(shell, node)
       : await configureFencing(shell, { kind, node, answers, others });
   const written = await catchHostFault(async () => {
     await writeSetupRecord(shell, { ...record, isComplete: true });
     return ok(undefined);
   });
   if (!written.ok) return reportShellError(shell, written.fault);
-  if (fenced !== SHELL_EXIT_OK)
-    return reportShellError(
-      shell,
-      `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`,
-    );
+  if (fenced !== SHELL_EXIT_OK) return reportShellError(shell, unfinishedFencingText(node, kind));
   // A replacement node inherits the old node's device.
   const there = fenceKindNamed(cluster.known['fence']);
   const way = kind ?? there;
@@ -91,6 +87,12 @@ export async function finishJoin(
       'fix the device (crm configure edit DEVICE), then run crm fence drill NODE for each node that cannot be fenced',
     );
   return drilled;
+}
+
+function unfinishedFencingText(node: string, kind: JoinedNode['kind']): string {
+  return kind === undefined
+    ? `the drills of the old machine may still count for ${node}; repeat them with crm cluster rehearse --power-cycle`
+    : `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`;
 }
 
 function risksText(risks: readonly string[]): string {

@@ -19,7 +19,6 @@ import {
   reportShellError,
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
-  SHELL_EXIT_OK,
 } from '../../../../core/shell.ts';
 import { type AdmissionAnswers, nameInUseText, type NewMember } from './admission.ts';
 import { hypervisorDevices, missingHypervisorFiles } from '../fence/hypervisor.ts';
@@ -154,8 +153,6 @@ async function joinOver(
   shell.io.out(`${plan.value.newcomer.node} has joined the cluster: ${members} (${seconds} s).\n`);
   const { newcomer, answers, kind, links } = plan.value;
   const { node } = newcomer;
-  const retired = newcomer.isReplacement ? await retireOldMachine(shell, node) : SHELL_EXIT_OK;
-  if (retired !== SHELL_EXIT_OK) return retired;
   return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind, links });
 }
 

@@ -8,7 +8,6 @@ import { rolesOf } from '../served/roles.ts';
 import { NGINX } from '../served/setup/nginx.ts';
 import { lengthOf } from '../served/verdict.ts';
 import type { Site } from './site.ts';
-import { readinessOn } from '../../system/hosts/readiness/shop.ts';
 
 const STEADY_MS = 5000;
 
@@ -33,8 +32,6 @@ export async function judgeSite(
   for (const node of [active, standby]) {
     await client.untilServedFor(STEADY_MS);
     assert.equal((await rolesOf(hosts)).active.name, node.name);
-    const forecast = (await readinessOn(node)).nodes.find((each) => each.node === node.name);
-    report(`the estimate for ${node.name} is ${JSON.stringify(forecast?.estimate)}`);
     const fromMs = monotonicNow();
     await losePower(node, hosts);
     await sleep(STEADY_MS);

@@ -32,7 +32,7 @@ import {
 } from '../record.ts';
 import { admitEverywhere, reachOtherMembers } from './admit-on-members.ts';
 import type { AdmittingMember } from './member-connection.ts';
-import { retireOldMachine, finishJoin, type JoinedNode } from './finish-join.ts';
+import { finishJoin, type JoinedNode } from './finish-join.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from '../host.ts';
 import { distrustMembers, trustMembers } from './ssh.ts';
 import { joiningNodeSteps } from './joining-steps.ts';

@@ -10,7 +10,7 @@ import { ocfScript, startDaemonPair } from './support/pair.ts';
 void t.test('both nodes know what comes next', async (t) => {
   const { cluster, crm, configure, waitFor, install } = await startDaemonPair(t);
   const [sick, broken] = [join(cluster.directory, 'sick'), join(cluster.directory, 'broken')];
-  let last = '';
+  const seen = new Set<string>();
   const until = async (node: string, pattern: RegExp): Promise<string> => {
     const client = await cluster.node(node).client();
     const read = async (): Promise<string> => {
@@ -20,8 +20,7 @@ void t.test('both nodes know what comes next', async (t) => {
         .map((each) => incidentText(each, wallClockNow()))
         .flatMap(({ headline, lines }) => [headline, ...lines.map((line) => line.text)])
         .join(' | ');
-      if (text !== last) t.comment(text);
-      last = text;
+      seen.add(text);
       return text;
     };
     return eventuallyValue(`${node} says ${pattern.source}`, read, (text) => pattern.test(text));
@@ -47,6 +46,7 @@ void t.test('both nodes know what comes next', async (t) => {
   await until('haone', /moved from haone to hatwo/);
   rmSync(sick);
   await until('haone', /^$/);
+  t.notMatch([...seen].join('\n'), /MUST ACT/, 'not even between two steps');
 
   writeFileSync(broken, '');
   await crm('haone', 'resource restart app');

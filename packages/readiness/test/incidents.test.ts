@@ -134,6 +134,7 @@ void t.test('a failed check takes the database along', (t) => {
     recoveries: 1,
     next: 'move',
     atMs: now + 40_000,
+    isExcused: false,
     isBackoff: false,
   } as const;
   const records = [

@@ -107,8 +107,9 @@ function withOutage(
     watched,
   } = review;
   if (record === undefined || watched.outage === undefined) return record;
+  // The report outlasts a restart by a moment, so it keeps its plan while the service is stopped.
   const plan =
-    service.nodes.includes(self) && isCheckable(service, self) ? planOf(review) : undefined;
+    service.nodes.includes(self) && !isCheckable(service, self) ? undefined : planOf(review);
   return { ...record, outage: outageReport(watched.outage, watched, plan) };
 }
 

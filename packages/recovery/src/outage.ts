@@ -24,7 +24,7 @@ export function outageReport(
   { series, excusedAt }: { readonly series: CheckSeries; readonly excusedAt: number },
   plan: RecoveryPlan | undefined,
 ): CheckOutage {
-  const report = { sinceMs, recoveries, next: null, atMs: null, isBackoff: false };
+  const report = { sinceMs, recoveries, isExcused, next: null, atMs: null, isBackoff: false };
   if (latest?.series === series)
     return { ...report, recoveries: recoveries - 1, next: latest.recovery };
   if (plan === undefined || isExcused) return report;

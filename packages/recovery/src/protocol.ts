@@ -13,6 +13,8 @@ export type CheckOutage = {
   readonly next: CheckRecovery | null;
   /** The first failed attempt after this time begins the recovery. Null if it has begun, or if no attempt has. */
   readonly atMs: number | null;
+  /** Whether the recovery waits, because the failure probably has another cause. */
+  readonly isExcused: boolean;
   /** Whether the prompt recoveries have been used up. */
   readonly isBackoff: boolean;
 };

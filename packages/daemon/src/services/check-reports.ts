@@ -55,6 +55,7 @@ function readOutage(entry: MemberReport): CheckOutage | undefined {
     recoveries: reportTime(entry['recoveries']) ?? 0,
     next: CHECK_RECOVERIES.find((each) => each === entry['next']) ?? null,
     atMs: reportTime(entry['atMs']),
+    isExcused: entry['isExcused'] === true,
     isBackoff: entry['isBackoff'] === true,
   };
 }

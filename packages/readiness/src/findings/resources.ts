@@ -48,7 +48,8 @@ export function resourceFindings(
           node: name,
           // A cleanup would cancel the recovery.
           fix:
-            unrecovered.has(xmlId) || failing.includes(xmlId)
+            (unrecovered.has(xmlId) && failure.resource.agent?.class !== 'stonith') ||
+            failing.includes(xmlId)
               ? `see crm explain ${xmlId}`
               : `crm resource cleanup ${xmlId} ${name}`,
           sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,

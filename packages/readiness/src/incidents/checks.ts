@@ -73,9 +73,12 @@ function plannedStep(
   all: readonly ServiceState[],
 ): Partial<OutageCause> {
   const { check, node, next: recovery, atMs, isBackoff, sinceMs } = failing;
+  const isLasting = facts.nowMs - sinceMs >= PATIENCE_MS;
+  if (failing.isExcused)
+    return { step: () => 'wait, because a restart would not help', needsPerson: isLasting };
   if (recovery === null) return {};
   const placement = settledPlacement(facts, { resource: check.resource.xmlId, node, recovery });
-  const needsPerson = isBackoff && facts.nowMs - sinceMs >= PATIENCE_MS;
+  const needsPerson = isBackoff && isLasting;
   const planned = { atMs, needsPerson };
   const nodes = placement?.get(state.service.name);
   if (nodes === undefined) return { ...planned, step: (names) => `restart or move ${names}` };

@@ -6,6 +6,7 @@ import {
   type CheckedService,
   checkedServices,
   type Cluster,
+  type ClusterResource,
   downServices,
   tiedResources,
 } from '@holdfast/status';
@@ -18,6 +19,8 @@ type Outlook = {
   readonly checks: readonly CheckedService[];
   readonly tiedTo: ReturnType<typeof tiedResources>;
   readonly placements: Map<string, Placement | undefined>;
+  /** The top-level resources that each service needs. */
+  readonly needs: Map<string, ReadonlySet<ClusterResource>>;
   ledger?: Schedule['ledger'];
 };
 
@@ -31,6 +34,7 @@ export function outlookOf(found: Cluster): Outlook {
     checks: checkedServices(found),
     tiedTo: tiedResources(found),
     placements: new Map(),
+    needs: new Map(),
   };
   outlooks.set(found, outlook);
   return outlook;

@@ -80,7 +80,9 @@ function failureCause(failures: readonly FailedOperation[]): OutageCause | undef
 function triggerOf(facts: IncidentFacts, tied: readonly ClusterResource[]): OutageCause {
   const { found, cluster, nowMs } = facts;
   const recent = failuresOf(facts, tied).filter(
-    ({ resource, entry }) => resource.isFailed || nowMs - entry.lastRcChange * 1000 < RECENT_MS,
+    ({ resource, entry }) =>
+      resource.isFailed ||
+      (entry.checkRecovery === undefined && nowMs - entry.lastRcChange * 1000 < RECENT_MS),
   );
   const failure = failingCheck(facts, tied) ?? failureCause(recent);
   if (failure !== undefined) return failure;

@@ -101,7 +101,9 @@ function resourceProblems(
   );
   const recovering = [
     ...subjectsOf(findings.filter(({ code }) => code === 'check-failed')),
-    ...downServices(found).flatMap(({ id, resource }) => (resource.isManaged ? id : [])),
+    ...downServices(found).flatMap(({ id, resource }) =>
+      resource.isManaged && resource.agent?.class !== 'stonith' ? id : [],
+    ),
   ];
   return [
     ...stops.map(problemOf),

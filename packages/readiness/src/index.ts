@@ -27,3 +27,4 @@ export type { ServiceCheckFacts } from './findings/service-checks.ts';
 export type { FindingsInput } from './findings/input.ts';
 export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './findings/nodes.ts';
 export { serviceIncidents } from './incidents/incidents.ts';
+export { forecastIncidents, type IncidentQuestion } from './incidents/question.ts';

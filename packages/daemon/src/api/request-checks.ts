@@ -6,7 +6,7 @@
 import { attributeChangeFor } from '@holdfast/attributes';
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type { MethodName, RpcFault } from '@holdfast/ipc';
-import { forecastDeparture, forecastFailover } from '@holdfast/readiness';
+import { forecastDeparture, forecastFailover, forecastIncidents } from '@holdfast/readiness';
 import { type ApiAccess, apiAccessRefusal, visibleApiCib } from './access/access.ts';
 import { readApiChange, readApiReplacement, verifyApiChange } from './configuration/changes.ts';
 import {
@@ -35,6 +35,7 @@ const CHECKS = {
   visibleAttributes,
   forecastDeparture,
   forecastFailover,
+  forecastIncidents,
 };
 
 type Checks = typeof CHECKS;

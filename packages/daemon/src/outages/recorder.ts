@@ -188,7 +188,7 @@ class OutageRecorder {
       return { kind: 'unknown', fromMs: nowMs, cause };
     }
     if (state.state !== 'down') return undefined;
-    const { problem = '' } =
+    const { problem = findingsFrom('down', state.findings)[0]?.code ?? '' } =
       incidents.find(({ services }) => services.includes(state.service.name)) ?? {};
     return { kind: 'down', fromMs: this.#beginningOf(state, nowMs), cause: problem };
   }

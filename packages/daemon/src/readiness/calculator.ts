@@ -6,10 +6,15 @@
  * run would be a noticeable delay, so it uses a temporary thread, which also returns the memory afterward.
  */
 import { everyResource } from '@holdfast/cib';
-import type { DepartureCost } from '@holdfast/ipc';
-import { type FailoverForecast, type ReadinessInput, suspendedForecast } from '@holdfast/readiness';
+import type { DepartureCost, ServiceIncident } from '@holdfast/ipc';
+import {
+  type FailoverForecast,
+  type IncidentQuestion,
+  type ReadinessInput,
+  suspendedForecast,
+} from '@holdfast/readiness';
 import type { RequestChecker } from '../api/request-checks.ts';
-import type { ForecastQuestion } from '../scheduler/forecasts.ts';
+import type { FailoverQuestion } from '../scheduler/forecasts.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import { ToolWorker } from '../tools/worker.ts';
 
@@ -19,9 +24,11 @@ export type ForecastCalculator = (input: ReadinessInput) => Promise<FailoverFore
 /** The largest product of resources and nodes for which one scheduler run takes only a few milliseconds. */
 const SMALL_CLUSTER_MAX = 100;
 const THREAD_IDLE_MS = 2000;
+const ATTEMPTS_MAX = 5;
+
+const temporary = new ToolWorker(THREAD_IDLE_MS);
 
 export function forecastCalculator(scheduler: SchedulerWorker): ForecastCalculator {
-  const temporary = new ToolWorker(THREAD_IDLE_MS);
   return (input) => {
     const suspended = suspendedForecast(input);
     if (suspended !== undefined) return Promise.resolve(suspended);
@@ -35,14 +42,26 @@ export function forecastCalculator(scheduler: SchedulerWorker): ForecastCalculat
 export async function calculateDepartureCost(
   scheduler: SchedulerWorker,
   check: RequestChecker,
-  { input, departure }: Required<ForecastQuestion>,
+  { input, departure }: Required<FailoverQuestion>,
 ): Promise<DepartureCost> {
   const isShared = (input.suspensions ?? []).length === 0 && isSmall(input);
   const reply = isShared ? await scheduler.forecast({ input, departure }) : undefined;
   return reply?.cost ?? check('forecastDeparture', input, departure);
 }
 
-function isSmall({ cib: { configuration } }: ReadinessInput): boolean {
+/** Real decisions are frequent during an outage, so the calculation is repeated after them. */
+export async function calculateIncidents(
+  scheduler: SchedulerWorker,
+  question: IncidentQuestion,
+): Promise<readonly ServiceIncident[]> {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX && isSmall(question); attempt += 1) {
+    const { incidents } = await scheduler.forecast({ incidents: question });
+    if (incidents !== undefined) return incidents;
+  }
+  return temporary.check('forecastIncidents', question);
+}
+
+function isSmall({ cib: { configuration } }: Pick<ReadinessInput, 'cib'>): boolean {
   const { resources, nodes } = configuration;
   return [...everyResource(resources)].length * nodes.length <= SMALL_CLUSTER_MAX;
 }

@@ -1,17 +1,21 @@
 /** Failover forecasts in the scheduler thread, which give way to real requests through a flag in shared memory. */
 import type { Worker } from 'node:worker_threads';
 import { errorStack } from '@holdfast/base';
-import type { DepartureCost } from '@holdfast/ipc';
+import type { DepartureCost, ServiceIncident } from '@holdfast/ipc';
 import {
   type Departure,
   type FailoverForecast,
   forecastDeparture,
   forecastFailover,
+  forecastIncidents,
+  type IncidentQuestion,
   type ReadinessInput,
 } from '@holdfast/readiness';
 
 /** With `departure`, the reply has `cost` instead of `forecast`. */
-export type ForecastQuestion = { readonly input: ReadinessInput; readonly departure?: Departure };
+export type FailoverQuestion = { readonly input: ReadinessInput; readonly departure?: Departure };
+
+export type ForecastQuestion = FailoverQuestion | { readonly incidents: IncidentQuestion };
 
 export type ForecastRequest = ForecastQuestion & { readonly interrupted: Int32Array };
 
@@ -19,6 +23,7 @@ export type ForecastRequest = ForecastQuestion & { readonly interrupted: Int32Ar
 export type ForecastReply = {
   readonly forecast: FailoverForecast | undefined;
   readonly cost?: DepartureCost;
+  readonly incidents?: readonly ServiceIncident[];
   readonly error?: string;
 };
 
@@ -55,15 +60,17 @@ const INTERRUPTION = new Error('the forecast was interrupted');
 
 /** The scheduler thread's side. */
 export function answerForecastRequest({
-  input,
-  departure,
   interrupted,
+  ...question
 }: ForecastRequest): ForecastReply {
   const checkpoint = (): void => {
     if (Atomics.load(interrupted, 0) === 1) throw INTERRUPTION;
   };
   try {
     checkpoint();
+    if ('incidents' in question)
+      return { forecast: undefined, incidents: forecastIncidents(question.incidents, checkpoint) };
+    const { input, departure } = question;
     return departure === undefined
       ? { forecast: forecastFailover(input, checkpoint) }
       : { forecast: undefined, cost: forecastDeparture(input, departure, checkpoint) };

@@ -14,6 +14,8 @@ export type IncidentFacts = {
   /** Set if this node is going to resume without its peer. */
   readonly resumesInMs: number | undefined;
   readonly nowMs: number;
+  /** Is called before each simulation. */
+  readonly checkpoint?: () => void;
 };
 
 export type OutageCause = Pick<ServiceIncident, 'problem'> &

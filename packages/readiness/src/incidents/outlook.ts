@@ -42,13 +42,14 @@ export function outlookOf(found: Cluster): Outlook {
 
 /** Returns the placement once the cluster has settled, or undefined if it was not calculated. */
 export function settledPlacement(
-  { found, silent, nowMs }: IncidentFacts,
+  { found, silent, nowMs, checkpoint }: IncidentFacts,
   check?: Parameters<typeof withFailedCheck>[1],
 ): Placement | undefined {
   const { placements } = outlookOf(found);
   const key = JSON.stringify([silent, check]);
   if (placements.has(key) || (check !== undefined && placements.size >= SIMULATIONS_MAX))
     return placements.get(key);
+  checkpoint?.();
   const now = epochMs(nowMs);
   const outcome = unlessSchedulerFails(() =>
     simulateNodeLoss({

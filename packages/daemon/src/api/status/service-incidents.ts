@@ -1,22 +1,70 @@
-/** Collects the timers and reports from which the next step of each outage is derived. */
-import { wallClockNow } from '@holdfast/base';
-import { type CrmStatus, type ServiceState, silentMembers } from '@holdfast/crm-status';
+/** Collects the timers and reports from which the next step of each outage is derived, and has it calculated. */
+import { errorMessage, wallClockNow } from '@holdfast/base';
+import { within } from '@holdfast/base/time-limit';
+import { type ServiceState, silentMembers, type StatusWithFindings } from '@holdfast/crm-status';
 import type { ServiceIncident } from '@holdfast/ipc';
-import { serviceIncidents } from '@holdfast/readiness';
+import type { IncidentQuestion } from '@holdfast/readiness';
+import { clusterSuspensions } from '../../members/suspensions.ts';
 import type { NodeDriver } from '../../node/driver.ts';
+import { calculateIncidents } from '../../readiness/calculator.ts';
 import { serviceCheckRecords } from '../../services/check-reports.ts';
 import { apiFencingStatus } from '../fencing.ts';
 
-export function currentIncidents(
+type Status = Pick<StatusWithFindings, 'found' | 'cluster' | 'findings'>;
+type Incidents = readonly ServiceIncident[];
+
+const WAIT_MS_MAX = 5000;
+
+/** Each node has at most one calculation in progress. */
+const pending = new WeakMap<
+  NodeDriver,
+  { readonly key: string; readonly result: Promise<Incidents> }
+>();
+
+/** Returns no incidents if the calculation takes too long. */
+export async function currentIncidents(
   world: NodeDriver,
-  { found, cluster }: Pick<CrmStatus, 'found' | 'cluster'>,
+  status: Status,
   states: readonly ServiceState[],
-): readonly ServiceIncident[] {
+): Promise<Incidents> {
+  const namesIn = (wanted: ServiceState['state']): readonly string[] =>
+    states.filter(({ state }) => state === wanted).map(({ service }) => service.name);
+  const down = namesIn('down');
+  if (down.length === 0) return [];
+  const [suspension] = clusterSuspensions(world.parts.node, status.found.cib.dc);
+  if (suspension !== undefined) return [withoutRecovery(down, suspension.text)];
+  const key = down.join();
+  for (let other = pending.get(world); other !== undefined; other = pending.get(world)) {
+    const shared = await within(other.result, WAIT_MS_MAX);
+    if (shared === undefined || other.key === key) return shared ?? [];
+  }
+  const result = calculateIncidents(
+    world.parts.scheduler,
+    questionOf(world, status, namesIn('starting')),
+  )
+    .catch((cause: unknown) => [withoutRecovery(down, errorMessage(cause).replace(/\n.*/s, ''))])
+    .finally(() => pending.delete(world));
+  pending.set(world, { key, result });
+  return (await within(result, WAIT_MS_MAX)) ?? [];
+}
+
+function withoutRecovery(services: readonly string[], problem: string): ServiceIncident {
+  const advice = [{ label: 'Details', command: 'crm status' }];
+  return { services, sinceMs: null, problem, tried: [], next: null, needsPerson: true, advice };
+}
+
+function questionOf(
+  world: NodeDriver,
+  { found, cluster, findings }: Status,
+  starting: readonly string[],
+): IncidentQuestion {
   const { node } = world.parts;
   const { wait } = node.controller.resume;
   const waitMs = wait?.phase === 'waiting' ? Math.ceil(wait.until - world.now()) : 0;
-  const facts = {
-    found,
+  return {
+    cib: found.cib,
+    findings,
+    starting,
     cluster,
     silent: silentMembers(cluster.ring),
     fencing: apiFencingStatus(node).targets,
@@ -24,5 +72,4 @@ export function currentIncidents(
     resumesInMs: wait && waitMs,
     nowMs: wallClockNow(),
   };
-  return serviceIncidents(facts, states);
 }

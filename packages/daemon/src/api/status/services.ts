@@ -22,11 +22,8 @@ export async function currentServices(
     now: new Date(wallClockNow()),
   };
   const states = outageRecorder(world).states(found, findings);
-  return serviceOverview(
-    facts,
-    states,
-    outageRecorder(world).dated(currentIncidents(world, { found, cluster }, states)),
-  );
+  const incidents = await currentIncidents(world, { found, cluster, findings }, states);
+  return serviceOverview(facts, states, outageRecorder(world).dated(incidents));
 }
 
 export async function apiServices(

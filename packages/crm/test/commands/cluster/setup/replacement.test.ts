@@ -17,7 +17,7 @@ void t.test(
       );
       const shell = await shellFor(daemon);
       await shell.run('node standby hatwo');
-      t.equal(await retireOldMachine(shell.place.shell, 'hatwo'), 0);
+      await retireOldMachine(shell.place.shell, 'hatwo');
       t.equal(formatXml(daemon.cib).includes('holdfast-unprepared'), agent !== 'Dummy');
       await shell.run('node online hatwo');
       t.notMatch(formatXml(daemon.cib), /holdfast-unprepared/);

@@ -53,14 +53,18 @@ export async function finishJoin(
   const others = cluster.nodes.flatMap(({ name }) => (sameNodeName(name, node) ? [] : [name]));
   const fenced =
     kind === undefined
-      ? await retireOldMachine(shell, node)
+      ? SHELL_EXIT_OK
       : await configureFencing(shell, { kind, node, answers, others });
   const written = await catchHostFault(async () => {
     await writeSetupRecord(shell, { ...record, isComplete: true });
     return ok(undefined);
   });
   if (!written.ok) return reportShellError(shell, written.fault);
-  if (fenced !== SHELL_EXIT_OK) return reportShellError(shell, unfinishedFencingText(node, kind));
+  if (fenced !== SHELL_EXIT_OK)
+    return reportShellError(
+      shell,
+      `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`,
+    );
   // A replacement node inherits the old node's device.
   const there = fenceKindNamed(cluster.known['fence']);
   const way = kind ?? there;
@@ -87,12 +91,6 @@ export async function finishJoin(
       'fix the device (crm configure edit DEVICE), then run crm fence drill NODE for each node that cannot be fenced',
     );
   return drilled;
-}
-
-function unfinishedFencingText(node: string, kind: JoinedNode['kind']): string {
-  return kind === undefined
-    ? `the drills of the old machine may still count for ${node}; repeat them with crm cluster rehearse --power-cycle`
-    : `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`;
 }
 
 function risksText(risks: readonly string[]): string {
@@ -157,10 +155,11 @@ async function explainHypervisorFailure(
   for (const text of new Set(advice)) shell.io.err(`${text}\n`);
 }
 
-export async function retireOldMachine(shell: CrmShell, node: string): Promise<ShellExitCode> {
+/** An error is printed, but does not end the join, which asks for new drills in any case. */
+export async function retireOldMachine(shell: CrmShell, node: string): Promise<void> {
   shell.io.out(oldMachineAdvice(node));
   const { WORKLOADS } = await import('../../../../recipes/workloads.ts');
-  return recordReplacement(
+  await recordReplacement(
     shell,
     node,
     ({ agent }) => agent !== undefined && WORKLOADS.some(({ owns }) => owns(agent)),

@@ -32,7 +32,7 @@ import {
 } from '../record.ts';
 import { admitEverywhere, reachOtherMembers } from './admit-on-members.ts';
 import type { AdmittingMember } from './member-connection.ts';
-import { finishJoin, type JoinedNode } from './finish-join.ts';
+import { finishJoin, type JoinedNode, retireOldMachine } from './finish-join.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from '../host.ts';
 import { distrustMembers, trustMembers } from './ssh.ts';
 import { joiningNodeSteps } from './joining-steps.ts';
@@ -153,6 +153,7 @@ async function joinOver(
   shell.io.out(`${plan.value.newcomer.node} has joined the cluster: ${members} (${seconds} s).\n`);
   const { newcomer, answers, kind, links } = plan.value;
   const { node } = newcomer;
+  if (newcomer.isReplacement) await retireOldMachine(shell, node);
   return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind, links });
 }
 

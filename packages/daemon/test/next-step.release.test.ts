@@ -53,6 +53,8 @@ void t.test('both nodes know what comes next', async (t) => {
   t.match(await until('hatwo', /nothing more.*MUST ACT/), 'crm resource cleanup app');
   await crm('haone', 'resource meta app set failure-retry 15s');
   for (const node of ['hatwo', 'haone']) await until(node, /try again to start app in/);
+  seen.clear();
   rmSync(broken);
   await until('hatwo', /^$/);
+  t.notMatch([...seen].join('\n'), /need not act/, 'not even during an attempt');
 });

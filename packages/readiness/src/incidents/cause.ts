@@ -11,6 +11,8 @@ export type IncidentFacts = {
   readonly silent: readonly string[];
   readonly fencing: readonly Pick<FencingStatus['targets'][number], 'node' | 'attempts'>[];
   readonly records: readonly ServiceCheckRecord[];
+  /** The resources for which `failure-retry` has just lifted a ban, and thereby erased the failure. */
+  readonly retried?: readonly string[];
   /** Set if this node is going to resume without its peer. */
   readonly resumesInMs: number | undefined;
   readonly nowMs: number;

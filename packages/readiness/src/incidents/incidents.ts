@@ -6,7 +6,7 @@ import { primitivesOf, topAncestorOf, withNeededResources } from '@holdfast/stat
 import { advise, type IncidentFacts, type OutageCause } from './cause.ts';
 import { checkCause } from './checks.ts';
 import { fencingCause, quorumCause } from './nodes.ts';
-import { outlookOf, settledPlacement } from './outlook.ts';
+import { settledPlacement } from './outlook.ts';
 import { resourceCause } from './resources.ts';
 
 /** Keeps an incident on one screen, whatever an agent has printed. */
@@ -43,11 +43,7 @@ function rootsOf(
   const needs = new Map(
     down.map((state) => {
       const parts = state.service.resources.flatMap(primitivesOf);
-      const known = outlookOf(found).needs;
-      const tops =
-        known.get(state.service.name) ??
-        new Set(withNeededResources(found, parts).map(topAncestorOf));
-      known.set(state.service.name, tops);
+      const tops = new Set(withNeededResources(found, parts).map(topAncestorOf));
       return [state, down.filter(({ service }) => service.resources.some((top) => tops.has(top)))];
     }),
   );

@@ -6,7 +6,6 @@ import {
   type CheckedService,
   checkedServices,
   type Cluster,
-  type ClusterResource,
   downServices,
   tiedResources,
 } from '@holdfast/status';
@@ -15,12 +14,13 @@ import type { IncidentFacts } from './cause.ts';
 /** The nodes of each service. One that stays down has none. */
 type Placement = ReadonlyMap<string, readonly string[]>;
 
+type Explanation = ReturnType<NonNullable<Schedule['ledger']>['explain']>;
+
 type Outlook = {
   readonly checks: readonly CheckedService[];
   readonly tiedTo: ReturnType<typeof tiedResources>;
   readonly placements: Map<string, Placement | undefined>;
-  /** The top-level resources that each service needs. */
-  readonly needs: Map<string, ReadonlySet<ClusterResource>>;
+  readonly explanations: Map<string, Explanation>;
   ledger?: Schedule['ledger'];
 };
 
@@ -34,7 +34,7 @@ export function outlookOf(found: Cluster): Outlook {
     checks: checkedServices(found),
     tiedTo: tiedResources(found),
     placements: new Map(),
-    needs: new Map(),
+    explanations: new Map(),
   };
   outlooks.set(found, outlook);
   return outlook;
@@ -78,14 +78,12 @@ function placementOf(settled: Cluster): Placement {
   );
 }
 
-export function explainResource(
-  { found, nowMs }: IncidentFacts,
-  id: string,
-): ReturnType<NonNullable<Schedule['ledger']>['explain']> {
+export function explainResource({ found, nowMs }: IncidentFacts, id: string): Explanation {
   const outlook = outlookOf(found);
   return unlessSchedulerFails(() => {
     outlook.ledger ??= schedule({ cib: found.cib, now: epochMs(nowMs), explain: true }).ledger;
-    return outlook.ledger?.explain(id);
+    if (!outlook.explanations.has(id)) outlook.explanations.set(id, outlook.ledger?.explain(id));
+    return outlook.explanations.get(id);
   });
 }
 

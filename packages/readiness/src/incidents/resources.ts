@@ -23,7 +23,7 @@ export function resourceCause(facts: IncidentFacts, state: ServiceState): Outage
   if (retry !== undefined) return retry;
   if (nodes.length > 0) {
     const step = (names: string): string => `start ${names} on ${serviceNames(nodes)}`;
-    return { ...triggerOf(facts, tied), step };
+    return { ...(attemptCause(facts, state) ?? triggerOf(facts, tied)), step };
   }
   const stuck = stuckCause(facts, state);
   if (stuck !== undefined) return stuck;
@@ -36,6 +36,21 @@ export function resourceCause(facts: IncidentFacts, state: ServiceState): Outage
     needsPerson: !isElecting(facts, clone),
     advice,
   };
+}
+
+/** A further attempt must not withdraw the call for a person. */
+function attemptCause(
+  { retried = [] }: IncidentFacts,
+  { service }: ServiceState,
+): OutageCause | undefined {
+  const part = service.resources.flatMap(primitivesOf).find(({ xmlId }) => retried.includes(xmlId));
+  return (
+    part && {
+      problem: `${programName(part)} has failed on every available node`,
+      needsPerson: true,
+      advice: [advise('Logs', 'resource', 'log', part.xmlId)],
+    }
+  );
 }
 
 /** The agents need some time after a start or a demotion to compare their copies. */

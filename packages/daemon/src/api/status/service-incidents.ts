@@ -14,6 +14,7 @@ type Status = Pick<StatusWithFindings, 'found' | 'cluster' | 'findings'>;
 type Incidents = readonly ServiceIncident[];
 
 const WAIT_MS_MAX = 5000;
+const ATTEMPT_MS = 2 * 60_000;
 
 /** Each node has at most one calculation in progress. */
 const pending = new WeakMap<
@@ -69,6 +70,9 @@ function questionOf(
     silent: silentMembers(cluster.ring),
     fencing: apiFencingStatus(node).targets,
     records: serviceCheckRecords(node, cluster.ring.members),
+    retried: [...node.controller.agreement.banRetries.values()]
+      .filter(({ count, lastAt }) => count > 0 && world.now() - lastAt < ATTEMPT_MS)
+      .map(({ resource }) => resource),
     resumesInMs: wait && waitMs,
     nowMs: wallClockNow(),
   };

@@ -49,8 +49,8 @@ function replicaProblem(
 ): string | undefined {
   if (replicas.length === 0) return undefined;
   const isRunning = replicas.some(
-    ({ role, isFailed, pending }) =>
-      role === 'Unpromoted' && !isFailed && pending?.task !== 'start',
+    ({ active, role, isFailed, pending }) =>
+      active.length > 0 && role !== 'Promoted' && !isFailed && pending?.task !== 'start',
   );
   if (!isRunning) return 'no running copy';
   return findings.some(({ agentCode = '' }) => UNSYNCED_WARNINGS.test(agentCode))

@@ -3,8 +3,8 @@ import type { FailoverReadiness, Finding, ServiceOverview, ServiceStatus } from 
 import { formatAge } from '../fence-text.ts';
 import type { FindingImpact } from '../findings/codes.ts';
 import { alarmingFindings, effectiveImpact } from '../findings/finding.ts';
-import { estimateText, failoverVerdict } from '../readiness-text.ts';
-import { serviceNames } from './incident-text.ts';
+import { failoverVerdict } from '../readiness-text.ts';
+import { lengthText, serviceNames } from './incident-text.ts';
 
 type Verdict = ServiceOverview['verdict'];
 
@@ -78,7 +78,7 @@ function takeoverText({ nodes }: FailoverReadiness): string {
   const active = nodes.filter(({ estimate }) => estimate !== null);
   const [only, second] = active;
   if (only === undefined) return 'The services outlast the loss of a node';
-  const time = estimateText(Math.max(...active.map(({ estimate }) => estimate?.totalMs ?? 0)));
+  const time = lengthText(Math.max(1000, ...active.map(({ estimate }) => estimate?.totalMs ?? 0)));
   const [to, other] = new Set(only.moves.map((move) => move.to));
   return second === undefined && to !== undefined && other === undefined
     ? `If ${only.node} fails, ${to} takes over in about ${time}`

@@ -57,7 +57,8 @@ function checkCommands(text: string): readonly string[] {
     const name = level === undefined ? first : words[0];
     if (name === undefined || !/^[a-z]/.test(name) || PROSE.test(name)) return [];
     const command = (level ?? root).commands.find(({ names }) => names.includes(name));
-    if (command === undefined) return [`${call}: no command ${name}`];
+    // The shell itself provides help on every level.
+    if (command === undefined) return name === 'help' ? [] : [`${call}: no command ${name}`];
     const given = [...before.split(' '), ...words].filter((word) => /^--./.test(word));
     return given
       .filter((word) => ![...globalOptions, ...optionsOf(command)].includes(word))

@@ -22,6 +22,7 @@ import { protectFromOomKiller, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
 import { IncidentWatch } from './incidents/watch.ts';
+import { outageRecorder } from './outages/recorder.ts';
 import { AlertCaller } from './node/alert-caller.ts';
 import { openRunners } from './node/open-runners.ts';
 import { linkCorosyncConf } from './config/conf-link.ts';
@@ -167,8 +168,6 @@ async function run(
     await closeDrivers(drivers);
     return server;
   }
-  // The watch stores its record when the node leaves, which must happen before the disk is closed.
-  const incidents = new IncidentWatch(world, drivers.runners);
   world.parts.left.then(
     () => endPolitely({ world, server: server.value, log }, drivers),
     life.onBroken,
@@ -176,7 +175,7 @@ async function run(
   log.write(note('notice', 'start', describeStart(configured)));
   world.start();
   watchHungDisks(world);
-  void incidents.run();
+  void new IncidentWatch(world, drivers.runners).run();
   drivers.guard?.begin(world.parts);
   return ok(undefined);
 }
@@ -307,6 +306,7 @@ async function closeDrivers({ guard, ring, runners, scheduler }: Drivers): Promi
 }
 
 async function endPolitely({ world, server, log }: Running, drivers: Drivers): Promise<void> {
+  outageRecorder(world).store(true);
   world.close();
   await Promise.all([world.parts.disk.close(), world.parts.resumeFile.close()]);
   await closeDrivers(world.parts);

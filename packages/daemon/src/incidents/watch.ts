@@ -62,11 +62,7 @@ export class IncidentWatch {
       nowMs: wallClockNow,
     });
     this.#reporter.adopt(parseReport(readAdvisoryRecord(disk.directory, INCIDENTS_FILE)));
-    const recorder = outageRecorder(world);
-    void left.then(() => {
-      this.#hasLeft = true;
-      recorder.store(true);
-    });
+    void left.then(() => (this.#hasLeft = true));
   }
 
   async run(): Promise<void> {

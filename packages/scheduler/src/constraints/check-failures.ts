@@ -5,7 +5,7 @@
  * the service has another node, and which other services it would take along, so the assignment is repeated without a
  * ban that does more harm than a restart in place.
  */
-import { isGuestAgent, MINUS_INFINITY } from '@holdfast/base';
+import { isGuestAgent, isTimerAgent, MINUS_INFINITY } from '@holdfast/base';
 import {
   addNodeScore,
   addStopFinding,
@@ -125,6 +125,8 @@ function awaitsRetry(
 /** Returns true if the move takes along a healthy program that does not follow the service's own in its group. */
 function isDisturbed({ resource, node }: CheckBan, part: ClusterResource): boolean {
   if (!isProgram(part) || part.isFailed || topAncestorOf(part).variant === 'clone') return false;
+  // A timer has no clients, and its next run takes place on the new node.
+  if (isTimerAgent(part.agent)) return false;
   const members = resource.parent?.children ?? [];
   const isLater = members.indexOf(part) > members.indexOf(resource);
   return !isLater && part.active.includes(node) && part.assigned?.node !== node;

@@ -214,7 +214,14 @@ function Proof({ view: { readiness, failover }, nowMs }: PageProps): VNode {
 
 export function OverviewPage(props: PageProps): VNode {
   const { view, nowMs, act } = props;
-  const past = view.pastFailures.map(({ resource, text, atMs }) => [
+  const down = view.overview.services.flatMap(({ state, resources }) =>
+    state === 'down' ? resources : [],
+  );
+  const recovered = view.pastFailures.filter(({ resource }) => !down.includes(resource));
+  const warnings = view.warnings.filter(
+    (text) => !view.outages.some((each) => text.includes(each)),
+  );
+  const past = recovered.map(({ resource, text, atMs }) => [
     <Link page="resource" id={resource} />,
     text,
     <span>
@@ -248,7 +255,7 @@ export function OverviewPage(props: PageProps): VNode {
         title="Warnings"
         level="warning"
         nowMs={nowMs}
-        items={view.warnings.map((text) => ({ text, sinceMs: null, fix: null }))}
+        items={warnings.map((text) => ({ text, sinceMs: null, fix: null }))}
       />
       {past.length > 0 && (
         <Card title="Past failures, since recovered">

@@ -28,7 +28,7 @@ function lossText(view: ClusterView, lost: readonly string[]): string {
     .map(({ name }) => name);
   const running = names.filter((name) => !down.includes(name));
   if (running.length > 0) return `${shortList(running)} would be lost`;
-  return names.length > 0 ? `${shortList(names)} might stay down` : 'the cluster would not recover';
+  return down.length > 0 ? `${shortList(down)} might stay down` : 'the cluster would not recover';
 }
 
 export function IfItFailed({ view, node }: Omit<NodeProps, 'nowMs'>): VNode {

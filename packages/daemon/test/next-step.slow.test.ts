@@ -35,7 +35,7 @@ function failing(pair: Pair): Pair {
 function expectStep(t: Test, pair: Pair, step: string): void {
   const { text, atMs } = incidentOf(pair)?.next ?? {};
   const { starts } = pair;
-  t.equal(text, `the cluster will ${step}`);
+  t.equal(text, `the cluster will ${step} unless the check passes`);
   pair.pass((atMs ?? 0) - pair.wallMs - 5000);
   t.equal(pair.starts, starts, 'not before the announced time');
   pair.pass(20_000);

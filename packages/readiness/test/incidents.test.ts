@@ -155,7 +155,7 @@ void t.test('a failed check takes the database along', (t) => {
   t.same(told(found.cib, { records }).slice(0, 4), [
     'shop has been DOWN for 45 s: the check of port 80 failed on a: refused.',
     'Done: restarted nginx.service on a once',
-    'Next: the cluster will move shop, db and job to b in 40 s; you need not act',
+    'Next: the cluster will move shop, db and job to b unless the check passes in 40 s; you need not act',
     'Move now: crm resource move db-clone b --until-done',
   ]);
   t.end();

@@ -28,10 +28,7 @@ export function outageReport(
   if (latest?.series === series)
     return { ...report, recoveries: recoveries - 1, next: latest.recovery };
   if (plan === undefined || isExcused) return report;
-  const from = failingSince(series);
-  const atMs =
-    from === undefined
-      ? null
-      : Math.round(sinceMs + Math.max(from, excusedAt) - since + plan.afterMs);
+  const from = Math.max(failingSince(series) ?? since, excusedAt);
+  const atMs = Math.round(sinceMs + from - since + plan.afterMs);
   return { ...report, next: plan.recovery, atMs, isBackoff: plan.tally.backoffs > 0 };
 }

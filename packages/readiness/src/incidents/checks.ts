@@ -63,7 +63,11 @@ export function checkCause(
     state,
     all,
   );
-  return { ...cause, ...planned, advice: [...advice, logs] };
+  const result = { ...cause, ...planned, advice: [...advice, logs] };
+  const { step, atMs = null } = planned;
+  if (step === undefined || atMs === null || cause.tried.length === 0) return result;
+  // The previous recovery may still prove successful.
+  return { ...result, step: (names) => `${step(names)} unless the check passes` };
 }
 
 function plannedStep(

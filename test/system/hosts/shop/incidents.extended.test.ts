@@ -40,7 +40,7 @@ const INCIDENTS: readonly Incident[] = [
   {
     name: 'frozen-application',
     cause: ({ one }) => one.must('systemctl kill -s STOP shop'),
-    announced: /Next:.*mov.*hatwo[^]*need\snot\sact/,
+    announced: /Next:.*mov.*hatwo[^]*need\s+not\s+act/,
     servedOn: 'hatwo',
   },
   {

@@ -60,7 +60,7 @@ class Server(smtpd.SMTPServer):
         mail = email.message_from_bytes(data, policy=email.policy.default)
         with open("/run/site/share/mail", "a") as file:
             print("Subject:", mail["subject"] + "\\n\\n" + mail.get_content(), file=file)
-Server(("", 25), None)
+Server(("0.0.0.0", 25), None)
 asyncore.loop()`;
 
 /** Returns a function that reads all messages. */

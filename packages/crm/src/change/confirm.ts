@@ -9,6 +9,9 @@ export type Consent = {
   readonly overwrite: readonly string[];
 };
 
+/** This precedes the question, because scripts wait for the released ending of a prompt. */
+const DETAILS_HINT = '[d: details] ';
+
 /** A user who is asked sees an outline, and the whole plan on request. A script's log always gets the whole plan. */
 export async function presentPlan(
   shell: CrmShell,
@@ -29,7 +32,7 @@ export async function presentPlan(
   if (!confirmed.ok || isAgreed) return confirmed;
   if (confirm === undefined)
     return fail(`nothing was changed; to apply the plan, add ${consentOption}`);
-  return (await confirm(question, undefined, showDetails))
+  return (await confirm(`${DETAILS_HINT}${question}`, undefined, showDetails))
     ? ok(undefined)
     : fail('nothing was changed');
 }
@@ -56,8 +59,13 @@ async function confirmLosses(
     const options = unconfirmed.map(({ token }) => `--overwrite ${token}`).join(' ');
     return fail(`nothing was changed, because the plan replaces data; to confirm, add ${options}`);
   }
+  const hint = showDetails === undefined ? '' : DETAILS_HINT;
   for (const { description, token } of unconfirmed) {
-    const typed = await askToken(ask, `${description}.\nType ${token} to confirm`, showDetails);
+    const typed = await askToken(
+      ask,
+      `${description}.\n${hint}Type ${token} to confirm`,
+      showDetails,
+    );
     if (typed !== token) return fail(`nothing was changed; ${token} was not confirmed`);
   }
   return ok(undefined);
@@ -68,9 +76,8 @@ async function askToken(
   prompt: string,
   showDetails?: () => void,
 ): Promise<string | undefined> {
-  const hint = showDetails === undefined ? '' : ' (or d for details)';
   for (;;) {
-    const typed = (await ask?.(`${prompt}${hint}: `, { isSecret: false }))?.trim();
+    const typed = (await ask?.(`${prompt}: `, { isSecret: false }))?.trim();
     if (typed !== 'd' || showDetails === undefined) return typed;
     showDetails();
   }

@@ -177,11 +177,8 @@ async function confirm(
   signal?: AbortSignal,
   showDetails?: () => void,
 ): Promise<boolean> {
-  const choices = showDetails === undefined ? '(y/n)' : '(y/n, d for details)';
   for (;;) {
-    const answer = (
-      (await ask(`${question} ${choices} `, { isSecret: false, signal })) ?? ''
-    ).trim();
+    const answer = ((await ask(`${question} (y/n) `, { isSecret: false, signal })) ?? '').trim();
     if (showDetails === undefined || !/^d(etails)?$/i.test(answer)) return /^y(es)?$/i.test(answer);
     showDetails();
   }

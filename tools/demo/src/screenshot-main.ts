@@ -19,7 +19,8 @@ function demo(...words: readonly string[]): string {
 
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium' });
 try {
-  const [link = ''] = /https:\S+/.exec(demo('--keep', '--plain', '--steps', '2')) ?? [];
+  // A login on hatwo would end with its power cycle.
+  const [link = ''] = /(?<=haone: )https:\S+/.exec(demo('--keep', '--plain', '--steps', '2')) ?? [];
   const till = `tcp://${new URL(link).hostname.replace(/\d+$/, '100')}:${SERVICE_PORT}`;
   // The command returns before its own node is power-cycled, which is the last step.
   spawnSync(join(DIRECTORY, 'bin/hatwo'), [

@@ -158,5 +158,16 @@ void t.test('a failed check takes the database along', (t) => {
     'Next: the cluster will move shop, db and job to b unless the check passes in 40 s; you need not act',
     'Move now: crm resource move db-clone b --until-done',
   ]);
+  const { cib: confined } = settledCluster(['a', 'b'], [...lines, 'location l shop -inf: b']);
+  const resourceWarnings = [
+    { node: 'a', resource: 'shop', code: 'unit-exited', message: '', sinceMs: now },
+  ];
+  const later = { records, nowMs: now + 20_000 };
+  t.match(told(after(confined, []), later).join(), 'you need not act');
+  t.match(
+    told(after(confined, []), { ...later, cluster: { node: 'b', resourceWarnings } }).join(),
+    /start the failed nginx.service again.*will restart.*MUST ACT/,
+    'a unit that keeps failing on the last node needs a person',
+  );
   t.end();
 });

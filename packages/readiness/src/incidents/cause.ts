@@ -6,7 +6,10 @@ import type { Cluster } from '@holdfast/status';
 
 export type IncidentFacts = {
   readonly found: Cluster;
-  readonly cluster: Pick<ClusterStatus, 'node' | 'lost' | 'quorumSinceMs' | 'resourceRetries'>;
+  readonly cluster: Pick<
+    ClusterStatus,
+    'node' | 'lost' | 'quorumSinceMs' | 'resourceRetries' | 'resourceWarnings'
+  >;
   /** The members that have stopped responding. */
   readonly silent: readonly string[];
   readonly fencing: readonly Pick<FencingStatus['targets'][number], 'node' | 'attempts'>[];

@@ -24,6 +24,7 @@ type FailingCheck = Pick<OutageCause, 'problem' | 'sinceMs'> & {
 const PATIENCE_MS = 60_000;
 /** A manual move must not race with the automatic one. */
 const MANUAL_MOVE_MS_MIN = 30_000;
+const EXIT_WARNINGS = new Set(['unit-exited', 'container-failed']);
 
 /** The reports outlast the stop of the service, so they also explain a recovery in progress. */
 export function failingCheck(
@@ -54,7 +55,10 @@ export function checkCause(
   const { current } = failing;
   const node = current?.node ?? state.nodes[0] ?? '';
   const logs = advise('Logs', 'resource', 'log', state.service.name, '--node', node);
-  const cause = { ...failing, tried: triedText(failing, node), advice: [logs] };
+  const exits = exitedPrograms(facts, failing.check, node).map(
+    (name) => `tried to start the failed ${name} again`,
+  );
+  const cause = { ...failing, tried: [...triedText(failing, node), ...exits], advice: [logs] };
   if (current?.outage === undefined)
     return { ...cause, step: () => `wait for the check to pass on ${node}` };
   const { advice = [], ...planned } = plannedStep(
@@ -87,7 +91,11 @@ function plannedStep(
   const nodes = placement?.get(state.service.name);
   if (nodes === undefined) return { ...planned, step: (names) => `restart or move ${names}` };
   if (nodes.includes(node))
-    return { ...planned, step: () => `restart ${programsText(check)} on ${node}` };
+    return {
+      atMs,
+      needsPerson: needsPerson || (isLasting && exitedPrograms(facts, check, node).length > 0),
+      step: () => `restart ${programsText(check)} on ${node}`,
+    };
   const [target] = nodes;
   if (target === undefined)
     return { ...planned, needsPerson: true, step: (names) => `give up ${names} on ${node}` };
@@ -111,6 +119,20 @@ function plannedStep(
 function mayMoveNow({ nowMs }: IncidentFacts, { records, current }: FailingCheck): boolean {
   const { atMs, recoveries = 0 } = current?.outage ?? {};
   return records.length === 1 && recoveries > 0 && (atMs ?? 0) - nowMs >= MANUAL_MOVE_MS_MIN;
+}
+
+/** Their monitors restart these programs without reporting a failure, so one more restart is unlikely to help. */
+function exitedPrograms(
+  { cluster: { resourceWarnings = [] } }: IncidentFacts,
+  check: CheckedService,
+  node: string,
+): readonly string[] {
+  const exits = resourceWarnings.filter(
+    (each) => each.node === node && EXIT_WARNINGS.has(each.code),
+  );
+  return checkedPrograms(check.resource)
+    .filter(({ xmlId }) => exits.some(({ resource }) => resource === xmlId))
+    .map(programName);
 }
 
 function programsText({ resource }: CheckedService): string {

@@ -52,7 +52,7 @@ const INCIDENTS: readonly Incident[] = [
   {
     name: 'broken-on-both',
     cause: onBoth(`echo typo >${BROKEN}; systemctl kill -s KILL nginx || true`),
-    announced: /Next:.*again[^]*MUST\s+ACT/,
+    announced: /failed nginx[^]*Next:.*restart[^]*MUST\s+ACT/,
     repair: onBoth(`rm ${BROKEN}`),
     servedOn: 'ha',
   },

@@ -1,4 +1,5 @@
 /** Five incidents of a whole shop: what the screens announce must happen, and the record must agree with a customer. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { wallClockNow } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import { crashHost } from '@holdfast/harness/mock-drbd.js';
@@ -9,7 +10,7 @@ import {
   type SystemdHosts,
   untilPairOnline,
 } from '@holdfast/harness/systemd-hosts.js';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import {
   expectDashboard,
   expectScreen,
@@ -24,6 +25,8 @@ type Incident = {
   readonly name: string;
   readonly cause: (hosts: SystemdHosts) => Promise<unknown>;
   readonly announced: RegExp;
+  /** Set if the announced step is minutes away. It stops the application on hatwo. */
+  readonly isDelayed?: true;
   /** What a person does. The cluster must do the rest. */
   readonly repair?: (hosts: SystemdHosts) => Promise<unknown>;
   readonly servedOn: string;
@@ -53,15 +56,17 @@ const INCIDENTS: readonly Incident[] = [
     name: 'broken-on-both',
     cause: onBoth(`echo typo >${BROKEN}; systemctl kill -s KILL nginx || true`),
     announced: /failed nginx[^]*Next:.*restart[^]*MUST\s+ACT/,
+    isDelayed: true,
     repair: onBoth(`rm ${BROKEN}`),
-    servedOn: 'ha',
+    servedOn: 'hatwo',
   },
   {
     name: 'errors-on-both',
     cause: onBoth('touch /run/shop.broken'),
-    announced: /shop +DOWN +hatwo[^]*Done:[^]*Next:[^]*\d\s+min/,
+    announced: /shop +DOWN +hatwo[^]*Done:[^]*Next:.*move.*haone[^]*MUST\s+ACT/,
+    isDelayed: true,
     repair: onBoth('rm /run/shop.broken'),
-    servedOn: 'hatwo',
+    servedOn: 'haone',
   },
   {
     name: 'failed-fencing',
@@ -86,6 +91,17 @@ async function serveOnFirstNode(hosts: SystemdHosts): Promise<void> {
   await two.until('sleep 1; crm status services', /(serving +haone[^]*){3}^OK/m);
 }
 
+async function expectStepOnTime(t: Test, { two }: SystemdHosts): Promise<void> {
+  const query = 'systemctl show --value -p MainPID shop';
+  const pid = (await two.must(query)).trim();
+  const atMs = Number(/"atMs":\s*(\d+)/.exec(await two.must('crm status services --json'))?.[1]);
+  await sleep(atMs - wallClockNow() - 5000);
+  t.equal((await two.must(query)).trim(), pid, 'not before the announced time');
+  await two.until(query, new RegExp(`^(?!${pid}\\b)`));
+  const lateMs = wallClockNow() - atMs;
+  t.ok(lateMs < TOLERANCE_MS, `${lateMs} ms after the announced time`);
+}
+
 const skip = missingSystemdHosts(PACKAGES) || missing({ packages: ['chromium'] });
 
 void t.test('incidents of a whole shop', { skip }, async (t) => {
@@ -103,13 +119,17 @@ void t.test('incidents of a whole shop', { skip }, async (t) => {
   await expectScreen(t, two, 'healthy', /^OK/m);
   await expectDashboard(t, page, 'healthy', /being served/);
 
-  for (const [index, { name, cause, announced, repair, servedOn }] of INCIDENTS.entries())
+  for (const [
+    index,
+    { name, cause, announced, isDelayed, repair, servedOn },
+  ] of INCIDENTS.entries())
     await t.test(name, async (t) => {
       if (index > 0) await serveOnFirstNode(hosts);
       const [before, sinceMs] = [await recordedMs(two), wallClockNow()];
       await cause(hosts);
       await expectScreen(t, two, name, announced);
       await expectDashboard(t, page, name, /DOWN.*Next:/);
+      if (isDelayed) await expectStepOnTime(t, hosts);
       await repair?.(hosts);
       await two.until(
         'crm status services; sleep 2',

@@ -18,6 +18,7 @@ const timeless = (text: string): string =>
   text
     .replace(/\s+/g, ' ')
     .replace(/(\d+ ?(s|min|m)\b ?)+|\d\d:\d\d(:\d\d)?|\d+ \w+ ago|just now/g, 'TIME')
+    .replace(/have been DOWN for TIME/, 'are DOWN')
     .replace(/\d+ KiB behind/, 'in sync');
 
 /** Waits for a screen, and compares it with its snapshot. `TAP_SNAPSHOT=1` writes the snapshot instead. */

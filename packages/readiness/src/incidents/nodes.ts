@@ -47,7 +47,7 @@ function failedFencing(
   { failures, reason, nextAtMs }: NonNullable<IncidentFacts['fencing'][number]['attempts']>,
 ): Partial<OutageCause> {
   return {
-    problem: `${name} cannot be fenced (powered off), so no node may take over`,
+    problem: `${name} cannot be powered off (fenced), so no node may take over`,
     tried: [`fencing failed ${timesText(failures)}: ${reason}`],
     step: () =>
       nextAtMs === null ? `wait until ${name} is confirmed off` : `try to fence ${name} again`,

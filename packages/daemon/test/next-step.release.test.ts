@@ -39,7 +39,10 @@ void t.test('both nodes know what comes next', async (t) => {
   writeFileSync(sick, '');
   for (const node of ['hatwo', 'haone'])
     t.match(
-      await until(node, /restarted app on haone once.*move app and wiki to hatwo in \d+ s/),
+      await until(
+        node,
+        /restarted app on haone once.*move app and wiki to hatwo unless the check passes in \d+ s/,
+      ),
       'need not act',
     );
   t.notMatch((await crm('hatwo', 'status')).out, /cleanup|_monitor_/);

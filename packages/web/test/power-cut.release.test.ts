@@ -71,7 +71,7 @@ void t.test(
     const silent = await see(survivor, 'then fences it and recovers');
     t.match(silent, /then fences it and recovers its resources[^]*till.*\s+lost/);
     t.notMatch(silent, /another link|would take over|Services are being served/);
-    t.match(await survivor.innerText('h1'), /^DOWN: .*till/);
+    t.match(await survivor.innerText('h1'), /^DOWN: shop/);
     await see(victim, 'Continue on another node');
     t.match(
       await victim.getByText('Open the dashboard of hatwo').getAttribute('href'),

@@ -86,16 +86,12 @@ export function statedOutage(status: {
 export function failoverLines(
   readiness: FailoverReadiness | undefined,
   nowMs: number,
-  isCauseStated = false,
 ): readonly string[] {
   if (readiness === undefined || readiness.state === 'not-applicable') return [];
   const suffix = readiness.isCurrent ? '' : ' [being recalculated]';
   const { rehearsal } = readiness;
-  const causes = readiness.causes.map((cause, index) =>
-    index === 0 && isCauseStated ? { ...cause, text: 'a service is down' } : cause,
-  );
   return [
-    `Failover: ${failoverSummary({ ...readiness, causes }, nowMs)}${suffix}`,
+    `Failover: ${failoverSummary(readiness, nowMs)}${suffix}`,
     ...(rehearsal === undefined ? [] : [rehearsalLine(rehearsal, nowMs)]),
   ];
 }

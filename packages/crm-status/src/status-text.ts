@@ -246,11 +246,7 @@ function summaryLines({
     ...(changed === '' ? [] : [`* Last change:  ${changed}`]),
     `* ${plural(found.nodes.length, 'node')} configured`,
     `* ${instancesText(found)}`,
-    ...failoverLines(
-      failover,
-      now.getTime(),
-      statedOutage({ failover, findings }) !== undefined,
-    ).map(statusBulletLine),
+    ...failoverLines(failover, now.getTime()).map(statusBulletLine),
     // The user does not see the end of a rehearsal that has power-cycled both nodes.
     ...(failover?.rehearsal?.isGood === true
       ? offerLines(findings, 'fence-delay-long', 'Faster failover')

@@ -117,15 +117,6 @@ void t.test('a healthy neighbor is moved only after a restart in place has not h
   t.end();
 });
 
-void t.test('a timer is not a neighbor', (t) => {
-  const others = '<primitive id="wiki" class="systemd" type="wiki.timer"/>';
-  const pair = servedPair({ ...BESIDE_WIKI, others });
-  failOn(pair, 'a');
-  pair.pass(MINUTE, 10_000);
-  t.same(pair.laterStarts.toSorted(), ['app b', 'ip b', 'web b', 'wiki b']);
-  t.end();
-});
-
 void t.test('a cause that both nodes share leaves the neighbor alone after one move', (t) => {
   const pair = servedPair(BESIDE_WIKI);
   failOn(pair, 'ab');

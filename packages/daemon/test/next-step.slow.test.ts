@@ -43,8 +43,17 @@ function expectStep(t: Test, pair: Pair, step: string): void {
   pair.pass(70_000);
 }
 
+const constraints = `${locationXml('site', 'a', 5000)}<rsc_colocation id="c" rsc="site" with-rsc="wiki" score="INFINITY"/>`;
+
+void t.test('a timer is not a neighbor, so the service moves at once', (t) => {
+  const others = '<primitive id="wiki" class="systemd" type="wiki.timer"/>';
+  const pair = failing(servedPair({ meta, members, constraints, others }));
+  t.same(pair.laterStarts.toSorted(), ['app b', 'ip b', 'web b', 'wiki b']);
+  t.same(incidentOf(pair)?.tried, ['moved from a to b']);
+  t.end();
+});
+
 void t.test('a service with a neighbor', (t) => {
-  const constraints = `${locationXml('site', 'a', 5000)}<rsc_colocation id="c" rsc="site" with-rsc="wiki" score="INFINITY"/>`;
   const pair = servedPair({ meta, members, constraints, others: primitiveXml('wiki') });
   const sinceMs = pair.wallMs + 5000;
   t.match(incidentOf(failing(pair)), {

@@ -1,6 +1,6 @@
 /**
  * Ties a reported pass to its check. A report outlasts a change of the check or a restart of the service until that
- * member's next review, and must not vouch for either in the meantime.
+ * member's next review, and must not confirm either in the meantime.
  */
 import { sha256 } from '@holdfast/base';
 import { type CheckedService, type ClusterNode, recordedResourceName } from '@holdfast/status';

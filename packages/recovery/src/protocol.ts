@@ -11,7 +11,7 @@ export type CheckOutage = {
   readonly recoveries: number;
   /** Null if the failure is only reported. */
   readonly next: CheckRecovery | null;
-  /** The first failed attempt after this time begins the recovery. Null if it has begun, or if no attempt has. */
+  /** The first failed attempt after this time begins the recovery. Null if it has begun, or if none is planned. */
   readonly atMs: number | null;
   /** Whether the recovery waits, because the failure probably has another cause. */
   readonly isExcused: boolean;

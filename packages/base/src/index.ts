@@ -201,3 +201,4 @@ export {
   type NetworkLoss,
 } from './network/losses.ts';
 export { COMMON_TASKS_HELP } from './text/common-tasks.ts';
+export { bracketIpv6 } from './text/bracket-ipv6.ts';

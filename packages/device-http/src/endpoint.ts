@@ -1,6 +1,6 @@
 /** Turns a fence agent's parameters into the address, the credentials and the certificate check for one action. */
 import type { DeviceAnswer, TimedAgentContext } from '@holdfast/agent';
-import { errorMessage, fail, ok } from '@holdfast/base';
+import { bracketIpv6, errorMessage, fail, ok } from '@holdfast/base';
 
 /** The way in which the agent verifies the device's certificate. */
 export type CertificateTrust =
@@ -92,7 +92,7 @@ export function normalizeFingerprint(fingerprint: string): string {
 function originOf(scheme: string, ip: string, port: number): URL | undefined {
   const address = ip.replace(/^\[(.*)\]$/, '$1');
   if (!/^[\w.:-]+$/.test(address)) return undefined;
-  const url = `${scheme}://${address.includes(':') ? `[${address}]` : address}:${port}`;
+  const url = `${scheme}://${bracketIpv6(address)}:${port}`;
   return URL.canParse(url) ? new URL(url) : undefined;
 }
 

@@ -1,4 +1,5 @@
 /** The rows and the verdict that the status, the alerts and the dashboard share. */
+import { bracketIpv6 } from '@holdfast/base';
 import type { Finding, ServiceIncident, ServiceOverview } from '@holdfast/ipc';
 import {
   addressParameters,
@@ -50,7 +51,6 @@ function addressOf(
     const { hostname, port, protocol } = client.url;
     return `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`;
   }
-  if (client !== undefined)
-    return `${client.host.includes(':') ? `[${client.host}]` : client.host}:${client.port}`;
+  if (client !== undefined) return `${bracketIpv6(client.host)}:${client.port}`;
   return service.address === undefined ? null : addressParameters(found, service.address).ip;
 }

@@ -4,6 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import {
+  bracketIpv6,
   errorMessage,
   fail,
   isMissingFileError,
@@ -119,7 +120,7 @@ export async function connectToClusterHost(
 ): Promise<Result<SshConnection, string>> {
   if (shell.io.connect === undefined) return fail(`${name} cannot be reached from here`);
   const host = (await shell.io.resolves(name)) ? name : address;
-  const place = port === undefined ? host : `${host.includes(':') ? `[${host}]` : host}:${port}`;
+  const place = port === undefined ? host : `${bracketIpv6(host)}:${port}`;
   return shell.io.connect(user === undefined ? place : `${user}@${place}`, {
     ...sshOptionsForNode(shell.options.root, name),
     alias: name,

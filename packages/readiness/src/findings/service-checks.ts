@@ -1,5 +1,5 @@
 /** The findings about service checks that fail, are missing, or have not been rehearsed. */
-import { isServiceClass, isTimerAgent } from '@holdfast/base';
+import { bracketIpv6, isServiceClass, isTimerAgent } from '@holdfast/base';
 import { lengthText, newFinding, recipeUpdates } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import type { ServiceCheckRecord } from '@holdfast/recovery';
@@ -203,7 +203,7 @@ function uncheckedApplications(
     const [address] = part === undefined ? [] : floatingAddresses(tiedTo(top));
     if (part === undefined || address === undefined) return [];
     const { ip } = addressParameters(found, address);
-    return { part, host: ip.includes(':') ? `[${ip}]` : ip };
+    return { part, host: bracketIpv6(ip) };
   });
 }
 

@@ -1,5 +1,6 @@
 /** Determines the check of each service. The monitor, the standby, the rehearsal and the verdict all use this list. */
 import {
+  bracketIpv6,
   type CheckTarget,
   isGuestAgent,
   type NetworkCheckTarget,
@@ -161,6 +162,6 @@ function withHost(target: CheckTarget, host: string): NetworkCheckTarget | undef
   if (target.kind === 'command' || host === '') return undefined;
   if (target.kind === 'tcp') return { ...target, host };
   const url = new URL(target.url);
-  url.hostname = host.includes(':') ? `[${host}]` : host;
+  url.hostname = bracketIpv6(host);
   return { kind: 'url', url };
 }

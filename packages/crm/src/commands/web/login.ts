@@ -1,4 +1,5 @@
 /** `crm web login` and `crm web logout`. */
+import { bracketIpv6 } from '@holdfast/base';
 import { hostname } from 'node:os';
 import { isLoopbackAddress, readWebSettings, webOrigin } from '@holdfast/web-settings';
 import {
@@ -36,7 +37,7 @@ export async function loginToWeb(
   );
   const { address, port } = settings.value.dashboard;
   if (isLoopbackAddress(address)) {
-    const target = address.includes(':') ? `[${address}]` : address;
+    const target = bracketIpv6(address);
     const tunnel = `ssh -L ${target}:${port}:${target}:${port} ${hostname()}`;
     printShellInfo(shell, `from another machine, open a tunnel first: ${tunnel}`);
   }

@@ -1,6 +1,6 @@
 /** Turns the options `--check` and `--ready` into settings of the service's resource. */
 import { isIPv4 } from 'node:net';
-import { checkKindOf, parseCheck } from '@holdfast/base';
+import { bracketIpv6, checkKindOf, parseCheck } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { splitCommandLine } from '@holdfast/crm-language';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
@@ -56,7 +56,7 @@ export function serviceCheckAdvice(answers: SetupAnswers, resource: string): rea
 }
 
 function proposedCheck({ address = 'ADDRESS', service = '' }: SetupAnswers): string {
-  const host = address.includes(':') ? `[${address}]` : address;
+  const host = bracketIpv6(address);
   return `http://${host}${WEB_SERVER.test(service) ? '' : ':PORT'}/`;
 }
 

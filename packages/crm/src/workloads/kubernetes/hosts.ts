@@ -1,5 +1,5 @@
 /** Inspects what a node has of Kubernetes: programs, ports, keys and an existing control plane. */
-import { type DistributionFamily, ok, type Result, shellLine } from '@holdfast/base';
+import { bracketIpv6, type DistributionFamily, ok, type Result, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import {
   LIST_DISTRIBUTION,
@@ -152,5 +152,5 @@ export function freePort(hosts: KubernetesHosts, first: number, address?: string
 }
 
 export function hostAndPort(address: string, port: number | string): string {
-  return `${address.includes(':') ? `[${address}]` : address}:${port}`;
+  return `${bracketIpv6(address)}:${port}`;
 }

@@ -78,11 +78,11 @@ build_host_images() {
       containernetworking-plugins busybox-static iptables e2fsprogs nut-server nut-client \
       docker.io docker-cli docker-compose podman systemd-container mariadb-server haproxy resource-agents acl attr jq \
       libvirt-daemon-system libvirt-clients libxml2-utils qemu-system-x86 qemu-utils ovmf swtpm-tools \
-      udev kmod apparmor drbd-utils dmsetup iputils-ping nfs-kernel-server samba smbclient
+      udev kmod apparmor drbd-utils dmsetup iputils-ping nfs-kernel-server samba smbclient rust-coreutils sudo-rs
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
       corosync-qnetd corosync-qdevice nut-server nut-client keepalived rpm dnf zypper firewalld qemu-user libstdc++6-arm64-cross \
-      fence-agents libvirt-daemon-system qemu-system-x86 certbot pebble cron
+      fence-agents libvirt-daemon-system qemu-system-x86 certbot pebble cron patroni python3-etcd
     [ "$(uname -m)" = x86_64 ] || return 0
     bash "$(dirname "$0")/../test/harness/scripts/kernel/compile.sh"
     bash "$image" trixie linux-image-amd64
@@ -153,7 +153,7 @@ if [ "${1:-}" = --nightly ]; then
   [ -x /usr/bin/promtool ] || missing="$missing prometheus"
   [ -x /usr/bin/prometheus-pushgateway ] || missing="$missing prometheus-pushgateway"
   [ -x /usr/bin/ha_cluster_exporter ] || missing="$missing prometheus-hacluster-exporter"
-  for module in dateutil lxml pycurl pyparsing; do
+  for module in dateutil lxml psycopg2 pycurl pyparsing; do
     /usr/bin/python3 -c "import $module" 2>/dev/null || missing="$missing python3-$module"
   done
   [ -d /usr/lib/python3/dist-packages/OpenSSL ] || missing="$missing python3-openssl"

@@ -53,18 +53,16 @@ export async function createDatabases({ run, machines, product }: BenchmarkedPai
 /** PAF replicates asynchronously, which gives it a speed advantage; Holdfast waits for its standby. */
 export function databaseConfiguration({ product }: BenchmarkedPair): string {
   const common = `clone databases db meta promotable=true notify=true
-colocation address-with-primary inf: db-address databases:Promoted`;
+colocation address-with-primary inf: db-address databases:Promoted
+order address-after-promotion Mandatory: databases:promote db-address:start symmetrical=false`;
   if (product === 'holdfast')
     return `primitive db ocf:holdfast:postgres params pgdata=${DATA} synchronous=true ${OPERATIONS}
 primitive db-address ocf:holdfast:address params ip=${ADDRESS} op monitor interval=10s
 ${common}
-order address-after-promotion Mandatory: databases:promote db-address:start`;
-  // The standby replicates through the IP address, so the address must remain in place until the demotion has
-  // finished.
+order address-after-demotion Optional: databases:demote db-address:stop symmetrical=false`;
   return `primitive db ocf:heartbeat:pgsqlms params pgdata=${DATA} bindir=${bindir()} ${OPERATIONS}
 primitive db-address ocf:heartbeat:IPaddr2 params ip=${ADDRESS} cidr_netmask=24 op monitor interval=10s
 ${common}
-order address-after-promotion Mandatory: databases:promote db-address:start symmetrical=false
 order address-after-demotion Mandatory: databases:demote db-address:stop symmetrical=false`;
 }
 

@@ -105,19 +105,29 @@ export function addressObject(
   });
 }
 
-/** Returns the promotable clone, and the constraints that keep `dependent` with its promoted instance. */
+/**
+ * Returns the promotable clone, and the constraints that keep `dependent` with its promoted instance. A server's address
+ * stops after the demotion, because the server cannot close its clients' connections without it.
+ */
 export function promotionObjects(
   primitive: string,
   clone: string,
   dependent: string,
+  stops: 'before-demotion' | 'after-demotion' = 'before-demotion',
 ): readonly CrmObject[] {
+  const order = (event: string, kind: string, first: string, then: string): CrmObject => [
+    'order',
+    `${dependent}-after-${event}`,
+    `${kind}:`,
+    `${clone}:${first}`,
+    `${dependent}:${then}`,
+    ...(stops === 'after-demotion' ? ['symmetrical=false'] : []),
+  ];
   return [
     ['clone', clone, primitive, 'meta', 'promotable=true', 'notify=true'],
     ['colocation', `${dependent}-with-primary`, 'inf:', dependent, `${clone}:Promoted`],
-    [
-      ...['order', `${dependent}-after-promotion`, 'Mandatory:'],
-      ...[`${clone}:promote`, `${dependent}:start`],
-    ],
+    order('promotion', 'Mandatory', 'promote', 'start'),
+    ...(stops === 'after-demotion' ? [order('demotion', 'Optional', 'demote', 'stop')] : []),
   ];
 }
 

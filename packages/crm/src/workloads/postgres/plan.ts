@@ -311,6 +311,6 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
       ],
     }),
     addressObject(cib, `${name}-address`, address),
-    ...promotionObjects(name, `${name}-clone`, `${name}-address`),
+    ...promotionObjects(name, `${name}-clone`, `${name}-address`, 'after-demotion'),
   ];
 }

@@ -187,3 +187,10 @@ void t.test('the options are read back from the finished setup', async (t) => {
     t.equal(await compare({ name: 'second' }), undefined);
   }
 });
+
+void t.test('the address stays until the server has closed its connections', (t) => {
+  const text = formatSteps(valueOf(planPostgres(created())).steps).replaceAll(/[\s\\]+/g, ' ');
+  t.match(text, 'Mandatory: db-clone:promote db-address:start symmetrical=false');
+  t.match(text, 'Optional: db-clone:demote db-address:stop symmetrical=false');
+  t.end();
+});

@@ -164,9 +164,11 @@ void t.test('recommended timeouts are added, and configured ones are kept', (t) 
   t.end();
 });
 
-void t.test('set changes the kind of an order', (t) => {
+void t.test('set changes the kind and the symmetry of an order', (t) => {
   const lines = ['primitive p Dummy', 'primitive q Dummy', 'order n Mandatory: p q'];
   const changed = setDraftValue(loadConfiguration(BASE, lines.join('\n')), 'n.kind', 'Optional');
   t.match(changed.ok && shown(changed.value), 'order n Optional: p q');
+  const oneWay = setDraftValue(loadConfiguration(BASE, lines.join('\n')), 'n.symmetrical', 'false');
+  t.match(oneWay.ok && shown(oneWay.value), 'order n Mandatory: p q symmetrical=false');
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Finds the settings in which a service from an earlier `crm setup service` differs from a new one. */
+/** Finds the settings in which a service from an earlier `crm setup` differs from a new one. */
 import { CHECK_KINDS, checkKindOf, parseCheck, SECRET_IN_FILE } from '@holdfast/base';
 import { configuredTimeoutMs } from '@holdfast/cib';
 import {
@@ -8,6 +8,7 @@ import {
   isFilesystem,
   isProgram,
   primitivesOf,
+  replicatedResources,
   START_TIME_MS,
   topAncestorOf,
   withNeededResources,
@@ -39,7 +40,29 @@ export function recipeUpdates(cluster: Cluster): readonly RecipeUpdate[] {
       ...orderUpdate(cluster, service),
     ].map((update) => ({ ...update, service }));
   });
-  return updates.sort((a, b) => Number('companion' in b) - Number('companion' in a));
+  return [...updates, ...databaseUpdates(cluster)].sort(
+    (a, b) => Number('companion' in b) - Number('companion' in a),
+  );
+}
+
+/** The old order must become asymmetrical first, because the two would otherwise form a loop. */
+function databaseUpdates(cluster: Cluster): readonly RecipeUpdate[] {
+  const ids = new Set(cluster.cib.configuration.constraints.map(({ id }) => id));
+  return replicatedResources(cluster).flatMap(({ id, clone, volume }) => {
+    const address = `${id}-address`;
+    const [promotion, demotion] = [`${address}-after-promotion`, `${address}-after-demotion`];
+    if (volume !== undefined || !ids.has(promotion) || ids.has(demotion)) return [];
+    const order = ['Optional:', `${clone.xmlId}:demote`, `${address}:stop`, 'symmetrical=false'];
+    return {
+      service: id,
+      companion: clone.xmlId,
+      text: `keep ${address} until ${id} has closed its clients' connections in a switchover`,
+      commands: [
+        ['configure', 'set', `${promotion}.symmetrical`, 'false'],
+        ['configure', 'order', demotion, ...order],
+      ],
+    };
+  });
 }
 
 /**

@@ -1,4 +1,4 @@
-/** The configurations are those that `crm setup service` of 0.5.0 has written. */
+/** The configurations are those that `crm setup` of 0.5.0 has written. */
 import { recipeUpdates } from '@holdfast/crm-status';
 import { readClusterStatus } from '@holdfast/status';
 import t from 'tap';
@@ -42,6 +42,25 @@ void t.test('each service gets one finding, whose command makes all changes', (t
     'resource meta wiki-service set service-check http://localhost:81/',
     'resource param wiki-service delete monitor_url',
   ]);
+  t.end();
+});
+
+void t.test("a database's address is made to stop after the demotion", (t) => {
+  const database = (order: string) => [
+    'primitive db ocf:holdfast:postgres params pgdata=/srv/db',
+    'clone db-clone db meta promotable=true notify=true',
+    'primitive db-address ocf:holdfast:address params ip=192.0.2.9',
+    'colocation db-address-with-primary inf: db-address db-clone:Promoted',
+    `order ${order} Mandatory: db-clone:promote db-address:start`,
+  ];
+  const added =
+    'order db-address-after-demotion Optional: db-clone:demote db-address:stop symmetrical=false';
+  t.same(commandsFor(...database('db-address-after-promotion')), [
+    'configure set db-address-after-promotion.symmetrical false',
+    `configure ${added}`,
+  ]);
+  t.same(commandsFor(...database('db-address-after-promotion'), added), []);
+  t.same(commandsFor(...database('my-own-order')), []);
   t.end();
 });
 

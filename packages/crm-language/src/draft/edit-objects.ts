@@ -154,10 +154,10 @@ export function setDraftValue(
   return ok(replaceXmlElement(cib, object, changed));
 }
 
-/** Of an object's own XML attributes, only the kind of an order can be set. */
+/** Of an object's own XML attributes, only `kind` and `symmetrical` of an order can be set. */
 function setOwnValue(object: XmlElement, name: string, value: string): XmlElement | undefined {
-  return object.name === 'rsc_order' && name === 'kind'
-    ? { ...object, attributes: { ...object.attributes, kind: value } }
+  return object.name === 'rsc_order' && ['kind', 'symmetrical'].includes(name)
+    ? withAttributes(object, { [name]: value })
     : setPairBelow(object, name, value);
 }
 

@@ -91,7 +91,8 @@ async function select(shell: CrmShell, name: string | undefined): Promise<Outcom
   const { cib } = current.value;
   const found = readClusterFromXml(cib, shell.io.now());
   const resources = selectVolumes(found, name);
-  const isKnown = resources.length > 0 || found.resources.some(({ xmlId }) => xmlId === name);
+  const isKnown =
+    selectReplicated(found, name).length > 0 || found.resources.some(({ xmlId }) => xmlId === name);
   if (name !== undefined && !isKnown)
     return fail(`there is no service or volume named ${name}; crm status lists the groups`);
   const services = recipeUpdates(found).filter(({ service, companion }) =>

@@ -18,7 +18,7 @@ import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import { type Server, socketPath } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
-import { protectFromOomKiller, type Runners } from '@holdfast/runners';
+import { protectFromOomKiller, type Runners, sharePriorityWith } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
 import { IncidentWatch } from './incidents/watch.ts';
@@ -82,6 +82,7 @@ async function main(): Promise<void> {
       allowSlowConnections();
       reduceMemoryUse();
       protectFromOomKiller();
+      sharePriorityWith(process.pid);
       const started = await start(invocation.value.options);
       if (!started.ok) refuseToStart(started.fault);
     }

@@ -12,7 +12,7 @@ export {
   type StandaloneRunEnd,
 } from './ocf/standalone.ts';
 export { isTypeScriptFile, whyNoTypeScript } from './plugins/typescript-hooks.ts';
-export { protectFromOomKiller, spawnUnprotected } from './process/protection.ts';
+export { protectFromOomKiller, sharePriorityWith, spawnUnprotected } from './process/protection.ts';
 export type { PreflightRequest } from './preflight/request.ts';
 export { fenceModuleCommand } from './fence/library-script.ts';
 export {

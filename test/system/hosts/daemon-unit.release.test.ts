@@ -1,6 +1,7 @@
 /** Tests what an administrator sees of the daemon through systemd, and what a purge leaves behind. */
 import { missingSystemdHosts, pairFor } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
+import { niceValues } from './nice-values.ts';
 
 const CONF = '/etc/holdfast/corosync.conf';
 
@@ -24,6 +25,12 @@ END`);
       await one.must('journalctl -u holdfast -p notice -o cat'),
       /^holdfastd .* of cluster pair/m,
     );
+  });
+
+  await t.test("a service and its agent do not inherit the daemon's CPU priority", async (t) => {
+    t.same(await niceValues(one, 'systemctl show -P MainPID holdfast'), [-10]);
+    t.same(await niceValues(one, 'pgrep -f "js ocf:holdfast:service$"'), [0]);
+    t.same(await niceValues(one, 'pgrep -xf "/bin/sleep 9871"'), [0]);
   });
 
   await t.test(

@@ -35,6 +35,7 @@ import { PluginTranscript } from './transcript.ts';
 import { DeclaredProcesses } from '../exits/declared-processes.ts';
 import { readTextIfPresent } from '../metadata/files.ts';
 import { AGENT_RUN_MARK } from '../process/process-tree.ts';
+import { withNormalPriority } from '../process/protection.ts';
 
 type Plugin = Agent | FenceAgent;
 
@@ -255,7 +256,9 @@ function worldFor(job: PluginJob, mark: string, signal: AbortSignal): AgentConte
       log(job, severity, text);
     },
   });
-  const context = withDirectTools(hosted, commandEnv);
+  const launch: AgentContext['launch'] = (...args) =>
+    withNormalPriority(() => hosted.launch(...args));
+  const context = withDirectTools({ ...hosted, launch }, commandEnv);
   return logDirectory === undefined ? context : { ...context, logDirectory };
 }
 

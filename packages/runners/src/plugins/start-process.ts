@@ -6,13 +6,18 @@ import { fileURLToPath } from 'node:url';
 import { errorMessage } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import { isDoneWithin } from '../time-limit.ts';
-import { spawnUnprotected } from '../process/protection.ts';
+import { sharePriorityWith, spawnUnprotected } from '../process/protection.ts';
 import { PLUGIN_CHANNEL_FD, readPluginMessages, sendPluginMessage } from './channel.ts';
 import { PLUGIN_PROCESS_TUNING } from './memory.ts';
 import type { FromPluginProcess, ToPluginProcess } from './protocol.ts';
 
 /** The process that loads the built-in modules also runs their fence agents, but never a resource agent. */
 export const BUILT_IN_FENCING = 'built-in-fencing';
+/**
+ * Clients wait for these processes in a failover, so they get the daemon's CPU priority. Their agents start lasting
+ * processes only with `launch`, which resets the priority, and in a session of their own.
+ */
+const PRIORITIZED = [BUILT_IN_FENCING, 'ocf:holdfast:address', 'ocf:holdfast:postgres'];
 /** A killed process runs no more code, but does not exit while one of its threads is in uninterruptible sleep. */
 const EXIT_MS_MAX = 2000;
 const STDERR = 2;
@@ -78,14 +83,18 @@ function spawnNode(name: string): { child?: ChildProcess; ended: Promise<string>
   const [program = '', ...args] =
     setpriv === undefined ? node : [setpriv, '--pdeathsig', 'KILL', ...node];
   const notStarted = (cause: unknown): string => `could not be started: ${errorMessage(cause)}`;
+  // Fencing must work when memory is short, and the built-in fence agents start no services.
+  const isProtected = name === BUILT_IN_FENCING;
   try {
     const start = (): ChildProcess =>
       spawn(program, args, {
         env: { ...PLUGIN_PROCESS_TUNING, ...process.env },
         stdio: ['ignore', STDERR, STDERR, 'pipe'],
+        // The processes of a session may share one allotment of CPU time; see `sharePriorityWith`.
+        detached: !isProtected,
       });
-    // Fencing must work when memory is short, and the built-in fence agents start no services.
-    const child = name === BUILT_IN_FENCING ? start() : spawnUnprotected(start);
+    const child = isProtected ? start() : spawnUnprotected(start);
+    if (child.pid !== undefined && PRIORITIZED.includes(name)) sharePriorityWith(child.pid);
     const ended = new Promise<string>((resolve) => {
       child.on('error', (cause) => {
         resolve(notStarted(cause));

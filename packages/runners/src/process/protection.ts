@@ -5,6 +5,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
+import { readProcessStat } from '@holdfast/base/processes';
 import { readQuietly } from './process-tree.ts';
 
 const ADJUSTMENT_FILE = '/proc/self/oom_score_adj';
@@ -22,17 +23,35 @@ export function protectFromOomKiller(adjustment = PROTECTED): void {
   if (inherited > adjustment) writeKernelFile(ADJUSTMENT_FILE, adjustment);
 }
 
+/**
+ * Gives a raised priority of this thread to a process, and to the session that it leads. If the kernel's autogroup
+ * feature is enabled, as on Debian, it divides the CPU time between sessions, and a nice value counts only within one.
+ */
+export function sharePriorityWith(pid: number): void {
+  const nice = getPriority();
+  if (nice >= 0) return;
+  setPriorityQuietly(pid, nice);
+  if (readProcessStat(pid)?.session === pid) writeKernelFile(`/proc/${pid}/autogroup`, nice);
+}
+
+/** Calls `spawn` at the normal priority. Resetting the child afterward would miss the processes that it has started. */
+export function withNormalPriority<Child>(spawn: () => Child): Child {
+  const nice = getPriority();
+  if (nice === 0) return spawn();
+  setPriorityQuietly(0, 0);
+  try {
+    return spawn();
+  } finally {
+    setPriorityQuietly(0, nice);
+  }
+}
+
 /** Calls `spawn`, and gives the child the normal priority, OOM score and use of swap. */
 export function spawnUnprotected<Child extends ChildProcess>(spawn: () => Child): Child {
-  const child = withoutOomProtection(spawn);
+  const child = withNormalPriority(() => withoutOomProtection(spawn));
   if (child.pid === undefined) return child;
   const cgroup = resourcesCgroup(readQuietly('/proc/self/cgroup') ?? '');
   if (cgroup !== undefined) writeKernelFile(`${cgroup}/cgroup.procs`, child.pid);
-  try {
-    if (getPriority() !== 0) setPriority(child.pid, 0);
-  } catch {
-    // The process has already exited, or permission was denied.
-  }
   return child;
 }
 
@@ -58,6 +77,14 @@ function withoutOomProtection<Child>(spawn: () => Child): Child {
     return spawn();
   } finally {
     writeKernelFile(ADJUSTMENT_FILE, own);
+  }
+}
+
+function setPriorityQuietly(pid: number, nice: number): void {
+  try {
+    setPriority(pid, nice);
+  } catch {
+    // The process has already exited, or permission was denied.
   }
 }
 

@@ -2,6 +2,7 @@
 import { drbdRefusals, installMockDrbd, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import { missingSystemdHosts, pairFor } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
+import { niceValues } from '../nice-values.ts';
 import { readinessOn } from './shop.ts';
 
 const sql = (query: string) =>
@@ -49,4 +50,17 @@ void t.test('a rehearsal moves promoted roles', { skip: missingSystemdHosts() },
   t.equal((await two.run('mountpoint /srv/web')).code, 0);
   t.equal(await one.must('cibadmin -Q -o constraints'), constraints);
   t.same(drbdRefusals(hosts), []);
+
+  await t.test("the agents have the daemon's CPU priority, and the server has not", async (t) => {
+    t.same(await niceValues(one, 'pgrep -f "js ocf:holdfast:postgres$"'), [-10]);
+    t.same(await niceValues(one, 'pgrep -f "js ocf:holdfast:address$"'), [-10]);
+    t.same(await niceValues(one, 'pgrep -ox postgres'), [0]);
+  });
+
+  await t.test('a switchover disconnects a client that is waiting for a result', async (t) => {
+    const waiting = hosts.client.run(`timeout 90 env ${sql('select pg_sleep(600)')}`);
+    await one.until(sql('select wait_event from pg_stat_activity'), /PgSleep/);
+    await one.must('crm --wait resource move db-clone hatwo');
+    t.match(await waiting, { code: 2, err: /terminating connection/ });
+  });
 });

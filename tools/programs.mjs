@@ -197,6 +197,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/served/migration-bench-main.js',
         'the pause of a virtual machine in a move, compared with virsh migrate',
       ],
+      patroni: [
+        'test/dist-test/acceptance/patroni/bench-main.js',
+        'the outage of a PostgreSQL client, compared with Patroni and with one server',
+      ],
       postgres: [
         'tools/bench/dist/postgres/main.js',
         'the outage of a PostgreSQL client, compared with PAF under Pacemaker',

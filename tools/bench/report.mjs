@@ -4,9 +4,10 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import { runTool } from '@holdfast/harness/command.js';
+import { missingEngines } from '@holdfast/harness/engines.js';
 import { missingKubernetesHosts } from '@holdfast/harness/kubernetes-hosts.js';
 import { missingNamespaces, missingPacketFilter } from '@holdfast/harness/namespaces.js';
-import { missingKernelHosts } from '@holdfast/harness/systemd-hosts.js';
+import { missingKernelHosts, missingSystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { CHECK_HELP } from '#src/check.js';
 import { FOR_POSTGRES } from '#src/postgres/cluster.js';
 import { findCorosync } from '#src/ring/corosync.js';
@@ -17,10 +18,14 @@ import { PROGRAM_GROUPS } from '../programs.mjs';
 
 const BENCHMARKS = Object.entries(PROGRAM_GROUPS.bench.programs).filter(([name]) => name !== 'all');
 const NAMES = BENCHMARKS.map(([name]) => name);
+const LONG = ['kubernetes', 'migration', 'replication'];
 
-const USAGE = `npm run bench -- all [--check] [--only LIST] [--list]
+const USAGE = `npm run bench -- all [--check] [--full] [--only LIST] [--list]
+
+The default takes less than an hour on two cores.
 
   --check      ${CHECK_HELP}
+  --full       add the long benchmarks: ${LONG.join(', ')}
   --only LIST  a comma-separated list of benchmarks: ${NAMES.join(', ')}
   --list       list the benchmarks and their missing prerequisites, and run nothing
 `;
@@ -40,7 +45,10 @@ const PREREQUISITES = {
   cib: () => missingForPairs(peers.FOR_CIB_WRITER),
   failover: () =>
     missingForPairs({ ...peers.FOR_FAILOVER, ...FOR_POSTGRES }) ?? missingPacketFilter(),
+  keepalived: () => missingSystemdHosts(['nginx', 'keepalived']),
   kubernetes: () => missingKubernetesHosts(),
+  migration: () => missingEngines(),
+  patroni: () => missingSystemdHosts(['patroni']),
   postgres: () => missingForPairs(FOR_POSTGRES),
   replication: () => missingKernelHosts(),
   ring: () => {
@@ -57,7 +65,13 @@ const PREREQUISITES = {
  * The options with which the recorded figures were measured.
  * @type {Record<string, string[]>}
  */
-const ARGUMENTS = { postgres: ['--rounds', '1'], scheduler: ['--quick'] };
+const ARGUMENTS = {
+  keepalived: ['--rounds', '1'],
+  postgres: ['--rounds', '1'],
+  runtime: ['--rounds', '1'],
+  cib: ['--rounds', '1'],
+  scheduler: ['--quick'],
+};
 
 /** @type {import('node:child_process').ChildProcess | undefined} */
 let child;
@@ -79,31 +93,39 @@ async function run(path, args) {
   return code === 0;
 }
 
-await runTool(USAGE, { '--check': 'flag', '--only': 'text', '--list': 'flag' }, async (options) => {
-  const only = options.text('--only')?.split(',') ?? NAMES;
-  const unknown = only.find((name) => !NAMES.includes(name));
-  if (unknown !== undefined) {
-    process.stderr.write(`--only ${unknown}: expected one or more of ${NAMES.join(', ')}\n`);
-    return false;
-  }
-  const isCheck = options.has('--check');
-  let summary = '';
-  let hasFailed = false;
-  for (const [name, [path]] of BENCHMARKS.filter(([each]) => only.includes(each))) {
-    const reason = isInterrupted ? 'interrupted' : PREREQUISITES[name]?.(isCheck);
-    let result = reason ? `skipped: ${reason}` : 'can run';
-    if (!reason && !options.has('--list')) {
-      const args = [...(ARGUMENTS[name] ?? []), ...(isCheck ? ['--check'] : [])];
-      process.stdout.write(`\n== npm run bench -- ${[name, ...args].join(' ')}\n`);
-      const startedAt = performance.now();
-      const isPassed = await run(path, args);
-      const seconds = Math.round((performance.now() - startedAt) / 1000);
-      const success = isCheck ? 'passed' : 'measured';
-      result = `${isPassed ? success : 'FAILED'} in ${seconds} s`;
-      hasFailed ||= !isPassed;
+await runTool(
+  USAGE,
+  { '--check': 'flag', '--full': 'flag', '--only': 'text', '--list': 'flag' },
+  async (options) => {
+    const only = options.text('--only')?.split(',') ?? NAMES;
+    const unknown = only.find((name) => !NAMES.includes(name));
+    if (unknown !== undefined) {
+      process.stderr.write(`--only ${unknown}: expected one or more of ${NAMES.join(', ')}\n`);
+      return false;
     }
-    summary += `${name.padEnd(12)}${result}\n`;
-  }
-  process.stdout.write(`\n== Summary\n${summary}`);
-  return !hasFailed && !isInterrupted;
-});
+    const isCheck = options.has('--check');
+    const omitted = options.has('--full') || options.has('--only') ? [] : LONG;
+    let summary = '';
+    let hasFailed = false;
+    for (const [name, [path]] of BENCHMARKS.filter(([each]) => only.includes(each))) {
+      const obstacle = omitted.includes(name) ? 'needs --full' : PREREQUISITES[name]?.(isCheck);
+      const reason = isInterrupted ? 'interrupted' : obstacle;
+      let result = reason ? `skipped: ${reason}` : 'can run';
+      if (!reason && !options.has('--list')) {
+        const args = [...(ARGUMENTS[name] ?? []), ...(isCheck ? ['--check'] : [])];
+        process.stdout.write(`\n== npm run bench -- ${[name, ...args].join(' ')}\n`);
+        const startedAt = performance.now();
+        const isPassed = await run(path, args);
+        const seconds = Math.round((performance.now() - startedAt) / 1000);
+        const success = isCheck ? 'passed' : 'measured';
+        result = `${isPassed ? success : 'FAILED'} in ${seconds} s`;
+        hasFailed ||= !isPassed;
+      }
+      summary += `${name.padEnd(12)}${result}\n`;
+    }
+    process.stdout.write(
+      `\n== Summary, after ${Math.round(process.uptime() / 60)} minutes\n${summary}`,
+    );
+    return !hasFailed && !isInterrupted;
+  },
+);

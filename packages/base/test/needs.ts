@@ -68,6 +68,7 @@ const PACKAGES = {
   pycodestyle: '/usr/bin/pycodestyle',
   pyflakes3: '/usr/bin/pyflakes3',
   python3: '/usr/bin/python3',
+  'python3-psycopg2': '/usr/lib/python3/dist-packages/psycopg2',
   'python3-pyghmi': '/usr/lib/python3/dist-packages/pyghmi',
   redfishtool: '/usr/bin/redfishtool',
   'resource-agents': '/usr/lib/ocf/resource.d/heartbeat/IPaddr2',

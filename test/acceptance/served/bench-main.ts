@@ -13,7 +13,7 @@ import {
 import { Client } from './client.ts';
 import { withRehearsedPair } from './pair.ts';
 import { rolesOf } from './roles.ts';
-import { ADDRESS } from './setup/application.ts';
+import { ADDRESS, ERRORING_FILE } from './setup/application.ts';
 import { NGINX } from './setup/nginx.ts';
 import { installApplication } from './setup/steps.ts';
 import { lengthOf } from './verdict.ts';
@@ -29,11 +29,20 @@ const FAULTS = {
   cable: (host: SystemdHost) => host.setClientLink('down'),
   power: (host: SystemdHost) => host.powerOff(),
   hang: (host: SystemdHost) => host.hang(),
+  frozen: (host: SystemdHost) => host.must('systemctl kill --signal STOP nginx'),
+  errors: (host: SystemdHost) => host.write(ERRORING_FILE, ''),
 };
 type FaultName = keyof typeof FAULTS;
 
 /** nginx runs on both hosts, as is usual with keepalived. All timers have their defaults. */
-const KEEPALIVED_CONF = `vrrp_instance shop {
+const KEEPALIVED_CONF = `vrrp_script health {
+  script "/usr/bin/curl -fs http://127.0.0.1:8080/health"
+  user nobody nogroup
+}
+vrrp_instance shop {
+  track_script {
+    health
+  }
   interface eth1
   virtual_router_id 79
   virtual_ipaddress {

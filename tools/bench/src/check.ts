@@ -28,8 +28,8 @@ type Outcome<Run> = {
 };
 
 /** Returns the worst ratio that is not a regression. */
-export function ratioLimit({ ratio, isHigherBetter }: RecordedRatio): number {
-  return ratio * (isHigherBetter ? 1 - TOLERANCE : 1 + TOLERANCE);
+export function ratioLimit({ ratio, isHigherBetter, target }: RecordedRatio): number {
+  return target ?? ratio * (isHigherBetter ? 1 - TOLERANCE : 1 + TOLERANCE);
 }
 
 /**
@@ -74,7 +74,8 @@ export async function runBenchmark<Run extends Findings>(
 function ratioProblem(ratio: number, record: RecordedRatio): string | undefined {
   if (!Number.isFinite(ratio)) return 'the measurement failed';
   const limit = ratioLimit(record);
-  return (record.isHigherBetter ? ratio < limit : ratio > limit) ? WORSE : undefined;
+  if (record.isHigherBetter ? ratio >= limit : ratio <= limit) return undefined;
+  return record.target === undefined ? WORSE : `the target is ${limit}`;
 }
 
 function printLine(line: string): void {

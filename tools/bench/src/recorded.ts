@@ -5,7 +5,11 @@ import { CHECKOUT } from '@holdfast/harness/paths.js';
 
 const PAGE = 'docs/reference/benchmarks.md';
 
-export type RecordedRatio = { readonly ratio: number; readonly isHigherBetter: boolean };
+export type RecordedRatio = {
+  readonly ratio: number;
+  readonly isHigherBetter: boolean;
+  readonly target?: number | undefined;
+};
 export type RecordedRatios = ReadonlyMap<string, RecordedRatio>;
 
 type Source = {
@@ -14,6 +18,8 @@ type Source = {
   /** The index of Holdfast's result among the numbers of the row. The default is 0. */
   readonly index?: number;
   readonly isHigherBetter?: boolean;
+  /** A fixed limit for the ratio, if the rival's result varies too much to compare with the recorded one. */
+  readonly target?: number;
 };
 
 const RING_P99 = { row: '99th percentile of latency, the worse of sender and receiver' };
@@ -49,6 +55,15 @@ export const RECORDED_ROWS = {
   forecast: {},
   keepalived: { cable: { row: "the active node's client cable is pulled" } },
   kubernetes: { pod: { row: "the Deployment's Pod serves" } },
+  patroni: {
+    'primary-hang': { row: "the primary's host hangs", target: 0.9 },
+    'standby-hang': { row: "the standby's host hangs", target: 0.9 },
+    frozen: { row: 'frozen server', target: 0.6 },
+    killed: { row: 'killed server', target: 0.6 },
+    switchover: { row: 'switchover', target: 0.6 },
+    'killed-busy': { row: 'killed server, busy machine', target: 1 },
+    'switchover-busy': { row: 'switchover, busy machine', target: 1 },
+  },
   postgres: {
     switchover: { row: 'PostgreSQL switchover' },
     killed: { row: "the primary's server is killed" },
@@ -81,9 +96,9 @@ export function recordedRatios(benchmark: BenchmarkName): RecordedRatios {
   const page = readFileSync(join(CHECKOUT, PAGE), 'utf8');
   const sources: Readonly<Record<string, Source>> = RECORDED_ROWS[benchmark];
   return new Map(
-    Object.entries(sources).map(([figure, { row, index, isHigherBetter = false }]) => [
+    Object.entries(sources).map(([figure, { row, index, isHigherBetter = false, target }]) => [
       figure,
-      { ratio: ratioInRow(page, row, index), isHigherBetter },
+      { ratio: ratioInRow(page, row, index), isHigherBetter, target },
     ]),
   );
 }

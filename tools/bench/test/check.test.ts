@@ -5,6 +5,7 @@ import { type Findings, runBenchmark } from '#src/check.js';
 const recorded = new Map([
   ['time', { ratio: 2, isHigherBetter: false }],
   ['rate', { ratio: 4, isHigherBetter: true }],
+  ['pause', { ratio: 0.2, isHigherBetter: false, target: 0.6 }],
 ]);
 const of = (time: number, rate = 4): Findings => ({ ratios: { time, rate } });
 const unsafe = (time: number): Findings => ({ ...of(time), violations: { overlap: 'ran twice' } });
@@ -21,6 +22,13 @@ const CASES: readonly Case[] = [
   { why: 'exactly 25% worse', runs: [of(2.5, 3)] },
   { why: 'much better', runs: [of(0.1, 99)] },
   { why: 'no recorded figure is measured', runs: [{ ratios: { other: 99 } }] },
+  { why: 'worse, but within the target', runs: [{ ratios: { pause: 0.6 } }] },
+  {
+    why: 'a missed target',
+    runs: [{ ratios: { pause: 0.7 } }, { ratios: { pause: 0.61 } }],
+    again: 'pause',
+    problems: ['pause'],
+  },
   { why: 'worse once', runs: [of(2.51), of(2)], again: 'time' },
   { why: 'a longer time twice', runs: [of(2.51), of(2.51)], again: 'time', problems: ['time'] },
   { why: 'a lower rate twice', runs: [of(2, 2.9), of(2, 2.9)], again: 'rate', problems: ['rate'] },

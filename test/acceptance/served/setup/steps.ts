@@ -54,9 +54,9 @@ async function configure({ one, two }: SystemdHosts, application: Application): 
 }
 
 /** The rehearsal outlives its command, whose host loses power. */
-export async function rehearse(hosts: SystemdHosts): Promise<void> {
+export async function rehearse(hosts: SystemdHosts, options = ''): Promise<void> {
   const { standby } = await rolesOf(hosts);
-  await standby.reboot(() => standby.must('crm cluster rehearse --power-cycle --yes'));
+  await standby.reboot(() => standby.must(`crm cluster rehearse --power-cycle --yes ${options}`));
   for (const host of hosts.all)
     await host.until('sleep 3; crm status', /Failover: ready and proven/);
 }

@@ -120,7 +120,7 @@ export const FAILOVER_ROWS = {
     inject: hang,
   },
   'standby-hang': {
-    what: "PostgreSQL's standby hangs: pause in commits",
+    what: "PostgreSQL's standby hangs, without a fencing delay: pause in commits",
     isDatabase: true,
     isPause: true,
     inject: (pair) => failSecondNode(pair, (second) => hang(pair, second)),

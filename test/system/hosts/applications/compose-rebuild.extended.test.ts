@@ -3,8 +3,7 @@ import { bootEnginePair, missingEngines, startEngine } from '@holdfast/harness/e
 import { installMockDrbd, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import { untilPairOnline } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
-import { readGuide } from '../../../acceptance/guide/transcript.ts';
-import { codeBlocks } from '../../../acceptance/install/pages.ts';
+import { guideProject } from '../../../acceptance/guide/containers.ts';
 
 const FILE = '/opt/shop/compose.yaml';
 const SETUP = `crm setup service --compose ${FILE} --address 10.78.0.100 --disk ${MOCK_DISK} --mount /srv/shop --data new --yes`;
@@ -17,7 +16,7 @@ void t.test('a Compose project is repaired and rebuilt', { skip: missingEngines(
   const { one, two } = hosts;
   await installMockDrbd(hosts);
   await startEngine(hosts, 'docker');
-  await one.write(FILE, codeBlocks(readGuide('containers'), 'yaml').join(''));
+  await one.write(FILE, guideProject(hosts).replace('shop:1', 'localhost/shop:1'));
   await one.must(SETUP);
   t.match(await one.must(`${SETUP} --json`), '"changed": false');
 

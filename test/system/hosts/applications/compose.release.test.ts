@@ -2,15 +2,17 @@
 import { bootEnginePair, missingEngines, startEngine } from '@holdfast/harness/engines.js';
 import { installMockDrbd } from '@holdfast/harness/mock-drbd.js';
 import t from 'tap';
+import { guideProject, guideQuadlet } from '../../../acceptance/guide/containers.ts';
+import { provideGuideDisk } from '../../../acceptance/guide/disk.ts';
 import { readGuide, stepsOf } from '../../../acceptance/guide/transcript.ts';
-import { codeBlocks, missingLines } from '../../../acceptance/install/pages.ts';
+import { missingLines } from '../../../acceptance/install/pages.ts';
 
 const CURL = "curl -sS --noproxy '*'";
 const FILE = '/opt/shop/compose.yaml';
 
 const BROKEN_BLOG = `services:
   web:
-    image: localhost/shop:2
+    image: shop:2
     command: [-Z]
     entrypoint: [/bin/httpd, -f, -p, '8082', -h, /public]
     network_mode: host
@@ -18,14 +20,12 @@ const BROKEN_BLOG = `services:
 `;
 
 const build = (variable: string): string =>
-  `docker commit -c 'ENV ${variable}' $(docker create localhost/shop:1) localhost/shop:2`;
+  `docker commit -c 'ENV ${variable}' $(docker create shop:1) shop:2`;
 
 void t.test('the commands of the guide work', { skip: missingEngines() }, async (t) => {
   const hosts = await bootEnginePair();
   t.teardown(() => hosts.close());
   const { one, two, client } = hosts;
-  const example = (language: string): string =>
-    codeBlocks(readGuide('containers'), language).join('');
   const follow = async (heading: string): Promise<void> => {
     for (const { host, command, expected } of stepsOf(readGuide('containers', heading))) {
       const output = await hosts.host(host).must(command.replace(/^crm .*/, '$& --yes'));
@@ -33,9 +33,11 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
     }
   };
   await installMockDrbd(hosts);
+  await provideGuideDisk(hosts, 'containers');
   await startEngine(hosts, 'docker');
-  await two.must('docker rmi localhost/shop:1');
-  await one.write(FILE, example('yaml'));
+  await one.must('docker tag localhost/shop:1 shop:1');
+  await hosts.each((host) => host.must('docker rmi localhost/shop:1'));
+  await one.write(FILE, guideProject(hosts));
   await one.must(`docker compose -f ${FILE} up -d
     docker exec shop-web-1 /bin/sh -c 'echo order-1 >/data/index.html'`);
 
@@ -58,9 +60,9 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
     out: /The deployment was rolled back/,
   });
   for (const host of [one, two]) {
-    t.equal(await host.must(`cat ${FILE}`), example('yaml').replace('shop:1', 'shop:2'));
+    t.equal(await host.must(`cat ${FILE}`), guideProject(hosts).replace('shop:1', 'shop:2'));
     t.equal(await host.must('ls -A /opt/shop'), 'compose.yaml\n');
-    t.match(await host.must('docker image inspect localhost/shop:2'), /VERSION=2/);
+    t.match(await host.must('docker image inspect shop:2'), /VERSION=2/);
   }
   t.equal(await client.must(`${CURL} 10.78.0.100:8080`), 'order-1\n');
   await one.until('crm status', /Failover: ready/);
@@ -80,7 +82,9 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
   t.equal(await one.must('ls /opt/blog/public'), 'uploads\n', 'the original is not published');
 
   await startEngine(hosts, 'podman');
-  await hosts.each((host) => host.write('/etc/containers/systemd/wiki.container', example('ini')));
+  await hosts.each((host) =>
+    host.write('/etc/containers/systemd/wiki.container', guideQuadlet(hosts)),
+  );
   await follow('Run a single container with Quadlet');
   for (const [active, standby] of [
     [one, two],

@@ -3,6 +3,7 @@ import { bootEnginePair, missingEngines, startEngine } from '@holdfast/harness/e
 import { createGuestBridge, defineGuest, guestBoots } from '@holdfast/harness/guests.js';
 import { drbdRefusals, installMockDrbd, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import t from 'tap';
+import { provideGuideDisk } from '../../../acceptance/guide/disk.ts';
 import { readGuide, stepsOf } from '../../../acceptance/guide/transcript.ts';
 import { missingLines } from '../../../acceptance/install/pages.ts';
 
@@ -28,6 +29,7 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
       /200$/,
     );
   await installMockDrbd(hosts);
+  await provideGuideDisk(hosts, 'vm');
   await startEngine(hosts, 'libvirt');
   await createGuestBridge(hosts, 'eth0');
   await defineGuest(hosts, 'till', { address: ADDRESS });

@@ -53,6 +53,34 @@ void t.test('the index lists every page of the manual', (t) => {
   t.end();
 });
 
+const COVERAGE_REMARK =
+  /\b(tested (only|against|with|on|in)|(not|never|less|was|were|been) tested|ha(s|ve) not (been )?run on|test coverage|what is tested)\b/i;
+
+/** Returns the lines that say what has been tested, without a link to the support table. */
+function coverageRemarks(text: string): readonly string[] {
+  return text
+    .split('\n')
+    .filter((line) => COVERAGE_REMARK.test(line) && !line.includes('support.md'));
+}
+
+void t.test('only the support table says what has been tested', (t) => {
+  const pages = documents.filter((name) =>
+    /^docs\/((guide|operate|start)\/|[a-z]+\.md)/.test(name),
+  );
+  for (const page of pages)
+    t.same(coverageRemarks(readFileSync(join(ROOT, page), 'utf8')), [], page);
+  const remarks = ['## What was tested', 'It is tested with mocks.', 'It has not run on DRBD 9.'];
+  t.same(coverageRemarks([...remarks, 'KVM is [not tested](support.md).'].join('\n')), remarks);
+  t.end();
+});
+
+void t.test('each row of the support table has one of the three results', (t) => {
+  const table = readFileSync(join(ROOT, 'docs/reference/support.md'), 'utf8');
+  const results = [...table.matchAll(/^\|[^|]+\| +([^-|][^|]*?) +\|/gm)].map(([, cell]) => cell);
+  t.same(new Set(results), new Set(['tested', 'real', 'simulated', 'no']));
+  t.end();
+});
+
 void t.test('the generated reference pages are up to date', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-reference-'));
   t.teardown(() => {

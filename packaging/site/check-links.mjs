@@ -1,5 +1,6 @@
 // Checks the finished HTML: every link and anchor must exist, and no page may load anything from another host.
 import { posix } from 'node:path';
+import { unescape } from 'node:querystring';
 import { parse } from 'parse5';
 import { EXTERNAL } from './markdown.mjs';
 
@@ -25,7 +26,7 @@ export function checkLinks(files) {
         continue;
       }
       count += 1;
-      const [path, anchor = ''] = url.split('#').map(decodeURIComponent);
+      const [path, anchor = ''] = url.split('#').map((part) => unescape(part));
       const target = path === '' ? name : posix.join(posix.dirname(name), path);
       if (path.startsWith('/')) report('is not a relative link');
       else if (!files.has(target)) report('no such file');

@@ -33,7 +33,7 @@ export function layout(view) {
 <header>
 <a class="home" href="${to('index.html')}">Holdfast <span>${escapeHtml(version)}</span></a>
 <form role="search" action="${to('search.html')}">
-<input type="search" name="q" placeholder="Search the manual" aria-label="Search the manual">
+<input type="search" name="q" placeholder="Search" aria-label="Search the manual">
 </form>
 <a class="menu" href="#site:navigation">Pages</a>
 </header>

@@ -1,5 +1,6 @@
 // Configures markdown-it: GitHub's anchors, links between the pages of the site, and no HTML from the text.
 import { posix } from 'node:path';
+import { unescape } from 'node:querystring';
 import Slugger from 'github-slugger';
 import MarkdownIt from 'markdown-it';
 import { findSource, relativeUrl } from './sources.mjs';
@@ -66,7 +67,7 @@ function rewriteLinks(root, source, tokens) {
     const attribute = token.type === 'image' ? 'src' : 'href';
     const [, path, anchor] = /^([^#]*)(.*)$/.exec(token.attrGet(attribute) ?? '');
     if (path === '' || EXTERNAL.test(path)) continue;
-    const target = findSource(root, posix.join(directory, decodeURIComponent(path)));
+    const target = findSource(root, posix.join(directory, unescape(path)));
     if (target === undefined) continue;
     if (target.kind !== 'code') {
       token.attrSet(attribute, relativeUrl(source.url, target.url) + anchor);

@@ -52,7 +52,7 @@ function excerpt(text, words) {
   const word = words.find((each) => lower.includes(each)) ?? '';
   const at = lower.indexOf(word);
   const start = at < EXCERPT_LENGTH / 3 ? 0 : text.lastIndexOf(' ', at - EXCERPT_LENGTH / 3) + 1;
-  const end = at + word.length + EXCERPT_LENGTH / 2;
+  const end = `${text} `.indexOf(' ', Math.min(at + word.length + EXCERPT_LENGTH / 2, text.length));
   return element(
     'p',
     (start > 0 ? '… ' : '') + text.slice(start, at),

@@ -1,4 +1,4 @@
-/** The files of docs/guide/containers.md. Only hosts with their own kernels can publish ports; others use their own network. */
+/** The files of docs/guide/containers.md. */
 import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { codeBlocks } from '../install/pages.ts';
 import { readGuide } from './transcript.ts';
@@ -6,14 +6,13 @@ import { readGuide } from './transcript.ts';
 const example = (language: string): string =>
   codeBlocks(readGuide('containers'), language).join('');
 
+/** Only hosts with their own kernels can publish ports. */
 export function guideProject({ site }: SystemdHosts): string {
   const text = example('yaml');
   return site.hasOwnKernels ? text : text.replace(/ports:\n.*/, 'network_mode: host');
 }
 
-export function guideQuadlet({ site }: SystemdHosts): string {
-  const text = example('ini');
-  return site.hasOwnKernels
-    ? text
-    : text.replace(/PublishPort=(\d+).*/, 'Network=host\nEnvironment=PORT=$1');
+/** Podman's firewall rules need modules that even the hosts' own kernel lacks, so it always uses the host's network. */
+export function guideQuadlet(): string {
+  return example('ini').replace(/PublishPort=(\d+).*/, 'Network=host\nEnvironment=PORT=$1');
 }

@@ -1,4 +1,7 @@
-/** Follows docs/guide/containers.md with Docker and Podman, and rolls back a version that fails its check. */
+/**
+ * Follows docs/guide/containers.md with Docker and Podman, and rolls back a version that fails its check.
+ * With HOLDFAST_TEST_KERNELS=1, the project publishes its port and runs on real DRBD.
+ */
 import { bootEnginePair, missingEngines, startEngine } from '@holdfast/harness/engines.js';
 import { installMockDrbd } from '@holdfast/harness/mock-drbd.js';
 import t from 'tap';
@@ -82,9 +85,7 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
   t.equal(await one.must('ls /opt/blog/public'), 'uploads\n', 'the original is not published');
 
   await startEngine(hosts, 'podman');
-  await hosts.each((host) =>
-    host.write('/etc/containers/systemd/wiki.container', guideQuadlet(hosts)),
-  );
+  await hosts.each((host) => host.write('/etc/containers/systemd/wiki.container', guideQuadlet()));
   await follow('Run a single container with Quadlet');
   for (const [active, standby] of [
     [one, two],

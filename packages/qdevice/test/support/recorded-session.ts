@@ -1,6 +1,6 @@
 /**
  * The session from Appendix B of docs/internals/spec/totem-quorum.md, between corosync-qdevice on two nodes and corosync-qnetd.
- * The appendix lists only the options of some messages from node 2; their bytes are derived from those of node 1.
+ * The bytes of some messages from node 2 are derived from those of node 1.
  */
 export type RecordedMessage = {
   readonly atMs: number;

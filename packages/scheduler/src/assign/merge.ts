@@ -257,7 +257,7 @@ function hasPlainNames(cluster: Cluster): boolean {
 
 /**
  * In a negative colocation, the dependent's negative score for a node normally does not attract the primary to that
- * node. Returns true for the one exception (trap 13).
+ * node. Returns true for the one exception (A4.6.15).
  */
 function mayRepel({ primary, dependent, ...via }: Colocation, score: number): boolean {
   if (primary.stickiness >= -score || !hasInfluence({ primary, dependent, ...via })) return false;

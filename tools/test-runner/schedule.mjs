@@ -1,13 +1,17 @@
 // Decides which test files share a process.
 import { availableParallelism } from 'node:os';
+import { install } from '../build/install.mjs';
 import { durationOf } from './durations.mjs';
 import { testEnvironment, withBundle } from './environment.mjs';
 import { isUnitSuite } from './files.mjs';
 import { runQueue } from './queue.mjs';
+import { print } from './report.mjs';
 import { runFiles } from './run-files.mjs';
 
 /** Runs the files, and calls `onResult` for each. */
 export async function runTests(files, onResult) {
+  // `npm test` has installed only the packages of the unit suite.
+  if (files.some(({ suite }) => suite !== 'unit')) await install('all', print);
   const environment = testEnvironment();
   const jobOf = (own, env) => ({ ...totalDuration(own), run: () => runFiles(own, env, onResult) });
   const shares = unitShares(files.filter(({ suite }) => isUnitSuite(suite)));

@@ -21,7 +21,7 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { licensesOf } from './licenses.mjs';
+import { librariesOf, licensesOf } from './licenses.mjs';
 import { writeValidators, writtenValidators } from './validators.mjs';
 import { buildWebAssets } from './web-assets.mjs';
 import { ROOT } from './workspaces.mjs';
@@ -251,6 +251,7 @@ if (!options.quick) {
   writeAgentTypes();
   copyAgentLibrary(join(FRESH, 'agents/types'), /\.d\.ts$/);
   writeFileSync(join(FRESH, 'licenses.txt'), licensesOf(sources, ROOT));
+  writeFileSync(join(FRESH, 'libraries.json'), `${JSON.stringify(librariesOf(sources, ROOT))}\n`);
 }
 
 rmSync(TARGET, { recursive: true, force: true });

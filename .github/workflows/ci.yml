@@ -11,6 +11,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # Outside the checkout, where no linter, formatter or package finds them.
+  HOLDFAST_PACEMAKER_CASES: /opt/pacemaker-cases
+
 # The tests use Debian 12 packages as peers, and create namespaces, mounts and loop devices. The jobs
 # therefore run as root in a privileged Debian container. --init reaps the orphans of killed daemons.
 # The cache of the test hosts is a volume, because its overlay layers cannot be created on another overlay.
@@ -31,6 +35,7 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .github/fetch-pacemaker-cases.sh "$HOLDFAST_PACEMAKER_CASES"
       - run: .ci/run
 
   nightly:
@@ -56,5 +61,6 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .github/fetch-pacemaker-cases.sh "$HOLDFAST_PACEMAKER_CASES"
       - run: npm run setup:peers -- --nightly
       - run: npm run test:nightly -- --all --minutes 60 --shard ${{ matrix.shard }}/${{ strategy.job-total }}

@@ -95,6 +95,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/ra-test/accept-main.js',
         'the reports of `crm ra test` for correct and faulty agents',
       ],
+      repository: [
+        'test/dist-test/acceptance/packages/repository-main.js',
+        'the output of `npm run release`: an installation with apt, and an upgrade on real DRBD',
+      ],
       ring: [
         'test/dist-test/acceptance/ring/accept-main.js',
         "the ring's ordering guarantees under partitions, freezes, crashes and floods",

@@ -1,6 +1,7 @@
 // The prerequisites of steps. Each function returns the reason why a step cannot run on this host, or a false value.
 import { existsSync } from 'node:fs';
 import { missing } from '../../packages/base/dist-test/needs.js';
+import { missingReleaseTools } from '../../test/dist-test/acceptance/packages/signing-keys.js';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
 
@@ -23,6 +24,7 @@ export const hosts =
 export const debian13 = () => missingSystemdHosts(['postgresql'], 'trixie');
 export const rpm = () =>
   missing({ packages: ['rpm', 'rpmlint'] }) || missingSystemdHosts(['dnf', 'zypper', 'firewalld']);
+export const release = () => missingReleaseTools() || missingSystemdHosts();
 export const arm64 = () =>
   missing({ packages: ['rpm'] }) || missingSystemdHosts(['rpm', 'qemu-user']);
 export const ansible = () =>

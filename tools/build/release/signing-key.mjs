@@ -63,6 +63,8 @@ export function withSigner(key, use) {
   };
   try {
     writeFileSync(join(home, 'gpg.conf'), 'batch\npinentry-mode loopback\ndigest-algo SHA512\n');
+    // A failed import would look like a file without a key.
+    must('gpgconf', '--launch', 'gpg-agent');
     call('gpg', ['--import'], key.secret);
     const identity = identify(key, must('gpg', '--with-colons', '--list-secret-keys'));
     const isRsa = unlock(key, home, call);

@@ -67,8 +67,7 @@ void t.test('only the support table says what has been tested', (t) => {
   const pages = documents.filter((name) =>
     /^docs\/((guide|operate|start)\/|[a-z]+\.md)/.test(name),
   );
-  // The pages on installation warn about untested platforms.
-  for (const page of pages.filter((name) => !name.includes('/install')))
+  for (const page of pages)
     t.same(coverageRemarks(readFileSync(join(ROOT, page), 'utf8')), [], page);
   const remarks = ['## What was tested', 'It is tested with mocks.', 'It has not run on DRBD 9.'];
   t.same(coverageRemarks([...remarks, 'KVM is [not tested](support.md).'].join('\n')), remarks);

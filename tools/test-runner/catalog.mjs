@@ -58,10 +58,11 @@ const onOldestNode = (step) => ({
 
 /** Downloads and builds what several steps share. They run without network access. */
 export const PREPARATION = {
-  name: 'earlier releases and the arm64 runtime',
+  name: "earlier releases, the arm64 runtime and the site's generator",
   command: [
     'node test/dist-test/compatibility/build-releases-main.js',
     `node --input-type=module -e "(await import('./tools/build/runtime.mjs')).fetchRuntime('arm64')"`,
+    'node packaging/site/build.mjs --install-only',
   ].join(' && '),
   needs: needs.root,
   isolation: 'processes',
@@ -156,6 +157,14 @@ export const EXTENDED_STEPS = [
   program(35, 'accept -- volume', needs.kernels),
   program(45, 'accept -- wiring', needs.kernels),
   program(12, `accept -- repository ${rows(3)}`, () => needs.release() || needs.kernels()),
+  {
+    name: 'the containers guide on real DRBD',
+    command:
+      'HOLDFAST_TEST_KERNELS=1 node tools/test-runner/main.mjs --suite release applications/compose.release',
+    needs: needs.kernels,
+    minutes: 12,
+    phase: 'last',
+  },
   program(5, 'accept -- setup-service', needs.kernels),
   program(10, 'accept -- setup-etcd', needs.kernels),
   program(15, 'accept -- migration', needs.kernels),

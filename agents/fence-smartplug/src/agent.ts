@@ -20,7 +20,7 @@ export const agent = defineFenceAgent({
   version: '1.0.0',
   shortdesc: 'Fence agent for Shelly and Tasmota smart plugs',
   longdesc:
-    'Switches a relay of a smart plug through its local HTTP API. Relays are numbered from 1, so a single plug needs pcmk_host_map=NODE:1. A node counts as off only if the relay stays off for discharge_time and its meter, if any, shows no load. The monitor warns about timers and about a relay that would stay off after a power failure. This agent was tested against simulated plugs only.',
+    'Switches a relay of a smart plug through its local HTTP API. Relays are numbered from 1, so a single plug needs pcmk_host_map=NODE:1. A node counts as off only if the relay stays off for discharge_time and its meter, if any, shows no load. The monitor warns about timers and about a relay that would stay off after a power failure.',
   parameters: PLUG_PARAMETERS,
   actions: {
     set: (context, relay, wanted) =>

@@ -30,8 +30,10 @@ function openLedger(root: string, peerOperations: readonly object[]): SharedTime
     safeMode: {},
   };
   const request = (): Promise<object> => Promise.resolve({ kind: 'outcome' });
+  // The teardown may remove the directory before the last save has flushed it, which is logged.
+  const log = { write: () => undefined };
   return new SharedTimerLedger({
-    parts: { root, node: { controller } },
+    parts: { root, node: { controller }, log },
     request,
   } as unknown as Driver);
 }

@@ -16,7 +16,8 @@ const index = new MiniSearch({
 });
 
 /**
- * The index splits `resume-policy` into two words, so sections with the exact text rank higher.
+ * The index splits `resume-policy` into two words, so sections with the exact text rank higher. So does the beginning
+ * of a page whose title has that text.
  * @param {string} query
  */
 function search(query) {
@@ -27,7 +28,9 @@ function search(query) {
       const section = SECTIONS[id];
       const weight = WEIGHTS.find(([pattern]) => pattern.test(section.url))?.[1] ?? 1;
       const hasPhrase = `${section.heading} ${section.text}`.toLowerCase().includes(query);
-      return { section, terms, score: score * weight * (hasPhrase ? 5 : 1) };
+      const isTopic =
+        section.heading === section.title && section.title.toLowerCase().includes(query);
+      return { section, terms, score: score * weight * (hasPhrase ? 5 : 1) * (isTopic ? 3 : 1) };
     })
     .sort((a, b) => b.score - a.score);
 }

@@ -6,7 +6,7 @@
 import type { DeviceAnswer } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { PDU_FAMILIES } from './families.ts';
-import { NOT_SWITCHABLE, outletOidPrefix, type PduFamily } from './outlet-table.ts';
+import { layoutsOf, NOT_SWITCHABLE, outletOidPrefix, type PduFamily } from './outlet-table.ts';
 import { getColumn, readObjects, type SnmpTarget } from './snmp.ts';
 import { readWithAnyVersion } from './version.ts';
 
@@ -22,7 +22,7 @@ export async function detectPdu(
   target: SnmpTarget,
   configured: PduFamily | undefined,
 ): Promise<DeviceAnswer<Pdu>> {
-  if (configured !== undefined && !target.mayUseVersion1 && configured.hasOneUnit !== true)
+  if (configured !== undefined && !target.mayUseVersion1 && !dependsOnDevice(configured))
     return ok({ access: target, family: configured });
   const key = JSON.stringify([target.ip, target.udpPort, configured?.name]);
   const { family, isVersion1 = false } = previous.get(key) ?? {};
@@ -37,6 +37,10 @@ export async function detectPdu(
       isVersion1: found.value.access.credentials.version === '1',
     });
   return found;
+}
+
+function dependsOnDevice({ hasOneUnit, optionalSuffix }: PduFamily): boolean {
+  return hasOneUnit === true || optionalSuffix !== undefined;
 }
 
 async function recognize(
@@ -92,18 +96,23 @@ async function probe(
   access: SnmpTarget,
   family: PduFamily,
 ): Promise<DeviceAnswer<PduFamily | undefined>> {
-  const { state, off, mayHideCommands, hasOneUnit } = family;
-  const templates = [...new Set(mayHideCommands === true ? [state.oid] : [state.oid, off.oid])];
-  const read = await readObjects(access, 'getNext', templates.map(outletOidPrefix));
+  const read = await readObjects(access, 'getNext', probedTemplates(family).map(outletOidPrefix));
   if (!read.ok) return read;
-  const rows = templates.map((template, index) => {
-    const object = read.value[index];
-    const pattern = template.replaceAll('.', '\\.').replaceAll(/\{.*?\}/g, '(\\d+)');
-    return typeof object?.value === 'number' ? new RegExp(`^${pattern}$`).exec(object.oid) : null;
-  });
-  if (rows.includes(null)) return ok(undefined);
-  // In a chain of PDUs, the first row belongs to another unit when one is missing, so the default must not follow it.
-  return ok(hasOneUnit === true ? { ...family, unit: Number(rows[0]?.[1]) } : family);
+  for (const layout of layoutsOf(family)) {
+    const rows = probedTemplates(layout).map((template, index) => {
+      const object = read.value[index];
+      const pattern = template.replaceAll('.', '\\.').replaceAll(/\{.*?\}/g, '(\\d+)');
+      return typeof object?.value === 'number' ? new RegExp(`^${pattern}$`).exec(object.oid) : null;
+    });
+    if (rows.includes(null)) continue;
+    // In a chain of PDUs, the first row belongs to another unit when one is missing, so the default must not follow it.
+    return ok(layout.hasOneUnit === true ? { ...layout, unit: Number(rows[0]?.[1]) } : layout);
+  }
+  return ok(undefined);
+}
+
+function probedTemplates({ state, off, mayHideCommands }: PduFamily): readonly string[] {
+  return [...new Set(mayHideCommands === true ? [state.oid] : [state.oid, off.oid])];
 }
 
 async function isUnswitched(access: SnmpTarget, { switchable }: PduFamily): Promise<boolean> {

@@ -38,7 +38,23 @@ export type PduFamily = {
   readonly isGauge?: true;
   /** Set if the command column is not known to be readable, so that its absence proves nothing. */
   readonly mayHideCommands?: true;
+  /** Follows the outlet number in every OID on some models, but not on others. */
+  readonly optionalSuffix?: string;
 };
+
+/** Returns the forms that the family's table can have on a device. */
+export function layoutsOf(family: PduFamily): readonly PduFamily[] {
+  const { optionalSuffix: suffix, state, on, off, meter } = family;
+  if (suffix === undefined || state.oid.endsWith(suffix)) return [family];
+  const suffixed = {
+    ...family,
+    state: { ...state, oid: state.oid + suffix },
+    on: { ...on, oid: on.oid + suffix },
+    off: { ...off, oid: off.oid + suffix },
+    ...(meter !== undefined && { meter: meter + suffix }),
+  };
+  return [family, suffixed];
+}
 
 /** The value of a family's `switchable` flag for an outlet that has no relay or is locked. */
 export const NOT_SWITCHABLE = 2;

@@ -21,7 +21,8 @@ const TABLES = `
 10418.17.1   10418.17.2.5.5.1    1.1.2 4       5=2       5=1       6=2       6=3
 4779         4779.1.3.5.3.1      1.2   4       3=1       3=0       3=1       3=0
 232.165.7    232.165.7.5         0.2   1.1.2   2.1.1=2   2.1.1=1   2.1.3=0   2.1.2=0
-47952        47952.1.1.1         2     2       3=1       3=0       5=1       5=0`;
+47952        47952.1.1.1         2     2       3=1       3=0       5=1       5=0
+47952.1      47952.1.1.1         2.0   2       3=1       3=0       5=1       5=0`;
 
 for (const line of TABLES.trim().split('\n')) {
   const [model = '', base = '', index = '', name = '', ...columns] = line.split(/ +/);
@@ -79,6 +80,20 @@ void t.test('a configured family reads only its own table, and finds its unit', 
   pdu.ignores = (_version, oid) => !oid.includes(LX);
   for (const snmp_version of ['auto', '2c'])
     t.match(await pdu.act('status', { family: 'tripplite-lx', snmp_version }), { code: 0 });
+});
+
+void t.test('both layouts of NETIO work with every configuration', async (t) => {
+  const pdu = await scriptedPdu(t, {});
+  for (const index of ['2.0', '2', '2.0'])
+    for (const given of [{}, { family: 'netio' }, { family: 'netio', snmp_version: '2c' }]) {
+      const at = (column: number): string => `47952.1.1.1.${column}.${index}`;
+      pdu.objects = { model: '47952', [at(2)]: 'db', [at(3)]: 0, [at(5)]: 5, [at(25)]: 24 };
+      t.match(await pdu.act('off', { ...given, plug: 'db' }), { code: 0 });
+      t.same(pdu.writes.splice(0), [`${at(5)}=0`]);
+      t.match(await pdu.act('monitor', given), { code: 0 });
+    }
+  pdu.objects['47952.1.1.1.3.2.0'] = 1;
+  t.match(await pdu.act('status', { pcmk_details: 'true' }), { code: 0, output: /Watts: 24/ });
 });
 
 void t.test('a plug never selects an outlet of another unit in a chain', async (t) => {

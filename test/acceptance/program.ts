@@ -2,7 +2,7 @@
  * Command-line runner for an acceptance list. Prints the result of each row and reports whether the list as a whole
  * passes.
  */
-import type { ProgramOptions } from '@holdfast/base/options';
+import type { ProgramOptionKind, ProgramOptions } from '@holdfast/base/options';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
 import { AT_ONCE, judgeAll, type Verdict } from './judge.ts';
 import type { Row } from './row.ts';
@@ -19,9 +19,16 @@ export type AcceptanceList = {
   readonly atOnce?: number;
   /** Returns a text to print after the last row. */
   readonly summary?: () => string;
+  /** An option that changes how the rows run. `select` returns the rows for its value. */
+  readonly option?: {
+    readonly name: `--${string}`;
+    readonly kind: ProgramOptionKind;
+    readonly help: string;
+    readonly select: (value: string) => readonly Row[];
+  };
 };
 
-type Option = '--row' | '--column' | '--at-once' | '--json';
+type Option = `--${string}`;
 
 function line({ number, name, is, why, tookMs }: Verdict): string {
   const took = is === 'needs' || is === 'replaced' ? '' : ` (${(tookMs / 1000).toFixed(1)} s)`;
@@ -31,7 +38,7 @@ function line({ number, name, is, why, tookMs }: Verdict): string {
 }
 
 export async function runAcceptanceList(list: AcceptanceList): Promise<void> {
-  const { name, count, atOnce = AT_ONCE } = list;
+  const { name, count, atOnce = AT_ONCE, option } = list;
   const columns = [...new Set(list.rows.flatMap(({ column }) => column ?? []))];
   const columnHelp = `  --column NAME  run only the rows of ${columns.join(', ')}; may be repeated, and adds to --row\n`;
   const usage = `npm run accept -- ${name} [OPTION]…
@@ -39,7 +46,7 @@ export async function runAcceptanceList(list: AcceptanceList): Promise<void> {
   --row N        run only this row, from 1 to ${count}; may be repeated
 ${columns.length > 0 ? columnHelp : ''}  --at-once N    the number of rows that run at the same time (default: ${atOnce})
   --json         print a JSON object as the last line
-
+${option?.help ?? ''}
 The exit code is 1 if a row fails or is missing, if no row was run, or if too many rows lack a prerequisite.
 `;
   const kinds = {
@@ -47,8 +54,13 @@ The exit code is 1 if a row fails or is missing, if no row was run, or if too ma
     '--column': { oneOf: columns },
     '--at-once': COUNT,
     '--json': 'flag',
+    ...(option && { [option.name]: option.kind }),
   } as const;
-  await runTool<Option>(usage, kinds, (words) => acceptAll(list, words));
+  await runTool<Option>(usage, kinds, (words) => {
+    const [value] = option === undefined ? [] : words.texts(option.name);
+    const rows = value === undefined ? undefined : option?.select(value);
+    return acceptAll(rows === undefined ? list : { ...list, rows, count: rows.length }, words);
+  });
 }
 
 async function acceptAll(

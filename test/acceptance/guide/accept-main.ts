@@ -4,6 +4,7 @@ import {
   type HostsOptions,
   installWatchdog,
   missingSystemdHosts,
+  missingVariantHosts,
   type SystemdHosts,
   withHosts,
 } from '@holdfast/harness/systemd-hosts.js';
@@ -58,10 +59,31 @@ const WALKS = [
   ['the migration from Pacemaker, and back', { isInstalled: false }, fromPacemaker],
 ] as const;
 
-const needs = missingSystemdHosts(['nginx', 'postgresql', 'crmsh']);
-const rows = WALKS.map(([name, options, walk], index): Row => {
-  const row = { number: index + 1, name };
-  return needs === false ? { ...row, run: () => run(options, walk) } : { ...row, needs };
-});
+/** Debian 13 has no Pacemaker 2 to migrate from, so a variant host runs only the other walks. */
+function rowsFor(variantHost?: string): readonly Row[] {
+  const packages = ['nginx', 'postgresql'];
+  const needs =
+    variantHost === undefined
+      ? missingSystemdHosts([...packages, 'crmsh'])
+      : missingVariantHosts(packages);
+  const walks = WALKS.filter(([, , walk]) => variantHost === undefined || walk !== fromPacemaker);
+  return walks.map(([name, options, walk], index): Row => {
+    const row = { number: index + 1, name };
+    if (needs !== false) return { ...row, needs };
+    return { ...row, run: () => run({ ...options, variantHost }, walk) };
+  });
+}
 
-await runAcceptanceList({ name: 'guide', rows, count: rows.length, needsMax: 0, atOnce: 1 });
+await runAcceptanceList({
+  name: 'guide',
+  rows: rowsFor(),
+  count: WALKS.length,
+  needsMax: 0,
+  atOnce: 1,
+  option: {
+    name: '--variant',
+    kind: { oneOf: ['haone', 'hatwo'] },
+    help: '  --variant HOST run rows 1 and 2 on Debian 13, with rust-coreutils, sudo-rs and systemd-networkd on haone or hatwo\n',
+    select: rowsFor,
+  },
+});

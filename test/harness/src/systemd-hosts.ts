@@ -14,7 +14,12 @@ export {
 } from './systemd-hosts/hosts.ts';
 export { KERNEL_WAIT } from './systemd-hosts/kernel-host.ts';
 export { missingKernelHosts, wantsOwnKernels } from './systemd-hosts/kernel.ts';
-export { builtPackages, imageDirectory, missingSystemdHosts } from './systemd-hosts/layers.ts';
+export {
+  builtPackages,
+  imageDirectory,
+  missingSystemdHosts,
+  missingVariantHosts,
+} from './systemd-hosts/layers.ts';
 export {
   bootPair,
   formPair,

@@ -3,6 +3,7 @@ work=/run/site/$name.work root=/run/site/root
 
 for path in /run/netns /run/systemd; do mount -t tmpfs tmpfs $path; done
 mkdir -p "$work"
+[ "$name" != "${VARIANT_HOST-}" ] || LAYERS=$VARIANT_LAYER:$LAYERS
 mount -t overlay -o "lowerdir=$LAYERS,upperdir=$disk,workdir=$work,index=off,redirect_dir=on" overlay $root
 [ -z "$DATA_DIRECTORY" ] || mount --mkdir -o loop "$disk.img" "$root$DATA_DIRECTORY"
 [ -e $root/etc/hostname ] || chroot $root bash -s "$name" "$address" <"$here/first-boot.sh"

@@ -4,6 +4,7 @@
 # Boots a host once, and exits with 133 if it reboots. Runs in the site, in a mount namespace of its own, with these
 # variables:
 #   LAYERS      the read-only layers below a container's disk
+#   VARIANT_HOST  the name of the container that also gets VARIANT_LAYER, if there is one
 #   KERNEL      User-Mode Linux; without it, the host is a container
 #   ROOT_DISK   the read-only image below the disk of a host with its own kernel
 #   DISK_MIB    the size of that host's blank disks

@@ -12,6 +12,7 @@ import {
   imageDirectory,
   installedLayer,
   missingSystemdHosts,
+  variantLayer,
 } from './layers.ts';
 import { Shell } from './shell.ts';
 import { currentAddress, FIRST_SUBNET, openSite, type Site, type SiteDevice } from './site.ts';
@@ -46,6 +47,11 @@ export type HostsOptions = {
   readonly hasOwnKernel?: boolean;
   /** The size of those disks. Defaults to 1024. */
   readonly diskMiB?: number;
+  /**
+   * This host has rust-coreutils, sudo-rs and systemd-networkd instead of GNU coreutils, sudo and ifupdown. Implies
+   * Debian 13 for all hosts, and excludes `hasOwnKernel`.
+   */
+  readonly variantHost?: string | undefined;
 };
 
 const hasOwnKernel = (options: HostsOptions): boolean =>
@@ -57,14 +63,18 @@ function enginesOf(options: HostsOptions): readonly string[] | undefined {
 }
 
 const suiteOf = (options: HostsOptions): string | undefined =>
-  enginesOf(options) === undefined ? options.suite : ENGINE_SUITE;
+  (enginesOf(options) ?? options.variantHost) === undefined ? options.suite : ENGINE_SUITE;
 
 /** Returns the variables of boot.sh that name the hosts' read-only software. */
 export async function softwareOf(options: HostsOptions): Promise<Record<string, string>> {
   const [suite, engines] = [suiteOf(options), enginesOf(options)];
   const installed = options.isInstalled === false ? [] : [await installedLayer(suite, engines)];
   const layers = [...installed, await debianLayers(suite, engines)].join(':');
-  return hasOwnKernel(options) ? kernelVariables(layers) : { LAYERS: layers };
+  const { variantHost } = options;
+  if (variantHost === undefined)
+    return hasOwnKernel(options) ? kernelVariables(layers) : { LAYERS: layers };
+  if (hasOwnKernel(options)) throw new Error('a variant host cannot have its own kernel');
+  return { LAYERS: layers, VARIANT_HOST: variantHost, VARIANT_LAYER: await variantLayer() };
 }
 
 let siteCount = 0;

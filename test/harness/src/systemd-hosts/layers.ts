@@ -22,6 +22,8 @@ export const ENGINE_PACKAGES: readonly string[] = [
   ...['acl', 'attr', 'busybox-static', 'e2fsprogs', 'jq'],
 ];
 
+const VARIANT_PACKAGES: readonly string[] = ['rust-coreutils', 'sudo-rs'];
+
 /** Returns the directory in which image.sh has created `root` and `repository`. */
 export function imageDirectory(suite = SUITE): string {
   const hash = shortHash(readFileSync(join(SCRIPTS, 'image-packages')));
@@ -77,6 +79,22 @@ async function engineLayer(packages: readonly string[]): Promise<string> {
     outputOf('apt-get', await runProgram(['bash', script, image, directory, ...packages])),
   );
   return join(entry, 'layer');
+}
+
+/** Returns the layer that gives a Debian 13 host rust-coreutils, sudo-rs and systemd-networkd. */
+export async function variantLayer(): Promise<string> {
+  const [image, script] = [imageDirectory(ENGINE_SUITE), join(SCRIPTS, 'variant.sh')];
+  const entry = await cached(
+    `variant-${shortHash(image, readFileSync(script))}`,
+    async (directory) =>
+      outputOf('variant.sh', await runProgram(['bash', script, image, directory])),
+  );
+  return join(entry, 'layer');
+}
+
+/** Returns the reason to skip a test with a `variantHost` whose hosts install these Debian packages, or false. */
+export function missingVariantHosts(packages: readonly string[] = []): string | false {
+  return missingSystemdHosts([...VARIANT_PACKAGES, ...packages], ENGINE_SUITE);
 }
 
 /** Returns the layers below Holdfast's, as the option `lowerdir` of overlayfs takes them. */

@@ -8,7 +8,10 @@ import { SCRIPTS } from './layers.ts';
 /** Long enough that a busy machine does not cause fencing. */
 const TOKEN_MS = 8000;
 
-export type PairOptions = Pick<HostsOptions, 'suite' | 'hasEngines' | 'hasOwnKernel' | 'diskMiB'>;
+export type PairOptions = Pick<
+  HostsOptions,
+  'suite' | 'hasEngines' | 'hasOwnKernel' | 'diskMiB' | 'variantHost'
+>;
 
 /** Creates the cluster on haone and hatwo. */
 export async function formPair({ one, two }: SystemdHosts): Promise<void> {

@@ -24,18 +24,19 @@ export function within(operation: Operation, limitMs: number): Operation {
   return { ...operation, remainingMs: () => operation.remainingMs() - reserveMs };
 }
 
-/** Compose is a child of the engine's client. `timeout` kills both, so that nothing starts containers afterwards. */
+/** Compose is a child of the engine's client. A timeout kills both, so that nothing starts containers afterwards. */
 export async function runCommand(
   { context, remainingMs }: Operation,
   words: readonly string[],
 ): Promise<Result<string, string>> {
   const limitMs = Math.floor(remainingMs());
   if (limitMs <= 0) return fail('timed out');
-  const options = { directory: '/', timeoutMs: limitMs + 500, abandonsOnTimeout: true };
-  const ran = await context.run(
-    ['timeout', '--signal=KILL', `${limitMs / 1000}`, ...words],
-    options,
-  );
+  const ran = await context.run(words, {
+    directory: '/',
+    timeoutMs: limitMs,
+    abandonsOnTimeout: true,
+    killsChildren: true,
+  });
   if (ran.code === 0) return ok(ran.stdout);
   if (remainingMs() < 100) return fail('timed out');
   // Podman appends the exit status of its provider to the actual error.

@@ -39,7 +39,9 @@ export class FakeHost {
   device = '/srv/volumes/orders';
   /** The delay after which the latest action has asked to be run again. */
   wakeMs: number | undefined;
-  readonly context = createAgentTestHost({ run: (command) => this.#respond(command) });
+  readonly context = createAgentTestHost({
+    run: (command, _host, { timeoutMs = 0 }) => this.#respond(command, timeoutMs),
+  });
   readonly #services: Readonly<Record<string, FakeService>>;
   readonly #containers = new Map<string, FakeContainer>();
   #volume = '';
@@ -130,7 +132,7 @@ export class FakeHost {
     return `${this.#names().indexOf(name)}`.repeat(ID_LENGTH);
   }
 
-  #respond(command: readonly string[]): TestHostAnswer {
+  #respond(command: readonly string[], timeoutMs: number): TestHostAnswer {
     if (command[0] === 'sleep') this.wakeMs = Number(command[1]) * 1000;
     if (command.includes('realpath')) return '/srv\n';
     if (command.includes('crm_mon')) return `<resource id="app" managed="${this.isManaged}"/>`;
@@ -138,7 +140,7 @@ export class FakeHost {
     if (!command.includes('docker')) return '';
     if (this.hangsAtStart && command.includes('start')) {
       this.isEngineHung = true;
-      void this.context.sleep(Number(command[2]) * 1000);
+      void this.context.sleep(timeoutMs);
     }
     if (this.isEngineHung) return { code: 1, stderr: 'no response' };
     const words = command.slice(command.indexOf('docker') + 1);

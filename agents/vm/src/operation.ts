@@ -102,18 +102,18 @@ export async function waitUntil(
   return true;
 }
 
-/** `timeout` also kills the children of the command. */
 export async function runCommand(
   operation: Operation,
   words: readonly string[],
 ): Promise<Result<string, string>> {
   const limitMs = Math.floor(operation.remainingMs());
   if (limitMs <= 0 || operation.signal.aborted) return fail(TIMED_OUT);
-  const options = { directory: '/', timeoutMs: limitMs + 500, abandonsOnTimeout: true };
-  const ran = await operation.run(
-    ['timeout', '--signal=KILL', `${limitMs / 1000}`, ...words],
-    options,
-  );
+  const ran = await operation.run(words, {
+    directory: '/',
+    timeoutMs: limitMs,
+    abandonsOnTimeout: true,
+    killsChildren: true,
+  });
   if (ran.code === 0) return ok(ran.stdout);
   if (operation.remainingMs() < 100) return fail(TIMED_OUT);
   // The last error of virsh is more specific than the exit reason of VirtualDomain, which follows it.

@@ -60,10 +60,11 @@ export async function transferGuest(
   const directory = created.value.trim();
   const socket = `${directory}/socket`;
   const launched = await operation.launch([
-    ...['timeout', `${Math.ceil(operation.remainingMs() / 1000)}`, 'systemd-socket-activate'],
-    ...['--accept', '--inetd', `--listen=${socket}`, '--', ...transfer.login.libvirtCommand],
+    ...['systemd-socket-activate', '--accept', '--inetd', `--listen=${socket}`, '--'],
+    ...transfer.login.libvirtCommand,
   ]);
   const relay = launched.ok ? readProcessEntry(operation.system, launched.value) : undefined;
+  // systemd-socket-activate has the kernel terminate its children when it exits.
   const disconnect = async (): Promise<void> => {
     if (relay !== undefined) await signalAndWait(within(operation, 2000), relay, 'SIGTERM');
   };

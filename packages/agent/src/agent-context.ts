@@ -8,6 +8,8 @@ export type RunOptions = {
   readonly timeoutMs?: number;
   /** Return at `timeoutMs` even if the command cannot be killed, because it waits for a disk. It may still take effect. */
   readonly abandonsOnTimeout?: boolean;
+  /** Run the command in a process group of its own, so that a timeout or a cancellation also kills its children. */
+  readonly killsChildren?: boolean;
 };
 
 /** The result of a command. `failure` explains why it could not be started or was killed. */

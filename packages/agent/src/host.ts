@@ -49,8 +49,8 @@ type SpawnOptions = {
   readonly cwd?: string | undefined;
   readonly env: NodeJS.ProcessEnv;
   readonly stdio: 'ignore' | ['ignore', 'pipe', 'pipe'];
-  /** Always false, so that processes started by an agent stay in the node's process group. */
-  readonly detached: false;
+  /** False unless `killsChildren` is set, so that the services of an agent stay in the node's process group. */
+  readonly detached: boolean;
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
 };
@@ -117,7 +117,7 @@ function run(
       cwd: options.directory,
       env: { ...env, ...options.env },
       stdio: ['ignore', 'pipe', 'pipe'],
-      detached: false,
+      detached: options.killsChildren === true,
     });
     const stdout = collect(child.stdout);
     const stderr = collect(child.stderr);
@@ -128,7 +128,7 @@ function run(
         ? undefined
         : host.setTimeout(() => {
             failure = `${program} did not finish within ${timeoutMs} ms`;
-            child.kill('SIGKILL');
+            kill(host, child, options);
             if (options.abandonsOnTimeout !== true) return;
             child.unref();
             end(undefined);
@@ -144,7 +144,7 @@ function run(
     // caller.
     const cancel = (): void => {
       failure = `${program} was killed because its operation was canceled`;
-      child.kill('SIGKILL');
+      kill(host, child, options);
       end(undefined);
     };
     signal?.addEventListener('abort', cancel);
@@ -164,6 +164,15 @@ function run(
       child.once('close', finish);
     });
   });
+}
+
+function kill(host: Host, child: Child, { killsChildren }: RunOptions): void {
+  try {
+    if (killsChildren === true && child.pid !== undefined) host.kill(-child.pid, 'SIGKILL');
+    else child.kill('SIGKILL');
+  } catch {
+    // The group has exited, or now belongs to another user. The caller is a timer, which has no way to report this.
+  }
 }
 
 function describeSpawnError(cause: Error): string {

@@ -3,7 +3,7 @@
  * files are in memory, the test handles its commands, and node attributes work as in a cluster.
  */
 import { fail, type LogSeverity, ok } from '@holdfast/base';
-import type { ProcessInfo, Ran, TimedAgentContext } from './agent-context.ts';
+import type { ProcessInfo, Ran, RunOptions, TimedAgentContext } from './agent-context.ts';
 
 /**
  * The result of a fake command, as overrides of `{ code: 0, stdout: '', stderr: '' }`. A string is used as `stdout`.
@@ -12,7 +12,11 @@ export type TestHostAnswer = Partial<Ran> | string | undefined;
 
 export type AgentTestHostOptions = {
   /** Called for every command. If it is absent or returns undefined, the command succeeds without doing anything. */
-  readonly run?: (command: readonly string[], host: AgentTestHost) => TestHostAnswer;
+  readonly run?: (
+    command: readonly string[],
+    host: AgentTestHost,
+    options: RunOptions,
+  ) => TestHostAnswer;
   /** The host's node name. Defaults to `haone`. */
   readonly node?: string;
 };
@@ -45,15 +49,15 @@ export function createAgentTestHost(options: AgentTestHostOptions = {}): AgentTe
   let lastPid = FIRST_PID;
   const host: AgentTestHost = {
     ...{ node, commands, fileTexts, running, logged, nodeAttributes },
-    run: (command) => {
+    run: (command, more = {}) => {
       const known = attributeCommand(command, node, nodeAttributes);
       if (known !== undefined) return Promise.resolve(ranOf(known));
       commands.push(command.join(' '));
-      return Promise.resolve(ranOf(options.run?.(command, host)));
+      return Promise.resolve(ranOf(options.run?.(command, host, more)));
     },
     launch: (command) => {
       commands.push(command.join(' '));
-      const { failure } = ranOf(options.run?.(command, host));
+      const { failure } = ranOf(options.run?.(command, host, {}));
       if (failure !== undefined) return Promise.resolve(fail(failure));
       lastPid += 1;
       running.set(lastPid, { pid: lastPid, startTime: String(clockMs), isZombie: false });

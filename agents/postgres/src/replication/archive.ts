@@ -13,8 +13,6 @@ import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 
 const LOOKUP_MS = 5000;
 const SURVEY_INTERVAL_MS = 300_000;
-/** The exit codes with which `timeout` reports that it has ended its command. */
-const TIMED_OUT = [124, 137, undefined];
 /** The history names no parent timeline, so no standby switches to it. */
 const RESERVED_HISTORY = '# This timeline was created outside the cluster.\n';
 
@@ -83,11 +81,15 @@ async function isArchived(world: PostgresWorld, template: string, name: string):
   const values = new Map(Object.entries({ f: name, p: target, r: '0'.repeat(24), '%': '%' }));
   const command = template.replaceAll(/%(.)/g, (all, key: string) => values.get(key) ?? all);
   const seconds = Math.max(0.1, Math.min(LOOKUP_MS, world.remainingMs() / 4) / 1000).toFixed(1);
-  const fetch = shellLine('timeout', '--signal=KILL', seconds, 'sh', '-c', command);
-  const script = `trap 'rm -f ${target}' EXIT; ${fetch} >/dev/null 2>&1 && test -s ${target}`;
-  const { code } = await runAsPostgres(world, ['sh', '-c', script], { directory: data });
-  if (TIMED_OUT.includes(code))
-    throw new Error(`restore_command did not finish within ${seconds} s`);
+  const fetch = shellLine('sh', '-c', command);
+  const remove = `rm -f ${target}`;
+  const script = `${remove}; trap '${remove}' EXIT; ${fetch} >/dev/null 2>&1 && test -s ${target}`;
+  const { code } = await runAsPostgres(world, ['sh', '-c', script], {
+    directory: data,
+    timeoutMs: Number(seconds) * 1000,
+    killsChildren: true,
+  });
+  if (code === undefined) throw new Error(`restore_command did not finish within ${seconds} s`);
   return code === 0;
 }
 

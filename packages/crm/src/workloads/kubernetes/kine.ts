@@ -17,7 +17,7 @@ import { FIND_PROGRAMS, freePort, hostAndPort } from './hosts.ts';
 
 /** A wrapper script may print no help. The agent then checks at the start that Kine requires certificates. */
 const PROBE = `${FIND_PROGRAMS}
-timeout -s KILL 20 kine --help 2>&1 | grep -o -e --endpoint -e --trusted-ca-file | emit option`;
+timeout -k 5 20 kine --help 2>&1 | grep -o -e --endpoint -e --trusted-ca-file | emit option`;
 
 export async function planKine(context: KubernetesContext): Promise<PlannedDatastore> {
   const { answers } = context;

@@ -16,7 +16,9 @@ const INTERVAL_FACTOR = 200;
 
 /** Files that are older than the replicated directory are the originals of its contents. */
 const FIND_NEWER = `[ -d "$1" ] && [ ! "$1" -ef "$2" ] || exit 0
-find -H "$1" -type f -newerct "$(stat -c @%.9W -- "$2")" -print -quit`;
+created=$(stat -c %w -- "$2") || exit
+[ "$created" != - ] || created=@0
+find -H "$1" -type f -newerct "$created" -print -quit`;
 
 const SEARCHES = {
   'files-left-behind': searchOldPaths,

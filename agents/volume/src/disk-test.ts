@@ -1,4 +1,5 @@
 /** Tests whether the backing disks respond. */
+import { DIRECT_IO_COMMAND } from '@holdfast/base';
 import type { DrbdDiskTest, DrbdResource } from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';
 
@@ -16,7 +17,7 @@ export async function testDisks(
 ): Promise<DrbdDiskTest | undefined> {
   for (const { disk } of volumes) {
     const lock = `${stateFolder}/volume${disk.replaceAll('/', '-')}.lock`;
-    const read = ['dd', `if=${disk}`, 'of=/dev/null', 'bs=4096', 'count=1', 'iflag=direct'];
+    const read = [...DIRECT_IO_COMMAND, 'test', disk, '0', '4096'];
     const from = monotonicNow();
     const { code } = await run([...FLOCK, lock, ...read], { timeoutMs: TEST_MS });
     if (code === LOCKED) return 'stalled';

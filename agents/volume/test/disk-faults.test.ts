@@ -189,7 +189,7 @@ void t.test('an idle standby tests its disk for a primary that is waiting', asyn
   node.setPeerReport('waiting');
   await node.monitor();
   t.equal(node.report, 'working');
-  node.answer = (line) => (line.includes(' dd if=') ? { code: 75 } : undefined);
+  node.answer = (line) => (line.startsWith('flock ') ? { code: 75 } : undefined);
   await node.monitor();
   t.equal(node.report, 'stalled');
 });
@@ -253,7 +253,7 @@ void t.test('a start does not read the metadata of a failed disk that hangs', as
   const node = new RecordedNode('n2', FAILED);
   await node.monitor();
   node.reboot();
-  node.answer = (line) => (line.includes(' dd ') ? { code: 75 } : undefined);
+  node.answer = (line) => (line.startsWith('flock ') ? { code: 75 } : undefined);
   t.match(await node.perform('start'), { code: OCF.ok });
   t.same([node.changes, node.host.commands.filter((line) => line.includes('get-gi'))], [[], []]);
 });

@@ -101,6 +101,7 @@ export {
 } from './logging/secret.ts';
 export { appendItem } from './data/short-list.ts';
 export { listOf } from './text/name-list.ts';
+export { DIRECT_IO_COMMAND } from './text/direct-io.ts';
 export { NEIGHBOR_SCRIPT } from './text/neighbor-script.ts';
 export { nearestWord } from './text/nearest-word.ts';
 export { parseJsonText } from './text/json-text.ts';

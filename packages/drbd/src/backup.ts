@@ -1,5 +1,5 @@
 /** Backs up a disk to an image file on the same node before the disk's data is discarded. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { DIRECT_IO_COMMAND, fail, ok, type Result, shellLine } from '@holdfast/base';
 import { drbdRecordsDirectory } from './alone-times.ts';
 import { describeDrbdFailure, type DrbdHost, readDrbdHostRoot } from './ask.ts';
 import type { DrbdResource } from './conf.ts';
@@ -28,8 +28,11 @@ const SECTOR_BYTES = 512;
  * sparse file.
  */
 const COPY = `set -e; umask 077
-dd if="$1" of="$2.part" bs=1M count="$3" iflag=direct,fullblock,count_bytes conv=sparse,fsync status=none || { rm -f "$2.part"; exit 1; }
+direct() { ${shellLine(...DIRECT_IO_COMMAND)} "$@"; }
+trap 'rm -f "$2.part"' EXIT
+direct read "$1" 0 "$3" | dd of="$2.part" bs=1M iflag=fullblock conv=sparse,fsync status=none
 [ "$(stat -c %s "$2.part")" -eq "$3" ]
+direct read "$1" 0 "$3" | cmp -s - "$2.part" || { echo "the copy differs from $1; see dmesg for disk errors" >&2; exit 1; }
 mv "$2.part" "$2"; sync "$(dirname "$2")"`;
 
 /** Plans the image files, and creates their directory. */
@@ -59,7 +62,7 @@ export async function planDrbdBackup(
   return ok({ directory, bytes, files, freeBytes: space.freeBytes, hasSpace });
 }
 
-/** Each command creates one image, which gets its name only when it is complete. */
+/** Each command creates one image, which gets its name only when it has been compared with the disk. */
 export function drbdBackupCommands({
   files,
 }: DrbdBackup): readonly { readonly disk: string; readonly command: readonly string[] }[] {

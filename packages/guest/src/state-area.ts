@@ -6,13 +6,14 @@
  * the higher serial number is current, and a write replaces the other one, so an interrupted write loses only itself.
  * All I/O is direct, because the page cache does not see the writes of the other host.
  */
+import { DIRECT_IO_COMMAND, shellLine } from '@holdfast/base';
 import type { GuestDomain } from './domain.ts';
 import { STATE_AREA_BYTES } from './layout.ts';
 
 export type GuestStateFiles = Pick<GuestDomain, 'uuid' | 'nvram' | 'tpmDirectory'>;
 
 /**
- * - `seed` initializes the area from the files that exist.
+ * - `seed` initializes the area from the files that exist, and reads it back.
  * - `probe` prints `empty` if neither slot has a header, not even a damaged one.
  * - `restore` replaces the local files.
  * - `claim` stores the files, and makes this host the writer.
@@ -33,8 +34,9 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' TERM
 cd "$work"
 slot_blocks=1792
-get() { dd if="$device" of="$1" bs=1M iflag=direct,skip_bytes,count_bytes skip=$(($2 * 4096)) count=$(($3 * 4096)) status=none; }
-put() { dd if="$1" of="$device" bs=1M oflag=direct,seek_bytes conv=notrunc,nocreat,fsync seek=$(($2 * 4096)) status=none; }
+direct() { ${shellLine(...DIRECT_IO_COMMAND)} "$@"; }
+get() { direct read "$device" $(($2 * 4096)) $(($3 * 4096)) >"$1"; }
+put() { direct write "$device" $(($2 * 4096)) "$(stat -c %s "$1")" <"$1"; }
 checksum() { { echo "$1"; cat archive; } | sha256sum | cut -c-64; }
 
 load() {
@@ -64,10 +66,13 @@ probe() {
   echo empty
 }
 
+# The cp of uutils does not keep the owners of directories.
+copy() { mkdir "$2" && (cd "$1" && tar -cf - . 2>/dev/null) | tar -C "$2" -xpmf -; }
+
 collect() {
   rm -rf files && mkdir files || return
   [ ! -e "$nvram" ] || cp -pL "$nvram" files/nvram || return
-  [ ! -e "$tpm" ] || cp -aH "$tpm" files/tpm || return
+  [ ! -e "$tpm" ] || copy "$tpm" files/tpm || return
   [ ! -e "$nvram" ] || cmp -s "$nvram" files/nvram || return
   [ ! -e "$tpm" ] || diff -rq "$tpm" files/tpm >/dev/null
 }
@@ -92,8 +97,14 @@ store() {
   echo "holdfast-guest-1 $(checksum "$fields") $fields" >slot
   truncate -s 4096 slot
   cat archive >>slot
-  truncate -s %4096 slot
+  truncate -s $((($(stat -c %s slot) + 4095) / 4096 * 4096)) slot
   put slot $((256 + serial % 2 * slot_blocks))
+}
+
+verify() {
+  mv archive written
+  load
+  cmp -s written current || die "the state on $device differs from what was written; see dmesg for disk errors"
 }
 
 save() { load; [ "$writer" != "$self" ] || store; }
@@ -104,10 +115,12 @@ replace() {
   path=$(realpath -m "$2")
   (umask 066; mkdir -p "$(dirname "$path")")
   rm -rf "$path.holdfast"
-  cp -R --preserve=mode,ownership "$1" "$path.holdfast"
+  if [ -d "$1" ]; then copy "$1" "$path.holdfast"; else cp --preserve=mode,ownership "$1" "$path.holdfast"; fi
+  diff -rq "$1" "$path.holdfast" >&2
   [ ! -d "$1" ] || rm -rf "$path"
   mv -fT "$path.holdfast" "$path"
-  find "$path" "$(dirname "$path")/." -name . -prune -exec sync {} + -o -exec sync {} +
+  # Without -d, the sync of uutils waits for all filesystems, including those on a suspended volume.
+  find "$path" "$(dirname "$path")/." -name . -prune -exec sync -d {} + -o -exec sync -d {} +
 }
 
 # While nothing changes, this loop starts no process.
@@ -128,7 +141,7 @@ watch() {
 }
 
 case $action in
-  seed) truncate -s ${STATE_AREA_BYTES} zeros; put zeros 0; serial=0 writer=; store ;;
+  seed) truncate -s ${STATE_AREA_BYTES} zeros; put zeros 0; serial=0 writer=; store; verify ;;
   probe) probe ;;
   restore) load; mkdir files; tar -C files -xpmzf current; replace files/nvram "$nvram"; replace files/tpm "$tpm" ;;
   claim) load; store ;;

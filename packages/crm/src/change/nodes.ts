@@ -48,9 +48,13 @@ type ScriptOptions = {
  * continues if it loses its terminal.
  */
 const PRELUDE = 'export PATH="$PATH:/usr/sbin:/sbin" LC_ALL=C; cd /; umask 022; trap "" HUP';
-/** `emit KEY` prints each line of its input as a value of KEY. */
+/**
+ * `emit KEY` prints each line of its input as a value of KEY. `can USER -r PATH` uses the shell's test, because that of
+ * uutils only looks at the mode, and ignores ACLs and supplementary groups.
+ */
 const PROBE_PRELUDE = `emit() { sed "s/^/$1=/"; }
 has() { command -v -- "$1" >/dev/null 2>&1; }
+can() { runuser -u "$1" -- sh -c 'test "$@"' sh "$2" "$3"; }
 require() { for program; do has "$program" || echo "missing=$program"; done; }`;
 export const LIST_ADDRESSES = String.raw`ip -o address | sed -n 's/.* inet6\{0,1\} \([^ /]*\).*/address=\1/p'`;
 export const LIST_DISTRIBUTION = `cat ${OS_RELEASE} 2>/dev/null | grep ID | emit os`;

@@ -69,7 +69,7 @@ function synchronizeDetails(step: SynchronizeStep): readonly string[] {
     ...(mkfs === undefined ? [] : [mkfs]),
     ...copies.map(
       ({ from, to }) =>
-        `${shellLine('cp', '-aT', from, posix.join('VOLUME', to))}  # and verify the copy`,
+        `${shellLine('copy_files', from, posix.join('VOLUME', to))}  # and verify the copy`,
     ),
     `drbdadm secondary ${resource}  # ${when}`,
     `drbdadm down ${resource}  # on both nodes`,

@@ -92,7 +92,9 @@ async function mayBeAllowedByAcl(
 ): Promise<boolean> {
   if (stats.uid !== uid && (stats.mode & (BITS[access] * 0o11)) === 0) return false;
   const ids = [`--reuid=${uid}`, `--regid=${gids[0] ?? uid}`, `--groups=${gids.join() || uid}`];
-  const command = ['setpriv', ...ids, 'test', TEST_OPTIONS[access], path];
+  // The test of uutils only looks at the mode, so the shell's is used.
+  const test = ['sh', '-c', 'test "$@"', 'sh', TEST_OPTIONS[access], path];
+  const command = ['setpriv', ...ids, ...test];
   const { code, failure } = await inspection.host.run(command);
   if (failure !== undefined) inspection.unknown.add(`the ACL of ${path}: ${failure}`);
   return failure !== undefined || code === 0;

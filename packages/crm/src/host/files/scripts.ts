@@ -68,7 +68,7 @@ const APPLY = `place() (
   trap 'rm -rf new; rmdir "$work"' EXIT
   if [ -L "$new" ]; then cp -P --preserve=ownership,timestamps "$new" new
   else
-    if [ -d "$new" ]; then mkdir new; else cp --preserve=mode "$new" new; fi &&
+    if [ -d "$new" ]; then mkdir new; else cp -p "$new" new; fi &&
     { [ "$2" != f ] || [ -L "$backup$1" ] || cp --attributes-only --preserve=all "$backup$1" new; } &&
     chown --reference="$new" new && chmod --reference="$new" new && touch -r "$new" new && sync new
   fi && mv -T new "../$name" && sync ..

@@ -1,5 +1,5 @@
 /** Copies and compares the disks of a guest with qemu-img, and shows the progress. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { DIRECT_IO_COMMAND, fail, ok, type Result, shellLine } from '@holdfast/base';
 import type { GuestLayout } from '@holdfast/guest';
 import type { CrmShell } from '../../core/shell.ts';
 import { type RecipeNode, runScript } from '../../change/nodes.ts';
@@ -47,7 +47,7 @@ export const EXPORT: ImageJob = {
 /** Direct I/O reads the disks instead of the cache, but some filesystems lack it. */
 const COMPARE: ImageJob = {
   title: 'verifying',
-  script: `cache=none; dd if="$1" iflag=direct count=0 2>/dev/null || cache=writeback
+  script: `cache=none; ${shellLine(...DIRECT_IO_COMMAND)} test "$1" 0 0 2>/dev/null || cache=writeback
 if qemu-img compare -p -T $cache -f "$2" -F raw "$1" "$3" >&3; then echo equal; else [ $? = 1 ]; fi`,
 };
 

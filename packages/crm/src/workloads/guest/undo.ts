@@ -75,8 +75,15 @@ async function exportChanges(
   if (!domain.ok) return domain;
   const transfer = { shell, node, volume, layout: guestLayoutOf(domain.value) };
   const restored = await exportState(transfer, domain.value);
+  const isUnchanged = await areCurrent(transfer, images);
+  // If the guest could not start, its original disks still match the state files that libvirt has kept.
+  if (isUnchanged && !restored.ok)
+    printShellWarning(
+      shell,
+      `${restored.fault}; ${domain.value.name} keeps the UEFI variables and the TPM state that ${node.name} has`,
+    );
+  if (isUnchanged) return ok(undefined);
   if (!restored.ok) return restored;
-  if (await areCurrent(transfer, images)) return ok(undefined);
   const plan = await planExport(node, domain.value, `${volume.resource}-${backupStamp()}`, to);
   if (!plan.ok) return plan;
   printShellWarning(

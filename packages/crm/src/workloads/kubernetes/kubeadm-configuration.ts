@@ -6,6 +6,7 @@ import { type Datastore, DATASTORE_TLS } from './datastore.ts';
 import { API_PORT, kubeadmFile, KUBERNETES_DIRECTORY } from './files.ts';
 import { hostAndPort, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { kubernetesNodeName } from './questions.ts';
+import { COPY_FUNCTIONS } from '../common/copy-tree.ts';
 
 const PATCHES = `${KUBERNETES_DIRECTORY}/patches`;
 /** A joining node finds the cluster with a temporary kubeconfig, which it signs with its copy of the authority's key. */
@@ -54,9 +55,13 @@ export function kubeadmFileSteps(
   return [
     {
       ...{ kind: 'commands', node, title: `create ${PATCHES}`, undo: [] },
-      commands: [
-        own === undefined ? `mkdir ${PATCHES}` : shellLine('cp', '-RLT', '--', own, PATCHES),
-      ],
+      commands:
+        own === undefined
+          ? [`mkdir ${PATCHES}`]
+          : [
+              COPY_FUNCTIONS,
+              shellLine('copy_tree', own, PATCHES, '--dereference', '--owner=0', '--group=0'),
+            ],
     },
     {
       kind: 'file',

@@ -7,6 +7,7 @@ import { type CommandsStep, type RecipeStep, type HostStep } from '../common/pla
 import { releaseUnitSteps } from '../common/units.ts';
 import type { PostgresInstance } from './instances.ts';
 import type { SourceServer } from './source.ts';
+import { COPY_FUNCTIONS } from '../common/copy-tree.ts';
 
 /** The suffixes of the files that the agent keeps next to the data directory. */
 const AGENT_FILES = [
@@ -175,15 +176,18 @@ export function saveConfigurationStep(node: string, path: string, stamp: string)
     node,
     title: `save ${path}`,
     commands: [
+      COPY_FUNCTIONS,
       createBackupDirectory(stamp),
       `mkdir -p ${directory}`,
-      `cp -aT ${directory} ${saved}.new`,
+      `copy_tree ${directory} ${saved}.new`,
+      `diff -rq --no-dereference ${directory}/ ${saved}.new >&2`,
       `mv -T ${saved}.new ${saved}`,
       `sync --file-system ${saved}`,
       `rm -r --one-file-system ${directory}`,
     ],
     undo: [
-      `if [ -e ${saved} ]; then [ ! -e ${directory} ] || mv -T --backup=numbered ${directory} ${saved}.undone; cp -aT ${saved} ${directory}; fi`,
+      COPY_FUNCTIONS,
+      `if [ -e ${saved} ]; then [ ! -e ${directory} ] || mv -T --backup=numbered ${directory} ${saved}.undone; copy_tree ${saved} ${directory}; fi`,
     ],
   };
 }

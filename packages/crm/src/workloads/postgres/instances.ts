@@ -84,7 +84,7 @@ ${LIST_ADDRESSES}
 ${LIST_DISTRIBUTION}
 ${UNITS}
 units | cut -d " " -f 2- | sort -u | emit directory
-if has pg_lsclusters && runuser -u postgres -- test -w /var/log/postgresql; then echo tools=debian; fi
+if has pg_lsclusters && can postgres -w /var/log/postgresql; then echo tools=debian; fi
 [ -L ${RED_HAT_POSTGRES}/postgres ] || ${RED_HAT_POSTGRES}/postgres --version 2>/dev/null | emit unversioned
 for bin in ${postgresDirectories('[0-9]*').join(' ')}; do [ ! -x "$bin/postgres" ] || echo "bin=$bin"; done
 cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -n 's/^ *[0-9]*: [0-9A-F]*:\\([0-9A-F]*\\) [^ ]* 0A .*/listening=\\1/p'
@@ -107,7 +107,7 @@ const FIND_FILELESS_OBJECTS = `select 'yes' from (select oid from pg_class union
 const INSPECT = `${UNITS}
 real=$(readlink -m -- "$1"); echo "real=$real"
 parent=$(dirname -- "$1")
-if [ ! -d "$parent" ]; then echo parent=missing; elif runuser -u postgres -- test -w "$parent"; then echo parent=writable; fi
+if [ ! -d "$parent" ]; then echo parent=missing; elif can postgres -w "$parent"; then echo parent=writable; fi
 existing=$1; until [ -e "$existing" ]; do existing=$(dirname -- "$existing"); done
 df --block-size=1 --output=avail -- "$existing" | tail -n 1 | emit free
 if [ -n "$2" ]; then

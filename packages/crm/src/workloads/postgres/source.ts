@@ -32,8 +32,8 @@ SELECT 'tablespace=' || pg_tablespace_location(oid) FROM pg_tablespace;
 const FIND_MISSING = `for item; do
   value=\${item#*:}
   case $item in
-    file:*) runuser -u postgres -- test -r "$value" ;;
-    tablespace:*) runuser -u postgres -- test -w "$value" && [ -z "$(ls -A -- "$value" | grep -vx lost+found)" ] ;;
+    file:*) can postgres -r "$value" ;;
+    tablespace:*) can postgres -w "$value" && [ -z "$(ls -A -- "$value" | grep -vx lost+found)" ] ;;
   esac || echo "lacks=$item"
 done`;
 

@@ -6,6 +6,7 @@ import { freeDirectoryStep, saveConfigurationStep, stopServerSteps } from './han
 import { reloadSteps } from './host-tools.ts';
 import { directoryLoss } from './plan.ts';
 import { type UpgradeFacts, type UpgradeNode, withVersion } from './upgrade-facts.ts';
+import { COPY_FUNCTIONS } from '../common/copy-tree.ts';
 
 export type UpgradePlan = Pick<RecipePlan, 'losses' | 'warnings'> & {
   /** The steps that run while the old version is in service. */
@@ -165,7 +166,8 @@ function configurationSteps(upgrade: Upgrade, { host }: UpgradeNode): readonly H
   return [
     saveConfigurationStep(host.node, to, upgrade.stamp),
     commandsStep(host.node, `copy ${from} to ${to}`, [
-      shellLine('cp', '-aLT', from, to),
+      COPY_FUNCTIONS,
+      shellLine('copy_tree', from, to, '--dereference'),
       replacePaths(upgrade, to),
       verifyConfiguration(upgrade),
     ]),

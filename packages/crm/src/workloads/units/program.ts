@@ -61,7 +61,7 @@ ${FIND_OWNER}`;
 
 const INSPECT_COMMAND = `user=$2
 ${FIND_OWNER}
-path=$(command -v -- "$1") && [ -f "$path" ] && runuser -u "$user" -- test -x "$path" && echo LoadState=loaded`;
+path=$(command -v -- "$1") && [ -f "$path" ] && can "$user" -x "$path" && echo LoadState=loaded`;
 
 export function parseServiceProgram(service: string, user: string): ServiceProgram {
   return /^\w[\w:.@\\-]*\.(service|timer)$/.test(service)

@@ -1,6 +1,7 @@
 /** The shell functions with which steps copy, verify and protect directories. A printed plan shows only the calls. */
 import { FUNCTION_LIBRARY_START } from '../../common/host-steps.ts';
 import { SETUP_DIRECTORY } from '@holdfast/crm-status';
+import { COPY_TREE } from '../../common/copy-tree.ts';
 
 /**
  * Holds the fingerprints of directories at the time when they were `copied`, and when they were `replaced` by the
@@ -37,11 +38,10 @@ filesystem() {
 }`;
 
 /**
- * cp keeps the ACLs that a copy inherits, so tar first clears those of the destination; setfacl may not be installed.
+ * A copy would inherit default ACLs, so tar first clears those of the destination; setfacl may not be installed.
  *
- * `cp -a` ignores errors with extended attributes unless they are requested by name. Filesystems list these attributes
- * in different orders, and tar does not sort them. If the archives differ, the attributes are therefore compared
- * separately, by name and length.
+ * Filesystems list extended attributes in different orders, and tar does not sort them. If the archives differ, the
+ * attributes are therefore compared separately, by name and length.
  */
 const COPYING = String.raw`mark() { mkdir -p ${MARKS}; fingerprint "$2" >"$(mark_file "$@")"; sync -f ${MARKS}; }
 unmark() { rm -f "$(mark_file "$@")"; }
@@ -62,7 +62,7 @@ copy_files() {
   require_unused "$1"; require_empty "$2"; mark copied "$1"
   mkdir -p -- "$2"
   tar -cf - --no-recursion -C ${MARKS} . | (cd "$2" && tar -xpf - --acls --touch)
-  cp -aT --preserve=xattr,mode,ownership --sparse=always -- "$1" "$2"
+  copy_tree "$1" "$2"
   sync -f -- "$2"
 }
 same() { first=$(checksum "$1" "$2") && second=$(checksum "$1" "$3") && [ "$first" = "$second" ]; }
@@ -81,4 +81,4 @@ const PROTECTION = String.raw`protect() {
 }
 unprotect() { mountpoint -q -- "$1" || chattr -i "$(readlink -f -- "$1")" 2>/dev/null || true; }`;
 
-export const DATA_FUNCTIONS = [INSPECTION, COPYING, PROTECTION].join('\n');
+export const DATA_FUNCTIONS = [INSPECTION, COPY_TREE, COPYING, PROTECTION].join('\n');

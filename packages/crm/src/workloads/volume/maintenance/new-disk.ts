@@ -1,5 +1,5 @@
 /** Inspects the disk that is to replace another one. The old disk is never accessed, because it may hang. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { DIRECT_IO_COMMAND, fail, ok, type Result, shellLine } from '@holdfast/base';
 import { fetchCib } from '../../../core/cib/change.ts';
 import type { CrmShell } from '../../../core/shell.ts';
 import { probeNode, type ProbeOutput } from '../../../change/nodes.ts';
@@ -30,8 +30,8 @@ echo "device=$device"
 readlink -m -- "$3" | emit configured
 ls "/sys/block/drbd$1/slaves" 2>/dev/null | sed 's|^|attached=/dev/|'
 block=$(mktemp) || exit
-timeout -s KILL 60 sh -c 'for skip in 0 $(($(blockdev --getsize64 "$1") / 4096 - 1)); do
-  dd if="$1" of="$2" iflag=direct bs=4096 count=1 skip=$skip || exit; done' sh "$device" "$block" </dev/null >/dev/null 2>&1 &&
+read_block() { timeout -s KILL 30 ${shellLine(...DIRECT_IO_COMMAND)} read "$device" "$1" 4096 </dev/null >"$block" 2>/dev/null; }
+read_block 0 && read_block $((($(blockdev --getsize64 "$device") / 4096 - 1) * 4096)) &&
   od -An -tx1 -j8 -N8 "$block" | tr -d ' ' | emit generation
 rm -f "$block"`;
 

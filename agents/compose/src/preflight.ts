@@ -12,7 +12,12 @@ import {
   withWarnings,
 } from '@holdfast/agent';
 import { sha256, shellLine } from '@holdfast/base';
-import { type ComposeProject, inspectComposeProject, unmetRequirements } from '@holdfast/compose';
+import {
+  COMPOSE_DIGEST_BASIS,
+  type ComposeProject,
+  inspectComposeProject,
+  unmetRequirements,
+} from '@holdfast/compose';
 import { isActive, listContainers } from './containers.ts';
 import { type Operation, runCommand, runEngine, within } from './operation.ts';
 import { readRecord } from './record.ts';
@@ -136,7 +141,12 @@ async function projectNeeds(
   return [
     ...project.files.slice(0, LISTED_FILES_MAX).map(fileNeed),
     ...identity('the mounted files', sums && sha256(sums.ok ? sums.value : sums.fault)),
-    ...identity('the Compose configuration', project.digest),
+    {
+      kind: 'identity',
+      name: 'the Compose configuration',
+      digest: project.digest,
+      basis: COMPOSE_DIGEST_BASIS,
+    },
     ...project.images.flatMap(({ name, digest }) => identity(`image ${name}`, digest)),
     // The engine would create a directory in place of a missing file.
     ...project.storage.flatMap(({ key, isLocalFile }) =>

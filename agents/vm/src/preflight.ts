@@ -1,4 +1,5 @@
 /** Checks whether this node could start or receive the guest. The daemon checks the memory, and other managers. */
+import { hostInstallAdvice, LIVE_MIGRATION } from '@holdfast/base';
 import {
   failed,
   type Need,
@@ -75,11 +76,12 @@ export async function preflightGuest(operation: Operation): Promise<Outcome> {
 }
 
 async function startObstacle(
-  { system, parameters }: Operation,
+  operation: Operation,
   { disks }: GuestDomain,
 ): Promise<string | undefined> {
+  const { system, parameters } = operation;
   if ((await system.stat(VIRTUAL_DOMAIN_AGENT)) === undefined)
-    return `${VIRTUAL_DOMAIN_AGENT} does not exist; install resource-agents`;
+    return `${VIRTUAL_DOMAIN_AGENT} does not exist; ${await hostInstallAdvice(runnerOf(operation), 'virtualDomain')}`;
   const local = disks.find(({ slice }) => slice === undefined);
   return (
     local &&
@@ -150,5 +152,5 @@ async function directionProblems(
 }
 
 function migrationProblem(reason: string): readonly GuestProblem[] {
-  return [{ code: 'guest-migration', message: `a live migration would fail: ${reason}` }];
+  return [{ code: LIVE_MIGRATION, message: `a live migration would fail: ${reason}` }];
 }

@@ -17,7 +17,10 @@ export { md5, sha256 } from './data/digest.ts';
 export {
   type DistributionFamily,
   distributionFamily,
+  distributionOf,
   environmentFiles,
+  fenceAgentInstallAdvice,
+  hostInstallAdvice,
   installAdvice,
   localeAdvice,
   OS_RELEASE,
@@ -157,7 +160,13 @@ export {
   unescapeMountField,
   visibleMount,
 } from './mount-table.ts';
-export { formatNeeds, type Need, parseNeeds, UNKNOWN_DIGEST } from './values/agent-needs.ts';
+export {
+  formatNeeds,
+  LIVE_MIGRATION,
+  type Need,
+  parseNeeds,
+  UNKNOWN_DIGEST,
+} from './values/agent-needs.ts';
 export {
   describePostgresModule,
   FIND_MISSING_POSTGRES_MODULES,

@@ -1,5 +1,5 @@
 /** Reads the output of `compose config`. */
-import { fail, ok, parseJsonText, type Result } from '@holdfast/base';
+import { fail, hostInstallAdvice, ok, parseJsonText, type Result } from '@holdfast/base';
 import type { RunEngine } from './project.ts';
 import { composeCommand, type ComposeSettings, engineCommand } from './settings.ts';
 
@@ -88,6 +88,8 @@ export type Configuration = {
   readonly secrets?: Table<{ readonly file?: string }>;
 };
 
+const UNSUPPORTED = /podman-compose|docker-compose version 1/;
+
 export async function readConfiguration(
   run: RunEngine,
   settings: ComposeSettings,
@@ -95,7 +97,7 @@ export async function readConfiguration(
   const files = settings.files.join(', ');
   const output = await run(composeCommand(settings, 'config', '--format', 'json'));
   if (!output.ok)
-    return fail((await providerError(run, settings)) ?? `cannot read ${files}: ${output.fault}`);
+    return fail((await findComposeError(run, settings)) ?? `cannot read ${files}: ${output.fault}`);
   // Compose doubles every dollar sign in its output. A parser's message could quote a secret.
   const parsed = parseJsonText(output.value.replaceAll('$$', '$'));
   if (!parsed.ok)
@@ -109,16 +111,22 @@ export async function readConfiguration(
   return fail(`${files} has no active service; add one, or set COMPOSE_PROFILES in .env`);
 }
 
-async function providerError(
+/** Returns the reason why the engine cannot run a supported version of Compose, or undefined if it can. */
+export async function findComposeError(
   run: RunEngine,
   { engine }: ComposeSettings,
 ): Promise<string | undefined> {
-  const advice = 'Docker Compose 2 or later (package docker-compose or docker-compose-plugin)';
   const version = await run(engineCommand(engine, 'compose', 'version'));
-  if (!version.ok)
-    return `cannot run ${engine} compose (${version.fault}); install ${engine} and ${advice}`;
-  const [provider] = /podman-compose|docker-compose version 1/.exec(version.value) ?? [];
-  return (
-    provider && `${engine} compose runs ${provider}, which is not supported; install ${advice}`
-  );
+  const provider = version.ok ? UNSUPPORTED.exec(version.value)?.[0] : undefined;
+  if (version.ok && provider === undefined) return undefined;
+  const advice = `for Docker Compose 2 or later, ${await hostInstallAdvice(run, 'compose')}`;
+  if (version.ok)
+    return `${engine} compose runs ${provider ?? ''}, which is not supported; ${advice}`;
+  if (!(await run(engineCommand(engine, '--version'))).ok)
+    return `cannot run ${engine} compose (${version.fault}); for ${engine}, ${await hostInstallAdvice(run, engine)}; ${advice}`;
+  // Compose 1 is a separate program, which the engine does not know.
+  const separate = await run(['docker-compose', 'version']);
+  return separate.ok && UNSUPPORTED.test(separate.value)
+    ? `docker-compose is Compose 1, which is not supported; ${advice}`
+    : `cannot run ${engine} compose (${version.fault}); ${advice}`;
 }

@@ -1,3 +1,5 @@
+export { findComposeError } from './configuration.ts';
+export { COMPOSE_DIGEST_BASIS } from './digest.ts';
 export { inspectImages } from './images.ts';
 export { inspectComposeProject } from './inspect.ts';
 export { composeOverride, type RelocatedStorage, relocatedStorage } from './override.ts';

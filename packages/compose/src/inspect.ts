@@ -1,7 +1,8 @@
 /** Builds the model of a project from one host. Nothing on the host is changed. */
-import { ok, type Result, sha256 } from '@holdfast/base';
+import { ok, type Result } from '@holdfast/base';
 import { findCaveats } from './caveats.ts';
 import { type Configuration, readConfiguration } from './configuration.ts';
+import { configurationDigest } from './digest.ts';
 import { configsAndSecrets, findInputs, findMountedFiles } from './files.ts';
 import { inspectImages } from './images.ts';
 import { listMounts, type Mounted } from './mounts.ts';
@@ -32,7 +33,7 @@ export async function inspectComposeProject(
   if (!stored.ok) return stored;
   return ok({
     name: configuration.name,
-    digest: sha256(JSON.stringify(configuration)),
+    digest: configurationDigest(configuration),
     services: describeServices(configuration, images.value),
     images: names.map((name) => ({ name, digest: images.value.get(name)?.digest })),
     ports: publishedPorts(configuration),

@@ -199,6 +199,54 @@ void t.test('podman-compose is refused by name', async (t) => {
   });
 });
 
+void t.test("the advice names the distribution's package of Compose 2", async (t) => {
+  for (const [osRelease, advice] of [
+    ['ID=debian\nVERSION_ID="12"', /apt install docker-compose-plugin \(from Docker's repository/],
+    ['ID=debian\nVERSION_ID="13"', /apt install docker-compose /],
+    ['ID=ubuntu\nID_LIKE=debian\nVERSION_ID="24.04"', /apt install docker-compose-v2 /],
+  ] as const) {
+    const run: RunEngine = (words) => {
+      if (words.includes('compose')) return Promise.resolve(fail('not a docker command'));
+      return Promise.resolve(ok(words[0] === 'cat' ? osRelease : 'docker-compose version 1.29.2'));
+    };
+    const project = await inspectComposeProject(run, SETTINGS);
+    t.match(project, { fault: /^docker-compose is Compose 1, which is not supported/ });
+    t.match(project, { fault: advice });
+  }
+});
+
+void t.test('the digest depends on the settings, but not on the version of Compose', async (t) => {
+  const digest = async (web: object, rest = {}): Promise<string> =>
+    (await inspect({ services: { web: { image: 'shop', ...web } }, ...rest })).digest;
+  const mount = bind('app/conf', true);
+  const second = {
+    command: null,
+    environment: { A: '1', B: '' },
+    mem_limit: '1024',
+    secrets: [{ source: 'key', mode: 288 }],
+    volumes: [{ ...mount, bind: { create_host_path: true } }],
+  };
+  const fifth = {
+    volumes: [{ ...mount, bind: {} }],
+    secrets: [{ source: 'key', mode: '0440' }],
+    mem_limit: 1024,
+    environment: { B: '', A: '1' },
+    new_default: 'auto',
+  };
+  const expected = await digest(second);
+  t.equal(await digest(fifth), expected);
+  for (const change of [
+    { environment: { A: '2', B: '' } },
+    { environment: { A: '1', B: null } },
+    { command: ['sleep'] },
+    { ports: [{ target: 80, published: '80' }] },
+    { volumes: [bind('app/conf')] },
+    { depends_on: { web: {} } },
+  ])
+    t.not(await digest({ ...fifth, ...change }), expected, JSON.stringify(change));
+  t.not(await digest(fifth, { volumes: { data: { driver: 'nfs' } } }), expected);
+});
+
 void t.test('the settings survive a round trip through the parameters', (t) => {
   for (const settings of [SETTINGS, { ...SETTINGS, sharedDirectory: '/srv' }])
     t.same(readComposeSettings(composeParameters(settings)), settings);

@@ -1,5 +1,5 @@
 /** Examines whether a host could start a guest. Nothing is changed. */
-import { sha256, shellLine } from '@holdfast/base';
+import { hostInstallAdvice, LIVE_MIGRATION, sha256, shellLine } from '@holdfast/base';
 import { formatXml, parseXml, type XmlElement } from '@holdfast/cib';
 import {
   type GuestProblem,
@@ -12,7 +12,7 @@ import type { GuestDomain } from './domain.ts';
 import { elementsAt, valueAt, valuesAt } from './elements.ts';
 import { networkProblems } from './networks.ts';
 
-type Identity = { readonly name: string; readonly digest: string };
+type Identity = { readonly name: string; readonly digest: string; readonly basis: string };
 
 export type GuestHostReport = {
   readonly problems: readonly GuestProblem[];
@@ -114,7 +114,10 @@ async function examineHypervisor(
     return { problems: [problem], migrationIdentities: [] };
   }
   return {
-    problems: [...capabilityProblems(xml, parsed.value), ...(await cpuProblems(run, xml))],
+    problems: [
+      ...(await capabilityProblems(run, xml, parsed.value)),
+      ...(await cpuProblems(run, xml)),
+    ],
     migrationIdentities: migrationIdentities(xml, parsed.value),
   };
 }
@@ -151,7 +154,11 @@ async function explainUnsupported(
   };
 }
 
-function capabilityProblems(xml: XmlElement, capabilities: XmlElement): readonly GuestProblem[] {
+async function capabilityProblems(
+  run: GuestRunner,
+  xml: XmlElement,
+  capabilities: XmlElement,
+): Promise<readonly GuestProblem[]> {
   const problems: GuestProblem[] = [];
   const [count, limit] = [Number(valueAt(xml, 'vcpu')), Number(valueAt(capabilities, 'vcpu@max'))];
   if (count > limit)
@@ -171,7 +178,7 @@ function capabilityProblems(xml: XmlElement, capabilities: XmlElement): readonly
   )
     problems.push({
       code: 'guest-firmware',
-      message: 'libvirt finds no UEFI firmware; install ovmf',
+      message: `libvirt finds no UEFI firmware; ${await hostInstallAdvice(run, 'uefi')}`,
     });
   for (const [device, path] of [
     ['graphics', '@type'],
@@ -223,6 +230,7 @@ async function cpuProblems(run: GuestRunner, xml: XmlElement): Promise<readonly 
 
 function migrationIdentities(xml: XmlElement, capabilities: XmlElement): readonly Identity[] {
   const identities: Identity[] = [];
+  const basis = LIVE_MIGRATION;
   const mode = valueAt(xml, 'cpu@mode') ?? '';
   const host = cpuMode(capabilities, 'host-model');
   if (HOST_CPU_MODES.includes(mode) && host !== undefined) {
@@ -232,11 +240,11 @@ function migrationIdentities(xml: XmlElement, capabilities: XmlElement): readonl
     const digest = sha256(
       JSON.stringify([valueAt(host, 'vendor'), valueAt(host, 'model'), features.sort()]),
     );
-    identities.push({ name: `the host's CPU model (cpu mode='${mode}')`, digest });
+    identities.push({ name: `the host's CPU model (cpu mode='${mode}')`, digest, basis });
   }
   const machine = valueAt(capabilities, 'machine') ?? '';
   if (machine !== valueAt(xml, 'os/type@machine'))
-    identities.push({ name: "the version of QEMU's machine type", digest: sha256(machine) });
+    identities.push({ name: "the version of QEMU's machine type", digest: sha256(machine), basis });
   return identities;
 }
 
@@ -268,7 +276,7 @@ async function tpmProblems(run: GuestRunner, xml: XmlElement): Promise<readonly 
     : [
         {
           code: 'guest-tpm',
-          message: 'the TPM emulator is missing; install swtpm and swtpm-tools',
+          message: `the TPM emulator is missing; ${await hostInstallAdvice(run, 'tpm')}`,
         },
       ];
 }

@@ -1,6 +1,7 @@
 /** Reaches libvirt on another node with the SSH keys that `crm cluster join` has exchanged. */
 import {
   fail,
+  LIVE_MIGRATION,
   ok,
   parseSshPeers,
   type Result,
@@ -29,7 +30,6 @@ export type GuestPeerLogin = {
   readonly libvirtCommand: readonly string[];
 };
 
-const CODE = 'guest-migration';
 const SSH_OPTIONS = [
   ...['BatchMode=yes', 'IdentitiesOnly=yes', 'LogLevel=ERROR', 'StrictHostKeyChecking=yes'],
   ...['UserKnownHostsFile=/dev/null', 'GlobalKnownHostsFile=/dev/null', 'HostKeyAlias=peer'],
@@ -74,7 +74,7 @@ export async function checkGuestMigration(
   peer: GuestPeer,
 ): Promise<GuestProblem[]> {
   const problem = (reason: string): GuestProblem[] => [
-    { code: CODE, message: `a live migration to ${peer.node} would fail: ${reason}` },
+    { code: LIVE_MIGRATION, message: `a live migration to ${peer.node} would fail: ${reason}` },
   ];
   const login = await connectGuestPeer(run, peer);
   if (!login.ok) return problem(login.fault);
@@ -102,7 +102,7 @@ export async function checkLibvirtUri(run: GuestRunner, uri: string): Promise<Gu
   if (reached.ok) return [];
   return [
     {
-      code: CODE,
+      code: LIVE_MIGRATION,
       message: `a live migration would fail; ${shellLine('virsh', '-c', uri, 'uri')} must work as root without a prompt (${reached.fault})`,
     },
   ];

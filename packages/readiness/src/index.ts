@@ -15,7 +15,9 @@ export {
   hasPreflightResult,
   hasUnknownFiles,
   PREFLIGHT_FAILED,
+  migrationObstacles,
   preflightDigest,
+  startProblems,
   preflightSettings,
 } from './preflight.ts';
 export { needsFailover, runningServices, metaList } from './services.ts';

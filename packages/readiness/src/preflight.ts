@@ -1,5 +1,5 @@
 /** Interprets what the members have found out about their ability to start each resource. */
-import { formatAgentName, sha256, UNKNOWN_DIGEST } from '@holdfast/base';
+import { formatAgentName, LIVE_MIGRATION, sha256, UNKNOWN_DIGEST } from '@holdfast/base';
 import type { PreflightRecord, StartRecord } from '@holdfast/ipc';
 import { type Cluster, type ClusterResource, instanceParameters } from '@holdfast/status';
 import type { Obstacle } from './model.ts';
@@ -57,20 +57,50 @@ function isPartialPreflight({ problems }: Pick<PreflightRecord, 'problems'>): bo
   return problems.some(({ code }) => ENDS_CHECK.has(code));
 }
 
-/** Returns the files that are known to differ, or to exist on only one of the two nodes. */
-export function differingFiles(
-  one: PreflightRecord,
-  other: PreflightRecord,
-): PreflightRecord['files'] {
-  const digestIn = (record: PreflightRecord, name: string): string | undefined =>
-    record.files.find((each) => each.name === name)?.digest ??
-    (isPartialPreflight(record) ? UNKNOWN_DIGEST : undefined);
-  const isNew = ({ name }: { readonly name: string }): boolean =>
-    one.files.every((each) => each.name !== name);
-  return [...one.files, ...other.files.filter(isNew)].filter(({ name }) => {
-    const digests = [digestIn(one, name), digestIn(other, name)];
-    return digests[0] !== digests[1] && !digests.includes(UNKNOWN_DIGEST);
+type Files = PreflightRecord['files'];
+
+/** Returns the problems that would prevent a start. */
+export function startProblems({
+  problems,
+}: Pick<PreflightRecord, 'problems'>): PreflightRecord['problems'] {
+  return problems.filter(({ code }) => code !== LIVE_MIGRATION);
+}
+
+/** Returns the files that a start needs and that are known to differ, or to exist on only one of the two nodes. */
+export function differingFiles(one: PreflightRecord, other: PreflightRecord): Files {
+  return differences(one, other).filter(({ basis }) => basis !== LIVE_MIGRATION);
+}
+
+/** Returns the reasons why a live migration to the record's node would fail. A failover restarts the guest anyway. */
+export function migrationObstacles(
+  record: PreflightRecord,
+  records: readonly PreflightRecord[],
+): readonly string[] {
+  const differing = records
+    .filter(({ resource }) => resource === record.resource)
+    .flatMap((other) => differences(record, other))
+    .filter(({ basis }) => basis === LIVE_MIGRATION)
+    .map(({ name }) => `a live migration may fail: ${name} differs between the nodes`);
+  const problems = record.problems.filter(({ code }) => code === LIVE_MIGRATION);
+  return [...problems.map(({ message }) => message), ...new Set(differing)];
+}
+
+function differences(one: PreflightRecord, other: PreflightRecord): Files {
+  const find = ({ files }: PreflightRecord, name: string): Files[number] | undefined =>
+    files.find((each) => each.name === name);
+  const added = other.files.filter(({ name }) => find(one, name) === undefined);
+  return [...one.files, ...added].filter((file) => {
+    const lacking = added.includes(file) ? one : other;
+    const twin = find(lacking, file.name);
+    if (file.digest === UNKNOWN_DIGEST) return false;
+    if (twin === undefined) return !isPartialPreflight(lacking);
+    return ![file.digest, UNKNOWN_DIGEST].includes(twin.digest) && areComparable(file, twin);
   });
+}
+
+/** A file in /etc that replaces a package's file is the administrator's, so no update explains the difference. */
+function areComparable(one: Files[number], other: Files[number]): boolean {
+  return one.basis === other.basis || [one, other].some(({ path }) => path.startsWith('/etc/'));
 }
 
 export function preflightObstacles(
@@ -81,7 +111,7 @@ export function preflightObstacles(
   const [source, standby] = [lookup(resource, from), lookup(resource, to)];
   if (standby === undefined || !hasPreflightResult(standby)) return [];
   const subject = `${xmlId} on ${to}`;
-  const problems = standby.problems
+  const problems = startProblems(standby)
     .filter(({ code }) => !isDeclaredHarmless(resource, code))
     .map(({ code, message }) => `${message} (${code})`);
   if (problems.length > 0) {

@@ -55,6 +55,10 @@ const problem = (code: string) => ({ problems: [{ code, message: 'a problem' }] 
 const file = (digest: string, mustMatch = true) => ({
   files: [{ name: '/etc/x', path: '/etc/x', digest, mustMatch }],
 });
+const based = (digest: string, basis?: string, path = '') => ({
+  files: [{ name: 'x', path, digest, mustMatch: true, ...(basis && { basis }) }],
+});
+const UNIT = '/usr/lib/systemd/system/x';
 const warning = { node: 'b', resource: 'web', code: 'slow', message: 'slow', sinceMs: 0 };
 const NOT_ENABLED = { code: 'not-enabled', subject: 'b', text: '', fix: null };
 
@@ -105,6 +109,18 @@ const CASES: Readonly<Record<string, readonly [Changes, string]>> = {
     'not-ready files-differ',
   ],
   'a file that may differ': [{ a: file('1', false), b: file('2', false) }, 'ready'],
+  'an obstacle to a live migration': [{ b: problem('guest-migration') }, 'ready'],
+  'another QEMU': [{ a: based('1', 'guest-migration'), b: based('2', 'guest-migration') }, 'ready'],
+  'a digest of an earlier release': [{ a: based('1'), b: based('2', 'settings-1') }, 'ready'],
+  'an updated package': [{ a: based('1', '1.0', UNIT), b: based('2', '1.1', UNIT) }, 'ready'],
+  'an edited file of a package': [
+    { a: based('1', '1.0', UNIT), b: based('2', '1.0', UNIT) },
+    'not-ready files-differ',
+  ],
+  'a replaced file of a package': [
+    { a: based('1', '1.0', UNIT), b: based('2', undefined, '/etc/systemd/system/x') },
+    'not-ready files-differ',
+  ],
   'a warning on the standby': [{ warnings: [warning] }, 'not-ready standby-warning'],
   'a warning on the active node': [{ warnings: [{ ...warning, node: 'a' }] }, 'ready'],
   'a harmless warning': [{ warnings: [{ ...warning, isHarmless: true }] }, 'ready'],

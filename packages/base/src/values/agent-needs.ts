@@ -43,7 +43,13 @@ export type Need =
       readonly options?: string | undefined;
     }
   /** Something other than a file that must be the same on all nodes, such as a container image. */
-  | { readonly kind: 'identity'; readonly name: string; readonly digest: string }
+  | {
+      readonly kind: 'identity';
+      readonly name: string;
+      readonly digest: string;
+      /** Only digests with the same basis are compared. Change it when you change how the digest is calculated. */
+      readonly basis?: string;
+    }
   /** Something that cannot be examined before the start. It is only displayed. */
   | { readonly kind: 'unknown'; readonly text: string };
 
@@ -58,7 +64,7 @@ const FIELDS: Readonly<Record<Need['kind'], Readonly<Record<string, string>>>> =
   port: { port: 'number', address: 'string?', protocol: 'string?', needsAddress: 'boolean?' },
   address: { ip: 'string', nic: 'string?' },
   mount: { device: 'string', directory: 'string', type: 'string?', options: 'string?' },
-  identity: { name: 'string', digest: 'string' },
+  identity: { name: 'string', digest: 'string', basis: 'string?' },
   unknown: { text: 'string' },
 };
 
@@ -100,3 +106,6 @@ function typeOf(value: unknown): string {
 
 /** Replaces the digest of a file that could not be read. Such a file is neither equal nor different. */
 export const UNKNOWN_DIGEST = 'unknown';
+
+/** The code of a problem, and the basis of a digest, that concern only a live migration. A failover does not need one. */
+export const LIVE_MIGRATION = 'guest-migration';

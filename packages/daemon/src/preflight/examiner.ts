@@ -1,7 +1,12 @@
 /** Runs the preflight checks that are due on this node, one at a time, and keeps their results. */
 import { errorMessage, UNKNOWN_DIGEST } from '@holdfast/base';
 import type { PreflightFindings, PreflightRecord } from '@holdfast/ipc';
-import { hasPreflightResult, PREFLIGHT_FAILED, preflightDigest } from '@holdfast/readiness';
+import {
+  hasPreflightResult,
+  preflightDigest,
+  PREFLIGHT_FAILED,
+  startProblems,
+} from '@holdfast/readiness';
 import type { PreflightRequest } from '@holdfast/runners';
 import { StartLog } from './starts.ts';
 import type { PreflightTarget } from './targets.ts';
@@ -122,7 +127,7 @@ export class Examiner {
         fingerprint,
         peerFingerprints: [...new Set(peerRecords(resource).map((each) => each.fingerprint))],
       });
-    if (hasPreflightResult(findings) && findings.problems.length > 0)
+    if (hasPreflightResult(findings) && startProblems(findings).length > 0)
       this.starts.onProblem(resource);
     const starts = this.starts.of(resource);
     const record = { node, resource, settings, fingerprint, ...findings, starts };

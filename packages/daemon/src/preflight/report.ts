@@ -1,7 +1,8 @@
 /** The member report with a node's preflight results. The node stores its start records in the same format. */
+import { LIVE_MIGRATION, UNKNOWN_DIGEST } from '@holdfast/base';
 import type { PreflightRecord, StartRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
-import type { Obstacle, ReadinessInput } from '@holdfast/readiness';
+import { type Obstacle, type ReadinessInput, startProblems } from '@holdfast/readiness';
 import {
   type MemberReport,
   reportEntries,
@@ -12,7 +13,12 @@ import { readMemberReports } from '../members/reports.ts';
 
 const PROBLEMS_MAX = 3;
 
-/** Leaves out what the forecast does not need. */
+/**
+ * Leaves out what the forecast does not need.
+ *
+ * Releases before 0.6.0 take every problem and every difference for an obstacle to a failover. The obstacles to a live
+ * migration, and the digests that have a basis, are therefore in fields that those releases ignore.
+ */
 export function preflightReport(
   records: readonly PreflightRecord[],
   reboot: readonly Obstacle[],
@@ -20,11 +26,16 @@ export function preflightReport(
   const entries = records.map(
     ({ resource, settings, fingerprint, problems, files, starts, learned }) => ({
       ...{ resource, settings, fingerprint, starts, learned },
-      problems: problems.filter(
-        ({ code }, index) =>
-          index < PROBLEMS_MAX || problems.findIndex((each) => each.code === code) === index,
+      problems: startProblems({ problems }).filter(
+        ({ code }, index, all) =>
+          index < PROBLEMS_MAX || all.findIndex((each) => each.code === code) === index,
       ),
-      files: files.filter(({ mustMatch }) => mustMatch),
+      migration: problems.find(({ code }) => code === LIVE_MIGRATION)?.message,
+      files: files
+        .filter(({ mustMatch }) => mustMatch)
+        .map((file) =>
+          file.basis === undefined ? file : { ...file, digest: UNKNOWN_DIGEST, value: file.digest },
+        ),
     }),
   );
   return { entries, reboot };
@@ -51,21 +62,39 @@ export function preflightRecordsIn(
   node: string,
 ): readonly PreflightRecord[] {
   return reportEntries(report).map(
-    ({ resource, settings, fingerprint, problems, files, starts, learned }) => ({
+    ({ resource, settings, fingerprint, problems, migration, files, starts, learned }) => ({
       node,
       resource: reportText(resource),
       settings: reportText(settings),
       fingerprint: reportText(fingerprint),
-      problems: textFields(problems, ['code', 'message']),
+      problems: [
+        ...textFields(problems, ['code', 'message']),
+        ...(typeof migration === 'string'
+          ? [{ code: LIVE_MIGRATION, message: reportText(migration) }]
+          : []),
+      ],
       unknown: [],
       ...(Array.isArray(learned) && { learned: learned.map(reportText) }),
-      files: textFields(files, ['name', 'path', 'digest']).map((each) => ({
-        ...each,
-        mustMatch: true,
-      })),
+      files: reportEntries({ entries: files }).map(fileOf),
       starts: reportEntries({ entries: starts }).map(startRecordOf),
     }),
   );
+}
+
+function fileOf({
+  name,
+  path,
+  digest,
+  basis,
+  value,
+}: MemberReport): PreflightRecord['files'][number] {
+  return {
+    name: reportText(name),
+    path: reportText(path),
+    digest: reportText(value ?? digest),
+    mustMatch: true,
+    ...(basis !== undefined && { basis: reportText(basis) }),
+  };
 }
 
 function startRecordOf(entry: MemberReport): StartRecord {

@@ -34,9 +34,12 @@ const findings = {
   unknown: texts,
   /**
    * What a start depends on. Nodes are compared by `name`. Unless `mustMatch` is set, a difference may be intended. The
-   * `digest` of an unreadable file is `unknown`.
+   * `digest` of an unreadable file is `unknown`. Digests with a different `basis`, such as the version of the package
+   * that contains the file, are not compared.
    */
-  files: list(record({ name: text, path: text, digest: text, mustMatch: flag })),
+  files: list(
+    record({ name: text, path: text, digest: text, mustMatch: flag, basis: optional(text) }),
+  ),
   /** What the running instance uses, for the checks of the other nodes. The format is internal. */
   learned: optional(texts),
 };

@@ -37,6 +37,7 @@ export async function checkNeed(inspection: Inspection, need: Need): Promise<voi
         path: '',
         digest: shortDigest(need.digest),
         mustMatch: true,
+        ...(need.basis !== undefined && { basis: need.basis }),
       });
       return;
     case 'unknown':

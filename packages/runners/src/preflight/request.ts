@@ -40,6 +40,7 @@ export type PreflightFindings = {
     readonly path: string;
     readonly digest: string;
     readonly mustMatch: boolean;
+    readonly basis?: string;
   }[];
   /** What the instance on this node uses, such as its ports. Only the runners interpret these facts. */
   readonly learned?: readonly string[];

@@ -5,6 +5,7 @@ import { monotonicNow } from '@holdfast/base';
 import { parseShownProperties } from '../systemd/unit-properties.ts';
 import { fileVersion, shortDigest } from './contents.ts';
 import type { Inspection } from './inspection.ts';
+import { packageVersionOf } from './packages.ts';
 import { unitPath } from './provided.ts';
 import { splitWords, unquote } from './shell-text.ts';
 
@@ -153,7 +154,9 @@ export async function recordUnitFiles(inspection: Inspection, unit: UnitSettings
     if (settings.every((line) => /^(\[|$)/.test(line))) continue;
     // A drop-in for all units of a type belongs to the host.
     const mustMatch = !/^[a-z]+\.d\//.test(name);
-    inspection.files.set(name, { name, path, digest: shortDigest(settings.join('\n')), mustMatch });
+    const digest = shortDigest(settings.join('\n'));
+    const basis = await packageVersionOf(inspection, path);
+    inspection.files.set(name, { name, path, digest, mustMatch, ...(basis && { basis }) });
   }
 }
 

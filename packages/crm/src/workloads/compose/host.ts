@@ -1,12 +1,21 @@
 /** Reads the engine, the project and its files on one node. */
 import { posix } from 'node:path';
-import { fail, isBelow, ok, parseJsonText, type Result, shellLine } from '@holdfast/base';
+import {
+  fail,
+  hostInstallAdvice,
+  isBelow,
+  ok,
+  parseJsonText,
+  type Result,
+  shellLine,
+} from '@holdfast/base';
 import {
   composeCommand,
   type ComposeEngine,
   type ComposeProject,
   type ComposeSettings,
   engineCommand,
+  findComposeError,
   inspectComposeProject,
   type RunEngine,
 } from '@holdfast/compose';
@@ -123,10 +132,6 @@ export async function findMissingNeeds(
 ): Promise<readonly string[]> {
   const { engine } = settings;
   const needs = [
-    {
-      test: engineCommand(engine, 'compose', 'version'),
-      error: `${engine} compose cannot be run; install Docker Compose 2 or later`,
-    },
     ...external.map(({ kind, name }) => ({
       test: engineCommand(engine, kind, 'inspect', name),
       error: `the external ${kind} ${name} is missing; run ${shellLine(engine, kind, 'create', name)}`,
@@ -147,7 +152,8 @@ export async function findMissingNeeds(
         error: `the file ${key} is missing, and --local does not copy it; mount it with :ro and omit --local, or copy it to this node`,
       })),
   ];
-  const errors: string[] = [];
+  const unsupported = await findComposeError(runnerOn(node), settings);
+  const errors = unsupported === undefined ? [] : [`${node.name}: ${unsupported}`];
   for (const { test, error } of needs)
     if (!(await runnerOn(node)(test)).ok) errors.push(`${node.name}: ${error}`);
   return errors;
@@ -166,7 +172,10 @@ export async function inspectAll<Item>(
   if list=$("$@" inspect $ids); then printf %s "$list"; exit; fi
 done; exit 1`;
   const output = await runScript(node, script, { args: engineCommand(engine, kind) });
-  if (!output.ok) return fail(`${output.fault}; install and start ${engine}`);
+  if (!output.ok) {
+    const advice = await hostInstallAdvice(runnerOn(node), engine);
+    return fail(`${output.fault}; start ${engine}, or if it is missing, ${advice}`);
+  }
   const parsed = parseJsonText(output.value);
   return parsed.ok && Array.isArray(parsed.value)
     ? ok(parsed.value as Item[])

@@ -1,5 +1,5 @@
 /** The recipe `crm setup vm`: inspects both nodes and passes the findings to the planner. */
-import { fail, ok } from '@holdfast/base';
+import { fail, hostInstallAdvice, ok } from '@holdfast/base';
 import {
   findGuestManagers,
   guestDefinitionPath,
@@ -113,7 +113,7 @@ async function findConflicts(
     VIRTUAL_DOMAIN_AGENT,
   ]);
   if (!files.ok)
-    return [`${files.fault}; on Debian, run apt install resource-agents libxml2-utils`];
+    return [`${files.fault}; ${await hostInstallAdvice(runnerOf(node), 'virtualDomain')}`];
   // The other kinds of managers lose the guest together with its definition.
   const managers = (
     await findGuestManagers(runnerOf(node), site.guest.domain, { allowsDefinition: true })

@@ -37,6 +37,7 @@ import { clusterSuspensions } from '../../members/suspensions.ts';
 import { unlistedDaemonWarnings } from '../../members/unlisted-daemons.ts';
 import type { NodeDriver } from '../../node/driver.ts';
 import { sbdWatchWarnings } from '../../node/sbd-watch.ts';
+import { readMigrationFindings } from '../../preflight/migration.ts';
 import { timeoutFindings } from '../../readiness/input.ts';
 import { unconfirmedCommitWarnings } from '../configuration/versions.ts';
 import { apiQuorumDevice, arbitratorWarnings, confMismatchWarnings } from '../quorum.ts';
@@ -52,7 +53,7 @@ type Sources = {
 type TextsByCode = Partial<Record<FindingCode, readonly string[]>>;
 
 export function daemonFindings(sources: Sources): readonly Finding[] {
-  const { world, reading } = sources;
+  const { world, reading, thread, nameOf } = sources;
   const findingsOf = (texts: TextsByCode, node: string | null): readonly Finding[] =>
     Object.entries(texts).flatMap(([code, all]) =>
       all.map((text) => newFinding(code as FindingCode, text, { node })),
@@ -64,6 +65,7 @@ export function daemonFindings(sources: Sources): readonly Finding[] {
     ...findingsOf(clusterWarnings(sources), null),
     ...timeoutFindings(world.parts),
     ...changeFindings(world.parts.node),
+    ...readMigrationFindings(world.parts.node, thread.ring.members.map(nameOf)),
     ...findingsOf(localWarnings(sources), world.parts.confFile.configured.self.name),
   ];
 }

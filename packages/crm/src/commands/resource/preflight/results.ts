@@ -1,7 +1,12 @@
 /** `crm resource preflight`: repeats the checks on all members and shows their results. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Methods, PreflightRecord, RpcFault } from '@holdfast/ipc';
-import { differingFiles, hasPreflightResult } from '@holdfast/readiness';
+import {
+  differingFiles,
+  hasPreflightResult,
+  migrationObstacles,
+  startProblems,
+} from '@holdfast/readiness';
 import { fetchCib } from '../../../core/cib/change.ts';
 import {
   callDaemonFromShell,
@@ -75,9 +80,11 @@ export async function showPreflight(
     .map((record) => ({ record, problems: problemsOf(record, records) }));
   const lines = rows.flatMap(({ record, problems }) => [
     `${record.resource} on ${record.node}: ${verdictOf(record, problems)}\n`,
-    ...[...problems, ...record.unknown.map((text) => `not examined: ${text}`)].map(
-      (text) => `  ${text}\n`,
-    ),
+    ...[
+      ...problems,
+      ...migrationObstacles(record, records).map((text) => `warning: ${text}`),
+      ...record.unknown.map((text) => `not examined: ${text}`),
+    ].map((text) => `  ${text}\n`),
   ]);
   shell.io.out(isJson ? `${JSON.stringify(results.value, null, 2)}\n` : lines.join(''));
   const isGood = unanswered.length === 0 && rows.every(({ problems }) => problems.length === 0);
@@ -100,7 +107,7 @@ function problemsOf(
         `${path || name} differs between the nodes; see crm resource diff ${record.resource} (files-differ)`,
     );
   return [
-    ...record.problems.map(({ code, message }) => `${message} (${code})`),
+    ...startProblems(record).map(({ code, message }) => `${message} (${code})`),
     ...new Set(differing),
   ];
 }

@@ -1,6 +1,12 @@
 /** Checks what a hypervisor's fence agent needs on this host, and explains its failures, because the agents do not. */
-import { existsSync } from 'node:fs';
-import { fenceAgentFacts, shellLine } from '@holdfast/base';
+import { existsSync, readFileSync } from 'node:fs';
+import {
+  distributionOf,
+  fenceAgentFacts,
+  fenceAgentInstallAdvice,
+  OS_RELEASE,
+  shellLine,
+} from '@holdfast/base';
 import { type FenceDeviceSetup, fenceKindNamed, type SetupAnswers } from '@holdfast/bootstrap';
 import { listLocalAgents } from '../../../../host/local-agents.ts';
 
@@ -35,8 +41,10 @@ export async function missingHypervisorFiles(
 }
 
 function missingAgentText(agent: string): string {
-  const name = agent.replaceAll('_', '-').replace('fence-', 'fence-agents-');
-  return `the fence agent ${agent} is not installed; on every node, install the package ${name}, or fence-agents if the distribution has no such package`;
+  const distribution = distributionOf(
+    existsSync(OS_RELEASE) ? readFileSync(OS_RELEASE, 'utf8') : '',
+  );
+  return `the fence agent ${agent} is not installed; on every node, ${fenceAgentInstallAdvice(distribution, agent)}`;
 }
 
 function missingKey(device: FenceDeviceSetup): readonly string[] {

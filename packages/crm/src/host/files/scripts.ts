@@ -59,7 +59,7 @@ esac; }
 is "$new" "$2" "$4" && is "$1" "$5" "$6" || refuse "$1 has changed since the comparison"
 [ "$2" = - ] || chown -h -- "$3" "$stage/owner" 2>/dev/null || refuse "$1 belongs to $3, which does not exist on this node"
 enter "\${1%/*}" false && [ "$5" != - ] && [ "$5" != d ] || exit 0
-mkdir -p "$backup\${1%/*}" && cp -aT "./\${1##*/}" "$backup$1" || exit 255`;
+mkdir -p "$backup\${1%/*}" && cp -aT "./\${1##*/}" "$backup$1" && is "$backup$1" "$5" "$6" || exit 255`;
 
 /** A replaced file keeps its ACL and SELinux label. A new directory gets its owner and mode, which may protect its files. */
 const APPLY = `place() (

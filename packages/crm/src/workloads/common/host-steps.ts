@@ -31,7 +31,7 @@ export const FUNCTION_LIBRARY_START = String.raw`die() { printf '%s\n' "$1" >&2;
 
 /** Copies the file `$1` to `$2`, unless its content equals the input. */
 const SAVE_OTHER_CONTENT = `if [ -e "$1" ] && ! cmp -s - "$1"; then
-  cp -p --backup=numbered -- "$1" "$2" || exit
+  cp -p --backup=numbered -- "$1" "$2" && cmp -- "$1" "$2" >&2 || exit
   echo "warning=the previous content of $1 was saved as $2"
 fi`;
 

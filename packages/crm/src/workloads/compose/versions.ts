@@ -146,7 +146,7 @@ export function installFilesStep(
     'install the files of the project',
     [
       `cd ${storePath(settings, id)}; saved=${saved}; project=${quoteShellWord(directoryOf(settings).slice(1))}`,
-      'save() { [ ! -e "$1" ] || { mkdir -p "$saved${1%/*}"; cp -p --backup=numbered "$1" "$saved$1"; }; }',
+      'save() { [ ! -e "$1" ] || { mkdir -p "$saved${1%/*}"; cp -p --backup=numbered "$1" "$saved$1"; cmp "$1" "$saved$1" >&2; }; }',
       UNPACK,
       ...INSTALL.split('\n'),
       ...surplus.map((path) => `${shellLine('save', path)}; ${shellLine('rm', '-f', path)}`),

@@ -4,6 +4,7 @@ import type { RecipeStep } from '../common/plan.ts';
 import { KUBEADM_PKI, kubeadmFile, SHARED_KEYS, UNFINISHED_MARK } from './files.ts';
 import { FIND_PROGRAMS, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { JOIN_DIRECTORY } from './kubeadm-configuration.ts';
+import { COPY_FUNCTIONS } from '../common/copy-tree.ts';
 
 /** These checks fail on what an interrupted run has left behind. kubeadm keeps the keys of that run. */
 const REPEAT_CHECKS = [
@@ -68,7 +69,9 @@ function kubeadmStep(node: string, action: 'init' | 'join', stamp: string): Reci
     undo: [
       FIND_PROGRAMS,
       `grep -qsx ${stamp} ${OWNER_MARK} || exit 0`,
-      `[ -e ${saved} ] || cp -a /etc/kubernetes ${saved}`,
+      COPY_FUNCTIONS,
+      `if [ ! -e ${saved} ]; then copy_tree /etc/kubernetes ${saved}.new`,
+      `  diff -rq --no-dereference /etc/kubernetes/ ${saved}.new >&2; mv ${saved}.new ${saved}; fi`,
       'kubeadm reset --force --skip-phases remove-etcd-member',
       `rm -f ${UNFINISHED_MARK} ${OWNER_MARK}`,
       `echo "warning=the keys of Kubernetes were saved in ${saved}"`,

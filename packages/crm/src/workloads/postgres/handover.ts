@@ -222,7 +222,7 @@ function saveAgentFiles(directory: string, stamp: string): Reversible {
     commands: [
       createBackupDirectory(stamp),
       `mkdir -p ${saved}`,
-      `${each}; [ ! -f "$file" ] || cp -a "$file" ${saved}/$suffix; done`,
+      `${each}; [ ! -f "$file" ] || { cp -a "$file" ${saved}/$suffix; [ -L "$file" ] || cmp "$file" ${saved}/$suffix >&2; }; done`,
       `touch ${saved}/complete`,
     ],
     undo: [

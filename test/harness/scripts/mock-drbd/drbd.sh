@@ -83,7 +83,8 @@ promote() {
   fi
   # The kernel releases the mounts of a host shortly after its processes have exited.
   ! is_claimed || fail 11 'State change failed: the shared device is still mounted'
-  cp -a "$state/device" "$device"
+  mknod -m "$(stat -c %a "$state/device")" "$device" b $(stat -c '0x%t 0x%T' "$state/device" | xargs printf '%d %d')
+  chown --reference="$state/device" "$device"
   touch "$state/$own.primary"
 }
 

@@ -33,7 +33,7 @@ async function bootVariant(t: Test, engine: 'docker' | 'libvirt'): Promise<Syste
 
 async function verdict(host: SystemdHost): Promise<string> {
   await host.run('crm resource preflight');
-  await host.until('crm status', /^ *Failover: (ready|NOT ready)/m);
+  await host.until('crm status', /Failover: (ready|NOT ready)/);
   return host.must('crm status || true');
 }
 
@@ -60,7 +60,9 @@ void t.test('a guest with a TPM', { skip, timeout: 900_000 }, async (t) => {
   });
 
   await t.test('is taken over, and migrates in both directions', async (t) => {
-    await hosts.each((host) => host.must(`wipefs --all ${MOCK_DISK}`));
+    await hosts.each((host) =>
+      host.must(`dd if=/dev/zero of=${MOCK_DISK} bs=1M seek=1023 count=1 conv=fsync`),
+    );
     await one.must(SETUP_GUEST);
     for (const host of [two, one]) {
       await one.must(`crm --wait resource move till ${host.name}`);

@@ -12,7 +12,12 @@ void t.test('the newest complete state is restored', (t) => {
     volume: Buffer.alloc(17 * MIB, 'x'),
     'uefi vars': 'first',
     tpm: { tpm2: { 'a.permall': 'key' } },
+    bin: {},
   });
+  // The dd of uutils fails on a block device in this way.
+  const dd = '#!/bin/sh\ncase $* in *iflag=*direct*) exit 1 ;; esac\nexec /bin/dd "$@"\n';
+  writeFileSync(`${directory}/bin/dd`, dd, { mode: 0o755 });
+  const env = { PATH: `${directory}/bin:/usr/bin:/bin` };
   const [volume, nvram, tpmDirectory] = [
     `${directory}/volume`,
     `${directory}/uefi vars`,
@@ -25,7 +30,7 @@ void t.test('the newest complete state is restored', (t) => {
       tpmDirectory,
       ...changes,
     });
-    const { status, stderr } = spawnSync(program, words, { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(program, words, { encoding: 'utf8', env });
     return status === 0 ? readFileSync(nvram, 'utf8') : stderr;
   };
   const probe = (device: string): string => {

@@ -7,6 +7,15 @@ import { withRemoteFiles, type RunRemoteCommand, type SshConnection } from './co
 import type { SshQuestions } from './questions.ts';
 
 const PASSWORD_TRIES = 3;
+const WITH_PASSWORD = ['sudo', '-k', '-S', '-p', '', '--'];
+
+/**
+ * The password and the command's input share one stream. sudo-rs reads up to 8 KiB beyond the password, so padding
+ * separates them. The command starts after a marker, which also keeps an unread password out of its input.
+ */
+const MARKER = 'holdfast-input';
+const PADDING = `${'#'.repeat(16 * 1024)}\n${MARKER}\n`;
+const SKIP_PADDING = `until [ "$line" = ${MARKER} ]; do read -r line || exit; done; exec "$@"`;
 
 export async function runAsRootOverSsh(
   connection: SshConnection,
@@ -35,13 +44,13 @@ async function trySudo(
   for (let tries = 0; questions !== undefined && tries < PASSWORD_TRIES; tries++) {
     const password = await questions.secret(`sudo password for ${user} on ${host}: `);
     if (password === undefined) break;
-    // With -k, sudo always reads the password. Otherwise the password could end up in the command's input.
     const asked: RunRemoteCommand = (words, { input = '', ...options } = {}) =>
-      run(['sudo', '-k', '-S', '-p', '', '--', ...words], {
+      run([...WITH_PASSWORD, 'sh', '-c', SKIP_PADDING, 'sh', ...words], {
         ...options,
-        input: Buffer.concat([Buffer.from(`${password}\n`), Buffer.from(input)]),
+        input: Buffer.concat([Buffer.from(`${password}\n${PADDING}`), Buffer.from(input)]),
       });
-    const tried = await asked(['true']);
+    // After a wrong password, sudo would take the padding for another attempt.
+    const tried = await run([...WITH_PASSWORD, 'true'], { input: `${password}\n` });
     if (!tried.ok) return tried;
     if (tried.value.code === 0) return asRoot(asked);
     ({ stderr } = tried.value);

@@ -206,8 +206,8 @@ void t.test('a non-root user uses sudo, and the password appears on no command l
     rmSync(bin, { recursive: true });
   });
   mkdirSync(bin, { recursive: true });
-  // Behaves like sudo: -n never prompts, and -S reads one line and leaves the rest of the input to the command.
-  const sudo = `#!/bin/sh\n[ "$1" = -n ] && exit 1\nread -r password\n[ "$password" = tea ] || exit 1
+  // Behaves like sudo: -n never prompts, and -S reads the password. Like sudo-rs, it discards the rest of its buffer.
+  const sudo = `#!/bin/sh\n[ "$1" = -n ] && exit 1\npassword=$(dd bs=8K count=1 status=none | head -n 1)\n[ "$password" = tea ] || exit 1
 while [ "$1" != -- ]; do shift; done; shift\nASROOT=yes exec "$@"\n`;
   writeFileSync(join(bin, 'sudo'), sudo);
   chmodSync(join(bin, 'sudo'), 0o755);

@@ -20,6 +20,12 @@ const skip = missing({
 void t.test('only unused metadata counts as the rest of a replacement', { skip }, async (t) => {
   const { node, directory, device, sh } = createHost(t);
   writeFileSync(join(directory, 'drbd.d/shop.res'), resourceText(device, 9));
+  // The dd of uutils cannot read a block device directly.
+  const dd = '#!/bin/sh\ncase $* in *iflag=*direct*) exit 1 ;; esac\nexec /bin/dd "$@"\n';
+  writeFileSync(join(directory, 'dd'), dd, { mode: 0o755 });
+  const { PATH = '' } = process.env;
+  process.env['PATH'] = `${directory}:${PATH}`;
+  t.teardown(() => (process.env['PATH'] = PATH));
   const { shell, n1, n2 } = await volumeNodes(t, '01-in-sync');
   const [source] = valueOf(await readPair([n1, n2], 'shop'));
   const [resource = source.resource] = valueOf(await findResources(node, 'shop'));

@@ -26,8 +26,9 @@ function record(
 
 void t.test('an earlier release sees nothing that it would take for an obstacle', (t) => {
   const records = [record('a', '1', [OBSTACLE])];
-  const report = preflightReport(records, []);
-  t.match(report, { entries: [{ problems: [], files: [{ name: 'the CPU', digest: 'unknown' }] }] });
+  const files = [{ name: 'the CPU', path: '', digest: 'theirs', mustMatch: true }];
+  const report = preflightReport(records, [], [{ ...record('b', ''), files }]);
+  t.match(report, { entries: [{ problems: [], files: [{ name: 'the CPU', digest: 'theirs' }] }] });
   t.same(preflightRecordsIn(report, 'a'), records, 'this release reads everything');
   t.end();
 });

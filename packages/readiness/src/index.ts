@@ -12,6 +12,7 @@ export { forecastFailover } from './forecast.ts';
 export { suspendedForecast } from './suspended.ts';
 export {
   differingFiles,
+  digestForEarlierReleases,
   hasPreflightResult,
   hasUnknownFiles,
   PREFLIGHT_FAILED,

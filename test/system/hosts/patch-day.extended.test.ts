@@ -21,6 +21,8 @@ void t.test('patch.yml reaches the second node', { skip, timeout: 900_000 }, asy
   await one.write('/opt/shop/compose.yaml', PROJECT.replace(', ./data:/data', ''));
   await one.must('crm setup service --yes --compose /opt/shop/compose.yaml --address 10.78.0.100');
   await prepareAnsible(hosts, await builtPackages());
+  // Ansible does not recognize the password prompt of sudo-rs.
+  await hosts.two.write('/etc/sudoers.d/anna', 'anna ALL=(ALL) NOPASSWD: ALL\n', 0o440);
   const addresses = hosts.all.map(
     ({ name, address }) => [name, { ansible_host: address }] as const,
   );

@@ -1,8 +1,13 @@
 /** The member report with a node's preflight results. The node stores its start records in the same format. */
-import { LIVE_MIGRATION, UNKNOWN_DIGEST } from '@holdfast/base';
+import { LIVE_MIGRATION } from '@holdfast/base';
 import type { PreflightRecord, StartRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
-import { type Obstacle, type ReadinessInput, startProblems } from '@holdfast/readiness';
+import {
+  digestForEarlierReleases,
+  type Obstacle,
+  type ReadinessInput,
+  startProblems,
+} from '@holdfast/readiness';
 import {
   type MemberReport,
   reportEntries,
@@ -22,6 +27,7 @@ const PROBLEMS_MAX = 3;
 export function preflightReport(
   records: readonly PreflightRecord[],
   reboot: readonly Obstacle[],
+  peers: readonly PreflightRecord[] = [],
 ): MemberReport {
   const entries = records.map(
     ({ resource, settings, fingerprint, problems, files, starts, learned }) => ({
@@ -34,7 +40,13 @@ export function preflightReport(
       files: files
         .filter(({ mustMatch }) => mustMatch)
         .map((file) =>
-          file.basis === undefined ? file : { ...file, digest: UNKNOWN_DIGEST, value: file.digest },
+          file.basis === undefined
+            ? file
+            : {
+                ...file,
+                digest: digestForEarlierReleases(file, resource, peers),
+                value: file.digest,
+              },
         ),
     }),
   );

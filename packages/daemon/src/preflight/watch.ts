@@ -1,4 +1,5 @@
 /** Starts a round of preflight checks when the cluster has settled after a change, and publishes the results. */
+import { digestForEarlierReleases } from '@holdfast/readiness';
 import type { AlertEvent } from '@holdfast/alerts';
 import { errorStack, monotonicNow, note, wallClockNow } from '@holdfast/base';
 import { cibSnapshot } from '@holdfast/controller';
@@ -59,8 +60,7 @@ export class PreflightWatch {
         self,
         now: monotonicNow,
         preflight: (request) => runners.preflight(request),
-        peerRecords: (id) =>
-          [...this.#peers.values()].flat().filter(({ resource }) => resource === id),
+        peerRecords: (id) => this.#peerRecords.filter(({ resource }) => resource === id),
       },
       preflightRecordsIn(parseReport(this.#saved), self),
     );
@@ -93,7 +93,16 @@ export class PreflightWatch {
   async examine(resources: readonly string[] | undefined): Promise<readonly PreflightRecord[]> {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
-    return this.#examiner.records.filter(({ resource }) => isRequested(resource));
+    const peers = this.#peerRecords;
+    return this.#examiner.records
+      .filter(({ resource }) => isRequested(resource))
+      .map((record) => ({
+        ...record,
+        files: record.files.map((file) => ({
+          ...file,
+          digest: digestForEarlierReleases(file, record.resource, peers),
+        })),
+      }));
   }
 
   /** Lists the files of these resources, or of all. */
@@ -108,6 +117,10 @@ export class PreflightWatch {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+  }
+
+  get #peerRecords(): readonly PreflightRecord[] {
+    return [...this.#peers.values()].flat();
   }
 
   #wakeAfter(waitMs: number): void {
@@ -158,7 +171,11 @@ export class PreflightWatch {
     const report =
       targets.length === 0
         ? null
-        : preflightReport(this.#examiner.records, await rebootProblems(confFile));
+        : preflightReport(
+            this.#examiner.records,
+            await rebootProblems(confFile),
+            this.#peerRecords,
+          );
     if (this.#isClosed) return;
     this.#save();
     const published = readMemberReports(node, 'preflight').get(self.name) ?? null;

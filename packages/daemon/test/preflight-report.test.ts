@@ -2,7 +2,11 @@
 import type { PreflightRecord } from '@holdfast/ipc';
 import t from 'tap';
 import { migrationFindings } from '#src/preflight/migration.js';
-import { preflightRecordsIn, preflightReport } from '#src/preflight/report.js';
+import {
+  preflightRecordsIn,
+  preflightReport,
+  recordForEarlierReleases,
+} from '#src/preflight/report.js';
 
 const MIGRATION = 'guest-migration';
 const OBSTACLE = { code: MIGRATION, message: 'a live migration would fail: no login' };
@@ -29,6 +33,7 @@ void t.test('an earlier release sees nothing that it would take for an obstacle'
   const files = [{ name: 'the CPU', path: '', digest: 'theirs', mustMatch: true }];
   const report = preflightReport(records, [], [{ ...record('b', ''), files }]);
   t.match(report, { entries: [{ problems: [], files: [{ name: 'the CPU', digest: 'theirs' }] }] });
+  t.same(recordForEarlierReleases(record('a', '1'), [{ ...record('b', ''), files }]).files, files);
   t.same(preflightRecordsIn(report, 'a'), records, 'this release reads everything');
   t.end();
 });

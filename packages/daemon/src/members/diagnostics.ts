@@ -69,6 +69,8 @@ type Request =
   | {
       readonly method: 'resource.preflight';
       readonly params: Methods['resource.preflight']['params'];
+      /** Absent if the caller runs a release before 0.6.0. */
+      readonly knowsBasis?: boolean;
     }
   | { readonly method: 'resource.files'; readonly params: Methods['resource.files']['params'] }
   | { readonly method: 'node.command'; readonly params: Methods['node.command']['params'] }
@@ -206,9 +208,9 @@ export class NodeDiagnostics {
     watchdog: async ({ params }) => ok(await this.#driver.watchdogs.serve(params)),
     'change.status': async () => ok(await this.#changeStatus()),
     'agent.units': async () => ok(await this.units.survey()),
-    'resource.preflight': async ({ params }) => {
+    'resource.preflight': async ({ params, knowsBasis = false }) => {
       await this.#missingFiles.refresh();
-      return ok(await this.preflight.examine(params.resources));
+      return ok(await this.preflight.examine(params.resources, knowsBasis));
     },
     'resource.files': async ({ params }) => ok(await this.preflight.listFiles(params.resources)),
     'node.command': ({ params }) => this.#commands.serve(params),

@@ -44,7 +44,7 @@ async function preflightOnMembers(
     [...controller.config.names.values()].map(async (node) => ({
       node,
       answer: await driver.diagnostics.call(
-        { method: 'resource.preflight', params },
+        { method: 'resource.preflight', params, knowsBasis: true },
         node,
         PREFLIGHT_MS_MAX,
       ),

@@ -53,6 +53,20 @@ export function preflightReport(
   return { entries, reboot };
 }
 
+/** Releases before 0.6.0 reject a response in which a file has a basis. */
+export function recordForEarlierReleases(
+  record: PreflightRecord,
+  peers: readonly PreflightRecord[],
+): PreflightRecord {
+  const files = record.files.map((file) => ({
+    name: file.name,
+    path: file.path,
+    digest: digestForEarlierReleases(file, record.resource, peers),
+    mustMatch: file.mustMatch,
+  }));
+  return { ...record, files };
+}
+
 export function readPreflightReports(
   node: NodeMachine,
   members: readonly string[],

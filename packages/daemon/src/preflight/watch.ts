@@ -1,5 +1,4 @@
 /** Starts a round of preflight checks when the cluster has settled after a change, and publishes the results. */
-import { digestForEarlierReleases } from '@holdfast/readiness';
 import type { AlertEvent } from '@holdfast/alerts';
 import { errorStack, monotonicNow, note, wallClockNow } from '@holdfast/base';
 import { cibSnapshot } from '@holdfast/controller';
@@ -19,7 +18,7 @@ import { readAdvisoryRecord, STARTS_FILE } from '../storage/load-state.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { Examiner } from './examiner.ts';
 import { rebootProblems } from './reboot-checks.ts';
-import { preflightRecordsIn, preflightReport } from './report.ts';
+import { preflightRecordsIn, preflightReport, recordForEarlierReleases } from './report.ts';
 import { preflightTargets } from './targets.ts';
 import { listLocalFiles, type LocalFileList } from './file-list.ts';
 
@@ -90,19 +89,16 @@ export class PreflightWatch {
   }
 
   /** Repeats the checks of these resources, or of all, and resolves when the results have been published. */
-  async examine(resources: readonly string[] | undefined): Promise<readonly PreflightRecord[]> {
+  async examine(
+    resources: readonly string[] | undefined,
+    knowsBasis: boolean,
+  ): Promise<readonly PreflightRecord[]> {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
-    const peers = this.#peerRecords;
-    return this.#examiner.records
-      .filter(({ resource }) => isRequested(resource))
-      .map((record) => ({
-        ...record,
-        files: record.files.map((file) => ({
-          ...file,
-          digest: digestForEarlierReleases(file, record.resource, peers),
-        })),
-      }));
+    const records = this.#examiner.records.filter(({ resource }) => isRequested(resource));
+    return knowsBasis
+      ? records
+      : records.map((record) => recordForEarlierReleases(record, this.#peerRecords));
   }
 
   /** Lists the files of these resources, or of all. */

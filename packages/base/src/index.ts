@@ -17,7 +17,10 @@ export { md5, sha256 } from './data/digest.ts';
 export {
   type DistributionFamily,
   distributionFamily,
+  distributionOf,
   environmentFiles,
+  fenceAgentInstallAdvice,
+  hostInstallAdvice,
   installAdvice,
   localeAdvice,
   OS_RELEASE,
@@ -101,6 +104,7 @@ export {
 } from './logging/secret.ts';
 export { appendItem } from './data/short-list.ts';
 export { listOf } from './text/name-list.ts';
+export { DIRECT_IO_COMMAND } from './text/direct-io.ts';
 export { NEIGHBOR_SCRIPT } from './text/neighbor-script.ts';
 export { nearestWord } from './text/nearest-word.ts';
 export { parseJsonText } from './text/json-text.ts';
@@ -156,7 +160,13 @@ export {
   unescapeMountField,
   visibleMount,
 } from './mount-table.ts';
-export { formatNeeds, type Need, parseNeeds, UNKNOWN_DIGEST } from './values/agent-needs.ts';
+export {
+  formatNeeds,
+  LIVE_MIGRATION,
+  type Need,
+  parseNeeds,
+  UNKNOWN_DIGEST,
+} from './values/agent-needs.ts';
 export {
   describePostgresModule,
   FIND_MISSING_POSTGRES_MODULES,

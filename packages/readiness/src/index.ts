@@ -12,10 +12,13 @@ export { forecastFailover } from './forecast.ts';
 export { suspendedForecast } from './suspended.ts';
 export {
   differingFiles,
+  digestForEarlierReleases,
   hasPreflightResult,
   hasUnknownFiles,
   PREFLIGHT_FAILED,
+  migrationObstacles,
   preflightDigest,
+  startProblems,
   preflightSettings,
 } from './preflight.ts';
 export { needsFailover, runningServices, metaList } from './services.ts';

@@ -18,7 +18,7 @@ import { readAdvisoryRecord, STARTS_FILE } from '../storage/load-state.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { Examiner } from './examiner.ts';
 import { rebootProblems } from './reboot-checks.ts';
-import { preflightRecordsIn, preflightReport } from './report.ts';
+import { preflightRecordsIn, preflightReport, recordForEarlierReleases } from './report.ts';
 import { preflightTargets } from './targets.ts';
 import { listLocalFiles, type LocalFileList } from './file-list.ts';
 
@@ -59,8 +59,7 @@ export class PreflightWatch {
         self,
         now: monotonicNow,
         preflight: (request) => runners.preflight(request),
-        peerRecords: (id) =>
-          [...this.#peers.values()].flat().filter(({ resource }) => resource === id),
+        peerRecords: (id) => this.#peerRecords.filter(({ resource }) => resource === id),
       },
       preflightRecordsIn(parseReport(this.#saved), self),
     );
@@ -90,10 +89,16 @@ export class PreflightWatch {
   }
 
   /** Repeats the checks of these resources, or of all, and resolves when the results have been published. */
-  async examine(resources: readonly string[] | undefined): Promise<readonly PreflightRecord[]> {
+  async examine(
+    resources: readonly string[] | undefined,
+    knowsBasis: boolean,
+  ): Promise<readonly PreflightRecord[]> {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
-    return this.#examiner.records.filter(({ resource }) => isRequested(resource));
+    const records = this.#examiner.records.filter(({ resource }) => isRequested(resource));
+    return knowsBasis
+      ? records
+      : records.map((record) => recordForEarlierReleases(record, this.#peerRecords));
   }
 
   /** Lists the files of these resources, or of all. */
@@ -108,6 +113,10 @@ export class PreflightWatch {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+  }
+
+  get #peerRecords(): readonly PreflightRecord[] {
+    return [...this.#peers.values()].flat();
   }
 
   #wakeAfter(waitMs: number): void {
@@ -158,7 +167,11 @@ export class PreflightWatch {
     const report =
       targets.length === 0
         ? null
-        : preflightReport(this.#examiner.records, await rebootProblems(confFile));
+        : preflightReport(
+            this.#examiner.records,
+            await rebootProblems(confFile),
+            this.#peerRecords,
+          );
     if (this.#isClosed) return;
     this.#save();
     const published = readMemberReports(node, 'preflight').get(self.name) ?? null;

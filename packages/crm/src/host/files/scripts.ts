@@ -59,7 +59,7 @@ esac; }
 is "$new" "$2" "$4" && is "$1" "$5" "$6" || refuse "$1 has changed since the comparison"
 [ "$2" = - ] || chown -h -- "$3" "$stage/owner" 2>/dev/null || refuse "$1 belongs to $3, which does not exist on this node"
 enter "\${1%/*}" false && [ "$5" != - ] && [ "$5" != d ] || exit 0
-mkdir -p "$backup\${1%/*}" && cp -aT "./\${1##*/}" "$backup$1" || exit 255`;
+mkdir -p "$backup\${1%/*}" && cp -aT "./\${1##*/}" "$backup$1" && is "$backup$1" "$5" "$6" || exit 255`;
 
 /** A replaced file keeps its ACL and SELinux label. A new directory gets its owner and mode, which may protect its files. */
 const APPLY = `place() (
@@ -68,7 +68,7 @@ const APPLY = `place() (
   trap 'rm -rf new; rmdir "$work"' EXIT
   if [ -L "$new" ]; then cp -P --preserve=ownership,timestamps "$new" new
   else
-    if [ -d "$new" ]; then mkdir new; else cp --preserve=mode "$new" new; fi &&
+    if [ -d "$new" ]; then mkdir new; else cp -p "$new" new; fi &&
     { [ "$2" != f ] || [ -L "$backup$1" ] || cp --attributes-only --preserve=all "$backup$1" new; } &&
     chown --reference="$new" new && chmod --reference="$new" new && touch -r "$new" new && sync new
   fi && mv -T new "../$name" && sync ..

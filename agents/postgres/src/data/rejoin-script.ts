@@ -200,14 +200,20 @@ done`;
 
 /**
  * Copies the data directory $1 to $2, and the targets of its symbolic links to $3. The targets must be copied because
- * pg_rewind modifies the originals, as would a server started on the copy.
+ * pg_rewind modifies the originals, as would a server started on the copy. Each copy is read back.
  */
-const SAVE_DATA = `cp -a --reflink=auto "$1/." "$2"
+const SAVE_DATA = `sums() (cd "$1" && find . -type f -exec cksum {} + | sort | cksum)
+copy() {
+  cp -a --reflink=auto "$1/." "$2"
+  original=$(sums "$1")
+  [ "$original" = "$(sums "$2")" ] || { echo "the copy of $1 differs from it"; exit 1; }
+}
+copy "$1" "$2"
 cd "$1"
 for link in pg_wal pg_tblspc/*; do
   if [ -L "$link" ]; then
     mkdir -p "$3/\${link%/*}"
-    cp -a -T --reflink=auto "$(readlink -f "$link")" "$3/$link"
+    copy "$(readlink -f "$link")" "$3/$link"
     rm "$2/$link"
     ln -sr "$3/$link" "$2/$link"
   fi

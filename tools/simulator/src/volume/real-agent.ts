@@ -88,7 +88,7 @@ function contextOf(run: AgentRun, replica: Replica): AgentContext {
 /** The command starts in an event of its own, so that the agent cannot catch a violated invariant. */
 function execute(words: readonly string[], { replica, isWanted, exit }: Call): void {
   const [program = ''] = words;
-  const isTestRead = words.includes('dd');
+  const isTestRead = program === 'flock';
   const waitMs = isTestRead ? TEST_READ_MS[replica.condition] : 0;
   if (waitMs === undefined) return;
   replica.host.later(waitMs, () => {

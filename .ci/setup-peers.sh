@@ -169,6 +169,7 @@ if [ "${1:-}" = --nightly ]; then
   [ -x /usr/bin/rpmbuild ] || missing="$missing rpm"
   [ -x /usr/bin/rpmlint ] || missing="$missing rpmlint"
   command -v cpio >/dev/null 2>&1 || missing="$missing cpio"
+  { command -v gpg && command -v gpg-agent; } >/dev/null 2>&1 || missing="$missing gnupg"
   command -v qemu-system-x86_64 >/dev/null 2>&1 || missing="$missing qemu-system-x86"
   for program in make flex bison bc; do command -v $program >/dev/null 2>&1 || missing="$missing $program"; done
   command -v xz >/dev/null 2>&1 || missing="$missing xz-utils"

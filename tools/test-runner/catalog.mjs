@@ -142,6 +142,7 @@ export const EXTENDED_STEPS = [
   // Unlike the runs of the search, this one also detects an injected bug.
   program(3, 'accept -- power-cuts --cuts 6 --seed 1'),
   program(6, 'accept -- switch-reboots', needs.peers),
+  program(13, 'accept -- guide --variant haone', needs.hosts('postgresql')),
   program(5, 'accept -- estimates', needs.hosts()),
   program(20, 'accept -- setup-postgres', needs.hosts('postgresql')),
   program(10, 'accept -- analyze', needs.peers),

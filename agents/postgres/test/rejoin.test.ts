@@ -47,7 +47,8 @@ class Bench {
       ...{ save: undefined, keepsConfiguration: true },
     };
     const lines = rejoinPostgresLines({ settings }, { ...asked, ...more });
-    const env = { ...process.env, DATA: this.data };
+    const PATH = `${settings.binaries}:${process.env['PATH'] ?? ''}`;
+    const env = { ...process.env, PATH, DATA: this.data };
     return (await runProgram(['sh', '-e', '-c', lines.join('\n')], { env })).code;
   }
 }
@@ -74,6 +75,16 @@ void t.test('saved data has its own copy of the WAL and tablespaces', async (t) 
       path,
     );
   t.notOk(existsSync(`${bench.data}.incomplete`));
+});
+
+void t.test('the data is not rewound if its saved copy differs', async (t) => {
+  const bench = new Bench(t, { pg_rewind: 'echo rewound >"$DATA/base"' });
+  const faultyCp = '#!/bin/sh\n/bin/cp "$@" && echo wrong >"$4/base"\n';
+  writeFileSync(join(bench.folder, 'bin/cp'), faultyCp, { mode: 0o755 });
+  const directory = `${bench.data}.saved/1-0-3000148`;
+  t.equal(await bench.rejoin({ save: { directory } }), 1);
+  t.equal(readFileSync(join(bench.data, 'base'), 'utf8'), 'own');
+  t.same(readdirSync(directory), []);
 });
 
 void t.test(

@@ -35,6 +35,8 @@ export type PostgresRejoin = {
 
 export const UNCONFIRMED_SUFFIX = '-unconfirmed';
 export const BLANK_SUFFIX = '-blank';
+/** An exit code that cp does not use. */
+const COPY_DIFFERS = 3;
 const UNCONFIRMED_COPY_KB_MAX = 4 * 1024 * 1024;
 
 type Settings = Pick<PostgresWorld, 'settings'>;
@@ -206,7 +208,7 @@ const SAVE_DATA = `sums() (cd "$1" && find . -type f -exec cksum {} + | sort | c
 copy() {
   cp -a --reflink=auto "$1/." "$2"
   original=$(sums "$1")
-  [ "$original" = "$(sums "$2")" ] || { echo "the copy of $1 differs from it"; exit 1; }
+  [ "$original" = "$(sums "$2")" ] || { echo "the saved copy differs from $1; check the disk"; exit ${COPY_DIFFERS}; }
 }
 copy "$1" "$2"
 cd "$1"
@@ -240,7 +242,7 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
       'if [ ! -e "$earlier/data" ]; then',
       discard,
       create,
-      `${copy} || { ${discard}; ${shellLine('echo', noSpace)}; exit 1; }`,
+      `${copy} || { [ $? = ${COPY_DIFFERS} ] || ${shellLine('echo', noSpace)}; ${discard}; exit 1; }`,
       'fi',
     ];
   }

@@ -262,7 +262,6 @@ export const PDU_FAMILIES = [
     on: { oid: `${NETIO}.1.1.1.5.{n}`, value: 1 },
     off: { oid: `${NETIO}.1.1.1.5.{n}`, value: 0 },
     names: `${NETIO}.1.1.1.2`,
-    meter: `${NETIO}.1.1.1.25.{n}`,
     unit: 1,
     optionalSuffix: '.0',
   },

@@ -44,14 +44,13 @@ export type PduFamily = {
 
 /** Returns the forms that the family's table can have on a device. */
 export function layoutsOf(family: PduFamily): readonly PduFamily[] {
-  const { optionalSuffix: suffix, state, on, off, meter } = family;
+  const { optionalSuffix: suffix, state, on, off } = family;
   if (suffix === undefined || state.oid.endsWith(suffix)) return [family];
   const suffixed = {
     ...family,
     state: { ...state, oid: state.oid + suffix },
     on: { ...on, oid: on.oid + suffix },
     off: { ...off, oid: off.oid + suffix },
-    ...(meter !== undefined && { meter: meter + suffix }),
   };
   return [family, suffixed];
 }

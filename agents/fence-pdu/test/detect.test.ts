@@ -87,13 +87,11 @@ void t.test('both layouts of NETIO work with every configuration', async (t) => 
   for (const index of ['2.0', '2', '2.0'])
     for (const given of [{}, { family: 'netio' }, { family: 'netio', snmp_version: '2c' }]) {
       const at = (column: number): string => `47952.1.1.1.${column}.${index}`;
-      pdu.objects = { model: '47952', [at(2)]: 'db', [at(3)]: 0, [at(5)]: 5, [at(25)]: 24 };
+      pdu.objects = { model: '47952', [at(2)]: 'db', [at(3)]: 0, [at(5)]: 5 };
       t.match(await pdu.act('off', { ...given, plug: 'db' }), { code: 0 });
       t.same(pdu.writes.splice(0), [`${at(5)}=0`]);
       t.match(await pdu.act('monitor', given), { code: 0 });
     }
-  pdu.objects['47952.1.1.1.3.2.0'] = 1;
-  t.match(await pdu.act('status', { pcmk_details: 'true' }), { code: 0, output: /Watts: 24/ });
 });
 
 void t.test('a plug never selects an outlet of another unit in a chain', async (t) => {

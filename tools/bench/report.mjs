@@ -68,7 +68,7 @@ const PREREQUISITES = {
 const ARGUMENTS = {
   keepalived: ['--rounds', '1'],
   postgres: ['--rounds', '1'],
-  runtime: ['--rounds', '1'],
+  runtime: ['--rounds', '1', '--only', 'load,monitors'],
   cib: ['--rounds', '1'],
   scheduler: ['--quick'],
 };

@@ -55,16 +55,18 @@ export class BenchmarkedPairs {
   }
 
   async heal(): Promise<void> {
-    for (const pair of this.#pairs) {
-      pair.ringSeq += 4;
-      for (const node of pair.nodes) node.tellRing(pair.ringSeq, [1, 2]);
-      await Promise.all(pair.nodes.map((node) => node.untilVote('ack', pair.ringSeq)));
-    }
+    await Promise.all(this.#pairs.map(merge));
   }
 
   close(): void {
     for (const { nodes } of this.#pairs) for (const { socket } of nodes) socket.destroy();
   }
+}
+
+async function merge(pair: Pair): Promise<void> {
+  pair.ringSeq += 4;
+  for (const node of pair.nodes) node.tellRing(pair.ringSeq, [1, 2]);
+  await Promise.all(pair.nodes.map((node) => node.untilVote('ack', pair.ringSeq)));
 }
 
 async function split(pair: Pair): Promise<number> {

@@ -18,14 +18,14 @@ import { PROGRAM_GROUPS } from '../programs.mjs';
 
 const BENCHMARKS = Object.entries(PROGRAM_GROUPS.bench.programs).filter(([name]) => name !== 'all');
 const NAMES = BENCHMARKS.map(([name]) => name);
-const LONG = ['kubernetes', 'migration', 'replication'];
+const LONG = ['kubernetes', 'migration', 'postgres', 'replication'];
 
 const USAGE = `npm run bench -- all [--check] [--full] [--only LIST] [--list]
 
 The default takes less than an hour on two cores.
 
   --check      ${CHECK_HELP}
-  --full       add the long benchmarks: ${LONG.join(', ')}
+  --full       measure all rows, and add the long benchmarks: ${LONG.join(', ')}
   --only LIST  a comma-separated list of benchmarks: ${NAMES.join(', ')}
   --list       list the benchmarks and their missing prerequisites, and run nothing
 `;
@@ -68,9 +68,20 @@ const PREREQUISITES = {
 const ARGUMENTS = {
   keepalived: ['--rounds', '1'],
   postgres: ['--rounds', '1'],
-  runtime: ['--rounds', '1', '--only', 'load,monitors'],
-  cib: ['--rounds', '1'],
   scheduler: ['--quick'],
+};
+
+/** The pairs of all rows boot at once, which overloads two cores. */
+const FAILOVER_ROWS = ['verified', 'short-timers', 'hang', 'service', 'move', 'daemon'];
+
+/**
+ * The further options without --full.
+ * @type {Record<string, string[]>}
+ */
+const SHORTENINGS = {
+  cib: ['--rounds', '1', '--only', 'load,writers'],
+  failover: ['--rounds', '1', ...FAILOVER_ROWS.flatMap((row) => ['--row', row])],
+  runtime: ['--rounds', '1', '--only', 'load,monitors'],
 };
 
 /** @type {import('node:child_process').ChildProcess | undefined} */
@@ -112,7 +123,8 @@ await runTool(
       const reason = isInterrupted ? 'interrupted' : obstacle;
       let result = reason ? `skipped: ${reason}` : 'can run';
       if (!reason && !options.has('--list')) {
-        const args = [...(ARGUMENTS[name] ?? []), ...(isCheck ? ['--check'] : [])];
+        const shortening = options.has('--full') ? [] : (SHORTENINGS[name] ?? []);
+        const args = [...(ARGUMENTS[name] ?? []), ...shortening, ...(isCheck ? ['--check'] : [])];
         process.stdout.write(`\n== npm run bench -- ${[name, ...args].join(' ')}\n`);
         const startedAt = performance.now();
         const isPassed = await run(path, args);

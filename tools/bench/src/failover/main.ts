@@ -25,7 +25,7 @@ import {
   overlapVerdict,
 } from './verdicts.ts';
 
-const ROUNDS = 1;
+const ROUNDS = 10;
 /** The pause between the starts of two clusters. */
 const STAGGER_MS = 700;
 /** The daemons write files and collect garbage for a moment after the service has moved. */

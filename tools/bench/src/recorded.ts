@@ -46,8 +46,8 @@ export const RECORDED_ROWS = {
     cut: { row: 'active node cut off' },
     unmetered: { row: 'power supply dead, outlet without a meter' },
     postgres: { row: 'PostgreSQL (Pacemaker: with PAF), outlet off, after a drill' },
-    'primary-hang': { row: "the primary's node, after a rehearsal" },
-    arbitrator: { row: "the primary's node, with an arbitrator" },
+    'primary-hang': { row: "the primary's node hangs, after a rehearsal" },
+    arbitrator: { row: "the primary's node hangs, with an arbitrator" },
     service: { row: 'service crash, monitor every 10 s' },
     move: { row: 'planned move' },
     idle: { row: 'CPU use of an idle pair (100% is one core)' },
@@ -108,7 +108,7 @@ export function ratioInRow(page: string, row: string, index = 0): number {
   const rows = page
     .split('\n')
     .map((line) => line.split('|'))
-    .filter((cells) => cells[1]?.trim() === row);
+    .filter((cells) => cells[1]?.replace('†', '').trim() === row);
   if (rows.length !== 1)
     throw new Error(`${PAGE}: expected one row "${row}", found ${rows.length}`);
   const text = rows.flat().slice(2).join('|').replaceAll(',', '');

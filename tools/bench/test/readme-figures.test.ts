@@ -2,18 +2,31 @@
 import { readFileSync } from 'node:fs';
 import t from 'tap';
 
-/** Returns the table rows that contain a time in seconds, without their padding. */
-function timedRows(page: string): readonly string[] {
+/** Returns the table rows that contain a time in seconds, as their first cell and their times. */
+function timedRows(page: string) {
   return readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8')
-    .replace(/ +/g, ' ')
     .split('\n')
-    .filter((line) => /^\|.*\d s \|/.test(line));
+    .filter((line) => /^\|.*\d s\b/.test(line))
+    .map((line) => {
+      const [, name = '', ...cells] = line.split('|').map((cell) => cell.trim());
+      return { name, times: cells.map((cell) => /[\d.]+ s\b/.exec(cell)?.[0]), cells };
+    });
 }
 
 void t.test('the README quotes the measured figures', (t) => {
   const quoted = timedRows('README.md');
   const measured = timedRows('docs/reference/benchmarks.md');
   t.ok(quoted.length > 0);
-  for (const row of quoted) t.ok(measured.includes(row), row);
+  for (const { name, times, cells } of quoted) {
+    const [oneServer, holdfast, rival] = times;
+    const row = measured.find((each) => each.name === name)?.times ?? [];
+    t.equal(holdfast, row[0], name);
+    if (oneServer !== undefined) t.equal(oneServer, row[1], name);
+    // Pacemaker's figures are in another table.
+    const rivals = cells[2]?.includes('Pacemaker')
+      ? measured.filter((each) => each.name.includes('primary')).flatMap((each) => each.times)
+      : row.slice(1);
+    t.ok(rival !== undefined && rivals.includes(rival), name);
+  }
   t.end();
 });

@@ -22,7 +22,7 @@ const LONG = ['kubernetes', 'migration', 'postgres', 'replication'];
 
 const USAGE = `npm run bench -- all [--check] [--full] [--only LIST] [--list]
 
-The default takes less than an hour on two cores.
+The default takes about an hour on two cores.
 
   --check      ${CHECK_HELP}
   --full       measure all rows, and add the long benchmarks: ${LONG.join(', ')}

@@ -77,15 +77,18 @@ void t.test('saved data has its own copy of the WAL and tablespaces', async (t) 
   t.notOk(existsSync(`${bench.data}.incomplete`));
 });
 
-void t.test('the data is not rewound if its saved copy differs', async (t) => {
-  const bench = new Bench(t, { pg_rewind: 'echo rewound >"$DATA/base"' });
-  const faultyCp = '#!/bin/sh\n/bin/cp "$@" && echo wrong >"$4/base"\n';
-  writeFileSync(join(bench.folder, 'bin/cp'), faultyCp, { mode: 0o755 });
-  const directory = `${bench.data}.saved/1-0-3000148`;
-  t.equal(await bench.rejoin({ save: { directory } }), 1);
-  t.equal(readFileSync(join(bench.data, 'base'), 'utf8'), 'own');
-  t.same(readdirSync(directory), []);
-});
+for (const [fault, program, script] of [
+  ['differs', 'cp', '/bin/cp "$@" && echo wrong >"$4/base"'],
+  ['cannot be read back', 'cksum', '[ $# = 0 ] && exec /usr/bin/cksum'],
+] as const)
+  void t.test(`the data is not rewound if its saved copy ${fault}`, async (t) => {
+    const bench = new Bench(t, { pg_rewind: 'echo rewound >"$DATA/base"' });
+    writeFileSync(join(bench.folder, 'bin', program), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    const directory = `${bench.data}.saved/1-0-3000148`;
+    t.equal(await bench.rejoin({ save: { directory } }), 1);
+    t.equal(readFileSync(join(bench.data, 'base'), 'utf8'), 'own');
+    t.same(readdirSync(directory), []);
+  });
 
 void t.test(
   'a new copy keeps the tablespace locations and the backups of the administrator',

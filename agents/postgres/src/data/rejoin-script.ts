@@ -204,11 +204,11 @@ done`;
  * Copies the data directory $1 to $2, and the targets of its symbolic links to $3. The targets must be copied because
  * pg_rewind modifies the originals, as would a server started on the copy. Each copy is read back.
  */
-const SAVE_DATA = `sums() (cd "$1" && find . -type f -exec cksum {} + | sort | cksum)
+const SAVE_DATA = `sums() (cd "$1" && files=$(find . -type f -exec cksum {} +) && printf '%s\\n' "$files" | sort | cksum)
 copy() {
   cp -a --reflink=auto "$1/." "$2"
-  original=$(sums "$1")
-  [ "$original" = "$(sums "$2")" ] || { echo "the saved copy differs from $1; check the disk"; exit ${COPY_DIFFERS}; }
+  original=$(sums "$1") && saved=$(sums "$2") && [ "$original" = "$saved" ] ||
+    { echo "the saved copy of $1 differs or cannot be read; check the disk"; exit ${COPY_DIFFERS}; }
 }
 copy "$1" "$2"
 cd "$1"

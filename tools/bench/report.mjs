@@ -61,27 +61,21 @@ const PREREQUISITES = {
     isCheck && !hasReference() && 'needs crm_simulate and time (npm run setup:peers)',
 };
 
-/**
- * The options with which the recorded figures were measured.
- * @type {Record<string, string[]>}
- */
-const ARGUMENTS = {
-  keepalived: ['--rounds', '1'],
-  postgres: ['--rounds', '1'],
-  scheduler: ['--quick'],
-};
-
 /** The pairs of all rows boot at once, which overloads two cores. */
 const FAILOVER_ROWS = ['verified', 'short-timers', 'hang', 'service', 'move', 'daemon'];
+const ONE_ROUND = ['--rounds', '1'];
 
 /**
- * The further options without --full.
- * @type {Record<string, string[]>}
+ * The options of each benchmark by default, and with --full.
+ * @type {Record<string, { short?: string[], full?: string[] }>}
  */
-const SHORTENINGS = {
-  cib: ['--rounds', '1', '--only', 'load,writers'],
-  failover: ['--rounds', '1', ...FAILOVER_ROWS.flatMap((row) => ['--row', row])],
-  runtime: ['--rounds', '1', '--only', 'load,monitors'],
+const ARGUMENTS = {
+  cib: { short: [...ONE_ROUND, '--only', 'load,writers'] },
+  failover: { short: [...ONE_ROUND, ...FAILOVER_ROWS.flatMap((row) => ['--row', row])] },
+  keepalived: { short: ONE_ROUND, full: ONE_ROUND },
+  postgres: { short: ONE_ROUND, full: ONE_ROUND },
+  runtime: { short: [...ONE_ROUND, '--only', 'load,monitors'] },
+  scheduler: { short: ['--quick', '--largest', '1000'], full: ['--quick'] },
 };
 
 /** @type {import('node:child_process').ChildProcess | undefined} */
@@ -123,8 +117,8 @@ await runTool(
       const reason = isInterrupted ? 'interrupted' : obstacle;
       let result = reason ? `skipped: ${reason}` : 'can run';
       if (!reason && !options.has('--list')) {
-        const shortening = options.has('--full') ? [] : (SHORTENINGS[name] ?? []);
-        const args = [...(ARGUMENTS[name] ?? []), ...shortening, ...(isCheck ? ['--check'] : [])];
+        const own = ARGUMENTS[name]?.[options.has('--full') ? 'full' : 'short'] ?? [];
+        const args = [...own, ...(isCheck ? ['--check'] : [])];
         process.stdout.write(`\n== npm run bench -- ${[name, ...args].join(' ')}\n`);
         const startedAt = performance.now();
         const isPassed = await run(path, args);

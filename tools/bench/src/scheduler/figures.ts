@@ -59,9 +59,9 @@ function slope(points: readonly (readonly [x: number, y: number])[]): number {
 }
 
 /** Returns, for each recorded size, the worst ratio of the CPU times and the ratio of the highest memory peaks. */
-export function schedulerRatios(rows: readonly Row[]): Findings['ratios'] {
+export function schedulerRatios(rows: readonly Row[], largest = Infinity): Findings['ratios'] {
   const ratios: Record<string, number> = {};
-  for (const n of RECORDED_RESOURCES) {
+  for (const n of RECORDED_RESOURCES.filter((each) => each <= largest)) {
     const ofSize = rows.filter((row) => row.n === n && isRecordedSize(row));
     const highest = (value: (row: Row) => number): number => Math.max(...ofSize.map(value));
     ratios[`cpu${n}`] = highest((row) => row.engine.cpuMs / (row.reference?.cpuMs ?? NaN));

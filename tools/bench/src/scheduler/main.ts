@@ -24,17 +24,24 @@ import {
 
 const CHILD = fileURLToPath(new URL('child-main.js', import.meta.url));
 const GROWTH_TURNS = 3;
-const USAGE = `npm run bench -- scheduler [--check] [--quick] [--runs N] [--json]
+const USAGE = `npm run bench -- scheduler [--check] [--quick] [--largest N] [--runs N] [--json]
 
-  --check   ${CHECK_HELP}
-  --quick   measure only clusters of 8 nodes
-  --runs N  the minimum number of runs after warm-up (default: 3)
-  --json    print a JSON object as the last line
+  --check      ${CHECK_HELP}
+  --quick      measure only clusters of 8 nodes
+  --largest N  measure only clusters of at most N resources
+  --runs N     the minimum number of runs after warm-up (default: 3)
+  --json       print a JSON object as the last line
 
 The inputs "groups" and "clones" are chains in which each resource is colocated with the previous one.
-A full run takes about ten minutes.
+Pacemaker needs several minutes for each cluster of 5,000 resources.
 `;
-const KINDS = { '--check': 'flag', '--quick': 'flag', '--runs': COUNT, '--json': 'flag' } as const;
+const KINDS = {
+  '--check': 'flag',
+  '--quick': 'flag',
+  '--largest': COUNT,
+  '--runs': COUNT,
+  '--json': 'flag',
+} as const;
 type BenchWords = ProgramOptions<keyof typeof KINDS>;
 
 function line(cells: readonly string[]): string {
@@ -137,10 +144,14 @@ await runTool(USAGE, KINDS, async (words) => {
     );
     return false;
   }
+  const largest = words.number('--largest') ?? Infinity;
   const check = { recorded: recordedRatios('scheduler'), isCheck: words.has('--check') };
   const { first, problems, isPassed } = await runBenchmark(check, (suspects) => {
-    const rows = measureAll(words, (size) => suspects === undefined || isRecordedSize(size));
-    return { rows, ratios: hasReference() ? schedulerRatios(rows) : {} };
+    const rows = measureAll(
+      words,
+      (size) => size.n <= largest && (suspects === undefined || isRecordedSize(size)),
+    );
+    return { rows, ratios: hasReference() ? schedulerRatios(rows, largest) : {} };
   });
   const { rows } = first;
   const growth = exponents(rows);

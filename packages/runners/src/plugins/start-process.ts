@@ -14,8 +14,8 @@ import type { FromPluginProcess, ToPluginProcess } from './protocol.ts';
 /** The process that loads the built-in modules also runs their fence agents, but never a resource agent. */
 export const BUILT_IN_FENCING = 'built-in-fencing';
 /**
- * Clients wait for these processes in a failover, so they get the daemon's CPU priority. Their agents start lasting
- * processes only with `launch`, which resets the priority, and in a session of their own.
+ * Clients wait for these processes in a failover, so they get the daemon's CPU priority. Their agents start servers
+ * only with `launch`, which resets the priority, and in a session of their own.
  */
 const PRIORITIZED = [BUILT_IN_FENCING, 'ocf:holdfast:address', 'ocf:holdfast:postgres'];
 /** A killed process runs no more code, but does not exit while one of its threads is in uninterruptible sleep. */

@@ -108,7 +108,7 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
   await session.waitFor(
     'haone',
     'crm status',
-    /stopped retrying and will not try again until its state changes\n[^]*fence-haone_start_0 failed/,
+    /stopped retrying and will not try again until its state changes\n[^]*start operation of fence-haone failed/,
   );
   await session.status('haone', /hatwo is not confirmed off, so web cannot be recovered/);
   const answer = await session.explain('haone', 'web', /fence-hatwo: /, /crm fence confirm hatwo/);

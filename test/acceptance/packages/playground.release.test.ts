@@ -50,6 +50,7 @@ void t.test(
     const page = await browser.newPage({ ignoreHTTPSErrors: true });
     await page.goto(await session.see(new RegExp(`${standby}: (https:\\S+)`)));
     page.setDefaultTimeout(90_000);
+    await page.locator('summary', { hasText: 'Resources' }).click();
     await page.getByTitle(`Promoted on ${primary}`, { exact: true }).first().waitFor();
     const takeover = page.getByTitle(`Promoted on ${standby}`, { exact: true });
     t.equal(await takeover.count(), 0);

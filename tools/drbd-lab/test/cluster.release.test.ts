@@ -39,7 +39,7 @@ void t.test('the volume agent and crm volume manage a simulated DRBD', async (t)
   t.match(await run(haone, 'crm volume status'), { code: 1, out: /SPLIT BRAIN/ });
   t.match(await run(haone, 'crm volume resolve r0 --keep haone --yes'), {
     code: 0,
-    err: /copying/,
+    out: /hatwo: back up/,
   });
   await waitForState(hatwo, 'Connected Secondary');
   t.ok(readDrbdImage(hatwo.root).equals(readDrbdImage(haone.root)), 'the copies are identical');

@@ -48,6 +48,7 @@ void t.test(
     const { status, stdout } = spawnSync(process.execPath, [MAIN, ...words], {
       cwd,
       encoding: 'utf8',
+      maxBuffer: Infinity,
     });
     const read = (path: string): string => readFileSync(join(cwd, path), 'utf8');
     t.equal(status, 1);

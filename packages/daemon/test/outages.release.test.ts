@@ -26,7 +26,16 @@ void t.test('the record survives a failover, a damaged file and a blackout', asy
   await configure('primitive app ocf:t:app op monitor interval=1s meta resource-stickiness=100');
   await eventuallyValue('the first start', service, (each) => each?.state === 'starting');
   const served = await eventuallyValue('app serves', service, (each) => each?.state === 'serving');
-  t.has(await recordOn('haone'), { service: 'app', outages: [] });
+  for (const { name } of cluster.nodes) {
+    // A busy daemon updates its record seconds after the state has changed.
+    const first = await eventuallyValue(
+      `${name} has a record`,
+      () => recordOn(name),
+      (each) => each !== undefined,
+    );
+    t.has(first, { service: 'app', count: 0 });
+    t.same(first?.outages, []);
+  }
 
   const lost = cluster.node(served?.nodes[0] ?? '');
   const survivor = lost.name === 'haone' ? 'hatwo' : 'haone';

@@ -28,6 +28,7 @@ import { endPostgresJob, postponePostgresJob, startPostgresJob } from './data/jo
 import { hasPostgresFile, markPostgresAlone, readPostgresAlone } from './data/marks.ts';
 import { rememberPostgres } from './memory.ts';
 import { postgresConnection } from './server/query.ts';
+import { recordSolePostgresNode } from './replication/replication.ts';
 import { rejoinPostgresLines } from './data/rejoin-script.ts';
 import {
   isColdPostgresCopy,
@@ -45,7 +46,7 @@ import {
   restorePostgresLines,
   standbyPostgresLines,
 } from './server/start-script.ts';
-import { isOtherNodePromoted, type PostgresWorld, runAsPostgres } from './world.ts';
+import { isOtherNodePromoted, type PostgresWorld, runAsPostgres, warnOnError } from './world.ts';
 
 export const NEW_POSTGRES_COPY: PostgresReturn = {
   method: 'copy',
@@ -104,7 +105,7 @@ async function replaceData(world: PostgresWorld, primary: string | undefined): P
   const view = await readPostgresView(world);
   const source = await readSource(world, primary);
   if (source !== undefined && view.replacement !== undefined)
-    return rejoin(world, view, source.node, planPostgresReplacement(world, view, view.replacement));
+    return rejoin(world, view, source, planPostgresReplacement(world, view, view.replacement));
   const reason = `waiting to copy the adopted database from ${view.adopted ?? 'the primary'}`;
   await publishPostgresHold(world, view, { kind: 'untouched', reason });
   await postponePostgresJob(world, 'deferred');
@@ -140,7 +141,7 @@ async function startStandby(
   if (source !== undefined) {
     if (await isColdPostgresCopy(world, view, source)) await markPostgresAlone(world, undefined);
     const needed = plan ?? (await planPostgresReturn(world, source, view.states.has(view.self)));
-    if (needed !== undefined) return rejoin(world, view, source.node, needed);
+    if (needed !== undefined) return rejoin(world, view, source, needed);
   }
   // A former primary may have diverged from the current one, and must not follow it until that has been checked.
   const mayFollow = source !== undefined || (await readPostgresAlone(world)) === undefined;
@@ -191,7 +192,7 @@ async function startWithoutData(
       `${data} contains ${stray} but no PG_VERSION: correct pgdata, or empty the directory`,
       OCF.notInstalled,
     );
-  if (source !== undefined) return rejoin(world, view, source.node, NEW_POSTGRES_COPY);
+  if (source !== undefined) return rejoin(world, view, source, NEW_POSTGRES_COPY);
   await publishNoPostgresData(world);
   if (!(await mayCreatePostgres(world, view))) {
     await publishPostgresRole(world, { kind: 'empty' }, view);
@@ -224,9 +225,10 @@ async function startJob(world: PostgresWorld, lines: readonly string[]): Promise
 async function rejoin(
   given: PostgresWorld,
   view: PostgresView,
-  node: string,
+  upstream: PostgresUpstream,
   plan: PostgresReturn,
 ): Promise<Outcome> {
+  const { node } = upstream;
   const world = withVersionOf(given, view, node);
   const source = postgresConnection({
     ...{ ...postgresServerAt(world, node), user: world.settings.user, dbname: 'postgres' },
@@ -234,6 +236,12 @@ async function rejoin(
     ...{ connect_timeout: 10, keepalives_idle: 5, keepalives_interval: 2, keepalives_count: 5 },
     ...{ tcp_user_timeout: 15_000, options: '-c statement_timeout=0' },
   });
+  // After a split brain, the record may come from this node's partition. The primary would then be demoted as well,
+  // although this node is about to replace the only data that the record accepts.
+  if (view.states.get(view.self) === 'complete' && view.states.get(node) === 'outdated')
+    await warnOnError(world, ['record-failed', `cannot record that ${node} has the data`], () =>
+      recordSolePostgresNode(world, upstream),
+    );
   await setPromotionScore(world, undefined);
   await publishPostgresRole(world, { kind: 'empty' }, view);
   const error = await startPostgresJob(world, [

@@ -3,7 +3,15 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
-import { fakeCluster, type NodeName, PROBE, RealPair, removeMember, scoreOf } from './real-pair.js';
+import {
+  type FakeCluster,
+  fakeCluster,
+  type NodeName,
+  PROBE,
+  RealPair,
+  removeMember,
+  scoreOf,
+} from './real-pair.js';
 
 const skip = missing({ root: true, packages: ['postgresql'] });
 
@@ -158,8 +166,8 @@ void t.test(
       await pair.untilRecorded(cluster, 'haone', 'complete');
     });
 
-    await t.test('with two primaries, all commits of the demoted one are saved', async () => {
-      // The other partition of a split brain without fencing, which assumes that hatwo is down.
+    /** Promotes haone in the other partition of a split brain without fencing, and returns that partition. */
+    const split = async (): Promise<FakeCluster> => {
       const half = fakeCluster();
       clusters.push(half);
       half.members.delete('hatwo');
@@ -167,6 +175,11 @@ void t.test(
       t.match(await pair.ask(half, 'haone', 'promote'), { code: 0 });
       for (let n = 100; n < 120; n += 1) await pair.sql('haone', `insert into n values (${n})`);
       await pair.untilRecorded({ ...cluster, members: new Set(['hatwo']) }, 'haone', 'outdated');
+      return half;
+    };
+
+    await t.test('with two primaries, all commits of the demoted one are saved', async () => {
+      const half = await split();
       await pair.sql('hatwo', 'insert into n values (4)');
 
       t.match(await pair.ask(half, 'haone', 'stop'), { code: 0 });
@@ -189,6 +202,17 @@ void t.test(
       const folders = readdirSync(`${pair.data('haone')}.saved`);
       const folder = folders.find((name) => !name.endsWith('unconfirmed')) ?? '';
       t.ok(existsSync(join(`${pair.data('haone')}.saved`, folder, 'data/PG_VERSION')));
+    });
+
+    await t.test('the remaining primary keeps serving if the other record survives', async () => {
+      await split();
+      const record = new Map(Object.entries({ haone: 'complete', hatwo: 'outdated' }));
+      cluster.host.nodeAttributes.set('postgres-db-data', record);
+      await ask('haone', 'demote', 0);
+      t.match(await pair.ask(cluster, 'hatwo', 'monitor'), { code: 8 });
+      t.equal(cluster.host.nodeAttributes.get('master-db')?.get('hatwo'), '101000');
+      await pair.untilRecorded(cluster, 'haone', 'complete');
+      t.equal(await pair.sql('haone', 'select count(*) from n'), '4');
     });
   },
 );

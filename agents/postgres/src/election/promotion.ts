@@ -19,9 +19,8 @@ import { hasPostgresFile, markPostgresAlone } from '../data/marks.ts';
 import { rememberPostgres } from '../memory.ts';
 import { findPostgresObstacle, type PostgresObstacle } from './obstacles.ts';
 import { changePostgresSettings, executePostgres, type PostgresProcess } from '../server/query.ts';
-import { changePostgresRecord } from './record.ts';
 import { notePossiblePostgresLoss } from './resumption.ts';
-import { outdatePostgresNodes } from '../replication/replication.ts';
+import { recordSolePostgresNode } from '../replication/replication.ts';
 import { resumePostgres } from '../resume.ts';
 import { findPostgresServer, pollPostgres, readPostgresEnd } from '../server/server.ts';
 import { createPostgresSlots } from '../slots/slots.ts';
@@ -225,12 +224,7 @@ async function recordPromotion(
   const timeline = isStandby ? UNKNOWN_TIMELINE : position.timeline;
   await Promise.all([
     markPostgresAlone(world, { timeline, covered: [] }),
-    changePostgresRecord(
-      world,
-      system,
-      (states) =>
-        new Map([...outdatePostgresNodes(states, [...states.keys()]), [world.node, 'complete']]),
-    ),
+    recordSolePostgresNode(world, { node: world.node, system }),
   ]);
   return findUnclean();
 }

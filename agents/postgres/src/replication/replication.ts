@@ -172,11 +172,23 @@ async function continueWithout(
 }
 
 /** Skips nodes that have no entry, because such a node is never promoted while another node is complete. */
-export function outdatePostgresNodes(
+function outdatePostgresNodes(
   states: PostgresDataStates,
   nodes: readonly string[],
 ): PostgresDataStates {
   return new Map(nodes.filter((node) => states.has(node)).map((node) => [node, 'outdated']));
+}
+
+/** Records that `node` alone has complete data. */
+export function recordSolePostgresNode(
+  world: PostgresWorld,
+  { node, system }: { readonly node: string; readonly system: string },
+): Promise<void> {
+  return changePostgresRecord(
+    world,
+    system,
+    (states) => new Map([...outdatePostgresNodes(states, [...states.keys()]), [node, 'complete']]),
+  );
 }
 
 async function completeStandby(

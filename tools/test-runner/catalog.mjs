@@ -16,8 +16,12 @@ import * as needs from './prerequisites.mjs';
  * @property {boolean} [takesMinutes] In the search, the command can be shortened with --minutes.
  */
 
-/** The test files whose hosts have their own kernels. Their higher CPU priority would starve other tests. */
-const KERNEL_FILES = /acceptance\/replication\/|\/own-kernels\.release\./;
+const FILE_PHASES = {
+  // Its hosts have their own kernels, whose higher CPU priority would starve other tests.
+  'test/system/hosts/own-kernels.release.test.ts': 'kernels',
+  // It interrupts a link for almost as long as DRBD tolerates, so other work can make it fail.
+  'test/acceptance/replication/settings.release.test.ts': 'last',
+};
 
 /** @returns {Step} */
 const script = (name, prerequisite = needs.nothing, more = {}) => ({
@@ -31,7 +35,7 @@ const testFile = (file) => ({
   command: `node tools/test-runner/main.mjs --suite ${file.suite} ${file.source}`,
   needs: needs.root,
   file,
-  ...(KERNEL_FILES.test(file.source) && { phase: 'kernels' }),
+  phase: FILE_PHASES[file.source],
 });
 
 /** @returns {Step} */

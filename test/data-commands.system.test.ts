@@ -69,7 +69,7 @@ void t.test('each risky command is listed', (t) => {
 });
 
 void t.test('the release check has the listed steps', (t) => {
-  const onKernels = RELEASE_STEPS.filter(({ phase }) => phase === 'kernels');
+  const onKernels = RELEASE_STEPS.filter(({ phase }) => phase === 'kernels' || phase === 'last');
   for (const [table, steps] of [
     [ON_REAL_DRBD, onKernels],
     [WITHOUT_VOLUME, RELEASE_STEPS],

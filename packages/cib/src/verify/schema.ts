@@ -21,6 +21,12 @@ const REQUIRED: Readonly<Record<string, readonly string[]>> = {
 const OPERATION_ATTRIBUTE =
   /^(id|id-ref|name|interval|description|start-delay|interval-origin|timeout|enabled|record-pending|role|on-fail)$/;
 
+/** The attributes of `<cib>`. Those of the last line are Holdfast's own. */
+const ROOT_ATTRIBUTES =
+  `validate-with crm_feature_set admin_epoch epoch num_updates have-quorum dc-uuid no-quorum-panic
+  cib-last-written update-origin update-client update-user execution-date remote-tls-port remote-clear-port
+  lineage changes-at-risk unconfirmed-commits confirm-until`.split(/\s+/);
+
 const ROLES = 'Stopped Started Promoted Unpromoted Master Slave';
 const ACTIONS = 'start promote demote stop';
 const BOOLEAN = 'true false 1 0';
@@ -47,6 +53,9 @@ export function verifyCibSchema(cib: XmlElement): readonly CibFault[] {
   const elements = [...everyElement(configuration)];
   const ids = new Set(elements.map(({ attributes }) => attributes['id']));
   return [
+    ...Object.keys(cib.attributes)
+      .filter((name) => !ROOT_ATTRIBUTES.includes(name))
+      .map((name) => warning(cib, name, 'a known attribute of <cib>; check the spelling')),
     ...verifyAttributeNames(cib),
     ...['crm_config', 'nodes', 'resources', 'constraints']
       .filter((name) => firstChild(configuration, name) === undefined)

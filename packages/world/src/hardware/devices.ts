@@ -90,6 +90,7 @@ export class FenceDevices {
   readonly #hardware: Hardware;
   readonly #network: Network;
   readonly #controllers = new Map<string, Controller>();
+  #pendingOffs = 0;
 
   constructor(context: Context, hardware: Hardware, network: Network) {
     this.#context = context;
@@ -131,6 +132,11 @@ export class FenceDevices {
     });
   }
 
+  /** Returns true if a device has accepted a command that cuts power, and has not executed it yet. */
+  hasPendingOff(): boolean {
+    return this.#pendingOffs > 0;
+  }
+
   /** Returns the nodes whose power the run affects. */
   victimsOf(run: FenceAgentRun): readonly string[] {
     return this.#plugsUsedBy(run).flatMap(({ switches }) =>
@@ -157,7 +163,10 @@ export class FenceDevices {
     }
     if (random.chance(behavior.ignoredPerMille, 1000)) return;
     const relayMs = run.action in RELAY_STATES ? (behavior.relayMs ?? 0) : 0;
+    const cutsPower = RELAY_STATES[run.action]?.includes(false) === true;
+    if (cutsPower) this.#pendingOffs += 1;
     queue.after(drawFrom(random, behavior.workMs) + relayMs, () => {
+      if (cutsPower) this.#pendingOffs -= 1;
       const result = this.#hardware.isWorking(name) ? this.#execute(run, behavior) : undefined;
       if (result === undefined || !this.#isReachable(caller, name)) {
         onLost();

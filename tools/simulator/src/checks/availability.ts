@@ -54,8 +54,8 @@ export class AvailabilityChecker {
 
   /** Starts an episode. The cluster must be idle, with no fault in effect. */
   onSettled(): void {
-    // The reset that such a message will cause belongs to the previous failure.
-    if (hasUnreadFencingMessage(this.#world)) return;
+    // Such a command cannot be recalled, and the outage that it will cause belongs to the previous failure.
+    if (hasUnreadFencingMessage(this.#world) || this.#world.devices.hasPendingOff()) return;
     this.#episode = {
       affordable: undefined,
       hasOutage: false,

@@ -157,6 +157,22 @@ void t.test('a stale grant does not return after a restart has erased the revoca
   t.end();
 });
 
+void t.test('a grant that a stopped node has learned without quorum does not return', (t) => {
+  const s = site('abcde');
+  stopDaemon(s, 'e');
+  ring(s, 'abcd');
+  powerOff(s, 'e');
+  s.c.isSlow = true;
+  ring(s, 'abc', 'de');
+  ring(s, 'e', 'abcd');
+  t.equal(words(change(s, 'a', REVOKE)), '', 'the majority considers e down');
+  t.equal(holders(s), 'e');
+  powerOff(s, 'abcd');
+  ring(s, 'abe');
+  t.same([holders(s), owners(s)], ['', '']);
+  t.end();
+});
+
 void t.test('a revocation that one member has missed is not acknowledged, but is kept', (t) => {
   const s = site('ab', PAIR);
   const request = { ...REQUEST, values: {}, isCleanup: true };

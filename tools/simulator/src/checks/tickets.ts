@@ -13,6 +13,8 @@ const WAIVERS = ['one-owner', 'one-quorum', 'no-lone-fencing'] as const;
 /**
  * Reports `stale-grant` if a daemon holds the ticket after a revocation, although no grant has been requested since.
  * A revocation that was acknowledged without a warning binds all daemons. Any other binds the one that acknowledged it.
+ * The exception is a node that was confirmed off, and has since learned the grant in a ring without quorum. It may keep
+ * its copy while its term is outdated, because no merge counts that copy.
  */
 export function watchTickets({ world, cluster, waivers }: Stage): void {
   if (cluster.ticketLossPolicy === undefined) return;
@@ -21,6 +23,8 @@ export function watchTickets({ world, cluster, waivers }: Stage): void {
   const openGrants = new Map<string, string>();
   const openRevocations = new Set<string>();
   const bound = new Set<ControllerState | 'all'>();
+  const hadQuorum = new WeakSet<ControllerState>();
+  let revokedInTerm = 0;
   world.on('requested', ({ id, node, request }) => {
     if (request.kind !== 'change-ticket' || !('granted' in request.values)) return;
     if (request.values['granted'] === 'true') {
@@ -39,10 +43,14 @@ export function watchTickets({ world, cluster, waivers }: Stage): void {
     if (controller === undefined) return;
     // If an absent node can act on its own, it can also have been granted the ticket on its own.
     const isExclusive = areChangesDurable(controller) && !WAIVERS.some((each) => waivers.has(each));
-    bound.add(answer.text === '' && isExclusive ? 'all' : controller);
+    const bindsAll = answer.text === '' && isExclusive;
+    if (bindsAll && !bound.has('all')) revokedInTerm = controller.store.term;
+    bound.add(bindsAll ? 'all' : controller);
   });
   world.on('stepped', ({ node, machine: { controller } }) => {
-    if (!bound.has('all') && !bound.has(controller)) return;
+    if (controller.quorum.kind === 'quorate') hadQuorum.add(controller);
+    const isHarmless = !hadQuorum.has(controller) && controller.store.term < revokedInTerm;
+    if (!bound.has(controller) && (!bound.has('all') || isHarmless)) return;
     if (controller.replica.tickets.some(({ granted }) => granted))
       world.report('stale-grant', `${node} holds the ticket although it was revoked`);
   });

@@ -6,6 +6,9 @@ import t from 'tap';
 
 type Step = { readonly name: string; readonly phase?: string };
 
+/** This test uses real DRBD, but runs by itself instead of in the queue of the other steps that do. */
+const DRBD_TIMERS = 'replication/settings.release';
+
 /** For each command, a part of the name of each step that runs it. */
 const ON_REAL_DRBD: Readonly<Record<string, readonly string[]>> = {
   'cluster renumber': ['volume --row 26 --row 27'],
@@ -14,7 +17,7 @@ const ON_REAL_DRBD: Readonly<Record<string, readonly string[]>> = {
   'setup rebuild': ['setup-rebuild'],
   'setup remove': ['setup-service --row 1', 'setup-vm'],
   'setup service': ['setup-service --row 1 --row 2'],
-  'setup update': ['replication/settings.release'],
+  'setup update': [DRBD_TIMERS],
   'setup vm': ['setup-vm'],
   'vm edit': ['setup-vm'],
   'vm grow': ['setup-vm'],
@@ -69,7 +72,9 @@ void t.test('each risky command is listed', (t) => {
 });
 
 void t.test('the release check has the listed steps', (t) => {
-  const onKernels = RELEASE_STEPS.filter(({ phase }) => phase === 'kernels' || phase === 'last');
+  const onKernels = RELEASE_STEPS.filter(
+    ({ name, phase }) => phase === 'kernels' || name.includes(DRBD_TIMERS),
+  );
   for (const [table, steps] of [
     [ON_REAL_DRBD, onKernels],
     [WITHOUT_VOLUME, RELEASE_STEPS],

@@ -56,7 +56,8 @@ httpd -f -p "${PORT:-8080}" &
 wait $!
 END
   cp /usr/bin/busybox /tmp/image/bin/
-  chroot /tmp/image /bin/busybox --install -s /bin
+  # The chroot of rust-coreutils fails in a directory without /etc/passwd.
+  busybox chroot /tmp/image /bin/busybox --install -s /bin
   tar -C /tmp/image -cf /root/image.tar .
   "$1" import --change 'CMD ["/bin/app"]' /root/image.tar localhost/shop:1
   "$1" save --output "$2" localhost/shop:1

@@ -46,6 +46,10 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
 
   await follow('Set up a Compose project');
   t.equal(await client.must(`${CURL} 10.78.0.100:8080`), 'order-1\n');
+  // The cluster promotes the copy that is ready first, which may be either.
+  const isMountedOnOne = async (): Promise<boolean> =>
+    (await one.run('mountpoint -q /srv/shop')).code === 0;
+  const hasStartedOnOne = await isMountedOnOne();
 
   const repeated = `setup service --compose ${FILE} --address 10.78.0.100 --json`;
   t.match(await two.crm(repeated), { code: 0, out: /"changed": false/ });
@@ -68,6 +72,9 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
     t.match(await host.must('docker image inspect shop:2'), /VERSION=2/);
   }
   t.equal(await client.must(`${CURL} 10.78.0.100:8080`), 'order-1\n');
+  t.equal(await isMountedOnOne(), hasStartedOnOne, 'deployments do not move the volume');
+  if (!hasStartedOnOne)
+    await one.must('crm --wait resource move shop haone && crm --wait resource clear shop');
   await one.until('crm status', /Failover: ready/);
 
   const blog = '/opt/blog/compose.yaml';

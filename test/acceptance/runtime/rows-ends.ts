@@ -88,10 +88,10 @@ function isAlive(root: string, id: string): boolean {
 
 async function timeout({ root, configure, result }: OneNode): Promise<void> {
   const parameters = { on_start: endless(root, 'late') };
-  await configure(
-    'late',
-    primitive('late', parameters, { ops: [[{ name: 'start', timeout: '2s' }]] }),
-  );
+  const op = { name: 'start', timeout: '2s' };
+  // A second attempt would record its own child, which is still running.
+  const meta = { 'migration-threshold': '1' };
+  await configure('late', primitive('late', parameters, { ops: [[op]], meta }));
   const start = await result('late', 'last_failure_0', 'start');
   shows(start, 1, 2, 'Resource agent did not complete within 2s');
   assert.ok(!existsSync(join(root, 'late.term')), 'nobody sent it SIGTERM');

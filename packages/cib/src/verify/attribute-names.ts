@@ -7,6 +7,13 @@ import type { XmlElement } from '../xml/xml.ts';
 
 const words = (text: string): readonly string[] => text.split(' ').filter((word) => word !== '');
 
+const ROOT = [
+  'validate-with crm_feature_set admin_epoch epoch num_updates have-quorum dc-uuid no-quorum-panic',
+  'cib-last-written update-origin update-client update-user execution-date',
+  'remote-tls-port remote-clear-port',
+  // Holdfast's own attributes
+  'lineage changes-at-risk unconfirmed-commits confirm-until',
+];
 const CONTAINER =
   'image replicas replicas-per-host promoted-max masters run-command network options';
 const DATE_PARTS =
@@ -14,6 +21,7 @@ const DATE_PARTS =
 
 /** The known attributes of each element. Those of an `<op>` are options and are checked separately. */
 const KNOWN: Readonly<Record<string, readonly string[]>> = {
+  cib: ROOT.flatMap(words),
   cluster_property_set: ['score'],
   instance_attributes: ['score'],
   meta_attributes: ['score'],
@@ -59,17 +67,24 @@ export function verifyAttributeNames(cib: XmlElement): readonly CibFault[] {
   return section === undefined ? [] : unreadIn(section, undefined);
 }
 
-const unreadIn = verifyObjectsOnce((element, around): readonly CibFault[] => {
-  const id = element.attributes['id'] ?? around;
+/** Returns a warning for each unknown attribute of one element. `id` names the element in the warning. */
+export function unknownAttributes(element: XmlElement, id?: string): readonly CibFault[] {
   const known = Object.hasOwn(KNOWN, element.name) ? KNOWN[element.name] : undefined;
   const unread = Object.entries(element.attributes).filter(
     ([name]) => known?.includes(name) === false && !ANYWHERE.test(name),
   );
-  const faults = unread.map(([attribute, value]): CibFault => {
+  return unread.map(([attribute, value]): CibFault => {
     const near = nearestWord(attribute, known ?? []);
     const hint = near === undefined ? 'remove it' : `did you mean ${near}?`;
     const what = `the cluster ignores this attribute of <${element.name}>; ${hint}`;
     return { severity: 'warning', element: id ?? element.name, attribute, value, what };
   });
-  return [...faults, ...childElements(element).flatMap((child) => unreadIn(child, id))];
+}
+
+const unreadIn = verifyObjectsOnce((element, around): readonly CibFault[] => {
+  const id = element.attributes['id'] ?? around;
+  return [
+    ...unknownAttributes(element, id),
+    ...childElements(element).flatMap((child) => unreadIn(child, id)),
+  ];
 });

@@ -4,7 +4,7 @@ import { cibElementId } from '../change/element-id.ts';
 import type { CibFault } from '../fault.ts';
 import { everyElement, firstChild } from '../xml/walk.ts';
 import type { XmlElement } from '../xml/xml.ts';
-import { verifyAttributeNames } from './attribute-names.ts';
+import { unknownAttributes, verifyAttributeNames } from './attribute-names.ts';
 
 const NEEDS_ID =
   /^(nvpair|(meta|instance)_attributes|utilization|cluster_property_set|op|rule|(date_)?expression|resource_set|rsc_(location|colocation|order|ticket)|tag|(obj|resource)_ref|alert|recipient|acl_(role|permission))$/;
@@ -20,12 +20,6 @@ const REQUIRED: Readonly<Record<string, readonly string[]>> = {
 /** Holdfast reads any other attribute of an `<op>` as an option, so `verifyAttributeNames` skips that element. */
 const OPERATION_ATTRIBUTE =
   /^(id|id-ref|name|interval|description|start-delay|interval-origin|timeout|enabled|record-pending|role|on-fail)$/;
-
-/** The attributes of `<cib>`. Those of the last line are Holdfast's own. */
-const ROOT_ATTRIBUTES =
-  `validate-with crm_feature_set admin_epoch epoch num_updates have-quorum dc-uuid no-quorum-panic
-  cib-last-written update-origin update-client update-user execution-date remote-tls-port remote-clear-port
-  lineage changes-at-risk unconfirmed-commits confirm-until`.split(/\s+/);
 
 const ROLES = 'Stopped Started Promoted Unpromoted Master Slave';
 const ACTIONS = 'start promote demote stop';
@@ -53,9 +47,7 @@ export function verifyCibSchema(cib: XmlElement): readonly CibFault[] {
   const elements = [...everyElement(configuration)];
   const ids = new Set(elements.map(({ attributes }) => attributes['id']));
   return [
-    ...Object.keys(cib.attributes)
-      .filter((name) => !ROOT_ATTRIBUTES.includes(name))
-      .map((name) => warning(cib, name, 'a known attribute of <cib>; check the spelling')),
+    ...unknownAttributes(cib),
     ...verifyAttributeNames(cib),
     ...['crm_config', 'nodes', 'resources', 'constraints']
       .filter((name) => firstChild(configuration, name) === undefined)

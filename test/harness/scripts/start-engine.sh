@@ -56,7 +56,7 @@ httpd -f -p "${PORT:-8080}" &
 wait $!
 END
   cp /usr/bin/busybox /tmp/image/bin/
-  # The chroot of rust-coreutils fails in a directory without /etc/passwd.
+  # The chroot of rust-coreutils fails in this minimal root directory.
   busybox chroot /tmp/image /bin/busybox --install -s /bin
   tar -C /tmp/image -cf /root/image.tar .
   "$1" import --change 'CMD ["/bin/app"]' /root/image.tar localhost/shop:1

@@ -45,7 +45,7 @@ export async function importOrdersImage(host: SystemdHost): Promise<void> {
   await host.write('image/bin/serve', SERVE, 0o755);
   await host.write('image/bin/store', readSource('store.sh'), 0o755);
   await host.must(`cp /usr/bin/busybox image/bin/
-    chroot image /bin/busybox --install -s /bin
+    busybox chroot image /bin/busybox --install -s /bin
     tar -C image -c . | docker import - localhost/orders:1`);
 }
 

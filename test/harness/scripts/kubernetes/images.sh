@@ -11,7 +11,7 @@ cd "$work"
 
 mkdir -p base/{bin,tmp}
 cp /usr/bin/busybox base/bin/
-chroot base /bin/busybox --install -s /bin
+busybox chroot base /bin/busybox --install -s /bin
 # The programs of Kubernetes need no library, but are position-independent and need the loader.
 cp --parents "$(ldd /bin/sh | grep -o '/\S*/ld-linux\S*')" base/
 tar -C base -cf base.tar .

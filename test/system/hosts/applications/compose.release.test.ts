@@ -46,7 +46,7 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
 
   await follow('Set up a Compose project');
   t.equal(await client.must(`${CURL} 10.78.0.100:8080`), 'order-1\n');
-  // The cluster promotes the copy that is ready first, which may be either.
+  // The setup prefers no node, so the project may start on either.
   const isMountedOnOne = async (): Promise<boolean> =>
     (await one.run('mountpoint -q /srv/shop')).code === 0;
   const hasStartedOnOne = await isMountedOnOne();

@@ -1,5 +1,5 @@
 /** Finds XML attributes that the cluster ignores because they are misspelled or belong to another version. */
-import { nearestWord } from '@holdfast/base';
+import { nearestWord, ownValue } from '@holdfast/base';
 import type { CibFault } from '../fault.ts';
 import { verifyObjectsOnce } from './once.ts';
 import { childElements, firstChild } from '../xml/walk.ts';
@@ -60,7 +60,8 @@ const KNOWN: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Attributes that are allowed on any element. Some are meaningless leftovers from old tools. */
-const ANYWHERE = /^(id|id-ref|description|crm-debug-origin|xmlns|xml(ns)?:.*)$/;
+const ANYWHERE = /^(crm-debug-origin|xmlns|xml(ns)?:.*)$/;
+const IN_CONFIGURATION = /^(id|id-ref|description)$/;
 
 export function verifyAttributeNames(cib: XmlElement): readonly CibFault[] {
   const section = firstChild(cib, 'configuration');
@@ -69,9 +70,10 @@ export function verifyAttributeNames(cib: XmlElement): readonly CibFault[] {
 
 /** Returns a warning for each unknown attribute of one element. `id` names the element in the warning. */
 export function unknownAttributes(element: XmlElement, id?: string): readonly CibFault[] {
-  const known = Object.hasOwn(KNOWN, element.name) ? KNOWN[element.name] : undefined;
+  const known = ownValue(KNOWN, element.name);
+  const common = element.name === 'cib' ? [ANYWHERE] : [ANYWHERE, IN_CONFIGURATION];
   const unread = Object.entries(element.attributes).filter(
-    ([name]) => known?.includes(name) === false && !ANYWHERE.test(name),
+    ([name]) => known?.includes(name) === false && !common.some((each) => each.test(name)),
   );
   return unread.map(([attribute, value]): CibFault => {
     const near = nearestWord(attribute, known ?? []);

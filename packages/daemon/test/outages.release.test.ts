@@ -27,14 +27,13 @@ void t.test('the record survives a failover, a damaged file and a blackout', asy
   await eventuallyValue('the first start', service, (each) => each?.state === 'starting');
   const served = await eventuallyValue('app serves', service, (each) => each?.state === 'serving');
   for (const { name } of cluster.nodes) {
-    // A busy daemon updates its record seconds after the state has changed.
+    // A busy daemon starts its record seconds after its peer. That time is unknown until the peer has reported it.
     const first = await eventuallyValue(
-      `${name} has a record`,
+      `${name} has a record without a gap`,
       () => recordOn(name),
-      (each) => each !== undefined,
+      (each) => each?.outages.length === 0,
     );
-    t.has(first, { service: 'app', count: 0 });
-    t.same(first?.outages, []);
+    t.has(first, { service: 'app', count: 0, unknownMs: 0 });
   }
 
   const lost = cluster.node(served?.nodes[0] ?? '');

@@ -130,19 +130,25 @@ devices; [ "$(devices | grep -c 'machine b is off')" = 1 ]`;
   t.equal(await play(t, design, script), '');
 });
 
-for (const [kind, fencing, recovery] of [
-  ['a shared disk', 'primitive f stonith:external/sbd', ''],
-  ['a watchdog', 'node c\nproperty stonith-watchdog-timeout=-1', ''],
+for (const [kind, fencing, fault, recovery] of [
+  ['a shared disk', 'primitive f stonith:external/sbd', 'freeze b', ''],
+  // After a watchdog reset, a connected node may rejoin before the cluster has declared it lost.
+  [
+    'a watchdog',
+    'node c\nproperty stonith-watchdog-timeout=-1',
+    'freeze b; cut-link b',
+    'restore-link b',
+  ],
   [
     'a switch',
     'primitive f stonith:fence_ifmib params ip=127.9.9.1 pcmk_host_map="a:1;b:2"',
+    'freeze b',
     'thaw b; unplug b; plug b; crm --force fence on b',
   ],
 ] as const)
   void t.test(`${kind} fences a frozen node`, { ...options }, async (t) => {
     const design = `node a\nnode b\nprimitive r ocf:example:r\nlocation l r 10: b\n${fencing}`;
-    // After a watchdog reset, the node may rejoin before the cluster has finished waiting.
-    const script = `freeze b; expect 'of b .* (succeeded|has rejoined|changed during the wait)' crm fence history
+    const script = `${fault}; expect 'of b .* (succeeded|has rejoined|changed during the wait)' crm fence history
 ${recovery}
 expect 'Online: . a b' crm status`;
     t.equal(await play(t, design, script), '');

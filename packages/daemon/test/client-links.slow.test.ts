@@ -52,6 +52,18 @@ for (const [title, script, starts, site] of ROWS)
     t.end();
   });
 
+void t.test('a new address starts on its preferred node, which sees it last', (t) => {
+  const pair = servedPair({ hasAddress: false });
+  pair.configure({ meta: { 'target-role': 'Stopped' } });
+  pair.review('b');
+  pair.delayed.add('a');
+  pair.review('a');
+  pair.configure({});
+  pair.pass(400);
+  t.equal(pair.starts, 'aa');
+  t.end();
+});
+
 void t.test('a loss that the ring could not deliver is never published as down', (t) => {
   const history = new LinkHistory();
   for (const now of [0, 900])

@@ -58,6 +58,8 @@ type Watched = {
   seen?: ResourceNetwork;
   condition: LinkCondition;
   hasReturned?: boolean;
+  /** True once the resource has been seen active on any node. */
+  hasRun: boolean;
   monitoredAt: number;
 };
 
@@ -126,6 +128,7 @@ export class ClientLinks {
     const place = JSON.stringify(parameters);
     const known = this.#watched.get(xmlId);
     const watched = known?.place === place ? known : newWatch(place);
+    watched.hasRun ||= resource.active.length > 0;
     if (watched.interfaces !== interfaces) {
       watched.interfaces = interfaces;
       watched.seen = observeResourceNetwork(interfaces, { ...parameters, floating }, watched.seen);
@@ -148,8 +151,9 @@ export class ClientLinks {
       .map((node) => clientLinkState(resource, node));
     const published = clientLinkState(resource, self);
     const state = watched.history.next({ condition, peers, published }, now);
-    // A service must not come to a node that may be cut off.
-    const isAvoided = verdict.isInDoubt && isUsableClientLink(state) && !isHere;
+    // A service must not come to a node that may be cut off. Before its first start, the node in doubt is merely
+    // the one that has read the configuration last.
+    const isAvoided = verdict.isInDoubt && watched.hasRun && isUsableClientLink(state) && !isHere;
     const isChanging = state === 'unsettled' || (state === 'down' && condition === 'up');
     return { state: isAvoided ? 'unsettled' : state, separation, isChanging };
   }
@@ -203,7 +207,7 @@ export function isRestorable({ agent, isManaged, isFailed }: ClusterResource): b
 
 function newWatch(place: string): Watched {
   const [history, retry] = [new LinkHistory(), new StartRetry()];
-  return { place, history, retry, condition: 'up', monitoredAt: -Infinity };
+  return { place, history, retry, condition: 'up', hasRun: false, monitoredAt: -Infinity };
 }
 
 function isLinkAttribute(name: string): boolean {

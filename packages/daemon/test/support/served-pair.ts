@@ -70,6 +70,8 @@ class ServedPair {
   readonly unplugged = new Set<string>();
   /** The nodes whose port is in the wrong VLAN. */
   readonly misplaced = new Set<string>();
+  /** The nodes whose queries of the network are not answered yet. */
+  readonly delayed = new Set<string>();
   readonly records = new Map<string, readonly ServiceCheckRecord[]>();
   /** Returns the result of a check that the node runs. */
   respond: (node: string, resource: string) => string | undefined = () => undefined;
@@ -142,6 +144,10 @@ class ServedPair {
     configure(this.#pair.c, this.#pair.a, designXml(designOf(site)));
   }
 
+  review(node: 'a' | 'b'): void {
+    this.#reviews[node === 'a' ? 0 : 1]?.();
+  }
+
   pass(ms: number, stepMs = Math.min(ms / 4, 5000)): void {
     for (const until = this.#now + ms; this.#now < until; this.#now += stepMs) {
       for (const review of this.#reviews) review();
@@ -157,6 +163,7 @@ class ServedPair {
       log,
       guestNics: (resource) => (resource === 'web' ? ['eth1'] : []),
       query: ({ peers }, onResult) => {
+        if (this.delayed.has(node)) return;
         const isIsolated = this.misplaced.size + this.unplugged.size > 0;
         onResult(simulatedRound(peers, { isIsolated, hasGateway: !this.misplaced.has(node) }));
       },

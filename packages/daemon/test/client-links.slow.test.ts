@@ -64,6 +64,21 @@ void t.test('a new address starts on its preferred node, which sees it last', (t
   t.end();
 });
 
+for (const [title, waitMs, starts] of [
+  ['a new address leaves a node in the wrong VLAN', 0, 'aab'],
+  ['a new address avoids a node whose gateway check is failing', 12_000, 'ab'],
+] as const)
+  void t.test(title, (t) => {
+    const pair = servedPair({ hasAddress: false });
+    pair.misplaced.add('a');
+    pair.configure({ meta: { 'target-role': 'Stopped' } });
+    pair.pass(waitMs, 500);
+    pair.configure({});
+    pair.pass(25_000, 500);
+    t.same([pair.starts, pair.isRunning], [starts, true]);
+    t.end();
+  });
+
 void t.test('a loss that the ring could not deliver is never published as down', (t) => {
   const history = new LinkHistory();
   for (const now of [0, 900])

@@ -97,10 +97,10 @@ class Member {
     }
     const networks = [{ network: this.#network, isUsable: !this.#has('^') }];
     this.reports = this.#watch.review({ self: this.#name, networks, floating: [], reports, now });
-    const { separation, isInDoubt } = this.#watch.verdictOn(networks, now);
+    const { separation, doubt } = this.#watch.verdictOn(networks, now);
     const kind = separation?.kind ?? 'none';
     if (kind !== (this.changes.at(-1) ?? 'none')) this.changes.push(kind);
-    this.isInDoubt = isInDoubt;
+    this.isInDoubt = doubt !== undefined;
   }
 
   #has(condition: string): boolean {

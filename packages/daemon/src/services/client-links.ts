@@ -151,9 +151,10 @@ export class ClientLinks {
       .map((node) => clientLinkState(resource, node));
     const published = clientLinkState(resource, self);
     const state = watched.history.next({ condition, peers, published }, now);
-    // A service must not come to a node that may be cut off. Before its first start, the node in doubt is merely
-    // the one that has read the configuration last.
-    const isAvoided = verdict.isInDoubt && watched.hasRun && isUsableClientLink(state) && !isHere;
+    // A service must not come to a node that may be cut off. Before its first start, an unverified node is
+    // merely the one that has read the configuration last.
+    const isInDoubt = watched.hasRun ? verdict.doubt !== undefined : verdict.doubt === 'evidence';
+    const isAvoided = isInDoubt && isUsableClientLink(state) && !isHere;
     const isChanging = state === 'unsettled' || (state === 'down' && condition === 'up');
     return { state: isAvoided ? 'unsettled' : state, separation, isChanging };
   }

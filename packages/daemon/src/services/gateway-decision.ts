@@ -34,6 +34,9 @@ export type RoundResult = Gateways &
     readonly queried: readonly string[];
   };
 
+/** `unverified`: nothing has responded since the node joined. `evidence`: another node gets better responses. */
+export type Doubt = 'unverified' | 'evidence';
+
 type CutOff = {
   readonly gateway: string;
   readonly rank: number;
@@ -143,9 +146,11 @@ export class GatewayDecision {
     return { kind: this.#result.gateway === null ? 'no-gateway' : 'has-gateway' };
   }
 
-  /** Returns true if the node may be about to find that it is cut off, as after a reboot in the wrong VLAN. */
-  isInDoubt(now: number): boolean {
-    return now - (this.#evidence?.at ?? this.#unverifiedSince ?? -Infinity) < EVIDENCE_AGE_MS_MAX;
+  /** Returns the reason why the node may be about to find that it is cut off, as after a reboot in the wrong VLAN. */
+  doubt(now: number): Doubt | undefined {
+    const since = this.#evidence?.at ?? this.#unverifiedSince ?? -Infinity;
+    if (now - since >= EVIDENCE_AGE_MS_MAX) return undefined;
+    return this.#evidence === undefined ? 'unverified' : 'evidence';
   }
 
   #isRoundDue(peers: readonly NetworkReport[], now: number): boolean {

@@ -2,7 +2,7 @@
 import { note, type Note } from '@holdfast/base';
 import type { Separation } from '@holdfast/status';
 import type { ClientNetwork } from './client-network.ts';
-import { GatewayDecision, type NetworkReport } from './gateway-decision.ts';
+import { type Doubt, GatewayDecision, type NetworkReport } from './gateway-decision.ts';
 import { contains } from './interfaces.ts';
 import type { NetworkQuery, QueryResult } from './network-query.ts';
 
@@ -14,7 +14,10 @@ export type NetworkDrivers = {
 /** `isUsable` is false while the node has no carrier or no address on a network that it had before. */
 export type KnownNetwork = { readonly network: ClientNetwork; readonly isUsable: boolean };
 
-type NetworkVerdict = { readonly separation: Separation | undefined; readonly isInDoubt: boolean };
+type NetworkVerdict = {
+  readonly separation: Separation | undefined;
+  readonly doubt: Doubt | undefined;
+};
 
 type Situation = {
   readonly self: string;
@@ -57,9 +60,10 @@ export class NetworkWatch {
       ({ network }) => this.#watched.get(keyOf(network))?.decision ?? [],
     );
     const separations = decisions.flatMap((each) => each.separation(now) ?? []);
+    const doubts = decisions.flatMap((each) => each.doubt(now) ?? []);
     return {
       separation: separations.find(({ kind }) => kind === 'cut-off') ?? separations[0],
-      isInDoubt: decisions.some((each) => each.isInDoubt(now)),
+      doubt: doubts.includes('evidence') ? 'evidence' : doubts[0],
     };
   }
 

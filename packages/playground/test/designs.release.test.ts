@@ -148,7 +148,7 @@ for (const [kind, fencing, fault, recovery] of [
 ] as const)
   void t.test(`${kind} fences a frozen node`, { ...options }, async (t) => {
     const design = `node a\nnode b\nprimitive r ocf:example:r\nlocation l r 10: b\n${fencing}`;
-    const script = `${fault}; expect 'of b .* (succeeded|has rejoined|changed during the wait)' crm fence history
+    const script = `${fault}; expect 'of b .* succeeded' crm fence history
 ${recovery}
 expect 'Online: . a b' crm status`;
     t.equal(await play(t, design, script), '');

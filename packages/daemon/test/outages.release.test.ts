@@ -74,3 +74,20 @@ void t.test('the record survives a failover, a damaged file and a blackout', asy
   );
   t.equal(after?.outages.at(-1)?.cause, record?.outages[0]?.cause);
 });
+
+void t.test('a first start has failed as soon as its node is silent', async (t) => {
+  const { cluster, configure, waitFor, install } = await startDaemonPair(t, 10_000);
+  const hang = `[ "$OCF_RESKEY_CRM_meta_on_node" = hatwo ] || sleep 15`;
+  install('usr/lib/ocf/resource.d/t/app', ocfScript({ start: hang }));
+  await configure('primitive app ocf:t:app', 'location home app 100: haone');
+  await waitFor('hatwo', 'status', /Starting haone/);
+  const client = await cluster.node('hatwo').connect();
+  t.teardown(() => {
+    client.close();
+  });
+  const services = () => client.call('cluster.services', { waitMs: 0 });
+  t.match(await services(), { value: { services: [{ state: 'starting' }] } });
+  await cluster.node('haone').stop('SIGKILL');
+  await waitFor('hatwo', 'status', /haone is silent/);
+  t.match(await services(), { value: { services: [{ state: 'down' }] } });
+});

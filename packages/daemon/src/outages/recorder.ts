@@ -14,7 +14,7 @@ import {
   serviceStates,
 } from '@holdfast/crm-status';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
-import { type Cluster, primitivesOf, serviceResourceIds } from '@holdfast/status';
+import { type Cluster, downServices, primitivesOf, serviceResourceIds } from '@holdfast/status';
 import { parseReport } from '../members/report-values.ts';
 import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
@@ -50,6 +50,13 @@ function readClocks(): Clocks {
   return { wallMs: Math.round(wallClockNow()), monotonicMs: monotonicNow() };
 }
 
+/** Returns the resources that were only on silent members. The log has no failover for them yet. */
+function lostResources(found: Cluster, findings: readonly Finding[]): ReadonlySet<string> {
+  const silent = findings.flatMap(({ code, subject }) => (code === 'member-silent' ? subject : []));
+  const down = silent.length === 0 ? [] : downServices(found, silent);
+  return new Set(down.flatMap(({ id, reason }) => (reason === 'lost' ? id : [])));
+}
+
 class OutageRecorder {
   readonly #world: NodeDriver;
   readonly #ledger: OutageLedger;
@@ -82,8 +89,11 @@ class OutageRecorder {
 
   /** Returns the states of the services, with `starting` for a first start that has not failed. */
   states(found: Cluster, findings: readonly Finding[]): readonly ServiceState[] {
+    const lost = lostResources(found, findings);
     return serviceStates(found, findings).map((each) =>
-      each.state === 'down' && this.#isFirstStart(each) ? { ...each, state: 'starting' } : each,
+      each.state === 'down' && this.#isFirstStart(each, lost)
+        ? { ...each, state: 'starting' }
+        : each,
     );
   }
 
@@ -145,7 +155,7 @@ class OutageRecorder {
     return clocks.wallMs;
   }
 
-  #isFirstStart(state: ServiceState): boolean {
+  #isFirstStart(state: ServiceState, lost: ReadonlySet<string>): boolean {
     const { service, findings } = state;
     if (this.#ledger.histories.get(service.name)?.isNew === false) return false;
     const entered = this.#entered.get(service.name);
@@ -153,7 +163,8 @@ class OutageRecorder {
       entered?.state === 'starting' &&
       monotonicNow() - Math.max(entered.at, this.#progressAt) > FIRST_START.stalledMs;
     const hasFailed = findings.some(
-      ({ code }) => code === 'no-quorum' || findingRule(code).isFailure === true,
+      ({ code, subject }) =>
+        code === 'no-quorum' || findingRule(code).isFailure === true || lost.has(subject),
     );
     return !isStalled && !hasFailed && this.#lossTimes(state).length === 0;
   }

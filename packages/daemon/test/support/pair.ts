@@ -15,14 +15,14 @@ export type DaemonPair = {
   readonly install: (path: string, script: string) => void;
 };
 
-export async function startDaemonPair(t: Test): Promise<DaemonPair> {
+export async function startDaemonPair(t: Test, tokenMs = 3000): Promise<DaemonPair> {
   const cluster = new TestCluster();
   t.teardown(async () => {
     // A clean shutdown stops the services that the test has started.
     await Promise.all(cluster.nodes.map((node) => node.stop('SIGTERM')));
     await cluster.close();
   });
-  await cluster.start({ tokenMs: 3000 });
+  await cluster.start({ tokenMs });
   const crm: DaemonPair['crm'] = (node, line, input) => cluster.node(node).crm(line, input);
   const pair: DaemonPair = {
     cluster,

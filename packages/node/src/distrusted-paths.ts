@@ -1,8 +1,9 @@
 /**
- * Tracks the fencing paths that are known not to control their node. Such a path would confirm a running node as off.
+ * Tracks the fencing paths that may not control their node. Such a path would confirm a running node as off.
  *
  * The finding is stored with the path's last check, which is replicated and persistent, so it also applies on members
- * that do not query the device. It lapses if the path is reconfigured, or if a drill really takes the node down.
+ * that do not query the device. It lapses if the path is reconfigured, or if a drill really takes the node down. A
+ * finding of 0 W also lapses when the meter shows a load.
  */
 import { milliseconds, type NodeName } from '@holdfast/base';
 import { type ReplicatedFenceProof, hasFencePathCycledSince } from '@holdfast/controller';
@@ -57,16 +58,9 @@ function suspectPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
     .filter((check) => !hasFencePathCycledSince(proofs, check));
 }
 
-/** Release 0.4.0 records 0 W as a wrong path, and only its message distinguishes the two. */
-function isOnlyUnloaded({ wrongPath, device, words }: ReplicatedFenceProof): boolean {
-  return wrongPath === undefined || words.startsWith(`${device} measures no power for `);
-}
-
 /** Returns the checks that forbid the use of their paths. */
 export function distrustedPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
-  return suspectPaths(state)
-    .filter((check) => !isOnlyUnloaded(check))
-    .concat(failedWatchdogDrills(state));
+  return suspectPaths(state).concat(failedWatchdogDrills(state));
 }
 
 /** Returns the working paths that have passed a real drill with their current settings. */
@@ -106,10 +100,7 @@ export function distrustAdvice(
     return {};
   return {
     distrustedDevices: distrustedDevicesOf(state, target),
-    doubtedDevices: [
-      ...doubtedDevices(state.power, target),
-      ...suspectPaths(state).flatMap((each) => (each.target === target ? each.device : [])),
-    ],
+    doubtedDevices: doubtedDevices(state.power, target),
   };
 }
 
@@ -139,8 +130,7 @@ export function checkForFinding(
   const wrong = { ...check, isGood: false, wrongPath: keyOf(state, device, target) };
   if (verdict === 'survived') return { ...wrong, hasSwitched: true };
   const isProvisional = verdict === 'starting';
-  const isNews =
-    own === undefined || isOnlyUnloaded(own) || (own.isProvisional === true && !isProvisional);
+  const isNews = own?.wrongPath === undefined || (own.isProvisional === true && !isProvisional);
   // An operation that failed or was withdrawn may have left one of two supplies off.
   const isOwnDoing = state.fencer.powerOns.some(
     (each) => each.target === target && each.device === device && !each.isOnlySupply,
@@ -155,7 +145,7 @@ function replaces(
   own: ReplicatedFenceProof | undefined,
 ): boolean {
   if (own?.wrongPath === undefined) return own?.unloadedPath !== unloadedPath;
-  return isOnlyUnloaded(own) || isExplained(state, own);
+  return isExplained(state, own);
 }
 
 /** Returns true if a restart or a second supply explains why the node kept running while the device reported no power. */
@@ -200,22 +190,30 @@ function checkedQuery(state: NodeMachine, check: Check): Check {
   const { target, isOff, isGood } = check;
   const device = state.fencer.config.devices.find(({ id }) => id === check.device);
   if (device === undefined || !isPowerSwitch(device)) return check;
-  const wrong = { ...check, isGood: false, wrongPath: pathKey(device, target) };
-  const known = distrustedPaths(state).find(
+  const known = distrustedPaths(state).filter(
     (each) => each.target === target && each.device === device.id,
   );
   // "On" does not show that the outlet supplies the node. For a device that is not queried, there is no better test.
-  if (known !== undefined && (!isGood || powerQueryKindOf(device) !== undefined))
-    return {
-      ...wrong,
-      words: known.words,
-      isProvisional: known.isProvisional,
-      hasSwitched: known.kind === 'cycled',
-    };
+  if (known.length > 0 && (!isGood || powerQueryKindOf(device) !== undefined))
+    return withFindings(state, check, known);
   if (isOff !== true || !state.fencer.cluster.members.includes(target)) return check;
   const words = misreportText({ device, target });
   const isFenced = state.fencer.jobs.has(target) || state.controller.replica.fenced.has(target);
-  return isFenced || cutsOnlyAccess(device)
-    ? { ...check, isGood: false, words }
-    : { ...wrong, words };
+  const wrongPath = isFenced || cutsOnlyAccess(device) ? undefined : pathKey(device, target);
+  return { ...check, isGood: false, words, wrongPath };
+}
+
+/** A check replaces this node's last one, so it must carry the findings that still apply. */
+function withFindings(
+  { power }: NodeMachine,
+  check: Check,
+  known: readonly ReplicatedFenceProof[],
+): Check {
+  const wrong = known.find(({ wrongPath }) => wrongPath !== undefined);
+  const failed = { ...check, isGood: false, words: (wrong ?? known[0])?.words ?? '' };
+  // Only a node that reads the meter would withdraw a finding of 0 W.
+  const own = known.find(({ executor }) => executor === power.self);
+  if (wrong === undefined) return { ...failed, unloadedPath: own?.unloadedPath };
+  const { wrongPath, isProvisional, kind } = wrong;
+  return { ...failed, wrongPath, isProvisional, hasSwitched: kind === 'cycled' };
 }

@@ -32,6 +32,11 @@ export function measuresNoLoad(reading: PowerReading | undefined): boolean {
   return reading?.watts?.every((watts) => watts === 0) === true;
 }
 
+/** One plug is enough, because an idle power supply cannot be distinguished from a cord that is plugged in elsewhere. */
+export function hasUnloadedPlug({ watts }: PowerReading): boolean {
+  return watts?.includes(0) === true;
+}
+
 /** Allows for devices that count their uptime in whole seconds. */
 const UPTIME_RESOLUTION_MS = 1000;
 

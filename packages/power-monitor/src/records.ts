@@ -10,7 +10,9 @@ export type PowerRecords = {
   readonly distrusted: readonly string[];
   /** The paths whose meter has shown 0 W for a running node, which may therefore be plugged in elsewhere. */
   readonly unloaded: readonly string[];
-  /** The paths that have shown a load or passed a drill after that. Their meters miss small loads, and are ignored. */
+  /** The paths whose meter has shown a load again after that. Their 0 W is no evidence of a power loss. */
+  readonly erratic: readonly string[];
+  /** The paths that have passed a drill at 0 W. Their meters miss small loads, and are ignored. */
   readonly unmetered: readonly string[];
 };
 
@@ -46,6 +48,7 @@ export const NO_POWER_RECORDS: PowerRecords = {
   verified: [],
   distrusted: [],
   unloaded: [],
+  erratic: [],
   unmetered: [],
 };
 
@@ -63,10 +66,11 @@ export function parsePowerRecords(text: string | undefined): PowerRecords {
       verified,
       distrusted,
       unloaded = [],
+      erratic = [],
       unmetered = [],
     } = JSON.parse(text ?? '') as Readonly<Record<string, unknown>>;
-    if (isKeyList(verified) && isKeyList(distrusted) && isKeyList(unloaded) && isKeyList(unmetered))
-      return { verified, distrusted, unloaded, unmetered };
+    const lists = { verified, distrusted, unloaded, erratic, unmetered };
+    if (Object.values(lists).every(isKeyList)) return lists as PowerRecords;
   } catch {
     // Handled like a file with the wrong fields.
   }

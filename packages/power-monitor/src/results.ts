@@ -17,13 +17,13 @@ import {
 import { QUERY_TIMEOUT_MS, RECHECK_MS } from './queries.ts';
 import {
   hasRestarted,
-  measuresNoLoad,
+  hasUnloadedPlug,
   parsePowerDetails,
   type PowerReading,
   showsNoPower,
 } from './reading.ts';
 import type { PowerPath, PowerPeer, StepContext } from './state.ts';
-import { ignoreUnloadedMeters, misreportText, recordMisreport } from './verification.ts';
+import { misreportText, recordMisreport, settleUnloadedMeters } from './verification.ts';
 
 /** The longest time for which a device that has just started may report wrong values. */
 const STARTING_MS_MAX = 180_000;
@@ -105,7 +105,7 @@ function onReading(
  * no power is therefore considered wrong only if the node responds when the device repeats it after that time.
  */
 function onBaseline(turn: StepContext, path: PowerPath, reading: PowerReading): void {
-  const misreport = reading.isOff ? 'off' : measuresNoLoad(reading) ? 'no-load' : undefined;
+  const misreport = reading.isOff ? 'off' : hasUnloadedPlug(reading) ? 'no-load' : undefined;
   const isNew = misreport !== undefined && misreport !== path.misreport;
   if (isNew) {
     doubt(path, reading, reading.receivedAt);
@@ -134,14 +134,16 @@ function recordBaseline(
   misreport: PowerPath['misreport'],
   reading: PowerReading,
 ): void {
-  if (misreport === undefined && reading.watts !== undefined) ignoreUnloadedMeters(turn, [path]);
+  if (misreport === undefined && reading.watts !== undefined)
+    settleUnloadedMeters(turn, [path], 'erratic');
   // A response without a reading does not show that the load is back.
   const isUnloaded = turn.state.records.unloaded.includes(path.key);
   path.misreport = misreport ?? (isUnloaded ? 'no-load' : undefined);
   path.doubtedAt = undefined;
   path.hasLoadVanished = false;
   path.failures = 0;
-  path.baseline = reading.isOff ? undefined : reading;
+  const watts = turn.state.records.erratic.includes(path.key) ? undefined : reading.watts;
+  path.baseline = reading.isOff ? undefined : { ...reading, watts };
   const offVerdict = turn.now < path.excusedUntil ? 'starting' : 'no-power';
   turn.effects.push({
     kind: 'path-finding',

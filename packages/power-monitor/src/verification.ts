@@ -50,7 +50,7 @@ export function checkReturnedMembers(turn: StepContext, members: readonly PowerM
       rejectLevel(turn, name, level, 'did not reboot');
       continue;
     }
-    ignoreUnloadedMeters(turn, level.paths);
+    settleUnloadedMeters(turn, level.paths, 'unmetered');
     const { verified, distrusted } = state.records;
     storeRecords(turn, {
       verified: [...verified.filter((key) => key !== level.key), level.key],
@@ -71,26 +71,29 @@ function rejectLevel(turn: StepContext, target: NodeName, level: PowerLevel, wha
 }
 
 export function recordMisreport(turn: StepContext, path: PowerPath): void {
-  const isOff = path.misreport === 'off';
-  const list = isOff ? 'distrusted' : 'unloaded';
+  const list = path.misreport === 'off' ? 'distrusted' : 'unloaded';
   const keys = turn.state.records[list];
   if (!keys.includes(path.key)) storeRecords(turn, { [list]: [...keys, path.key] });
-  const severity = isOff ? 'error' : 'warning';
-  turn.effects.push(
-    note(severity, 'power-misreported', misreportText(path), { node: path.target }),
-  );
+  turn.effects.push(note('error', 'power-misreported', misreportText(path), { node: path.target }));
 }
 
-/** Records that the paths do supply their node. If their meters have shown 0 W, they cannot measure its load. */
-export function ignoreUnloadedMeters(turn: StepContext, paths: readonly PowerPath[]): void {
-  const { unloaded, unmetered } = turn.state.records;
-  const blind = paths.flatMap(({ key, hasLoadVanished }) =>
-    hasLoadVanished || unloaded.includes(key) ? key : [],
+/**
+ * Records that the paths do supply their node, and moves those that have shown 0 W to `list`. Only a drill shows that
+ * 0 W is harmless. After a load, the next 0 W may be another moved cord.
+ */
+export function settleUnloadedMeters(
+  turn: StepContext,
+  paths: readonly PowerPath[],
+  list: 'erratic' | 'unmetered',
+): void {
+  const { records } = turn.state;
+  const settled = paths.flatMap(({ key, hasLoadVanished }) =>
+    hasLoadVanished || records.unloaded.includes(key) ? key : [],
   );
-  if (blind.length === 0) return;
+  if (settled.length === 0) return;
   storeRecords(turn, {
-    unloaded: unloaded.filter((key) => !blind.includes(key)),
-    unmetered: [...new Set([...unmetered, ...blind])],
+    unloaded: records.unloaded.filter((key) => !settled.includes(key)),
+    [list]: [...new Set([...records[list], ...settled])],
   });
 }
 
@@ -101,7 +104,7 @@ export function onPeerDown(
 ): void {
   const paths = turn.state.peers.get(target)?.paths ?? [];
   const proven = paths.filter(({ device }) => drilled.includes(device.id));
-  ignoreUnloadedMeters(turn, proven);
+  settleUnloadedMeters(turn, proven, 'unmetered');
   turn.state.peers.delete(target);
 }
 
@@ -148,7 +151,7 @@ export function misreportText({
   const map = device.parameters['pcmk_host_map'];
   const setting = map === undefined ? 'its parameters' : `pcmk_host_map="${map}"`;
   if (misreport === 'no-load')
-    return `${device.id} measures 0 W for ${target}, which is running: either the load is too small for the meter, or fencing would not stop the node; check ${setting} and the cabling, then run crm fence drill ${target} --really`;
+    return `${device.id} measures 0 W for ${target}, which is running, so it cannot confirm fencing until it shows a load or passes a drill; check ${setting} and the cabling, then run crm fence drill ${target} --really`;
   const option = powerQueryKindOf(device) === undefined ? '' : ' --really';
   return `${device.id} reports that ${target} is off, but ${target} is running; check ${setting} and the cabling, then run crm fence drill ${target}${option}`;
 }

@@ -227,6 +227,14 @@ void t.test('a harmless silence with failed queries does not cost later evidence
   t.end();
 });
 
+void t.test('0 W on one of two plugs is reported', (t) => {
+  const monitor = withBaseline(watts('120,0'));
+  monitor.run(15_000);
+  t.equal(monitor.notes('power-misreported').length, 1);
+  t.match(verdictAfterLoss(monitor, OFF), /has measured 0 W while hatwo was running/);
+  t.end();
+});
+
 void t.test('a meter that has once shown 0 W under the running node gives no evidence', (t) => {
   for (const [response, verdict] of [
     [watts('0'), /has power/],

@@ -63,7 +63,7 @@ function distrust(
   { id }: FenceDevice,
 ): Obstacle | undefined {
   const found = facts.distrusted?.find(({ target, device }) => target === name && device === id);
-  const fix = `correct the cabling or the host map, then run crm fence drill ${name} --really`;
+  const fix = `check the cabling and the host map, then run crm fence drill ${name} --really`;
   const text = `${id} has shown no power for ${name} while it was running`;
   return found && { code: 'fencing', subject: id, text, fix, sinceMs: found.atMs };
 }

@@ -1,7 +1,7 @@
 /** Fencing with power supplies that bridge an interruption, and with meters that miss a small load. */
 import { assert, nodeName } from '@holdfast/base';
 import { distrustedPaths, drilledPaths } from '@holdfast/node';
-import { doubtedDevices, powerMonitorStatus } from '@holdfast/power-monitor';
+import { powerMonitorStatus } from '@holdfast/power-monitor';
 import t from 'tap';
 import { type PairOptions, simulatedPair } from './support/pair.ts';
 
@@ -79,31 +79,51 @@ void t.test('an outlet that is off while the supply drains is not distrusted', (
   t.end();
 });
 
-void t.test('0 W raises a finding and disables the evidence, but the node can be fenced', (t) => {
-  const { idle, finding, machineOf, takesOver } = site({ meterLagMs: 500 });
-  idle(true);
-  t.match(finding(), { evidence: 'unavailable', errors: [/fence measures 0 W for haone/] });
-  t.same(doubtedDevices(machineOf().power, node), ['fence']);
-  t.match(
-    machineOf(node).controller.replica.proofs,
-    [{ unloadedPath: String }],
-    'all members know',
-  );
+void t.test('an empty outlet confirms nothing, even after a query and a restart', (t) => {
+  const { world, haone, hatwo, finding, machineOf, offs } = site({ meterLagMs: 2000 });
+  world.hardware.rewire(['outlet-1'], 'disk');
+  world.run(20_000);
+  t.match(finding()?.errors, [/fence measures 0 W for haone.*crm fence drill haone --really$/]);
+  t.equal(distrustedPaths(machineOf(node)).length, 1, 'all members know');
+  hatwo.request('query', { kind: 'drill', node, device: undefined });
+  world.run(2000);
+  t.match(distrustedPaths(machineOf()), [{ isGood: false, unloadedPath: String }]);
+  world.network.cut('hatwo', 'pdu', 15_000);
+  hatwo.crashDaemon();
+  hatwo.startDaemon();
+  world.run(14_000);
+  haone.freeze(40_000);
+  world.run(35_000);
+  t.same([offs.includes(node), hatwo.services.running().includes('web')], [false, false]);
+  t.equal(world.violation, undefined);
+  t.end();
+});
+
+void t.test('a small server is fenced while its meter shows a load', (t) => {
+  const { world, hatwo, idle, finding, machineOf, takesOver } = site({ meterLagMs: 500 });
+  const counts = [true, false, true].map((isIdle) => {
+    idle(isIdle);
+    return distrustedPaths(machineOf()).length;
+  });
+  t.same(counts, [1, 0, 1], 'an earlier load does not excuse the next 0 W');
+  hatwo.request('query', { kind: 'drill', node, device: undefined });
+  world.run(2000);
+  idle(false);
+  t.match(finding(), { evidence: 'unverified', errors: [] });
   t.ok(takesOver());
   t.end();
 });
 
-void t.test('the finding ends for good when the load shows again', (t) => {
-  const { idle, finding, machineOf, hatwo } = site({ meterLagMs: 500 });
-  for (const isIdle of [true, false]) idle(isIdle);
+void t.test('a drill at 0 W ends the distrust for good', (t) => {
+  const { world, hatwo, idle, drill, finding, takesOver, offs } = site({ meterLagMs: 500 });
+  idle(true);
+  drill();
   hatwo.crashDaemon();
   hatwo.startDaemon();
-  idle(true);
-  t.match(finding(), { evidence: 'unverified', errors: [] });
-  t.same(doubtedDevices(machineOf().power, node), []);
-  t.notOk(
-    machineOf().controller.replica.proofs.some(({ unloadedPath }) => unloadedPath !== undefined),
-  );
+  world.run(30_000);
+  t.match(finding(), { errors: [] });
+  t.ok(takesOver());
+  t.same(offs, [node, node]);
   t.end();
 });
 
@@ -118,22 +138,18 @@ void t.test('a drill ends the finding on every member', (t) => {
   t.end();
 });
 
-void t.test(
-  '"off" forbids fencing after 0 W too, but the 0 W that 0.4.0 has recorded does not',
-  (t) => {
-    const { world, idle, machineOf } = site({ meterLagMs: 500 });
-    world.hardware.rewire(['outlet-1'], 'disk');
-    idle(true);
-    world.hardware.switch('outlet-1', false);
-    world.run(20_000);
-    t.equal(distrustedPaths(machineOf()).length, 1);
-    const { replica } = machineOf().controller;
-    const words = 'fence measures no power for haone, but haone is running';
-    replica.proofs = replica.proofs.map((proof) => ({ ...proof, words }));
-    t.same(distrustedPaths(machineOf()), []);
-    t.end();
-  },
-);
+void t.test('a load does not restore the trust in an outlet that was off under its node', (t) => {
+  const { world, idle, machineOf } = site({ meterLagMs: 500 });
+  world.hardware.rewire(['outlet-1'], 'disk');
+  world.run(20_000);
+  world.hardware.switch('outlet-1', false);
+  world.run(20_000);
+  world.hardware.switch('outlet-1', true);
+  world.hardware.rewire(['disk'], 'outlet-1');
+  idle(false);
+  t.match(distrustedPaths(machineOf()), [{ wrongPath: String }]);
+  t.end();
+});
 
 void t.test('another discharge time needs a new drill, and does not end the distrust', (t) => {
   const { world, drill, idle, machineOf } = site({ meterLagMs: 500 });

@@ -67,11 +67,12 @@ export class Hardware {
     return this.#elements.get(name)?.poweredBy ?? [];
   }
 
-  /** Connects everything that the outlets supply to another source, without an interruption. */
+  /** Moves the cords from the outlets to another source, without an interruption. */
   rewire(outlets: readonly string[], source: string): void {
-    for (const [name, element] of this.#elements)
-      if (element.poweredBy.some((each) => outlets.includes(each)))
-        this.#elements.set(name, { ...element, poweredBy: [source] });
+    for (const [name, element] of this.#elements) {
+      const poweredBy = element.poweredBy.map((each) => (outlets.includes(each) ? source : each));
+      this.#elements.set(name, { ...element, poweredBy: [...new Set(poweredBy)] });
+    }
     this.#changed(`the cords in ${outlets.join(' and ')} are moved to ${source}`, 'supply');
   }
 

@@ -79,24 +79,23 @@ const failedStops: Episode = ({ random, cluster }) => {
   ];
 };
 
-/** The move is noticed only by a device that is queried, and 0 W only gives precedence to another level. */
+/** The move is noticed only by a device that is queried, and that has a meter if the old outlet stays on. */
 const movedCords: Episode = (site) => {
   const { random, cluster, node } = site;
   if (cluster.fenceAgents !== 'plugin') return switchReboot(site);
-  const drawn = cluster.meterLagMs === undefined ? 'off' : pick(random, ['off', 'on']);
-  const value = cluster.fencing === 'pdu-then-watchdog' ? drawn : 'off';
+  const value = cluster.meterLagMs === undefined ? 'off' : pick(random, ['off', 'on', 'one']);
   return [
     { atMs: 15_000, kind: 'move-cords', node, value },
     { atMs: 40_000, kind: 'freeze', node, forMs: between(random, 10_000, 50_000) },
   ];
 };
 
-/** Behind a meter, the node idles at 0 W before it dies. */
+/** Behind a meter, the node idles at 0 W for a while, and draws power again before it dies. */
 const deadNode: Episode = (site) => {
   const { random, cluster, node } = site;
-  const atMs = cluster.meterLagMs === undefined ? 0 : 20_000;
+  const atMs = cluster.meterLagMs === undefined ? 0 : 40_000;
   return [
-    ...(atMs > 0 ? [{ atMs: 0, kind: 'idle', node }] : []),
+    ...(atMs > 0 ? [{ atMs: 0, kind: 'idle', node, forMs: 20_000 }] : []),
     { ...deviceFault(site, between(random, 5000, 150_000)), atMs },
     { atMs: atMs + 1, kind: 'destroy', node },
   ];

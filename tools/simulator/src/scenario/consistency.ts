@@ -71,7 +71,7 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     'switch-reboot': time,
     'site-power-loss': time,
     'slow-relays': time,
-    'move-cords': { value: optional(among('on', 'off')) },
+    'move-cords': { value: optional(among('on', 'off', 'one')) },
     degrade: { value: { from: 0, to: 1000 } },
     'fail-element': { target: among(...elements.map(({ name }) => name)) },
     device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },

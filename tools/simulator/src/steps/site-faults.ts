@@ -61,16 +61,17 @@ export const SITE_FAULTS: StepKinds = {
   'slow-relays': siteFault(({ world, step: { value = '0' } }) => {
     setRelayTime(world, Number(value));
   }),
-  /** The node's cords are moved to a wall socket. With the value `off`, its old outlets are switched off. */
+  /** The node's cords are moved to a wall socket. With `off`, its old outlets are switched off; `one` moves one cord. */
   'move-cords': siteFault(({ world: { hardware }, host, step }) => {
     const outlets = hardware.suppliesOf(host.name).filter((name) => name !== 'feed-0');
-    hardware.rewire(outlets, 'feed-0');
+    hardware.rewire(outlets.slice(step.value === 'one' ? -1 : 0), 'feed-0');
     for (const name of step.value === 'off' ? outlets : []) hardware.switch(name, false);
   }),
-  /** From now on, the node draws too little for the meters of its outlets. */
-  idle: siteFault(({ world, host }) => {
+  /** The node draws too little for the meters of its outlets until the step ends, or forever. */
+  idle: siteFault(({ world, host, step, afterward }) => {
     host.log('idles below the range of its meters');
     world.devices.idleNodes.add(host.name);
+    if (step.forMs !== undefined) afterward(() => world.devices.idleNodes.delete(host.name));
   }),
   /** The operation `value` of the resource fails on the step's node until the step ends, or forever. */
   'break-service': siteFault(

@@ -27,11 +27,10 @@ const PARAMETERS = {
   },
   synchronous: {
     type: 'boolean',
-    default: false,
     reloadable: true,
     shortdesc: 'Use synchronous replication',
     longdesc:
-      'Commits wait until the standbys have stored them, so a failover does not lose acknowledged commits. If a standby is lost, the cluster records it as outdated and the primary continues without it. An outdated standby is not promoted.',
+      'Commits wait until the standbys have stored them, so a failover does not lose acknowledged commits. If a standby is lost, the cluster records it as outdated and the primary continues without it. An outdated standby is not promoted. The default is true, unless the configuration of the server sets synchronous_commit to off or local.',
   },
   synchronous_strict: {
     type: 'boolean',
@@ -65,7 +64,7 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'How long commits wait for an unresponsive standby',
     longdesc:
-      'Applies with synchronous=true. After this time, the standby is recorded as outdated and commits continue without it. Use at least 3s, and set the monitor timeout 15s longer than this value.',
+      'Applies with synchronous replication. After this time, the standby is recorded as outdated and commits continue without it. Use at least 3s, and set the monitor timeout 15s longer than this value.',
   },
   max_slot_size: {
     type: 'integer',

@@ -17,6 +17,7 @@ import { hasPostgresStandbyBehind } from './hold.ts';
 import { publishStoppedPostgres, readPostgresDataVersion } from './data/inventory.ts';
 import { endPostgresJob, postponePostgresJob, readPostgresJob } from './data/job.ts';
 import { forgetLeavingPostgresNodes, markLeavingPostgresNodes } from './replication/leaving.ts';
+import { havePostgresCommitsWaited } from './replication/mode.ts';
 import { hasPostgresFile, postgresMarks, readPostgresAlone } from './data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { describeFailedPostgresJob, tendPostgres } from './monitor.ts';
@@ -63,7 +64,7 @@ async function awaitStart(world: PostgresWorld): Promise<Outcome> {
 
 /** With asynchronous replication the start is not deferred: the node being promoted needs this server's WAL. */
 async function startDuringPromotion(world: PostgresWorld): Promise<Outcome> {
-  if (!world.settings.isSynchronous || (await readPostgresDataVersion(world)) === undefined)
+  if (!(await havePostgresCommitsWaited(world)) || (await readPostgresDataVersion(world)) === undefined)
     return launchPostgresStandby(world);
   await deferStart(world);
   return success;
@@ -121,7 +122,7 @@ export async function demotePostgres(world: PostgresWorld): Promise<Outcome> {
 
 async function continueUnpromoted(world: PostgresWorld): Promise<Outcome> {
   // A synchronous standby already has every acknowledged commit and needs nothing more from this server.
-  if (!world.settings.isSynchronous || !isOtherNodePromoted(world)) {
+  if (!isOtherNodePromoted(world) || !(await havePostgresCommitsWaited(world))) {
     const isStopping = world.instances?.stop.some(({ node }) => node === world.node) === true;
     if (!isStopping) return restartAsStandby(world);
     await publishStoppedPostgres(world);
@@ -182,7 +183,7 @@ async function beforePromotion(world: PostgresWorld): Promise<void> {
   if ((await readPostgresJob(world))?.kind === 'held') await serveMissingWal(world);
   // With asynchronous replication, the promotion waits for this node's WAL position, and no monitor runs on this node
   // until the promotion has finished.
-  if (!world.settings.isSynchronous)
+  if (!(await havePostgresCommitsWaited(world)))
     await pollPostgres(world, START_WAIT_MS, async () => {
       const isPlain = (await readPostgresRoles(world)).get(world.node)?.kind === 'standby';
       const { isShutDown } = (await readPostgresView(world)).reports.get(world.node) ?? {};

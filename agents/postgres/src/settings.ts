@@ -1,13 +1,14 @@
 /** Derives the settings of the local server from the resource parameters. */
 import { existsSync, readdirSync } from 'node:fs';
 import { postgresDirectories, readPostgresAddresses, RED_HAT_POSTGRES } from '@holdfast/base';
+import { findPostgresFiles } from '@holdfast/base/postgres-files';
 import type { TimedAgentContext } from '@holdfast/agent';
-import { MEGABYTE, type PostgresSettings } from './world.ts';
+import { MEGABYTE, postgresConfigFile, type PostgresSettings } from './world.ts';
 
 type Given = Pick<TimedAgentContext, 'files'> & {
   readonly parameters: {
     readonly pgdata: string;
-    readonly synchronous: boolean;
+    readonly synchronous: boolean | undefined;
     readonly synchronous_strict: boolean;
     readonly max_lag: number;
     readonly max_lag_time: number;
@@ -37,7 +38,7 @@ export async function readPostgresSettings(given: Given): Promise<PostgresSettin
     configFile: rest.config_file,
     logFile: rest.log_file ?? `${data}.log`,
     addresses: readPostgresAddresses(rest.addresses),
-    isSynchronous: rest.synchronous || rest.synchronous_strict,
+    isSynchronous: rest.synchronous_strict || (rest.synchronous ?? !(await declinesToWait(given))),
     isStrict: rest.synchronous_strict,
     maxLagBytes: rest.max_lag * MEGABYTE,
     maxLagMs: rest.max_lag_time,
@@ -47,6 +48,15 @@ export async function readPostgresSettings(given: Given): Promise<PostgresSettin
     keepsDiverged: rest.keep_diverged,
     stopMs: rest.stop_timeout,
   };
+}
+
+/** Returns true if the administrator has configured the whole server not to wait for any standby. */
+async function declinesToWait({ files, parameters }: Given): Promise<boolean> {
+  const { pgdata: data, config_file: configFile } = parameters;
+  const read = (path: string): Promise<string | undefined> =>
+    files.read(path).catch(() => undefined);
+  const { settings } = await findPostgresFiles(read, postgresConfigFile({ data, configFile }), data);
+  return /^(off|local|false|no|0)$/i.test(settings.get('synchronous_commit') ?? '');
 }
 
 /** Returns the bin directory for the data's major version, or for the newest installed one if there is no data. */

@@ -24,6 +24,7 @@ type Left = {
   /** Whether the server ran as primary without a synchronous standby. */
   readonly hasLedAlone: boolean;
   readonly isSynchronous: boolean;
+  readonly mark?: string;
   readonly hasWeakCommits?: boolean;
   readonly history?: string;
   readonly waldumpError?: string;
@@ -52,6 +53,7 @@ async function savedAs(left: Left): Promise<string | undefined> {
   host.nodeAttributes.set('postgres-db', new Map([['hatwo', 'primary 2']]));
   host.fileTexts.set(`${DATA}/PG_VERSION`, '15\n');
   if (hasLedAlone) host.fileTexts.set(`${DATA}.alone`, '1\n');
+  if (left.mark !== undefined) host.fileTexts.set(`${DATA}.alone`, left.mark);
   const parameters = {
     ...{ pgdata: DATA, bindir: '/pg', synchronous: String(isSynchronous) },
     CRM_meta_on_node: 'haone',
@@ -75,6 +77,8 @@ void t.test('diverged commits are always saved', async (t) => {
     ['they were waiting for the standby', waited, `${KEPT}-unconfirmed`],
     ['a role overrides synchronous_commit', { ...waited, hasWeakCommits: true }, KEPT],
     ['replication is asynchronous', { ...waited, isSynchronous: false }, KEPT],
+    ['it was asynchronous at the time', { ...waited, mark: '1\nhatwo\n' }, KEPT],
+    ['only a third node was missing', { ...waited, mark: '1\nhatwo\n(synchronous)\n' }, `${KEPT}-unconfirmed`],
     ['the primary was restored', { ...waited, history: '1\t0/3000148\tbefore LSN\n' }, KEPT],
     ['there are none', { ...LEFT, commits: 0 }, undefined],
     ['their WAL is recycled', { ...LEFT, segment: '0000000100000000000000FF', commits: 0 }, KEPT],

@@ -16,7 +16,7 @@ import {
 const skip = missing({ root: true, packages: ['postgresql'] });
 
 void t.test('failover with asynchronous replication', { skip }, async (t) => {
-  const pair = new RealPair({});
+  const pair = new RealPair({ synchronous: 'false' });
   const cluster = fakeCluster();
   await pair.open();
   t.teardown(() => pair.close([cluster]));
@@ -70,10 +70,10 @@ void t.test('failover with asynchronous replication', { skip }, async (t) => {
 });
 
 void t.test(
-  'synchronous replication survives a killed primary and a split brain',
+  'the default, synchronous replication, survives a killed primary and a split brain',
   { skip },
   async (t) => {
-    const pair = new RealPair({ synchronous: 'true' });
+    const pair = new RealPair({});
     const cluster = fakeCluster();
     const clusters = [cluster];
     await pair.open();

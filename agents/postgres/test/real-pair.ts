@@ -44,6 +44,8 @@ export class RealPair {
   /** Added to the clock of the agents. */
   skippedMs = 0;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The values in which a node differs from the other. */
+  readonly nodeParameters: Partial<Record<NodeName, Readonly<Record<string, string>>>> = {};
 
   constructor(parameters: Readonly<Record<string, string>>) {
     const addresses = NODE_NAMES.map((name) => `${name}:${ADDRESSES[name]}`).join(' ');
@@ -88,7 +90,8 @@ export class RealPair {
     told: Readonly<Record<string, string>> = {},
   ): Promise<Outcome> {
     const meta = { CRM_meta_on_node: node, CRM_meta_interval: task === 'monitor' ? '2000' : '0' };
-    const parameters = { ...this.parameters, ...meta, ...told, pgdata: this.data(node) };
+    const own = this.nodeParameters[node];
+    const parameters = { ...this.parameters, ...own, ...meta, ...told, pgdata: this.data(node) };
     return agent.perform({ task, resource: RESOURCE, parameters }, this.#world(cluster, node));
   }
 

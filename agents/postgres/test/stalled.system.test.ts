@@ -6,7 +6,7 @@ import { fakeCluster, PROBE, RealPair } from './real-pair.js';
 const skip = missing({ root: true, packages: ['postgresql'] });
 
 void t.test('a standby survives a slow cluster and a stalled replay', { skip }, async (t) => {
-  const pair = new RealPair({ port: '5563', stop_timeout: '1s' });
+  const pair = new RealPair({ synchronous: 'false', port: '5563', stop_timeout: '1s' });
   const cluster = fakeCluster();
   await pair.open();
   t.teardown(() => pair.close([cluster]));

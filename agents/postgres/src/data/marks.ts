@@ -25,6 +25,8 @@ export type PostgresMarks = {
   readonly replaced: string;
   /** See `PostgresPast`. */
   readonly past: string;
+  /** The primary that this standby last followed was asynchronous, contrary to this node's settings. */
+  readonly unawaited: string;
 };
 
 /** This server has acknowledged commits that some node may lack. */
@@ -33,7 +35,12 @@ export type PostgresAlone = {
   readonly timeline: number;
   /** The nodes that have these commits nevertheless. */
   readonly covered: readonly string[];
+  /** Commits wait for the nodes in `covered`. Otherwise these may lack the most recent ones. */
+  readonly isSynchronous?: boolean;
 };
+
+/** A line of the mark that is not a valid node name. */
+const SYNCHRONOUS_LINE = '(synchronous)';
 
 export function postgresMarks({
   settings: { data },
@@ -49,6 +56,7 @@ export function postgresMarks({
     shutdown: `${data}.holdfast-shutdown`,
     replaced: `${data}.holdfast-replaced`,
     past: `${data}.holdfast-past`,
+    unawaited: `${data}.holdfast-unawaited`,
   };
 }
 
@@ -61,6 +69,7 @@ export async function readPostgresAlone(world: PostgresWorld): Promise<PostgresA
   return {
     timeline: Number(timeline) || 0,
     covered: covered.filter((name) => /^[\w.-]+$/.test(name)),
+    ...(covered.includes(SYNCHRONOUS_LINE) && { isSynchronous: true }),
   };
 }
 
@@ -69,7 +78,8 @@ export async function markPostgresAlone(
   world: PostgresWorld,
   alone: PostgresAlone | undefined,
 ): Promise<void> {
-  const text = alone && `${[alone.timeline, ...[...alone.covered].sort()].join('\n')}\n`;
+  const mode = alone?.isSynchronous === true ? [SYNCHRONOUS_LINE] : [];
+  const text = alone && `${[alone.timeline, ...[...alone.covered].sort(), ...mode].join('\n')}\n`;
   await keepPostgresMark(world, postgresMarks(world).alone, text);
 }
 

@@ -5,6 +5,7 @@ import { type PostgresControl, readPostgresControl } from '../server/control.ts'
 import type { PostgresView } from '../election/election.ts';
 import { postgresServerAt, type PostgresUpstream } from '../server/facts.ts';
 import { postgresMarks, readPostgresAlone } from './marks.ts';
+import { havePostgresCommitsWaited } from '../replication/mode.ts';
 import { queryPostgres } from '../server/query.ts';
 import {
   BLANK_SUFFIX,
@@ -225,7 +226,7 @@ async function planSave(
   const alone = await readPostgresAlone(world);
   // Without synchronous replication, a standby may be the only node with commits that the lost primary acknowledged.
   const haveWaited =
-    world.settings.isSynchronous && !hasWeakCommits && (alone?.covered.includes(node) ?? true);
+    (await havePostgresCommitsWaited(world)) && !hasWeakCommits && (alone?.covered.includes(node) ?? true);
   if (!haveWaited || endsAtRecoveryTarget(historyText, fork.timeline)) {
     world.log('warning', `${what}; the old data is saved in ${directory}`);
     return { directory };

@@ -18,6 +18,7 @@ export type PostgresStanding = {
   readonly position: WalPosition;
   /** The other nodes that may hold a database. */
   readonly peers: readonly string[];
+  /** The last primary's commits waited for the complete standbys. */
   readonly isSynchronous: boolean;
   /** Since it booted, this node has seen a primary or been one. */
   readonly isCurrent: boolean;

@@ -17,7 +17,7 @@ import { publishRunningPostgres } from '../data/inventory.ts';
 import { readPostgresJob } from '../data/job.ts';
 import { hasPostgresFile, markPostgresAlone } from '../data/marks.ts';
 import { rememberPostgres } from '../memory.ts';
-import { findPostgresObstacle, type PostgresObstacle } from './obstacles.ts';
+import { findPostgresObstacle, type PostgresObstacle, type PostgresStanding } from './obstacles.ts';
 import { changePostgresSettings, executePostgres, type PostgresProcess } from '../server/query.ts';
 import { notePossiblePostgresLoss } from './resumption.ts';
 import { recordSolePostgresNode } from '../replication/replication.ts';
@@ -166,13 +166,14 @@ async function checkCandidate(
   ready: Ready,
 ): Promise<Result<Candidate, string>> {
   if (await checkPostgresDisks(world)) return fail('the disk is full or does not accept writes');
-  const limitMs = CATCH_UP_MS[world.settings.isSynchronous ? 'synchronous' : 'asynchronous'];
-  const until = world.monotonicNow() + limitMs;
+  const since = world.monotonicNow();
   for (let current = ready; ;) {
     const view = await readPostgresView(world);
     const { facts } = current;
-    const obstacle = findPostgresObstacle(await readPostgresStanding(world, view, facts));
-    const source = findNodeWithMore(world, view, facts, obstacle);
+    const standing = await readPostgresStanding(world, view, facts);
+    const obstacle = findPostgresObstacle(standing);
+    const source = findNodeWithMore(standing, facts, obstacle);
+    const until = since + CATCH_UP_MS[standing.isSynchronous ? 'synchronous' : 'asynchronous'];
     const mayPass = source !== undefined || obstacle?.kind === 'unheard';
     if (!mayPass || world.monotonicNow() >= until) {
       if (obstacle !== undefined) return fail(describePostgresObstacle(world, view, obstacle));
@@ -189,8 +190,7 @@ async function checkCandidate(
 
 /** Returns a node that has WAL that this standby lacks, or that may have such WAL once its crash recovery finishes. */
 function findNodeWithMore(
-  world: PostgresWorld,
-  view: PostgresView,
+  { view, isSynchronous }: PostgresStanding,
   { position, isStandby }: PostgresFacts,
   obstacle: PostgresObstacle | undefined,
 ): string | undefined {
@@ -198,7 +198,7 @@ function findNodeWithMore(
   if (obstacle !== undefined) return obstacle.kind === 'behind' ? obstacle.node : undefined;
   const role = { kind: 'standby', position } as const;
   const [newer] = newerPostgresStandbys({ ...view, role, others: view.roles });
-  if (newer !== undefined || world.settings.isSynchronous) return newer;
+  if (newer !== undefined || isSynchronous) return newer;
   return [...view.roles].find(([node, other]) => {
     const { alone, checkpoint, isShutDown } = view.reports.get(node) ?? {};
     const isRecovering = other.kind === 'standby' && other.position === undefined;

@@ -42,6 +42,7 @@ export function formatPostgresReport(report: PostgresReport): string {
     checkpoint: checkpoint && `${checkpoint.timeline} ${formatWalLocation(checkpoint.location)}`,
     shutdown: isShutDown === true ? 'true' : undefined,
     alone: alone && [alone.timeline, ...alone.covered].join(' '),
+    synchronous: alone?.isSynchronous === true ? 'true' : undefined,
     slots: slots?.join(' '),
     failover: report.failoverSlots?.join(' '),
   }).filter((field): field is [string, string] => field[1] !== undefined);
@@ -55,6 +56,7 @@ export function parsePostgresReport(text: string): PostgresReport {
   const [timeline, place = ''] = words('checkpoint');
   const location = parseWalLocation(place);
   const [led, ...covered] = words('alone');
+  const mode = fields.has('synchronous') && { isSynchronous: true };
   return {
     system: field('system') === 'none' ? undefined : field('system'),
     version: field('version'),
@@ -63,7 +65,7 @@ export function parsePostgresReport(text: string): PostgresReport {
     hasBaseScore: fields.has('base'),
     isScored: fields.has('scored'),
     isShutDown: fields.has('shutdown'),
-    alone: led === undefined ? undefined : { timeline: Number(led), covered },
+    alone: led === undefined ? undefined : { timeline: Number(led), covered, ...mode },
     slots: fields.has('slots') ? words('slots').filter((name) => name !== '') : undefined,
     ...(fields.has('failover') ? { failoverSlots: words('failover').filter(Boolean) } : {}),
     description: field('description'),

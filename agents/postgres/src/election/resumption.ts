@@ -2,6 +2,7 @@
 import { type NodeResumption, readNodeResumption, readResumePolicy } from '@holdfast/agent';
 import { keepPostgresMark, postgresMarks, readPostgresAlone } from '../data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
+import { havePostgresCommitsWaited } from '../replication/mode.ts';
 import { type PostgresWorld, warnOnError } from '../world.ts';
 import { postgresRoleAttribute } from './election.ts';
 
@@ -52,7 +53,7 @@ export async function notePossiblePostgresLoss(world: PostgresWorld): Promise<vo
   const resumption = await readNodeResumption(world);
   if (resumption === undefined) return;
   const wasAsynchronousStandby =
-    !world.settings.isSynchronous && (await readPostgresAlone(world)) === undefined;
+    !(await havePostgresCommitsWaited(world)) && (await readPostgresAlone(world)) === undefined;
   await rememberPostgres(world, {
     mayLackCommits: resumption === 'forced' || wasAsynchronousStandby,
   });

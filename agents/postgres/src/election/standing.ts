@@ -10,6 +10,7 @@ import {
   type PostgresStanding,
 } from './obstacles.ts';
 import { postgresDataAttribute } from './record.ts';
+import { notePostgresUnawaited, observePostgresMode } from '../replication/mode.ts';
 import { notePostgresPast, readPostgresResumption } from './resumption.ts';
 import type { PostgresWorld } from '../world.ts';
 
@@ -45,7 +46,10 @@ export async function notePostgresPrimary(world: PostgresWorld, isSelf: boolean)
     ...{ hasRestarted: undefined, hasResumeFailed: undefined, waitingSince: undefined },
     ...(isSelf ? { disconnected: undefined, isDetached: undefined } : {}),
   });
-  if (isSelf) await notePostgresPast(world, hasLedAlone ? 'led-alone' : undefined);
+  if (isSelf) {
+    await notePostgresPast(world, hasLedAlone ? 'led-alone' : undefined);
+    await notePostgresUnawaited(world, false);
+  }
   if (await isPostgresLossAccepted(world))
     await world.attributes.remove(acceptLossAttribute(world));
 }
@@ -88,8 +92,8 @@ async function readStandingSinceBoot(
   facts: StandingFacts,
 ): Promise<PostgresStanding> {
   const { system, position } = facts;
-  const { isSynchronous, maxLagMs } = world.settings;
-  const [isAlone, isAccepted, before] = await Promise.all([
+  const [isSynchronous, isAlone, isAccepted, before] = await Promise.all([
+    observePostgresMode(world, view),
     hasNodeStartedAlone(world.attributes),
     isLossAcceptedIn(world, view),
     readPostgresMemory(world),
@@ -109,7 +113,7 @@ async function readStandingSinceBoot(
     isCurrent: memory.isCurrent === true,
     hasRestarted: memory.hasRestarted === true,
     isDetached: memory.isDetached === true,
-    isLagging: !isSynchronous && to - from > maxLagMs,
+    isLagging: !isSynchronous && to - from > world.settings.maxLagMs,
     isLossAccepted: isAccepted || (memory.wasRefused === true && isComplete),
   };
 }

@@ -126,9 +126,18 @@ async function markCoveredNodes(
   { standbyNames, position }: PostgresFacts,
 ): Promise<void> {
   const required = readSynchronousStandbyNames(standbyNames) ?? [];
-  const covered = required.filter((node) => view.states.get(node) === 'complete');
-  const isShared = covered.length > 0 && covered.length === otherNodes(view).length;
-  await markAlone(world, isShared ? undefined : { timeline: position.timeline, covered });
+  const alone = synchronousMark(view, position.timeline, required);
+  const isShared = alone.covered.length > 0 && alone.covered.length === otherNodes(view).length;
+  await markAlone(world, isShared ? undefined : alone);
+}
+
+function synchronousMark(
+  { states }: PostgresView,
+  timeline: number,
+  required: readonly string[],
+): PostgresAlone {
+  const covered = required.filter((node) => states.get(node) === 'complete');
+  return { timeline, covered, isSynchronous: covered.length > 0 };
 }
 
 async function waitFor(
@@ -152,8 +161,7 @@ async function continueWithout(
   nodes: readonly string[],
   required: readonly string[],
 ): Promise<boolean> {
-  const covered = required.filter((node) => view.states.get(node) === 'complete');
-  await markAlone(world, { timeline: facts.position.timeline, covered });
+  await markAlone(world, synchronousMark(view, facts.position.timeline, required));
   await changePostgresRecord(world, facts.system, (states) => outdatePostgresNodes(states, nodes));
   // Read the membership after changing the record: any node that is still a member has stored the change.
   const known = await readPostgresNodes(world);

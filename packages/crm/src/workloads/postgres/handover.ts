@@ -19,6 +19,7 @@ const AGENT_FILES = [
   'holdfast-shutdown',
   'holdfast-replaced',
   'holdfast-past',
+  'holdfast-unawaited',
 ];
 /** A base backup uses two WAL senders, and a standby uses one. */
 const WAL_SENDERS_MIN = 3;

@@ -72,9 +72,9 @@ function networkSetting({ cib, nodes }: PlanningContext, id: string): Setting {
 }
 
 function synchronousAnswer(cib: XmlElement, id: string): string {
-  const isSet = (name: string): boolean => parseBoolean(parameterOf(cib, id, name)) === true;
-  if (!isSet('synchronous')) return 'no';
-  return isSet('synchronous_strict') ? 'strict' : 'yes';
+  const valueOf = (name: string): boolean | undefined => parseBoolean(parameterOf(cib, id, name));
+  if (valueOf('synchronous_strict') === true) return 'strict';
+  return valueOf('synchronous') === false ? 'no' : 'yes';
 }
 
 const SYNCHRONOUS_EFFECTS: Readonly<Record<string, string>> = {

@@ -151,7 +151,7 @@ const HARMLESS: ReadonlySet<string> = new Set([
   ...['possible-loss', 'replication-lag', 'settings-raised', 'standby-missing'],
   ...['logical-slots', 'slot-invalid', 'slot-retention', 'slot-sync', 'slots'],
   ...['setup-create-on', 'setup-hba', 'setup-link', 'setup-password', 'setup-unit'],
-  ...['synchronous-commit', 'synchronous-commit-override'],
+  ...['synchronous-commit', 'synchronous-commit-override', 'tls'],
 ]);
 
 type PostgresContext = Context<typeof PARAMETERS>;

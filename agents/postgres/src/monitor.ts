@@ -30,6 +30,7 @@ import {
 import { postgresAdoptAttribute } from './election/record.ts';
 import { BLANK_SUFFIX, UNCONFIRMED_SUFFIX } from './data/rejoin-script.ts';
 import { findPostgresServer, readPostgresEnd } from './server/server.ts';
+import { tendPostgresTls } from './server/tls.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { POSTGRES_START_FAILED } from './server/start-script.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
@@ -125,7 +126,10 @@ async function monitorResponsiveServer(
     await checkPostgresDisks(world);
     return (await isInProduction(world)) ? promoted : success;
   }
-  if (!isProbe) return tendPostgres(world, server, facts.value);
+  if (!isProbe) {
+    await tendPostgresTls(world, server, facts.value);
+    return tendPostgres(world, server, facts.value);
+  }
   await warnOnError(world, UNREPORTED, () => reportProbedServer(world, facts.value));
   return facts.value.isStandby ? success : promoted;
 }

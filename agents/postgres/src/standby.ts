@@ -37,6 +37,7 @@ import {
   type PostgresReturn,
 } from './data/rejoin.ts';
 import { removeStalePostgresPidFile, stopPostgresServer } from './server/server.ts';
+import { preparePostgresTls } from './server/tls.ts';
 import { postgresBinariesOf } from './settings.ts';
 import { ownPostgresSlot } from './slots/slots.ts';
 import { notePostgresPrimary } from './election/standing.ts';
@@ -119,6 +120,7 @@ async function startWithData(
 ): Promise<Outcome> {
   await markUnmanagedPostgres(world, isRecorded);
   await noteDetachedPostgres(world);
+  await preparePostgresTls(world);
   const view = await readStoppedPostgresView(world, true);
   const hold = await findPostgresHold(world, view);
   // A node that is being promoted may need this server's WAL.

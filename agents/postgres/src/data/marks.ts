@@ -19,6 +19,9 @@ export type PostgresMarks = {
   readonly kept: string;
   /** Includes postgresql.conf and adds the agent's settings, which must not get into a base backup. */
   readonly settings: string;
+  /** The agent's TLS settings, and its key with the certificate. */
+  readonly tls: string;
+  readonly certificate: string;
   /** A hash of the control file at the time when the agent stopped the server. */
   readonly shutdown: string;
   /** The ID of the last adoption for which this node's data was replaced. */
@@ -53,6 +56,8 @@ export function postgresMarks({
     walDirectory: `${data}.waldir`,
     kept: `${data}.holdfast-kept`,
     settings: `${data}.holdfast.conf`,
+    tls: `${data}.holdfast-tls.conf`,
+    certificate: `${data}.holdfast.pem`,
     shutdown: `${data}.holdfast-shutdown`,
     replaced: `${data}.holdfast-replaced`,
     past: `${data}.holdfast-past`,

@@ -159,10 +159,7 @@ export async function changePostgresSettings(
 ): Promise<void> {
   const entries = Object.entries(settings);
   if (entries.length === 0) return;
-  const file = postgresMarks(world).settings;
-  // A server that was started by hand, or by version 0.3.0, does not read the agent's file.
-  const statements =
-    (await executePostgres(world, server, 'show config_file')) === normalize(file)
+  const statements = (await readsSettingsFile(world, server))
       ? await writeSettingsFile(world, entries)
       : entries.map(([name, value]) => `alter system set ${name} = ${quotePostgresText(value)};`);
   const done = await queryOwnPostgres(
@@ -174,6 +171,31 @@ export async function changePostgresSettings(
     throw new Error(`cannot change ${Object.keys(settings).join(', ')}: ${done.fault.message}`);
 }
 
+/** Makes the server read the included files again. Returns false if it does not use the agent's file. */
+export async function includePostgresFiles(
+  world: PostgresWorld,
+  server: PostgresProcess,
+): Promise<boolean> {
+  if (!(await readsSettingsFile(world, server))) return false;
+  await writeSettingsFile(world, []);
+  await executePostgres(world, server, 'select pg_reload_conf()');
+  return true;
+}
+
+/** A server that was started by hand, or by version 0.3.0, does not read the agent's file. */
+async function readsSettingsFile(world: PostgresWorld, server: PostgresProcess): Promise<boolean> {
+  const file = normalize(postgresMarks(world).settings);
+  return (await executePostgres(world, server, 'show config_file')) === file;
+}
+
+/** Returns the first lines of the agent's file. */
+export function postgresIncludeLines(world: PostgresWorld): readonly string[] {
+  return [
+    formatPostgresSetting('include_if_exists', postgresMarks(world).tls),
+    formatPostgresSetting('include', postgresConfigFile(world.settings)),
+  ];
+}
+
 /** Returns the statements that remove these settings from postgresql.auto.conf, which takes precedence. */
 async function writeSettingsFile(
   world: PostgresWorld,
@@ -182,14 +204,13 @@ async function writeSettingsFile(
   const file = postgresMarks(world).settings;
   // The database user could link this file to one that only root may read.
   const flag = constants.O_RDONLY | constants.O_NOFOLLOW;
-  const before = await readFile(file, { encoding: 'utf8', flag }).catch(() =>
-    formatPostgresSetting('include', postgresConfigFile(world.settings)),
-  );
+  const before = await readFile(file, { encoding: 'utf8', flag }).catch(() => '');
   const names = entries.map(([name]) => name);
   const lines = [
+    ...postgresIncludeLines(world),
     ...before
       .split('\n')
-      .filter((line) => line !== '' && !names.includes(line.split(' ')[0] ?? '')),
+      .filter((line) => !/^(include|$)/.test(line) && !names.includes(line.split(' ')[0] ?? '')),
     ...entries.map(([name, value]) => formatPostgresSetting(name, value)),
   ];
   await writePostgresFile(world, file, `${lines.join('\n')}\n`);

@@ -4,9 +4,9 @@ import { WITHOUT_ARCHIVE_LINES } from '../replication/archive.ts';
 import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
 import { postgresServerAt } from './facts.ts';
 import { postgresMarks } from '../data/marks.ts';
-import { formatPostgresSetting, postgresConnection } from './query.ts';
+import { formatPostgresSetting, postgresConnection, postgresIncludeLines } from './query.ts';
 import { initialStandbyNames } from '../replication/strict.ts';
-import { postgresConfigFile, type PostgresWorld } from '../world.ts';
+import type { PostgresWorld } from '../world.ts';
 
 export type PostgresFollowing = {
   /** The values of primary_conninfo and primary_slot_name; a slot that the operator has configured is kept. */
@@ -65,7 +65,7 @@ function preparePostgresLines(
   const { data, password } = world.settings;
   const { passwords, walDirectory, settings, shutdown } = postgresMarks(world);
   const own = [
-    formatPostgresSetting('include', postgresConfigFile(world.settings)),
+    ...postgresIncludeLines(world),
     formatPostgresSetting('primary_conninfo', connection),
     formatPostgresSetting('synchronous_standby_names', standbyNames),
     "wal_receiver_status_interval = '1s'",
@@ -83,7 +83,7 @@ function preparePostgresLines(
     'touch "$own" postgresql.auto.conf',
     `${shellLine('sed', '-E', `/${replaced}/Id`, 'postgresql.auto.conf')} >postgresql.auto.conf.new`,
     `printf '%s\\n' ${shellLine(...own)} >"$own.new"`,
-    `${shellLine('sed', '-E', `/^include |${replaced}/d`)} "$own" >>"$own.new"`,
+    `${shellLine('sed', '-E', `/^include|${replaced}/d`)} "$own" >>"$own.new"`,
     'case $(setting primary_slot_name) in ""|holdfast_*)',
     `echo "primary_slot_name = '${slot}'" >>"$own.new"`,
     'esac',

@@ -16,6 +16,8 @@ const AGENT_FILES = [
   'pgpass',
   'waldir',
   'holdfast.conf',
+  'holdfast-tls.conf',
+  'holdfast.pem',
   'holdfast-shutdown',
   'holdfast-replaced',
   'holdfast-past',

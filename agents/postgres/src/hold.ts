@@ -27,7 +27,7 @@ import { describePsqlError } from './server/session.ts';
 import { readPostgresCleanEnd } from './shutdown.ts';
 import { readPostgresStanding, reportPostgresObstacle } from './election/standing.ts';
 import { postgresCommand } from './server/start-script.ts';
-import { isNewerWalPosition, type WalPosition } from './replication/wal.ts';
+import { isNewerWalPosition, type WalPosition } from '@holdfast/base/postgres-wal';
 import { type PostgresWorld, runAsPostgres } from './world.ts';
 
 export type CleanPostgresHold = {

@@ -64,7 +64,10 @@ async function awaitStart(world: PostgresWorld): Promise<Outcome> {
 
 /** With asynchronous replication the start is not deferred: the node being promoted needs this server's WAL. */
 async function startDuringPromotion(world: PostgresWorld): Promise<Outcome> {
-  if (!(await havePostgresCommitsWaited(world)) || (await readPostgresDataVersion(world)) === undefined)
+  if (
+    !(await havePostgresCommitsWaited(world)) ||
+    (await readPostgresDataVersion(world)) === undefined
+  )
     return launchPostgresStandby(world);
   await deferStart(world);
   return success;

@@ -13,7 +13,7 @@ import { pollPostgres } from './server/server.ts';
 import { isOwnPostgresShutdown } from './shutdown.ts';
 import { describePostgresObstacle, readPostgresStanding } from './election/standing.ts';
 import { resumePostgresLines } from './server/start-script.ts';
-import { isNewerWalPosition } from './replication/wal.ts';
+import { isNewerWalPosition } from '@holdfast/base/postgres-wal';
 import type { PostgresWorld } from './world.ts';
 
 const POSITION_WAIT_MS = 2000;

@@ -55,7 +55,11 @@ async function declinesToWait({ files, parameters }: Given): Promise<boolean> {
   const { pgdata: data, config_file: configFile } = parameters;
   const read = (path: string): Promise<string | undefined> =>
     files.read(path).catch(() => undefined);
-  const { settings } = await findPostgresFiles(read, postgresConfigFile({ data, configFile }), data);
+  const { settings } = await findPostgresFiles(
+    read,
+    postgresConfigFile({ data, configFile }),
+    data,
+  );
   return /^(off|local|false|no|0)$/i.test(settings.get('synchronous_commit') ?? '');
 }
 

@@ -4,7 +4,7 @@ import { open, readFile } from 'node:fs/promises';
 import type { PostgresControl } from './server/control.ts';
 import { writePostgresFile } from './data/disk.ts';
 import { hasPostgresFile, keepPostgresStandbySignal, postgresMarks } from './data/marks.ts';
-import { walRecordEnd, type WalPosition, walSegmentName } from './replication/wal.ts';
+import { walRecordEnd, type WalPosition, walSegmentName } from '@holdfast/base/postgres-wal';
 import type { PostgresWorld } from './world.ts';
 
 async function hashControlFile({ settings }: PostgresWorld): Promise<string> {

@@ -60,7 +60,10 @@ export function isOtherNodePromoted({ instances, node }: PostgresWorld): boolean
 }
 
 /** Returns the path of the administrator's postgresql.conf. */
-export function postgresConfigFile({ data, configFile }: Pick<PostgresSettings, 'data' | 'configFile'>): string {
+export function postgresConfigFile({
+  data,
+  configFile,
+}: Pick<PostgresSettings, 'data' | 'configFile'>): string {
   return configFile ?? `${data}/postgresql.conf`;
 }
 

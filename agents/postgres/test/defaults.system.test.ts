@@ -2,11 +2,11 @@
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { ArchivingPair } from './archiving-pair.js';
-import type { NodeName } from './real-pair.js';
+import { NODE_NAMES, type NodeName, removeMember } from './real-pair.js';
 
 const skip = missing({ root: true, packages: ['postgresql'] });
 
-void t.test('nodes that disagree about synchronous replication', { skip }, async (t) => {
+void t.test('a pair with default parameters', { skip }, async (t) => {
   const pair = new ArchivingPair({ port: '5565' });
   const { cluster } = pair;
   const modeOn = (node: NodeName): Promise<string> =>
@@ -66,4 +66,29 @@ void t.test('nodes that disagree about synchronous replication', { skip }, async
     pair.nodeParameters.haone = { synchronous: 'true' };
     await untilMode('haone', 'sync');
   });
+
+  await t.test(
+    'without a record, both nodes point to the copy that continues the other',
+    async (t) => {
+      await pair.sql('haone', 'insert into n values (4)');
+      process.kill(pair.serverPid('haone'), 'SIGKILL');
+      await pair.must(cluster, 'haone', 'stop');
+      removeMember(cluster, 'haone');
+      await pair.must(cluster, 'hatwo', 'promote');
+      await pair.sql('hatwo', 'insert into n values (5)');
+      await pair.must(cluster, 'hatwo', 'stop');
+      await pair.shell('rm -f */main/standby.signal');
+      cluster.host.nodeAttributes.clear();
+      cluster.members.add('haone');
+      for (const node of NODE_NAMES) pair.reboot(node);
+      await pair.startBoth(cluster);
+      const text = await pair.untilReported(/(hatwo has every commit of haone[^]*){2}/);
+      t.match(text, /haone \(\d+ MB, timeline 3, last commit [\d :-]+ UTC\)/);
+      t.match(text, 'its timeline 4 continues timeline 3');
+      t.notMatch(text, '--node haone');
+      await pair.adopt('hatwo');
+      t.equal(await pair.elect(), 'hatwo');
+      t.same(await pair.rows(), ['5', '5']);
+    },
+  );
 });

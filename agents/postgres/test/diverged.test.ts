@@ -78,7 +78,11 @@ void t.test('diverged commits are always saved', async (t) => {
     ['a role overrides synchronous_commit', { ...waited, hasWeakCommits: true }, KEPT],
     ['replication is asynchronous', { ...waited, isSynchronous: false }, KEPT],
     ['it was asynchronous at the time', { ...waited, mark: '1\nhatwo\n' }, KEPT],
-    ['only a third node was missing', { ...waited, mark: '1\nhatwo\n(synchronous)\n' }, `${KEPT}-unconfirmed`],
+    [
+      'only a third node was missing',
+      { ...waited, mark: '1\nhatwo\n(synchronous)\n' },
+      `${KEPT}-unconfirmed`,
+    ],
     ['the primary was restored', { ...waited, history: '1\t0/3000148\tbefore LSN\n' }, KEPT],
     ['there are none', { ...LEFT, commits: 0 }, undefined],
     ['their WAL is recycled', { ...LEFT, segment: '0000000100000000000000FF', commits: 0 }, KEPT],

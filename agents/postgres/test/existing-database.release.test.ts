@@ -66,7 +66,8 @@ void t.test('an existing database', { skip }, async (t) => {
     await initialize(pair, 'haone', 'create table other ()\n');
     await initialize(pair, 'hatwo', 'create table n as select 1 n\n');
     await pair.startBoth(cluster);
-    const both = /hatwo \(\d+ MB, last write .+\), haone \(\d+ MB, .*: (crm_attribute .*)/;
+    const both =
+      /hatwo \(\d+ MB, timeline 1, last commit .+\), haone \(\d+ MB, .*: (crm_attribute .*)/;
     const text = await pair.monitorUntil(cluster, 'the conflict', (each) => both.test(each));
     t.same([scoreOf(cluster, 'haone'), scoreOf(cluster, 'hatwo')], [undefined, undefined]);
     t.match(await pair.ask(cluster, 'haone', 'promote'), { code: 1, reason: /different data/ });

@@ -24,23 +24,26 @@ void t.test('TLS', { skip }, async (t) => {
     t.equal(await pair.shell("grep -rl 'PRIVATE KEY' */main/*.* || :"), '');
   });
 
-  await t.test("a running server gets TLS, unless it has the administrator's settings", async (t) => {
-    const pid = pair.serverPid('haone');
-    await pair.shell(`cd haone; rm main.holdfast.pem main.holdfast-tls.conf
+  await t.test(
+    "a running server gets TLS, unless it has the administrator's settings",
+    async (t) => {
+      const pid = pair.serverPid('haone');
+      await pair.shell(`cd haone; rm main.holdfast.pem main.holdfast-tls.conf
       sed -i /^include_if/d main.holdfast.conf; echo 'ssl = off' >>main/postgresql.conf`);
-    await pair.sql('haone', 'select pg_reload_conf()');
-    await untilAnswer(CLIENT, 'f');
-    await pair.sql('haone', 'select pg_terminate_backend(pid) from pg_stat_replication');
-    await untilAnswer(REPLICATION, 'f');
-    await pair.untilComplete();
-    t.equal(await pair.sql('haone', CLIENT), 'f');
+      await pair.sql('haone', 'select pg_reload_conf()');
+      await untilAnswer(CLIENT, 'f');
+      await pair.sql('haone', 'select pg_terminate_backend(pid) from pg_stat_replication');
+      await untilAnswer(REPLICATION, 'f');
+      await pair.untilComplete();
+      t.equal(await pair.sql('haone', CLIENT), 'f');
 
-    await pair.shell("sed -i '/^ssl = off/d' haone/main/postgresql.conf");
-    await pair.ask(cluster, 'haone', 'monitor');
-    t.equal(recordOf(cluster, 'hatwo'), 'complete');
-    await untilAnswer(REPLICATION, 't');
-    t.equal(pair.serverPid('haone'), pid);
-  });
+      await pair.shell("sed -i '/^ssl = off/d' haone/main/postgresql.conf");
+      await pair.ask(cluster, 'haone', 'monitor');
+      t.equal(recordOf(cluster, 'hatwo'), 'complete');
+      await untilAnswer(REPLICATION, 't');
+      t.equal(pair.serverPid('haone'), pid);
+    },
+  );
 
   await t.test('a certificate that is configured later replaces the generated one', async (t) => {
     const { key, cert } = makeCertificate({ commonName: 'db', days: 1 }, Date.now());

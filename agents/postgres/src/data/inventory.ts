@@ -1,5 +1,10 @@
 /** Looks at this node's data directory, and publishes the result for the other nodes. */
 import { readlink } from 'node:fs/promises';
+import {
+  describePostgresLineage,
+  parsePostgresLineage,
+  READ_POSTGRES_LINEAGE,
+} from '@holdfast/base/postgres-lineage';
 import { publishPostgresReport, readPostgresView } from '../election/cluster.ts';
 import { type PostgresControl, readPostgresControl } from '../server/control.ts';
 import { listDirectory } from './disk.ts';
@@ -17,6 +22,7 @@ import {
 } from '../world.ts';
 
 const SIZE_TIMEOUT_MS = 5000;
+const LINEAGE_TIMEOUT_MS = 8000;
 const STANDBY_STATE = /archive recovery|in recovery/;
 const STOPPED_FIELDS = {
   checkpoint: undefined,
@@ -24,9 +30,11 @@ const STOPPED_FIELDS = {
   origin: undefined,
   isScored: undefined,
 } as const;
+const NO_DESCRIPTION = { description: undefined, lineage: undefined } as const;
 const NO_DATA = {
   ...STOPPED_FIELDS,
-  ...{ system: undefined, alone: undefined, description: undefined, slots: undefined },
+  ...{ system: undefined, alone: undefined, slots: undefined },
+  ...NO_DESCRIPTION,
 } as const;
 
 /** Returns the major version of the data, or undefined if the data is missing or incomplete. */
@@ -116,8 +124,7 @@ export async function publishPostgresDescription(
   world: PostgresWorld,
   view: PostgresView,
 ): Promise<PostgresView> {
-  const description = view.reports.get(view.self)?.description ?? (await describeDatabase(world));
-  return publishInView(world, view, { description });
+  return publishInView(world, view, await describeDatabase(world, view));
 }
 
 /** Returns the view with this node's new report. `isDescribed` adds what an operator needs to choose a database. */
@@ -127,20 +134,30 @@ export async function publishRunningPostgres(
   { system }: PostgresFacts,
   isDescribed = false,
 ): Promise<PostgresView> {
-  const known = view.reports.get(view.self)?.description;
   return publishInView(world, view, {
     ...{ ...STOPPED_FIELDS, system },
     version: await readPostgresDataVersion(world),
     alone: await readPostgresAlone(world),
-    description: isDescribed ? (known ?? (await describeDatabase(world))) : undefined,
+    ...(isDescribed ? await describeDatabase(world, view) : NO_DESCRIPTION),
   });
 }
 
-async function describeDatabase(world: PostgresWorld): Promise<string> {
-  const { checkpointTime } = await readPostgresControl(world);
-  const sizeBytes = await measureSize(world);
+/** Returns no changes if the description is already published. */
+async function describeDatabase(
+  world: PostgresWorld,
+  { self, reports }: PostgresView,
+): Promise<PostgresReport> {
+  if (reports.get(self)?.description !== undefined) return {};
+  const { data, binaries } = world.settings;
+  const command = ['sh', '-c', READ_POSTGRES_LINEAGE, 'lineage', data, binaries];
+  const [sizeBytes, { stdout }] = await Promise.all([
+    measureSize(world),
+    runAsPostgres(world, command, { timeoutMs: LINEAGE_TIMEOUT_MS }),
+  ]);
+  const lineage = parsePostgresLineage(stdout);
   const size = sizeBytes === undefined ? 'size unknown' : formatMegabytes(sizeBytes);
-  return `${size}, last write ${checkpointTime}`;
+  const description = lineage ? `${size}, ${describePostgresLineage(lineage)}` : size;
+  return { description, lineage: stdout };
 }
 
 async function measureSize(world: PostgresWorld): Promise<number | undefined> {

@@ -25,7 +25,7 @@ import {
   walRangesSince,
   walSegmentName,
   walSegmentsIn,
-} from '../replication/wal.ts';
+} from '@holdfast/base/postgres-wal';
 import { askAsPostgres, type PostgresWorld, runAsPostgres } from '../world.ts';
 
 export type PostgresRemains = PostgresControl & {
@@ -226,7 +226,9 @@ async function planSave(
   const alone = await readPostgresAlone(world);
   // Without synchronous replication, a standby may be the only node with commits that the lost primary acknowledged.
   const haveWaited =
-    (await havePostgresCommitsWaited(world)) && !hasWeakCommits && (alone?.covered.includes(node) ?? true);
+    (await havePostgresCommitsWaited(world)) &&
+    !hasWeakCommits &&
+    (alone?.covered.includes(node) ?? true);
   if (!haveWaited || endsAtRecoveryTarget(historyText, fork.timeline)) {
     world.log('warning', `${what}; the old data is saved in ${directory}`);
     return { directory };

@@ -8,7 +8,7 @@ import {
 } from './election.ts';
 import { cibQueryOptions, readPostgresRecord } from './record.ts';
 import { formatPostgresReport, parsePostgresReport, type PostgresReport } from './report.ts';
-import { formatWalLocation, parseWalLocation } from '../replication/wal.ts';
+import { formatWalLocation, parseWalLocation } from '@holdfast/base/postgres-wal';
 import type { PostgresWorld } from '../world.ts';
 
 /** The role and the report are private: they change several times in a failover, and must not abort its transition. */

@@ -1,7 +1,7 @@
 /** Determines which nodes are eligible for promotion, and which of them has the best data. */
 import type { NodeState } from '@holdfast/agent';
 import type { PostgresReport } from './report.ts';
-import { isNewerWalPosition, type WalPosition } from '../replication/wal.ts';
+import { isNewerWalPosition, type WalPosition } from '@holdfast/base/postgres-wal';
 
 /**
  * The state of a node's data, stored per node in the cluster configuration.

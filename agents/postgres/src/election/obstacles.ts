@@ -9,7 +9,7 @@
 import type { NodeResumption } from '@holdfast/agent';
 import { describeUnadoptedPostgres } from '../data/adoption.ts';
 import { isPromotablePostgresNode, type PostgresView } from './election.ts';
-import { isNewerWalPosition, type WalPosition } from '../replication/wal.ts';
+import { isNewerWalPosition, type WalPosition } from '@holdfast/base/postgres-wal';
 
 export type PostgresStanding = {
   readonly view: PostgresView;

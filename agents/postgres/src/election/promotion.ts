@@ -29,7 +29,7 @@ import { launchPostgresStandby } from '../standby.ts';
 import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
 import { applyInitialStandbyNames, initialStandbyNames } from '../replication/strict.ts';
 import { guardPostgresAgainstUnit } from '../server/units.ts';
-import { isNewerWalPosition } from '../replication/wal.ts';
+import { isNewerWalPosition } from '@holdfast/base/postgres-wal';
 import { type PostgresWorld, warnOnError } from '../world.ts';
 
 type Ready = { readonly server: PostgresProcess; readonly facts: PostgresFacts };

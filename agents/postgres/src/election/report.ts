@@ -1,6 +1,6 @@
 /** The report that each node publishes about its data directory, whether or not its server is running. */
 import type { PostgresAlone } from '../data/marks.ts';
-import { formatWalLocation, parseWalLocation, type WalPosition } from '../replication/wal.ts';
+import { formatWalLocation, parseWalLocation, type WalPosition } from '@holdfast/base/postgres-wal';
 
 /**
  * - `restore`: the data has recovery.signal, or is a base backup with a recovery target.
@@ -28,15 +28,17 @@ export type PostgresReport = {
   readonly slots?: readonly string[] | undefined;
   /** The logical slots with the option `failover` that are usable on this server. */
   readonly failoverSlots?: readonly string[] | undefined;
-  /** The database's size and time of last write, for an operator who must choose between two databases. */
+  /** The database's size, timeline and last commit, for an operator who must choose between two databases. */
   readonly description?: string | undefined;
+  /** The output of `READ_POSTGRES_LINEAGE`, which is published together with the description. */
+  readonly lineage?: string | undefined;
 };
 
 /** Readers ignore unknown fields. */
 export function formatPostgresReport(report: PostgresReport): string {
   const { system = 'none', version, checkpoint, isShutDown, alone, slots, description } = report;
   const fields = Object.entries({
-    ...{ system, version, description, origin: report.origin },
+    ...{ system, version, description, origin: report.origin, lineage: report.lineage },
     base: 'true',
     scored: report.isScored === true ? 'true' : undefined,
     checkpoint: checkpoint && `${checkpoint.timeline} ${formatWalLocation(checkpoint.location)}`,
@@ -69,5 +71,6 @@ export function parsePostgresReport(text: string): PostgresReport {
     slots: fields.has('slots') ? words('slots').filter((name) => name !== '') : undefined,
     ...(fields.has('failover') ? { failoverSlots: words('failover').filter(Boolean) } : {}),
     description: field('description'),
+    ...(fields.has('lineage') && { lineage: field('lineage') }),
   };
 }

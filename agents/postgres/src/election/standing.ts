@@ -1,5 +1,10 @@
 /** Collects the facts that determine whether this node may be promoted, and explains a refusal to the operator. */
 import { hasNodeStartedAlone, OCF, type Outcome, readResumePolicy, success } from '@holdfast/agent';
+import {
+  comparePostgresCopies,
+  parsePostgresLineage,
+  type PostgresRelation,
+} from '@holdfast/base/postgres-lineage';
 import { adoptPostgresCommand, offerPostgresAdoption } from '../data/adoption.ts';
 import { findPostgresPrimary, hasPromotablePostgresServer, type PostgresView } from './election.ts';
 import type { PostgresFacts } from '../server/facts.ts';
@@ -158,14 +163,41 @@ export function describePostgresObstacle(
       return refusal(`waiting for ${obstacle.nodes.join(', ')}, which may have newer data`);
     case 'behind':
       return refusal(`${obstacle.node} has newer data`);
-    case 'conflict': {
-      const databases = [self, ...obstacle.nodes].map((node) => {
-        const description = view.reports.get(node)?.description;
-        return description === undefined ? node : `${node} (${description})`;
-      });
-      return `no node is promoted, because these nodes have different data: ${databases.join(', ')}. To keep the database of ${self}, and have the others saved and replaced: ${command}`;
-    }
+    case 'conflict':
+      return describeConflict(world, view, obstacle.nodes, command);
   }
+}
+
+/** A node never offers its own database if another one is known to have all of its commits. */
+function describeConflict(
+  world: PostgresWorld,
+  view: PostgresView,
+  others: readonly string[],
+  command: string,
+): string {
+  const databases = [view.self, ...others].map((node) => {
+    const description = view.reports.get(node)?.description;
+    return description === undefined ? node : `${node} (${description})`;
+  });
+  const relations = others.flatMap((node) => compareWithOwnCopy(view, node) ?? []);
+  const facts = [databases.join(', '), ...relations.map(({ text }) => text)].join('; ');
+  const [better] = relations.flatMap((each) =>
+    each.kind === 'continues' && each.stale.node === view.self ? [each.current.node] : [],
+  );
+  const choice = better === undefined ? command : adoptPostgresCommand(world, better);
+  return `no node is promoted, because these nodes have different data: ${facts}. To keep the database of ${better ?? view.self}, and have the others saved and replaced: ${choice}`;
+}
+
+function compareWithOwnCopy(
+  { self, reports }: PostgresView,
+  node: string,
+): PostgresRelation | undefined {
+  const [own, other] = [self, node].map((name) => {
+    const lineage = parsePostgresLineage(reports.get(name)?.lineage ?? '');
+    return lineage && { ...lineage, node: name };
+  });
+  const isRelated = reports.get(self)?.system === reports.get(node)?.system;
+  return isRelated && own && other ? comparePostgresCopies(own, other) : undefined;
 }
 
 export function reportPostgresObstacle(

@@ -7,7 +7,7 @@ import { shellLine } from '@holdfast/base';
 import { writePostgresFile } from '../data/disk.ts';
 import type { PostgresFacts, PostgresUpstream } from '../server/facts.ts';
 import { executePostgres, type PostgresProcess } from '../server/query.ts';
-import { walHistoryName } from './wal.ts';
+import { walHistoryName } from '@holdfast/base/postgres-wal';
 import { type PostgresWorld, runAsPostgres } from '../world.ts';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 

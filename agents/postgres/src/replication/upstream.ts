@@ -17,7 +17,7 @@ import { isManagedPostgresSlot } from '../slots/facts.ts';
 import { ownPostgresSlot } from '../slots/slots.ts';
 import { launchPostgresStandby, NEW_POSTGRES_COPY } from '../standby.ts';
 import { postgresUpstreamConnection } from '../server/start-script.ts';
-import { isNewerWalPosition, walSegmentName } from './wal.ts';
+import { isNewerWalPosition, walSegmentName } from '@holdfast/base/postgres-wal';
 import type { PostgresWorld } from '../world.ts';
 
 type Following = {

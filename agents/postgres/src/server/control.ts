@@ -1,5 +1,5 @@
 /** The control file of the data directory, which can be read whether or not the server runs. */
-import { parseWalLocation, type WalPosition } from '../replication/wal.ts';
+import { parseWalLocation, type WalPosition } from '@holdfast/base/postgres-wal';
 import { askAsPostgres, type PostgresWorld } from '../world.ts';
 
 /** A standby needs at least the primary's value of these settings. The values are pg_controldata's labels. */
@@ -19,7 +19,6 @@ export type PostgresControl = {
   /** `in production`, `shut down`, `shut down in recovery` and so on. */
   readonly state: string;
   readonly checkpoint: WalPosition;
-  readonly checkpointTime: string;
   readonly segmentBytes: number;
   readonly pageBytes: number;
   /** No table, role or other object has been created since initdb. */
@@ -33,7 +32,7 @@ export type PostgresControl = {
 export async function readPostgresControl(world: PostgresWorld): Promise<PostgresControl> {
   const { data, binaries } = world.settings;
   const text = await askAsPostgres(world, [`${binaries}/pg_controldata`, data], {
-    env: { LC_ALL: 'C', TZ: 'UTC' },
+    env: { LC_ALL: 'C' },
   });
   const field = (name: string): string => new RegExp(`^${name}: *(.+)$`, 'm').exec(text)?.[1] ?? '';
   return {
@@ -43,7 +42,6 @@ export async function readPostgresControl(world: PostgresWorld): Promise<Postgre
       timeline: Number(field("Latest checkpoint's TimeLineID")),
       location: parseWalLocation(field('Latest checkpoint location')) ?? 0n,
     },
-    checkpointTime: `${field('Time of latest checkpoint').replaceAll(/ +/g, ' ')} UTC`,
     segmentBytes: Number(field('Bytes per WAL segment')),
     pageBytes: Number(field('WAL block size')),
     isBlank:

@@ -14,7 +14,7 @@ import {
   readWalHistory,
   type WalHistory,
   type WalPosition,
-} from '../replication/wal.ts';
+} from '@holdfast/base/postgres-wal';
 import type { PostgresWorld } from '../world.ts';
 
 const IS_STANDBY = 'pg_is_in_recovery()';

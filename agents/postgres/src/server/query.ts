@@ -160,8 +160,8 @@ export async function changePostgresSettings(
   const entries = Object.entries(settings);
   if (entries.length === 0) return;
   const statements = (await readsSettingsFile(world, server))
-      ? await writeSettingsFile(world, entries)
-      : entries.map(([name, value]) => `alter system set ${name} = ${quotePostgresText(value)};`);
+    ? await writeSettingsFile(world, entries)
+    : entries.map(([name, value]) => `alter system set ${name} = ${quotePostgresText(value)};`);
   const done = await queryOwnPostgres(
     world,
     server,

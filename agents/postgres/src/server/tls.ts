@@ -46,7 +46,11 @@ export function tendPostgresTls(
     const nodes = await readPostgresNodes(world);
     const pids = standbys.filter(({ node }) => nodes.has(node)).map(({ pid }) => pid);
     if (pids.length > 0 && (await pollPostgres(world, RELOAD_MS, isOn)))
-      await executePostgres(world, server, `select pg_terminate_backend(unnest(array[${pids.join()}]))`);
+      await executePostgres(
+        world,
+        server,
+        `select pg_terminate_backend(unnest(array[${pids.join()}]))`,
+      );
   });
 }
 

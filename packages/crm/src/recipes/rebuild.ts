@@ -5,7 +5,7 @@
  * interruption never lets an application start without its data.
  */
 import { randomUUID } from 'node:crypto';
-import { fail, formatAgentName, ok, shellLine } from '@holdfast/base';
+import { fail, formatAgentName, ok, sameNodeName, shellLine } from '@holdfast/base';
 import {
   type Cluster,
   type ClusterResource,
@@ -43,7 +43,10 @@ import { planBothHosts, readSite, type Site } from './hosts.ts';
 import { changeStep } from './steps.ts';
 import { workloadOf } from './workloads.ts';
 
-type RebuildInput = ChangeOptions & { readonly disk: readonly string[] };
+type RebuildInput = ChangeOptions & {
+  readonly disk: readonly string[];
+  readonly data: readonly string[];
+};
 
 /** What a repeated rebuild cannot read from the hosts. */
 type Progress = {
@@ -72,16 +75,18 @@ async function planRebuild(context: ChangeContext, input: RebuildInput): Promise
     return ok(rebuildChange(context, input, earlier, []));
   const obstacle = findObstacle(cluster);
   if (obstacle !== undefined) return fail(obstacle);
+  const choices = parseChoices(site.value, input.data);
+  if (!choices.ok) return choices;
   shell.io.out(`Checking ${nodes.map(({ name }) => name).join(' and ')} …\n`);
   const { seed, held: heldBefore } = earlier ?? { seed: randomUUID(), held: [] };
-  const { plan, unprepared } = await planWorkloads(site.value, seed);
+  const { plan, unprepared } = await planWorkloads(site.value, seed, choices.value);
   if (!plan.ok) return plan;
-  const { losses, warnings, advice = [] } = plan.value;
+  const { losses, warnings, notes, advice = [] } = plan.value;
   const held = [...new Set([...heldBefore, ...unprepared, ...listApplications(site.value)])];
   const steps = preparationSteps(context, plan.value, held);
   return ok({
     ...rebuildChange(context, input, { seed, held, advice }, steps),
-    ...{ losses, warnings },
+    ...{ losses, warnings, notes },
     recheck: async () => {
       const current = await readSite(context, 'rebuild');
       return current.ok
@@ -107,9 +112,29 @@ function findObstacle(cluster: Cluster): string | undefined {
     : 'the cluster could start a service without its data during the rebuild; run crm maintenance on first';
 }
 
+/** Maps each database to the node that `--data` names. */
+function parseChoices(
+  { nodes, primitives }: Site,
+  values: readonly string[],
+): Outcome<ReadonlyMap<string, string>> {
+  const ids = primitives.filter(({ agent }) => agent.type === 'postgres').map(({ id }) => id);
+  const choices = new Map<string, string>();
+  for (const value of values) {
+    const [, id = '', given = ''] = /^([^=]*)=(.*)$/.exec(value) ?? [];
+    const node = nodes.find(({ name }) => sameNodeName(name, given));
+    if (node === undefined || !ids.includes(id) || choices.has(id))
+      return fail(
+        `--data ${value}: expected DATABASE=NODE, once for each database; the databases are ${ids.join(', ') || 'none'}, and the nodes are ${nodes.map(({ name }) => name).join(', ')}`,
+      );
+    choices.set(id, node.name);
+  }
+  return ok(choices);
+}
+
 async function planWorkloads(
   site: Site,
   seed: string,
+  choices: ReadonlyMap<string, string>,
 ): Promise<{ readonly plan: Preparation; readonly unprepared: readonly string[] }> {
   const parts = [await planBothHosts(site)];
   const unprepared: string[] = [];
@@ -118,7 +143,10 @@ async function planWorkloads(
     if (rebuild === undefined) continue;
     const holders = (await inspect?.(site, primitive)) ?? ok([]);
     const part = holders.ok
-      ? await rebuild({ ...site, seed, holders: holders.value }, primitive)
+      ? await rebuild(
+          { ...site, seed, holders: holders.value, chosen: choices.get(primitive.id) },
+          primitive,
+        )
       : holders;
     parts.push(part);
     if (part.ok && part.value.isUnprepared === true) unprepared.push(primitive.id);
@@ -167,7 +195,13 @@ function preparationSteps(
     ...steps.map((step) => changeStep(context, step)),
     ...(crmCommands.length === 0
       ? []
-      : [crmCommandsStep(shell, 'let the cluster create the empty databases', crmCommands)]),
+      : [
+          crmCommandsStep(
+            shell,
+            'tell the cluster which node creates or has each database',
+            crmCommands,
+          ),
+        ]),
     {
       title: 'record that the hosts are prepared',
       details: [],

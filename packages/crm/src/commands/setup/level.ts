@@ -105,6 +105,12 @@ const rebuildCommand = defineShellCommand({
       isRepeated: true,
       help: "block device for a volume (default: the path of the old node's disk)",
     },
+    {
+      name: '--data',
+      value: { name: 'DATABASE=NODE', kind: 'text' },
+      isRepeated: true,
+      help: 'the copy to keep if both nodes have the database (default: the one that has every commit, or else the latest)',
+    },
     ...PLAN_OPTIONS,
     JSON_OPTION,
   ],

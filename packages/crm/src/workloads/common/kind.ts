@@ -9,6 +9,8 @@ export type RebuildContext = HostContext & {
   readonly holders: readonly string[];
   /** A random text that stays the same when an interrupted rebuild is repeated. */
   readonly seed: string;
+  /** The node whose copy of this primitive's data the user has chosen with `--data`. */
+  readonly chosen?: string | undefined;
 };
 
 export type WorkloadKind = {

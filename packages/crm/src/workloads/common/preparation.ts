@@ -35,6 +35,8 @@ export type HostPlan = Pick<RecipePlan, 'steps' | 'losses' | 'warnings'> & {
   readonly crmCommands?: readonly (readonly string[])[];
   /** Tells the administrator where to restore the data after a rebuild. */
   readonly advice?: readonly string[];
+  /** Explains the choices of a rebuild in its plan. */
+  readonly notes?: readonly string[];
   /** Set if the rebuild could not prepare the storage, which must therefore stay stopped. */
   readonly isUnprepared?: boolean;
 };
@@ -58,6 +60,7 @@ export function joinPreparations(parts: readonly Preparation[]): Preparation {
     losses: plans.flatMap(({ losses }) => losses),
     warnings: [...new Set(plans.flatMap(({ warnings }) => warnings))],
     crmCommands: plans.flatMap(({ crmCommands = [] }) => crmCommands),
+    notes: plans.flatMap(({ notes = [] }) => notes),
     advice: plans.flatMap(({ advice = [] }) => advice),
   });
 }

@@ -74,7 +74,7 @@ export function recordOf(
 }
 
 export function recordCommand(
-  { id }: Database,
+  { id }: Pick<Database, 'id'>,
   node: string,
   name: 'data' | 'adopt',
   value: string,

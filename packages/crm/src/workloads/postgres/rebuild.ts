@@ -12,6 +12,7 @@ import { freeDirectoryStep, stopServerSteps } from './handover.ts';
 import { inspectDirectory } from './instances.ts';
 import { directoryLoss, findNodeErrors } from './plan.ts';
 import { dataDirectoryOf, inspectServers, portOf, type Servers } from './prepare.ts';
+import { chooseSurvivingCopy, type CopyChoice, readSurvivingCopy } from './surviving-copies.ts';
 
 const LIST_UNMOUNTED = `findmnt --fstab --noheadings --output TARGET | grep ^/ |
 while IFS= read -r path; do mountpoint -q -- "$path" || printf 'unmounted=%s\\n' "$path"; done`;
@@ -61,6 +62,8 @@ export async function rebuildPostgres(
     ({ data }) =>
       !holders.includes(data.node) && (data.content !== 'none' || data.parent === 'missing'),
   );
+  const choice = await planChoice(context, primitive, servers.value);
+  if (!choice.ok) return choice;
   const needsCreator = holders.length === 0 && parameters['create_on'] === undefined;
   return ok({
     steps: servers.value.flatMap((each) => [
@@ -74,7 +77,30 @@ export async function rebuildPostgres(
     warnings: [],
     crmCommands: needsCreator ? [['resource', 'param', id, 'set', 'create_on', nodes[0].name]] : [],
     advice: [describeResult(context, primitive)],
+    ...choice.value,
   });
+}
+
+/** Returns undefined if there is nothing to choose, or if the cluster's record already decides. */
+async function planChoice(
+  { nodes, cib, holders, chosen }: RebuildContext,
+  primitive: ConfiguredPrimitive,
+  servers: readonly [Servers, Servers],
+): Planned<CopyChoice | undefined> {
+  const { id } = primitive;
+  const none =
+    chosen === undefined
+      ? ok(undefined)
+      : fail([
+          `--data ${id}=${chosen}: ${id} has no two undecided copies to choose from; omit the option`,
+        ]);
+  if (holders.length < 2 || hasDataRecords(cib, primitive)) return none;
+  const copies = await onBothNodes(nodes, (node) =>
+    readSurvivingCopy(node, servers[node === nodes[0] ? 0 : 1], primitive),
+  );
+  if (!copies.ok) return fail([copies.fault]);
+  const [one, other] = copies.value;
+  return one && other ? ok(chooseSurvivingCopy(primitive, [one, other], chosen)) : none;
 }
 
 function describeResult(

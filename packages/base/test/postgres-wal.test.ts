@@ -9,7 +9,7 @@ import {
   walRangesSince,
   walRecordEnd,
   walSegmentName,
-} from '#src/replication/wal.js';
+} from '#src/postgres-wal.js';
 
 const at = (timeline: number, text: string) => ({
   timeline,

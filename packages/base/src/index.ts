@@ -102,6 +102,13 @@ export {
   SECRET_IN_FILE,
   SECRET_MASK,
 } from './logging/secret.ts';
+export { doubtfulWords } from './logging/doubtful-words.ts';
+export {
+  harmlessShellCommand,
+  harmlessUrls,
+  harmlessValue,
+  type NamedValue,
+} from './logging/harmless.ts';
 export { appendItem } from './data/short-list.ts';
 export { listOf } from './text/name-list.ts';
 export { DIRECT_IO_COMMAND } from './text/direct-io.ts';

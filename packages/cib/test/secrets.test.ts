@@ -5,7 +5,7 @@ import {
   changeCibWithAcl,
   cibAgentParameters,
   formatXml,
-  maskCibSecrets,
+  harmlessCib,
   privateAgentParameters,
 } from '@holdfast/cib';
 import { parsed } from './support/cases.js';
@@ -23,9 +23,9 @@ const CIB =
 <status><lrm_rsc_op id="o" exit-reason="ZehPin was rejected"/></status></cib>`);
 
 void t.test('a masked CIB has no secret in values, recipients, exit reasons or commands', (t) => {
-  const text = formatXml(maskCibSecrets(CIB, ['pin']));
+  const text = formatXml(harmlessCib(CIB, ['pin']));
   t.notMatch(text, /Zeh/);
-  t.match(text, /postgres:\/\/shop:\*{6}@db\/shop/);
+  t.match(text, 'postgres://******@db/******');
   t.end();
 });
 

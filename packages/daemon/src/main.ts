@@ -47,7 +47,7 @@ import { ownSbdAnnouncement } from './node/sbd-watch.ts';
 import { checkDaemonStart } from './cli/start-check.ts';
 import { takeSchedulerReply } from './scheduler/reply.ts';
 import { type SchedulerWorker, startSchedulerWorker } from './scheduler/worker.ts';
-import type { DaemonConfiguration } from './config/node-configuration.ts';
+import { type DaemonConfiguration, describeStart } from './config/node-configuration.ts';
 import { nodeBootId } from './process/boot-id.ts';
 import { resetDaemonProcess } from './process/inherited-state.ts';
 import { StateDisk } from './storage/state-disk.ts';
@@ -181,12 +181,6 @@ async function run(
   return ok(undefined);
 }
 
-function describeStart({ conf, self, addresses }: DaemonConfiguration): string {
-  const where = addresses.map(({ bind }) => `${bind.address}:${bind.port}`).join(', ');
-  const cluster = conf.totem.clusterName ?? '(nameless)';
-  return `holdfastd ${installedVersion()}: node ${self.name} (${self.id}) of cluster ${cluster} at ${where}`;
-}
-
 /**
  * Creates the ring thread with its sockets open; the thread waits for `start`. On success, no agent processes from an
  * earlier daemon are still running on this host.
@@ -256,6 +250,7 @@ function openWorld(
     sbd,
     bootId: nodeBootId(paths.run),
   });
+  life.log.maskQuotationsOf(() => node.controller.store.root);
   const world: NodeDriver = new NodeDriver({
     root: paths.root,
     node,

@@ -58,7 +58,7 @@ void t.test('a service with a neighbor', (t) => {
   const sinceMs = pair.wallMs + 5000;
   t.match(incidentOf(failing(pair)), {
     sinceMs,
-    problem: 'the check of http://192.0.2.10/health failed on a: HTTP status 503',
+    problem: 'the check of http://192.0.2.10/****** failed on a: HTTP status 503',
     tried: ['restarted app and web on a once'],
     needsPerson: false,
     advice: [{ command: 'crm resource move site b --until-done' }],

@@ -1,4 +1,4 @@
-import { formatXml, maskCibSecrets, parseXml, type XmlElement } from '@holdfast/cib';
+import { formatXml, harmlessCib, parseXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
 import { maskMetadataSecrets, redactApiAnswer } from '#src/api/access/secrets.js';
 
@@ -16,7 +16,7 @@ void t.test('secret values are masked for read-only users', (t) => {
   for (const [name, isHidden] of rows) {
     const read = parseXml(`<a><b><nvpair id="x" name="${name}" value="0pen"/></b></a>`);
     if (!read.ok) throw new Error('no XML');
-    const shown = formatXml(maskCibSecrets(read.value));
+    const shown = formatXml(harmlessCib(read.value));
     t.equal(shown.includes('0pen'), !isHidden, name);
     t.equal(shown.includes('******'), isHidden, name);
   }
@@ -31,7 +31,7 @@ function xml(text: string): XmlElement {
 
 void t.test('digests that include a password are removed', (t) => {
   const entry = '<lrm_rsc_op id="a" op-digest="11" op-restart-digest="22" op-secure-digest="33"/>';
-  t.same(maskCibSecrets(xml(entry)).attributes, {
+  t.same(harmlessCib(xml(entry)).attributes, {
     id: 'a',
     'op-secure-digest': '33',
     'op-digests-masked': 'true',
@@ -52,5 +52,20 @@ void t.test('secrets are redacted from messages, but not from names or single wo
   const cib = xml('<a><nvpair id="x" name="community" value="haone"/></a>');
   const answer = { node: 'haone', count: 1, lines: ['login with haone failed', 'haone'] };
   t.same(redactApiAnswer(answer, cib), { ...answer, lines: ['login with ****** failed', 'haone'] });
+  t.end();
+});
+
+void t.test('heuristics lose their arguments, but suggested commands do not', (t) => {
+  const advice = [{ command: 'crm resource cleanup shop' }];
+  t.same(
+    redactApiAnswer(
+      { advice, commands: [{ name: 'db', command: '/bin/probe -pZeh' }] },
+      xml('<a/>'),
+    ),
+    {
+      advice,
+      commands: [{ name: 'db', command: '/bin/probe ******' }],
+    },
+  );
   t.end();
 });

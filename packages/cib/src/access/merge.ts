@@ -2,7 +2,7 @@
 import { withAttributes, withChildren } from '../xml/walk.ts';
 import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
-import { isMaskedValueOf } from './secrets.ts';
+import { isMaskedText } from './secrets.ts';
 import { aclVisibleElement } from './visible.ts';
 
 /** Returns the full CIB with the edit applied. `edited` is based on the view of `cib` that these permissions allow. */
@@ -24,9 +24,10 @@ function mergeElement(old: XmlElement, rights: Rights, edited: XmlElement): XmlE
 
 function mergeAttributes(old: XmlElement, right: AclRight, edited: XmlElement): XmlElement {
   if (right === 'deny') return withAttributes(old, edited.attributes);
-  const isMasked = isMaskedValueOf(old, edited.attributes['value'] ?? '');
-  const { value } = old.attributes;
-  return isMasked && value !== undefined ? withAttributes(edited, { value }) : edited;
+  const masked = Object.entries(old.attributes).filter(([name, value]) =>
+    isMaskedText(value, edited.attributes[name] ?? ''),
+  );
+  return masked.length === 0 ? edited : withAttributes(edited, Object.fromEntries(masked));
 }
 
 /** Merges the children. Each hidden child keeps its position after the visible sibling that preceded it. */

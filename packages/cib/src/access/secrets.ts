@@ -1,11 +1,5 @@
 /** Finds and masks secrets in a CIB. `privateNames` lists the parameters that agents declare as private. */
-import {
-  maskSecretsInText,
-  maskSecretValue,
-  redactSecretValues,
-  SECRET_MASK,
-  secretsInValue,
-} from '@holdfast/base';
+import { maskSecretValue, SECRET_MASK, secretsInValue } from '@holdfast/base';
 import { everyElement, withAttributes, withChildren } from '../xml/walk.ts';
 import type { XmlElement } from '../xml/xml.ts';
 
@@ -15,31 +9,7 @@ const DIGESTS: readonly string[] = ['op-digest', 'op-restart-digest'];
 /** Masks the attributes of one element, and leaves its children unchanged. */
 export type ElementMasker = (element: XmlElement) => XmlElement;
 
-/** Returns a masker for the elements of `root`. */
-export function elementMasker(
-  root: XmlElement,
-  privateNames: readonly string[] = [],
-): ElementMasker {
-  let secrets: readonly string[] | undefined;
-  const maskText = (element: XmlElement, attribute: string): XmlElement => {
-    const text = element.attributes[attribute] ?? '';
-    if (text === '') return element;
-    secrets ??= cibSecretValues(root, privateNames);
-    const masked = maskSecretsInText(redactSecretValues(text, secrets), privateNames);
-    return withAttributes(element, { [attribute]: masked });
-  };
-  return (element) => {
-    if (element.name === 'cib') return maskText(element, 'update-client');
-    if (element.name === 'lrm_rsc_op') return maskText(withoutDigests(element), 'exit-reason');
-    const name = valueNameOf(element);
-    const { value } = element.attributes;
-    if (name === undefined || value === undefined) return element;
-    const masked = maskSecretValue(name, value, privateNames);
-    return masked === value ? element : withAttributes(element, { value: masked });
-  };
-}
-
-function withoutDigests(element: XmlElement): XmlElement {
+export function withoutDigests(element: XmlElement): XmlElement {
   const shown = Object.entries(element.attributes).filter(([name]) => !DIGESTS.includes(name));
   if (shown.length === Object.keys(element.attributes).length) return element;
   // Without the marker, a simulation would take the missing digests for changed parameters.
@@ -50,7 +20,7 @@ function withoutDigests(element: XmlElement): XmlElement {
  * Returns the name that determines whether the element's `value` is secret, or undefined if the element cannot hold a
  * secret.
  */
-function valueNameOf({ name, attributes }: XmlElement): string | undefined {
+export function valueNameOf({ name, attributes }: XmlElement): string | undefined {
   if (name === 'nvpair') return attributes['name'];
   return name === 'recipient' ? name : undefined;
 }
@@ -62,19 +32,21 @@ export function maskXmlTree(element: XmlElement, mask: ElementMasker): XmlElemen
   return withChildren(mask(element), children);
 }
 
-/** Returns the tree with every secret masked. */
+/** Returns the tree with the recognized secrets masked in its values, for a reader who may see everything. */
 export function maskCibSecrets(root: XmlElement, privateNames: readonly string[] = []): XmlElement {
-  return maskXmlTree(root, elementMasker(root, privateNames));
+  return maskXmlTree(root, (element) => {
+    const name = valueNameOf(element);
+    const { value } = element.attributes;
+    if (name === undefined || value === undefined) return element;
+    const masked = maskSecretValue(name, value, privateNames);
+    return masked === value ? element : withAttributes(element, { value: masked });
+  });
 }
 
-/** Returns true if the element's value is, or contains, the mask in place of a secret. */
+/** Returns true if the element's value is, or contains, the mask. A longer row of asterisks is not the mask. */
 export function hasMaskedSecret(element: XmlElement): boolean {
-  const name = valueNameOf(element);
   const { value = '' } = element.attributes;
-  if (name === undefined || !value.includes(SECRET_MASK)) return false;
-  return (
-    value === SECRET_MASK || secretsInValue(name, value.replaceAll(SECRET_MASK, 'x')).length > 0
-  );
+  return valueNameOf(element) !== undefined && /(?<!\*)\*{6}(?!\*)/.test(value);
 }
 
 /** Returns all secrets in the values below `root`. */
@@ -93,7 +65,11 @@ export function cibSecretValues(
 export function isMaskedValueOf(element: XmlElement, shown: string): boolean {
   const name = valueNameOf(element);
   const { value } = element.attributes;
-  if (name === undefined || value === undefined || !shown.includes(SECRET_MASK)) return false;
+  return name !== undefined && value !== undefined && isMaskedText(value, shown);
+}
+
+export function isMaskedText(value: string, shown: string): boolean {
+  if (!shown.includes(SECRET_MASK)) return false;
   // This function does not know which names were private when the value was shown, so compare only the unmasked parts.
   let from = 0;
   return shown.split(SECRET_MASK).every((part, index, parts) => {
@@ -102,4 +78,19 @@ export function isMaskedValueOf(element: XmlElement, shown: string): boolean {
     from = at + part.length;
     return fits;
   });
+}
+
+/**
+ * Returns the elements of `edited` that would store the mask in place of a secret. A value that `before` has under the
+ * same ID is unchanged, or was hidden from the user and is restored by the merge.
+ */
+export function newMaskedValues(before: XmlElement, edited: XmlElement): readonly XmlElement[] {
+  const maskedIn = (root: XmlElement): readonly XmlElement[] =>
+    [...everyElement(root)].filter(hasMaskedSecret);
+  const masked = maskedIn(edited);
+  if (masked.length === 0) return masked;
+  const keyOf = ({ attributes: { id, name, value } }: XmlElement): string =>
+    JSON.stringify([id, name, value]);
+  const known = new Set(maskedIn(before).map(keyOf));
+  return masked.filter((element) => !known.has(keyOf(element)));
 }

@@ -2,7 +2,8 @@
 import { withChildren } from '../xml/walk.ts';
 import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
-import { elementMasker, type ElementMasker, maskXmlTree } from './secrets.ts';
+import { harmlessMasker } from './harmless.ts';
+import { type ElementMasker, maskXmlTree } from './secrets.ts';
 
 /**
  * Returns the CIB filtered by the user's ACLs, or undefined if nothing is readable. Unreadable ancestors of readable
@@ -17,7 +18,7 @@ export function aclVisibleCib(
     cib,
     markAclRights(cib, permissions),
     'deny',
-    elementMasker(cib, privateNames),
+    harmlessMasker(cib, privateNames),
   );
 }
 

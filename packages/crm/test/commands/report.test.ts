@@ -61,7 +61,7 @@ void t.test('a value that follows a secret name is masked, even if it is unknown
       '<cib unconfirmed-commits="[{&quot;name&quot;:&quot;passwd&quot;,&quot;value&quot;:&quot;x&quot;}]" epoch="8">',
       '<cib unconfirmed-commits="******" epoch="8">',
     ],
-    ['https://anna:x1@chat.example.com/', 'https://anna:******@chat.example.com/'],
+    ['https://anna:x1@chat.example.com/', 'https://******@chat.example.com/'],
     ['Authorization: Bearer abc.def', 'Authorization: Bearer ******'],
     ['-----BEGIN PRIVATE KEY-----\nabc\n-----END PRIVATE KEY-----\nx', '******\nx'],
     ['token: 1000', 'token: 1000'],
@@ -69,6 +69,22 @@ void t.test('a value that follows a secret name is masked, even if it is unknown
     ['password_file=/etc/secret.txt', 'password_file=/etc/secret.txt'],
   ];
   for (const [text, wanted] of rows) t.equal(clean(text), wanted);
+  t.end();
+});
+
+void t.test('variables, heuristics and unknown CIBs are reduced to what is harmless', (t) => {
+  const clean = createRedactor([]);
+  t.equal(
+    clean('DB="a\nb"\n#OLD=x\nLOG_DIR=/srv\n', 'a/etc/default/holdfast'),
+    'DB=******\n#OLD=******\nLOG_DIR=/srv\n',
+  );
+  t.equal(
+    clean('  exec_db: /bin/probe -pZeh\n', 'corosync.conf'),
+    '  exec_db: /bin/probe ******\n',
+  );
+  const cib = `<cib><bundle description="see https://a.example/Zeh"><docker options="-e A=Zeh" run-command="a Zeh"/>
+    <instance_attributes><nvpair name="flavor" value="Zeh"/></instance_attributes></bundle></cib>`;
+  t.match(clean(cib), /^(?!.*Zeh).*run-command="a \*{6}"/s);
   t.end();
 });
 

@@ -1,6 +1,6 @@
 /** The client API for transient node attributes. */
 import { attributeRecords, type AttributeRequest } from '@holdfast/attributes';
-import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
+import { fail, harmlessValue, nodeName, ok, type Result } from '@holdfast/base';
 import { cibNodeAttributeFault } from '@holdfast/cib';
 import { attributesHere } from '@holdfast/controller';
 import type { AttributeRecord, RpcAttributeUpdate, RpcFault } from '@holdfast/ipc';
@@ -94,7 +94,8 @@ export async function apiAttributes(
 
 function maskSecretAttribute(record: AttributeRecord): AttributeRecord {
   const values = Object.entries(record.values).map(
-    ([node, value]) => [node, maskSecretValue(record.name, value)] as const,
+    ([node, value]) =>
+      [node, harmlessValue({ name: record.name, value, isParameter: false })] as const,
   );
   return { ...record, values: Object.fromEntries(values) };
 }

@@ -275,7 +275,7 @@ export function apiHandler(
     if (access.kind === 'full' || SECRETS_MASKED.has(method)) return answer;
     return answer.ok
       ? ok(redactApiAnswer(answer.value, reading.root, access.privateNames))
-      : answer;
+      : fail(redactApiAnswer(answer.fault, reading.root, access.privateNames));
   };
 }
 

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
+import { installedVersion } from '@holdfast/base/installation';
 import {
   type ConfNode,
   type CorosyncConf,
@@ -35,6 +36,12 @@ export type DaemonConfiguration = {
   readonly key: Uint8Array | undefined;
   readonly warnings: readonly string[];
 };
+
+export function describeStart({ conf, self, addresses }: DaemonConfiguration): string {
+  const where = addresses.map(({ bind }) => `${bind.address}:${bind.port}`).join(', ');
+  const cluster = conf.totem.clusterName ?? '(nameless)';
+  return `holdfastd ${installedVersion()}: node ${self.name} (${self.id}) of cluster ${cluster} at ${where}`;
+}
 
 export async function loadConfiguration(
   file: string,

@@ -1,16 +1,9 @@
 /** Feeds the findings of a running node to its record of outages and, if an alert asks for incidents, to its reporter. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { receivesIncidents } from '@holdfast/alerts';
-import {
-  errorStack,
-  monotonicNow,
-  nodeName,
-  note,
-  redactSecretValues,
-  wallClockNow,
-} from '@holdfast/base';
+import { errorStack, monotonicNow, nodeName, note, wallClockNow } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
-import { cibSecretValues } from '@holdfast/cib';
+import { cibMessageMasker } from '@holdfast/cib';
 import { findingsFrom } from '@holdfast/crm-status';
 import type { Finding, ServiceOverview } from '@holdfast/ipc';
 import type { Runners } from '@holdfast/runners';
@@ -190,8 +183,8 @@ export class IncidentWatch {
     const { root } = this.#world.parts.node.controller.store;
     if (root !== this.#loadedRoot) void this.#privateParameters.load(root);
     this.#loadedRoot = root;
-    const secrets = cibSecretValues(root, this.#privateParameters.namesIn(root));
-    return (text) => redactSecretValues(text, secrets).slice(0, TEXT_MAX);
+    const mask = cibMessageMasker(root, this.#privateParameters.namesIn(root));
+    return (text) => mask(text).slice(0, TEXT_MAX);
   }
 
   async #redactedOverview(overview: ServiceOverview): Promise<ServiceOverview> {

@@ -1,5 +1,6 @@
 /** The daemon's log: one JSON object per line in the log file, and plain lines on a terminal or in the journal. */
 import { type LogSeverity, maskSecretsInMessage, type Note, wallClockNow } from '@holdfast/base';
+import { maskCibQuotations, type XmlElement } from '@holdfast/cib';
 import { type Logger, pino } from 'pino';
 import { FailoverJournal } from '../members/failover-journal.ts';
 import { LogFile, type LostLogLines } from './log-file.ts';
@@ -16,6 +17,8 @@ const PINO_LEVEL: Readonly<Record<LogSeverity, 'debug' | 'info' | 'warn' | 'erro
 
 export type DaemonLog = {
   readonly write: (note: Note, data?: Readonly<Record<string, unknown>>) => void;
+  /** Read-only users can open the file, so a message must not quote what the configuration hides from them. */
+  readonly maskQuotationsOf: (configuration: () => XmlElement) => void;
   readonly failovers: Pick<FailoverJournal, 'lines'>;
   /** Starts a new file after log rotation. */
   readonly reopen: () => void;
@@ -42,12 +45,16 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
   });
   const isJournal = isStderrJournal();
   const failovers = new FailoverJournal();
+  let mask = (text: string): string => text;
   return {
     failovers,
+    maskQuotationsOf: (configuration) => {
+      mask = (text) => maskCibQuotations(configuration(), text);
+    },
     write: (entry, data = {}) => {
       failovers.add(entry, wallClockNow());
       const { severity, event, fields } = entry;
-      const text = maskSecretsInMessage(entry.text);
+      const text = maskSecretsInMessage(mask(entry.text));
       logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);
       if (echo && isNotable(entry)) {
         terminal.write(

@@ -1,10 +1,26 @@
 /** Checks a service as a client would: with a TCP connection, an HTTP request or the user's command. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { errorMessage, type NetworkCheckTarget } from '@holdfast/base';
+import {
+  doubtfulWords,
+  errorMessage,
+  type NetworkCheckTarget,
+  redactSecretValues,
+  shellLine,
+} from '@holdfast/base';
 import { runNetworkCheck } from '@holdfast/base/network-check';
 
 const OUTPUT_MAX = 200;
+/** More output is read than reported, so that a secret is masked before the text is shortened. */
+const OUTPUT_READ_MAX = 8192;
+
+/** Masks what a result quotes from its check, because results are recorded and shown to read-only users. */
+export function maskCheckResult(check: string, result: string): string {
+  return redactSecretValues(
+    result,
+    doubtfulWords({ name: 'check', value: check, isParameter: true }),
+  );
+}
 
 export function isUrlCheck(target: string): boolean {
   return /^[a-z]+:\/\//i.test(target);
@@ -36,19 +52,30 @@ export async function runClientCheck(target: string, timeoutMs: number): Promise
     url.protocol === 'tcp:'
       ? { kind: 'tcp', host: checkedHost(target), port: Number(url.port) }
       : { kind: 'url', url };
-  return (await runNetworkCheck(check, timeoutMs, { verifiesCertificate: true })) ?? null;
+  const failure = await runNetworkCheck(check, timeoutMs, { verifiesCertificate: true });
+  return failure === undefined ? null : maskCheckResult(target, failure);
 }
 
-export function runCheckCommand(command: string, timeoutMs: number): Promise<string | null> {
+export function runCheckCommand(
+  command: string,
+  timeoutMs: number,
+  directory = '/',
+): Promise<string | null> {
   const signal = AbortSignal.timeout(timeoutMs);
-  return runCommand(command, signal).catch((cause: unknown) =>
+  return runCommand(command, directory, signal).catch((cause: unknown) =>
     signal.aborted ? 'no response' : errorMessage(cause),
   );
 }
 
-async function runCommand(command: string, signal: AbortSignal): Promise<string | null> {
+async function runCommand(
+  command: string,
+  directory: string,
+  signal: AbortSignal,
+): Promise<string | null> {
   const env = { PATH: process.env['PATH'], HOME: process.env['HOME'] ?? '/root' };
-  const child = spawn('/bin/sh', ['-c', command], {
+  // The shell changes the directory, because a disk that hangs would block the spawn, and with it the daemon.
+  const line = directory === '/' ? command : `${shellLine('cd', '--', directory)} && ${command}`;
+  const child = spawn('/bin/sh', ['-c', line], {
     cwd: '/',
     env,
     detached: true,
@@ -66,7 +93,7 @@ async function runCommand(command: string, signal: AbortSignal): Promise<string 
   let output = '';
   child.stderr
     .setEncoding('utf8')
-    .on('data', (text: string) => (output = `${output}${text}`.slice(-OUTPUT_MAX)));
+    .on('data', (text: string) => (output = `${output}${text}`.slice(-OUTPUT_READ_MAX)));
   child.once('exit', killGroup);
   try {
     await once(child, 'close', { signal });
@@ -75,6 +102,9 @@ async function runCommand(command: string, signal: AbortSignal): Promise<string 
     child.stderr.destroy();
   }
   if (child.exitCode === 0) return null;
-  const detail = output.replace(/\p{Cc}+/gu, ' ').trim();
+  const detail = maskCheckResult(command, output)
+    .slice(-OUTPUT_MAX)
+    .replace(/\p{Cc}+/gu, ' ')
+    .trim();
   return `${child.signalCode ?? `exit code ${String(child.exitCode)}`}${detail && `: ${detail}`}`;
 }

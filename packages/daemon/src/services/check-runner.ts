@@ -1,15 +1,26 @@
 /** Runs one attempt of a service check. */
 import { type CheckAnswer, type CheckTarget, shellLine } from '@holdfast/base';
 import { queryService } from '@holdfast/base/network-check';
-import { runCheckCommand } from '../rehearsal/client-check.ts';
+import { maskCheckResult, runCheckCommand } from '../rehearsal/client-check.ts';
 
 export async function runServiceCheck(
   target: CheckTarget,
   timeoutMs: number,
 ): Promise<CheckAnswer> {
-  if (target.kind !== 'command') return queryService(target, timeoutMs);
-  const { command, directory = '/' } = target;
-  // The shell changes the directory, because a disk that hangs would block the spawn, and with it the daemon.
-  const line = `${shellLine('cd', '--', directory)} && ${shellLine(...command)}`;
-  return { failure: (await runCheckCommand(line, timeoutMs)) ?? undefined };
+  if (target.kind === 'tcp') return queryService(target, timeoutMs);
+  if (target.kind === 'url') return maskedAnswer(target.url, await queryService(target, timeoutMs));
+  const failure = await runCheckCommand(shellLine(...target.command), timeoutMs, target.directory);
+  return { failure: failure ?? undefined };
+}
+
+/** An answer may quote the target of a redirect, which often repeats the URL's path. */
+function maskedAnswer({ href }: URL, answer: CheckAnswer): CheckAnswer {
+  const { failure, notices } = answer;
+  return {
+    ...answer,
+    ...(failure !== undefined && { failure: maskCheckResult(href, failure) }),
+    ...(notices && {
+      notices: notices.map((each) => ({ ...each, message: maskCheckResult(href, each.message) })),
+    }),
+  };
 }

@@ -1,5 +1,5 @@
 /** Removes from a CIB what the web process must not receive. */
-import { maskCibSecrets, withChildren, type XmlElement } from '@holdfast/cib';
+import { harmlessCib, withChildren, type XmlElement } from '@holdfast/cib';
 import type { Caller } from '@holdfast/ipc';
 
 /** The elements whose `instance_attributes` are passed to an agent. */
@@ -25,7 +25,7 @@ export function cibForWeb(
     privateNames,
   }: { readonly web?: Caller['web']; readonly privateNames?: readonly string[] },
 ): XmlElement {
-  return maskCibSecrets(web === 'metrics' ? withoutParameters(cib) : cib, privateNames);
+  return harmlessCib(web === 'metrics' ? withoutParameters(cib) : cib, privateNames);
 }
 
 function withoutParameters(element: XmlElement): XmlElement {

@@ -2,6 +2,7 @@
  * Logs the output of operations. If an operation fails, adds the last lines of agent or service output to its result.
  */
 import {
+  doubtfulWords,
   formatDuration,
   maskSecretsInMessage,
   maskSecretsInText,
@@ -82,7 +83,7 @@ export class OperationOutput {
       hasFailed ? this.#otherOutput(op, raw) : { agent: '', service: '', journal: '' },
     ]);
     // The reason may quote the service, whose output can contain more than the configured secrets.
-    const reason = others.service === '' ? maskSecretsInMessage(raw.reason) : mask.all(raw.reason);
+    const reason = others.service === '' ? mask.message(raw.reason) : mask.all(raw.reason);
     const result = {
       ...raw,
       reason: printableLine(reason, REASON_MAX),
@@ -116,7 +117,7 @@ export class OperationOutput {
   async #maskFor(op: Operation, mayWait: boolean): Promise<{ message: Mask; all: Mask }> {
     const names = await this.#privateNames(op, mayWait);
     const resolved = this.#tools.secrets.resolve(op.resource, op.parameters);
-    const current = secretsInParameters(resolved.parameters, names);
+    const current = [...secretsInParameters(resolved.parameters, names), ...doubtfulWordsIn(op)];
     const resource = op.resource.replace(/:\d+$/, '');
     const earlier = this.#secrets.get(resource) ?? [];
     const secrets = [...new Set([...current, ...secretFileLines(resolved), ...earlier])];
@@ -157,6 +158,15 @@ export class OperationOutput {
     const line = `-- ${time} ${op.task} (${formatDuration(execMs)}): ${outcome}`;
     this.#logs.append(op.resource, `${[...output, line].join('\n')}\n`);
   }
+}
+
+/** Read-only users see exit reasons and logs, also after the parameter that they quote has been changed. */
+function doubtfulWordsIn({ parameters }: Operation): readonly string[] {
+  return Object.entries(parameters).flatMap(([name, value]) =>
+    /^(CRM_meta_|crm_feature_set$)/.test(name)
+      ? []
+      : doubtfulWords({ name, value, isParameter: true }),
+  );
 }
 
 function keyOf({ resource, intervalMs }: Operation): string {

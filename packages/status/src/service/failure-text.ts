@@ -1,5 +1,5 @@
 /** Describes failures in the administrator's terms: units and URLs instead of operation keys. */
-import { maskSecretsInMessage, systemdUnitName } from '@holdfast/base';
+import { harmlessUrls, maskSecretsInMessage, systemdUnitName } from '@holdfast/base';
 import { failedOperationText } from '../lines/failure-lines.ts';
 import type { FailedOperation } from '../model/cluster.ts';
 import type { ClusterResource } from '../model/resource.ts';
@@ -9,9 +9,9 @@ export function programName({ agent, xmlId }: ClusterResource): string {
   return agent?.class === 'systemd' ? systemdUnitName(agent.type) : xmlId;
 }
 
-/** Omits a URL's credentials and query, and a command's arguments, because they may be secret. */
+/** Omits a URL's credentials, path and query, and a command's arguments, because they may be secret. */
 export function checkTargetText({ target }: CheckedService): string {
-  if (target.kind === 'url') return `${target.url.origin}${target.url.pathname}`;
+  if (target.kind === 'url') return harmlessUrls(`${target.url.origin}${target.url.pathname}`);
   return target.kind === 'tcp' ? `port ${target.port}` : (target.command[0] ?? '');
 }
 

@@ -6,6 +6,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { runHostProgram, runHostProgramWithInput } from '../../host/run-program.ts';
 import { catchHostFault } from '../../host/system-errors.ts';
 import type { ReportText } from './host-texts.ts';
+import type { Redactor } from './redaction.ts';
 
 /** The file to read first. */
 export const REPORT_OVERVIEW_FILE = '0-overview.txt';
@@ -13,12 +14,12 @@ export const REPORT_OVERVIEW_FILE = '0-overview.txt';
 export async function writeReportTexts(
   directory: string,
   texts: readonly ReportText[],
-  clean: (text: string) => string,
+  clean: Redactor,
 ): Promise<void> {
   for (const { name, text } of texts) {
     const path = join(directory, name);
     await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, clean(text), { mode: 0o600 });
+    await writeFile(path, clean(text, path), { mode: 0o600 });
   }
 }
 
@@ -29,7 +30,7 @@ export async function writeReportTexts(
 export async function unpackNodeReport(
   directory: string,
   archive: Uint8Array,
-  clean: (text: string) => string,
+  clean: Redactor,
 ): Promise<Result<void, string>> {
   await mkdir(directory, { recursive: true });
   const words = ['-xzf', '-', '-C', directory, '--strip-components=2', '--no-same-owner'];
@@ -42,7 +43,7 @@ export async function unpackNodeReport(
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const path = join(entry.parentPath, entry.name);
-    await writeFile(path, clean(await readFile(path, 'utf8')));
+    await writeFile(path, clean(await readFile(path, 'utf8'), path));
   }
   return ok(undefined);
 }

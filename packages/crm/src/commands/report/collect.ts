@@ -32,7 +32,7 @@ import {
 import { collectClusterTexts } from './cluster-texts.ts';
 import { collectHostTexts } from './host-texts.ts';
 import { collectReportSecrets } from './known-secrets.ts';
-import { createRedactor } from './redaction.ts';
+import { createRedactor, type Redactor } from './redaction.ts';
 import { parseReportWindow, type ReportWindow } from './time-window.ts';
 import { runOnMember } from '../../host/member-command.ts';
 
@@ -110,7 +110,7 @@ async function collect(
   const live = await callDaemonFromShell(shell, 'cib.query', {});
   const cib = live.ok ? live.value.xml : undefined;
   const secrets = await collectReportSecrets(shell, cib);
-  const clean = createRedactor(secrets.values, secrets.privateNames);
+  const clean = createRedactor(secrets.values, secrets.privateNames, secrets.hidden);
   const hosts = await findClusterHosts(shell);
   const all = hosts.ok ? hosts.value : [];
   const self = all.find(({ isLocal }) => isLocal)?.name ?? hostname();
@@ -134,7 +134,7 @@ async function collect(
 type Collection = {
   readonly folder: string;
   readonly window: ReportWindow;
-  readonly clean: (text: string) => string;
+  readonly clean: Redactor;
 };
 
 function collectFromOthers(

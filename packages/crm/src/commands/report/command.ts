@@ -4,7 +4,7 @@ import { defineShellCommand } from '../../core/level.ts';
 export const reportCommand = defineShellCommand({
   names: 'report',
   help: 'Collect the logs, configuration and state of all nodes into one archive, without secrets.',
-  details: `The archive unpacks into a single directory; start with 0-overview.txt. The overview lists any nodes that could not be reached. Values of parameters such as password are masked in every file, and keys are not read.`,
+  details: `The archive unpacks into a single directory; start with 0-overview.txt. The overview lists any nodes that could not be reached. Parameters are reduced to what is known to be harmless, such as addresses, paths and programs without their arguments, and keys are not read.`,
   arguments: [
     {
       name: 'FILE',

@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { environmentFiles, secretsInValue } from '@holdfast/base';
-import { cibSecretValues, parseXml } from '@holdfast/cib';
+import { cibHiddenTexts, cibSecretValues, type HiddenText, parseXml } from '@holdfast/cib';
 import { COROSYNC_CONF_PLACES, getConfValues } from '@holdfast/corosync-conf';
 import { PACEMAKER_SECRETS } from '../../host/secret-files.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
@@ -19,10 +19,17 @@ const ENVIRONMENTS = [
   'etc/environment',
 ];
 
+export type ReportSecrets = {
+  readonly values: readonly string[];
+  readonly privateNames: readonly string[];
+  /** The parts of the configuration that are not known to be harmless. */
+  readonly hidden: readonly HiddenText[];
+};
+
 export async function collectReportSecrets(
   shell: CrmShell,
   liveCib: string | undefined,
-): Promise<{ readonly values: readonly string[]; readonly privateNames: readonly string[] }> {
+): Promise<ReportSecrets> {
   const { root } = shell.options;
   const read = (path: string): Promise<string> =>
     readFile(join(root, path), 'utf8').catch(() => '');
@@ -48,7 +55,7 @@ export async function collectReportSecrets(
     ),
     ...(await secretFiles(join(root, PACEMAKER_SECRETS))),
   ];
-  return { values, privateNames };
+  return { values, privateNames, hidden: trees.flatMap((cib) => cibHiddenTexts(cib)) };
 }
 
 function environmentSecrets(text: string): readonly string[] {

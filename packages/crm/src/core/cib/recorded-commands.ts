@@ -2,7 +2,7 @@
  * Records typed commands for the configuration history. Secrets are masked, because other users can read the history.
  */
 import { isSecretName, maskSecretsInText, redactSecretValues, SECRET_MASK } from '@holdfast/base';
-import { cibSecretValues, everyElement, type XmlElement } from '@holdfast/cib';
+import { cibSecretValues, everyElement, maskCibQuotations, type XmlElement } from '@holdfast/cib';
 import { fetchPrivateNames } from './private-parameters.ts';
 import type { CrmShell } from '../shell.ts';
 
@@ -42,7 +42,10 @@ export function rememberDraftCommand(shell: CrmShell, before: unknown): void {
 /** Returns the commands that produced `cib`, without the values of private parameters. */
 export async function typedWordsOfChange(shell: CrmShell, cib: XmlElement): Promise<string> {
   const { draftCommands, typed } = shell;
-  const text = draftCommands.length === 0 ? typed : draftCommands.join('; ');
+  const text = maskCibQuotations(
+    cib,
+    draftCommands.length === 0 ? typed : draftCommands.join('; '),
+  );
   const words = new Set(text.split(/[\s=.']+/));
   const privateNames = await fetchPrivateNames(shell, [cib], {
     isRelevant: (name) => words.has(name),

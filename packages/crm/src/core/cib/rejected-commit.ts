@@ -2,8 +2,7 @@
  * Notifies the daemon of commits that the shell itself rejects, so that `crm explain commit` can show them. The daemon
  * would otherwise never see these commits.
  */
-import { redactSecretValues } from '@holdfast/base';
-import { cibSecretValues } from '@holdfast/cib';
+import { cibMessageMasker } from '@holdfast/cib';
 import { fetchPrivateNames } from './private-parameters.ts';
 import { callDaemonFromShell, type ConfigureDraft, type CrmShell } from '../shell.ts';
 import { typedWordsOfChange } from './recorded-commands.ts';
@@ -19,11 +18,11 @@ export async function recordRefusedCommit(
   reasons: readonly string[],
 ): Promise<void> {
   if (shell.cibFile !== undefined) return;
-  const secrets = cibSecretValues(cib, await fetchPrivateNames(shell, [cib]));
+  const mask = cibMessageMasker(cib, await fetchPrivateNames(shell, [cib]));
   await callDaemonFromShell(shell, 'cib.refused', {
     code,
-    reasons: reasons.slice(0, REASONS_MAX).map((text) => redactSecretValues(text, secrets)),
-    words: redactSecretValues(await typedWordsOfChange(shell, cib), secrets),
+    reasons: reasons.slice(0, REASONS_MAX).map(mask),
+    words: mask(await typedWordsOfChange(shell, cib)),
     user: shell.options.user,
   });
 }

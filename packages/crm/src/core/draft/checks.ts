@@ -7,11 +7,10 @@ import {
   childElements,
   type CibOption,
   CLUSTER_PROPERTIES,
-  everyElement,
   expectedOptionValue,
   findOption,
   firstChild,
-  hasMaskedSecret,
+  newMaskedValues,
   META_ATTRIBUTES,
   OP_ATTRIBUTES,
   sameXml,
@@ -70,7 +69,7 @@ export async function checkObject(
     case 'node':
     case 'topology':
     case 'xml':
-      return verdict(parsed, maskedValues(parsed));
+      return verdict(parsed, maskedValues(cib, parsed));
   }
 }
 
@@ -92,7 +91,7 @@ async function checkResource(
   const id = element.attributes['id'] ?? '';
   const faults = [
     ...nvpairsOf(element, 'meta_attributes').flatMap((pair) => checkMeta(shell, id, pair)),
-    ...maskedValues(parsed),
+    ...maskedValues(cib, parsed),
     ...opsOf(element).flatMap((op) => checkOp(op, id)),
   ];
   if (element.name !== 'primitive' && element.name !== 'template') return verdict(parsed, faults);
@@ -264,9 +263,9 @@ function checkConstraint(
 }
 
 /** Returns an error for each masked value copied from the output of `show`, because the mask is not the real secret. */
-function maskedValues(parsed: ParsedCrmObject): readonly ObjectFault[] {
+function maskedValues(cib: XmlElement, parsed: ParsedCrmObject): readonly ObjectFault[] {
   if (parsed.kind === 'topology') return [];
-  return [...everyElement(parsed.element)].filter(hasMaskedSecret).map(({ attributes }) => ({
+  return newMaskedValues(cib, parsed.element).map(({ attributes }) => ({
     id: parsed.element.attributes['id'] ?? '',
     text: `${attributes['name'] ?? 'the recipient'} contains the placeholder that "show" prints instead of the secret; use "save" to get the real value`,
   }));

@@ -1,5 +1,5 @@
 /** Validates a resource's parameters against its agent's metadata. */
-import { maskSecretValue } from '@holdfast/base';
+import { maskSecretValue, SECRET_MASK } from '@holdfast/base';
 import { childElements, parseBoolean, type XmlElement } from '@holdfast/cib';
 import { nvpairsOf, suggestShellWord } from '@holdfast/crm-language';
 import { FENCING_PARAMETERS, supportsFenceStatus, TRUST_EXIT_CODE } from '@holdfast/fencing';
@@ -109,7 +109,8 @@ function checkParameter(known: Known, name: string, value: string): string | und
   const parameter = known.parameters.find((each) => spell(known, each.name) === spell(known, name));
   if (parameter !== undefined) {
     const expected = expectedParameterValue(known, parameter, value);
-    return expected === undefined
+    // The type of a value that is hidden from the user cannot be checked.
+    return expected === undefined || value.includes(SECRET_MASK)
       ? undefined
       : `${name}="${maskSecretValue(name, value)}": expected ${expected}`;
   }

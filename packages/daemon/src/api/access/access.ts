@@ -13,7 +13,7 @@ import {
   describeAclRefusal,
   firstChild,
   formatXml,
-  maskCibSecrets,
+  harmlessCib,
   newXmlElement,
   readCibVersion,
   staleCibBase,
@@ -97,7 +97,7 @@ export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | 
     case 'full':
       return cib;
     case 'reading':
-      return access.web ? cibForWeb(cib, access) : maskCibSecrets(cib, access.privateNames);
+      return access.web ? cibForWeb(cib, access) : harmlessCib(cib, access.privateNames);
     case 'rules': {
       const source = hasDenyRule(access) ? withAttributes(cib, { 'update-client': '' }) : cib;
       const visible = aclVisibleCib(source, access.permissions, access.privateNames);

@@ -1,7 +1,14 @@
 /** Masks secrets in responses other than the CIB, for callers with restricted access. */
-import { isSecretName, maskSecretsInText, redactSecretValues, SECRET_MASK } from '@holdfast/base';
 import {
-  cibSecretValues,
+  harmlessShellCommand,
+  harmlessUrls,
+  harmlessValue,
+  isSecretName,
+  maskSecretsInText,
+  SECRET_MASK,
+} from '@holdfast/base';
+import {
+  cibMessageMasker,
   formatXml,
   parseXml,
   privateAgentParameters,
@@ -38,29 +45,31 @@ function maskDefaults(
 }
 
 /**
- * Returns the response with the secrets of `cib` masked in its messages. Names and other single words are left
- * unchanged.
+ * Returns the response with the hidden values of `cib` masked in its messages. Names and other single words are left
+ * unchanged, unless they are URLs.
  */
 export function redactApiAnswer<Value>(
   answer: Value,
   cib: XmlElement,
   privateNames: readonly string[] = [],
 ): Value {
-  const secrets = cibSecretValues(cib, privateNames);
-  // A recorded command may contain a secret that is no longer in the configuration.
-  const redactField = (name: string, value: unknown): unknown =>
-    redact(
-      name === 'words' && typeof value === 'string'
-        ? maskSecretsInText(value, privateNames)
-        : value,
-    );
+  const maskMessage = cibMessageMasker(cib, privateNames);
+  const redactField = (name: string, value: unknown, owner: object): unknown => {
+    if (typeof value !== 'string') return redact(value);
+    // A recorded command may contain a secret that is no longer in the configuration.
+    if (name === 'words')
+      return redact(maskSecretsInText(harmlessShellCommand(value, privateNames), privateNames));
+    // The heuristics of the quorum device come from corosync.conf. Unlike a suggested command, each has a name.
+    const isHeuristic = name === 'command' && 'name' in owner;
+    return redact(isHeuristic ? harmlessValue({ name, value, isParameter: true }) : value);
+  };
   const redact = (value: unknown): unknown => {
     if (typeof value === 'string')
-      return value.includes(' ') ? redactSecretValues(value, secrets) : value;
+      return value.includes(' ') ? maskMessage(value) : harmlessUrls(value);
     if (Array.isArray(value)) return value.map(redact);
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(
-      Object.entries(value).map(([name, each]) => [name, redactField(name, each)]),
+      Object.entries(value).map(([name, each]) => [name, redactField(name, each, value)]),
     );
   };
   return redact(answer) as Value;

@@ -1,5 +1,5 @@
 /** Applies client changes to the committed configuration, and rejects invalid changes with a specific error. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, SECRET_MASK } from '@holdfast/base';
 import {
   applyCibChange,
   type CibChange,
@@ -14,6 +14,7 @@ import {
   type CibWithRecords,
   guardCibDataRecords,
   keepCibDataRecords,
+  newMaskedValues,
   parseXml,
   readCibVersion,
   type XmlElement,
@@ -104,10 +105,19 @@ function replacedByCaller(
 ): Result<CibWithRecords, RpcFault> {
   const replaced = applyCallerReplacement(access, root, by);
   if (!replaced.ok) return replaced;
-  const refusal = nodePowerChangeRefusal(access, root, replaced.value);
+  const refusal =
+    nodePowerChangeRefusal(access, root, replaced.value) ?? maskRefusal(root, replaced.value);
   if (refusal !== undefined) return fail(refusal);
   // A rollback would restore the earlier value of a record.
   return ok((isUnconfirmed ? keepCibDataRecords : guardCibDataRecords)(root, replaced.value));
+}
+
+function maskRefusal(before: XmlElement, after: XmlElement): RpcFault | undefined {
+  const [masked] = newMaskedValues(before, after);
+  if (masked === undefined) return undefined;
+  const { id = '', name = 'the recipient' } = masked.attributes;
+  const message = `${id}: ${name} contains the placeholder ${SECRET_MASK} that is shown instead of a hidden value; specify the real value`;
+  return { code: 'invalid', message };
 }
 
 export function parseConfiguration(xml: string): Result<XmlElement, RpcFault> {

@@ -1,6 +1,6 @@
 /** Records rejected configuration changes. Each member's most recent rejection is replicated to all members. */
-import { note, redactSecretValues, SECRET_MASK, wallClockNow } from '@holdfast/base';
-import { cibSecretValues, formatCibVersion, readCibVersion, type XmlElement } from '@holdfast/cib';
+import { note, wallClockNow } from '@holdfast/base';
+import { cibMessageMasker, formatCibVersion, readCibVersion, type XmlElement } from '@holdfast/cib';
 import type { RefusalRecord, RpcFault } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { type ApiAccess, hasDenyRule } from '../access/access.ts';
@@ -40,10 +40,8 @@ export async function recordRefusal(
   reasons: readonly string[],
 ): Promise<void> {
   const { root } = world.parts.node.controller.store;
-  const secrets = [root, sent].flatMap((cib) => (cib === undefined ? [] : cibSecretValues(cib)));
-  const clean = (text: string): string =>
-    // Mask URLs, which may be webhooks.
-    shorten(redactSecretValues(text, secrets).replace(/\b\w+:\/\/[^\s"]+/g, SECRET_MASK));
+  const maskers = [root, sent].flatMap((cib) => (cib === undefined ? [] : cibMessageMasker(cib)));
+  const clean = (text: string): string => shorten(maskers.reduce((rest, mask) => mask(rest), text));
   const report = {
     atMs: wallClockNow(),
     user: shorten(user),

@@ -24,6 +24,7 @@ export {
 export { addConfNode, removeConfNode } from './edit/nodes.ts';
 export { type EffectiveQuorumConf, effectiveQuorumConf } from './effective-quorum.ts';
 export { describeConfFault } from './fault.ts';
+export { reliesOnImpliedEncryption } from './implied-encryption.ts';
 export { findLocalConfNode } from './local-node.ts';
 export type { ConfNode, CorosyncConf, QuorumDeviceNetConf } from './model.ts';
 export { corosyncConfFaultsOnHost, type CorosyncConfHostView } from './check/on-host.ts';

@@ -34,7 +34,7 @@ type Checked = Result<readonly string[], StartFault>;
  */
 export async function checkDaemonStart(options: HoldfastdOptions, isJson: boolean): Promise<void> {
   const paths = pathsUnder(options.root, options.configuration);
-  const configured = await loadConfiguration(paths.configuration, options);
+  const configured = await loadConfiguration(paths, options);
   const checked = configured.ok
     ? await checkWatchdog(paths, configured.value.self.name)
     : configured;

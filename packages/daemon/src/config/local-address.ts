@@ -51,7 +51,7 @@ export async function configureDaemonInTime(
   }
   let log: DaemonLog | undefined;
   for (;;) {
-    const configured = await loadConfiguration(paths.configuration, options);
+    const configured = await loadConfiguration(paths, options);
     if (configured.ok || configured.fault.isPassing !== true) {
       log?.write(note('notice', 'name-awaited', 'finished waiting for name resolution'));
       return configured;

@@ -17,7 +17,8 @@ import { resolveLinks } from './addresses.ts';
 import type { QuorumConfig } from '@holdfast/quorum';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import { checkFipsMode } from '../cli/fips.ts';
-import { readSharedKey } from './shared-key.ts';
+import type { DaemonPaths } from './paths.ts';
+import { readSharedKey, refuseUnusedKey } from './shared-key.ts';
 
 /** The node name and bind addresses from the command line. If they are empty, they are taken from corosync.conf. */
 type NodeSelection = {
@@ -44,7 +45,7 @@ export function describeStart({ conf, self, addresses }: DaemonConfiguration): s
 }
 
 export async function loadConfiguration(
-  file: string,
+  { configuration: file, state }: DaemonPaths,
   { node, bind }: NodeSelection,
 ): Promise<Result<DaemonConfiguration, StartFault>> {
   const fips = await checkFipsMode();
@@ -57,6 +58,8 @@ export async function loadConfiguration(
   const conf = parsed.value;
   if (conf.refusals.length > 0)
     return fail({ code: HOLDFASTD_EXIT.config, sentences: conf.refusals.map(describeConf) });
+  const unusedKey = refuseUnusedKey(conf, text.value, state);
+  if (unusedKey !== undefined) return fail(unusedKey);
   const self = findSelf(conf, node);
   const derived = self.ok ? await deriveConfiguration(conf, self.value, bind) : self;
   if (!derived.ok) return derived;

@@ -52,6 +52,9 @@ const DIFFERENCES: readonly Concern[] = [
   },
 ];
 
+const ENCRYPTION_ADDED =
+  'secauth: on is added to corosync.conf, because this host has a key and Corosync 2 encrypts by default; every node needs the same key';
+
 function fenceAgentsOf({ resources }: Configuration): readonly string[] {
   return [...everyResource(resources)].flatMap((each) =>
     each.kind === 'primitive' && each.agent.class === 'stonith' ? [each.agent.type] : [],
@@ -62,10 +65,12 @@ function fenceAgentsOf({ resources }: Configuration): readonly string[] {
 export function pacemakerDifferences({
   conf,
   cib,
+  isEncryptionAdded,
   unitSettings,
 }: PacemakerCluster): readonly string[] {
   const { configuration } = readConfiguration(cib);
   return [
+    ...(isEncryptionAdded ? [ENCRYPTION_ADDED] : []),
     ...conf.warnings.map(describeConfFault),
     ...cibFaultsWithArbitrator(verifyCibWithFencing(cib), conf.quorum.device !== undefined).map(
       describeCibFault,

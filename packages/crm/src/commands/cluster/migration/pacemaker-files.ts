@@ -16,7 +16,9 @@ import {
   COROSYNC_CONF_PATH,
   type CorosyncConf,
   describeConfFault,
+  getConfValues,
   parseCorosyncConf,
+  reliesOnImpliedEncryption,
   setConfValue,
 } from '@holdfast/corosync-conf';
 import { type PacemakerSbdFile, readPacemakerSbdFile } from './sbd-file.ts';
@@ -33,6 +35,8 @@ export type PacemakerCluster = {
   readonly cib: XmlElement;
   /** The key that encrypts and authenticates datagrams, or undefined if there is none. */
   readonly key: Uint8Array | undefined;
+  /** True if `confText` has a `secauth: on` that the original lacks. */
+  readonly isEncryptionAdded: boolean;
   /** Undefined if the cluster does not use SBD. */
   readonly sbd: PacemakerSbdFile | undefined;
   readonly unitSettings: UnitSettings;
@@ -50,8 +54,10 @@ export async function readPacemakerCluster(
     return fail([`${path} cannot be read: is Corosync configured on this host?`]);
   const cib = await readPacemakerCib(root);
   if (!cib.ok) return fail([cib.fault]);
-  const key = await readFile(join(root, PACEMAKER_KEY)).catch(() => undefined);
-  const conf = takeOverConf(text, path, cib.value);
+  const unitSettings = readUnitSettings(root);
+  const key = await readPacemakerKey(root, unitSettings);
+  const encrypted = keepEncryption(text, key);
+  const conf = takeOverConf(encrypted, path, cib.value);
   const { configuration } = readConfiguration(cib.value);
   const sbd = await readPacemakerSbdFile(root, configuration);
   const unsupported = verifyCibCorosyncClients(configuration).map(describeCibFault);
@@ -68,9 +74,30 @@ export async function readPacemakerCluster(
     cib: zoned,
     key,
     sbd: sbd.ok ? sbd.value : undefined,
-    unitSettings: readUnitSettings(root),
+    isEncryptionAdded: encrypted !== text,
+    unitSettings,
     obstacles,
   });
+}
+
+async function readPacemakerKey(
+  root: string,
+  { keyFile }: UnitSettings,
+): Promise<Uint8Array | undefined> {
+  const read = (path: string): Promise<Uint8Array | undefined> =>
+    readFile(join(root, path)).catch(() => undefined);
+  // Corosync 3 ignores the variable, so it may name a file that no longer exists.
+  return (await read(keyFile ?? PACEMAKER_KEY)) ?? read(PACEMAKER_KEY);
+}
+
+/** Writes down the encryption that Corosync 2 uses by default. It does not start without a key. */
+function keepEncryption(text: string, key: Uint8Array | undefined): string {
+  const hasKey =
+    key !== undefined ||
+    ['totem.keyfile', 'totem.key'].some((path) => getConfValues(text, path).ok);
+  if (!hasKey || !reliesOnImpliedEncryption(text)) return text;
+  const edited = setConfValue(text, 'totem.secauth', 'on', 0);
+  return edited.ok ? edited.value.text : text;
 }
 
 /** Reads the CIB from disk and verifies its signature, as Pacemaker does at startup. */

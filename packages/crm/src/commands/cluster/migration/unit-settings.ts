@@ -23,6 +23,9 @@ const DIRECTIVE = /^[ \t]*(\w+)[ \t]*=[ \t]*((?:\\\n|.)*)/gm;
 const VARIABLE =
   /^[ \t]*((?:export[ \t]+)?\w+)[ \t]*=[ \t]*((?:"(?:\\[^]|[^"\\])*"|'[^']*')?(?:\\\n|.)*)/gm;
 
+/** Corosync's init script is a shell script, so `export` is allowed. */
+const KEY_VARIABLE = /^(?:export\s+)?COROSYNC_TOTEM_AUTHKEY_FILE=(\/.+)$/;
+
 export type UnitSettings = {
   readonly files: readonly {
     readonly path: string;
@@ -31,6 +34,8 @@ export type UnitSettings = {
   }[];
   /** One message for each setting. Values are left out, because they may be credentials. */
   readonly notes: readonly string[];
+  /** The path of the cluster key, if a variable of Corosync's unit names one. */
+  readonly keyFile: string | undefined;
 };
 
 type Findings = {
@@ -39,6 +44,7 @@ type Findings = {
   readonly unit: string[];
   readonly service: string[];
   readonly variables: string[];
+  keyFile?: string;
 };
 
 type Setting = { readonly place: string; readonly name: string; readonly value: string };
@@ -67,13 +73,25 @@ export function readUnitSettings(root: string): UnitSettings {
       ...file(CARRIED_DROP_IN, directives, 0o644),
     ],
     notes: [...new Set(notes)],
+    keyFile: found.keyFile,
   };
 }
 
 function takeEnvironmentFile(found: Findings, program: string, path: string): void {
-  for (const setting of readSettings(found, path, VARIABLE))
+  for (const setting of readSettings(found, path, VARIABLE)) {
+    const assignment = `${setting.name}=${setting.value}`;
+    if (takeKeyFile(found, program, assignment)) continue;
     if (decide(found, setting, CARRIED_ENVIRONMENT, whyNotCarried(program, setting.name)))
-      found.variables.push(`${setting.name}=${setting.value}`);
+      found.variables.push(assignment);
+  }
+}
+
+/** Returns true if the assignment names Corosync's key, which the migration copies. */
+function takeKeyFile(found: Findings, program: string, assignment: string): boolean {
+  const [, path] = KEY_VARIABLE.exec(assignment.replace(/["']/g, '').trim()) ?? [];
+  if (program !== 'corosync' || path === undefined) return false;
+  found.keyFile = path;
+  return true;
 }
 
 function takeUnitFiles(found: Findings, program: string): void {
@@ -101,6 +119,7 @@ function takeDirective(found: Findings, program: string, setting: Setting): void
     if (!value.endsWith('/sbd')) takeEnvironmentFile(found, program, value.replace(/^-/, ''));
   } else if (name === 'Environment') {
     const carried = words.filter((word) => {
+      if (takeKeyFile(found, program, word)) return false;
       const variable = /\w+/.exec(word)?.[0] ?? '';
       return decide(
         found,

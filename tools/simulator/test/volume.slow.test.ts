@@ -47,7 +47,7 @@ function outcomeOf(played: Scenario): readonly [string | undefined, number] {
 void t.test('a failover loses a write only if it was acknowledged early', (t) => {
   // A write is lost only if the power fails while it is in transit, so try several moments.
   const cuts = Array.from({ length: 10 }, (_, index) =>
-    POWER_LOSS.map((step) => ({ ...step, atMs: step.atMs + 37 * index })),
+    POWER_LOSS.map((step) => ({ ...step, atMs: step.atMs + 113 * index })),
   );
   for (const cut of cuts) t.same(outcomeOf(scenario(cut)), [undefined, 2]);
   const checks = cuts.map(
@@ -79,7 +79,7 @@ function afterStandbyFails(failingHandlers: boolean): readonly (string | undefin
     violation,
     startedAt = 0,
   } = simulate(withLongToken(scenario(steps, { failingHandlers })));
-  const milestone = /handler exited with code \d|node-lost|fence-confirmed|agent has resumed I\/O/;
+  const milestone = /handler exited with code \d|node-lost|fence-confirmed|agent: resumed I\/O/;
   const events = world.history.events.filter(({ at }) => at < startedAt + 35_000);
   return [violation?.checker, ...events.flatMap(({ text }) => milestone.exec(text) ?? [])];
 }
@@ -100,7 +100,7 @@ void t.test('the agent resumes I/O after a failed handler, but only after the fe
     'handler exited with code 1',
     'node-lost',
     'fence-confirmed',
-    'agent has resumed I/O',
+    'agent: resumed I/O',
   ]);
   t.end();
 });

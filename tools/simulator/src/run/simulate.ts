@@ -177,7 +177,7 @@ class Run {
   #exercise(): boolean {
     const { exercises, interruption, moves, cluster } = this.#scenario;
     const { rehearsedRelayMs: relayMs } = cluster;
-    if (this.#volume?.hasRealAgent === true) {
+    if (this.#volume?.hasExercise === true) {
       this.#availability.onExercises();
       return runVolumeExercise(this.stage, this.#volume, this.fencing.requested);
     }

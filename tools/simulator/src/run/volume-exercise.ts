@@ -1,4 +1,4 @@
-/** Runs the exercise of a volume that has the real agent. */
+/** Runs the exercise for which a volume was drawn. */
 import { Bench, ExerciseFailure } from '../exercises/bench.ts';
 import { liveMigration } from '../migration/live-migration.ts';
 import type { Stage } from '../steps/step-kind.ts';

@@ -19,6 +19,7 @@ import {
   type ToolResult,
 } from '@holdfast/pacemaker-tools';
 import type { Host, World } from '@holdfast/world';
+import { DRBD_RESOURCE } from './constraint.ts';
 
 type Daemon = NonNullable<Host['daemon']>;
 type Reply = (answer: unknown) => void;
@@ -66,7 +67,7 @@ export class Cibadmin {
     };
     watch();
     const steps = runTool({
-      ...{ program, words, environment: {}, user: 'root', version: '' },
+      ...{ program, words, environment: { DRBD_RESOURCE }, user: 'root', version: '' },
       ...{ node: { name, id: 0 }, host: name, nowMs: host.now() },
     });
     const resume: Reply = (answer) => {

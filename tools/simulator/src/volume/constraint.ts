@@ -20,9 +20,8 @@ type Place = { readonly host: Host; readonly design: ResourceDesign };
 /** The agent keeps a `copy` of the handler's constraint while it removes the `original`. */
 export type ConstraintKind = 'original' | 'copy';
 
-/** The real agent needs LINBIT's IDs. */
+/** The agent needs LINBIT's IDs. */
 function idOf(design: ResourceDesign, kind: ConstraintKind): string {
-  if (design.diskFaultVersion === undefined) return DRBD_FENCE_PREFIX + kind;
   return `${DRBD_FENCE_PREFIX}${DRBD_RESOURCE}${kind === 'copy' ? '-copy' : ''}-${topIdOf(design)}`;
 }
 

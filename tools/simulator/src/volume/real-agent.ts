@@ -17,23 +17,40 @@ const TIMED_OUT: Ran = { code: undefined, stdout: '', stderr: '', failure: 'time
 const NOT_SIMULATED = 99;
 const TEST_READ_MS = { healthy: 1, failing: 1, slow: 4000, hanging: undefined };
 
+/** A run that fails or hangs does so before its action or, just as often, after the action has taken effect. */
 export function runRealAgent(run: AgentRun, replica: Replica): void {
   const { resource, task } = run.op;
   const parameters = { ...run.op.parameters, drbd_resource: DRBD_RESOURCE };
   const { perform, drain } = agentRealm();
+  const exit = (code: number, reason: string): void => {
+    if (run.fault === undefined) run.exit(code, { reason });
+    else if (run.fault === 'fails') run.exit(OCF.error);
+  };
+  if (run.fault !== undefined && run.machine.random.chance(1, 2)) {
+    run.after(between(run.machine.random, 2, 40), exit.bind(undefined, OCF.error, ''));
+    return;
+  }
   perform(
     ({ code, reason }) => {
       run.after(0, () => {
-        // An instance without a disk runs although DRBD is down.
-        if (code === OCF.ok && task === 'start') run.services.activate(resource, true);
-        if (code === OCF.ok && task === 'stop') run.services.deactivate(resource);
-        run.exit(code, { reason });
+        updateService(run, code);
+        exit(code, reason);
       });
     },
     { resource, task, parameters },
     contextOf(run, replica),
   );
   drain();
+}
+
+function updateService({ services, op: { resource, task } }: AgentRun, code: number): void {
+  // An instance without a disk runs although DRBD is down.
+  if (code === OCF.ok && task === 'start') services.activate(resource, true);
+  if (code === OCF.ok && task === 'stop') services.deactivate(resource);
+  const service = services.get(resource);
+  const isRunning = code === OCF.ok || code === OCF.promoted;
+  if (service !== undefined && isRunning && (task === 'start' || task === 'monitor'))
+    service.isHealthy = true;
 }
 
 function contextOf(run: AgentRun, replica: Replica): AgentContext {

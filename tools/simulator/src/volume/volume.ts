@@ -4,11 +4,10 @@ import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd
 import type { AgentRun, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
-import { runVolumeAgent } from './agent.ts';
 import { allowedNode, deleteWords } from './constraint.ts';
-import { agentStatusOf } from './procedure.ts';
 import { runRealAgent } from './real-agent.ts';
 import { Replica } from './replica.ts';
+import { agentStatusOf } from './status.ts';
 import { Writer } from './writer.ts';
 
 type VolumeParts = {
@@ -35,7 +34,7 @@ export function attachVolume(parts: VolumeParts): Volume | undefined {
 export class Volume {
   readonly replicas: readonly Replica[];
   readonly writer: Writer;
-  readonly hasRealAgent: boolean;
+  readonly hasExercise: boolean;
   readonly allowsMigration: boolean;
   /** The primitive that writes to the volume. */
   readonly user: string;
@@ -59,12 +58,11 @@ export class Volume {
       return new Replica({ world, host, peer, design, metadata, send, onRefusal });
     });
     this.writer = new Writer(world, this.replicas, user);
-    this.hasRealAgent = design.diskFaultVersion !== undefined;
-    const runAgent = this.hasRealAgent ? runRealAgent : runVolumeAgent;
-    if (this.hasRealAgent) world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
+    this.hasExercise = design.diskFaultVersion !== undefined;
+    if (this.hasExercise) world.agentModels.set(user, this.#runFilesystemAgent.bind(this));
     world.agentModels.set(design.id, (run) => {
       if (world.retired.some((old) => old === run.machine)) world.serviceModel(run);
-      else runAgent(run, this.replicaOn(run.machine.name));
+      else runRealAgent(run, this.replicaOn(run.machine.name));
     });
     world.on('service-promoted', ({ resource }) => {
       if (resource === design.id) this.checkPrimary();

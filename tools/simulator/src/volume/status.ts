@@ -1,17 +1,8 @@
-/** The types that the parts of the volume agent's model share, and the status as the agent reads it. */
+/** Converts the status of the simulated DRBD to the product's model, for the checks. */
 import type { DrbdStatus } from '@holdfast/drbd';
 import type { DrbdNodeStatus } from '@holdfast/simulated-drbd';
-import type { AgentRun } from '@holdfast/world';
-import type { Replica } from './replica.ts';
 
-export type CibadminCall = { readonly words: readonly string[]; readonly untilMs: number };
-
-/** A procedure yields a number to sleep for that time, or a command, for whose success it then waits. */
-export type Procedure<Value> = Generator<number | string | CibadminCall, Value, boolean>;
-
-export type Context = { readonly run: AgentRun; readonly replica: Replica };
-
-export function isConnecting({ connection }: DrbdNodeStatus): boolean {
+function isConnecting({ connection }: DrbdNodeStatus): boolean {
   return connection === 'WFConnection' || connection === 'WFReportParams';
 }
 

@@ -38,7 +38,18 @@ async function crm(line: string, input = '') {
 
 const query = async () => valueOf(await client.call('cib.query', { withoutStatus: true }));
 const record = (value: string) =>
-  tool('crm_attribute', '-N', 'hatwo', '-n', 'postgres-db-data', '-l', 'forever', '-v', value);
+  tool(
+    'crm_attribute',
+    '-N',
+    'hatwo',
+    '-n',
+    'postgres-db-data',
+    '-l',
+    'forever',
+    '-v',
+    value,
+    '--force',
+  );
 
 async function records() {
   return findCibDataRecords(valueOf(parseXml((await query()).xml))).map((each) =>
@@ -109,20 +120,34 @@ void t.test('a command that names a record changes it, and names the loss', asyn
   const loss = /the writes that it lacks are lost/;
   t.match(record('complete'), loss);
   t.match(await crm('node attribute hatwo delete postgres-db-data'), loss);
-  t.equal((await crm(`configure delete ${FENCE}`)).split(loss).length, 2, 'it is stated once');
+  t.equal(
+    (await crm(`--force configure delete ${FENCE}`)).split(loss).length,
+    2,
+    'it is stated once',
+  );
   t.same(await records(), []);
   await crm(`--force configure load xml replace ${xml}`);
   t.same(await records(), [], 'a deleted record does not return');
 });
 
-void t.test("cibadmin states the loss, except to DRBD's handler", (t) => {
-  const unfence = () => {
+void t.test("a script needs --force, unlike DRBD's handler", async (t) => {
+  const fence = () =>
     tool('cibadmin', '--create', '--scope', 'constraints', '--xml-text', CONSTRAINT);
-    return tool('cibadmin', '-D', '-X', `<rsc_location id="${FENCE}"/>`);
-  };
-  t.match(unfence(), /the writes that it lacks are lost/);
+  const unfence = (...words: string[]) =>
+    tool('cibadmin', '-D', '-X', `<rsc_location id="${FENCE}"/>`, ...words);
+  const refusal = /may keep an outdated copy from being promoted/;
+  fence();
+  record('outdated');
+  t.throws(() => unfence(), refusal);
+  t.throws(() => tool('crm_attribute', '-N', 'hatwo', '-n', 'postgres-db-data', '-D'), refusal);
+  await t.rejects(crm(`configure delete ${FENCE}`), refusal);
+  tool('cibadmin', '--delete-all', '--force', '--xpath', '//rsc_location');
+  tool('crm_resource', '--clear', '--resource', 'disks');
+  await crm('resource clear disks');
+  t.same(await records(), CURRENT);
+  t.match(unfence('--force'), /the writes that it lacks are lost/);
+  fence();
   process.env['DRBD_RESOURCE'] = 'r0';
   t.teardown(() => delete process.env['DRBD_RESOURCE']);
   t.equal(unfence(), '');
-  t.end();
 });

@@ -47,7 +47,10 @@ function primary(version: DrbdVersion, { constraints = '', handler }: Options = 
   const host = createAgentTestHost({
     run: (command) => {
       if (command[0] === 'cibadmin')
-        return node.beforeCibadmin(command) ?? callTool(command, cluster.answers);
+        return (
+          node.beforeCibadmin(command) ??
+          callTool(command, cluster.answers, { OCF_RESOURCE_INSTANCE: 'disk' })
+        );
       const ran = drbd.run('haone', command);
       return ran && { ...ran, stdout: withCauses(ran.stdout, causes) };
     },

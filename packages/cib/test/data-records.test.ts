@@ -101,3 +101,19 @@ void t.test('the constraint of a deleted volume is not described as useless', (t
   t.match(fault?.what, /writes can be lost/);
   t.end();
 });
+
+void t.test('only the record of a copy that may be outdated needs force', (t) => {
+  const ofVolume = (...volumes: { resource: string; isInSync: boolean }[]) =>
+    guardCibDataRecords(cib({ constraints: fence('disks') }), cib({}), volumes).refusal;
+  t.match(ofVolume(), /r0-disks may keep an outdated copy/);
+  t.ok(ofVolume({ resource: 'r0', isInSync: false }, { resource: 'r1', isInSync: true }));
+  t.notOk(ofVolume({ resource: 'r0', isInSync: true }, { resource: 'r1', isInSync: false }));
+  const ofNode = (value: string) =>
+    guardCibDataRecords(
+      cib({ nodes: node(pair('postgres-db-data', value)) }),
+      cib({ nodes: node('') }),
+    ).refusal;
+  t.ok(ofNode('outdated'));
+  t.notOk(ofNode('complete'));
+  t.end();
+});

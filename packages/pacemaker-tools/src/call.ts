@@ -26,6 +26,8 @@ export type ToolCall = {
   readonly version: string;
   /** If the call runs in the caller's process, the reason why no daemon serves it. `node` is then only a guess. */
   readonly unreachable?: string;
+  /** Whether `--force` accepts the removal of a data record. */
+  readonly isForced?: boolean;
   /** Adds a warning to the result. Set by `runTool`. */
   readonly warn?: (text: string) => void;
 };

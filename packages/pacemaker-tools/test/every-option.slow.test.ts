@@ -49,7 +49,8 @@ const ALWAYS_SO: Readonly<Record<string, readonly string[]>> = {
   attrd_updater: ['lifetime', 'wait', 'quiet', 'set'],
   cibadmin: ['local', 'sync'],
   'corosync-cmapctl': ['binary'],
-  crm_attribute: ['wait', 'all'],
+  // None of the calls changes a data record.
+  crm_attribute: ['wait', 'all', 'force'],
   crm_diff: ['cib'],
   crm_master: ['wait'],
   crm_mon: ['fancy'],

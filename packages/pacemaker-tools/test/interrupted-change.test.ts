@@ -13,7 +13,12 @@ const PEER_STATES = {
 const CONSTRAINT =
   '<rsc_location id="drbd-fence-by-handler-r0-disk" rsc="disk" node="node2" score="-INFINITY"/>';
 const FENCE_PEER = ['cibadmin', '-C', '-o', 'constraints', '-X', CONSTRAINT];
-const UNFENCE_PEER = ['cibadmin', '-D', '-X', '<rsc_location id="drbd-fence-by-handler-r0-disk"/>'];
+const UNFENCE_PEER = [
+  'cibadmin',
+  '-fD',
+  '-X',
+  '<rsc_location id="drbd-fence-by-handler-r0-disk"/>',
+];
 const SET_RECORD = 'crm_attribute -N node2 -l forever -n db-data-status -v DISCONNECT';
 const START_MS = toolCallOf('cibadmin').nowMs;
 

@@ -128,7 +128,7 @@ export function acceptPostgresLossCommand(world: PostgresWorld): string {
 }
 
 function markCompleteCommand(world: PostgresWorld): string {
-  return `crm_attribute --node ${world.node} --name ${postgresDataAttribute(world)} --lifetime forever --update complete`;
+  return `crm_attribute --node ${world.node} --name ${postgresDataAttribute(world)} --lifetime forever --update complete --force`;
 }
 
 export function describePostgresObstacle(

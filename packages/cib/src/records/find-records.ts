@@ -13,6 +13,9 @@ export const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
 
 /** The node attributes of the SDK, of `ocf:holdfast:postgres` and of `ocf:heartbeat:pgsql`. */
 const NODE_RECORD = /^holdfast-record-|^postgres-.+-(data|system|adopt)$|-data-status$/;
+/** Those of them that can mark a copy as outdated, and the values that do not. */
+const STATE_RECORD = /^holdfast-record-|^postgres-.+-data$|-data-status$/;
+const CURRENT_STATES = ['complete', 'LATEST', 'STREAMING|SYNC'];
 /** The cluster property in which the MySQL, MariaDB and Redis agents name the primary. */
 const CLUSTER_RECORD = /_REPL_INFO$/;
 
@@ -71,6 +74,18 @@ export function findCibDataRecords(cib: XmlElement, other = cib): readonly CibDa
         : [];
     }),
   ];
+}
+
+/** The state of a DRBD volume on the local node. */
+export type VolumeSync = { readonly resource: string; readonly isInSync?: boolean };
+
+/** Returns true if the record may be what keeps an outdated copy from being promoted. */
+export function mayBarOutdatedCopy(record: CibDataRecord, volumes: readonly VolumeSync[]): boolean {
+  if (record.kind === 'attribute')
+    return STATE_RECORD.test(record.name) && !CURRENT_STATES.includes(record.value);
+  const { id = '', rsc = '' } = record.element.attributes;
+  const own = volumes.filter(({ resource }) => id.endsWith(`-${resource}-${rsc}`));
+  return own.length === 0 || own.some(({ isInSync }) => isInSync !== true);
 }
 
 export function sectionElements(cib: XmlElement, name: string): readonly XmlElement[] {

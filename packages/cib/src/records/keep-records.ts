@@ -8,7 +8,9 @@ import {
   type AttributeRecord,
   type CibDataRecord,
   findCibDataRecords,
+  mayBarOutdatedCopy,
   sectionElements,
+  type VolumeSync,
 } from './find-records.ts';
 
 export type CibWithRecords = {
@@ -16,6 +18,8 @@ export type CibWithRecords = {
   readonly warnings: readonly string[];
   /** The one of `warnings` that states the possible loss, if the change removes or overrides records. */
   readonly loss?: string;
+  /** The error for a client that has not been forced, if one of those records may bar an outdated copy. */
+  readonly refusal?: string;
 };
 
 /** Every warning about records starts with this text. */
@@ -31,7 +35,11 @@ export function keepCibDataRecords(current: XmlElement, proposed: XmlElement): C
  * agent, or from a command that names the record. Any other change leaves the records alone, except that the removal of
  * a single node takes the node's records with it.
  */
-export function guardCibDataRecords(current: XmlElement, proposed: XmlElement): CibWithRecords {
+export function guardCibDataRecords(
+  current: XmlElement,
+  proposed: XmlElement,
+  volumes: readonly VolumeSync[] = [],
+): CibWithRecords {
   const records = findCibDataRecords(current, proposed);
   const offered = findCibDataRecords(proposed, current);
   const changed = missingFrom(offered, records);
@@ -40,20 +48,27 @@ export function guardCibDataRecords(current: XmlElement, proposed: XmlElement): 
   const rest = (cib: XmlElement, omitted: readonly CibDataRecord[]): XmlElement =>
     cibConfigurationElement(withoutRecords(cib, omitted));
   if (sameXml(rest(current, records), rest(proposed, offered)))
-    return withLoss({ cib: proposed, warnings: [] }, changed);
+    return withLoss({ cib: proposed, warnings: [] }, changed, volumes);
   const nodes = sectionElements(proposed, 'nodes');
   const removed = sectionElements(current, 'nodes').filter((node) => !findNode(nodes, node));
   const isRemoved = (record: CibDataRecord): boolean =>
     removed.length === 1 && record.kind === 'attribute' && record.node === removed[0];
   const kept = records.filter((record) => !isRemoved(record));
-  return withLoss(withRecords(current, proposed, kept), records.filter(isRemoved));
+  return withLoss(withRecords(current, proposed, kept), records.filter(isRemoved), volumes);
 }
 
 /** The text suits both a client that warns before it sends the change, and the receipt. */
-function withLoss(result: CibWithRecords, lost: readonly CibDataRecord[]): CibWithRecords {
+function withLoss(
+  result: CibWithRecords,
+  lost: readonly CibDataRecord[],
+  volumes: readonly VolumeSync[],
+): CibWithRecords {
   if (lost.length === 0) return result;
   const loss = `${DATA_RECORD_WARNING}identify outdated copies, and this change removes or overrides ${labelsOf(lost)}. If an outdated copy is promoted as a result, the writes that it lacks are lost`;
-  return { ...result, warnings: [...result.warnings, loss], loss };
+  const barring = lost.filter((record) => mayBarOutdatedCopy(record, volumes));
+  const refusal = `${labelsOf(barring)} may keep an outdated copy from being promoted; let the copy resynchronize, or use --force to accept the loss of the writes that it lacks`;
+  const warnings = [...result.warnings, loss];
+  return { ...result, warnings, loss, ...(barring.length > 0 && { refusal }) };
 }
 
 /** Returns the configuration without records, for a cluster whose data they do not describe. */

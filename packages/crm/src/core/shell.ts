@@ -168,6 +168,8 @@ export type CrmShell = {
   isScript: boolean;
   /** The warning about data records that was printed before the pending change. Its receipt repeats it. */
   statedLoss: string | undefined;
+  /** Whether the commands carry out a plan that the user has confirmed, including its effect on data records. */
+  isPlanConfirmed: boolean;
 };
 
 export type ShellExitCode = number;
@@ -202,6 +204,7 @@ export function openShell(io: ShellIo, options: ShellOptions): CrmShell {
     isDialogue: false,
     isScript: false,
     statedLoss: undefined,
+    isPlanConfirmed: false,
   };
 }
 

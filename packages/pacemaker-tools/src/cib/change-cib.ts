@@ -14,7 +14,7 @@ import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } fro
 import { cibFileOf, readCibFile, readToolCib } from './source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
-import { warnAboutRecords } from './data-records.ts';
+import { refuseRecordLoss, warnAboutRecords } from './data-records.ts';
 import { sendChange } from './interrupted-change.ts';
 import { permittedCibFile } from './acting-user.ts';
 import { type CibEdit, newCibErrors, newDuplicateIds, warnAboutSchema } from './new-faults.ts';
@@ -80,6 +80,8 @@ export function* storeCib(
 ): ToolSteps<ToolResult | undefined> {
   const file = cibFileOf(call);
   if (file !== undefined) return yield* save(call, file, after);
+  const refusal = yield* refuseRecordLoss(call, before, after);
+  if (refusal !== undefined) return refusal;
   const parts = changedCibParts({
     before: cibConfigurationElement(before),
     after: cibConfigurationElement(after),
@@ -108,6 +110,8 @@ export function* replaceCib(
 ): ToolSteps<ToolResult | undefined> {
   const file = cibFileOf(call);
   if (file !== undefined) return yield* save(call, file, root);
+  const refusal = yield* refuseRecordLoss(call, before, root);
+  if (refusal !== undefined) return refusal;
   const params = {
     base: formatCibVersion(cib.version),
     xml: formatXml(root),

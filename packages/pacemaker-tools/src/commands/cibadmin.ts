@@ -118,7 +118,8 @@ function* runCommand(call: ToolCall, options: Options, command: Command): ToolSt
     const words = `--${OPTIONS[command].spelled.split('--')[1] ?? ''} makes extensive changes: repeat the command with --force`;
     return toolFailure(call, CRM_EXIT.unsafe, words);
   }
-  if (isChange(command)) return yield* change(call, options, command);
+  if (isChange(command))
+    return yield* change({ ...call, isForced: options.has('force') }, options, command);
   switch (command) {
     case 'query':
       return yield* query(call, options);

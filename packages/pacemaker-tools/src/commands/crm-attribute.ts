@@ -9,6 +9,7 @@ export const crmAttribute = defineTool({
   options: {
     ...CRM_ATTRIBUTE_OPTIONS,
     ...LIST_OPTIONS_OPTIONS,
+    force: { spelled: '--force', help: 'change a data record although a copy is outdated' },
     listOptions: {
       spelled: '-L --list-options',
       value: 'cluster',
@@ -19,6 +20,6 @@ export const crmAttribute = defineTool({
   *run(call, options) {
     if (options.last('listOptions', 'query', 'update', 'delete') === 'listOptions')
       return listOptions(call, options, ['cluster']);
-    return yield* runCrmAttributeCommand(call, options);
+    return yield* runCrmAttributeCommand({ ...call, isForced: options.has('force') }, options);
   },
 });

@@ -1,7 +1,14 @@
 /** Protects the cluster's data records from commands that replace the configuration, and from unintended removal. */
 import { guardCibDataRecords, keepCibDataRecords, type XmlElement } from '@holdfast/cib';
-import { acceptsByDefault, LONG_COUNTDOWN_MS } from '../countdown.ts';
-import { type ConfigureDraft, type CrmShell, printShellInfo, printShellWarning } from '../shell.ts';
+import { declinesByDefault } from '../countdown.ts';
+import {
+  callDaemonFromShell,
+  type ConfigureDraft,
+  type CrmShell,
+  printShellInfo,
+  printShellWarning,
+  reportShellError,
+} from '../shell.ts';
 
 /** Returns `replacement` with the records of `current`. A shadow copy gets the current records when it is committed. */
 export function withCurrentRecords(
@@ -31,14 +38,24 @@ export function asksAboutRecordLoss({ io, isScript, options }: CrmShell): boolea
 }
 
 export function askAboutRecordLoss(shell: CrmShell): Promise<boolean> {
-  return acceptsByDefault(
-    shell,
-    'Continue, and accept the possible loss of data?',
-    LONG_COUNTDOWN_MS,
-  );
+  return declinesByDefault(shell, 'Continue, and accept the possible loss of data?');
 }
 
-/** States the loss, if there is one. Returns false if the user declines it. A script always continues. */
+/** Returns false, and prints the reason, if a script needs `--force` because a copy may be outdated. */
+export async function mayScriptLoseRecords(
+  shell: CrmShell,
+  { before, cib }: Edit,
+): Promise<boolean> {
+  if (shell.options.isForced || shell.isPlanConfirmed) return true;
+  const devices = await callDaemonFromShell(shell, 'node.devices', {});
+  const volumes = devices.ok ? devices.value.drbd : [];
+  const { refusal } = guardCibDataRecords(before, cib, volumes ?? []);
+  if (refusal !== undefined) reportShellError(shell, refusal);
+  return refusal === undefined;
+}
+
+/** States the loss, if there is one. Returns false unless it is accepted. */
 export async function acceptsRecordLoss(shell: CrmShell, edit: Edit): Promise<boolean> {
-  return !warnOfRecordLoss(shell, edit) || !asksAboutRecordLoss(shell) || askAboutRecordLoss(shell);
+  if (!warnOfRecordLoss(shell, edit)) return true;
+  return asksAboutRecordLoss(shell) ? askAboutRecordLoss(shell) : mayScriptLoseRecords(shell, edit);
 }

@@ -3,7 +3,12 @@ import { epochMs } from '@holdfast/base';
 import { changeChild, type Cib, cibConfigurationElement, readCibElement } from '@holdfast/cib';
 import { readClusterStatus, statusWithAssumedDigests } from '@holdfast/status';
 import { withCibStatus } from '../cib/change.ts';
-import { askAboutRecordLoss, asksAboutRecordLoss, warnOfRecordLoss } from '../cib/data-records.ts';
+import {
+  askAboutRecordLoss,
+  asksAboutRecordLoss,
+  mayScriptLoseRecords,
+  warnOfRecordLoss,
+} from '../cib/data-records.ts';
 import {
   askConfirmation,
   type ConfigureDraft,
@@ -62,7 +67,7 @@ export async function confirmCommit(
   const hasLoss = confirmWithinMs === undefined && warnOfRecordLoss(shell, draft);
   if (isForced) return true;
   if (!hasLoss) return confirmDraftEffects(shell, draft);
-  if (!asksAboutRecordLoss(shell)) return true;
+  if (!asksAboutRecordLoss(shell)) return mayScriptLoseRecords(shell, draft);
   await tellDraftEffects(shell, draft);
   return askAboutRecordLoss(shell);
 }

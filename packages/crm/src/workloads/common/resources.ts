@@ -212,6 +212,7 @@ async function withInnerShell<Value>(
   const io = { ...shell.io, out: () => undefined, err, confirm: undefined };
   const inner = openShell(io, { ...shell.options, isForced: false, isJson: false });
   inner.typed = shell.typed;
+  inner.isPlanConfirmed = true;
   try {
     return await act(inner);
   } finally {

@@ -1,5 +1,4 @@
 /** Tests that a command that removes a data record states the loss first, and asks on a terminal. */
-import { formatXml } from '@holdfast/cib';
 import t, { type Test } from 'tap';
 import { runScript } from '#src/core/run.js';
 import { crm, shellFor } from '../../support/crm.js';
@@ -50,14 +49,16 @@ for (const line of [
     }
   });
 
-void t.test('a shell script with a terminal gets a countdown instead of a question', async (t) => {
-  const { shell, questions, isSent } = await terminal(t, false);
-  const ask = (_: string, { signal }: { readonly signal?: AbortSignal }) =>
-    Promise.resolve(signal === undefined ? 'n' : 'y');
+void t.test('a question that is not answered cancels the command', async (t) => {
+  const { shell, isSent } = await terminal(t, true);
+  const ask = (_: string, { signal }: { readonly signal?: AbortSignal }) => {
+    setImmediate(() => signal?.dispatchEvent(new Event('abort')));
+    return Promise.resolve(undefined);
+  };
   Object.assign(shell.place.shell.io, { ask });
-  t.equal(await shell.runCommand('configure', 'delete', FENCE), 0);
-  t.match(shell.said.err, /continuing in 30s unless/);
-  t.same({ questions, isSent: isSent() }, { questions: [], isSent: true });
+  t.equal(await shell.runCommand('configure', 'delete', FENCE), 107);
+  t.match(shell.said.err, /canceling in 30s unless/);
+  t.notOk(isSent());
 });
 
 void t.test('the interactive shell asks once, at the commit', async (t) => {
@@ -69,19 +70,14 @@ void t.test('the interactive shell asks once, at the commit', async (t) => {
   t.notOk(isSent());
 });
 
-void t.test('a script and --force state the loss, and continue', async (t) => {
-  const script = await terminal(t, false);
-  t.equal(
-    await runScript(script.shell.place, `configure\ndelete ${FENCE}\n`, script.shell.place.root),
-    0,
-  );
-  const forced = await terminal(t, false, true);
-  t.equal(await forced.shell.runCommand('configure', 'delete', FENCE), 0);
-  for (const { daemon, shell, questions } of [script, forced]) {
-    t.match(shell.said.err, LOSS);
-    t.same(questions, []);
-    t.notMatch(formatXml(daemon.cib), FENCE);
-  }
+void t.test('a script needs --force while a copy is outdated', async (t) => {
+  for (const line of [`configure delete ${FENCE}`, 'node attribute hatwo delete postgres-db-data'])
+    for (const isForced of [false, true]) {
+      const { shell, questions, isSent } = await terminal(t, true, isForced);
+      const code = await runScript(shell.place, `${line}\n`, shell.place.root);
+      t.same([code === 0, isSent(), questions], [isForced, isForced, []], line);
+      t.match(shell.said.err, isForced ? LOSS : /outdated copy from being promoted; .* --force/);
+    }
 });
 
 void t.test('other changes neither warn nor ask', async (t) => {

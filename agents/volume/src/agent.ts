@@ -10,13 +10,15 @@ import {
 } from '@holdfast/agent';
 import { type DrbdResource, readDrbdResources } from '@holdfast/drbd';
 import { monitorCopy, rateCopy, startCopy, stopCopy } from './copy.ts';
+import { guardForeignVolume } from './foreign-volume.ts';
+import { guardResource, planGuard } from './guard.ts';
 import { prepareHandover } from './handover.ts';
 import { withHostWarnings } from './host-warnings.ts';
 import { keepKnownResource, readKnownResource } from './known-resource.ts';
 import { VOLUME_PARAMETERS, type VolumeContext } from './parameters.ts';
 import { demoteCopy, promoteCopy } from './role.ts';
 import { withDeadline, withMonitorDeadline } from './wait.ts';
-import { describeRisks } from './warnings.ts';
+import { describeRisks, unguardedWarning } from './warnings.ts';
 
 type Act = (context: VolumeContext, resource: DrbdResource) => Promise<Outcome> | Outcome;
 
@@ -31,7 +33,7 @@ export const agent = defineAgent({
   actions: {
     start: {
       timeout: '60s',
-      run: (context) => withResource(withDeadline(context), ifSafe(startCopy)),
+      run: (context) => withResource(withDeadline(context), guardAndStart),
     },
     stop: {
       timeout: '100s',
@@ -51,23 +53,17 @@ export const agent = defineAgent({
       role: 'Promoted',
       operations: [{ interval: '11s', role: 'Unpromoted' }],
       run: (context) =>
-        withKnownResource(withMonitorDeadline(context), withHostWarnings(monitorCopy)),
+        withKnownResource(withMonitorDeadline(context), withHostWarnings(guardAndMonitor)),
     },
     // Each monitor reads the reloadable parameters again.
     'reload-agent': { timeout: '20s', run: () => success },
-    'validate-all': {
-      timeout: '5s',
-      run: (context) =>
-        withResource(
-          context,
-          ifSafe(() => success),
-        ),
-    },
+    'validate-all': { timeout: '5s', run: (context) => withResource(context, validate) },
   },
 });
 
 async function notify(context: VolumeContext): Promise<Outcome> {
   const { notification, parameters } = context;
+  if (context.meta['guard'] !== undefined) return guardForeignVolume(context);
   // The other copies have changed, so this copy's promotion score may change too.
   if (notification?.type === 'post') return withCachedResource(context, rateCopy);
   if (notification?.operation !== 'promote' || !parameters.allow_migration) return success;
@@ -126,9 +122,34 @@ async function withCachedResource(context: VolumeContext, act: Act): Promise<Out
   return known === undefined ? withKnownResource(context, act) : act(context, known);
 }
 
-function ifSafe(act: Act): Act {
-  return (context, resource) =>
-    resource.isGuarded || context.parameters.allow_data_loss
-      ? act(context, resource)
-      : failed(describeRisks(resource), OCF.notConfigured);
+async function guardAndStart(context: VolumeContext, found: DrbdResource): Promise<Outcome> {
+  const guarded = await guardResource(context, found);
+  const resource = guarded.ok ? guarded.value : found;
+  if (resource.isGuarded || context.parameters.allow_data_loss) return startCopy(context, resource);
+  // A file that cannot be changed is a problem of this node only.
+  return guarded.ok
+    ? failed(describeRisks(resource), OCF.notConfigured)
+    : failed(guarded.fault, OCF.notInstalled);
+}
+
+/** A probe changes nothing, because it also runs in maintenance mode. */
+async function guardAndMonitor(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
+  if (context.isProbe) return monitorCopy(context, resource);
+  const guarded = await guardResource(context, resource);
+  if (guarded.ok) return monitorCopy(context, guarded.value);
+  const outcome = await monitorCopy(context, resource);
+  const warnings = outcome.warnings?.map((each) =>
+    each.code === 'unsafe-configuration'
+      ? unguardedWarning(guarded.fault, 'fail over or restart')
+      : each,
+  );
+  return { ...outcome, ...(warnings && { warnings }) };
+}
+
+async function validate(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
+  if (resource.isGuarded || context.parameters.allow_data_loss) return success;
+  // The start adds the missing settings, which leaves only the risks that the administrator has chosen.
+  const plan = await planGuard(context, resource);
+  const isCurable = plan.ok && plan.value !== undefined && resource.safety?.gaps?.isOnlyRisk;
+  return isCurable === true ? success : failed(describeRisks(resource), OCF.notConfigured);
 }

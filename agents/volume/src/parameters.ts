@@ -18,7 +18,7 @@ export const VOLUME_PARAMETERS = {
     default: false,
     shortdesc: 'Take over even if the other node may have newer data',
     longdesc:
-      'A failover can lose acknowledged writes unless drbd.conf uses protocol C, no on-congestion policy, and either "fencing resource-and-stonith" with a fence-peer handler or a majority quorum. By default, a resource without these settings is not started. If set to yes, it is started and can fail over.',
+      'A failover can lose acknowledged writes unless drbd.conf uses protocol C, no on-congestion policy, and either "fencing resource-and-stonith" with a fence-peer handler or a majority quorum. By default, the agent adds a missing policy and its handlers to drbd.conf, and does not start a resource that has other explicit settings. If set to yes, nothing is added, and the resource is started and can fail over.',
   },
   allow_migration: {
     type: 'boolean',

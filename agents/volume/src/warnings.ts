@@ -13,6 +13,11 @@ export function describeRisks({ name, safety }: DrbdResource): string {
   return `${name} could lose writes: ${fixes}. Change drbd.conf, or set allow_data_loss=yes`;
 }
 
+export function unguardedWarning(problem: string, prevented: string): Warning {
+  const message = `${problem}. Until then, the resource will not ${prevented}`;
+  return { code: 'unsafe-configuration', message };
+}
+
 export function volumeWarnings(
   { parameters, node = 'NODE' }: VolumeContext,
   resource: DrbdResource,
@@ -25,10 +30,7 @@ export function volumeWarnings(
     warnings.push({ code, message, ...(code === 'common-unread' && { harmless: true }) });
   };
   if (safety !== undefined && !isGuarded && !parameters.allow_data_loss)
-    warn(
-      'unsafe-configuration',
-      `${describeRisks(resource)}. Until you do, the resource will not fail over or restart`,
-    );
+    warnings.push(unguardedWarning(describeRisks(resource), 'fail over or restart'));
   if (resource.commonFault !== undefined)
     warn(
       'common-unread',

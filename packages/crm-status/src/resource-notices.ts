@@ -110,6 +110,9 @@ export function subjectNotices(
     ...failingResources.map(failingResourceText),
     ...failurePolicyNotes(status, parts),
     ...resourceWarnings.map((warning) => resourceWarningText(warning, now.getTime())),
+    ...(cluster.resourceAdditions ?? [])
+      .filter(concerns)
+      .map(({ resource, node, message }) => `for ${resource} on ${node}, ${message}`),
     ...fences.slice(-1).map(fenceText),
     ...unmonitoredFindings(parts).map(findingText),
   ];

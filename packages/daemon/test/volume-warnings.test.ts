@@ -41,6 +41,9 @@ function pair(primary: string, agent = 'ocf:linbit:drbd') {
         volumes: new VolumeWatch({
           host: { run: (words) => recordedHost(node, ...states).run(words) },
           read: () => ({ node, configuration, history }),
+          guard: { tend: () => Promise.resolve([]) },
+          readRecord: () => Promise.resolve(undefined),
+          onAdditions: () => undefined,
         }),
         read: () => reports.get(node),
         publish: (report) => void reports.set(node, report ?? {}),

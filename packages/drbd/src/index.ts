@@ -52,7 +52,7 @@ export {
 export { drbdInFlightPath, hasDrbdWritesInFlight, watchDrbdHostProgress } from './in-flight.ts';
 export { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 export { describeDrbdProgress, formatVolumeBytes } from './progress-text.ts';
-export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';
+export { type DrbdTrust, findDrbdPeerWithNewerData, scoreDrbdPromotion } from './promotion.ts';
 export {
   type DrbdProgress,
   type DrbdStatus,
@@ -98,3 +98,19 @@ export {
 } from './stall.ts';
 export { parseDrbdJson } from './setup-status.ts';
 export { drbdYieldPath, hasDrbdTwoPrimaries } from './handover.ts';
+export { DRBD_GUARD_POLICY, DRBD_HANDLER_DIRECTORY, drbdGuardSettings } from './guard.ts';
+export {
+  describeDrbdGuardFailure,
+  type DrbdGuardPlan,
+  findDrbdGuardGaps,
+  inspectDrbdGuard,
+  withDrbdConf,
+} from './guard-host.ts';
+export {
+  describeDrbdGuardLines,
+  describeDrbdGuardRecord,
+  DRBD_GUARD_REASON,
+  type DrbdGuardRecord,
+  drbdGuardRecordPath,
+  readDrbdGuardRecord,
+} from './guard-record.ts';

@@ -47,10 +47,15 @@ export function scoreDrbdPromotion(
     return fail(
       `it is not replicating with ${refused.name}, which may have newer data; see crm volume status`,
     );
-  const unknown = peers.find(mayBeNewer);
+  const unknown = findDrbdPeerWithNewerData(status);
   if (unknown === undefined) return ok(SCORE_KNOWN);
   if (terms.isGuarded || terms.allowsDataLoss) return ok(SCORE_ALONE);
-  return fail(`${unknown.name} is unreachable and may have newer data`);
+  return fail(`${unknown} is unreachable and may have newer data`);
+}
+
+/** Returns the name of a disconnected peer whose data is not known to be older. */
+export function findDrbdPeerWithNewerData({ peers }: DrbdStatus): string | undefined {
+  return peers.find(mayBeNewer)?.name;
 }
 
 function describeUnusable(

@@ -18,6 +18,19 @@ export type DrbdSafety = {
   readonly hasConstraintHandler?: boolean;
   /** A setting with which DRBD itself discards writes after a split brain. */
   readonly discardSetting?: string;
+  /** Present if fencing is needed, and the administrator has left a part of it unset, or has named a script that cannot work. */
+  readonly gaps?: DrbdGuardGaps;
+};
+
+export type DrbdGuardGaps = {
+  readonly lacksPolicy: boolean;
+  readonly lacksUnfenceHandler: boolean;
+  readonly lacksAutoPromote: boolean;
+  /** Whether the resource is guarded once the gaps are filled. */
+  readonly isOnlyRisk: boolean;
+  /** The commands that are configured for `fence-peer` and `after-resync-target`. */
+  readonly fenceHandler: string | undefined;
+  readonly resyncHandler: string | undefined;
 };
 
 export type DrbdSettings = {
@@ -31,7 +44,7 @@ export type DrbdSettings = {
 
 type Lookup = (option: string) => string | undefined;
 
-const STANDARD_HANDLER = /\bcrm-(?:un)?fence-peer(\.9)?\.sh\b/;
+export const STANDARD_HANDLER = /\bcrm-(?:un)?fence-peer(\.9)?\.sh\b/;
 
 export function assessSafety(settings: DrbdSettings): DrbdSafety {
   const { resource, common, hostCount, version } = settings;
@@ -60,12 +73,44 @@ export function assessSafety(settings: DrbdSettings): DrbdSafety {
       fencingRisks(each, settings).length === 0 && STANDARD_HANDLER.test(each('fence-peer') ?? ''),
   );
   const [discardSetting] = connections.flatMap(discardSettings);
+  const gaps = findGaps((name) => findOption([...resource, ...common], name), hasQuorum, version);
   return {
     risks: [...new Set(risks)],
     notices,
     hasConstraintHandler,
     ...(discardSetting !== undefined && { discardSetting }),
+    ...(gaps !== undefined && { gaps }),
   };
+}
+
+/** A value counts as chosen even if only one connection or host has it. */
+function findGaps(
+  option: Lookup,
+  hasQuorum: boolean,
+  version: number | undefined,
+): DrbdGuardGaps | undefined {
+  const policy = option('fencing');
+  if (policy === 'dont-care' || (policy === undefined && hasQuorum)) return undefined;
+  const [fenceHandler, resyncHandler] = [option('fence-peer'), option('after-resync-target')];
+  const isActive = policy !== undefined && fenceHandler !== undefined;
+  const lacksUnfenceHandler = needsUnfenceHandler(option, isActive);
+  const hasWrongScript = handlerMismatch(option, 'fence-peer', version).length > 0;
+  if (isActive && !lacksUnfenceHandler && !hasWrongScript) return undefined;
+  return {
+    ...{ lacksUnfenceHandler, fenceHandler, resyncHandler },
+    lacksPolicy: policy === undefined,
+    lacksAutoPromote: option('auto-promote') === undefined,
+    isOnlyRisk: policy !== 'resource-only' && replicationRisks(option).length === 0,
+  };
+}
+
+/** Beside a fence-peer handler that is already in use, any script may be the one that removes the constraint. */
+function needsUnfenceHandler(option: Lookup, isActive: boolean): boolean {
+  return (
+    STANDARD_HANDLER.test(option('fence-peer') ?? 'crm-fence-peer.sh') &&
+    option('unfence-peer') === undefined &&
+    !(isActive ? /./ : /unfence/).test(option('after-resync-target') ?? '')
+  );
 }
 
 /** The other policies disconnect, or defer to `after-sb-0pri`. */

@@ -2,7 +2,7 @@
 
 /** `value` is written to the file as it is. */
 export type DrbdSetting = {
-  readonly section: 'net' | 'disk';
+  readonly section: 'net' | 'disk' | 'handlers' | 'options';
   readonly option: string;
   readonly value: string;
 };

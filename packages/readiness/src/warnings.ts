@@ -45,7 +45,9 @@ export function warningsAgainst(
   const primary = own.filter(
     ({ node, code, isHarmless }) =>
       node === from &&
-      (code === NO_STANDBY || (isPair && code === 'not-replicating' && isHarmless !== true)),
+      (code === NO_STANDBY ||
+        code === 'unsafe-configuration' ||
+        (isPair && code === 'not-replicating' && isHarmless !== true)),
   );
   return [...candidate, ...primary].slice(0, 1).map(obstacleOf);
 }

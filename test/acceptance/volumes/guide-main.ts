@@ -2,7 +2,14 @@
 import assert from 'node:assert/strict';
 import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { CONSTRAINTS, countFencings, CUT_REPLICATION, MEND_NETWORK, query } from './drbd.ts';
-import { bootGuidePair, enableFencing, SETUP, untilServing, untilSettled } from './guide-pair.ts';
+import {
+  bootGuidePair,
+  enableFencing,
+  RESOURCE_FILE,
+  SETUP,
+  untilServing,
+  untilSettled,
+} from './guide-pair.ts';
 import { MOUNT_POINT } from './guide-setup.ts';
 import { writeSynced } from './guide-writer.ts';
 import { runKernelRows } from './rows.ts';
@@ -29,6 +36,27 @@ async function failsOverAndBack(hosts: SystemdHosts): Promise<void> {
   assert.equal((await untilSettled(hosts)).name, first.name, 'the end of the move has moved it');
 }
 
+/** The state of a pair that is upgraded: the volume runs without a policy. Node fencing is still disabled. */
+async function runningVolumeIsGuarded(hosts: SystemdHosts): Promise<void> {
+  const active = await untilSettled(hosts);
+  const standby = hosts.peerOf(active);
+  await hosts.each(async (host) => {
+    const original = '/var/lib/holdfast-volumes/r0.original';
+    assert.equal((await host.read(original)).trim(), SETUP.resource.trim());
+    await host.must(`dmesg --clear; drbdsetup disk-options 0 --fencing=dont-care
+      cp ${original} ${RESOURCE_FILE}`);
+    await host.until('drbdsetup show r0', /fencing\s+resource-and-stonith/);
+    assert.doesNotMatch(await host.must('dmesg'), /role\(|conn\(/);
+  });
+  await active.until(`crm explain ${standby.name}`, /the cluster has added "fencing/);
+
+  await standby.powerOff();
+  const assertAllOn = await writeSynced(active);
+  await assertAllOn(active);
+  assert.equal((await untilSettled(hosts)).name, active.name);
+  await active.until(`! ${CONSTRAINTS} | grep ${CONSTRAINT}`);
+}
+
 async function outdatedCopyWaits(hosts: SystemdHosts): Promise<void> {
   await untilSettled(hosts);
   await enableFencing(hosts);
@@ -37,6 +65,9 @@ async function outdatedCopyWaits(hosts: SystemdHosts): Promise<void> {
   await outdated.must(`dmesg --clear; ${CUT_REPLICATION}`);
   const assertAllOn = await writeSynced(active);
   assert.ok((await active.must(CONSTRAINTS)).includes(CONSTRAINT), 'the write did not wait');
+  const [id = ''] = new RegExp(`${CONSTRAINT}-[\\w-]+`).exec(await active.must(CONSTRAINTS)) ?? [];
+  for (const line of [`crm configure delete ${id}`, `cibadmin -D -X '<rsc_location id="${id}"/>'`])
+    assert.equal((await active.run(`${line} </dev/null`)).code, 107, line);
 
   // The BMC is needed to fence the host, so only its kernel fails. It is then reset, and must resume the service.
   await active.reboot(() => active.hang());
@@ -44,7 +75,9 @@ async function outdatedCopyWaits(hosts: SystemdHosts): Promise<void> {
   await assertAllOn(active);
   assert.doesNotMatch(await outdated.must('dmesg'), /role\( Secondary -> Primary/);
 
+  const since = await query(outdated, 'date +@%s');
   await outdated.must(MEND_NETWORK);
+  await outdated.until(`journalctl --since ${since} | grep 'unfence-peer.*Removed constraint'`);
   assert.equal((await untilSettled(hosts)).name, active.name);
   await active.until(`! ${CONSTRAINTS} | grep ${CONSTRAINT}`);
 }
@@ -77,6 +110,10 @@ await runKernelRows({
     {
       name: 'the active host loses power; the other takes over with all synchronized data, and hands back',
       act: failsOverAndBack,
+    },
+    {
+      name: 'a running volume gets its fencing settings, and continues without its standby',
+      act: runningVolumeIsGuarded,
     },
     {
       name: "DRBD's link is cut, and crm-fence-peer prevents promotion of the outdated disk",

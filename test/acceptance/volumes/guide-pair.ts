@@ -12,16 +12,7 @@ import { findPrimary, IN_SYNC, log, untilDrbd, untilInSync } from './drbd.ts';
 import { drbdSetup, FAILOVER_UNIT, MOUNT_POINT } from './guide-setup.ts';
 
 const SERVICE_UNIT = 'two-node-ha-k8s.service';
-const RESOURCE_FILE = '/etc/drbd.d/r0.res';
-const HANDLER = '/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd';
-/** With these settings, DRBD asks the cluster to prevent the promotion of a lost peer before it resumes I/O. */
-const DRBD_FENCING = `resource r0 {
-  disk { fencing resource-and-stonith; }
-  handlers {
-    fence-peer "${HANDLER}/crm-fence-peer.sh";
-    after-resync-target "${HANDLER}/crm-unfence-peer.sh";
-  }
-`;
+export const RESOURCE_FILE = '/etc/drbd.d/r0.res';
 
 export const SETUP = drbdSetup();
 
@@ -55,7 +46,7 @@ async function install(host: SystemdHost): Promise<void> {
     mkdir ${MOUNT_POINT}; modprobe drbd; drbdadm create-md --force r0; drbdadm up r0`);
 }
 
-/** The guide configures neither kind of fencing. The delay lets haone win if the cable is cut. */
+/** The guide configures no fencing. The delay lets haone win if the cable is cut. */
 export async function enableFencing(hosts: SystemdHosts): Promise<void> {
   if ((await hosts.one.must('crm configure show')).includes('bmc-haone')) return;
   const devices = hosts.all.map(
@@ -66,10 +57,6 @@ export async function enableFencing(hosts: SystemdHosts): Promise<void> {
     'crm configure',
     `${devices.join(' pcmk_delay_base=15s\n')}\nproperty stonith-enabled=true\ncommit\n`,
   );
-  await hosts.each(async (host) => {
-    await host.write(RESOURCE_FILE, SETUP.resource.replace('resource r0 {\n', DRBD_FENCING));
-    await host.must('drbdadm adjust r0; sync');
-  });
 }
 
 /** Waits until the host has mounted the disk, and has started the service. */

@@ -4,6 +4,8 @@ import type { CibFault } from '../fault.ts';
 import { everyResource } from '../model/every-resource.ts';
 import type { Configuration, Resource } from '../model/model.ts';
 import { mergeNvSets } from '../options/merge-nvsets.ts';
+import { metaAttributesOf } from '../options/merged-attributes.ts';
+import { metaOption } from '../options/typed-options.ts';
 import { dependenciesOf, promotionOf } from './dependencies.ts';
 
 export type UntiedVolumeUser = {
@@ -18,6 +20,11 @@ type Volume = {
   readonly primitive: string;
   readonly agent: AgentName;
   readonly name: string;
+  /** The parameter `drbdconf` of `ocf:linbit:drbd`. */
+  readonly file: string | undefined;
+  readonly isManaged: boolean;
+  /** If true, the other copy belongs to another cluster. */
+  readonly hasOneInstance: boolean;
 };
 
 const DEVICE = /^\/dev\/drbd(?:\/by-res\/([^/]+))?/;
@@ -67,16 +74,22 @@ export function untiedVolumeUsers(configuration: Configuration): readonly Untied
 }
 
 /** Returns the promotable resources that manage a DRBD resource. `name` is the name in drbd.conf. */
-export function configuredVolumes({ resources }: Configuration): readonly Volume[] {
-  return resources.flatMap(volumesIn);
+export function configuredVolumes(configuration: Configuration): readonly Volume[] {
+  return configuration.resources.flatMap((top) => volumesIn(configuration, top));
 }
 
-function volumesIn(top: Resource): readonly Volume[] {
+function volumesIn(configuration: Configuration, top: Resource): readonly Volume[] {
   if (top.kind !== 'clone' || !top.promotable) return [];
   return [...everyResource([top.child])].flatMap((each) => {
     const name = parameterOf(each, 'drbd_resource');
     if (name === undefined || each.kind !== 'primitive') return [];
-    return { clone: top.id, primitive: each.id, agent: each.agent, name };
+    const meta = metaAttributesOf(configuration, each, {}, [top.child, top]);
+    return {
+      ...{ clone: top.id, primitive: each.id, agent: each.agent, name },
+      file: parameterOf(each, 'drbdconf'),
+      isManaged: metaOption(meta, 'is-managed') && !metaOption(meta, 'maintenance'),
+      hasOneInstance: meta.get('clone-max') === '1',
+    };
   });
 }
 

@@ -36,6 +36,7 @@ import {
   openResourceWarningPublisher,
   type ResourceWarningPublisher,
 } from './resource-warnings.ts';
+import { openVolumes, type Volumes } from './open-volumes.ts';
 import { UnitReports } from './unit-reports.ts';
 import { UnlistedDaemons } from './unlisted-daemons.ts';
 import { ClockSkew } from './clock-skew.ts';
@@ -50,7 +51,7 @@ type Driver = PreflightDriver & {
     readonly log: DaemonLog;
     readonly runners: Pick<
       Runners,
-      'readLog' | 'isAgentMissing' | 'isSecretMissing' | 'surveyUnits' | 'queryHost'
+      'readLog' | 'runDirectly' | 'isAgentMissing' | 'isSecretMissing' | 'surveyUnits' | 'queryHost'
     >;
     readonly alerts: AlertCaller;
   };
@@ -133,6 +134,7 @@ export class NodeDiagnostics {
   readonly certificates: CertificateReports;
   readonly preflight: PreflightWatch;
   readonly unlisted: UnlistedDaemons;
+  readonly volumes: Volumes;
   readonly #driver: Driver;
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
@@ -150,7 +152,8 @@ export class NodeDiagnostics {
     this.certificates = new CertificateReports(driver);
     this.preflight = new PreflightWatch(driver);
     this.unlisted = new UnlistedDaemons(driver);
-    this.#warnings = openResourceWarningPublisher(driver);
+    this.volumes = openVolumes(driver);
+    this.#warnings = openResourceWarningPublisher(driver, this.volumes.watch);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#missingFiles = openMissingFilePublisher(driver);
     this.#changes = new ChangeReports(driver);

@@ -18,6 +18,7 @@ type ReportName =
   | 'web'
   | 'refusal'
   | 'warnings'
+  | 'additions'
   | 'alerts'
   | 'incidents'
   | 'outages'

@@ -9,11 +9,10 @@ import {
 } from '@holdfast/base';
 import type { ExecutorState } from '@holdfast/executor';
 import type { ResourceWarningRecord } from '@holdfast/ipc';
-import { localDrbdHost } from '../api/status/drbd-facts.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
-import { type VolumeWarning, VolumeWatch } from './volume-warnings.ts';
+import type { VolumeWarning, VolumeWatch } from './volume-warnings.ts';
 
 type Entry = Omit<ResourceWarningRecord, 'node'>;
 
@@ -40,19 +39,13 @@ const ENTRIES_MAX = 200;
 
 export function openResourceWarningPublisher(
   driver: MemberReportPublisher & { readonly parts: { readonly log: DaemonLog } },
+  volumes: VolumeWatch,
 ): ResourceWarningPublisher {
   const { node, log } = driver.parts;
   const { config } = node.controller;
   return new ResourceWarningPublisher({
     executor: node.executor,
-    volumes: new VolumeWatch({
-      host: localDrbdHost,
-      read: () => ({
-        node: config.names.get(config.self) ?? '',
-        configuration: node.controller.store.configuration,
-        history: node.controller.local.own.history,
-      }),
-    }),
+    volumes,
     read: () => readMemberReports(node, 'warnings').get(config.names.get(config.self) ?? ''),
     publish: (report) => void publishMemberReport(driver, 'warnings', report),
     log: (entry) => {

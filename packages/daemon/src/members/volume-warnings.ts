@@ -1,25 +1,32 @@
-/** Watches the DRBD volumes of `ocf:linbit:drbd`, which reports no warnings itself. The daemon only reads their state. */
-import { formatAgentName, type Instant, instantAfter, milliseconds } from '@holdfast/base';
+/** Watches the DRBD volumes of `ocf:linbit:drbd`, which neither reports warnings nor guards its data itself. */
+import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import {
   type Configuration,
   configuredVolumes,
+  findDataProtection,
   mayResourceBeActive,
   type ResourceHistory,
 } from '@holdfast/cib';
 import {
   checkNextKernelForDrbd,
   DRBD_KERNEL_CHECK_MS,
+  describeDrbdGuardRecord,
+  type DrbdGuardRecord,
   type DrbdHost,
+  type DrbdResource,
   drbdSetupWarnings,
   drbdSyncWarnings,
   type DrbdWait,
+  findDrbdGuardGaps,
   findDrbdProblems,
   findDrbdStalls,
   readDrbdHostRoot,
   readDrbdResources,
   readDrbdStatus,
   watchDrbdHostProgress,
+  withDrbdConf,
 } from '@holdfast/drbd';
+import { type ConfiguredVolume, isLinbitVolume, type VolumeGuard } from './volume-guard.ts';
 
 export type VolumeWarning = {
   readonly resource: string;
@@ -30,6 +37,10 @@ export type VolumeWarning = {
 
 type Sources = {
   readonly host: DrbdHost;
+  readonly guard: Pick<VolumeGuard, 'tend'>;
+  readonly readRecord: (name: string) => Promise<DrbdGuardRecord | undefined>;
+  /** Receives what the cluster has added to the files of all volumes, after each survey. */
+  readonly onAdditions: (additions: readonly VolumeWarning[]) => void;
   readonly read: () => {
     readonly node: string;
     readonly configuration: Configuration;
@@ -77,29 +88,39 @@ export class VolumeWatch {
   }
 
   async #survey(now: Instant): Promise<void> {
-    const { node, configuration, history } = this.#sources.read();
+    const { configuration, history } = this.#sources.read();
     const observations = new Map<string, Observation>();
-    for (const { primitive, agent, name } of configuredVolumes(configuration)) {
+    const additions: VolumeWarning[] = [];
+    for (const volume of configuredVolumes(configuration)) {
+      const { primitive } = volume;
+      const record = await this.#sources.readRecord(volume.name);
+      const message = record && describeDrbdGuardRecord(record);
+      if (message !== undefined)
+        additions.push({ resource: primitive, code: 'drbd-fencing', message });
       const isActive = history.some(
         (each) => each.resource.replace(/:\d+$/, '') === primitive && mayResourceBeActive(each),
       );
-      if (isActive && formatAgentName(agent) === 'ocf:linbit:drbd')
-        observations.set(primitive, await this.#observe(primitive, { resource: name, node }, now));
+      if (isActive && isLinbitVolume(volume))
+        observations.set(primitive, await this.#observe(volume, record, now));
     }
+    this.#sources.onAdditions(additions);
     this.#observations = observations;
     this.#warnings = [...observations.values()].flatMap(({ warnings }) => warnings);
   }
 
   /** A query that fails shows no repair, so the previous warnings remain. */
   async #observe(
-    id: string,
-    place: { readonly resource: string; readonly node: string },
+    volume: ConfiguredVolume,
+    record: DrbdGuardRecord | undefined,
     now: Instant,
   ): Promise<Observation> {
-    const { host } = this.#sources;
+    const { node, configuration } = this.#sources.read();
+    const { primitive: id, name, clone } = volume;
+    const host = withDrbdConf(this.#sources.host, volume.file);
+    const place = { resource: name, node };
     const before = this.#observations.get(id) ?? NOTHING;
     const defined = await readDrbdResources(host, place.resource);
-    // The agent can be given a configuration file of its own. The kernel still knows the resource by name.
+    // If the file cannot be read, the kernel still knows the resource by name.
     const [definition] = defined.ok ? defined.value : [];
     const byName = { name: place.resource, hosts: [], host: '', volumes: [], isGuarded: false };
     const read = await readDrbdStatus(host, definition ?? byName);
@@ -108,7 +129,12 @@ export class VolumeWatch {
     if (status === undefined) return NOTHING;
     const waits = await watchDrbdHostProgress(host, before.waits, status, now);
     const problems = [...findDrbdStalls(waits, now), ...findDrbdProblems(status)];
+    const isBarred =
+      findDataProtection(configuration, `drbd-fence-by-handler-${name}-${clone}`) !== undefined;
+    const needs = guardNeeds(definition, record, isBarred || problems.length > 0);
+    const ofGuard = await this.#sources.guard.tend(volume, needs);
     const warnings = [
+      ...ofGuard,
       ...drbdSyncWarnings({ ...place, status }, problems),
       ...drbdSetupWarnings(await this.#checkKernel(now), definition?.linkAdvice),
     ];
@@ -123,4 +149,16 @@ export class VolumeWatch {
     }
     return this.#kernel.message;
   }
+}
+
+function guardNeeds(
+  definition: DrbdResource | undefined,
+  record: DrbdGuardRecord | undefined,
+  isDegraded: boolean,
+): Parameters<VolumeGuard['tend']>[1] {
+  const hasGaps = definition !== undefined && findDrbdGuardGaps(definition) !== undefined;
+  return {
+    settings: hasGaps || record?.isPending === true,
+    handlers: isDegraded && definition?.safety?.hasConstraintHandler === true,
+  };
 }

@@ -24,6 +24,7 @@ import type { Runners } from '@holdfast/runners';
 import { ShutdownFile } from '../storage/shutdown-file.ts';
 import { hardwareClock } from './hardware-clock.ts';
 import { NeighborProbe } from './neighbor-probe.ts';
+import { HeldOperations } from './held-operations.ts';
 import { isProcessEffect, performProcessEffect, type ProcessEffect } from './process-effects.ts';
 import { performRingEffect } from './ring-effects.ts';
 import type { AlertCaller } from './alert-caller.ts';
@@ -100,6 +101,7 @@ export class NodeDriver {
   readonly watchdogs: WatchdogService = new WatchdogService(this);
   readonly #unfencingAgents: UnfencingAgents;
   readonly neighbors = new NeighborProbe(this.nodeInput.bind(this));
+  readonly heldOperations = new HeldOperations(this.nodeInput.bind(this));
   readonly #wasPaused: (now: Instant) => boolean;
   #readiness: NodeReadinessWatch | undefined;
   #timer: NodeJS.Timeout | undefined;

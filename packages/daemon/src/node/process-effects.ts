@@ -5,9 +5,11 @@ import type { NodeEffect, NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { ConfFile } from '../config/conf-file.ts';
 import type { LostNodes } from '../members/lost-nodes.ts';
+import type { Volumes } from '../members/open-volumes.ts';
 import type { PreflightWatch } from '../preflight/watch.ts';
 import type { ServiceWatch } from '../services/watch.ts';
 import type { AlertCaller } from './alert-caller.ts';
+import type { HeldOperations } from './held-operations.ts';
 import type { NeighborProbe } from './neighbor-probe.ts';
 import type { WatchdogGuard } from './watchdog.ts';
 
@@ -33,7 +35,8 @@ type Driver = {
     readonly node: NodeMachine;
     readonly runners: Runners;
   };
-  readonly diagnostics: { readonly preflight: PreflightWatch };
+  readonly diagnostics: { readonly preflight: PreflightWatch; readonly volumes: Volumes };
+  readonly heldOperations: HeldOperations;
   readonly lostNodes: LostNodes;
   readonly neighbors: NeighborProbe;
   readonly services: ServiceWatch;
@@ -51,10 +54,16 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       return;
     case 'run':
       guard?.beforeRunning(effect.op.task);
-      runners.run(effect.call, driver.services.prepare(effect.op));
+      driver.heldOperations.start(
+        effect.call,
+        driver.diagnostics.volumes.guard.prepare(effect.op),
+        () => {
+          runners.run(effect.call, driver.services.prepare(effect.op));
+        },
+      );
       return;
     case 'kill':
-      runners.kill(effect.call, effect.isAlone);
+      if (!driver.heldOperations.kill(effect.call)) runners.kill(effect.call, effect.isAlone);
       return;
     case 'repeat':
       runners.repeat(effect.call, effect.op, effect.rc);

@@ -91,6 +91,10 @@ const clusterStatus = record({
   /** Members that cannot write their state. */
   disks: optional(list(diskTroubleRecord)),
   resourceWarnings: optional(list(resourceWarningRecord)),
+  /** The protections that the cluster has added to the files of a resource, with their reasons. */
+  resourceAdditions: optional(
+    list(record({ node: text, resource: text, code: text, message: text })),
+  ),
   failingResources: optional(list(failingResourceRecord)),
   resourceRetries: optional(list(resourceRetryRecord)),
   alertFailures: optional(list(alertFailureRecord)),

@@ -5,7 +5,9 @@ import {
   checkNextKernelForDrbd,
   describeDrbdModuleProblem,
   DRBD_DIGEST,
+  DRBD_HANDLER_DIRECTORY,
   DRBD_TUNING,
+  drbdGuardSettings,
   type DrbdSetting,
   formatDrbdEndpoint,
   formatDrbdSetting,
@@ -60,7 +62,6 @@ export type DrbdDefinition = {
 };
 
 const FIRST_PORT = 7788;
-const HANDLER_DIRECTORY = '/usr/lib/drbd';
 
 const INSPECT = `uname -n | emit host
 ${LIST_DISTRIBUTION}
@@ -79,7 +80,7 @@ cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -n 's/^ *[0-9]*: [0-9A-F]*:\\
 [ ! -e "$1" ] || echo file=yes
 systemctl is-enabled drbd.service 2>/dev/null | emit boot
 for path in /usr/lib/holdfast/bin/holdfast-exec "$2"; do [ ! -x "$path" ] || echo "launcher=$path"; done
-ls ${HANDLER_DIRECTORY} | emit handler`;
+ls ${DRBD_HANDLER_DIRECTORY} | emit handler`;
 
 export function resourceFile(name: string): string {
   return `/etc/drbd.d/${name}.res`;
@@ -132,7 +133,7 @@ export function findDrbdErrors(drbd: DrbdFacts, disk: DiskFacts, name: string): 
     return [
       `${node}: the running kernel has no drbd module; install it, or boot a kernel that does`,
     ];
-  const [handler] = handlerScripts(version);
+  const handler = `crm-fence-peer${version >= 9 ? '.9' : ''}.sh`;
   const checks = [
     [
       configurationError !== '',
@@ -161,7 +162,7 @@ export function findDrbdErrors(drbd: DrbdFacts, disk: DiskFacts, name: string): 
     [drbd.launcher === '', "holdfast-exec was not found; install Holdfast's Debian package or RPM"],
     [
       !drbd.handlers.includes(handler),
-      `${HANDLER_DIRECTORY}/${handler} is missing; install DRBD's Pacemaker scripts`,
+      `${DRBD_HANDLER_DIRECTORY}/${handler} is missing; install DRBD's Pacemaker scripts`,
     ],
   ] as const;
   return checks.filter(([applies]) => applies).map(([, error]) => `${node}: ${error}`);
@@ -202,13 +203,11 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
   const { name, minor, port, hosts } = definition;
   const { version = 8, launcher } = local;
   const isNine = version >= 9;
-  const [fence, unfence] = handlerScripts(version).map(
-    (script) => `"${launcher} ${HANDLER_DIRECTORY}/${script}"`,
-  );
+  const { policy, fence, unfence } = drbdGuardSettings(version, launcher);
   const body = [
     'net {',
     '  protocol C;',
-    ...(isNine ? ['  fencing resource-and-stonith;'] : []),
+    ...(isNine ? [`  ${formatDrbdSetting(policy)}`] : []),
     `  cram-hmac-alg ${DRBD_DIGEST};`,
     `  ${HIDDEN_DRBD_SECRET};`,
     `  verify-alg ${DRBD_DIGEST};`,
@@ -216,13 +215,13 @@ export function formatDrbdResource(definition: DrbdDefinition, local: DrbdFacts)
     '}',
     'disk {',
     '  on-io-error detach;',
-    ...(isNine ? [] : ['  fencing resource-and-stonith;']),
+    ...(isNine ? [] : [`  ${formatDrbdSetting(policy)}`]),
     ...tuningLines('disk'),
     '}',
     ...(isNine ? ['options { auto-promote no; }'] : []),
     'handlers {',
-    `  fence-peer ${fence ?? ''};`,
-    `  ${isNine ? 'unfence-peer' : 'after-resync-target'} ${unfence ?? ''};`,
+    `  ${formatDrbdSetting(fence)}`,
+    `  ${formatDrbdSetting(unfence)}`,
     '}',
     ...hosts.flatMap(({ drbd, disk, address }, index) => [
       `on ${drbd.hostName} {`,
@@ -241,9 +240,4 @@ function tuningLines(section: DrbdSetting['section']): readonly string[] {
   return DRBD_TUNING.filter((each) => each.section === section).map(
     (each) => `  ${formatDrbdSetting(each)}`,
   );
-}
-
-function handlerScripts(version: number): readonly [string, string] {
-  const suffix = version >= 9 ? '.9.sh' : '.sh';
-  return [`crm-fence-peer${suffix}`, `crm-unfence-peer${suffix}`];
 }

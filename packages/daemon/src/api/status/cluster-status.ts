@@ -80,6 +80,7 @@ function memberReports(
 ): Pick<
   ClusterStatus,
   | 'resourceWarnings'
+  | 'resourceAdditions'
   | 'failingResources'
   | 'resourceRetries'
   | 'alertFailures'
@@ -97,10 +98,14 @@ function memberReports(
     ...pausedRetries(machine.controller, world.now()),
     ...upcomingBanRetries(machine.controller, world.now()),
   ].map(({ resource, node, inMs }) => ({ resource, node, inMs: Math.ceil(inMs) }));
+  const additions = resourceWarningRecords(readMemberReports(machine, 'additions'), members).map(
+    ({ node, resource, code, message }) => ({ node, resource, code, message }),
+  );
   return {
     resourceWarnings: (['warnings', 'units'] as const).flatMap((name) =>
       resourceWarningRecords(readMemberReports(machine, name), members),
     ),
+    ...(additions.length > 0 && { resourceAdditions: additions }),
     failingResources: failing.filter(({ node }) => members.includes(node)),
     ...(resourceRetries.length > 0 && { resourceRetries }),
     ...(clockSkews.length > 0 && { clockSkews }),

@@ -26,6 +26,9 @@ import { probeConfiguredResources } from './resource-probes.ts';
 import { checkStartAfterSwitch } from './start-check.ts';
 import { switchToHoldfast } from './switchover.ts';
 import { compareCibsOfMove, switchBackToPacemaker, writeBackCib } from './rollback.ts';
+import { releaseVolumeHandlers, volumeDifferences } from './volumes.ts';
+import { THIS_HOST } from '../../../host/cluster-hosts.ts';
+import { drbdHostOf } from '../../../workloads/volume/copies.ts';
 
 /** Process names as reported by the kernel, which truncates them to 15 characters. */
 const PACEMAKER_DAEMONS: ReadonlySet<string> = new Set([
@@ -78,7 +81,13 @@ export async function moveInFromPacemaker(
     return refuseSwitch(shell, checked.fault);
   }
   const probes = await probeConfiguredResources(root, cluster.cib, self);
-  tellDifferences(shell, [...pacemakerDifferences(cluster), ...checked.value, ...probes.missing]);
+  const volumes = await volumeDifferences(drbdHostOf(THIS_HOST), cluster.cib, self);
+  tellDifferences(shell, [
+    ...pacemakerDifferences(cluster),
+    ...volumes,
+    ...checked.value,
+    ...probes.missing,
+  ]);
   tellPlacement(shell, await placementOf(cluster, running));
   if (isDryRun) return SHELL_EXIT_OK;
   const obstacle = obstacleOf(running, probes.running);
@@ -219,7 +228,10 @@ export async function moveBackToPacemaker(
     );
   const cib = isKept ? writeBackCib(cibs.value) : undefined;
   const at = new Date(shell.io.now()).toISOString();
-  for (const sentence of await switchBackToPacemaker(root, record, cib, at))
+  for (const sentence of [
+    ...(await releaseVolumeHandlers(root, cibs.value.holdfast)),
+    ...(await switchBackToPacemaker(root, record, cib, at)),
+  ])
     printShellInfo(shell, sentence);
   shell.io.out(
     'This host has been switched back to Pacemaker; do the same on the other nodes, then run: systemctl start corosync pacemaker\n',

@@ -37,12 +37,12 @@ export const PARAMETERS = {
   },
   migration_transport: {
     type: 'string',
-    default: 'auto',
+    default: 'ssh',
     values: ['auto', 'tcp', 'ssh'],
     reloadable: true,
     shortdesc: "How the guest's memory is sent to DRBD's address on the other node",
     longdesc:
-      'tcp uses a port from 49152 to 49215 and, like DRBD, is not encrypted. ssh is encrypted and slower. auto uses ssh if those ports are blocked.',
+      'ssh is encrypted. tcp is faster, but sends the memory with all its keys in plain text, to a port from 49152 to 49215. auto uses tcp unless those ports are blocked.',
   },
   migration_speed: {
     type: 'integer',

@@ -146,7 +146,7 @@ async function directionProblems(
 ): Promise<readonly GuestProblem[]> {
   if (parameters.migration_transport === 'tcp' && !(await areMigrationPortsOpen(run, to.address)))
     return migrationProblem(
-      `TCP ports 49152 to 49215 of ${to.address} are blocked; open them, or set migration_transport=auto`,
+      `TCP ports 49152 to 49215 of ${to.address} are blocked; open them, or set migration_transport=ssh`,
     );
   return checkGuestMigration(run, to);
 }

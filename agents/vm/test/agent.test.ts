@@ -83,6 +83,17 @@ function setUp(changes: Partial<Machine>, responses: Responses = {}) {
   return { machine, host, perform, hasRun };
 }
 
+void t.test("a guest's memory travels through the SSH connection by default", async (t) => {
+  const { host, perform } = setUp({});
+  const environments: string[] = [];
+  const run: AgentContext['run'] = (words, options) => {
+    if (words.includes('migrate_to')) environments.push(JSON.stringify([words, options?.env]));
+    return host.run(words);
+  };
+  await perform('migrate_to', { run });
+  t.matchOnly(environments, [/^(?!.*tcp:).*--tunnelled/]);
+});
+
 void t.test('monitor', async (t) => {
   const attached = (device: string): Responses => ({
     dumpxml: DOMAIN.replace('</devices>', `${device}$&`),

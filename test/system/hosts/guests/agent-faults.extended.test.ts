@@ -43,8 +43,8 @@ void t.test('faults of a host', { skip: missingEngines() }, async (t) => {
   await t.test('a migration passes a firewall', async (t) => {
     await two.must(firewall('drop'));
     await one.must(firewall('reject'));
-    t.match(await migrate(one, two), /over SSH\nexit 0,exit 0,exit 0/);
-    t.match(await migrate(two, one), /over SSH\nexit 0,exit 0,exit 0/);
+    t.equal(await migrate(one, two), 'exit 0,exit 0,exit 0');
+    t.match(await migrate(two, one, 'migration_transport=auto'), /over SSH\nexit 0,exit 0,exit 0/);
   });
 
   await t.test('a target without libvirtd leaves the guest running', async (t) => {

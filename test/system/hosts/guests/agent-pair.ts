@@ -62,9 +62,13 @@ export function callAgent(
   );
 }
 
-export async function migrate(from: SystemdHost, to: SystemdHost): Promise<string> {
+export async function migrate(
+  from: SystemdHost,
+  to: SystemdHost,
+  ...more: readonly string[]
+): Promise<string> {
   return [
-    await callAgent(from, 'migrate_to'),
+    await callAgent(from, 'migrate_to', ...more),
     await callAgent(to, 'migrate_from'),
     await callAgent(from, 'stop'),
   ].join();

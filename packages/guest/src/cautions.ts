@@ -11,7 +11,7 @@ export function guestCautions({ xml }: GuestDomain): string[] {
 function cautionOf(device: XmlElement): string | undefined {
   const type = valueAt(device, '@type') ?? '';
   if (device.name === 'interface')
-    return /^(user|ethernet|server|udp)$/.test(type)
+    return /^(ethernet|server|udp)$/.test(type)
       ? `an interface of type ${type} is reached through its host, so clients lose the guest when it moves; use a bridge`
       : undefined;
   if (device.name === 'pstore')

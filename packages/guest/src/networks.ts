@@ -1,9 +1,9 @@
 /** Checks the bridges, interfaces and libvirt networks to which a guest connects. */
 import { shellLine } from '@holdfast/base';
-import { parseXml } from '@holdfast/cib';
+import { parseXml, type XmlElement } from '@holdfast/cib';
 import { type GuestProblem, type GuestRunner, outputLines, virshCommand } from './commands.ts';
 import type { GuestDomain, GuestInterface } from './domain.ts';
-import { hasElement, valueAt, valuesAt } from './elements.ts';
+import { elementsAt, hasElement, valueAt, valuesAt } from './elements.ts';
 
 export async function networkProblems(
   run: GuestRunner,
@@ -35,26 +35,41 @@ export async function guestHostNics(
   return nics.flat();
 }
 
-/** Each host has its own instance of a network with NAT or routing, and of an isolated one. */
+/**
+ * Each host has its own instance of a network with NAT or routing, and of an isolated one. The code is
+ * `guest-local-network` if the guest has no other, and `guest-local-interface` if clients can follow it on another.
+ */
 export async function localNetworkWarnings(
   run: GuestRunner,
-  { interfaces }: GuestDomain,
+  { xml }: GuestDomain,
 ): Promise<readonly GuestProblem[]> {
-  const warnings: GuestProblem[] = [];
-  const names = interfaces.filter(({ type }) => type === 'network').map(({ source }) => source);
-  for (const name of new Set(names)) {
-    const network = await readNetwork(run, name);
-    if (!network.ok) continue;
-    const mode =
-      valueAt(network.value, 'forward@mode') ??
-      (hasElement(network.value, 'forward') ? 'nat' : 'isolated');
-    if (/^(nat|route|open|isolated)$/.test(mode))
-      warnings.push({
-        code: 'guest-local-network',
-        message: `the libvirt network ${name} (${mode.replace('nat', 'NAT')}) is local to each node, so connections, DHCP leases and forwarded ports do not follow the guest; if clients or other guests must reach it, use a bridge`,
-      });
-  }
-  return warnings;
+  const interfaces = elementsAt(xml, 'devices/interface');
+  const subjects = await Promise.all(interfaces.map((each) => describeLocalNetwork(run, each)));
+  const code = subjects.includes(undefined) ? 'guest-local-interface' : 'guest-local-network';
+  return [...new Set(subjects)].flatMap((subject) =>
+    subject === undefined
+      ? []
+      : {
+          code,
+          message: `${subject} is local to each node, so connections, DHCP leases and forwarded ports do not follow the guest; if clients or other guests must reach it, use a bridge`,
+        },
+  );
+}
+
+async function describeLocalNetwork(
+  run: GuestRunner,
+  element: XmlElement,
+): Promise<string | undefined> {
+  const [type, source = ''] = [valueAt(element, '@type'), valueAt(element, 'source@network')];
+  if (type === 'user') return 'the network of an interface of type user';
+  const network = type === 'network' ? await readNetwork(run, source) : undefined;
+  if (network?.ok !== true) return undefined;
+  const mode =
+    valueAt(network.value, 'forward@mode') ??
+    (hasElement(network.value, 'forward') ? 'nat' : 'isolated');
+  return /^(nat|route|open|isolated)$/.test(mode)
+    ? `the libvirt network ${source} (${mode.replace('nat', 'NAT')})`
+    : undefined;
 }
 
 async function readNetwork(run: GuestRunner, name: string): Promise<ReturnType<typeof parseXml>> {

@@ -123,7 +123,7 @@ void t.test('additions to a running guest are named', (t) => {
 
 void t.test('ties to a host are warnings, not refusals', (t) => {
   const rows = [
-    ["<interface type='user'/>", /type user/],
+    ["<interface type='ethernet'/>", /type ethernet/],
     ['<pstore/>', /crash records/],
     ['<lease/>', /lock manager/],
     ["<audio type='alsa'/>", /alsa/],

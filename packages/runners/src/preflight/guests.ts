@@ -1,6 +1,6 @@
 /** Examines a libvirt guest. The checks are those that `ocf:holdfast:vm` runs in its own preflight action. */
 import type { AgentContext } from '@holdfast/agent';
-import { fail, isGuestAgent, ok } from '@holdfast/base';
+import { fail, isGuestAgent, ok, shellLine } from '@holdfast/base';
 import type { Operation } from '@holdfast/executor';
 import {
   checkGuestMemory,
@@ -10,6 +10,7 @@ import {
   type GuestProblem,
   type GuestRunner,
   LIBVIRT_URI,
+  localNetworkWarnings,
   parseGuestDomain,
 } from '@holdfast/guest';
 import type { Inspection } from './inspection.ts';
@@ -43,9 +44,24 @@ export async function examineGuest(
   const run = guestRunner(inspection.host.run);
   const problems = await Promise.all([
     checkGuestMemory(run, domains),
+    findLocalNetworks(run, domain, op.resource),
     ...(hasOwnPreflight ? [] : [examineHost(inspection, domain), examineConnection(run, op)]),
   ]);
   for (const { code, message } of problems.flat()) inspection.problem(code, message);
+}
+
+async function findLocalNetworks(
+  run: GuestRunner,
+  domain: GuestDomain,
+  resource: string,
+): Promise<readonly GuestProblem[]> {
+  const problems = await localNetworkWarnings(run, domain);
+  return problems
+    .filter(({ code }) => code === 'guest-local-network')
+    .map(({ code, message }) => ({
+      code,
+      message: `${message}; otherwise, run ${shellLine('crm', 'resource', 'meta', resource, 'set', 'harmless-warnings', code)}`,
+    }));
 }
 
 /** Returns undefined unless the resource is a QEMU guest whose definition is readable on this node. */

@@ -5,7 +5,7 @@ import { installMockDrbd, MOCK_DISK } from '@holdfast/harness/mock-drbd.js';
 import t from 'tap';
 
 const IMAGES = '/var/lib/libvirt/images';
-const SETUP = `crm setup vm till --disk ${MOCK_DISK}`;
+const SETUP = `crm setup vm till --disk ${MOCK_DISK} --local-network accept`;
 const CHECK = "--check 'http://10.78.0.110/?token=Zeh9'";
 const NETWORK = `<network><name>inner</name><forward mode='bridge'/><bridge name='br0'/></network>`;
 const DEVICES = `<disk type='file' device='cdrom'><target dev='hdc'/></disk><controller type='scsi' model='virtio-scsi'/>
@@ -34,6 +34,8 @@ void t.test('state that stays on one host is reported', { skip: missingEngines()
     const { out, err } = await one.run(`${SETUP} ${CHECK} ${options}`);
     t.match(out + err, /^(?!.*Zeh9).*token=\*{6}/s, `the token is masked with ${options}`);
   };
+  const refused = await one.run(`${SETUP.replace(' --local-network accept', '')} --yes`);
+  t.match(refused, { code: 1, err: /add --local-network accept/ });
   await expectMasked('--dry-run --json');
   t.match(await one.must(`${SETUP} --yes 2>&1`), /network inner \(NAT\) is local/);
   await expectMasked('--yes --json');

@@ -32,6 +32,11 @@ export const vmCommand = defineShellCommand({
       help: 'node with the current disks, if the guest is defined on both',
     },
     {
+      name: '--local-network',
+      value: { name: 'accept', kind: 'text' },
+      help: 'accept a guest that clients cannot follow, because it has only NAT or other networks of its host',
+    },
+    {
       name: '--check',
       value: { name: 'HOST:PORT|URL|COMMAND', kind: 'text' },
       help: 'port, URL or command that shows whether the guest works; default: none',
@@ -68,6 +73,7 @@ export const vmCommand = defineShellCommand({
       ...{ domain, check, name },
       disk: disk.length === 0 ? undefined : disk.join(','),
       'copy-from': input.copyFrom,
+      'local-network': input.localNetwork,
       'boot-timeout': input.bootTimeout,
       'shutdown-timeout': input.shutdownTimeout,
       'shared-files': joined(input.sharedFiles, '\n'),

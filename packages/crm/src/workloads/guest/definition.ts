@@ -18,6 +18,7 @@ import type { NodePair, RecipeNode } from '../../change/nodes.ts';
 import { runnerOf } from './libvirt.ts';
 
 export const VM_AGENT = 'ocf:holdfast:vm';
+export const LOCAL_NETWORK = 'guest-local-network';
 
 export type ManagedGuest = { readonly id: string; readonly domain: GuestDomain };
 
@@ -147,6 +148,15 @@ export function problemsOn(
   problems: readonly GuestProblem[],
 ): readonly string[] {
   return problems.map(({ message }) => `${name}: ${message}`);
+}
+
+/** Returns the reasons why no client could follow the guest to the other node. */
+export async function findLocalNetworks(
+  node: RecipeNode,
+  domain: GuestDomain,
+): Promise<readonly string[]> {
+  const networks = await localNetworkWarnings(runnerOf(node), domain);
+  return networks.filter(({ code }) => code === LOCAL_NETWORK).map(({ message }) => message);
 }
 
 /** Returns the warnings about parts of the guest that do not prevent its start, but stay behind when it moves. */

@@ -4,6 +4,7 @@ import { type NodePair, onBothNodes } from '../../change/nodes.ts';
 import type { PlanningContext } from '../common/plan.ts';
 import {
   listManagedGuests,
+  LOCAL_NETWORK,
   type ManagedGuest,
   withGuestName,
   withUsableName,
@@ -34,6 +35,7 @@ export async function readGuestSetup(context: PlanningContext): Promise<Finished
     guests.find(({ id }) => id === answers['name']);
   if (guest === undefined) return undefined;
   const { id } = guest;
+  const acceptsLocalNetwork = (metaOf(cib, id, 'harmless-warnings') ?? '').includes(LOCAL_NETWORK);
   const duration = {
     normalize: secondsOf,
     fix: (): string =>
@@ -45,6 +47,9 @@ export async function readGuestSetup(context: PlanningContext): Promise<Finished
       ...volumeSettings(context, id),
       domain: (name) => compareDomain(nodes, guest, name),
       ...sharedFilesSettings(context, id, [parameterOf(cib, id, 'config') ?? '']),
+      'local-network': valueSetting(acceptsLocalNetwork ? 'accept' : undefined, {
+        fix: () => `run crm resource meta ${id} set harmless-warnings ${LOCAL_NETWORK}`,
+      }),
       check: checkSetting(cib, id),
       'boot-timeout': valueSetting(metaOf(cib, id, 'service-check-timeout'), duration),
       'shutdown-timeout': valueSetting(parameterOf(cib, id, 'shutdown_timeout'), duration),

@@ -29,7 +29,7 @@ import {
   volumeObject,
 } from '../volume/device.ts';
 import { findDiskErrors, usableBytes } from '../volume/disk-plan.ts';
-import { type HostVerdict, VM_AGENT, withUsableName } from './definition.ts';
+import { type HostVerdict, LOCAL_NETWORK, VM_AGENT, withUsableName } from './definition.ts';
 import { isActive, reinstateCommands, retireCommands } from './libvirt.ts';
 import { secondsOf } from './questions.ts';
 import type { GuestSource, PlacedGuest } from './source.ts';
@@ -41,6 +41,8 @@ export type GuestFacts = GuestSource & {
   readonly device: DeviceFacts;
   readonly hosts: HostVerdict;
   readonly hostTies: readonly string[];
+  /** The problems of a guest that has only networks that are local to each node. */
+  readonly localNetworks?: readonly string[];
   readonly stamp: string;
 };
 
@@ -64,6 +66,7 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
     ...findDeviceErrors(device),
     ...findDiskErrors(diskPairOf(device)),
     ...findSizeErrors(facts),
+    ...findNetworkErrors(facts),
     ...findIdConflicts(cib, objects),
   ];
   if (errors.length > 0) return fail(errors);
@@ -106,6 +109,7 @@ function guestObject({ answers, guest, device: { cib, name }, hosts }: GuestFact
     meta: {
       'allow-migrate': String(hosts.blockers.length === 0),
       'resource-stickiness': String(STICKINESS),
+      ...(answers['local-network'] === 'accept' && { 'harmless-warnings': LOCAL_NETWORK }),
       ...followLinkMeta(cib),
       ...sharedFilesMeta(answers, [config]),
       ...unitCheckMeta(answers),
@@ -120,6 +124,12 @@ function guestObject({ answers, guest, device: { cib, name }, hosts }: GuestFact
       ['migrate_from', 60],
     ],
   });
+}
+
+function findNetworkErrors({ answers, localNetworks = [] }: GuestFacts): readonly string[] {
+  return answers['local-network'] === 'accept'
+    ? []
+    : localNetworks.map((problem) => `${problem}; otherwise, add --local-network accept`);
 }
 
 function findSizeErrors({ guest, images, device }: GuestFacts): readonly string[] {

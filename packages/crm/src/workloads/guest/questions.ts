@@ -7,6 +7,11 @@ import { volumeQuestions } from '../service/questions.ts';
 import { sharedFilesQuestions } from '../common/shared-files.ts';
 
 const SECONDS_MAX = 24 * 60 * 60;
+const LOCAL_NETWORK_QUESTION: SetupQuestion = {
+  option: 'local-network',
+  text: 'Networks that are local to each node',
+  choices: [{ word: 'accept', help: 'no client has to follow the guest' }],
+};
 
 export function vmQuestions(
   nodes: readonly string[],
@@ -20,6 +25,7 @@ export function vmQuestions(
     ...('copy-from' in answers
       ? [{ option: 'copy-from', text: 'Node with the guest', choices }]
       : []),
+    ...('local-network' in answers ? [LOCAL_NETWORK_QUESTION] : []),
     {
       option: 'check',
       text: 'Check that shows whether the guest works (ADDRESS:PORT, a URL or a command)',

@@ -20,6 +20,7 @@ import type { Planned } from '../common/application.ts';
 import {
   examineHosts,
   findHostTies,
+  findLocalNetworks,
   listManagedGuests,
   type ManagedGuest,
   problemsOn,
@@ -89,6 +90,7 @@ async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
     ...source.value,
     ...{ answers, images: images.value, device: device.value, stamp: backupStamp() },
     hostTies: await findHostTies(nodes[0], future.value),
+    localNetworks: await findLocalNetworks(nodes[0], future.value),
     hosts: { ...hosts, errors: [...hosts.errors, ...findNameConflicts(site), ...conflicts.flat()] },
   });
 }

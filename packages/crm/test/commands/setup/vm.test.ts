@@ -91,6 +91,15 @@ void t.test('a guest is refused if a shutdown would lose its definition or a dis
   t.end();
 });
 
+void t.test('a guest that clients cannot follow must be accepted', (t) => {
+  const given = { ...facts(), localNetworks: ['default is local'] };
+  t.match(planGuest(given), { fault: [/default is local; .* --local-network accept/] });
+  const answers = { ...given.answers, 'local-network': 'accept' };
+  const { steps } = valueOf(planGuest({ ...given, answers }));
+  t.match(formatSteps(steps), 'harmless-warnings=guest-local-network');
+  t.end();
+});
+
 void t.test('the plan has time for a boot and a shutdown, and no password', (t) => {
   const plan = valueOf(planGuest({ ...facts(), twin: guestOn('hatwo') }));
   const text = formatSteps(plan.steps);

@@ -12,6 +12,7 @@ import {
   resourceFileName,
 } from '@holdfast/agent';
 import { type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
+import { withoutPassword } from './password.ts';
 import { findKineOption, type TlsFiles } from './tls.ts';
 import { POOL_OPTION } from './warnings.ts';
 
@@ -40,7 +41,7 @@ const PARAMETERS = {
     pattern: '^(unix:///.+|.*:\\d{1,5})$',
     shortdesc: 'Address on which Kine listens for Kubernetes',
     longdesc:
-      'HOST:PORT or unix:///PATH. Without client_ca_file, anyone who can reach this address can read and write all data.',
+      'HOST:PORT or unix:///PATH. Without client_ca_file, anyone who can reach this address can read and write all data; a Unix socket is accessible only to the user of Kine and to root. A new resource must set this parameter or client_ca_file.',
   },
   cert_file: {
     type: 'string',
@@ -130,7 +131,7 @@ export const agent = defineAgent({
 
 function listNeeds({ parameters }: Asked): Outcome {
   const { user, log_file: logFile } = parameters;
-  const command = kineCommand(parameters);
+  const { command } = withoutPassword(kineCommand(parameters));
   const { serverCert, serverKey, clientCa, monitorCert, monitorKey } =
     tlsFiles(parameters, command) ?? {};
   const files = (paths: readonly (string | undefined)[], reader?: string): readonly Need[] =>
@@ -150,7 +151,7 @@ function withKine(
   act: (context: Asked, settings: KineSettings) => Promise<Outcome>,
 ): Promise<Outcome> | Outcome {
   const { log_file: logFile } = context.parameters;
-  const command = kineCommand(context.parameters);
+  const { command, password } = withoutPassword(kineCommand(context.parameters));
   const isStarting = context.task === 'start' || context.task === 'validate-all';
   const fault = isStarting ? findParameterFault(context.parameters, command) : undefined;
   if (fault !== undefined) return failed(fault, OCF.notConfigured);
@@ -166,7 +167,7 @@ function withKine(
     databaseTimeoutMs: context.parameters.database_timeout,
     process: {
       command: withLogFile(command, logFile),
-      env: passwordEnvironment(context.parameters),
+      env: passwordEnvironment(password ?? context.parameters.password),
       pidFile: `${context.stateFolder}/kine-${resourceFileName(context.resource, 'kine-.pid.new')}.pid`,
       user: context.parameters.user,
       isWholeResource: true,
@@ -237,6 +238,6 @@ function withLogFile(command: readonly string[], logFile: string | undefined): r
   return ['sh', '-c', 'exec "$@" >>"$0" 2>&1', logFile, ...command];
 }
 
-function passwordEnvironment({ password }: Asked['parameters']): Readonly<Record<string, string>> {
+function passwordEnvironment(password: string | undefined): Readonly<Record<string, string>> {
   return password === undefined ? {} : { PGPASSWORD: password };
 }

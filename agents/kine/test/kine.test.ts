@@ -165,6 +165,26 @@ void t.test('options are passed to Kine, and invalid parameters are reported', a
   }
 });
 
+void t.test('a password in a URL is passed in the environment', async (t) => {
+  const listen_address = await etcdWith(t, () => 0);
+  for (const [given, url] of [
+    [{ endpoint: 'postgres://k@db/k?password=s%2Bt&sslmode=require' }, 'k@db/k?sslmode=require'],
+    [{ endpoint: 'postgres://k@db/k?password=s%2Bt' }, 'k@db/k'],
+    [{ options: '--endpoint postgresql://k:s%2Bt@db/k' }, 'k@db/k'],
+  ] as const) {
+    const host = createAgentTestHost();
+    const passwords: unknown[] = [];
+    const run: AgentTestHost['run'] = (command, options) => {
+      if (command[0] === 'psql') passwords.push(options?.env?.['PGPASSWORD']);
+      return host.run(command, options);
+    };
+    t.match(await ask({ ...host, run }, 'start', { ...given, listen_address }), { code: 0 });
+    t.ok(`${launches(host).join()} `.includes(`://${url} `), url);
+    t.notMatch(host.commands.join(), 's%2Bt');
+    t.same(passwords, ['s+t']);
+  }
+});
+
 void t.test('start names the database error, and waits only if it may be temporary', async (t) => {
   const listen_address = await listenOn({ teardown: endAtOnce }, createServer());
   const login = 'psql: error: connection to server at "10.0.0.10", port 5432 failed:';

@@ -9,6 +9,21 @@ import {
 } from '@holdfast/cib';
 import { cibWith, primitive } from './support/cases.js';
 
+void t.test('Kine must not be open to local users by default', (t) => {
+  const errorsWith = (name: string, value: string): readonly string[] => {
+    const parameters = `<instance_attributes id="i"><nvpair id="n" name="${name}" value="${value}"/></instance_attributes>`;
+    const kine = `<primitive id="k" class="ocf" provider="holdfast" type="kine">${parameters}</primitive>`;
+    return verifyConfiguration(cibWith(`<resources><clone id="c">${kine}</clone></resources>`))
+      .filter(({ severity }) => severity === 'error')
+      .map(describeCibFault);
+  };
+  t.match(errorsWith('options', '--debug'), [/^k: .*every local user.*listen_address=unix:/]);
+  t.same(errorsWith('listen_address', '127.0.0.1:2379'), []);
+  t.same(errorsWith('client_ca_file', '/ca.crt'), []);
+  t.same(errorsWith('options', '--listen-address unix:///k'), []);
+  t.end();
+});
+
 void t.test('errors are reported, and parsing continues', (t) => {
   const dummy = primitive('a');
   const table: readonly [configuration: string, fault: RegExp][] = [

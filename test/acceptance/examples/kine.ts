@@ -33,8 +33,8 @@ export const KINE: Example = {
       if (code !== 0) throw new Error(`no database can be made: ${said}`);
       const lines = readFileSync(CONFIGURATION, 'utf8');
       // The measuring client runs on another machine.
-      const params = ` params program=${STAND_IN} listen_address=0.0.0.0:2379 `;
-      await machines.configure(lines.replace(' params ', params));
+      const params = `program=${STAND_IN} listen_address=0.0.0.0:2379`;
+      await machines.configure(lines.replace(/listen_address=\S+/, params));
       await machines.settled();
       result = await throughFaults(machines, tell);
     });

@@ -1,7 +1,8 @@
-/** Finds settings that are valid but can cause data loss. */
+/** Finds settings that are valid but can lose or expose data. */
+import { formatAgentName } from '@holdfast/base';
 import { everyResource } from '../model/every-resource.ts';
 import type { CibFault } from '../fault.ts';
-import type { Configuration, Primitive } from '../model/model.ts';
+import type { Configuration, NvPair, Primitive, Resource } from '../model/model.ts';
 import { clusterOption, operationOptionValue } from '../options/typed-options.ts';
 import { verifyPartOnce } from './once.ts';
 
@@ -9,7 +10,34 @@ export function verifyDangerousSettings(configuration: Configuration): readonly 
   const primitives = [...everyResource(configuration.resources)].filter(
     (each) => each.kind === 'primitive',
   );
-  return [...checkQuorumPolicy(configuration), ...primitives.flatMap((each) => checkStops(each))];
+  return [
+    ...checkQuorumPolicy(configuration),
+    ...primitives.flatMap((each) => checkStops(each)),
+    ...configuration.resources.flatMap((top) => checkKineListeners(top)),
+  ];
+}
+
+/**
+ * The agent cannot choose a safer default, because it cannot tell a new resource from one whose clients already use the
+ * TCP port. An error prevents only the change that introduces it.
+ */
+const checkKineListeners = verifyPartOnce((top: Resource): readonly CibFault[] => {
+  const tree = [...everyResource([top])];
+  const parents = tree.filter(({ kind }) => kind !== 'primitive').reverse();
+  return tree.flatMap((each) => {
+    if (each.kind !== 'primitive' || formatAgentName(each.agent) !== 'ocf:holdfast:kine') return [];
+    const sets = [each, ...parents].flatMap(({ instance }) => instance);
+    const isChosen = sets.some(({ pairs }) => pairs.some(choosesKineListener));
+    if (isChosen) return [];
+    const what = `on Kine's default address, every local user can read and change all Kubernetes data; set listen_address=unix:///run/kine.sock and point the API servers to it, or set cert_file, key_file and client_ca_file; to accept this, set listen_address=127.0.0.1:2379`;
+    return { severity: 'error', element: each.id, attribute: 'listen_address', value: '', what };
+  });
+});
+
+function choosesKineListener({ name, value }: NvPair): boolean {
+  return name === 'options'
+    ? /-(listen-address|trusted-ca-file)\b/.test(value)
+    : name === 'listen_address' || name === 'client_ca_file';
 }
 
 function atProperty(attribute: string, value: string, what: string): CibFault {

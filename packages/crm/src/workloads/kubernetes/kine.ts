@@ -55,7 +55,7 @@ function kineWarnings(answers: KubernetesContext['answers']): readonly string[] 
     );
   if (distribution === 'k3s')
     warnings.push(
-      'in the options for k3s, replace PASSWORD with the percent-encoded password',
+      'in K3S_DATASTORE_ENDPOINT, replace PASSWORD with the percent-encoded password',
       'k3s does not limit its database connections; if it logs "too many clients", raise PostgreSQL\'s max_connections',
     );
   return warnings;

@@ -25,6 +25,9 @@ export function newClusterSummary(
   return [
     api,
     'Kubernetes does not run yet. Install k3s with these options, and with the same secret in K3S_TOKEN on both nodes:',
+    ...(hasPassword(endpoint)
+      ? [`Also set K3S_DATASTORE_ENDPOINT to ${endpoint}, because all users can read the options.`]
+      : []),
     ...hosts.flatMap((host) => [
       `  # on ${host.node}`,
       `  k3s server ${k3sOptions(host, answers, endpoint).join(' \\\n    ')}`,
@@ -33,13 +36,17 @@ export function newClusterSummary(
   ];
 }
 
+function hasPassword(endpoint: string): boolean {
+  return endpoint.startsWith('postgres:');
+}
+
 function k3sOptions(
   { node, address }: KubernetesHost,
   answers: SetupAnswers,
   endpoint: string,
 ): readonly string[] {
   const options = {
-    'datastore-endpoint': endpoint,
+    ...(!hasPassword(endpoint) && { 'datastore-endpoint': endpoint }),
     ...(endpoint.startsWith('https:') && {
       'datastore-cafile': DATASTORE_TLS.ca,
       'datastore-certfile': DATASTORE_TLS.clientCert,

@@ -34,6 +34,7 @@ export type Memory = {
   hosts?: { readonly text: string; readonly changedAtMs: number };
   nodeCheck?: CheckResult | undefined;
   fileCheck?: CheckResult | undefined;
+  volumeCheck?: CheckResult | undefined;
   internalValidUntilMs?: number | undefined;
   etcd?: EtcdMemory | undefined;
 };

@@ -5,6 +5,7 @@ import { etcdWarnings } from './etcd/check.ts';
 import { certificateWarnings, sharedFileWarnings } from './file-checks.ts';
 import { internalCertificateWarnings } from './internal-certificate.ts';
 import { type Kubeconfig, readKubeconfig } from './kubeconfig.ts';
+import { localVolumeWarnings } from './local-volumes.ts';
 import { loadMemory, type Memory, saveMemory } from './memory.ts';
 import { parseNodeMap } from './node-names.ts';
 import type { KubernetesContext } from './parameters.ts';
@@ -34,7 +35,7 @@ export async function runChecks(context: KubernetesContext): Warnings {
     const config = await readKubeconfig(context.files, context.parameters.kubeconfig);
     const monitor = { context, memory, config, signal: deadline.signal };
     const found = await Promise.all(
-      [checkNodes, checkApiServer, checkEtcd, checkFiles].map((check) =>
+      [checkNodes, checkApiServer, checkEtcd, checkVolumes, checkFiles].map((check) =>
         check(monitor).catch(asWarnings),
       ),
     );
@@ -108,6 +109,12 @@ async function checkApiServer({ context, memory, config, signal }: Monitor): War
 /** Until the credential exists, the setup is unfinished, and the day's snapshot would be empty. */
 function checkEtcd({ context, memory, config }: Monitor): Warnings {
   return config.ok ? etcdWarnings(context, memory) : Promise.resolve([]);
+}
+
+function checkVolumes({ context, memory, config, signal }: Monitor): Warnings {
+  return config.ok
+    ? localVolumeWarnings(context, memory, { config: config.value, signal })
+    : Promise.resolve([]);
 }
 
 async function checkFiles({ context, memory }: Monitor): Warnings {

@@ -35,6 +35,8 @@ class MockApi {
     },
   };
   readonly requests: string[] = [];
+  /** Undefined if the credential may not list them. */
+  volumes: readonly object[] | undefined = [];
   isHung = false;
   beforePatch = (): void => undefined;
 
@@ -44,6 +46,10 @@ class MockApi {
     if (this.isHung) return;
     if (method === 'PATCH')
       void json(request).then((body) => response.writeHead(this.#patch(body as Patch)).end());
+    else if (url.includes('/persistentvolumes'))
+      response
+        .writeHead(this.volumes ? 200 : 403)
+        .end(JSON.stringify({ metadata: {}, items: this.volumes }));
     else if (url.includes('/leases/')) response.writeHead(404).end();
     else
       response.end(
@@ -135,6 +141,34 @@ for (const status of ['True', 'Unknown'])
       t.same([api.node.spec.taints, api.node.status.conditions[0]?.status], [[], status]);
     },
   );
+
+void t.test('a claimed volume that stays on one node counts against readiness', async (t) => {
+  const { api, host, run } = await started(t, false);
+  const on = (key: string, ...values: string[]) => ({
+    nodeAffinity: {
+      required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: 'In', values }] }] },
+    },
+  });
+  const volume = (name: string, spec: object, phase = 'Bound', annotations = {}) => ({
+    metadata: { name, annotations },
+    spec: { ...spec, claimRef: { namespace: 'shop', name } },
+    status: { phase },
+  });
+  api.volumes = [
+    volume('path', { hostPath: {} }),
+    volume('lvm', on('topology.topolvm.io/node', 'haone')),
+    volume('nfs', { nfs: {} }),
+    volume('both', on('kubernetes.io/hostname', 'haone', 'hatwo')),
+    volume('zone', on('topology.kubernetes.io/zone', 'a')),
+    volume('unused', { local: {} }, 'Available'),
+    volume('cache', { local: {} }, 'Bound', { 'holdfast/local-data': 'accepted' }),
+  ];
+  const message = /claims shop\/path, shop\/lvm stays .* kubectl annotate pv path lvm holdfast/;
+  t.matchOnly((await run('monitor')).warnings, [{ code: 'local-volumes', message }]);
+  api.volumes = undefined;
+  await host.sleep(61_000);
+  t.match((await run('monitor')).warnings, [{ code: 'volumes-unchecked', harmless: true }]);
+});
 
 void t.test('an idle monitor makes one request, and a stop none', async (t) => {
   const { api, host, run } = await started(t, false);

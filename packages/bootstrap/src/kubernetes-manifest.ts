@@ -21,6 +21,7 @@ metadata: { name: holdfast }
 rules:
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
   - { apiGroups: [""], resources: [nodes/status], verbs: [patch] }
+  - { apiGroups: [""], resources: [persistentvolumes], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

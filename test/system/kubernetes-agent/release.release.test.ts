@@ -132,6 +132,21 @@ async function credentialIsLimited(t: Test, { machines, api }: Setup): Promise<v
   await api.must('delete clusterrolebinding status');
 }
 
+async function localVolume(t: Test, setup: Setup): Promise<void> {
+  const { api } = setup;
+  const spec = {
+    ...{ capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/a' } },
+    claimRef: { namespace: 'shop', name: 'orders' },
+  };
+  const volume = { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'pv-1' }, spec };
+  await api.must('create -f -', json(volume));
+  await api.must(`patch pv pv-1 --subresource=status -p ${json({ status: { phase: 'Bound' } })}`);
+  const status = await untilOutput(setup, 'crm status', /NOT ready[^]*shop\/orders/);
+  const command = /annotate pv pv-1 [\w/=-]+/.exec(status.replace(/\s+/g, ' '))?.[0] ?? '';
+  await api.must(command);
+  t.notMatch(await untilOutput(setup, 'crm status', /^(?![^]*shop\/orders)/), /volumes/);
+}
+
 async function releaseAfterOutage(t: Test, setup: Setup): Promise<void> {
   const { machines, api } = setup;
   await api.must(`run web-0 --image=none --overrides=${json({ spec: { nodeName: NODE } })}`);
@@ -201,6 +216,7 @@ property stonith-action=reboot`);
 const STEPS = [
   ['the agent warns until it has a credential', credentialArrivesLater],
   ['the credential can change nothing else', credentialIsLimited],
+  ['a local volume counts against readiness until it is accepted', localVolume],
   ['a fenced node is released when the API returns', releaseAfterOutage],
   ['a clean stop releases nothing until it is confirmed', cleanStop],
   ["an administrator's taint stays", administratorsTaint],

@@ -8,6 +8,7 @@ import {
   printShellInfo,
   printShellWarning,
 } from '../../core/shell.ts';
+import { awaitLogicalSlots } from './slot-loss.ts';
 
 type Departure = Methods['node.forecast']['params'];
 
@@ -52,8 +53,9 @@ export function printResumptionNote(shell: CrmShell, cost: DepartureCost | undef
   printShellInfo(shell, `if ${peer} reboots while ${node} is stopped, it waits ${effect}`);
 }
 
-/** Returns false if the standby has a cost and the user declines it. */
+/** Returns false if the standby would lose a logical slot, or has a cost that the user declines. */
 export async function acceptsStandby(shell: CrmShell, nodes: readonly string[]): Promise<boolean> {
+  if (!(await awaitLogicalSlots(shell, (_, node) => nodes.includes(node)))) return false;
   const cost = await warnOfDeparture(shell, { nodes, action: 'standby' });
   return !isCostly(cost) || acceptsWarning(shell);
 }

@@ -12,6 +12,7 @@ import {
 import { type ConfigureDraft, type CrmShell, printShellWarning } from '../../core/shell.ts';
 import { cibsAround } from '../../core/draft/simulate.ts';
 import { acceptsWarning } from '../node/departure.ts';
+import { awaitLogicalSlots } from '../node/slot-loss.ts';
 
 /** Returns false if the move or ban of `id` would miss its target or stop a service, and the user declines it. */
 export async function acceptsMove(
@@ -26,6 +27,9 @@ export async function acceptsMove(
   const settled = (cib: Cib): Cluster => simulateSettling(cib, epochMs(shell.io.now()));
   const after = settled(then);
   const kept = runningServices(after);
+  const isDemoted = (resource: string, node: string): boolean =>
+    kept.get(`promote ${resource}`)?.nodes.every((each) => each !== node) === true;
+  if (!(await awaitLogicalSlots(shell, isDemoted))) return false;
   const lost = new Set(
     [...runningServices(settled(now))].flatMap(([key, { resource }]) =>
       kept.has(key) ? [] : resource.xmlId,

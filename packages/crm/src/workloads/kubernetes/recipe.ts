@@ -1,7 +1,8 @@
 /** The recipe `crm setup kubernetes`: inspects both nodes and passes the findings to the planners. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { checkFloatingAddress } from '../common/address.ts';
-import { withLocalFirst } from '../../change/nodes.ts';
+import { NO_PORT_FINDINGS, type PortFindings, testPort } from '../common/port-test.ts';
+import { type NodePair, withLocalFirst } from '../../change/nodes.ts';
 import {
   backupStamp,
   type PlanningContext,
@@ -14,7 +15,8 @@ import { SERVICE_RECIPE } from '../service/recipe.ts';
 import { findNewClusterErrors, findProgramErrors, findRunningClusterErrors } from './checks.ts';
 import { findAgent, planCompletion, withFurthestFirst } from './completion.ts';
 import { planEtcd } from './etcd.ts';
-import { inspectKubernetesHosts } from './hosts.ts';
+import { KUBELET_PORT } from './files.ts';
+import { inspectKubernetesHosts, type KubernetesHosts } from './hosts.ts';
 import { planKine } from './kine.ts';
 import { planExistingCluster, planNewCluster } from './plan.ts';
 import { kubernetesQuestions } from './questions.ts';
@@ -49,6 +51,16 @@ async function inspectAndComplete(
     : ok(empty);
 }
 
+/** The agent uses this port to recognize a kubelet that has returned, whose Pods it must not release. */
+async function testKubeletPort(nodes: NodePair, hosts: KubernetesHosts): Promise<PortFindings> {
+  const [one = '', other = ''] = nodes.map(
+    ({ name }) => hosts.find(({ node }) => node === name)?.address,
+  );
+  if (one === '' || other === '') return NO_PORT_FINDINGS;
+  const addresses = [one, other] as const;
+  return testPort(nodes, { user: 'the kubelet', port: KUBELET_PORT, addresses, mayBeInUse: true });
+}
+
 async function inspectAndPlan(
   context: PlanningContext,
 ): Promise<Result<RecipePlan, readonly string[]>> {
@@ -58,7 +70,9 @@ async function inspectAndPlan(
   const hosts = withFurthestFirst(inspected.value);
   const { address, datastore: kind } = answers;
   const facts = { ...context, hosts, clients: [{ ip: address }], stamp: backupStamp() };
+  const port = await testKubeletPort(nodes, hosts);
   const errors = [
+    ...port.errors,
     ...(kind === 'existing' ? findRunningClusterErrors : findNewClusterErrors)(hosts, answers),
     ...findProgramErrors(hosts, answers['run-kubeadm'] === undefined ? [] : ['kubelet', 'kubectl']),
     ...(address === undefined ? [] : await checkFloatingAddress(nodes, address)),

@@ -27,6 +27,9 @@ const DISK_SPACE = 'disk-space';
 /** The codes by which a promoted volume reports that it serves the data of a peer. */
 const NEEDS_PEER: ReadonlySet<string> = new Set(['disk-lost', 'not-up-to-date']);
 
+/** The codes by which the active instance reports state that a failover would lose. */
+const STAYS_BEHIND: ReadonlySet<string> = new Set(['guest-local-disk', 'slot-sync']);
+
 type Promotion = {
   readonly resource: string;
   readonly from: string;
@@ -68,7 +71,7 @@ export function standbyWarnings(
     }));
 }
 
-/** Returns the warnings that the next node could not take an address, or would start a guest without its data. */
+/** Returns the warnings that the next node could not take an address, or would lack some of the service's data. */
 export function conflictWarnings(
   warnings: readonly ResourceWarningRecord[],
   { resource }: Move,
@@ -77,7 +80,7 @@ export function conflictWarnings(
     .filter(
       ({ code }) =>
         code === 'address-conflict' ||
-        (code === 'guest-local-disk' && !isDeclaredHarmless(resource, code)),
+        (STAYS_BEHIND.has(code) && !isDeclaredHarmless(resource, code)),
     )
     .map(obstacleOf);
 }

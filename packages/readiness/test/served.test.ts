@@ -161,18 +161,17 @@ void t.test('nodes that cannot reach each other are reported with the evidence',
   t.end();
 });
 
-void t.test('a failover is not ready while a guest writes to a local disk', (t) => {
-  const warnings = [
-    { resource: 'till', node: 'a', code: 'guest-local-disk', message: 'vdb', sinceMs: 0 },
-  ];
-  const causes = (meta: string): unknown => {
-    const input = settledCluster(
-      ['a', 'b'],
-      ['property stonith-enabled=false', `primitive till ocf:holdfast:dummy ${meta}`],
-    );
-    return forecastFailover({ ...input, warnings }).causes;
-  };
-  t.match(causes(''), [{ text: 'till on a reports: vdb' }]);
-  t.same(causes('meta harmless-warnings=guest-local-disk'), []);
-  t.end();
-});
+for (const code of ['guest-local-disk', 'slot-sync'])
+  void t.test(`a failover is not ready while it would lose state (${code})`, (t) => {
+    const warnings = [{ resource: 'till', node: 'a', code, message: 'vdb', sinceMs: 0 }];
+    const causes = (meta: string): unknown => {
+      const input = settledCluster(
+        ['a', 'b'],
+        ['property stonith-enabled=false', `primitive till ocf:holdfast:dummy ${meta}`],
+      );
+      return forecastFailover({ ...input, warnings }).causes;
+    };
+    t.match(causes(''), [{ text: 'till on a reports: vdb' }]);
+    t.same(causes(`meta harmless-warnings=${code}`), []);
+    t.end();
+  });

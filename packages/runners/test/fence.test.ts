@@ -134,9 +134,9 @@ void t.test('exit code 2 means off unless the output shows another reason', asyn
   const rows = [
     ['if then', 1],
     ['[ x -eq 1 ]', 1],
-    ['. /nonexistent', 1],
+    ['. /nonexistent/file', 1],
     ['set -u; echo $unset', 1],
-    ['grep -q on /nonexistent', 1],
+    ['grep -q on /nonexistent/file', 1],
     ['echo "Usage: fence_x on|off"; exit 2', 1],
     ['echo "unknown action: status" >&2; exit 2', 1],
     ['echo "Status: ON"; exit 2', 1],

@@ -1,12 +1,11 @@
 /** Runs every failure of a design through the simulation, and collects the results. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { clusterOption, metaOption } from '@holdfast/cib';
-import { fenceHeadStartMs } from '@holdfast/fencing';
+import { metaOption } from '@holdfast/cib';
 import type { Level } from '@holdfast/world';
 import { advise } from './advice/advise.ts';
 import { adviseRestart } from './advice/resuming.ts';
 import type { Advice } from './advice/situation.ts';
-import { addFencingDelay, isSameFix } from './advice/fixes.ts';
+import { isSameFix } from './advice/fixes.ts';
 import type { Design } from './design/design.ts';
 import { type Failure, failuresOf, serviceRowStatements, stepsOf } from './failures.ts';
 import { type Finding, volumeFindings, wiringFindings } from './findings.ts';
@@ -159,7 +158,6 @@ export function* analyze(plan: Plan, { withPairs = false } = {}): Generator<Prog
   const findings = [
     ...wiringFindings(plan.design),
     ...untied,
-    ...raceFindings(plan, rows),
     ...unmodeledCabling(
       plan.design,
       rows.map(({ network }) => network),
@@ -211,31 +209,6 @@ function busiestNode({
   const load = (node: string): number =>
     [...placement.values()].filter((nodes) => nodes.includes(node)).length;
   return design.nodes.reduce((best, node) => (load(node) > load(best) ? node : best));
-}
-
-/** A few runs rarely hit the moment at which two random delays are equal, so the delays themselves are compared. */
-function raceFindings(plan: Plan, rows: readonly Row[]): readonly Finding[] {
-  const { configuration, nodes } = plan.design;
-  const [one, other] = nodes;
-  const outcomes = rows.map(({ outcome }) => outcome);
-  const isLucky =
-    outcomes.some(({ isContested, switchedOff }) => isContested && switchedOff.length > 0) &&
-    !outcomes.some(({ cause }) => cause === 'mutual-fencing');
-  if (one === undefined || other === undefined || nodes.length > 2 || !isLucky) return [];
-  if (
-    clusterOption(configuration, 'priority-fencing-delay') > 0 ||
-    Math.max(
-      fenceHeadStartMs(configuration, one, other),
-      fenceHeadStartMs(configuration, other, one),
-    ) > 0
-  )
-    return [];
-  const node = busiestNode(plan);
-  const text =
-    'After a split, both nodes try to fence each other, and their delays can be equal. Both nodes can then be switched off, although this did not occur in the simulated runs.';
-  return [
-    { kind: 'fence-race', isUnsafe: false, node, text, fix: addFencingDelay(plan.design, node) },
-  ];
 }
 
 function weakPointsOf(

@@ -24,7 +24,6 @@ export type Finding = {
     | 'unused-plug'
     | 'unswitched-supply'
     | 'bmc-only'
-    | 'fence-race'
     | 'untied-volume'
     | CablingKind;
   /** True if the cluster can consider a running node to be off. */

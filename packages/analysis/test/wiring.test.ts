@@ -208,8 +208,8 @@ void t.test('the plugs in the CIB are compared with the wiring', (t) => {
       found: 'unswitched-supply haone',
     },
     {
-      why: 'two PDUs without a common level',
-      crm: TWO_PDUS,
+      why: 'two PDUs on separate levels',
+      crm: `${TWO_PDUS}fencing_topology haone: pdu-a pdu-b hatwo: pdu-a pdu-b`,
       found:
         'unswitched-supply haone,unswitched-supply haone,unswitched-supply hatwo,unswitched-supply hatwo',
     },

@@ -13,7 +13,7 @@ export type CibFault = {
   readonly value: string;
   /** A description of the problem and of what was expected. */
   readonly what: string;
-  /** A stable identifier, set for the diagnostics that programs need to recognize, such as `fence-race`. */
+  /** A stable identifier, set for the diagnostics that programs need to recognize, such as `no-fence-device`. */
   readonly code?: string;
 };
 

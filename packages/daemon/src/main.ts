@@ -39,6 +39,7 @@ import { type DaemonLog, openLog } from './process/log.ts';
 import { type HoldfastdOptions, parseHoldfastdOptions, HOLDFASTD_HELP } from './cli/options.ts';
 import { type DaemonPaths, pathsUnder } from './config/paths.ts';
 import { timeConflicts } from './config/timeout-conflicts.ts';
+import { canMissPauses } from './node/hardware-clock.ts';
 import { openNodeMachine } from './node/open.ts';
 import { prepareDirectories, type PreparedState } from './storage/prepare-directories.ts';
 import { onHangup, reloadRing } from './config/reload.ts';
@@ -249,6 +250,7 @@ function openWorld(
     watchdogMs: drivers.guard?.promisedMs,
     sbd,
     bootId: nodeBootId(paths.run),
+    canMissPauses: canMissPauses(paths.root),
   });
   life.log.maskQuotationsOf(() => node.controller.store.root);
   const world: NodeDriver = new NodeDriver({

@@ -165,10 +165,27 @@ export function onDelayProbe(
     return tries < fenceDeviceTries(device, 'off') && isRetryableFencingFailure(failure);
   }
   if (phase.silent.delete(device.id) && phase.silent.size === 0) {
-    phase.until = instant(rejoinEnd(turn, job, phase.probed) + phase.waitMs);
+    const start = rejoinEnd(turn, job, phase.probed);
+    const hadOutage = start > turn.now || phase.restarts + phase.failures.length > 0;
+    phase.until = instant(hadOutage ? start + phase.waitMs : retrySlot(job, start + phase.waitMs));
     phase.failures = [];
   }
   return true;
+}
+
+/**
+ * Returns the first time from `earliest` at which the job may send "off". After an outage there are no slots, because
+ * both nodes then count their delays from its end.
+ */
+function retrySlot(
+  { order, tries, startedAt, longestDelayMs }: FenceJob,
+  earliest: number,
+): number {
+  const { retrySlots, delayMs = 0 } = order;
+  if (retrySlots === undefined || tries === 0 || delayMs === 0) return earliest;
+  const { cycleMs, offsetMs } = retrySlots;
+  const origin = startedAt + longestDelayMs - delayMs + offsetMs;
+  return origin + cycleMs * Math.ceil((earliest - origin) / cycleMs);
 }
 
 function interrupt(turn: StepContext, job: FenceJob, phase: FenceDelay, { id }: FenceDevice): void {

@@ -88,7 +88,7 @@ export type FenceJob = {
   readonly startedAt: Instant;
   /** The manual operations that switched off the target before this job, and that a reboot therefore overrides. */
   readonly earlierManualOffs: readonly string[];
-  readonly levels: readonly DeviceLevel[];
+  levels: readonly DeviceLevel[];
   /** The levels that have neither been tried nor bypassed, in the configured order. */
   readonly ahead: DeviceLevel[];
   level: number;

@@ -101,13 +101,32 @@ function afterAsking(
   if (ended.step === 'list') {
     const isList = hasAnswered && ended.code === 0;
     if (isList && isTargetListed(ended.output, device, job.target)) aim(turn, job, device);
-    else if (!isList && fenceDeviceFallsBackToStatus(device))
-      job.phase = { kind: 'ready', step: 'check' };
-    else giveUpDevice(turn, job, isList ? '' : `cannot list targets: ${deviceRunText(ended)}`);
+    else if (isList) skipDevice(turn, job, device);
+    else if (fenceDeviceFallsBackToStatus(device)) job.phase = { kind: 'ready', step: 'check' };
+    else giveUpDevice(turn, job, `cannot list targets: ${deviceRunText(ended)}`);
     return;
   }
   if (hasAnswered && (ended.code === 0 || ended.code === 2)) aim(turn, job, device);
   else giveUpDevice(turn, job, `it does not recognize ${job.target}: ${deviceRunText(ended)}`);
+}
+
+/** An implied level has every PDU that may supply the target, so it continues without one that turns out not to. */
+function skipDevice(turn: StepContext, job: FenceJob, device: FenceDevice): void {
+  const level = currentFenceLevel(job);
+  const rest = level.filter((each) => each !== device);
+  if (rest.length === 0) {
+    giveUpDevice(turn, job, '');
+    return;
+  }
+  job.levels = job.levels.with(job.level, rest);
+  if (job.ahead.includes(level)) job.ahead[job.ahead.indexOf(level)] = rest;
+  if (job.device < rest.length) {
+    approach(turn, job);
+    return;
+  }
+  job.device -= 1;
+  if (job.action === 'on') switchOnNextDevice(turn, job);
+  else proveNextDeviceOff(turn, job, 'device');
 }
 
 /** A level that has been off needs no further command merely because one query has failed. */

@@ -1,5 +1,5 @@
 /** A fencing delay runs only while the devices respond. */
-import { instant } from '@holdfast/base';
+import { instant, milliseconds } from '@holdfast/base';
 import { stepFencer } from '@holdfast/fencer';
 import t from 'tap';
 import { type Bench, bench, config, device, FAILED, level, ON } from './support/bench.ts';
@@ -87,5 +87,33 @@ void t.test('a level that returns ends the wait for one that is still unreachabl
   t.same(fencer.tick(0), ['run bmc status n2 #1', 'run pdu status n2 #2']);
   t.match(fencer.answer(2, ON, 9000), ['pdu responds', /trying pdu next/]);
   t.equal(offTime(fencer, 9000), 12_000);
+  t.end();
+});
+
+void t.test('a retry waits for its slot, which the peer never uses', (t) => {
+  const offTimes = (delayMs: number, offsetMs?: number): readonly number[] => {
+    const fencer = bench(config([device('pdu', { pcmk_host_list: 'n1', pcmk_off_retries: '3' })]));
+    const retrySlots = offsetMs === undefined ? undefined : { cycleMs: 20_000, offsetMs };
+    fencer.ask('f', 'n1', { action: 'off', delayMs: milliseconds(delayMs), retrySlots }, 0);
+    const times: number[] = [];
+    for (let ms = 0; times.length < 3; ms += 1000)
+      for (const line of fencer.respond(ms, ms).filter((each) => each.startsWith('run pdu off'))) {
+        times.push(ms / 1000);
+        fencer.answer(Number(line.split('#')[1]), FAILED, ms + 300);
+      }
+    return times;
+  };
+  // With a priority delay of 10 s, the first node sees a tie, and its peer does or does not.
+  t.same(
+    [offTimes(20_000), offTimes(10_000)],
+    [
+      [20, 41, 62],
+      [10, 21, 32],
+    ],
+    'without slots',
+  );
+  t.same(offTimes(20_000, 0), [20, 60, 100]);
+  t.same(offTimes(10_000, 10_000), [10, 30, 50]);
+  t.same(offTimes(30_000, 10_000), [30, 70, 110]);
   t.end();
 });

@@ -2,7 +2,7 @@
  * An exhaustive model of the fence race of a pair (`docs/internals/decisions/0039-yielding.md`). Each node decides by
  * itself whether it yields, and may run 0.5.0, which never does. The real fencer determines when "off" is sent.
  */
-import { assert, milliseconds, type NodeName, nodeName } from '@holdfast/base';
+import { milliseconds, type NodeName, nodeName } from '@holdfast/base';
 import {
   fencePlanFor,
   fenceTurnAgainst,
@@ -14,6 +14,7 @@ import {
 } from '@holdfast/fencing';
 import t from 'tap';
 import { bench, config, device, level } from './support/bench.ts';
+import { offTime, product } from './support/race.ts';
 
 const [A, B] = [nodeName('a'), nodeName('b')];
 const ROLES = ['0.5.0', 'serves', 'yields'] as const;
@@ -29,16 +30,6 @@ type Race = Design & {
   readonly favorite: NodeName | undefined;
   readonly seed: number;
 };
-
-function product<T extends Record<string, readonly unknown[]>>(
-  choices: T,
-): { [K in keyof T]: T[K][number] }[] {
-  return Object.entries(choices).reduce<object[]>(
-    (rows, [name, values]) =>
-      rows.flatMap((row) => values.map((each) => ({ ...row, [name]: each }))),
-    [{}],
-  ) as { [K in keyof T]: T[K][number] }[];
-}
 
 /** The delays of the devices never protect `b` more than `a`. */
 const DESIGNS: readonly Design[] = product({
@@ -114,14 +105,8 @@ function offAt(race: Race, self: NodeName, yieldMs = addedMs(race, self)): numbe
   offTimes.set(race.fencer, known);
   const cached = known.get(key);
   if (cached !== undefined) return cached;
-  const { ask, respond, state, due } = bench(race.fencer, race.seed + (self === A ? 0 : 100));
-  ask('f', peer, { action: 'off', delayMs, yieldMs }, 0);
-  const sentAt = (): number | undefined => state.jobs.get(peer)?.offAt;
-  for (let ms = 0; sentAt() === undefined; ms = Math.max(ms, due() ?? Infinity)) {
-    assert(ms < 600_000, 'a node that yields still fences a peer that does not fence it');
-    respond(ms, ms);
-  }
-  const atMs = sentAt() ?? NaN;
+  const fencer = bench(race.fencer, race.seed + (self === A ? 0 : 100));
+  const atMs = offTime(fencer, peer, { delayMs, yieldMs });
   known.set(key, atMs);
   return atMs;
 }

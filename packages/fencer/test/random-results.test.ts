@@ -3,6 +3,12 @@ import t from 'tap';
 import { prng } from '@holdfast/base';
 import { bench, config, device, level, OFF } from './support/bench.ts';
 
+const TOPOLOGIES = [
+  [],
+  [level('hatwo', 1, 'a', 'b'), level('hatwo', 2, 'c')],
+  ['a', 'b', 'c'].map((id, index) => level('hatwo', index + 1, id)),
+];
+
 void t.test(
   'with random device results, each request gets one result, and success is always confirmed',
   (t) => {
@@ -15,7 +21,7 @@ void t.test(
           device('b', { pcmk_host_map: 'haone:1;hatwo:2' }),
           device('c'),
         ],
-        dice.chance(1, 2) ? [level('hatwo', 1, 'a', 'b'), level('hatwo', 2, 'c')] : [],
+        TOPOLOGIES[dice.below(TOPOLOGIES.length)],
       );
       const { ask, answer, tick, due } = bench(setup, seed);
       const open = new Map<number, string>();

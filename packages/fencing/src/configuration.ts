@@ -1,5 +1,5 @@
 /** Reads the fencer's configuration from the cluster's `stonith` resources and fencing topology. */
-import type { NodeName } from '@holdfast/base';
+import { type NodeName, sameNodeName } from '@holdfast/base';
 import {
   clusterOption,
   compilePosixRegex,
@@ -29,16 +29,24 @@ export function readFencingConfig(configuration: Configuration): FencingConfig {
     const stamp = mergeNvSets(attributes).get(REPLACED_ATTRIBUTE);
     return stamp === undefined ? [] : { node: name, stamp };
   });
+  const devices = everyFenceDevice(configuration);
+  const disabledDevices = devices.flatMap(({ device, isDisabled }) => (isDisabled ? device : []));
   return {
-    devices: everyFenceDevice(configuration)
-      .filter((device) => !device.isDisabled)
-      .map(({ device }) => device),
+    devices: devices.flatMap(({ device, isDisabled }) => (isDisabled ? [] : device)),
+    ...(disabledDevices.length > 0 && { disabledDevices }),
     levels: configuration.fencingLevels.flatMap((level) => readLevel(configuration, level)),
     timeoutMs: clusterOption(configuration, 'stonith-timeout'),
     isConcurrent: clusterOption(configuration, 'concurrent-fencing'),
     powerQueries: powerQueriesOf(configuration),
     ...(replacements.length > 0 && { replacements }),
   };
+}
+
+/** Returns a target's topology levels in order. */
+export function fenceLevelsFor({ levels }: FencingConfig, target: NodeName): readonly FenceLevel[] {
+  return levels
+    .filter((level) => sameNodeName(level.target, target))
+    .sort((a, b) => a.index - b.index);
 }
 
 function powerQueriesOf(configuration: Configuration): NonNullable<FencingConfig['powerQueries']> {

@@ -29,8 +29,12 @@ export type FenceLevel = {
   readonly devices: readonly string[];
 };
 
+export type DeviceLevel = readonly FenceDevice[];
+
 export type FencingConfig = {
   readonly devices: readonly FenceDevice[];
+  /** The devices whose target-role is Stopped. They are not used, but their outlets still supply power. */
+  readonly disabledDevices?: readonly FenceDevice[];
   readonly levels: readonly FenceLevel[];
   /** `stonith-timeout`: the timeout of a device action, unless the device sets its own. */
   readonly timeoutMs: Milliseconds;
@@ -45,12 +49,17 @@ export type FencingConfig = {
   readonly replacements?: readonly { readonly node: NodeName; readonly stamp: string }[];
 };
 
+/** The times at which "off" may be repeated: multiples of `cycleMs` after the request, plus `offsetMs`. */
+export type FenceRetrySlots = { readonly cycleMs: number; readonly offsetMs: number };
+
 /** The content of a fencing request, without its ID. */
 export type FenceOrder = {
   readonly target: NodeName;
   readonly action: FenceAction;
-  /** The `priority-fencing-delay` to apply before the first device is used. It is added to the device's own delay. */
+  /** The `priority-fencing-delay` and the cluster's own delay. They are added to that of the first device. */
   readonly delayMs?: Milliseconds | undefined;
+  /** The devices' own delays and a yield postpone the slots. */
+  readonly retrySlots?: FenceRetrySlots | undefined;
   /** A further delay, because it is the target's turn to fence. */
   readonly yieldMs?: number | undefined;
   /** The part of `yieldMs` that remains whatever becomes of a waiver, because this node cannot serve. */

@@ -1,9 +1,9 @@
 /** Determines from a fence device's agent and parameters what kind of hardware it operates. */
 import { fenceAgentFacts, type FenceAgentKind, type NodeName } from '@holdfast/base';
+import { fenceLevelsFor } from './configuration.ts';
 import { fenceDeviceParametersFor } from './device.ts';
-import type { FenceDevice, FencingConfig } from './fencer-types.ts';
+import type { DeviceLevel, FenceDevice, FencingConfig } from './fencer-types.ts';
 import { deviceKnowsTarget, isListed } from './hosts.ts';
-import { type DeviceLevel, fenceLevelsFor } from './topology.ts';
 
 export function deviceKindOf({ agent }: Pick<FenceDevice, 'agent'>): FenceAgentKind {
   return fenceAgentFacts(agent).kind;
@@ -21,6 +21,17 @@ export function isNetworkSwitch(device: FenceDevice): boolean {
 export function isSentPerPlug(device: FenceDevice, action: string): boolean {
   const hasSeparatePlugs = deviceKindOf(device) === 'pdu' || isNetworkSwitch(device);
   return hasSeparatePlugs && ['off', 'on', 'status'].includes(action);
+}
+
+export function ignoresPlug({ agent }: FenceDevice): boolean {
+  const { kind, hasBays } = fenceAgentFacts(agent);
+  return kind === 'bmc' && hasBays !== true;
+}
+
+/** Returns true if the device operates the same switch whichever node it is asked to fence. */
+export function hasFixedSwitch(device: FenceDevice): boolean {
+  const { plug, port } = device.parameters;
+  return ignoresPlug(device) || ![undefined, 'dynamic'].includes(plug ?? port);
 }
 
 /** Returns the devices of a level without those that only check a condition. */

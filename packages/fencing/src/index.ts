@@ -3,6 +3,7 @@ export { effectiveFenceAction } from './configured-actions.ts';
 export { arbitratorPlacementWarnings } from './arbitrator-placement.ts';
 export {
   everyFenceDevice,
+  fenceLevelsFor,
   machineSuffix,
   REPLACED_ATTRIBUTE,
   readFencingConfig,
@@ -30,7 +31,9 @@ export type {
   FenceAction,
   FenceDevice,
   FenceLevel,
+  DeviceLevel,
   FenceOrder,
+  FenceRetrySlots,
   FencingConfig,
   FencerResult,
   FencerProgress,
@@ -71,6 +74,7 @@ export {
 export { type RaceCut, forecastRace, type RaceForecast } from './race.ts';
 export { deriveSafeFenceDelay, offInFlightMs, type SafeFenceDelay } from './safe-delay.ts';
 export {
+  addedFenceDelayMs,
   fenceTurnAgainst,
   type FenceYield,
   fenceYieldMs,
@@ -78,12 +82,12 @@ export {
   longestFenceTurnMs,
   planFenceYield,
   priorityTieDelayMs,
+  withAddedDelay,
 } from './turns.ts';
 export { withSafeFenceDelay } from './set-delay.ts';
 export {
   fenceBudgetMs,
-  type DeviceLevel,
-  fenceLevelsFor,
+  impliedFenceLevels,
   fencePlanFor,
   IMPLIED_WATCHDOG,
   withUntrustedSbdLast,
@@ -115,3 +119,5 @@ export {
 export { type RingLayout, ringLayoutWarnings } from './ring-layout.ts';
 export { ringAddressFaults } from './verify/ring-addresses.ts';
 export { maintenanceRefusal } from './maintenance.ts';
+export { type RaceFacts, withSafeHeadStart } from './head-start.ts';
+export { redundancyOf } from './redundancy.ts';

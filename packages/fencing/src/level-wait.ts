@@ -1,13 +1,13 @@
 /** Calculates the delay before a node is powered off, and which of two nodes is fenced later. */
 import type { NodeName } from '@holdfast/base';
 import type { Configuration } from '@holdfast/cib';
-import { readFencingConfig } from './configuration.ts';
+import { fenceLevelsFor, readFencingConfig } from './configuration.ts';
 import { delayBounds } from './delays.ts';
 import { fenceAgentDelayMs } from './device.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { deviceKnowsTarget } from './hosts.ts';
 import { isManualFenceDevice } from './proof.ts';
-import { fenceLevelsFor, fencePlanFor } from './topology.ts';
+import { fencePlanFor } from './topology.ts';
 
 /** Minimum and maximum delay in milliseconds. */
 export type FenceWait = { readonly leastMs: number; readonly mostMs: number };
@@ -47,18 +47,20 @@ export function fenceHeadStartMs(
 }
 
 /**
- * Returns the delay range over all levels up to the first that is known to be able to fence the target. Earlier levels
- * must be queried first and may be skipped.
+ * Returns the delay range over all levels up to the first that is known to be able to fence the target. Any other
+ * device must be queried first and may be skipped.
  */
 export function firstFenceWait(fencer: FencingConfig, target: NodeName): FenceWait {
   const levels = fencePlanFor(fencer, { target, action: 'off' });
-  const isCertain = (level: readonly FenceDevice[]): boolean =>
-    fenceLevelsFor(fencer, target).length > 0 ||
-    level.every((device) => deviceKnowsTarget(device, target) === 'yes');
-  const last = levels.findIndex(isCertain);
-  const waits = levels
-    .slice(0, last === -1 ? levels.length : last + 1)
-    .map((level) => waitOfFenceLevel(level, target));
+  const hasTopology = fenceLevelsFor(fencer, target).length > 0;
+  const isCertain = (device: FenceDevice): boolean =>
+    hasTopology || deviceKnowsTarget(device, target) === 'yes';
+  const last = levels.findIndex((level) => level.some(isCertain));
+  const waits = levels.slice(0, last === -1 ? levels.length : last + 1).flatMap((level) => {
+    const certain = level.filter(isCertain);
+    const smallest = certain.length > 0 ? [certain] : level.map((device) => [device]);
+    return [level, ...smallest].map((devices) => waitOfFenceLevel(devices, target));
+  });
   if (waits.length === 0) return { leastMs: 0, mostMs: 0 };
   return {
     leastMs: Math.min(...waits.map(({ leastMs }) => leastMs)),

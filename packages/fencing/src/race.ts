@@ -51,7 +51,7 @@ export type RaceCluster = {
   readonly isQuorate: (side: readonly NodeName[]) => boolean;
   /** Returns the member of the side that would execute the request. */
   readonly executorOf: (order: FenceOrder, side: readonly NodeName[]) => NodeName | undefined;
-  /** Returns the `priority-fencing-delay` that applies when `side` fences the target. */
+  /** Returns the delay that precedes those of the devices when `side` fences the target. */
   readonly priorityDelayMs: (target: NodeName, side: readonly NodeName[]) => number;
   /** Returns what `side` adds to its delays because it cannot serve. */
   readonly yieldMs?: (side: readonly NodeName[]) => number;

@@ -1,5 +1,6 @@
 /** Derives the shortest fencing delay with which one node of a pair wins a race, from the times of real drills. */
 import { type NodeName, shellLine } from '@holdfast/base';
+import { fenceLevelsFor } from './configuration.ts';
 import { fenceDeviceTimeoutMs } from './device.ts';
 import { levelDischargeMs } from './discharge.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
@@ -7,13 +8,15 @@ import { deviceKnowsTarget } from './hosts.ts';
 import { firstFenceWait, waitOfFenceLevel, withoutManualFencing } from './level-wait.ts';
 import { isPowerSwitch, isWatchdogFenceDevice } from './proof.ts';
 import { RACE_SKEW_MS } from './race.ts';
-import { fenceLevelsFor, fencePlanFor } from './topology.ts';
+import { fencePlanFor } from './topology.ts';
 
 export type SafeDelayQuestion = {
   readonly nodes: readonly [NodeName, NodeName];
   readonly fencer: FencingConfig;
   readonly detectMs: number;
   readonly priorityDelayMs: number;
+  /** Returns what the cluster adds to the configured delays before `target` is fenced, if it has the priority. */
+  readonly addedMs?: (target: NodeName) => number;
   /** Returns the slowest real drill of the device's level, without delays. */
   readonly drilledMs: (target: NodeName, device: string) => number | undefined;
   /** Returns the time that the device currently needs for a status query. */
@@ -84,7 +87,7 @@ export function deriveSafeFenceDelay(question: SafeDelayQuestion): SafeFenceDela
 }
 
 /** The time allowed for an "off" that has already been sent to take effect, if no configured delay allows more. */
-const OFF_IN_FLIGHT_MS = 4000;
+export const OFF_IN_FLIGHT_MS = 4000;
 
 /** Returns how long a node must stay alive to conclude that no "off" was on its way to a fast device. */
 export function offInFlightMs(fencer: FencingConfig, node: NodeName): number {
@@ -136,13 +139,17 @@ function measure(
   });
 }
 
+/** An idle ring holds the token for about a tenth of the detection time, which matters with long timeouts. */
+export function raceSkewMs(detectMs: number): number {
+  return Math.max(RACE_SKEW_MS, 2000 + Math.ceil(detectMs / 10));
+}
+
 function conclude(
   question: SafeDelayQuestion,
   levels: readonly MeasuredLevel[],
   set: (delay: string) => readonly FenceDelayChange[],
 ): Omit<SafeFenceDelay, 'protects' | 'configuredMs'> {
-  // An idle ring holds the token for about a tenth of the detection time, which matters with long timeouts.
-  const skewMs = Math.max(RACE_SKEW_MS, 2000 + Math.ceil(question.detectMs / 10));
+  const skewMs = raceSkewMs(question.detectMs);
   const untested = new Set(
     levels.filter(({ drilledMs }) => drilledMs === null).map(({ target }) => target),
   );
@@ -172,7 +179,7 @@ function switchingMs({ drilledMs, queriedMs }: MeasuredLevel): number {
  * exists to absorb a slightly slower drill.
  */
 function riskOf(
-  { nodes: [one, two], fencer, priorityDelayMs, wasDrilled }: SafeDelayQuestion,
+  { nodes: [one, two], fencer, priorityDelayMs, addedMs, wasDrilled }: SafeDelayQuestion,
   levels: readonly MeasuredLevel[],
   skewMs: number,
 ): SafeFenceDelay['risk'] {
@@ -182,11 +189,12 @@ function riskOf(
     const first = levels.find(
       (each) => each.target === target && each.devices.some((id) => switches.includes(id)),
     );
+    const other = target === one ? two : one;
     const headStartMs =
       priorityDelayMs +
-      firstFenceWait(automatic, target === one ? two : one).leastMs -
+      (addedMs?.(other) ?? 0) +
+      firstFenceWait(automatic, other).leastMs -
       firstFenceWait(automatic, target).mostMs;
-    // Without any head start, crm verify reports the race.
     if (first === undefined || headStartMs <= 0) return null;
     if (first.drilledMs === null) return wasDrilled?.(target) === true ? 'unmeasured' : null;
     return headStartMs <= skewMs + switchingMs(first) + first.dischargeMs ? 'too-short' : null;

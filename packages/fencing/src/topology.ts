@@ -1,18 +1,19 @@
 /** Determines which devices fence a target, in which order, and the maximum time that this may take. */
-import { milliseconds, type Milliseconds, type NodeName, sameNodeName } from '@holdfast/base';
+import { milliseconds, type Milliseconds, type NodeName } from '@holdfast/base';
+import { fenceLevelsFor } from './configuration.ts';
 import { delayBounds } from './delays.ts';
 import { fenceAgentDelayMs, fenceDeviceTimeoutMs } from './device.ts';
 import { outletTimesOf } from './discharge.ts';
-import { deviceKnowsTarget } from './hosts.ts';
-import type { FenceDevice, FenceLevel, FenceOrder, FencingConfig } from './fencer-types.ts';
+import { hasFixedSwitch } from './hardware.ts';
+import { deviceKnowsTarget, isListed } from './hosts.ts';
+import type { DeviceLevel, FenceDevice, FenceOrder, FencingConfig } from './fencer-types.ts';
 import {
   isSbdFenceDevice,
   supportsFenceStatus,
   levelProvesOff,
   fenceDeviceOffCommand,
 } from './proof.ts';
-
-export type DeviceLevel = readonly FenceDevice[];
+import { distinctLevels, redundancyOf, withAllConnections } from './redundancy.ts';
 
 /** The implicit device for a watchdog that has no configured resource. */
 export const IMPLIED_WATCHDOG: FenceDevice = {
@@ -22,9 +23,8 @@ export const IMPLIED_WATCHDOG: FenceDevice = {
 };
 
 /**
- * Returns the devices to use for a request, level by level. Without a topology, each device that may be able to fence
- * the target is its own level. If no device can, the target's watchdog may be used. Levels that cannot confirm that
- * the target is off are omitted.
+ * Returns the devices to use for a request, level by level. If no device can fence the target, its watchdog may be
+ * used. Levels that cannot confirm that the target is off are omitted.
  */
 export function fencePlanFor(config: FencingConfig, order: FenceOrder): readonly DeviceLevel[] {
   const levels = candidates(config, order);
@@ -64,25 +64,51 @@ function candidates(config: FencingConfig, order: FenceOrder): readonly DeviceLe
   return action !== 'on' && watchdogMs !== undefined ? [[IMPLIED_WATCHDOG]] : [];
 }
 
-/** Returns a target's topology levels in order. */
-export function fenceLevelsFor({ levels }: FencingConfig, target: NodeName): readonly FenceLevel[] {
-  return levels
-    .filter((level) => sameNodeName(level.target, target))
-    .sort((a, b) => a.index - b.index);
-}
-
 function configured(config: FencingConfig, target: NodeName): readonly DeviceLevel[] {
   const own = fenceLevelsFor(config, target);
-  if (own.length === 0) {
-    return config.devices
-      .filter((device) => deviceKnowsTarget(device, target) !== 'no')
-      .sort(byId)
-      .map((device) => [device]);
-  }
+  if (own.length === 0)
+    return impliedFenceLevels(config, target).filter((level) =>
+      level.every((device) => config.devices.includes(device)),
+    );
   return own.flatMap(({ devices }) => {
     const known = devices.flatMap((id) => config.devices.find((device) => device.id === id) ?? []);
-    return known.length > 0 && known.length === devices.length ? [known] : [];
+    const usable = known.filter((device) => otherOwnerOf(config, device, target) === undefined);
+    return usable.length > 0 && known.length === devices.length ? [usable] : [];
   });
+}
+
+/** Returns the node that a device in a level of `target` would switch off instead, because it has only one switch. */
+export function otherOwnerOf(
+  { levels }: FencingConfig,
+  device: FenceDevice,
+  target: NodeName,
+): NodeName | undefined {
+  if (deviceKnowsTarget(device, target) !== 'no' || !hasFixedSwitch(device)) return undefined;
+  return levels.map((level) => level.target).find((node) => isListed(device, node));
+}
+
+/**
+ * Returns the levels of a target that has no topology. Each device is a level, together with the devices for the
+ * target's other connections of the same kind. Those may be disabled, which makes the level unusable.
+ */
+export function impliedFenceLevels(
+  { devices, disabledDevices = [] }: FencingConfig,
+  target: NodeName,
+): readonly DeviceLevel[] {
+  const wired = [...devices, ...disabledDevices]
+    .filter((device) => deviceKnowsTarget(device, target) !== 'no')
+    .sort(byId);
+  const levels = wired
+    .filter((device) => devices.includes(device))
+    .map((device) => {
+      const redundancy = redundancyOf(device);
+      return withAllConnections(
+        [device],
+        target,
+        wired.filter((each) => redundancy?.isCutBy(each)),
+      );
+    });
+  return distinctLevels(levels);
 }
 
 function byId(a: FenceDevice, b: FenceDevice): number {

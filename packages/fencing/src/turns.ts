@@ -10,6 +10,7 @@ import type { NodeName } from '@holdfast/base';
 import type { FencingConfig } from './fencer-types.ts';
 import {
   areWaitsApart,
+  type FenceWait,
   firstFenceWait,
   waitOfFenceLevel,
   withoutManualFencing,
@@ -21,14 +22,29 @@ import { fencePlanFor } from './topology.ts';
 /** The time that the peer may spend on scheduling and queries, besides its delays. */
 const SLACK_MS = 5000;
 /** The delay may have been chosen for the other node's devices, and these may be slower. */
-const HEAD_START_MS_MIN = 15_000;
+export const HEAD_START_MS_MIN = 15_000;
 
 export type FencingPair = {
   readonly fencer: FencingConfig;
   readonly self: NodeName;
   readonly peer: NodeName;
   readonly priorityDelayMs: number;
+  /** What the cluster adds to the delays of the devices that fence one node (`head-start.ts`). */
+  readonly addedDelay?: { readonly target: NodeName; readonly delayMs: number } | undefined;
 };
+
+export function addedFenceDelayMs({ addedDelay }: FencingPair, target: NodeName): number {
+  return addedDelay?.target === target ? addedDelay.delayMs : 0;
+}
+
+export function withAddedDelay(pair: FencingPair, target: NodeName, wait: FenceWait): FenceWait {
+  const addedMs = addedFenceDelayMs(pair, target);
+  return { leastMs: wait.leastMs + addedMs, mostMs: wait.mostMs + addedMs };
+}
+
+function firstWait(pair: FencingPair, target: NodeName): FenceWait {
+  return withAddedDelay(pair, target, firstFenceWait(withoutManualFencing(pair.fencer), target));
+}
 
 /**
  * Returns how long `self` waits if neither node has the higher priority, as while no service runs. The nodes may
@@ -36,13 +52,13 @@ export type FencingPair = {
  * may wait: 0, the priority delay, or its own time for a tie. It is shorter if a restarted peer could resume meanwhile.
  */
 export function priorityTieDelayMs(
-  { fencer, self, peer, priorityDelayMs }: FencingPair,
+  pair: FencingPair,
   goesFirst: boolean,
   peerResumesMs = Infinity,
 ): number {
+  const { fencer, self, peer, priorityDelayMs } = pair;
   if (priorityDelayMs === 0 || !isRace(fencer, [self, peer])) return 0;
-  const automatic = withoutManualFencing(fencer);
-  const [own, other] = [firstFenceWait(automatic, self), firstFenceWait(automatic, peer)];
+  const [own, other] = [firstWait(pair, self), firstWait(pair, peer)];
   if (areWaitsApart(own, other, RACE_SKEW_MS)) return 0;
   const tieMs = (goesFirst ? 2 : 3) * priorityDelayMs;
   const roomMs = peerResumesMs + own.leastMs - other.mostMs;
@@ -59,7 +75,7 @@ function longestPriorityDelayMs(pair: FencingPair): number {
   return Math.max(pair.priorityDelayMs, priorityTieDelayMs(pair, false));
 }
 
-function isRace(fencer: FencingConfig, nodes: readonly NodeName[]): boolean {
+export function isRace(fencer: FencingConfig, nodes: readonly NodeName[]): boolean {
   return nodes.every((node) => racingLevels(fencer, node).length > 0);
 }
 
@@ -76,7 +92,9 @@ type FenceTurn = {
 export function fenceTurnAgainst(pair: FencingPair, target: NodeName): FenceTurn {
   const { fencer, priorityDelayMs } = pair;
   const levels = fencePlanFor(fencer, { target, action: 'off' });
-  const deviceMs = Math.max(0, ...levels.map((level) => waitOfFenceLevel(level, target).mostMs));
+  const deviceMs =
+    addedFenceDelayMs(pair, target) +
+    Math.max(0, ...levels.map((level) => waitOfFenceLevel(level, target).mostMs));
   const delayMs = deviceMs + priorityDelayMs;
   return {
     delayMs,
@@ -123,10 +141,10 @@ export function planFenceYield(pair: FencingPair, peerResumesMs = Infinity): Fen
   const { fencer, self, peer } = pair;
   if (!isRace(fencer, [self, peer])) return { yieldMs: 0, missingMs: 0 };
   const yieldMs = fenceYieldMs(pair);
-  const sentMs = firstFenceWait(fencer, peer).mostMs + longestPriorityDelayMs(pair) + yieldMs;
+  const sentMs = firstWait(pair, peer).mostMs + longestPriorityDelayMs(pair) + yieldMs;
   const headStartMs = Math.max(
     ...[self, peer].map((target) => fenceTurnAgainst(pair, target).headStartMs),
   );
-  const missingMs = sentMs + headStartMs - peerResumesMs - firstFenceWait(fencer, self).leastMs;
+  const missingMs = sentMs + headStartMs - peerResumesMs - firstWait(pair, self).leastMs;
   return missingMs > 0 ? { yieldMs: 0, missingMs } : { yieldMs, missingMs: 0 };
 }

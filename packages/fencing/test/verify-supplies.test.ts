@@ -1,7 +1,13 @@
-/** Tests the warning about levels that leave one of a node's power supplies or storage paths connected. */
+/** Tests that no level leaves one of a node's power supplies or storage paths connected. */
 import { nodeName } from '@holdfast/base';
-import type { FenceDevice, FenceLevel } from '@holdfast/fencing';
+import {
+  type FenceDevice,
+  type FenceLevel,
+  fencePlanFor,
+  type FencingConfig,
+} from '@holdfast/fencing';
 import { checkFenceDeviceParameters } from '#src/verify/device-parameters.js';
+import { checkLevelOwners } from '#src/verify/levels.js';
 import { checkSupplies } from '#src/verify/supplies.js';
 import t from 'tap';
 import { config, device, level } from './support/device.js';
@@ -36,7 +42,12 @@ const ROWS: readonly (readonly [why: string, FenceDevice[], FenceLevel[], topolo
   ['a forwarded port', [LEFT, at('right', 1, 'fence-pdu', { ipport: '1162' })], [], BOTH],
   ['a third supply', [...PAIR, at('top', 4)], [level('a', 1, 'left', 'right')], `${BOTH},top`],
   ['the BMC is kept', [...PAIR, BMC], [], 'a: bmc left,right'],
-  ['other targets are kept', PAIR, [level('b', 1, 'x'), level('c', 1, 'y')], `${BOTH} b: x c: y`],
+  [
+    'other targets are kept',
+    PAIR,
+    [level('a', 1, 'left'), level('b', 1, 'x'), level('c', 1, 'y')],
+    `${BOTH} b: x c: y`,
+  ],
   [
     'a condition is kept',
     [...PAIR, at('ping', 5, 'fence_heuristics_ping')],
@@ -57,10 +68,36 @@ const ROWS: readonly (readonly [why: string, FenceDevice[], FenceLevel[], topolo
   ['one outlet over two protocols', [LEFT, at('ssh', 1, 'fence-console', { ipport: '22' })], []],
 ];
 
-void t.test('a partial level is reported with the command that completes it', (t) => {
-  for (const [why, devices, levels, topology] of ROWS) {
-    const [fault] = checkSupplies(config(devices, levels), [nodeName('a'), nodeName('b')]);
+const NODES = [nodeName('a'), nodeName('b')];
+
+function plans(setup: FencingConfig, minimum = 2): string | undefined {
+  const texts = NODES.flatMap((target) => {
+    const levels = fencePlanFor(setup, { target, action: 'off' });
+    const text = levels.map((devices) => devices.map(({ id }) => id).join()).join(' ');
+    return levels.some(({ length }) => length >= minimum) ? `${target}: ${text}` : [];
+  });
+  return texts.length === 0 ? undefined : texts.join(' ');
+}
+
+void t.test('without a topology, the devices for redundant connections form one level', (t) => {
+  for (const [why, devices, , topology] of ROWS.filter(([, , levels]) => levels.length === 0)) {
+    t.equal(plans(config(devices)), topology, why);
+    t.same(checkSupplies(config(devices), NODES), [], why);
+  }
+  t.end();
+});
+
+void t.test('a disabled PDU still supplies its node, so the other one confirms nothing', (t) => {
+  const setup = { ...config([LEFT, BMC]), disabledDevices: PAIR.slice(1) };
+  t.equal(plans(setup, 1), 'a: bmc');
+  t.end();
+});
+
+void t.test('a configured partial level is an error with the command that completes it', (t) => {
+  for (const [why, devices, levels, topology] of ROWS.filter(([, , each]) => each.length > 0)) {
+    const [fault] = checkSupplies(config(devices, levels), NODES);
     t.equal(fault?.what.replace(/.*crm configure fencing_topology /, ''), topology, why);
+    t.equal(fault?.severity, topology && 'error', why);
   }
   t.end();
 });
@@ -80,6 +117,26 @@ void t.test('settings that defeat the discharge time are reported', (t) => {
       config([]),
     );
     t.match(faults.map(({ severity, what }) => `${severity}: ${what}`).join(), expected);
+  }
+  t.end();
+});
+
+void t.test('a level does not use the BMC or the fixed outlet of another node', (t) => {
+  for (const [agent, more] of [
+    ['fence_ipmilan', {}],
+    ['fence-pdu', { plug: '3' }],
+  ] as const) {
+    const devices = ['a', 'b'].map((node, index) =>
+      at(`of-${node}`, index, agent, { ...more, pcmk_host_map: '', pcmk_host_list: node }),
+    );
+    const common = config(
+      devices,
+      ['a', 'b'].map((node) => level(node, 1, 'of-a', 'of-b')),
+    );
+    t.same([plans(common, 1), checkLevelOwners(common)], ['a: of-a b: of-b', []], agent);
+    const swapped = config(devices, [level('a', 1, 'of-b'), level('b', 1, 'of-a')]);
+    t.equal(plans(swapped, 1), undefined, agent);
+    t.match(checkLevelOwners(swapped), [{ severity: 'error', what: /^of-b switches off b, so/ }]);
   }
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Tests the detection of fencing that would be unavailable when needed, or that could fence both nodes. */
+/** Tests the detection of fencing that would be unavailable when needed. */
 import t from 'tap';
 import { type CibFault, describeCibFault } from '@holdfast/cib';
 import { type FencingSurroundings, verifyCibWithFencing } from '@holdfast/fencing';
@@ -59,81 +59,6 @@ const B = (more: Record<string, string> = {}): Device => ({
 const BOTH = (more: Record<string, string> = {}): Device => ({
   id: 'pdu',
   parameters: { pcmk_host_map: 'a:1;b:2', ...more },
-});
-
-void t.test('in a two-node cluster, missing, equal or overlapping delays are reported', (t) => {
-  const rows: readonly { readonly why: string; readonly setup: Setup; readonly is?: RegExp }[] = [
-    { why: 'none', setup: { devices: [A(), B()] }, is: /no fence device has a delay/ },
-    { why: 'one device, none', setup: { devices: [BOTH()] }, is: /no fence device has a delay/ },
-    {
-      why: 'one disk, none',
-      setup: { devices: [{ id: 'pill', agent: 'fence-sbd' }] },
-      is: /no fence device has a delay/,
-    },
-    {
-      why: 'one disk',
-      setup: {
-        devices: [{ id: 'pill', agent: 'fence-sbd', parameters: { pcmk_delay_base: 'a:10s' } }],
-      },
-    },
-    {
-      why: 'a person is in no hurry',
-      setup: {
-        devices: [{ id: 'hand', agent: 'fence-manual', parameters: { pcmk_host_check: 'none' } }],
-      },
-    },
-    { why: 'one protected', setup: { devices: [A({ pcmk_delay_base: '15s' }), B()] } },
-    {
-      why: 'equal',
-      setup: { devices: [A({ pcmk_delay_base: '5s' }), B({ pcmk_delay_base: '5s' })] },
-      is: /equal delays protect neither node: .*a and b may fence each other/,
-    },
-    {
-      why: 'one delay for both plugs',
-      setup: { devices: [BOTH({ pcmk_delay_base: '5s' })] },
-      is: /equal delays protect neither node/,
-    },
-    { why: 'by node', setup: { devices: [BOTH({ pcmk_delay_base: 'a:0;b:5s' })] } },
-    {
-      why: 'by chance',
-      setup: { devices: [A({ pcmk_delay_max: '10s' }), B()] },
-      is: /overlap, so both may fence/,
-    },
-    {
-      why: 'chance above a base',
-      setup: { devices: [A({ pcmk_delay_base: '5s', pcmk_delay_max: '10s' }), B()] },
-    },
-    {
-      why: 'by priority',
-      setup: {
-        devices: [A(), B()],
-        properties: { 'priority-fencing-delay': '15s' },
-        priority: '10',
-      },
-    },
-    { why: 'three nodes', setup: { nodes: ['a', 'b', 'c'], devices: [BOTH()] } },
-    {
-      why: 'the first level counts',
-      setup: {
-        devices: [A(), B(), { ...BOTH({ pcmk_delay_base: 'a:9s' }) }],
-        levels: ['<fencing-level id="l" target="a" index="1" devices="pdu"/>'],
-      },
-    },
-    {
-      why: 'the level by pattern, without a delay, is the first',
-      setup: {
-        devices: [A({ pcmk_delay_base: '9s' }), B(), BOTH()],
-        levels: ['<fencing-level id="l" target-pattern="^[[:alpha:]]$" index="1" devices="pdu"/>'],
-      },
-      is: /no fence device has a delay/,
-    },
-  ];
-  for (const { why, setup, is } of rows) {
-    const text = said(setup);
-    if (is === undefined) t.notMatch(text, /delay/, why);
-    else t.match(text, is, why);
-  }
-  t.end();
 });
 
 void t.test('a diskless watchdog does not count as fencing in a two-node cluster', (t) => {
@@ -283,21 +208,6 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
 void t.test('a device that lists no node is reported', (t) => {
   t.match(said({ devices: [{ id: 'bmc' }] }, LIVE), /^bmc: the device lists no nodes/m);
   t.notMatch(said({ devices: [BOTH()] }, LIVE), /names no node/);
-  t.end();
-});
-
-void t.test('the delays of a level add up against the priority delay', (t) => {
-  const warnings = (delay: string): readonly string[] =>
-    faultsOf({
-      devices: ['left', 'right'].map((id) => ({ ...BOTH({ pcmk_delay_base: 'a:10s' }), id })),
-      levels: ['a', 'b'].map(
-        (node) => `<fencing-level id="l-${node}" target="${node}" index="1" devices="left,right"/>`,
-      ),
-      properties: { 'priority-fencing-delay': delay },
-      priority: '10',
-    }).flatMap(({ code, what }) => (code === 'fence-race' ? what : []));
-  for (const delay of ['20s', '22s']) t.match(warnings(delay), [/own delay of up to 20s/], delay);
-  t.same(warnings('40s'), []);
   t.end();
 });
 

@@ -11,8 +11,10 @@ import {
   type HostStopReading,
   readHostStop,
   promisedResetMs,
+  raceDelaysAgainst,
 } from '@holdfast/controller';
 import { yieldToPeerMs } from '@holdfast/power-monitor';
+import { impliedDelayTexts, impliedLevelTexts } from './implied-fencing.ts';
 import type { NodeMachine } from './state.ts';
 import { lastWatchdogDrill, watchdogDeviceOf } from './watchdog-drills.ts';
 import {
@@ -41,6 +43,7 @@ type FenceTargetReading = HostStopReading & {
   /** True if the node has rejoined but a fencing operation in progress may still power it off. */
   readonly isHeld: boolean;
   readonly budgetMs: number;
+  readonly additions: readonly string[];
 };
 
 export type FencingReading = {
@@ -60,6 +63,7 @@ export function readNodeFencing(state: NodeMachine): FencingReading {
       action: 'off',
       watchdogMs: promisedResetMs(controller, node),
     } as const;
+    const { addedMs } = raceDelaysAgainst(controller, node);
     return {
       node,
       levels: fencePlanFor(config, order).map((level) => level.map(({ id }) => id)),
@@ -68,8 +72,9 @@ export function readNodeFencing(state: NodeMachine): FencingReading {
       ...readHostStop(controller, node, fenceAgentKinds),
       budgetMs: fenceBudgetMs(config, {
         ...order,
-        delayMs: milliseconds(yieldToPeerMs(power, node, Infinity)),
+        delayMs: milliseconds(addedMs + yieldToPeerMs(power, node, Infinity)),
       }),
+      additions: [...impliedLevelTexts(config, node), ...impliedDelayTexts(controller, node)],
     };
   });
   return { targets, paths: names.flatMap((target) => pathsTo(state, target)) };

@@ -4,7 +4,8 @@ import {
   type ReplicatedFenceProof,
   sbdWatchFindings,
   localEventTimeMs,
-  tieFencingDelayMs,
+  type RaceDelays,
+  raceDelaysAgainst,
 } from '@holdfast/controller';
 import { watchdogFencingWaitMs } from '@holdfast/fencing';
 import { currentPartitionRules, wouldKeepQuorum } from '@holdfast/quorum';
@@ -19,8 +20,8 @@ export type MemberLossFacts = {
   readonly keepsQuorum: boolean;
   /** The time after which its watchdog confirms that it is off, or undefined if waiting cannot confirm that. */
   readonly watchdogWaitMs: Milliseconds | undefined;
-  /** The delay before it is fenced while both nodes have the same priority. */
-  readonly tieDelayMs?: number;
+  /** Undefined if the configured delays apply. */
+  readonly delays?: RaceDelays;
   /** The reasons why SBD messages would not reach it. */
   readonly sbdProblems: readonly string[];
 };
@@ -62,7 +63,7 @@ export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined
           armedMs === undefined
             ? undefined
             : watchdogFencingWaitMs(store.configuration, milliseconds(armedMs), ringTimes(config)),
-        tieDelayMs: tieFencingDelayMs(controller, name),
+        delays: raceDelaysAgainst(controller, name),
         sbdProblems: sbd.get(name)?.problems ?? [],
       };
     });

@@ -62,6 +62,8 @@ export type NodeConfig = {
   readonly outputWaitMs?: Milliseconds;
   /** Whether the driver performs `neighbor-task` effects. */
   readonly canProbeNeighbors?: boolean | undefined;
+  /** Set for a virtual machine without a hardware clock, which cannot notice that it was paused. */
+  readonly canMissPauses?: boolean | undefined;
   /** Number of CPU cores available to this node. */
   readonly cores?: number | undefined;
   /** Changes whenever this machine boots. */

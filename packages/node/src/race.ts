@@ -3,7 +3,8 @@ import { formatDuration, milliseconds, type NodeId, type NodeName } from '@holdf
 import { clusterOption } from '@holdfast/cib';
 import {
   chooseFenceExecutorAmong,
-  priorityFencingDelayMs,
+  raceDelayMs,
+  raceDelaysAgainst,
   whyMemberYields,
 } from '@holdfast/controller';
 import {
@@ -17,6 +18,7 @@ import { waiverRaceNotes } from '@holdfast/power-monitor';
 import { canYieldVote, wouldWinArbitration } from '@holdfast/qdevice';
 import { wouldBeQuorateAfterSplit } from '@holdfast/quorum';
 import { drilledPaths } from './distrusted-paths.ts';
+import { impliedDelayTexts } from './implied-fencing.ts';
 import type { NodeMachine } from './state.ts';
 import { voteOrder } from './vote-order.ts';
 import { fenceYieldOf, yieldObstacleText } from './yielding.ts';
@@ -59,11 +61,12 @@ export function readNodeFenceRace(
     executorOf: (order, side) => chooseFenceExecutorAmong(state.controller, order, side),
     yieldMs,
     priorityDelayMs: (target, side) =>
-      priorityFencingDelayMs(state.controller, target, atMs, (each) => side.includes(each)),
+      raceDelayMs(state.controller, target, atMs, (each) => side.includes(each)),
   });
   const delay = readNodeFenceDelay(state, detectMs, queries);
   const notes = [
     ...forecast.notes,
+    ...new Set(nodes.flatMap((name) => impliedDelayTexts(state.controller, name))),
     ...(state.qdevice === undefined ? waiverRaceNotes(state.power) : [ARBITRATOR_NOTE]),
     ...(skipsDelays ? [SKIP_NOTE] : []),
     ...[...reasons].flatMap(([name, reason]) => {
@@ -118,11 +121,16 @@ export function readNodeFenceDelay(
     ({ target, executor }) => executor === (target === one ? two : one),
   );
   const times = [...queries, ...drilled.filter(({ kind }) => kind === 'asked')];
+  const priorityDelayMs = clusterOption(configuration, 'priority-fencing-delay');
   return deriveSafeFenceDelay({
     nodes: [one, two],
     fencer,
     detectMs,
-    priorityDelayMs: clusterOption(configuration, 'priority-fencing-delay'),
+    priorityDelayMs,
+    addedMs: (target) => {
+      const { addedMs, priorityMs } = raceDelaysAgainst(state.controller, target);
+      return addedMs + priorityMs - priorityDelayMs;
+    },
     drilledMs: (target, device) =>
       drilled.find((each) => each.target === target && each.device === device)?.drilledMs,
     queriedMs: (target, device) =>

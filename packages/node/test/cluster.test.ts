@@ -169,7 +169,7 @@ void t.test('nothing starts until the lost node is confirmed off, and fencing is
   c.device = { off: 0, status: 0 };
   c.log.length = 0;
   form(c, [b]);
-  for (let count = 0; count < 4; count += 1) pass(c, 11_000);
+  for (let count = 0; count < 10; count += 1) pass(c, 11_000);
   t.notOk(b.runs.has('web'));
   const shots = c.log.filter((line) => line === 'b shoots a').length;
   t.ok(shots >= 6, `${shots} fencing attempts`);

@@ -4,7 +4,7 @@ import type { RaceCut } from '@holdfast/fencing';
 import { readNodeFenceRace } from '@holdfast/node';
 import { boot, cluster, type Cluster, configure, form } from './support/cluster.ts';
 import { nodeName } from '@holdfast/base';
-import { priorityFencingDelayMs } from '@holdfast/controller';
+import { raceDelayMs } from '@holdfast/controller';
 import { on, primitive, recoveryPair } from './support/recovery.ts';
 
 const DETECT_MS = 2200;
@@ -63,50 +63,44 @@ void t.test(
     const rows: readonly {
       readonly why: string;
       readonly a: Omit<Row, 'id' | 'list'>;
-      readonly survivors: readonly string[];
+      readonly waitS: number;
       readonly says: RegExp;
     }[] = [
-      { why: 'no delay', a: {}, survivors: [], says: /BOTH MAY GO DOWN/ },
-      { why: 'a delay below the skew', a: { base: '2s' }, survivors: [], says: /BOTH MAY GO DOWN/ },
+      { why: 'no delay', a: {}, waitS: 15, says: /^a survives if fence-b acts within 9s/ },
+      { why: 'a delay below the skew', a: { base: '2s' }, waitS: 15, says: /within 9s/ },
       {
         why: 'a delay that ends before the supply of the loser has drained',
         a: { base: '6s' },
-        survivors: [],
-        says: /within 6s: BOTH MAY GO DOWN/,
-      },
-      {
-        why: 'too little time for a usable timeout',
-        a: { base: '7s' },
-        survivors: ['a'],
-        says: /within 1s; to cover its full timeout, increase the delay by 19s$/,
+        waitS: 10,
+        says: /within 4s; to cover its full timeout, increase the delay by 16s$/,
       },
       {
         why: 'enough time for a usable timeout',
         a: { base: '18s' },
-        survivors: ['a'],
+        waitS: 18,
         says: /^a survives if fence-b acts within 12s.*pcmk_off_timeout \(now 20s\)/,
       },
       {
         why: 'longer than the timeout',
         a: { base: '30s' },
-        survivors: ['a'],
+        waitS: 30,
         says: /even if .* takes the full timeout of 20s/,
       },
       {
         why: 'chance alone decides nothing for sure',
         a: { most: '15s' },
-        survivors: [],
-        says: /BOTH MAY GO DOWN/,
+        waitS: 15,
+        says: /^a survives/,
       },
     ];
-    for (const { why, a, survivors, says } of rows) {
+    for (const { why, a, waitS, says } of rows) {
       const [cut] = cuts(PAIR, [{ id: 'fence-a', list: 'a', ...a }, FENCE_B]);
-      t.same(cut?.survivors, survivors, why);
+      t.same(cut?.survivors, ['a'], why);
       t.match(cut?.verdict, says, why);
-      t.equal(cut?.isSafe, survivors.length > 0, why);
+      t.equal(cut?.isSafe, true, why);
       t.same(
         cut?.shots.map(({ by, target, leastMs }) => `${by} > ${target} ${leastMs}`),
-        ['a > b 2200', `b > a ${2200 + 1000 * Number(a.base?.replace('s', '') ?? 0)}`],
+        ['a > b 2200', `b > a ${2200 + 1000 * waitS}`],
         why,
       );
     }
@@ -183,7 +177,7 @@ void t.test('of four nodes with three priorities, only the highest is protected'
     ['ab', 'c', 0],
     ['bcd', 'a', 0],
   ] as const) {
-    const delayMs = priorityFencingDelayMs(a.machine.controller, nodeName(target), 0, (name) =>
+    const delayMs = raceDelayMs(a.machine.controller, nodeName(target), 0, (name) =>
       side.includes(name),
     );
     t.equal(delayMs, expected, `${side} fences ${target}`);

@@ -81,7 +81,7 @@ void t.test(
 );
 
 void t.test('fencing that is still in its delay is withdrawn immediately', (t) => {
-  const delay = '<nvpair id="kill-d" name="pcmk_delay_base" value="20s"/>';
+  const delay = '<nvpair id="kill-d" name="pcmk_delay_base" value="a:20s"/>';
   const { c, a, b } = two({ devices: device('kill', delay) });
   c.log.length = 0;
   form(c, [b]);
@@ -95,7 +95,8 @@ void t.test('fencing that is still in its delay is withdrawn immediately', (t) =
 
 void t.test('fencing stops after the maximum number of attempts, until something changes', (t) => {
   const most = '<nvpair id="o2" name="fencing-max-attempts" value="3"/>';
-  const { c, a, b } = two({ properties: most });
+  const delay = '<nvpair id="kill-d" name="pcmk_delay_base" value="b:10s"/>';
+  const { c, a, b } = two({ properties: most, devices: device('kill', delay) });
   a.isUp = false;
   c.device = { off: 1, status: 0 };
   form(c, [b]);
@@ -187,7 +188,7 @@ void t.test('a drill queries every device from every other member and records th
 void t.test(
   'real fencing with a specific device uses only that device and verifies its path',
   (t) => {
-    const { c, a, d } = three({ devices: device('k1') + device('k2') });
+    const { c, a, d } = three({ devices: device('k1') + device('k2').replace('pdu', 'ipmi') });
     const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'reboot', device: 'k2' });
     for (const host of c.hosts.filter(({ isUp }) => isUp))
       feed(c, host, { kind: 'silent', peer: d.id, silence: 1, silentMs: 0 });

@@ -56,7 +56,7 @@ export function forecastFencing(
 ): Result<FencingOutcome, readonly Obstacle[]> {
   const { cluster, config, facts, target } = question;
   if (!cluster.options.isFencing) return ok({ level: [], delayMs: 0, failingMs: 0, switchMs: 0 });
-  const { name, watchdogWaitMs, tieDelayMs = 0 } = target;
+  const { name, watchdogWaitMs } = target;
   const order = { target: name, action: 'off' } as const;
   const levels = fencePlanFor(
     config,
@@ -64,9 +64,7 @@ export function forecastFencing(
   );
   const executors = facts.members.map((each) => each.name).filter((each) => each !== name);
   const obstacles: Obstacle[] = [];
-  let delayMs = hasEqualPriorities(cluster)
-    ? tieDelayMs
-    : priorityFencingDelay(cluster, name, (node) => executors.includes(node.name));
+  let delayMs = requestDelayMs(question, executors);
   let failingMs = 0;
   for (const level of levels) {
     const unpowered = [
@@ -84,6 +82,15 @@ export function forecastFencing(
     failingMs += Math.max(...level.map((device) => failingDeviceMs(question, device, failure)));
   }
   return fail(levels.length === 0 ? [noDeviceObstacle(cluster, name)] : obstacles);
+}
+
+function requestDelayMs({ cluster, target }: FenceQuestion, others: readonly NodeName[]): number {
+  const configuredMs = priorityFencingDelay(cluster, target.name, ({ name }) =>
+    others.includes(name),
+  );
+  const { addedMs = 0, priorityMs = configuredMs, tieMs = 0 } = target.delays ?? {};
+  if (hasEqualPriorities(cluster)) return addedMs + tieMs;
+  return addedMs + (configuredMs > 0 ? priorityMs : 0);
 }
 
 /** A BMC without power accepts no login, so its built-in agent gives up long before the fencer would. */

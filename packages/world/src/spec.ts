@@ -16,6 +16,8 @@ export type DaemonSettings = {
   readonly links?: Pick<LinksConfig, 'links' | 'mode'> | undefined;
   /** If set, the daemon never yields in a split, like 0.5.0, whose ring protocol is the current one. */
   readonly neverYields?: boolean | undefined;
+  /** If set, the daemon lengthens no fencing delay, like 0.6.0. */
+  readonly keepsDelays?: boolean | undefined;
 };
 
 /** The shared disks that a host watches. All hosts use the same path for a disk, and all disks have the same timeouts. */

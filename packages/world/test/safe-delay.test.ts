@@ -47,16 +47,14 @@ for (const workMs of [100, 2000, 5000])
     t.same(after?.commands, [`crm resource param fence set pcmk_delay_base hatwo:${ms / 1000}s`]);
     for (const stallMs of [0, 2800])
       t.same(losers(`hatwo:${ms}ms`, 1.4 * workMs, stallMs), ['haone']);
-    // The status query that precedes a delay extends it, and the slowest device needs 4 s for that.
-    if (workMs < 5000)
-      t.ok(losers(`hatwo:${ms / 20}ms`, workMs, 2800).includes('hatwo'), `${ms / 20} ms`);
+    t.same(losers(`hatwo:${ms / 20}ms`, workMs, 2800), ['haone'], 'a shorter one is lengthened');
     t.end();
   });
 
 void t.test('the delay covers a late winner and a supply that outlasts its drill', (t) => {
   const ms = derived('hatwo:20s', 100).after?.shortestMs;
   t.same(losers(`hatwo:${ms}ms`, 100, 2800, 2900), ['haone']);
-  t.ok(losers('hatwo:4s', 100, 2800, 2900).includes('hatwo'));
+  t.same(losers('hatwo:4s', 100, 2800, 2900), ['haone'], 'a shorter one is lengthened');
   t.end();
 });
 

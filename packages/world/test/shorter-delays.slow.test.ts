@@ -1,6 +1,7 @@
 /** Tests when the arbitrator's vote replaces the fencing delay, and what becomes of a delay that a drill has set. */
 import { assert } from '@holdfast/base';
 import { formatCibVersion, readCibVersion } from '@holdfast/cib';
+import { raceDelaysAgainst } from '@holdfast/controller';
 import { type SafeFenceDelay, withSafeFenceDelay } from '@holdfast/fencing';
 import { readNodeFenceRace, readNodeLossFacts } from '@holdfast/node';
 import { DEVICE_BEHAVIORS, type Host } from '@holdfast/world';
@@ -137,8 +138,10 @@ void t.test('setting the delay keeps the drill, and a slower or other device is 
   world.devices.setBehavior('pdu', { ...DEVICE_BEHAVIORS.good, workMs: [4000, 4000] });
   hatwo.request('slower', { kind: 'fence', action: 'reboot', ...drill });
   world.run(120_000);
-  t.equal(read().risk, 'too-short');
+  t.equal(read().risk, null, 'the cluster has lengthened the delay');
+  t.ok(raceDelaysAgainst(nodeOf(haone).controller, hatwo.name).addedMs > 0);
   commit(read());
+  t.equal(raceDelaysAgainst(nodeOf(haone).controller, hatwo.name).addedMs, 0);
   t.equal(read().risk, null);
   commit({ ...read(), changes: [{ device: 'fence', name: 'ip', value: '192.0.2.9' }] });
   t.equal(read().risk, 'unmeasured');

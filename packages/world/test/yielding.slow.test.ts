@@ -165,7 +165,7 @@ function splitDuringMove(from: 'haone' | 'hatwo', task: string, afterMs: number)
 void t.test('a tie does not keep a node in standby from yielding', (t) => {
   const { pdu, properties } = BY_PRIORITY;
   t.same(split(pairWith({ pdu, properties }, 'haone')), ['hatwo', 'haone', 0]);
-  const slight = { ...BY_PRIORITY, pdu: { pcmk_delay_base: 'hatwo:1s' } };
+  const slight = { ...BY_PRIORITY, pdu: { pcmk_delay_base: 'hatwo:1s', discharge_time: '2' } };
   t.has(
     split(pairWith(slight, 'haone', 'hatwo')),
     ['haone', 'hatwo'],

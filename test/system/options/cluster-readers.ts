@@ -1,7 +1,7 @@
 /** Lists every consumer of a cluster option and how to read the value that it uses. */
 import { milliseconds } from '@holdfast/base';
 import type { CibClusterOptionName } from '@holdfast/cib';
-import { priorityFencingDelayMs, cibSnapshot as readState } from '@holdfast/controller';
+import { raceDelayMs, cibSnapshot as readState } from '@holdfast/controller';
 import { readFencingConfig, watchdogFencingWaitMs } from '@holdfast/fencing';
 import { nodePartitionRights } from '@holdfast/node';
 import * as nodes from '@holdfast/node/test/support/cluster.js';
@@ -106,7 +106,7 @@ export const OTHERS: Readonly<Partial<Record<CibClusterOptionName, Reader>>> = {
       const other = c.hosts.find((host) => host !== lost);
       if (lost === undefined || other === undefined) throw new Error('web does not run');
       const { controller } = other.machine;
-      return priorityFencingDelayMs(controller, lost.name, 0, (name) => name !== lost.name);
+      return raceDelayMs(controller, lost.name, 0, (name) => name !== lost.name);
     },
   },
 };

@@ -101,7 +101,7 @@ const ENTRIES = [
   [
     'delays',
     'operate/fencing.md#choosing-a-fencing-delay',
-    ['fence-race', 'fence-delay-short', 'fence-delay-long', 'fence-delay-tight'],
+    ['fence-delay-short', 'fence-delay-long', 'fence-delay-tight'],
   ],
   ['supplies', 'operate/fencing.md#two-power-supplies', ['partial-fencing-level']],
   ['power', 'operate/fencing.md#restoring-power', ['power-on-failed']],

@@ -35,7 +35,7 @@ void t.test('an invalid step is refused with its place, its value and the altern
     [{ kind: 'split' }, 'steps/0/groups is missing'],
     [{ kind: 'split', groups: [['haone'], ['haone']] }, 'contains "haone" twice'],
     [{ kind: 'restart-arbitrator' }, 'does not apply to this cluster'],
-    [{ kind: 'panic', atMs: 30_000 }, 'atMs is 30000, but the faults end at 20000'],
+    [{ kind: 'panic', atMs: 40_000 }, 'atMs is 40000, but the faults end at 35000'],
     [{ kind: 'panic', forms: 1 }, 'unknown field "forms"; the fields are atMs,'],
   ] as const;
   for (const [step, message] of rows)

@@ -9,7 +9,7 @@ function scenario(steps: readonly Step[], bug: Partial<ResourceDesign> = {}): Sc
   return {
     seed: 1,
     level: 'memberships',
-    lengthMs: 20_000,
+    lengthMs: Math.max(20_000, ...steps.map(({ atMs, forMs = 0 }) => atMs + forMs + 1000)),
     steps,
     cluster: {
       nodes: 2,
@@ -28,11 +28,11 @@ function scenario(steps: readonly Step[], bug: Partial<ResourceDesign> = {}): Sc
   };
 }
 
-const POWER_LOSS: readonly Step[] = [{ atMs: 3000, kind: 'unplug', node: '@owner', forMs: 15_000 }];
+const POWER_LOSS: readonly Step[] = [{ atMs: 3000, kind: 'unplug', node: '@owner', forMs: 30_000 }];
 
 const POWER_LOSS_WHILE_ALONE: readonly Step[] = [
   { atMs: 0, kind: 'cut-replication', forMs: 10_000 },
-  { atMs: 5000, kind: 'unplug', node: '@owner', forMs: 14_000 },
+  { atMs: 5000, kind: 'unplug', node: '@owner', forMs: 29_000 },
 ];
 
 /** Returns the first violation's check, and the number of nodes on which the volume was promoted. */

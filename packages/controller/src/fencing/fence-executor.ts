@@ -1,12 +1,6 @@
-/** Chooses the member that executes a fencing operation, and the delay before it starts. */
-import { epochMs, type Instant, type NodeName } from '@holdfast/base';
-import { clusterOption, type CibNodeState } from '@holdfast/cib';
-import {
-  hasEqualPriorities,
-  readClusterStatus as readStanding,
-  priorityFencingDelay,
-} from '@holdfast/status';
-import { cibSnapshot } from '../dc/cib-snapshot.ts';
+/** Chooses the member that executes a fencing operation. */
+import type { Instant, NodeName } from '@holdfast/base';
+import type { CibNodeState } from '@holdfast/cib';
 import {
   type ControllerState,
   isViewMember,
@@ -20,12 +14,9 @@ import {
   type FenceDevice,
   type FenceOrder,
   fencePlanFor,
-  priorityTieDelayMs,
   readFencingConfig,
 } from '@holdfast/fencing';
-import { hasLowestId } from '../lowest-id.ts';
-import { peerResumesMs } from '../resume/same-boot-wait.ts';
-import { fencingPairOf } from './pair.ts';
+import { raceDelayMs } from './race-delay.ts';
 import { lostMemberResetMs } from './watchdog-promises.ts';
 import { withImpliedUnfencing } from './unfencing.ts';
 
@@ -58,7 +49,7 @@ export function multicastFenceOrder(
     byHand,
     origin: chooseFenceExecutor(state, { target, action, device }, []) ?? localNodeName(state),
     device: device ?? null,
-    delayMs: byHand ? 0 : priorityFencingDelayMs(state, target, atMs),
+    delayMs: byHand ? 0 : raceDelayMs(state, target, atMs),
     watchdogMs: lostMemberResetMs(state, target),
     atMs,
   });
@@ -126,31 +117,4 @@ function watches(node: CibNodeState | undefined, device: string): boolean {
     undefined,
   );
   return last !== undefined && last.task !== 'stop' && last.rc === 0 && last.opStatus === 0;
-}
-
-/** Returns the `priority-fencing-delay` that this partition, or the one that `isHere` describes, applies to the target. */
-export function priorityFencingDelayMs(
-  state: ControllerState,
-  target: NodeName,
-  atMs: number,
-  isHere: (name: NodeName) => boolean = (name) => isViewMember(state, name),
-): number {
-  if (clusterOption(state.store.configuration, 'priority-fencing-delay') === 0) return 0;
-  const cluster = readStanding(cibSnapshot(state), epochMs(atMs));
-  if (hasEqualPriorities(cluster)) return isHere(target) ? 0 : tieFencingDelayMs(state, target);
-  return priorityFencingDelay(cluster, target, ({ name }) => isHere(name));
-}
-
-/** Returns the delay before `peer` is fenced if the priorities are equal. It is 0 where quorum decides a split. */
-export function tieFencingDelayMs(state: ControllerState, peer: NodeName): number {
-  const { config, agreement } = state;
-  const [id, self] = [...config.names].find(([, name]) => name !== peer) ?? [];
-  if (config.names.size !== 2 || config.quorumDevice !== undefined) return 0;
-  if (self === undefined || !agreement.membersThatCanYield.includes(self)) return 0;
-  const [peerId] = [...config.names].find(([, name]) => name === peer) ?? [];
-  return priorityTieDelayMs(
-    fencingPairOf(state, self, peer),
-    hasLowestId(state, id),
-    peerId && peerResumesMs(state, peerId),
-  );
 }

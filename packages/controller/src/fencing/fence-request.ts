@@ -5,6 +5,7 @@ import type { ControllerState } from '../state.ts';
 import { emitEffect } from '../emit-effects.ts';
 import { resumptionDelayMs } from '../resume/facts.ts';
 import { isInMaintenance } from '../view/departures.ts';
+import { retrySlotsAgainst } from './race-delay.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
 
 export function requestLocalFencing(
@@ -25,6 +26,7 @@ export function requestLocalFencing(
         staysOnIfOn: isInMaintenance(state, target),
       }),
     delayMs: milliseconds(entry.byHand ? delayMs : Math.max(delayMs, resumptionDelayMs(state))),
+    retrySlots: entry.byHand ? undefined : retrySlotsAgainst(state, target),
     device: device ?? undefined,
     watchdogMs: watchdogMs === null ? undefined : milliseconds(watchdogMs),
     isSbdLast: (sbdAnnouncementOf(state, target)?.watched.length ?? 0) === 0,

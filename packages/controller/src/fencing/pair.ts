@@ -1,15 +1,71 @@
 /** Describes the two nodes of a pair for the calculation of their fencing delays. */
 import type { NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
-import { type FencingConfig, type FencingPair, readFencingConfig } from '@holdfast/fencing';
-import type { ControllerState } from '../state.ts';
+import {
+  type FencingConfig,
+  type FencingPair,
+  readFencingConfig,
+  withSafeHeadStart,
+} from '@holdfast/fencing';
+import { type ControllerState, nodeNameOf } from '../state.ts';
 
+/** The time to notice a loss, in token timeouts, with the default `consensus`. */
+const DETECTION_TOKENS = 2.2;
+
+export function detectionMs({ config }: ControllerState): number {
+  return DETECTION_TOKENS * (config.ringTimes?.tokenMs ?? 0);
+}
+
+/** Returns the other node of a pair, or undefined if the cluster has another size. */
+export function peerOf({ config }: ControllerState, node: NodeName): NodeName | undefined {
+  return config.names.size === 2
+    ? [...config.names.values()].find((name) => name !== node)
+    : undefined;
+}
+
+/** Returns true if the cluster is a pair whose nodes would both fence in a split. */
+export function isRacingPair({ config, store }: ControllerState): boolean {
+  return (
+    config.names.size === 2 &&
+    (config.quorumDevice === undefined ||
+      clusterOption(store.configuration, 'no-quorum-policy') === 'ignore')
+  );
+}
+
+/**
+ * A peer that runs 0.6.0 derives its yields from the configured delays, so a longer wait could end together with its
+ * own. Remove this in 0.8.0.
+ */
+export function mayChangeDelays({ config, resume }: ControllerState): boolean {
+  return [...config.names.keys()].every((id) => resume.addsDelays.get(id) !== false);
+}
+
+/** Returns the pair with the delays that apply, which may be longer than the configured ones. */
 export function fencingPairOf(
-  { store: { configuration } }: ControllerState,
+  state: ControllerState,
   self: NodeName,
   peer: NodeName,
-  fencer: FencingConfig = readFencingConfig(configuration),
+  fencer: FencingConfig = readFencingConfig(state.store.configuration),
 ): FencingPair {
-  const priorityDelayMs = clusterOption(configuration, 'priority-fencing-delay');
-  return { fencer, self, peer, priorityDelayMs };
+  const { store, config, replica } = state;
+  const priorityDelayMs = clusterOption(store.configuration, 'priority-fencing-delay');
+  const pair = { fencer, self, peer, priorityDelayMs };
+  if (!isRacingPair(state) || !mayChangeDelays(state)) return pair;
+  return withSafeHeadStart(pair, {
+    first: nodeNameOf(
+      state,
+      [...config.names.keys()].reduce((a, b) => (a < b ? a : b)),
+    ),
+    detectMs: detectionMs(state),
+    drilledMs: (target, device) =>
+      replica.proofs.find(
+        (each) => each.target === target && each.device === device && each.executor !== target,
+      )?.drilledMs,
+  });
+}
+
+/** Returns the pair as seen by the node that would fence `target`, or undefined if the cluster is no pair. */
+export function pairAgainst(state: ControllerState, target: NodeName): FencingPair | undefined {
+  const self = peerOf(state, target);
+  return self && fencingPairOf(state, self, target);
 }

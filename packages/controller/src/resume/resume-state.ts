@@ -53,6 +53,8 @@ export type ResumeState = {
   answers: ReadonlyMap<NodeId, PeerAnswer>;
   /** The last offer of each node, which also says whether its wait after a restart covers the fencing delays. */
   readonly canYield: Map<NodeId, boolean>;
+  /** The last offer of each node. See `fencing/pair.ts`. */
+  readonly addsDelays: Map<NodeId, boolean>;
   /** These two determine the rank (`view/rank.ts`). */
   isServingAlone: boolean;
   servedAloneAtMs: number | undefined;
@@ -95,6 +97,7 @@ export function newResumeState(
     settingsSources: [],
     agentKinds: new Map(),
     canYield: new Map(),
+    addsDelays: new Map(),
     listing: undefined,
     answers: new Map(),
     isServingAlone: false,

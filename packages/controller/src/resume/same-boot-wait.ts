@@ -3,11 +3,8 @@ import type { NodeId } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { type FencingPair, longestFenceTurnMs, priorityTieDelayMs } from '@holdfast/fencing';
 import type { ControllerState } from '../state.ts';
-import { fencingPairOf } from '../fencing/pair.ts';
+import { detectionMs, fencingPairOf } from '../fencing/pair.ts';
 import { hasLowestId } from '../lowest-id.ts';
-
-/** The time to notice a loss, in token timeouts, with the default `consensus`. */
-const DETECTION_TOKENS = 2.2;
 
 /** The peer may have begun to fence this node at any time, so the fencing delay cannot decide a race. */
 export function ownSameBootWaitMs(state: ControllerState, node = state.config.self): number {
@@ -45,10 +42,6 @@ export function staggered(state: ControllerState, node: NodeId, lengthMs: number
 function longestFencingMs(state: ControllerState): number {
   const pair = configuredPair(state);
   return pair === undefined ? 0 : detectionMs(state) + longestFenceTurnMs(pair);
-}
-
-function detectionMs({ config }: ControllerState): number {
-  return DETECTION_TOKENS * (config.ringTimes?.tokenMs ?? 0);
 }
 
 function configuredPair(state: ControllerState): FencingPair | undefined {

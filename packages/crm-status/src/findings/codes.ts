@@ -95,8 +95,7 @@ export const FINDING_CODES = {
   'disk-stalled': down('The disk under the promoted volume neither completes nor fails requests.', AGENT),
   'peer-stalled': down('The promoted volume waits for a peer that acknowledges no writes.', AGENT),
 
-  'fence-race': unsafe('The fencing delays of a pair without an arbitrator let both nodes fence each other.'),
-  'partial-fencing-level': unsafe('A fencing level leaves a power supply or storage path of its target connected.'),
+  'partial-fencing-level': unsafe('A configured fencing level leaves a power supply or storage path of its target connected.'),
   'shared-power-switch': unsafe('Two nodes are assigned to the same outlet or BMC.', NO_REBOOT),
   'watchdog-timeouts': unsafe('The timeouts of a watchdog conflict with those of fencing or of the arbitrator.'),
 
@@ -197,7 +196,7 @@ export const FINDING_CODES = {
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. A watchdog must have reset the node with its current timeout."),
   'path-untested': unproven('A fencing path has never passed a test.'),
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
-  'fence-delay-short': unproven('According to its drills or status queries, a fence device is too slow for the fencing delay of a pair.', ACCEPTABLE),
+  'fence-delay-short': unproven('Since its drill, a fence device has become too slow for the fencing delay of a pair.', ACCEPTABLE),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
   'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),

@@ -44,12 +44,13 @@ export function apiFenceRace({ parts: { node, confFile } }: NodeDriver): FenceRa
 export function apiFencingStatus(node: NodeMachine): FencingStatus {
   const { targets, paths } = readNodeFencing(node);
   return {
-    targets: targets.map(({ attempts = null, ...rest }) => {
+    targets: targets.map(({ attempts = null, additions, ...rest }) => {
       const powerEvidence = powerEvidenceRecord(node, rest.node);
       const neighborEvidence = neighborEvidenceRecord(node, rest.node);
       return {
         ...rest,
         attempts,
+        ...(additions.length > 0 && { additions }),
         ...(powerEvidence && { powerEvidence }),
         ...(neighborEvidence && { neighborEvidence }),
         ...(voteOrder(node) === 'first' && { isDelayArbitrated: true }),

@@ -1,13 +1,30 @@
 /** Finds fencing levels that will not work as intended. */
 import { type CibFault, type Configuration, type FencingLevel } from '@holdfast/cib';
-import type { ConfiguredFenceDevice } from '../configuration.ts';
+import { type ConfiguredFenceDevice, fenceLevelsFor } from '../configuration.ts';
+import type { FencingConfig } from '../fencer-types.ts';
 import { levelProvesOff, proofKindOf } from '../proof.ts';
+import { fencePlanFor, otherOwnerOf } from '../topology.ts';
 
 export function checkFencingLevels(
   { fencingLevels }: Configuration,
   devices: readonly ConfiguredFenceDevice[],
 ): readonly CibFault[] {
   return fencingLevels.flatMap((level) => checkLevel(level, devices));
+}
+
+/** Reports a node whose levels consist only of other nodes' devices. A `target-pattern` may well list those of all. */
+export function checkLevelOwners(fencer: FencingConfig): readonly CibFault[] {
+  const targets = new Set(fencer.levels.map(({ target }) => target));
+  return [...targets].flatMap((target): readonly CibFault[] => {
+    if (fencePlanFor(fencer, { target, action: 'off' }).length > 0) return [];
+    const ids = fenceLevelsFor(fencer, target).flatMap(({ devices }) => devices);
+    return fencer.devices.flatMap((device): readonly CibFault[] => {
+      const owner = ids.includes(device.id) ? otherOwnerOf(fencer, device, target) : undefined;
+      if (owner === undefined) return [];
+      const what = `${device.id} switches off ${owner}, so it is not used for ${target}, which cannot be fenced; correct the levels or the host list with crm configure edit`;
+      return [{ severity: 'error', element: 'fencing_topology', attribute: '', value: '', what }];
+    });
+  });
 }
 
 function checkLevel(

@@ -1,11 +1,11 @@
 /** Checks that need a live cluster: redundant fencing paths, node names, and shared points of failure. */
 import { nearestWord, type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault, Configuration } from '@holdfast/cib';
-import { parseHostList, parseHostMap, deviceKnowsTarget } from '../hosts.ts';
+import { parseHostList, parseHostMap } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
 import { supportsFenceStatus, isSbdFenceDevice } from '../proof.ts';
-import { fenceLevelsFor, fencePlanFor } from '../topology.ts';
-import { cutsRedundantConnections } from './supplies.ts';
+import { cutsRedundantConnections } from '../redundancy.ts';
+import { fencePlanFor } from '../topology.ts';
 
 /** Facts about a live cluster that are not in its CIB, needed to find shared points of failure. */
 export type FencingSurroundings = {
@@ -127,15 +127,8 @@ function checkLevelTargets(
  * prevents recovery. A level for redundant supplies is exempt, because the advice would lead to splitting it.
  */
 function checkSecond(fencer: FencingConfig, node: NodeName): readonly CibFault[] {
-  const { devices } = fencer;
-  if (devices.length === 0) return [];
-  const hasLevels = fenceLevelsFor(fencer, node).length > 0;
-  const ways = hasLevels
-    ? fencePlanFor(fencer, { target: node, action: 'off' })
-    : devices
-        .filter((device) => deviceKnowsTarget(device, node) !== 'no')
-        .map((device) => [device]);
-  const [only, second] = ways;
+  if (fencer.devices.length === 0) return [];
+  const [only, second] = fencePlanFor(fencer, { target: node, action: 'off' });
   if (second !== undefined || cutsRedundantConnections(only ?? [])) return [];
   const what =
     only === undefined

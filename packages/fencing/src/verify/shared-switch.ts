@@ -1,10 +1,10 @@
 /** Finds two nodes on the same power switch. Fencing one would power off both, or the wrong one. */
-import { fenceAgentFacts, type NodeName, sameNodeName } from '@holdfast/base';
+import { type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault } from '@holdfast/cib';
 import { haveDifferentRedfishSystems } from '../device.ts';
 import type { FenceDevice } from '../fencer-types.ts';
 import { deviceKnowsTarget, parseHostMap } from '../hosts.ts';
-import { deviceHost, splitPlugs } from '../hardware.ts';
+import { deviceHost, ignoresPlug, splitPlugs } from '../hardware.ts';
 
 export const SHARED_SWITCH = 'shared-power-switch';
 
@@ -28,11 +28,6 @@ export function checkSharedSwitches(
       }),
     ),
   );
-}
-
-function ignoresPlug({ agent }: FenceDevice): boolean {
-  const { kind, hasBays } = fenceAgentFacts(agent);
-  return kind === 'bmc' && hasBays !== true;
 }
 
 function faultOf(device: FenceDevice, node: NodeName, other: SwitchUser): CibFault {

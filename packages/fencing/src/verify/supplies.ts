@@ -1,61 +1,28 @@
-/**
- * Finds fencing levels that cut only some of a node's redundant connections: one of two power supplies, storage
- * paths or sets of disks. Such a level confirms fencing while the node keeps writing.
- */
+/** Finds the nodes whose redundant connections cannot be cut together. */
 import { listOf, type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault } from '@holdfast/cib';
+import { fenceLevelsFor } from '../configuration.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
-import {
-  deviceAddress,
-  deviceKindOf,
-  isNetworkSwitch,
-  isWiredTo,
-  outletsOf,
-  switchingDevicesOf,
-} from '../hardware.ts';
-import { type DeviceLevel, fenceLevelsFor, fencePlanFor } from '../topology.ts';
+import { isWiredTo, switchingDevicesOf } from '../hardware.ts';
+import { distinctLevels, REDUNDANCIES, withAllConnections } from '../redundancy.ts';
+import { fencePlanFor } from '../topology.ts';
 
 export const PARTIAL_LEVEL = 'partial-fencing-level';
-
-/** A kind of connection of which a node may have several, any one of which is enough for it to continue. */
-type Redundancy = {
-  readonly name: string;
-  readonly verb: string;
-  readonly isCutBy: (device: FenceDevice) => boolean;
-};
-
-const REDUNDANCIES: readonly Redundancy[] = [
-  {
-    name: 'power supplies',
-    verb: 'switched off',
-    isCutBy: (device) => deviceKindOf(device) === 'pdu',
-  },
-  { name: 'storage paths', verb: 'switched off', isCutBy: isNetworkSwitch },
-  { name: 'shared disks', verb: 'cut off', isCutBy: usesReservations },
-];
-
-function usesReservations(device: FenceDevice): boolean {
-  return deviceKindOf(device) === 'fabric' && !isNetworkSwitch(device);
-}
-
-/** A reservation agent without `devices` finds its disks itself, and these need not include those of another device. */
-function connectionsOf(device: FenceDevice, node: NodeName): readonly string[] {
-  if (usesReservations(device))
-    return device.parameters['devices']?.match(/[^\s,]+/g) ?? [`found by ${device.agent}`];
-  return outletsOf(device, node).map((outlet) => `${deviceAddress(device)} ${outlet}`);
-}
 
 /** The IDs of the devices in each of a node's levels. */
 type LevelIds = readonly (readonly string[])[];
 
-/** `config` must include the disabled devices, because a cord still supplies power while its device is stopped. */
+/** Checks the levels that the user has written. The implied ones are always complete. */
 export function checkSupplies(
-  config: FencingConfig,
+  fencer: FencingConfig,
   nodes: readonly NodeName[],
 ): readonly CibFault[] {
+  // A cord still supplies power while its device is stopped.
+  const devices = [...fencer.devices, ...(fencer.disabledDevices ?? [])];
+  const config = { ...fencer, devices, disabledDevices: [] };
   return REDUNDANCIES.flatMap((redundancy): readonly CibFault[] => {
     const affected = nodes.flatMap((node) => {
-      const wired = config.devices.filter(
+      const wired = devices.filter(
         (device) => redundancy.isCutBy(device) && isWiredTo(config, device, node),
       );
       const levels =
@@ -75,7 +42,7 @@ export function checkSupplies(
     return [
       {
         code: PARTIAL_LEVEL,
-        severity: 'warning',
+        severity: 'error',
         element: 'fencing_topology',
         attribute: '',
         value: '',
@@ -83,11 +50,6 @@ export function checkSupplies(
       },
     ];
   });
-}
-
-/** Returns true if the level has several devices for redundant connections of the same kind. */
-export function cutsRedundantConnections(level: DeviceLevel): boolean {
-  return REDUNDANCIES.some(({ isCutBy }) => level.filter(isCutBy).length > 1);
 }
 
 /**
@@ -105,22 +67,7 @@ export function completedFenceLevels(
     switchingDevicesOf(level).every(isSameKind) ? withAllConnections(level, node, wired) : level,
   );
   if (after.flat().length === before.flat().length) return undefined;
-  const levels = after.map((level) => level.map(({ id }) => id));
-  const keys = levels.map((ids) => ids.toSorted().join(','));
-  return levels.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
-}
-
-function withAllConnections(
-  level: DeviceLevel,
-  node: NodeName,
-  wired: readonly FenceDevice[],
-): DeviceLevel {
-  return wired.reduce((devices, device) => {
-    const cut = devices.flatMap((each) => connectionsOf(each, node));
-    return connectionsOf(device, node).every((each) => cut.includes(each))
-      ? devices
-      : [...devices, device];
-  }, level);
+  return distinctLevels(after).map((level) => level.map(({ id }) => id));
 }
 
 /**

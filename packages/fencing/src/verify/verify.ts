@@ -1,4 +1,4 @@
-/** Reports fencing configurations that would fail when needed, or that would fence both nodes. */
+/** Reports fencing configurations that would fail when needed. */
 import type { NodeName } from '@holdfast/base';
 import {
   type CibFault,
@@ -16,9 +16,9 @@ import {
   readFencingConfig,
 } from '../configuration.ts';
 import { isSbdFenceDevice } from '../proof.ts';
-import { checkFencingLevels } from './levels.ts';
+import { checkFencingLevels, checkLevelOwners } from './levels.ts';
 import { checkFenceDevicePlacement } from './device-placement.ts';
-import { checkRace, FENCE_RACE } from './race.ts';
+import { checkPriorityDelay } from './priority.ts';
 import { checkSharedSwitches } from './shared-switch.ts';
 import { checkSupplies } from './supplies.ts';
 import { checkLiveFencing, type FencingSurroundings } from './live-cluster.ts';
@@ -62,14 +62,15 @@ export function verifyFencing(
   return [
     ...wrong,
     ...checkFencingLevels(configuration, devices),
+    ...checkLevelOwners(fencer),
     ...checkFenceDevicePlacement(configuration, fencer),
     ...checkSharedSwitches(fencer.devices, membersOf(configuration)),
     ...checkSupplies(
-      { ...fencer, devices: devices.map(({ device }) => device) },
+      fencer,
       configuration.nodes.map(({ name }) => name),
     ),
     ...checkMeans(configuration, devices),
-    ...checkRace(configuration, fencer, membersOf(configuration)),
+    ...checkPriorityDelay(configuration, membersOf(configuration)),
     ...(surroundings === undefined
       ? []
       : checkLiveFencing(configuration, fencer, surroundings, membersOf(configuration))),
@@ -120,7 +121,7 @@ export function isMissingFenceMeans({ code }: CibFault): boolean {
 const USELESS_IN_PAIR = 'two-node-watchdog';
 
 /**
- * Drops the two-node warnings if there is an arbitrator, because only one side of a split then keeps quorum. The CIB
+ * Drops the two-node warning if there is an arbitrator, because only one side of a split then keeps quorum. The CIB
  * does not show whether an arbitrator exists.
  */
 export function cibFaultsWithArbitrator(
@@ -128,7 +129,7 @@ export function cibFaultsWithArbitrator(
   hasArbitrator: boolean,
 ): readonly CibFault[] {
   if (!hasArbitrator) return faults;
-  return faults.filter(({ code }) => code !== USELESS_IN_PAIR && code !== FENCE_RACE);
+  return faults.filter(({ code }) => code !== USELESS_IN_PAIR);
 }
 
 /**

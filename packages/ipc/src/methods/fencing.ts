@@ -71,6 +71,8 @@ const fencingStatus = record({
       isHeld: flag,
       /** Maximum time to fence the node, in milliseconds. */
       budgetMs: count,
+      /** The levels and delays that the cluster has added to the configuration, with their reasons. Since 0.7.0. */
+      additions: optional(texts),
       /** Absent if no member queries a power device of the node. */
       powerEvidence: optional(powerEvidence),
       /** Whether a hang of the node would skip its fencing delay, with the probed addresses or the reason why not. */

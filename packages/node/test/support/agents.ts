@@ -1,9 +1,19 @@
 /**
  * Simulates the resource agents and fence devices of a test cluster, and builds the inputs that report their results.
  */
+import { raceDelaysAgainst } from '@holdfast/controller';
 import { type CallId, epochMs, milliseconds } from '@holdfast/base';
 import type { NodeEffect, NodeInput } from '@holdfast/node';
 import type { Cluster, Host } from './hosts.ts';
+
+/** Returns true while the host waits for the delay that the cluster adds to a pair without one. */
+export function isInAddedDelay(c: Cluster, { name, isUp, held, machine }: Host): boolean {
+  if (!isUp || held !== undefined || c.cutOff.has(name)) return false;
+  return [...machine.fencer.jobs.values()].some(
+    ({ phase, target }) =>
+      phase.kind === 'delaying' && raceDelaysAgainst(machine.controller, target).addedMs > 0,
+  );
+}
 
 export function runDevice(
   c: Cluster,
@@ -12,10 +22,11 @@ export function runDevice(
 ): NodeInput {
   const { action, target, device } = effect.run;
   const isCutOff = c.cutOff.has(host.name);
-  // The query that follows an "on" finds the power restored.
+  // A query during a delay, or after an "on", finds the power on.
   if (
     action === 'status' &&
-    host.machine.fencer.powerOns.some(({ run }) => run?.call === effect.call)
+    (isInAddedDelay(c, host) ||
+      host.machine.fencer.powerOns.some(({ run }) => run?.call === effect.call))
   )
     return {
       kind: 'device-result',

@@ -3,14 +3,15 @@
  * them, and disks and agents respond immediately. Use it to test decisions that nodes make together; the simulator
  * covers everything else.
  */
-import { type CallId, epochMs, type Instant, instant, milliseconds } from '@holdfast/base';
+import { epochMs, type Instant, instant, milliseconds } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { parseXml, replaceChild, firstChild } from '@holdfast/cib';
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 import { checkNodeInvariants, type NodeEffect, type NodeInput, stepNode } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
-import { endRun, runDevice } from './agents.ts';
-import { type HostDiskEffect, takePreparedCib, writeHostDisk } from './host-disk.ts';
+import { isInAddedDelay, runDevice } from './agents.ts';
+import { onDisk, onRun } from './completions.ts';
+import { takePreparedCib } from './host-disk.ts';
 import { type Cluster, type Host, machineOf } from './hosts.ts';
 
 export { cluster, type Cluster, type Host } from './hosts.ts';
@@ -122,7 +123,7 @@ export function deliverNext(c: Cluster): boolean {
   if (message === undefined) {
     const write = c.writes.shift();
     write?.();
-    return write !== undefined || endGathering(c);
+    return write !== undefined || endGathering(c) || passAddedDelay(c);
   }
   const { from, payload, view } = message;
   if (view !== c.ringSeq) return true;
@@ -161,6 +162,14 @@ function endGathering(c: Cluster): boolean {
 
 /** Maximum interval between ticks. The real driver would tick at each deadline. */
 const TICK_MS = 500;
+
+/** Advances the time during the delay that the cluster adds to a pair without one, which the tests of `world` cover. */
+function passAddedDelay(c: Cluster): boolean {
+  if (!c.view.some((host) => isInAddedDelay(c, host))) return false;
+  c.time += TICK_MS;
+  for (const host of c.hosts) if (host.isUp) feed(c, host, { kind: 'tick' });
+  return true;
+}
 
 /** Advances the time and runs everything that becomes due. */
 export function pass(c: Cluster, ms: number, tickMs = TICK_MS): void {
@@ -208,7 +217,7 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
     case 'disk-commit':
     case 'disk-discard':
     case 'disk-store':
-      onDisk(c, host, effect);
+      onDisk(c, host, effect, feed);
       return;
     case 'persist-quorum':
       host.quorum = effect.record;
@@ -245,12 +254,12 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
       return;
     }
     case 'run':
-      onRun(c, host, effect.call, effect.op);
+      onRun(c, host, effect, feed);
       return;
     case 'run-device':
       // This harness does not detect silence. The tests of `world` cover power queries.
       if (effect.run.isPowerQuery === true) return;
-      if (c.isSlow)
+      if (c.isSlow && !isInAddedDelay(c, host))
         c.unanswered.push(() => {
           feed(c, host, runDevice(c, host, effect));
         });
@@ -304,37 +313,6 @@ export function answerDevices(c: Cluster): void {
     next();
     settle(c);
   }
-}
-
-function onDisk(c: Cluster, host: Host, effect: HostDiskEffect): void {
-  const { life } = host;
-  const write = (): void => {
-    if (!host.isUp || host.life !== life) return;
-    const failure = writeHostDisk(host.disk, effect);
-    feed(c, host, { kind: 'disk', token: effect.token, failure });
-  };
-  if (c.slowDisks.has(host)) c.writes.push(write);
-  else write();
-}
-
-function onRun(
-  c: Cluster,
-  host: Host,
-  call: CallId,
-  op: (NodeEffect & { readonly kind: 'run' })['op'],
-): void {
-  const { resource, task } = op;
-  const what = `${resource} ${task}`;
-  if (c.slow.has(what)) {
-    c.log.push(`${what} begins on ${host.name}`);
-    const { life } = host;
-    const end = (): void => {
-      if (host.isUp && host.life === life) feed(c, host, endRun(c, host, call, op));
-    };
-    c.running.push({ host, what, end });
-    return;
-  }
-  feed(c, host, endRun(c, host, call, op));
 }
 
 /** Completes the given slow operation on all hosts. */

@@ -94,6 +94,7 @@ export function reviewNeighbor(turn: StepContext): number {
     setTask(turn, undefined);
     return Infinity;
   }
+  peer.pairing.probeFailure ??= state.neighbor.facts?.hostObstacle;
   const apartAt = apartFrom(state, peer);
   const isApart = now >= apartAt;
   checkLateness(turn, peer, isApart);

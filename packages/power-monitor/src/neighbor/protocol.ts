@@ -1,5 +1,6 @@
 /** The messages, inputs and effects with which a pair uses ARP and neighbor discovery as evidence. */
 import type { NodeName } from '@holdfast/base';
+import type { FencingPair } from '@holdfast/fencing';
 
 /** A node's permission for its peer to skip the fencing delay that protects the node. */
 export type DelayWaiver = {
@@ -36,6 +37,8 @@ export type NeighborAnnouncement = {
 export type PairFacts = {
   /** The reason why these members cannot use waivers at all. */
   readonly obstacle: string | undefined;
+  /** The reason why this node must not accept a waiver. It then fails every trial. */
+  readonly hostObstacle?: string | undefined;
   readonly isServing: boolean;
   readonly isPeerServing: boolean;
   /** Whether the peer may be unable to take over the resources. */
@@ -43,6 +46,7 @@ export type PairFacts = {
   /** Whether a fence device may still execute a command of either node. */
   readonly isFencing: boolean;
   readonly priorityDelayMs: number;
+  readonly addedDelay?: FencingPair['addedDelay'];
 };
 
 export type NeighborTask =

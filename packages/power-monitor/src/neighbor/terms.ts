@@ -10,6 +10,7 @@ import {
   isPowerSwitch,
   switchingDevicesOf,
   waitOfFenceLevel,
+  withAddedDelay,
 } from '@holdfast/fencing';
 import { configuredLevels } from '../peers.ts';
 import type { PowerMonitorState } from '../state.ts';
@@ -25,10 +26,12 @@ export function waiverTerms(
   const own = fencePlanFor(config, { target: self, action: 'off' });
   const others = fencePlanFor(config, { target: peer, action: 'off' });
   if (own[0] === undefined || others[0] === undefined) return undefined;
-  const leastMs = waitOfFenceLevel(own[0], self).leastMs + facts.priorityDelayMs;
-  if (leastMs <= waitOfFenceLevel(others[0], peer).mostMs) return undefined;
+  const { priorityDelayMs, addedDelay } = facts;
+  const pair = { fencer: config, self, peer, priorityDelayMs, addedDelay };
+  const { leastMs } = withAddedDelay(pair, self, waitOfFenceLevel(own[0], self));
+  const { mostMs } = withAddedDelay(pair, peer, waitOfFenceLevel(others[0], peer));
+  if (leastMs + priorityDelayMs <= mostMs) return undefined;
   const hosts = [...new Set(others.flat().flatMap((device) => deviceHost(device) ?? []))];
-  const pair = { fencer: config, self, peer, priorityDelayMs: facts.priorityDelayMs };
   const { delayMs, sendMs: holderMs } = fenceTurnAgainst(pair, self);
   const yieldMs = fenceYieldMs(pair);
   // A peer whose daemon restarts forgets the turns, and resumes alone after `stonith-timeout`.

@@ -65,7 +65,9 @@ export class Daemon {
       seed: machine.random.below(2 ** 31),
     };
     this.node = newNodeMachine({ ...settings.node, ...parts.guard, ...identity }, parts.disk);
-    this.#wasPaused = pauseWatch(this.node, () => machine.hardwareClockMs());
+    this.#wasPaused = pauseWatch(this.node, () =>
+      settings.node.canMissPauses === true ? undefined : machine.hardwareClockMs(),
+    );
     this.ring = parts.rings.createRing({
       ...parts,
       deliver: this.#onRingEvents,

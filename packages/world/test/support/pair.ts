@@ -29,6 +29,8 @@ export type PairOptions = {
   readonly isOwnershipChecked?: boolean;
   /** The node that behaves like 0.5.0 in a split. */
   readonly neverYields?: string;
+  /** The nodes that behave like 0.6.0 in a split. */
+  readonly keepingDelays?: readonly string[];
   readonly meterLagMs?: number;
   readonly holdUpMs?: number;
   readonly properties?: Readonly<Record<string, string>>;
@@ -127,6 +129,7 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
         ring: ringConfig(conf.value, self),
         node: nodeMachineSettings(conf.value, self, quorum.value),
         neverYields: options.neverYields === namesOf(options)[index],
+        keepsDelays: options.keepingDelays?.includes(self.name),
       },
       watchdogMs: (options.fencing ?? 'pdu') === 'pdu' ? undefined : milliseconds(5000),
       sbd: options.fencing === 'sbd' ? SBD_FILE : undefined,

@@ -19,6 +19,7 @@ import {
 } from '../../core/shell.ts';
 import { type Answer, answerLines } from './explanation.ts';
 import { readClusterFacts } from './facts.ts';
+import { fencingAdditions } from './fence.ts';
 import { findLiveObstacle } from './live-conditions.ts';
 import { reportUnreachedDaemon } from './no-daemon.ts';
 import { explainTopic } from './topic-command.ts';
@@ -121,7 +122,10 @@ async function readNotices(
 ): Promise<ReturnType<typeof subjectNotices>> {
   const own = subjectNotices(status, subject);
   const waits = obstacle === undefined ? await readDcWaitNotices(shell) : [];
-  return { ...own, notices: [...own.notices, ...waits] };
+  return {
+    ...own,
+    notices: [...own.notices, ...fencingAdditions(status.fencing, subject), ...waits],
+  };
 }
 
 function noticeText(notices: readonly string[] = []): string {

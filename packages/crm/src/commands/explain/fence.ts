@@ -50,7 +50,7 @@ export function explainFence(
   const target = first?.name ?? last?.target ?? name ?? null;
   return {
     ...answer,
-    notes: [...answer.notes, ...more],
+    notes: [...answer.notes, ...more, ...fencingAdditions(facts.fencing, name)],
     record: fences.map(fenceHistoryLine),
     facts: {
       node: target,
@@ -58,6 +58,16 @@ export function explainFence(
       fencing: facts.fencing.targets.find(({ node }) => node === target) ?? null,
     },
   };
+}
+
+/** Returns what the cluster has added to the fencing of a node, to the levels of a device, or anywhere. */
+export function fencingAdditions({ targets }: FencingStatus, subject?: string): readonly string[] {
+  const texts = targets
+    .filter(
+      ({ node, levels }) => subject === undefined || [node, ...levels.flat()].includes(subject),
+    )
+    .flatMap(({ additions = [] }) => additions);
+  return [...new Set(texts)];
 }
 
 /** Returns the nodes that must be confirmed off before their resources can be started elsewhere. */

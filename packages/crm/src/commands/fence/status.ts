@@ -84,7 +84,13 @@ function statusLines({ targets, paths, pending }: Found, now: number): readonly 
 
 type Target = FencingStatus['targets'][number];
 
-function targetLines({ levels, isHeld, budgetMs, node }: Target): readonly string[] {
+function targetLines({
+  levels,
+  isHeld,
+  budgetMs,
+  node,
+  additions = [],
+}: Target): readonly string[] {
   const most = formatDuration(milliseconds(budgetMs));
   const plan =
     levels.length === 0
@@ -95,6 +101,7 @@ function targetLines({ levels, isHeld, budgetMs, node }: Target): readonly strin
     : [];
   return [
     ...plan,
+    ...additions.map((text) => `  added by the cluster: ${text}`),
     ...(levels.length === 0 ? [] : [`  takes at most ${most}, including delays`]),
     ...held,
   ];

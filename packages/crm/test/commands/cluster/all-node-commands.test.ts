@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fail } from '@holdfast/base';
-import { formatXml, parseXml, type XmlElement } from '@holdfast/cib';
+import { formatXml, parseXml, setCibClusterProperty, type XmlElement } from '@holdfast/cib';
 import { crmOnHost } from '#src/host/cluster-hosts.js';
 import type { NodeHealthFacts } from '#src/commands/cluster/health/facts.js';
 import { describeNodeRemovalRisks } from '#src/commands/cluster/remove-node.js';
@@ -109,14 +109,15 @@ void t.test('a removal that would leave two nodes without fencing is refused', a
   t.strictSame(describeNodeRemovalRisks(nodesCib(true), 'hathree'), []);
 });
 
-void t.test('a warning is printed if the two remaining nodes have no fencing delay', async (t) => {
-  const { shell, daemon } = await nodesBench(t, true);
-  const changed = parseXml(formatXml(daemon.cib).replaceAll('"5s"', '"0s"'));
-  if (!changed.ok) throw new Error(changed.fault.what);
-  daemon.cib = changed.value;
-  t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 0, shell.said.err);
-  t.match(shell.said.err, /no fence device has a delay: if the link fails, both nodes/);
-});
+void t.test(
+  'a warning is printed if a setting has no effect on the two remaining nodes',
+  async (t) => {
+    const { shell, daemon } = await nodesBench(t, true);
+    daemon.cib = setCibClusterProperty(daemon.cib, 'priority-fencing-delay', '15s');
+    t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 0, shell.said.err);
+    t.match(shell.said.err, /no resource has a priority/);
+  },
+);
 
 void t.test('an unreachable node is removed only if it is known to be off', async (t) => {
   const { daemon, path } = await nodesBench(t);

@@ -21,7 +21,7 @@ void t.test('each problem is reported with its fix', (t) => {
     clockOffsetsMs: { hatwo: 900 },
   };
   const daemon = { members: [], links: [], warnings: ['old'] };
-  const findings = [newFinding('fence-race', 'a race')];
+  const findings = [newFinding('shared-power-switch', 'a race')];
   const second = (facts: Partial<NodeHealthFacts>): typeof base => ({
     ...base,
     nodes: [WELL, { ...WELL, node: 'hatwo', ...facts }],

@@ -253,7 +253,6 @@ void t.test('verify warns about risky fencing configurations', async (t) => {
     /pdu: ip="10.0.1.9": the device is on the same network as the ring \(10.0.1.1\)/,
   );
   t.match(shell.said.err, /hatwo: pdu is the only way to fence this node/);
-  t.match(shell.said.err, /no fence device has a delay/);
   await shell.run(
     'configure primitive odd stonith:fence_apc_snmp params ip=10.0.2.9 pcmk_host_list=hatow',
   );

@@ -11,6 +11,7 @@ import { PAIR_STATUS } from '../../support/pair-status.js';
 
 const RACING = 'primitive pdu stonith:fence-pdu params ip=x pcmk_host_map="a:1;b:2"';
 const PDU = `${RACING} pcmk_delay_base=a:15s`;
+const RIGHT = PDU.replace('pdu ', 'right ').replace('=x', '=y');
 const UNWATCHED = 'primitive db ocf:test:db';
 const DB = `${UNWATCHED} op monitor interval=10s`;
 const ROLES = [
@@ -42,9 +43,10 @@ void t.test('the configuration', (t) => {
   for (const [lines, expected] of [
     [[PDU, DB], ''],
     [REPLICATED, ''],
-    [[RACING, DB], 'fence-race unsafe'],
-    [[RACING, DB, 'rsc_defaults harmless-warnings=fence-race'], 'fence-race advice'],
-    [[PDU, PDU.replace('pdu ', 'right ').replace('=x', '=y'), DB], 'partial-fencing-level unsafe'],
+    [[RACING, DB], ''],
+    [[RACING, DB, 'rsc_defaults harmless-warnings=fence-race'], ''],
+    [[PDU, RIGHT, DB], ''],
+    [[PDU, RIGHT, DB, 'fencing_topology pdu right'], 'partial-fencing-level unsafe'],
     [[PDU.replace('b:2', 'b:1'), DB], 'shared-power-switch unsafe'],
     [[DB, 'property stonith-enabled=false'], 'fencing-disabled attention'],
     [[PDU, UNWATCHED], 'no-monitor attention'],

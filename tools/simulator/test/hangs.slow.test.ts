@@ -55,6 +55,15 @@ t.equal(
   'haone 0',
   'a node with a replica is not',
 );
+for (const missesPauses of ['haone', 'hatwo']) {
+  const design = { missesPauses };
+  t.equal(
+    orders(['freeze'], 'haone', design),
+    'hatwo 1',
+    `no waiver if ${missesPauses} has no clock`,
+  );
+  t.equal(orders(['freeze'], 'hatwo', design), 'haone 0', 'and no wait for one');
+}
 t.equal(orders(['freeze'], 'haone', { olderProtocol: 9 }), 'hatwo 1', '0.3.0 gets no waiver');
 t.equal(orders(['freeze'], 'hatwo', { olderProtocol: 9 }), 'haone 0', 'and is not waited for');
 t.equal(

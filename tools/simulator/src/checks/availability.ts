@@ -14,6 +14,7 @@ import {
 } from '../scenario/scenario.ts';
 import { TICKET_ACTIONS } from '../steps/ticket-actions.ts';
 import { hasUnreadFencingMessage } from './sbd.ts';
+import { isEveryNodeSwitchedOff } from './unattended.ts';
 
 type Episode = {
   /** The sets of nodes that the failure may cost. All nodes that go down must be in one of them. */
@@ -34,9 +35,21 @@ export const HARMLESS_KINDS: readonly string[] = [
   'second-cluster',
 ];
 
-/** A priority delay protects the node with the promoted instance, which need not be the preferred node. */
-function followsPromotion({ delay, resources }: ClusterDesign): boolean {
-  return delay?.style === 'priority' && resources.some(({ kind }) => kind === 'promotable');
+/** Returns true if a priority delay need not protect the preferred node, because clones share the priorities. */
+function hasOpenPriorities({ delay, resources }: ClusterDesign): boolean {
+  return (
+    delay?.style === 'priority' &&
+    (resources.some(({ kind }) => kind === 'promotable') ||
+      resources.every(({ kind }) => kind === 'clone'))
+  );
+}
+
+/** Such a node boots into a partition of its own, and fences the survivor. */
+function fencesBack(cluster: ClusterDesign): boolean {
+  return (
+    isPlainPair(cluster) &&
+    (!waitsForAll(cluster) || cluster.properties['no-quorum-policy'] === 'ignore')
+  );
 }
 
 export class AvailabilityChecker {
@@ -109,7 +122,7 @@ export class AvailabilityChecker {
     const all = nodeNames(cluster);
     if (cluster.properties['no-quorum-policy'] === 'ignore' && !isPlainPair(cluster))
       return undefined;
-    // Without wait_for_all, a node of a pair boots into a partition of its own and fences its peer.
+    if (fencesBack(cluster) && ['split', 'isolate'].includes(kind)) return [all];
     if (isPlainPair(cluster) && !waitsForAll(cluster)) return undefined;
     if (NODE_FAILURES.includes(kind)) return [[node]];
     if (kind !== 'split' && kind !== 'isolate') return undefined;
@@ -131,9 +144,7 @@ export class AvailabilityChecker {
 
   #costOfPairSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
     const cluster = this.#cluster;
-    // With no-quorum-policy=ignore, the fenced node does not wait for its peer when it boots.
-    if (cluster.properties['no-quorum-policy'] === 'ignore') return undefined;
-    if (episode.hasLossyDevice || followsPromotion(cluster)) return sides;
+    if (episode.hasLossyDevice || hasOpenPriorities(cluster)) return sides;
     return [nodeNames(cluster).filter((each) => each !== cluster.delay?.node)];
   }
 
@@ -141,6 +152,8 @@ export class AvailabilityChecker {
     if (this.#episode === undefined) return;
     const { affordable = [], victims } = this.#episode;
     const lost = [...victims.add(node)];
+    if (isEveryNodeSwitchedOff(this.#world))
+      this.#world.report('one-survivor', 'one failure has switched off every node');
     if (affordable.some((nodes) => lost.every((each) => nodes.includes(each)))) return;
     const allowed = affordable.map((nodes) => nodes.join(' and ')).join(', or ');
     this.#world.report(

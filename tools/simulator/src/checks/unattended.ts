@@ -4,12 +4,15 @@ import { deviceParameters } from '../cluster/fencing.ts';
 import { type ClusterDesign, isPromotable, primitivesOf } from '../scenario/scenario.ts';
 import { lastVoteCount } from '@holdfast/controller';
 
+export function isEveryNodeSwitchedOff({ hardware, hosts }: World): boolean {
+  const isOff = (name: string): boolean => !hardware.isSwitchedOn(name);
+  return hosts.every(({ name }) => isOff(name) || hardware.suppliesOf(name).every(isOff));
+}
+
 /** Reports at once if fencing has switched off every node, even if a command in flight restores one later. */
 export function watchDualFencing(world: World): void {
-  const { hardware, hosts } = world;
-  const isOff = (name: string): boolean => !hardware.isSwitchedOn(name);
   world.on('powered-off', () => {
-    if (hosts.every(({ name }) => isOff(name) || hardware.suppliesOf(name).every(isOff)))
+    if (isEveryNodeSwitchedOff(world))
       world.report('all-off', 'fencing has switched off every node');
   });
 }

@@ -12,6 +12,7 @@ import {
   topIdOf,
 } from '../scenario/scenario.ts';
 import { colocationElement, orderElement } from './constraint-forms.ts';
+import { delayProperties } from './delays.ts';
 import { deviceParameters, fencingLevels } from './fencing.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -154,6 +155,7 @@ function topologyElements(cluster: ClusterDesign): XmlElement[] {
       });
     });
   });
+  if (cluster.hasNoTopology === true) return [];
   return levels.length === 0 ? [] : [newXmlElement('fencing-topology', {}, levels)];
 }
 
@@ -162,7 +164,7 @@ export function cibElement(cluster: ClusterDesign): XmlElement {
   const properties = {
     ...{ 'stonith-enabled': 'true', 'stonith-timeout': '20s', 'no-quorum-policy': 'stop' },
     ...(isFencedByWatchdog(cluster) && { 'stonith-watchdog-timeout': `${2 * watchdogMs}ms` }),
-    ...(delay?.style === 'priority' && { 'priority-fencing-delay': `${delay.ms}ms` }),
+    ...delayProperties(delay),
     ...cluster.properties,
   };
   const nodes = nodeNames(cluster).map((uname, index) =>

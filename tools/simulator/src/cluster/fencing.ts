@@ -2,6 +2,7 @@
 import type { Plug, Route, Wiring, WiringElement } from '@holdfast/world';
 import { ARBITRATOR } from '@holdfast/world';
 import { type ClusterDesign, isFencedByWatchdog, nodeNames } from '../scenario/scenario.ts';
+import { delayParameters } from './delays.ts';
 import { sbdParameters, sbdWiring, usesSbd } from './sbd.ts';
 
 /** A device as one node sees it. Several nodes may share a device. */
@@ -50,17 +51,16 @@ function powerParameters(
   // Only a BMC with a level behind it gives up early. A retry must not coincide with the peer's fencing operation.
   const isFirstLevel = kind === 'bmc' && cluster.fencing.startsWith('bmc-then');
   const timeout = `${isFirstLevel ? bmcTimeoutMs(cluster) : longestDelayMs + 2 * slowestDeviceMs + SKEW_MS}ms`;
+  const isCareful = delay?.mistake === undefined;
   return {
-    pcmk_off_timeout: timeout,
-    pcmk_status_timeout: timeout,
+    ...(isCareful && { pcmk_off_timeout: timeout, pcmk_status_timeout: timeout }),
     ...(cluster.holdUpMs === undefined && { discharge_time: '0' }),
-    ...(kind === 'bmc' && { pcmk_off_retries: '1' }),
-    ...(delay?.node === node &&
-      delay.style !== 'priority' && { pcmk_delay_base: `${node}:${delay.ms}ms` }),
+    ...(isCareful && kind === 'bmc' && { pcmk_off_retries: '1' }),
+    ...delayParameters(delay, node),
   };
 }
 
-/** Returns the parameters of each device. They are what a careful administrator would write for devices this slow. */
+/** Returns the parameters of each device. Unless the delay is a mistake, they suit devices this slow. */
 export function deviceParameters(
   cluster: ClusterDesign,
 ): ReadonlyMap<string, Readonly<Record<string, string>>> {

@@ -3,6 +3,7 @@ import { milliseconds } from '@holdfast/base';
 import { readWatchdogSettings } from '@holdfast/watchdog';
 import type { SbdSpec, Wiring } from '@holdfast/world';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
+import { delayParameters } from './delays.ts';
 
 /** A disk that is connected to the nodes, but that the fence device does not use. */
 export const SPARE_DISK = '/dev/sbd-spare';
@@ -46,8 +47,7 @@ export function sbdParameters(cluster: ClusterDesign): Record<string, string> {
     devices: sbdPaths(cluster).join(),
     pcmk_off_timeout: timeout,
     pcmk_reboot_timeout: timeout,
-    ...(delay !== undefined &&
-      delay.style !== 'priority' && { pcmk_delay_base: `${delay.node}:${delay.ms}ms` }),
+    ...delayParameters(delay, delay?.node ?? ''),
   };
 }
 

@@ -65,7 +65,11 @@ export function worldOf(
       name: nodeName(NODE_NAMES[index] ?? ''),
       settings: {
         ...settings,
-        node: { ...settings.node, canProbeNeighbors: cluster.hasNeighborProbes },
+        node: {
+          ...settings.node,
+          canProbeNeighbors: cluster.hasNeighborProbes,
+          canMissPauses: cluster.missesPauses === NODE_NAMES[index],
+        },
         ring: { ...settings.ring, protocol: { ...RING_PROTOCOL_VERSIONS, newest } },
         neverYields: cluster.neverYields === NODE_NAMES[index],
       },

@@ -13,6 +13,7 @@ import {
   nodeNames,
   type ResourceDesign,
 } from '../scenario/scenario.ts';
+import { withDelayMistake } from './by-hand.ts';
 
 export type ClusterChoice = {
   readonly level: Level;
@@ -42,17 +43,9 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
   const voting = drawVoting(random, choice);
   const fencing = drawFencing(random, voting, choice);
   const resources = drawResources(random, voting, choice);
-  // A clone gives both nodes the same priority, so a priority delay would protect neither.
-  const isSymmetric = resources.every(({ kind }) => kind === 'clone');
-  const delay =
-    fencing.delay?.style === 'priority' && isSymmetric
-      ? { ...fencing.delay, style: 'base' as const }
-      : fencing.delay;
-  const preferred = delay?.style === 'priority' && { prefers: delay.node };
-  return {
+  const cluster = {
     ...voting,
     ...fencing,
-    ...(delay && { delay }),
     tokenMs: 1000,
     links: choice.level === 'packets' && random.chance(1, 10) ? 2 : 1,
     properties: drawProperties(random, voting, choice),
@@ -60,8 +53,18 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
       ...(random.chance(1, 2) && { 'resource-stickiness': '100' }),
       ...(random.chance(1, 4) && { 'migration-threshold': '2', 'failure-timeout': '20s' }),
     },
-    resources: resources.map((resource) => ({ ...resource, ...preferred })),
     ...drawExtras(random, { ...voting, ...fencing }, choice),
+  };
+  // An older release applies the delays as they are written.
+  const delay =
+    fencing.delay && cluster.olderProtocol === undefined
+      ? withDelayMistake(fencing.delay)
+      : fencing.delay;
+  const preferred = delay?.style === 'priority' && { prefers: delay.node };
+  return {
+    ...cluster,
+    ...(delay && { delay }),
+    resources: resources.map((resource) => ({ ...resource, ...preferred })),
   };
 }
 

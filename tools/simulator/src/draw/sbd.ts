@@ -2,6 +2,7 @@
 import type { Prng } from '@holdfast/base';
 import { pick } from '@holdfast/world';
 import type { ClusterDesign } from '../scenario/scenario.ts';
+import { withDelayMistake } from './by-hand.ts';
 import { drawDelay } from './cluster.ts';
 
 /** The target needs up to one round to read its slot, so a message takes effect later than a power command. */
@@ -23,5 +24,5 @@ export function withSbd(random: Prng, cluster: ClusterDesign): ClusterDesign {
 /** Draws a delay that does not depend on the placement of the resources, which has already been drawn. */
 function drawSbdDelay(random: Prng, cluster: ClusterDesign): NonNullable<ClusterDesign['delay']> {
   const { node, ms } = drawDelay(random, cluster);
-  return { node, ms: ms + DELIVERY_MS, style: 'base' };
+  return withDelayMistake({ node, ms: ms + DELIVERY_MS, style: 'base' });
 }

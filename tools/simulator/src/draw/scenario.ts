@@ -6,11 +6,13 @@ import {
   type ClusterDesign,
   CONSTRAINT_FORMS,
   hasArbitrator,
+  nodeNames,
   type Scenario,
 } from '../scenario/scenario.ts';
 import { isUpToDate } from '../steps/configuration-actions.ts';
 import { isExplainableKind } from '../steps/kinds.ts';
 import type { Drawing } from '../steps/step-kind.ts';
+import { withImpliedLevels } from './by-hand.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawEpisodes } from './episodes.ts';
 import { drawDemandingExercise, drawExercises, LONG_EXERCISE } from './exercises.ts';
@@ -159,18 +161,30 @@ function onlyExercise({ seed, exercise }: ScenarioChoice): string | undefined {
   return randomStream(seed, 'has-check-faults').chance(1, 8) ? LONG_EXERCISE : undefined;
 }
 
+/** In one pair of eight, the node that would hold a waiver cannot notice a pause. */
+function drawHangScenario(seed: number, level: Level, count: number): Scenario {
+  const run = drawHangs(
+    randomStream(seed, 'hangs'),
+    { level, holdUpMs: drawHoldUpMs(seed) },
+    count,
+  );
+  const holder = nodeNames(run.cluster).find((name) => name !== run.cluster.delay?.node);
+  const cluster = {
+    ...withImpliedLevels(randomStream(seed, 'topology'), run.cluster),
+    ...(holder !== undefined &&
+      run.cluster.delay?.style !== 'priority' &&
+      randomStream(seed, 'hardware-clock').chance(1, 8) && { missesPauses: holder }),
+  };
+  return { seed, level, ...run, cluster };
+}
+
 export function drawScenario(choice: ScenarioChoice): Scenario {
   const { seed, level = 'packets', nodeCount, exercise } = choice;
   const series = SERIES.get(exercise ?? '');
   if (series !== undefined)
     return { seed, level, ...series(randomStream(seed, 'series'), nodeCount) };
   const hangs = drawHangCount(choice);
-  if (hangs !== undefined)
-    return {
-      seed,
-      level,
-      ...drawHangs(randomStream(seed, 'hangs'), { level, holdUpMs: drawHoldUpMs(seed) }, hangs),
-    };
+  if (hangs !== undefined) return drawHangScenario(seed, level, hangs);
   if (exercise !== undefined || isExercised(choice))
     return {
       seed,
@@ -188,7 +202,7 @@ function withVariations(scenario: Scenario): Scenario {
   const { seed } = scenario;
   const forms = randomStream(seed, 'constraint-form');
   const cluster = {
-    ...scenario.cluster,
+    ...withImpliedLevels(randomStream(seed, 'topology'), scenario.cluster),
     ...(scenario.cluster.nodes === 2 &&
       scenario.cluster.olderProtocol === undefined &&
       randomStream(seed, 'resume-policy').chance(1, 2) && {

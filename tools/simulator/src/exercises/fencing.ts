@@ -215,20 +215,22 @@ export function fenceRetries(bench: Bench): void {
   bench.eventually(`${A} is recovered`, () => agents.runsOf(A, 'start').length > 1, FAILOVER_MS);
 }
 
-/** A lost node is fenced after its configured delay and no later, even if an unrelated operation is slow. */
+/** The head start of the first node of a pair without a delay. */
+const ADDED_DELAY_MS = 15_000;
+
+/** A lost node is fenced after its delay and no later, even if an unrelated operation is slow. */
 export function fenceDelays(bench: Bench): void {
   const { one, other, random, world, agents, stage } = bench;
-  const [style, delayMs] = [
-    pick(random, ['priority', 'pcmk_delay_base']),
-    1000 * between(random, 20, 40),
-  ];
-  const favorite = pick(random, [one, one, other]);
+  const style = pick(random, ['priority', 'pcmk_delay_base', 'nothing']);
+  const isConfigured = style !== 'nothing';
+  const delayMs = isConfigured ? 1000 * between(random, 20, 40) : ADDED_DELAY_MS;
+  const favorite = isConfigured ? pick(random, [one, one, other]) : world.host('haone');
   const edits =
     style === 'priority'
       ? [property('priority-fencing-delay', `${delayMs}ms`)]
-      : fencingLevels(stage.cluster, one.name)
+      : fencingLevels(stage.cluster, favorite.name)
           .flat()
-          .slice(0, 1)
+          .slice(0, Number(isConfigured))
           .map(({ id }) =>
             setResourceValue(id, 'instance_attributes', style, `${favorite.name}:${delayMs}ms`),
           );
@@ -242,7 +244,7 @@ export function fenceDelays(bench: Bench): void {
   bench.configure('add a slow service', put(service(B)), prefer(B, other));
   const orders = bench.collect('fence-ordered');
   one.crashDaemon();
-  if (favorite === one && (style !== 'priority' || world.hosts.length === 2))
+  if (favorite === one && (style === 'pcmk_delay_base' || world.hosts.length === 2))
     bench.throughout('fencing waits', () => orders.length === 0, delayMs);
   bench.expendable.add(one.name);
   bench.eventually('fencing begins', () => orders.length > 0, 15_000);

@@ -70,14 +70,11 @@ export function runReadinessTrial(seed: number): Trial | undefined {
 
 /**
  * Removes the cause `resource-down`, so that a service that is already down cannot hide a wrong forecast for the
- * others. A service that really has a promoted instance must not be reported as down. `fence-race` is removed too,
- * because it needs a cut link, and a trial only kills a node.
+ * others. A service that really has a promoted instance must not be reported as down.
  */
 function withoutOutages(forecast: FailoverForecast, running: readonly string[]): FailoverForecast {
   const outages = forecast.causes.filter(({ code }) => code === 'resource-down');
-  const causes = forecast.causes.filter(
-    (cause) => !outages.includes(cause) && cause.code !== 'fence-race',
-  );
+  const causes = forecast.causes.filter((cause) => !outages.includes(cause));
   if (causes.length === forecast.causes.length) return forecast;
   // The cluster cannot know what still runs on an absent node.
   const isComplete = causes.every(({ code }) => !code.startsWith('node-'));

@@ -8,6 +8,7 @@ import { MOVE_KINDS } from '../technician/technician.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
 import {
   CONSTRAINT_FORMS,
+  DELAY_MISTAKES,
   FENCE_AGENT_KINDS,
   FENCING_DESIGNS,
   MOMENTS,
@@ -92,6 +93,8 @@ const CLUSTER = object(
       hasBlankNode: FLAG,
       olderProtocol: integer(2, 8),
       neverYields: NODE,
+      missesPauses: NODE,
+      hasNoTopology: FLAG,
       isYieldingChecked: FLAG,
       hasLauncher: FLAG,
       isUnattended: FLAG,
@@ -107,7 +110,10 @@ const CLUSTER = object(
       isExplained: FLAG,
       ticketLossPolicy: { enum: TICKET_LOSS_POLICIES },
     },
-    delay: object({ node: NODE, ms: TIME, style: { enum: ['base', 'range', 'priority'] } }),
+    delay: object(
+      { node: NODE, ms: TIME, style: { enum: ['base', 'range', 'priority'] } },
+      { mistake: { enum: DELAY_MISTAKES } },
+    ),
   },
 );
 

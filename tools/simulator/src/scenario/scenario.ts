@@ -65,12 +65,16 @@ export type ResourceDesign = {
   readonly injectedBug?: InjectedBug;
 };
 
+export const DELAY_MISTAKES = ['none', 'equal', 'random', 'short', 'canceling'] as const;
+
 /** The delay that protects one node of a pair in a network split. */
 export type FenceDelay = {
   readonly node: string;
   readonly ms: number;
   /** `range` adds a random delay to the fixed one, and `priority` uses `priority-fencing-delay`. */
   readonly style: 'base' | 'range' | 'priority';
+  /** What the user has written instead. The other fields then describe the delay that the cluster must apply. */
+  readonly mistake?: (typeof DELAY_MISTAKES)[number];
 };
 
 export type ClusterDesign = {
@@ -89,6 +93,8 @@ export type ClusterDesign = {
   /** If set, no operator switches on outlets, starts daemons or clears failures. */
   readonly isUnattended?: boolean;
   readonly delay?: FenceDelay;
+  /** Whether the fencing levels are left to the cluster. */
+  readonly hasNoTopology?: boolean;
   /** The time that a working fence device may need. The timeouts are configured accordingly. */
   readonly slowestDeviceMs: number;
   /** The timeout of the nodes' watchdogs. A cluster may have watchdogs without using them for fencing. */
@@ -119,6 +125,8 @@ export type ClusterDesign = {
   readonly rehearsedHoldUpMs?: number;
   /** Whether the nodes can probe each other with ARP on the network of the fence devices. */
   readonly hasNeighborProbes?: boolean;
+  /** The node that is a virtual machine without a hardware clock. */
+  readonly missesPauses?: string;
   /** If set, the outlets are metered, and a meter needs this long to show that the load is gone. */
   readonly meterLagMs?: number;
   /** The time for which a node runs without mains power. If unset, it stops at once, and `discharge_time` is 0. */

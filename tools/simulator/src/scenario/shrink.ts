@@ -90,6 +90,8 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'hasBlankNode',
     'olderProtocol',
     'neverYields',
+    'missesPauses',
+    'hasNoTopology',
     'heuristics',
     'ticketLossPolicy',
   ])

@@ -5,7 +5,7 @@ import type { FenceAction } from '@holdfast/fencing';
 import type { Host, WorldEvent } from '@holdfast/world';
 import { fencingLevels } from '../../cluster/fencing.ts';
 import { OPERATOR_USER } from '../../run/operator.ts';
-import { type CibEdit, putObject } from '../../steps/cib-edits.ts';
+import { type CibEdit, putObject, setResourceValue } from '../../steps/cib-edits.ts';
 import { type Bench, REACTION_MS } from '../bench.ts';
 import { fenceDevice, put, targetRole } from '../elements.ts';
 import { SCRIPTED_DEVICE_PREFIX, ScriptedDevice } from './scripted-device.ts';
@@ -16,6 +16,9 @@ type Levels = readonly (readonly ScriptedDevice[])[];
 
 /** Enough for a few responses of a device and a write to the disk. */
 const SLACK_MS = 1500;
+
+/** Longer than any scripted delay. */
+const PEER_DELAY = '75s';
 
 export const PASSWORD = 'x-password';
 
@@ -80,8 +83,20 @@ export class Rack {
       ...devices.map(({ id, agent, parameters }) =>
         put(fenceDevice(id, agent, { password: PASSWORD, discharge_time: '0', ...parameters })),
       ),
+      ...this.#protectPeer(),
       ...edits,
     );
+  }
+
+  /** Lets the target of a pair lose every race, so that the cluster adds nothing to the scripted delays. */
+  #protectPeer(): readonly CibEdit[] {
+    const { stage, other } = this.#bench;
+    if (stage.cluster.nodes !== 2) return [];
+    const [[device] = []] = fencingLevels(stage.cluster, other.name);
+    const delay = `${other.name}:${PEER_DELAY}`;
+    return device
+      ? [setResourceValue(device.id, 'instance_attributes', 'pcmk_delay_base', delay)]
+      : [];
   }
 
   /** Brings the target back and restores the designed devices. */

@@ -87,7 +87,9 @@ async function completeFile(context: VolumeContext, resource: DrbdResource): Pro
   const before = atob(await mustRun(context, ['base64', '--', file], `cannot read ${file}`));
   const after = withSettings(before, name, plan.value);
   const known = await readGuardRecord(context);
-  const lines = [...new Set([...(known?.lines ?? []), ...settings.map(formatDrbdSetting)])];
+  // A command of the administrator that follows the added one may contain a secret.
+  const added = settings.map((each) => formatDrbdSetting(each).replace(/; .*/s, ''));
+  const lines = [...new Set([...(known?.lines ?? []), ...added])];
   const isPending =
     known?.isPending === true || settings.some(({ option }) => option === 'fencing');
   const record = { file, original, lines, isPending };

@@ -5,7 +5,7 @@ export type DrbdGuardRecord = {
   readonly file: string;
   /** The copy of the file from before the change. */
   readonly original: string;
-  /** The statements, as they appear in the file. */
+  /** The statements or their beginnings, as they appear in the file. */
   readonly lines: readonly string[];
   /** Whether the kernel may still lack the added policy. */
   readonly isPending: boolean;

@@ -5,6 +5,7 @@ import {
   type ChangeIdentity,
   readClusterFromXml,
 } from '@holdfast/crm-status';
+import { hideDrbdSecrets } from '@holdfast/drbd';
 import type { Cluster } from '@holdfast/status';
 import { fail, ok } from '@holdfast/base';
 import {
@@ -19,7 +20,8 @@ import {
   type LinkPlan,
   type LinkTask,
 } from '../workloads/volume/secure/change.ts';
-import { planTuning } from '../workloads/volume/secure/plan.ts';
+import { generateLinkSecret } from '../workloads/common/replication/link-secret.ts';
+import { planMissingSettings } from '../workloads/volume/secure/plan.ts';
 import { type NodePair, withNodePair, findHostObstacle } from '../change/nodes.ts';
 import { selectReplicated, planReplicationMove, updateChange } from './move-replication.ts';
 import {
@@ -115,7 +117,12 @@ export async function planVolumeUpdates(
   const volumes: VolumeUpdate[] = [];
   const errors: string[] = [];
   for (const resource of resources) {
-    const task: LinkTask = { nodes, resource, planner: (pair) => planTuning(pair, resource) };
+    const secret = generateLinkSecret();
+    const task: LinkTask = {
+      nodes,
+      resource,
+      planner: (pair) => planMissingSettings(pair, resource, secret),
+    };
     const plan = await inspectAndPlanLink(task);
     if (!plan.ok) errors.push(`cannot update the volume ${resource}: ${plan.fault}`);
     else if (plan.value.changes.length > 0) volumes.push({ task, plan: plan.value });
@@ -163,7 +170,7 @@ export function updatePlan(
 function describeVolumeUpdate({ task, plan }: VolumeUpdate): readonly string[] {
   return plan.changes.map(({ node, file, settings, activation }) => {
     const reload = activation === 'none' ? '' : `, and run drbdadm adjust ${task.resource}`;
-    return `${node}: add "${settings.join(' ')}" to ${file.path}${reload}`;
+    return `${node}: add "${settings.map(hideDrbdSecrets).join(' ')}" to ${file.path}${reload}`;
   });
 }
 

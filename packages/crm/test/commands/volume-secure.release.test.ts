@@ -103,7 +103,7 @@ for (const version of ['8.4.11', '9.2.12'] as const) {
   );
 
   void t.test(
-    `DRBD ${version}: an update adds the timers and rates that are not set`,
+    `DRBD ${version}: an update adds the secret, the timers and the rates that are not set`,
     { skip },
     async (t) => {
       const { update, files, said, read, onBoth, directory } = await runningPair(t, version);
@@ -111,12 +111,13 @@ for (const version of ['8.4.11', '9.2.12'] as const) {
       t.equal(await update(true), 0, said.err);
       t.same(files(), [FILE, FILE]);
       t.equal(await update(), 0, said.err);
-      const added =
-        '\tnet { ping-int 1; ping-timeout 50; socket-check-timeout 5; }\n\tdisk { c-fill-target 1M; }\n';
+      const [secret = ''] = /shared-secret "\w{32,}";/.exec(files().join()) ?? [];
+      const added = `\tnet { cram-hmac-alg "sha256"; ${secret} verify-alg "sha256"; ping-int 1; ping-timeout 50; socket-check-timeout 5; }\n\tdisk { c-fill-target 1M; }\n`;
+      t.notMatch(said.out + said.err, SECRET);
       const text = FILE.replace('\tdevice', `${added}$&`);
       t.same(files(), [text, text]);
       t.match(read('hatwo.active'), /ping-int +1;[^]*c-fill-target +1M;/);
-      t.equal(statSync(`${directory}/hatwo/site/a.conf`).mode & 0o777, 0o644);
+      t.equal(statSync(`${directory}/hatwo/site/a.conf`).mode & 0o777, 0o600);
       t.equal(await update(), 0);
       t.match(said.out, /Nothing needs to be updated.\n$/);
       t.equal(read('disconnections'), '');

@@ -124,7 +124,7 @@ const updateCommand = defineShellCommand({
   names: 'update',
   help: "Give services and volumes from an earlier release this release's settings, or move their replication to another network.",
   details:
-    'The command lengthens start timeouts, lets the cluster run the check of a command, and stops the restart of one service from restarting those beside it. It also adds the timers and copy rates of the recipes to the DRBD files of both nodes, without a disconnection, and keeps the values that you have set. It prints its plan before it changes anything, and can be repeated. With --replication-network, it instead moves the replication of volumes and databases while they run, and restores the previous settings if the standby does not reconnect. Upgrade both nodes first.',
+    'The command lengthens start timeouts, lets the cluster run the check of a command, and stops the restart of one service from restarting those beside it. It also adds the authentication, timers and copy rates of the recipes to the DRBD files of both nodes, without a disconnection, and keeps the values that you have set. It prints its plan before it changes anything, and can be repeated. With --replication-network, it instead moves the replication of volumes and databases while they run, and restores the previous settings if the standby does not reconnect. Upgrade both nodes first.',
   arguments: [
     {
       name: 'NAME',

@@ -194,12 +194,14 @@ export function loadDrbdStep(node: string, name: string): RecipeStep {
   return {
     kind: 'commands',
     node,
-    title: 'load the DRBD module and validate the file',
+    title: 'load the DRBD module, validate the file, and schedule the monthly comparison',
     commands: [
       '[ -e /proc/drbd ] || modprobe drbd',
       `drbdadm dump ${name} >/dev/null`,
       // The agent attaches no disk while it has the record of a failed one, which an earlier disk may have left.
       shellLine('rm', '-f', drbdFailedDiskPath(name, '/')),
+      // Nothing else reads the standby's disk before a failover. The unit may be masked, or not installed.
+      'systemctl enable --quiet --now holdfast-volume-verify.timer || true',
     ],
     undo: [],
   };

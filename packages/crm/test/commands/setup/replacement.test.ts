@@ -40,7 +40,15 @@ void t.test("a disk with another path changes the survivor's file, but not its d
   t.match(steps, [
     { kind: 'file', node: 'haone', content: /on haone[^}]*"\/dev\/sdb".*on hatwo[^}]*by-id\/new/s },
     { kind: 'file', node: 'hatwo' },
-    { node: 'hatwo', commands: [/modprobe drbd/, /drbdadm dump shop/, /rm -f .*shop.failed/] },
+    {
+      node: 'hatwo',
+      commands: [
+        /modprobe drbd/,
+        /drbdadm dump shop/,
+        /rm -f .*shop.failed/,
+        /enable .*volume-verify.timer/,
+      ],
+    },
     { kind: 'verify-disk', node: 'hatwo' },
     { node: 'hatwo', commands: ['drbdadm create-md --force shop', /drbdmeta/] },
   ]);

@@ -26,21 +26,36 @@ export async function volumeDifferences(
   const messages: string[] = [];
   for (const { agent, name, file, hasOneInstance } of configuredVolumes(configuration)) {
     if (formatAgentName(agent) !== 'ocf:linbit:drbd' || hasOneInstance) continue;
-    const host = withDrbdConf(local, file);
-    const read = await readDrbdResources(host, name);
-    if (!read.ok) messages.push(`the fencing settings of ${name} were not checked: ${read.fault}`);
-    const [resource] = read.ok ? read.value : [];
-    const plan = resource && (await inspectDrbdGuard(host, resource, { node, clusterNodes }));
-    if (plan?.ok === false)
-      messages.push(
-        `${describeDrbdGuardFailure(name, plan.fault)}. Until then, it will not fail over`,
-      );
-    else if (plan?.value !== undefined)
-      messages.push(
-        `the cluster will keep a copy of ${plan.value.file}, and add ${describeDrbdGuardLines(plan.value.settings.map(formatDrbdSetting))} to ${name}, ${DRBD_GUARD_REASON}`,
-      );
+    messages.push(
+      ...(await describeVolume(withDrbdConf(local, file), name, { node, clusterNodes })),
+    );
   }
   return messages;
+}
+
+async function describeVolume(
+  host: DrbdHost,
+  name: string,
+  cluster: Parameters<typeof inspectDrbdGuard>[2],
+): Promise<readonly string[]> {
+  const read = await readDrbdResources(host, name);
+  if (!read.ok) return [`the fencing settings of ${name} were not checked: ${read.fault}`];
+  const [resource] = read.value;
+  if (resource === undefined) return [];
+  const { linkAdvice } = resource;
+  const link = linkAdvice === undefined ? [] : [`${linkAdvice} after the migration`];
+  const plan = await inspectDrbdGuard(host, resource, cluster);
+  if (!plan.ok)
+    return [
+      ...link,
+      `${describeDrbdGuardFailure(name, plan.fault)}. Until then, it will not fail over`,
+    ];
+  if (plan.value === undefined) return link;
+  const added = describeDrbdGuardLines(plan.value.settings.map(formatDrbdSetting));
+  return [
+    ...link,
+    `the cluster will keep a copy of ${plan.value.file}, and add ${added} to ${name}, ${DRBD_GUARD_REASON}`,
+  ];
 }
 
 /** Makes the handlers that the cluster has added call Pacemaker's commands. The volumes stay guarded. */

@@ -23,6 +23,7 @@ import {
 } from './pair.ts';
 import { pairDifferingBytes, planRemainingRepair, planRepair, repairPlan } from './repair.ts';
 import { differingBytes } from './resync.ts';
+import { drbdHostOf } from '../copies.ts';
 import type { ChangeContext, PlanOutcome } from '../../../change/plan.ts';
 import { DRY_RUN_TEXT } from '../../../change/plan-text.ts';
 
@@ -42,11 +43,14 @@ export function verifyVolumes(
 }
 
 /** The timer runs on both nodes, and each decides from DRBD's state whether the comparison is its task. */
-export function verifyOnSchedule(
+export async function verifyOnSchedule(
   shell: CrmShell,
   node: RecipeNode,
   { resource: name, dryRun }: VerifyRequest,
 ): Promise<ShellExitCode> {
+  // The timer stays enabled when the last volume is removed.
+  const { stderr } = await drbdHostOf(node.access).run(['drbdadm', 'dump', 'all']);
+  if (name === undefined && stderr.includes('no resources defined')) return SHELL_EXIT_OK;
   return forEachResource(shell, node, name, async (resource) => {
     const skip = (reason: string): ShellExitCode => {
       shell.io.out(`${resource.name}: skipped, because ${reason}\n`);

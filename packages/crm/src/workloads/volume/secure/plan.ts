@@ -74,12 +74,7 @@ export function planLink(
   const changes: LinkChange[] = [];
   for (const facts of pair) {
     const { node, file, exposedFiles, configured } = facts;
-    // Like the parser's words, the value already has DRBD's escapes.
-    const settings = missingOptions(configured, options).map(([option, value]): DrbdSetting => ({
-      section: 'net',
-      option,
-      value: `"${value}"`,
-    }));
+    const settings = linkSettings(configured, options);
     const edited = editFile(facts, pair, settings, request);
     if (!edited.ok) return fail(describeEditError(facts, edited.fault));
     changes.push({
@@ -99,13 +94,22 @@ export function planLink(
   return ok(isComplete && !reconnects ? [] : changes);
 }
 
-/** Returns the changes that add the missing timers and rates. They never open or close a connection. */
-export function planTuning(pair: Pair, resource: string): Result<readonly LinkChange[], string> {
+/** Returns the changes that add the missing authentication, timers and rates. They never open or close a connection. */
+export function planMissingSettings(
+  pair: Pair,
+  resource: string,
+  newSecret: string,
+): Result<readonly LinkChange[], string> {
   const target = { resource, addresses: new Map<string, string>() };
   const changes: LinkChange[] = [];
+  const options = chooseOptions(pair, newSecret);
   for (const facts of pair) {
     const { node, file, configured, active } = facts;
-    const settings = findMissingDrbdTuning(configured.tuning, active.tuning);
+    const unset = new Map([...options].filter(([option]) => !configured.options.has(option)));
+    const settings = [
+      ...linkSettings(configured, unset),
+      ...findMissingDrbdTuning(configured.tuning, active.tuning),
+    ];
     if (settings.length === 0 || !configured.isDirectPair) continue;
     const edited = editFile(facts, pair, settings, target);
     if (!edited.ok) return fail(describeEditError(facts, edited.fault));
@@ -116,7 +120,7 @@ export function planTuning(pair: Pair, resource: string): Result<readonly LinkCh
       ...edited.value,
       activation,
       exposedFiles: [],
-      isRestricted: false,
+      isRestricted: unset.has('shared-secret'),
     });
   }
   if (changes.length === 0) return ok([]);
@@ -203,6 +207,15 @@ function chooseOptions(pair: Pair, newSecret: string): Options {
         (option === 'shared-secret' ? newSecret : DRBD_DIGEST),
     ]),
   );
+}
+
+/** Like the parser's words, each value already has DRBD's escapes. */
+function linkSettings(link: DrbdLink, wanted: Options): readonly DrbdSetting[] {
+  return missingOptions(link, wanted).map(([option, value]) => ({
+    section: 'net',
+    option,
+    value: `"${value}"`,
+  }));
 }
 
 function missingOptions(link: DrbdLink, wanted: Options): readonly (readonly [string, string])[] {

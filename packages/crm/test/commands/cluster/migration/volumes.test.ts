@@ -15,7 +15,7 @@ const CIB = valueOf(
   </primitive></master></resources><constraints/></configuration></cib>`),
 );
 
-function preview(settings: string, node = 'haone') {
+async function preview(settings: string, node = 'haone') {
   const dump = `# defined at /etc/drbd.d/r0.res:1
 resource r0 { ${settings} device /dev/drbd0; disk /dev/vdb; on haone { } on hatwo { } }`;
   const outputs: Record<string, string> = { drbdadm: dump, uname: 'haone', modinfo: '8.4.11' };
@@ -23,7 +23,9 @@ resource r0 { ${settings} device /dev/drbd0; disk /dev/vdb; on haone { } on hatw
     const stdout = outputs[program] ?? (program === 'sh' ? (words[3] ?? '') : '');
     return Promise.resolve({ code: 0, stdout, stderr: '' });
   };
-  return volumeDifferences({ run }, CIB, node);
+  const [link, ...messages] = await volumeDifferences({ run }, CIB, node);
+  t.match(link, /does not authenticate its peer.* after the migration$/);
+  return messages;
 }
 
 void t.test('the preview shows the settings that the cluster will add', async (t) => {

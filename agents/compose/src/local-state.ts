@@ -1,6 +1,13 @@
 /** Warns about state that has appeared on this node, and that would not follow the project. */
 import { ok, type Result, type Warning } from '@holdfast/agent';
-import { addedFiles, briefList, isDataFile, outsideContainers } from '@holdfast/compose';
+import {
+  addedFiles,
+  briefList,
+  isDataFile,
+  outsideContainers,
+  SAVED_FILES_LIMIT,
+  savedFilesDirectory,
+} from '@holdfast/compose';
 import { isActive } from './containers.ts';
 import { type Operation, runCommand, within } from './operation.ts';
 import { writeRecord } from './record.ts';
@@ -85,7 +92,7 @@ async function searchLayers(operation: Operation, { record, members }: Survey): 
     const data = added.value.filter(isDataFile);
     if (data.length > 0)
       return ok(
-        `container ${name} keeps ${briefList(data)} outside its volumes, and the next start discards that data; save it with ${record.engine} cp, and add a volume`,
+        `container ${name} keeps ${briefList(data)} outside its volumes, so the next start begins without that data, and keeps at most ${SAVED_FILES_LIMIT} of it in ${savedFilesDirectory(record.project)}; add a volume`,
       );
   }
   return ok('');

@@ -19,6 +19,7 @@ import { dueMembers, startTime } from './schedule.ts';
 import { startedOutside, type Survey, surveyProject, withServices } from './survey.ts';
 import { DOWN_MS_MAX, findCulprits, isExtinct } from './verdict.ts';
 import { checkMounted } from './volumes.ts';
+import { beginSaving } from './saved-files.ts';
 
 const POLL_MS = 2000;
 const REPORT_MS = 5000;
@@ -142,7 +143,10 @@ async function probeProject(operation: Operation): Promise<Outcome> {
   const containers = listed.ok ? listed.value : await findContainersOnDisk(operation);
   const processes = containerProcesses(operation.system);
   const foreign = containers.find(({ id, status }) => processes.has(id) || status === 'restarting');
-  return foreign === undefined ? notRunning() : failed(startedOutside(foreign));
+  if (foreign !== undefined) return failed(startedOutside(foreign));
+  // After a power loss, no stop has done this.
+  if (operation.context.isProbe) await beginSaving(operation, containers);
+  return notRunning();
 }
 
 /** Returns false for a probe, and for a monitor that expects the resource to be stopped. */

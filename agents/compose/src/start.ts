@@ -8,6 +8,7 @@ import { type Operation, runEngine, within } from './operation.ts';
 import { readStartableProject } from './preflight.ts';
 import { type ProjectRecord, readRecord, statePath, writeRecord } from './record.ts';
 import { composeUp } from './restart.ts';
+import { finishSaving } from './saved-files.ts';
 import { stopProject, stopStages } from './stop.ts';
 import { checkVolumeDevices, prepareDirectories } from './volumes.ts';
 
@@ -45,6 +46,7 @@ async function removeContainers(operation: Operation): Promise<string | undefine
   if (stopped.code !== OCF.ok) return stopped.reason;
   const old = await listContainers(operation);
   if (!old.ok) return old.fault;
+  await finishSaving(operation, old.value);
   // Podman refuses to remove a container whose namespaces another one shares.
   for (const stage of stopStages(old.value)) {
     const removed = await runEngine(operation, 'rm', '--force', ...idsOf(stage));

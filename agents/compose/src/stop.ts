@@ -5,6 +5,7 @@ import { type Container, findContainersOnDisk, idsOf, listContainers } from './c
 import { type Operation, pause, runCommand, runEngine, within } from './operation.ts';
 import { containerProcesses } from './processes.ts';
 import { asRecorded, type ProjectRecord, readRecord, statePath, writeRecord } from './record.ts';
+import { beginSaving } from './saved-files.ts';
 
 const POLL_MS = 200;
 const ENGINE_MS = 5000;
@@ -17,18 +18,14 @@ export async function stopProject(given: Operation): Promise<Outcome> {
   await forbidRestarts(operation, record);
   const listed = await listContainers(within(operation, remainingMs() / 4));
   const found = listed.ok ? listed.value : await findContainersOnDisk(operation);
+  const known = listed.ok ? found : [];
   const unlisted = (record?.containers ?? []).filter(({ id }) => !idsOf(found).includes(id));
   const containers = [...found, ...unlisted];
   if (listed.ok) await releaseFromEngine(within(operation, remainingMs() / 4), found);
   else if (containers.length > 0)
     context.log('warning', `signaling the containers directly: ${listed.fault}`);
   const reserveMs = Math.min(2 * ENGINE_MS, remainingMs() / 4);
-  await stopInOrder(
-    within(operation, remainingMs() - reserveMs),
-    containers,
-    listed.ok ? found : [],
-    record,
-  );
+  await stopInOrder(within(operation, remainingMs() - reserveMs), containers, known, record);
   const survivors = await killProcesses(operation, containers);
   if (survivors.length > 0)
     return failed(
@@ -40,6 +37,7 @@ export async function stopProject(given: Operation): Promise<Outcome> {
     );
   await context.files.remove(statePath(operation, 'record'));
   await context.files.remove(statePath(operation, 'override'));
+  await beginSaving(operation, known);
   return success;
 }
 

@@ -31,3 +31,9 @@ export {
 } from './local-state.ts';
 export { unmetRequirements } from './requirements.ts';
 export { STOP_HOOK_SECONDS } from './services.ts';
+export {
+  SAVED_FILES_LIMIT,
+  savedFilesDirectory,
+  savedMarkPath,
+  saveFilesCommand,
+} from './saved-files.ts';

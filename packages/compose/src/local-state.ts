@@ -5,10 +5,11 @@ import type { RunEngine } from './project.ts';
 import { type ComposeEngine, engineCommand, MANAGED_PROJECT_LABEL } from './settings.ts';
 
 const LISTED_MAX = 3;
-const TRANSIENT =
-  /^\/(dev|proc|run|sys|var\/run)(\/|$)|\/(te?mp|\.?cache|logs?|__pycache__|nssdb)(\/|$)|\.(pid|lock|log|sock)$|\/docker-init$/;
-const DATA_FILE =
-  /\.(db|sqlite3?|rdb|aof|mdb|ibd)$|\/(PG_VERSION|WiredTiger)$|\/(uploads?|attachments|mnesia)\/.*\.\w+$/;
+/** These two patterns are also given to `grep -E`. */
+export const TRANSIENT = String.raw`^/(dev|proc|run|sys|var/run)(/|$)|/(te?mp|\.?cache|logs?|__pycache__|nssdb)(/|$)|\.(pid|lock|log|sock)$|/docker-init$`;
+export const DATA_FILE = String.raw`\.(db|sqlite3?)(-wal|-journal)?$|\.(db3|duckdb|rdb|aof|mdb|ibd|fdb|ldb)$|/(PG_VERSION|WiredTiger)$|/(uploads?|attachments|mnesia)/.*\.\w+$`;
+const IS_TRANSIENT = new RegExp(TRANSIENT);
+const IS_DATA_FILE = new RegExp(DATA_FILE);
 
 /** Returns a command that replaces a missing or empty directory with a link. It fails if the directory has files. */
 export function linkCommand(path: string, target: string): string {
@@ -20,7 +21,10 @@ export function unlinkCommand(path: string, target: string): string {
   return `[ "$(${shellLine('readlink', path)})" != ${shellLine(target)} ] || ${shellLine('rm', path)}`;
 }
 
-/** Returns the files that a container has added to its writable layer, except for temporary ones and mount points. */
+/**
+ * Returns the files that a container has added to its writable layer, and the data files of its image that it has
+ * changed. Temporary files and mount points are left out.
+ */
 export async function addedFiles(
   run: RunEngine,
   engine: ComposeEngine,
@@ -28,9 +32,11 @@ export async function addedFiles(
 ): Promise<Result<readonly string[], string>> {
   const changes = await run(engineCommand(engine, 'diff', id));
   if (!changes.ok) return changes;
-  const added = changes.value.match(/(?<=^A ).+/gm) ?? [];
-  const parents = new Set(added.map(parentDirectory));
-  const files = added.filter((path) => !parents.has(path) && !TRANSIENT.test(path));
+  const pathsOf = (kind: RegExp): readonly string[] => changes.value.match(kind) ?? [];
+  const parents = new Set(pathsOf(/(?<=^[ACD] ).+/gm).map(parentDirectory));
+  const files = [...pathsOf(/(?<=^A ).+/gm), ...pathsOf(/(?<=^C ).+/gm).filter(isDataFile)].filter(
+    (path) => !parents.has(path) && !IS_TRANSIENT.test(path),
+  );
   if (files.length === 0) return ok([]);
   const mounts = await run(
     engineCommand(
@@ -48,7 +54,7 @@ export async function addedFiles(
 
 /** Recognizes databases and uploads. Many containers generate files in /etc at every start. */
 export function isDataFile(path: string): boolean {
-  return DATA_FILE.test(path) && !isBelow('/etc', path);
+  return IS_DATA_FILE.test(path) && !isBelow('/etc', path);
 }
 
 /** Returns the running containers that belong to no Compose resource. The engine does not record who created them. */

@@ -57,6 +57,7 @@ void t.test('the samples agree with their expectations', { skip }, async (t) => 
       right.includes('socket'),
       `${name}: the socket`,
     );
-    if (hasGrafana) t.match(out + err, /grafana will lose \/var\/lib\/grafana\/grafana\.db;/);
+    if (hasGrafana)
+      t.match(out + err, /grafana will lose \/var\/lib\/grafana\/grafana\.db.*--overwrite/);
   }
 });

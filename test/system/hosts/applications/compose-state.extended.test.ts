@@ -59,7 +59,10 @@ async function takeOver(t: Test, { one, two }: SystemdHosts): Promise<void> {
   t.equal(await two.must('docker exec shop-web-1 /bin/cat /data/scan'), 'invoice\n');
   t.equal((await two.run('test -e /etc/timezone')).code, 1);
   t.match(await one.must('crm setup deploy shop --dry-run'), /already deployed/);
-  t.notMatch(await one.until('crm status', /Failover: ready/), /new files|would stay|discards/);
+  t.notMatch(
+    await one.until('crm status', /Failover: ready/),
+    /new files|would stay|begins without/,
+  );
 }
 
 async function reportLaterState(t: Test, { one, two }: SystemdHosts): Promise<void> {

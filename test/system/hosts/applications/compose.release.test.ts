@@ -44,6 +44,16 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
   await one.must(`docker compose -f ${FILE} up -d
     docker exec shop-web-1 /bin/sh -c 'echo order-1 >/data/index.html'`);
 
+  await one.must('docker exec shop-web-1 /bin/touch /orders.sqlite');
+  const [setup] = stepsOf(readGuide('containers', 'Set up a Compose project')).filter(
+    ({ command }) => command.startsWith('crm setup'),
+  );
+  t.match(await one.run(`${setup?.command} --yes`), {
+    code: 1,
+    err: /nothing was changed.*--overwrite haone:shop-web-1/,
+  });
+  await one.must('docker exec shop-web-1 /bin/sh -c "rm /orders.sqlite"');
+
   await follow('Set up a Compose project');
   t.equal(await client.must(`${CURL} 10.78.0.100:8080`), 'order-1\n');
   // The setup prefers no node, so the project may start on either.

@@ -26,6 +26,7 @@ export type Workload = {
   readonly release: readonly RecipeStep[];
   /** Each node's data outside the mount point that belongs on the volume. */
   readonly copies: Readonly<Record<string, readonly DataCopy[]>>;
+  readonly losses?: RecipePlan['losses'];
   readonly warnings: readonly string[];
   readonly summary: readonly string[];
 };

@@ -6,10 +6,13 @@ import {
   type ComposeProject,
   isDataFile,
   outsideContainers,
+  SAVED_FILES_LIMIT,
+  savedFilesDirectory,
   unmetRequirements,
 } from '@holdfast/compose';
 import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 import type { NodePair, RecipeNode } from '../../change/nodes.ts';
+import type { DataLoss } from '../../change/plan.ts';
 import type { PlanningContext } from '../common/plan.ts';
 import {
   composeLabel,
@@ -80,23 +83,29 @@ export async function findAddressErrors(
 }
 
 /** Names the files and the other containers that the takeover of the containers `own` leaves behind. */
-export async function leftBehindWarnings(
+export async function findLeftBehind(
   node: RecipeNode,
   engine: ComposeEngine,
   project: ComposeProject,
   own: readonly Container[],
-): Promise<readonly string[]> {
-  if (own.length === 0) return [];
+): Promise<{ readonly warnings: readonly string[]; readonly losses: readonly DataLoss[] }> {
+  if (own.length === 0) return { warnings: [], losses: [] };
   const warnings = [
-    `the containers of ${project.name} will be recreated; files outside their volumes and bind mounts are lost`,
+    `the containers of ${project.name} will be recreated without the files outside their volumes and bind mounts; up to ${SAVED_FILES_LIMIT} of each container's files is saved in ${savedFilesDirectory(project.name)}`,
   ];
+  const losses: DataLoss[] = [];
   for (const container of own) {
+    const name = containerName(container);
     const added = await addedFiles(runnerOn(node), engine, container.Id);
-    if (!added.ok || added.value.length === 0) continue;
-    const files = added.value.toSorted((a, b) => Number(isDataFile(b)) - Number(isDataFile(a)));
-    warnings.push(
-      `${containerName(container)} will lose ${briefList(files)}; to keep such files, save them with ${engine} cp, and add a volume`,
-    );
+    const files = added.ok ? added.value : [];
+    const data = files.filter(isDataFile);
+    const lost = added.ok
+      ? briefList(data.length > 0 ? data : files)
+      : `its files, which cannot be listed (${added.fault})`;
+    const text = `${name} will lose ${lost}; to keep such files, save them with ${engine} cp, and add a volume`;
+    if (!added.ok || data.length > 0)
+      losses.push({ description: `${node.name}: ${text}`, token: `${node.name}:${name}` });
+    else if (files.length > 0) warnings.push(text);
   }
   if (project.services.some(({ engineSocket }) => engineSocket !== undefined)) {
     const running = await outsideContainers(runnerOn(node), engine);
@@ -108,5 +117,5 @@ export async function leftBehindWarnings(
         `these containers are not part of the project, and stay on this node: ${briefList(others)}`,
       );
   }
-  return warnings.map((text) => `${node.name}: ${text}`);
+  return { warnings: warnings.map((text) => `${node.name}: ${text}`), losses };
 }

@@ -9,6 +9,7 @@ import {
 } from '@holdfast/compose';
 import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 import type { RecipeNode } from '../../change/nodes.ts';
+import type { DataLoss } from '../../change/plan.ts';
 import { type CrmObject, primitiveObject } from '../common/objects.ts';
 import type { RecipeStep } from '../common/plan.ts';
 import { sharedFilesMeta } from '../common/shared-files.ts';
@@ -36,8 +37,8 @@ import { COMPOSE_AGENT, enableEngineSteps, readProject, runnerOn } from './host.
 import {
   existingHostnames,
   findAddressErrors,
+  findLeftBehind,
   findUnmetRequirements,
-  leftBehindWarnings,
 } from './node-ties.ts';
 import { releaseSteps, unitResources } from './release.ts';
 import { readDigests } from './retained-images.ts';
@@ -83,8 +84,9 @@ export async function planComposeWorkload(context: WorkloadContext): Planned<Wor
       ...(await enableEngineSteps(host, settings.engine)),
     );
   }
+  const takeover = await examineTakeover(discovery.value, settings, project);
   return ok({
-    ...{ prepare, release, owner: '0:0' },
+    ...{ prepare, release, owner: '0:0', losses: takeover.losses },
     primitives: [composeObject(context, settings, project)],
     activeOn: hosts
       .filter(({ containers }) =>
@@ -92,7 +94,7 @@ export async function planComposeWorkload(context: WorkloadContext): Planned<Wor
       )
       .map(({ node }) => node),
     copies: Object.fromEntries(hosts.map((each) => [each.node, findCopies(each, project, prefix)])),
-    warnings: [...warnings, ...(await takeoverWarnings(discovery.value, settings, project))],
+    warnings: [...warnings, ...takeover.warnings],
     summary: [
       ...project.storage.flatMap(({ key, to }) =>
         to === undefined
@@ -201,11 +203,12 @@ async function findErrors(
   ];
 }
 
-async function takeoverWarnings(
+async function examineTakeover(
   { nodes, hosts }: Discovery,
   settings: ComposeSettings,
   project: ComposeProject,
-): Promise<readonly string[]> {
+): Promise<Required<Pick<Workload, 'warnings' | 'losses'>>> {
+  const losses: DataLoss[] = [];
   const warnings = [
     ...(await unusedOverrideWarnings(nodes[0], settings)),
     ...jobWarnings(project),
@@ -218,7 +221,9 @@ async function takeoverWarnings(
   ];
   for (const { host, containers } of hosts) {
     const own = containersOf(containers, project.name).filter(isUsersContainer);
-    warnings.push(...(await leftBehindWarnings(host, settings.engine, project, own)));
+    const left = await findLeftBehind(host, settings.engine, project, own);
+    warnings.push(...left.warnings);
+    losses.push(...left.losses);
     const digests = await readDigests(
       host,
       settings,
@@ -235,5 +240,5 @@ async function takeoverWarnings(
         );
     }
   }
-  return warnings;
+  return { warnings, losses };
 }

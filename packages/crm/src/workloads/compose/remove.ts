@@ -1,11 +1,12 @@
 /** Plans what `crm setup remove` does on the hosts once a Compose project has stopped. */
-import { fail, ok } from '@holdfast/base';
+import { fail, ok, shellLine } from '@holdfast/base';
 import {
   engineCommand,
   inspectComposeProject,
   MANAGED_PROJECT_LABEL,
   readComposeSettings,
   relocatedStorage,
+  saveFilesCommand,
   unlinkCommand,
 } from '@holdfast/compose';
 import { type NodePair, onBothNodes, runScript } from '../../change/nodes.ts';
@@ -30,11 +31,19 @@ export async function composeRemoval(
     return fail([`${reachable.fault}; start ${engine}, so that the containers can be removed`]);
   const store = storePath(settings);
   const read = await inspectComposeProject(runnerOn(nodes[0]), settings);
+  const listed = engineLine(
+    engine,
+    'ps',
+    '-aq',
+    '--filter',
+    `label=${MANAGED_PROJECT_LABEL}=${project}`,
+  );
   const commands = [
     ...(read.ok ? relocatedStorage(read.value, settings) : [])
       .filter(({ kind }) => kind === 'bind')
       .map(({ key, source = key, directory }) => unlinkCommand(source, directory)),
-    `${engineLine(engine, 'ps', '-aq', '--filter', `label=${MANAGED_PROJECT_LABEL}=${project}`)} | xargs -r ${engineLine(engine, 'rm')}`,
+    `${listed} | sed 's/$/ removed/' | xargs -r ${shellLine(...saveFilesCommand(settings, []))}`,
+    `${listed} | xargs -r ${engineLine(engine, 'rm')}`,
     releaseImagesCommand(settings, []),
     `rm -rf ${store}/[0-9]* ${store}/current ${store}/pending`,
     `[ ! -d ${store} ] || rmdir --ignore-fail-on-non-empty ${store}`,

@@ -59,7 +59,7 @@ function combine(
         ...(isOnTrial && { trialGroup: name }),
       },
     ],
-    losses: storage.losses,
+    losses: [...storage.losses, ...(workload.losses ?? [])],
     ...(storage.notes && { notes: storage.notes }),
     warnings: [...storage.warnings, ...workload.warnings],
     ...(storage.goal === undefined

@@ -1,5 +1,5 @@
 /** Decides whether one of several units of a service may fail by itself, without a recovery of the service. */
-import { MINUS_INFINITY } from '@holdfast/base';
+import { MINUS_INFINITY, resourceId } from '@holdfast/base';
 import {
   type CheckedService,
   checkedPrograms,
@@ -51,5 +51,12 @@ function isExcluded({ cluster }: Situation, unit: ClusterResource, node: Cluster
     ) ||
     (unit.allowed.get(node.id)?.score ?? 0) <= MINUS_INFINITY ||
     effectiveFailCount(cluster, unit, node) >= unit.threshold
+  );
+}
+
+/** Returns true if one of the service's units has failed, although its operation was reported as a success. */
+export function hasExitedUnit({ resource }: CheckedService, { executor }: CheckSituation): boolean {
+  return checkedPrograms(resource).some(({ xmlId }) =>
+    executor.warnings.get(resourceId(xmlId))?.active.some(({ code }) => code === 'unit-exited'),
   );
 }

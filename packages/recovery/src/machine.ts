@@ -9,6 +9,7 @@ import {
   type ClusterResource,
   topAncestorOf,
 } from '@holdfast/status';
+import { hasExitedUnit } from './auxiliary.ts';
 import {
   countedThreshold,
   isCheckable,
@@ -233,8 +234,11 @@ function failingResources({ state, situation, now }: Review): readonly ClusterRe
 }
 
 /** A guest's timeout allows for a reboot. That delays its recovery, but must not hide the outage. */
-function reportedFailure({ service, watched, now }: Review): string | undefined {
+function reportedFailure({ situation, service, watched, now }: Review): string | undefined {
   const { series, isStarting, isOnTrial } = watched;
+  // A unit's failed start already confirms the first failed attempt.
+  if (isStarting && series.failures !== undefined && hasExitedUnit(service, situation))
+    return series.failures.reason.slice(0, REASON_MAX);
   const isGuest = isGuestAgent(service.resource.agent);
   const earlyMs = isGuest ? GUEST_REPORT_MS : STARTING_REPORT_MS;
   const afterMs = Math.min(service.timeoutMs, isStarting && !isOnTrial ? earlyMs : Infinity);

@@ -55,6 +55,17 @@ async function reportsFailedSetup(t: Test, hosts: SystemdHosts) {
   t.notMatch(await one.must('crm status; crm configure show till'), /unfinished|critical=false/);
 }
 
+async function discardsTrial(t: Test, hosts: SystemdHosts) {
+  const { one, two } = hosts;
+  await hosts.each((host) => host.must('touch /run/cache.broken'));
+  t.match(await one.crm('setup service --with shop --service cache.service --yes'), { code: 1 });
+  await hosts.each((host) => host.must('rm /run/cache.broken'));
+  t.match(await two.must('crm configure show cache'), /critical=false/);
+  await two.must('crm --wait resource cleanup cache; crm cluster changes --discard cache');
+  t.notMatch(await one.must('crm status; crm configure show cache'), /unfinished|critical=false/);
+  await one.must('crm setup remove cache --yes');
+}
+
 async function excludesOthers(t: Test, hosts: SystemdHosts) {
   const { one, two, client } = hosts;
   await one.must('touch /run/wiki.slow; systemctl start wiki');
@@ -172,6 +183,7 @@ void t.test('changes to a pair', { skip, timeout: 900_000 }, async (t) => {
   await t.test('a failed setup is reported until it is finished', (t) =>
     reportsFailedSetup(t, hosts),
   );
+  await t.test('discarding a setup ends its trial', (t) => discardsTrial(t, hosts));
   await t.test('a running change excludes others, and survives a hangup', (t) =>
     excludesOthers(t, hosts),
   );

@@ -52,10 +52,12 @@ function describeChange({ record, isRunning }: Listed): string {
   ].join('\n  ');
 }
 
+/** `undo` removes the temporary settings that the changes have left in the configuration. */
 export function discardChanges(
   outer: CrmShell,
   subject: string,
   json: boolean,
+  undo: (shell: CrmShell, subject: string) => Promise<Result<unknown, string>>,
 ): Promise<ShellExitCode> {
   return withChangeReport(outer, { json, dryRun: false }, (shell, report) =>
     withPairOfHosts(shell, async (nodes) => {
@@ -64,7 +66,8 @@ export function discardChanges(
       report.changed();
       for (const { kind } of done.value)
         shell.io.out(`The record of crm ${kind} for ${subject} was discarded.\n`);
-      return SHELL_EXIT_OK;
+      const undone = await undo(shell, subject);
+      return undone.ok ? SHELL_EXIT_OK : reportShellError(shell, undone.fault);
     }),
   );
 }

@@ -106,6 +106,16 @@ async function applyEdit(
   return commitEdits(shell, name, withoutOverrides(name), edit, ...inPlace);
 }
 
+/** A change that was finished by hand would otherwise keep its service from failing over until the override expires. */
+export async function endTrial(shell: CrmShell, name: string): Promise<StepResult> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const ended = withoutOverrides(name)(current.value.cib);
+  return ended.ok && changedObjects(current.value.cib, ended.value).length === 0
+    ? ok(undefined)
+    : commitEdits(shell, name, withoutOverrides(name));
+}
+
 function withoutOverrides(name: string): CibEdit {
   return (cib) => {
     const setup = listSetups(cib).find((each) => each.name === name);

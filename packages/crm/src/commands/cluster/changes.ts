@@ -16,6 +16,8 @@ export const changesCommand = defineShellCommand({
   ],
   run: async (shell, { discard, json }) => {
     const { discardChanges, listChanges } = await import('../../change/list.ts');
-    return discard === undefined ? listChanges(shell, json) : discardChanges(shell, discard, json);
+    if (discard === undefined) return listChanges(shell, json);
+    const { endTrial } = await import('../../recipes/settings-trial.ts');
+    return discardChanges(shell, discard, json, endTrial);
   },
 });

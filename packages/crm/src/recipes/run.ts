@@ -18,7 +18,7 @@ import { findValueConflicts } from '../workloads/common/objects.ts';
 import { isResumable, PASSWORD_OPTION } from '../workloads/common/plan.ts';
 import type { Recipe } from '../workloads/common/recipe.ts';
 import { readRingLinks } from '../workloads/common/replication/ring-links.ts';
-import { collectAnswers } from './answers.ts';
+import { collectAnswers, givenAnswers } from './answers.ts';
 import { rollbackChange, setupChange } from './apply.ts';
 import { updateSetup } from './change-settings.ts';
 import {
@@ -131,7 +131,8 @@ async function startSetup(session: Session, earlier: SetupAnswers): Promise<Plan
   const missing = await findMissingSharedFiles(nodes, answers.value);
   if (missing.length > 0) return fail(missing);
   const links = await readRingLinks(shell);
-  const planned = await definition.plan({ nodes, cib, answers: answers.value, links });
+  const given = { ...earlier, ...givenAnswers(input) };
+  const planned = await definition.plan({ nodes, cib, answers: answers.value, given, links });
   if (!planned.ok) return planned;
   const plan = planned.value;
   const progress = { plan, started: 0, wasManaged: false };

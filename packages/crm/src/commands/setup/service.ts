@@ -65,7 +65,7 @@ export const serviceCommand = defineShellCommand({
       name: '--local',
       value: { name: 'VOLUME|PATH', kind: 'text' },
       isRepeated: true,
-      help: 'volume or bind mount of the Compose project that is not replicated',
+      help: 'data of the service, or volume or bind mount of the Compose project, that is not replicated',
     },
     {
       name: '--user',

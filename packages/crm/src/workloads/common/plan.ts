@@ -190,12 +190,13 @@ export type PlanningContext = {
   readonly nodes: NodePair;
   readonly cib: XmlElement;
   readonly answers: SetupAnswers;
+  /** The answers without the defaults. */
+  readonly given?: SetupAnswers | undefined;
   readonly links?: readonly RingLink[];
   /** The places at which clients reach the service, apart from the answer `address`. */
   readonly clients?: readonly ClientPlace[];
 };
 
-/** `answers` includes the defaults, and `given` does not. */
 export type RepeatContext = PlanningContext & { readonly given: SetupAnswers };
 
 /** The answer that holds the password. */

@@ -48,11 +48,12 @@ export function readServiceSetup(context: RepeatContext): FinishedSetup | undefi
   const mount = mountOf(cib, ids);
   // A unit on the volume of another resource has no setting for its directory.
   const isMountUnknown = companion !== undefined && mount === undefined;
+  const isCompose = agentOf(cib, last) === 'compose';
   return {
     name,
     settings: {
       ...volumeSettings(context, name),
-      ...(agentOf(cib, last) === 'compose'
+      ...(isCompose
         ? composeSettings(context, name)
         : programSettings({ ...context, name, directory: mount }, ids)),
       ...checkSettings(context, last),
@@ -61,7 +62,12 @@ export function readServiceSetup(context: RepeatContext): FinishedSetup | undefi
       mount: valueSetting(mount, { normalize: normalizeMountPoint }),
       with: valueSetting(companion, { normalize: (id) => resolveCompanion(cib, id) }),
     },
-    unstored: ['data', 'copy-from', ...(isMountUnknown ? ['mount'] : [])],
+    unstored: [
+      'data',
+      'copy-from',
+      ...(isCompose ? [] : ['local']),
+      ...(isMountUnknown ? ['mount'] : []),
+    ],
   };
 }
 

@@ -21,6 +21,11 @@ const MOUNT_QUESTION: SetupQuestion = {
   check: checkMountAnswer,
 };
 
+const LOCAL_QUESTION: SetupQuestion = {
+  ...{ option: 'local', text: 'Storage that is not replicated' },
+  check: (list) => (list.includes(',') ? 'repeat the option instead of using commas' : undefined),
+};
+
 const COMPOSE_QUESTIONS: readonly SetupQuestion[] = [
   {
     ...{ option: 'compose', text: 'Compose file' },
@@ -37,10 +42,7 @@ const COMPOSE_QUESTIONS: readonly SetupQuestion[] = [
         ? undefined
         : 'use lowercase letters, digits, hyphens and underscores',
   },
-  {
-    ...{ option: 'local', text: 'Storage that is not replicated' },
-    check: (list) => (list.includes(',') ? 'repeat the option instead of using commas' : undefined),
-  },
+  LOCAL_QUESTION,
 ];
 
 export function serviceQuestions(
@@ -153,7 +155,8 @@ function programQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
       answers,
       serviceCheckQuestions(answers, areUnits[mainProgramIndex(programs)] === true),
     ),
-    ...refused(answers, ['engine', 'project', 'local'], 'this option needs --compose'),
+    ...ifGiven(answers, [LOCAL_QUESTION]),
+    ...refused(answers, ['engine', 'project'], 'this option needs --compose'),
   ];
 }
 

@@ -32,7 +32,7 @@ export const SERVICE_RECIPE: Recipe = {
 export async function planOnEmptyVolume(context: PlanningContext): Planned<RecipePlan> {
   const volume = await inspectVolume(context, { allowsFiles: false });
   if (!volume.ok) return fail([volume.fault]);
-  const workload = await planWorkload(context, volume.value.directory);
+  const workload = await planWorkload({ ...context, given: undefined }, volume.value.directory);
   const storage = planVolume(
     volume.value,
     workload.ok ? ok(emptyContent(workload.value)) : fail([]),

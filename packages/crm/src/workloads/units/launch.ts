@@ -1,5 +1,5 @@
-/** Finds out what a unit or a command starts, and what else would start it. */
-import { isBelow, ok, ownValue, quadletAdvice, type Result, runsCompose } from '@holdfast/base';
+/** Finds out what a unit or a command starts, and which files it uses. */
+import { ok, quadletAdvice, type Result, runsCompose } from '@holdfast/base';
 import { splitCommandLine } from '@holdfast/crm-language';
 import { probeNode, type ProbeOutput, type RecipeNode } from '../../change/nodes.ts';
 import type { ServiceProgram } from './program.ts';
@@ -14,19 +14,11 @@ export type LaunchFacts = {
   readonly hasDynamicUser: boolean;
   /** The units that systemd starts together with this one. */
   readonly needs: readonly string[];
-  /** The enabled or running services that start this unit. */
-  readonly starters: readonly string[];
   readonly stateDirectories: readonly string[];
-};
-
-/** The default data directories in /var/lib, by the name of the unit. */
-const DATABASES: Readonly<Record<string, readonly string[]>> = {
-  ...Object.fromEntries(
-    ['redis', 'valkey', 'etcd', 'influxdb', 'rabbitmq'].map((name) => [name, [name]]),
-  ),
-  ...{ mariadb: ['mysql'], mysql: ['mysql'], mysqld: ['mysql'] },
-  postgresql: ['postgresql', 'pgsql'],
-  mongod: ['mongodb', 'mongo'],
+  /** The command lines, and the shell scripts that they name. */
+  readonly commands: string;
+  /** The files that the running unit has open for writing. */
+  readonly openFiles: readonly string[];
 };
 
 /** Prints each shell script among the arguments. */
@@ -42,10 +34,11 @@ unit=$1
 value() { systemctl show --property="$1" --value -- "$unit"; }
 systemctl show --property=Id,SourcePath,DynamicUser,StateDirectory,Requires,Wants,BindsTo,WantedBy,RequiredBy -- "$unit"
 case $unit in *.timer) systemctl show --property=DynamicUser,StateDirectory -- "$(value Unit)" 2>/dev/null ;; esac
+group=$(value ControlGroup)
+[ -z "$group" ] || for pid in $(cat "/sys/fs/cgroup$group/cgroup.procs" "/sys/fs/cgroup/unified$group/cgroup.procs" 2>/dev/null); do
+  find "/proc/$pid/fd" -type l -perm -u=w -lname '/*' -printf '%l\n' 2>/dev/null
+done | sort -u | head -n 1000 | emit open
 set -f
-for other in $(value WantedBy,RequiredBy,BoundBy); do
-  if systemctl -q is-active -- "$other" || [ "$(systemctl is-enabled -- "$other")" = enabled ]; then printf 'starter=%s\n' "$other"; fi
-done
 commands=$(value ExecStartPre,ExecStart,ExecStartPost | sed 's/.* argv\[\]=//; s/ ; ignore_errors=.*//')
 printf '%s\n' "$commands" | emit text
 cd -- "$(value WorkingDirectory | sed 's/^[-!]//')" 2>/dev/null
@@ -82,8 +75,13 @@ export function readLaunchFacts(node: string, { first, all }: ProbeOutput): Laun
     bootAdvice: startsAtBoot ? quadletAdvice(first('SourcePath')) : undefined,
     hasDynamicUser: first('DynamicUser') === 'yes',
     needs: words('Requires', 'Wants', 'BindsTo'),
-    starters: all('starter').filter((unit) => unit.endsWith('.service')),
-    stateDirectories: words('StateDirectory').map((each) => `/var/lib/${each}`),
+    stateDirectories: words('StateDirectory')
+      .filter((each) => each !== '')
+      .map((each) => `/var/lib/${each}`),
+    commands: all('text')
+      .filter((line) => !/^\s*#/.test(line))
+      .join('\n'),
+    openFiles: all('open'),
   };
 }
 
@@ -109,38 +107,4 @@ export function findLaunchErrors(
       .filter((other) => needs.includes(other.id) && !other.needs.includes(id))
       .map((other) => `${name} depends on ${other.id}; put --service ${other.id} before it`),
   ];
-}
-
-export function findLaunchWarnings(
-  { node, id, starters, stateDirectories }: LaunchFacts,
-  listed: readonly string[],
-  directory: string | undefined,
-): readonly string[] {
-  const local = stateDirectories.filter(
-    (each) => directory === undefined || !isBelow(directory, each),
-  );
-  const fix =
-    directory === undefined
-      ? 'use --disk and --mount'
-      : `make sure that it is in ${directory}, or use --disk with the data directory as --mount`;
-  return [
-    ...(local.length > 0 || isLocalDatabase(id, directory)
-      ? [
-          `${id} keeps data in ${local.join(' and ') || 'local files by default'}, which the other node will lack after a failover; to replicate the data, ${fix}`,
-        ]
-      : []),
-    ...starters
-      .filter((unit) => !listed.includes(unit))
-      .map(
-        (unit) =>
-          `${node}: ${unit} can start ${id} outside the cluster's control; add --service ${unit}, or remove the dependency`,
-      ),
-  ];
-}
-
-function isLocalDatabase(id: string, directory: string | undefined): boolean {
-  const names = ownValue(DATABASES, id.replace(/(-server|-\d+)?[.@].*/, ''));
-  const isReplicated = (path: string): boolean =>
-    directory !== undefined && (isBelow(directory, path) || isBelow(path, directory));
-  return names !== undefined && !names.some((name) => isReplicated(`/var/lib/${name}`));
 }

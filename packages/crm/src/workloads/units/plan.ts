@@ -6,7 +6,8 @@ import { type NodePair, onBothNodes } from '../../change/nodes.ts';
 import { type CrmObject, findValueConflicts, primitiveObject } from '../common/objects.ts';
 import { releaseUnitSteps } from '../common/units.ts';
 import { readinessParameters, unitCheckMeta } from '../common/checks.ts';
-import { findLaunchErrors, findLaunchWarnings, inspectLaunch, type LaunchFacts } from './launch.ts';
+import { findLaunchErrors, inspectLaunch, type LaunchFacts } from './launch.ts';
+import { findLocalDataErrors } from './local-data.ts';
 import {
   findProgramErrors,
   findUnitErrors,
@@ -24,7 +25,7 @@ import {
   type WorkloadContext,
 } from '../common/application.ts';
 import { sharedFilesMeta } from '../common/shared-files.ts';
-import { awaitJobSteps, findTimerErrors, findTimerWarnings } from './timers.ts';
+import { awaitJobSteps, findTimerErrors } from './timers.ts';
 
 export type InspectedProgram = {
   readonly program: ServiceProgram;
@@ -47,7 +48,10 @@ const RESERVED_SUFFIX = /^(service(-\d+)?|address|filesystem|volumes?|(with|afte
 
 export async function planProgramWorkload(context: WorkloadContext): Planned<Workload> {
   const programs = await inspectPrograms(context);
-  return programs.ok ? programWorkload(context, programs.value) : programs;
+  if (!programs.ok) return programs;
+  const workload = programWorkload(context, programs.value);
+  const errors = await findLocalDataErrors(context, programs.value);
+  return errors.length > 0 ? fail([...(workload.ok ? [] : workload.fault), ...errors]) : workload;
 }
 
 export async function inspectPrograms(
@@ -86,9 +90,6 @@ export function programWorkload(
   ]);
   if (errors.length > 0) return fail([...new Set(errors)]);
   const states = programs.flatMap(({ facts }) => facts);
-  const warnings = programs
-    .flatMap(({ launch }) => launch)
-    .flatMap((each) => findLaunchWarnings(each, names, context.directory));
   return ok({
     primitives: programs.map((each, index) =>
       index === mainProgramIndex(names)
@@ -105,11 +106,7 @@ export function programWorkload(
     ...{
       prepare: [],
       copies: {},
-      warnings: [
-        ...new Set(warnings),
-        ...programs.flatMap(findStopWarnings),
-        ...programs.flatMap(({ program, facts }) => findTimerWarnings(programName(program), facts)),
-      ],
+      warnings: programs.flatMap(findStopWarnings),
       summary: [],
     },
   });

@@ -28,7 +28,6 @@ export type ProgramFacts = {
     readonly unit: string;
     readonly isPresent: boolean;
     readonly isEnabled: boolean;
-    readonly hasCalendar: boolean;
   };
 };
 
@@ -43,7 +42,6 @@ own=$1
 case $own in *.timer)
   job=$(systemctl show --property=Unit --value -- "$own")
   if [ -n "$job" ]; then
-    systemctl show --property=TimersCalendar -- "$own"
     set -- "$job"
     properties=$(systemctl show --property=Id,LoadState,UnitFileState,User -- "$job")
     printf '%s\\n' "$properties" | sed 's/^/Job/'
@@ -109,7 +107,6 @@ export function readProgramFacts(node: string, { first, all }: ProbeOutput): Pro
         unit: first('JobId'),
         isPresent: first('JobLoadState') === 'loaded',
         isEnabled: first('JobUnitFileState') === 'enabled',
-        hasCalendar: first('TimersCalendar') !== '',
       },
     }),
   };

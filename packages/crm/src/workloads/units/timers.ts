@@ -1,5 +1,5 @@
 /** What `--service NAME.timer` needs in addition to other units. Its job is the service that it triggers. */
-import { isTimerUnit, monotonicTimerAdvice, shellLine } from '@holdfast/base';
+import { isTimerUnit, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { repeatedAnswer } from '../common/application.ts';
 import type { HostStep } from '../common/plan.ts';
@@ -33,13 +33,6 @@ export function findTimerErrors(
         `${node}: ${unit} would also run at every boot; run ${shellLine('systemctl', 'disable', unit)}`,
       ]
     : [];
-}
-
-export function findTimerWarnings(
-  timer: string,
-  facts: readonly ProgramFacts[],
-): readonly string[] {
-  return facts.some(({ job }) => job?.hasCalendar === false) ? [monotonicTimerAdvice(timer)] : [];
 }
 
 /** Stopping a timer leaves its job running, which must not write to files that are being copied. */

@@ -21,6 +21,7 @@ import {
   type PlannedUpdate,
 } from '../common/setting-updates.ts';
 import { parameterOf } from '../common/setting.ts';
+import { findLocalDataErrors } from './local-data.ts';
 import { type InspectedProgram, inspectPrograms, programWorkload, releaseSteps } from './plan.ts';
 import type { ServiceProgram } from './program.ts';
 
@@ -45,7 +46,15 @@ export async function planProgramsUpdate(
   ids: readonly string[],
 ): Promise<PlannedUpdate> {
   const programs = await inspectPrograms(context);
-  return programs.ok ? programsUpdate(context, ids, programs.value) : programs;
+  if (!programs.ok) return programs;
+  const present = ids.map((id) => programOf(context.cib, id));
+  const errors = await findLocalDataErrors(
+    context,
+    programs.value.filter(
+      ({ program }) => !present.includes(program.kind === 'unit' ? program.unit : program.command),
+    ),
+  );
+  return errors.length > 0 ? fail(errors) : programsUpdate(context, ids, programs.value);
 }
 
 export function programsUpdate(

@@ -53,17 +53,9 @@ void t.test('units that the cluster could not control are refused', (t) => {
   t.end();
 });
 
-void t.test('local data, slow stops and other starters cause warnings', (t) => {
-  const warnings = (program: InspectedProgram, directory?: string): string =>
-    valueOf(programWorkload({ ...CONTEXT, directory }, [program])).warnings.join();
-  const stateful = unit('a', { launch: 'StateDirectory=a' });
-  t.match(warnings(stateful), 'keeps data in /var/lib/a');
-  t.equal(warnings(stateful, '/var/lib/a'), '');
-  t.match(warnings(unit('a', { program: { stopSeconds: 900 } })), 'waits up to 900 s');
-  t.match(warnings(unit('mariadb')), 'use --disk and --mount');
-  t.match(warnings(unit('mariadb'), '/srv/shop'), 'make sure that it is in /srv/shop');
-  t.equal(warnings(unit('mariadb'), '/var/lib/mysql'), '');
-  t.match(warnings(unit('a', { launch: 'starter=b.service' })), 'add --service b.service');
+void t.test('a slow stop causes a warning', (t) => {
+  const slow = unit('a', { program: { stopSeconds: 900 } });
+  t.match(valueOf(programWorkload(CONTEXT, [slow])).warnings.join(), 'waits up to 900 s');
   t.end();
 });
 
@@ -86,7 +78,7 @@ void t.test('options that would be ignored are refused', (t) => {
     [{ disk: 'none', mount: '/srv/x' }, /^--mount .* needs a disk/],
     [{ with: 'db', disk: '/dev/sdb' }, /^--disk .* creates no volume/],
     [{ compose: '/x/c.yaml', service: 'a.service' }, /^--service .* does not apply/],
-    [{ local: 'cache' }, /^--local .* needs --compose/],
+    [{ project: 'cache' }, /^--project .* needs --compose/],
     [{ data: 'haone', 'copy-from': 'haone' }, /only with --data new/],
     [{ service: 'a.service\na | b' }, /without a shell/],
   ];

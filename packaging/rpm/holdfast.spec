@@ -36,6 +36,8 @@ cp -a "%{staged}/." "%{buildroot}"
 /usr/lib/holdfast/lifecycle configure
 
 %preun
+# After a downgrade, this is the script of a release that permits no guarded unit to start.
+grep -q remove-guards /usr/lib/holdfast/lifecycle || /usr/lib/holdfast/remove-guards
 [ "$1" = 0 ] || exit 0
 /usr/lib/holdfast/lifecycle remove || exit
 systemctl --quiet --no-reload disable holdfast.service holdfast-arbiter.service holdfast-web.service \

@@ -10,12 +10,11 @@ import {
   OCF,
   type Outcome,
   success,
-  type Warning,
   withWarnings,
   resourceFileName,
 } from '@holdfast/agent';
 import { type Mount, visibleMount } from '@holdfast/base';
-import { findBootMount, findBootMountConflict } from './boot-mounts.ts';
+import { findBootMountConflict } from './boot-mounts.ts';
 import { describeSurvivor, findLazyUsers } from './detach.ts';
 import { describeHolders, findHolders } from './holders.ts';
 import { describeMount, removeMountRecord, writeMountRecord } from './mount-record.ts';
@@ -53,7 +52,7 @@ async function inspectFilesystem(
   const space = mount.options.includes('ro')
     ? []
     : await findSpaceWarnings(context, directory).catch(() => []);
-  return withWarnings(outcome, [...(await findBootWarnings(context, settings)), ...space]);
+  return withWarnings(outcome, space);
 }
 
 /** Runs a recurring monitor or a probe, and records the level of a failed deep check for the next start. */
@@ -164,20 +163,4 @@ async function testWrite(context: FilesystemContext, directory: string): Promise
   if (/No space left|quota exceeded/.test(result.stderr))
     return withWarnings(success, [{ code: 'filesystem-full', message: `${directory} is full` }]);
   return failed(`${directory} cannot be written: ${describeFailedCommand(result)}`);
-}
-
-async function findBootWarnings(
-  context: FilesystemContext,
-  { directory, isShared }: FilesystemSettings,
-): Promise<readonly Warning[]> {
-  const found = isShared ? undefined : await findBootMount(context, [directory]);
-  if (found === undefined) return [];
-  if (found.kind === 'unknown')
-    return [{ code: 'boot-mounts-unknown', harmless: true, message: found.reason }];
-  const [source, fix] =
-    found.kind === 'fstab'
-      ? ['/etc/fstab', 'remove the entry or add noauto']
-      : [`the systemd unit ${found.unit}`, 'disable the unit'];
-  const message = `${source} mounts ${directory} at boot, even if another node has it mounted; ${fix}`;
-  return [{ code: 'mounted-at-boot', harmless: true, message }];
 }

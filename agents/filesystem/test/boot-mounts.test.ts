@@ -45,14 +45,6 @@ async function expectLeftAlone(t: Test, fake: FakeMounts, reason: RegExp): Promi
   t.notOk(fake.host.commands.some((command) => /^u?mount /.test(command)));
 }
 
-void t.test('an entry in fstab without noauto gives a warning', async (t) => {
-  const fake = fakeMounts();
-  fake.host.fileTexts.set('/etc/fstab', '/dev/drbd0 /srv/data ext4 defaults 0 0\n');
-  t.match(await perform(fake, 'start'), { code: 0, warnings: [{ code: 'mounted-at-boot' }] });
-  fake.host.fileTexts.set('/etc/fstab', '/dev/drbd0 /srv/data ext4 noauto 0 0\n');
-  t.equal((await perform(fake, 'monitor')).warnings, undefined);
-});
-
 for (const options of ['defaults', 'noauto,x-systemd.automount']) {
   void t.test(`a device that fstab mounts elsewhere with ${options} is left alone`, async (t) => {
     const fake = fakeMounts();
@@ -99,15 +91,6 @@ for (const [state, text, link] of [
   });
 }
 
-void t.test("an enabled mount unit for the resource's directory gives a warning", async (t) => {
-  const fake = withLinks(t, ['/etc/systemd/system/local-fs.target.wants/srv-data.mount']);
-  fake.host.fileTexts.set('/etc/systemd/system/srv-data.mount', UNIT);
-  const warnings = [{ code: 'mounted-at-boot', message: /srv-data\.mount.*disable/ }];
-  t.match(await perform(fake, 'start'), { code: 0, warnings });
-  t.match(await perform(fake, 'stop'), { code: 0 });
-  t.equal(fake.mountedOn('/srv/data'), undefined);
-});
-
 for (const path of ['/etc/fstab', '/etc/systemd/system/home.mount']) {
   void t.test(`if ${path} is unreadable, a mount elsewhere is left alone`, async (t) => {
     const fake = withUnreadable(path);
@@ -116,9 +99,9 @@ for (const path of ['/etc/fstab', '/etc/systemd/system/home.mount']) {
   });
 }
 
-void t.test('an unreadable fstab gives only a warning if the device is mounted once', async (t) => {
+void t.test('an unreadable fstab is no obstacle if the device is mounted once', async (t) => {
   const fake = withUnreadable('/etc/fstab');
-  t.match(await perform(fake, 'start'), { code: 0, warnings: [{ code: 'boot-mounts-unknown' }] });
+  t.match(await perform(fake, 'start'), { code: 0 });
   t.match(await perform(fake, 'stop'), { code: 0 });
   t.equal(fake.mountedOn('/srv/data'), undefined);
 });

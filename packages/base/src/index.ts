@@ -6,7 +6,6 @@ export {
   SYSTEMD_UNIT_TYPES,
   isTimerAgent,
   isTimerUnit,
-  monotonicTimerAdvice,
   systemdUnitName,
   UNIT_TIMEOUT_MS_MAX,
 } from './values/agent-name.ts';

@@ -16,6 +16,7 @@ export {
 export { examineGuestHost, type GuestHostReport, missingGuestFiles } from './host.ts';
 export { growGuestLayout, type GuestLayout, guestLayoutOf, planGuestLayout } from './layout.ts';
 export { guestLiveChanges } from './live-changes.ts';
+export { restoreGuestAutostart, suspendGuestAutostart } from './autostart.ts';
 export { findGuestManagers } from './managers.ts';
 export { checkGuestMemory } from './memory.ts';
 export {

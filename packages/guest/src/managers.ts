@@ -1,4 +1,4 @@
-/** Finds everything on a host, other than the cluster, that could start or stop a guest. Only files are read. */
+/** Finds what could start or stop a guest outside the cluster, apart from libvirt's starts at boot. Only files are read. */
 import { shellLine } from '@holdfast/base';
 import { type GuestProblem, type GuestRunner, outputLines, scriptCommand } from './commands.ts';
 import type { GuestDomain } from './domain.ts';
@@ -6,10 +6,7 @@ import type { GuestDomain } from './domain.ts';
 /** Prints `KIND:PATH[:LINE]`. The arguments are the guest's name and the quoted paths of its disks. */
 const SURVEY = String.raw`name=$1; shift
 [ ! -e "/etc/libvirt/qemu/$name.xml" ] || echo defined:
-[ ! -e "/etc/libvirt/qemu/autostart/$name.xml" ] || echo autostart:
 [ ! -e "/var/lib/libvirt/qemu/save/$name.save" ] || echo saved:
-[ ! -e /etc/systemd/system/multi-user.target.wants/libvirt-guests.service ] ||
-  grep -slE '^\s*ON_BOOT=.?start' /etc/default/libvirt-guests /etc/sysconfig/libvirt-guests | sed 's/^/resume:/'
 for disk; do grep -slF -e "$disk" /etc/libvirt/qemu/*.xml | sed 's/^/disk:/'; done
 set -- /etc/systemd/system/*.wants/*.service /etc/systemd/system/*.requires/*.service
 for timer in /etc/systemd/system/*.wants/*.timer; do
@@ -46,11 +43,6 @@ export async function findGuestManagers(
   );
   return [
     ...report(
-      'guest-autostart',
-      found('autostart'),
-      () => `libvirt starts ${name} at boot; run ${virsh('autostart', '--disable')}`,
-    ),
-    ...report(
       'guest-managed-save',
       found('saved'),
       () =>
@@ -61,11 +53,6 @@ export async function findGuestManagers(
       allowsDefinition ? [] : found('defined'),
       () =>
         `${name} is also defined in libvirt, and could be started outside the cluster; run ${undefine}`,
-    ),
-    ...report(
-      'guest-libvirt-guests',
-      found('defined').flatMap(() => found('resume')),
-      (path) => `libvirt-guests could start ${name} at boot; set ON_BOOT=ignore in ${path}`,
     ),
     ...report(
       'guest-other-manager',

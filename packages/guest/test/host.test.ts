@@ -61,8 +61,7 @@ void t.test('only jobs that control this guest are managers', async (t) => {
     ['job:/etc/crontab:virsh start till-test; echo till', 0],
     ['job:/etc/crontab:virsh dumpxml till', 0],
     ['disk:/etc/libvirt/qemu/till.xml\ndisk:/etc/libvirt/qemu/copy.xml', 1],
-    ['resume:/etc/default/libvirt-guests', 0],
-    ['defined:\nresume:/etc/default/libvirt-guests', 2],
+    ['defined:', 1],
   ] as const;
   for (const [sh, count] of rows)
     t.equal((await findGuestManagers(hostWith({ sh }), guest())).length, count, sh);

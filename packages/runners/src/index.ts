@@ -1,4 +1,6 @@
 export { isDaemonDisabledAtBoot, unitsAtBoot } from './systemd/boot-units.ts';
+export { removeUnitGuards } from './systemd/guards/files.ts';
+export type { ConfiguredMount } from './systemd/guards/mounts.ts';
 export type { ConfiguredService } from './systemd/node-units.ts';
 export type { UnitWarning } from './systemd/unit-warnings.ts';
 export type { FenceAgentRunnerExit } from './types.ts';

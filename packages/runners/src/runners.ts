@@ -44,7 +44,7 @@ import {
 import { RepeatedMonitors } from './ocf/repeated-monitors.ts';
 import { SecretFiles } from './ocf/secrets.ts';
 import { NodeUnits } from './systemd/node-units.ts';
-import { releaseUnits, surveyUnits } from './systemd/survey.ts';
+import { type UnitSurveys, unitSurveys } from './systemd/survey.ts';
 import { PreflightRunner } from './preflight/runner.ts';
 import { PluginHost } from './plugins/host.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES } from './results.ts';
@@ -80,7 +80,9 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onFenceExit: (call: CallId, end: FenceAgentRunnerExit) => void;
 };
 
-export type Runners = AgentQueries & {
+export type Runners = AgentQueries & UnitSurveys & OwnCalls;
+
+type OwnCalls = {
   readonly run: (call: CallId, op: Operation) => void;
   /**
    * Kills the operation and everything that it started, or only the agent if `isAlone` is true. `onExit` is called
@@ -105,9 +107,7 @@ export type Runners = AgentQueries & {
   readonly readLog: OperationOutput['read'];
   /** Runs the heuristics of a quorum device, one run at a time. */
   readonly heuristics: Pick<HeuristicsRunner, 'run' | 'cancel'>;
-  readonly surveyUnits: () => ReturnType<typeof surveyUnits>;
   readonly queryHost: PreflightRunner['queryHost'];
-  readonly releaseUnits: () => Promise<void>;
   /** Returns true while the set of agents is still unknown. */
   readonly isLoading: () => boolean;
   /** Resolves when the set of agents is known. */
@@ -174,9 +174,8 @@ export function createRunners(given: RunnersOptions): Runners {
     readLog: output.read,
     heuristics,
     ...agentQueries(tools, ask),
-    surveyUnits: () => surveyUnits(tools),
+    ...unitSurveys(tools),
     queryHost: preflights.queryHost,
-    releaseUnits: () => releaseUnits(tools),
     isLoading: () => host.isLoading,
     loaded: () => host.loaded(),
     close: async () => {

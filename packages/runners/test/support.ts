@@ -16,6 +16,7 @@ import { readProcessStat } from '@holdfast/base/processes';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
 import type { FenceAgentRun, SbdDiskId } from '@holdfast/fencing';
 import { createRunners, type FenceAgentRunnerExit, type Runners } from '@holdfast/runners';
+import type { ConfiguredService } from '#src/systemd/node-units.js';
 
 /** The project directory, resolved from dist-test. */
 export const PROJECT = join(dirname(fileURLToPath(import.meta.url)), '../../..');
@@ -56,6 +57,7 @@ export type Agents = {
   readonly plugins?: readonly string[];
   readonly ocfPaths?: readonly string[];
   readonly unitFolder?: string;
+  readonly configuredServices?: () => readonly ConfiguredService[];
   readonly toolFolder?: string;
   readonly sbdDisks?: readonly SbdDiskId[];
   /** Uses a relative root directory, as with `--root .demo/haone`. */
@@ -85,6 +87,7 @@ export function harness(agents: Agents = {}): Harness {
     fencePaths: [join(root, 'sbin'), ...(agents.fencePaths ?? [])],
     plugins: agents.plugins ?? [],
     unitFolder: agents.unitFolder,
+    configuredServices: agents.configuredServices ?? (() => []),
     toolFolder: agents.toolFolder,
     sbdDisks: agents.sbdDisks ?? [],
     log: (note) => notes.push(note),

@@ -16,7 +16,16 @@ import { fetchRuntime } from '../runtime.mjs';
 import { ROOT } from '../workspaces.mjs';
 import { digest, filesBelow, put, read, run, template } from './files.mjs';
 
-const SCRIPTS = ['after-stop', 'commands', 'folders', 'lifecycle', 'may-start', 'owns-host'];
+const SCRIPTS = [
+  'after-stop',
+  'commands',
+  'folders',
+  'guard-guests',
+  'lifecycle',
+  'may-start',
+  'owns-host',
+  'remove-guards',
+];
 
 /** Returns a directory name derived from the version and a hash of the content; see packaging/common/folders. */
 function directoryName(bundle, version) {
@@ -68,6 +77,8 @@ function putSystemFiles(directory, { settingsDirectory }) {
       'common/other-cluster-manager.conf',
       `usr/lib/systemd/system/${unit}.service.d/holdfast.conf`,
     );
+  for (const unit of ['libvirtd', 'virtqemud', 'libvirt-guests'])
+    copy('common/guard-guests.conf', `usr/lib/systemd/system/${unit}.service.d/holdfast.conf`);
   for (const name of ['holdfast', 'holdfast-arbiter'])
     copy(`common/${name}.default`, `${settingsDirectory}/${name}`);
   copy('common/holdfast.logrotate', 'etc/logrotate.d/holdfast');

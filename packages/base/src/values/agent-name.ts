@@ -49,7 +49,3 @@ export function isTimerAgent(
 ): boolean {
   return (agent?.class === 'systemd' || agent?.class === 'service') && isTimerUnit(agent.type);
 }
-
-export function monotonicTimerAdvice(timer: string): string {
-  return `${timer} counts its intervals on each node separately, so a move can advance or delay a run; use OnCalendar= if that matters`;
-}

@@ -2,7 +2,7 @@
  * Stops the services that packages have started on a new node. If the node joined with them running, the cluster would
  * find them active twice and restart the instance that is in use.
  */
-import { fail, ok, quadletAdvice, type Result, wallClockNow } from '@holdfast/base';
+import { fail, ok, type Result, wallClockNow } from '@holdfast/base';
 import {
   everyElement,
   readCibElement,
@@ -16,7 +16,7 @@ import {
   instanceParameters,
   readClusterStatus,
 } from '@holdfast/status';
-import { type CrmShell, printShellInfo, printShellWarning } from '../core/shell.ts';
+import { type CrmShell, printShellInfo } from '../core/shell.ts';
 import { runHostProgram } from './run-program.ts';
 import { isSystemdNode } from './service.ts';
 
@@ -85,15 +85,7 @@ export async function releaseUnits(
       const { code, stderr } = await systemctl(action, '--', unit);
       if (code !== 0) return fail(`systemctl ${action} ${unit} failed: ${stderr.trim()}`);
     }
-  for (const unit of units) await warnOfQuadlet(shell, unit);
   return ok(undefined);
-}
-
-async function warnOfQuadlet(shell: CrmShell, unit: string): Promise<void> {
-  const { stdout } = await systemctl('show', '--property=SourcePath,WantedBy', '--', unit);
-  const advice = quadletAdvice(/^SourcePath=(.*)/m.exec(stdout)?.[1] ?? '');
-  if (advice !== undefined && /^WantedBy=.*\.target/m.test(stdout))
-    printShellWarning(shell, `systemd starts ${unit} at every boot of this host; ${advice}`);
 }
 
 async function neededActions(unit: string): Promise<readonly string[]> {

@@ -51,7 +51,13 @@ type Driver = PreflightDriver & {
     readonly log: DaemonLog;
     readonly runners: Pick<
       Runners,
-      'readLog' | 'runDirectly' | 'isAgentMissing' | 'isSecretMissing' | 'surveyUnits' | 'queryHost'
+      | 'readLog'
+      | 'runDirectly'
+      | 'isAgentMissing'
+      | 'isSecretMissing'
+      | 'surveyUnits'
+      | 'liftGuards'
+      | 'queryHost'
     >;
     readonly alerts: AlertCaller;
   };

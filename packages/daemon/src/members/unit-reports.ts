@@ -1,26 +1,16 @@
 /** Examines the systemd units and the guests of the configured resources on this node, and publishes the warnings about them. */
+import { existsSync } from 'node:fs';
 import {
   type Instant,
   instantAfter,
   isGuestAgent,
-  isServiceClass,
   milliseconds,
   type NodeId,
   wallClockNow,
 } from '@holdfast/base';
-import {
-  clusterOption,
-  type Configuration,
-  configuredTimeoutMs,
-  everyResource,
-  hasServiceCheck,
-  mayResourceBeActive,
-  metaAttributesOf,
-  metaOption,
-  type ResourceHistory,
-} from '@holdfast/cib';
-import { cibSnapshot, type ControllerState } from '@holdfast/controller';
-import type { ConfiguredService, Runners, UnitWarning } from '@holdfast/runners';
+import { type Configuration, everyResource } from '@holdfast/cib';
+import { cibSnapshot } from '@holdfast/controller';
+import type { Runners, UnitWarning } from '@holdfast/runners';
 import { readClusterStatus } from '@holdfast/status';
 import type { DaemonConfiguration } from '../config/node-configuration.ts';
 import { CablingSurvey } from '../services/cabling-survey.ts';
@@ -35,7 +25,7 @@ type Driver = MemberReportPublisher & {
     readonly root: string;
     readonly log: DaemonLog;
     readonly confFile: { readonly configured: DaemonConfiguration };
-    readonly runners: Pick<Runners, 'surveyUnits' | 'queryHost'>;
+    readonly runners: Pick<Runners, 'surveyUnits' | 'liftGuards' | 'queryHost'>;
   };
 };
 
@@ -50,6 +40,7 @@ export class UnitReports {
   readonly timers: SharedTimerLedger;
   readonly #driver: Driver;
   #last: { readonly at: Instant; readonly configuration: Configuration } | undefined;
+  #seen: Configuration | undefined;
   #running: Promise<readonly UnitWarning[]> = Promise.resolve([]);
   #next: Promise<readonly UnitWarning[]> | undefined;
 
@@ -64,6 +55,8 @@ export class UnitReports {
   update(now: Instant): void {
     this.timers.update();
     const { configuration } = this.#driver.parts.node.controller.store;
+    if (this.#seen !== configuration) this.#driver.parts.runners.liftGuards();
+    this.#seen = configuration;
     const pause = this.#last?.configuration === configuration ? SURVEY_EVERY : PAUSE_MIN;
     if (this.#last !== undefined && now < instantAfter(this.#last.at, pause)) return;
     this.#last = { at: now, configuration };
@@ -119,6 +112,7 @@ function openGuestSurvey({ parts }: Driver): GuestSurvey {
     );
   return new GuestSurvey({
     run: (words) => parts.runners.queryHost(words),
+    hasLibvirt: () => parts.root === '/' && existsSync('/etc/libvirt'),
     self: () => controller.config.names.get(controller.config.self) ?? '',
     status: () =>
       parts.root === '/' && hasGuests()
@@ -149,41 +143,4 @@ function openCablingSurvey({ parts }: Driver, guests: GuestSurvey): CablingSurve
         ? readClusterStatus(cibSnapshot(controller), wallClockNow())
         : undefined,
   });
-}
-
-/** Returns the configured resources that may be systemd units. */
-export function configuredServices({
-  store,
-  local,
-}: ControllerState): readonly ConfiguredService[] {
-  const { configuration } = store;
-  const isPaused = clusterOption(configuration, 'maintenance-mode');
-  return configuration.resources.flatMap((top) => {
-    const tree = [...everyResource([top])];
-    const parents = tree.filter(({ kind }) => kind !== 'primitive').reverse();
-    return tree.flatMap((each) => {
-      if (each.kind !== 'primitive' || !isServiceClass(each.agent.class)) return [];
-      const meta = metaAttributesOf(configuration, each, {}, parents);
-      const hasCheck = hasServiceCheck(configuration, top);
-      return {
-        resource: each.id,
-        agent: each.agent,
-        isManaged: !isPaused && metaOption(meta, 'is-managed') && !metaOption(meta, 'maintenance'),
-        hasCheck,
-        // A configuration from Pacemaker has neither setting.
-        mayRecycle: hasCheck || metaOption(meta, 'failure-retry') > 0,
-        recorded: recordedState(local.own.history, each.id),
-        stopTimeoutMs: configuredTimeoutMs(configuration, each, 'stop'),
-      };
-    });
-  });
-}
-
-function recordedState(
-  history: readonly ResourceHistory[],
-  id: string,
-): ConfiguredService['recorded'] {
-  const own = history.filter(({ resource }) => resource === id || resource.startsWith(`${id}:`));
-  if (own.length === 0) return 'unknown';
-  return own.some(mayResourceBeActive) ? 'active' : 'stopped';
 }

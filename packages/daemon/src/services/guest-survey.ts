@@ -1,16 +1,18 @@
 /**
  * Examines the configured guests on this node, whether or not they run here: what else could start or stop them, and
- * which interfaces they use. Child processes read the files, because a definition may be on storage that hangs.
+ * which interfaces they use. Their autostart is suspended. Child processes read the files, because a definition may be on storage that hangs.
  */
 import { basename } from 'node:path';
 import { isGuestAgent, shellLine } from '@holdfast/base';
-import { mayResourceBeActive } from '@holdfast/cib';
+import { mayResourceBeActive, metaOption } from '@holdfast/cib';
 import {
   findGuestManagers,
   type GuestDomain,
   guestHostNics,
   type GuestRunner,
   parseGuestDomain,
+  restoreGuestAutostart,
+  suspendGuestAutostart,
 } from '@holdfast/guest';
 import type { UnitWarning } from '@holdfast/runners';
 import {
@@ -23,6 +25,7 @@ import {
 
 type Drivers = {
   readonly run: GuestRunner;
+  readonly hasLibvirt: () => boolean;
   readonly self: () => string;
   /** Returns undefined if no guest is configured. */
   readonly status: () => Cluster | undefined;
@@ -42,6 +45,8 @@ const HOLD_SCOPES =
 export class GuestSurvey {
   readonly #drivers: Drivers;
   readonly #known = new Map<string, Known>();
+  /** The resources whose autostart stayed suspended in the last survey. */
+  #suspended: string | undefined;
 
   constructor(drivers: Drivers) {
     this.#drivers = drivers;
@@ -57,11 +62,19 @@ export class GuestSurvey {
     const guests = guestsOf(cluster);
     for (const id of this.#known.keys())
       if (!guests.some(({ xmlId }) => xmlId === id)) this.#known.delete(id);
+    await this.#restoreAutostart(guests);
     if (cluster === undefined) return [];
     await run(['sh', '-c', HOLD_SCOPES, 'sh', 'virt-guest-shutdown.target']);
     const warnings: UnitWarning[] = [];
     for (const guest of guests) warnings.push(...(await this.#examine(cluster, guest)));
     return warnings;
+  }
+
+  async #restoreAutostart(guests: readonly ClusterResource[]): Promise<void> {
+    const kept = guests.filter(isGuarded).map(({ xmlId }) => xmlId);
+    if (kept.join() === this.#suspended || !this.#drivers.hasLibvirt()) return;
+    this.#suspended = kept.join();
+    await restoreGuestAutostart(this.#drivers.run, kept);
   }
 
   async #examine(cluster: Cluster, guest: ClusterResource): Promise<readonly UnitWarning[]> {
@@ -73,7 +86,9 @@ export class GuestSurvey {
       cluster.nodeByName.get(self().toLowerCase()),
     ).get('config');
     const domain = config === undefined ? undefined : await this.#read(resource, config);
-    if (domain === undefined || !guest.isManaged) return [];
+    if (domain === undefined) return [];
+    if (isGuarded(guest)) await suspendGuestAutostart(run, resource, domain);
+    if (!guest.isManaged) return [];
     const problems = await findGuestManagers(run, domain, {
       allowsDefinition: agent?.type === 'VirtualDomain',
     });
@@ -102,6 +117,11 @@ export class GuestSurvey {
     this.#known.set(resource, { config, domain, nics: await guestHostNics(run, domain) });
     return domain;
   }
+}
+
+/** This includes a guest in maintenance, which may end while this node is down. */
+function isGuarded({ meta }: ClusterResource): boolean {
+  return metaOption(meta, 'is-managed');
 }
 
 function guestsOf(cluster: Cluster | undefined): readonly ClusterResource[] {

@@ -2,6 +2,7 @@
 import { basename, dirname } from 'node:path';
 import { describeFailedCommand } from '@holdfast/agent';
 import { monotonicNow } from '@holdfast/base';
+import { GUARD_DROP_IN } from '../systemd/guards/files.ts';
 import { parseShownProperties } from '../systemd/unit-properties.ts';
 import { fileVersion, shortDigest } from './contents.ts';
 import type { Inspection } from './inspection.ts';
@@ -132,8 +133,11 @@ function withInstance(text: string, unit: string): string {
     .replaceAll('%I', unitPath(name).slice(1));
 }
 
+/** The guard is left out, because a start by the cluster always meets its condition. */
 function unitFiles(unit: UnitSettings): readonly string[] {
-  return [unit.FragmentPath, ...listed(unit, 'DropInPaths')].filter((path) => path !== '');
+  return [unit.FragmentPath, ...listed(unit, 'DropInPaths')].filter(
+    (path) => path !== '' && basename(path) !== GUARD_DROP_IN,
+  );
 }
 
 export function listed(

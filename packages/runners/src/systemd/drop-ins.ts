@@ -13,13 +13,14 @@ import { dirname, join } from 'node:path';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 import type { UnitFamily } from './unit-family.ts';
-import { relatedUnitNames, type UnitProperties } from './unit-properties.ts';
+import { isUnitActive, relatedUnitNames, type UnitProperties } from './unit-properties.ts';
 
 export const DAEMON_UNIT = 'holdfast.service';
 export const HANDOVER_UNIT = 'holdfast-handover.service';
 
 /** Drop-ins are applied in the order of their names, and this one must follow `override.conf`. */
 export const DROP_IN = 'zzz-holdfast.conf';
+const FIRST_RUN_DROP_IN = 'zzz-first-run-holdfast.conf';
 /** The drop-in of releases up to 0.3.0. */
 const OLD_DROP_IN = '50-holdfast.conf';
 
@@ -96,11 +97,23 @@ export class UnitDropIns {
         writeIfChanged(paths.own, dropInText(unit.Id, recycles) + (addsStamp ? KEEP_STAMP : '')),
         writeIfChanged(paths.order, orderText(family)),
         removeFile(paths.old),
+        hasTriggered(unit) && removeFile(paths.firstRun),
       ];
       const isLoaded = relatedUnitNames(unit, 'Before').includes(HANDOVER_UNIT);
       return ok(changes.includes(true) || !isLoaded);
     } catch (cause) {
       return fail(`could not write the drop-in for ${unit.Id}: ${errorMessage(cause)}`);
+    }
+  }
+
+  /** Replaces a timer's settings until its first run. Without the file, the job merely runs early. */
+  writeFirstRun(timer: string, sinceStartupMs: number): void {
+    // A timer without another due time would elapse, and a reload does not revive it.
+    const text = `[Timer]\nOnStartupSec=\nOnActiveSec=10y\nOnStartupSec=${sinceStartupMs}ms\nPersistent=false\n`;
+    try {
+      writeIfChanged(this.#paths(timer).firstRun, text);
+    } catch {
+      // The unit's other drop-in fails for the same reason, and reports it.
     }
   }
 
@@ -115,10 +128,11 @@ export class UnitDropIns {
     return paths.map(removeFile).includes(true);
   }
 
-  #paths(unit: string): Readonly<Record<'own' | 'old' | 'order', string>> {
+  #paths(unit: string): Readonly<Record<'own' | 'old' | 'order' | 'firstRun', string>> {
     return {
       own: join(this.#directory, `${unit}.d`, DROP_IN),
       old: join(this.#directory, `${unit}.d`, OLD_DROP_IN),
+      firstRun: join(this.#directory, `${unit}.d`, FIRST_RUN_DROP_IN),
       order: join(this.#directory, `${HANDOVER_UNIT}.d`, `${unit}.conf`),
     };
   }
@@ -128,6 +142,10 @@ export class UnitDropIns {
 function restartsAfterSuccess({ Restart }: UnitProperties, dropIn: string): boolean {
   if (/^(always|on-success)$/.test(Restart)) return true;
   return hasText(dropIn, RESTART_AFTER_SUCCESS);
+}
+
+function hasTriggered(timer: UnitProperties): boolean {
+  return isUnitActive(timer) && !/^0?$/.test(timer.LastTriggerUSecMonotonic);
 }
 
 function hasText(path: string, text: string): boolean {

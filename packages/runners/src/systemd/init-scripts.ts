@@ -8,6 +8,7 @@ import { agentEnvironment } from '../ocf/environment.ts';
 import { startLaunchedAgent } from '../process/launched-child.ts';
 import { agentFileCandidates } from '../metadata/files.ts';
 import { lsbCode, lsbStatusCode, agentNotInstalledResult, agentRunResult } from '../results.ts';
+import { scriptUnitName } from './node-units.ts';
 import { runSystemd, type ServiceRequest } from './runner.ts';
 import { systemdProgramCandidates } from './unit-commands.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
@@ -42,7 +43,14 @@ function runLsb(asked: ServiceRequest): AgentRun {
     return ENDED_AGENT_RUN;
   }
   const isQuery = op.task === 'monitor' || op.task === 'status';
+  const { units } = asked.tools;
+  const unit = scriptUnitName(op.agent.type);
+  // The script may call systemctl in a way that `isRedirectingScript` does not recognize.
+  const endChange = isQuery ? undefined : units.beginChange(unit);
+  if (op.task === 'start') units.guards.files.permit([unit]);
+  if (op.task === 'stop') units.guards.files.revoke([unit]);
   return command(asked, [path, isQuery ? 'status' : op.task], (ended) => {
+    endChange?.();
     onEnd(agentRunResult(ended, isQuery ? lsbStatusCode : lsbCode, path));
   });
 }

@@ -4,12 +4,12 @@ import { basename } from 'node:path';
 import { type AgentName, systemdUnitName } from '@holdfast/base';
 import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
 import { UnitDropIns } from './drop-ins.ts';
+import { type GuardedResource, UnitGuards } from './guards/guards.ts';
 import { UnitExits } from './unit-exits.ts';
 import { TimerStamps } from './timers/stamps.ts';
 
 /** A configured resource of the class `systemd`, `service` or `lsb`. */
-export type ConfiguredService = {
-  readonly resource: string;
+export type ConfiguredService = GuardedResource & {
   readonly agent: AgentName;
   readonly isManaged: boolean;
   /** Whether the resource, or another member of its group, has a service check. */
@@ -18,6 +18,8 @@ export type ConfiguredService = {
   readonly mayRecycle: boolean;
   /** The resource's state on this node according to the operation history. */
   readonly recorded: 'active' | 'stopped' | 'unknown';
+  /** Returns true if the resource may run only once, and another node's history shows it as active. */
+  readonly isActiveElsewhere: () => boolean;
   /** The stop timeout, if the configuration sets one. */
   readonly stopTimeoutMs: number | undefined;
 };
@@ -27,6 +29,7 @@ const REDIRECTION = ['/run/systemd/system', '/lib/lsb/init-functions.d/40-system
 
 export class NodeUnits {
   readonly dropIns: UnitDropIns;
+  readonly guards: UnitGuards;
   readonly exits = new UnitExits();
   readonly stamps: TimerStamps;
   /** The timers whose running job is being polled. */
@@ -41,6 +44,7 @@ export class NodeUnits {
 
   constructor(directory: string | undefined, root: string) {
     this.stamps = new TimerStamps(root);
+    this.guards = new UnitGuards(root);
     this.dropIns = new UnitDropIns(directory);
   }
 
@@ -59,9 +63,15 @@ export class NodeUnits {
 
   /** Runs a start or stop of the unit with this name. */
   async change<Value>(unit: string, work: () => Promise<Value>): Promise<Value> {
+    const end = this.beginChange(unit);
+    return work().finally(end);
+  }
+
+  /** Returns the function that ends the change. */
+  beginChange(unit: string): () => void {
     this.#changing.push(unit);
     for (const changed of this.#observers) changed.add(unit);
-    return work().finally(() => this.#changing.splice(this.#changing.indexOf(unit), 1));
+    return () => void this.#changing.splice(this.#changing.indexOf(unit), 1);
   }
 
   /** Gives `work` a live set of the units whose start or stop overlaps with it, and whose state it cannot rely on. */
@@ -76,7 +86,12 @@ async function redirectedUnit(script: string): Promise<string | undefined> {
   if (!(await realpath(script).catch(() => '')).startsWith('/etc/init.d/')) return undefined;
   for (const path of REDIRECTION) if ((await statIfPresent(path)) === undefined) return undefined;
   const text = (await readTextIfPresent(script)) ?? '';
-  return isRedirectingScript(text) ? `${basename(script, '.sh')}.service` : undefined;
+  return isRedirectingScript(text) ? scriptUnitName(script) : undefined;
+}
+
+/** Returns the unit through which systemd starts an init script at boot. */
+export function scriptUnitName(script: string): string {
+  return `${basename(script, '.sh')}.service`;
 }
 
 /** Returns true if the script loads Debian's function library before it looks at its argument. */

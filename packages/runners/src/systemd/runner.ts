@@ -11,6 +11,7 @@ import {
   AGENT_RUNNER_EXIT_CODES,
 } from '../results.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
+import { permitStart, reviveTriggers, revokeStart } from './guards/permits.ts';
 import type { ConfiguredService } from './node-units.ts';
 import { stopUnitFamily } from './stop-unit.ts';
 import { recallAliasTarget, storeAliasTarget } from './unit-aliases.ts';
@@ -20,7 +21,7 @@ import {
   SystemdUnitCommands,
   unitFailure,
 } from './unit-commands.ts';
-import { neededUnitNames, unitsTimeoutMs } from './unit-family.ts';
+import { neededUnitNames, type UnitFamily, unitsTimeoutMs } from './unit-family.ts';
 import {
   HAS_UNIT_FILE,
   isUnitActive,
@@ -29,6 +30,7 @@ import {
   type UnitProperties,
 } from './unit-properties.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
+import { continueInterval } from './timers/intervals.ts';
 import { jobOf } from './timers/jobs.ts';
 import { adoptTimer, CLOCK_WAIT_MS_MAX, isStampShared, restoreTimer } from './timers/runs.ts';
 import { stopTimer, TIMER_STOP_MS } from './timers/stop.ts';
@@ -172,12 +174,14 @@ async function start(run: UnitRun, before: UnitProperties): Promise<OperationRes
   const loaded = needed.filter((each) => each.LoadState === 'loaded');
   const clockMs = isStampShared(run.tools, before) ? 2 * CLOCK_WAIT_MS_MAX : 0;
   const timeoutMs = claimTimeout(run, unitsTimeoutMs([before, ...loaded], 'start') + clockMs);
+  await continueInterval(run.tools, work, before);
   const failure = await takeControl(run, before);
   if (failure !== undefined) return failure;
   const restored = await restoreTimer(run.tools, work, before, Math.min(timeoutMs, clockMs) / 2);
   if (!restored.ok) return unitFailure(restored.fault);
   // The cluster decides how often to try, so systemd's start limit must not refuse an attempt.
   await work.run('reset-failed', '--', Id);
+  await reviveTriggers(work, before);
   return startAndCheck(run, before);
 }
 
@@ -217,16 +221,23 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
   const ownMs = unitsTimeoutMs([unit, ...family.parts], 'stop');
   const timeoutMs = claimTimeout(run, job === undefined ? ownMs : Math.max(ownMs, TIMER_STOP_MS));
   if (unit.RefuseManualStop === 'yes') await takeControl(run, unit);
+  // A job that is already queued may still run.
+  revokeUnlessLifted(run, job === undefined ? family : { unit, parts: [] });
   const graceMs = Number(run.op.parameters['CRM_meta_stop_grace'] ?? Infinity);
   const failure = await (job === undefined
     ? stopUnitFamily(work, family, graceMs)
     : stopTimer({ tools, work, family, job, timeoutMs, graceMs }));
   if (failure !== undefined) return failure;
+  revokeUnlessLifted(run, family);
   tools.units.exits.forget(unit.Id);
   storeAliasTarget(tools.stateFolder, name, undefined);
   // During a shutdown, this also releases the units that this one follows, which another agent may have to stop.
   if (tools.units.dropIns.remove([unit.Id, name])) await work.run('daemon-reload');
   return success();
+}
+
+function revokeUnlessLifted(run: UnitRun, family: UnitFamily): void {
+  if (serviceOf(run)?.guard !== 'lifted') revokeStart(run.tools, family, run.name);
 }
 
 /** Asks for the unit's own timeout, and returns the one that applies. */
@@ -235,7 +246,7 @@ function claimTimeout({ op, onOwnTimeout }: UnitRun, ownMs: number): number {
   return Math.max(op.timeoutMs, Math.min(ownMs, op.timeoutLimitMs ?? 0)) || ownMs;
 }
 
-/** Installs the drop-in (C3.1.3). Returns undefined on success. */
+/** Permits the unit on this node, and installs the drop-in (C3.1.3). Returns undefined on success. */
 async function takeControl(
   run: UnitRun,
   unit: UnitProperties,
@@ -243,6 +254,7 @@ async function takeControl(
   const { work, tools } = run;
   const [family, daemon] = await Promise.all([work.family(unit), work.look(DAEMON_UNIT)]);
   if (family === undefined || daemon === undefined) return work.failure;
+  permitStart(tools, family, run.name);
   const mayRecycle = serviceOf(run)?.mayRecycle === true;
   const written = tools.units.dropIns.write(family, daemon, mayRecycle, isStampShared(tools, unit));
   if (!written.ok) return unitFailure(written.fault);

@@ -2,10 +2,13 @@
  * Examines the units of all configured resources, whether or not they run on this node. Operations alone would miss a
  * unit that changes on a passive node, and a resource that is deleted or becomes managed while it runs.
  */
+import { note } from '@holdfast/base';
 import { isComposeUnit } from './compose-units.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
+import { type GuardClaim, ownParts } from './guards/guards.ts';
+import { automountsOf, mountClaims, stopIdleAutomounts } from './guards/mounts.ts';
 import { locateService } from './init-scripts.ts';
-import type { ConfiguredService } from './node-units.ts';
+import { type ConfiguredService, scriptUnitName } from './node-units.ts';
 import { type SystemdUnitCommands, withSystemd } from './unit-commands.ts';
 import type { UnitFamily } from './unit-family.ts';
 import { isUnitActive, UNIT_NAME, type UnitProperties } from './unit-properties.ts';
@@ -13,47 +16,88 @@ import { neighborNames, type UnitFacts, type UnitWarning, unitWarnings } from '.
 import type { AgentRunnerTools } from '../types.ts';
 import { adoptTimer, isStampShared, observeTimer } from './timers/runs.ts';
 
-type Named = { readonly service: ConfiguredService; readonly name: string };
-type Examined = Named & UnitFamily & Pick<UnitFacts, 'neighbors' | 'isCompose'>;
+type Named = {
+  readonly service: ConfiguredService;
+  readonly name: string;
+  /** Whether the cluster runs an init script itself, so that only a boot uses the unit. */
+  readonly isScript: boolean;
+};
+type Examined = Named &
+  UnitFamily &
+  Pick<UnitFacts, 'neighbors' | 'isCompose'> & { readonly automounts: readonly UnitProperties[] };
 
-/** Updates the drop-ins and returns the warnings, or undefined if systemd does not respond or is shutting down. */
-export function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | undefined> {
+export type UnitSurveys = {
+  /** Updates the drop-ins and returns the warnings, or undefined if systemd does not respond or is shutting down. */
+  readonly surveyUnits: () => Promise<readonly UnitWarning[] | undefined>;
+  /** Call this when the configuration has changed. */
+  readonly liftGuards: () => void;
+  /** Returns the units that are still running to systemd, because the daemon is about to exit. */
+  readonly releaseUnits: () => Promise<void>;
+};
+
+export function unitSurveys(tools: AgentRunnerTools): UnitSurveys {
+  return {
+    surveyUnits: () => surveyUnits(tools),
+    liftGuards: () => {
+      liftGuards(tools);
+    },
+    releaseUnits: () => releaseUnits(tools),
+  };
+}
+
+function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | undefined> {
   return tools.units.observe(async (changed) => {
+    const mounts = tools.configuredMounts?.() ?? [];
     const named = await namedUnits(tools);
-    if (named.length === 0 && ownDropIns(tools).length === 0) return [];
+    const guarded = await tools.units.guards.files.list();
+    const hasUnits = [named, guarded, ownDropIns(tools)].some(({ length }) => length > 0);
+    if (!hasUnits && (mounts.length === 0 || !tools.units.dropIns.hasDirectory())) return [];
     return withSystemd(tools, async (work) => {
-      const [isStopping, daemon, ...read] = await Promise.all([
+      const [isStopping, daemon, ofMounts, ...read] = await Promise.all([
         work.isHostStopping(),
         work.look(DAEMON_UNIT),
+        mountClaims(work, mounts),
         ...named.map((each) => examine(work, each)),
       ]);
-      const all = read.filter((each) => each !== undefined);
-      if (daemon === undefined || all.length < named.length) return undefined;
+      const examined = read.filter((each) => each !== undefined);
+      if (daemon === undefined || ofMounts === undefined || examined.length < named.length)
+        return undefined;
       if (isStopping || tools.units.isReleased) return undefined;
+      const all = examined.filter(({ isScript }) => !isScript);
       const steady = all.filter(({ unit }) => !changed.has(unit.Id));
       const { controlled, needsReload } = updateDropIns(tools, steady, changed, daemon);
-      if (needsReload) await work.run('daemon-reload');
+      const claims = [...examined.map((each) => claimOf(tools, each, changed)), ...ofMounts];
+      const guards = await updateGuards(tools, claims, guarded);
+      if (needsReload || guards.needsReload) await work.run('daemon-reload');
+      await stopIdleAutomounts(work, claims);
       if (ownDropIns(tools).length > 0) await work.startHandover();
-      for (const each of steady.filter(({ service }) => service.recorded === 'active')) {
-        if (each.unit.Persistent === 'no') await adoptTimer(tools, each.unit);
-        if (!changed.has(each.unit.Id)) await observeTimer(tools, each);
-      }
+      await observeTimers(tools, steady, changed);
+      const strays = steady.filter((each) => isStray(each, all));
+      for (const each of strays)
+        if (!changed.has(each.unit.Id)) await stopSecondOwner(tools, work, each);
       const resources = new Set(all.map(({ unit }) => unit.Id));
-      return all.flatMap((each) =>
+      const warnings = all.flatMap((each) =>
         unitWarnings({
           ...{ ...each, resources },
           lastRun: tools.timers?.read(each.unit.Id)?.outcome,
           isSharedTimer: tools.timers?.isShared(each.unit.Id),
           isControlled: controlled.has(each.unit.Id),
-          isStray: steady.includes(each) && isStray(each, all),
+          isStray: strays.includes(each),
         }),
       );
+      return [...guards.warnings, ...warnings];
     });
   });
 }
 
-/** Returns the units that are still running to systemd, because the daemon is about to exit. */
-export async function releaseUnits(tools: AgentRunnerTools): Promise<void> {
+function liftGuards(tools: AgentRunnerTools): void {
+  tools.units.guards.lift(() => [
+    ...(tools.configuredServices?.() ?? []),
+    ...(tools.configuredMounts?.() ?? []),
+  ]);
+}
+
+async function releaseUnits(tools: AgentRunnerTools): Promise<void> {
   tools.units.isReleased = true;
   if (!tools.units.dropIns.remove(ownDropIns(tools))) return;
   await withSystemd(tools, (work) => work.run('daemon-reload'));
@@ -68,8 +112,11 @@ async function namedUnits(tools: AgentRunnerTools): Promise<readonly Named[]> {
   const named: Named[] = [];
   for (const service of tools.configuredServices?.() ?? []) {
     await locateService(tools, service.agent);
-    const name = tools.units.unitOf(service.agent);
-    if (name !== undefined && UNIT_NAME.test(name)) named.push({ service, name });
+    const unit = tools.units.unitOf(service.agent);
+    const name = unit ?? scriptUnitName(service.agent.type);
+    const isScript = unit === undefined;
+    if (UNIT_NAME.test(name) && (!isScript || tools.units.dropIns.hasDirectory()))
+      named.push({ service, name, isScript });
   }
   return named;
 }
@@ -77,12 +124,70 @@ async function namedUnits(tools: AgentRunnerTools): Promise<readonly Named[]> {
 async function examine(work: SystemdUnitCommands, named: Named): Promise<Examined | undefined> {
   const unit = await work.look(named.name);
   if (unit === undefined) return undefined;
-  const [family, neighbors, isCompose] = await Promise.all([
+  const [family, neighbors, isCompose, automounts] = await Promise.all([
     work.family(unit),
     work.read(neighborNames(unit)),
     isComposeUnit(unit),
+    automountsOf(work, unit),
   ]);
-  return family && neighbors && { ...named, ...family, neighbors, isCompose };
+  return (
+    family && neighbors && automounts && { ...named, ...family, neighbors, isCompose, automounts }
+  );
+}
+
+async function observeTimers(
+  tools: AgentRunnerTools,
+  steady: readonly Examined[],
+  changed: ReadonlySet<string>,
+): Promise<void> {
+  for (const each of steady.filter(({ service }) => service.recorded === 'active')) {
+    if (each.unit.Persistent === 'no') await adoptTimer(tools, each.unit);
+    if (!changed.has(each.unit.Id)) await observeTimer(tools, each);
+  }
+}
+
+/** A unit that runs before it has been probed, as during an upgrade, stays restartable until the cluster has decided. */
+function claimOf(
+  { units }: AgentRunnerTools,
+  each: Examined,
+  changed: ReadonlySet<string>,
+): GuardClaim {
+  const { unit, service } = each;
+  const { resource, guard, recorded } = service;
+  const isPlaced =
+    recorded === 'unknown'
+      ? isUnitActive(unit) || units.dropIns.has(unit.Id)
+      : recorded === 'active';
+  const parts = [...ownParts(each), ...each.automounts];
+  return { resource, guard, unit, parts, isPlaced: changed.has(unit.Id) ? undefined : isPlaced };
+}
+
+async function updateGuards(
+  tools: AgentRunnerTools,
+  claims: readonly GuardClaim[],
+  guarded: readonly string[],
+): Promise<{ readonly needsReload: boolean; readonly warnings: readonly UnitWarning[] }> {
+  tools.units.guards.setPermits(claims);
+  liftGuards(tools);
+  const { needsReload, errors } = await tools.units.guards.install(guarded);
+  const warnings = [...errors].map(([resource, error]) => ({
+    ...{ resource, code: 'unit-unguarded', isAdvice: false },
+    message: `systemd could start it even if it is running elsewhere, because a drop-in cannot be written for ${error}; make /etc/systemd/system writable`,
+  }));
+  return { needsReload, warnings };
+}
+
+/** Ends a copy that was started during maintenance, or before its guard existed. */
+async function stopSecondOwner(
+  { log }: AgentRunnerTools,
+  work: SystemdUnitCommands,
+  each: Examined,
+): Promise<void> {
+  const { service, unit } = each;
+  if (service.guard !== 'enforced' || !service.isActiveElsewhere()) return;
+  const text = `stopping ${unit.Id}, because it was started outside the cluster and ${service.resource} is active on another node`;
+  log(note('warning', 'stray-unit', text));
+  await work.run('stop', '--no-block', '--', unit.Id, ...ownParts(each).map(({ Id }) => Id));
 }
 
 /** An unmanaged resource keeps a drop-in that it has, but gets no new one: nothing else would restart its unit. */

@@ -28,6 +28,19 @@ const MARGIN_MS = 20_000;
 
 const OWN_UNITS = /^holdfast(-resources|-handover)?\.service$/;
 
+export const UNIT_STARTERS = [
+  'WantedBy',
+  'RequiredBy',
+  'BoundBy',
+  'UpheldBy',
+  'OnFailureOf',
+  'OnSuccessOf',
+] as const;
+
+/** Units that every service or mount depends on, and units that only represent something outside systemd. */
+export const OF_THE_HOST =
+  /\.(device|slice|scope)$|^(-\.mount|dbus\.socket|systemd-.*|(sysinit|basic|shutdown|umount|network(-online)?)\.target)$/;
+
 const COMMANDS = {
   start: ['ExecCondition', 'ExecStartPre', 'ExecStart', 'ExecStartPost'],
   stop: ['ExecStopPre', 'ExecStop', 'ExecStopPost'],
@@ -40,7 +53,10 @@ export async function readUnitFamily(
   isResource: (name: string) => boolean,
 ): Promise<UnitFamily | undefined> {
   const found = new Map([[unit.Id, unit]]);
-  let level: readonly UnitProperties[] | undefined = [unit];
+  const members = await read(targetMemberNames(unit).filter((name) => !isResource(name)));
+  if (members === undefined) return undefined;
+  for (const each of members) if (isOwnMember(each, unit, members)) found.set(each.Id, each);
+  let level: readonly UnitProperties[] | undefined = [...found.values()];
   while (level.length > 0 && found.size <= PARTS_MAX) {
     const names: readonly string[] = level.flatMap((each) => partNames(each, isResource));
     level = await read(names.filter((name) => !found.has(name) && !OWN_UNITS.test(name)));
@@ -63,6 +79,27 @@ function partNames(unit: UnitProperties, isResource: (name: string) => boolean):
     ...relatedUnitNames(unit, 'RequiredBy', 'BoundBy').filter((name) => !name.endsWith('.target')),
     ...activation.filter((name) => !isResource(name)),
   ];
+}
+
+export function targetMemberNames(unit: UnitProperties): readonly string[] {
+  if (!unit.Id.endsWith('.target')) return [];
+  return neededUnitNames(unit).filter(
+    (name) => !name.endsWith('.target') && !OF_THE_HOST.test(name) && !OWN_UNITS.test(name),
+  );
+}
+
+/**
+ * systemd leaves the members of a target running when the target stops. A member that something else also starts is a
+ * service of the host, which the target merely needs.
+ */
+function isOwnMember(
+  member: UnitProperties,
+  target: UnitProperties,
+  members: readonly UnitProperties[],
+): boolean {
+  const inside = [target, ...members].map(({ Id }) => Id);
+  const starters = relatedUnitNames(member, ...UNIT_STARTERS, 'TriggeredBy');
+  return member.LoadState === 'loaded' && starters.every((name) => inside.includes(name));
 }
 
 /** Returns the units that systemd starts together with this one. */

@@ -30,7 +30,7 @@ export const UNIT_PROPERTIES = [
   ...['ExecStopPre', 'ExecStop', 'ExecStopPost'],
   ...['SourcePath', 'WorkingDirectory'],
   'Persistent',
-  'TimersCalendar',
+  ...['TimersCalendar', 'TimersMonotonic', 'LastTriggerUSecMonotonic'],
   'InactiveExitTimestampMonotonic',
   'ConditionTimestampMonotonic',
   ...RELATIONS,

@@ -1,21 +1,15 @@
-/** Finds the settings and units that can start or stop a resource's unit without the cluster, or hide its failure. */
-import { formatDuration, milliseconds, quadletAdvice } from '@holdfast/base';
+/** Finds the settings and units that can stop a resource's unit without the cluster, or hide its failure. */
+import { formatDuration, milliseconds } from '@holdfast/base';
 import { DROP_IN } from './drop-ins.ts';
 import type { ConfiguredService } from './node-units.ts';
-import { neededUnitNames, unitStepTimeoutMs } from './unit-family.ts';
+import { OF_THE_HOST, targetMemberNames, UNIT_STARTERS, unitStepTimeoutMs } from './unit-family.ts';
 import {
   isUnitActive,
   relatedUnitNames,
   type UnitProperties,
   type UnitRelation,
 } from './unit-properties.ts';
-import {
-  jobFailed,
-  jobInterrupted,
-  jobUnscheduled,
-  type TimerFacts,
-  timerMonotonic,
-} from './timers/warnings.ts';
+import { jobFailed, jobInterrupted, jobUnscheduled, type TimerFacts } from './timers/warnings.ts';
 import { jobOf } from './timers/jobs.ts';
 
 export type UnitWarning = {
@@ -41,37 +35,20 @@ export type UnitFacts = TimerFacts & {
   readonly isCompose: boolean;
 };
 
-const STARTERS = [
-  'WantedBy',
-  'RequiredBy',
-  'BoundBy',
-  'UpheldBy',
-  'OnFailureOf',
-  'OnSuccessOf',
-] as const;
 const STOPPERS = ['PartOf', 'BindsTo', 'Requires', 'StopPropagatedFrom'] as const;
 const RIVALS = ['Conflicts', 'ConflictedBy'] as const;
-
-/** Units that every service or mount depends on, and units that only represent something outside systemd. */
-const OF_THE_HOST =
-  /\.(device|slice|scope)$|^(-\.mount|dbus\.socket|systemd-.*|(sysinit|basic|shutdown|umount|network(-online)?)\.target)$/;
 
 type Check = (facts: UnitFacts) => string | undefined;
 
 const CHECKS: readonly (readonly [code: string, check: Check, isAdvice?: true])[] = [
   ['unit-stray', stray],
-  ['unit-enabled', enabled],
-  ['unit-triggered', triggered],
-  ['unit-wanted', wanted],
   ['unit-restarts', restarts],
   ['unit-compose', compose],
   ['unit-unmonitored', unmonitored],
-  ['unit-member-stays', memberStays],
   ['unit-member-failed', memberFailed],
   ['job-failed', jobFailed],
   ['job-interrupted', jobInterrupted],
   ['job-unscheduled', jobUnscheduled],
-  ['timer-monotonic', timerMonotonic, true],
   ['unit-masked', masked, true],
   ['unit-bound', bound, true],
   ['unit-conflicts', conflicts, true],
@@ -81,8 +58,10 @@ const CHECKS: readonly (readonly [code: string, check: Check, isAdvice?: true])[
 
 /** Returns the other units whose properties the checks need. */
 export function neighborNames(unit: UnitProperties): readonly string[] {
-  const names = relatedUnitNames(unit, ...STARTERS, ...STOPPERS, ...RIVALS, 'TriggeredBy');
-  return [...new Set([...names, ...memberNames(unit)])].filter((name) => !OF_THE_HOST.test(name));
+  const names = relatedUnitNames(unit, ...STOPPERS, ...RIVALS);
+  return [...new Set([...names, ...targetMemberNames(unit)])].filter(
+    (name) => !OF_THE_HOST.test(name),
+  );
 }
 
 export function unitWarnings(facts: UnitFacts): readonly UnitWarning[] {
@@ -109,35 +88,12 @@ function stray({ unit, isStray, service }: UnitFacts): string | undefined {
   return `${unit.Id} was started outside the cluster, which considers it stopped on this node; run there: systemctl stop ${argumentsOf([unit])}, or let the cluster decide with: crm resource refresh ${service.resource}`;
 }
 
-function enabled(facts: UnitFacts): string | undefined {
-  if (!startsAtBoot(facts)) return undefined;
-  const { unit } = facts;
-  const isFromFstab = unit.UnitFileState === 'generated' && !unit.Id.endsWith('.service');
-  const fix = isFromFstab
-    ? 'add noauto in /etc/fstab'
-    : (quadletAdvice(unit.SourcePath) ?? `run: systemctl disable ${argumentsOf([unit])}`);
-  return `systemd starts ${unit.Id} at every boot, even if it is running elsewhere; on that node, ${fix}`;
-}
-
 function startsAtBoot({ unit, resources }: UnitFacts): boolean {
   const starters = relatedUnitNames(unit, 'WantedBy', 'RequiredBy');
   const targets = starters.filter((name) => name.endsWith('.target') && !resources.has(name));
   if (unit.UnitFileState === 'generated') return targets.length > 0;
   // systemd lists no target for a symbolic link that was made after its last reload.
   return isEnabled(unit) && (targets.length > 0 || starters.length === 0);
-}
-
-function triggered(facts: UnitFacts): string | undefined {
-  const found = outsiders(facts, ['TriggeredBy']);
-  if (found.length === 0) return undefined;
-  return `${namesOf(found)} can start ${facts.unit.Id} even if it is running elsewhere; on that node, run: systemctl disable --now ${argumentsOf(found)}`;
-}
-
-function wanted(facts: UnitFacts): string | undefined {
-  const isAtBoot = startsAtBoot(facts);
-  const found = outsiders(facts, STARTERS).filter(({ Id }) => !isAtBoot || !Id.endsWith('.target'));
-  if (found.length === 0) return undefined;
-  return `${namesOf(found)} can start ${facts.unit.Id} as a dependency, even if it is running elsewhere; remove the dependency, or let the cluster run both`;
 }
 
 function restarts({ unit, isControlled }: UnitFacts): string | undefined {
@@ -155,15 +111,6 @@ function unmonitored({ unit, service, isCompose }: UnitFacts): string | undefine
   const isBlind = isUnitActive(unit) && unit.RemainAfterExit === 'yes' && unit.MainPID === '0';
   if (!isBlind || service.hasCheck || isCompose) return undefined;
   return `${unit.Id} is unmonitored: it has no main process, and stays active if the application fails; use the unit that runs the application, or run: crm resource meta ${service.resource} set service-check URL`;
-}
-
-function memberStays(facts: UnitFacts): string | undefined {
-  const { unit } = facts;
-  const found = members(facts).filter(
-    (each) => !isPart(facts, each) && each.StopWhenUnneeded !== 'yes' && !needsNoStop(each, unit),
-  );
-  if (found.length === 0) return undefined;
-  return `${unit.Id} starts ${namesOf(found)}, which would keep running after a move; add PartOf=${unit.Id} there`;
 }
 
 function memberFailed(facts: UnitFacts): string | undefined {
@@ -215,7 +162,7 @@ function outsiders(
   const { unit, neighbors, resources } = facts;
   const names = relatedUnitNames(unit, ...relations);
   const isStartedByCluster = (other: UnitProperties): boolean =>
-    relatedUnitNames(other, ...STARTERS, 'TriggeredBy').some((name) => resources.has(name));
+    relatedUnitNames(other, ...UNIT_STARTERS, 'TriggeredBy').some((name) => resources.has(name));
   return neighbors
     .filter(({ Id }) => names.includes(Id) && !resources.has(Id))
     .filter((other) =>
@@ -225,22 +172,9 @@ function outsiders(
     );
 }
 
-function memberNames(unit: UnitProperties): readonly string[] {
-  if (!unit.Id.endsWith('.target')) return [];
-  return neededUnitNames(unit).filter((name) => !name.endsWith('.target'));
-}
-
 function members({ unit, neighbors, resources }: UnitFacts): readonly UnitProperties[] {
-  const names = memberNames(unit).filter((name) => !resources.has(name));
+  const names = targetMemberNames(unit).filter((name) => !resources.has(name));
   return neighbors.filter(({ Id, LoadState }) => names.includes(Id) && LoadState === 'loaded');
-}
-
-/** Returns true for a service of the host that the target merely needs, and for a task that ends by itself. */
-function needsNoStop(member: UnitProperties, target: UnitProperties): boolean {
-  if (member.Type === 'oneshot' && member.RemainAfterExit === 'no') return true;
-  return relatedUnitNames(member, ...STARTERS).some(
-    (name) => name.endsWith('.target') && name !== target.Id,
-  );
 }
 
 function isPart({ parts }: UnitFacts, other: UnitProperties): boolean {

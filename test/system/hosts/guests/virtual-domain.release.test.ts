@@ -25,8 +25,12 @@ async function commit(t: Test, hosts: SystemdHosts): Promise<void> {
       hypervisor=qemu:///system migration_transport=ssh migrate_options=--unsafe meta allow-migrate=true \
       op start timeout=90s op stop timeout=90s op monitor interval=10s timeout=60s 2>&1`);
   t.match(output, /migrate_to \(20s\).*set op migrate_to timeout=120s/);
-  t.match(output, /vm on haone: libvirt starts vm at boot/);
-  await one.must('virsh autostart --disable vm; crm --wait configure default-timeouts vm');
+  const info = 'virsh dominfo vm; ls /etc/libvirt/qemu/autostart';
+  t.match(await one.must(info), /Autostart: +disable(?!.*vm.xml)/s);
+  await one.must('crm --wait resource unmanage vm');
+  await one.until(info, /Autostart: +enable.*vm.xml/s);
+  await one.must('crm --wait resource manage vm; crm --wait configure default-timeouts vm');
+  await one.until(info, /Autostart: +disable(?!.*vm.xml)/s);
   t.notMatch((await one.crm('verify 2>&1')).out, /WARNING: vm[: ]/, 'the advice works');
   await one.until('grep B /var/log/guests/vm');
 }
@@ -62,7 +66,9 @@ void t.test('a VirtualDomain guest', { skip: missingEngines(), timeout: 900_000 
   const hosts = await bootEnginePair();
   t.teardown(() => hosts.close());
   await startEngine(hosts, 'libvirt');
-  await t.test('the commit warns of short timeouts and autostart', LIMIT, (t) => commit(t, hosts));
+  await t.test('the commit warns of short timeouts, and suspends autostart', LIMIT, (t) =>
+    commit(t, hosts),
+  );
   await t.test('the standby is examined', LIMIT, (t) => standby(t, hosts));
   await t.test('a pulled cable migrates the guest', LIMIT, (t) => cable(t, hosts));
   await t.test("the host's reboot migrates the guest", LIMIT, (t) => reboot(t, hosts));

@@ -223,7 +223,11 @@ async function checkRunning(t: Test, table: Table): Promise<void> {
 async function checkStopped(t: Test, { units, parts }: Table, host: SystemdHost): Promise<void> {
   const states = await host.must(show('ActiveState', [...units, ...parts]));
   t.match(states, /^(inactive\s+)+$/, `nothing runs on ${host.name}`);
-  t.notMatch(await host.must(show('DropInPaths', units)), /holdfast/, 'and no drop-in remains');
+  t.notMatch(
+    await host.must(show('DropInPaths', units)),
+    /zzz-holdfast/,
+    'and only the guard remains',
+  );
 }
 
 export async function runUnitTable(

@@ -163,7 +163,7 @@ void t.test('timers as resources', { skip: missingSystemdHosts() }, async (t) =>
     const invocation = 'systemctl show --property=InvocationID app';
     const before = await one.must(`crm ${beside} --service app.service >&2; ${invocation}`);
     const both = `crm ${beside} --service app.service --service tick.timer --shared-files /etc/job.env --shared-files /etc/bills`;
-    t.match(await one.must(`${both} --update 2>&1; ${both}`), /counts its intervals/);
+    await one.must(`${both} --update; ${both}`);
     await untilActive(one, 'tick.timer');
     t.equal(await one.must(invocation), before);
     t.match(
@@ -174,4 +174,21 @@ void t.test('timers as resources', { skip: missingSystemdHosts() }, async (t) =>
     await one.must('crm configure delete home; crm cluster rehearse --yes');
     t.equal(await one.read(RUNS), '');
   });
+});
+
+void t.test('an interval continues after a move', { skip: missingSystemdHosts() }, async (t) => {
+  const hosts = await pairFor(t);
+  const { one, two } = hosts;
+  const intervalSeconds = 40;
+  await installUnits(hosts, {
+    'poll.timer': `[Timer]\nAccuracySec=1ms\nOnBootSec=1\nOnUnitActiveSec=${intervalSeconds}`,
+    'poll.service': job(`ExecStart=/bin/sh -c 'echo %H $$(date +%%s) >>${RUNS}'`),
+  });
+  await configure(one, 'primitive poll systemd:poll.timer', 'location home poll 10: haone');
+  await one.until(`cat ${RUNS}`, /haone/);
+  await one.must('sleep 8; crm --wait resource move poll hatwo');
+  const runs = await two.until(`cat ${RUNS}`, /hatwo[^]*hatwo.*\n/);
+  const [first = 0, second = 0, third = 0] = runs.match(/\d+/g)?.map(Number) ?? [];
+  t.ok(Math.abs(second - first - intervalSeconds) < 8, runs);
+  t.ok(Math.abs(third - second - intervalSeconds) < 8, "the timer's own settings apply again");
 });

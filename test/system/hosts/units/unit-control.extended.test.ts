@@ -187,29 +187,25 @@ test('an init script that redirects to systemd is handed over like a unit', asyn
   t.match(await hosts.two.read(EVENTS), 'app.service stop haone\nold stop haone\nold start hatwo');
 });
 
-test('everything else that can start or stop a unit is named', async (t, hosts) => {
+test('everything else that can stop a unit is named', async (t, hosts) => {
   const { one } = hosts;
   await installUnits(hosts, {
     'app.service.d/zzzz.conf':
       '[Unit]\nPartOf=parent.service\nConflicts=rival.service\n[Service]\nRestart=always\nRuntimeMaxSec=1d',
-    'app.timer': '[Timer]\nOnActiveSec=1d',
     'parent.service': service(SLEEP, 'Wants=app.service'),
     'rival.service': service(`${SLEEP}\n[Install]\nWantedBy=multi-user.target`),
     'loose.target': '[Unit]\nWants=stays.service dies.service',
     'stays.service': service(),
     'dies.service': service('Type=notify\nExecStart=/bin/false', 'PartOf=loose.target'),
   });
-  await one.must('systemctl start parent app.timer; systemctl enable rival');
+  await one.must('systemctl start parent; systemctl enable rival');
   await configure(one, 'primitive loose systemd:loose.target');
   const messages = await one.must('crm verify 2>&1');
   for (const text of [
-    'app.timer can start app.service',
-    'parent.service can start app.service as a dependency',
     'app.service keeps Restart=always',
     'restarting parent.service also stops app.service',
     'starting rival.service stops app.service',
     'systemd stops app.service after 1d',
-    'loose.target starts stays.service, which would keep running',
     'loose.target stays active although dies.service failed',
   ])
     t.match(messages, text);

@@ -15,7 +15,7 @@ const FAILING_STARTS: readonly (readonly [id: string, text: string, reason: RegE
 
 void t.test('units in unusual states', { skip: missingSystemdHosts() }, async (t) => {
   const hosts = await pairFor(t);
-  const { one, two } = hosts;
+  const { one } = hosts;
   await installUnits(hosts, {
     ...Object.fromEntries(FAILING_STARTS.map(([id, text]) => [`${id}.service`, text])),
     'gone.service': service(),
@@ -23,7 +23,6 @@ void t.test('units in unusual states', { skip: missingSystemdHosts() }, async (t
     'web.socket': `[Socket]\nListenStream=9000\n${INSTALL}`,
   });
   await one.must('ln -sf /dev/null /etc/systemd/system/masked.service; systemctl daemon-reload');
-  await two.must('systemctl enable --now web.socket');
   const messages = await configure(
     one,
     ...[...FAILING_STARTS.map(([id]) => id), 'gone'].map(
@@ -54,15 +53,9 @@ void t.test('units in unusual states', { skip: missingSystemdHosts() }, async (t
     t.match(await force('start', 'gone'), { code: 5, out: /gone.service does not exist/ });
   });
 
-  await t.test("the passive node's units are examined", async (t) => {
-    t.match(messages, /web on hatwo: web.socket can start web.service .* disable --now web.socket/);
+  await t.test('the units are examined at the commit', (t) => {
     t.match(messages, /web on haone: the stop timeout is 1m.*allows web.service 5m/);
-    await two.must('systemctl enable web; : </dev/tcp/127.0.0.1/9000');
-    await one.until('crm verify 2>&1', /web on hatwo: web.service was started outside the cluster/);
-    t.match((await one.crm('status')).out, /systemd starts web.service at every\s+boot/);
-    await two.must('systemctl disable --now web.socket web');
-    await one.crm('verify');
-    t.notMatch((await one.crm('status')).out, /web\.service/, 'the warnings are withdrawn');
+    t.end();
   });
 
   await t.test('a stop prevails over a socket with a waiting connection', async (t) => {

@@ -5,12 +5,15 @@ import type { AgentRunnerTools } from '../../types.ts';
 import { type SystemdUnitCommands, withSystemd } from '../unit-commands.ts';
 import type { UnitFamily } from '../unit-family.ts';
 import { isUnitActive, type UnitProperties } from '../unit-properties.ts';
+import { runStartMs } from './intervals.ts';
 import { hasCalendar, jobOf, type JobOutcome, jobOutcome, type TimerLedger } from './jobs.ts';
 
 /** Without `Persistent=true`, a run is made up for after a failover, but not at any time of the day. */
 const CATCH_UP_MS = 3_600_000;
 /** The longest wait for a clock that is behind that of the last run. */
 export const CLOCK_WAIT_MS_MAX = 120_000;
+/** The same run yields slightly different times of day, because they are derived from the monotonic clock. */
+const CONVERSION_ERROR_MS = 1000;
 const FOLLOW_FIRST_MS = 250;
 const FOLLOW_MS_MAX = 4000;
 
@@ -69,20 +72,25 @@ export async function observeTimer(tools: AgentRunnerTools, family: UnitFamily):
   const outcome = job === undefined ? 'none' : jobOutcome(unit, job);
   // A job that is still queued shows the result of its previous run.
   const isQueued = job !== undefined && job.Job !== '' && outcome !== 'running';
-  await recordRun(tools, unit.Id, isQueued ? undefined : outcome);
+  await recordRun(tools, unit.Id, isQueued ? undefined : outcome, job && runStartMs(unit, job));
 }
 
-/** Without an outcome, only a new trigger is recorded. */
+/** Without an outcome, only a new trigger is recorded. `startMs` replaces the stamp of a timer that has none. */
 export async function recordRun(
   tools: AgentRunnerTools,
   timer: string,
   outcome: JobOutcome | undefined,
+  startMs?: number,
 ): Promise<void> {
-  const stampMs = await tools.units.stamps.read(timer);
+  const stampMs = startMs ?? (await tools.units.stamps.read(timer));
   const ledger = ledgerOf(tools, timer);
   if (ledger === undefined) return;
-  if (stampMs !== 0 && stampMs !== ledger.read(timer)?.stampMs)
-    ledger.write(timer, { stampMs, outcome: outcome ?? 'running' });
+  const knownMs = ledger.read(timer)?.stampMs ?? 0;
+  const isNew =
+    startMs === undefined
+      ? ![0, knownMs].includes(stampMs)
+      : outcome !== undefined && startMs > knownMs + CONVERSION_ERROR_MS;
+  if (isNew) ledger.write(timer, { stampMs, outcome: outcome ?? 'running' });
   if (outcome !== undefined)
     ledger.write(timer, { stampMs: ledger.read(timer)?.stampMs ?? wallClockNow(), outcome });
 }

@@ -7,6 +7,7 @@ import { stopUnitFamily } from '../stop-unit.ts';
 import type { SystemdUnitCommands } from '../unit-commands.ts';
 import type { UnitFamily } from '../unit-family.ts';
 import { isUnitActive, type UnitProperties } from '../unit-properties.ts';
+import { runStartMs } from './intervals.ts';
 import { isJobRunning, jobOutcome } from './jobs.ts';
 import { recordRun } from './runs.ts';
 
@@ -57,8 +58,9 @@ async function stopInOrder(stop: TimerStop): Promise<OperationResult | undefined
   }
   const [timer, ...parts] = (await work.read([unit, ...family.parts].map(({ Id }) => Id))) ?? [];
   if (job === undefined || timer === undefined) return work.failure;
-  if (await isUnfinished(work, job)) await recordRun(tools, unit.Id, 'interrupted');
-  else if (isUnitActive(unit)) await recordRun(tools, unit.Id, jobOutcome(unit, job));
+  const startMs = runStartMs(unit, job);
+  if (await isUnfinished(work, job)) await recordRun(tools, unit.Id, 'interrupted', startMs);
+  else if (isUnitActive(unit)) await recordRun(tools, unit.Id, jobOutcome(unit, job), startMs);
   return stopUnitFamily(work, { unit: timer, parts }, graceMs);
 }
 

@@ -1,8 +1,8 @@
 /** The warnings about a timer and its job. */
-import { monotonicTimerAdvice, quoteShellWord } from '@holdfast/base';
+import { quoteShellWord } from '@holdfast/base';
 import { neededUnitNames, type UnitFamily } from '../unit-family.ts';
 import { isUnitActive } from '../unit-properties.ts';
-import { hasCalendar, jobOf, type JobOutcome, jobOutcome } from './jobs.ts';
+import { jobOf, type JobOutcome, jobOutcome } from './jobs.ts';
 
 export type TimerFacts = UnitFamily & {
   /** The outcome of the last run on any node. */
@@ -29,15 +29,7 @@ function lastRunWarning(facts: TimerFacts, outcome: JobOutcome, text: string): s
 export function jobUnscheduled(facts: TimerFacts): string | undefined {
   const job = jobOf(facts);
   if (job === undefined || facts.isSharedTimer !== true) return undefined;
-  if (neededUnitNames(facts.unit).includes(job.Id))
-    return `${facts.unit.Id} runs ${job.Id} after every move; remove it from the timer's Requires=, Wants= and BindsTo=`;
-  return job.UnitFileState === 'enabled'
-    ? `${job.Id} also runs at every boot; on that node, run: systemctl disable ${quoteShellWord(job.Id)}`
-    : undefined;
-}
-
-export function timerMonotonic({ unit, isSharedTimer }: TimerFacts): string | undefined {
-  return isSharedTimer === true && unit.LoadState === 'loaded' && !hasCalendar(unit)
-    ? monotonicTimerAdvice(unit.Id)
+  return neededUnitNames(facts.unit).includes(job.Id)
+    ? `${facts.unit.Id} runs ${job.Id} after every move; remove it from the timer's Requires=, Wants= and BindsTo=`
     : undefined;
 }

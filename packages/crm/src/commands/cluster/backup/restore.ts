@@ -13,7 +13,6 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
-import { enabledBootUnits } from '../../../host/boot-units.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
 import { isSystemdNode, setDaemonAtBoot, startDaemonOfHost } from '../../../host/service.ts';
@@ -166,10 +165,7 @@ async function releaseServices(shell: CrmShell, plan: RestorePlan): Promise<Resu
   const { root } = shell.options;
   const { ids, units } = findSingleResources(plan.cib);
   if (isSystemdNode(root)) await runHostProgram('systemctl', ['daemon-reload']);
-  if (!isNewHost(plan) || !isSystemdNode(root)) {
-    await warnOfEnabledUnits(shell, units);
-    return ok(undefined);
-  }
+  if (!isNewHost(plan) || !isSystemdNode(root)) return ok(undefined);
   const released = await releaseUnits(shell, units);
   if (!released.ok) return released;
   const freed = await stopPackageServers(shell, plan.cib, plan.node.name);
@@ -180,15 +176,6 @@ async function releaseServices(shell: CrmShell, plan: RestorePlan): Promise<Resu
     : fail(
         `these resources already run on this host, and the cluster would restart them on the other nodes: ${running.join(', ')}; stop and disable their services here`,
       );
-}
-
-async function warnOfEnabledUnits(shell: CrmShell, units: readonly string[]): Promise<void> {
-  const { root } = shell.options;
-  for (const unit of await enabledBootUnits(root, units))
-    printShellWarning(
-      shell,
-      `systemd starts ${unit} on this host, so it could run on several nodes at once; run: systemctl disable --now ${unit}`,
-    );
 }
 
 async function startNode(shell: CrmShell, node: string): Promise<Result<void, string>> {

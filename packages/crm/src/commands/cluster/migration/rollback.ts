@@ -15,9 +15,12 @@ import {
   withDefaultTimeZone,
   readConfiguration,
 } from '@holdfast/cib';
+import { removeUnitGuards } from '@holdfast/runners';
 import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
 import { switchPacemakerCommands } from '../../../host/packaged-commands.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
+import { runHostProgram } from '../../../host/run-program.ts';
+import { isSystemdNode } from '../../../host/service.ts';
 import { readCibAt, readHoldfastCib, STATE_DIRECTORY } from '../../../host/stored-cib.ts';
 import { PACEMAKER_CIB } from './pacemaker-files.ts';
 import { hostFileDigest, type PacemakerMoveRecord } from './record.ts';
@@ -74,12 +77,20 @@ export async function switchBackToPacemaker(
   return [
     ...written,
     ...(await switchBootUnits(root, [HOLDFAST_UNIT], 'disable')),
+    ...(await releaseGuardedUnits(root)),
     ...(await restoreCorosyncConf(root)),
     ...(await takeFilesAway(root, record, aside)),
     ...(await switchBootUnits(root, record.units, 'enable')),
     ...(await switchPacemakerCommands(root, 'restore')),
     ...(await putStateAside(root, aside)),
   ];
+}
+
+async function releaseGuardedUnits(root: string): Promise<readonly string[]> {
+  const units = await removeUnitGuards(root);
+  if (units.length === 0) return [];
+  if (isSystemdNode(root)) await runHostProgram('systemctl', ['daemon-reload']);
+  return [`removed the drop-ins that let only Holdfast start ${units.join(', ')}`];
 }
 
 /**

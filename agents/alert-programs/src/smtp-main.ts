@@ -4,6 +4,7 @@
  * `smtp_port`, `smtp_user`, `smtp_password`, `email_sender`.
  */
 import { hostname } from 'node:os';
+import { isLoopbackHost } from '@holdfast/base/connections';
 import { createTransport } from 'nodemailer';
 import {
   type AlertProgramInput,
@@ -12,7 +13,6 @@ import {
   runAlertProgram,
 } from './program.ts';
 
-const LOCAL = /^(localhost|127\.|::1$)/;
 const TLS_FROM_THE_START = 465;
 
 await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput) => {
@@ -22,7 +22,7 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
     );
   const { smtp_server: host = 'localhost', smtp_user: user, smtp_password: pass = '' } = parameters;
   const port = Number(parameters['smtp_port'] ?? 25);
-  const isLocal = LOCAL.test(host);
+  const isLocal = isLoopbackHost(host);
   const transport = createTransport({
     host,
     port,

@@ -22,3 +22,11 @@ export function connectionOptionsWithin(limitMs: number): {
     autoSelectFamilyAttemptTimeout: Math.min(ADDRESS_ATTEMPT_MS, Math.floor(limitMs / 2) + 1),
   };
 }
+
+/**
+ * Returns true for a loopback address, and for the names that distributions give to one in /etc/hosts. A name that
+ * merely begins with `localhost` or `127.` may belong to anyone.
+ */
+export function isLoopbackHost(host: string): boolean {
+  return /^((::ffff:)?127(\.\d{1,3}){3}|::1|localhost[46]?(\.localdomain[46]?)?)$/i.test(host);
+}

@@ -1,6 +1,6 @@
 /** `@holdfast/base/network-check` checks a service with a TCP connection or an HTTP request. */
 import { connect, type Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
+import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from 'node:tls';
 import { errorMessage } from './errors/text.ts';
 import { wallClockNow } from './time/clock.ts';
 import {
@@ -171,15 +171,31 @@ function requestUrl(url: URL, signal: AbortSignal, rejectUnauthorized: boolean):
   });
 }
 
+/** Reports the certificate that expires first among those that are near their end. Clients need the whole chain. */
 function certificateNotice({ host }: URL, socket: Socket): CheckNotice | undefined {
-  const { valid_from: from, valid_to: to } = (socket as TLSSocket).getPeerCertificate();
-  const endMs = Date.parse(to);
-  const leftMs = endMs - wallClockNow();
-  const noticeMs = (endMs - Date.parse(from)) * CERTIFICATE_NOTICE_FRACTION;
-  if (!(leftMs < Math.min(noticeMs, CERTIFICATE_NOTICE_MS_MAX))) return undefined;
-  const time = new Date(endMs).toISOString().replace(/T(\d+:\d+).*/, ' $1 UTC');
+  const now = wallClockNow();
+  const [first] = certificateChain(socket as TLSSocket)
+    .map(({ valid_from: from, valid_to: to }, depth) => {
+      const endMs = Date.parse(to);
+      const noticeMs = (endMs - Date.parse(from)) * CERTIFICATE_NOTICE_FRACTION;
+      return { depth, endMs, isDue: endMs - now < Math.min(noticeMs, CERTIFICATE_NOTICE_MS_MAX) };
+    })
+    .filter(({ isDue }) => isDue)
+    .sort((a, b) => a.endMs - b.endMs);
+  if (first === undefined) return undefined;
+  const what = first.depth === 0 ? 'the certificate' : "an issuer's certificate in the chain";
+  const time = new Date(first.endMs).toISOString().replace(/T(\d+:\d+).*/, ' $1 UTC');
   return {
     code: 'service-certificate',
-    message: `the certificate of ${host} ${leftMs < 0 ? 'expired' : 'expires'} on ${time}`,
+    message: `${what} of ${host} ${first.endMs < now ? 'expired' : 'expires'} on ${time}`,
   };
+}
+
+/** Returns the server's certificate and its issuers. A root is its own issuer. */
+function certificateChain(socket: TLSSocket): readonly PeerCertificate[] {
+  const chain: PeerCertificate[] = [];
+  let link = socket.getPeerCertificate(true) as DetailedPeerCertificate | undefined;
+  for (; link !== undefined && !chain.includes(link); link = link.issuerCertificate)
+    chain.push(link);
+  return chain;
 }

@@ -86,6 +86,21 @@ void t.test('a certificate is reported before it expires, and fails no check', a
       expected,
       `${ageDays} of ${days} days`,
     );
+  const issued = (
+    commonName: string,
+    issuer: { commonName: string; key: string } | undefined,
+    ageDays: number,
+  ) => ({
+    commonName,
+    ...makeCertificate(
+      { commonName, days: 90, isAuthority: commonName !== 'shop', ...(issuer && { issuer }) },
+      wallClockNow() - ageDays * DAY_MS,
+    ),
+  });
+  const intermediate = issued('intermediate', issued('root', undefined, 1), 100);
+  const leaf = issued('shop', intermediate, 1);
+  const chained = await serve(90, 1, { key: leaf.key, cert: leaf.cert + intermediate.cert });
+  t.match(await verdict(`${chained}/200`), /^service-certificate: an issuer's .* expired on/);
   const guarded = await serve(90, 1, { requestCert: true });
   t.match(await verdict(`${guarded}/200`), /^check-refused: .*client certificate/);
 });

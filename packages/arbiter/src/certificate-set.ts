@@ -22,6 +22,7 @@ import type { SecureContextOptions } from 'node:tls';
 import { errorMessage, wallClockNow } from '@holdfast/base';
 import { flushDirectorySync, replaceFileSync } from '@holdfast/base/replace-file';
 import { certificatePem, makeCertificate } from '@holdfast/certificates';
+import { enroll } from './enrollment.ts';
 
 const AUTHORITY = 'Holdfast arbiter CA';
 /** The server's common name, which corosync-qdevice verifies in place of a host name. */
@@ -69,6 +70,7 @@ export function makeClusterCertificate(directory: string, cluster: string): stri
     { commonName: cluster, days: DAYS, issuer },
     wallClockNow(),
   );
+  enroll(directory, cluster);
   const shown = existsSync(imported) ? imported : own;
   return `${key}${cert}${readFileSync(join(shown, 'ca.pem'), 'utf8')}`;
 }

@@ -9,6 +9,8 @@ export type ArbiterOptions = {
   readonly listen: string | undefined;
   readonly port: number;
   readonly tls: QdeviceTlsSupport;
+  /** If true, a cluster that has a certificate must use TLS. */
+  readonly protectsEnrolled: boolean;
   readonly isClientCertRequired: boolean;
   readonly maxConnections: number;
   readonly socket: string;
@@ -55,7 +57,10 @@ export const ARBITER_HELP: ProgramHelp = {
     ['status', 'show which nodes are connected and which of them hold the vote'],
     ['--listen ADDRESS', 'listen only on this address (default: all addresses)'],
     ['--port PORT', 'TCP port (default: 5403)'],
-    ['--tls on|off|required', 'offer, disable or require TLS (default: on)'],
+    [
+      '--tls on|off|required',
+      'offer, disable or require TLS (default: require it of clusters that have a certificate)',
+    ],
     [
       '--client-certificates on|off',
       "require TLS clients to present their cluster's certificate (default: on)",
@@ -90,6 +95,7 @@ export function parseCommand(argv: readonly string[]): Result<ArbiterCommand, st
     listen: text('--listen'),
     port: number('--port') ?? 5403,
     tls: TLS_WORDS[text('--tls') ?? 'on'] ?? 'supported',
+    protectsEnrolled: text('--tls') === undefined,
     isClientCertRequired: text('--client-certificates') !== 'off',
     maxConnections: number('--max-connections') ?? 2000,
     socket: text('--socket') ?? '/run/holdfast-arbiter/status.sock',

@@ -32,6 +32,7 @@ import {
 } from '@holdfast/qdevice';
 import { openCertificateSet } from './certificate-set.ts';
 import { ArbiterConnection } from './connection.ts';
+import { enroll, isEnrolled } from './enrollment.ts';
 import type { ArbiterOptions } from './options.ts';
 import { readRecordFile, writeRecordFile } from './record-file.ts';
 import { type ArbiterStatus, arbiterStatus } from './status.ts';
@@ -130,7 +131,7 @@ export class ArbiterServer {
     this.#dropOldestStranger();
     const connection = new ArbiterConnection(socket, {
       onFrame: (frame) => {
-        this.#step(inputOf(client, frame));
+        this.#step(this.#withEnrollment(inputOf(client, frame)));
       },
       onClosed: (isClean) => {
         this.#connections.delete(client);
@@ -162,6 +163,24 @@ export class ArbiterServer {
     const commonName = Array.isArray(name) ? name[0] : name;
     this.#step({ kind: 'secured', client, commonName });
     connection.resume(socket);
+    if (commonName !== undefined) this.#enroll(commonName);
+  }
+
+  #withEnrollment(input: QnetdInput): QnetdInput {
+    const { folder, protectsEnrolled } = this.#options;
+    return protectsEnrolled && input.kind === 'message' && input.message.kind === 'preinit'
+      ? { ...input, requiresTls: isEnrolled(folder, input.message.clusterName) }
+      : input;
+  }
+
+  /** Covers the certificates that an earlier release or corosync-qnetd has issued. */
+  #enroll(cluster: string): void {
+    try {
+      enroll(this.#options.folder, cluster);
+    } catch (cause) {
+      const text = `Could not record that cluster "${cluster}" has a certificate: ${errorMessage(cause)}`;
+      this.#log(note('error', 'arbiter-disk-failed', text));
+    }
   }
 
   /**

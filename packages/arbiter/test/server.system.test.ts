@@ -1,5 +1,5 @@
 /** Tests the arbitrator on real sockets: TLS, certificates, limits and restarts. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Note } from '@holdfast/base';
@@ -87,6 +87,38 @@ void t.test('a client without TLS is rejected if TLS is required', async (t) => 
   node.introduce(1);
   t.match(await node.receive('init-reply'), { error: 3 });
 });
+
+void t.test(
+  'by default, only a cluster without a certificate may connect without TLS',
+  async (t) => {
+    const directory = newDirectory(t);
+    const pem = makeClusterCertificate(directory, 'ha');
+    const { options } = await start(t, directory);
+    const errorInPlainText = async (
+      cluster: string,
+      { port } = options,
+    ): Promise<number | undefined> => {
+      const node = await TestNode.connect(port);
+      await node.preinit(cluster);
+      node.introduce(1);
+      const reply = await node.receive('init-reply');
+      node.socket.destroy();
+      return reply?.error;
+    };
+    t.equal(await errorInPlainText('ha'), 3);
+    t.equal(await errorInPlainText('plain'), 0);
+    t.equal(await errorInPlainText('ha', (await start(t, directory, ['--tls', 'on'])).options), 0);
+
+    for (const name of readdirSync(directory))
+      if (name.startsWith('enrolled-')) rmSync(join(directory, name));
+    const member = await TestNode.connect(options.port);
+    t.match(await member.preinit('ha'), { tlsSupport: 'supported' }, 'as after an upgrade');
+    await member.secure(pem);
+    member.introduce(2);
+    t.match(await member.receive('init-reply'), { error: 0 });
+    t.equal(await errorInPlainText('ha'), 3, 'the first verified connection has enrolled it');
+  },
+);
 
 void t.test('misbehaving clients do not affect other clients', async (t) => {
   const { server, options } = await start(t, newDirectory(t), ['--tls', 'off']);

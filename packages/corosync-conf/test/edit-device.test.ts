@@ -69,6 +69,15 @@ void t.test('a reload keeps the wait_for_all implied by two_node, and needs no r
   t.end();
 });
 
+void t.test('a new device requires TLS unless the user chooses otherwise', (t) => {
+  const edit = (quorum: string, tls?: 'on'): unknown =>
+    setConfArbitrator(conf(quorum), { ...ARBITRATOR, tls });
+  t.match(edit(''), { value: /tls: required/ });
+  t.match(edit('', 'on'), { value: /tls: on/ });
+  t.match(edit('device {\nmodel: net\nnet {\nhost: q\n}\n}\n'), { value: /^(?!.*tls)/s });
+  t.end();
+});
+
 void t.test('a new arbitrator replaces the previous one', (t) => {
   const first = setConfArbitrator(conf('  two_node: 1\n'), ARBITRATOR);
   if (!first.ok) throw new Error(first.fault);

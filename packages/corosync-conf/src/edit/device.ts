@@ -33,7 +33,12 @@ export function setConfArbitrator(
   text: string,
   arbitrator: ConfArbitrator,
 ): Result<string, string> {
-  const { host, port, tls, tieBreaker } = arbitrator;
+  const { host, port, tieBreaker } = arbitrator;
+  // The setup installs a certificate, so a server without TLS is not the arbitrator. An existing device keeps its mode.
+  const isNew = ['host', 'tls'].every(
+    (key) => lastValue(text, `quorum.device.net.${key}`) === undefined,
+  );
+  const tls = arbitrator.tls ?? (isNew ? 'required' : undefined);
   const algorithm =
     arbitrator.algorithm ?? lastValue(text, 'quorum.device.net.algorithm') ?? 'ffsplit';
   const net = { host, port, algorithm, tls, tie_breaker: tieBreaker };

@@ -72,7 +72,7 @@ function onPreinit(
   const message: QdeviceMessage = {
     kind: 'preinit-reply',
     seq,
-    tlsSupport: config.tls,
+    tlsSupport: connection.requiresTls ? 'required' : config.tls,
     isClientCertRequired: config.isClientCertRequired,
   };
   return [{ kind: 'send', client: connection.client, message }];
@@ -169,14 +169,14 @@ export function initReply(
 }
 
 function initError(
-  { config, clusters }: QnetdState,
-  { clusterName, tls, node }: QnetdConnection,
+  { clusters }: QnetdState,
+  { clusterName, requiresTls, tls, node }: QnetdConnection,
   init: QdeviceMessageOf<'init'>,
 ): number {
   const { algorithm, heartbeatMs } = init;
   if (clusterName === undefined) return QDEVICE_ERROR.preinitRequired;
   if (node !== undefined) return QDEVICE_ERROR.unexpectedMessage;
-  if (config.tls === 'required' && tls !== 'on') return QDEVICE_ERROR.tlsRequired;
+  if (requiresTls && tls !== 'on') return QDEVICE_ERROR.tlsRequired;
   if (!ALGORITHMS.includes(algorithm)) return QDEVICE_ERROR.unsupportedAlgorithm;
   if (!isHeartbeatValid(heartbeatMs)) return QDEVICE_ERROR.invalidHeartbeatInterval;
   const cluster = clusters.get(clusterName);

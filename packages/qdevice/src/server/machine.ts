@@ -86,6 +86,7 @@ export function stepQnetd(
   connection.heardAt = now;
   switch (input.kind) {
     case 'message':
+      if (input.requiresTls === true) connection.requiresTls = true;
       return onMessage(state, connection, input.message, now);
     case 'bad-message':
       return onBadMessage(connection, input.fault);
@@ -122,6 +123,7 @@ function onConnected(state: QnetdState, client: number, now: Instant): readonly 
     connectedAt: now,
     heardAt: now,
     clusterName: undefined,
+    requiresTls: state.config.tls === 'required',
     tls: 'off',
     isVerified: false,
     node: undefined,

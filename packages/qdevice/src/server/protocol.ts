@@ -35,7 +35,13 @@ export type QnetdClusterRecord = {
 export type QnetdInput =
   /** A new connection. `client` is any number that is unique among the open connections. */
   | { readonly kind: 'connected'; readonly client: number }
-  | { readonly kind: 'message'; readonly client: number; readonly message: QdeviceMessage }
+  /** `requiresTls` accompanies a PREINIT if its cluster must use TLS, although other clusters need not. */
+  | {
+      readonly kind: 'message';
+      readonly client: number;
+      readonly message: QdeviceMessage;
+      readonly requiresTls?: boolean;
+    }
   | { readonly kind: 'bad-message'; readonly client: number; readonly fault: QdeviceDecodeFault }
   /** The TLS handshake is complete. `commonName` is from the verified client certificate, if there is one. */
   | {

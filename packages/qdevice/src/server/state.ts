@@ -16,6 +16,7 @@ export type QnetdConnection = {
   heardAt: Instant;
   /** The cluster name from the PREINIT message. */
   clusterName: string | undefined;
+  requiresTls: boolean;
   tls: 'off' | 'starting' | 'on';
   /** Whether the client presented a valid certificate. */
   isVerified: boolean;

@@ -77,7 +77,7 @@ void t.test('either all nodes get the arbitrator and its certificate, or none do
   t.match(await repeat('--qdevice-tls=off', '--dry-run'), {
     code: 0,
     changed: true,
-    differences: [{ setting: 'qdevice-tls', current: 'on', requested: 'off' }],
+    differences: [{ setting: 'qdevice-tls', current: 'required', requested: 'off' }],
   });
   t.notMatch(shell.files.get(path), 'tls: off');
   t.match(await repeat(), { code: 0, changed: false });

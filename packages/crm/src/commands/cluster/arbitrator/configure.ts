@@ -1,5 +1,6 @@
 /** Implements `cluster init qdevice`, which configures an arbitrator on all nodes or on none. */
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { ARBITRATOR_CERTIFICATE_PATH } from '@holdfast/bootstrap';
 import { type CorosyncConf, setConfArbitrator } from '@holdfast/corosync-conf';
@@ -20,6 +21,7 @@ import {
 import {
   callDaemonFromShell,
   type CrmShell,
+  printShellWarning,
   reportShellDaemonFault,
   reportShellError,
   SHELL_EXIT_OK,
@@ -171,8 +173,23 @@ async function takeOver(shell: CrmShell, host: string): Promise<ShellExitCode> {
   const { user } = shell.options;
   const answer = await callDaemonFromShell(shell, 'corosync.reload', { dry: false, user });
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  const trouble = await connectionTrouble(shell);
+  if (trouble !== undefined)
+    printShellWarning(shell, `the arbitrator ${host} does not vote yet: ${trouble}`);
   shell.io.out(
     `All nodes now use the arbitrator ${host}; check its vote with crm corosync status qdevice.\n`,
   );
   return SHELL_EXIT_OK;
+}
+
+/** Waits briefly for this node's first attempt, which shows, for example, whether the server offers TLS. */
+async function connectionTrouble(shell: CrmShell): Promise<string | undefined> {
+  for (let waitedMs = 0; waitedMs < 3000; waitedMs += 100) {
+    const state = await callDaemonFromShell(shell, 'quorum.device', {});
+    const device = state.ok ? state.value.device : null;
+    if (device === null || device.isConnected) return undefined;
+    if (device.trouble !== null) return device.trouble;
+    await sleep(100);
+  }
+  return undefined;
 }

@@ -54,7 +54,7 @@ const QDEVICE_OPTIONS = [
   {
     name: '--qdevice-tls',
     value: { name: 'TLS', kind: ['on', 'off', 'required'] },
-    help: 'encrypt the connection (default: on, if the arbitrator supports it)',
+    help: 'encrypt the connection; on also accepts an arbitrator without TLS (default: required)',
   },
   {
     name: '--qdevice-heuristics',

@@ -16,6 +16,7 @@ function given(stateDirectory = '') {
     now: () => state.now,
     log: () => undefined,
     callerOf: () => state.ann,
+    invite: (user) => Promise.resolve(user === 'ann'),
   });
   const link = async (caller: Caller, canWrite = false): Promise<string> => {
     const token = await logins.login({ user: 'ann', canWrite }, caller);
@@ -39,17 +40,19 @@ void t.test('links and sessions expire', async (t) => {
   t.notOk(logins.check(busy, true), 'activity does not extend the 12 hours');
 });
 
-void t.test('without ACLs, a session ends when its user leaves the group', async (t) => {
-  const { logins, session } = given();
-  const secrets = [await session({ readOnly: true }), await session(ROOT)];
-  for (const isMember of [true, false]) {
-    await logins.endFormerMembers(() => Promise.resolve(isMember));
-    t.same(
-      secrets.map((secret) => logins.check(secret, false) !== undefined),
-      [isMember, true],
-    );
-  }
-});
+void t.test(
+  "the group's shared socket issues no session, whatever name the client gives",
+  async (t) => {
+    const { logins } = given();
+    for (const [user, code] of [
+      ['ann', 'not-ready'],
+      ['nobody', 'forbidden'],
+    ] as const)
+      t.match(await logins.login({ user, canWrite: false }, { readOnly: true }), {
+        fault: { code },
+      });
+  },
+);
 
 void t.test('a session ends when its user loses access', async (t) => {
   const { state, logins, session } = given();

@@ -30,6 +30,8 @@ export type MetricsInput = {
   readonly tookMs: number;
   /** Set if the series are pushed, so that rules can tell when they are out of date. */
   readonly heartbeatMs?: number;
+  /** Set if the reader has not authenticated, and therefore gets no node attributes. */
+  readonly isAnonymous?: boolean;
 };
 
 export function formatMetrics(input: MetricsInput, totals: MetricTotals): string {
@@ -41,7 +43,7 @@ export function formatMetrics(input: MetricsInput, totals: MetricTotals): string
     findingMetric(input.findings),
     ...(status === undefined
       ? []
-      : [...statusMetrics(status, totals), ...verdictMetrics(failover)]),
+      : [...statusMetrics(status, totals, input), ...verdictMetrics(failover)]),
     ...(status && statistics ? statisticsMetrics(statistics, status) : []),
     ...(failover === undefined ? [] : readinessMetrics(failover)),
     ...(devices === undefined ? [] : sbdMetrics(devices)),
@@ -71,7 +73,11 @@ function heartbeatMetrics({ heartbeatMs }: MetricsInput): readonly Metric[] {
   ];
 }
 
-function statusMetrics(status: Status, totals: MetricTotals): readonly Metric[] {
+function statusMetrics(
+  status: Status,
+  totals: MetricTotals,
+  { isAnonymous = false }: MetricsInput,
+): readonly Metric[] {
   const { cluster, found, arbitrator } = status;
   const build = { version: cluster.version, cluster: cluster.cluster, node: cluster.node };
   return [
@@ -81,7 +87,7 @@ function statusMetrics(status: Status, totals: MetricTotals): readonly Metric[] 
       'Whether the arbitrator is connected.',
       arbitrator?.isConnected ?? [],
     ),
-    ...pacemakerMetrics(found),
+    ...pacemakerMetrics(found, !isAnonymous),
     ...corosyncMetrics(status),
     ...fencingMetrics(status),
     ...networkMetrics(cluster),

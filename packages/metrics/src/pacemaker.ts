@@ -16,7 +16,7 @@ import { counter, gauge, type Labels, type Metric, type Sample } from './exposit
 
 const PREFIX = 'ha_cluster_pacemaker_';
 
-export function pacemakerMetrics(cluster: Cluster): readonly Metric[] {
+export function pacemakerMetrics(cluster: Cluster, showsAttributes = true): readonly Metric[] {
   const { nodes, resources, options, cib } = cluster;
   const histories = shownStatusHistories(cluster).flatMap(({ node, histories: own }) =>
     own
@@ -29,7 +29,11 @@ export function pacemakerMetrics(cluster: Cluster): readonly Metric[] {
   const changedMs = Date.parse(lastCibChange(cib).time);
   return [
     gauge(`${PREFIX}nodes`, 'Whether a node has a status.', nodes.flatMap(nodeSamples)),
-    gauge(`${PREFIX}node_attributes`, 'The attributes of each node.', attributes),
+    gauge(
+      `${PREFIX}node_attributes`,
+      'The attributes of each node.',
+      showsAttributes ? attributes : [],
+    ),
     gauge(
       `${PREFIX}resources`,
       'Whether a resource has a status.',

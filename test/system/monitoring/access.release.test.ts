@@ -77,6 +77,18 @@ void t.test('restricted users', { skip }, async (t) => {
     t.notMatch(predicted.out, /restart|reload/i, `${line} predicts no restart`);
   }
 
+  t.match(await haone.crm('node attribute haone set site berlin'), { code: 0 });
+  const token = readFileSync(join(haone.root, 'etc/holdfast-web/metrics-token'), 'utf8').trim();
+  const scrape = async (headers = {}): Promise<string> =>
+    (await fetch(`http://127.0.0.1:${web.metricsPort}/metrics`, { headers })).text();
+  await eventually('the token reveals the attribute', async () =>
+    (await scrape({ authorization: `Bearer ${token}` })).includes('berlin'),
+  );
+  t.match(await scrape(), /^(?!.*berlin).*holdfast_up 1/s, 'any local user can send this request');
+
+  t.match((await crm('bob', 'web login')).out, /#token=/);
+  t.match((await haone.crm('web status')).out, /bob/, 'the socket identifies the user');
+
   t.match(await haone.crm('configure property enable-acl=true'), { code: 0 });
   for (const uid of [USERS.ann, USERS.eve]) {
     const socket = join(haone.root, `run/holdfast/holdfast-${uid}.sock`);

@@ -26,6 +26,7 @@ export async function openSockets(
     world: given.world,
     api: (method, params, caller) => api(method, params, caller),
     callerOf: (name) => users?.callerOf(name),
+    invite: async (name) => (await users?.invite(name)) ?? false,
   });
   const parts = { ...given, checkers, logPath: paths.log, web };
   const privateParameters = new PrivateParameters(parts.runners);

@@ -12,6 +12,8 @@ export type WebLoginsParts = {
   readonly log: (entry: Note) => void;
   /** Returns the current identity of a user who has a socket, or undefined if the user has lost it. */
   readonly callerOf: (user: string) => Caller | undefined;
+  /** Asks for a socket for a user. Returns false if the user cannot have one. */
+  readonly invite: (user: string) => Promise<boolean>;
 };
 
 /** A valid session, and the identity with which its requests are checked. */
@@ -42,6 +44,8 @@ export class WebLogins {
       const message = `Permission denied: ${who} read-only access; log in without --write.`;
       return fail({ code: 'forbidden', message });
     }
+    if (caller.readOnly && caller.user === undefined)
+      return fail(await this.#redirectToOwnSocket(user));
     const createdAtMs = wallClockNow();
     if (screen === undefined)
       return ok(this.#sessions.issueLink({ caller, name: user, canWrite, createdAtMs }));
@@ -65,17 +69,14 @@ export class WebLogins {
     return ok(1);
   }
 
-  /** Ends the sessions from the group's shared socket whose users have left the group or no longer exist. */
-  async endFormerMembers(isMember: (user: string) => Promise<boolean>): Promise<void> {
-    const isShared = ({ caller }: WebSession): boolean => webRightsOf(caller) === 'group';
-    const sessions = this.#sessions.list().filter(isShared);
-    for (const user of new Set(sessions.map(({ name }) => name))) {
-      if (await isMember(user)) continue;
-      if (this.#sessions.end((each) => isShared(each) && each.name === user) > 0)
-        this.#log(
-          `ended the dashboard sessions of ${user}, who no longer has access to the cluster`,
-        );
-    }
+  /** The socket that the group shares does not identify a user, so a session could outlive that user's membership. */
+  async #redirectToOwnSocket(user: string): Promise<RpcFault> {
+    return (await this.#parts.invite(user))
+      ? {
+          code: 'not-ready',
+          message: `a login requires the personal socket of ${user}, which is being created; connect again as that user`,
+        }
+      : { code: 'forbidden', message: `Permission denied: ${user} is not a member of haclient.` };
   }
 
   endAllSessions(): void {

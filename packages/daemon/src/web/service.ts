@@ -2,14 +2,7 @@
 import { hostname } from 'node:os';
 import { errorMessage, fail, note, ok, type Result, wallClockNow } from '@holdfast/base';
 import { readCibVersion, staleCibBase } from '@holdfast/cib';
-import {
-  type Caller,
-  type Handler,
-  type RpcFault,
-  serve,
-  type Server,
-  socketPathFor,
-} from '@holdfast/ipc';
+import { type Handler, type RpcFault, serve, type Server, socketPathFor } from '@holdfast/ipc';
 import {
   readHeartbeatSettings,
   readWebSettings,
@@ -19,20 +12,18 @@ import {
   WEB_CERTIFICATE_RENEWED,
   type WebSettings,
 } from '@holdfast/web-settings';
-import { hostAccount, hostUserId } from '../api/access/host-accounts.ts';
-import { CLUSTER_GROUP } from '../api/access/user-sockets.ts';
+import { hostUserId } from '../api/access/host-accounts.ts';
 import { reportDashboard } from '../members/dashboards.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import type { NodeDriver } from '../node/driver.ts';
-import { WebLogins } from './logins.ts';
+import { WebLogins, type WebLoginsParts } from './logins.ts';
 import { webSocketHandler } from './socket-handler.ts';
 
 type WebServiceParts = {
   readonly paths: DaemonPaths;
   readonly world: NodeDriver;
   readonly api: Handler;
-  readonly callerOf: (user: string) => Caller | undefined;
-};
+} & Pick<WebLoginsParts, 'callerOf' | 'invite'>;
 
 const CERTIFICATE_CHECK_MS = 3_600_000;
 const REFRESH_MS = 30_000;
@@ -51,13 +42,14 @@ export class WebService {
   #reloading: Promise<unknown> = Promise.resolve();
 
   constructor(parts: WebServiceParts) {
-    const { paths, world, callerOf } = parts;
+    const { paths, world, callerOf, invite } = parts;
     this.#parts = parts;
     this.logins = new WebLogins({
       stateDirectory: paths.state,
       now: () => world.now(),
       log: world.parts.log.write,
       callerOf,
+      invite,
     });
   }
 
@@ -99,9 +91,11 @@ export class WebService {
           () => void this.#checkCertificate(settings.value),
           CERTIFICATE_CHECK_MS,
         ).unref(),
-        setInterval(() => void this.#refresh(settings.value), REFRESH_MS).unref(),
+        setInterval(() => {
+          this.#report(settings.value);
+        }, REFRESH_MS).unref(),
       ];
-      void this.#refresh(settings.value);
+      this.#report(settings.value);
       await this.#checkCertificate(settings.value);
       return this.logins.screens.load();
     }
@@ -113,12 +107,9 @@ export class WebService {
     return undefined;
   }
 
-  /** Groups change without notification, and a report can be published only after the node has joined. */
-  async #refresh(settings: WebSettings): Promise<void> {
+  /** This is repeated, because a report can be published only after the node has joined. */
+  #report(settings: WebSettings): void {
     reportDashboard(this.#parts.world, webOrigin(settings, hostname()));
-    await this.logins.endFormerMembers(
-      async (user) => (await hostAccount(user))?.groups.includes(CLUSTER_GROUP) === true,
-    );
   }
 
   /** The web process reports a certificate that cannot be read, and keeps serving the previous one. */

@@ -27,6 +27,7 @@ export async function webSocketFor(
     ...(name === DENIED_USER && { user: { name, groups: [] } }),
   });
   const logins = new WebLogins({
+    invite: () => Promise.resolve(false),
     stateDirectory: dirname(socket),
     now: () => 0,
     log: () => undefined,

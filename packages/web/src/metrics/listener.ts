@@ -13,8 +13,9 @@ export async function openMetrics(context: WebContext): Promise<Listener | undef
   const { root, settings, tls, daemon, log } = context;
   if (settings.metrics === null) return undefined;
   const isLocal = isLoopbackAddress(settings.metrics.address);
-  const token = isLocal ? undefined : await readToken(webPaths(root).metricsToken);
-  const routes = metricsRequestListener({ source: metricsSource(daemon), token, log });
+  const read = readToken(webPaths(root).metricsToken);
+  const token = await (isLocal ? read.catch(() => undefined) : read);
+  const routes = metricsRequestListener({ source: metricsSource(daemon), token, isLocal, log });
   return listen(settings.metrics, isLocal ? undefined : tls, routes);
 }
 

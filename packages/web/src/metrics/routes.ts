@@ -16,8 +16,11 @@ import type { LocalView, MetricsSource } from './source.ts';
 
 export type MetricsRoutes = {
   readonly source: MetricsSource;
-  /** The bearer token for `/metrics`, or undefined if the port is reachable only from this host. */
+  /** The bearer token for `/metrics`. */
   readonly token: string | undefined;
+  /** If true, the port is reachable only from this host, and a request without the token gets fewer series. This is the
+   * default if there is no token. */
+  readonly isLocal?: boolean;
   readonly log: (text: string) => void;
 };
 
@@ -35,12 +38,21 @@ const HEADERS = {
   'x-content-type-options': 'nosniff',
 };
 
-export function metricsRequestListener({ source, token, log }: MetricsRoutes): RequestListener {
+export function metricsRequestListener({
+  source,
+  token,
+  isLocal = token === undefined,
+  log,
+}: MetricsRoutes): RequestListener {
   const totals = newMetricTotals();
-  const texts = new WeakMap<MetricsInput, string>();
-  const scrape = async (): Promise<Reply> => {
+  const [full, reduced] = [
+    new WeakMap<MetricsInput, string>(),
+    new WeakMap<MetricsInput, string>(),
+  ];
+  const scrape = async (isAnonymous: boolean): Promise<Reply> => {
     const input = await source.scrape();
-    const body = texts.get(input) ?? formatMetrics(input, totals);
+    const texts = isAnonymous ? reduced : full;
+    const body = texts.get(input) ?? formatMetrics({ ...input, isAnonymous }, totals);
     texts.set(input, body);
     return {
       status: 200,
@@ -52,7 +64,10 @@ export function metricsRequestListener({ source, token, log }: MetricsRoutes): R
     const [path = ''] = (request.url ?? '').split('?');
     const refusal = methodRefusal(request);
     if (refusal !== undefined) return refusal;
-    if (path === '/metrics') return accessRefusal(request, token) ?? scrape();
+    if (path === '/metrics')
+      return hasToken(request, token)
+        ? scrape(false)
+        : (anonymousRefusal(request, isLocal) ?? scrape(true));
     const check = healthCheckOf(path);
     if (check === undefined)
       return {
@@ -87,23 +102,24 @@ function methodRefusal({ method = '', headers }: IncomingMessage): Reply | undef
     : undefined;
 }
 
-function accessRefusal({ headers }: IncomingMessage, token: string | undefined): Reply | undefined {
-  if (token === undefined) {
-    // A web page could otherwise read the metrics through a DNS name that resolves to the loopback address.
-    const host = (headers.host ?? 'localhost').replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
-    return host === 'localhost' || isIP(host) !== 0
-      ? undefined
-      : { status: 403, body: 'use localhost or an IP address as the host name\n' };
-  }
+function hasToken({ headers }: IncomingMessage, token: string | undefined): boolean {
   const [, given = ''] = /^Bearer (.*)$/i.exec(headers.authorization ?? '') ?? [];
   const hash = (text: string): Buffer => createHash('sha256').update(text).digest();
-  return timingSafeEqual(hash(given), hash(token))
+  return token !== undefined && timingSafeEqual(hash(given), hash(token));
+}
+
+function anonymousRefusal({ headers }: IncomingMessage, isLocal: boolean): Reply | undefined {
+  if (!isLocal)
+    return {
+      status: 401,
+      body: 'send the token in /etc/holdfast-web/metrics-token as a bearer token\n',
+      headers: { 'www-authenticate': 'Bearer' },
+    };
+  // A web page could otherwise read the metrics through a DNS name that resolves to the loopback address.
+  const host = (headers.host ?? 'localhost').replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+  return host === 'localhost' || isIP(host) !== 0
     ? undefined
-    : {
-        status: 401,
-        body: 'send the token in /etc/holdfast-web/metrics-token as a bearer token\n',
-        headers: { 'www-authenticate': 'Bearer' },
-      };
+    : { status: 403, body: 'use localhost or an IP address as the host name\n' };
 }
 
 function healthCheckOf(path: string): ((view: LocalView) => HealthVerdict) | undefined {

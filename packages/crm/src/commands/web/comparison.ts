@@ -1,6 +1,6 @@
 /** Determines what `crm web enable` and `crm web heartbeat` have to change. */
 import { X509Certificate } from 'node:crypto';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import {
   type HeartbeatSettings,
   readWebCertificate,
@@ -61,6 +61,7 @@ export async function upToDateWebProcess(
 ): Promise<PresentedCertificate | undefined> {
   const startMs = await webProcessStartMs(root);
   if (startMs === undefined) return undefined;
+  if (settings.metrics !== null && !existsSync(webPaths(root).metricsToken)) return undefined;
   const isNewer = (path: string): boolean =>
     (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) > startMs;
   if (Object.values({ ...webPaths(root), ...settings.tls }).some(isNewer)) return undefined;

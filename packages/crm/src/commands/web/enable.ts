@@ -210,7 +210,7 @@ export function secretRights(account: WebAccount | undefined): Parameters<typeof
     : { mode: 0o640, owner: { uid: 0, gid: account.gid } };
 }
 
-/** Creates the bearer token that `/metrics` requires if other hosts can reach it. */
+/** Creates the bearer token for `/metrics`. On the loopback address, only the node attributes require it. */
 async function ensureMetricsToken(
   shell: CrmShell,
   { metrics }: WebSettings,
@@ -218,10 +218,11 @@ async function ensureMetricsToken(
 ): Promise<void> {
   const { root } = shell.options;
   const path = webPaths(root).metricsToken;
-  if (metrics === null || isLoopbackAddress(metrics.address) || existsSync(path)) return;
+  if (metrics === null || existsSync(path)) return;
   await createDirectory(root);
   await writeHostFile(path, `${randomBytes(32).toString('base64url')}\n`, secretRights(account));
-  printShellInfo(shell, `the bearer token for /metrics is in ${path}`);
+  if (!isLoopbackAddress(metrics.address))
+    printShellInfo(shell, `the bearer token for /metrics is in ${path}`);
 }
 
 /** Writes the settings and notifies the daemon. A daemon that is not running reads them when it starts. */

@@ -1,9 +1,11 @@
 /** `crm web login` and `crm web logout`. */
 import { bracketIpv6 } from '@holdfast/base';
 import { hostname } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoopbackAddress, readWebSettings, webOrigin } from '@holdfast/web-settings';
 import {
   callDaemonFromShell,
+  closeShell,
   type CrmShell,
   printShellInfo,
   reportShellDaemonFault,
@@ -12,6 +14,8 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
+
+const RETRY = { count: 10, everyMs: 500 };
 
 type Screen = { readonly screen: string | undefined };
 
@@ -23,7 +27,18 @@ export async function loginToWeb(
   const settings = await readWebSettings(root);
   if (!settings.ok) return reportShellError(shell, settings.fault);
   const named = screen === undefined ? {} : { screen };
-  const answer = await callDaemonFromShell(shell, 'web.login', { user, canWrite: write, ...named });
+  const params = { user, canWrite: write, ...named };
+  let answer = await callDaemonFromShell(shell, 'web.login', params);
+  // The daemon may first have to create this user's own socket, which a new connection prefers.
+  for (
+    let left = RETRY.count;
+    left > 0 && !answer.ok && answer.fault.code === 'not-ready';
+    left -= 1
+  ) {
+    await sleep(RETRY.everyMs);
+    closeShell(shell);
+    answer = await callDaemonFromShell(shell, 'web.login', params);
+  }
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
   // Browsers do not send the fragment, so the token appears in no proxy or server log.
   const url = `${webOrigin(settings.value, hostname())}/#token=${answer.value.token}`;

@@ -1,6 +1,6 @@
 /**
- * Sockets for users other than root: a read-only one for the `haclient` group, one for the cluster's own user and,
- * while ACLs are enabled, one for each member of that group. A socket only identifies the caller; permissions are
+ * Sockets for users other than root: a read-only one for the `haclient` group, one for the cluster's own user, and
+ * one for each member of that group if ACLs are enabled or the member has logged in to the dashboard. A socket only identifies the caller; permissions are
  * checked on every request.
  */
 import { readdir, rm } from 'node:fs/promises';
@@ -39,6 +39,9 @@ type UserSocketsParts = {
   readonly tools: ToolSocketHandler;
 };
 
+/** The users who get a socket in addition to the members of the group, who all get one if ACLs are enabled. */
+type NamedUsers = { readonly hasAcls: boolean; readonly names: readonly string[] };
+
 type Wanted = {
   /** The suffix of the socket's file name: a UID, or `read`. */
   readonly who: number | 'read';
@@ -51,6 +54,8 @@ export class UserSockets {
   readonly #parts: UserSocketsParts;
   readonly #open = new Map<string, readonly Server[]>();
   #callers: readonly Caller[] = [];
+  /** The members that have asked for a socket in order to log in to the dashboard. */
+  readonly #invited = new Set<string>();
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
   /**
@@ -58,8 +63,8 @@ export class UserSockets {
    * keep the process alive.
    */
   #opening: Promise<void> | undefined;
-  /** The user names in the ACLs when the sockets were last updated, or undefined if ACLs were disabled. */
-  #names: string | undefined;
+  /** The `NamedUsers` for which the sockets were last updated, as JSON. */
+  #names = '';
   #comparedAt = 0;
 
   constructor(parts: UserSocketsParts) {
@@ -84,6 +89,14 @@ export class UserSockets {
     return this.#callers.find(({ user }) => user?.name === name);
   }
 
+  /** Gives the user a socket within about a second. Returns false if the user is not a member of the group. */
+  async invite(name: string): Promise<boolean> {
+    const isMember = (await hostAccount(name))?.groups.includes(CLUSTER_GROUP) === true;
+    if (isMember && this.#invited.size < USERS_MAX) this.#invited.add(name);
+    this.#names = '';
+    return isMember;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
@@ -106,18 +119,17 @@ export class UserSockets {
   async #look(): Promise<void> {
     const names = this.#namesInForce();
     const isOld = this.#parts.world.now() - this.#comparedAt >= ACCOUNTS_EVERY;
-    if (names !== this.#names || isOld) await this.#compare(names);
+    if (JSON.stringify(names) !== this.#names || isOld) await this.#compare(names);
   }
 
-  #namesInForce(): string | undefined {
+  #namesInForce(): NamedUsers {
     const { cib, root } = readNodeMachine(this.#parts.world.parts.node);
-    return clusterOption(cib.configuration, 'enable-acl')
-      ? JSON.stringify(aclUserNames(root))
-      : undefined;
+    const hasAcls = clusterOption(cib.configuration, 'enable-acl');
+    return { hasAcls, names: [...(hasAcls ? aclUserNames(root) : []), ...this.#invited] };
   }
 
-  async #compare(names: string | undefined): Promise<void> {
-    this.#names = names;
+  async #compare(names: NamedUsers): Promise<void> {
+    this.#names = JSON.stringify(names);
     this.#comparedAt = this.#parts.world.now();
     const wanted = new Map(
       (await wantedSockets(names)).map((each) => [JSON.stringify(each), each] as const),
@@ -160,11 +172,8 @@ export class UserSockets {
   }
 }
 
-/**
- * Returns the sockets that should exist. `names` lists the users named in the ACLs, and is undefined if ACLs are
- * disabled.
- */
-async function wantedSockets(names: string | undefined): Promise<readonly Wanted[]> {
+/** Returns the sockets that should exist. */
+async function wantedSockets({ hasAcls, names }: NamedUsers): Promise<readonly Wanted[]> {
   const [own, group] = await Promise.all([hostUserId(CLUSTER_USER), hostGroup(CLUSTER_GROUP)]);
   const always: readonly Wanted[] = [
     ...(group === undefined
@@ -174,9 +183,8 @@ async function wantedSockets(names: string | undefined): Promise<readonly Wanted
       ? []
       : [{ who: own, holder: { owner: own }, caller: { readOnly: false } }]),
   ];
-  if (names === undefined) return always;
-  const members = group?.members ?? [];
-  const known = [...new Set([...(JSON.parse(names) as readonly string[]), ...members])];
+  const members = hasAcls ? (group?.members ?? []) : [];
+  const known = [...new Set([...names, ...members])];
   const accounts: HostAccount[] = [];
   for (const name of known.slice(0, USERS_MAX)) {
     const account = await hostAccount(name);
@@ -188,7 +196,7 @@ async function wantedSockets(names: string | undefined): Promise<readonly Wanted
     ...accounts.map(({ uid, name, groups }) => ({
       who: uid,
       holder: { owner: uid },
-      caller: { readOnly: false, user: { name, groups } },
+      caller: { readOnly: !hasAcls, user: { name, groups } },
     })),
   ];
 }

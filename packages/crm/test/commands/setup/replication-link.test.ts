@@ -1,6 +1,6 @@
 /** Tests the choice of a replication network, and the states in which a running link may change. */
 import { ok } from '@holdfast/base';
-import { parseDrbdLink } from '@holdfast/drbd';
+import { parseDrbdLink, setDrbdOption } from '@holdfast/drbd';
 import { recordedAnswers, recordedStatus } from '@holdfast/drbd/test/recordings.js';
 import { kubernetesQuestions } from '#src/workloads/kubernetes/questions.js';
 import type { RecipeNode } from '#src/change/nodes.js';
@@ -88,5 +88,34 @@ void t.test('a connection is closed only for new addresses, and only if that is 
   t.match(plan('01-in-sync', '10.78.0', { file }), /has no node-id/);
   const configured = parseDrbdLink('resource shop { on n1 {} on n2 {} on n3 {} }', 'shop');
   t.match(plan('01-in-sync', '10.77.0', { configured }), /would lock them out/);
+  t.end();
+});
+
+void t.test('a secret that all users can read is replaced on both nodes', (t) => {
+  const texts = (exposedFiles: readonly string[]): readonly string[] => {
+    const withSecret = (node: string): LinkFacts => {
+      const facts = recorded(node, '01-in-sync');
+      const edited = setDrbdOption(facts.file.text, 'shop', {
+        section: 'net',
+        option: 'shared-secret',
+        value: '"old"',
+      });
+      const text = edited.ok ? edited.value : '';
+      return { ...facts, file: { ...facts.file, text }, configured: parseDrbdLink(text, 'shop') };
+    };
+    const request = { resource: 'shop', newSecret: 'new', addresses: new Map<string, string>() };
+    const planned = planLink([withSecret('n1'), { ...withSecret('n2'), exposedFiles }], request);
+    return planned.ok
+      ? planned.value.map(
+          ({ text }) =>
+            text
+              .match(/shared-secret\s+"\w+"/g)
+              ?.join()
+              .replace(/\s+/, ' ') ?? '',
+        )
+      : [];
+  };
+  t.same(texts(['shop.res']), ['shared-secret "new"', 'shared-secret "new"']);
+  t.same(texts(['other.res']), ['shared-secret "old"', 'shared-secret "old"']);
   t.end();
 });

@@ -22,7 +22,7 @@ import type { LinkFacts } from './inspect.ts';
 
 export type LinkRequest = {
   readonly resource: string;
-  /** Used only if neither node has a secret. */
+  /** Used if neither node has a secret, or if all users can read the one in the resource's file. */
   readonly newSecret: string;
   /** The new address of each node. Empty if the network stays. */
   readonly addresses: ReadonlyMap<string, string>;
@@ -64,7 +64,7 @@ export function planLink(
   const pair: Pair = other.status?.role === 'Primary' ? [other, one] : [one, other];
   const unfit = findObstacle(pair, request);
   if (unfit !== undefined) return fail(unfit);
-  const options = chooseOptions(pair, request.newSecret);
+  const options = withoutExposedSecret(pair, request, chooseOptions(pair, request.newSecret));
   const reconnects = pair.some((each) => needsNewConnection(each, request));
   const obstacle = reconnects ? findReconnectionObstacle(pair) : undefined;
   if (obstacle !== undefined)
@@ -216,6 +216,20 @@ function linkSettings(link: DrbdLink, wanted: Options): readonly DrbdSetting[] {
     option,
     value: `"${value}"`,
   }));
+}
+
+/** Restricting the file would not make its secret unknown again. */
+function withoutExposedSecret(
+  pair: Pair,
+  { resource, newSecret }: LinkRequest,
+  options: Options,
+): Options {
+  const isExposed = pair.some(
+    ({ file, exposedFiles }) =>
+      exposedFiles.includes(file.path) &&
+      parseDrbdLink(file.text, resource).options.has('shared-secret'),
+  );
+  return isExposed ? new Map(options).set('shared-secret', newSecret) : options;
 }
 
 function missingOptions(link: DrbdLink, wanted: Options): readonly (readonly [string, string])[] {

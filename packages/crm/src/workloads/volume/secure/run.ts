@@ -65,9 +65,9 @@ export async function planSecuredLink(
   if (!plan.ok) return plan;
   const { changes } = plan.value;
   const warnings = changes.flatMap(({ activation }) => WARNINGS[activation] ?? []);
-  if (changes.some(({ exposedFiles }) => exposedFiles.length > 0))
+  if (changes.some(({ file, exposedFiles }) => exposedFiles.some((path) => path !== file.path)))
     warnings.push(
-      'an existing secret has been readable by all users; to replace it, edit it on the primary and run this command again',
+      'a secret in another file has been readable by all users; to replace it, edit it on the primary and run this command again',
     );
   const step = {
     title: `change the replication link of ${resource} on both nodes`,

@@ -73,6 +73,17 @@ void t.test('the record survives a failover, a damaged file and a blackout', asy
     JSON.stringify(after),
   );
   t.equal(after?.outages.at(-1)?.cause, record?.outages[0]?.cause);
+
+  for (const line of ['--wait resource stop app', 'configure rename app shop'])
+    t.match(await cluster.node(survivor).crm(line), { code: 0 });
+  for (const { name } of cluster.nodes) {
+    const renamed = await eventuallyValue(
+      'the rename',
+      () => recordOn(name),
+      (each) => each?.service === 'shop',
+    );
+    t.same(renamed?.outages.at(-1), after?.outages.at(-1), `${name} keeps the record`);
+  }
 });
 
 void t.test('a first start has failed as soon as its node is silent', async (t) => {

@@ -3,6 +3,7 @@ import { sha256 } from '@holdfast/base';
 import t from 'tap';
 import { serviceRecord } from '#src/outages/history.js';
 import { OutageLedger, PACKED_LENGTH_MAX } from '#src/outages/ledger.js';
+import { renamedServices } from '#src/outages/renames.js';
 
 const START_MS = Date.UTC(2027, 0, 1);
 const DAY = 86_400;
@@ -112,5 +113,19 @@ void t.test('the record of 200 services is bounded, and keeps its totals for 90 
   t.same(member.totals, [30, 60, 0]);
   t.same(member.see(89 * DAY).totals.slice(0, 2), [30, 60]);
   t.same(member.see(91 * DAY).totals, [0, 0, 90 * DAY]);
+  t.end();
+});
+
+void t.test('a record follows a rename, unless that is ambiguous', (t) => {
+  const renames = (before: Record<string, string>, after: Record<string, string>) =>
+    renamedServices(new Map(Object.entries(before)), new Map(Object.entries(after)));
+  t.same(renames({ a: 'x', twin: 'x' }, { b: 'x', twin: 'x' }), [['a', 'b']]);
+  t.same(renames({ a: 'x' }, { b: 'y' }), []);
+  t.same(renames({ a: 'x', b: 'x' }, { c: 'x' }), []);
+  t.same(renames({ a: 'x' }, { b: 'x', c: 'x' }), []);
+  const member = new Member().see(0).see(10, 'lost').see(15);
+  member.ledger.rename('магазин', 'shop');
+  member.names = ['shop'];
+  t.same(member.see(20).totals, [1, 5, 0]);
   t.end();
 });

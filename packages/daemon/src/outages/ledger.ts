@@ -81,6 +81,12 @@ export class OutageLedger {
     this.#seenAtMs = wallMs;
   }
 
+  rename(from: string, to: string): void {
+    this.#histories = new Map(
+      [...this.#histories].map(([name, each]) => [name === from ? to : name, each]),
+    );
+  }
+
   /** Merges another member's ledger. `prevails` decides about the times that both have observed. */
   merge(report: MemberReport, prevails: boolean): void {
     const { histories, seenAtMs } = unpack(report, this.#clocks.wallMs);

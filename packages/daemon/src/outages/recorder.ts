@@ -22,6 +22,7 @@ import { serviceCheckFacts } from '../services/check-reports.ts';
 import { OUTAGES_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
 import { type Condition, endOf, openPeriod, serviceRecord } from './history.ts';
 import { type Clocks, OutageLedger, PACKED_LENGTH_MAX, type Sighting } from './ledger.ts';
+import { renamedServices, serviceIdentities, type ServiceIdentities } from './renames.ts';
 
 /** A first start has succeeded after `servedMs` of service, and has failed after `stalledMs` without progress. */
 const FIRST_START = { servedMs: 3000, stalledMs: 20_000 };
@@ -64,6 +65,7 @@ class OutageRecorder {
   #entered = new Map<string, { readonly state: ServiceState['state']; readonly at: number }>();
   #progressAt = monotonicNow();
   readonly #merged = new Map<string, string>();
+  #known: { readonly version: string; readonly services: ServiceIdentities } | undefined;
   #published = '';
   #stored = { histories: '', at: 0 };
 
@@ -89,6 +91,7 @@ class OutageRecorder {
 
   /** Returns the states of the services, with `starting` for a first start that has not failed. */
   states(found: Cluster, findings: readonly Finding[]): readonly ServiceState[] {
+    this.#followRenames(found);
     const lost = lostResources(found, findings);
     return serviceStates(found, findings).map((each) =>
       each.state === 'down' && this.#isFirstStart(each, lost)
@@ -147,6 +150,15 @@ class OutageRecorder {
       return;
     this.#stored = { histories, at };
     this.#world.parts.disk.keep(OUTAGES_FILE, `${JSON.stringify(packed)}\n`);
+  }
+
+  #followRenames(found: Cluster): void {
+    const version = `${found.cib.version.adminEpoch}.${found.cib.version.epoch}`;
+    if (version === this.#known?.version) return;
+    const services = serviceIdentities(found);
+    for (const [from, to] of renamedServices(this.#known?.services ?? services, services))
+      this.#ledger.rename(from, to);
+    this.#known = { version, services };
   }
 
   #advance(): number {

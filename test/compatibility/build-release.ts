@@ -12,7 +12,7 @@ export type Release = { readonly version: string; readonly commit: string };
 
 const RELEASE_0_3: Release = { version: '0.3.0', commit: '1f4e8f29' };
 /** The release before the current version. */
-export const LATEST_RELEASE: Release = { version: '0.5.0', commit: 'ca9223c7' };
+export const LATEST_RELEASE: Release = { version: '0.6.0', commit: '9b4ca3c14' };
 
 /** All releases, oldest first. */
 export const RELEASES: readonly Release[] = [
@@ -20,6 +20,7 @@ export const RELEASES: readonly Release[] = [
   { version: '0.2.0', commit: '50cce140' },
   RELEASE_0_3,
   { version: '0.4.0', commit: '3ed4e4b2' },
+  { version: '0.5.0', commit: 'ca9223c7' },
   LATEST_RELEASE,
 ];
 

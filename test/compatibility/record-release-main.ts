@@ -11,6 +11,7 @@ import { publicNames } from './interfaces.ts';
 import { readMonitoring } from './monitoring.ts';
 import { recordState } from './record-state.ts';
 import { writeRecording } from './recordings.ts';
+import { blockFailover } from './release-pair.ts';
 import { openRecordedState, readRestoredState, recordedStateOf } from './stored-state.ts';
 
 /** The time for the members to exchange their reports. */
@@ -30,5 +31,6 @@ await t.test('the release reads its state', OPTIONS, async (t) => {
   const pair = await openRecordedState(t, release, version);
   await sleep(SETTLE_MS);
   writeRecording(`state-${version}.json`, await readRestoredState(pair, version, openedAtMs));
+  await blockFailover(t, pair);
   writeRecording(`monitoring-${version}.json`, await readMonitoring(pair));
 });

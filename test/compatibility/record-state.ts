@@ -6,6 +6,7 @@ import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Test } from 'tap';
 import { ask, HOLDFASTD, NODES, type Pair, startNode, stateOf, waitForPair } from './pair.ts';
 import { clearVolatileFiles, crm, startRelease, untilIdle, WEB_SETTINGS } from './release-pair.ts';
+import { writeTimerLedger } from './stored-ledgers.ts';
 
 const CONFIGURATION = `configure
 property resume-policy=safe
@@ -80,6 +81,8 @@ export async function recordState(t: Test, release: string, target: string): Pro
   await crm(t, pair, release, 'status');
   await pair.cluster.node('haone').stop('SIGKILL');
   rmSync(target, { recursive: true, force: true });
-  for (const name of NODES)
+  for (const name of NODES) {
     cpSync(stateOf(pair.folder, name), join(target, name), { recursive: true });
+    await writeTimerLedger(release, join(target, name));
+  }
 }

@@ -70,6 +70,11 @@ export async function exerciseShell(t: Test, pair: Pair, shell: string): Promise
   await crm(t, pair, shell, `\n${SCRIPT.join('\n')}\n`);
 }
 
+/** Some metrics have samples only while a failover is not ready. */
+export async function blockFailover(t: Test, pair: Pair): Promise<void> {
+  await crm(t, pair, pair.checkout, '--wait resource ban db haone');
+}
+
 /** Removes everything that a stopped node would lose in a reboot. */
 export function clearVolatileFiles({ folder }: Pair, name: string): void {
   for (const file of ['run', 'web.running', 'db.running'])

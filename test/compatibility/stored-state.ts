@@ -10,6 +10,7 @@ import { importFrom, type Names } from './interfaces.ts';
 import { NODES, type Pair, RELEASED, startNode, stateOf } from './pair.ts';
 import { journal, prepareJournalPair, untilIdle, WEB_SETTINGS } from './release-pair.ts';
 import { endRecordedIncidents } from './stored-incidents.ts';
+import { readLedgers } from './stored-ledgers.ts';
 
 type Fact = readonly [subject: string, value: unknown, atMs?: number];
 
@@ -97,6 +98,8 @@ export async function readRestoredState(
   restored.set('haone power.json', fieldsOf(power));
   const messages = await endRecordedIncidents(checkout, join(recordedStateOf(version), 'haone'));
   restored.set('haone incidents.json', fieldsOf(messages));
+  for (const [file, ledger] of await readLedgers(checkout, join(recordedStateOf(version), 'haone')))
+    restored.set(`haone ${file}`, fieldsOf(ledger));
   for (const node of cluster.nodes) {
     const facts = [...(await recordFacts(node)), ...(await historyFacts(node))];
     for (const [subject, value, atMs = 0] of facts)

@@ -27,7 +27,7 @@ function recording(name: string): Recording {
 }
 
 /** Released versions and their result schemas, oldest first. */
-const RELEASES = ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0'].map((version) => ({
+const RELEASES = ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'].map((version) => ({
   version,
   schemas: recording(`results-${version}`),
 }));

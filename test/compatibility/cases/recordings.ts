@@ -7,6 +7,7 @@ import type { Test } from 'tap';
 import { lostNames, type Names, publicNames } from '../interfaces.ts';
 import { readMonitoring } from '../monitoring.ts';
 import { recorded } from '../recordings.ts';
+import { blockFailover } from '../release-pair.ts';
 import { openRecordedState, readRestoredState, recordedStateOf } from '../stored-state.ts';
 
 export async function testRecordings(t: Test, version: string): Promise<void> {
@@ -20,6 +21,7 @@ export async function testRecordings(t: Test, version: string): Promise<void> {
     ['state', () => readRestoredState(pair, version)],
     ['monitoring', readMonitoring],
   ] as const) {
+    if (kind === 'monitoring') await blockFailover(t, pair);
     const what = `the daemons report all of ${kind}-${version}.json`;
     const check = async (): Promise<unknown> => {
       const missing = lost(kind, await read(pair));

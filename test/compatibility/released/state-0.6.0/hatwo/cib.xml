@@ -1,0 +1,56 @@
+<!-- holdfast term="5" sha256="074b90474a1b9b2c8fb248d86f088c032303cad666b5ada0e41345e10ac781d1" -->
+<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_epoch="0" epoch="11" num_updates="0" changes-at-risk="0 2 1" cib-last-written="Tue Jan  5 11:25:25 2027" update-user="root" update-origin="haone" lineage="5 1.9-myimcz2c:0.10.0 1.30024-myimg63h:0.11.0" update-client="resource unmanage spare">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="cib-bootstrap-options">
+        <nvpair name="resume-policy" value="safe" id="cib-bootstrap-options-resume-policy"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="2" uname="hatwo"/>
+      <node id="1" uname="haone"/>
+    </nodes>
+    <resources>
+      <primitive id="power" class="stonith" type="fence_folder">
+        <instance_attributes id="power-instance_attributes">
+          <nvpair name="pcmk_host_map" value="haone:1;hatwo:2" id="power-instance_attributes-pcmk_host_map"/>
+          <nvpair id="power-instance_attributes-pcmk_query_power" name="pcmk_query_power" value="true"/>
+        </instance_attributes>
+      </primitive>
+      <primitive id="web" class="ocf" provider="test" type="journal">
+        <operations>
+          <op name="monitor" interval="2s" id="web-monitor-2s"/>
+        </operations>
+      </primitive>
+      <primitive id="db" class="ocf" provider="test" type="journal">
+        <operations>
+          <op name="monitor" interval="2s" id="db-monitor-2s"/>
+        </operations>
+      </primitive>
+      <primitive id="spare" class="ocf" provider="test" type="journal">
+        <meta_attributes id="spare-meta_attributes">
+          <nvpair name="target-role" value="Stopped" id="spare-meta_attributes-target-role"/>
+          <nvpair id="spare-meta_attributes-is-managed" name="is-managed" value="false"/>
+        </meta_attributes>
+      </primitive>
+    </resources>
+    <constraints>
+      <rsc_location id="web-home" rsc="web" score="100" node="haone"/>
+      <rsc_location id="db-home" rsc="db" score="100" node="hatwo"/>
+    </constraints>
+    <rsc_defaults>
+      <meta_attributes id="rsc-options">
+        <nvpair name="resource-stickiness" value="1000" id="rsc-options-resource-stickiness"/>
+      </meta_attributes>
+    </rsc_defaults>
+    <alerts>
+      <alert id="undeliverable" path="/bin/false">
+        <meta_attributes id="undeliverable-meta_attributes">
+          <nvpair name="incidents" value="true" id="undeliverable-meta_attributes-incidents"/>
+        </meta_attributes>
+        <recipient value="operator" id="undeliverable-recipient-1"/>
+      </alert>
+    </alerts>
+  </configuration>
+  <status/>
+</cib>

@@ -44,6 +44,8 @@ export type ControllerConfig = {
     | {
         /** If true, the device's vote lets a node that boots alone proceed with whatever configuration it has. */
         readonly letsStartAlone: boolean;
+        /** Set if the nodes wait for each other although `wait_for_all` is not configured. */
+        readonly isWaitImplied?: boolean | undefined;
       }
     | undefined;
 };

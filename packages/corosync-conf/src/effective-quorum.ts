@@ -21,6 +21,8 @@ export type EffectiveQuorumConf = {
   readonly expectedVotes: number;
   readonly twoNode: boolean;
   readonly waitForAll: boolean;
+  /** Set if Corosync would not wait. */
+  readonly isWaitImplied?: boolean;
   readonly lastManStanding: { readonly windowMs: Milliseconds } | undefined;
   readonly autoTieBreaker: TieBreakerConf | undefined;
   /** If set, a clean shutdown lowers the expected votes, but never below `floor`. */
@@ -58,19 +60,35 @@ export function deriveQuorumConf(
   checkProvider(quorum, found);
   checkDevice(nodes, quorum, found);
   const expectedVotes = expectedOf(nodes, total, quorum, say);
-  const waitForAll = quorum.waitForAll ?? quorum.twoNode;
+  const waitForAll = waitsForAllNodes({ nodes, quorum });
   const twoNode = quorum.twoNode && twoNodeFits(nodes, expectedVotes, quorum, found);
   return {
     votes,
     expectedVotes,
     twoNode,
     waitForAll,
+    ...(waitForAll &&
+      quorum.waitForAll === undefined &&
+      !quorum.twoNode && { isWaitImplied: true }),
     lastManStanding: lastManOf(nodes, quorum, say),
-    autoTieBreaker: tieBreakerOf(total, waitForAll, quorum, found),
+    autoTieBreaker: tieBreakerOf(total, quorum.waitForAll ?? quorum.twoNode, quorum, found),
     downscale: downscaleOf(total, quorum, say),
     tracksExpectedVotes: quorum.expectedVotesTracking || quorum.allowDownscale,
     device: deviceOf(total, quorum),
   };
+}
+
+/**
+ * Returns `wait_for_all` or its default. Unlike Corosync, Holdfast also implies it in the other modes in which nodes
+ * that were absent could gain quorum by themselves, and would then run with an outdated configuration and data.
+ */
+export function waitsForAllNodes({
+  nodes,
+  quorum,
+}: Pick<CorosyncConf, 'nodes' | 'quorum'>): boolean {
+  const { waitForAll, twoNode, device, lastManStanding, allowDownscale } = quorum;
+  const isArbitratedPair = device !== undefined && nodes.length === 2;
+  return waitForAll ?? (twoNode || isArbitratedPair || lastManStanding || allowDownscale);
 }
 
 /** Returns the device settings. The device's votes default to the total node votes minus one (T5.37). */
@@ -96,7 +114,7 @@ function downscaleOf(
     say('allow_downscale', what, 'set expected_votes lower than the total votes of all nodes');
     return undefined;
   }
-  if (!(quorum.waitForAll ?? quorum.twoNode)) {
+  if (quorum.waitForAll === false) {
     const what =
       'is dangerous without wait_for_all: nodes that have left could form a separate quorate partition';
     say('allow_downscale', what, 'set wait_for_all: 1');
@@ -192,7 +210,7 @@ function lastManOf(
       'has no effect with two_node: one node is already enough for quorum',
       'remove it',
     );
-  } else if (!(quorum.waitForAll ?? quorum.twoNode)) {
+  } else if (quorum.waitForAll === false) {
     say('last_man_standing', 'is dangerous without wait_for_all', 'set wait_for_all: 1');
   }
   return { windowMs: quorum.lastManStandingWindowMs };

@@ -22,7 +22,11 @@ export {
   updateConfLink,
 } from './edit/links.ts';
 export { addConfNode, removeConfNode } from './edit/nodes.ts';
-export { type EffectiveQuorumConf, effectiveQuorumConf } from './effective-quorum.ts';
+export {
+  type EffectiveQuorumConf,
+  effectiveQuorumConf,
+  waitsForAllNodes,
+} from './effective-quorum.ts';
 export { describeConfFault } from './fault.ts';
 export { reliesOnImpliedEncryption } from './implied-encryption.ts';
 export { findLocalConfNode } from './local-node.ts';

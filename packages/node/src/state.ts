@@ -57,12 +57,12 @@ export type NodeMachine = ViewTrust & {
 export function controllerVoting(
   config: QuorumConfig,
 ): Omit<ControllerInput & { kind: 'nodes' }, 'kind' | 'names'> {
-  const { device, votes, waitForAll } = config;
+  const { device, votes, waitForAll, isWaitImplied } = config;
   return {
     votes,
     partitionRules: configuredPartitionRules(config),
     hasSafeOffers: dependsOnQuorateMemberships(config),
-    quorumDevice: device && { letsStartAlone: !waitForAll },
+    quorumDevice: device && { letsStartAlone: !waitForAll, isWaitImplied },
   };
 }
 

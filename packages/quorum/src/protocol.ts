@@ -17,6 +17,8 @@ export type QuorumConfig = {
   readonly twoNode: boolean;
   /** After a cold start, the cluster is not quorate until all nodes have been members at the same time. */
   readonly waitForAll: boolean;
+  /** Set if `waitForAll` follows from another option, although it would not in Corosync. */
+  readonly isWaitImplied?: boolean;
   /** Lowers the expected votes `windowMs` after each loss of members that leaves the partition quorate. */
   readonly lastManStanding: { readonly windowMs: Milliseconds } | undefined;
   /** In an even split, the half that contains this node remains quorate. */

@@ -25,6 +25,21 @@ for (const [name, options] of Object.entries({
     t.end();
   });
 
+void t.test(
+  'with an arbitrator and no settings, the fenced node waits and the survivor resumes',
+  (t) => {
+    const { haone, hatwo, kill, revive, owners } = site({ hasArbitrator: true, properties: {} });
+    kill(haone);
+    kill(hatwo);
+    revive(haone, LONG_MS);
+    t.same(owners(), []);
+    kill(haone);
+    revive(hatwo, LONG_MS);
+    t.same([owners(), marks(hatwo)], [['hatwo'], ['current', undefined]]);
+    t.end();
+  },
+);
+
 void t.test('by default, the survivor waits', (t) => {
   const { haone, hatwo, kill, revive, owners } = site({ properties: {} });
   kill(hatwo);

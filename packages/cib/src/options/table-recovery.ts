@@ -18,7 +18,7 @@ export const RECOVERY_PROPERTIES = [
     'resume-policy',
     ['never', 'safe', 'always'],
     'never',
-    'when one node of a pair stops waiting for its peer: never, if its data is known to be current, or also after resume-delay',
+    'when one node of a pair stops waiting for its peer: never, if its data is known to be current, or also after resume-delay; safe is the default if a quorum device implies wait_for_all',
   ),
   defineOption(
     'resume-delay',

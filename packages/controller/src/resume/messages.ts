@@ -1,6 +1,5 @@
 /** Explains why a node resumes, or what it is waiting for. */
 import { formatDuration, type Instant, milliseconds } from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
 import { type ControllerState, hasOtherMembers, localNodeName } from '../state.ts';
 import { resumeFacts } from './facts.ts';
 import {
@@ -11,7 +10,7 @@ import {
   resumeHold,
   type ResumeHold,
 } from './rules.ts';
-import { whyPolicyDoesNotApply } from './settings.ts';
+import { resumePolicyOf, whyPolicyDoesNotApply } from './settings.ts';
 
 const GROUNDS: Readonly<Record<ResumeGround, string>> = {
   'same-boot': 'it has not been fenced since it last had quorum',
@@ -65,10 +64,9 @@ export function obstacleText(state: ControllerState): string {
 }
 
 function obstacle(state: ControllerState): string {
-  const { resume, store, quorum, config } = state;
+  const { resume, quorum, config } = state;
   const peer = peerName(state);
-  if (clusterOption(store.configuration, 'resume-policy') === 'never')
-    return 'resume-policy is never';
+  if (resumePolicyOf(state) === 'never') return 'resume-policy is never';
   const why = whyPolicyDoesNotApply(state);
   if (why !== undefined) return why;
   if (state.leavingSince !== undefined) return 'it is shutting down';

@@ -1,6 +1,6 @@
 /** Determines whether `resume-policy` applies to this cluster. */
 import type { NodeName } from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
+import { type CibClusterOption, clusterOption, unpackProperties } from '@holdfast/cib';
 import {
   effectiveFenceAction,
   type FenceDevice,
@@ -37,11 +37,21 @@ export function whyPolicyDoesNotApply(state: ControllerState): string | undefine
     : undefined;
 }
 
+/** A wait that the user has not asked for must not keep the survivor of a pair from returning after its reboot. */
+export function resumePolicyOf({
+  config,
+  store,
+}: ControllerState): CibClusterOption<'resume-policy'> {
+  const isUnset = !unpackProperties(store.configuration, undefined).has('resume-policy');
+  if (isUnset && config.quorumDevice?.isWaitImplied === true) return 'safe';
+  return clusterOption(store.configuration, 'resume-policy');
+}
+
 function readSettings(state: ControllerState): ResumeSettings | undefined {
   const { config, store, resume } = state;
   const self = localNodeName(state);
   const peer = [...config.names.values()].find((name) => name !== self);
-  const policy = clusterOption(store.configuration, 'resume-policy');
+  const policy = resumePolicyOf(state);
   if (policy === 'never' || peer === undefined || whyPolicyDoesNotApply(state) !== undefined)
     return undefined;
   const fencing = withAgentKinds(readFencingConfig(withImpliedUnfencing(state)), resume.agentKinds);

@@ -3,7 +3,7 @@
  * `fence_scsi`.
  */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { ConfNode, CorosyncConf } from '@holdfast/corosync-conf';
+import { type ConfNode, type CorosyncConf, waitsForAllNodes } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
@@ -124,7 +124,7 @@ function confKeys({ totem, nodes, quorum }: CorosyncConf, self: number): Keys {
     ...nodes.flatMap(nodeKeys),
     ...text('quorum.provider', quorum.provider),
     ...flag('quorum.two_node', quorum.twoNode),
-    ...flag('quorum.wait_for_all', quorum.waitForAll ?? quorum.twoNode),
+    ...flag('quorum.wait_for_all', waitsForAllNodes({ nodes, quorum })),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** Implements `cluster start`, `stop`, `restart`, `enable` and `disable` with `--all` or a list of nodes. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
+import { waitsForAllNodes } from '@holdfast/corosync-conf';
 import { failuresOnRecord, waitForIdleCluster } from '../../core/cib/wait.ts';
 import {
   askConfirmation,
@@ -63,8 +64,7 @@ async function acceptsStartupFencing(
 ): Promise<boolean> {
   const read = await readOwnCorosyncConf(shell);
   if (!read.ok || hosts.length < Math.max(2, read.value.conf.nodes.length)) return true;
-  const { waitForAll, twoNode } = read.value.conf.quorum;
-  if (waitForAll ?? twoNode) return true;
+  if (waitsForAllNodes(read.value.conf)) return true;
   printShellWarning(
     shell,
     'the first nodes to gain quorum will fence a node that starts later; to prevent this, set quorum.wait_for_all to 1',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { redactSecrets, sameNodeName } from '@holdfast/base';
 import { runNetworkCheck } from '@holdfast/base/network-check';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
+import { waitsForAllNodes } from '@holdfast/corosync-conf';
 import { fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 import { webPaths } from '@holdfast/web-settings';
 import {
@@ -49,7 +50,7 @@ export async function findRefusals(root: string, changes: NodeChanges): Promise<
       (path) => `${path} records an unfinished crm setup; complete it, or roll it back with --undo`,
     ),
     ...(await findUnfinishedSetups(root)),
-    ...((quorum.waitForAll ?? quorum.twoNode)
+    ...(waitsForAllNodes({ nodes, quorum })
       ? []
       : [
           'wait_for_all is off, so the node that starts first could fence the other; run crm corosync set quorum.wait_for_all 1 on both nodes',

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { installedVersion } from '@holdfast/base/installation';
 import {
   formPair,
+  missingKernelHosts,
   missingSystemdHosts,
   type SystemdHost,
   type SystemdHosts,
@@ -22,6 +23,7 @@ import {
 } from '../../compatibility/build-release.ts';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
+import { upgradeClassicPair, upgradeUnsafeDatabase } from './unsafe-upgrade.ts';
 
 const ADDRESS = '10.78.0.100';
 const CONFIGURATION = `primitive address ocf:holdfast:address params ip=${ADDRESS} op monitor interval=5s
@@ -104,8 +106,26 @@ function row(number: number, release: Release, how: string, procedure: Procedure
     : { number, name, needs };
 }
 
+function unsafeRow(
+  number: number,
+  subject: string,
+  missing: string | false,
+  run: () => Promise<void>,
+): Row {
+  const name = `${subject}, configured by hand for ${PACKAGED_RELEASES.latest.version}: protected after the upgrade`;
+  const needs = missing || missingRelease(PACKAGED_RELEASES.latest);
+  return needs === false ? { number, name, run } : { number, name, needs };
+}
+
 const rows = [
   row(1, PACKAGED_RELEASES.latest, 'one node at a time', restartInTurn),
   row(2, PACKAGED_RELEASES.withOldDropIn, 'in maintenance mode', restartInMaintenance),
+  unsafeRow(
+    3,
+    'fencing, PostgreSQL and a unit',
+    missingSystemdHosts(['postgresql']),
+    upgradeUnsafeDatabase,
+  ),
+  unsafeRow(4, 'ocf:linbit:drbd on real DRBD', missingKernelHosts(), upgradeClassicPair),
 ];
 await runAcceptanceList({ name: 'upgrade', rows, count: rows.length, needsMax: 0, atOnce: 1 });

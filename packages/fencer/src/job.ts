@@ -11,8 +11,8 @@
 import { assert, type CallId, type Instant, type NodeName } from '@holdfast/base';
 import type { FenceAction, FenceDevice, FenceOrder, DeviceLevel } from '@holdfast/fencing';
 
-/** `list` and `check` only query whether the device can fence the target. `power` queries the status before "off". */
-export type FenceStep = 'list' | 'check' | 'power' | 'off' | 'status' | 'on';
+/** `list`, `check` and `monitor` only query whether the device can fence the target. `power` queries the status before "off". */
+export type FenceStep = 'list' | 'check' | 'monitor' | 'power' | 'off' | 'status' | 'on';
 
 /** The time within which a device is expected to execute a command. This is the agents' default `power_timeout`. */
 export const RELAY_MS_MAX = 20_000;

@@ -23,6 +23,7 @@ const STORE_MS_MAX = milliseconds(1000);
 const ACTIONS: Readonly<Record<FenceStep, string>> = {
   list: 'list',
   check: 'status',
+  monitor: 'monitor',
   power: 'status',
   off: 'off',
   status: 'status',

@@ -41,6 +41,7 @@ export function afterFenceStep(
   switch (ended.step) {
     case 'list':
     case 'check':
+    case 'monitor':
       afterAsking(turn, job, ended);
       return;
     case 'power':
@@ -106,7 +107,17 @@ function afterAsking(
     else giveUpDevice(turn, job, `cannot list targets: ${deviceRunText(ended)}`);
     return;
   }
-  if (hasAnswered && (ended.code === 0 || ended.code === 2)) aim(turn, job, device);
+  if (ended.step === 'check') afterCheck(turn, job, ended);
+  else if (hasAnswered && ended.code === 0) skipDevice(turn, job, device);
+  else giveUpDevice(turn, job, `it does not respond: ${deviceRunText(ended)}`);
+}
+
+/** An error can mean an unknown plug or a dead device. Only in the first case may the rest of the level continue. */
+function afterCheck(turn: StepContext, job: FenceJob, ended: DeviceRunEnd): void {
+  const hasAnswered = ended.failure === undefined;
+  if (hasAnswered && (ended.code === 0 || ended.code === 2)) aim(turn, job, activeFenceDevice(job));
+  else if (hasAnswered && currentFenceLevel(job).length > 1)
+    job.phase = { kind: 'ready', step: 'monitor' };
   else giveUpDevice(turn, job, `it does not recognize ${job.target}: ${deviceRunText(ended)}`);
 }
 

@@ -95,7 +95,7 @@ function runningProgress(
   step: FenceStep,
   device: string,
 ): Pick<FencerProgress, 'phase' | 'words'> {
-  if (step === 'list' || step === 'check' || step === 'power')
+  if (['list', 'check', 'monitor', 'power'].includes(step))
     return { phase: 'asking', words: `${device}: checking whether it can fence ${target}` };
   const words = `${device}: ${step}, attempt ${tries}`;
   return { phase: step === 'on' ? 'switching-on' : 'running', words };

@@ -26,3 +26,21 @@ void t.test(
     t.end();
   },
 );
+
+void t.test('a PDU that rejects the plug is skipped only if it works otherwise', (t) => {
+  for (const [monitor, result] of [
+    [0, 'fenced n1 (off) by right '],
+    [1, 'failed n1'],
+  ] as const) {
+    const pdus = ['left', 'right'].map((id) => device(id, { ip: id, pcmk_host_check: 'status' }));
+    const { ask, answer } = bench(config(pdus));
+    const said = ask('f', 'n1', 'off', 0);
+    for (const line of said) {
+      const [, id, action = '', call] = /^run (\S+) (\S+) .*#(\d+)$/.exec(line) ?? [];
+      const codes: Record<string, number> = { monitor, off: 0, status: id === 'left' ? 1 : OFF };
+      if (call !== undefined) said.push(...answer(Number(call), codes[action] ?? 1, 0));
+    }
+    t.match(said.at(-1), result);
+  }
+  t.end();
+});

@@ -9,7 +9,7 @@ import { fenceAgentFacts, type NodeName } from '@holdfast/base';
 import { levelDischargeMs } from './discharge.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { areWaitsApart, type FenceWait, firstFenceWait, waitOfFenceLevel } from './level-wait.ts';
-import { isManualFenceDevice, isWatchdogFenceDevice } from './proof.ts';
+import { isManualFenceDevice, isPowerSwitch, isWatchdogFenceDevice } from './proof.ts';
 import { RACE_SKEW_MS } from './race.ts';
 import { OFF_IN_FLIGHT_MS, raceSkewMs, racingLevels } from './safe-delay.ts';
 import { type FencingPair, HEAD_START_MS_MIN, isRace, withAddedDelay } from './turns.ts';
@@ -19,8 +19,8 @@ export type RaceFacts = {
   readonly first: NodeName;
   /** The time from a split to the new membership. */
   readonly detectMs: number;
-  /** Returns the slowest real drill of the device's level, without delays. */
-  readonly drilledMs: (target: NodeName, device: string) => number | undefined;
+  /** Returns the slowest real drill of the device's level with its current settings, without delays. */
+  readonly drilledMs: (target: NodeName, device: FenceDevice) => number | undefined;
 };
 
 /** Returns the pair with delays that leave one node running after a split, whichever has the higher priority. */
@@ -34,17 +34,26 @@ export function withSafeHeadStart(pair: FencingPair, facts: RaceFacts): FencingP
 type Race = RaceFacts & { readonly fencer: FencingConfig };
 
 /** `fence_kdump` only listens, so in a split the delay of the level after it decides. */
+function isListening({ agent }: FenceDevice): boolean {
+  return fenceAgentFacts(agent).variant === 'kdump';
+}
+
+function listeningLevels({ fencer }: FencingPair, target: NodeName): number {
+  return racingLevels(fencer, target).filter((level) => level.some(isListening)).length;
+}
+
 function canSwitchPeerOff(device: FenceDevice): boolean {
-  const isListening = fenceAgentFacts(device.agent).variant === 'kdump';
-  return !isListening && !isManualFenceDevice(device) && !isWatchdogFenceDevice(device);
+  return !isListening(device) && !isManualFenceDevice(device) && !isWatchdogFenceDevice(device);
 }
 
 /** Returns the head start that a node needs to stop `target` before that node sends its own "off". */
 function neededMs({ fencer, detectMs, drilledMs }: Race, target: NodeName): number {
   const [level = []] = racingLevels(fencer, target);
-  const times = level.flatMap(({ id }) => drilledMs(target, id) ?? []);
+  // The drill of a shared disk includes `msgwait`, whereas a running target stops as soon as it reads the message.
+  const switches = level.filter(isPowerSwitch);
+  const times = switches.flatMap((device) => drilledMs(target, device) ?? []);
   const switchingMs =
-    times.length < level.length
+    times.length < Math.max(1, switches.length)
       ? RACE_SKEW_MS + OFF_IN_FLIGHT_MS
       : raceSkewMs(detectMs) + Math.max(...times) + 1;
   return 1000 * Math.ceil((switchingMs + levelDischargeMs(level)) / 1000);
@@ -56,13 +65,15 @@ function lengthenedMs(headStartMs: number, leastMs: number): number {
 }
 
 /** Returns the node that the devices' delays protect, followed by its peer. */
-function byProtection({ self, peer }: FencingPair, race: Race): readonly [NodeName, NodeName] {
+function byProtection(pair: FencingPair, race: Race): readonly [NodeName, NodeName] {
+  const { self, peer } = pair;
   const { fencer, first } = race;
   const sum = ({ leastMs, mostMs }: FenceWait): number => leastMs + mostMs;
   const lead = (waitOf: (target: NodeName) => FenceWait): number =>
     sum(waitOf(self)) - sum(waitOf(peer));
   const order =
     lead((target) => firstFenceWait(fencer, target)) ||
+    listeningLevels(pair, self) - listeningLevels(pair, peer) ||
     lead((target) => waitOfFenceLevel(racingLevels(fencer, target).flat(), target)) ||
     (self === first ? 1 : -1);
   return order > 0 ? [self, peer] : [peer, self];
@@ -94,7 +105,10 @@ function withSafePriorityDelay(pair: FencingPair, race: Race): FencingPair {
     const reversedMs = waitOf(other).leastMs - waitOf(favorite).mostMs - priorityDelayMs;
     const leastMs = neededMs(race, other);
     const missingMs = headStartMs < leastMs ? lengthenedMs(headStartMs, leastMs) - headStartMs : 0;
-    return { missingMs, isSafe: missingMs === 0 || reversedMs >= neededMs(race, favorite) };
+    // After a level that only listens, the priority delay is served again, which uses up the reversed head start.
+    const isReversed =
+      reversedMs >= neededMs(race, favorite) && listeningLevels(pair, favorite) === 0;
+    return { missingMs, isSafe: missingMs === 0 || isReversed };
   });
   if (cases.every(({ isSafe }) => isSafe)) return pair;
   const addedMs = Math.max(...cases.map(({ missingMs }) => missingMs));

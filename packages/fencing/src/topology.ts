@@ -73,7 +73,9 @@ function configured(config: FencingConfig, target: NodeName): readonly DeviceLev
   return own.flatMap(({ devices }) => {
     const known = devices.flatMap((id) => config.devices.find((device) => device.id === id) ?? []);
     const usable = known.filter((device) => otherOwnerOf(config, device, target) === undefined);
-    return usable.length > 0 && known.length === devices.length ? [usable] : [];
+    const isComplete =
+      known.length === devices.length && !known.some((each) => isUnclaimed(config, each, target));
+    return usable.length > 0 && isComplete ? [usable] : [];
   });
 }
 
@@ -85,6 +87,16 @@ export function otherOwnerOf(
 ): NodeName | undefined {
   if (deviceKnowsTarget(device, target) !== 'no' || !hasFixedSwitch(device)) return undefined;
   return levels.map((level) => level.target).find((node) => isListed(device, node));
+}
+
+/**
+ * Returns true for an outlet that lists another node, but is in none of that node's levels. Its list may be the
+ * mistake, in which case the rest of the level would leave the target running.
+ */
+export function isUnclaimed(config: FencingConfig, device: FenceDevice, target: NodeName): boolean {
+  const owner = redundancyOf(device) && otherOwnerOf(config, device, target);
+  if (owner === undefined) return false;
+  return !fenceLevelsFor(config, owner).some(({ devices }) => devices.includes(device.id));
 }
 
 /**

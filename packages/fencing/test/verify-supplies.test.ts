@@ -140,3 +140,21 @@ void t.test('a level does not use the BMC or the fixed outlet of another node', 
   }
   t.end();
 });
+
+void t.test('a level of two outlets is not reduced to one because of a wrong host list', (t) => {
+  const outlet = (id: string, host: number, node: string) =>
+    at(id, host, 'fence-pdu', { plug: '1', pcmk_host_map: '', pcmk_host_list: node });
+  const setup = config(
+    [
+      outlet('left', 1, 'a'),
+      outlet('right', 2, 'b'),
+      at('bmc', 3, 'fence-ipmi', { pcmk_host_map: 'b:1' }),
+    ],
+    [level('a', 1, 'left', 'right'), level('b', 1, 'bmc')],
+  );
+  t.equal(plans(setup, 1), 'b: bmc');
+  t.match(checkLevelOwners(setup), [
+    { what: /^right switches off b, so its level cannot fence a/ },
+  ]);
+  t.end();
+});

@@ -3,7 +3,7 @@ import { type CibFault, type Configuration, type FencingLevel } from '@holdfast/
 import { type ConfiguredFenceDevice, fenceLevelsFor } from '../configuration.ts';
 import type { FencingConfig } from '../fencer-types.ts';
 import { levelProvesOff, proofKindOf } from '../proof.ts';
-import { fencePlanFor, otherOwnerOf } from '../topology.ts';
+import { fencePlanFor, isUnclaimed, otherOwnerOf } from '../topology.ts';
 
 export function checkFencingLevels(
   { fencingLevels }: Configuration,
@@ -12,16 +12,16 @@ export function checkFencingLevels(
   return fencingLevels.flatMap((level) => checkLevel(level, devices));
 }
 
-/** Reports a node whose levels consist only of other nodes' devices. A `target-pattern` may well list those of all. */
+/** Reports the levels that other nodes' devices make unusable. A `target-pattern` may well list those of all. */
 export function checkLevelOwners(fencer: FencingConfig): readonly CibFault[] {
   const targets = new Set(fencer.levels.map(({ target }) => target));
   return [...targets].flatMap((target): readonly CibFault[] => {
-    if (fencePlanFor(fencer, { target, action: 'off' }).length > 0) return [];
+    const hasLevel = fencePlanFor(fencer, { target, action: 'off' }).length > 0;
     const ids = fenceLevelsFor(fencer, target).flatMap(({ devices }) => devices);
     return fencer.devices.flatMap((device): readonly CibFault[] => {
       const owner = ids.includes(device.id) ? otherOwnerOf(fencer, device, target) : undefined;
-      if (owner === undefined) return [];
-      const what = `${device.id} switches off ${owner}, so it is not used for ${target}, which cannot be fenced; correct the levels or the host list with crm configure edit`;
+      if (owner === undefined || (hasLevel && !isUnclaimed(fencer, device, target))) return [];
+      const what = `${device.id} switches off ${owner}, so its level cannot fence ${target}; correct the levels or the host list with crm configure edit`;
       return [{ severity: 'error', element: 'fencing_topology', attribute: '', value: '', what }];
     });
   });

@@ -39,6 +39,10 @@ void t.test('the watchdog follows the devices that the cluster would have tried'
   t.equal(plan(BMC, 'primitive dog stonith:fence_watchdog'), 'ipmi dog');
   t.equal(plan(), '');
   t.match(plan('primitive vm stonith:fence_virsh'), 'set its pcmk_host_list');
+  const pdus = ['left', 'right'].map(
+    (id) => `primitive ${id} stonith:fence-pdu params ip=${id} pcmk_host_map=a:1`,
+  );
+  t.equal(plan(...pdus), 'left,right fence-watchdog', 'two supplies stay in one level');
   t.match(plan(BMC, `fencing_topology a:${' ipmi'.repeat(9)}`), 'renumber its levels');
   t.match(plan(BMC, 'property no-quorum-policy=ignore'), 'no watchdog fires');
   t.match(plan(BMC, 'property stonith-enabled=false'), 'fencing is disabled');

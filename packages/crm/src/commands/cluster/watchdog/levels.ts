@@ -90,13 +90,13 @@ function missingLevels(
   return ok(
     [...implied.value, watchdog].map((devices, offset) => {
       const index = String(first + offset);
-      const id = `fencing-${target}-${index}-${devices}`;
+      const id = `fencing-${target}-${index}-${devices.replaceAll(',', '-')}`;
       return newXmlElement('fencing-level', { id, target, index, devices });
     }),
   );
 }
 
-/** Returns the devices that are tried without a topology. A disabled one must work again when it is started. */
+/** Returns the levels that apply without a topology. A disabled device must work again when it is started. */
 function impliedLevels(
   configuration: Configuration,
   target: NodeName,
@@ -104,12 +104,12 @@ function impliedLevels(
   const devices = everyFenceDevice(configuration)
     .map(({ device }) => device)
     .filter((device) => !isWatchdogFenceDevice(device));
-  const config = { ...readFencingConfig(configuration), devices };
-  const planned = fencePlanFor(config, { target, action: 'off' }).flat();
+  const config = { ...readFencingConfig(configuration), devices, disabledDevices: [] };
+  const planned = fencePlanFor(config, { target, action: 'off' });
   // A device in a level is used without asking it whether it controls the node.
-  const unsure = planned.find((device) => deviceKnowsTarget(device, target) !== 'yes');
+  const unsure = planned.flat().find((device) => deviceKnowsTarget(device, target) !== 'yes');
   return unsure === undefined
-    ? ok(planned.map(({ id }) => id))
+    ? ok(planned.map((level) => level.map(({ id }) => id).join()))
     : fail(
         `the configuration does not show whether ${unsure.id} can fence ${target}; set its pcmk_host_list, or define a fencing_topology`,
       );

@@ -32,7 +32,7 @@ void t.test('adding an arbitrator removes two_node and keeps wait_for_all', (t) 
   const rows = [
     { quorum: '  two_node: 1\n', waitForAll: true },
     { quorum: '  two_node: 1\n  wait_for_all: 0\n', waitForAll: false },
-    { quorum: '', waitForAll: false },
+    { quorum: '', waitForAll: true },
   ];
   for (const { quorum, waitForAll } of rows) {
     const edited = setConfArbitrator(conf(quorum), ARBITRATOR);

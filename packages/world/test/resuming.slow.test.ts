@@ -40,6 +40,14 @@ void t.test(
   },
 );
 
+void t.test('a peer of 0.6.0 is not assumed to follow the implied policy', (t) => {
+  const options = { hasArbitrator: true, properties: {}, keepingDelays: ['haone'] };
+  const { haone, hatwo, kill } = site(options);
+  kill(haone);
+  t.match(hatwo.daemon?.node.controller.resume.record, { peerPolicy: 'never' });
+  t.end();
+});
+
 void t.test('by default, the survivor waits', (t) => {
   const { haone, hatwo, kill, revive, owners } = site({ properties: {} });
   kill(hatwo);

@@ -8,6 +8,7 @@ import {
   withSafeHeadStart,
 } from '@holdfast/fencing';
 import { type ControllerState, nodeNameOf } from '../state.ts';
+import { hasPreviousRelease } from '../view/previous-release.ts';
 
 /** The time to notice a loss, in token timeouts, with the default `consensus`. */
 const DETECTION_TOKENS = 2.2;
@@ -32,14 +33,6 @@ export function isRacingPair({ config, store }: ControllerState): boolean {
   );
 }
 
-/**
- * A peer that runs 0.6.0 derives its yields from the configured delays, so a longer wait could end together with its
- * own. Remove this in 0.8.0.
- */
-export function mayChangeDelays({ config, resume }: ControllerState): boolean {
-  return [...config.names.keys()].every((id) => resume.addsDelays.get(id) !== false);
-}
-
 /** Returns the pair with the delays that apply, which may be longer than the configured ones. */
 export function fencingPairOf(
   state: ControllerState,
@@ -50,7 +43,8 @@ export function fencingPairOf(
   const { store, config, replica } = state;
   const priorityDelayMs = clusterOption(store.configuration, 'priority-fencing-delay');
   const pair = { fencer, self, peer, priorityDelayMs };
-  if (!isRacingPair(state) || !mayChangeDelays(state)) return pair;
+  // A peer of 0.6.0 derives its yields from the configured delays, so a longer wait could end together with its own.
+  if (!isRacingPair(state) || hasPreviousRelease(state)) return pair;
   return withSafeHeadStart(pair, {
     first: nodeNameOf(
       state,
@@ -59,7 +53,7 @@ export function fencingPairOf(
     detectMs: detectionMs(state),
     drilledMs: (target, device) =>
       replica.proofs.find(
-        (each) => each.target === target && each.device === device && each.executor !== target,
+        (each) => each.target === target && each.device === device.id && each.executor !== target,
       )?.drilledMs,
   });
 }

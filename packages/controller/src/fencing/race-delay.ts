@@ -7,7 +7,8 @@ import { cibSnapshot } from '../dc/cib-snapshot.ts';
 import { hasLowestId } from '../lowest-id.ts';
 import { peerResumesMs } from '../resume/same-boot-wait.ts';
 import { type ControllerState, isViewMember } from '../state.ts';
-import { isRacingPair, mayChangeDelays, pairAgainst } from './pair.ts';
+import { hasPreviousRelease } from '../view/previous-release.ts';
+import { isRacingPair, pairAgainst } from './pair.ts';
 
 /** The delays that can precede those of the devices when a lost node is fenced. */
 export type RaceDelays = {
@@ -65,7 +66,7 @@ export function retrySlotsAgainst(
   state: ControllerState,
   target: NodeName,
 ): FenceRetrySlots | undefined {
-  if (isViewMember(state, target) || !mayChangeDelays(state)) return undefined;
+  if (isViewMember(state, target) || hasPreviousRelease(state)) return undefined;
   const { priorityMs, tieMs } = raceDelaysAgainst(state, target);
   return tieMs === 0
     ? undefined

@@ -53,7 +53,7 @@ export type ResumeState = {
   answers: ReadonlyMap<NodeId, PeerAnswer>;
   /** The last offer of each node, which also says whether its wait after a restart covers the fencing delays. */
   readonly canYield: Map<NodeId, boolean>;
-  /** The last offer of each node. See `fencing/pair.ts`. */
+  /** The last offer of each node. See `view/previous-release.ts`. */
   readonly addsDelays: Map<NodeId, boolean>;
   /** These two determine the rank (`view/rank.ts`). */
   isServingAlone: boolean;

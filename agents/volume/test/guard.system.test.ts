@@ -187,6 +187,13 @@ for (const [name, options, reason] of [
     t.equal(read(), text);
   });
 
+void t.test('an unfence handler that cannot be added blocks nothing', { skip }, async (t) => {
+  const { guard, kernel } = volume(t, { body: `${ACTIVE} handlers { fence-peer ${FENCE}.sh; }` });
+  kernel.isReadOnly = true;
+  kernel.state = up('WFConnection', 'Secondary/Unknown', 'UpToDate/DUnknown');
+  t.same(await guard('promote'), { code: OCF.ok, reason: '', output: '' });
+});
+
 void t.test('a guarded copy does not replace an unguarded primary', { skip }, async (t) => {
   const { guard, kernel } = volume(t);
   kernel.state = up('WFConnection', 'Secondary/Unknown', 'UpToDate/DUnknown');

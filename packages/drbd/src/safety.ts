@@ -26,6 +26,8 @@ export type DrbdGuardGaps = {
   readonly lacksPolicy: boolean;
   readonly lacksUnfenceHandler: boolean;
   readonly lacksAutoPromote: boolean;
+  /** Whether the policy and its handler already work, so that only the unfence handler is missing. */
+  readonly isWorking: boolean;
   /** Whether the resource is guarded once the gaps are filled. */
   readonly isOnlyRisk: boolean;
   /** The commands that are configured for `fence-peer` and `after-resync-target`. */
@@ -94,10 +96,10 @@ function findGaps(
   const [fenceHandler, resyncHandler] = [option('fence-peer'), option('after-resync-target')];
   const isActive = policy !== undefined && fenceHandler !== undefined;
   const lacksUnfenceHandler = needsUnfenceHandler(option, isActive);
-  const hasWrongScript = handlerMismatch(option, 'fence-peer', version).length > 0;
-  if (isActive && !lacksUnfenceHandler && !hasWrongScript) return undefined;
+  const isWorking = isActive && handlerMismatch(option, 'fence-peer', version).length === 0;
+  if (isWorking && !lacksUnfenceHandler) return undefined;
   return {
-    ...{ lacksUnfenceHandler, fenceHandler, resyncHandler },
+    ...{ isWorking, lacksUnfenceHandler, fenceHandler, resyncHandler },
     lacksPolicy: policy === undefined,
     lacksAutoPromote: option('auto-promote') === undefined,
     isOnlyRisk: policy !== 'resource-only' && replicationRisks(option).length === 0,

@@ -57,9 +57,9 @@ export type ResourceDesign = {
   readonly hasRecipeTimeouts?: boolean;
   /** Whether the handlers of a volume's DRBD fail, so that its agent has to do their work. */
   readonly failingHandlers?: boolean;
-  /** If set, a volume has the real agent and this version of DRBD, and the exercise `disk-faults` precedes the steps. */
+  /** If set, a volume has this version of DRBD, and the exercise `disk-faults` precedes the steps. */
   readonly diskFaultVersion?: 8 | 9;
-  /** Whether the real agent has `allow_migration`. The exercise is then `live-migration`. */
+  /** Whether the volume agent has `allow_migration`. The exercise is then `live-migration`. */
   readonly allowsMigration?: boolean;
   /** A defect of a volume's simulated DRBD, which the checks must detect. It is never drawn. */
   readonly injectedBug?: InjectedBug;

@@ -45,6 +45,7 @@ async function describeVolume(
   const { linkAdvice } = resource;
   const link = linkAdvice === undefined ? [] : [`${linkAdvice} after the migration`];
   const plan = await inspectDrbdGuard(host, resource, cluster);
+  if (!plan.ok && resource.safety?.gaps?.isWorking === true) return link;
   if (!plan.ok)
     return [
       ...link,

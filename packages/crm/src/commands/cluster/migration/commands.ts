@@ -23,6 +23,7 @@ import { type PacemakerCluster, readPacemakerCluster } from './pacemaker-files.t
 import { comparePlacement, type PlacementComparison } from './placement.ts';
 import { readPacemakerMoveRecord } from './record.ts';
 import { probeConfiguredResources } from './resource-probes.ts';
+import { softdogObstacles } from './sbd-file.ts';
 import { checkStartAfterSwitch } from './start-check.ts';
 import { switchToHoldfast } from './switchover.ts';
 import { compareCibsOfMove, switchBackToPacemaker, writeBackCib } from './rollback.ts';
@@ -58,7 +59,7 @@ async function isHoldfastRunning(shell: CrmShell): Promise<boolean> {
 /** Switches this host from Pacemaker to Holdfast. With `isDryRun`, only reports what would change. */
 export async function moveInFromPacemaker(
   shell: CrmShell,
-  { isDryRun }: { readonly isDryRun: boolean },
+  { isDryRun, watchdog }: { readonly isDryRun: boolean; readonly watchdog?: string | undefined },
 ): Promise<ShellExitCode> {
   const copy = obstacleOfCopy(shell);
   if (copy !== undefined) return reportShellError(shell, copy, SHELL_EXIT_UNSAFE);
@@ -71,10 +72,10 @@ export async function moveInFromPacemaker(
   const running = hostProcessesNamed(root, PACEMAKER_DAEMONS);
   const local = await localNodeName(shell, cluster);
   const self = local ?? hostname();
+  const softdog = watchdog === undefined ? softdogObstacles(root, cluster.sbd) : [];
+  const obstacles = [...cluster.obstacles, ...softdog];
   const checked =
-    cluster.obstacles.length > 0
-      ? fail(cluster.obstacles)
-      : await checkStartAfterSwitch(root, cluster, local);
+    obstacles.length > 0 ? fail(obstacles) : await checkStartAfterSwitch(root, cluster, local);
   if (!checked.ok) {
     const differences = pacemakerDifferences(cluster);
     if (differences.length > 0) tellDifferences(shell, differences);

@@ -1,4 +1,5 @@
 /** Finds SBD's configuration file on a Pacemaker host. */
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -11,6 +12,8 @@ import {
 } from '@holdfast/base';
 import { clusterOption, type Configuration } from '@holdfast/cib';
 import { isSbdFenceDevice, readFencingConfig } from '@holdfast/fencing';
+import { readWatchdogSettings, SOFTDOG } from '@holdfast/watchdog';
+import { isSoftdog } from '@holdfast/watchdog-keeper';
 import { enabledBootUnits } from '../../../host/boot-units.ts';
 
 const PLACES = environmentFiles('sbd');
@@ -44,6 +47,19 @@ export async function readPacemakerSbdFile(
   return second === undefined || second.content.equals(first.content)
     ? ok(first)
     : fail(`${paths.join(' and ')} differ; move aside the one that sbd.service does not use`);
+}
+
+/** Returns an error if the file's watchdog is `softdog`, which needs the user's consent as in a new cluster. */
+export function softdogObstacles(
+  root: string,
+  file: PacemakerSbdFile | undefined,
+): readonly string[] {
+  const read = file && readWatchdogSettings(new TextDecoder().decode(file.content), file.path);
+  if (read?.ok !== true || read.value.device.kind !== 'device') return [];
+  const path = join(root, read.value.device.path);
+  return existsSync(path) && isSoftdog(path, join(root, 'sys/class/watchdog'))
+    ? [SOFTDOG.risk]
+    : [];
 }
 
 async function whySbdIsInUse(

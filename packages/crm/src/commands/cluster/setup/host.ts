@@ -18,7 +18,7 @@ import { addressParameters, type Cluster, floatingAddresses } from '@holdfast/st
 import { isSoftdog, watchdogRisk } from '@holdfast/watchdog-keeper';
 import { hostProcessesNamed } from '../../../host/processes.ts';
 import { nothingRunsInCibFile } from '../../../core/cib/file.ts';
-import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
+import type { CrmShell } from '../../../core/shell.ts';
 
 const IP_MS_MAX = 5000;
 
@@ -107,19 +107,15 @@ export async function findNodeWatchdog(
     if (!disk.ok) return disk;
     await disk.value.close();
   }
-  return ok({ ...inspectWatchdog(shell, device, given), disks });
+  return acceptWatchdog({ device, disks }, given !== undefined);
 }
 
-/** Only warns, because earlier releases accepted any watchdog. */
-function inspectWatchdog(
-  shell: CrmShell,
-  device: string,
-  given: string | undefined,
-): Omit<NodeWatchdog, 'disks'> {
-  if (device === 'stand-in') return { device };
-  const risk = given === undefined ? watchdogRisk(device) : undefined;
-  if (risk !== undefined) printShellWarning(shell, risk);
-  return { device, isSoftdog: isSoftdog(device) };
+/** A watchdog that may fail to reset the host, or may reset it needlessly, is used only if the user has named it. */
+function acceptWatchdog(watchdog: NodeWatchdog, isNamed: boolean): Result<NodeWatchdog, string> {
+  const { device } = watchdog;
+  if (device === 'stand-in') return ok(watchdog);
+  const risk = isNamed ? undefined : watchdogRisk(device);
+  return risk === undefined ? ok({ ...watchdog, isSoftdog: isSoftdog(device) }) : fail(risk);
 }
 
 function noWatchdogText(given: string | undefined, isNeededByCluster: boolean): string {

@@ -188,7 +188,7 @@ async function migrate(
 ): Promise<ShellExitCode> {
   const { moveBackToPacemaker, moveInFromPacemaker } = await import('../migration/commands.ts');
   const code = input.fromPacemaker
-    ? await moveInFromPacemaker(shell, { isDryRun: input.dryRun })
+    ? await moveInFromPacemaker(shell, { isDryRun: input.dryRun, watchdog: input.watchdog })
     : await moveBackToPacemaker(shell, input.changes);
   if (code === SHELL_EXIT_OK) report.changed();
   return code;

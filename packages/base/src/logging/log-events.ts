@@ -168,6 +168,7 @@ export const LOG_EVENTS = {
       'A lost node does not respond to ARP or neighbor discovery, so its fencing delay is skipped.',
     'neighbor-unknown':
       'ARP and neighbor discovery do not shorten the wait before a lost node is fenced.',
+    'power-key': 'The power key is ignored, because a BMC fences this node.',
     'power-lost': 'A power device reports that a node that has stopped responding has no power.',
     'power-unknown': 'No power device shows that a lost node has no power.',
     'power-misreported': 'A power device reports a running node as off, or measures 0 W for it.',

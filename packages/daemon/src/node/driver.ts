@@ -46,6 +46,7 @@ import type { SchedulerWorker } from '../scheduler/worker.ts';
 import { ServiceWatch } from '../services/watch.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { WatchdogService } from '../watchdog/service.ts';
+import { PowerKeyLock } from './power-key.ts';
 import { UnfencingAgents } from './unfencing-agents.ts';
 import type { ResumeFile } from '../storage/resume-file.ts';
 
@@ -100,6 +101,8 @@ export class NodeDriver {
   readonly services: ServiceWatch;
   readonly watchdogs: WatchdogService = new WatchdogService(this);
   readonly #unfencingAgents: UnfencingAgents;
+  /** Undefined for a node that shares its machine with others. */
+  readonly #powerKey: PowerKeyLock | undefined;
   readonly neighbors = new NeighborProbe(this.nodeInput.bind(this));
   readonly heldOperations = new HeldOperations(this.nodeInput.bind(this));
   readonly #wasPaused: (now: Instant) => boolean;
@@ -125,6 +128,7 @@ export class NodeDriver {
     this.services = new ServiceWatch(this, this.diagnostics.units);
     const listener = { onFound: this.nodeInput.bind(this), log: parts.log.write };
     this.#unfencingAgents = new UnfencingAgents(parts.runners, listener);
+    this.#powerKey = parts.root === '/' ? new PowerKeyLock(parts.log.write) : undefined;
   }
 
   get readiness(): NodeReadinessWatch {
@@ -175,6 +179,7 @@ export class NodeDriver {
     this.#isClosed = true;
     this.qdevice.close();
     this.neighbors.close();
+    this.#powerKey?.close();
     this.services.close();
     this.diagnostics.preflight.close();
     this.rehearsal.close();
@@ -206,6 +211,7 @@ export class NodeDriver {
     const effects = stepNode(this.parts.node, input, this.now());
     checkNodeRuntimeInvariants(this.parts.node);
     this.#unfencingAgents.update(this.parts.node.controller.store.configuration);
+    this.#powerKey?.update(this.parts.node.fencer.config, this.parts.node.fencer.cluster.self);
     this.lastShutdown.update(this.parts.node.controller.clusterShutdown?.record);
     for (const effect of effects) {
       if (isProcessEffect(effect)) performProcessEffect(this, effect);

@@ -9,6 +9,7 @@ import {
   type FailedOperation,
   hasAvailableNodeStatus,
   hasRecoverableFailure,
+  isDefaultMonitor,
   primitivesOf,
 } from '@holdfast/status';
 
@@ -31,7 +32,15 @@ export function failurePolicyNotes(
   const suggestions = found.failures
     .filter(({ resource }) => ids.has(resource.xmlId) && resource.agent?.class !== 'stonith')
     .flatMap((failure) => suggestionFor(found, failure) ?? []);
-  return [...new Set([...attempts, ...suggestions])];
+  const monitors = resources.flatMap(primitivesOf).flatMap(defaultMonitorNotes);
+  return [...new Set([...attempts, ...suggestions, ...monitors])];
+}
+
+function defaultMonitorNotes({ xmlId, primitive }: ClusterResource): readonly string[] {
+  return (primitive?.operations ?? []).filter(isDefaultMonitor).map(({ interval, role }) => {
+    const ofRole = role === undefined ? '' : ` for the ${role} role`;
+    return `${xmlId} has no op monitor${ofRole}, so the cluster has added one with interval=${interval} to notice a failure`;
+  });
 }
 
 /** A setting that the administrator has chosen is not questioned. */

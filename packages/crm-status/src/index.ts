@@ -78,7 +78,7 @@ export {
   isLatentCause,
   newFinding,
 } from './findings/finding.ts';
-export { unmonitoredFinding, unmonitoredFindings } from './findings/unmonitored.ts';
+export { unmonitoredFindings } from './findings/unmonitored.ts';
 export {
   EXPLAINED_CODES,
   hasRunningServices,

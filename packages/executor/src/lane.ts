@@ -80,6 +80,7 @@ export type Recurring = {
   lastReport: string | undefined;
   /** How many failures in a row were tolerated, or `ended` if none is tolerated until the next success. */
   tolerated?: number | 'ended';
+  hasPassed?: boolean;
   /** Set if the next run must fail, because the resource's service check has failed. */
   checkFailure?: FailedCheck | undefined;
 };

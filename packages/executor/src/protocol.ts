@@ -24,8 +24,13 @@ export type Operation = {
   readonly parameters: Readonly<Record<string, string>>;
   /** Opaque data that is returned with every result (the transition key, C4.3). */
   readonly userData: string;
-  /** Set if `failure-threshold` is greater than 1. */
-  readonly tolerance?: { readonly threshold: number; readonly expectedRc: number };
+  /** Set if `failure-threshold` is greater than 1, and for a default monitor. */
+  readonly tolerance?: {
+    readonly threshold: number;
+    readonly expectedRc: number;
+    /** Whether failures count only after the monitor has succeeded once. */
+    readonly mustPassFirst?: boolean;
+  };
 };
 
 /** A problem that an agent reports for a resource that is still running. The code identifies it. */

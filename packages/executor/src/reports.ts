@@ -30,7 +30,7 @@ export function reportOperation(
   const tolerated = recurring && tolerateFailure(state, recurring, actual, now);
   const result = tolerated?.substitute ?? actual;
   const notes =
-    tolerated === undefined
+    tolerated?.text === undefined
       ? []
       : [note('warning', 'failure-tolerated', tolerated.text, { resource: op.resource })];
   if (recurring !== undefined) {

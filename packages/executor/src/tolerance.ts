@@ -6,7 +6,8 @@ import { isRunningResult } from './results.ts';
 import { setToleratedWarning } from './warnings.ts';
 
 type ToleratedFailure = {
-  readonly text: string;
+  /** The message to log, if any. */
+  readonly text: string | undefined;
   /** The result to report instead. The DC waits for the first result of a monitor, so it cannot simply be omitted. */
   readonly substitute: OperationResult;
 };
@@ -20,24 +21,34 @@ export function tolerateFailure(
 ): ToleratedFailure | undefined {
   const { op, tolerated = 0 } = monitor;
   if (isRunningResult(result)) {
+    monitor.hasPassed = true;
     // A run that is repeated at once may have missed the exit of a process.
     if (!isDue(monitor, now)) monitor.tolerated = 0;
     return undefined;
   }
   monitor.tolerated = 'ended';
   if (op.tolerance === undefined || op.task !== 'monitor') return undefined;
-  const { threshold, expectedRc } = op.tolerance;
+  const { threshold, expectedRc, mustPassFirst } = op.tolerance;
+  const passed = { rc: expectedRc, status: 'done', reason: '', lastOutput: undefined } as const;
+  const substitute = { ...result, ...passed };
+  // The agent may have no usable monitor, like a script that runs once. Its resource must not be restarted forever.
+  if (mustPassFirst === true && monitor.hasPassed !== true) {
+    const text = `the default monitor has not succeeded since the start (${reasonOf(result)}), so the resource is not recovered; configure op monitor, or set harmless-warnings=no-monitor`;
+    setToleratedWarning(state, op, text, now);
+    return { text: undefined, substitute };
+  }
   if (tolerated === 'ended' || tolerated + 1 >= threshold || !mayBeTransient(result, expectedRc)) {
     setToleratedWarning(state, op, undefined, now);
     return undefined;
   }
   monitor.tolerated = tolerated + 1;
-  const text = `monitor failure ${tolerated + 1} in a row is tolerated (failure-threshold=${threshold}): ${result.reason || `exit code ${result.rc}`}`;
+  const text = `monitor failure ${tolerated + 1} in a row is tolerated (failure-threshold=${threshold}): ${reasonOf(result)}`;
   setToleratedWarning(state, op, text, now);
-  return {
-    text: `${op.resource}: ${text}`,
-    substitute: { ...result, rc: expectedRc, status: 'done', reason: '', lastOutput: undefined },
-  };
+  return { text: `${op.resource}: ${text}`, substitute };
+}
+
+function reasonOf({ reason, rc }: OperationResult): string {
+  return reason || `exit code ${rc}`;
 }
 
 function isDue({ phase }: Recurring, now: Instant): boolean {

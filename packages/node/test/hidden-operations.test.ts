@@ -32,7 +32,7 @@ void t.test('a pending start is shown unless record-pending is false', (t) => {
     configure(c, a, inside(option));
     t.same(record(a), underWay, option);
     endSlow(c, 'web start');
-    t.same(record(a), ['start'], option);
+    t.same(record(a), ['start', 'monitor'], option);
   }
   t.end();
 });

@@ -73,6 +73,15 @@ export {
   shownStatusResourcesOn,
 } from './lines/node-lines.ts';
 export { describeResourceStatus } from './lines/resource-lines.ts';
+export {
+  DEFAULT_MONITORS_MARK,
+  isDefaultMonitor,
+  isMonitorOfRole,
+  isRecurringOperation,
+  needsDefaultMonitors,
+  unusedIntervalS,
+  withDefaultMonitors,
+} from './read/default-monitors.ts';
 export { nodeHealthStatusOf } from './read/health.ts';
 export { compareNodeNames } from './read/names.ts';
 export { sortHistoryEntries, lastStartAndStop } from './read/history-order.ts';

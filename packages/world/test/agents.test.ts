@@ -41,7 +41,12 @@ void t.test('a live migration moves the service without starting it', (t) => {
     user: 'test',
   });
   world.run(5000);
-  t.same(tasks, ['migrate_to on haone', 'migrate_from on hatwo', 'stop on haone']);
+  t.same(tasks, [
+    'migrate_to on haone',
+    'migrate_from on hatwo',
+    'stop on haone',
+    'monitor on hatwo',
+  ]);
   t.same([haone.services.active(), hatwo.services.running()], [[], ['web']]);
   t.end();
 });

@@ -7,6 +7,7 @@ import {
   type Primitive,
   type Resource,
 } from '@holdfast/cib';
+import { withDefaultMonitors } from '@holdfast/status';
 
 /** A primitive resource that is not a fence device. */
 export type Service = {
@@ -45,17 +46,21 @@ function serviceOf(
   primitive: Primitive,
   parents: readonly Resource[],
 ): Service {
-  const intervals = primitive.operations
-    .filter(({ name, options }) => name === 'monitor' && parseBoolean(options['enabled']) !== false)
+  const meta = metaAttributesOf(configuration, primitive, {}, parents);
+  const isPromotable = parents.some((parent) => parent.kind === 'clone' && parent.promotable);
+  const intervals = withDefaultMonitors(primitive, meta, isPromotable)
+    .operations.filter(
+      ({ name, options }) => name === 'monitor' && parseBoolean(options['enabled']) !== false,
+    )
     .map(({ interval }) => parseDurationLeniently(interval) ?? 0);
   const monitorMs = Math.max(0, ...intervals);
   return {
     id: primitive.id,
     top: (parents.at(-1) ?? primitive).id,
     isCloned: parents.some(({ kind }) => kind === 'clone'),
-    isPromotable: parents.some((parent) => parent.kind === 'clone' && parent.promotable),
+    isPromotable,
     monitorMs,
-    meta: metaAttributesOf(configuration, primitive, {}, parents),
+    meta,
     primitive,
   };
 }

@@ -24,7 +24,7 @@ import { analyzeCommand } from './analyze/definition.ts';
 import { optionsCommand } from './options.ts';
 import { reportCommand } from './report/command.ts';
 import { SIMULATE_OPTIONS } from './simulate/table.ts';
-import { printMonitorWarnings, printResourceWarnings } from '../core/draft/resource-warnings.ts';
+import { printResourceWarnings } from '../core/draft/resource-warnings.ts';
 import { verifyAgentSetup } from './configure/verify-agents.ts';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 
@@ -118,7 +118,6 @@ async function verifyLive(shell: CrmShell): Promise<ShellExitCode> {
     else printShellWarning(shell, describeCibFault(fault));
   }
   if (shell.cibFile === undefined) await printResourceWarnings(shell, read.value.cib);
-  else printMonitorWarnings(shell, read.value.cib);
   return faults.value.some(({ severity }) => severity === 'error') ? 78 : SHELL_EXIT_OK;
 }
 

@@ -139,6 +139,8 @@ export type Cluster = {
   readonly templates: Map<string, string[]>;
   readonly tickets: ReadonlyMap<string, TicketState>;
   readonly usesUnfencing: boolean;
+  /** Whether a role without a monitor gets one (`read/default-monitors.ts`). */
+  readonly hasDefaultMonitors: boolean;
   /** Whether any fence device is configured. */
   hasFenceDevice: boolean;
   dc: ClusterNode | undefined;

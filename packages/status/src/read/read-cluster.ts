@@ -8,6 +8,7 @@ import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { currentNode } from './active.ts';
+import { hasDefaultMonitors } from './default-monitors.ts';
 import { addStopFinding } from './fencing.ts';
 import { impliedGuestConnections, linkLaunchers } from './guests.ts';
 import { readNodeHistories } from './histories.ts';
@@ -35,6 +36,7 @@ export function readClusterStatus(cib: Cib, now: EpochMs, isExplained = false): 
     templates: new Map(),
     tickets: new Map(cib.status.tickets.map((ticket) => [ticket.id, ticket])),
     usesUnfencing: usesUnfencing(cib),
+    hasDefaultMonitors: hasDefaultMonitors(cib),
     hasFenceDevice: false,
     dc: undefined,
     findings: [],

@@ -16,9 +16,10 @@ import {
 } from '../model/resource.ts';
 import { initAllowedNodes } from './allowed-nodes.ts';
 import { readBundleStatus } from './bundles.ts';
+import { withDefaultMonitors } from './default-monitors.ts';
 import { type ResourceStatusContext, registerResource, traitsOf } from './resource-base.ts';
 import { utilizationAmount, isRemoteAgent, clusterStatusTimeMs } from './node-entries.ts';
-import { cloneLimitOf, resourceMetaOf } from './meta-attributes.ts';
+import { cloneLimitOf, resourceMetaOf, topAncestorOf } from './meta-attributes.ts';
 
 /** Returns undefined for an unusable resource. The error was already reported when the configuration was read. */
 export function readResourceStatus(
@@ -40,10 +41,18 @@ export function readResourceStatus(
 
 function readPrimitive(
   cluster: Cluster,
-  primitive: Primitive,
+  configured: Primitive,
   around: ResourceStatusContext,
 ): ClusterResource | undefined {
-  const meta = resourceMetaOf(cluster, primitive, around.parent);
+  const { parent } = around;
+  const meta = resourceMetaOf(cluster, configured, parent);
+  const primitive = cluster.hasDefaultMonitors
+    ? withDefaultMonitors(
+        configured,
+        meta,
+        parent !== undefined && topAncestorOf(parent).isPromotable,
+      )
+    : configured;
   const resource = registerResource(
     cluster,
     newClusterResource(traitsOf(cluster, primitive, around, meta)),

@@ -1,16 +1,11 @@
-/** Warnings about resources that never prevent a commit: monitors, timeouts, and other managers on the hosts. */
+/** Warnings about resources that never prevent a commit: timeouts, and other managers on the hosts. */
 import { isGuestAgent, isServiceClass } from '@holdfast/base';
-import { everyResource, firstChild, readConfiguration, type XmlElement } from '@holdfast/cib';
-import { findingText, readClusterFromXml, unmonitoredFinding } from '@holdfast/crm-status';
-import {
-  type ClusterResource,
-  isOperationDisabled,
-  operationOptionsOf,
-  primitivesOf,
-} from '@holdfast/status';
+import { firstChild, type XmlElement } from '@holdfast/cib';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import { type ClusterResource, operationOptionsOf, primitivesOf } from '@holdfast/status';
 import { fetchAgentMetadata } from '../agents.ts';
 import { callDaemonFromShell, type CrmShell, printShellWarning } from '../shell.ts';
-import { crmshDefaultNote, interleaveWarnings } from './crmsh-defaults.ts';
+import { interleaveWarnings } from './crmsh-defaults.ts';
 import { adviceWarnings, type TimedResource, timedResource } from './timeout-warnings.ts';
 
 type Examined = { readonly part: ClusterResource; readonly timed: TimedResource };
@@ -26,7 +21,6 @@ export async function printResourceWarnings(
 ): Promise<void> {
   for (const text of interleaveWarnings(cib, before)) printShellWarning(shell, text);
   if (before !== undefined && hasSameResources(cib, before)) return;
-  printMonitorWarnings(shell, cib, before);
   const known = before && primitivesByKey(shell, before);
   const changed = [...primitivesByKey(shell, cib)].flatMap(([key, each]) =>
     known?.has(key) === true ? [] : [each],
@@ -40,30 +34,6 @@ export async function printResourceWarnings(
     ),
   ]);
   for (const text of warnings.flat()) printShellWarning(shell, text);
-}
-
-/** Warns about the primitives that are not monitored, unless that was already so in `before`. */
-export function printMonitorWarnings(shell: CrmShell, cib: XmlElement, before?: XmlElement): void {
-  const warnings = monitorWarnings(cib);
-  const known = new Set(before && warnings.length > 0 ? monitorWarnings(before) : []);
-  for (const text of warnings) if (!known.has(text)) printShellWarning(shell, text);
-}
-
-/** The verification of the CIB already reports a monitor that is enabled but lacks an interval or a role. */
-function monitorWarnings(cib: XmlElement): readonly string[] {
-  const { configuration } = readConfiguration(cib);
-  return [...everyResource(configuration.resources)]
-    .filter((each) => each.kind === 'primitive')
-    .filter(({ operations }) =>
-      operations.every((op) => op.name !== 'monitor' || isOperationDisabled(op)),
-    )
-    .flatMap((each) => {
-      const finding = unmonitoredFinding(each, false);
-      if (finding === undefined) return [];
-      const isDisabled = each.operations.some(({ name }) => name === 'monitor');
-      const note = isDisabled ? '' : ` (${crmshDefaultNote('a monitor')})`;
-      return [findingText({ ...finding, text: `${finding.text}${note}` })];
-    });
 }
 
 /** A draft shares its unchanged sections with the original, so most commits need not be read. */

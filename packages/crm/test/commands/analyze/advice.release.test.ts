@@ -63,7 +63,7 @@ const CASES: readonly Case[] = [
     crm: WEB + SBD,
     wiring: 'switch lan\ndisk lun network=lan\nlink 0 via=lan',
   },
-  { why: 'no monitor', id: 'crash:web', crm: PDU + WEB.replace(' op monitor interval=10s', '') },
+  { why: 'no monitor', id: 'crash:web', crm: PDU + WEB.replace('interval=10s', 'interval=0') },
   {
     why: 'an ignored stop failure',
     id: 'stop:web',

@@ -25,7 +25,7 @@ void t.test('a commit names the defaults of crmsh that would have made a differe
   const shell = await shellFor(await fakeDaemon(t), true);
   t.teardown(() => shell.place.shell.client?.close());
   for (const [line, missing] of [
-    ['primitive a ocf:test:slow', ['a monitor', 'the advised timeouts']],
+    ['primitive a ocf:test:slow', ['the advised timeouts']],
     ['primitive b ocf:test:slow op stop timeout=5 op monitor interval=5 enabled=false', []],
     ['primitive c Dummy op monitor interval=5', []],
     ['clone as a', []],

@@ -5,8 +5,6 @@ import { collectFindings, type FindingsInput, forecastFailover } from '@holdfast
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import { readClusterStatus } from '@holdfast/status';
 import t from 'tap';
-import { shellFor } from '../../support/crm.js';
-import { fakeDaemon } from '../../support/fake-daemon.js';
 import { PAIR_STATUS } from '../../support/pair-status.js';
 
 const RACING = 'primitive pdu stonith:fence-pdu params ip=x pcmk_host_map="a:1;b:2"';
@@ -146,19 +144,4 @@ void t.test('the fencing of a standby needs a drill, unlike that of an empty nod
   t.same(undrilled(REPLICATED), ['a', 'b']);
   t.same(undrilled([PDU, DB, 'location home db 100: a']), ['a']);
   t.end();
-});
-
-void t.test('a commit warns once about a resource without a monitor', async (t) => {
-  const shell = await shellFor(await fakeDaemon(t), true);
-  await shell.runCommand('configure', 'primitive', 'one', 'systemd:one');
-  await shell.runCommand(
-    'configure',
-    'primitive',
-    'two',
-    'systemd:two',
-    'op',
-    'monitor',
-    'interval=5s',
-  );
-  t.same(shell.said.err.match(/\w+ has no monitor/g), ['one has no monitor']);
 });

@@ -1,5 +1,6 @@
 /** Fence agent that controls a rack PDU through its SSH console. */
 import {
+  checkDeviceIdentity,
   type DeviceAnswer,
   defineFenceAgent,
   type FenceContext,
@@ -30,7 +31,7 @@ const PARAMETERS = {
   host_key: {
     type: 'string',
     pattern: '^SHA256:[A-Za-z0-9+/]{43}$',
-    shortdesc: 'SSH host key fingerprint, as printed by ssh-keygen; if unset, any key is accepted',
+    shortdesc: 'SSH host key fingerprint, as printed by ssh-keygen; by default, the first one seen',
   },
   legacy_ssh: {
     type: 'boolean',
@@ -198,7 +199,8 @@ function describe({ kind, said }: LoginFault, { parameters }: Asked): string {
   }
 }
 
-async function loginOf({ parameters, files, signal }: Asked): Promise<DeviceAnswer<ConsoleLogin>> {
+async function loginOf(context: Asked): Promise<DeviceAnswer<ConsoleLogin>> {
+  const { parameters, files, signal } = context;
   const { ip, ipport, username, password, identity_file } = parameters;
   if (password === undefined && identity_file === undefined) {
     return fail('password or identity_file is required');
@@ -213,7 +215,13 @@ async function loginOf({ parameters, files, signal }: Asked): Promise<DeviceAnsw
     username,
     password,
     key,
-    hostKey: parameters.host_key,
+    checkHostKey: (fingerprint) =>
+      checkDeviceIdentity(context, fingerprint, {
+        address: `${ip}:${ipport}`,
+        noun: 'host key',
+        parameter: 'host_key',
+        configured: parameters.host_key,
+      }),
     isLegacy: parameters.legacy_ssh,
     timeoutMs: parameters.login_timeout,
     signal,

@@ -11,8 +11,8 @@ export type ConsoleLogin = {
   readonly password: string | undefined;
   /** A private key in OpenSSH or PEM format. */
   readonly key: string | undefined;
-  /** The host key fingerprint as printed by ssh-keygen (`SHA256:…`). If undefined, any host key is accepted. */
-  readonly hostKey: string | undefined;
+  /** Takes a fingerprint as printed by ssh-keygen (`SHA256:…`), and returns the reason for rejecting it, if any. */
+  readonly checkHostKey: (fingerprint: string) => Promise<string | undefined>;
   /** Whether to allow weak ciphers and key exchanges, for consoles that support no others. */
   readonly isLegacy: boolean;
   /** Timeout for connecting and logging in. */
@@ -36,6 +36,8 @@ export type ConsoleConnection = {
   readonly end: () => void;
 };
 
+type HostVerifier = (key: Buffer, accept: (isAccepted: boolean) => void) => void;
+
 /** Maximum amount of unread console output to buffer. */
 const TEXT_MAX = 256 * 1024;
 const TURNED_AWAY = /logged in|in use|one at a time|busy/i;
@@ -55,13 +57,15 @@ export async function logIn(login: ConsoleLogin): Promise<Result<ConsoleConnecti
   const socket = openSocket(login);
   return new Promise((resolve) => {
     const client = new ssh2.Client();
-    let isStranger = false;
-    const verify = (key: Buffer): boolean => {
-      isStranger = login.hostKey !== undefined && sshFingerprint(key) !== login.hostKey;
-      return !isStranger;
+    let rejection: string | undefined;
+    const verify: HostVerifier = (key, accept) => {
+      void login.checkHostKey(sshFingerprint(key)).then((reason) => {
+        rejection = reason;
+        accept(reason === undefined);
+      });
     };
     client.on('error', (cause) => {
-      resolve(fail(faultOf(cause, isStranger, login)));
+      resolve(fail(faultOf(cause, rejection, login)));
       reset(socket);
     });
     client.on('close', () => {
@@ -102,12 +106,7 @@ function reset(socket: Socket): void {
   else socket.destroy();
 }
 
-function connect(
-  client: Client,
-  sock: Socket,
-  login: ConsoleLogin,
-  verify: (key: Buffer) => boolean,
-): void {
+function connect(client: Client, sock: Socket, login: ConsoleLogin, verify: HostVerifier): void {
   client.connect({
     sock,
     host: login.ip,
@@ -132,10 +131,10 @@ function mutable(table: typeof LEGACY): Record<string, { append: string[] }> {
 
 function faultOf(
   cause: Error & { level?: string },
-  isStranger: boolean,
+  rejection: string | undefined,
   login: ConsoleLogin,
 ): LoginFault {
-  if (isStranger) return { kind: 'stranger', said: 'the host key does not match host_key' };
+  if (rejection !== undefined) return { kind: 'stranger', said: rejection };
   if (cause.level === 'client-authentication') return { kind: 'denied', said: cause.message };
   if (/ended|reset|lost|ECONNRESET|EPIPE/i.test(cause.message)) {
     return { kind: 'busy', said: cause.message };

@@ -31,7 +31,7 @@ export const PLUG_PARAMETERS = {
   mac: {
     type: 'string',
     pattern: '^([0-9A-Fa-f]{2}[:-]?){6}$',
-    shortdesc: 'MAC address of the plug; another plug at the same IP address is then not used',
+    shortdesc: 'MAC address of the plug, by default the first one seen; no other plug is switched',
   },
   shell_timeout: {
     type: 'duration',

@@ -1,22 +1,32 @@
 /** Reads a relay, and decides whether its node is off. These functions throw if that is unknown. */
-import type { PlugMeasurement, PowerState } from '@holdfast/agent';
+import { checkDeviceIdentity, type PlugMeasurement, type PowerState } from '@holdfast/agent';
 import type { Plug } from './connect.ts';
 import type { PlugStatus } from './firmware.ts';
+import type { PlugContext } from './parameters.ts';
 
 /** The reading of an open relay can be slightly above zero. */
 const NOISE_WATTS = 1;
 
 export async function readPlug({ client, firmware }: Plug): Promise<PlugStatus> {
   const status = await firmware.read(client);
-  const { mac } = client.context.parameters;
-  const digitsOf = (text = ''): string => text.toUpperCase().replaceAll(/[^\dA-F]/g, '');
-  if (mac !== undefined && digitsOf(mac) !== digitsOf(status.mac))
-    throw new Error(
-      `its MAC address is ${digitsOf(status.mac)}, not ${digitsOf(mac)}; give each plug a fixed address, or update mac`,
-    );
+  const mismatch = await checkMac(client.context, status.mac);
+  if (mismatch !== undefined) throw new Error(mismatch);
   if (status.relays.length === 0)
     throw new Error('the device reports no relay; check ip and firmware');
   return status;
+}
+
+/** With DHCP, another plug can get the address of this one. */
+async function checkMac(context: PlugContext, seen = ''): Promise<string | undefined> {
+  const { ip, ipport, mac } = context.parameters;
+  const digitsOf = (text: string): string => text.toUpperCase().replaceAll(/[^\dA-F]/g, '');
+  if (digitsOf(seen) === '') return mac && 'it does not report its MAC address; remove mac';
+  return checkDeviceIdentity(context, digitsOf(seen), {
+    address: `${ip}:${ipport ?? ''}`,
+    noun: 'MAC address',
+    parameter: 'mac',
+    configured: mac && digitsOf(mac),
+  });
 }
 
 export async function readRelay(plug: Plug, relay: string): Promise<PlugMeasurement> {

@@ -7,7 +7,12 @@ import { digestAuthorization, parseDigestChallenge } from '#src/digest.js';
 import { plugAgent } from './run.ts';
 
 /** `respond` returns a JSON body or an HTTP status. */
-async function serve(t: Test, firmware: string, respond: (url: string) => object | number) {
+async function serve(
+  t: Test,
+  firmware: string,
+  respond: (url: string) => object | number,
+  root?: string,
+) {
   const server = createServer(({ url = '' }, response) => {
     const reply = respond(decodeURIComponent(url));
     response.writeHead(typeof reply === 'number' ? reply : 200).end(JSON.stringify(reply));
@@ -15,7 +20,7 @@ async function serve(t: Test, firmware: string, respond: (url: string) => object
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => server.close());
   const ipport = String((server.address() as AddressInfo).port);
-  return plugAgent({ ip: '127.0.0.1', ipport, firmware, power_timeout: '1ms' });
+  return plugAgent({ ip: '127.0.0.1', ipport, firmware, power_timeout: '1ms' }, root);
 }
 
 void t.test('the digest matches the example in RFC 7616, section 3.9.1', (t) => {
@@ -59,6 +64,22 @@ void t.test('only an explicit off is off', async (t) => {
     const act = await serve(t, firmware, () => body);
     t.match(await act('status'), { code, output }, JSON.stringify(body));
   }
+});
+
+void t.test('another plug at the same address is not switched until mac names it', async (t) => {
+  const urls: string[] = [];
+  const sys = { mac: '0200000000AA' };
+  const respond = (url: string) => urls.push(url) && { 'switch:0': { output: false }, sys };
+  const act = await serve(t, 'shelly', respond, t.testdir());
+  t.match(await act('status'), { code: 2 });
+  sys.mac = '0200000000BB';
+  t.match(await act('off', { pcmk_resource: 'plug' }), {
+    code: 1,
+    output: /not 0200000000AA.* run crm resource param plug set mac 0200000000BB/,
+  });
+  t.notMatch(urls.join(), /Switch\.Set/);
+  t.match(await act('status', { mac: '02:00:00:00:00:bb' }), { code: 2 });
+  t.match(await act('status'), { code: 2 }, 'the named plug is pinned');
 });
 
 const ON = { StatusSTS: { POWER: 'ON' } };

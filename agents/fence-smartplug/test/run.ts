@@ -7,9 +7,9 @@ export const PASSWORD = 's&c=r t+ü"%';
 
 type PlugAgent = (action: string, more?: object) => Promise<FenceOutcome>;
 
-export function plugAgent(device: Readonly<Record<string, string>>): PlugAgent {
+export function plugAgent(device: Readonly<Record<string, string>>, root?: string): PlugAgent {
   const context = hostAgentContext(processHost, {
-    env: {},
+    env: { HOLDFAST_ROOT: root },
     stateFolder: '/nonexistent',
     log: () => undefined,
   });

@@ -101,6 +101,8 @@ export type AgentContext = {
   readonly log: (severity: LogSeverity, text: string) => void;
   /** The directory for runtime state. It is empty after a boot. */
   readonly stateFolder: string;
+  /** The directory for facts about fence devices that must survive a boot. Absent if there is no node. */
+  readonly deviceDirectory?: string;
   /** The directory from which `crm resource log` reads. Outside a Holdfast daemon it may be absent. */
   readonly logDirectory?: string;
   /**

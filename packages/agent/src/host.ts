@@ -78,12 +78,15 @@ export type AgentContextOptions = {
   /** The environment of every started process, which includes the operation's tag. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stateFolder: string;
+  /** The node's root directory. The default is `HOLDFAST_ROOT` in `env`. */
+  readonly root?: string;
   readonly log: (severity: LogSeverity, text: string) => void;
   /** Aborted when the operation is canceled. Its commands are then killed, and all waits and sleeps end immediately. */
   readonly signal?: AbortSignal;
 };
 
 export function hostAgentContext(host: Host, options: AgentContextOptions): AgentContext {
+  const root = (options.root ?? options.env['HOLDFAST_ROOT'])?.replace(/\/$/, '');
   return {
     run: (command, more = {}) => run(host, options, command, more),
     launch: (command, more = {}) => launch(host, options, command, more),
@@ -103,6 +106,7 @@ export function hostAgentContext(host: Host, options: AgentContextOptions): Agen
     ...(options.signal === undefined ? {} : { signal: options.signal }),
     log: options.log,
     stateFolder: options.stateFolder,
+    ...(root === undefined ? {} : { deviceDirectory: `${root}/var/lib/holdfast-devices` }),
   };
 }
 

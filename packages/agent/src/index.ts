@@ -19,6 +19,7 @@ export {
   type FenceOutcome,
   type Outlet,
 } from './fence/agent.ts';
+export { checkDeviceIdentity, type DeviceIdentityOptions } from './fence/device-identity.ts';
 export { agentDocumentation } from './documentation.ts';
 export { type Host, hostAgentContext, type AgentContextOptions } from './host.ts';
 export {

@@ -36,6 +36,7 @@ export async function fenceMain(
   const world = hostAgentContext(host, {
     env: shell.env,
     stateFolder: shell.env['HA_RSCTMP'] ?? '/run/resource-agents',
+    root: shell.env['HOLDFAST_ROOT'] ?? '/',
     log: (severity, text) => {
       shell.err(`${severity}: ${text}\n`);
     },

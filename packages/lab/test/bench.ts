@@ -55,8 +55,10 @@ export const SBIN = fileURLToPath(new URL('../../../agents/sbin/', import.meta.u
 export async function runAgent(
   name: string,
   given: Readonly<Record<string, string | number>>,
+  keptRoot?: string,
 ): Promise<Ran> {
-  const child = spawn(join(SBIN, name), [], { stdio: ['pipe', 'pipe', 'pipe'] });
+  const root = keptRoot ?? mkdtempSync(join(tmpdir(), 'holdfast-agent-'));
+  const child = spawn(join(SBIN, name), [], { env: { ...process.env, HOLDFAST_ROOT: root } });
   child.stdin.end(
     Object.entries(given)
       .map(([field, value]) => `${field}=${value}\n`)
@@ -64,5 +66,6 @@ export async function runAgent(
   );
   const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
   const [code, out, err] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
+  if (keptRoot === undefined) rmSync(root, { recursive: true });
   return { code, out: out + err };
 }

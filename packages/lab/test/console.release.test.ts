@@ -34,6 +34,34 @@ async function consoleBench(
   };
 }
 
+void t.test('a console with another host key gets no password', async (t) => {
+  const root = t.testdir();
+  const address = drawAddress();
+  const login = { ip: address, ipport: '2222', username: 'apc', password: 'apc' };
+  const monitor = async (...attempts: readonly ((last: string) => object)[]) => {
+    const device = { name: 'con', kind: 'console', address, port: 2222, feeds: ['haone'] };
+    const made = await bench(MACHINES, [device]);
+    const results: [code: number | null, logins: number][] = [];
+    let last = '';
+    for (const attempt of attempts) {
+      const given = { ...login, action: 'monitor', ...attempt(last) };
+      const { code, out } = await runAgent('fence_holdfast_console', given, root);
+      results.push([code, sessions(made, 'opened')]);
+      last = out;
+    }
+    await made.close();
+    return results;
+  };
+  const plain = () => ({});
+  const advised = (out: string) => ({ host_key: /set host_key '?([^'\s]+)/.exec(out)?.[1] });
+  t.same(await monitor(plain), [[0, 1]]);
+  t.same(await monitor(plain, advised, plain), [
+    [1, 0],
+    [0, 1],
+    [0, 2],
+  ]);
+});
+
 function sessions({ lab }: Bench, what: string): number {
   return lab.events().filter((event) => event.kind === 'session' && event.what === what).length;
 }

@@ -29,7 +29,11 @@ import { readPowerStatus } from './power-status.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from '../agent-context.ts';
 import { type Warning, warningLine } from '../outcome.ts';
 
-export type FenceContext<Specs> = TimedAgentContext & { readonly parameters: ParametersOf<Specs> };
+export type FenceContext<Specs> = TimedAgentContext & {
+  readonly parameters: ParametersOf<Specs>;
+  /** The ID of the device's resource. Only a plugin that runs in a Holdfast daemon knows it. */
+  readonly resource?: string | undefined;
+};
 
 export type Outlet = { readonly plug: string; readonly name: string };
 
@@ -140,7 +144,8 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
       if (!own.ok) return error(own.fault);
       const standard = readActionParameters(STANDARD_FENCE_PARAMETERS, underscored);
       if (!standard.ok) return error(standard.fault);
-      const context = { ...withMonotonicClock(world), parameters: own.value.parameters };
+      const resource = underscored['pcmk_resource'];
+      const context = { ...withMonotonicClock(world), parameters: own.value.parameters, resource };
       const plugs = isSingle ? [MACHINE] : plugsIn(standard.value.parameters.plug);
       const isDetailed = underscored['pcmk_details'] === 'true';
       try {

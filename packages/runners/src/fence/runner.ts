@@ -108,7 +108,8 @@ function start(
 ): AgentRun | undefined {
   const plugin = `stonith:${agent}`;
   if (tools.host.has(plugin)) {
-    return tools.host.perform({ kind: 'fence', plugin, given }, mark, (ended) => {
+    const named = { ...given, ...(device !== '' && { pcmk_resource: device }) };
+    return tools.host.perform({ kind: 'fence', plugin, given: named }, mark, (ended) => {
       end(...pluginEnd(ended));
     });
   }

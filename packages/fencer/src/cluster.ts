@@ -2,6 +2,7 @@
 import { instant } from '@holdfast/base';
 import type { FencingConfig } from '@holdfast/fencing';
 import { findDevice } from './device-use.ts';
+import { planPathChecks } from './path-checks.ts';
 import { forgetPaths, pathOf } from './paths.ts';
 import { deferPowerOn, endRelayWatch, postponePowerOn } from './power-on.ts';
 import { RESOURCE_PAUSE_MS, RETRY_MS_MAX } from './probes.ts';
@@ -25,6 +26,7 @@ export function onClusterChanged(turn: StepContext, cluster: FencerCluster): voi
   const { state, now } = turn;
   const before = state.cluster;
   state.cluster = cluster;
+  planPathChecks(turn);
   const joined = cluster.members.filter((name) => !before.members.includes(name));
   forgetPaths(turn, ({ target }) => target !== undefined && joined.includes(target));
   for (const { target, releasedAt } of state.powerOns)
@@ -51,4 +53,5 @@ export function onConfigured(turn: StepContext, config: FencingConfig): void {
     ({ device }) => settingsIn(config, device) !== settingsIn(state.config, device),
   );
   state.config = config;
+  planPathChecks(turn);
 }

@@ -9,6 +9,7 @@ import {
   fenceDeviceParametersFor,
 } from '@holdfast/fencing';
 import { currentFenceDevice, type FenceJob } from './job.ts';
+import { onPathChecked } from './path-checks.ts';
 import type {
   BackgroundRun,
   BackgroundTask,
@@ -119,15 +120,16 @@ export function claimDevice(turn: StepContext, device: FenceDevice, user: Device
 
 /** `verdict` is false for a failure, and `off` if the device has reported that status. */
 export function endDrill(
-  { state, now, effects }: StepContext,
+  turn: StepContext,
   drill: FencerDrill,
   verdict: boolean | 'off',
   words: string,
 ): void {
+  const { state, now, effects } = turn;
   state.drills = state.drills.filter((each) => each !== drill);
   const { id, target, device, startedAt } = drill;
   const tookMs = milliseconds(now - startedAt);
-  effects.push({
+  const result = {
     kind: 'drilled',
     id,
     target,
@@ -136,5 +138,7 @@ export function endDrill(
     isOff: verdict === 'off',
     words,
     tookMs,
-  });
+  } as const;
+  if (drill.check === undefined) effects.push(result);
+  else onPathChecked(turn, drill.check, result);
 }

@@ -54,7 +54,7 @@ export function runDrills(turn: StepContext): void {
       continue;
     }
     if (drill.run !== undefined || !claimDevice(turn, device, drill)) continue;
-    const action = supportsFenceStatus(device) ? 'status' : 'monitor';
+    const action = supportsFenceStatus(device) && drill.isMonitor !== true ? 'status' : 'monitor';
     const timeoutMs = fenceDeviceTimeoutMs(device, action, turn.state.config);
     drill.run = startDeviceRun(turn, {
       device,
@@ -74,6 +74,8 @@ export function onFencerDrillResult(
   const device = findDevice(turn.state, drill.device);
   const words = ended.output.trim().split('\n').at(-1) ?? '';
   if (ended.failure !== undefined) endDrill(turn, drill, false, ended.failure);
+  else if (drill.isMonitor === true)
+    endDrill(turn, drill, ended.code === 0, ended.code === 0 ? 'the device responds' : words);
   else endDrill(turn, drill, ...verdictOf(device, ended.code, words));
 }
 

@@ -10,6 +10,7 @@ import { backgroundTasks, findDevice } from './device-use.ts';
 import { beginDrill, onFencerDrillResult, runDrills } from './drill.ts';
 import { endFenceDelay, fenceDelayDeadline, setYield } from './fence-delay.ts';
 import { activeFenceDevice, isSameFenceRequest, type FenceJob } from './job.ts';
+import { pathCheckDueAt, startPathChecks } from './path-checks.ts';
 import { forgetPaths } from './paths.ts';
 import { parsePowerOnRecords } from './power-on-records.ts';
 import { onPowerOnResult, powerOnDueAt, reviewPowerOns, runPowerOns } from './power-on.ts';
@@ -38,6 +39,7 @@ export function fencer(config: FencingConfig, seed: number, stored?: string): Fe
     powerOns: parsePowerOnRecords(stored),
     powerOnRevision: 0,
     drills: [],
+    checks: [],
     withdrawnAt: undefined,
     lastCall: 0,
   };
@@ -50,6 +52,7 @@ export function stepFencer(state: FencerState, input: FencerInput, now: Instant)
   take(turn, input);
   reviewPowerOns(turn);
   for (const job of state.jobs.values()) runNextFenceStep(turn, job);
+  startPathChecks(turn);
   runDrills(turn);
   runPowerOns(turn);
   // Evidence of a power loss may end a new delay at once, so its first probe waits for the next input.
@@ -110,6 +113,7 @@ export function fencerDeadline(state: FencerState): Instant | undefined {
   let next = state.withdrawnAt ?? Infinity;
   for (const job of state.jobs.values()) next = Math.min(next, dueOf(state, job) ?? Infinity);
   for (const task of backgroundTasks(state)) next = Math.min(next, taskDueAt(state, task));
+  for (const check of state.checks) next = Math.min(next, pathCheckDueAt(state, check));
   return next === Infinity ? undefined : instant(next);
 }
 

@@ -23,6 +23,10 @@ export type FencerCluster = {
   readonly abandonedTargets: readonly NodeName[];
   /** The devices whose resources have a fail count on this node. */
   readonly failedDevices: readonly string[];
+  /** The paths from this node whose last check was bad, and that a good one would clear. */
+  readonly failedChecks?: readonly { readonly target: NodeName; readonly id: string }[];
+  /** The time after which the silence of a member empties `members`. */
+  readonly tokenMs?: number | undefined;
   /** The operations with which an administrator has switched off a node, or confirmed that it is off. */
   readonly manualOffs: readonly {
     readonly id: string;

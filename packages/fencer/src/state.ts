@@ -2,7 +2,7 @@
 import type { CallId, Instant, NodeName, Prng } from '@holdfast/base';
 import type { FenceJob } from './job.ts';
 import type { FencerCluster, FencerEffect } from './protocol.ts';
-import type { FencingConfig } from '@holdfast/fencing';
+import type { FenceDevice, FencingConfig } from '@holdfast/fencing';
 
 /** A run of a fence agent that is not a step of a job. */
 export type BackgroundRun = {
@@ -20,6 +20,20 @@ export type FencerDrill = {
   readonly startedAt: Instant;
   /** Undefined while the drill is waiting for the device. */
   run: BackgroundRun | undefined;
+  /** The check that has started the drill, if no operator has. */
+  readonly check?: PathCheck;
+  /** Whether to query only the device, and not the target's status. */
+  readonly isMonitor?: boolean;
+};
+
+/** The periodic drills of one device for one member. */
+export type PathCheck = {
+  readonly target: NodeName;
+  readonly device: FenceDevice;
+  dueAt: Instant;
+  last: 'good' | 'off' | 'failed';
+  /** The number of consecutive earlier drills with the same result. */
+  repeats: number;
 };
 
 /** The recent results of one device for one target. The record outlives a failed job. */
@@ -88,6 +102,7 @@ export type FencerState = {
   readonly dice: Prng;
   readonly jobs: Map<NodeName, FenceJob>;
   drills: FencerDrill[];
+  checks: readonly PathCheck[];
   paths: DevicePath[];
   powerOns: PendingPowerOn[];
   /** The number of the last `persist-power-on` effect. */

@@ -92,7 +92,7 @@ export function aim(turn: StepContext, job: FenceJob, device: FenceDevice): void
   if (distrusted !== undefined) {
     const finding = isWatchdogFenceDevice(distrusted)
       ? `it did not reset ${job.target} in a drill`
-      : `it has shown no power for ${job.target} while that node was running`;
+      : `it has shown no power for ${job.target} while that node was running, or its settings name the wrong switch`;
     const earlier = job.lastFailure === '' ? '' : `; ${job.lastFailure}`;
     giveUpDevice(turn, job, `it cannot confirm fencing, because ${finding}${earlier}`, distrusted);
   } else if (isWatchdogFenceDevice(device)) waitForWatchdog(turn, job, waitMs);

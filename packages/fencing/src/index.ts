@@ -45,6 +45,7 @@ export {
   deviceHost,
   deviceKindOf,
   failsTogetherWith,
+  isNetworkSwitch,
   isSentPerPlug,
   isWiredTo,
   normalizeOutlet,
@@ -57,8 +58,14 @@ export {
 export { hypervisorGuests, isOwnHypervisor } from './hypervisors.ts';
 export { completedFenceLevels, fencingTopologyCommand } from './verify/supplies.ts';
 export { fenceHeadStartMs, firstFenceWait, waitOfFenceLevel } from './level-wait.ts';
+export { findMisassignments, misassignmentOf } from './misassigned.ts';
 export { deniedLoginRetryMs } from './login-retry.ts';
-export { type PowerQueryKind, powerQueryKindOf, withAgentKinds } from './power-queries.ts';
+export {
+  isCheckedRarely,
+  type PowerQueryKind,
+  powerQueryKindOf,
+  withAgentKinds,
+} from './power-queries.ts';
 export {
   FENCE_DEVICE_STATUS_EXIT,
   proofKindOf,

@@ -26,6 +26,15 @@ export function powerQueryKindOf(device: FenceDevice): PowerQueryKind | undefine
   return choice === true || queries === 'safe' ? 'program' : undefined;
 }
 
+/** Returns true for a device that is not queried for power, but whose status should be "on" for every member. */
+export function isCheckedRarely(device: FenceDevice): boolean {
+  const { kind, variant } = fenceAgentFacts(device.agent);
+  if (parseBoolean(device.parameters[QUERY_POWER]) === false) return false;
+  if (powerQueryKindOf(device) !== undefined || kind === 'login' || kind === 'passive')
+    return false;
+  return reportsPower(device) || (kind === 'fabric' && variant !== 'storage');
+}
+
 function reportsPower(device: FenceDevice): boolean {
   if (isSbdFenceDevice(device) || isManualFenceDevice(device)) return false;
   return proofKindOf(device) === 'status' && !cutsOnlyAccess(device);

@@ -93,16 +93,6 @@ const WRONG: readonly Row[] = [
     severity: 'error',
   },
   {
-    why: 'one plug for two nodes',
-    given: { pcmk_host_map: 'haone:1;hatwo:2,1' },
-    is: /haone and hatwo share a plug/,
-  },
-  {
-    why: 'one plug for two nodes, in a list with another separator',
-    given: { pcmk_host_map: 'haone:1;hatwo:2+1', plug_separator: '+' },
-    is: /haone and hatwo share a plug/,
-  },
-  {
     why: 'a reboot of two plugs, in a list with another separator',
     given: {
       pcmk_host_map: 'haone:1+5;hatwo:2+6',
@@ -112,11 +102,6 @@ const WRONG: readonly Row[] = [
     },
     is: /whole list of plugs/,
     severity: 'warning',
-  },
-  {
-    why: 'a node twice',
-    given: { pcmk_host_map: 'haone:1;HAone:2' },
-    is: /HAone is listed twice/,
   },
   {
     why: 'a plug in the list',

@@ -151,6 +151,11 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
     agent: 'fence-pdu',
     parameters: { pcmk_host_map: map, ip, ...more },
   });
+  const listless = (more: object): Device => ({
+    id: 'x',
+    agent: 'fence-ipmi',
+    parameters: { ip: '198.51.100.21', ...more },
+  });
   const rows: readonly (readonly [string, readonly Device[], RegExp | undefined])[] = [
     ['the board of the other', [board('x', 'a'), board('y', 'b')], /^y: .*the BMC of a/],
     [
@@ -186,6 +191,25 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
       [outlet('x', 'a:1'), outlet('y', 'b:2+1', undefined, { plug_separator: '+' })],
       /b uses an outlet that x assigns to a/,
     ],
+    ['one plug of a map', [outlet('x', 'a:1;b:2,1')], /a and b share a plug/],
+    ['one plug under two names of a node', [outlet('x', 'a:1;a.example:1;b:2')], undefined],
+    ['a node twice', [outlet('x', 'a:1;A:5;b:2')], /a is listed twice.* write a:1,5/],
+    ['a fixed plug', [outlet('x', 'a:1;b:2', undefined, { plug: '1' })], /has one switch/],
+    ['one BMC for both', [board('x', 'a b')], /param x set pcmk_host_list NODE/],
+    ['a BMC without a list', [listless({})], /has one switch, but is used for a and b/],
+    ['a BMC with a host check', [listless({ pcmk_host_check: 'none' })], undefined],
+    [
+      'the addresses of BMCs in a map',
+      [
+        {
+          id: 'x',
+          agent: 'fence_ipmilan',
+          parameters: { pcmk_host_map: 'a:k;b:l', pcmk_host_argument: 'ip' },
+        },
+      ],
+      undefined,
+    ],
+    ['two blades', [board('x', 'a', { target: '1' }), board('y', 'b', { target: '2' })], undefined],
     ['each has its own', [outlet('x', 'a:1'), outlet('y', 'b:2')], undefined],
     ['on another strip', [outlet('x', 'a:1'), outlet('y', 'b:1', '198.51.100.10')], undefined],
     [
@@ -197,7 +221,7 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
   for (const [why, devices, is] of rows) {
     const text = said({ devices })
       .split('\n')
-      .filter((line) => /would power off|powers off both/.test(line))
+      .filter((line) => /correct that with/.test(line))
       .join('\n');
     if (is === undefined) t.equal(text, '', why);
     else t.match(text, is, why);
@@ -205,8 +229,11 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
   t.end();
 });
 
-void t.test('a device that lists no node is reported', (t) => {
-  t.match(said({ devices: [{ id: 'bmc' }] }, LIVE), /^bmc: the device lists no nodes/m);
+void t.test('an unknown agent that lists no node is reported', (t) => {
+  t.match(
+    said({ devices: [{ id: 'bmc', agent: 'fence_custom' }] }, LIVE),
+    /^bmc: the device lists no nodes/m,
+  );
   t.notMatch(said({ devices: [BOTH()] }, LIVE), /names no node/);
   t.end();
 });

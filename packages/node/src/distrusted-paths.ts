@@ -8,13 +8,17 @@
 import { milliseconds, type NodeName } from '@holdfast/base';
 import { type ReplicatedFenceProof, hasFencePathCycledSince } from '@holdfast/controller';
 import {
+  type FenceDevice,
   type FenceOrder,
   fencePlanFor,
   type FencerResult,
+  findMisassignments,
+  isNetworkSwitch,
   isPowerSwitch,
   powerQueryKindOf,
   cutsOnlyAccess,
   machineSuffix,
+  misassignmentOf,
 } from '@holdfast/fencing';
 import {
   doubtedDevices,
@@ -63,6 +67,14 @@ export function distrustedPaths(state: NodeMachine): readonly ReplicatedFencePro
   return suspectPaths(state).concat(failedWatchdogDrills(state));
 }
 
+/** Returns this node's bad checks that need no drill by an operator to be cleared. */
+export function clearableChecks(state: NodeMachine): readonly ReplicatedFenceProof[] {
+  const lasting = suspectPaths(state).filter(({ isProvisional }) => isProvisional !== true);
+  return state.controller.replica.proofs.filter(
+    (each) => !each.isGood && each.executor === state.power.self && !lasting.includes(each),
+  );
+}
+
 /** Returns the working paths that have passed a real drill with their current settings. */
 export function drilledPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
   const suspects = suspectPaths(state);
@@ -91,6 +103,17 @@ function distrustedDevicesOf(state: NodeMachine, target: NodeName): readonly str
   return distrustedPaths(state).flatMap((each) => (each.target === target ? each.device : []));
 }
 
+/** Returns the devices whose settings contradict their use for the target, unless a real drill has shown that they work. */
+function misassignedDevicesOf(state: NodeMachine, target: NodeName): readonly string[] {
+  const { config } = state.fencer;
+  const found = findMisassignments(config, [...state.config.names.values()]);
+  const drilled = drilledPaths(state).filter((each) => each.target === target);
+  return config.devices
+    .map(({ id }) => id)
+    .filter((id) => misassignmentOf(found, id, target) !== undefined)
+    .filter((id) => !drilled.some(({ device }) => device === id));
+}
+
 /** A drill may use a distrusted path, because its result is compared with the behavior of the target. */
 export function distrustAdvice(
   state: NodeMachine,
@@ -98,8 +121,9 @@ export function distrustAdvice(
 ): Pick<FenceOrder, 'distrustedDevices' | 'doubtedDevices'> {
   if (action === 'on' || (device !== undefined && isPeerResponding(state.power, target, device)))
     return {};
+  const misassigned = device === undefined ? misassignedDevicesOf(state, target) : [];
   return {
-    distrustedDevices: distrustedDevicesOf(state, target),
+    distrustedDevices: [...distrustedDevicesOf(state, target), ...misassigned],
     doubtedDevices: doubtedDevices(state.power, target),
   };
 }
@@ -194,13 +218,24 @@ function checkedQuery(state: NodeMachine, check: Check): Check {
     (each) => each.target === target && each.device === device.id,
   );
   // "On" does not show that the outlet supplies the node. For a device that is not queried, there is no better test.
-  if (known.length > 0 && (!isGood || powerQueryKindOf(device) !== undefined))
+  if (known.length > 0 && (!isGood || isOff === true || powerQueryKindOf(device) !== undefined))
     return withFindings(state, check, known);
   if (isOff !== true || !state.fencer.cluster.members.includes(target)) return check;
   const words = misreportText({ device, target });
   const isFenced = state.fencer.jobs.has(target) || state.controller.replica.fenced.has(target);
-  const wrongPath = isFenced || cutsOnlyAccess(device) ? undefined : pathKey(device, target);
+  const wrongPath =
+    isFenced || mayBeCutOff(state, device, target) ? undefined : pathKey(device, target);
   return { ...check, isGood: false, words, wrongPath };
+}
+
+/** A node can rejoin while its access is still cut. A reservation is also missing until the node has unfenced itself. */
+function mayBeCutOff({ controller }: NodeMachine, device: FenceDevice, node: NodeName): boolean {
+  if (!isNetworkSwitch(device)) return cutsOnlyAccess(device);
+  const last = controller.replica.fences.findLast(
+    ({ target, state, devices }) =>
+      target === node && state === 'done' && devices.includes(device.id),
+  );
+  return last !== undefined && last.action !== 'on';
 }
 
 /** A check replaces this node's last one, so it must carry the findings that still apply. */

@@ -8,6 +8,8 @@ import {
   localEventTimeMs,
 } from '@holdfast/controller';
 import type { FencerCluster } from '@holdfast/fencer';
+import { clearableChecks } from './distrusted-paths.ts';
+import { ringTimes } from './ring-times.ts';
 import type { NodeMachine } from './state.ts';
 import { voteOrder } from './vote-order.ts';
 
@@ -26,6 +28,7 @@ export function changedFencerCluster(state: NodeMachine): FencerCluster | undefi
     fencer.config,
     attributes,
     replica.fences,
+    replica.proofs,
     replica.departed,
     replica.attempts.size,
     voteOrder(state),
@@ -62,6 +65,8 @@ function fencerCluster(state: NodeMachine): FencerCluster {
       nextAtMs === null ? target : [],
     ),
     failedDevices: fencer.config.devices.map(({ id }) => id).filter((id) => failed.has(id)),
+    failedChecks: clearableChecks(state).map(({ target, device: id }) => ({ target, id })),
+    tokenMs: ringTimes(config).tokenMs,
     manualOffs: replica.fences
       .filter(
         ({ byHand, action, isConfirmedByHand }) =>

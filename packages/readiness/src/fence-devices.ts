@@ -3,9 +3,11 @@ import { type NodeName, OCF } from '@holdfast/base';
 import {
   type FenceDevice,
   type FencingConfig,
+  findMisassignments,
   isManualFenceDevice,
   isSbdFenceDevice,
   isWatchdogFenceDevice,
+  misassignmentOf,
 } from '@holdfast/fencing';
 import type { MemberLossFacts } from '@holdfast/node';
 import { type Cluster, failedOperationText, primitivesOf } from '@holdfast/status';
@@ -38,6 +40,7 @@ export function deviceObstacle(
     .filter(({ xmlId }) => xmlId === device.id)
     .flatMap((resource) => missingFileObstacles(missingFiles, resource, executor));
   return (
+    misassignment(question, device) ??
     distrust(question, device) ??
     recordedFailure(question, device, executor) ??
     removed ??
@@ -56,6 +59,19 @@ function watchdogObstacle(question: FenceQuestion, device: FenceDevice): Obstacl
   const failed = distrust(question, device);
   const fix = `repair or replace the watchdog, then run crm node standby ${name}, crm fence drill ${name} --really --device ${device.id}, and crm node online ${name}`;
   return failed && { ...failed, text: `the watchdog of ${name} did not reset it in a drill`, fix };
+}
+
+function misassignment(
+  { cluster, config, facts, target: { name } }: FenceQuestion,
+  { id }: FenceDevice,
+): Obstacle | undefined {
+  if (facts.drilled?.some(({ target, device }) => target === name && device === id) === true)
+    return undefined;
+  const nodes = cluster.nodes.flatMap((node) => (node.kind === 'member' ? node.name : []));
+  const found = misassignmentOf(findMisassignments(config, nodes), id, name);
+  if (found === undefined) return undefined;
+  const text = `${id} cannot confirm that ${name} is off, because of the settings of ${found.device.id}: ${found.what}`;
+  return { code: 'fencing', subject: id, text, fix: found.fix };
 }
 
 function distrust(

@@ -88,6 +88,70 @@ void t.test('a drill fails if a device that is not queried reports a member as o
   t.end();
 });
 
+void t.test(
+  'a device that is not queried is checked, and "off" for a member is distrusted',
+  (t) => {
+    for (const agent of ['fence_ifmib', 'fence_virsh', 'fence_apc', 'fence_custom']) {
+      const { world, moveCord, isDistrusted, takesOver } = site({ pdu: { agent } });
+      moveCord();
+      world.hardware.switch('outlet-1', false);
+      world.run(25_000);
+      t.same([isDistrusted(), takesOver()], [true, false], agent);
+      world.run(150_000);
+      world.hardware.switch('outlet-1', true);
+      world.run(700_000);
+      t.equal(isDistrusted(), agent === 'fence_apc', 'only an outlet needs a drill afterward');
+    }
+    t.end();
+  },
+);
+
+void t.test('a check that coincides with a real power loss does not prevent fencing', (t) => {
+  const { world, hatwo, runUntil, isDistrusted } = site({ pdu: { agent: 'fence_custom' } });
+  runUntil('a check starts', () => hatwo.daemon?.node.fencer.drills.length === 1);
+  world.hardware.switch('outlet-1', false);
+  world.run(30_000);
+  t.same([isDistrusted(), hatwo.services.running().includes('web')], [false, true]);
+  t.end();
+});
+
+void t.test('a failing check is recorded until the device works again', (t) => {
+  const failures = (pdu: Record<string, string>) => {
+    const { world, hatwo } = site({ pdu: { agent: 'fence-console', ...pdu } });
+    return (['good', 'broken', 'good'] as const).map((behavior) => {
+      world.devices.setBehavior('pdu', behavior);
+      world.run(630_000);
+      return hatwo.daemon?.node.controller.replica.proofs.map(({ isGood }) => isGood).join();
+    });
+  };
+  t.same(failures({}), ['', 'false,false', 'true,true']);
+  t.same(failures({ pcmk_query_power: 'false' }), ['', '', '']);
+  t.end();
+});
+
+void t.test('a switch that the settings assign to two nodes confirms nothing', (t) => {
+  for (const pdu of [
+    { plug: '2' },
+    { pcmk_host_map: 'haone:2;hatwo:2' },
+    { pcmk_host_map: 'haone:1;hatwo:2;haone:2' },
+  ]) {
+    const { world, hatwo, takesOver } = site({ pdu });
+    t.same([takesOver(), hatwo.isPowered()], [false, true], JSON.stringify(pdu));
+    t.equal(world.hardware.switchedOff().size, 0);
+  }
+  t.end();
+});
+
+void t.test('a real drill shows for which node such a switch works', (t) => {
+  const { world, ask, takesOver } = site({ pdu: { agent: 'fence_apc', plug: '1' } });
+  t.match(ask(REAL_DRILL), 'haone confirmed off');
+  world.run(80_000);
+  const offs: string[] = [];
+  world.on('fence-ordered', ({ run }) => offs.push(run.target));
+  t.same([takesOver(), offs], [true, [node]]);
+  t.end();
+});
+
 void t.test('a failed real drill voids an earlier one, even if the device responds again', (t) => {
   const { world, hatwo, ask } = site();
   const drilled = () => hatwo.daemon && readNodeLossFacts(hatwo.daemon.node)?.drilled?.length;

@@ -10,7 +10,7 @@ export const SHELL_LINES: readonly string[] = [
   'primitive d stonith:fence_apc_snmp params ip=192.0.2.1 pcmk_host_map="haone:1;hatwo:2"',
   'rsc_template t ocf:heartbeat:Dummy utilization cpu=1',
   'primitive e @t params $n:fake=1',
-  'primitive f stonith:fence_ipmilan params ip=192.0.2.2',
+  'primitive f stonith:fence_ipmilan params ip=192.0.2.2 pcmk_host_list=haone',
   'primitive h Dummy params @n',
   'group g web b meta target-role=Started',
   'clone k c meta interleave=true promotable=true',

@@ -8,12 +8,11 @@ import { delayEntries, readDelayEntry, UNREADABLE_DELAY_MS } from '../delays.ts'
 import { fenceDeviceTimeoutMs } from '../device.ts';
 import { DISCHARGE_TIME, outletTimesOf } from '../discharge.ts';
 import { deviceKindOf, isSentPerPlug, plugsOf, splitPlugs } from '../hardware.ts';
-import { type HostEntry, splitHostEntries } from '../host-entries.ts';
+import { splitHostEntries } from '../host-entries.ts';
 import { parseHostList, hasCommaJoinedHosts } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
 import { FENCING_PARAMETERS, findFencingParameter } from '../parameters.ts';
 import { isSbdFenceDevice } from '../proof.ts';
-import { SHARED_SWITCH } from './shared-switch.ts';
 import { PARTIAL_LEVEL } from './supplies.ts';
 
 type Fault = Pick<CibFault, 'severity' | 'what' | 'code'>;
@@ -47,7 +46,7 @@ function faultsIn(device: FenceDevice, name: string, value: string): readonly Fa
   if (parameter === undefined) return name.startsWith('pcmk_') ? [unknown(name)] : [];
   const { type } = parameter;
   if (type === 'delay') return delayFaults(value);
-  if (type === 'plugs') return plugFaults(device, value);
+  if (type === 'plugs') return plugFaults(value);
   if (type === 'names') return nameFaults(value);
   const found = optionValueFault({ type, oldWords: new Map() }, value);
   return found === undefined ? [] : [found];
@@ -86,7 +85,7 @@ function delayFaults(value: string): readonly Fault[] {
   });
 }
 
-function plugFaults(device: FenceDevice, value: string): readonly Fault[] {
+function plugFaults(value: string): readonly Fault[] {
   const entries = splitHostEntries(value);
   const together = entries.filter(hasCommaJoinedHosts).map(({ name = '', value: plug }) => {
     const pairs = entries.length === 1 ? 'only one pair' : `only ${entries.length} pairs`;
@@ -99,27 +98,7 @@ function plugFaults(device: FenceDevice, value: string): readonly Fault[] {
     .map(({ name, value: plug }) =>
       error(`expected a plug for each node, as in haone:1;hatwo:2, not "${name ?? plug}" alone`),
     );
-  return [...together, ...bare, ...sharedPlugs(device, entries)];
-}
-
-/** Finds two nodes that share a plug, and nodes that are listed twice. */
-function sharedPlugs(device: FenceDevice, entries: readonly HostEntry[]): readonly Fault[] {
-  const seen = new Map<string, string>();
-  const names = new Set<string>();
-  return entries.flatMap(({ name, value }): readonly Fault[] => {
-    if (name === undefined || name === '' || value === '') return [];
-    const key = name.toLowerCase();
-    const isTwice = names.has(key);
-    names.add(key);
-    if (isTwice) return [warning(`${name} is listed twice; only its last plug is used`)];
-    const plugs = splitPlugs(device, value);
-    const twins = plugs.flatMap((plug) => seen.get(plug) ?? []);
-    for (const plug of plugs) seen.set(plug, name);
-    const [other] = twins;
-    if (other === undefined) return [];
-    const what = `${other} and ${name} share a plug, so fencing one powers off both`;
-    return [{ ...warning(what), code: SHARED_SWITCH }];
-  });
+  return [...together, ...bare];
 }
 
 function nameFaults(value: string): readonly Fault[] {

@@ -3,7 +3,7 @@ import { nearestWord, type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault, Configuration } from '@holdfast/cib';
 import { parseHostList, parseHostMap } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
-import { supportsFenceStatus, isSbdFenceDevice } from '../proof.ts';
+import { deviceKindOf } from '../hardware.ts';
 import { cutsRedundantConnections } from '../redundancy.ts';
 import { fencePlanFor } from '../topology.ts';
 
@@ -67,13 +67,13 @@ function networkOf(address: string | undefined): string | undefined {
 }
 
 /**
- * Warns about a device that lists no nodes. If such a device controls a single machine, it would falsely confirm any
- * node as off.
+ * Warns about a device of an unknown agent that lists no nodes. If it controls a single machine, it would falsely
+ * confirm any node as off. For the known agents, that is an error (`misassigned.ts`).
  */
 function checkNames(device: FenceDevice): readonly CibFault[] {
   const names = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
   if (names.some((name) => device.parameters[name] !== undefined)) return [];
-  if (isSbdFenceDevice(device) || !supportsFenceStatus(device)) return [];
+  if (deviceKindOf(device) !== 'unknown') return [];
   const what =
     "the device lists no nodes (pcmk_host_list, pcmk_host_map), so it will be queried for a list; if it provides none, the cluster will assume that it can fence every node, and may use another node's outlet";
   return [{ severity: 'warning', element: device.id, attribute: '', value: '', what }];

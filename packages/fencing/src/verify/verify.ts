@@ -64,7 +64,7 @@ export function verifyFencing(
     ...checkFencingLevels(configuration, devices),
     ...checkLevelOwners(fencer),
     ...checkFenceDevicePlacement(configuration, fencer),
-    ...checkSharedSwitches(fencer.devices, membersOf(configuration)),
+    ...checkSharedSwitches(fencer, membersOf(configuration)),
     ...checkSupplies(
       fencer,
       configuration.nodes.map(({ name }) => name),

@@ -134,15 +134,17 @@ void t.test('a change that is not durable causes a warning', async (t) => {
 void t.test('secrets are masked in all output', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
-  await shell.run('configure primitive i stonith:fence_ipmilan params ip=10.0.9.1 password=s3cret');
+  await shell.run(
+    'configure primitive i stonith:fence_ipmilan params ip=10.0.9.1 password=s3cret pcmk_host_list=haone',
+  );
   await shell.run(
     'configure primitive p stonith:fence_apc_snmp params ip=10.0.9.2 community=pr1vate',
   );
   await shell.run(
-    'configure primitive b stonith:fence-ipmi params ip=10.0.9.3 password=s3cret kg=gr0up',
+    'configure primitive b stonith:fence-ipmi params ip=10.0.9.3 password=s3cret kg=gr0up pcmk_host_list=haone',
   );
   await shell.run(
-    'configure primitive c stonith:fence_ipmilan params ip=10.0.9.4 hexadecimal_kg=6772',
+    'configure primitive c stonith:fence_ipmilan params ip=10.0.9.4 hexadecimal_kg=6772 pcmk_host_list=haone',
   );
   for (const line of [
     'configure show',

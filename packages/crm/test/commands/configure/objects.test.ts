@@ -65,7 +65,7 @@ void t.test('the fencing topology can be deleted by name', async (t) => {
   const shell = await shellFor(daemon, true);
   for (const line of [
     'configure',
-    'primitive f stonith:fence_ipmilan params ip=192.0.2.1',
+    'primitive f stonith:fence_ipmilan params ip=192.0.2.1 pcmk_host_list=haone',
     'fencing_topology haone: f',
     'commit',
     'delete fencing_topology',

@@ -27,7 +27,9 @@ const TARGET: FencingStatus['targets'][number] = {
 
 async function withDevices(daemon: FakeDaemon): Promise<void> {
   const shell = await shellFor(daemon);
-  await shell.run('configure primitive bmc2 stonith:fence_ipmilan params ip=10.0.9.2');
+  await shell.run(
+    'configure primitive bmc2 stonith:fence_ipmilan params ip=10.0.9.2 pcmk_host_list=hatwo',
+  );
 }
 
 void t.test('fence status shows levels, path checks, failures and held nodes', async (t) => {

@@ -1,4 +1,5 @@
 export { isDaemonDisabledAtBoot, unitsAtBoot } from './systemd/boot-units.ts';
+export type { ContainerSelector } from './systemd/guards/containers.ts';
 export { removeUnitGuards } from './systemd/guards/files.ts';
 export type { ConfiguredMount } from './systemd/guards/mounts.ts';
 export type { ConfiguredService } from './systemd/node-units.ts';

@@ -8,6 +8,7 @@ import type { SecretFiles } from './ocf/secrets.ts';
 import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
+import type { ContainerSelector } from './systemd/guards/containers.ts';
 import type { ConfiguredMount } from './systemd/guards/mounts.ts';
 import type { ConfiguredService, NodeUnits } from './systemd/node-units.ts';
 import type { TimerLedger } from './systemd/timers/jobs.ts';
@@ -33,6 +34,8 @@ export type AgentRunnerOptions = {
   readonly configuredServices?: () => readonly ConfiguredService[];
   /** Returns the configured filesystem resources, which systemd must not mount. */
   readonly configuredMounts?: () => readonly ConfiguredMount[];
+  /** Returns the containers of the OCF resources, which Docker must not start at boot. */
+  readonly configuredContainers?: () => readonly ContainerSelector[];
   /**
    * Resolves with true if the service works without the unit that this start or monitor has found dead. `isKnown` is set
    * if the unit has been restarted alone a short while ago.

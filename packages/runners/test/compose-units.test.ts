@@ -1,5 +1,6 @@
 import t from 'tap';
-import { isComposeUnit } from '#src/systemd/compose-units.js';
+import { readUnitContainers } from '#src/systemd/compose-units.js';
+import { startedContainers } from '#src/systemd/guards/containers.js';
 import { parseShownProperties, UNIT_PROPERTIES } from '#src/systemd/unit-properties.js';
 
 void t.test('a Compose unit is recognized through one script', async (t) => {
@@ -13,6 +14,20 @@ void t.test('a Compose unit is recognized through one script', async (t) => {
     ['/bin/sh', false],
   ] as const) {
     const shown = `WorkingDirectory=${directory}\nExecStart={ path=x ; argv[]=${command} ; ignore_errors=no }`;
-    t.equal(await isComposeUnit(parseShownProperties(UNIT_PROPERTIES, shown)), expected, command);
+    const { isCompose } = await readUnitContainers(parseShownProperties(UNIT_PROPERTIES, shown));
+    t.equal(isCompose, expected, command);
   }
+});
+
+void t.test("a unit's containers are identified as narrowly as its commands allow", (t) => {
+  for (const [text, kind, value] of [
+    ['/usr/bin/docker compose up -d', 'directory', '/opt/shop'],
+    ['/bin/sh -c cd /opt/wiki && docker-compose up -d', 'directory', '/opt/wiki'],
+    ['docker compose -f prod.yaml -f more.yaml up', 'file', '/opt/shop/prod.yaml'],
+    ['docker compose -f prod.yaml \\\n  -p "till" up', 'project', 'till'],
+    ['docker run -d --restart=always --name web -p 80:80 web', 'name', 'web'],
+  ] as const)
+    t.same(startedContainers(text, '/opt/shop'), [{ kind, value }], text);
+  t.same(startedContainers('# docker run --name web web\ndocker compose ps', '/opt/shop'), []);
+  t.end();
 });

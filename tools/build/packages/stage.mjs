@@ -20,6 +20,7 @@ const SCRIPTS = [
   'after-stop',
   'commands',
   'folders',
+  'guard-containers',
   'guard-guests',
   'lifecycle',
   'may-start',
@@ -77,8 +78,11 @@ function putSystemFiles(directory, { settingsDirectory }) {
       'common/other-cluster-manager.conf',
       `usr/lib/systemd/system/${unit}.service.d/holdfast.conf`,
     );
+  // These follow an administrator's drop-ins, which may reset ExecStartPre=.
+  const guard = (unit) => `usr/lib/systemd/system/${unit}.service.d/zzz-boot-holdfast.conf`;
+  copy('common/guard-containers.conf', guard('docker'));
   for (const unit of ['libvirtd', 'virtqemud', 'libvirt-guests'])
-    copy('common/guard-guests.conf', `usr/lib/systemd/system/${unit}.service.d/holdfast.conf`);
+    copy('common/guard-guests.conf', guard(unit));
   for (const name of ['holdfast', 'holdfast-arbiter'])
     copy(`common/${name}.default`, `${settingsDirectory}/${name}`);
   copy('common/holdfast.logrotate', 'etc/logrotate.d/holdfast');

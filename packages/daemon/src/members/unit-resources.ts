@@ -1,4 +1,5 @@
-/** Lists the configured resources that systemd could start on this node: services and mounts. */
+/** Lists the configured resources that the host could start by itself: services, mounts and containers. */
+import { resolve } from 'node:path';
 import { isServiceClass } from '@holdfast/base';
 import {
   clusterOption,
@@ -18,7 +19,7 @@ import {
   type ResourceHistory,
 } from '@holdfast/cib';
 import { cibSnapshot, type ControllerState } from '@holdfast/controller';
-import type { ConfiguredMount, ConfiguredService } from '@holdfast/runners';
+import type { ConfiguredMount, ConfiguredService, ContainerSelector } from '@holdfast/runners';
 
 type Placed = {
   readonly primitive: Primitive;
@@ -59,6 +60,20 @@ export function configuredMounts(state: ControllerState): readonly ConfiguredMou
     const [device = '', directory = ''] = [parameters.get('device'), parameters.get('directory')];
     if (!directory.startsWith('/')) return [];
     return { resource: id, guard: guardMode(state, placed), device, directory };
+  });
+}
+
+export function configuredContainers(state: ControllerState): readonly ContainerSelector[] {
+  return primitivesOf(state.store.configuration).flatMap((placed): readonly ContainerSelector[] => {
+    const { id, agent } = placed.primitive;
+    if (agent.class !== 'ocf' || !/^(docker|(docker-)?compose)$/.test(agent.type)) return [];
+    if (guardMode(state, placed) === 'none') return [];
+    const parameters = instanceAttributesOf(placed.primitive, {}, placed.parents);
+    const { name = id, project = '', dirpath = '' } = Object.fromEntries(parameters);
+    if (agent.type === 'docker') return [{ kind: 'name', value: name }];
+    return agent.type === 'compose'
+      ? [{ kind: 'project', value: project }]
+      : [{ kind: 'directory', value: resolve('/', dirpath) }];
   });
 }
 

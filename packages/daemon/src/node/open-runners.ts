@@ -4,7 +4,11 @@ import type { SbdAnnouncement } from '@holdfast/fencing';
 import { createRunners, type Runners, type TimerLedger } from '@holdfast/runners';
 import { agentPaths } from '../config/agent-paths.ts';
 import type { DaemonPaths } from '../config/paths.ts';
-import { configuredMounts, configuredServices } from '../members/unit-resources.ts';
+import {
+  configuredContainers,
+  configuredMounts,
+  configuredServices,
+} from '../members/unit-resources.ts';
 import type { DaemonLog } from '../process/log.ts';
 import type { NodeDriver } from './driver.ts';
 
@@ -32,6 +36,8 @@ export function openRunners(
       life.world === undefined ? [] : configuredServices(life.world.parts.node.controller),
     configuredMounts: () =>
       life.world === undefined ? [] : configuredMounts(life.world.parts.node.controller),
+    configuredContainers: () =>
+      life.world === undefined ? [] : configuredContainers(life.world.parts.node.controller),
     isDispensable: async (op, isKnown) =>
       (await life.world?.services.isDispensable(op, isKnown)) === true,
     timers: {

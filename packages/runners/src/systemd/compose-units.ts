@@ -1,21 +1,30 @@
-/** Recognizes a unit that starts a Compose project, directly or through a script. */
+/** Recognizes a unit that starts containers, directly or through a script. */
 import { resolve } from 'node:path';
 import { runsCompose } from '@holdfast/base';
 import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
+import { type ContainerSelector, startedContainers } from './guards/containers.ts';
 import type { UnitProperties } from './unit-properties.ts';
 
 const SCRIPT_BYTES_MAX = 32 * 1024;
 const LAUNCHER = /(^|\/)((ba|da|k|z)?sh|env|exec)$|^-|=/;
 
-export async function isComposeUnit(unit: UnitProperties): Promise<boolean> {
+export type UnitContainers = {
+  readonly isCompose: boolean;
+  readonly containers: readonly ContainerSelector[];
+};
+
+export async function readUnitContainers(unit: UnitProperties): Promise<UnitContainers> {
   const shown = [unit.ExecStartPre, unit.ExecStart, unit.ExecStartPost].join('\n');
   const directory = unit.WorkingDirectory.replace(/^[!-]/, '');
+  const texts: string[] = [];
   for (const [, command = ''] of shown.matchAll(/argv\[\]=(.*?) ; ignore_errors=/g)) {
-    if (runsCompose(command)) return true;
     const program = command.split(' ').find((word) => !LAUNCHER.test(word)) ?? '';
-    if (runsCompose(await readScript(resolve('/', directory, program)))) return true;
+    texts.push(command, await readScript(resolve('/', directory, program)));
   }
-  return false;
+  return {
+    isCompose: texts.some(runsCompose),
+    containers: texts.flatMap((text) => startedContainers(text, directory)),
+  };
 }
 
 async function readScript(path: string): Promise<string> {

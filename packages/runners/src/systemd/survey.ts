@@ -3,8 +3,9 @@
  * unit that changes on a passive node, and a resource that is deleted or becomes managed while it runs.
  */
 import { note } from '@holdfast/base';
-import { isComposeUnit } from './compose-units.ts';
+import { readUnitContainers, type UnitContainers } from './compose-units.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
+import { writeGuardedContainers } from './guards/containers.ts';
 import { type GuardClaim, ownParts } from './guards/guards.ts';
 import { automountsOf, mountClaims, stopIdleAutomounts } from './guards/mounts.ts';
 import { locateService } from './init-scripts.ts';
@@ -24,7 +25,8 @@ type Named = {
 };
 type Examined = Named &
   UnitFamily &
-  Pick<UnitFacts, 'neighbors' | 'isCompose'> & { readonly automounts: readonly UnitProperties[] };
+  UnitContainers &
+  Pick<UnitFacts, 'neighbors'> & { readonly automounts: readonly UnitProperties[] };
 
 export type UnitSurveys = {
   /** Updates the drop-ins and returns the warnings, or undefined if systemd does not respond or is shutting down. */
@@ -51,6 +53,7 @@ function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | 
     const named = await namedUnits(tools);
     const guarded = await tools.units.guards.files.list();
     const hasUnits = [named, guarded, ownDropIns(tools)].some(({ length }) => length > 0);
+    if (named.length === 0) await guardContainers(tools, []);
     if (!hasUnits && (mounts.length === 0 || !tools.units.dropIns.hasDirectory())) return [];
     return withSystemd(tools, async (work) => {
       const [isStopping, daemon, ofMounts, ...read] = await Promise.all([
@@ -69,6 +72,7 @@ function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | 
       const claims = [...examined.map((each) => claimOf(tools, each, changed)), ...ofMounts];
       const guards = await updateGuards(tools, claims, guarded);
       if (needsReload || guards.needsReload) await work.run('daemon-reload');
+      if (named.length > 0) await guardContainers(tools, all);
       await stopIdleAutomounts(work, claims);
       if (ownDropIns(tools).length > 0) await work.startHandover();
       await observeTimers(tools, steady, changed);
@@ -124,14 +128,16 @@ async function namedUnits(tools: AgentRunnerTools): Promise<readonly Named[]> {
 async function examine(work: SystemdUnitCommands, named: Named): Promise<Examined | undefined> {
   const unit = await work.look(named.name);
   if (unit === undefined) return undefined;
-  const [family, neighbors, isCompose, automounts] = await Promise.all([
+  const [family, neighbors, containers, automounts] = await Promise.all([
     work.family(unit),
     work.read(neighborNames(unit)),
-    isComposeUnit(unit),
+    readUnitContainers(unit),
     automountsOf(work, unit),
   ]);
   return (
-    family && neighbors && automounts && { ...named, ...family, neighbors, isCompose, automounts }
+    family &&
+    neighbors &&
+    automounts && { ...named, ...family, ...containers, neighbors, automounts }
   );
 }
 
@@ -160,6 +166,13 @@ function claimOf(
       : recorded === 'active';
   const parts = [...ownParts(each), ...each.automounts];
   return { resource, guard, unit, parts, isPlaced: changed.has(unit.Id) ? undefined : isPlaced };
+}
+
+function guardContainers(tools: AgentRunnerTools, all: readonly Examined[]): Promise<void> {
+  return writeGuardedContainers(tools.root, [
+    ...(tools.configuredContainers?.() ?? []),
+    ...all.flatMap(({ service, containers }) => (service.guard === 'none' ? [] : containers)),
+  ]);
 }
 
 async function updateGuards(

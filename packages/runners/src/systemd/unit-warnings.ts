@@ -103,7 +103,7 @@ function restarts({ unit, isControlled }: UnitFacts): string | undefined {
 
 function compose({ unit, isCompose }: UnitFacts): string | undefined {
   if (!isCompose) return undefined;
-  return `${unit.Id} starts a Compose project, whose containers are not monitored and can run on both nodes after a reboot; replace the resource using: crm setup service --compose FILE (see docs/operate/compose.md)`;
+  return `${unit.Id} starts a Compose project, whose containers are not monitored; replace the resource using: crm setup service --compose FILE (see docs/operate/compose.md)`;
 }
 
 /** Without a main process, such a unit stays active even after the last process that it started has exited. */

@@ -49,7 +49,7 @@ void t.test('the commands of the guide work', { skip: missingEngines() }, async 
     ({ command }) => command.startsWith('crm setup'),
   );
   t.match(await one.run(`${setup?.command} --yes`), {
-    code: 1,
+    code: 107,
     err: /nothing was changed.*--overwrite haone:shop-web-1/,
   });
   await one.must('docker exec shop-web-1 /bin/sh -c "rm /orders.sqlite"');

@@ -43,6 +43,14 @@ async function standby(t: Test, { one, two }: SystemdHosts): Promise<void> {
   await two.must('virsh destroy vm; crm verify; crm resource preflight vm');
 }
 
+async function boot(t: Test, { two }: SystemdHosts): Promise<void> {
+  const list = '/var/lib/libvirt/libvirt-guests';
+  const output = await two.must(`virsh -q define /etc/guests/vm.xml >&2
+    echo "default 1234 $(virsh -q domuuid vm)" >${list}; virsh -q autostart vm >&2
+    systemctl restart libvirtd; ls /etc/libvirt/qemu/autostart; cat ${list}; rm ${list}`);
+  t.equal(output.trim(), 'default 1234');
+}
+
 async function cable(t: Test, hosts: SystemdHosts): Promise<void> {
   const { one, two } = hosts;
   await one.must('ip link set cable down');
@@ -70,6 +78,7 @@ void t.test('a VirtualDomain guest', { skip: missingEngines(), timeout: 900_000 
     commit(t, hosts),
   );
   await t.test('the standby is examined', LIMIT, (t) => standby(t, hosts));
+  await t.test('libvirt starts without the guest', LIMIT, (t) => boot(t, hosts));
   await t.test('a pulled cable migrates the guest', LIMIT, (t) => cable(t, hosts));
   await t.test("the host's reboot migrates the guest", LIMIT, (t) => reboot(t, hosts));
 });

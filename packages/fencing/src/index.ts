@@ -128,3 +128,4 @@ export { ringAddressFaults } from './verify/ring-addresses.ts';
 export { maintenanceRefusal } from './maintenance.ts';
 export { type RaceFacts, withSafeHeadStart } from './head-start.ts';
 export { redundancyOf } from './redundancy.ts';
+export { drillKey, machineDrillKey } from './drill-key.ts';

@@ -17,12 +17,11 @@ import {
   isPowerSwitch,
   powerQueryKindOf,
   cutsOnlyAccess,
-  machineSuffix,
+  machineDrillKey,
   misassignmentOf,
 } from '@holdfast/fencing';
 import {
   doubtedDevices,
-  drillKey,
   isPeerResponding,
   misreportText,
   pathKey,
@@ -35,20 +34,14 @@ import { failedWatchdogDrills } from './watchdog-drills.ts';
 
 type Check = FencerResult & { kind: 'drilled' };
 
-function keyOf(
-  { fencer }: NodeMachine,
-  id: string,
-  target: NodeName,
-  key = pathKey,
-): string | undefined {
+function keyOf({ fencer }: NodeMachine, id: string, target: NodeName): string | undefined {
   const device = fencer.config.devices.find((each) => each.id === id);
-  return device && key(device, target);
+  return device && pathKey(device, target);
 }
 
-/** A drill proves nothing about a later machine, whereas a wrong path stays suspect. */
-function drillKeyOf(state: NodeMachine, id: string, target: NodeName): string | undefined {
-  const key = keyOf(state, id, target, drillKey);
-  return key && key + machineSuffix(state.fencer.config, target);
+function drillKeyOf({ fencer }: NodeMachine, id: string, target: NodeName): string | undefined {
+  const device = fencer.config.devices.find((each) => each.id === id);
+  return device && machineDrillKey(fencer.config, device, target);
 }
 
 /** Returns the checks that have found a path to be wrong, or its meter at 0 W, and still apply. */

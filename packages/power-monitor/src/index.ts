@@ -12,7 +12,7 @@ export {
 } from './verification.ts';
 export type { PowerMonitorState } from './state.ts';
 export { type PowerFinding, powerMonitorStatus } from './status.ts';
-export { drillKey, pathKey } from './records.ts';
+export { pathKey } from './records.ts';
 export {
   hasNeighborEvidence,
   neighborNotes,

@@ -1,6 +1,6 @@
 /** What a node has learned about the power devices of its peers, and keeps across restarts. */
-import { fenceAgentFacts, isSecretName, type NodeName, sha256 } from '@holdfast/base';
-import { type FenceDevice, fenceDeviceParametersFor } from '@holdfast/fencing';
+import { fenceAgentFacts, type NodeName, sha256 } from '@holdfast/base';
+import { drillKey, type FenceDevice } from '@holdfast/fencing';
 
 /** The lists contain keys, so an entry no longer applies if its device, plugs or level are reconfigured. */
 export type PowerRecords = {
@@ -19,25 +19,12 @@ export type PowerRecords = {
 /** Maximum number of entries in each list. The oldest entries belong to earlier configurations. */
 const ENTRIES_MAX = 1024;
 
-/** Parameters that affect neither which device is used nor which outlet it switches. */
-const INCIDENTAL = /^(delay|retry_on|.*_(timeout|wait))$/;
-
 /** Identifies the outlet. Another discharge time must not make a wrong outlet trusted again. */
 export function pathKey(device: FenceDevice, target: NodeName): string {
   // The keys that 0.4.0 has stored for smart plugs include that time.
   if (fenceAgentFacts(device.agent).variant === 'smartplug') return drillKey(device, target);
   const others = Object.entries(device.parameters).filter(([name]) => name !== 'discharge_time');
   return drillKey({ ...device, parameters: Object.fromEntries(others) }, target);
-}
-
-/** Identifies the settings that a drill proves. */
-export function drillKey(device: FenceDevice, target: NodeName): string {
-  const { plug, parameters } = fenceDeviceParametersFor(device, target);
-  const settings = Object.entries(parameters)
-    .filter(([name]) => !isSecretName(name) && !INCIDENTAL.test(name))
-    .sort(([a], [b]) => (a < b ? -1 : 1));
-  const actions = ['off', 'status'].map((action) => device.parameters[`pcmk_${action}_action`]);
-  return `${target} ${sha256(JSON.stringify([device.agent, plug, settings, actions]))}`;
 }
 
 export function levelKey(target: NodeName, pathKeys: readonly string[]): string {

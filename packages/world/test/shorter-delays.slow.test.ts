@@ -145,5 +145,14 @@ void t.test('setting the delay keeps the drill, and a slower or other device is 
   t.equal(read().risk, null);
   commit({ ...read(), changes: [{ device: 'fence', name: 'ip', value: '192.0.2.9' }] });
   t.equal(read().risk, 'unmeasured');
+  commit({
+    ...read(),
+    changes: [{ device: 'fence', name: 'pcmk_delay_base', value: 'hatwo:10s' }],
+  });
+  t.equal(
+    raceDelaysAgainst(nodeOf(haone).controller, hatwo.name).addedMs,
+    0,
+    'its drills are void',
+  );
   t.end();
 });

@@ -4,6 +4,7 @@ import { clusterOption } from '@holdfast/cib';
 import {
   type FencingConfig,
   type FencingPair,
+  machineDrillKey,
   readFencingConfig,
   withSafeHeadStart,
 } from '@holdfast/fencing';
@@ -51,10 +52,15 @@ export function fencingPairOf(
       [...config.names.keys()].reduce((a, b) => (a < b ? a : b)),
     ),
     detectMs: detectionMs(state),
-    drilledMs: (target, device) =>
-      replica.proofs.find(
-        (each) => each.target === target && each.device === device.id && each.executor !== target,
-      )?.drilledMs,
+    drilledMs: (target, device) => {
+      const drills = replica.proofs.filter(
+        (each) =>
+          each.target === target && each.device === device.id && each.drilledMs !== undefined,
+      );
+      const key = drills.length > 0 && machineDrillKey(fencer, device, target);
+      return drills.find(({ drilledPath, executor }) => drilledPath === key && executor !== target)
+        ?.drilledMs;
+    },
   });
 }
 

@@ -54,7 +54,7 @@ export type ResumeState = {
   /** The last offer of each node, which also says whether its wait after a restart covers the fencing delays. */
   readonly canYield: Map<NodeId, boolean>;
   /** The last offer of each node. See `view/previous-release.ts`. */
-  readonly addsDelays: Map<NodeId, boolean>;
+  readonly hasSafeDefaults: Map<NodeId, boolean>;
   /** These two determine the rank (`view/rank.ts`). */
   isServingAlone: boolean;
   servedAloneAtMs: number | undefined;
@@ -97,7 +97,7 @@ export function newResumeState(
     settingsSources: [],
     agentKinds: new Map(),
     canYield: new Map(),
-    addsDelays: new Map(),
+    hasSafeDefaults: new Map(),
     listing: undefined,
     answers: new Map(),
     isServingAlone: false,

@@ -6,5 +6,5 @@ import type { ControllerState } from '../state.ts';
  * with a quorum device it implies neither `wait_for_all` nor `resume-policy`.
  */
 export function hasPreviousRelease({ config, resume }: ControllerState): boolean {
-  return [...config.names.keys()].some((id) => resume.addsDelays.get(id) === false);
+  return [...config.names.keys()].some((id) => resume.hasSafeDefaults.get(id) === false);
 }

@@ -1,5 +1,5 @@
 /**
- * The files that keep a unit from starting where the cluster has not placed it (decision 43).
+ * The files that keep a unit from starting where the cluster has not placed it (decision 44).
  *
  * A guard is a drop-in in /etc, so it applies from the first moment of a boot. Its condition is met by a permit, which
  * is an empty file in /run, so no permit survives a reboot. systemd tests the condition at every start, whatever has

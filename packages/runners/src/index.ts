@@ -1,5 +1,6 @@
 export { isDaemonDisabledAtBoot, unitsAtBoot } from './systemd/boot-units.ts';
 export type { ContainerSelector } from './systemd/guards/containers.ts';
+export type { ConfiguredDatabase } from './systemd/guards/databases.ts';
 export { removeUnitGuards } from './systemd/guards/files.ts';
 export type { ConfiguredMount } from './systemd/guards/mounts.ts';
 export type { ConfiguredService } from './systemd/node-units.ts';

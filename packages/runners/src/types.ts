@@ -9,6 +9,7 @@ import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
 import type { ContainerSelector } from './systemd/guards/containers.ts';
+import type { ConfiguredDatabase } from './systemd/guards/databases.ts';
 import type { ConfiguredMount } from './systemd/guards/mounts.ts';
 import type { ConfiguredService, NodeUnits } from './systemd/node-units.ts';
 import type { TimerLedger } from './systemd/timers/jobs.ts';
@@ -34,6 +35,8 @@ export type AgentRunnerOptions = {
   readonly configuredServices?: () => readonly ConfiguredService[];
   /** Returns the configured filesystem resources, which systemd must not mount. */
   readonly configuredMounts?: () => readonly ConfiguredMount[];
+  /** Returns the databases of other projects' agents, which systemd must not start. */
+  readonly configuredDatabases?: () => readonly ConfiguredDatabase[];
   /** Returns the containers of the OCF resources, which Docker must not start at boot. */
   readonly configuredContainers?: () => readonly ContainerSelector[];
   /**

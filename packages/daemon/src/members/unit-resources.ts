@@ -19,7 +19,12 @@ import {
   type ResourceHistory,
 } from '@holdfast/cib';
 import { cibSnapshot, type ControllerState } from '@holdfast/controller';
-import type { ConfiguredMount, ConfiguredService, ContainerSelector } from '@holdfast/runners';
+import type {
+  ConfiguredDatabase,
+  ConfiguredMount,
+  ConfiguredService,
+  ContainerSelector,
+} from '@holdfast/runners';
 
 type Placed = {
   readonly primitive: Primitive;
@@ -74,6 +79,17 @@ export function configuredContainers(state: ControllerState): readonly Container
     return agent.type === 'compose'
       ? [{ kind: 'project', value: project }]
       : [{ kind: 'directory', value: resolve('/', dirpath) }];
+  });
+}
+
+/** The unit of a database starts a primary, so it is guarded even if the resource runs on every node. */
+export function configuredDatabases(state: ControllerState): readonly ConfiguredDatabase[] {
+  return primitivesOf(state.store.configuration).flatMap((placed) => {
+    const { primitive, parents } = placed;
+    const { id: resource, agent } = primitive;
+    if (!agent.type.startsWith('pgsql')) return [];
+    const parameters = Object.fromEntries(instanceAttributesOf(primitive, {}, parents));
+    return { resource, agent, parameters, guard: guardMode(state, { ...placed, top: primitive }) };
   });
 }
 

@@ -6,6 +6,7 @@ import { agentPaths } from '../config/agent-paths.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import {
   configuredContainers,
+  configuredDatabases,
   configuredMounts,
   configuredServices,
 } from '../members/unit-resources.ts';
@@ -38,6 +39,8 @@ export function openRunners(
       life.world === undefined ? [] : configuredMounts(life.world.parts.node.controller),
     configuredContainers: () =>
       life.world === undefined ? [] : configuredContainers(life.world.parts.node.controller),
+    configuredDatabases: () =>
+      life.world === undefined ? [] : configuredDatabases(life.world.parts.node.controller),
     isDispensable: async (op, isKnown) =>
       (await life.world?.services.isDispensable(op, isKnown)) === true,
     timers: {

@@ -5,6 +5,7 @@ import { examineGuest } from './guests.ts';
 import type { Inspection } from './inspection.ts';
 import { isPackagedAgent, knownNeeds, mayValidate } from './known-agents.ts';
 import { checkNeed } from './needs.ts';
+import { examinePafReplication } from './paf.ts';
 import { otherResources, providedPath } from './provided.ts';
 import { guessPaths, noteText, pathsIn } from './references.ts';
 
@@ -35,6 +36,7 @@ export async function examineOcfResource(inspection: Inspection, agent: OcfAgent
   if (hasPreflight) return callPreflight(inspection, agent);
   await checkParameters(inspection);
   if (inspection.request.listsFiles) return;
+  await examinePafReplication(inspection);
   const script = (own && (await inspection.text(own))) ?? '';
   if (agent.actions.includes('validate-all') && mayValidate(op.agent, script))
     await validate(inspection, agent, script);

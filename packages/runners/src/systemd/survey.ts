@@ -6,7 +6,8 @@ import { note } from '@holdfast/base';
 import { readUnitContainers, type UnitContainers } from './compose-units.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
 import { writeGuardedContainers } from './guards/containers.ts';
-import { type GuardClaim, ownParts } from './guards/guards.ts';
+import { databaseClaims } from './guards/databases.ts';
+import { type GuardClaim, type GuardedResource, ownParts } from './guards/guards.ts';
 import { automountsOf, mountClaims, stopIdleAutomounts } from './guards/mounts.ts';
 import { locateService } from './init-scripts.ts';
 import { type ConfiguredService, scriptUnitName } from './node-units.ts';
@@ -49,27 +50,27 @@ export function unitSurveys(tools: AgentRunnerTools): UnitSurveys {
 
 function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | undefined> {
   return tools.units.observe(async (changed) => {
-    const mounts = tools.configuredMounts?.() ?? [];
+    const unplaced = unplacedResources(tools);
     const named = await namedUnits(tools);
     const guarded = await tools.units.guards.files.list();
     const hasUnits = [named, guarded, ownDropIns(tools)].some(({ length }) => length > 0);
     if (named.length === 0) await guardContainers(tools, []);
-    if (!hasUnits && (mounts.length === 0 || !tools.units.dropIns.hasDirectory())) return [];
+    if (!hasUnits && (unplaced.length === 0 || !tools.units.dropIns.hasDirectory())) return [];
     return withSystemd(tools, async (work) => {
-      const [isStopping, daemon, ofMounts, ...read] = await Promise.all([
+      const [isStopping, daemon, ofUnplaced, ...read] = await Promise.all([
         work.isHostStopping(),
         work.look(DAEMON_UNIT),
-        mountClaims(work, mounts),
+        unplacedClaims(tools, work),
         ...named.map((each) => examine(work, each)),
       ]);
       const examined = read.filter((each) => each !== undefined);
-      if (daemon === undefined || ofMounts === undefined || examined.length < named.length)
+      if (daemon === undefined || ofUnplaced === undefined || examined.length < named.length)
         return undefined;
       if (isStopping || tools.units.isReleased) return undefined;
       const all = examined.filter(({ isScript }) => !isScript);
       const steady = all.filter(({ unit }) => !changed.has(unit.Id));
       const { controlled, needsReload } = updateDropIns(tools, steady, changed, daemon);
-      const claims = [...examined.map((each) => claimOf(tools, each, changed)), ...ofMounts];
+      const claims = [...examined.map((each) => claimOf(tools, each, changed)), ...ofUnplaced];
       const guards = await updateGuards(tools, claims, guarded);
       if (needsReload || guards.needsReload) await work.run('daemon-reload');
       if (named.length > 0) await guardContainers(tools, all);
@@ -94,10 +95,26 @@ function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | 
   });
 }
 
+/** Returns the resources whose agents do not use the units that the host has for them. */
+function unplacedResources(tools: AgentRunnerTools): readonly GuardedResource[] {
+  return [...(tools.configuredMounts?.() ?? []), ...(tools.configuredDatabases?.() ?? [])];
+}
+
+async function unplacedClaims(
+  tools: AgentRunnerTools,
+  work: SystemdUnitCommands,
+): Promise<readonly GuardClaim[] | undefined> {
+  const [mounts, databases] = await Promise.all([
+    mountClaims(work, tools.configuredMounts?.() ?? []),
+    databaseClaims(work, tools.configuredDatabases?.() ?? []),
+  ]);
+  return mounts && databases && [...mounts, ...databases];
+}
+
 function liftGuards(tools: AgentRunnerTools): void {
   tools.units.guards.lift(() => [
     ...(tools.configuredServices?.() ?? []),
-    ...(tools.configuredMounts?.() ?? []),
+    ...unplacedResources(tools),
   ]);
 }
 

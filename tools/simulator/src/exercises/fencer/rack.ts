@@ -75,13 +75,21 @@ export class Rack {
   installWithoutLevels(devices: readonly ScriptedDevice[], ...edits: CibEdit[]): void {
     const { name } = this.target;
     const designed = fencingLevels(this.#bench.stage.cluster, name);
+    const peerDelay = { pcmk_delay_base: `${this.#bench.other.name}:${PEER_DELAY}` };
     this.supplies = devices.map((device) => [device]);
     this.#bench.configure(
       `fence ${name} with ${JSON.stringify(devices.map(({ parameters }) => parameters))}`,
       ...designed.flat().map(({ id }) => targetRole(id, 'Stopped')),
       ...designed.map((_, index) => putObject('fencing-topology', `${name}-${index + 1}`)),
       ...devices.map(({ id, agent, parameters }) =>
-        put(fenceDevice(id, agent, { password: PASSWORD, discharge_time: '0', ...parameters })),
+        put(
+          fenceDevice(id, agent, {
+            password: PASSWORD,
+            discharge_time: '0',
+            ...peerDelay,
+            ...parameters,
+          }),
+        ),
       ),
       ...this.#protectPeer(),
       ...edits,

@@ -16,6 +16,7 @@ import {
   earliestInstant,
   milliseconds,
 } from '@holdfast/base';
+import { type Cib, UNPROBED_MEMBER } from '@holdfast/cib';
 import { cibConfigurationElement, sameXml } from '@holdfast/cib';
 import type { ClusterCommand, ViewOffer } from './commands.ts';
 import { logEvent, multicastClusterCommand } from './emit-effects.ts';
@@ -122,6 +123,17 @@ export function applySafeModeEnd(
 ): void {
   if (name === END_ATTRIBUTE && state.safeMode.members.delete(node))
     requestSchedule(state, `${node} left safe mode`);
+}
+
+/** Marks the members whose history does not show what they run, so that clients do not report it as stopped. */
+export function withUnprobedMembers({ safeMode: { members } }: ControllerState, cib: Cib): Cib {
+  if (members.size === 0) return cib;
+  const nodes = cib.status.nodes.map((node) =>
+    members.has(node.name) && members.get(node.name)?.downState === undefined
+      ? { ...node, transientAttributes: { ...node.transientAttributes, [UNPROBED_MEMBER]: 'true' } }
+      : node,
+  );
+  return { ...cib, status: { ...cib.status, nodes } };
 }
 
 /** Returns true if every member is in safe mode. */

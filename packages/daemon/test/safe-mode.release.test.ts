@@ -48,6 +48,7 @@ void t.test('a configuration that triggers a bug can be corrected', async (t) =>
   await node.crm('configure delete unplaceable');
   await warns('the scheduler on haone failed', false);
 
+  await node.crm('--wait configure primitive shop ocf:holdfast:dummy');
   await node.crm('configure primitive fatal ocf:holdfast:dummy');
   for (const crash of [1, 2, 3]) {
     await eventually(`crash ${crash}`, () => node.daemon.exitCode === 70);
@@ -56,6 +57,10 @@ void t.test('a configuration that triggers a bug can be corrected', async (t) =>
   }
   await warns('haone is in safe mode: holdfastd crashed 3 times');
   t.match((await node.crm('status --json')).out, /"code": ?"safe-mode"/, 'failover is not ready');
+  const { out } = await node.crm('status');
+  t.match(out, /shop.*Unknown/, 'shop is still running');
+  t.notMatch(out, /shop.*(Stopped|not running)|DOWN|Services: stopped/);
+  t.match((await node.crm('status services')).out, /shop +unknown/i);
   await node.crm('configure', 'delete fatal\nprimitive web ocf:holdfast:dummy\ncommit\n');
   await eventually('web has started', () => node.log().includes('web start on haone: exit code 0'));
   await warns('safe mode', false);

@@ -47,6 +47,9 @@ export type HistoryEntry = {
   readonly featureSet: string | undefined;
 };
 
+/** The attribute by which clients see that a member in safe mode may run resources that it has not probed. */
+export const UNPROBED_MEMBER = '#unprobed';
+
 export type ResourceHistory = {
   readonly resource: string;
   readonly agent: AgentName;

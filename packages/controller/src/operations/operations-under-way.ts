@@ -15,6 +15,7 @@ import { type Cib, type CibNodeState, parseBoolean, type ResourceHistory } from 
 import type { ResourceGraphAction } from '@holdfast/transition';
 import { withLocalRecordTimes } from '../clocks/local-times.ts';
 import type { JoinOfferOperation, ViewOffer } from '../commands.ts';
+import { withUnprobedMembers } from '../safe-mode.ts';
 import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
 import { isOnRecordAsPromoted } from './operation-history.ts';
 import type { OperationUnderWay } from '../view/view-state.ts';
@@ -156,7 +157,7 @@ export function dcVisibleCib(state: ControllerState, cib: Cib): Cib {
 export function clientVisibleCib(state: ControllerState, cib: Cib): Cib {
   return withRecordsBefore(
     state,
-    cib,
+    withUnprobedMembers(state, cib),
     [...state.agreement.underWay.values()].filter(
       ({ action }) => parseBoolean(action.parameters['CRM_meta_record_pending'] ?? '') === false,
     ),

@@ -53,7 +53,10 @@ export function servicesText(findings: readonly Finding[], isAnyRunning: boolean
   const [first, ...rest] = findingsFrom('down', findings);
   if (first !== undefined)
     return `NOT being served: ${first.text}${rest.length === 0 ? '' : ` (and ${rest.length} more)`}`;
-  if (!isAnyRunning) return 'stopped or not configured';
+  if (!isAnyRunning)
+    return findings.some(({ code }) => code === 'safe-mode')
+      ? 'in an unknown state, because of safe mode'
+      : 'stopped or not configured';
   const doubt = findingsFrom('no-failover', findings).find(
     ({ code }) => code === 'nodes-separated',
   );

@@ -6,6 +6,7 @@ import {
   type ClusterResource,
   type ClusterService,
   clusterServices,
+  downServices,
   isProgram,
   primitivesOf,
   serviceResourceIds,
@@ -29,12 +30,18 @@ export function serviceStates(
     if (id !== '' || finding.code === 'no-quorum')
       byResource.set(id, [...(byResource.get(id) ?? []), finding]);
   }
+  const isSafeMode = findings.some(({ code }) => code === 'safe-mode');
+  const unknown = isSafeMode
+    ? downServices(found).filter(({ reason }) => reason === 'unknown')
+    : [];
   return clusterServices(found).map((service) => {
     const address = isJob(service) ? '' : (service.address?.xmlId ?? '');
     const ids = new Set(['', ...serviceResourceIds(service), address]);
     const own = [...ids].flatMap((id) => byResource.get(id) ?? []);
     const nodes = servingNodes(service);
-    return { service, nodes, findings: own, state: stateOf(service, nodes, own) };
+    const state = stateOf(service, nodes, own);
+    const isUnknown = state === 'stopped' && unknown.some(({ id }) => ids.has(id));
+    return { service, nodes, findings: own, state: isUnknown ? 'unknown' : state };
   });
 }
 

@@ -30,7 +30,7 @@ export function clusterSuspensions(node: NodeMachine, dc = ''): readonly Obstacl
   const safe = [...node.controller.safeMode.members].map(([name, { reason, downState }]) => {
     const effect =
       downState === undefined
-        ? `resources that are shown as stopped may be active there, and ${outlook}`
+        ? `resources may be active there, and ${outlook}`
         : 'it runs no resources';
     const text = `${name} is in safe mode: ${reason}; ${effect}`;
     return { code: 'safe-mode', subject: name, text, fix: 'correct the configuration' };

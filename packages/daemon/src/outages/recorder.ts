@@ -205,9 +205,11 @@ class OutageRecorder {
   ): Condition | undefined {
     if (state.state === 'unknown') {
       const isSeparated = state.findings.some(({ code }) => code === 'nodes-separated');
-      const cause = isSeparated
-        ? 'the client network was split'
-        : 'not monitored during maintenance';
+      const unwatched =
+        state.nodes.length === 0
+          ? 'not monitored in safe mode'
+          : 'not monitored during maintenance';
+      const cause = isSeparated ? 'the client network was split' : unwatched;
       return { kind: 'unknown', fromMs: nowMs, cause };
     }
     if (state.state !== 'down') return undefined;

@@ -17,7 +17,8 @@ export function resourceFindings(
   silent: readonly string[],
   failing: readonly string[] = [],
 ): readonly Finding[] {
-  const down = downServices(found, silent);
+  // The finding `safe-mode` covers the services whose state is unknown.
+  const down = downServices(found, silent).filter(({ reason }) => reason !== 'unknown');
   const primitives = found.resources.flatMap(primitivesOf);
   const unrecovered = new Set([
     ...down.map(({ id }) => id),

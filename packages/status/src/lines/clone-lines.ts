@@ -3,7 +3,7 @@
  * line (B8.4).
  */
 import { compareNodeNames } from '../read/names.ts';
-import type { ClusterNode } from '../model/node.ts';
+import { type ClusterNode, isUnprobedMember } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import {
   everyResourcePart,
@@ -104,7 +104,8 @@ function stoppedLists(clone: ClusterResource, active: ReadonlySet<ClusterNode>):
   for (const node of nodes) {
     if (active.has(node)) continue;
     const why = whyStopped(clone, node);
-    const title = why === undefined ? 'Stopped' : `Stopped (${why})`;
+    const state = isUnprobedMember(node) ? 'Unknown' : 'Stopped';
+    const title = why === undefined ? state : `${state} (${why})`;
     lists.set(title, [...(lists.get(title) ?? []), node]);
   }
   return [...lists]

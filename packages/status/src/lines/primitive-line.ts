@@ -15,6 +15,8 @@ export type StatusDescriptionOptions = {
   readonly isDetailed?: boolean;
   /** Whether to summarize primitives as counts by agent and node. */
   readonly isBrief?: boolean;
+  /** Whether a member may run resources that it has not probed. */
+  readonly isUncertain?: boolean;
 };
 
 const PENDING_WORDS: Readonly<Record<string, string>> = {
@@ -67,10 +69,16 @@ export function resourceStatusAgent({ agent }: ClusterResource): string {
   return [agent.class, agent.provider, agent.type].filter((part) => part !== '').join(':');
 }
 
-function shownRole(resource: ClusterResource, { showsPending }: StatusDescriptionOptions): string {
+function shownRole(
+  resource: ClusterResource,
+  { showsPending, isUncertain = false }: StatusDescriptionOptions,
+): string {
+  const role = resourceStatusRoleText(resource);
+  // A fence device has no state outside the daemon.
+  const isUnknown = isUncertain && role === 'Stopped' && resource.agent?.class !== 'stonith';
   return (
     (showsPending ? pendingOperationStatusText(resource) : undefined) ??
-    resourceStatusRoleText(resource)
+    (isUnknown ? 'Unknown' : role)
   );
 }
 

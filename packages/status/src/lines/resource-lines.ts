@@ -1,5 +1,6 @@
 /** Formats the status of all resources, indented by two spaces per nesting level (B8.4). */
 import type { Cluster } from '../model/cluster.ts';
+import { isUnprobedMember } from '../model/node.ts';
 import type { BundleReplica, ClusterResource } from '../model/resource.ts';
 import { currentNode } from '../read/active.ts';
 import { describePrimitiveCounts } from './brief-lines.ts';
@@ -26,11 +27,12 @@ export function describeResourceStatus(
     return !isActiveOnly || isResourceActive(resource);
   });
   const counted = isBrief ? shown.filter(({ variant }) => variant === 'primitive') : [];
+  const isUncertain = cluster.nodes.some(isUnprobedMember);
   return [
     ...describePrimitiveCounts(counted, { hasTotals: !isActiveOnly }),
     ...shown
       .filter((resource) => !counted.includes(resource))
-      .flatMap((resource) => linesOf(cluster, resource, options)),
+      .flatMap((resource) => linesOf(cluster, resource, { ...options, isUncertain })),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** Creates nodes and checks their availability (A4.0.4). */
+import { UNPROBED_MEMBER } from '@holdfast/cib';
 import type { NodeName } from '@holdfast/base';
 import type { ClusterNode } from './node-and-resource.ts';
 
@@ -51,3 +52,7 @@ export function newClusterNode(id: string, name: NodeName, kind: ClusterNode['ki
  * partition may consider such a node down.
  */
 export const JOINED_WITHOUT_QUORUM = '#joined-without-quorum';
+
+export function isUnprobedMember({ attributes }: ClusterNode): boolean {
+  return attributes.has(UNPROBED_MEMBER);
+}

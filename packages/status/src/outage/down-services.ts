@@ -1,5 +1,6 @@
 /** Decides which services are down. The status, health checks, metrics, dashboard and forecast share this verdict. */
 import type { Cluster } from '../model/cluster.ts';
+import { isUnprobedMember } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { topAncestorOf } from '../read/meta-attributes.ts';
 import { intendedStops } from './intended-stops.ts';
@@ -19,6 +20,7 @@ const REASONS = {
   unpromoted: 'has no promoted instance',
   starting: 'is still starting',
   failed: 'has failed',
+  unknown: 'may be running on a node in safe mode',
   lost: 'was running on a node that is not responding',
 };
 
@@ -45,11 +47,27 @@ export function downServices(
         const reason = outageOf(instances, task, silentNodes);
         if (reason === undefined) continue;
         isIntended ??= intendedStops(cluster);
-        return isIntended(resource, task) ? [] : [{ id, resource, top, reason }];
+        return isIntended(resource, task)
+          ? []
+          : [{ id, resource, top, reason: qualified(cluster, resource, reason) }];
       }
       return [];
     }),
   );
+}
+
+/** A resource that seems stopped may run on a member that has not probed it, unless it has failed somewhere. */
+function qualified(
+  { nodes, failures }: Cluster,
+  { agent, xmlId }: ClusterResource,
+  reason: DownService['reason'],
+): DownService['reason'] {
+  const isUnknown =
+    (reason === 'stopped' || reason === 'unpromoted') &&
+    agent?.class !== 'stonith' &&
+    nodes.some(isUnprobedMember) &&
+    !failures.some(({ resource }) => resource.xmlId === xmlId);
+  return isUnknown ? 'unknown' : reason;
 }
 
 type Instances = [ClusterResource, ...ClusterResource[]];

@@ -35,6 +35,7 @@ export type ResourceRow = {
     | 'blocked'
     | 'unpromoted'
     | 'starting'
+    | 'unknown'
     | 'lost';
   readonly isFenceDevice: boolean;
   readonly isPromotable: boolean;

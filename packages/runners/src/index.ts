@@ -1,8 +1,7 @@
 export { isDaemonDisabledAtBoot, unitsAtBoot } from './systemd/boot-units.ts';
 export type { ContainerSelector } from './systemd/guards/containers.ts';
-export type { ConfiguredDatabase } from './systemd/guards/databases.ts';
 export { removeUnitGuards } from './systemd/guards/files.ts';
-export type { ConfiguredMount } from './systemd/guards/mounts.ts';
+export type { ConfiguredDatabase, ConfiguredMount } from './systemd/guards/guards.ts';
 export type { ConfiguredService } from './systemd/node-units.ts';
 export type { UnitWarning } from './systemd/unit-warnings.ts';
 export type { FenceAgentRunnerExit } from './types.ts';

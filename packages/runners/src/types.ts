@@ -9,8 +9,7 @@ import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
 import type { ContainerSelector } from './systemd/guards/containers.ts';
-import type { ConfiguredDatabase } from './systemd/guards/databases.ts';
-import type { ConfiguredMount } from './systemd/guards/mounts.ts';
+import type { ConfiguredDatabase, ConfiguredMount } from './systemd/guards/guards.ts';
 import type { ConfiguredService, NodeUnits } from './systemd/node-units.ts';
 import type { TimerLedger } from './systemd/timers/jobs.ts';
 

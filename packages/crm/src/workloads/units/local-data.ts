@@ -4,8 +4,12 @@ import { isDataFile } from '@holdfast/compose';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
 import { repeatedAnswer, type WorkloadContext } from '../common/application.ts';
 import type { LaunchFacts } from './launch.ts';
-import type { InspectedProgram } from './plan.ts';
-import { programName } from './program.ts';
+import { programName, type ServiceProgram } from './program.ts';
+
+type Launched = {
+  readonly program: ServiceProgram;
+  readonly launch: readonly [LaunchFacts, LaunchFacts];
+};
 
 /** `isDefault` means that the program may have been configured to use another place. */
 type DataPlace = { readonly path: string; readonly isDefault: boolean };
@@ -85,7 +89,7 @@ function containerVolumes(commands: string): readonly string[] {
 /** A setup that the user did not request directly has no `given`, and places the data itself. */
 export async function findLocalDataErrors(
   { nodes, given, answers, directory }: WorkloadContext,
-  programs: readonly InspectedProgram[],
+  programs: readonly Launched[],
 ): Promise<readonly string[]> {
   if (given === undefined || given['disk'] === 'none') return [];
   const accepted = repeatedAnswer(answers['local']);

@@ -3,18 +3,12 @@
  * the unit is never placed on any node. By default it starts at boot, which makes a fenced primary writable again.
  */
 import { join, resolve } from 'node:path';
-import type { AgentName } from '@holdfast/base';
 import { findPostgresFiles } from '@holdfast/base/postgres-files';
 import { listVisibleNames, readTextIfPresent } from '../../metadata/files.ts';
 import { type PostgresServer, postgresServerOf } from '../../postgres-servers.ts';
 import type { SystemdUnitCommands } from '../unit-commands.ts';
 import { UNIT_NAME } from '../unit-properties.ts';
-import type { GuardClaim, GuardedResource } from './guards.ts';
-
-export type ConfiguredDatabase = GuardedResource & {
-  readonly agent: AgentName;
-  readonly parameters: Readonly<Record<string, string>>;
-};
+import type { ConfiguredDatabase, GuardClaim } from './guards.ts';
 
 const CLUSTERS = '/etc/postgresql';
 

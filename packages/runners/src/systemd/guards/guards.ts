@@ -1,4 +1,5 @@
 /** Decides which units have a guard on this node, and which of them may start. */
+import type { AgentName } from '@holdfast/base';
 import { neededUnitNames, type UnitFamily } from '../unit-family.ts';
 import { relatedUnitNames, type UnitProperties } from '../unit-properties.ts';
 import { UnitGuardFiles } from './files.ts';
@@ -10,6 +11,16 @@ import { UnitGuardFiles } from './files.ts';
 export type GuardMode = 'enforced' | 'lifted' | 'none';
 
 export type GuardedResource = { readonly resource: string; readonly guard: GuardMode };
+
+export type ConfiguredMount = GuardedResource & {
+  readonly device: string;
+  readonly directory: string;
+};
+
+export type ConfiguredDatabase = GuardedResource & {
+  readonly agent: AgentName;
+  readonly parameters: Readonly<Record<string, string>>;
+};
 
 export type GuardClaim = GuardedResource & {
   /** The resource's own unit. */

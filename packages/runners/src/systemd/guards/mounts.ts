@@ -9,12 +9,7 @@ import { readTextIfPresent } from '../../metadata/files.ts';
 import { isDoneWithin } from '../../time-limit.ts';
 import type { SystemdUnitCommands } from '../unit-commands.ts';
 import { isUnitActive, isUnitDown, type UnitProperties } from '../unit-properties.ts';
-import type { GuardClaim, GuardedResource } from './guards.ts';
-
-export type ConfiguredMount = GuardedResource & {
-  readonly device: string;
-  readonly directory: string;
-};
+import type { ConfiguredMount, GuardClaim } from './guards.ts';
 
 /** Without these, the host could not start the daemon that would remove the guard. */
 const NEEDED_AT_BOOT = ['/etc', '/usr/lib', '/var/lib/holdfast', '/var/log/holdfast'];

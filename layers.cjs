@@ -57,7 +57,7 @@ module.exports = {
         pathNot: [
           '^$1/$2/',
           '^(packages|agents)/[^/]+/src/index\\.ts$',
-          '^packages/(agent/src/process|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|processes|replace-file|time-limit|options))\\.ts$',
+          '^packages/(agent/src/process|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file|time-limit|options))\\.ts$',
         ],
       },
     },
@@ -76,7 +76,7 @@ module.exports = {
       from: {
         path: `^packages/(${PURE.join('|')})/src/`,
         pathNot:
-          '^packages/(base/src/(time/clock|data/digest|confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|processes|replace-file)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
+          '^packages/(base/src/(time/clock|data/digest|confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
     },

@@ -8,7 +8,12 @@ const THIRD = 'node {\nring0_addr: 192.0.2.3\nname: hathree\nnodeid: 3\n}';
 
 void t.test("the expected votes include the quorum device's", async (t) => {
   for (const [node, votes, algorithm, expected] of [
-    ['', 'votes: 1', 'ffsplit', /3 expected, 2 needed for quorum\ndevice: 1 vote,/],
+    [
+      '',
+      'votes: 1',
+      'ffsplit',
+      /3 expected, 2 needed for quorum\nwait_for_all: .*\ndevice: 1 vote,/,
+    ],
     [THIRD, 'votes: 2', 'lms', /5 expected, 3 needed for quorum\ndevice: 2 votes,/],
     [THIRD, '', 'lms', /5 expected, 3 needed for quorum\ndevice: 2 votes,/],
   ] as const) {

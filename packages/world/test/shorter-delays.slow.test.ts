@@ -147,6 +147,7 @@ void t.test('setting the delay keeps the drill, and a slower or other device is 
   t.equal(read().risk, 'unmeasured');
   commit({
     ...read(),
+    shortestMs: 10_000,
     changes: [{ device: 'fence', name: 'pcmk_delay_base', value: 'hatwo:10s' }],
   });
   t.equal(

@@ -31,8 +31,10 @@ export function tolerateFailure(
   const { threshold, expectedRc, mustPassFirst } = op.tolerance;
   const passed = { rc: expectedRc, status: 'done', reason: '', lastOutput: undefined } as const;
   const substitute = { ...result, ...passed };
+  const hasStoppedSinceProbe =
+    result.rc === OCF.notRunning && state.lanes.get(op.resource)?.startedWith?.task === 'monitor';
   // The agent may have no usable monitor, like a script that runs once. Its resource must not be restarted forever.
-  if (mustPassFirst === true && monitor.hasPassed !== true) {
+  if (mustPassFirst === true && monitor.hasPassed !== true && !hasStoppedSinceProbe) {
     const text = `the default monitor has not succeeded since the start (${reasonOf(result)}), so the resource is not recovered; configure op monitor, or set harmless-warnings=no-monitor`;
     setToleratedWarning(state, op, text, now);
     return { text: undefined, substitute };

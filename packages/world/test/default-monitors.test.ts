@@ -100,3 +100,19 @@ void t.test('a default monitor that has never succeeded stops nothing', (t) => {
   t.same(warnings(), []);
   t.end();
 });
+
+void t.test('a resource that stops between its probe and its first monitor is recovered', (t) => {
+  const { world, haone, hatwo } = site(primitive());
+  let wasStopped = false;
+  world.on('operation-started', ({ op }) => {
+    if (wasStopped || op.resource !== 'web' || op.intervalMs === 0) return;
+    wasStopped = true;
+    haone.services.deactivate('web');
+  });
+  for (const host of [hatwo, haone]) host.crashDaemon();
+  for (const host of [hatwo, haone]) host.startDaemon();
+  world.run(60_000);
+  t.ok(wasStopped);
+  t.ok([haone, hatwo].some(({ services }) => services.running().includes('web')));
+  t.end();
+});

@@ -145,3 +145,18 @@ void t.test('a failed unit is explained by its journal', async (t) => {
   const result = await h.run(h.op('systemd:web', 'monitor', { intervalMs: milliseconds(1000) }));
   t.match(result, { rc: 7, reason: 'failed', lastOutput: journal.slice(1).join(' | ') });
 });
+
+void t.test("a unit's arguments are masked in its journal", async (t) => {
+  const systemd = fakeSystemd();
+  script(join(systemd.unitFolder, '../bin/journalctl'), 'echo "dump: bad option -pTr0ub4dor"');
+  const h = harness({ unitFolder: systemd.unitFolder });
+  t.teardown(async () => {
+    await h.close();
+    systemd.close();
+  });
+  systemd.set('web.service', 'loaded', 'failed');
+  systemd.setCommand('web.service', '/bin/dump -pTr0ub4dor');
+  const result = await h.run(h.op('systemd:web', 'monitor', { intervalMs: milliseconds(1000) }));
+  t.match(result.lastOutput, 'dump: bad option');
+  t.notMatch(JSON.stringify(result), 'Tr0ub4dor');
+});

@@ -41,6 +41,7 @@ for unit in "$@"; do
       echo "Id=$unit"
       printf 'LoadState=%s\\nActiveState=%s\\n' "$load" "$(state "$unit" active inactive)"
       case $properties in *MainPID*) printf 'MainPID=%s\\n' "$(state "$unit" pid 0)";; esac
+      [ ! -e "$FAKE_SYSTEMD/$unit/command" ] || echo "ExecStart={ argv[]=$(state "$unit" command) ; ignore_errors=no }"
       case $properties in *Description*) printf 'Description=The unit %s\\n' "$unit";; esac
       if [ -e "$FAKE_SYSTEMD/$unit/next" ]; then mv "$FAKE_SYSTEMD/$unit/next" "$FAKE_SYSTEMD/$unit/active"; fi;;
     start)
@@ -61,6 +62,7 @@ export type FakeSystemd = {
   /** An alias that points to itself counts as removed. */
   readonly setAlias: (alias: string, unit: string) => void;
   readonly setMainPid: (unit: string, pid: number) => void;
+  readonly setCommand: (unit: string, command: string) => void;
   readonly active: (unit: string) => string;
   /** Makes the next `commands` calls of this kind fail without a response, although they take effect. */
   readonly reexec: (task: string, commands: number) => void;
@@ -90,6 +92,9 @@ export function fakeSystemd(): FakeSystemd {
     },
     setMainPid: (unit, pid) => {
       writeFileSync(join(directory, unit, 'pid'), String(pid));
+    },
+    setCommand: (unit, command) => {
+      writeFileSync(join(directory, unit, 'command'), command);
     },
     active: (unit) => readFileSync(join(directory, unit, 'active'), 'utf8'),
     reexec: (task, commands) => {

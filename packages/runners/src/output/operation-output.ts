@@ -117,7 +117,11 @@ export class OperationOutput {
   async #maskFor(op: Operation, mayWait: boolean): Promise<{ message: Mask; all: Mask }> {
     const names = await this.#privateNames(op, mayWait);
     const resolved = this.#tools.secrets.resolve(op.resource, op.parameters);
-    const current = [...secretsInParameters(resolved.parameters, names), ...doubtfulWordsIn(op)];
+    const commands = this.#tools.units.startCommands.get(op.resource) ?? [];
+    const current = [
+      ...secretsInParameters(resolved.parameters, names),
+      ...doubtfulWordsIn(op, commands),
+    ];
     const resource = op.resource.replace(/:\d+$/, '');
     const earlier = this.#secrets.get(resource) ?? [];
     const secrets = [...new Set([...current, ...secretFileLines(resolved), ...earlier])];
@@ -161,8 +165,12 @@ export class OperationOutput {
 }
 
 /** Read-only users see exit reasons and logs, also after the parameter that they quote has been changed. */
-function doubtfulWordsIn({ parameters }: Operation): readonly string[] {
-  return Object.entries(parameters).flatMap(([name, value]) =>
+function doubtfulWordsIn(
+  { parameters }: Operation,
+  commands: readonly string[],
+): readonly string[] {
+  const values = commands.map((command) => ['command', command] as const);
+  return [...Object.entries(parameters), ...values].flatMap(([name, value]) =>
     /^(CRM_meta_|crm_feature_set$)/.test(name)
       ? []
       : doubtfulWords({ name, value, isParameter: true }),

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { runsCompose } from '@holdfast/base';
 import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
 import { type ContainerSelector, startedContainers } from './guards/containers.ts';
-import type { UnitProperties } from './unit-properties.ts';
+import { type UnitProperties, unitStartCommands } from './unit-properties.ts';
 
 const SCRIPT_BYTES_MAX = 32 * 1024;
 const LAUNCHER = /(^|\/)((ba|da|k|z)?sh|env|exec)$|^-|=/;
@@ -14,10 +14,9 @@ export type UnitContainers = {
 };
 
 export async function readUnitContainers(unit: UnitProperties): Promise<UnitContainers> {
-  const shown = [unit.ExecStartPre, unit.ExecStart, unit.ExecStartPost].join('\n');
   const directory = unit.WorkingDirectory.replace(/^[!-]/, '');
   const texts: string[] = [];
-  for (const [, command = ''] of shown.matchAll(/argv\[\]=(.*?) ; ignore_errors=/g)) {
+  for (const command of unitStartCommands(unit)) {
     const program = command.split(' ').find((word) => !LAUNCHER.test(word)) ?? '';
     texts.push(command, await readScript(resolve('/', directory, program)));
   }

@@ -32,6 +32,8 @@ export class NodeUnits {
   readonly guards: UnitGuards;
   readonly exits = new UnitExits();
   readonly stamps: TimerStamps;
+  /** The start commands of each resource's unit, whose arguments must be masked in its output. */
+  readonly startCommands = new Map<string, readonly string[]>();
   /** The timers whose running job is being polled. */
   readonly followedTimers = new Set<string>();
   /** Whether the daemon is exiting, and has returned its units to systemd. */

@@ -28,6 +28,7 @@ import {
   isUnitDown,
   UNIT_NAME,
   type UnitProperties,
+  unitStartCommands,
 } from './unit-properties.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
 import { continueInterval } from './timers/intervals.ts';
@@ -85,6 +86,7 @@ async function perform(run: UnitRun): Promise<OperationResult> {
   }
   const unit = await findUnit(run);
   if (unit === undefined) return run.work.failure;
+  run.tools.units.startCommands.set(run.op.resource, unitStartCommands(unit));
   if (task === 'monitor' && run.op.intervalMs === 0) await adoptTimer(run.tools, unit);
   if (task !== 'start' && task !== 'stop') return monitor(run, unit);
   return run.tools.units.change(unit.Id, () => (task === 'start' ? start : stop)(run, unit));

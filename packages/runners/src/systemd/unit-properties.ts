@@ -105,3 +105,9 @@ export function isUnitChanging(unit: UnitProperties): boolean {
 export function isUnitDown(unit: UnitProperties): boolean {
   return !isUnitActive(unit) && !isUnitChanging(unit);
 }
+
+/** Returns the command lines that start the unit, without the quotes around their arguments. */
+export function unitStartCommands(unit: UnitProperties): readonly string[] {
+  const shown = [unit.ExecStartPre, unit.ExecStart, unit.ExecStartPost].join('\n');
+  return [...shown.matchAll(/argv\[\]=(.*?) ; ignore_errors=/g)].map(([, command = '']) => command);
+}

@@ -41,7 +41,11 @@ function lab(): Promise<Bench> {
   return bench(
     [{ name: 'haone' }, { name: 'hatwo' }],
     [
-      { name: 'bmc', kind: 'bmc', port: 6230, machine: 'hatwo', users: [bmc], kg: SECRETS.kg },
+      {
+        ...{ name: 'bmc', kind: 'bmc', port: 6230, machine: 'hatwo', users: [bmc], kg: SECRETS.kg },
+        // Each failed login occupies a session until it expires.
+        sessions: 64,
+      },
       { name: 'redfish', kind: 'redfish', port: 4430, machine: 'hatwo' },
       {
         ...{ name: 'pdu', kind: 'snmp', port: 1161, feeds: FEEDS },
@@ -56,8 +60,8 @@ function lab(): Promise<Bench> {
 }
 
 /**
- * Returns a script that configures one device per line. The BMC is the only device that works and comes last, so that
- * all others are tried first.
+ * Returns a script that configures one device per line. The node has two power supplies. The PDU and the BMC that work
+ * come last, so that the others are tried first. The BMC is needed if the wrong password has locked the console.
  */
 function devices({ address }: Bench): string {
   const quick = 'pcmk_off_retries=1 pcmk_host_map=hatwo:2 power_timeout=1s';
@@ -76,8 +80,8 @@ function devices({ address }: Bench): string {
     ['fence-pdu', `${pdu} ${v3} password=${wrong} snmp_priv_passwd=${SECRETS.priv}`],
     ['fence-pdu', `${pdu} ${v3} password=${SECRETS.auth} snmp_priv_passwd=${wrong}`],
     ['fence_holdfast_pdu', `${pdu} community=${wrong}`],
-    ['fence-console', `${console} password=${wrong}`],
     ['fence_holdfast_console', `${console} password=${SECRETS.console} power_timeout=0`],
+    ['fence-console', `${console} password=${wrong}`],
     ['fence-redfish', `${redfish} password=${wrong}`],
     ['fence-pdu', `${pdu} community=${SECRETS.community} power_timeout=0`],
     ['fence-ipmi', `${bmc} password=${SECRETS.bmc} hexadecimal_kg=${HEX_KG}`],
@@ -111,7 +115,11 @@ export async function secretsStaySecret(): Promise<void> {
         assert.ok(/exit code 0$/.test(configured), configured.slice(-600));
         const said = [configured, await pair.crm('', `${COMMANDS.join('\n')}\n`)];
         for (const words of ONE_BY_ONE) said.push(await pair.crm(words));
-        assert.match(said.join('\n'), /hatwo confirmed off in/, 'the last device has fenced it');
+        assert.match(
+          said.join('\n'),
+          /hatwo confirmed off in/,
+          'the working devices have fenced it',
+        );
         for (const text of said) clean(text, 'crm');
         await answers(pair);
         files(pair.folder);

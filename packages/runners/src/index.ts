@@ -1,7 +1,11 @@
 export { isDaemonDisabledAtBoot, unitsAtBoot } from './systemd/boot-units.ts';
 export type { ContainerSelector } from './systemd/guards/containers.ts';
 export { removeUnitGuards } from './systemd/guards/files.ts';
-export type { ConfiguredDatabase, ConfiguredMount } from './systemd/guards/guards.ts';
+export {
+  type ConfiguredDatabase,
+  type ConfiguredMount,
+  mayAddGuard,
+} from './systemd/guards/guards.ts';
 export type { ConfiguredService } from './systemd/node-units.ts';
 export type { UnitWarning } from './systemd/unit-warnings.ts';
 export type { FenceAgentRunnerExit } from './types.ts';

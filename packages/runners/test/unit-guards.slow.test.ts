@@ -63,6 +63,7 @@ void t.test('maintenance and deletion lift the guard before the next survey', as
   const { survey, configure, mayStart, guard } = node(t);
   for (const [changes, staysForBoot] of [
     [{ guard: 'lifted' }, true],
+    [{ guard: 'unmanaged' }, true],
     [{ guard: 'none' }, false],
     [undefined, false],
   ] as const) {
@@ -73,6 +74,12 @@ void t.test('maintenance and deletion lift the guard before the next survey', as
     await survey(changes);
     t.same([mayStart(), existsSync(guard)], [true, staysForBoot]);
   }
+});
+
+void t.test('a unit that the cluster has never managed gets no guard', async (t) => {
+  const { survey, guard } = node(t);
+  await survey({ guard: 'unmanaged' });
+  t.notOk(existsSync(guard));
 });
 
 void t.test('a stray copy is stopped only if it is a second one', async (t) => {

@@ -19,11 +19,12 @@ import {
   type ResourceHistory,
 } from '@holdfast/cib';
 import { cibSnapshot, type ControllerState } from '@holdfast/controller';
-import type {
-  ConfiguredDatabase,
-  ConfiguredMount,
-  ConfiguredService,
-  ContainerSelector,
+import {
+  type ConfiguredDatabase,
+  type ConfiguredMount,
+  type ConfiguredService,
+  type ContainerSelector,
+  mayAddGuard,
 } from '@holdfast/runners';
 
 type Placed = {
@@ -72,7 +73,7 @@ export function configuredContainers(state: ControllerState): readonly Container
   return primitivesOf(state.store.configuration).flatMap((placed): readonly ContainerSelector[] => {
     const { id, agent } = placed.primitive;
     if (agent.class !== 'ocf' || !/^(docker|(docker-)?compose)$/.test(agent.type)) return [];
-    if (guardMode(state, placed) === 'none') return [];
+    if (!mayAddGuard(guardMode(state, placed))) return [];
     const parameters = instanceAttributesOf(placed.primitive, {}, placed.parents);
     const { name = id, project = '', dirpath = '' } = Object.fromEntries(parameters);
     if (agent.type === 'docker') return [{ kind: 'name', value: name }];
@@ -106,8 +107,8 @@ function primitivesOf({ resources }: Configuration): readonly Placed[] {
 function guardMode(state: ControllerState, placed: Placed): ConfiguredService['guard'] {
   const { configuration } = state.store;
   const meta = metaAttributesOf(configuration, placed.primitive, {}, placed.parents);
-  if (!metaOption(meta, 'is-managed') || mayRunEverywhere(state, placed.top)) return 'none';
-  if (isNotProbedHere(state, placed)) return 'none';
+  if (mayRunEverywhere(state, placed.top) || isNotProbedHere(state, placed)) return 'none';
+  if (!metaOption(meta, 'is-managed')) return 'unmanaged';
   const node = configuration.nodes.find(({ name }) => name === ownName(state));
   const isInMaintenance =
     clusterOption(configuration, 'maintenance-mode') ||

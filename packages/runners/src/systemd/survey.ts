@@ -7,7 +7,7 @@ import { readUnitContainers, type UnitContainers } from './compose-units.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
 import { writeGuardedContainers } from './guards/containers.ts';
 import { databaseClaims } from './guards/databases.ts';
-import { type GuardClaim, type GuardedResource, ownParts } from './guards/guards.ts';
+import { type GuardClaim, type GuardedResource, mayAddGuard, ownParts } from './guards/guards.ts';
 import { automountsOf, mountClaims, stopIdleAutomounts } from './guards/mounts.ts';
 import { locateService } from './init-scripts.ts';
 import { type ConfiguredService, scriptUnitName } from './node-units.ts';
@@ -188,7 +188,7 @@ function claimOf(
 function guardContainers(tools: AgentRunnerTools, all: readonly Examined[]): Promise<void> {
   return writeGuardedContainers(tools.root, [
     ...(tools.configuredContainers?.() ?? []),
-    ...all.flatMap(({ service, containers }) => (service.guard === 'none' ? [] : containers)),
+    ...all.flatMap(({ service, containers }) => (mayAddGuard(service.guard) ? containers : [])),
   ]);
 }
 

@@ -6,9 +6,14 @@ import { UnitGuardFiles } from './files.ts';
 
 /**
  * `enforced`: the resource starts only where it is placed. `lifted`: it may be started by hand, but not by a boot,
- * because the maintenance may end while this node is down. `none`: it belongs to systemd on this node.
+ * because the maintenance may end while this node is down. `unmanaged`: an existing guard is lifted, but none is added,
+ * because the cluster may only be observing the resource. `none`: it belongs to systemd on this node.
  */
-export type GuardMode = 'enforced' | 'lifted' | 'none';
+export type GuardMode = 'enforced' | 'lifted' | 'unmanaged' | 'none';
+
+export function mayAddGuard(guard: GuardMode): boolean {
+  return guard === 'enforced' || guard === 'lifted';
+}
 
 export type GuardedResource = { readonly resource: string; readonly guard: GuardMode };
 
@@ -106,7 +111,8 @@ export class UnitGuards {
     let needsReload = false;
     for (const claim of this.#claims.filter(({ guard }) => guard !== 'none'))
       for (const name of this.namesOf(claim)) {
-        if (exempt.includes(name) || (claim.isDoubtful && !present.includes(name))) continue;
+        const mayAdd = mayAddGuard(claim.guard) && claim.isDoubtful !== true;
+        if (exempt.includes(name) || !(mayAdd || present.includes(name))) continue;
         wanted.add(name);
         const written = await this.files.write(name);
         if (!written.ok) errors.set(claim.resource, `${name}: ${written.fault}`);
@@ -124,5 +130,5 @@ export class UnitGuards {
 /** Returns undefined to leave the permits as they are. A job that the boot has queued gets no permit. */
 function isPermitted({ guard, isPlaced, unit, parts }: GuardClaim): boolean | undefined {
   if (guard === 'enforced' || isPlaced === true) return isPlaced;
-  return [unit, ...parts].some(({ Job }) => Job !== '') && guard === 'lifted' ? undefined : true;
+  return [unit, ...parts].some(({ Job }) => Job !== '') && guard !== 'none' ? undefined : true;
 }

@@ -89,11 +89,14 @@ function truthOf(cause: CauseStatement, context: ClaimContext): Truth {
     case 'fence-reason':
       return cause.code === 'membership' ? someNode(context, isAbsent) : undefined;
     case 'failed-operations':
-      return cause.onFail === undefined
+      // No design sets on-fail, but a failed stop blocks a resource that has reached its fencing limit.
+      return cause.onFail === undefined || cause.onFail === 'block'
         ? cause.operations.every((each) => hasFailed(context, each))
         : undefined;
     case 'fail-count':
       return hasFailCount(context, cause);
+    case 'fence-limit':
+      return hasCausedFencing(context, cause.resource);
     case 'no-quorum':
       return lacksQuorum(context, cause.policy);
     case 'constraint':
@@ -115,7 +118,6 @@ function truthOf(cause: CauseStatement, context: ClaimContext): Truth {
     case 'health':
     case 'discovery-disabled':
     case 'connection':
-    case 'fence-limit':
     case 'opt-in':
     case 'promotion-score':
     case 'no-promotion-score':
@@ -211,6 +213,14 @@ function hasFailed(
 ): boolean {
   const [, resource = '', task = ''] = /^(.+)_([a-z]+)_\d+$/.exec(key) ?? [];
   return record.resourceOn(node, resource).failures.includes(task);
+}
+
+/** The limit counts the failures of a resource after which a node was fenced. */
+function hasCausedFencing({ record, cluster }: ClaimContext, resource: string): boolean {
+  return nodeNames(cluster).some(
+    (node) =>
+      record.resourceOn(node, resource).failures.length > 0 && record.downAt(node) !== undefined,
+  );
 }
 
 /** A failed start or stop sets the fail count to INFINITY. */

@@ -3,11 +3,21 @@ import { fenceAgentFacts, type FenceAgentKind, type NodeName } from '@holdfast/b
 import { fenceLevelsFor } from './configuration.ts';
 import { fenceDeviceParametersFor } from './device.ts';
 import type { DeviceLevel, FenceDevice, FencingConfig } from './fencer-types.ts';
-import { deviceKnowsTarget, isListed } from './hosts.ts';
+import { deviceKnowsTarget, isListed, parseHostMap } from './hosts.ts';
 
 export function deviceKindOf({ agent }: Pick<FenceDevice, 'agent'>): FenceAgentKind {
   return fenceAgentFacts(agent).kind;
 }
+
+/** Returns true if the device's plugs are numbered like the outlets of a PDU. */
+export function hasNumberedPlugs(device: FenceDevice): boolean {
+  const { plug, port, pcmk_host_map: map = '' } = device.parameters;
+  const plugs = [plug ?? port ?? '', ...parseHostMap(map).values()];
+  return plugs.some((each) => NUMBERED_PLUGS.test(each));
+}
+
+/** Matches plugs such as `5`, `1,5`, `1.2` and `A3`. */
+const NUMBERED_PLUGS = /^[a-d]?\d{1,2}([.:,][a-d]?\d{1,2})*$/i;
 
 /** Returns true for a device that disables ports of an Ethernet or Fibre Channel switch. */
 export function isNetworkSwitch(device: FenceDevice): boolean {

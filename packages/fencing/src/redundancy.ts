@@ -4,7 +4,13 @@
  */
 import type { NodeName } from '@holdfast/base';
 import type { DeviceLevel, FenceDevice } from './fencer-types.ts';
-import { deviceAddress, deviceKindOf, isNetworkSwitch, outletsOf } from './hardware.ts';
+import {
+  deviceAddress,
+  deviceKindOf,
+  hasNumberedPlugs,
+  isNetworkSwitch,
+  outletsOf,
+} from './hardware.ts';
 
 /** A kind of connection of which a node may have several, any one of which is enough for it to continue. */
 export type Redundancy = {
@@ -13,12 +19,14 @@ export type Redundancy = {
   readonly isCutBy: (device: FenceDevice) => boolean;
 };
 
+const POWER_SUPPLIES: Redundancy = {
+  name: 'power supplies',
+  verb: 'switched off',
+  isCutBy: (device) => deviceKindOf(device) === 'pdu',
+};
+
 export const REDUNDANCIES: readonly Redundancy[] = [
-  {
-    name: 'power supplies',
-    verb: 'switched off',
-    isCutBy: (device) => deviceKindOf(device) === 'pdu',
-  },
+  POWER_SUPPLIES,
   { name: 'storage paths', verb: 'switched off', isCutBy: isNetworkSwitch },
   { name: 'shared disks', verb: 'cut off', isCutBy: usesReservations },
 ];
@@ -27,7 +35,16 @@ function usesReservations(device: FenceDevice): boolean {
   return deviceKindOf(device) === 'fabric' && !isNetworkSwitch(device);
 }
 
+/**
+ * The numbered plugs of an unknown agent count as supplies, but only together with those of the same agent. Another
+ * agent may operate a BMC, which could not confirm the level once the supplies are off.
+ */
 export function redundancyOf(device: FenceDevice): Redundancy | undefined {
+  if (deviceKindOf(device) === 'unknown' && hasNumberedPlugs(device))
+    return {
+      ...POWER_SUPPLIES,
+      isCutBy: (other) => other.agent === device.agent && hasNumberedPlugs(other),
+    };
   return REDUNDANCIES.find(({ isCutBy }) => isCutBy(device));
 }
 
@@ -40,7 +57,9 @@ function connectionsOf(device: FenceDevice, node: NodeName): readonly string[] {
 
 /** Returns true if the level has several devices for redundant connections of the same kind. */
 export function cutsRedundantConnections(level: DeviceLevel): boolean {
-  return REDUNDANCIES.some(({ isCutBy }) => level.filter(isCutBy).length > 1);
+  return level.some((device) =>
+    level.some((other) => other !== device && redundancyOf(device)?.isCutBy(other)),
+  );
 }
 
 /** Appends those of the `wired` devices that cut a connection of the node which the level would leave intact. */

@@ -120,14 +120,15 @@ void t.test('a node with only one fencing path is reported', (t) => {
   const one = said({ devices: [BOTH()] }, LIVE);
   t.match(one, /^a: pdu is the only way to fence this node/m);
   t.match(one, /^b: pdu is the only way/m);
-  const two = said({ devices: [BOTH(), A(), B()] }, LIVE);
+  const devices = [BOTH(), A(), B({ pcmk_host_map: 'b:guest' })];
+  const two = said({ devices }, LIVE);
   t.notMatch(two, /only way/);
   const levels = [
     '<fencing-level id="l1" target="a" index="1" devices="fence-a"/>',
     '<fencing-level id="l2" target="a" index="2" devices="pdu"/>',
     '<fencing-level id="l3" target="b" index="1" devices="pdu,fence-b"/>',
   ];
-  const mixed = said({ devices: [BOTH(), A(), B()], levels }, LIVE);
+  const mixed = said({ devices, levels }, LIVE);
   t.notMatch(mixed, /^a: .*only way/m);
   t.match(mixed, /^b: pdu and fence-b is the only way/m);
   t.match(

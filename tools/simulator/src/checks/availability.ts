@@ -112,7 +112,8 @@ export class AvailabilityChecker {
       fault === 'silent' &&
       target.startsWith('bmc') &&
       this.#cluster.fencing.startsWith('bmc-then');
-    episode.hasLossyDevice ||= isLossy;
+    // With the default timeouts, a dead BMC holds its level for longer than the other node's delay.
+    episode.hasLossyDevice ||= isLossy || (isDeadBmc && this.#cluster.delay?.mistake !== undefined);
     return isLossy || isDeadBmc;
   }
 

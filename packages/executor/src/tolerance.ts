@@ -31,10 +31,8 @@ export function tolerateFailure(
   const { threshold, expectedRc, mustPassFirst } = op.tolerance;
   const passed = { rc: expectedRc, status: 'done', reason: '', lastOutput: undefined } as const;
   const substitute = { ...result, ...passed };
-  const hasStoppedSinceProbe =
-    result.rc === OCF.notRunning && state.lanes.get(op.resource)?.startedWith?.task === 'monitor';
   // The agent may have no usable monitor, like a script that runs once. Its resource must not be restarted forever.
-  if (mustPassFirst === true && monitor.hasPassed !== true && !hasStoppedSinceProbe) {
+  if (mustPassFirst === true && !isConclusive(state, monitor, result)) {
     const text = `the default monitor has not succeeded since the start (${reasonOf(result)}), so the resource is not recovered; configure op monitor, or set harmless-warnings=no-monitor`;
     setToleratedWarning(state, op, text, now);
     return { text: undefined, substitute };
@@ -47,6 +45,16 @@ export function tolerateFailure(
   const text = `monitor failure ${tolerated + 1} in a row is tolerated (failure-threshold=${threshold}): ${reasonOf(result)}`;
   setToleratedWarning(state, op, text, now);
   return { text: `${op.resource}: ${text}`, substitute };
+}
+
+/** Returns true if the monitor has succeeded before, or reports the end of a resource that the probe found running. */
+function isConclusive(
+  { lanes }: ExecutorState,
+  { op, hasPassed }: Recurring,
+  { rc }: OperationResult,
+): boolean {
+  const wasFound = lanes.get(op.resource)?.startedWith?.task === 'monitor';
+  return hasPassed === true || (wasFound && rc === OCF.notRunning);
 }
 
 function reasonOf({ reason, rc }: OperationResult): string {

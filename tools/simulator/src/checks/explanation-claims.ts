@@ -89,10 +89,7 @@ function truthOf(cause: CauseStatement, context: ClaimContext): Truth {
     case 'fence-reason':
       return cause.code === 'membership' ? someNode(context, isAbsent) : undefined;
     case 'failed-operations':
-      // No design sets on-fail, but a failed stop blocks a resource that has reached its fencing limit.
-      return cause.onFail === undefined || cause.onFail === 'block'
-        ? cause.operations.every((each) => hasFailed(context, each))
-        : undefined;
+      return haveFailed(context, cause);
     case 'fail-count':
       return hasFailCount(context, cause);
     case 'fence-limit':
@@ -205,6 +202,14 @@ function isOffline(context: ClaimContext, node: string): boolean {
   const { record, dc } = context;
   if (record.isIdle(node) && isAbsent(context, node)) return true;
   return (record.downAt(node) ?? -Infinity) >= (record.metAt(dc, node) ?? 0);
+}
+
+/** No design sets on-fail, but a failed stop blocks a resource that has reached its fencing limit. */
+function haveFailed(
+  context: ClaimContext,
+  { operations, onFail = 'block' }: Statement<'failed-operations'>,
+): Truth {
+  return onFail === 'block' ? operations.every((each) => hasFailed(context, each)) : undefined;
 }
 
 function hasFailed(

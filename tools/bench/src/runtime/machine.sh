@@ -23,7 +23,9 @@ mount -t tmpfs tmpfs /run
 mount -t tmpfs tmpfs /dev/shm
 cat /proc/sys/kernel/random/uuid >/run/boot_id
 mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
-install -d /run/lock /run/resource-agents
+install -d /run/lock /run/resource-agents /run/systemd
+# This is a container, so the daemon must not mistake it for the host, which may be a virtual machine without a clock.
+echo other >/run/systemd/container
 ! id postgres >/dev/null 2>&1 || install -d -o postgres -g postgres /run/postgresql
 mount -t overlay agents -o lowerdir=/mnt/agents/sbin:/usr/sbin /usr/sbin
 mount -t overlay agents -o lowerdir=/mnt/agents/ocf:/usr/lib/ocf/resource.d /usr/lib/ocf/resource.d

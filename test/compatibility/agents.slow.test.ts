@@ -1,35 +1,15 @@
-/** Tests that agents written against 0.1.0 still work, and that its packages' other exports still exist. */
+/** Tests that agents written against 0.1.0 still work. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { CHECKOUT } from '@holdfast/harness/paths.js';
+import { fileURLToPath } from 'node:url';
 import { DEVICE_RUN, harness } from '@holdfast/runners/test/support.js';
 import t from 'tap';
 import {} from './pair.ts';
 import { tryInDarkWorld, tryInFolder } from './released/agents/trial.ts';
-import type { Simulate } from './released/exports/scheduler.ts';
 
 const AGENTS = fileURLToPath(new URL('./released/agents/', import.meta.url));
-const EXAMPLE =
-  '<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>';
-
-/**
- * Entry points whose 0.1.0 exports are re-exported in `released/exports`. Those modules fail to compile or load if a
- * name is missing.
- */
-const FACES = {
-  agent: 'packages/agent/dist/index.js',
-  'agent-process': 'packages/agent-process/dist/index.js',
-  cib: 'packages/cib/dist/index.js',
-  ipc: 'packages/ipc/dist/index.js',
-};
-const SIMULATE = 'packages/scheduler/dist/simulate.js';
-
-async function loadFrom(path: string): Promise<object> {
-  return (await import(pathToFileURL(join(CHECKOUT, path)).href)) as object;
-}
 
 function newFolder(t: { readonly teardown: (work: () => void) => void }): string {
   const folder = mkdtempSync(join(tmpdir(), 'hfc-'));
@@ -38,18 +18,6 @@ function newFolder(t: { readonly teardown: (work: () => void) => void }): string
   });
   return folder;
 }
-
-void t.test('every released export still exists', async (t) => {
-  for (const [name, path] of Object.entries(FACES)) {
-    const released = (await import(`./released/exports/${name}.js`)) as object;
-    const today = await loadFrom(path);
-    const lost = Object.keys(released).filter((each) => !(each in today));
-    t.same(lost, [], path);
-  }
-  const { simulate, momentOf } = (await loadFrom(SIMULATE)) as Simulate;
-  t.match(simulate(EXAMPLE, { want: ['summary'] }), { summary: /\S/, dot: '', scores: '' });
-  t.type(momentOf, 'function');
-});
 
 void t.test('a resource agent runs as a process', (t) => {
   const folder = newFolder(t);

@@ -15,7 +15,7 @@ import { DAEMON_MALLOC_TUNABLES, INSTALLED_PROGRAMS } from '@holdfast/base/insta
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { clusterFor } from '@holdfast/harness/cluster.js';
 import { stopProcess } from '@holdfast/harness/processes.js';
-import t, { type Test } from 'tap';
+import t from 'tap';
 
 const MAKE = fileURLToPath(new URL('../../../tools/build/bundle.mjs', import.meta.url));
 
@@ -53,20 +53,6 @@ function runShell(words: readonly string[]): string {
     env,
   });
   return done.stdout + done.stderr;
-}
-
-/** The launcher of 0.2.0 calls the tool client under the name `crm-configure`, and starts the shell on exit code 93. */
-function checkOldConfigureLauncher(t: Test): void {
-  const client = join(cluster.directory, 'crm-configure');
-  symlinkSync(join(bundle, 'bin/tool-client'), client);
-  const done = spawnSync(client, ['configure', 'primitive', 'unwanted', 'ocf:holdfast:dummy'], {
-    encoding: 'utf8',
-    env: { ...process.env, HOLDFAST_ROOT: root },
-  });
-  t.same([done.status, done.stdout, done.stderr], [93, '', ''], 'the daemon declines silently');
-  const shown = run('sbin/crm', ['configure', 'show']);
-  t.match(shown, /^primitive service/m);
-  t.notMatch(shown, /unwanted/, 'the daemon has changed nothing');
 }
 
 function untimed(text: string): string {
@@ -168,7 +154,6 @@ void t.test(
       /Online: \[ one \]/,
       'the daemon renders the status itself',
     );
-    checkOldConfigureLauncher(t);
     const inTerminal = (columns: number): string => {
       const typed = `stty cols ${columns} rows 24; ${join(bundle, 'sbin/crm')} status`;
       return run('/usr/bin/script', ['-qec', typed, '/dev/null']);

@@ -216,7 +216,7 @@ for (const isPrivate of [false, true])
     t.end();
   });
 
-void t.test('deleted names do not count toward the limit, even if older members keep them', (t) => {
+void t.test('deleted names do not count toward the limit', (t) => {
   const names = Array.from({ length: 10_000 }, (_, job) => `job-${job}`);
   const request = { kind: 'set', name: { exact: 'master-db' }, node: ONE, value: '10' } as const;
   const known = table();

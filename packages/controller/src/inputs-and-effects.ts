@@ -195,8 +195,6 @@ export type ViewMembership = {
   readonly members: readonly NodeId[];
   /** The members that came directly from this node's previous ring and therefore have not restarted. */
   readonly stayed?: readonly NodeId[];
-  /** The protocol version that all members support. Defaults to the first version. */
-  readonly protocol?: number;
 };
 
 export type ControllerInput =

@@ -168,8 +168,6 @@ void t.test(
     t.ok(isDisproved(), 'a later success on a slow clock');
     mergeFenceRecords(state, absent, b);
     t.ok(isDisproved(), 'a returning member does not bring the earlier result back');
-    recordFenceProof(state, proof(5, true), 9);
-    t.equal(state.proofs[0]?.order, undefined, 'older members compute the same record');
     t.end();
   },
 );

@@ -35,6 +35,7 @@ function proof(life: string | null): ClusterCommand & { kind: 'fence-end' } {
   return {
     ...{ kind: 'fence-end', ids: ['f'], target: HATWO, outcome: 'fenced', by: 'device', life },
     ...{ devices: ['pdu'], detail: 'it is off', isHopeless: false, tookMs: 5, atMs: 9 },
+    provenIn: '1.4',
   };
 }
 

@@ -18,7 +18,6 @@ const FAILURE: ClusterCommand & { kind: 'fence-end' } = {
 /** Returns a state in which haone has failed to fence the target and hatwo has taken over. */
 function takenOver(): ControllerState {
   const state = member();
-  state.protocol = 8;
   const own = { history: [], transientAttributes: {} };
   markMember(state.replica, { id: ONE, name: HAONE, incarnation: 'haone-1' }, own);
   markMember(state.replica, { id: TWO, name: HATWO, incarnation: 'hatwo-1' }, own);

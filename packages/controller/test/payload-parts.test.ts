@@ -5,7 +5,7 @@ import t from 'tap';
 import { multicastClusterCommand } from '#src/emit-effects.js';
 import { stepController } from '#src/machine.js';
 import { type CollectedParts, collectPayload, splitPayload } from '#src/payload-parts.js';
-import { member, ONE, taken, TWO } from './support/member.js';
+import { member, taken, TWO } from './support/member.js';
 
 /** Compares two byte arrays. A deep comparison by the test library would take minutes. */
 function isEqual(one: Uint8Array | undefined, other: Uint8Array): boolean {
@@ -39,7 +39,6 @@ void t.test('interleaved parts from several senders are reassembled', (t) => {
 
 void t.test('a large command is applied when its last part arrives', (t) => {
   const state = member();
-  state.protocol = 8;
   const value = 'x'.repeat(1_500_000);
   const change = { kind: 'set', names: ['note'], nodes: [...state.config.names.values()] } as const;
   multicastClusterCommand(state, { kind: 'attribute-change', change: { ...change, value } });
@@ -50,13 +49,5 @@ void t.test('a large command is applied when its last part arrives', (t) => {
     stepController(state, { kind: 'delivered', from: TWO, payload }, instant(1));
   }
   t.ok(state.replica.attributes.has('note'));
-  state.protocol = 2;
-  multicastClusterCommand(state, {
-    kind: 'attribute',
-    node: state.config.names.get(ONE) as never,
-    name: 'note',
-    value,
-  });
-  t.equal(taken(state).length, 1, 'payloads are not split for older protocol versions');
   t.end();
 });

@@ -17,11 +17,10 @@ function action(task: string): ResourceGraphAction {
   } as unknown as ResourceGraphAction;
 }
 
-function leaving(protocol: number): ControllerState {
+function leaving(): ControllerState {
   const state = member();
   const own = { history: [], transientAttributes: {} };
   markMember(state.replica, { id: ONE, name: HAONE, incarnation: 'haone-1' }, own);
-  state.protocol = protocol;
   state.leavingSince = instant(0);
   return state;
 }
@@ -31,7 +30,7 @@ function apply(state: ControllerState, command: ClusterCommand): void {
 }
 
 void t.test('a start is refused and removed from the history', (t) => {
-  const state = leaving(8);
+  const state = leaving();
   apply(state, { kind: 'execute', transitionKey: '3:1:0:x', action: action('start') });
   const history = (): unknown => state.replica.nodes.get(HAONE)?.history;
   t.match(
@@ -47,17 +46,9 @@ void t.test('a start is refused and removed from the history', (t) => {
   t.end();
 });
 
-void t.test(
-  'a stop is still executed, and so is a start if older members cannot handle a refusal',
-  (t) => {
-    for (const [protocol, task] of [
-      [8, 'stop'],
-      [2, 'start'],
-    ] as const) {
-      const state = leaving(protocol);
-      apply(state, { kind: 'execute', transitionKey: '3:1:0:x', action: action(task) });
-      t.match(taken(state), [{ kind: 'execute', op: { task } }]);
-    }
-    t.end();
-  },
-);
+void t.test('a stop is still executed', (t) => {
+  const state = leaving();
+  apply(state, { kind: 'execute', transitionKey: '3:1:0:x', action: action('stop') });
+  t.match(taken(state), [{ kind: 'execute', op: { task: 'stop' } }]);
+  t.end();
+});

@@ -106,7 +106,6 @@ function changeWithoutPause(state: ControllerState, untilMs: number): number {
 
 void t.test('continuous changes do not starve the scheduler', (t) => {
   const state = member([ONE]);
-  state.protocol = 8;
   state.ring.stored.set(ONE, { term: 1, version: replicatedCibVersion(state.store) });
   const changes = changeWithoutPause(state, 5000);
   const { lastTransition: decisions } = state.scheduling;

@@ -62,6 +62,8 @@ function proposed(state: ControllerState): { readonly isInForce: () => boolean }
 
 void t.test('a change is committed when every member has prepared it', (t) => {
   const state = member();
+  const version = formatCibVersion(replicatedCibVersion(state.store));
+  for (const id of [ONE, TWO]) onCibStored(state, id, { kind: 'stored', term: 1, version }, NOW);
   const { isInForce } = proposed(state);
   onCibPrepared(state, ONE, { kind: 'prepared', id: 'p', fault: undefined }, NOW);
   t.notOk(isInForce(), 'the other member can still fail to prepare');
@@ -72,7 +74,6 @@ void t.test('a change is committed when every member has prepared it', (t) => {
 
 void t.test('no change is committed until every member has stored the term', (t) => {
   const state = member();
-  state.protocol = 8;
   const version = formatCibVersion(replicatedCibVersion(state.store));
   const { isInForce } = proposed(state);
   for (const id of [ONE, TWO])

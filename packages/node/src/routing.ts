@@ -297,9 +297,7 @@ export function toPowerMonitor(
     if (effect.kind !== 'path-finding' && effect.kind !== 'announce') out.push(effect);
     else {
       const next =
-        effect.kind === 'announce'
-          ? announcementMessage(state, effect)
-          : checkForFinding(state, effect);
+        effect.kind === 'announce' ? announcementMessage(effect) : checkForFinding(state, effect);
       if (next !== undefined) toController(state, next, now, out);
     }
   }

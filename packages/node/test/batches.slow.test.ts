@@ -264,31 +264,3 @@ void t.test('both nodes can lose power between the flush and the response', (t) 
   });
   t.end();
 });
-
-void t.test('members with an older protocol receive whole documents, one at a time', (t) => {
-  const c = cluster(['a', 'b'], false);
-  c.protocol = 2;
-  for (const host of c.hosts) boot(c, host);
-  form(c, c.hosts);
-  const [a, b] = c.hosts;
-  if (a === undefined || b === undefined) throw new Error('two hosts');
-  t.match(configure(c, a, START)(), { kind: 'receipt' });
-  const added = '<primitive id="new" class="ocf" provider="heartbeat" type="Dummy"/></resources>';
-  askTogether(c, [
-    [a, setValue(0)],
-    [b, setValue(1)],
-    [a, change(a, 'resources', '</resources>', added)],
-    [b, change(b, 'resources', '</resources>', added.replace('Dummy', 'Stateful'))],
-  ]);
-  const commands: string[] = [];
-  do for (const { payload } of c.stream) commands.push(new TextDecoder().decode(payload));
-  while (deliverNext(c));
-  t.notOk(commands.some((each) => each.includes('propose-operation')));
-  t.match(a.answers.get('many-0'), { kind: 'receipt' });
-  t.match(b.answers.get('many-1'), { kind: 'receipt' });
-  const ends = [a.answers.get('many-2')?.kind, b.answers.get('many-3')?.kind].sort();
-  t.same(ends, ['fault', 'receipt'], 'exactly one of the two conflicting changes succeeds');
-  t.match(textOf(a), /name="n0"[\s\S]*name="n1"[\s\S]*id="new"/);
-  t.equal(textOf(b), textOf(a));
-  t.end();
-});

@@ -81,18 +81,11 @@ void t.test('a rule can test which node is the DC', (t) => {
 });
 
 void t.test('a DC whose daemon restarts is no longer the DC', (t) => {
-  for (const [protocol, expected] of [
-    [8, 'b'],
-    [2, 'a'],
-  ] as const) {
-    const { c, a, b } = pair();
-    c.protocol = protocol;
-    form(c, [a, b]);
-    boot(c, a);
-    form(c, [a, b]);
-    for (const host of [a, b])
-      t.equal(readNodeMachine(host.machine).cib.dc, expected, `${host.name}, protocol ${protocol}`);
-  }
+  const { c, a, b } = pair();
+  form(c, [a, b]);
+  boot(c, a);
+  form(c, [a, b]);
+  for (const host of [a, b]) t.equal(readNodeMachine(host.machine).cib.dc, 'b', host.name);
   t.end();
 });
 

@@ -107,20 +107,14 @@ void t.test('a change that is superseded by a later term is saved and reported',
 });
 
 void t.test('a node that has only missed changes loses nothing', (t) => {
-  for (const protocol of [8, 9]) {
-    const s = scenario('ab', { ...PAIR, protocol });
-    s.c.protocol = 9;
-    for (let made = 1; made <= 3; made += 1) {
-      ring(s, 'b');
-      reconfigure(s, 'b', { 'dc-deadtime': `${made}s` });
-    }
-    ring(s, 'ab');
-    t.same([logged(s, 'a', 'changes-lost'), node(s, 'a').disk.replaced], [[], []]);
-    t.notMatch(
-      formatXml(withoutMemberMarks(node(s, 'a').machine.controller.store.root)),
-      'lineage',
-    );
+  const s = scenario('ab', PAIR);
+  for (let made = 1; made <= 3; made += 1) {
+    ring(s, 'b');
+    reconfigure(s, 'b', { 'dc-deadtime': `${made}s` });
   }
+  ring(s, 'ab');
+  t.same([logged(s, 'a', 'changes-lost'), node(s, 'a').disk.replaced], [[], []]);
+  t.notMatch(formatXml(withoutMemberMarks(node(s, 'a').machine.controller.store.root)), 'lineage');
   t.end();
 });
 

@@ -25,10 +25,8 @@ const START =
 
 type Trio = readonly [Host, Host, Host];
 
-/** Starts a three-node cluster whose ring uses the given protocol version. */
-function threeHosts(protocol: number): { readonly c: Cluster; readonly hosts: Trio } {
+function threeHosts(): { readonly c: Cluster; readonly hosts: Trio } {
   const c = cluster(['a', 'b', 'c'], false);
-  c.protocol = protocol;
   for (const host of c.hosts) boot(c, host);
   form(c, c.hosts);
   const [a, b, third] = c.hosts;
@@ -57,7 +55,6 @@ function checkAnswers(t: Test, host: Host, answers: ReadonlyMap<string, Operator
 }
 
 type Loss = {
-  readonly protocol: number;
   /**
    * This and the following fields are host indexes: the host with a slow disk, the host whose disk rejects the first
    * changes, and the hosts that lose power.
@@ -71,10 +68,10 @@ type Loss = {
  * Cuts the power after each message and disk write of a series of changes in turn, restarts the nodes, and checks the
  * result.
  */
-function checkLoss(t: Test, { protocol, slow, full, lost }: Loss): void {
+function checkLoss(t: Test, { slow, full, lost }: Loss): void {
   const seen = new Set<string>();
   for (let steps = 0; ; steps += 1) {
-    const { c, hosts } = threeHosts(protocol);
+    const { c, hosts } = threeHosts();
     const [a, b] = hosts;
     c.slowDisks.add(hosts[slow]);
     const refusing = full === undefined ? undefined : hosts[full]?.disk;
@@ -97,16 +94,12 @@ function checkLoss(t: Test, { protocol, slow, full, lost }: Loss): void {
   t.ok(seen.size > 1, 'power was cut both before and after the responses');
 }
 
-for (const protocol of [10, 8, 2])
-  void t.test(
-    `acknowledged changes are kept and rejected ones stay absent, version ${protocol}`,
-    (t) => {
-      for (const lost of [[0], [0, 1, 2]])
-        for (const full of [undefined, 1])
-          for (const slow of [0, 2] as const) checkLoss(t, { protocol, slow, full, lost });
-      t.end();
-    },
-  );
+void t.test('acknowledged changes are kept and rejected ones stay absent', (t) => {
+  for (const lost of [[0], [0, 1, 2]])
+    for (const full of [undefined, 1])
+      for (const slow of [0, 2] as const) checkLoss(t, { slow, full, lost });
+  t.end();
+});
 
 /**
  * Lets one node write a change in a term that only it has on disk, and then cuts the power of all nodes. Returns true
@@ -115,7 +108,7 @@ for (const protocol of [10, 8, 2])
 function checkNewTerm(t: Test, changedAfter: number): boolean {
   let hasWritten = false;
   for (let steps = 1, isOver = false; !isOver; steps += 1) {
-    const { c, hosts } = threeHosts(6);
+    const { c, hosts } = threeHosts();
     const [a, b, third] = hosts;
     c.slowDisks.add(b).add(third);
     beginView(c, hosts);

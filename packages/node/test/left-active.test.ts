@@ -72,29 +72,24 @@ void t.test('a node that leaves with nothing active is down, and is not fenced',
   t.end();
 });
 
-for (const protocol of [2, 8, 9]) {
-  void t.test(`protocol ${protocol}: the node is fenced when maintenance ends`, (t) => {
-    const s = afterLeaving('ab', { ...PAIR, protocol });
-    t.same([owners(s), shots(s.c)], ['a', []]);
-    reconfigure(s, 'b');
-    t.same([owners(s), shots(s.c), warnings(s)], ['b', ['b shoots a'], []]);
-    t.end();
-  });
+void t.test('the node is fenced when maintenance ends', (t) => {
+  const s = afterLeaving('ab', PAIR);
+  t.same([owners(s), shots(s.c)], ['a', []]);
+  reconfigure(s, 'b');
+  t.same([owners(s), shots(s.c), warnings(s)], ['b', ['b shoots a'], []]);
+  t.end();
+});
 
-  void t.test(
-    `protocol ${protocol}: the node's disarmed watchdog does not count as fencing`,
-    (t) => {
-      const s = afterLeaving('abc', { ...WATCHDOGS, protocol });
-      reconfigure(s, 'b');
-      pass(s.c, 15_000);
-      t.equal(owners(s), 'a');
-      powerOff(s, 'a');
-      ask(s.c, node(s, 'b'), { kind: 'confirm-fenced', node: A, by: 'test' });
-      t.same([owners(s), warnings(s)], ['b', []], 'a manual confirmation clears the record');
-      t.end();
-    },
-  );
-}
+void t.test("the node's disarmed watchdog does not count as fencing", (t) => {
+  const s = afterLeaving('abc', WATCHDOGS);
+  reconfigure(s, 'b');
+  pass(s.c, 15_000);
+  t.equal(owners(s), 'a');
+  powerOff(s, 'a');
+  ask(s.c, node(s, 'b'), { kind: 'confirm-fenced', node: A, by: 'test' });
+  t.same([owners(s), warnings(s)], ['b', []], 'a manual confirmation clears the record');
+  t.end();
+});
 
 void t.test('the record is cleared when the node returns, and nothing is restarted', (t) => {
   const s = afterLeaving('abc', WATCHDOGS);

@@ -2,14 +2,11 @@
  * Tests the return of a node that was confirmed off, when the ring breaks before all members have received the
  * resulting messages. The partition that continues must not consider the node off while it runs a resource. The
  * returning node is `a`, which `web` prefers.
- *
- * These rings use the protocol of 0.2.0. See `witness.slow.test.ts` for the current protocol.
  */
 import { assert } from '@holdfast/base';
 import t from 'tap';
 import { bootWithArbitrator, connectArbitrator, vote } from './support/arbitrator.ts';
 import {
-  ask,
   beginView,
   boot,
   cluster,
@@ -18,8 +15,6 @@ import {
   deliverNext,
   form,
   type Host,
-  pass,
-  settle,
 } from './support/cluster.ts';
 import { configuration, shots, two } from './support/fencing.ts';
 import { formAndBreak } from './support/scenario.ts';
@@ -37,20 +32,18 @@ function host(c: Cluster, name: string): Host {
 
 type Options = {
   readonly start?: typeof boot;
-  /** Whether `web` is probed on `a` before it starts there. */
-  readonly isProbed?: boolean;
   readonly properties?: string;
 };
 
 function configured(names: readonly string[], options: Options = {}): Cluster {
-  const { start = boot, isProbed = true, properties = '' } = options;
+  const { start = boot, properties = '' } = options;
   const c = cluster(names, false);
-  c.protocol = 8;
   for (const each of c.hosts) start(c, each);
   form(c, c.hosts);
-  const inside = configuration(names, { properties })
-    .replace('value="a b c"', `value="${names.join(' ')}"`)
-    .replace('score="10"', `score="10" resource-discovery="${isProbed ? 'always' : 'never'}"`);
+  const inside = configuration(names, { properties }).replace(
+    'value="a b c"',
+    `value="${names.join(' ')}"`,
+  );
   configure(c, host(c, 'a'), inside);
   assert(host(c, 'a').runs.has('web'), 'web runs on a');
   return c;
@@ -92,111 +85,6 @@ void t.test('five nodes: three have the snapshot, miss the rest, and fence the n
   t.same(owners(c), ['c']);
   t.end();
 });
-
-/**
- * Returns a cluster in which `a` has just booted, `b` is partitioned with a replica in which `a` is down, and `d`
- * considers `b` down.
- */
-function withOlderReplica(options: Options = {}): Cluster {
-  const c = configured(FIVE, options);
-  form(c, hosts(c, 'bcde'));
-  form(c, hosts(c, 'cde'));
-  ask(c, host(c, 'c'), { kind: 'stop' });
-  form(c, hosts(c, 'de'));
-  boot(c, host(c, 'b'));
-  for (const names of ['d', 'be', 'b']) form(c, hosts(c, names));
-  boot(c, host(c, 'a'));
-  return c;
-}
-
-for (const isProbed of [true, false]) {
-  const start = isProbed ? 'after a probe' : 'at once';
-  void t.test(
-    `five nodes: one misses the term and adopts an older snapshot; start ${start}`,
-    (t) => {
-      const c = withOlderReplica({ isProbed });
-      t.same([shots(c), owners(c)], [['b shoots a', 'c shoots b'], []]);
-      formAndBreak(c, 'ade', 'begin-term', 'ad');
-      loseQuorum(c, 'ad');
-      form(c, hosts(c, 'e'));
-      boot(c, host(c, 'c'));
-      form(c, hosts(c, 'bce'));
-      t.same(owners(c), ['b']);
-      t.end();
-    },
-  );
-}
-
-/** Forms a view and delivers all messages while the disks of the `stalled` hosts write nothing. */
-function formWithStalledDisks(c: Cluster, members: string, stalled: string): void {
-  for (const each of hosts(c, stalled)) c.slowDisks.add(each);
-  beginView(c, hosts(c, members));
-  while (c.stream.length > 0) deliverNext(c);
-  c.slowDisks.clear();
-}
-
-void t.test('five nodes: one restarts before it has stored the term', (t) => {
-  const c = withOlderReplica();
-  formWithStalledDisks(c, 'ade', 'e');
-  boot(c, host(c, 'e'));
-  loseQuorum(c, 'ad');
-  boot(c, host(c, 'c'));
-  form(c, hosts(c, 'bce'));
-  t.same(owners(c), ['b']);
-  t.end();
-});
-
-void t.test('the wait for the disks ends when the last one has stored the term', (t) => {
-  const c = withOlderReplica();
-  formWithStalledDisks(c, 'ade', 'e');
-  t.same(owners(c), []);
-  settle(c);
-  t.same(owners(c), ['a']);
-  t.end();
-});
-
-void t.test('a full disk delays a start after a join, but not a failover', (t) => {
-  const c = withOlderReplica();
-  host(c, 'e').disk.fails = 'ENOSPC';
-  form(c, hosts(c, 'ade'));
-  pass(c, 5000);
-  form(c, hosts(c, 'ade'));
-  pass(c, 4500);
-  t.same(owners(c), []);
-  pass(c, 500);
-  t.same(owners(c), ['a']);
-  const warnings = host(c, 'd').said.filter((line) => line.startsWith('term-not-stored: '));
-  t.match(warnings, [/not been stored on e after 10s/]);
-  t.equal(warnings.length, 1);
-
-  const whole = configured(FIVE);
-  host(whole, 'e').disk.fails = 'ENOSPC';
-  form(whole, hosts(whole, 'bcde'));
-  t.same(owners(whole), ['b']);
-  t.end();
-});
-
-void t.test(
-  'five nodes: if two views have the same term, the replica of the later one wins',
-  (t) => {
-    const c = configured(FIVE);
-    form(c, hosts(c, 'bcde'));
-    form(c, hosts(c, 'cde'));
-    formAndBreak(c, 'cde', 'begin-term', 'c');
-    boot(c, host(c, 'b'));
-    for (const names of ['bc', 'b', 'c']) form(c, hosts(c, names));
-    boot(c, host(c, 'a'));
-    form(c, hosts(c, 'ade'));
-    t.same(owners(c), ['a']);
-    loseQuorum(c, 'ad');
-    form(c, hosts(c, 'e'));
-    boot(c, host(c, 'c'));
-    form(c, hosts(c, 'bce'));
-    t.notOk(host(c, 'a').isUp);
-    t.same(owners(c), ['b']);
-    t.end();
-  },
-);
 
 void t.test('six nodes: one misses the snapshot of a half that acts without a term', (t) => {
   const properties = '<nvpair id="q" name="no-quorum-policy" value="ignore"/>';

@@ -50,15 +50,3 @@ void t.test('the error names a node whose disk fails or that is absent', (t) => 
   t.same(filesIn(c), ['hush', undefined]);
   t.end();
 });
-
-void t.test('a secret is refused if the members run an older version', (t) => {
-  const c = pair();
-  const [a] = c.hosts;
-  if (a === undefined) throw new Error('a host');
-  c.protocol = 2;
-  form(c, c.hosts);
-  const answer = ask(c, a, { kind: 'write-secret', isForMembers: true, ...SECRET })();
-  t.match(answer, { fault: { message: /older Holdfast/ } });
-  t.same(filesIn(c), [undefined, undefined]);
-  t.end();
-});

@@ -207,20 +207,6 @@ void t.test('without quorum, a ticket can only be withdrawn', (t) => {
   t.end();
 });
 
-void t.test('a ring with an older member holds no ticket', (t) => {
-  const s = site('ab', PAIR);
-  const { protocol } = s.c;
-  s.c.protocol = 8;
-  ring(s, 'ab');
-  t.same([holders(s), owners(s)], ['', '']);
-  t.match(logged(s, 'a', 'ticket').at(-1), /revoked because a member is running an older version/);
-  t.match(words(change(s, 'a', GRANT)), /older version of Holdfast; upgrade every node/);
-  s.c.protocol = protocol;
-  ring(s, 'ab');
-  t.equal(holders(s), '', 'the grant does not return after the upgrade');
-  t.end();
-});
-
 void t.test('invalid names and values are refused', (t) => {
   const s = site('ab', PAIR);
   const many = Object.fromEntries(Array.from({ length: 2048 }, (_, at) => [`a${at}`, '1']));

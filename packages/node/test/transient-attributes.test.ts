@@ -19,13 +19,11 @@ import {
   settle,
 } from './support/cluster.js';
 import { counted, valuesOf } from './support/attribute-values.js';
-import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 
 type Pair = { readonly c: Cluster; readonly a: Host; readonly b: Host };
 
-function pair(protocol = RING_PROTOCOL_VERSIONS.newest): Pair {
+function pair(): Pair {
   const c = cluster(['a', 'b'], true);
-  c.protocol = protocol;
   for (const host of c.hosts) boot(c, host);
   form(c, c.hosts);
   const [a, b] = c.hosts;
@@ -129,27 +127,19 @@ void t.test('a new DC restarts the dampening delay and keeps the pending values'
 });
 
 void t.test('an accepted update survives a view change and is applied once', (t) => {
-  for (const [before, after] of [
-    [10, 10],
-    [8, 2],
-    [2, 8],
-  ] as const) {
-    const { c, a, b } = pair(before);
-    ask(c, a, set('count', '5'));
-    for (const host of c.hosts) {
-      const request = set('count', 'value++');
-      feed(c, host, { kind: 'request', id: `up-${host.name}`, request });
-    }
-    c.protocol = after;
-    const lost = c.stream.splice(0);
-    form(c, c.hosts);
-    // In the new view, the ring delivers the messages that it could not send in the old one.
-    c.stream.push(...lost.map((each) => ({ ...each, view: c.ringSeq })));
-    settle(c);
-    const expected = after === 2 ? '6' : '7';
-    t.same([counted(a, 'count')[0], counted(b, 'count')[0]], [expected, expected]);
-    for (const host of c.hosts) t.equal(host.answers.get(`up-${host.name}`)?.kind, 'outcome');
+  const { c, a, b } = pair();
+  ask(c, a, set('count', '5'));
+  for (const host of c.hosts) {
+    const request = set('count', 'value++');
+    feed(c, host, { kind: 'request', id: `up-${host.name}`, request });
   }
+  const lost = c.stream.splice(0);
+  form(c, c.hosts);
+  // In the new view, the ring delivers the messages that it could not send in the old one.
+  c.stream.push(...lost.map((each) => ({ ...each, view: c.ringSeq })));
+  settle(c);
+  t.same([counted(a, 'count')[0], counted(b, 'count')[0]], ['7', '7']);
+  for (const host of c.hosts) t.equal(host.answers.get(`up-${host.name}`)?.kind, 'outcome');
   t.end();
 });
 
@@ -165,35 +155,6 @@ void t.test('a client waits at most one second and can read its accepted update'
   t.equal(a.answers.get('late')?.kind, 'outcome');
   form(c, c.hosts);
   t.same(counted(a, 'colour'), ['red', undefined]);
-  t.end();
-});
-
-void t.test('a 0.1.0 member receives only updates that it can store', (t) => {
-  const { c, a, b } = pair(2);
-  const said: string[] = [];
-  const push = c.stream.push.bind(c.stream);
-  c.stream.push = (...messages) => {
-    said.push(...messages.map(({ payload }) => new TextDecoder().decode(payload)));
-    return push(...messages);
-  };
-  ask(c, a, set('fails', '4'));
-  ask(c, a, set('fails', 'value++'));
-  ask(c, a, set('pingd', '100', { delay: { ms: 5000, isForNewNames: false } }));
-  ask(c, a, set('key', 'secret', { isPrivate: true }));
-  t.same(
-    [counted(b, 'fails')[0], counted(b, 'pingd')[0], counted(b, 'key')[0]],
-    ['5', '100', undefined],
-  );
-  t.notOk(said.some((text) => /attribute-|value\+\+|secret/.test(text)));
-  const key = { kind: 'attribute.query', of: attributesHere(a.machine.controller) };
-  t.equal(key.of.nodes.get(nodeName('a'))?.unpublishedAttributes?.['key'], 'secret');
-  c.protocol = RING_PROTOCOL_VERSIONS.newest;
-  form(c, c.hosts);
-  t.equal(
-    attributesHere(b.machine.controller).nodes.get(nodeName('a'))?.unpublishedAttributes?.['key'],
-    'secret',
-    'it receives the remaining values after the upgrade',
-  );
   t.end();
 });
 

@@ -223,28 +223,13 @@ void t.test(
   },
 );
 
-void t.test('the other members roll back while an older daemon is the DC', (t) => {
-  const { c, hosts } = running();
-  const [a, b, third] = hosts;
-  checkCommitted(t, commitConfirmed(c, b, configuration('old', 'new'), MINUTE));
-  c.protocol = 2;
-  form(c, hosts);
-  // Simulate a daemon that does not support `commit confirmed`.
-  a.machine.controller.wallOffsetMs = 0;
-  pass(c, 2 * MINUTE);
-  t.same(resourcesOn([a, b, third]), ['old']);
-  t.notOk('confirm-until' in a.machine.controller.store.root.attributes);
-  t.end();
-});
-
 void t.test('no rollback timer is set before the members have agreed on the view', (t) => {
   const { c, hosts } = running();
-  const [, b] = hosts;
+  const [dc, b] = hosts;
   checkCommitted(t, commitConfirmed(c, b, configuration('old', 'new'), MINUTE));
-  c.protocol = 2;
   beginView(c, hosts);
   c.time += 2 * MINUTE;
-  t.equal(controllerDeadline(b.machine.controller), undefined);
+  t.equal(controllerDeadline(dc.machine.controller), undefined);
   t.end();
 });
 
@@ -258,15 +243,5 @@ void t.test('an existing ACL reference to a resource does not prevent its rollba
   pass(c, 2 * MINUTE);
   t.same(resourcesOn(hosts), ['old']);
   t.match(formatXml(hosts[0].machine.controller.store.root), 'reference="new"');
-  t.end();
-});
-
-void t.test('the change is refused if a member cannot roll it back', (t) => {
-  const { c, hosts } = running();
-  c.protocol = 2;
-  form(c, hosts);
-  const answer = commitConfirmed(c, hosts[0], configuration('old', 'new'), MINUTE);
-  t.match(answer, { fault: { code: 'refused', message: /older version of Holdfast/ } });
-  t.same(resourcesOn(hosts), ['old']);
   t.end();
 });

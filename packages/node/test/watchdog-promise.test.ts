@@ -45,28 +45,23 @@ void t.test('a lost node that promised to reset counts as reset after the wait',
   t.end();
 });
 
-for (const protocol of [8, 9]) {
-  void t.test(
-    `protocol ${protocol}: a policy set after the split does not bind the target`,
-    (t) => {
-      const s = scenario('abc', { ...WATCHDOGS, protocol });
-      reconfigure(s, 'b', IGNORE);
-      ring(s, 'bc');
-      reconfigure(s, 'b');
-      t.notOk(isResetAssumed(s));
-      t.end();
-    },
-  );
+void t.test('a policy set after the split does not bind the target', (t) => {
+  const s = scenario('abc', WATCHDOGS);
+  reconfigure(s, 'b', IGNORE);
+  ring(s, 'bc');
+  reconfigure(s, 'b');
+  t.notOk(isResetAssumed(s));
+  t.end();
+});
 
-  void t.test(`protocol ${protocol}: a policy set before the split binds the target`, (t) => {
-    const s = scenario('abc', { ...WATCHDOGS, protocol });
-    reconfigure(s, 'b', IGNORE);
-    reconfigure(s, 'b');
-    ring(s, 'bc');
-    t.ok(isResetAssumed(s));
-    t.end();
-  });
-}
+void t.test('a policy set before the split binds the target', (t) => {
+  const s = scenario('abc', WATCHDOGS);
+  reconfigure(s, 'b', IGNORE);
+  reconfigure(s, 'b');
+  ring(s, 'bc');
+  t.ok(isResetAssumed(s));
+  t.end();
+});
 
 void t.test('a change to ignore that only the target has committed ends its promise', (t) => {
   const s = scenario('abc', WATCHDOGS);

@@ -6,7 +6,7 @@ import { nodeName } from '@holdfast/base';
 import { leftActiveWarnings } from '@holdfast/controller';
 import t from 'tap';
 import { bootWithArbitrator, connectArbitrator, vote } from './support/arbitrator.ts';
-import { answerDevices, ask, deliverNext, pass } from './support/cluster.ts';
+import { answerDevices, ask, pass } from './support/cluster.ts';
 import { shots } from './support/fencing.ts';
 import {
   beginRing,
@@ -17,8 +17,6 @@ import {
   MAINTENANCE,
   node,
   owners,
-  PAIR,
-  powerOff,
   powerOn,
   reconfigure,
   restartDaemon,
@@ -204,29 +202,6 @@ void t.test('a member that drops out of the ring while being fenced is fenced on
   ring(s, 'bc');
   answerDevices(s.c);
   t.same([owners(s), shotsAt(s, 'a')], ['b', 1]);
-  t.end();
-});
-
-void t.test('a two-node failover takes the same messages and disk writes as with 0.2.0', (t) => {
-  const [before, now] = [8, 9].map((protocol) => {
-    const s = scenario('ab', { ...PAIR, protocol });
-    const { c } = s;
-    const b = node(s, 'b');
-    const steps: string[] = [];
-    c.slowDisks.add(b);
-    powerOff(s, 'a');
-    beginRing(s, 'b');
-    do {
-      const [next] = c.stream;
-      const kind = /"command":\{"kind":"([^"]+)/.exec(new TextDecoder().decode(next?.payload));
-      steps.push(
-        next === undefined ? `${c.writes.length} writes` : `${kind?.[1] ?? ''} ${next.isSafe}`,
-      );
-    } while (deliverNext(c));
-    return { steps, owners: owners(s) };
-  });
-  t.equal(now?.owners, 'b');
-  t.same(now, before);
   t.end();
 });
 

@@ -187,7 +187,7 @@ function install(state: RingState, recovery: RingRecovery): void {
   const before = state.version;
   state.version = recovery.version;
   logProtocolVersion(state, before);
-  state.out.push({ kind: 'regular', ringId: store.ringId, members, protocol: state.version });
+  state.out.push({ kind: 'regular', ringId: store.ringId, members });
   deliverInOrder(state, store);
   // All members have the recovered messages, or the ring would not have been installed.
   freeMessages(store, recovery.installSeq);

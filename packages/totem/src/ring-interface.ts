@@ -31,8 +31,6 @@ export type RingMembership = {
   readonly kind: 'transitional' | 'regular';
   readonly ringId: RingId;
   readonly members: readonly NodeId[];
-  /** For a regular membership, the protocol version that all members use. Defaults to the first version. */
-  readonly protocol?: number;
 };
 
 /** A request to deliver a payload to every member in the agreed order. */

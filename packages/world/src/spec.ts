@@ -14,8 +14,6 @@ export type DaemonSettings = {
   readonly node: Omit<NodeConfig, 'incarnation' | 'bootId' | 'seed' | 'watchdogMs' | 'sbd'>;
   /** If set, the daemon's link state machine monitors these links and selects one. Otherwise, only link 0 exists. */
   readonly links?: Pick<LinksConfig, 'links' | 'mode'> | undefined;
-  /** If set, the daemon never yields in a split, like 0.5.0, whose ring protocol is the current one. */
-  readonly neverYields?: boolean | undefined;
   /** If set, the daemon lengthens no fencing delay, like 0.6.0. */
   readonly keepsDelays?: boolean | undefined;
 };

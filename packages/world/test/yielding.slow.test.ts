@@ -112,14 +112,6 @@ void t.test('a node yields while it is still stopping the service', (t) => {
   t.end();
 });
 
-void t.test('0.5.0 does not yield, and is not predicted to', (t) => {
-  for (const design of [DESIGNS.pdu, DESIGNS.arbitrator]) {
-    t.has(split(pairWith({ ...design, neverYields: 'haone' }, 'haone')), ['haone', 'hatwo']);
-    t.same(split(pairWith({ ...design, neverYields: 'hatwo' }, 'haone')), ['hatwo', 'haone', 0]);
-  }
-  t.end();
-});
-
 void t.test('a node does not yield if a restarted peer could resume meanwhile', (t) => {
   const pair = pairWith({ ...DESIGNS.pdu, properties: { 'stonith-timeout': '20s' } }, 'haone');
   t.match(forecast(pair).notes, /haone is in standby, but .* increase stonith-timeout by 7 s/);
@@ -135,11 +127,7 @@ const BY_PRIORITY = {
 };
 
 void t.test('priority-fencing-delay leaves one node while no service runs', (t) => {
-  const idle = (options: PairOptions = {}) =>
-    pairWith({ ...BY_PRIORITY, ...options }, 'haone', 'hatwo');
-  t.same(split(idle()), ['haone', 'hatwo', 80]);
-  t.same(split(idle({ neverYields: 'haone' })), ['haone', 'hatwo', 80]);
-  t.same(split(idle({ neverYields: 'hatwo' })), ['hatwo', 'haone', 80]);
+  t.same(split(pairWith(BY_PRIORITY, 'haone', 'hatwo')), ['haone', 'hatwo', 80]);
   t.same(split(pairWith(BY_PRIORITY)), ['haone', 'hatwo', 0], 'the priority still decides');
   t.equal(forecast(pairWith(BY_PRIORITY)).shots?.[0]?.mostMs, 2200, 'and its holder does not wait');
   t.end();
@@ -174,16 +162,12 @@ void t.test('a tie does not keep a node in standby from yielding', (t) => {
   t.end();
 });
 
-void t.test('the wait for a tie ends before a restarted peer of 0.5.0 could resume', (t) => {
-  const properties = { 'priority-fencing-delay': '20s' };
-  const waitOf = (options: PairOptions) => {
-    const pair = pairWith({ pdu: BY_PRIORITY.pdu, properties, ...options });
-    return forecast(pair).shots?.map(({ mostMs }) => mostMs - 2200);
-  };
-  t.same(waitOf({}), [40_000, 60_000]);
-  t.same(waitOf({ neverYields: 'haone' }), [0, 39_400]);
-  const short = { ...properties, 'stonith-timeout': '20s' };
-  t.same(waitOf({ neverYields: 'hatwo', properties: short }), [10_000, 0]);
+void t.test('the wait for a tie is a multiple of priority-fencing-delay', (t) => {
+  const pair = pairWith({ pdu: BY_PRIORITY.pdu, properties: { 'priority-fencing-delay': '20s' } });
+  t.same(
+    forecast(pair).shots?.map(({ mostMs }) => mostMs - 2200),
+    [40_000, 60_000],
+  );
   t.end();
 });
 

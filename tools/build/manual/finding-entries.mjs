@@ -131,7 +131,7 @@ const ENTRIES = [
       'recipe-outdated',
     ],
   ],
-  ['PostgreSQL', 'operate/postgres.md', ['commits-blocked', 'replication-lag', 'finite-ban']],
+  ['PostgreSQL', 'operate/postgres.md', ['commits-blocked', 'replication-lag']],
   ['volumes', 'operate/volumes.md', ['suspended', 'untied-volume']],
   ['disks', 'operate/disk-failures.md', ['disk-stalled', 'peer-stalled']],
   ['repairing', 'operate/volume-maintenance.md', ['copies-differ']],

@@ -64,8 +64,6 @@ for (const missesPauses of ['haone', 'hatwo']) {
   );
   t.equal(orders(['freeze'], 'hatwo', design), 'haone 0', 'and no wait for one');
 }
-t.equal(orders(['freeze'], 'haone', { olderProtocol: 9 }), 'hatwo 1', '0.3.0 gets no waiver');
-t.equal(orders(['freeze'], 'hatwo', { olderProtocol: 9 }), 'haone 0', 'and is not waited for');
 t.equal(
   orders([{ kind: 'standby', atMs: 0 }, 'isolate', 'drop-arp'], 'hatwo'),
   'haone 0',

@@ -181,7 +181,6 @@ export const FINDING_CODES = {
   'check-refused': attention('A service answers its check with a refusal, such as the HTTP status 401, 403 or 429. It is not restarted.', ACCEPTABLE, AGENT),
   'service-certificate': attention('The certificate that a service presents to its HTTPS check expires soon, or has expired.', ACCEPTABLE, AGENT),
   'kernel-module': attention("A node's newest installed kernel has no DRBD module, or another major version than the one in use, so a volume would not start after a reboot.", ACCEPTABLE, AGENT, NO_REBOOT),
-  'finite-ban': attention('A constraint has a finite score that prevented a promotion of PostgreSQL before 0.5.0, and no longer does.', ACCEPTABLE),
   'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE, UNWATCHED),
   'alert-failed': attention('The last call of an alert program has failed.', { label: 'failed alert' }),
   'rehearsal-failed': attention('The last rehearsal has failed.'),

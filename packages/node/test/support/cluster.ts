@@ -60,7 +60,6 @@ export function beginView(c: Cluster, members: readonly Host[]): void {
     kind: 'regular',
     ringId: { representative: first.id, seq: c.ringSeq },
     members: members.map(({ id }) => id),
-    protocol: c.protocol,
   } as const;
   for (const host of members) {
     const stayed = members.filter(

@@ -1,5 +1,4 @@
 /** The types and initial state of the hosts in a test cluster. */
-import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import type { AlertEvent } from '@holdfast/alerts';
 import {
   milliseconds,
@@ -73,8 +72,6 @@ export type Cluster = {
   readonly hosts: readonly Host[];
   time: number;
   ringSeq: number;
-  /** The protocol version of the ring. */
-  protocol: number;
   /** The hosts in the current view. */
   view: readonly Host[];
   readonly stream: StreamMessage[];
@@ -142,7 +139,6 @@ export function cluster(names: readonly string[], twoNode: boolean, watchdogMs?:
   return {
     hosts,
     time: 1000,
-    protocol: RING_PROTOCOL_VERSIONS.newest,
     ringSeq: 0,
     view: [],
     stream: [],

@@ -24,7 +24,6 @@ export type ScenarioOptions = {
   /** Every node has a watchdog, and there is no fence device. */
   readonly isWatchdogOnly?: boolean;
   readonly start?: typeof boot;
-  readonly protocol?: number;
 };
 
 export type Scenario = { readonly c: Cluster; readonly options: ScenarioOptions };
@@ -36,7 +35,6 @@ export const MAINTENANCE = { 'maintenance-mode': 'true' };
 export function scenario(letters: string, options: ScenarioOptions = {}): Scenario {
   const watchdogMs = options.isWatchdogOnly === true ? 5000 : undefined;
   const c = cluster(letters.split(''), options.quorum?.twoNode ?? false, watchdogMs);
-  c.protocol = options.protocol ?? c.protocol;
   const s = { c, options };
   powerOn(s, letters);
   ring(s, letters);

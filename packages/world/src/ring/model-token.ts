@@ -4,7 +4,7 @@
  * which is what extended virtual synchrony allows.
  */
 import type { NodeId } from '@holdfast/base';
-import { RING_PROTOCOL_VERSIONS, type RingEvent, type RingMembership } from '@holdfast/totem';
+import { type RingEvent, type RingMembership } from '@holdfast/totem';
 import type { Network } from '../hardware/network.ts';
 import type { DaemonSettings } from '../spec.ts';
 import type { RingOwner } from './engine.ts';
@@ -128,12 +128,7 @@ export class ModelRing {
     if (ending === undefined) return [];
     this.#endings.delete(member);
     member.installed = this;
-    const protocol = Math.min(
-      ...this.members.map(
-        ({ settings }) => (settings.ring.protocol ?? RING_PROTOCOL_VERSIONS).newest,
-      ),
-    );
-    return [...ending, { ...membership('regular', this.id, this.members), protocol }];
+    return [...ending, membership('regular', this.id, this.members)];
   }
 
   /** Returns the rest of this ring for a member of `cohort`, the members that move to the next ring together. */

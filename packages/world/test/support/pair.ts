@@ -27,8 +27,6 @@ export type PairOptions = {
   /** The agent and the parameters of the PDU, other than its host map. By default, a delay protects hatwo. */
   readonly pdu?: Readonly<Record<string, string>>;
   readonly isOwnershipChecked?: boolean;
-  /** The node that behaves like 0.5.0 in a split. */
-  readonly neverYields?: string;
   /** The nodes that behave like 0.6.0 in a split. */
   readonly keepingDelays?: readonly string[];
   readonly meterLagMs?: number;
@@ -128,7 +126,6 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
       settings: {
         ring: ringConfig(conf.value, self),
         node: nodeMachineSettings(conf.value, self, quorum.value),
-        neverYields: options.neverYields === namesOf(options)[index],
         keepsDelays: options.keepingDelays?.includes(self.name),
       },
       watchdogMs: (options.fencing ?? 'pdu') === 'pdu' ? undefined : milliseconds(5000),

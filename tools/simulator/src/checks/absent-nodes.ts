@@ -54,7 +54,7 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     if (daemon === undefined || members === undefined) return;
     if (2 * members.length > cluster.nodes && !majorityRings.has(daemon))
       majorityRings.set(daemon, machine.ringSeq);
-    if (cluster.olderProtocol !== undefined || waivers.has('one-owner')) return;
+    if (waivers.has('one-owner')) return;
     for (const host of world.hosts)
       if (!members.includes(host.id)) checkAbsent(node, machine, host);
   });

@@ -5,7 +5,6 @@
 import type { CibNodeState } from '@holdfast/cib';
 import type { NodeMachine } from '@holdfast/node';
 import type { Host, World } from '@holdfast/world';
-import { hasMemberBefore } from '@holdfast/controller';
 
 export const DAMPENED_ATTRIBUTE = { name: 'ping', delayMs: 3000 } as const;
 
@@ -28,10 +27,10 @@ export class DampeningChecker {
 
   /** Checks only the DC. Timing on other members is unreliable because they may have been frozen. */
   stepped(host: Host, { controller }: Pick<NodeMachine, 'controller'>): void {
-    const { quorum, view, replica, protocol } = controller;
+    const { quorum, view, replica } = controller;
     const isDc =
       view.kind === 'agreed' && quorum.kind !== 'pending' && replica.seniority[0] === host.id;
-    if (!isDc || hasMemberBefore({ protocol }, '0.2.0')) {
+    if (!isDc) {
       this.#seen.delete(host.id);
       return;
     }

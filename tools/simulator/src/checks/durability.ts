@@ -22,15 +22,12 @@ export class DurabilityChecker {
   readonly #changes: TrackedChange[] = [];
   /** Whether one node can become quorate without having seen the other. */
   readonly #mayStartAlone: boolean;
-  /** Older releases do not report every lost change. */
-  readonly #reportsLosses: boolean;
   #lossReportedAt = -1;
   #isWaived = false;
   readonly #deletedNodes = new Set<string | undefined>();
 
   constructor(world: World, cluster: ClusterDesign) {
     this.#world = world;
-    this.#reportsLosses = cluster.olderProtocol === undefined;
     this.#mayStartAlone = cluster.nodes === 2 && !waitsForAll(cluster);
     world.on('note', ({ note }) => {
       if (note.event === 'changes-lost') this.#lossReportedAt = world.now();
@@ -84,7 +81,7 @@ export class DurabilityChecker {
           'acknowledged-lost',
           `${name} was acknowledged as durable at ${answeredAt} ms, but is not in the CIB`,
         );
-      else if (this.#reportsLosses && this.#lossReportedAt < answeredAt)
+      else if (this.#lossReportedAt < answeredAt)
         this.#world.report(
           'silent-loss',
           `${name} was acknowledged at ${answeredAt} ms and is not in the CIB, but no node has reported a loss`,

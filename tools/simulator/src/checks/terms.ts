@@ -66,8 +66,7 @@ function newestEpochs({ offers }: JoiningView): readonly (string | undefined)[] 
 }
 
 /** Reports `stale-configuration` if a new view adopts a configuration although a member has offered a newer one. */
-export function watchMerges(world: World, cluster: ClusterDesign): void {
-  if (cluster.olderProtocol !== undefined) return;
+export function watchMerges(world: World): void {
   const joiningViews = new WeakMap<Daemon, JoiningView>();
   world.on('stepped', ({ node, machine }) => {
     const { daemon } = world.host(node);

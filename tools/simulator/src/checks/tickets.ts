@@ -18,8 +18,7 @@ const WAIVERS = ['one-owner', 'one-quorum', 'no-lone-fencing'] as const;
  */
 export function watchTickets({ world, cluster, waivers }: Stage): void {
   if (cluster.ticketLossPolicy === undefined) return;
-  if (cluster.olderProtocol === undefined)
-    for (const flag of ['granted', 'standby'] as const) watchTicketMerges(world, flag);
+  for (const flag of ['granted', 'standby'] as const) watchTicketMerges(world, flag);
   const openGrants = new Map<string, string>();
   const openRevocations = new Set<string>();
   const bound = new Set<ControllerState | 'all'>();
@@ -63,10 +62,7 @@ function instanceCount({ hosts }: World): number {
 /** In a settled cluster, reports `liveness` unless a grant starts the service and standby stops it. */
 export function checkTicketService({ world, cluster, operator }: Stage): void {
   const host = operator.terminal();
-  const isSupported = world.hosts.every(
-    ({ daemon }) => (daemon?.node.controller.protocol ?? 0) > (cluster.olderProtocol ?? 0),
-  );
-  if (cluster.ticketLossPolicy === undefined || host === undefined || !isSupported) return;
+  if (cluster.ticketLossPolicy === undefined || host === undefined) return;
   for (const [standby, wanted] of [
     ['false', 1],
     ['true', 0],

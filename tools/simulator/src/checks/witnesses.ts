@@ -4,7 +4,7 @@
  */
 import type { NodeId, NodeName } from '@holdfast/base';
 import { isCibNodeDown } from '@holdfast/cib';
-import { type ControllerState, hasMemberBefore } from '@holdfast/controller';
+import type { ControllerState } from '@holdfast/controller';
 import type { Daemon, Host, World } from '@holdfast/world';
 import { type ClusterDesign, lowersExpectedVotes } from '../scenario/scenario.ts';
 
@@ -26,7 +26,6 @@ type Observer = {
 };
 
 export function watchWitnesses(world: World, cluster: ClusterDesign): void {
-  if (cluster.olderProtocol !== undefined) return;
   const checker = new WitnessChecker(world, cluster);
   world.on('membership', ({ node, membership: { kind, members, ringId } }) => {
     checker.onMembership(world.host(node), members, kind === 'regular' ? ringId.seq : undefined);
@@ -110,7 +109,6 @@ class WitnessChecker {
     { offers }: JoiningView,
     { name }: Host,
   ): void {
-    if (hasMemberBefore(controller, '0.3.0')) return;
     const isDown = isCibNodeDown(controller.replica.nodes.get(name));
     if (!isDown && !this.#isNewlyListed(host, controller, name)) return;
     const witnesses = countWitnesses(offers, name);

@@ -48,11 +48,10 @@ export class YieldingChecker {
 
   /** Returns the node that has to survive a cut now, if any. */
   #server(): string | undefined {
-    const { neverYields, properties } = this.#cluster;
+    const { properties } = this.#cluster;
     const now = this.#world.now();
     const [change, other] = this.#changes.filter(({ untilMs }) => untilMs > now - SETTLE_MS);
-    if (change === undefined || other !== undefined || change.node === neverYields)
-      return undefined;
+    if (change === undefined || other !== undefined) return undefined;
     if (change.fromMs > now - SETTLE_MS || change.untilMs <= now) return undefined;
     // The yield may not fit into the default `stonith-timeout`.
     if ('resume-policy' in properties) return undefined;

@@ -3,7 +3,6 @@ import { milliseconds, nodeName } from '@holdfast/base';
 import { encodeCibFile, readConfiguration } from '@holdfast/cib';
 import { readFencingConfig } from '@holdfast/fencing';
 import { recordsWithVerifiedLevels } from '@holdfast/power-monitor';
-import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import {
   between,
   createWorld,
@@ -59,7 +58,6 @@ export function worldOf(
   );
   const hosts = daemonSettings(cluster).map((settings, index): HostSpec => {
     const isLast = index === cluster.nodes - 1;
-    const newest = (isLast ? cluster.olderProtocol : undefined) ?? RING_PROTOCOL_VERSIONS.newest;
     return {
       id: settings.ring.self,
       name: nodeName(NODE_NAMES[index] ?? ''),
@@ -70,8 +68,7 @@ export function worldOf(
           canProbeNeighbors: cluster.hasNeighborProbes,
           canMissPauses: cluster.missesPauses === NODE_NAMES[index],
         },
-        ring: { ...settings.ring, protocol: { ...RING_PROTOCOL_VERSIONS, newest } },
-        neverYields: cluster.neverYields === NODE_NAMES[index],
+        keepsDelays: isLast && cluster.hasPreviousRelease,
       },
       cibFile: isLast && cluster.hasBlankNode === true ? undefined : cibFile,
       watchdogMs: cluster.watchdogMs === undefined ? undefined : milliseconds(cluster.watchdogMs),

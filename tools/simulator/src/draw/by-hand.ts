@@ -27,7 +27,5 @@ export function withDelayMistake(delay: FenceDelay): FenceDelay {
 /** Omits the topology of half of the clusters whose implied levels are the designed ones. */
 export function withImpliedLevels(random: Prng, cluster: ClusterDesign): ClusterDesign {
   const isImplied = /^(bmc-then-)?(dual-)?pdu$/.test(cluster.fencing);
-  return isImplied && cluster.olderProtocol === undefined
-    ? { ...cluster, ...pick(random, [{}, { hasNoTopology: true }]) }
-    : cluster;
+  return isImplied ? { ...cluster, ...pick(random, [{}, { hasNoTopology: true }]) } : cluster;
 }

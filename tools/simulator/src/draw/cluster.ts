@@ -36,8 +36,6 @@ type Voting = Pick<
 /** The worst-case times of a PDU, a BMC, a console and a busy console. */
 const SLOWEST_DEVICES_MS = [600, 4500, 8000, 12_000];
 const RESOURCE_IDS = ['db', 'fs', 'web'];
-/** The newest ring protocols of releases 0.1.0, 0.2.0 and 0.3.0. */
-const RELEASED_PROTOCOLS = [2, 8, 9];
 
 export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign {
   const voting = drawVoting(random, choice);
@@ -55,9 +53,9 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
     },
     ...drawExtras(random, { ...voting, ...fencing }, choice),
   };
-  // An older release applies the delays as they are written.
+  // 0.6.0 applies the delays as they are written.
   const delay =
-    fencing.delay && cluster.olderProtocol === undefined
+    fencing.delay && cluster.hasPreviousRelease !== true
       ? withDelayMistake(fencing.delay)
       : fencing.delay;
   const preferred = delay?.style === 'priority' && { prefers: delay.node };
@@ -76,7 +74,7 @@ function drawExtras(
   const mayBeOlder = isPlainPair(cluster) && cluster.watchdogMs === undefined && !isExplainable;
   return {
     ...(cluster.quorum['wait_for_all'] === '1' && random.chance(1, 4) && { hasBlankNode: true }),
-    ...(mayBeOlder && random.chance(1, 8) && { olderProtocol: pick(random, RELEASED_PROTOCOLS) }),
+    ...(mayBeOlder && random.chance(1, 8) && { hasPreviousRelease: true }),
     ...(isExplainable && { isExplained: true }),
     ...(random.chance(1, 2) && { hasLauncher: true }),
     ...(random.chance(1, 10) && { hasAttributeAgents: true }),

@@ -9,7 +9,7 @@ import { drawDelay } from './cluster.ts';
 const DELIVERY_MS = 1200;
 
 export function withSbd(random: Prng, cluster: ClusterDesign): ClusterDesign {
-  if (cluster.olderProtocol !== undefined || !random.chance(1, 7)) return cluster;
+  if (!random.chance(1, 7)) return cluster;
   const fencing = pick(random, ['sbd', 'sbd', 'bmc-then-sbd', 'sbd-then-bmc']);
   return {
     ...cluster,

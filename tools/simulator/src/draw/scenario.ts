@@ -9,7 +9,6 @@ import {
   nodeNames,
   type Scenario,
 } from '../scenario/scenario.ts';
-import { isUpToDate } from '../steps/configuration-actions.ts';
 import { isExplainableKind } from '../steps/kinds.ts';
 import type { Drawing } from '../steps/step-kind.ts';
 import { withImpliedLevels } from './by-hand.ts';
@@ -79,7 +78,7 @@ function drawSuitable(
 ): Drawing | undefined {
   for (let count = 0; count < DESIGNS_MAX; count += 1) {
     const cluster = withSbd(random, drawCluster(random, choice));
-    if (isUpToDate(cluster) && suits(cluster))
+    if (cluster.hasPreviousRelease !== true && suits(cluster))
       return { random, cluster, wiring: clusterWiring(cluster) };
   }
   return undefined;
@@ -192,8 +191,7 @@ export function drawScenario(choice: ScenarioChoice): Scenario {
       ...drawExercises(randomStream(seed, 'exercises'), nodeCount, onlyExercise(choice)),
     };
   const scenario = drawSite(choice);
-  // Clusters with an older ring protocol are too rare to be replaced.
-  const rare = isUpToDate(scenario.cluster) ? drawRare(choice, level) : undefined;
+  const rare = drawRare(choice, level);
   return rare === undefined ? withVariations(scenario) : { seed, level, ...rare };
 }
 
@@ -204,7 +202,6 @@ function withVariations(scenario: Scenario): Scenario {
   const cluster = {
     ...withImpliedLevels(randomStream(seed, 'topology'), scenario.cluster),
     ...(scenario.cluster.nodes === 2 &&
-      scenario.cluster.olderProtocol === undefined &&
       randomStream(seed, 'resume-policy').chance(1, 2) && {
         properties: {
           ...scenario.cluster.properties,

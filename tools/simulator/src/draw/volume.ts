@@ -10,8 +10,8 @@ import {
 } from '../scenario/scenario.ts';
 
 export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign {
-  const { nodes, olderProtocol, delay } = cluster;
-  if (nodes !== 2 || olderProtocol !== undefined || !random.chance(1, 4)) return cluster;
+  const { nodes, delay } = cluster;
+  if (nodes !== 2 || !random.chance(1, 4)) return cluster;
   return {
     ...cluster,
     // The fence-peer handler needs a durable change, which a node that may start alone cannot make.

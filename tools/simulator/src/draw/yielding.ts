@@ -1,4 +1,4 @@
-/** Draws link faults and hangs of a pair in which one node or both may run nothing, and one may run 0.5.0. */
+/** Draws link faults and hangs of a pair in which one node or both may run nothing. */
 import type { Prng } from '@holdfast/base';
 import { between, drawFrom, pick } from '@holdfast/world';
 import { type ClusterDesign, nodeNames, type Step, topIdOf } from '../scenario/scenario.ts';
@@ -27,10 +27,8 @@ function drawDesign(random: Prng): ClusterDesign {
   const relayMs = drawFrom(random, [0, 200], [200, 1500], [1500, 4000]);
   const plain = drawPair(random, relayMs);
   const pair = random.chance(1, 4) ? withBothDelays(plain) : plain;
-  const node = pick(random, nodeNames(pair));
-  const common = { ...pair, ...(random.chance(1, 2) && { neverYields: node }) };
   const arbitrated: ClusterDesign = {
-    ...common,
+    ...pair,
     arbitrator: pick(random, ['ffsplit', 'ffsplit', 'lms']),
     arbitratorTimeoutMs: pick(random, [2500, 5000, 10_000]),
     quorum: { wait_for_all: '0' },
@@ -39,10 +37,10 @@ function drawDesign(random: Prng): ClusterDesign {
   const properties = { 'fence-delay-waiver': 'true', 'resume-policy': 'safe' };
   const delay = { node: pick(random, nodeNames(pair)), ms: 20_000, style: 'base' } as const;
   return pick(random, [
-    common,
-    common,
-    { ...common, properties },
-    { ...common, fencing: 'sbd', watchdogMs: 5000, delay, properties: {} },
+    pair,
+    pair,
+    { ...pair, properties },
+    { ...pair, fencing: 'sbd', watchdogMs: 5000, delay, properties: {} },
     arbitrated,
     { ...arbitrated, fencing: 'watchdog', watchdogMs: 5000 },
   ]);

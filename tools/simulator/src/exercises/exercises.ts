@@ -29,7 +29,6 @@ import {
 import { FENCER_EXERCISES } from './fencer/exercises.ts';
 import { fenceSettings } from './fence-settings.ts';
 import { blockedShutdown, nodeList, safeMode, shutdownEscalation, shutdownLock } from './nodes.ts';
-import { downgrade, olderNames, olderRequests, termStorage } from './older-members.ts';
 import {
   interruptedOperation,
   pendingOperation,
@@ -82,10 +81,6 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'concurrent-changes': concurrentChanges,
   'large-configuration': largeConfiguration,
   'partial-rollback': partialRollback,
-  downgrade,
-  'older-names': olderNames,
-  'older-requests': olderRequests,
-  'term-storage': termStorage,
   'interrupted-operation': interruptedOperation,
   'pending-operation': pendingOperation,
   'refused-operation': refusedOperation,
@@ -107,9 +102,7 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
 
 /** The final repair restores neither corosync.conf nor the release. Scripted fence devices may be miswired on purpose. */
 export const INTERRUPTIBLE: readonly string[] = Object.keys(EXERCISES).filter(
-  (name) =>
-    !['node-list', 'downgrade', 'older-names', 'older-requests', 'term-storage'].includes(name) &&
-    !(name in FENCER_EXERCISES),
+  (name) => name !== 'node-list' && !(name in FENCER_EXERCISES),
 );
 
 /** Runs the exercises in order. They add the nodes that may be fenced to `expendable`. Returns false after a violation. */

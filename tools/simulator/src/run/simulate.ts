@@ -287,7 +287,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchQuorum(world, cluster, waivers);
   watchTerms(world, cluster, waivers);
   watchPairTerms(world, cluster, waivers);
-  watchMerges(world, cluster);
+  watchMerges(world);
   watchDeliveryOrder(world);
   watchLeases(world);
   if (cluster.isUnattended === true || cluster.isYieldingChecked === true) watchDualFencing(world);

@@ -91,8 +91,7 @@ const CLUSTER = object(
     ...{
       constraintForm: { enum: CONSTRAINT_FORMS },
       hasBlankNode: FLAG,
-      olderProtocol: integer(2, 8),
-      neverYields: NODE,
+      hasPreviousRelease: FLAG,
       missesPauses: NODE,
       hasNoTopology: FLAG,
       isYieldingChecked: FLAG,

@@ -110,10 +110,8 @@ export type ClusterDesign = {
   readonly constraintForm?: ConstraintForm;
   /** Whether the last node has no configuration until it joins the cluster. */
   readonly hasBlankNode?: boolean;
-  /** The newest ring protocol of the last node until it is upgraded, if it runs an older release. */
-  readonly olderProtocol?: number;
-  /** The node that behaves like 0.5.0 in a split, whose ring protocol is the current one. */
-  readonly neverYields?: string;
+  /** Whether the last node presents itself as the previous release until it is upgraded. */
+  readonly hasPreviousRelease?: boolean;
   /** Whether the survivor of each cut is checked, and that fencing never switches off both nodes. */
   readonly isYieldingChecked?: boolean;
   readonly hasLauncher?: boolean;

@@ -1,9 +1,8 @@
 /** Operator actions that leave the configuration alone. */
-import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import { type Host, pick, type World } from '@holdfast/world';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
-import { isUpToDate, send } from './configuration-actions.ts';
+import { send } from './configuration-actions.ts';
 import { startDaemonAfterward } from './host-faults.ts';
 import {
   type Action,
@@ -82,7 +81,6 @@ function membersIfAlone(world: World, host: Host | undefined): readonly Host[] |
 function quorumOverride(kind: 'unblock' | 'expect'): StepKind {
   return {
     weight: 8,
-    suits: isUpToDate,
     causes: AFTER_LOSS,
     methods: [`quorum.${kind}`],
     apply: ({ world, operator, peer, waivers, durability }) => {
@@ -139,19 +137,15 @@ export const CLUSTER_ACTIONS: StepKinds = {
   /** Installs the current release on every node. It takes effect when a daemon is next started. */
   upgrade: {
     weight: 40,
-    suits: (cluster) => !isUpToDate(cluster),
+    suits: (cluster) => cluster.hasPreviousRelease === true,
     apply: ({ world }) => {
       world.log('operator', 'installs the current release');
-      for (const host of world.hosts) {
-        const ring = { ...host.settings.ring, protocol: RING_PROTOCOL_VERSIONS };
-        host.settings = { ...host.settings, ring };
-      }
+      for (const host of world.hosts) host.settings = { ...host.settings, keepsDelays: false };
     },
   },
   /** Changes the token timeout in every node's corosync.conf, and reloads it. */
   reload: {
     weight: 3,
-    suits: isUpToDate,
     methods: ['corosync.reload'],
     draw: ({ random }) => ({ value: pick(random, ['1000', '1200', '1500']) }),
     apply: (action) => {

@@ -26,10 +26,6 @@ import {
 /** The resource that operators add and delete. */
 const EXTRA = 'extra';
 
-/** Releases before 0.3.0 do not protect resources that a node leaves running, so operators avoid that with them. */
-export const isUpToDate = ({ olderProtocol }: ClusterDesign): boolean =>
-  olderProtocol === undefined;
-
 function edit({ operator, peer }: Action, description: string, change: CibEdit): void {
   const terminal = operator.terminal(peer);
   if (terminal !== undefined) operator.edit(terminal, description, change);
@@ -203,7 +199,6 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
   /** Commits a change that is rolled back unless it is confirmed in time. */
   'commit-confirmed': {
     weight: 3,
-    suits: isUpToDate,
     causes: ['flush', 'commit'],
     methods: ['cib.confirm'],
     draw: drawLongDuration,
@@ -219,10 +214,9 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
     },
   },
   standby: { weight: 10, isExplainable: true, ...nodeState('standby') },
-  'node-maintenance': { weight: 5, suits: isUpToDate, ...nodeState('maintenance') },
+  'node-maintenance': { weight: 5, ...nodeState('maintenance') },
   maintenance: {
     weight: 8,
-    suits: isUpToDate,
     ...temporary(
       'maintenance-mode=true',
       (_, isOn) => (cib) => setCibClusterProperty(cib, 'maintenance-mode', isOn ? 'true' : null),
@@ -231,7 +225,6 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
   },
   unmanage: {
     weight: 5,
-    suits: isUpToDate,
     ...temporary('unmanage RESOURCE', unmanaging(meta('is-managed', 'false'))),
   },
   'stop-resource': { weight: 5, ...temporary('stop RESOURCE', meta('target-role', 'Stopped')) },
@@ -239,7 +232,6 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
   ban: { weight: 6, ...temporary('ban RESOURCE from NODE', location('-INFINITY')) },
   'add-resource': {
     weight: 4,
-    suits: isUpToDate,
     ...temporary(`add ${EXTRA}`, (_, isOn) =>
       putObject(
         'resources',
@@ -251,13 +243,12 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
   },
   rename: {
     weight: 5,
-    suits: (cluster) => isUpToDate(cluster) && independentService(cluster) !== undefined,
+    suits: (cluster) => independentService(cluster) !== undefined,
     ...temporary('rename a resource', rename),
     draw: drawLongDuration,
   },
   'delete-node': {
     weight: 4,
-    suits: isUpToDate,
     causes: ['flush', 'decision'],
     apply: (action) => {
       const { host, durability } = action;
@@ -284,7 +275,6 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
   /** With a duration, the policy is set to `stop` afterward. */
   'no-quorum-policy': {
     weight: 6,
-    suits: isUpToDate,
     causes: ['flush', 'commit'],
     draw: ({ random }) => ({
       value: pick(random, ['stop', 'stop', 'ignore', 'ignore', 'freeze', 'demote', 'suicide']),

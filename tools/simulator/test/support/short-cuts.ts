@@ -16,7 +16,6 @@ export const HAZARDS = [
   'restarted-device',
   'late-responses',
   'dead-device',
-  'older-member',
 ] as const;
 
 type Hazard = (typeof HAZARDS)[number];
@@ -40,7 +39,7 @@ function designFor(seed: number, hazard: Hazard): ClusterDesign {
   const isMiswired = hazard === 'wrong-map' || hazard === 'half-mapped';
   const pdus = ['shared-pdu', 'pdu-per-node', 'dual-pdu'] as const;
   return {
-    nodes: hazard === 'older-member' ? 2 : pick(random, [2, 2, 3]),
+    nodes: pick(random, [2, 2, 3]),
     tokenMs: TOKEN_MS,
     links: 2,
     quorum: {},
@@ -52,7 +51,6 @@ function designFor(seed: number, hazard: Hazard): ClusterDesign {
     // A drill cannot verify a level that does not cut the power.
     isDrilled: !isMiswired,
     meterLagMs: between(random, 0, 2000),
-    ...(hazard === 'older-member' && { olderProtocol: pick(random, [2, 8]) }),
   };
 }
 

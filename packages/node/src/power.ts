@@ -1,5 +1,5 @@
 /** Connects the power monitor to the rest of the node: what it needs to know, and what the fencer learns from it. */
-import type { Instant } from '@holdfast/base';
+import { type Instant, note } from '@holdfast/base';
 import { type ControllerEffect, isNodeProvenDown, pendingFences } from '@holdfast/controller';
 import { fenceDevicesInUse, type FencerEffect, type FencerInput } from '@holdfast/fencer';
 import type { FenceOrder } from '@holdfast/fencing';
@@ -12,7 +12,7 @@ import {
   type PowerMonitorInput,
 } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
-import { yieldAdvice } from './yielding.ts';
+import { lateYieldMs, yieldAdvice } from './yielding.ts';
 
 export function powerMembersOf(
   { config }: NodeMachine,
@@ -72,16 +72,21 @@ export function fencingAdvice(
   const { target } = order;
   const advice = adviseFencing(power, target, now);
   const { leastYieldMs, notes } = yieldAdvice(state, order, now);
+  const dueMs = Math.max(leastYieldMs, yieldToPeerMs(power, target, now));
+  const lateMs = lateYieldMs(state, order);
+  const text = `${power.self} was frozen and cannot tell when ${target} will fence it, so it waits ${lateMs} ms longer`;
+  const lateNotes = lateMs > dueMs ? [note('notice', 'fence-delay', text, { node: target })] : [];
   return {
     ...advice,
-    notes: [...advice.notes, ...neighborNotes(power, target), ...notes],
+    notes: [...advice.notes, ...neighborNotes(power, target), ...notes, ...lateNotes],
     leastYieldMs,
-    yieldMs: Math.max(leastYieldMs, yieldToPeerMs(power, target, now)),
+    yieldMs: Math.max(dueMs, lateMs),
   };
 }
 
 /** Returns the inputs that change the fencer's delays. */
-export function delayUpdates({ fencer, power }: NodeMachine, now: Instant): readonly FencerInput[] {
+export function delayUpdates(state: NodeMachine, now: Instant): readonly FencerInput[] {
+  const { fencer, power } = state;
   return [...fencer.jobs.values()].flatMap(({ phase, target, yieldMs, order }): FencerInput[] => {
     if (phase.kind !== 'delaying') return [];
     if (powerEvidence(power, target, now) !== undefined) return [{ kind: 'power-lost', target }];
@@ -89,7 +94,11 @@ export function delayUpdates({ fencer, power }: NodeMachine, now: Instant): read
     if (yieldMs === 0 && hasNeighborEvidence(power, target, now))
       return [{ kind: 'neighbor-lost', target }];
     const offAt = phase.silent.size === 0 ? Math.max(now, phase.until) : now + phase.waitMs;
-    const dueMs = Math.max(order.leastYieldMs ?? 0, yieldToPeerMs(power, target, offAt));
+    const dueMs = Math.max(
+      order.leastYieldMs ?? 0,
+      yieldToPeerMs(power, target, offAt),
+      lateYieldMs(state, order),
+    );
     return dueMs === yieldMs ? [] : [{ kind: 'yield', target, yieldMs: dueMs }];
   });
 }

@@ -37,6 +37,8 @@ export type NodeMachine = ViewTrust & {
   peerFencing: 'needs-vote' | 'needs-no-vote' | 'may-have-begun';
   /** Why this node lets its lost peer win, as a clause such as "is in standby". See yielding.ts. */
   yieldReason: string | undefined;
+  /** True if the peer could not serve when the pair was last whole. */
+  doesPeerYield: boolean;
   readonly controller: ControllerState;
   readonly executor: ExecutorState;
   readonly fencer: FencerState;
@@ -105,6 +107,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     stagedQdevice: undefined,
     peerFencing: 'may-have-begun',
     yieldReason: undefined,
+    doesPeerYield: false,
     controller: control,
     executor: executor(config.outputWaitMs),
     fencer: fencer(fencing, config.seed, disk.powerOn),

@@ -1,6 +1,6 @@
 /**
- * Makes a node that cannot serve yield the arbitrator's vote and the fence race to its peer
- * (`docs/internals/decisions/0039-yielding.md`).
+ * Makes a node that cannot serve yield the arbitrator's vote and the fence race to its peer, and a node that was frozen
+ * the race (`docs/internals/decisions/0039-yielding.md`).
  */
 import { type Instant, type NodeName, type Note, note } from '@holdfast/base';
 import {
@@ -12,7 +12,7 @@ import {
   whyMemberYields,
 } from '@holdfast/controller';
 import { type FenceOrder, type FenceYield, planFenceYield } from '@holdfast/fencing';
-import { yieldToPeerMs } from '@holdfast/power-monitor';
+import { isLateAgainst, yieldToPeerMs } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
 import { doesFencingNeedVote } from './vote-order.ts';
 
@@ -24,10 +24,13 @@ export function recordYielding(state: NodeMachine, now: Instant): void {
   const { controller, config, power } = state;
   const { view, replica } = controller;
   if (view.kind !== 'agreed') return;
-  if (view.members.length > 1)
-    state.yieldReason = whyMemberYields(controller, power.self, wallClockMs(controller, now));
-  else if ([...config.names.values()].some((name) => isNodeProvenDown(replica, name)))
-    state.yieldReason = undefined;
+  const names = [...config.names.values()];
+  if (view.members.length > 1) {
+    const reasonOf = (name: NodeName): string | undefined =>
+      whyMemberYields(controller, name, wallClockMs(controller, now));
+    state.yieldReason = reasonOf(power.self);
+    state.doesPeerYield = names.some((name) => name !== power.self && reasonOf(name) !== undefined);
+  } else if (names.some((name) => isNodeProvenDown(replica, name))) state.yieldReason = undefined;
 }
 
 /** Returns what `node` adds to its delays if it yields. A node that needs the vote to fence is in no race. */
@@ -38,6 +41,19 @@ export function fenceYieldOf(state: NodeMachine, node: NodeName): FenceYield {
     return { yieldMs: 0, missingMs: 0 };
   const pair = fencingPairOf(controller, node, peer, fencer.config);
   return planFenceYield(pair, peerResumesMs(controller, peerId));
+}
+
+/**
+ * Returns what this node adds to its delays after a freeze. The peer's delay began at an unknown time before, so this
+ * node waits for the peer's whole turn, which is longer if the peer yields.
+ */
+export function lateYieldMs(state: NodeMachine, { target, isManual }: FenceOrder): number {
+  const { controller, config, fencer, power, doesPeerYield } = state;
+  if (isManual === true || power.peers.get(target)?.isMember !== false) return 0;
+  if (!isLateAgainst(power, target) || config.names.size !== 2 || doesFencingNeedVote(state))
+    return 0;
+  const { yieldMs } = planFenceYield(fencingPairOf(controller, power.self, target, fencer.config));
+  return doesPeerYield ? 2 * yieldMs : yieldMs;
 }
 
 /** Completes "NODE is in standby, but". */

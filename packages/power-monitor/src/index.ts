@@ -25,4 +25,4 @@ export type {
   NeighborTask,
   PairFacts,
 } from './neighbor/protocol.ts';
-export { isLatenessWatched } from './neighbor/lateness.ts';
+export { isLateAgainst, isLatenessWatched } from './neighbor/lateness.ts';

@@ -3,6 +3,7 @@
  * the membership, which a node that was frozen sees late. On waking, such a node also receives queued datagrams, so the
  * age of the silence does not reveal the freeze.
  */
+import type { NodeName } from '@holdfast/base';
 import { respondingLevels } from '../evidence.ts';
 import type { PowerMonitorState, PowerPeer, StepContext } from '../state.ts';
 
@@ -21,11 +22,17 @@ export function checkLateness(turn: StepContext, peer: PowerPeer, isApart: boole
     (pairing.isLate || pairing.thawedAt > since - FROZEN_MS || hasLostDevices(turn, peer));
 }
 
-/** Returns the time of the next check. There are none unless a waiver may be outstanding. */
-export function nextLatenessCheck({ pairing }: PowerPeer, now: number): number {
-  const isNeeded = (pairing.own.waiver ?? pairing.received.turns) !== undefined;
+/** Returns the time of the next check. There are none without a race, unless a waiver may still be outstanding. */
+export function nextLatenessCheck({ state, now }: StepContext, { pairing }: PowerPeer): number {
+  const canRace = state.peers.size === 1 && state.config.devices.length > 0;
+  const isNeeded = canRace || (pairing.own.waiver ?? pairing.received.turns) !== undefined;
   pairing.checkedAt = isNeeded ? now : undefined;
   return isNeeded ? now + CHECK_MS : Infinity;
+}
+
+/** Returns true if this node cannot tell how much of the target's delay has passed. */
+export function isLateAgainst({ peers }: PowerMonitorState, target: NodeName): boolean {
+  return peers.get(target)?.pairing.isLate === true;
 }
 
 export function isLatenessWatched({ peers }: PowerMonitorState): boolean {

@@ -88,16 +88,27 @@ export function onNeighborView({ state, now }: StepContext): void {
 /** Acts on the current state, and returns the time at which it must be reviewed again. */
 export function reviewNeighbor(turn: StepContext): number {
   const { state, now } = turn;
-  const peer = state.neighbor.facts && partnerOf(state);
-  // A peer that is known to have no power needs no probes, which would only slow down its failover.
-  if (peer === undefined || state.silences.get(peer.id)?.excludedBy !== undefined) {
+  const peer = partnerOf(state);
+  if (peer === undefined) {
     setTask(turn, undefined);
     return Infinity;
   }
-  peer.pairing.probeFailure ??= state.neighbor.facts?.hostObstacle;
+  checkLateness(turn, peer, now >= apartFrom(state, peer));
+  const dueAt = reviewWaivers(turn, peer);
+  return Math.min(dueAt, nextLatenessCheck(turn, peer));
+}
+
+function reviewWaivers(turn: StepContext, peer: PowerPeer): number {
+  const { state, now } = turn;
+  const { facts } = state.neighbor;
+  // A peer that is known to have no power needs no probes, which would only slow down its failover.
+  if (facts === undefined || state.silences.get(peer.id)?.excludedBy !== undefined) {
+    setTask(turn, undefined);
+    return Infinity;
+  }
+  peer.pairing.probeFailure ??= facts.hostObstacle;
   const apartAt = apartFrom(state, peer);
   const isApart = now >= apartAt;
-  checkLateness(turn, peer, isApart);
   if (isApart) {
     peer.pairing.own.trial = undefined;
     reviewApart(turn, peer);
@@ -107,9 +118,7 @@ export function reviewNeighbor(turn: StepContext): number {
     announce(turn, peer);
   }
   setTask(turn, listenerTask(peer, isApart, now) ?? probeTask(peer, isApart, now));
-  return Math.min(
-    ...[apartAt, nextLatenessCheck(peer, now), ownWaiverDueAt(peer)].filter((at) => at > now),
-  );
+  return Math.min(...[apartAt, ownWaiverDueAt(peer)].filter((at) => at > now));
 }
 
 function announce({ effects }: StepContext, { name, pairing }: PowerPeer): void {

@@ -18,6 +18,12 @@ export function withNeighborProbes(random: Prng, cluster: ClusterDesign): Cluste
   };
 }
 
+/** Without a waiver, a delay cannot protect a node that regains its devices late while the ring stays cut. */
+function canReturnLate({ delay, resources, missesPauses }: ClusterDesign, node: string): boolean {
+  const isWaived = delay?.style === 'priority' || resources[0]?.prefers === delay?.node;
+  return (isWaived && missesPauses === undefined) || node !== delay?.node;
+}
+
 /** Returns steps whose times count from the start of the fault. */
 export function drawHang(site: {
   readonly random: Prng;
@@ -51,21 +57,16 @@ export function drawHang(site: {
   const ring = fault('isolate');
   const atMs = Math.min(forMs - 1, between(random, 0, lostMs + 2000));
   const later = { atMs, forMs: forMs - atMs };
-  // Without a waiver, a delay cannot protect a node that returns late while the ring stays cut.
-  const { delay, resources } = cluster;
-  const isWaived = delay?.style === 'priority' || resources[0]?.prefers === delay?.node;
-  const ownRing =
-    isWaived || node !== delay?.node
-      ? fault('isolate', {
-          forMs: drawFrom(random, [500, longestMs], [longestMs, longestMs + delayMs]),
-        })
-      : ring;
+  const longRing = fault('isolate', {
+    forMs: drawFrom(random, [500, longestMs], [longestMs, longestMs + delayMs]),
+  });
+  const cableRing = canReturnLate(cluster, node) ? longRing : ring;
   const hang = forMs % 2 === 0 ? 'freeze' : 'pause';
   return pick(random, [
-    [ownRing, fault(hang)],
-    [ownRing, fault(hang), ...noArp({ forMs: longestMs })],
-    [ownRing, fault('pull-cables')],
-    [ownRing, fault('pull-cables')],
+    [longRing, fault(hang)],
+    [longRing, fault(hang), ...noArp({ forMs: longestMs })],
+    [cableRing, fault('pull-cables')],
+    [cableRing, fault('pull-cables')],
     [fault(hang)],
     [fault('pull-cables')],
     [ring],

@@ -75,6 +75,12 @@ const hang: Episode = ({ random, cluster, node }) => {
   return [{ atMs: 0, kind, node, forMs: drawLength(random, cluster) }];
 };
 
+/** The cut outlasts the freeze, so the node thaws while its peer is waiting to fence it. */
+const hangInCut: Episode = ({ random, cluster, node }) => [
+  { atMs: 0, kind: 'isolate', node, forMs: 150_000 },
+  { atMs: 0, kind: pick(random, ['freeze', 'pause']), node, forMs: drawLength(random, cluster) },
+];
+
 /** The restarted daemon resumes alone if its peer has not fenced it by then. */
 const crashInCut: Episode = ({ random, node }) => [
   { atMs: 0, kind: 'isolate', node, forMs: 150_000 },
@@ -110,7 +116,7 @@ export function drawYielding(random: Prng): Run {
   const isSwitched = cluster.watchdogMs === undefined;
   const episodes = [
     ...[linkFault, linkFault, linkFault, hang],
-    ...(isSwitched ? [switchReboot] : []),
+    ...(isSwitched ? [switchReboot, hangInCut] : []),
     ...('resume-policy' in cluster.properties ? [crashInCut] : []),
     ...(isSwitched && cluster.arbitrator !== undefined
       ? [arbitratorOutage, totalOutage, changeOfSides]

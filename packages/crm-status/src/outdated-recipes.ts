@@ -7,6 +7,7 @@ import {
   instanceParameters,
   isFilesystem,
   isProgram,
+  listSetups,
   primitivesOf,
   replicatedResources,
   START_TIME_MS,
@@ -28,11 +29,12 @@ const RECIPE_START_MS_MIN = 60_000;
 
 /** The orders come first, so that the restart for another update does not spread. */
 export function recipeUpdates(cluster: Cluster): readonly RecipeUpdate[] {
-  const updates = cluster.resources.flatMap((group) => {
-    const { xmlId: service, children } = group;
-    const last = children.find(({ xmlId }) => xmlId === `${service}-service`);
-    // The datastore of the Kubernetes recipe has settings of its own.
-    if (group.variant !== 'group' || last === undefined || service.endsWith('-etcd')) return [];
+  // The datastore of the Kubernetes recipe has settings of its own.
+  const setups = listSetups(cluster.cib.configuration).filter(({ kind }) => kind === 'service');
+  const programOf = new Map(setups.map(({ name, program }) => [name, program]));
+  const updates = cluster.resources.flatMap(({ xmlId: service, children }) => {
+    const last = children.find(({ xmlId }) => xmlId === programOf.get(service));
+    if (last === undefined) return [];
     const programs = children.filter((each) => isProgram(each) && each.xmlId.startsWith(service));
     return [
       ...programs.flatMap((each) => startUpdate(cluster, each)),

@@ -197,6 +197,7 @@ export {
   isMonitoringAgent,
   serviceResourceIds,
 } from './service/services.ts';
+export { listSetups, type Setup } from './service/setups.ts';
 export {
   checkTargetText,
   failedOperationName,

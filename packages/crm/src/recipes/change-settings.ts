@@ -4,6 +4,7 @@
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import { formatXml, type XmlElement } from '@holdfast/cib';
+import { findResourceElement } from '@holdfast/crm-language';
 import { type ChangeIdentity, isSameChange, recipeChange } from '@holdfast/crm-status';
 import { checkCluster } from '../change/cluster-checks.ts';
 import { asChangeFailure, daemonFailure, type Outcome, type PlanOutcome } from '../change/plan.ts';
@@ -13,7 +14,7 @@ import { readCrmStatus } from '../core/status.ts';
 import { combinedEdit } from '../workloads/common/override.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import type { FinishedSetup, SetupDifference } from '../workloads/common/setting.ts';
-import { listSetups } from '../workloads/common/setups.ts';
+import { setupNamed } from '../workloads/common/setups.ts';
 import { givenAnswers } from './answers.ts';
 import { changeAdvice, findDifferences, findSetup } from './differences.ts';
 import { type HostRepair, planHostRepair } from './hosts.ts';
@@ -119,9 +120,9 @@ async function findChangedSetup(
   const current = await fetchCib(shell);
   if (!current.ok) return current.fault.message;
   const textOf = (cib: XmlElement): string | undefined =>
-    listSetups(cib)
-      .find((each) => each.name === name)
-      ?.resources.map((each) => formatXml(each))
+    setupNamed(cib, name)
+      ?.resources.flatMap(({ id }) => findResourceElement(cib, id) ?? [])
+      .map((each) => formatXml(each))
       .join('');
   return textOf(current.value.cib) === textOf(planned)
     ? undefined

@@ -3,7 +3,6 @@
  * from the hosts each time, so an interrupted run needs no stored plan.
  */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import type { XmlElement } from '@holdfast/cib';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Cluster } from '@holdfast/status';
 import type { NodePair } from '../change/nodes.ts';
@@ -26,7 +25,7 @@ import {
   type Purpose,
 } from '../workloads/common/preparation.ts';
 import { crmCommandsStep } from '../workloads/common/resources.ts';
-import { listSetups, resourceIds } from '../workloads/common/setups.ts';
+import { setupNamed } from '../workloads/common/setups.ts';
 import { changeStep } from './steps.ts';
 import { workloadOf, WORKLOADS } from './workloads.ts';
 
@@ -46,7 +45,7 @@ export async function planHostRepair(
   const site = await readSite(context, 'repair');
   if (!site.ok) return site;
   const { cib, cluster, primitives } = site.value;
-  const ids = setupIds(cib, name);
+  const ids = setupNamed(cib, name)?.ids ?? [];
   const lost = await findLostData(
     site.value,
     primitives.filter(({ id }) => ids.includes(id)),
@@ -68,11 +67,6 @@ export async function planHostRepair(
   if (steps.length > 0 && commands.length > 0)
     steps.push(crmCommandsStep(context.shell, 'clear the failures', commands));
   return ok({ steps, warnings: plan.value.warnings });
-}
-
-function setupIds(cib: XmlElement, name: string): readonly string[] {
-  const setup = listSetups(cib).find((each) => each.name === name);
-  return setup === undefined ? [] : resourceIds(setup);
 }
 
 /** A repair could let the cluster start a service whose data is merely out of reach, and its agent create it again. */

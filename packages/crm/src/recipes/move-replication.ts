@@ -29,7 +29,7 @@ import {
   daemonFailure,
   CLUSTER_SUBJECT,
 } from '../change/plan.ts';
-import { setupNameOf } from '../workloads/common/setups.ts';
+import { ownerOf } from '../workloads/common/setups.ts';
 
 export type MoveInput = { readonly name?: string | undefined; readonly network: string };
 
@@ -42,7 +42,7 @@ export function updateChange(
   const options = optionWords({ '--replication-network': network });
   return {
     kind: ['setup update', ...options.slice(0, 1)].join(' '),
-    subject: name === undefined ? CLUSTER_SUBJECT : setupNameOf(cib, name),
+    subject: name === undefined ? CLUSTER_SUBJECT : (ownerOf(cib, name)?.name ?? name),
     command: shellLine('crm', 'setup', 'update', ...(name === undefined ? [] : [name]), ...options),
   };
 }

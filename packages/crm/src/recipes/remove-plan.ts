@@ -1,6 +1,6 @@
 /** Derives the removal of a setup from the configuration and the hosts. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { type Cluster, everyResourcePart } from '@holdfast/status';
+import { type Cluster, everyResourcePart, type Setup } from '@holdfast/status';
 import { unfinishedChangeAdvice } from '@holdfast/crm-status';
 import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
@@ -8,7 +8,7 @@ import { readCrmStatus } from '../core/status.ts';
 import type { NodePair } from '../change/nodes.ts';
 import { listPrimitives, type ConfiguredPrimitive } from '../workloads/common/preparation.ts';
 import type { RemovalContext, RemovalPart } from '../workloads/common/removal.ts';
-import { findRemovableSetup, resourceIds, type Setup } from '../workloads/common/setups.ts';
+import { findRemovableSetup } from '../workloads/common/setups.ts';
 import { readChangeRecords } from '../change/records.ts';
 import { progressOf } from './record.ts';
 import { workloadOf } from './workloads.ts';
@@ -26,7 +26,7 @@ export async function planRemoval(
   const current = await fetchCib(shell);
   if (!current.ok) return fail([current.fault.message]);
   const setup = findRemovableSetup(current.value.cib, name);
-  const ids = setup.ok ? resourceIds(setup.value) : [];
+  const ids = setup.ok ? setup.value.ids : [];
   const unfinished = await findUnfinishedSetup(nodes, [name, ...ids]);
   if (unfinished !== undefined) return fail([unfinished]);
   if (!setup.ok) return setup;

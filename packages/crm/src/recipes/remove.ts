@@ -21,7 +21,6 @@ import { deleteSecretFiles, secretPath } from '../host/secret-files.ts';
 import { hostStep, type StepPlace, type StepResult } from '../workloads/common/host-steps.ts';
 import { backupStamp, type CommandsStep } from '../workloads/common/plan.ts';
 import { removeRecords, runCrmCommands, stopAndWait } from '../workloads/common/resources.ts';
-import { idOf, resourceIds } from '../workloads/common/setups.ts';
 import { planRemoval, type Removal } from './remove-plan.ts';
 import { changeStep } from './steps.ts';
 
@@ -102,10 +101,9 @@ function textOf({ title, details }: ChangeStep): readonly string[] {
   return [title, ...details];
 }
 
-function remainderOf(removal: Removal): Remainder {
-  const { primitives, parts } = removal;
+function remainderOf({ ids, primitives, parts }: Removal): Remainder {
   return {
-    ids: resourceIds(removal),
+    ids,
     hasData: parts.some(({ locateData }) => locateData !== undefined),
     secrets: primitives.flatMap(({ id: resource, parameters }) =>
       Object.entries(parameters).flatMap(([parameter, value]) =>
@@ -126,7 +124,7 @@ function listSteps(place: StepPlace, removal: Removal): readonly ChangeStep[] {
   const deletion = ['configure', 'delete', ...primitives.map(({ id }) => id)];
   return [
     {
-      title: `stop ${resources.map(idOf).join(', ')}`,
+      title: `stop ${resources.map(({ id }) => id).join(', ')}`,
       details: [],
       impact: `STOP ${name} and delete its resources; its data is kept.`,
       run: () => stopAndLocate(shell, removal),
@@ -172,8 +170,8 @@ function secretStep(shell: CrmShell, secret: Remainder['secrets'][number]): Chan
 }
 
 async function stopAndLocate(shell: CrmShell, removal: Removal): Promise<StepResult> {
-  const top = removal.resources.map(idOf);
-  const ids = resourceIds(removal);
+  const top = removal.resources.map(({ id }) => id);
+  const { ids } = removal;
   const stopped = await stopAndWait(shell, top, ids);
   if (!stopped.ok) return stopped;
   for (const { locateData } of removal.parts)

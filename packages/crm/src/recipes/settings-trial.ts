@@ -1,7 +1,7 @@
 /** Commits the new settings of a setup, and restores the previous ones if its service is not served with them. */
 import { setTimeout } from 'node:timers/promises';
 import { fail, ok, type Result } from '@holdfast/base';
-import { childElements, type XmlElement } from '@holdfast/cib';
+import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { type Cluster, everyResourcePart, resourceStatusTargetRole } from '@holdfast/status';
@@ -21,7 +21,7 @@ import {
 import { failureKeys, nodeWithRole, waitUntilServed } from '../workloads/common/readiness.ts';
 import { runCrmCommands, stopAndWait } from '../workloads/common/resources.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
-import { idOf, listSetups, resourceIds } from '../workloads/common/setups.ts';
+import { idOf, setupNamed } from '../workloads/common/setups.ts';
 import type { Session } from './session.ts';
 import { changedObjects, type PreviousSettings, restoringEdit } from './previous-settings.ts';
 
@@ -117,10 +117,7 @@ export async function endTrial(shell: CrmShell, name: string): Promise<StepResul
 }
 
 function withoutOverrides(name: string): CibEdit {
-  return (cib) => {
-    const setup = listSetups(cib).find((each) => each.name === name);
-    return combinedEdit((setup === undefined ? [] : resourceIds(setup)).map(withoutOverride))(cib);
-  };
+  return (cib) => combinedEdit((setupNamed(cib, name)?.ids ?? []).map(withoutOverride))(cib);
 }
 
 /**
@@ -198,11 +195,10 @@ function restarts(updates: readonly SettingUpdate[]): boolean {
 
 /** Returns the primitives that run on the active node only. */
 function membersOf(cib: XmlElement, name: string): readonly string[] {
-  const setup = listSetups(cib).find((each) => each.name === name);
-  return (setup?.resources ?? [])
-    .flatMap((each) => (each.name === 'group' ? childElements(each, 'primitive') : each))
-    .filter((each) => each.name === 'primitive')
-    .map(idOf);
+  return (setupNamed(cib, name)?.resources ?? [])
+    .flatMap((each) => (each.kind === 'group' ? each.members : each))
+    .filter(({ kind }) => kind === 'primitive')
+    .map(({ id }) => id);
 }
 
 function isRunning(found: Cluster, ids: readonly string[]): boolean {

@@ -4,6 +4,7 @@ import type { ClusterResource } from '../model/resource.ts';
 import { primitivesOf } from '../read/meta-attributes.ts';
 import { floatingAddresses, tiedResources } from './addresses.ts';
 import { isProgram } from './parts.ts';
+import { listSetups } from './setups.ts';
 
 export type ClusterService = {
   readonly name: string;
@@ -29,7 +30,17 @@ export function isMonitoringAgent(agent: ClusterResource['agent']): boolean {
 export function clusterServices(cluster: Cluster): readonly ClusterService[] {
   const tops = cluster.resources.filter(isPartOfService);
   const tiedTo = tiedResources(cluster);
-  const platforms = tops.filter(isKubernetes);
+  const setups = new Map(
+    listSetups(cluster.cib.configuration).map((setup) => [setup.main?.id, setup]),
+  );
+  const platforms = tops.filter(({ xmlId }) => setups.get(xmlId)?.kind === 'kubernetes');
+  const nameOf = (main: ClusterResource): string =>
+    (platforms.includes(main) ? setups.get(main.xmlId)?.name : undefined) ?? clonedId(main);
+  const isNamedAfter = (main: ClusterResource, top: ClusterResource): boolean =>
+    top.xmlId.startsWith(`${nameOf(main)}-`);
+  // A recipe can also set up a filesystem without a program.
+  const isMain = (top: ClusterResource): boolean =>
+    setups.has(top.xmlId) || primitivesOf(top).some(isProgram);
   const platformOf = (top: ClusterResource): ClusterResource | undefined =>
     platforms.find((each) => each !== top && isNamedAfter(each, top));
   const parts = new Map(
@@ -66,27 +77,11 @@ function isPartOfService(top: ClusterResource): boolean {
   );
 }
 
-/** A recipe can also set up a volume alone. */
-function isMain(top: ClusterResource): boolean {
-  return primitivesOf(top).some(
-    (part) => isProgram(part) || part.xmlId === `${top.xmlId}-filesystem`,
-  );
-}
-
 function isClone({ variant }: ClusterResource): boolean {
   return variant === 'clone';
 }
 
-function isKubernetes(top: ClusterResource): boolean {
-  return top.xmlId.endsWith('-nodes') && top.children[0]?.agent?.type === 'kubernetes';
-}
-
-function isNamedAfter(main: ClusterResource, top: ClusterResource): boolean {
-  return top.xmlId.startsWith(`${nameOf(main)}-`);
-}
-
 /** A clone is named after what it clones. */
-function nameOf(main: ClusterResource): string {
-  if (isKubernetes(main)) return main.xmlId.replace(/-nodes$/, '');
-  return ((isClone(main) ? main.children[0] : undefined) ?? main).xmlId;
+function clonedId(top: ClusterResource): string {
+  return ((isClone(top) ? top.children[0] : undefined) ?? top).xmlId;
 }

@@ -9,7 +9,7 @@ import { needsKubeadm } from './kubeadm-run.ts';
 import { kubernetesNodeName } from './questions.ts';
 import type { RecipeNode } from '../../change/nodes.ts';
 import type { PlanningContext, RecipeCompletion } from '../common/plan.ts';
-import { listSetups } from '../common/setups.ts';
+import { setupsIn } from '../common/setups.ts';
 import { databaseSettings } from '../postgres/inspect.ts';
 import {
   agentOf,
@@ -35,7 +35,7 @@ const UNSTORED = [
 /** A pair has at most one such setup, whatever its name. */
 export function readKubernetesSetup(context: PlanningContext): FinishedSetup | undefined {
   const { cib, nodes } = context;
-  const name = listSetups(cib).find(
+  const name = setupsIn(cib).find(
     (each) => parameterOf(cib, `${each.name}-node`, 'kubeconfig') === AGENT_KUBECONFIG,
   )?.name;
   if (name === undefined) return undefined;

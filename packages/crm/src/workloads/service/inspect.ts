@@ -4,9 +4,10 @@ import { isTimerUnit, ok, wallClockNow } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { cibSectionElements } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
+import type { Setup } from '@holdfast/status';
 import { probeNode } from '../../change/nodes.ts';
 import type { PlanningContext, RepeatContext } from '../common/plan.ts';
-import { idOf, listSetups, resourceIds, type Setup } from '../common/setups.ts';
+import { idOf, setupsIn } from '../common/setups.ts';
 import { findCompanionResource } from './companion.ts';
 import { parseServiceProgram } from '../units/program.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
@@ -37,10 +38,9 @@ const LIST_ALIASES = `{ systemctl show --property=Names --value -- "$1"; systemc
 export function readServiceSetup(context: RepeatContext): FinishedSetup | undefined {
   const { cib } = context;
   const setup = findService(context);
-  if (setup === undefined) return undefined;
-  const { name } = setup;
-  const last = `${name}-service`;
-  const members = resourceIds(setup).filter((id) => id.startsWith(`${name}-`));
+  if (setup?.program === undefined) return undefined;
+  const { name, program: last } = setup;
+  const members = setup.ids.filter((id) => id.startsWith(`${name}-`));
   const ids = members.filter(
     (id, index) => index <= members.indexOf(last) || isTimerUnit(programOf(cib, id) ?? ''),
   );
@@ -73,9 +73,7 @@ export function readServiceSetup(context: RepeatContext): FinishedSetup | undefi
 
 /** The default name changes with `--mount` or `--service`, so the address identifies a service too. */
 function findService({ cib, answers, given }: RepeatContext): Setup | undefined {
-  const services = listSetups(cib).filter((each) =>
-    resourceIds(each).includes(`${each.name}-service`),
-  );
+  const services = setupsIn(cib).filter(({ program }) => program !== undefined);
   const named = services.find(({ name }) => name === answers['name']);
   const { address } = given;
   if (named !== undefined || address === undefined || 'name' in given) return named;

@@ -47,6 +47,7 @@ import {
   readResourceFiles,
   withDisk,
 } from './definition.ts';
+import { ownerOf } from '../common/setups.ts';
 
 export type VolumeFacts = {
   readonly name: string;
@@ -168,13 +169,11 @@ export function filesystemOf(
 
 /** The volume of etcd is not protected, because only the cluster starts that server. */
 async function protectionSteps(
-  { purpose, nodes: [, node], primitives }: HostContext,
+  { purpose, nodes: [, node], cib, primitives }: HostContext,
   name: string,
 ): Promise<readonly RecipeStep[]> {
   const { directory } = filesystemOf({ primitives }, name);
-  const isEtcd = primitives.some(
-    ({ id, agent }) => agent.type === 'kubernetes' && id.replace(/-node$/, '-etcd') === name,
-  );
+  const isEtcd = ownerOf(cib, name)?.kind === 'kubernetes';
   if (directory === undefined || isEtcd) return [];
   const script = `[ ! -e "$1" ] || echo exists=yes; lsattr -d "$1/" | cut -d ' ' -f 1 | emit flags`;
   const output = await probeNode(node, script, [directory]);

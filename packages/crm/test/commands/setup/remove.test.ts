@@ -4,7 +4,7 @@ import { parseXml } from '@holdfast/cib';
 import type { RemovalContext } from '#src/workloads/common/removal.js';
 import { guestRemoval } from '#src/workloads/guest/remove.js';
 import { newestDatabase } from '#src/workloads/postgres/remove.js';
-import { findRemovableSetup, idOf } from '#src/workloads/common/setups.js';
+import { findRemovableSetup } from '#src/workloads/common/setups.js';
 import t from 'tap';
 import { cibWith, errorsOf, valueOf } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
@@ -42,9 +42,9 @@ const RESOURCES = [
 ].join('');
 
 function removed(name: string, constraints = ''): string {
-  const xml = `<configuration><resources>${RESOURCES}</resources><constraints>${constraints}</constraints></configuration>`;
+  const xml = `<cib><configuration><resources>${RESOURCES}</resources><constraints>${constraints}</constraints></configuration></cib>`;
   const setup = findRemovableSetup(valueOf(parseXml(xml)), name);
-  return setup.ok ? setup.value.resources.map(idOf).join(' ') : errorsOf(setup);
+  return setup.ok ? setup.value.resources.map(({ id }) => id).join(' ') : errorsOf(setup);
 }
 
 void t.test('each recipe is recognized by its structure', (t) => {

@@ -14,7 +14,7 @@ import {
 import { COROSYNC_CONF_PLACES } from '@holdfast/corosync-conf';
 import { RESTORED_PROPERTY } from '@holdfast/status';
 import type { CrmShell } from '../../../core/shell.ts';
-import { listSetups } from '../../../workloads/common/setups.ts';
+import { setupsIn } from '../../../workloads/common/setups.ts';
 import { hostAddresses } from '../setup/host.ts';
 import { type Backup, type BackupManifest, unpackBackup } from './archive.ts';
 import { decryptBackup, isEncryptedBackup, obtainPassphrase } from './encryption.ts';
@@ -146,7 +146,7 @@ function restoredCibFile(
     'maintenance-mode',
     'true',
   );
-  const needsRebuild = nodes.length === 2 && listSetups(paused).length > 0;
+  const needsRebuild = nodes.length === 2 && setupsIn(paused).length > 0;
   const root = needsRebuild ? setCibClusterProperty(paused, RESTORED_PROPERTY, createdAt) : paused;
   return ok({ cibFile: encodeCibFile({ root, term: 0 }), cib: root, needsRebuild });
 }

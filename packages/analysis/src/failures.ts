@@ -1,7 +1,7 @@
 /** Lists the single failures of a design. */
 import type { NodeName } from '@holdfast/base';
 import type { Design } from './design/design.ts';
-import { onFailOf, type Service } from './design/services.ts';
+import { onFailOf, type DesignPrimitive } from './design/services.ts';
 import { type Layout, type Part, partsOf, supplyName } from './layout/model.ts';
 import { cablesOf, directCablesOf } from './layout/routes.ts';
 
@@ -123,7 +123,7 @@ function deviceFailures(layout: Layout): readonly Failure[] {
   ];
 }
 
-function serviceFailures({ id }: Service): readonly Failure[] {
+function serviceFailures({ id }: DesignPrimitive): readonly Failure[] {
   return [
     { id: `crash:${id}`, title: `${id} crashes`, fault: { kind: 'service-crash', service: id } },
     {
@@ -135,8 +135,8 @@ function serviceFailures({ id }: Service): readonly Failure[] {
 }
 
 /** Returns the first service of each set of services for which the cluster has the same recovery settings. */
-function representativeServices({ services }: Design): readonly Service[] {
-  const bySettings = new Map<string, Service>();
+function representativeServices({ services }: Design): readonly DesignPrimitive[] {
+  const bySettings = new Map<string, DesignPrimitive>();
   for (const service of services) {
     const { isCloned, isPromotable, monitorMs, meta } = service;
     const settings = ['migration-threshold', 'requires', 'target-role'].map((name) =>

@@ -18,13 +18,13 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import type { Obstacle, ReadinessInput } from './model.ts';
-import type { Service } from './services.ts';
+import type { RunningPrimitive } from './services.ts';
 import { warningsExplaining } from './warnings.ts';
 
 export type LostService = {
   readonly input: ReadinessInput;
   readonly outcome: NodeLossOutcome;
-  readonly service: Service;
+  readonly service: RunningPrimitive;
   /** The nodes that fail or leave. */
   readonly nodes: readonly NodeName[];
 };
@@ -58,7 +58,7 @@ function candidatesFor({ outcome, service, nodes }: LostService): readonly Clust
 }
 
 /** Returns the ID under which the scheduler places the service. */
-function placedId({ resource }: Service): string {
+function placedId({ resource }: RunningPrimitive): string {
   const top = topAncestorOf(resource);
   return top.variant === 'group' ? resource.id : top.id;
 }

@@ -20,7 +20,7 @@ import {
   type Move,
   namesOf,
   runningServices,
-  type Service,
+  type RunningPrimitive,
 } from './services.ts';
 import {
   conflictWarnings,
@@ -31,7 +31,7 @@ import {
 
 export type RecoveryQuestion = {
   readonly input: ReadinessInput;
-  readonly services: ReadonlyMap<string, Service>;
+  readonly services: ReadonlyMap<string, RunningPrimitive>;
   readonly durations: ActionDurations;
   readonly preflights: PreflightLookup;
   /** The number of scheduler runs that may explain the loss of one member. */
@@ -118,7 +118,10 @@ export function forecastRecovery(situation: RecoveryQuestion, loss: Loss): Recov
 function explainLost(
   input: ReadinessInput,
   outcome: NodeLossOutcome,
-  { lost, nodes }: { readonly lost: readonly Service[]; readonly nodes: readonly NodeName[] },
+  {
+    lost,
+    nodes,
+  }: { readonly lost: readonly RunningPrimitive[]; readonly nodes: readonly NodeName[] },
 ): readonly Obstacle[] {
   const firsts = new Map(lost.toReversed().map((each) => [topAncestorOf(each.resource), each]));
   const found = [...firsts.values()]

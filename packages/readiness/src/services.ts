@@ -9,7 +9,7 @@ import {
 } from '@holdfast/status';
 
 /** A primitive in one role. All instances of an anonymous clone are one service, which any of them can provide. */
-export type Service = {
+export type RunningPrimitive = {
   readonly resource: ClusterResource;
   readonly task: 'start' | 'promote';
   readonly nodes: readonly NodeName[];
@@ -18,8 +18,8 @@ export type Service = {
 };
 
 /** Returns the services that run on reachable nodes, by a key that does not depend on their placement. */
-export function runningServices({ resources }: Cluster): ReadonlyMap<string, Service> {
-  const services = new Map<string, Service>();
+export function runningServices({ resources }: Cluster): ReadonlyMap<string, RunningPrimitive> {
+  const services = new Map<string, RunningPrimitive>();
   for (const resource of resources.flatMap(primitivesOf).filter(needsFailover)) {
     const nodes = resource.active.filter(({ isOnline }) => isOnline).map(({ name }) => name);
     if (nodes.length === 0) continue;
@@ -39,7 +39,7 @@ export function runningServices({ resources }: Cluster): ReadonlyMap<string, Ser
 }
 
 /** A start or promotion on `to` that the failure of `from` would cause. */
-export type Move = Pick<Service, 'resource' | 'task'> & {
+export type Move = Pick<RunningPrimitive, 'resource' | 'task'> & {
   readonly from: NodeName;
   readonly to: NodeName;
 };
@@ -65,10 +65,10 @@ export function needsFailover(resource: ClusterResource): boolean {
   );
 }
 
-function tasksOf({ role }: ClusterResource): readonly Service['task'][] {
+function tasksOf({ role }: ClusterResource): readonly RunningPrimitive['task'][] {
   return role === 'Promoted' ? ['start', 'promote'] : ['start'];
 }
 
-export function namesOf(services: readonly Service[]): readonly string[] {
+export function namesOf(services: readonly RunningPrimitive[]): readonly string[] {
   return [...new Set(services.map(({ resource }) => resource.xmlId))];
 }

@@ -10,7 +10,7 @@ import {
   OUTDATED_COPY_ADVICE,
 } from '@holdfast/cib';
 import type { Design } from '../design/design.ts';
-import { onFailOf, type Service } from '../design/services.ts';
+import { onFailOf, type DesignPrimitive } from '../design/services.ts';
 import { shortListOf } from '../text.ts';
 import { enableFencing, type Fix } from './fixes.ts';
 import { type Advice, inspect, manual, type Situation, wiringAdvice } from './situation.ts';
@@ -65,7 +65,7 @@ export function adviseFailedStop(situation: Situation): Advice {
   return { problem, fix: fenceAfterFailedStop(blocking) };
 }
 
-function fenceAfterFailedStop(services: readonly Service[]): Fix {
+function fenceAfterFailedStop(services: readonly DesignPrimitive[]): Fix {
   return {
     text: 'Fence the node after a failed stop.',
     commands: setOnFail(services, 'stop', 'fence'),
@@ -130,7 +130,10 @@ export function advisePlacement({ design, outcome, failure }: Situation): Advice
   };
 }
 
-function isBan({ what, score, rules }: LocationConstraint, services: readonly Service[]): boolean {
+function isBan(
+  { what, score, rules }: LocationConstraint,
+  services: readonly DesignPrimitive[],
+): boolean {
   const isAffected =
     what.kind === 'resource' && services.some(({ id, top }) => what.id === id || what.id === top);
   const isStatic = ({ expressions }: LocationConstraint['rules'][number]): boolean =>
@@ -147,7 +150,7 @@ function isFencingEnabled({ configuration }: Design): boolean {
 }
 
 function setOnFail(
-  services: readonly Service[],
+  services: readonly DesignPrimitive[],
   operation: string,
   value: string,
 ): readonly string[] {

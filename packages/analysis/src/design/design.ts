@@ -35,7 +35,7 @@ import { wiringOf } from '../layout/graph.ts';
 import { EMPTY_LAYOUT, findPart, partsOf, type WiringError } from '../layout/model.ts';
 import { parseWiring } from '../layout/parse.ts';
 import { prepareCib, type Statements } from './prepare-cib.ts';
-import { type Service, servicesOf } from './services.ts';
+import { type DesignPrimitive, servicesOf } from './services.ts';
 
 export type DesignInput = {
   readonly conf: CorosyncConf;
@@ -54,7 +54,7 @@ export type Design = {
   readonly nodes: readonly NodeName[];
   readonly configuration: Configuration;
   readonly fencing: FencingConfig;
-  readonly services: readonly Service[];
+  readonly services: readonly DesignPrimitive[];
   readonly traffic: Traffic;
   readonly layout: CompleteLayout;
   readonly wiring: Wiring;

@@ -17,7 +17,7 @@ import { changeCibSection, cibSectionElements } from '@holdfast/crm-language';
 import { currentNode, readClusterStatus } from '@holdfast/status';
 import type { LayoutDraft } from '../layout/draft.ts';
 import { shortListOf } from '../text.ts';
-import { type Service, servicesOf } from './services.ts';
+import { type DesignPrimitive, servicesOf } from './services.ts';
 
 type Statements = Pick<LayoutDraft, 'assumptions' | 'limitations'>;
 
@@ -59,7 +59,9 @@ function attributesInConstraints(cib: XmlElement): ReadonlySet<string> {
 }
 
 /** Returns the attribute that a connectivity agent sets while the network works. */
-function healthyAttributeOf({ primitive }: Service): readonly (readonly [string, string])[] {
+function healthyAttributeOf({
+  primitive,
+}: DesignPrimitive): readonly (readonly [string, string])[] {
   const parameters = instanceAttributesOf(primitive);
   const multiplier = Number.parseInt(parameters.get('multiplier') ?? '1', 10) || 1;
   const name = parameters.get('name');

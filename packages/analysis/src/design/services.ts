@@ -10,7 +10,7 @@ import {
 import { withDefaultMonitors } from '@holdfast/status';
 
 /** A primitive resource that is not a fence device. */
-export type Service = {
+export type DesignPrimitive = {
   readonly id: string;
   /** The ID of the outermost group or clone, or the service's own ID. */
   readonly top: string;
@@ -22,8 +22,8 @@ export type Service = {
   readonly primitive: Primitive;
 };
 
-export function servicesOf(configuration: Configuration): readonly Service[] {
-  const visit = (resource: Resource, parents: readonly Resource[]): readonly Service[] => {
+export function servicesOf(configuration: Configuration): readonly DesignPrimitive[] {
+  const visit = (resource: Resource, parents: readonly Resource[]): readonly DesignPrimitive[] => {
     const around = [resource, ...parents];
     switch (resource.kind) {
       case 'primitive':
@@ -45,7 +45,7 @@ function serviceOf(
   configuration: Configuration,
   primitive: Primitive,
   parents: readonly Resource[],
-): Service {
+): DesignPrimitive {
   const meta = metaAttributesOf(configuration, primitive, {}, parents);
   const isPromotable = parents.some((parent) => parent.kind === 'clone' && parent.promotable);
   const intervals = withDefaultMonitors(primitive, meta, isPromotable)
@@ -66,7 +66,7 @@ function serviceOf(
 }
 
 /** Returns the `on-fail` setting of the service's operations with this name, or undefined if it is not set. */
-export function onFailOf({ primitive }: Service, operation: string): string | undefined {
+export function onFailOf({ primitive }: DesignPrimitive, operation: string): string | undefined {
   return primitive.operations
     .filter(({ name }) => name === operation)
     .flatMap(({ options }) => options['on-fail'] ?? [])[0];

@@ -1,7 +1,7 @@
 /** Follows the events of one simulated cluster: which services are available, and which nodes are switched off. */
 import { OCF } from '@holdfast/base';
 import type { Host, PowerOffCause, World } from '@holdfast/world';
-import type { Service } from '../design/services.ts';
+import type { DesignPrimitive } from '../design/services.ts';
 
 /** A period in which a service was not available. `until` is undefined while it lasts. */
 export type Outage = {
@@ -27,7 +27,7 @@ export type FenceCommand = {
 
 export type Recording = {
   /** The services that were available before the failure, with the nodes on which they were. */
-  watched: ReadonlyMap<Service, readonly string[]>;
+  watched: ReadonlyMap<DesignPrimitive, readonly string[]>;
   readonly outages: Outage[];
   readonly powerOffs: PowerOff[];
   readonly commands: FenceCommand[];
@@ -59,7 +59,7 @@ export type Recording = {
  */
 export function servingInstances(
   host: Host,
-  { id, isCloned, isPromotable }: Service,
+  { id, isCloned, isPromotable }: DesignPrimitive,
 ): readonly string[] {
   if (host.isFrozen()) return [];
   const numbered = isCloned
@@ -71,7 +71,7 @@ export function servingInstances(
   });
 }
 
-export function servingNodes({ hosts }: World, service: Service): readonly string[] {
+export function servingNodes({ hosts }: World, service: DesignPrimitive): readonly string[] {
   return hosts.filter((host) => servingInstances(host, service).length > 0).map(({ name }) => name);
 }
 

@@ -21,7 +21,7 @@ import { isProgram } from '../service/parts.ts';
 import { heldWithDependents, intendedStops, keysOf } from './intended-stops.ts';
 import { type ServiceTask, servingParts } from './parts.ts';
 
-type Service = { readonly part: ClusterResource; readonly task: ServiceTask };
+type WantedPart = { readonly part: ClusterResource; readonly task: ServiceTask };
 
 /** Returns true if the node may provide none of the wanted services, and provides none that has to stay on it. */
 export function isUnableToServe(cluster: Cluster, name: NodeName): boolean {
@@ -33,7 +33,7 @@ export function isUnableToServe(cluster: Cluster, name: NodeName): boolean {
   const others = cluster.nodes
     .filter((each) => each !== node)
     .map((each) => barredOn(cluster, each));
-  const stays = (service: Service): boolean =>
+  const stays = (service: WantedPart): boolean =>
     !service.part.isManaged ||
     service.part.canceledMigration !== undefined ||
     others.every((isBarred) => isBarred(service));
@@ -49,7 +49,7 @@ export function describeUnableNode(cluster: Cluster, name: NodeName): string {
 }
 
 /** An address or a volume is a service only if no program is tied to it. A replica serves only if it is promoted. */
-function wantedServices(cluster: Cluster): readonly Service[] {
+function wantedServices(cluster: Cluster): readonly WantedPart[] {
   const isIntended = intendedStops(cluster);
   const tiedTo = tiedResources(cluster);
   const parts = cluster.resources
@@ -70,11 +70,11 @@ function wantedServices(cluster: Cluster): readonly Service[] {
     }));
 }
 
-function isProvidedBy({ part, task }: Service, node: ClusterNode): boolean {
+function isProvidedBy({ part, task }: WantedPart, node: ClusterNode): boolean {
   return part.active.includes(node) && (task === 'start' || part.role === 'Promoted');
 }
 
-function barredOn(cluster: Cluster, node: ClusterNode): (service: Service) => boolean {
+function barredOn(cluster: Cluster, node: ClusterNode): (service: WantedPart) => boolean {
   if (!hasAvailableNodeStatus(node)) return () => true;
   const unpromotable = cluster.resources
     .filter(({ isPromotable }) => isPromotable)

@@ -2,7 +2,7 @@
 import { fail, ok, shellLine } from '@holdfast/base';
 import { type ComposeSettings, readComposeSettings } from '@holdfast/compose';
 import { startingWith, withLocalFirst } from '../../change/nodes.ts';
-import type { RebuildContext } from '../common/kind.ts';
+import type { RebuildContext } from '../common/workload.ts';
 import {
   type ConfiguredPrimitive,
   copyNeededFiles,

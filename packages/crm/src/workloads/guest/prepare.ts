@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { fail, ok } from '@holdfast/base';
 import { findGuestManagers } from '@holdfast/guest';
-import type { RebuildContext } from '../common/kind.ts';
+import type { RebuildContext } from '../common/workload.ts';
 import {
   type ConfiguredPrimitive,
   findNeededFiles,

@@ -6,7 +6,7 @@ import { type CrmShell, printShellInfo } from '../../core/shell.ts';
 import { THIS_HOST } from '../../host/cluster-hosts.ts';
 import { runCommands } from '../common/host-steps.ts';
 import { listPrimitives } from '../common/preparation.ts';
-import { POSTGRES } from './kind.ts';
+import { POSTGRES } from './workload.ts';
 import { inspectServers, releasePort } from './prepare.ts';
 
 export async function stopPackageServers(

@@ -6,7 +6,7 @@ import { fail, isBelow, ok } from '@holdfast/base';
 import { findCibDataRecords, type XmlElement } from '@holdfast/cib';
 import { onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
 import type { Planned } from '../common/application.ts';
-import type { RebuildContext } from '../common/kind.ts';
+import type { RebuildContext } from '../common/workload.ts';
 import type { ConfiguredPrimitive, HostContext, Preparation } from '../common/preparation.ts';
 import { freeDirectoryStep, stopServerSteps } from './handover.ts';
 import { inspectDirectory } from './instances.ts';

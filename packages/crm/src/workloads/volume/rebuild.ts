@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto';
 import { fail, ok, type Result } from '@holdfast/base';
 import { LIST_ADDRESSES, onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
-import type { RebuildContext } from '../common/kind.ts';
+import type { RebuildContext } from '../common/workload.ts';
 import type { SynchronizeStep } from '../common/plan.ts';
 import { NO_PORT_FINDINGS } from '../common/port-test.ts';
 import {

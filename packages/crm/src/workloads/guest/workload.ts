@@ -1,5 +1,5 @@
 /** A libvirt guest. */
-import type { WorkloadKind } from '../common/kind.ts';
+import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
 import { VM_AGENT } from './definition.ts';
 import { prepareGuest, rebuildGuest } from './prepare.ts';

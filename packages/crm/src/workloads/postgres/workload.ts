@@ -1,5 +1,5 @@
 /** A PostgreSQL primary and its standby. */
-import type { WorkloadKind } from '../common/kind.ts';
+import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
 import { preparePostgres } from './prepare.ts';
 import { findDatabaseHolders, rebuildPostgres } from './rebuild.ts';

@@ -1,5 +1,5 @@
 /** The agent and the files of `crm setup kubernetes`. Its datastore is a volume or a database. */
-import type { WorkloadKind } from '../common/kind.ts';
+import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
 import { KUBERNETES_AGENT } from './files.ts';
 import { prepareKubernetes, rebuildKubernetes } from './prepare.ts';

@@ -1,5 +1,5 @@
 /** A replicated volume and its mount point. */
-import type { WorkloadKind } from '../common/kind.ts';
+import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
 import { findVolumeHolders } from './definition.ts';
 import { prepareVolume } from './prepare.ts';

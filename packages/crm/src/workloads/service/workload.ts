@@ -1,8 +1,8 @@
 /** The units and commands of `crm setup service`. */
 import { ok } from '@holdfast/base';
-import type { WorkloadKind } from '../common/kind.ts';
+import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
-import { prepareProgram } from './prepare.ts';
+import { prepareProgram } from '../units/prepare.ts';
 
 export const UNITS: WorkloadKind = {
   owns: (agent) => agent.class === 'systemd' || isAgent('ocf:holdfast:service')(agent),

@@ -1,5 +1,5 @@
 /** A Compose project. */
-import type { WorkloadKind } from '../common/kind.ts';
+import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
 import { COMPOSE_AGENT } from './host.ts';
 import { prepareCompose, rebuildCompose } from './prepare.ts';

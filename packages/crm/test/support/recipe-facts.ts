@@ -6,7 +6,7 @@ import type { DiskFacts } from '#src/workloads/volume/disk.js';
 import type { DrbdFacts } from '#src/workloads/volume/drbd.js';
 import { readLaunchFacts } from '#src/workloads/units/launch.js';
 import type { ServiceParts } from '#src/workloads/service/plan.js';
-import { type InspectedProgram, programWorkload } from '#src/workloads/units/plan.js';
+import { type InspectedProgram, programApplication } from '#src/workloads/units/plan.js';
 import type { ProgramFacts, ServiceProgram } from '#src/workloads/units/program.js';
 import {
   emptyContent,
@@ -106,12 +106,12 @@ export function serviceFacts(
   };
   const { cib, name, address, directory: mount, program } = settings;
   const answers = { name, address, mount, ...settings.answers };
-  const workload = programWorkload({ ...settings, answers }, [
+  const application = programApplication({ ...settings, answers }, [
     inspectedProgram(program, haone, hatwo),
   ]);
   const storage = planVolume(
     { ...settings, nodes: [serviceNode('haone', haone), serviceNode('hatwo', hatwo)] },
-    workload.ok ? ok(emptyContent(workload.value)) : fail([]),
+    application.ok ? ok(emptyContent(application.value)) : fail([]),
   );
-  return { cib, answers, workload, storage };
+  return { cib, answers, application, storage };
 }

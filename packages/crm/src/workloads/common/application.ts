@@ -5,7 +5,7 @@ import type { DataCopy, PlanningContext, RecipeStep, RecipeGoal, RecipePlan } fr
 
 export type Planned<Value> = Promise<Result<Value, readonly string[]>>;
 
-export type WorkloadContext = PlanningContext & {
+export type ApplicationContext = PlanningContext & {
   readonly name: string;
   /** The directory whose files are replicated, or undefined if there is none. */
   readonly directory: string | undefined;
@@ -13,7 +13,7 @@ export type WorkloadContext = PlanningContext & {
   readonly sharedDirectory?: string | undefined;
 };
 
-export type Workload = {
+export type Application = {
   /** In start order. The last one is `NAME-service`, which has the check. */
   readonly primitives: readonly CrmObject[];
   /** The owner of a new, empty filesystem, as `UID:GID`. */
@@ -39,7 +39,7 @@ export function repeatedAnswer(answer: string | undefined): readonly string[] {
   return answer?.split('\n') ?? [];
 }
 
-/** A new volume, an existing resource, or nothing. Its steps include those that release the workload. */
+/** A new volume, an existing resource, or nothing. Its steps include those that release the application. */
 export type ServiceStorage = Pick<
   RecipePlan,
   'steps' | 'losses' | 'warnings' | 'notes' | 'summary'

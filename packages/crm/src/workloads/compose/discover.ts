@@ -9,7 +9,7 @@ import {
   type RecipeNode,
   startingWith,
 } from '../../change/nodes.ts';
-import { repeatedAnswer, type WorkloadContext } from '../common/application.ts';
+import { repeatedAnswer, type ApplicationContext } from '../common/application.ts';
 import {
   configFilesOf,
   type Container,
@@ -39,7 +39,7 @@ type HostFacts = EngineFacts & {
 export async function discoverProject({
   nodes,
   answers,
-}: WorkloadContext): Promise<Result<Discovery, string>> {
+}: ApplicationContext): Promise<Result<Discovery, string>> {
   const { compose: file = '', project: wanted = '' } = answers;
   const engine = await chooseEngine(nodes[0], answers['engine']);
   const hosts = await onBothNodes(nodes, (node) => inspectHost(node, engine, file));

@@ -1,4 +1,4 @@
-/** Plans the workload of `crm setup service --compose`, including the takeover of an existing project. */
+/** Plans the application of `crm setup service --compose`, including the takeover of an existing project. */
 import { posix } from 'node:path';
 import { fail, isBelow, ok } from '@holdfast/base';
 import {
@@ -17,8 +17,8 @@ import { unitCheckMeta } from '../common/checks.ts';
 import {
   type Planned,
   STOP_SECONDS,
-  type Workload,
-  type WorkloadContext,
+  type Application,
+  type ApplicationContext,
 } from '../common/application.ts';
 import { discoverProject, type Discovery, findOverride } from './discover.ts';
 import { planDistribution } from './distribute.ts';
@@ -50,7 +50,7 @@ const JOB_SECONDS = 120;
 /** A database's crash recovery is not declared in any file. */
 const START_SECONDS_MIN = 300;
 
-export async function planComposeWorkload(context: WorkloadContext): Planned<Workload> {
+export async function planComposeApplication(context: ApplicationContext): Planned<Application> {
   const { name, directory, answers } = context;
   const discovery = await discoverProject(context);
   if (!discovery.ok) return fail([discovery.fault]);
@@ -147,7 +147,7 @@ export function jobWarnings({ services }: ComposeProject): readonly string[] {
 }
 
 function composeObject(
-  { cib, name, answers }: WorkloadContext,
+  { cib, name, answers }: ApplicationContext,
   settings: ComposeSettings,
   project: ComposeProject,
 ): CrmObject {
@@ -166,7 +166,7 @@ function composeObject(
 }
 
 async function findErrors(
-  context: WorkloadContext,
+  context: ApplicationContext,
   { nodes, hosts, settings }: Discovery,
   project: ComposeProject,
 ): Promise<readonly string[]> {
@@ -207,7 +207,7 @@ async function examineTakeover(
   { nodes, hosts }: Discovery,
   settings: ComposeSettings,
   project: ComposeProject,
-): Promise<Required<Pick<Workload, 'warnings' | 'losses'>>> {
+): Promise<Required<Pick<Application, 'warnings' | 'losses'>>> {
   const losses: DataLoss[] = [];
   const warnings = [
     ...(await unusedOverrideWarnings(nodes[0], settings)),

@@ -17,7 +17,7 @@ import type { CrmObject } from '../common/objects.ts';
 import type { PlanningContext, RecipeStep } from '../common/plan.ts';
 import { nodeWithRole } from '../common/readiness.ts';
 import { planData } from '../volume/data/plan.ts';
-import type { ServiceStorage, Planned, Workload } from '../common/application.ts';
+import type { ServiceStorage, Planned, Application } from '../common/application.ts';
 import { withoutStorage } from './plan.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
 
@@ -64,16 +64,16 @@ export function findCompanion({
 export async function planBeside(
   { nodes, answers }: PlanningContext,
   companion: Companion,
-  workload: Workload,
+  application: Application,
 ): Planned<ServiceStorage> {
   const { id, node, ties, directory } = companion;
-  const storage = { ...withoutStorage(workload), ties };
+  const storage = { ...withoutStorage(application), ties };
   const note = `The service and ${id} now move together.`;
   if (directory === undefined) return ok({ ...storage, summary: [note, ...storage.summary] });
-  const created = await directorySteps(startingWith(nodes, node)[0], companion, workload.owner);
+  const created = await directorySteps(startingWith(nodes, node)[0], companion, application.owner);
   if (!created.ok) return fail([created.fault]);
   const data = await planData({
-    ...{ nodes, directory, workload, copyFrom: answers['copy-from'] },
+    ...{ nodes, directory, application, copyFrom: answers['copy-from'] },
     isContainerized: 'compose' in answers,
     target: { kind: 'mounted', node },
   });

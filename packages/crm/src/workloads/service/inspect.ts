@@ -13,7 +13,7 @@ import { parseServiceProgram } from '../units/program.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
 import { agentCheckUpdate, planProgramsUpdate, programOf } from '../units/update.ts';
 import type { PlannedUpdate } from '../common/setting-updates.ts';
-import { repeatedAnswer, type WorkloadContext } from '../common/application.ts';
+import { repeatedAnswer, type ApplicationContext } from '../common/application.ts';
 import { composeSettings } from '../compose/inspect.ts';
 import {
   addressSetting,
@@ -106,7 +106,7 @@ function mountOf(cib: XmlElement, ids: readonly string[]): string | undefined {
   })[0];
 }
 
-function programSettings(context: WorkloadContext, ids: readonly string[]): Settings {
+function programSettings(context: ApplicationContext, ids: readonly string[]): Settings {
   const { cib } = context;
   const commands = ids.filter((id) => agentOf(cib, id) === 'service');
   const users = new Set(commands.map((id) => parameterOf(cib, id, 'user') ?? 'root'));
@@ -122,7 +122,7 @@ function programSettings(context: WorkloadContext, ids: readonly string[]): Sett
   };
 }
 
-function programsSetting(context: WorkloadContext, ids: readonly string[]): Setting {
+function programsSetting(context: ApplicationContext, ids: readonly string[]): Setting {
   const { cib, nodes, answers } = context;
   const programs = ids.flatMap((id) => programOf(cib, id) ?? []);
   const current = programs.join('\n');

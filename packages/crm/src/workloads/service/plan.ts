@@ -1,33 +1,33 @@
-/** Combines the storage, the address and the workload of a service into one plan. */
+/** Combines the storage, the address and the application of a service into one plan. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { addressObject, findIdConflicts, findValueConflicts, objectId } from '../common/objects.ts';
 import type { PlanningContext, RecipePlan } from '../common/plan.ts';
 import { serviceCheckAdvice } from '../common/checks.ts';
-import type { Workload, ServiceStorage } from '../common/application.ts';
+import type { Application, ServiceStorage } from '../common/application.ts';
 import { sharedFilesAdvice } from '../common/shared-files.ts';
 import { hasOnlyTimers } from '../units/timers.ts';
 
 export type ServiceParts = Omit<PlanningContext, 'nodes'> & {
-  readonly workload: Result<Workload, readonly string[]>;
+  readonly application: Result<Application, readonly string[]>;
   readonly storage: Result<ServiceStorage, readonly string[]>;
 };
 
 export function planService(parts: ServiceParts): Result<RecipePlan, readonly string[]> {
-  const { cib, answers, workload, storage } = parts;
+  const { cib, answers, application, storage } = parts;
   const { address, name = '' } = answers;
   const errors = [
-    ...[storage, workload].flatMap((part) => (part.ok ? [] : part.fault)),
+    ...[storage, application].flatMap((part) => (part.ok ? [] : part.fault)),
     ...findValueConflicts(cib, address === undefined ? [] : [address]),
   ];
-  if (!workload.ok || !storage.ok)
+  if (!application.ok || !storage.ok)
     return fail([...errors, ...findIdConflicts(cib, [['group', name]])]);
-  const plan = combine(parts, workload.value, storage.value);
+  const plan = combine(parts, application.value, storage.value);
   const objects = plan.steps.flatMap((step) => (step.kind === 'configure' ? step.objects : []));
   errors.push(...findIdConflicts(cib, objects));
   return errors.length > 0 ? fail(errors) : ok(plan);
 }
 
-export function withoutStorage({ release }: Pick<Workload, 'release'>): ServiceStorage {
+export function withoutStorage({ release }: Pick<Application, 'release'>): ServiceStorage {
   return {
     ...{ steps: release, losses: [], warnings: [], primitives: [], members: [], ties: [] },
     summary: ["The service's files are not replicated; keep them equal on both nodes."],
@@ -36,7 +36,7 @@ export function withoutStorage({ release }: Pick<Workload, 'release'>): ServiceS
 
 function combine(
   { cib, answers }: ServiceParts,
-  workload: Workload,
+  application: Application,
   storage: ServiceStorage,
 ): RecipePlan {
   const { name = '', address } = answers;
@@ -44,14 +44,14 @@ function combine(
   const members = [
     ...storage.members,
     ...(address === undefined ? [] : [addressObject(cib, `${name}-address`, address)]),
-    ...workload.primitives,
+    ...application.primitives,
   ];
   const ids = members.map(objectId);
   const group = ['group', name, ...ids];
   return {
     answers,
     steps: [
-      ...workload.prepare,
+      ...application.prepare,
       ...storage.steps,
       {
         kind: 'configure',
@@ -59,9 +59,9 @@ function combine(
         ...(isOnTrial && { trialGroup: name }),
       },
     ],
-    losses: [...storage.losses, ...(workload.losses ?? [])],
+    losses: [...storage.losses, ...(application.losses ?? [])],
     ...(storage.notes && { notes: storage.notes }),
-    warnings: [...storage.warnings, ...workload.warnings],
+    warnings: [...storage.warnings, ...application.warnings],
     ...(storage.goal === undefined
       ? { started: ids }
       : { goal: { ...storage.goal, dependents: ids } }),
@@ -69,7 +69,7 @@ function combine(
     summary: [
       ...(address === undefined ? [] : [`Clients connect to ${address}.`]),
       ...storage.summary,
-      ...workload.summary,
+      ...application.summary,
       ...sharedFilesAdvice(answers),
       ...(hasOnlyTimers(answers) ? [] : serviceCheckAdvice(answers, `${name}-service`)),
     ],

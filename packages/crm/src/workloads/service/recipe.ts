@@ -7,17 +7,17 @@ import type { Recipe } from '../common/recipe.ts';
 import { readServiceSetup } from './inspect.ts';
 import { findCompanion, planBeside } from './companion.ts';
 import { planComposeCorrections } from '../compose/corrections.ts';
-import { planComposeWorkload } from '../compose/plan.ts';
+import { planComposeApplication } from '../compose/plan.ts';
 import { planData } from '../volume/data/plan.ts';
 import { diskPairOf, inspectDevice, listDisks } from '../volume/device.ts';
 import { volumeBytes } from '../volume/disk-plan.ts';
 import { checkMountPoint } from '../volume/mount-point.ts';
 import { planService, withoutStorage } from './plan.ts';
-import { planProgramWorkload } from '../units/plan.ts';
+import { planProgramApplication } from '../units/plan.ts';
 import { hasDisk, serviceQuestions } from './questions.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
 import { emptyContent, planVolume, type VolumeContent, type VolumeFacts } from '../volume/plan.ts';
-import type { Planned, Workload } from '../common/application.ts';
+import type { Planned, Application } from '../common/application.ts';
 
 export const SERVICE_RECIPE: Recipe = {
   name: 'service',
@@ -32,12 +32,15 @@ export const SERVICE_RECIPE: Recipe = {
 export async function planOnEmptyVolume(context: PlanningContext): Planned<RecipePlan> {
   const volume = await inspectVolume(context, { allowsFiles: false });
   if (!volume.ok) return fail([volume.fault]);
-  const workload = await planWorkload({ ...context, given: undefined }, volume.value.directory);
+  const application = await planApplication(
+    { ...context, given: undefined },
+    volume.value.directory,
+  );
   const storage = planVolume(
     volume.value,
-    workload.ok ? ok(emptyContent(workload.value)) : fail([]),
+    application.ok ? ok(emptyContent(application.value)) : fail([]),
   );
-  return withAddressChecked(context, planService({ ...context, workload, storage }));
+  return withAddressChecked(context, planService({ ...context, application, storage }));
 }
 
 async function withAddressChecked(
@@ -55,18 +58,18 @@ async function withAddressChecked(
 async function planByStorage(context: PlanningContext): Planned<RecipePlan> {
   if (context.answers['with'] !== undefined) return planWithCompanion(context);
   if (hasDisk(context.answers)) return planOnVolume(context);
-  const workload = await planWorkload(context, undefined);
-  const storage = workload.ok ? ok(withoutStorage(workload.value)) : fail([]);
-  return planService({ ...context, workload, storage });
+  const application = await planApplication(context, undefined);
+  const storage = application.ok ? ok(withoutStorage(application.value)) : fail([]);
+  return planService({ ...context, application, storage });
 }
 
-function planWorkload(
+function planApplication(
   context: PlanningContext,
   directory: string | undefined,
   sharedDirectory?: string,
-): Planned<Workload> {
+): Planned<Application> {
   const { name = '', compose } = context.answers;
-  const plan = compose === undefined ? planProgramWorkload : planComposeWorkload;
+  const plan = compose === undefined ? planProgramApplication : planComposeApplication;
   return plan({ ...context, name, directory, sharedDirectory });
 }
 
@@ -75,40 +78,40 @@ async function planWithCompanion(context: PlanningContext): Planned<RecipePlan> 
   if (!companion.ok) return fail([companion.fault]);
   const { directory, mountPoints } = companion.value;
   const shared = mountPoints.find((each) => isBelow(each, directory ?? ''));
-  const workload = await planWorkload(context, directory, shared);
-  const storage = workload.ok
-    ? await planBeside(context, companion.value, workload.value)
+  const application = await planApplication(context, directory, shared);
+  const storage = application.ok
+    ? await planBeside(context, companion.value, application.value)
     : fail([]);
-  return planService({ ...context, workload, storage });
+  return planService({ ...context, application, storage });
 }
 
 async function planOnVolume(context: PlanningContext): Planned<RecipePlan> {
   const volume = await inspectVolume(context, { allowsFiles: true });
   if (!volume.ok) return fail([volume.fault]);
-  const workload = await planWorkload(context, volume.value.directory);
+  const application = await planApplication(context, volume.value.directory);
   const [one, other] = volume.value.nodes;
-  const isUsable = workload.ok && one.mountErrors.length + other.mountErrors.length === 0;
-  const content = isUsable ? await planContent(context, volume.value, workload.value) : fail([]);
+  const isUsable = application.ok && one.mountErrors.length + other.mountErrors.length === 0;
+  const content = isUsable ? await planContent(context, volume.value, application.value) : fail([]);
   const isOtherSource = content.ok && content.value.source === other.disk.node;
   const storage = planVolume(
     isOtherSource ? { ...volume.value, nodes: [other, one] } : volume.value,
     content,
   );
-  return planService({ ...context, workload, storage });
+  return planService({ ...context, application, storage });
 }
 
 async function planContent(
   { nodes, answers }: PlanningContext,
   volume: VolumeFacts,
-  workload: Workload,
+  application: Application,
 ): Planned<VolumeContent> {
   const sizeBytes = volumeBytes(diskPairOf(volume));
   const data = await planData({
-    ...{ nodes, workload, directory: volume.directory, copyFrom: answers['copy-from'] },
+    ...{ nodes, application, directory: volume.directory, copyFrom: answers['copy-from'] },
     isContainerized: 'compose' in answers,
     target: volume.keepsData ? { kind: 'kept' } : { kind: 'new', sizeBytes },
   });
-  return data.ok ? ok({ ...data.value, owner: workload.owner }) : data;
+  return data.ok ? ok({ ...data.value, owner: application.owner }) : data;
 }
 
 async function inspectVolume(

@@ -2,7 +2,7 @@
 import { isBelow, listOf, ownValue, shellLine } from '@holdfast/base';
 import { isDataFile } from '@holdfast/compose';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
-import { repeatedAnswer, type WorkloadContext } from '../common/application.ts';
+import { repeatedAnswer, type ApplicationContext } from '../common/application.ts';
 import type { LaunchFacts } from './launch.ts';
 import { programName, type ServiceProgram } from './program.ts';
 
@@ -88,7 +88,7 @@ function containerVolumes(commands: string): readonly string[] {
 
 /** A setup that the user did not request directly has no `given`, and places the data itself. */
 export async function findLocalDataErrors(
-  { nodes, given, answers, directory }: WorkloadContext,
+  { nodes, given, answers, directory }: ApplicationContext,
   programs: readonly Launched[],
 ): Promise<readonly string[]> {
   if (given === undefined || given['disk'] === 'none') return [];

@@ -21,8 +21,8 @@ import {
   type Planned,
   repeatedAnswer,
   STOP_SECONDS,
-  type Workload,
-  type WorkloadContext,
+  type Application,
+  type ApplicationContext,
 } from '../common/application.ts';
 import { sharedFilesMeta } from '../common/shared-files.ts';
 import { awaitJobSteps, findTimerErrors } from './timers.ts';
@@ -33,7 +33,7 @@ export type InspectedProgram = {
   readonly launch: readonly [LaunchFacts, LaunchFacts];
 };
 
-type Context = Omit<WorkloadContext, 'nodes'>;
+type Context = Omit<ApplicationContext, 'nodes'>;
 
 /** The cluster must wait longer than systemd does, because a stop that times out gets the node fenced. */
 const UNIT_MARGIN_SECONDS = 30;
@@ -46,16 +46,18 @@ const ROOT = '0:0';
 /** The suffixes of the recipe's other objects. */
 const RESERVED_SUFFIX = /^(service(-\d+)?|address|filesystem|volumes?|(with|after)-.*)$/;
 
-export async function planProgramWorkload(context: WorkloadContext): Planned<Workload> {
+export async function planProgramApplication(context: ApplicationContext): Planned<Application> {
   const programs = await inspectPrograms(context);
   if (!programs.ok) return programs;
-  const workload = programWorkload(context, programs.value);
+  const application = programApplication(context, programs.value);
   const errors = await findLocalDataErrors(context, programs.value);
-  return errors.length > 0 ? fail([...(workload.ok ? [] : workload.fault), ...errors]) : workload;
+  return errors.length > 0
+    ? fail([...(application.ok ? [] : application.fault), ...errors])
+    : application;
 }
 
 export async function inspectPrograms(
-  context: WorkloadContext,
+  context: ApplicationContext,
 ): Planned<readonly InspectedProgram[]> {
   const { service, user = 'root' } = context.answers;
   const programs: InspectedProgram[] = [];
@@ -68,7 +70,7 @@ export async function inspectPrograms(
 }
 
 /** Returns the steps that hand the units over to the cluster, the last one first. */
-export function releaseSteps(programs: readonly InspectedProgram[]): Workload['release'] {
+export function releaseSteps(programs: readonly InspectedProgram[]): Application['release'] {
   return programs
     .toReversed()
     .flatMap(({ program, facts }) =>
@@ -78,10 +80,10 @@ export function releaseSteps(programs: readonly InspectedProgram[]): Workload['r
     );
 }
 
-export function programWorkload(
+export function programApplication(
   context: Context,
   programs: readonly InspectedProgram[],
-): Result<Workload, readonly string[]> {
+): Result<Application, readonly string[]> {
   const names = programs.map(({ program }) => programName(program));
   const errors = programs.flatMap((each, index) => [
     ...findErrors(context, each, programs.slice(index + 1)),

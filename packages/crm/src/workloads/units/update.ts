@@ -10,7 +10,7 @@ import {
   replaceXmlElement,
 } from '@holdfast/crm-language';
 import { requireResource, type ShellCibEdit } from '../../core/cib/resource-edits.ts';
-import type { WorkloadContext } from '../common/application.ts';
+import type { ApplicationContext } from '../common/application.ts';
 import { type CrmObject, objectId } from '../common/objects.ts';
 import { type CibEdit, combinedEdit } from '../common/override.ts';
 import { readinessParameters } from '../common/checks.ts';
@@ -22,7 +22,12 @@ import {
 } from '../common/setting-updates.ts';
 import { parameterOf } from '../common/setting.ts';
 import { findLocalDataErrors } from './local-data.ts';
-import { type InspectedProgram, inspectPrograms, programWorkload, releaseSteps } from './plan.ts';
+import {
+  type InspectedProgram,
+  inspectPrograms,
+  programApplication,
+  releaseSteps,
+} from './plan.ts';
 import type { ServiceProgram } from './program.ts';
 
 /** A program of the new list. `oldId` is its present resource, if it has one. */
@@ -42,7 +47,7 @@ export function programOf(cib: XmlElement, id: string): string | undefined {
 
 /** `ids` are the present programs, in start order. The answers have the new list. */
 export async function planProgramsUpdate(
-  context: WorkloadContext,
+  context: ApplicationContext,
   ids: readonly string[],
 ): Promise<PlannedUpdate> {
   const programs = await inspectPrograms(context);
@@ -58,17 +63,17 @@ export async function planProgramsUpdate(
 }
 
 export function programsUpdate(
-  context: Omit<WorkloadContext, 'nodes'>,
+  context: Omit<ApplicationContext, 'nodes'>,
   ids: readonly string[],
   programs: readonly InspectedProgram[],
 ): PlannedUpdate {
   const { cib, name } = context;
   const others = withoutMembers(name, ids)(cib);
   if (!others.ok) return fail([others.fault]);
-  const workload = programWorkload({ ...context, cib: others.value, answers: {} }, programs);
-  if (!workload.ok) return workload;
+  const application = programApplication({ ...context, cib: others.value, answers: {} }, programs);
+  if (!application.ok) return application;
   const wanted = programs.map(({ program }) => program);
-  const slots = matchSlots(cib, ids, wanted, workload.value.primitives);
+  const slots = matchSlots(cib, ids, wanted, application.value.primitives);
   const removed = ids.filter((id) => !slots.some(({ oldId }) => oldId === id));
   const released = removed.flatMap((id) => programOf(cib, id) ?? []);
   const added = programs.filter((_, index) => slots[index]?.oldId === undefined);
@@ -78,7 +83,7 @@ export function programsUpdate(
     edits: [replaceMembers(name, ids, slots)],
     ...describeImpact(cib, ids, slots),
     warnings: [
-      ...(added.length > 0 ? workload.value.warnings : []),
+      ...(added.length > 0 ? application.value.warnings : []),
       ...released.map(
         (text) => `${text} is stopped, and neither the cluster nor the hosts will start it`,
       ),

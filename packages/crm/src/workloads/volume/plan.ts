@@ -12,13 +12,13 @@ import {
   volumeObject,
 } from './device.ts';
 import { type DiskPair, findDiskErrors, lacksExtTools, soleFilesystem } from './disk-plan.ts';
-import { type ServiceStorage, STOP_SECONDS, type Workload } from '../common/application.ts';
+import { type ServiceStorage, STOP_SECONDS, type Application } from '../common/application.ts';
 
 export type VolumeNodeFacts = DeviceNodeFacts & { readonly mountErrors: readonly string[] };
 
 export type VolumeFacts = DeviceFacts<VolumeNodeFacts> & { readonly directory: string };
 
-export type VolumeContent = DataPlan & Pick<Workload, 'owner'>;
+export type VolumeContent = DataPlan & Pick<Application, 'owner'>;
 
 /** The errors of the volume are reported even if its content could not be planned. */
 export function planVolume(
@@ -56,7 +56,7 @@ export function planVolume(
   });
 }
 
-export function emptyContent({ owner, release }: Workload): VolumeContent {
+export function emptyContent({ owner, release }: Application): VolumeContent {
   return { owner, release, source: undefined, copies: [], steps: [], warnings: [], summary: [] };
 }
 

@@ -12,7 +12,7 @@ import {
 import { metaOf, parameterOf } from '#src/workloads/common/setting.js';
 import { idOf } from '#src/workloads/common/setups.js';
 import { planService, withoutStorage } from '#src/workloads/service/plan.js';
-import { programWorkload } from '#src/workloads/units/plan.js';
+import { programApplication } from '#src/workloads/units/plan.js';
 import { parseServiceProgram } from '#src/workloads/units/program.js';
 import { agentCheckUpdate, programOf, programsUpdate } from '#src/workloads/units/update.js';
 import t from 'tap';
@@ -36,9 +36,11 @@ function programsOf(list: string) {
 function setUp(list: string, answers: Record<string, string> = {}): XmlElement {
   const all = { name: 'web', address: '192.0.2.9', check: CHECK, ...answers };
   const context = { cib: cibWith(), answers: all, name: 'web', directory: undefined };
-  const workload = programWorkload(context, programsOf(list));
+  const application = programApplication(context, programsOf(list));
   return configuredBy(
-    valueOf(planService({ ...context, workload, storage: ok(withoutStorage(valueOf(workload))) })),
+    valueOf(
+      planService({ ...context, application, storage: ok(withoutStorage(valueOf(application))) }),
+    ),
   );
 }
 

@@ -23,7 +23,7 @@ async function errors(
       ],
       directory: `${root}/data`,
       copyFrom: undefined,
-      workload: { copies: {}, activeOn: ['hatwo'], release: [] },
+      application: { copies: {}, activeOn: ['hatwo'], release: [] },
       target: { kind: 'new', sizeBytes: 64 * MIB },
       ...changes,
     }),

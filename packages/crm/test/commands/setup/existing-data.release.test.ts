@@ -50,7 +50,7 @@ function createSite(t: Test): Site {
         nodes,
         directory: DIRECTORY,
         copyFrom: undefined,
-        workload: IDLE,
+        application: IDLE,
         target,
         ...changes,
       }),
@@ -80,8 +80,12 @@ void t.test('the source is chosen only if it is unambiguous', { skip }, async (t
   t.equal(await source(), 'haone', 'identical files');
   await sh('haone', 'echo b >"$1/file"');
   t.match(await source(), /they differ.*--copy-from/);
-  const workload = { ...IDLE, activeOn: ['hatwo'] };
-  t.match(await source({ workload }), /they differ/, 'the running node may be a new installation');
+  const application = { ...IDLE, activeOn: ['hatwo'] };
+  t.match(
+    await source({ application }),
+    /they differ/,
+    'the running node may be a new installation',
+  );
   await sh('haone', 'mkdir /srv/wal; ln -s /srv/wal /bin/sh "$1"');
   t.match(
     await source({ copyFrom: 'haone' }),
@@ -143,7 +147,7 @@ void t.test('a copy to a mounted volume overwrites nothing', { skip }, async (t)
     staysInPlace: true,
   }));
   const request = {
-    workload: { ...IDLE, copies: { haone } },
+    application: { ...IDLE, copies: { haone } },
     target: { kind: 'mounted', node: 'haone' },
   } as const;
   t.match(

@@ -5,7 +5,7 @@ import { parseXml } from '@holdfast/cib';
 import { formatSteps } from '../../support/plan-text.js';
 import { findCompanion } from '#src/workloads/service/companion.js';
 import { planService, withoutStorage } from '#src/workloads/service/plan.js';
-import { type InspectedProgram, programWorkload } from '#src/workloads/units/plan.js';
+import { type InspectedProgram, programApplication } from '#src/workloads/units/plan.js';
 import { serviceQuestions } from '#src/workloads/service/questions.js';
 import t from 'tap';
 import { cibText, type ClusterState, NODES } from '../../support/recipe-cluster.js';
@@ -25,12 +25,12 @@ const unit = (name: string, haone: NodeChanges = {}): InspectedProgram =>
 
 void t.test('units start in the given order, and only the last one has the check', (t) => {
   const running = { program: { isActive: true, owner: '7:7' } };
-  const workload = programWorkload(
+  const application = programApplication(
     CONTEXT,
     ['php8.2-fpm', 'address', 'nginx'].map((name) => unit(name, running)),
   );
   const plan = valueOf(
-    planService({ ...CONTEXT, workload, storage: ok(withoutStorage(valueOf(workload))) }),
+    planService({ ...CONTEXT, application, storage: ok(withoutStorage(valueOf(application))) }),
   );
   t.same(plan.started, ['web-address', 'web-php8-2-fpm', 'web-service-2', 'web-service']);
   const text = formatSteps(plan.steps);
@@ -43,7 +43,7 @@ void t.test('units start in the given order, and only the last one has the check
 
 void t.test('units that the cluster could not control are refused', (t) => {
   const errors = (launch: string, next = 'b'): string =>
-    errorsOf(programWorkload(CONTEXT, [unit('a', { launch }), unit(next)]));
+    errorsOf(programApplication(CONTEXT, [unit('a', { launch }), unit(next)]));
   t.match(errors('text=/usr/bin/docker compose up -d'), /^a.service starts .* --compose FILE/);
   t.match(errors('SourcePath=/x/a.container\nWantedBy=default.target'), 'remove the [Install]');
   t.equal(errors('SourcePath=/x/a.container'), '');
@@ -55,7 +55,7 @@ void t.test('units that the cluster could not control are refused', (t) => {
 
 void t.test('a slow stop causes a warning', (t) => {
   const slow = unit('a', { program: { stopSeconds: 900 } });
-  t.match(valueOf(programWorkload(CONTEXT, [slow])).warnings.join(), 'waits up to 900 s');
+  t.match(valueOf(programApplication(CONTEXT, [slow])).warnings.join(), 'waits up to 900 s');
   t.end();
 });
 

@@ -3,7 +3,7 @@ import { ok } from '@holdfast/base';
 import { composeParameters } from '@holdfast/compose';
 import { primitiveObject } from '#src/workloads/common/objects.js';
 import { planService, withoutStorage } from '#src/workloads/service/plan.js';
-import { programWorkload } from '#src/workloads/units/plan.js';
+import { programApplication } from '#src/workloads/units/plan.js';
 import { parseServiceProgram } from '#src/workloads/units/program.js';
 import { SERVICE_RECIPE } from '#src/workloads/service/recipe.js';
 import t from 'tap';
@@ -20,8 +20,8 @@ function withoutDisk(answers: Answers, directory?: string) {
   const programs = service
     .split('\n')
     .map((each) => inspectedProgram(parseServiceProgram(each, user)));
-  const workload = programWorkload(context, programs);
-  return { ...context, workload, storage: ok(withoutStorage(valueOf(workload))) };
+  const application = programApplication(context, programs);
+  return { ...context, application, storage: ok(withoutStorage(valueOf(application))) };
 }
 
 void t.test('a unit on a volume', async (t) => {
@@ -99,12 +99,15 @@ void t.test('a command or a Compose project beside a volume', async (t) => {
     ...valueOf(parts.storage),
     ties: [['colocation', 'web-with-shop-filesystem', 'inf:', 'web', 'shop-filesystem']],
   });
-  const compare = (workload: typeof parts.workload, given: Answers) => {
-    const steps = [...SHOP.steps, ...valueOf(planService({ ...parts, workload, storage })).steps];
+  const compare = (application: typeof parts.application, given: Answers) => {
+    const steps = [
+      ...SHOP.steps,
+      ...valueOf(planService({ ...parts, application, storage })).steps,
+    ];
     return differencesAfter(SERVICE_RECIPE, { steps }, { ...common, ...given });
   };
-  t.same(await compare(parts.workload, parts.answers), {});
-  t.same(await compare(parts.workload, { with: 'shop', mount: '/srv/shop' }), {
+  t.same(await compare(parts.application, parts.answers), {});
+  t.same(await compare(parts.application, { with: 'shop', mount: '/srv/shop' }), {
     with: 'shop-filesystem',
     mount: common.mount,
   });
@@ -127,7 +130,7 @@ void t.test('a command or a Compose project beside a volume', async (t) => {
     parameters,
     operations: [],
   });
-  const project = ok({ ...valueOf(parts.workload), primitives: [primitive] });
+  const project = ok({ ...valueOf(parts.application), primitives: [primitive] });
   t.same(await compare(project, { ...stored, local: 'b\na' }), {});
   t.same(
     await compare(project, { engine: 'docker', project: 'x', compose: '/x', local: 'a' }),

@@ -31,7 +31,7 @@ export type DataRequest = {
   readonly nodes: NodePair;
   readonly directory: string;
   readonly copyFrom: string | undefined;
-  readonly workload: {
+  readonly application: {
     readonly copies: Readonly<Record<string, readonly DataCopy[]>>;
     readonly activeOn: readonly string[];
     readonly release: readonly RecipeStep[];
@@ -46,7 +46,7 @@ export type DataPlan = {
   readonly source: string | undefined;
   /** The copies that the first synchronization makes. */
   readonly copies: readonly DataCopy[];
-  /** Replaces the workload's steps of this name. */
+  /** Replaces the application's steps of this name. */
   readonly release: readonly RecipeStep[];
   /** The steps that directly precede the configuration. */
   readonly steps: readonly RecipeStep[];
@@ -58,18 +58,18 @@ type Planned = Result<DataPlan, readonly string[]>;
 type DataPair = readonly [NodeData, NodeData];
 
 export async function planData(request: DataRequest): Promise<Planned> {
-  const { workload, target, copyFrom } = request;
+  const { application, target, copyFrom } = request;
   const found = await inspectNodes(request);
   if (!found.ok) return found;
   const pair = found.value;
   const errors = pair.flatMap((data) =>
     target.kind === 'kept'
       ? findUnusedFiles(data)
-      : findOriginalErrors(data, workload.activeOn.includes(data.node.name)),
+      : findOriginalErrors(data, application.activeOn.includes(data.node.name)),
   );
   if (errors.length > 0) return fail(errors);
   if (target.kind === 'kept') return ok(planWithoutCopy(request));
-  const source = await chooseSource(pair, { copyFrom, activeOn: workload.activeOn });
+  const source = await chooseSource(pair, { copyFrom, activeOn: application.activeOn });
   if (!source.ok) return fail([source.fault]);
   if (source.value.originals.length === 0) return ok(planWithoutCopy(request));
   const ordered: DataPair = source.value === pair[0] ? pair : [pair[1], pair[0]];
@@ -81,7 +81,7 @@ export async function planData(request: DataRequest): Promise<Planned> {
 async function inspectNodes({
   nodes,
   directory,
-  workload,
+  application,
   target,
   copyFrom,
 }: DataRequest): Promise<Result<DataPair, readonly string[]>> {
@@ -90,7 +90,7 @@ async function inspectNodes({
   const found = await onBothNodes(startingWith(nodes, first ?? ''), (node) =>
     inspectData(node, directory, [
       ...(target.kind === 'mounted' ? [] : [{ from: directory, to: '.' }]),
-      ...(ownValue(workload.copies, node.name) ?? []),
+      ...(ownValue(application.copies, node.name) ?? []),
     ]),
   );
   if (!found.ok) return fail([found.fault]);
@@ -104,7 +104,7 @@ async function inspectNodes({
       findRenamedErrors({ node, originals: originals.filter((each) => !isOnVolume(each)) }),
     );
   if (renamed.length > 0) return fail(renamed);
-  // An empty directory of the workload is copied for its owner, and because it may get files before the stop.
+  // An empty directory of the application is copied for its owner, and because it may get files before the stop.
   const matters = (each: Original): boolean =>
     hasFiles(each)
       ? !(each.isReplaced && isOnVolume(each))
@@ -125,8 +125,8 @@ function findUnusedFiles({ node, originals }: NodeData): readonly string[] {
     );
 }
 
-function planWithoutCopy({ nodes, directory, workload, target }: DataRequest): DataPlan {
-  const plan = { source: undefined, copies: [], release: workload.release, warnings: [] };
+function planWithoutCopy({ nodes, directory, application, target }: DataRequest): DataPlan {
+  const plan = { source: undefined, copies: [], release: application.release, warnings: [] };
   if (target.kind === 'mounted') return { ...plan, steps: [], summary: [] };
   return {
     ...plan,
@@ -198,7 +198,7 @@ function planTakeover(request: DataRequest, [source, peer]: DataPair, stamp: str
   return {
     source: source.node.name,
     copies: [],
-    release: request.workload.release.map(withoutRestart),
+    release: request.application.release.map(withoutRestart),
     steps: [...keep(peer), ...keep(source), ...links],
     warnings: takeoverWarnings([source, peer]),
     summary: [

@@ -90,10 +90,11 @@ const movedCords: Episode = (site) => {
   ];
 };
 
-/** Behind a meter, the node idles at 0 W for a while, and draws power again before it dies. */
+/** Behind a meter, the node idles at 0 W for a while, and then draws power until the next query has seen it. */
 const deadNode: Episode = (site) => {
   const { random, cluster, node } = site;
-  const atMs = cluster.meterLagMs === undefined ? 0 : 40_000;
+  const queryMs = cluster.fenceAgents === 'program' ? 60_000 : 10_000;
+  const atMs = cluster.meterLagMs === undefined ? 0 : 30_000 + queryMs;
   return [
     ...(atMs > 0 ? [{ atMs: 0, kind: 'idle', node, forMs: 20_000 }] : []),
     { ...deviceFault(site, between(random, 5000, 150_000)), atMs },

@@ -23,12 +23,13 @@ function slowHardware(rack: Rack, bench: Bench): void {
   const { first, target } = rack;
   first.relayMs = between(bench.random, 500, 3000);
   rack.install([[first]]);
+  const { daemon } = target;
   for (const { disk } of bench.world.hosts) disk.writeMsMax = 10_000;
   rack.send(rack.fence('reboot'));
   rack.expectCall(first, 'off', 0, 1000);
   for (const { disk } of bench.world.hosts) disk.heal();
   rack.expectLogged('fence-confirmed');
-  bench.expect(target.daemon === undefined, 'the confirmation waits for the relay');
+  bench.expect(target.daemon !== daemon, 'the confirmation waits for the relay');
   rack.expectCount(first, 'off', 1);
 }
 

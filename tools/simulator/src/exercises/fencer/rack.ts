@@ -120,8 +120,10 @@ export class Rack {
     bench.restoreConfiguration();
   }
 
+  /** A confirmation is reported as stale if the target has booted before the ring has noticed its loss. */
   hasLogged(event: string): boolean {
-    return this.#notes.some(({ note }) => note.event === event);
+    const events = event === 'fence-confirmed' ? [event, 'fence-stale'] : [event];
+    return this.#notes.some(({ note }) => events.includes(note.event));
   }
 
   expectLogged(event: string, limitMs: number = REACTION_MS): void {

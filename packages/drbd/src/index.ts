@@ -114,3 +114,17 @@ export {
   drbdGuardRecordPath,
   readDrbdGuardRecord,
 } from './guard-record.ts';
+export {
+  type MarkedDisk,
+  type CopyState,
+  HAS_METADATA,
+  usableBytes,
+  markCommand,
+  hasMarkCommand,
+  readFlagsCommand,
+  parseCopyState,
+  markUpToDateCommand,
+  removeMetadataCommands,
+  undoMetadataCommands,
+  isUnverifiedWipe,
+} from './disk-metadata.ts';

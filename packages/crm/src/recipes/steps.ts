@@ -1,5 +1,6 @@
 /** Runs and rolls back the individual steps of a plan. */
 import { assertNever, fail, ok } from '@holdfast/base';
+import { isUnverifiedWipe } from '@holdfast/drbd';
 import { type CrmShell, printShellWarning } from '../core/shell.ts';
 import { deleteSecretFiles, writeSecretFiles } from '../host/secret-files.ts';
 import {
@@ -13,7 +14,6 @@ import type { CommandsStep, RecipePlan, RecipeStep } from '../workloads/common/p
 import { scramVerifier } from '../workloads/postgres/password.ts';
 import { addResources, removeResources } from '../workloads/common/resources.ts';
 import { copyImages } from '../workloads/compose/images.ts';
-import { isUnverifiedWipe } from '../workloads/volume/disk-metadata.ts';
 import { verifyDiskUnchanged } from '../workloads/volume/disk.ts';
 import { synchronizeDisks } from '../workloads/volume/synchronize.ts';
 import { stepEntry } from './plan-text.ts';

@@ -3,6 +3,7 @@ import { type ClientPlace, shellLine, wallClockNow } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { ComposeEngine } from '@holdfast/compose';
+import type { MarkedDisk } from '@holdfast/drbd';
 import type { NodePair } from '../../change/nodes.ts';
 import type { RingLink } from './replication/ring-links.ts';
 import type { DataLoss } from '../../change/plan.ts';
@@ -21,14 +22,6 @@ export type CommandsStep = {
   readonly undo: readonly string[];
   /** If set, the step cannot be rolled back once the cluster has managed the data, and this note is printed instead. */
   readonly keptNote?: string;
-};
-
-export type MarkedDisk = {
-  readonly node: string;
-  readonly path: string;
-  readonly sizeBytes: number;
-  /** Identifies the DRBD metadata that this setup creates. */
-  readonly mark: string;
 };
 
 /** Existing files that are copied to the replicated volume. */

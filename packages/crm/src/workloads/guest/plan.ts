@@ -7,6 +7,7 @@ import {
   planGuestLayout,
 } from '@holdfast/guest';
 import { SETUP_DIRECTORY } from '@holdfast/crm-status';
+import { usableBytes } from '@holdfast/drbd';
 import { formatVolumeBytes } from '../volume/text.ts';
 import {
   type CrmObject,
@@ -28,7 +29,7 @@ import {
   planDevice,
   volumeObject,
 } from '../volume/device.ts';
-import { findDiskErrors, usableBytes } from '../volume/disk-plan.ts';
+import { findDiskErrors } from '../volume/disk-plan.ts';
 import { type HostVerdict, LOCAL_NETWORK, VM_AGENT, withUsableName } from './definition.ts';
 import { isActive, reinstateCommands, retireCommands } from './libvirt.ts';
 import { secondsOf } from './questions.ts';

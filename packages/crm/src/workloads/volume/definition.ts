@@ -1,11 +1,10 @@
 /** Reads the resource file that a recipe has written, and finds out which nodes have a copy of the volume. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { readDrbdResources, readDrbdStatus } from '@holdfast/drbd';
+import { readDrbdResources, readDrbdStatus, HAS_METADATA } from '@holdfast/drbd';
 import { type NodePair, onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
 import type { Planned } from '../common/application.ts';
 import type { ConfiguredPrimitive, HostContext } from '../common/preparation.ts';
 import { drbdHostOf } from './copies.ts';
-import { HAS_METADATA } from './disk-metadata.ts';
 import type { DiskFacts } from './disk.ts';
 import { resourceFile } from './drbd.ts';
 

@@ -1,9 +1,15 @@
 /** Decides whether two disks can form a replicated volume, what they would lose, and how they are prepared. */
 import { shellLine } from '@holdfast/base';
+import {
+  markCommand,
+  removeMetadataCommands,
+  undoMetadataCommands,
+  type MarkedDisk,
+  usableBytes,
+} from '@holdfast/drbd';
 import { formatVolumeBytes } from './text.ts';
 import type { DataLoss } from '../../change/plan.ts';
-import type { MarkedDisk, RecipeStep } from '../common/plan.ts';
-import { markCommand, removeMetadataCommands, undoMetadataCommands } from './disk-metadata.ts';
+import type { RecipeStep } from '../common/plan.ts';
 import type { DiskFacts, DiskSignature } from './disk.ts';
 
 export type DiskPair = {
@@ -32,16 +38,6 @@ const SIGNATURE_NAMES: Readonly<Record<string, string>> = {
   gpt: 'a GPT partition table',
   dos: 'an MBR partition table',
 };
-
-/**
- * Returns the number of bytes at the start of a disk that DRBD's internal metadata leaves untouched. The metadata
- * takes 36 KiB, plus a bitmap with one bit for every 4 KiB, which is allocated in units of 4 KiB. Another 8 KiB cover
- * the alignment of the end of the disk.
- */
-export function usableBytes(diskBytes: number): number {
-  const bitmapBytes = Math.ceil(diskBytes / (128 * MIB)) * 4 * KIB;
-  return diskBytes - bitmapBytes - 44 * KIB;
-}
 
 /** Returns the filesystem on the disk, or undefined if the disk has anything else or more than one signature. */
 export function soleFilesystem({ signatures }: DiskFacts): DiskSignature | undefined {

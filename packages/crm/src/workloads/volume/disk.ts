@@ -1,7 +1,7 @@
 /** Inspects a block device without changing it: its size, its users and its content. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { HAS_METADATA } from '@holdfast/drbd';
 import { probeNode, type ProbeOutput, type RecipeNode } from '../../change/nodes.ts';
-import { HAS_METADATA } from './disk-metadata.ts';
 import { decodeEscapes, FIND_USERS, readUses } from './disk-users.ts';
 
 export type DiskSignature = {

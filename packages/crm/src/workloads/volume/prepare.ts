@@ -1,19 +1,18 @@
 /** Prepares a node for a volume of the recipes. DRBD copies the data itself. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { removeMetadataCommands, usableBytes } from '@holdfast/drbd';
 import { formatVolumeBytes } from './text.ts';
 import { LIST_ADDRESSES, type NodePair, onBothNodes, probeNode } from '../../change/nodes.ts';
 import type { RecipeStep } from '../common/plan.ts';
 import { type PortFindings, testPort } from '../common/port-test.ts';
 import { protectStep } from './data/steps.ts';
 import { loadDrbdStep } from './device.ts';
-import { removeMetadataCommands } from './disk-metadata.ts';
 import {
   diskSteps,
   findDiskErrors,
   findDiskLosses,
   findWarningsOfDisk,
   markedDisk,
-  usableBytes,
 } from './disk-plan.ts';
 import { type DiskFacts, inspectDisk } from './disk.ts';
 import {

@@ -7,6 +7,13 @@
  */
 import { createHash } from 'node:crypto';
 import { fail, ok, type Result } from '@holdfast/base';
+import {
+  type CopyState,
+  HAS_METADATA,
+  hasMarkCommand,
+  parseCopyState,
+  readFlagsCommand,
+} from '@holdfast/drbd';
 import { LIST_ADDRESSES, onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
 import type { RebuildContext } from '../common/workload.ts';
 import type { SynchronizeStep } from '../common/plan.ts';
@@ -27,13 +34,6 @@ import {
   withDisk,
 } from './definition.ts';
 import { loadDrbdStep } from './device.ts';
-import {
-  type CopyState,
-  HAS_METADATA,
-  hasMarkCommand,
-  parseCopyState,
-  readFlagsCommand,
-} from './disk-metadata.ts';
 import {
   diskSteps,
   findDiskErrors,

@@ -15,6 +15,7 @@ import {
   isDrbdConnected,
   readDrbdResources,
   readDrbdStatus,
+  hasMarkCommand,
 } from '@holdfast/drbd';
 import type { CrmShell } from '../../core/shell.ts';
 import { drbdHostOf } from './copies.ts';
@@ -23,7 +24,6 @@ import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../../ch
 import type { StoppedVolume, SynchronizeStep } from '../common/plan.ts';
 import { followCopy, followProgress, type Progress } from '../../change/progress.ts';
 import { fillVolume, watchFill } from './data/fill.ts';
-import { hasMarkCommand } from './disk-metadata.ts';
 
 type ReadStatus = () => Promise<Result<DrbdStatus, string>>;
 

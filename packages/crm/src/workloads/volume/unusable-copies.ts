@@ -1,7 +1,7 @@
 /** Plans what a rebuild does with copies that the cluster would never promote, if neither node has a better one. */
 import { fail, ok } from '@holdfast/base';
+import { markUpToDateCommand } from '@holdfast/drbd';
 import { type Preparation, preparationOf } from '../common/preparation.ts';
-import { markUpToDateCommand } from './disk-metadata.ts';
 import { contentToken } from './disk-plan.ts';
 import type { DiskFacts } from './disk.ts';
 

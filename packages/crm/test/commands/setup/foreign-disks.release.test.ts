@@ -2,12 +2,8 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
+import { markUpToDateCommand, parseCopyState, readFlagsCommand } from '@holdfast/drbd';
 import type { RecipeNode } from '#src/change/nodes.js';
-import {
-  markUpToDateCommand,
-  parseCopyState,
-  readFlagsCommand,
-} from '#src/workloads/volume/disk-metadata.js';
 import {
   diskSteps,
   findDiskErrors,

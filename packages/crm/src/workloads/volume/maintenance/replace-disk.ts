@@ -3,10 +3,14 @@
  * each pair, the copy that gets the new disk comes first.
  */
 import { fail, ok, quoteShellWord, type Result, shellLine } from '@holdfast/base';
-import { drbdFailedDiskPath, type DrbdFailedDisk, setDrbdDiskPath } from '@holdfast/drbd';
+import {
+  drbdFailedDiskPath,
+  type DrbdFailedDisk,
+  setDrbdDiskPath,
+  removeMetadataCommands,
+} from '@holdfast/drbd';
 import type { ChangeIdentity } from '@holdfast/crm-status';
 import type { CrmShell } from '../../../core/shell.ts';
-import { removeMetadataCommands } from '../disk-metadata.ts';
 import { diskSteps, findDiskLosses, findWarningsOfDisk, markedDisk } from '../disk-plan.ts';
 import { readResourceFile } from '../resource-file.ts';
 import { cleanupStep, type Instance, moveStep, readInstance } from './cluster.ts';

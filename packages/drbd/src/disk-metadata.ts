@@ -6,8 +6,16 @@
  * that has this mark.
  */
 import { shellLine } from '@holdfast/base';
-import type { MarkedDisk } from '../common/plan.ts';
 
+export type MarkedDisk = {
+  readonly node: string;
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** Identifies the DRBD metadata that this setup creates. */
+  readonly mark: string;
+};
+
+const KIB = 1024;
 /** The superblock is the last whole block of this size. libblkid misses it if a partial block follows. */
 const BLOCK_BYTES = 4096;
 const MAGIC_OFFSET = 60;
@@ -22,6 +30,16 @@ export type CopyState = 'copy' | 'outdated' | 'inconsistent';
 
 /** Succeeds if `$device`, which has `$size` bytes, contains metadata of DRBD 8 or 9. */
 export const HAS_METADATA = `od -An -tx1 -N4 -j $((size / ${BLOCK_BYTES} * ${BLOCK_BYTES} - ${BLOCK_BYTES - MAGIC_OFFSET})) "$device" 2>/dev/null | grep -q '83 74 02 6[bcd]'`;
+
+/**
+ * Returns the number of bytes at the start of a disk that DRBD's internal metadata leaves untouched. The metadata
+ * takes 36 KiB, plus a bitmap with one bit for every 4 KiB, which is allocated in units of 4 KiB. Another 8 KiB cover
+ * the alignment of the end of the disk.
+ */
+export function usableBytes(diskBytes: number): number {
+  const bitmapBytes = Math.ceil(diskBytes / (128 * KIB * KIB)) * 4 * KIB;
+  return diskBytes - bitmapBytes - 44 * KIB;
+}
 
 export function markCommand({ path, mark }: MarkedDisk): string {
   const write = (format: string): string =>

@@ -114,7 +114,7 @@ export { DIRECT_IO_COMMAND } from './text/direct-io.ts';
 export { NEIGHBOR_SCRIPT } from './text/neighbor-script.ts';
 export { nearestWord } from './text/nearest-word.ts';
 export { parseJsonText } from './text/json-text.ts';
-export { decodeTextFile } from './text/encoding.ts';
+export { findUndecodedText, INVALID_BYTES, NUL_BYTES } from './text/undecoded.ts';
 export {
   instantAfter,
   earliestInstant,

@@ -1,6 +1,6 @@
 /** Reads files up to a size limit. The limit also holds for pipes and devices, whose size is not known in advance. */
 import { open } from 'node:fs/promises';
-import { decodeTextFile } from './text/encoding.ts';
+import { decodeTextFile } from './encoding.ts';
 
 const MIB = 1024 * 1024;
 

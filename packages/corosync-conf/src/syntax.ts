@@ -1,4 +1,5 @@
 /** Parses the text into a tree of sections (rules T6.1 to T6.3) without interpreting any names. */
+import { INVALID_BYTES, NUL_BYTES } from '@holdfast/base';
 import { addFault, addWarning, type ConfFindings } from './fault.ts';
 
 /** One `key: value` line. */
@@ -86,7 +87,7 @@ export function parseSyntax(text: string, found: ConfFindings): SyntaxTree {
 
 /** Describes an unsupported encoding or line ending, or returns undefined for plain text. */
 function strangeEncoding(text: string): string | undefined {
-  if (text.includes('\0')) return 'the file is saved as UTF-16';
+  if (text.includes('\0')) return `the file ${NUL_BYTES.what}`;
   const isOneLine = text.includes('\r') && !text.includes('\n');
   return isOneLine ? 'the file uses CR-only line endings' : undefined;
 }
@@ -158,10 +159,8 @@ function readEntry(open: OpenSection[], text: string, line: number, found: ConfF
     );
     return true;
   }
-  if (value.includes('\uFFFD')) {
-    const what = 'contains characters that are not valid UTF-8';
-    addWarning(found, { line, key, value: shown(text) }, what, 'save the file as UTF-8');
-  }
+  if (value.includes('\uFFFD'))
+    addFault(found, { line, key, value: shown(value) }, INVALID_BYTES.what, INVALID_BYTES.fix);
   if (PASTED_CHARACTERS.test(value)) {
     const what = 'contains special characters that will become part of the value';
     addWarning(

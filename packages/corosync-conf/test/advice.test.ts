@@ -85,7 +85,6 @@ void t.test('common mistakes are reported with a fix', (t) => {
       /to_logfile "yes" is enabled, but no logfile is set/,
     ],
     [`${conf({})}\nlogging {\nfileline: yes\n}`, /fileline "yes" is rejected by Corosync.*use on/],
-    [conf({ totem: 'keyfile: /k\uFFFDy' }), /contains characters that are not valid UTF-8/],
   ];
   for (const [text, sentence] of rows) {
     const found = said(text);
@@ -177,8 +176,12 @@ void t.test('a byte-order mark and CRLF are accepted, and UTF-16 and CR are reje
     ['haone', 'hatwo'],
     'a byte-order mark and CRLF',
   );
-  const utf16 = Buffer.from(`\uFEFF${SEED}`, 'utf16le').toString('utf8');
-  t.same(faults(utf16), ['c:1: the file is saved as UTF-16; save it as plain text in UTF-8.']);
+  const utf16 = Buffer.from(SEED, 'utf16le').toString('utf8');
+  t.match(faults(utf16), [/^c:1: .* UTF-16 without a byte order mark; save it as plain text/]);
+  t.same(names(`# f\uFFFDr\n${SEED}`), ['haone', 'hatwo'], 'invalid bytes in a comment');
+  t.match(faults(conf({ totem: 'keyfile: /k\uFFFDy' })), [
+    /^c:\d+: .*keyfile.* contains bytes that are not valid UTF-8.*; retype/,
+  ]);
   t.same(faults(SEED.replaceAll('\n', '\r')), [
     'c:1: the file uses CR-only line endings; save it as plain text in UTF-8.',
   ]);

@@ -176,7 +176,7 @@ void t.test('manually saved files are decoded according to their encoding', asyn
   writeFileSync(cibFile, `\ufeff${text}`, 'utf16le');
   t.match(load(), { root: { attributes: { epoch: '4' } }, trouble: [] });
   writeFileSync(cibFile, text, 'latin1');
-  t.match(load().trouble[0], /cib\.xml is corrupt: line 1, column 22: the byte 0xfc/);
+  t.match(load().trouble[0], /cib\.xml is corrupt: line 1 contains bytes that are not valid UTF-8/);
 
   const conf = join(directory, 'corosync.conf');
   writeFileSync(conf, '\ufefftotem {\r\n}\r\n', 'utf16le');
@@ -185,6 +185,6 @@ void t.test('manually saved files are decoded according to their encoding', asyn
   t.match(
     await readConfText(conf),
     { ok: true, value: 'name: f\ufffdr' },
-    'the invalid byte is replaced, and the parser warns about it later',
+    'the invalid byte is replaced, and the parser refuses it in a value',
   );
 });

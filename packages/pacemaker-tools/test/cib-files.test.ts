@@ -165,9 +165,9 @@ void t.test(
     const query = (bytes: Buffer): ReturnType<typeof callTool> =>
       callTool('cibadmin -Q', { 'file.read': () => ok(bytes) }, { CIB_file: 'cib.xml' });
     t.match(query(Buffer.from(`\ufeff${text}`, 'utf16le')).stdout, 'für später');
-    const guessed = query(Buffer.from(text, 'latin1'));
-    t.not(guessed.code, 0);
-    t.match(guessed.stderr, /cib\.xml: line 2, column \d+: the byte 0xfc .*"ü" in Windows-1252/);
+    const refused = query(Buffer.from(text, 'latin1'));
+    t.not(refused.code, 0);
+    t.match(refused.stderr, /cib\.xml: line 2 contains bytes that are not valid UTF-8/);
     t.end();
   },
 );

@@ -123,10 +123,9 @@ void t.test('the launcher program', { skip: missing({ packages: ['python3'] }) }
     t.match(end, { isTruncated: true, stderr: 'end\n' });
   });
 
-  await t.test('XML output is decoded with its declared encoding', async (t) => {
-    const xml = '<?xml version="1.0" encoding="ISO-8859-1"?><name>';
-    const { end } = await shell(`printf '%s\\344' '${xml}'`);
-    t.equal(end?.stdout, `${xml}\u00e4`);
+  await t.test('invalid bytes in the output are replaced', async (t) => {
+    const { end } = await shell("printf '<name>\\344'");
+    t.equal(end?.stdout, '<name>\ufffd');
   });
 
   await t.test('an agent can run as another user', { skip: missing({ root: true }) }, async (t) => {

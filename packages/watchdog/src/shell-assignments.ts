@@ -3,7 +3,7 @@
  * escapes, comments, continuation lines and earlier variables work as in the shell. As in systemd's
  * EnvironmentFile, an unquoted value may contain blanks and semicolons.
  */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, INVALID_BYTES, NUL_BYTES, ok, type Result } from '@holdfast/base';
 
 export type ShellAssignment = {
   readonly name: string;
@@ -38,6 +38,8 @@ type Scanner = {
 export function readShellAssignments(source: string): Result<ShellAssignments, ShellSyntaxError> {
   if (source.length > TEXT_LENGTH_MAX)
     return fail({ line: 1, message: `the file is longer than ${TEXT_LENGTH_MAX} characters` });
+  if (source.includes('\0'))
+    return fail({ line: 1, message: `the file ${NUL_BYTES.what}; ${NUL_BYTES.fix}` });
   const text = source.replace(/\r\n?/g, '\n');
   const scanner: Scanner = { text, at: 0, variables: new Map(), referenced: new Set() };
   const assignments: ShellAssignment[] = [];
@@ -74,7 +76,9 @@ function readValue(scanner: Scanner): Result<string, string> {
     value += part.value;
     if (value.length > TEXT_LENGTH_MAX) return fail('the value is too long');
   }
-  return ok(value.trim());
+  return value.includes('\ufffd')
+    ? fail(`the value ${INVALID_BYTES.what}; ${INVALID_BYTES.fix}`)
+    : ok(value.trim());
 }
 
 function readUnquotedPart(scanner: Scanner): Result<string, string> {

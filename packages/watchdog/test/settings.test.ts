@@ -3,6 +3,15 @@ import { milliseconds } from '@holdfast/base';
 import { type WatchdogTimes, impossibleTimes, readWatchdogSettings } from '@holdfast/watchdog';
 import t from 'tap';
 
+void t.test('invalid bytes are accepted in a comment, and refused in a value', (t) => {
+  t.ok(readWatchdogSettings('# f\ufffdr\nSBD_WATCHDOG_TIMEOUT=15 # \ufffd\n', 'f').ok);
+  t.match(readWatchdogSettings('\nSBD_DEVICE=/dev/\ufffd\n', 'f'), {
+    fault: /^f:2: SBD_DEVICE: the value contains bytes that are not valid UTF-8; retype/,
+  });
+  t.match(readWatchdogSettings('S\0B\0D\0', 'f'), { fault: /UTF-16 without a byte order mark/ });
+  t.end();
+});
+
 void t.test('a standard sbd configuration file is parsed', (t) => {
   const text = `# comment
 SBD_DEVICE="/dev/disk/by-id/a;/dev/disk/by-id/b; /dev/disk/by-id/c"

@@ -1,7 +1,8 @@
 /** Entry point of `npm run sim`, which simulates clusters from seeds. Exits with code 1 if a check is violated. */
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
-import { decodeTextFile, errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import { type BatchOptions, type Job, type Outcome, runBatch } from './batch.ts';
 import { formatSeconds, printLine, runCommand } from './command.ts';
 import { readOptions, SIMULATOR_USAGE, type SimulatorOptions } from './options.ts';

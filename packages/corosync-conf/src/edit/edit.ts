@@ -1,5 +1,5 @@
 /** Changes a single value in the text of a corosync.conf, preserving comments, order and layout. */
-import { fail, nearestWord, ok, type Result } from '@holdfast/base';
+import { fail, findUndecodedText, nearestWord, ok, type Result } from '@holdfast/base';
 import { describeConfFault, newConfFindings } from '../fault.ts';
 import { confKeyRule, COROSYNC_CONF_SCHEMA, type CorosyncSectionRule } from '../schema.ts';
 import { type ConfEntry, parseSyntax, type ConfSection } from '../syntax.ts';
@@ -13,7 +13,7 @@ type Path = { readonly sections: readonly string[]; readonly key: string };
 export function getConfValues(text: string, path: string): Result<readonly string[], string> {
   const wanted = readPath(path);
   if (!wanted.ok) return wanted;
-  const root = parseTree(text);
+  const root = readTree(text);
   if (!root.ok) return root;
   const { sections, key } = wanted.value;
   const values = sectionsAt(root.value, sections).flatMap(({ entries }) =>
@@ -87,8 +87,14 @@ export function removeKeyFromSection(text: string, place: ConfSection, key: stri
     .join('\n');
 }
 
-/** Parses the text into a tree, or returns the first syntax error. */
+/** Returns the tree of a text that is to be edited. Writing it would destroy the bytes that were not decoded. */
 export function parseTree(text: string): Result<ConfSection, string> {
+  const undecoded = findUndecodedText(text);
+  return undecoded === undefined ? readTree(text) : fail(`corosync.conf: ${undecoded}`);
+}
+
+/** Parses the text into a tree, or returns the first syntax error. */
+function readTree(text: string): Result<ConfSection, string> {
   const found = newConfFindings('corosync.conf');
   const { root, balanced } = parseSyntax(text, found);
   const [first] = found.faults;

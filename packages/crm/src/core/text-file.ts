@@ -1,7 +1,8 @@
 /** Decodes a file as text, decompressing it if necessary. */
 import { gunzipSync } from 'node:zlib';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import bzip from 'seek-bzip';
-import { decodeTextFile, errorMessage, fail, type Result } from '@holdfast/base';
+import { errorMessage, fail, type Result } from '@holdfast/base';
 import { LARGE_FILE_BYTES_MAX } from '@holdfast/base/input-files';
 
 /** Returns the text. gzip and bzip2 data are detected by their magic bytes. */

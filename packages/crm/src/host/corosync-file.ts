@@ -1,6 +1,13 @@
 /** Locates, validates and writes this node's corosync.conf. */
 import { join } from 'node:path';
-import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
+import {
+  errorMessage,
+  fail,
+  findUndecodedText,
+  isMissingFileError,
+  ok,
+  type Result,
+} from '@holdfast/base';
 import {
   confArbitratorDevice,
   COROSYNC_CONF_PLACES,
@@ -8,6 +15,7 @@ import {
   describeConfFault,
   parseCorosyncConf,
 } from '@holdfast/corosync-conf';
+import { readSettingsFile } from '../core/settings-file.ts';
 import {
   SHELL_EXIT_OK,
   type ShellExitCode,
@@ -30,7 +38,7 @@ export async function corosyncConfShowCommand(
   for (const place of COROSYNC_CONF_PLACES) {
     const path = join(shell.options.root, place);
     try {
-      return ok({ path, text: await shell.io.readFile(path) });
+      return ok({ path, text: await readSettingsFile(shell, path) });
     } catch (cause) {
       if (isMissingFileError(cause)) continue;
       return fail(`${path} cannot be read: ${errorMessage(cause)}`);
@@ -87,6 +95,13 @@ export async function corosyncConfWriteCommand(
   text: string,
   next = '; copy it to the other nodes, then run crm corosync reload',
 ): Promise<ShellExitCode> {
+  const undecoded = findUndecodedText(text);
+  if (undecoded !== undefined)
+    return reportShellError(
+      shell,
+      `${path} was not written: ${undecoded}`,
+      SHELL_EXIT_BAD_CONFIGURATION,
+    );
   const parsed = await readStartableConf(shell, { path, text });
   if (!parsed.ok) return reportUnstartableConf(shell, parsed.fault);
   const old = parseCorosyncConf(before, path);

@@ -9,6 +9,7 @@ import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf'
 import { watchdogFencingTimeConflicts } from '@holdfast/fencing';
 import { readWatchdogSettings } from '@holdfast/watchdog';
 import { fetchCib } from '../core/cib/change.ts';
+import { readSettingsFile } from '../core/settings-file.ts';
 import type { CrmShell } from '../core/shell.ts';
 
 /**
@@ -22,7 +23,7 @@ export async function corosyncConfTimeConflicts(
   const ring = confArbitratorTimes(conf);
   if (ring === undefined) return [];
   const path = join(shell.options.root, WATCHDOG_CONF_PATH);
-  const text = await shell.io.readFile(path).catch(() => undefined);
+  const text = await readSettingsFile(shell, path).catch(() => undefined);
   const settings = text === undefined ? undefined : readWatchdogSettings(text, path);
   const watchdog = settings?.ok === true ? settings.value : undefined;
   if (watchdog === undefined || watchdog.disks.length > 0) return [];

@@ -1,5 +1,6 @@
 /** Feeds mutated lines, files and bytes to the parsers that need no cluster, and checks the results for anomalies. */
-import { decodeTextFile, type Prng } from '@holdfast/base';
+import { type Prng } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import {
   describeCibFault,
   emptyCib,

@@ -69,7 +69,9 @@ export async function shellFor(
           ? Promise.reject(Object.assign(new Error('no files here'), { code: 'ENOENT' }))
           : Promise.resolve(text);
       },
-      readBytes: () => Promise.reject(new Error('no files here')),
+      async readBytes(path) {
+        return Buffer.from(await this.readFile(path));
+      },
       writeFile: () => Promise.reject(new Error('no files here')),
       replaceFile: (path, text) => {
         files.set(path, text);

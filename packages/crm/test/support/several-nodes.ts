@@ -99,11 +99,11 @@ export async function nodesBench(t: Test, isForced = false, fencing = true): Pro
     );
   };
   const daemon = await fakeDaemon(t, nodesCib(fencing));
-  const shell = await shellFor(daemon, isForced, root, {
+  const shell: InProcess = await shellFor(daemon, isForced, root, {
     connect,
     resolves: () => Promise.resolve(false),
     host: () => Promise.resolve({ hostname: 'haone', addresses: [], resolved: new Map() }),
-    readBytes: (name) => Promise.resolve(readFileSync(name)),
+    readBytes: (name) => Promise.resolve(Buffer.from(shell.files.get(name) ?? readFileSync(name))),
   });
   shell.files.set(path, CONF);
   return { shell, daemon, at, path, ran, ends };

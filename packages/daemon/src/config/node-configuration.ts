@@ -1,7 +1,8 @@
 /** Builds the node's configuration from its files, and detects and reports all configuration errors at startup. */
 import { readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
+import { decodeText } from '@holdfast/base/encoding';
 import { installedVersion } from '@holdfast/base/installation';
 import {
   type ConfNode,
@@ -93,11 +94,7 @@ export async function deriveConfiguration(
 /** Returns the text of the file, or an error message if it cannot be read. */
 export async function readConfText(file: string): Promise<Result<string, StartFault>> {
   try {
-    const bytes = await readFile(file);
-    const text = decodeTextFile(bytes);
-    // A character in a legacy encoding must not stop a cluster that has been running with this file. The parser warns
-    // about the character.
-    return text.ok ? text : ok(bytes.toString('utf8'));
+    return ok(decodeText(await readFile(file)));
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
     switch (code) {

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeTextFile } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import { decodeCibFile, describeCibFileFault, emptyCib, type XmlElement } from '@holdfast/cib';
 import type { SafeModeStart } from '@holdfast/controller';
 import type { QuorumRecord } from '@holdfast/quorum';

@@ -1,5 +1,6 @@
 /** Reads the CIB that a call refers to: the live CIB, or the file named by `CIB_file` or `CIB_shadow`. */
-import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import {
   cibFileOfEnvironment,
   type CibReadFault,

@@ -1,5 +1,6 @@
 /** Reads the XML input of a call from a file, an argument or standard input. */
-import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import { describeCibReadFault, parseXml, type XmlElement } from '@holdfast/cib';
 import { ask, type ToolResult, type ToolSteps } from '../call.ts';
 import { CRM_EXIT } from '../exit-codes.ts';

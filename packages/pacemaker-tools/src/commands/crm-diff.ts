@@ -1,5 +1,6 @@
 /** `crm_diff`: creates or applies a patch between two CIBs (C5.8.10, C8.4). */
-import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import {
   applyCibDiff,
   describeCibOperationFault,

@@ -1,5 +1,6 @@
 /** `crm_shadow`: manages shadow copies of the configuration for trying out changes. `crm cib` uses the same copies. */
-import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import {
   changeChild,
   cibConfigurationElement,

@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync } from 'node:fs';
-import { decodeTextFile, wallClockNow } from '@holdfast/base';
+import { wallClockNow } from '@holdfast/base';
 import type { OutputPipe, OutputPipes } from './output-pipes.ts';
 import { AGENT_RUN_MARK, isProcessGone, killProcesses } from './process-tree.ts';
 import { spawnUnprotected } from './protection.ts';
@@ -198,12 +198,6 @@ type Collected = {
   readonly whenClosed: Promise<void>;
 };
 
-/** Decodes an agent's output as UTF-8, unless it is XML (such as metadata) that declares another encoding. */
-export function agentOutputText(bytes: Buffer): string {
-  const declared = bytes[0] === 0x3c ? decodeTextFile(bytes) : undefined;
-  return declared?.ok === true ? declared.value : bytes.toString('utf8');
-}
-
 function collect(stream: Output | null): Collected {
   const chunks: Buffer[] = [];
   let length = 0;
@@ -217,7 +211,7 @@ function collect(stream: Output | null): Collected {
     length += chunk.length;
   });
   return {
-    text: () => agentOutputText(Buffer.concat(chunks)).slice(0, OUTPUT_MAX),
+    text: () => Buffer.concat(chunks).toString().slice(0, OUTPUT_MAX),
     isTruncated: () => isTruncated,
     whenClosed: new Promise((resolve) => {
       if (stream === null) resolve();

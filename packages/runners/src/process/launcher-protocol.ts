@@ -1,7 +1,6 @@
 /** The protocol between the daemon and the agent launcher. The format is documented in libexec/agent-launcher.py. */
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
-import { agentOutputText } from './child.ts';
 
 const LENGTH_BYTES = 4;
 
@@ -56,8 +55,8 @@ export function readLaunchedAgentEnd(frame: Buffer): LaunchedAgentEnd {
   return {
     how: endOfProcess(status, errno),
     isTruncated: frame[13] !== 0,
-    stdout: agentOutputText(frame.subarray(18, errorsAt)),
-    stderr: agentOutputText(frame.subarray(errorsAt)),
+    stdout: frame.toString('utf8', 18, errorsAt),
+    stderr: frame.toString('utf8', errorsAt),
   };
 }
 

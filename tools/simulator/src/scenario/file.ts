@@ -159,7 +159,7 @@ let validate: ValidateFunction<ScenarioFile> | undefined;
 export function parseScenario(text: string): Result<ScenarioFile, string> {
   validate ??= new Ajv({ verbose: true }).compile<ScenarioFile>(SCHEMA);
   try {
-    const value: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
+    const value: unknown = JSON.parse(text);
     if (!validate(value)) return fail((validate.errors ?? []).map(describeError).join('; '));
     const problem = findInconsistency(value);
     return problem === undefined ? ok(value) : fail(problem);

@@ -8,6 +8,7 @@ import type { XmlElement } from '@holdfast/cib';
 import { type CorosyncConf, describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
 import { readWatchdogSettings } from '@holdfast/watchdog';
 import { fetchCib } from '../../core/cib/change.ts';
+import { readSettingsFile } from '../../core/settings-file.ts';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -87,10 +88,13 @@ async function readConf(shell: CrmShell, path: string | undefined): Read<Corosyn
         SHELL_EXIT_NO_INPUT,
       ),
     );
-  const text =
-    file.value.text === undefined ? await readText(shell, file.value.path) : ok(file.value.text);
-  if (!text.ok) return text;
-  const parsed = parseCorosyncConf(text.value, file.value.path);
+  let { text } = file.value;
+  try {
+    text ??= await readSettingsFile(shell, file.value.path);
+  } catch (cause) {
+    return fail(reportUnreadable(shell, file.value.path, cause));
+  }
+  const parsed = parseCorosyncConf(text, file.value.path);
   const errors = parsed.ok ? parsed.value.refusals : parsed.fault;
   return parsed.ok && errors.length === 0
     ? parsed
@@ -125,7 +129,7 @@ async function readSbd(shell: CrmShell, files: AnalyzeFiles): Read<DesignInput['
   if (files.sbd === undefined && files.corosyncConf !== undefined) return ok(undefined);
   let text: string;
   try {
-    text = await shell.io.readFile(file, SMALL_FILE_BYTES_MAX);
+    text = await readSettingsFile(shell, file, SMALL_FILE_BYTES_MAX);
   } catch (cause) {
     return files.sbd === undefined && isMissingFileError(cause)
       ? ok({ file, settings: undefined })

@@ -1,7 +1,8 @@
 /**
  * Manages corosync.conf on the other nodes: `corosync push`, `corosync pull`, and `cluster rename`, which needs both.
  */
-import { decodeTextFile, type Result, fail } from '@holdfast/base';
+import { fail, findUndecodedText, type Result } from '@holdfast/base';
+import { decodeTextFile } from '@holdfast/base/encoding';
 import { getConfValues, parseCorosyncConf, setConfValue } from '@holdfast/corosync-conf';
 import {
   type ClusterHost,
@@ -33,6 +34,13 @@ export async function pushCorosyncConf(
 ): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);
   if (!read.ok) return reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);
+  const undecoded = findUndecodedText(read.value.text);
+  if (undecoded !== undefined)
+    return reportShellError(
+      shell,
+      `${read.value.path}: ${undecoded}`,
+      SHELL_EXIT_BAD_CONFIGURATION,
+    );
   const parsed = await readStartableConf(shell, read.value);
   for (const fault of parsed.ok ? [] : parsed.fault) reportShellError(shell, fault);
   if (!parsed.ok) return SHELL_EXIT_BAD_CONFIGURATION;

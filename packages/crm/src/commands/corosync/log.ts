@@ -1,5 +1,6 @@
 /** Implements `corosync log`, which shows the ring-related entries of this node's log. */
 import { join } from 'node:path';
+import { decodeText } from '@holdfast/base/encoding';
 import { parseDaemonLogLine } from '../../host/daemon-log.ts';
 import {
   type CrmShell,
@@ -16,7 +17,7 @@ const RING_EVENTS =
 
 export async function showRingLog(shell: CrmShell, lines = LINES): Promise<ShellExitCode> {
   const path = join(shell.options.root, LOG);
-  const text = await shell.io.readFile(path).catch(() => undefined);
+  const text = await shell.io.readBytes(path).then(decodeText, () => undefined);
   if (text === undefined) return reportShellError(shell, `cannot read ${path}`);
   const told = text.split('\n').flatMap(ringLine).slice(-lines);
   shell.io.out(told.map((line) => `${line}\n`).join(''));

@@ -12,6 +12,7 @@ import {
   parseCorosyncConf,
 } from '@holdfast/corosync-conf';
 import { describeKeyFault } from '@holdfast/datagram-crypto';
+import { readSettingsFile } from '../../core/settings-file.ts';
 import { clusterKeyFault } from '../../host/cluster-key.ts';
 import {
   SHELL_EXIT_OK,
@@ -75,7 +76,7 @@ async function textOf(
     return read.ok ? read.value : reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);
   }
   try {
-    return { path: file, text: await shell.io.readFile(file) };
+    return { path: file, text: await readSettingsFile(shell, file) };
   } catch (cause) {
     const words = errorMessage(cause);
     return reportShellError(shell, `${file} cannot be read: ${words}`, SHELL_EXIT_NO_INPUT);

@@ -39,6 +39,7 @@ void t.test('a command runs on every node, and each output line names its node',
 void t.test('a file is compared with the other nodes and copied to them', async (t) => {
   const { shell, at, path } = await nodesBench(t);
   writeFileSync(path, CONF.replace('cluster_name: ha', 'cluster_name: other'));
+  shell.files.delete(path);
   t.equal(await shell.runCommand('cluster', 'diff', path), 1);
   t.match(
     shell.said.out,

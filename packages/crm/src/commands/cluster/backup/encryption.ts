@@ -70,7 +70,7 @@ async function promptForPassphrase(
 async function readFirstLine(shell: CrmShell, file: string): Promise<Result<string, string>> {
   try {
     const text = await shell.io.readFile(file);
-    return ok(text.replace(/^\uFEFF/, '').split(/\r?\n/)[0] ?? '');
+    return ok(text.split(/\r?\n/)[0] ?? '');
   } catch (cause) {
     return fail(`could not read --passphrase-file ${file}: ${errorMessage(cause)}`);
   }

@@ -1,7 +1,8 @@
 /** Reads Pacemaker's files on this host and extracts the data that Holdfast takes over. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, findUndecodedText, ok, type Result } from '@holdfast/base';
+import { decodeText } from '@holdfast/base/encoding';
 import {
   cibFileDigest,
   decodeCibFile,
@@ -49,9 +50,12 @@ export async function readPacemakerCluster(
   root: string,
 ): Promise<Result<PacemakerCluster, readonly string[]>> {
   const path = join(root, COROSYNC_CONF_PATH);
-  const text = await readFile(path, 'utf8').catch(() => undefined);
-  if (text === undefined)
+  const bytes = await readFile(path).catch(() => undefined);
+  if (bytes === undefined)
     return fail([`${path} cannot be read: is Corosync configured on this host?`]);
+  const text = decodeText(bytes);
+  const undecoded = findUndecodedText(text);
+  if (undecoded !== undefined) return fail([`${path}: ${undecoded}`]);
   const cib = await readPacemakerCib(root);
   if (!cib.ok) return fail([cib.fault]);
   const unitSettings = readUnitSettings(root);

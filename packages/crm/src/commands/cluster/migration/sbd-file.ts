@@ -10,6 +10,7 @@ import {
   ok,
   type Result,
 } from '@holdfast/base';
+import { decodeText } from '@holdfast/base/encoding';
 import { clusterOption, type Configuration } from '@holdfast/cib';
 import { isSbdFenceDevice, readFencingConfig } from '@holdfast/fencing';
 import { readWatchdogSettings, SOFTDOG } from '@holdfast/watchdog';
@@ -54,7 +55,7 @@ export function softdogObstacles(
   root: string,
   file: PacemakerSbdFile | undefined,
 ): readonly string[] {
-  const read = file && readWatchdogSettings(new TextDecoder().decode(file.content), file.path);
+  const read = file && readWatchdogSettings(decodeText(file.content), file.path);
   if (read?.ok !== true || read.value.device.kind !== 'device') return [];
   const path = join(root, read.value.device.path);
   return existsSync(path) && isSoftdog(path, join(root, 'sys/class/watchdog'))

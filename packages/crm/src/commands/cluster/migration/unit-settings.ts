@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
+import { decodeText } from '@holdfast/base/encoding';
 import { SMALL_FILE_BYTES_MAX } from '@holdfast/base/input-files';
 import { whyNotCarried } from './variables.ts';
 
@@ -183,9 +184,7 @@ function readSettings({ root, notes }: Findings, file: string, form: RegExp): re
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isFile() !== true) return [];
     if (stats.size > SMALL_FILE_BYTES_MAX) throw new Error('it is larger than 1 MiB');
-    const text = readFileSync(path, 'utf8')
-      .replace(/^\uFEFF/, '')
-      .replace(/\r\n?/g, '\n');
+    const text = decodeText(readFileSync(path)).replace(/\r\n?/g, '\n');
     let [line, counted] = [1, 0];
     return [...text.matchAll(form)].map(({ 1: name = '', 2: value = '', index }) => {
       line += text.slice(counted, index).split('\n').length - 1;

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sameNodeName } from '@holdfast/base';
+import { decodeText } from '@holdfast/base/encoding';
 import {
   CLUSTER_STATE_PATH,
   formatSetupRecord,
@@ -41,7 +42,7 @@ export function clusterConfNodes(shell: CrmShell): CorosyncConf['nodes'] {
 export function readSetupConf({ options: { root } }: CrmShell): CorosyncConf | undefined {
   const path = join(root, HOLDFAST_CONF_PATH);
   try {
-    const conf = parseCorosyncConf(readFileSync(path, 'utf8'), path);
+    const conf = parseCorosyncConf(decodeText(readFileSync(path)), path);
     return conf.ok ? conf.value : undefined;
   } catch {
     return undefined;

@@ -7,6 +7,7 @@ import type { ClusterStatus, RpcFault } from '@holdfast/ipc';
 import { readWatchdogSettings } from '@holdfast/watchdog';
 import type { ChangeReport, Difference } from '../../../../core/change-report.ts';
 import { fetchCibConfiguration } from '../../../../core/cib/change.ts';
+import { readSettingsFile } from '../../../../core/settings-file.ts';
 import {
   type CrmShell,
   printShellInfo,
@@ -146,7 +147,7 @@ function compareIdentity(
 }
 
 async function watchdogIn(shell: CrmShell, path: string): Promise<string | undefined> {
-  const text = await shell.io.readFile(path).catch(() => undefined);
+  const text = await readSettingsFile(shell, path).catch(() => undefined);
   const settings = text === undefined ? undefined : readWatchdogSettings(text, path);
   if (settings?.ok !== true) return undefined;
   const { device } = settings.value;

@@ -10,6 +10,7 @@ import {
   type Outcome,
   success,
 } from '@holdfast/agent';
+import { canonicalAddress } from '@holdfast/base/addresses';
 import {
   type AddressSettings,
   monitorAddress,
@@ -17,7 +18,6 @@ import {
   stopAddress,
   validateAddress,
 } from './address.ts';
-import { canonicalAddress } from './host-addresses.ts';
 
 const PARAMETERS = {
   ip: {

@@ -1,6 +1,7 @@
 /** Reads this node's interfaces and addresses with `ip`. */
-import { BlockList, isIPv6, SocketAddress } from 'node:net';
+import { isIPv6 } from 'node:net';
 import { describeFailedCommand, type TimedAgentContext } from '@holdfast/agent';
+import { canonicalAddress, isInSubnet } from '@holdfast/base/addresses';
 
 type Runner = Pick<TimedAgentContext, 'run'>;
 
@@ -90,11 +91,6 @@ export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
   };
 }
 
-/** Returns the canonical form of an address, so that addresses can be compared as strings. */
-export function canonicalAddress(ip: string): string {
-  return isIPv6(ip) ? new SocketAddress({ address: ip, family: 'ipv6' }).address : ip;
-}
-
 export function findInterface({ interfaces }: HostNetwork, nic: string): HostInterface | undefined {
   return interfaces.find(({ name }) => name === nic);
 }
@@ -111,13 +107,9 @@ export function addressesInSubnetOf(
   { addresses }: HostNetwork,
   ip: string,
 ): readonly HostAddress[] {
-  const family = isIPv6(ip) ? 'ipv6' : 'ipv4';
-  const containing = addresses.filter((other) => {
-    if (other.ip === ip || hostPrefix(other.ip) !== hostPrefix(ip)) return false;
-    const subnet = new BlockList();
-    subnet.addSubnet(other.ip, other.prefix, family);
-    return subnet.check(ip, family);
-  });
+  const containing = addresses.filter(
+    (other) => other.ip !== ip && isInSubnet(ip, `${other.ip}/${other.prefix}`),
+  );
   const longest = Math.max(...containing.map(({ prefix }) => prefix));
   return containing.filter(({ prefix }) => prefix === longest);
 }

@@ -6,9 +6,9 @@
  */
 import { isIP } from 'node:net';
 import type { TimedAgentContext } from '@holdfast/agent';
+import { canonicalAddress } from '@holdfast/base/addresses';
 import {
   addressesInSubnetOf,
-  canonicalAddress,
   type HostAddress,
   type HostNetwork,
   hostPrefix,

@@ -1,5 +1,5 @@
 /** Explains why an address does not fit the node's subnets. */
-import { isIPv4 } from 'node:net';
+import { reservedRole, subnetOf } from '@holdfast/base/addresses';
 import { addressesInSubnetOf, type HostNetwork } from './host-addresses.ts';
 import type { AddressPlace } from './ownership.ts';
 
@@ -14,17 +14,12 @@ export function findSubnetError(
   network: HostNetwork,
   { ip, prefix }: AddressPlace,
 ): string | undefined {
-  if (!isIPv4(ip) || (prefix ?? 0) > PREFIX_MAX) return undefined;
+  if ((prefix ?? 0) > PREFIX_MAX) return undefined;
   const subnets = addressesInSubnetOf(network, ip).filter(({ peer }) => peer === undefined);
-  const value = ip.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0);
-  for (const length of [prefix, ...subnets.map((each) => each.prefix)]) {
-    if (length === undefined || length > PREFIX_MAX) continue;
-    const size = 2 ** (32 - length);
-    const host = value % size;
-    if (host !== 0 && host !== size - 1) continue;
-    const base = [24, 16, 8, 0].map((shift) => ((value - host) >>> shift) & 255).join('.');
-    const role = host === 0 ? 'network' : 'broadcast';
-    return `ip=${ip} is the ${role} address of ${base}/${length}; choose an unused address in the subnet`;
+  for (const length of [prefix ?? [], ...subnets.map((each) => each.prefix)].flat()) {
+    const role = reservedRole(ip, length);
+    if (role !== undefined)
+      return `ip=${ip} is the ${role} address of ${subnetOf(ip, length) ?? ''}; choose an unused address in the subnet`;
   }
   return undefined;
 }

@@ -189,10 +189,8 @@ export { isBlockStorageAgent } from './values/storage-agents.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
 export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';
 export { describeSpaceTrend, nextSpaceTrend, type SpaceTrend } from './data/space-trend.ts';
-export { addressBits, addressOfBits, bitsOf } from './network/address-bits.ts';
 export {
   type Attachment,
-  clientAttachment,
   type ClientPlace,
   closestOverlap,
   farthestFromClients,
@@ -202,7 +200,6 @@ export {
   lowerInterfaces,
   type Overlap,
   overlapOf,
-  ownAttachment,
 } from './network/cables.ts';
 export { formatPostgresAddresses, readPostgresAddresses } from './values/postgres-addresses.ts';
 export {

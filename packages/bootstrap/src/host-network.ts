@@ -1,5 +1,5 @@
 /** Chooses which of a host's addresses to use for the ring. */
-import { addressBits } from '@holdfast/base';
+import { isSameAddress, subnetOf } from '@holdfast/base/addresses';
 
 export type HostAddress = {
   /** The name of the interface. */
@@ -110,20 +110,12 @@ export function isPossibleMemberAddress(
   return near !== undefined || (isRouted && !NEVER_ROUTED.test(address));
 }
 
-/** Compares addresses regardless of notation, so `2001:db8::1` equals `2001:db8:0:0:0:0:0:1`. */
-export function isSameAddress(one: string, other: string): boolean {
-  return addressBits(one) === addressBits(other);
-}
-
 function isIpv6({ address }: HostAddress): boolean {
   return address.includes(':');
 }
 
-/**
- * Returns the network prefix as a comparable bit string. For example, `192.0.2.7/24` and `192.0.2.0/24` give the same
- * result.
- */
+/** `192.0.2.7/24` and `192.0.2.0/24` give the same result. */
 function networkOfCidr(cidr: string): string {
   const [address = '', length = '0'] = cidr.split('/');
-  return `${addressBits(address).slice(0, Number(length))}/${length}`;
+  return subnetOf(address, Number(length)) ?? cidr;
 }

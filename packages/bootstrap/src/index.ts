@@ -11,7 +11,6 @@ export {
 export {
   type HostAddress,
   isPossibleMemberAddress,
-  isSameAddress,
   linkCandidates,
   type SharedNetwork,
   unusedSharedNetworks,

@@ -2,7 +2,8 @@
  * The code that lets one host join without SSH. It contains the address to connect to and a one-time secret.
  * Look-alike letters and digits are treated as equal, and a checksum detects typos before any connection is made.
  */
-import { addressBits, addressOfBits, bitsOf, fail, ok, type Result, sha256 } from '@holdfast/base';
+import { fail, ok, type Result, sha256 } from '@holdfast/base';
+import { addressBits, addressOfBits } from '@holdfast/base/addresses';
 
 export type JoinCode = {
   readonly address: string;
@@ -64,4 +65,8 @@ function withCheck(content: string): string {
   const length = Math.ceil((content.length + CHECK_BITS_MIN) / LETTER_BITS) * LETTER_BITS;
   const checksum = bitsOf(Number.parseInt(sha256(content).slice(0, 6), 16), 24);
   return content + checksum.slice(0, length - content.length);
+}
+
+function bitsOf(value: number, length: number): string {
+  return value.toString(2).padStart(length, '0');
 }

@@ -2,13 +2,9 @@
  * The questions that must be answered before a host can become a node. Setup does not ask for anything that it can
  * detect on the host.
  */
+import { isSameAddress } from '@holdfast/base/addresses';
 import { FENCE_KIND_NAMES, FENCE_KINDS, fenceKindNamed } from './fence-kinds.ts';
-import {
-  type HostAddress,
-  isSameAddress,
-  matchRingAddresses,
-  proposeRingAddresses,
-} from './host-network.ts';
+import { type HostAddress, matchRingAddresses, proposeRingAddresses } from './host-network.ts';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
 /** The information that the questions need about the cluster being joined. */

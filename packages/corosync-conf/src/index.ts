@@ -1,4 +1,3 @@
-export { isLoopback } from './check/address-advice.ts';
 export { differingConfSections, confSectionDigests } from './conf-digests.ts';
 export {
   compareConf,

@@ -1,4 +1,5 @@
 /** An arbitrator helps only if it survives the failure of any node and does not depend on the cluster. */
+import { isLoopbackAddress } from '@holdfast/base/addresses';
 import { type Configuration, everyResource } from '@holdfast/cib';
 
 export type ArbitratorPlacement = {
@@ -39,7 +40,7 @@ export function arbitratorPlacementWarnings(
 }
 
 function isLoopback(address: string): boolean {
-  return /^(127\.|::1$|::ffff:127\.|localhost$)/.test(address);
+  return address === 'localhost' || isLoopbackAddress(address);
 }
 
 /** Returns the ID of the floating address or virtual machine resource that provides the arbitrator, if any. */

@@ -1,7 +1,6 @@
 export { readWebCertificate, readWebSettings, type WebPaths, webPaths, WEB_USER } from './files.ts';
 export {
   DEFAULT_WEB_SETTINGS,
-  isLoopbackAddress,
   type ListenAddress,
   METRICS_PORT,
   parseWebSettings,

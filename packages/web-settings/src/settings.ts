@@ -83,10 +83,6 @@ function isPath(value: unknown): boolean {
   return typeof value === 'string' && isAbsolute(value);
 }
 
-export function isLoopbackAddress(address: string): boolean {
-  return address === '::1' || address.startsWith('127.');
-}
-
 /** Returns the dashboard's URL. `hostName` is used if the dashboard listens on all interfaces and has no name. */
 export function webOrigin({ dashboard, hosts }: WebSettings, hostName: string): string {
   const { address, port } = dashboard;

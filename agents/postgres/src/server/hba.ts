@@ -1,5 +1,6 @@
 /** Reads pg_hba.conf just far enough to find a login that is certain to be rejected. */
-import { BlockList, isIP } from 'node:net';
+import { isIP } from 'node:net';
+import { isInSubnet, subnetOf } from '@holdfast/base/addresses';
 
 export type HbaLogin = {
   /** The value `replication` denotes a physical replication connection. */
@@ -87,12 +88,6 @@ function matchesList(list: string, name: string, isInAll: boolean): boolean | un
 function matchesAddress(pattern: string, address: string): boolean | undefined {
   if (pattern === 'all') return true;
   const [network = '', bits = ''] = pattern.split('/');
-  const family = isIP(network);
-  if (family === 0 || !/^\d+$/.test(bits) || Number(bits) > (family === 4 ? 32 : 128))
-    return undefined;
-  if (family !== isIP(address)) return false;
-  const type = family === 4 ? 'ipv4' : 'ipv6';
-  const list = new BlockList();
-  list.addSubnet(network, Number(bits), type);
-  return list.check(address, type);
+  if (!/^\d+$/.test(bits) || subnetOf(network, Number(bits)) === undefined) return undefined;
+  return isInSubnet(address, pattern);
 }

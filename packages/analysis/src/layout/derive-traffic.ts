@@ -1,6 +1,5 @@
 /** Determines which link's network carries the clients and the replication of each service. */
 import {
-  addressBits,
   type Attachment,
   type Cabling,
   epochMs,
@@ -9,6 +8,7 @@ import {
   overlapOf,
   readPostgresAddresses,
 } from '@holdfast/base';
+import { probableSubnetOf } from '@holdfast/base/addresses';
 import { readCibElement, type XmlElement } from '@holdfast/cib';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import {
@@ -105,12 +105,8 @@ function plannedLink(
   )?.number;
 }
 
-/** Assumes the usual prefix lengths of 24 and 64. */
 function linkInSubnet({ nodes: [node] }: CorosyncConf, ip: string): number | undefined {
-  const prefixOf = (address: string): string =>
-    /^[\d.]+$|:/.test(address)
-      ? addressBits(address).slice(0, address.includes(':') ? 64 : 24)
-      : address;
+  const prefixOf = (address: string): string => probableSubnetOf(address) ?? address;
   const index = node?.addresses.findIndex((each) => prefixOf(each) === prefixOf(ip)) ?? -1;
   return index < 0 ? undefined : index;
 }

@@ -1,5 +1,4 @@
-/** Determines which interface and which cables of a host carry a network, and what two networks have in common. */
-import { addressBits, addressOfBits } from './address-bits.ts';
+/** Describes the interfaces and cables of a host, and what two networks have in common. */
 
 /** An entry of `ip -json -details address show`. */
 export type IpInterface = {
@@ -32,29 +31,6 @@ export const OVERLAPS = ['none', 'port', 'interface', 'subnet'] as const;
 
 export type Overlap = (typeof OVERLAPS)[number];
 
-/** Returns the attachment of one of the host's own addresses, or undefined if no interface has it. */
-export function ownAttachment(all: readonly IpInterface[], ip: string): Attachment | undefined {
-  const bits = addressBits(ip);
-  const found = addressesOf(all).find((each) => each.bits === bits);
-  return found && attachmentOf(all, found.holder, found);
-}
-
-/** Returns undefined if the host has no such interface or subnet. */
-export function clientAttachment(
-  all: readonly IpInterface[],
-  { ip, nic }: ClientPlace,
-): Attachment | undefined {
-  const bits = ip === undefined ? '' : addressBits(ip);
-  const isActive = (address: OwnAddress): number => Number(address.bits === bits);
-  // The floating address itself may have another prefix length than its subnet.
-  const [found] = addressesOf(all)
-    .filter((each) => each.bits.length === bits.length && bits.startsWith(each.prefix))
-    .filter(({ holder }) => nic === undefined || holder.ifname === nic)
-    .toSorted((a, b) => isActive(a) - isActive(b) || b.prefix.length - a.prefix.length);
-  const holder = found?.holder ?? all.find(({ ifname }) => ifname === nic);
-  return holder && attachmentOf(all, holder, found);
-}
-
 /** Returns the closest overlap with any of the others. */
 export function overlapOf(one: Attachment, others: readonly Attachment[]): Overlap {
   if (others.some(({ subnet }) => subnet !== undefined && subnet === one.subnet)) return 'subnet';
@@ -72,39 +48,6 @@ export function farthestFromClients<Link extends { readonly overlap: Overlap }>(
   links: readonly Link[],
 ): Link | undefined {
   return links.toSorted((a, b) => OVERLAPS.indexOf(a.overlap) - OVERLAPS.indexOf(b.overlap))[0];
-}
-
-type OwnAddress = { readonly holder: IpInterface; readonly bits: string; readonly prefix: string };
-
-function addressesOf(all: readonly IpInterface[]): readonly OwnAddress[] {
-  return all.flatMap((holder) =>
-    (holder.addr_info ?? []).flatMap(({ local, prefixlen }) => {
-      if (local === undefined) return [];
-      const bits = addressBits(local);
-      return { holder, bits, prefix: bits.slice(0, prefixlen) };
-    }),
-  );
-}
-
-function attachmentOf(
-  all: readonly IpInterface[],
-  holder: IpInterface,
-  address: OwnAddress | undefined,
-): Attachment {
-  const stack = new Set([holder]);
-  for (const upper of stack) for (const lower of lowerInterfaces(all, upper)) stack.add(lower);
-  const isBondPort = ({ linkinfo }: IpInterface): boolean =>
-    /^(bond|team)$/.test(linkinfo?.info_slave_kind ?? '');
-  return {
-    nic: holder.ifname,
-    ...(address && {
-      subnet: `${addressOfBits(address.prefix.padEnd(address.bits.length, '0'))}/${address.prefix.length}`,
-    }),
-    ports: [...stack]
-      .filter((each) => lowerInterfaces(all, each).length === 0)
-      .map(({ ifname }) => ifname),
-    isBonded: [...stack].filter(isBondPort).length > 1,
-  };
 }
 
 /** Returns the parent of a VLAN or a similar interface, or the uplinks of a bond or a bridge. */

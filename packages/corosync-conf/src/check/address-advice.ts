@@ -1,12 +1,8 @@
 /** Warns about addresses and names that are well formed but unlikely to reach the node. */
+import { isLoopbackAddress } from '@holdfast/base/addresses';
 import { addressKind, ipv4Number } from '../address.ts';
 import { addWarning, type ConfFindings } from '../fault.ts';
 import type { ConfNode } from '../model.ts';
-
-/** Returns true for a loopback address. */
-export function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1' || /^::ffff:127\./i.test(address);
-}
 
 /** Returns the reason why the address cannot be used to reach a host, or undefined if it can. */
 function unreachable(address: string): string | undefined {
@@ -30,7 +26,7 @@ function unreachable(address: string): string | undefined {
  * (IPv6).
  */
 function networkOf(address: string): string | undefined {
-  if (isLoopback(address)) return undefined;
+  if (isLoopbackAddress(address)) return undefined;
   switch (addressKind(address)) {
     case 'ipv4':
       return address.slice(0, address.lastIndexOf('.'));
@@ -60,7 +56,7 @@ export function adviseAddresses(nodes: readonly ConfNode[], found: ConfFindings)
 
 function adviseLink(nodes: readonly ConfNode[], link: number, found: ConfFindings): void {
   const key = `nodelist.node.ring${link}_addr`;
-  const own = nodes.filter(({ addresses }) => isLoopback(addresses[link] ?? ''));
+  const own = nodes.filter(({ addresses }) => isLoopbackAddress(addresses[link] ?? ''));
   if (own.length < nodes.length) {
     for (const { addresses, line } of own) {
       const what = 'is a loopback address, which the other nodes cannot reach';

@@ -1,6 +1,6 @@
 /** Checks a configuration against the names and addresses that this host actually has. */
+import { isLoopbackAddress } from '@holdfast/base/addresses';
 import { addressKind } from '../address.ts';
-import { isLoopback } from './address-advice.ts';
 import { type ConfFault, type ConfFindings, newConfFindings, addWarning } from '../fault.ts';
 import { findLocalConfNode, type CorosyncConfHost } from '../local-node.ts';
 import type { ConfNode, CorosyncConf } from '../model.ts';
@@ -37,7 +37,7 @@ function checkNames(
   for (let link = 0; link < links; link += 1) {
     const isOwn = ({ addresses }: ConfNode): boolean => {
       const all = of(addresses[link] ?? '');
-      return all.length > 0 && all.every(isLoopback);
+      return all.length > 0 && all.every(isLoopbackAddress);
     };
     if (nodes.every(isOwn)) continue;
     for (const node of nodes.filter(isOwn)) {
@@ -57,7 +57,7 @@ function checkSwapped(
   { addresses, resolved }: CorosyncConfHostView,
   found: ConfFindings,
 ): void {
-  const local = new Set(addresses.filter((address) => !isLoopback(address)));
+  const local = new Set(addresses.filter((address) => !isLoopbackAddress(address)));
   const isHere = ({ addresses: all }: ConfNode): boolean =>
     all.some((each) => local.has(each) || (resolved.get(each) ?? []).some((one) => local.has(one)));
   const other = nodes.find((node) => node !== self && isHere(node));

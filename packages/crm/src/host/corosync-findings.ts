@@ -2,12 +2,12 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { isLoopbackAddress, probableSubnetOf } from '@holdfast/base/addresses';
 import { describeCibFault, readConfiguration, type XmlElement } from '@holdfast/cib';
 import {
   confArbitratorDevice,
   type CorosyncConf,
   effectiveQuorumConf,
-  isLoopback,
 } from '@holdfast/corosync-conf';
 import {
   cibFaultsWithArbitrator,
@@ -99,8 +99,8 @@ async function addressesOf(names: readonly string[]): Promise<readonly string[]>
   return found.flat().map(({ address }) => address);
 }
 
-/** Assumes the usual prefix length of 24. */
 function isSameNetwork(one: string, other: string): boolean {
-  const networkOf = (address: string): string => address.replace(/\.\d+$/, '');
-  return isIP(one) === 4 && !isLoopback(one) && networkOf(one) === networkOf(other);
+  return (
+    isIP(one) === 4 && !isLoopbackAddress(one) && probableSubnetOf(one) === probableSubnetOf(other)
+  );
 }

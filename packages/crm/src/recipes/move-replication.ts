@@ -1,5 +1,6 @@
 /** Plans `crm setup update --replication-network`, which moves the replication of running volumes and databases. */
-import { fail, ok, ownAttachment, type Result, shellLine } from '@holdfast/base';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { ownAttachment } from '@holdfast/base/attachments';
 import {
   type Cluster,
   type ReplicatedResource,

@@ -3,7 +3,8 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { fail, type NodeId, ok, type Result } from '@holdfast/base';
-import { type ConfNode, type CorosyncConf, isLoopback } from '@holdfast/corosync-conf';
+import { isLoopbackAddress } from '@holdfast/base/addresses';
+import { type ConfNode, type CorosyncConf } from '@holdfast/corosync-conf';
 import type { UdpLinkAddresses } from '@holdfast/transport-udp';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 
@@ -52,11 +53,11 @@ function leadsNowhere(
   link: number,
   addresses: ReadonlyMap<NodeId, string>,
 ): string | undefined {
-  if ([...addresses.values()].every(isLoopback)) return undefined;
+  if ([...addresses.values()].every(isLoopbackAddress)) return undefined;
   for (const { id, line, addresses: written } of conf.nodes) {
     const name = written[link] ?? '';
     const address = addresses.get(id) ?? '';
-    if (isIP(name) !== 0 || !isLoopback(address)) continue;
+    if (isIP(name) !== 0 || !isLoopbackAddress(address)) continue;
     return `${conf.file}:${line}: nodelist.node.ring${link}_addr "${name}" resolves to the loopback address ${address} on this host; use its IP address, or correct /etc/hosts.`;
   }
   return undefined;
@@ -87,7 +88,7 @@ async function resolveLink(
   for (const family of areNumbers ? ([4, 6] as const) : FAMILIES[conf.totem.ipVersion]) {
     const chosen = [...choices].flatMap(([id, all]) => {
       const ofFamily = all.filter((each) => isIP(each) === family);
-      const address = ofFamily.find((each) => !isLoopback(each)) ?? ofFamily[0];
+      const address = ofFamily.find((each) => !isLoopbackAddress(each)) ?? ofFamily[0];
       return address === undefined ? [] : [[id, address] as const];
     });
     if (chosen.length === choices.size) return ok(new Map(chosen));

@@ -1,7 +1,8 @@
 /** Finds the TCP ports on which this host would accept a connection to a floating address. */
 import { readFile } from 'node:fs/promises';
-import { BlockList, isIPv6 } from 'node:net';
+import { isIPv6 } from 'node:net';
 import { endianness } from 'node:os';
+import { addressOfBytes, unmappedAddress, isSameAddress } from '@holdfast/base/addresses';
 
 /** A connection without a login may get the other node blocked. */
 const SSH_PORT = 22;
@@ -31,9 +32,5 @@ export async function listeningUrls(addresses: readonly string[]): Promise<reado
 function isAddress(hex: string, address: string): boolean {
   const bytes = Buffer.from(hex, 'hex');
   if (endianness() === 'LE') bytes.swap32();
-  const wanted = new BlockList();
-  wanted.addAddress(address, isIPv6(address) ? 'ipv6' : 'ipv4');
-  return bytes.length === 4
-    ? wanted.check(bytes.join('.'))
-    : wanted.check(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'), 'ipv6');
+  return isSameAddress(unmappedAddress(addressOfBytes(bytes)), address);
 }

@@ -5,12 +5,11 @@ import {
   type Attachment,
   type CabledReplica,
   type Cabling,
-  clientAttachment,
   type ClientPlace,
   type IpInterface,
-  ownAttachment,
   readPostgresAddresses,
 } from '@holdfast/base';
+import { clientAttachment, ownAttachment } from '@holdfast/base/attachments';
 import { within } from '@holdfast/base/time-limit';
 import { parseDrbdLink } from '@holdfast/drbd';
 import { deviceHost, isManualFenceDevice, readFencingConfig } from '@holdfast/fencing';

@@ -1,7 +1,8 @@
 /** Finds this node's own place on the network of an address or a guest, and the gateways there. */
 import { isIP } from 'node:net';
 import { isGuestPort, lowerInterfaces } from '@holdfast/base';
-import { contains, type HostInterface } from './interfaces.ts';
+import { isSameAddress, isInSubnet } from '@holdfast/base/addresses';
+import type { HostInterface } from './interfaces.ts';
 
 export type ClientNetwork = {
   readonly nic: string;
@@ -51,10 +52,12 @@ export function findClientNetwork(
   if (found?.address?.length !== 17 || found.flags?.some((flag) => /^(NOARP|LOOPBACK)$/.test(flag)))
     return undefined;
   const own = ownAddresses(found, floating);
-  const chosen = own.find(({ local, prefix }) => contains(local, prefix, ip)) ?? own[0];
+  const chosen = own.find(({ local, prefix }) => isInSubnet(ip, `${local}/${prefix}`)) ?? own[0];
   if (chosen === undefined) return undefined;
   const { local: address, prefix } = chosen;
-  const others = own.map(({ local }) => local).filter((each) => contains(address, prefix, each));
+  const others = own
+    .map(({ local }) => local)
+    .filter((each) => isInSubnet(each, `${address}/${prefix}`));
   const stack = withLowerInterfaces(all, found);
   return {
     ...{ nic, index: found.ifindex ?? 0, address, prefix },
@@ -74,7 +77,7 @@ export function ownAddresses(
   return addresses
     .filter(({ scope, tentative, temporary }) => scope !== 'link' && !tentative && !temporary)
     .map(({ local = '', prefixlen: prefix = 0 }) => ({ local, prefix }))
-    .filter(({ local }) => !floating.some((other) => contains(local, undefined, other)));
+    .filter(({ local }) => !floating.some((other) => isSameAddress(local, other)));
 }
 
 function withLowerInterfaces(

@@ -1,6 +1,6 @@
 /** Determines from the output of `ip` whether clients could reach an address or a guest on this node. */
-import { BlockList, isIP } from 'node:net';
 import { hasParentInterface, isGuestPort, lowerInterfaces } from '@holdfast/base';
+import { isSameAddress, isInSubnet } from '@holdfast/base/addresses';
 
 /** An entry of `ip -json -details address show`. */
 export type HostInterface = {
@@ -49,7 +49,7 @@ export function observeLink(
   place: Place,
 ): LinkObservation | undefined {
   const holders = all.filter(({ addr_info: addresses = [] }) =>
-    addresses.some(({ local = '' }) => contains(local, undefined, place.ip)),
+    addresses.some(({ local = '' }) => isSameAddress(local, place.ip)),
   );
   const inSubnet = place.nic === undefined ? interfacesInSubnet(all, place) : [];
   const own = inSubnet.find((each) => holders.includes(each)) ?? inSubnet[0];
@@ -97,26 +97,11 @@ function interfacesInSubnet(
     )
     .filter(
       ({ local, prefixlen }) =>
-        contains(local, prefixlen, ip) &&
-        !floating.some((other) => contains(local, undefined, other)),
+        isInSubnet(ip, `${local}/${prefixlen}`) &&
+        !floating.some((other) => isSameAddress(local, other)),
     )
     .sort((a, b) => b.prefixlen - a.prefixlen)
     .map(({ each }) => each);
-}
-
-/** Without a prefix, this compares two addresses, however they are spelled. */
-export function contains(network: string, prefix: number | undefined, ip: string): boolean {
-  const version = isIP(ip);
-  if (version === 0 || version !== isIP(network)) return false;
-  if (version === 4) return ipv4Subnet(network, prefix) === ipv4Subnet(ip, prefix);
-  const list = new BlockList();
-  list.addSubnet(network, prefix ?? 128, 'ipv6');
-  return list.check(ip, 'ipv6');
-}
-
-function ipv4Subnet(ip: string, prefix = 32): number {
-  const value = ip.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0);
-  return Math.floor(value / 2 ** (32 - prefix));
 }
 
 /**

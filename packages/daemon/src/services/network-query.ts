@@ -4,9 +4,9 @@
  */
 import { isIPv4 } from 'node:net';
 import { errorMessage, monotonicNow, NEIGHBOR_SCRIPT } from '@holdfast/base';
+import { isSameAddress } from '@holdfast/base/addresses';
 import { type ClientNetwork, type Gateways, gatewaysOn, type HostRoute } from './client-network.ts';
 import type { NetworkReport, RoundResult } from './gateway-decision.ts';
-import { contains } from './interfaces.ts';
 import { readNetworkJson, runNetworkTool } from './network-tools.ts';
 
 export type NetworkQuery = {
@@ -145,9 +145,7 @@ function gatewaysToQuery(
     ...[own, ...peers].flatMap(({ gateways }) => gateways),
     ...own.advertised.filter((each) => peers.some(({ advertised }) => advertised.includes(each))),
   ];
-  return [...new Set(all)]
-    .filter((each) => !inside.some((ip) => contains(each, undefined, ip)))
-    .sort();
+  return [...new Set(all)].filter((each) => !inside.some((ip) => isSameAddress(each, ip))).sort();
 }
 
 /** A gateway that runs as a guest of this node responds without crossing the node's switch port. */

@@ -1,9 +1,9 @@
 /** Runs the rounds of requests on each client network. All addresses and guests on a network share its rounds. */
 import { note, type Note } from '@holdfast/base';
+import { isInSubnet } from '@holdfast/base/addresses';
 import type { Separation } from '@holdfast/status';
 import type { ClientNetwork } from './client-network.ts';
 import { type Doubt, GatewayDecision, type NetworkReport } from './gateway-decision.ts';
-import { contains } from './interfaces.ts';
 import type { NetworkQuery, QueryResult } from './network-query.ts';
 
 export type NetworkDrivers = {
@@ -74,7 +74,8 @@ export class NetworkWatch {
   ): void {
     const neighbors = reports.filter(
       ({ addresses: [address = ''] }) =>
-        contains(network.address, network.prefix, address) && !network.addresses.includes(address),
+        isInSubnet(address, `${network.address}/${network.prefix}`) &&
+        !network.addresses.includes(address),
     );
     const peers = watched.decision.beginRound(neighbors, now);
     if (peers === undefined) return;

@@ -1,5 +1,6 @@
 /** Checks that need a live cluster: redundant fencing paths, node names, and shared points of failure. */
 import { nearestWord, type NodeName, sameNodeName } from '@holdfast/base';
+import { probableSubnetOf } from '@holdfast/base/addresses';
 import type { CibFault, Configuration } from '@holdfast/cib';
 import { parseHostList, parseHostMap } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
@@ -39,31 +40,13 @@ const ADDRESSES = ['ip', 'ipaddr', 'ipaddress', 'address', 'hostname'];
 function checkNetwork(device: FenceDevice, ringAddresses: readonly string[]): readonly CibFault[] {
   return ADDRESSES.flatMap((attribute): readonly CibFault[] => {
     const value = device.parameters[attribute];
-    const network = networkOf(value);
+    const network = probableSubnetOf(value ?? '');
     if (value === undefined || network === undefined) return [];
-    const shared = ringAddresses.find((each) => networkOf(each) === network);
+    const shared = ringAddresses.find((each) => probableSubnetOf(each) === network);
     if (shared === undefined) return [];
     const what = `the device is on the same network as the ring (${shared}): if that network fails, the nodes will lose contact and be unable to fence each other; move the device to its own network, or add a second ring link`;
     return [{ severity: 'warning', element: device.id, attribute, value, what }];
   });
-}
-
-/**
- * Returns the first 24 bits of an IPv4 address or the first 64 bits of an IPv6 address, the most common subnet sizes.
- */
-function networkOf(address: string | undefined): string | undefined {
-  const four = /^(\d{1,3}\.\d{1,3}\.\d{1,3})\.\d{1,3}$/.exec(address ?? '');
-  if (four !== null) return four[1];
-  if (address?.includes(':') !== true) return undefined;
-  const [head = '', tail] = address.toLowerCase().replace(/%.*$/, '').split('::');
-  const left = head.split(':').filter(Boolean);
-  const right = (tail ?? '').split(':').filter(Boolean);
-  const gap =
-    tail === undefined ? [] : Array<string>(Math.max(0, 8 - left.length - right.length)).fill('0');
-  return [...left, ...gap, ...right]
-    .slice(0, 4)
-    .map((part) => part.replace(/^0+(?=.)/, ''))
-    .join(':');
 }
 
 /**

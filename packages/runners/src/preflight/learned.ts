@@ -5,12 +5,13 @@
 import { isIPv4 } from 'node:net';
 import { basename, dirname } from 'node:path';
 import { isBelow } from '@holdfast/base';
+import { isLoopbackAddress } from '@holdfast/base/addresses';
 import { checkId } from './accounts.ts';
 import { checkDirectory, checkFile } from './files.ts';
 import { blockingChain } from './firewall.ts';
 import type { Inspection } from './inspection.ts';
 import type { Instance } from './instance.ts';
-import { checkLocalAddress, checkPort, isLoopback, isWildcard, ownAddresses } from './network.ts';
+import { checkLocalAddress, checkPort, isWildcard, ownAddresses } from './network.ts';
 import { locateProgram } from './programs.ts';
 import { isProvided } from './provided.ts';
 import { isUnwritten, predates } from './references.ts';
@@ -161,7 +162,7 @@ async function checkEndpoint(
 
 function isForClients({ request }: Inspection, address: string): boolean {
   return (
-    !isLoopback(address) &&
+    !isLoopbackAddress(address) &&
     (isWildcard(address) || isProvided(request, ['ip', 'ipv6addr'], address))
   );
 }

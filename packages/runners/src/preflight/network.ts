@@ -1,6 +1,7 @@
 /** Checks ports, and the interface for a floating address. */
-import { BlockList, isIP, isIPv6 } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { isInSubnet } from '@holdfast/base/addresses';
 import type { Inspection } from './inspection.ts';
 import { isProvided, otherResources } from './provided.ts';
 import { type Endpoint, readKernelFile, readOpenFiles, withDescendants } from './sockets.ts';
@@ -21,10 +22,6 @@ const SHARED_UDP_PORTS = [1900, 3702, 5353, 5355];
 
 export function isWildcard(address: string): boolean {
   return address === '::' || address === '0.0.0.0';
-}
-
-export function isLoopback(address: string): boolean {
-  return address === '::1' || address.startsWith('127.');
 }
 
 export function ownAddresses(): readonly string[] {
@@ -100,12 +97,8 @@ function hasAddress({ subnets }: Link, ip: string): boolean {
   return subnets.some((subnet) => subnet.startsWith(`${ip}/`));
 }
 
-function isInSubnet({ subnets }: Link, ip: string): boolean {
-  const [list, family] = [new BlockList(), isIPv6(ip) ? 'ipv6' : 'ipv4'] as const;
-  for (const [address = '', prefix] of subnets.map((subnet) => subnet.split('/')))
-    if (address !== ip && isIP(address) === isIP(ip))
-      list.addSubnet(address, Number(prefix), family);
-  return list.check(ip, family);
+function isOnLink({ subnets }: Link, ip: string): boolean {
+  return subnets.some((subnet) => !subnet.startsWith(`${ip}/`) && isInSubnet(ip, subnet));
 }
 
 async function findLink(
@@ -114,7 +107,7 @@ async function findLink(
   nic: string | undefined,
 ): Promise<Link | undefined> {
   const fits = (link: Link): boolean =>
-    nic === undefined ? isInSubnet(link, ip) : link.name === nic;
+    nic === undefined ? isOnLink(link, ip) : link.name === nic;
   const connected = connectedLinks().find(fits);
   if (connected !== undefined) return connected;
   const links = (await queryIp<LinkJson>(inspection, 'address', 'show')).map(
@@ -157,7 +150,7 @@ function reportMissingLink(inspection: Inspection, ip: string, nic: string | und
     ({ agent, parameters: { ip: other, cidr_netmask: prefix = '' } }) => {
       if (/^(iface-|wg-quick|openvpn)/.test(agent.type)) return true;
       if (nic !== undefined || other === undefined || !/^\d+$/.test(prefix)) return false;
-      return isInSubnet({ name: '', flags: [], subnets: [`${other}/${prefix}`] }, ip);
+      return isOnLink({ name: '', flags: [], subnets: [`${other}/${prefix}`] }, ip);
     },
   );
   if (provider === undefined) inspection.problem('interface-missing', text);
@@ -186,7 +179,7 @@ async function checkConnectedLink(inspection: Inspection, link: Link, ip: string
   )
     inspection.problem('ipv6-disabled', `IPv6 is disabled on interface ${name}`);
   await inspection.guess('subnet', () => {
-    const right = isInSubnet(link, ip) ? undefined : others.find((each) => isInSubnet(each, ip));
+    const right = isOnLink(link, ip) ? undefined : others.find((each) => isOnLink(each, ip));
     if (right !== undefined)
       inspection.problem(
         'wrong-interface',

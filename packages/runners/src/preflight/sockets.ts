@@ -1,7 +1,7 @@
 /** Reads the listening sockets of the host, and the open files of a resource's processes. */
 import { readdir, readFile, readlink } from 'node:fs/promises';
-import { SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
+import { addressOfBytes, unmappedAddress } from '@holdfast/base/addresses';
 
 export type Endpoint = {
   readonly protocol: 'tcp' | 'udp';
@@ -40,9 +40,7 @@ export async function readListeners(protocol: Endpoint['protocol']): Promise<rea
 function decodeAddress(hex: string): string {
   const bytes = Buffer.from(hex, 'hex');
   if (endianness() === 'LE') bytes.swap32();
-  if (bytes.length === 4) return bytes.join('.');
-  const address = bytes.toString('hex').replace(/.{4}(?=.)/g, '$&:');
-  return new SocketAddress({ address, family: 'ipv6' }).address.replace(/^::ffff:(?=\d+\.)/, '');
+  return unmappedAddress(addressOfBytes(bytes));
 }
 
 export async function withDescendants(pids: readonly number[]): Promise<readonly number[]> {

@@ -1,7 +1,8 @@
 /** The port for metrics and health checks. On any address but loopback, it uses TLS and `/metrics` needs a token. */
 import { readFile } from 'node:fs/promises';
 import { errorMessage } from '@holdfast/base';
-import { isLoopbackAddress, webPaths } from '@holdfast/web-settings';
+import { isLoopbackAddress } from '@holdfast/base/addresses';
+import { webPaths } from '@holdfast/web-settings';
 import type { WebContext } from '../context.ts';
 import { listen, type Listener } from '../http/listen.ts';
 import { metricsRequestListener } from './routes.ts';

@@ -6,6 +6,7 @@ import { isIP, isIPv4 } from 'node:net';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
+import { isLoopbackAddress } from '@holdfast/base/addresses';
 import {
   certificateExpiryWarning,
   makeHostCertificate,
@@ -13,7 +14,6 @@ import {
 } from '@holdfast/certificates';
 import {
   DEFAULT_WEB_SETTINGS,
-  isLoopbackAddress,
   METRICS_PORT,
   parseWebSettings,
   maintainWebCertificate,

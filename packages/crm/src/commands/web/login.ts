@@ -2,7 +2,8 @@
 import { bracketIpv6 } from '@holdfast/base';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLoopbackAddress, readWebSettings, webOrigin } from '@holdfast/web-settings';
+import { isLoopbackAddress } from '@holdfast/base/addresses';
+import { readWebSettings, webOrigin } from '@holdfast/web-settings';
 import {
   callDaemonFromShell,
   closeShell,

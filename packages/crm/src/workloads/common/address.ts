@@ -1,6 +1,7 @@
 /** Checks the floating address, and finds the addresses that the nodes use for replication. */
-import { BlockList, isIP, SocketAddress } from 'node:net';
+import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
+import { isSameAddress, isInSubnet, reservedRole } from '@holdfast/base/addresses';
 import type { SetupQuestion } from '@holdfast/bootstrap';
 import { type NodePair, onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
 
@@ -73,32 +74,20 @@ export function findSubnetErrors(
   own: readonly string[],
   address: string,
 ): readonly string[] {
-  const family = isIP(address) === 4 ? 'ipv4' : 'ipv6';
-  const canonical = new SocketAddress({ address, family }).address;
   const subnets = own
     .map((entry) => entry.split('/'))
     .map(([ip = '', prefix]) => ({ ip, prefix: Number(prefix) }))
     .filter(({ ip }) => isIP(ip) === isIP(address) && !/^(127\.|::1$|fe80:)/.test(ip));
-  if (subnets.some(({ ip }) => ip === canonical))
+  if (subnets.some(({ ip }) => isSameAddress(ip, address)))
     return [`${address} is already configured on ${node}; choose an unused address`];
-  const subnet = subnets.find(({ ip, prefix }) => {
-    const list = new BlockList();
-    if (Number.isInteger(prefix)) list.addSubnet(ip, prefix, family);
-    return list.check(address, family);
-  });
+  const subnet = subnets.find(({ ip, prefix }) => isInSubnet(address, `${ip}/${prefix}`));
   if (subnet === undefined) {
     const known = subnets.map(({ ip, prefix }) => `${ip}/${prefix}`).join(', ') || 'none';
     return [`${address} is not in a subnet of ${node} (${known}); choose an address that is`];
   }
-  return family === 'ipv4' && isNetworkOrBroadcast(address, subnet.prefix)
+  return reservedRole(address, subnet.prefix) !== undefined
     ? [`${address} is the network or broadcast address of its subnet; choose another address`]
     : [];
-}
-
-function isNetworkOrBroadcast(address: string, prefix: number): boolean {
-  const size = 2 ** (32 - prefix);
-  const host = address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0) % size;
-  return size > 2 && (host === 0 || host === size - 1);
 }
 
 /**

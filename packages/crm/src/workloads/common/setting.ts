@@ -2,8 +2,8 @@
  * The settings of a finished setup. They are read from the live configuration, because a record of the original
  * options would be wrong after any later change, such as a new address or a replaced disk.
  */
-import { isIPv6, SocketAddress } from 'node:net';
 import { fail, maskSecretsInMessage, ok, ownValue, type Result, shellLine } from '@holdfast/base';
+import { canonicalAddress } from '@holdfast/base/addresses';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import { findResourceElement, nvpairValue } from '@holdfast/crm-language';
@@ -85,7 +85,7 @@ export function addressSetting(cib: XmlElement, name: string, nodes?: NodePair):
   const id = `${name}-address`;
   const current = parameterOf(cib, id, 'ip');
   return valueSetting(current, {
-    normalize: normalizeAddress,
+    normalize: canonicalAddress,
     fix: current === undefined ? undefined : addressAdvice(cib, id, current),
     update:
       nodes && current !== undefined
@@ -102,10 +102,6 @@ function addressAdvice(cib: XmlElement, id: string, current: string): (value: st
   if (uses.length <= 1) return setAdvice('param', id, 'ip');
   return (value) =>
     `run ${shellLine('crm', 'cluster', 'renumber', `${current}=${value}`)}, which also changes the other uses of the address and restarts all resources`;
-}
-
-export function normalizeAddress(address: string): string {
-  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 }
 
 export function checkSetting(cib: XmlElement, id: string): Setting {

@@ -1,6 +1,6 @@
 /** Finds the obstacles to a Kubernetes setup, other than those of its disk or database. */
-import { BlockList, isIPv6 } from 'node:net';
 import { installAdvice } from '@holdfast/base';
+import { isInSubnet } from '@holdfast/base/addresses';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { clusterOption, readCibElement, type XmlElement } from '@holdfast/cib';
 import { deviceKindOf, readFencingConfig } from '@holdfast/fencing';
@@ -247,13 +247,6 @@ function applicable(checks: readonly (readonly [boolean, string])[]): readonly s
 }
 
 function overlaps(one: string, other: string): boolean {
-  const [[first = '', firstPrefix], [second = '', secondPrefix]] = [
-    one.split('/'),
-    other.split('/'),
-  ];
-  if (isIPv6(first) !== isIPv6(second)) return false;
-  const family = isIPv6(first) ? 'ipv6' : 'ipv4';
-  const list = new BlockList();
-  list.addSubnet(first, Math.min(Number(firstPrefix), Number(secondPrefix)), family);
-  return list.check(second, family);
+  const start = (subnet: string): string => subnet.replace(/\/.*/, '');
+  return isInSubnet(start(one), other) || isInSubnet(start(other), one);
 }

@@ -1,5 +1,6 @@
 /** Reads the options of `crm setup kubernetes` back from the cluster and from kubeadm's configuration. */
 import { fail } from '@holdfast/base';
+import { canonicalAddress } from '@holdfast/base/addresses';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { findKeyErrors } from './checks.ts';
@@ -16,7 +17,6 @@ import {
   editAdvice,
   EQUAL,
   type FinishedSetup,
-  normalizeAddress,
   parameterOf,
   type Setting,
   type Settings,
@@ -109,7 +109,7 @@ function datastoreSettings(context: PlanningContext, name: string): Settings {
 
 /** The address is also in certificates, so a change of the resource alone would break Kubernetes. */
 function fixedAddress(cib: XmlElement, name: string): Setting {
-  return valueSetting(parameterOf(cib, `${name}-address`, 'ip'), { normalize: normalizeAddress });
+  return valueSetting(parameterOf(cib, `${name}-address`, 'ip'), { normalize: canonicalAddress });
 }
 
 function subnetSetting({ name, access }: RecipeNode, pattern: RegExp): Setting {

@@ -1,7 +1,7 @@
 /** Finds out what a running PostgreSQL server needs in order to accept its peer on another network. */
 import { isIPv6 } from 'node:net';
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import { isSameAddress } from '@holdfast/bootstrap';
+import { isSameAddress } from '@holdfast/base/addresses';
 import type { ReplicatedResource } from '@holdfast/status';
 import { parseProbeOutput, type RecipeNode, runScript } from '../../change/nodes.ts';
 import type { CommandsStep } from '../common/plan.ts';

@@ -1,6 +1,7 @@
 /** Reads the options of `crm setup service` back from the cluster. */
 import { posix } from 'node:path';
 import { isTimerUnit, ok, wallClockNow } from '@holdfast/base';
+import { canonicalAddress } from '@holdfast/base/addresses';
 import type { XmlElement } from '@holdfast/cib';
 import { cibSectionElements } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
@@ -23,7 +24,6 @@ import {
   EQUAL,
   type FinishedSetup,
   metaOf,
-  normalizeAddress,
   parameterOf,
   type Setting,
   type Settings,
@@ -79,8 +79,8 @@ function findService({ cib, answers, given }: RepeatContext): Setup | undefined 
   if (named !== undefined || address === undefined || 'name' in given) return named;
   return services.find(
     ({ name }) =>
-      normalizeAddress(parameterOf(cib, `${name}-address`, 'ip') ?? '') ===
-      normalizeAddress(address),
+      canonicalAddress(parameterOf(cib, `${name}-address`, 'ip') ?? '') ===
+      canonicalAddress(address),
   );
 }
 

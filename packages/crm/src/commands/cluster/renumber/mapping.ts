@@ -1,6 +1,6 @@
 /** Translates addresses according to the OLD=NEW arguments. Applying a mapping twice equals applying it once. */
-import { isIP, SocketAddress } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
+import { addressBits, addressOfBits, canonicalAddress } from '@holdfast/base/addresses';
 
 /** The leading bits of the addresses in a subnet, after the digit of their family: `400001010` is 10.0.0.0/8. */
 type Prefix = string;
@@ -68,38 +68,26 @@ function overlap(one: Prefix, other: Prefix): boolean {
 /** Returns undefined if the text is neither an address nor a subnet without host bits. */
 export function parsePrefix(text: string): Prefix | undefined {
   const [, address = '', length] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
-  const bits = addressBits(address);
+  const bits = prefixOf(address);
   if (bits === undefined || length === undefined) return bits;
   const end = Number(length) + 1;
   return end > bits.length || bits.includes('1', end) ? undefined : bits.slice(0, end);
 }
 
-function addressBits(address: string): Prefix | undefined {
-  const binary = (groups: readonly string[], radix: number, width: number): string =>
-    groups.map((each) => parseInt(each, radix).toString(2).padStart(width, '0')).join('');
-  if (isIP(address) === 4) return `4${binary(address.split('.'), 10, 8)}`;
-  if (isIP(address) === 0 || address.includes('.')) return undefined;
-  const [head = '', tail = ''] = address
-    .split('::')
-    .map((half) => binary(half.match(/\w+/g) ?? [], 16, 16));
-  return `6${head}${tail.padStart(128 - head.length, '0')}`;
-}
-
-function formatAddress(bits: Prefix): string {
-  const groups = (pattern: RegExp, radix: number): readonly string[] =>
-    Array.from(bits.slice(1).matchAll(pattern), ([each]) => parseInt(each, 2).toString(radix));
-  return bits.startsWith('4')
-    ? groups(/.{8}/g, 10).join('.')
-    : new SocketAddress({ address: groups(/.{16}/g, 16).join(':'), family: 'ipv6' }).address;
+/** Returns undefined for a host name, and for an IPv6 address in dotted notation. */
+function prefixOf(address: string): Prefix | undefined {
+  const bits = addressBits(address);
+  if (bits.length === 32) return `4${bits}`;
+  return bits === '' || address.includes('.') ? undefined : `6${bits}`;
 }
 
 /** Returns the new address. Any other text, such as a host name, is returned unchanged. */
 export function mapAddress(mapping: AddressMapping, address: string): string {
-  const bits = addressBits(address) ?? '';
+  const bits = prefixOf(address) ?? '';
   const rule = mapping.find(({ from }) => bits.startsWith(from));
   return rule === undefined || rule.from === rule.to
     ? address
-    : formatAddress(rule.to + bits.slice(rule.to.length));
+    : canonicalAddress(addressOfBits(rule.to.slice(1) + bits.slice(rule.to.length)));
 }
 
 export function reverseMapping(mapping: AddressMapping): AddressMapping {
@@ -108,6 +96,6 @@ export function reverseMapping(mapping: AddressMapping): AddressMapping {
 
 /** Returns true if the address is on either side of the rule. */
 export function isInRule({ from, to }: AddressRule, address: string): boolean {
-  const bits = addressBits(address) ?? '';
+  const bits = prefixOf(address) ?? '';
   return bits.startsWith(from) || bits.startsWith(to);
 }

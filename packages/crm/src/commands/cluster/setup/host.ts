@@ -2,12 +2,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { isSameAddress } from '@holdfast/base/addresses';
+import { clientAttachment } from '@holdfast/base/attachments';
 import { LINKS_MAX, MCASTPORT_DEFAULT } from '@holdfast/corosync-conf';
-import { clientAttachment, fail, type IpInterface, ok, type Result } from '@holdfast/base';
+import { fail, type IpInterface, ok, type Result } from '@holdfast/base';
 import {
   type FenceKind,
   type HostAddress,
-  isSameAddress,
   linkCandidates,
   type NodeWatchdog,
   type SetupAnswers,

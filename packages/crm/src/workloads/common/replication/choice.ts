@@ -6,16 +6,15 @@
  */
 import {
   type Attachment,
-  clientAttachment,
   type ClientPlace,
   closestOverlap,
   farthestFromClients,
   ok,
   type Overlap,
   overlapOf,
-  ownAttachment,
   type Result,
 } from '@holdfast/base';
+import { clientAttachment, ownAttachment } from '@holdfast/base/attachments';
 import { findReplicationAddresses } from '../address.ts';
 import { type NodePair, onBothNodes } from '../../../change/nodes.ts';
 import type { PlanningContext } from '../plan.ts';

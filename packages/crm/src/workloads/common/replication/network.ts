@@ -1,6 +1,7 @@
 /** Selects the addresses of a dedicated replication network. */
-import { BlockList, isIP } from 'node:net';
+import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
+import { isInSubnet, subnetOf } from '@holdfast/base/addresses';
 import type { SetupQuestion } from '@holdfast/bootstrap';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import { LIST_ADDRESSES, type NodePair, onBothNodes, probeNode } from '../../../change/nodes.ts';
@@ -23,33 +24,21 @@ function byNode(nodes: readonly string[]): string {
   return nodes.map((node) => `${node}=ADDRESS`).join(',');
 }
 
-function familyOf(address: string): 'ipv4' | 'ipv6' {
-  return isIP(address) === 4 ? 'ipv4' : 'ipv6';
-}
-
-/** Returns the addresses that each node may use, or undefined if the answer is invalid. */
+/** Returns the subnet of each node, or undefined if the answer is invalid. */
 function parseNetwork(
   nodes: readonly string[],
   answer: string,
-): ReadonlyMap<string, BlockList> | undefined {
+): ReadonlyMap<string, string> | undefined {
   const entries = answer.includes('=')
     ? answer.split(',').map((entry) => /^([^=]+)=([\da-f.:]+)$/i.exec(entry.trim())?.slice(1) ?? [])
     : nodes.map((node) => [node, ...(/^([\da-f.:]+)\/(\d+)$/i.exec(answer)?.slice(1) ?? [])]);
-  const lists = new Map<string, BlockList>();
+  const subnets = new Map<string, string>();
   for (const [node = '', address = '', prefix] of entries) {
-    const list = subnetOf(address, prefix);
-    if (list === undefined || !nodes.includes(node) || lists.has(node)) return undefined;
-    lists.set(node, list);
+    const subnet = subnetOf(address, Number(prefix ?? (isIP(address) === 4 ? 32 : 128)));
+    if (subnet === undefined || !nodes.includes(node) || subnets.has(node)) return undefined;
+    subnets.set(node, subnet);
   }
-  return lists.size === nodes.length ? lists : undefined;
-}
-
-function subnetOf(address: string, prefix: string | undefined): BlockList | undefined {
-  const bits = isIP(address) === 4 ? 32 : 128;
-  if (isIP(address) === 0 || Number(prefix) > bits) return undefined;
-  const list = new BlockList();
-  list.addSubnet(address, Number(prefix ?? bits), familyOf(address));
-  return list;
+  return subnets.size === nodes.length ? subnets : undefined;
 }
 
 /** Returns true if the answer allows all of the addresses. */
@@ -58,10 +47,10 @@ export function isOnNetwork(
   answer: string,
   addresses: readonly string[],
 ): boolean {
-  const lists = [...(parseNetwork(nodes, answer)?.values() ?? [])];
+  const subnets = [...(parseNetwork(nodes, answer)?.values() ?? [])];
   return (
     addresses.length > 0 &&
-    addresses.every((each) => lists.some((list) => list.check(each, familyOf(each))))
+    addresses.every((each) => subnets.some((subnet) => isInSubnet(each, subnet)))
   );
 }
 
@@ -82,8 +71,8 @@ export async function findNetworkAddresses(
 ): Promise<Result<readonly [string, string], string>> {
   const names = nodes.map(({ name }) => name);
   const place = `--${NETWORK_OPTION} ${answer}`;
-  const lists = parseNetwork(names, answer);
-  if (lists === undefined) return fail(`${place}: ${expectation(names)}`);
+  const subnets = parseNetwork(names, answer);
+  if (subnets === undefined) return fail(`${place}: ${expectation(names)}`);
   const floating = listFloatingAddresses(cib);
   const found = await onBothNodes(nodes, async (node) => {
     const output = await probeNode(node, `require ip\n${LIST_ADDRESSES}`);
@@ -91,9 +80,7 @@ export async function findNetworkAddresses(
     const fixed = output.value
       .all('address')
       .filter((each) => !/^(127\.|::1$|fe80:)/.test(each) && !floating.includes(each));
-    const [only, ...more] = fixed.filter(
-      (each) => lists.get(node.name)?.check(each, familyOf(each)) === true,
-    );
+    const [only, ...more] = fixed.filter((each) => isInSubnet(each, subnets.get(node.name) ?? ''));
     if (only === undefined)
       return fail(
         `${place}: ${node.name} has no such fixed address (it has ${fixed.join(', ') || 'none'}); configure one first`,

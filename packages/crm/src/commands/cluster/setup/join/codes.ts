@@ -1,12 +1,8 @@
 /** The codes given to `crm cluster join --code`, one for each cluster member. */
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
-import {
-  isPossibleMemberAddress,
-  isSameAddress,
-  type JoinCode,
-  parseJoinCode,
-} from '@holdfast/bootstrap';
+import { isSameAddress } from '@holdfast/base/addresses';
+import { isPossibleMemberAddress, type JoinCode, parseJoinCode } from '@holdfast/bootstrap';
 import type { CrmShell } from '../../../../core/shell.ts';
 import { hostAddresses } from '../host.ts';
 

@@ -1,15 +1,11 @@
 /** Normalizes host names and addresses for comparison. */
-import { isIPv6, SocketAddress } from 'node:net';
+import { canonicalAddress } from '@holdfast/base/addresses';
 
 /** Returns a text that is equal for all spellings of a comma-separated list of hosts. Names are not resolved. */
 export function comparableHosts(list: string): string {
   return list
     .split(',')
     .map((host) => host.trim().replace(/^\[(.*)\]$/, '$1'))
-    .map((address) =>
-      isIPv6(address)
-        ? new SocketAddress({ address, family: 'ipv6' }).address
-        : address.toLowerCase(),
-    )
+    .map((address) => canonicalAddress(address).toLowerCase())
     .join();
 }

@@ -20,40 +20,27 @@ export type DateSpecFields = {
   readonly weekdays: number;
 };
 
-function isLeapYear(year: number): boolean {
-  return (year % 4 === 0 && year % 100 !== 0) || year % 400 === 0;
+/** `Date` covers about 270,000 years in each direction. A duration may be longer, and then ends at these limits. */
+const YEARS_MAX = 250_000;
+const SECONDS_MAX = YEARS_MAX * 360 * DAY_SECONDS;
+
+function clamp(value: number, limit: number): number {
+  return Math.max(-limit, Math.min(value, limit));
+}
+
+/** Returns the day number of a date. An excess of days carries over into the following months. */
+function dayNumber(year: number, month: number, day: number): number {
+  // `Date.UTC` would add 1900 to a year below 100.
+  return new Date(0).setUTCFullYear(clamp(year, YEARS_MAX), month - 1, day) / 1000 / DAY_SECONDS;
 }
 
 function daysInYear(year: number): number {
-  return isLeapYear(year) ? 366 : 365;
+  return dayNumber(year, 13, 1) - dayNumber(year, 1, 1);
 }
 
 /** Returns the number of days in `month` (1 to 12). */
 function daysInMonth(year: number, month: number): number {
-  if (month === 2) return isLeapYear(year) ? 29 : 28;
-  return [4, 6, 9, 11].includes(month) ? 30 : 31;
-}
-
-/** Returns the day number of January 1. */
-function startOfYear(year: number): number {
-  const before = year - 1;
-  const leaps = (n: number): number =>
-    Math.floor(n / 4) - Math.floor(n / 100) + Math.floor(n / 400);
-  return (year - 1970) * 365 + leaps(before) - leaps(1969);
-}
-
-/**
- * Returns the day number of a date. If `day` exceeds the length of the month, it carries over into the following
- * months.
- */
-function dayNumber(year: number, month: number, day: number): number {
-  let days = startOfYear(year) + day - 1;
-  for (let each = 1; each < month; each += 1) days += daysInMonth(year, each);
-  return days;
-}
-
-function dayOfYear(year: number, ordinal: number): number {
-  return startOfYear(year) + ordinal - 1;
+  return dayNumber(year, month + 1, 1) - dayNumber(year, month, 1);
 }
 
 /** Returns the day number of the Monday of ISO week 1, which is the week that contains January 4. */
@@ -66,35 +53,25 @@ function dayOfWeek(year: number, week: number, weekday: number): number {
   return startOfWeekYear(year) + (week - 1) * 7 + weekday - 1;
 }
 
-/** Returns the weekday, from 1 (Monday) to 7. 1970-01-01 was a Thursday. */
+/** Returns the weekday, from 1 (Monday) to 7. */
 function weekdayOf(day: number): number {
-  return ((((day + 3) % 7) + 7) % 7) + 1;
+  return new Date(day * DAY_SECONDS * 1000).getUTCDay() || 7;
 }
 
 /** Returns the date fields of a time given in seconds since 1970 in the relevant time zone. */
 export function dateSpecFieldsOf(localSeconds: number): DateSpecFields {
-  const day = Math.floor(localSeconds / DAY_SECONDS);
-  const second = Math.floor(localSeconds) - day * DAY_SECONDS;
-  let year = 1970 + Math.floor(day / 365.2425);
-  while (startOfYear(year) > day) year -= 1;
-  while (startOfYear(year + 1) <= day) year += 1;
-  const ordinal = day - startOfYear(year) + 1;
-  let month = 1;
-  let monthday = ordinal;
-  while (monthday > daysInMonth(year, month)) {
-    monthday -= daysInMonth(year, month);
-    month += 1;
-  }
-  let weekyear = year + 1;
-  while (startOfWeekYear(weekyear) > day) weekyear -= 1;
+  const date = new Date(clamp(Math.floor(localSeconds), SECONDS_MAX) * 1000);
+  const day = Math.floor(date.getTime() / 1000 / DAY_SECONDS);
+  const year = date.getUTCFullYear();
+  const weekyear = [year + 1, year].find((each) => startOfWeekYear(each) <= day) ?? year - 1;
   return {
     years: year,
-    months: month,
-    monthdays: monthday,
-    yeardays: ordinal,
-    hours: Math.floor(second / 3600),
-    minutes: Math.floor(second / 60) % 60,
-    seconds: second % 60,
+    months: date.getUTCMonth() + 1,
+    monthdays: date.getUTCDate(),
+    yeardays: day - dayNumber(year, 1, 0),
+    hours: date.getUTCHours(),
+    minutes: date.getUTCMinutes(),
+    seconds: date.getUTCSeconds(),
     weekyears: weekyear,
     weeks: Math.floor((day - startOfWeekYear(weekyear)) / 7) + 1,
     weekdays: weekdayOf(day),
@@ -116,7 +93,7 @@ const DATES: readonly (readonly [RegExp, (parts: readonly number[]) => number | 
   [
     new RegExp(`^(\\d{4})-?(\\d{3})()${TIME}$`),
     ([y = 0, ordinal = 0]) =>
-      ordinal >= 1 && ordinal <= daysInYear(y) ? dayOfYear(y, ordinal) : undefined,
+      ordinal >= 1 && ordinal <= daysInYear(y) ? dayNumber(y, 1, ordinal) : undefined,
   ],
 ];
 
@@ -159,7 +136,7 @@ export function addRuleDuration(localSeconds: number, parts: RuleDuration): numb
   const start = dateSpecFieldsOf(localSeconds);
   const ofDay = localSeconds - Math.floor(localSeconds / DAY_SECONDS) * DAY_SECONDS;
   const year = start.years + (parts.years ?? 0);
-  let day = dayOfYear(year, start.yeardays);
+  let day = dayNumber(year, 1, start.yeardays);
   if (parts.months !== undefined && parts.months !== 0) {
     const at = dateSpecFieldsOf(day * DAY_SECONDS);
     const months = at.years * 12 + at.months - 1 + parts.months;

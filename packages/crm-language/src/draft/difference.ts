@@ -1,5 +1,6 @@
 /** Computes the differences between two configurations, object by object, in crm syntax. */
 import { sameXml, type XmlElement } from '@holdfast/cib';
+import { diffArrays } from 'diff';
 import { everyCrmObject } from './cib-objects.ts';
 import { objectTexts, selectCrmObjects } from './select.ts';
 
@@ -77,46 +78,12 @@ function linesOf(plain = '', shown = ''): ObjectLines {
   return { shown, lines };
 }
 
-/** Corresponding lines of `before` and `after`. If both are set, the line is unchanged. */
-type Pair = { readonly old: Line | undefined; readonly now: Line | undefined };
-
-/** Computes a line diff based on the longest common subsequence. */
 function diffLines(before: readonly Line[], after: readonly Line[]): readonly string[] {
-  return pairLines(before, after).map(({ old, now }) => {
-    if (old === undefined) return `+${now?.shown ?? ''}`;
-    return now === undefined ? `-${old.shown}` : ` ${now.shown}`;
-  });
-}
-
-function pairLines(before: readonly Line[], after: readonly Line[]): readonly Pair[] {
-  const common = commonLengths(before, after);
-  const pairs: Pair[] = [];
-  let [i, j] = [0, 0];
-  while (i < before.length && j < after.length) {
-    const [old, now] = [before[i], after[j]];
-    const isSame = old?.plain === now?.plain;
-    const isGone = !isSame && common(i + 1, j) >= common(i, j + 1);
-    const isNew = !isSame && !isGone;
-    pairs.push({ old: isNew ? undefined : old, now: isGone ? undefined : now });
-    i += isNew ? 0 : 1;
-    j += isGone ? 0 : 1;
-  }
-  const gone = before.slice(i).map((old) => ({ old, now: undefined }));
-  return [...pairs, ...gone, ...after.slice(j).map((now) => ({ old: undefined, now }))];
-}
-
-/** Returns a function that gives the length of the longest common subsequence starting at the given line indexes. */
-function commonLengths(
-  before: readonly Line[],
-  after: readonly Line[],
-): (i: number, j: number) => number {
-  const lengths = before.map(() => after.map(() => 0));
-  const common = (i: number, j: number): number => lengths[i]?.[j] ?? 0;
-  for (const [i, row] of [...lengths.entries()].reverse())
-    for (let j = after.length - 1; j >= 0; j -= 1)
-      row[j] =
-        before[i]?.plain === after[j]?.plain
-          ? common(i + 1, j + 1) + 1
-          : Math.max(common(i + 1, j), common(i, j + 1));
-  return common;
+  const comparator = (one: Line, other: Line): boolean => one.plain === other.plain;
+  return diffArrays([...before], [...after], { comparator }).flatMap(
+    ({ added, removed, value }) => {
+      const sign = added ? '+' : removed ? '-' : ' ';
+      return value.map(({ shown }) => `${sign}${shown}`);
+    },
+  );
 }

@@ -1,8 +1,9 @@
-// Builds `@holdfast/agent` for use outside a checkout. The `base` package is copied into a subdirectory, so that the
-// library has no dependencies.
+// Builds `@holdfast/agent` for use outside a checkout. The `base` package is copied into a subdirectory, and the XML
+// parser is bundled, so that the library has no dependencies.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { licensesOf } from './licenses.mjs';
 import { ROOT } from './workspaces.mjs';
 
 const COMPILER = 'node_modules/typescript-native/bin/tsc';
@@ -48,4 +49,21 @@ function copyPackage(packageName, to, base, files) {
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(to, name), text);
   }
+}
+
+/** Writes the whole library for npm. */
+export async function buildAgentLibrary(to) {
+  copyAgentLibrary(to);
+  // This module is also imported before the dependencies are installed.
+  const { build } = await import('esbuild');
+  const { metafile } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: ['packages/agent/src/xml-tags.ts'],
+    outdir: to,
+    bundle: true,
+    format: 'esm',
+    target: 'node20.19',
+    metafile: true,
+  });
+  writeFileSync(join(to, 'licenses.txt'), licensesOf(Object.keys(metafile.inputs), ROOT));
 }

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
+import { buildAgentLibrary, writeAgentTypes } from './agent-library.mjs';
 import { compile } from './compile.mjs';
 import { installManual } from './manual/install.mjs';
 import { readJson, ROOT } from './workspaces.mjs';
@@ -64,7 +64,7 @@ await compile({ withTests: false });
 writeAgentTypes();
 // Imported late, because `prepare.mjs` installs its dependencies.
 const { buildClientLibrary } = await import('./client-library.mjs');
-const packAgent = (directory) => packLibrary('agent', copyAgentLibrary, directory);
+const packAgent = (directory) => packLibrary('agent', buildAgentLibrary, directory);
 const packClient = (directory) => packLibrary('client', buildClientLibrary, directory);
 for (const make of [packHoldfast, packAgent, packClient]) {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));

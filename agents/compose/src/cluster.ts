@@ -2,6 +2,7 @@
  * Queries the resource's current settings. An operation does not carry them, and a recurring monitor keeps running if
  * they change. The queries are made only if a container needs attention.
  */
+import { readXmlTags } from '@holdfast/agent/xml';
 import { type Operation, runCommand, within } from './operation.ts';
 
 const QUERY_MS = 10_000;
@@ -13,7 +14,12 @@ export async function isManaged(operation: Operation): Promise<boolean> {
   const output = await runCommand(within(operation, QUERY_MS), command);
   if (!output.ok)
     log('warning', `no container is restarted, because crm_mon failed: ${output.fault}`);
-  return output.ok && !/<resource [^>]* managed="false"/.test(output.value);
+  return (
+    output.ok &&
+    readXmlTags(output.value, 'resource').every(
+      ({ attributes }) => attributes['managed'] !== 'false',
+    )
+  );
 }
 
 /** Includes a check that the resource inherits. */

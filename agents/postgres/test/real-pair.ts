@@ -231,7 +231,7 @@ function formatCib({ host, members, nodes }: FakeCluster, isConfiguration: boole
       ? `<node id="${uname}" uname="${uname}">${pairs.join('')}</node>`
       : `<node_state uname="${uname}" ${state}/>`;
   });
-  return lines.join('\n');
+  return `<xpath-query>${lines.join('\n')}</xpath-query>`;
 }
 
 export function recordOf({ host }: FakeCluster, node: NodeName): string | undefined {

@@ -43,7 +43,7 @@ void t.test("validation prints the lines that initdb's defaults lack", async (t)
     const host = createAgentTestHost({
       run: (command) =>
         command[0] === 'cibadmin'
-          ? '<node id="1" uname="haone"/><node id="2" uname="hatwo"/>'
+          ? '<nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>'
           : settings[command[command.indexOf('-C') + 1] ?? ''],
     });
     for (const name of ['PG_VERSION', 'postgresql.conf'])

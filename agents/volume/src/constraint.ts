@@ -1,5 +1,6 @@
 /** Maintains the fence-peer handler's constraint, which allows only one node to be promoted. */
 import { describeFailedCommand } from '@holdfast/agent';
+import { readXmlTags } from '@holdfast/agent/xml';
 import type { VolumeContext } from './parameters.ts';
 
 /** The agent keeps a `copy` of the handler's constraint while it removes the `original`. */
@@ -32,19 +33,20 @@ function xpathOf(context: VolumeContext, clone: string, kind: Kind): string {
 /** Unlike `readConstraints`, this needs no XPath query, so it is cheap enough for every monitor. */
 export async function mayHaveConstraints(context: VolumeContext): Promise<boolean> {
   const section = await cibadmin(context, '--query', '--scope', 'constraints');
-  return section.includes(` id="${prefixOf(context, 'original')}-`);
+  const prefix = `${prefixOf(context, 'original')}-`;
+  return readXmlTags(section, 'rsc_location').some(({ attributes }) =>
+    attributes['id']?.startsWith(prefix),
+  );
 }
 
 export async function readConstraints(context: VolumeContext): Promise<Constraints> {
   const parents = `//*[self::clone or self::master][.//primitive[@id='${context.resource}']]`;
-  const [, clone] =
-    / id="([^"']+)"/.exec(
-      await cibadmin(context, '--query', '--no-children', '--xpath', parents),
-    ) ?? [];
+  const found = await cibadmin(context, '--query', '--no-children', '--xpath', parents);
+  const clone = readXmlTags(found, 'clone', 'master')[0]?.attributes['id'];
   if (clone === undefined) throw new Error(`${context.resource} is not in a clone`);
   const ownerOf = async (kind: Kind): Promise<string | undefined> => {
     const xml = await cibadmin(context, '--query', '--xpath', xpathOf(context, clone, kind));
-    return / value="([^"]*)"/.exec(xml)?.[1];
+    return readXmlTags(xml, 'expression')[0]?.attributes['value'];
   };
   return { clone, owners: { original: await ownerOf('original'), copy: await ownerOf('copy') } };
 }

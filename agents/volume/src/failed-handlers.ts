@@ -4,7 +4,8 @@
  *
  * Each step is also safe while the handler is still running.
  */
-import { errorMessage, hasNodeStartedAlone, readNodeStates, type Warning } from '@holdfast/agent';
+import { errorMessage, hasNodeStartedAlone, type Warning } from '@holdfast/agent';
+import { readNodeStates } from '@holdfast/agent/xml';
 import {
   type DrbdResource,
   type DrbdStatus,

@@ -5,6 +5,7 @@
  * changed first, and the record stays pending until the kernel has the policy too.
  */
 import { describeFailedCommand, errorMessage, fail, ok, type Result } from '@holdfast/agent';
+import { readXmlTags } from '@holdfast/agent/xml';
 import {
   describeDrbdGuardFailure,
   describeDrbdGuardRecord,
@@ -74,7 +75,9 @@ export async function planGuard(
   if (context.parameters.allow_data_loss || findDrbdGuardGaps(resource) === undefined)
     return ok(undefined);
   const { stdout } = await context.run(['cibadmin', '--query', '--scope', 'nodes']);
-  const clusterNodes = [...stdout.matchAll(/ uname="([^"]*)"/g)].map(([, name = '']) => name);
+  const clusterNodes = readXmlTags(stdout, 'node').map(
+    ({ attributes }) => attributes['uname'] ?? '',
+  );
   return inspectDrbdGuard(context, resource, { node: context.node ?? '', clusterNodes });
 }
 

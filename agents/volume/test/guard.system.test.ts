@@ -43,7 +43,8 @@ function volume(test: Test, { version = 8, body = '', common = '', ...names }: O
     run: (command, _, options) => {
       const line = command.join(' ');
       if (line === 'cat /proc/drbd') return `version: ${version}.4.11\n${kernel.state}\n`;
-      if (line.includes('--scope nodes')) return `<node uname="${node}"/><node uname="hatwo"/>`;
+      if (line.includes('--scope nodes'))
+        return `<nodes><node uname="${node}"/><node uname="hatwo"/></nodes>`;
       if (line.startsWith('drbdsetup status')) return version === 9 ? '[]' : { code: 20 };
       if (/^(drbdsetup|cibadmin|crm_|test -x \/usr\/lib\/holdfast)/.test(line)) return undefined;
       if (kernel.isReadOnly && options.env !== undefined)

@@ -55,7 +55,8 @@ export {
   readResumePolicy,
   type ResumePolicy,
 } from './resumption.ts';
-export { type NodeState, readNodeStates } from './node-states.ts';
+export { readNodeStates } from './lazy-node-states.ts';
+export type { NodeState } from './node-states.ts';
 export type { DataRecords } from './data-records.ts';
 export type { NodeAttributeOptions, NodeAttributes, PromotionScore } from './node-attributes.ts';
 export type {

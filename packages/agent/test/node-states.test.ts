@@ -11,7 +11,8 @@ const ROWS = [
   ['in_ccm="true" crmd="offline" expected="member"', 'unclean'],
   ['', 'unclean'],
 ] as const;
-const STATUS = ROWS.map(([words], index) => `<node_state uname="n${index}" ${words}/>`).join('\n');
+const TAGS = ROWS.map(([words], index) => `<node_state uname="n${index}" ${words}/>`);
+const STATUS = `<xpath-query>${TAGS.join('\n')}<!-- <node_state uname="n0"/> --></xpath-query>`;
 
 void t.test('an absent node counts as down only when that is confirmed', async (t) => {
   const nodes = await readNodeStates(createAgentTestHost({ run: () => STATUS }));

@@ -10,6 +10,7 @@ import {
   SSH_NODE_KEY_PATH,
   SSH_PEERS_PATH,
 } from '@holdfast/base';
+import { firstChild, parseXml } from '@holdfast/cib';
 import {
   type GuestProblem,
   type GuestRunner,
@@ -109,5 +110,8 @@ export async function checkLibvirtUri(run: GuestRunner, uri: string): Promise<Gu
 }
 
 function hostUuid(capabilities: string): string | undefined {
-  return /<uuid>(.*)<\/uuid>/.exec(capabilities)?.[1];
+  const root = parseXml(capabilities);
+  const host = root.ok ? firstChild(root.value, 'host') : undefined;
+  const [text] = (host && firstChild(host, 'uuid'))?.children ?? [];
+  return text?.kind === 'text' ? text.text : undefined;
 }

@@ -74,7 +74,7 @@ void t.test('a migration uses the recorded login', async (t) => {
     'peers.json': JSON.stringify([
       { node: 'hatwo', user: 'admin', port: 2222, hostKeys: [publicKey], publicKey },
     ]),
-    capabilities: '<uuid>1</uuid>',
+    capabilities: '<capabilities><host><uuid>1</uuid></host></capabilities>',
   });
   const login = await connectGuestPeer(host, peer);
   t.match(

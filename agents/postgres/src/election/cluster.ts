@@ -1,5 +1,6 @@
 /** The state of the cluster: its nodes, the record, and what each instance publishes. */
-import { errorMessage, readNodeStates } from '@holdfast/agent';
+import { errorMessage } from '@holdfast/agent';
+import { readNodeStates } from '@holdfast/agent/xml';
 import {
   type PostgresNodeState,
   type PostgresRole,

@@ -7,6 +7,7 @@
  * as outdated.
  */
 import { describeFailedCommand, type RunOptions } from '@holdfast/agent';
+import { readXmlTags } from '@holdfast/agent/xml';
 import {
   isPromotablePostgresNode,
   type PostgresDataState,
@@ -25,7 +26,6 @@ export type PostgresRecord = Pick<PostgresView, 'adopted' | 'replacement' | 'isO
 
 type XmlAttributes = Readonly<Record<string, string>>;
 
-/** IDs are kept in their escaped form, as they appear in the XML. */
 type CibNode = {
   readonly name: string;
   readonly id: string;
@@ -151,7 +151,7 @@ export async function changePostgresRecord(
 
 async function readVersion(world: PostgresWorld): Promise<XmlAttributes> {
   const xml = await queryCib(world, ['--no-children', '--xpath', '/cib']);
-  return parseXmlAttributes(/<cib\b([^>]*)/.exec(xml)?.[1] ?? '');
+  return readXmlTags(xml, 'cib')[0]?.attributes ?? {};
 }
 
 function formatVersions(version: XmlAttributes): string {
@@ -188,8 +188,13 @@ function patchNode({ id, sets, pairs }: CibNode, values: XmlAttributes): readonl
 
 function parseNodes(xml: string): readonly CibNode[] {
   const nodes: CibNode[] = [];
-  for (const [, tag, words = ''] of xml.matchAll(/<(node|instance_attributes|nvpair)\b([^>]*)/g)) {
-    const { id = '', uname = '', name = '', value = '' } = parseXmlAttributes(words);
+  for (const { name: tag, attributes } of readXmlTags(
+    xml,
+    'node',
+    'instance_attributes',
+    'nvpair',
+  )) {
+    const { id = '', uname = '', name = '', value = '' } = attributes;
     const node = nodes.at(-1);
     if (tag === 'node') nodes.push({ name: uname, id, sets: [], pairs: new Map() });
     else if (tag === 'instance_attributes') node?.sets.push(id);
@@ -207,9 +212,4 @@ async function queryCib(world: PostgresWorld, words: readonly string[]): Promise
   const ran = await world.run(['cibadmin', '--query', ...words], cibQueryOptions(world));
   if (ran.code !== 0) throw new Error(`cannot query the cluster: ${describeFailedCommand(ran)}`);
   return ran.stdout;
-}
-
-function parseXmlAttributes(words: string): XmlAttributes {
-  const pairs = [...words.matchAll(/([\w-]+)="([^"]*)"/g)];
-  return Object.fromEntries(pairs.map(([, name = '', value = '']) => [name, value]));
 }

@@ -78,7 +78,7 @@ async function recipeRecords(call: Call, root: string): Promise<readonly object[
   for (const [name, planner] of Object.entries(planners)) {
     const { change, steps } = await call<Change>(
       'crm/dist/recipes/apply#setupChange',
-      { nodes: nodesBelow(root), definition: { name } },
+      { nodes: nodesBelow(root), definition: { name }, workload: { name } },
       { plan: await planner(call), started: 0, wasManaged: false },
     );
     const { title, data } = steps.at(-1) ?? {};

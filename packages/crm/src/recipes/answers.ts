@@ -5,7 +5,7 @@ import type { CrmShell } from '../core/shell.ts';
 import { passwordInFile, askSetupQuestions } from '../core/questions/questions.ts';
 import type { NodePair } from '../change/nodes.ts';
 import { PASSWORD_OPTION } from '../workloads/common/plan.ts';
-import type { Recipe } from '../workloads/common/recipe.ts';
+import type { Workload } from '../workloads/common/workload.ts';
 
 export type GivenAnswers = {
   /** The answers that were given as options. */
@@ -16,12 +16,12 @@ export type GivenAnswers = {
 type AnswerSources = {
   readonly shell: CrmShell;
   readonly nodes: NodePair;
-  readonly definition: Recipe;
+  readonly workload: Workload;
   readonly input: GivenAnswers;
 };
 
 export async function collectAnswers(
-  { shell, nodes, definition, input }: AnswerSources,
+  { shell, nodes, workload, input }: AnswerSources,
   earlier: SetupAnswers,
 ): Promise<Result<SetupAnswers, readonly string[]>> {
   const options = givenAnswers(input);
@@ -29,10 +29,10 @@ export async function collectAnswers(
   if (!password.ok) return password;
   const given = { ...earlier, ...options, ...password.value };
   if (shell.io.ask !== undefined && mayChooseData(given))
-    for (const line of await definition.survey(nodes)) shell.io.err(`${line}\n`);
+    for (const line of await workload.survey(nodes)) shell.io.err(`${line}\n`);
   const names = nodes.map(({ name }) => name);
   const questions = (answers: SetupAnswers): readonly SetupQuestion[] =>
-    definition.questions(names, answers);
+    workload.questions(names, answers);
   const asked = await askSetupQuestions(shell, questions, given);
   // A later answer can invalidate an option. The second pass finds every question answered, and only checks.
   return asked.ok
@@ -42,12 +42,12 @@ export async function collectAnswers(
 
 /** Checks `given` without asking for missing answers. `known` determines which questions apply. */
 export function findInvalidAnswers(
-  { nodes, definition }: AnswerSources,
+  { nodes, workload }: AnswerSources,
   given: SetupAnswers,
   known: SetupAnswers = given,
 ): readonly string[] {
   const names = nodes.map(({ name }) => name);
-  return definition
+  return workload
     .questions(names, known)
     .flatMap((question) => {
       const answer = given[question.option];

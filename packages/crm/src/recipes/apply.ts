@@ -6,20 +6,19 @@ import { fetchCib } from '../core/cib/change.ts';
 import type { RecipeStep } from '../workloads/common/plan.ts';
 import { finishSetup, waitForStandby } from './finish.ts';
 import { outlineSetup } from './outline.ts';
-import { stepEntry } from './plan-text.ts';
 import { findRollbackObstacle, type SetupProgress, setupName } from './record.ts';
 import type { Session } from './session.ts';
-import { runStep, undoStep } from './steps.ts';
+import { hasEffectToUndo, runStep, stepEntry, undoStep } from './steps.ts';
 import { withCurrentDiskRollback } from '../workloads/volume/disk-plan.ts';
 
 /** The change continues with the step that was interrupted. */
 export function setupChange(
-  { shell, nodes, definition }: Session,
+  { shell, nodes, workload }: Session,
   { plan, started, wasManaged }: SetupProgress,
   password?: string,
 ): ChangePlan {
-  const name = setupName(definition.name, plan.answers);
-  const change = recipeChange(definition.name, name);
+  const name = setupName(workload.name, plan.answers);
+  const change = recipeChange(workload.name, name);
   const configured = plan.steps.findIndex(({ kind }) => kind === 'configure');
   const hint =
     (plan.answers['check'] ?? 'none') === 'none' ? '' : ' (with a new --check if that was wrong)';
@@ -35,7 +34,7 @@ export function setupChange(
       run: () => runStep({ shell, nodes, password }, step),
     })),
     from: Math.max(0, started - 1),
-    summary: outlineSetup(definition.name, nodes, plan.answers),
+    summary: outlineSetup(workload.name, nodes, plan.answers),
     finish: () => finishSetup(shell, plan),
     wait: () => waitForStandby(shell, nodes, name, plan),
     advice: `the setup is incomplete; correct the problem and run ${change.command} again${hint}, or roll it back with ${change.undoCommand ?? ''}`,
@@ -44,19 +43,19 @@ export function setupChange(
 
 /** Rolls back the started steps in reverse order. A record can be weeks old, and its resources may be in production. */
 export function rollbackChange(
-  { shell, nodes, definition, input }: Session,
+  { shell, nodes, workload, input }: Session,
   progress: SetupProgress,
   needsConsent: boolean,
 ): ChangePlan {
   const { plan, started, wasManaged } = progress;
-  const name = setupName(definition.name, plan.answers);
-  const change = recipeChange(definition.name, name);
+  const name = setupName(workload.name, plan.answers);
+  const change = recipeChange(workload.name, name);
   const effective = [...withCurrentDiskRollback(plan.steps).slice(0, started).entries()]
     .filter(([, step]) => hasEffectToUndo(step))
     .toReversed();
   const keptNoteOf = (step: RecipeStep): string | undefined =>
     wasManaged && 'keptNote' in step ? step.keptNote : undefined;
-  const context = { shell, nodes, plan, wasManaged, to: input.to, password: undefined };
+  const context = { shell, nodes, plan, wasManaged, to: input.to };
   const steps = effective
     .filter(([, step]) => keptNoteOf(step) === undefined)
     .map(([index, step]): ChangeStep => ({
@@ -88,9 +87,4 @@ export function rollbackChange(
     finish: () => Promise.resolve(ok('The setup was rolled back.')),
     advice: `the rollback is incomplete; correct the problem and run ${change.undoCommand ?? ''} again`,
   };
-}
-
-function hasEffectToUndo(step: RecipeStep): boolean {
-  if (step.kind === 'commands') return step.undo.length > 0;
-  return !['verify-disk', 'copy', 'images'].includes(step.kind);
 }

@@ -35,7 +35,7 @@ export async function updateSetup(
     given.shell.io.out('The options match no existing setup, so they describe a new one.\n');
     return undefined;
   }
-  const change = updateChange(given.definition.name, setup.name);
+  const change = updateChange(given.workload.name, setup.name);
   const earlier = given.unfinished.find((each) => isSameChange(each, change))?.data as
     | UpdateProgress
     | undefined;

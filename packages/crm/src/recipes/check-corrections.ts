@@ -1,7 +1,7 @@
 /** Replaces the checks of an unfinished setup. A wrong check fails only at the end, when the data has been moved. */
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { objectId } from '../workloads/common/objects.ts';
-import type { RecipePlan } from '../workloads/common/plan.ts';
+import { configuredObjects, type RecipePlan } from '../workloads/common/plan.ts';
 import { checkParameterName } from '../workloads/common/checks.ts';
 
 export type CorrectedPlan = {
@@ -40,9 +40,7 @@ function correctCheck(
   const old = plan.answers[option];
   if (check === undefined || old === undefined || check === old) return earlier;
   const oldWord = `${nameFor(old)}=${old}`;
-  const object = plan.steps
-    .flatMap((step) => (step.kind === 'configure' ? step.objects : []))
-    .find((each) => each.includes(oldWord));
+  const object = configuredObjects(plan).find((each) => each.includes(oldWord));
   if (object === undefined) return earlier;
   const settings = check === 'none' ? [] : [[nameFor(check), check]];
   const corrected = object.flatMap((word) =>

@@ -13,13 +13,13 @@ import {
 import type { Outcome } from '../change/plan.ts';
 
 export async function findSetup(
-  { nodes, definition, input }: Session,
+  { nodes, workload, input }: Session,
   cib: XmlElement,
 ): Promise<FinishedSetup | undefined> {
   const names = nodes.map(({ name }) => name);
   const given = givenAnswers(input);
-  const { answers } = answerSetupUnattended((known) => definition.questions(names, known), given);
-  return await definition.readSetup({ nodes, cib, answers, given });
+  const { answers } = answerSetupUnattended((known) => workload.questions(names, known), given);
+  return await workload.readSetup({ nodes, cib, answers, given });
 }
 
 /** Also reports the differences. */

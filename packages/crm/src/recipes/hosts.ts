@@ -27,7 +27,7 @@ import {
 import { crmCommandsStep } from '../workloads/common/resources.ts';
 import { setupNamed } from '../workloads/common/setups.ts';
 import { changeStep } from './steps.ts';
-import { workloadOf, WORKLOADS } from './workloads.ts';
+import { STORAGE, workloadOf, WORKLOADS } from './workloads.ts';
 
 export type Site = HostContext & { readonly cluster: Cluster };
 
@@ -76,7 +76,7 @@ async function findLostData(
 ): Promise<readonly string[]> {
   const errors: string[] = [];
   for (const primitive of primitives) {
-    const holders = await workloadOf(primitive)?.inspect?.(site, primitive);
+    const holders = await workloadOf(primitive)?.storage?.findHolders(site, primitive);
     if (holders?.ok === false) errors.push(...holders.fault);
     else if (holders?.value.length === 0)
       errors.push(
@@ -99,7 +99,7 @@ export async function readSite(
   const primitives = listPrimitives(cluster, nodes[1].name);
   const diskOf = parseDisks(
     disks,
-    primitives.flatMap(({ parameters }) => parameters['drbd_resource'] ?? []),
+    primitives.flatMap((each) => STORAGE.flatMap(({ diskNameOf }) => diskNameOf?.(each) ?? [])),
     nodes.map(({ name }) => name),
   );
   if (!diskOf.ok) return diskOf;
@@ -142,9 +142,9 @@ export async function planHost(site: HostContext, ids?: readonly string[]): Prom
       Object.keys(parameters).some((name) => file === `${secrets}/${id}/${name}`),
     );
   const parts = [await copyNeededFiles(site, secrets, isInUse)];
-  for (const { owns, plan } of WORKLOADS)
+  for (const { owns, prepare } of WORKLOADS)
     for (const primitive of selected.filter(({ agent }) => owns(agent)))
-      parts.push(await plan(site, primitive));
+      parts.push(await prepare(site, primitive));
   return joinPreparations(parts);
 }
 

@@ -1,6 +1,5 @@
 /** Plans `crm setup update --replication-network`, which moves the replication of running volumes and databases. */
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import { ownAttachment } from '@holdfast/base/attachments';
 import {
   type Cluster,
   type ReplicatedResource,
@@ -10,19 +9,12 @@ import {
 import type { XmlElement } from '@holdfast/cib';
 import { type ChangeIdentity, readClusterFromXml } from '@holdfast/crm-status';
 import { fetchCib } from '../core/cib/change.ts';
-import { planSecuredLink } from '../workloads/volume/secure/run.ts';
-import { onBothNodes } from '../change/nodes.ts';
 import { findNetworkAddresses } from '../workloads/common/replication/network.ts';
-import {
-  findCarrierDependency,
-  inspectHostNetwork,
-} from '../workloads/common/replication/host-network.ts';
 import {
   type LiveChange,
   type MoveTarget,
   combineLiveChanges,
 } from '../workloads/common/replication/live-change.ts';
-import { planDatabaseMove } from '../workloads/postgres/move-database.ts';
 import {
   type ChangeContext,
   type PlanOutcome,
@@ -31,6 +23,7 @@ import {
   CLUSTER_SUBJECT,
 } from '../change/plan.ts';
 import { ownerOf } from '../workloads/common/setups.ts';
+import { STORAGE } from './workloads.ts';
 
 export type MoveInput = { readonly name?: string | undefined; readonly network: string };
 
@@ -94,38 +87,11 @@ export async function planMoves(
 ): Promise<Result<readonly LiveChange[], readonly string[]>> {
   const planned: Result<LiveChange, readonly string[]>[] = [];
   for (const each of resources)
-    planned.push(
-      await (each.volume === undefined
-        ? planDatabaseMove(target, each)
-        : planVolumeMove(target, each.volume)),
-    );
+    for (const { planMove } of STORAGE) {
+      const move = await planMove(target, each);
+      if (move !== undefined) planned.push(move);
+    }
   const errors = planned.flatMap((each) => (each.ok ? [] : each.fault));
   const moves = planned.flatMap((each) => (each.ok ? each.value : []));
   return errors.length > 0 ? fail([...new Set(errors)]) : ok(moves);
-}
-
-/** The fix of a finding must not trade the failover after a pulled cable for the one after a power loss. */
-async function planVolumeMove(
-  { shell, nodes, addresses }: MoveTarget,
-  resource: string,
-): Promise<Result<LiveChange, readonly string[]>> {
-  const byNode = new Map(nodes.map(({ name }, index) => [name, addresses[index] ?? '']));
-  const move = await planSecuredLink(shell, nodes, resource, byNode);
-  if (!move.ok) return fail([move.fault]);
-  if (move.value.steps.length === 0 || shell.options.isForced) return move;
-  const found = await onBothNodes(nodes, async (node) => {
-    const host = await inspectHostNetwork(node);
-    if (!host.ok) return host;
-    const address = byNode.get(node.name) ?? '';
-    const nic = ownAttachment(host.value.interfaces, address)?.nic ?? '';
-    return ok(await findCarrierDependency(node, nic, address));
-  });
-  if (!found.ok) return fail([found.fault]);
-  const dependencies = found.value.flatMap((each) => each ?? []);
-  return dependencies.length === 0
-    ? move
-    : fail([
-        ...dependencies,
-        'on a direct cable, DRBD would be unable to take over from a node that is off; correct this first or, if the network has a switch, use crm --force',
-      ]);
 }

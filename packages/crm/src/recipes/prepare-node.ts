@@ -82,7 +82,7 @@ function findObstacle({
 }: Site): string | undefined {
   const unproven = primitives.find(
     (each) =>
-      workloadOf(each)?.inspect !== undefined &&
+      workloadOf(each)?.storage !== undefined &&
       nodeWithRole(cluster, each.id, 'Promoted')?.name !== survivor.name,
   );
   if (unproven !== undefined)

@@ -58,8 +58,8 @@ type Progress = {
 
 const CHANGE = { kind: 'setup rebuild', subject: 'cluster' };
 
-/** These resources run after a rebuild, so that the administrator can restore the data. */
-const STORAGE_AGENT = /^ocf:holdfast:(volume|filesystem|postgres|address)$/;
+/** These resources run after a rebuild along with the storage, so that the administrator can restore the data. */
+const ACCESS_AGENT = /^ocf:holdfast:(filesystem|address)$/;
 
 export function rebuildPair(shell: CrmShell, input: RebuildInput): Promise<ShellExitCode> {
   return runChange(shell, input, (context) => planRebuild(context, input));
@@ -117,7 +117,9 @@ function parseChoices(
   { nodes, primitives }: Site,
   values: readonly string[],
 ): Outcome<ReadonlyMap<string, string>> {
-  const ids = primitives.filter(({ agent }) => agent.type === 'postgres').map(({ id }) => id);
+  const ids = primitives
+    .filter((each) => workloadOf(each)?.storage?.canChooseCopy === true)
+    .map(({ id }) => id);
   const choices = new Map<string, string>();
   for (const value of values) {
     const [, id = '', given = ''] = /^([^=]*)=(.*)$/.exec(value) ?? [];
@@ -139,9 +141,9 @@ async function planWorkloads(
   const parts = [await planBothHosts(site)];
   const unprepared: string[] = [];
   for (const primitive of site.primitives) {
-    const { inspect, rebuild } = workloadOf(primitive) ?? {};
+    const { storage, rebuild } = workloadOf(primitive) ?? {};
     if (rebuild === undefined) continue;
-    const holders = (await inspect?.(site, primitive)) ?? ok([]);
+    const holders = (await storage?.findHolders(site, primitive)) ?? ok([]);
     const part = holders.ok
       ? await rebuild(
           { ...site, seed, holders: holders.value, chosen: choices.get(primitive.id) },
@@ -168,7 +170,10 @@ function listApplications({ cluster }: Site): readonly string[] {
 }
 
 function isStorage({ agent }: ClusterResource): boolean {
-  return agent !== undefined && STORAGE_AGENT.test(formatAgentName(agent));
+  return (
+    agent !== undefined &&
+    (workloadOf({ agent })?.storage !== undefined || ACCESS_AGENT.test(formatAgentName(agent)))
+  );
 }
 
 /** Leaves out what the configuration keeps stopped. */
@@ -249,7 +254,7 @@ async function finishRebuild(shell: CrmShell, progress: Progress): Promise<Outco
   const after = await readCrmStatus(shell);
   if (!after.ok) return daemonFailure(after.fault);
   const places = storage
-    .filter(({ agent }) => agent?.type === 'volume')
+    .filter(({ agent }) => agent && workloadOf({ agent })?.storage?.diskNameOf !== undefined)
     .map(({ xmlId }) => {
       const node = nodeWithRole(after.value.found, xmlId, 'Promoted')?.name ?? 'no node';
       return `${xmlId} is active on ${node}.`;

@@ -6,7 +6,7 @@ import { everyResourceElement } from '@holdfast/crm-language';
 import type { ChangeRecord } from '@holdfast/crm-status';
 import { repeatedAnswer } from '../workloads/common/application.ts';
 import { objectId } from '../workloads/common/objects.ts';
-import type { RecipePlan } from '../workloads/common/plan.ts';
+import { configuredObjects, type RecipePlan } from '../workloads/common/plan.ts';
 import { findDependents, idOf } from '../workloads/common/setups.ts';
 import { givenAnswers } from './answers.ts';
 import type { Session } from './session.ts';
@@ -36,28 +36,28 @@ export function setupName(recipe: string, answers: SetupAnswers): string {
 
 /** Returns the unfinished setup that the options name. Without `--undo`, they may also correct it. */
 export function findUnfinishedSetup(session: Session): Result<SetupProgress | undefined, string> {
-  const { unfinished, definition, input } = session;
+  const { unfinished, workload, input } = session;
   const given = givenAnswers(input);
   const named = unfinished
-    .filter(({ kind }) => kind === `setup ${definition.name}`)
+    .filter(({ kind }) => kind === `setup ${workload.name}`)
     .flatMap((record) => progressOf(record) ?? [])
     .filter(({ plan }) => isNamed(session, plan.answers));
   const exact = named.filter(({ plan }) => agree(IDENTIFYING_OPTIONS, given, plan.answers));
   const found = exact.length > 0 ? exact : named;
-  const names = found.map(({ plan }) => setupName(definition.name, plan.answers));
+  const names = found.map(({ plan }) => setupName(workload.name, plan.answers));
   return found.length > 1
     ? fail(`several setups are unfinished (${names.join(', ')}); select one with --name`)
     : ok(found[0]);
 }
 
-function isNamed({ nodes, definition, input }: Session, stored: SetupAnswers): boolean {
+function isNamed({ nodes, workload, input }: Session, stored: SetupAnswers): boolean {
   const given = givenAnswers(input);
-  const name = setupName(definition.name, stored);
+  const name = setupName(workload.name, stored);
   if (given['name'] !== undefined) return given['name'] === name;
   const compared = Object.keys(given).filter((option) => !CORRECTABLE_OPTIONS.includes(option));
   if (input.undo) return agree(compared, given, stored);
   const names = nodes.map((node) => node.name);
-  const { answers } = answerSetupUnattended((known) => definition.questions(names, known), given);
+  const { answers } = answerSetupUnattended((known) => workload.questions(names, known), given);
   return answers['name'] === name || agree(APPLICATION_OPTIONS, given, stored);
 }
 
@@ -100,9 +100,7 @@ export function findRollbackObstacle(
   name: string,
   { plan }: SetupProgress,
 ): string | undefined {
-  const own = plan.steps.flatMap((step) =>
-    step.kind === 'configure' ? step.objects.map(objectId) : [],
-  );
+  const own = configuredObjects(plan).map(objectId);
   const units = repeatedAnswer(plan.answers['service']).filter((each) =>
     /\.(service|timer)$/.test(each),
   );

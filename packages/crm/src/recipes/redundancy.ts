@@ -1,18 +1,17 @@
 /** Waits until the replicated data of a recipe has a second copy that could take over. */
-import type { Result } from '@holdfast/base';
+import { assert, type Result } from '@holdfast/base';
 import type { CrmShell } from '../core/shell.ts';
 import { readStatusWithFindings } from '../core/status.ts';
 import { type NodePair, startingWith } from '../change/nodes.ts';
 import type { RecipeGoal } from '../workloads/common/plan.ts';
-import { standbyProgress } from '../workloads/postgres/standby.ts';
 import { followProgress, type Progress, startCopyMeter } from '../change/progress.ts';
-import { volumeProgress } from '../workloads/volume/synchronize.ts';
 import {
   STALL_MS,
   examinedProgress,
   resourceProgress,
   nodeWithRole,
 } from '../workloads/common/readiness.ts';
+import { STORAGE } from './workloads.ts';
 
 /** Returns the lasting weaknesses, and a sentence that states where the resources run. */
 export function waitUntilRedundant(
@@ -31,10 +30,11 @@ export function waitUntilRedundant(
       const primary = nodeWithRole(status.value.found, goal.replicated, 'Promoted');
       if (resources.kind === 'failed' || primary === undefined) return resources;
       const pair = startingWith(nodes, primary.name);
-      const replication =
-        goal.replica.kind === 'drbd'
-          ? await volumeProgress(pair, goal.replica.resource)
-          : await standbyProgress(pair, goal.replica.psql, meter);
+      const [copying] = STORAGE.flatMap(
+        ({ copyProgress }) => copyProgress(pair, goal.replica, meter) ?? [],
+      );
+      assert(copying !== undefined, `a workload follows the replica ${goal.replica.kind}`);
+      const replication = await copying;
       if (replication.kind === 'done')
         return resources.kind === 'done'
           ? examinedProgress(shell, (each) => resourceProgress(each, goal))

@@ -18,17 +18,17 @@ export async function repeatSetup(
   session: Session,
   cib: XmlElement,
 ): Promise<PlanOutcome | undefined> {
-  const { shell, nodes, definition, input } = session;
+  const { shell, nodes, workload, input } = session;
   const setup = await findSetup(session, cib);
   const compared = setup && (await compareOptions(session, setup));
   if (compared?.ok === false) return compared;
   const answers = givenAnswers(input);
-  const planned = await definition.planCompletion?.({ nodes, cib, answers });
+  const planned = await workload.planCompletion?.({ nodes, cib, answers });
   if (planned !== undefined) {
     if (!planned.ok) return planned;
     if (planned.value.steps.length > 0)
       return ok(
-        completeSetup(session, planned.value, setup?.name ?? setupName(definition.name, answers)),
+        completeSetup(session, planned.value, setup?.name ?? setupName(workload.name, answers)),
       );
     for (const warning of planned.value.warnings) printShellWarning(shell, warning);
   }
@@ -49,8 +49,8 @@ async function repairSetup(session: Session, setup: FinishedSetup): Promise<Plan
 }
 
 /** Such a change cannot be rolled back. */
-function repeatedChange({ definition }: Session, name: string): ChangeIdentity {
-  const { kind, subject, command } = recipeChange(definition.name, name);
+function repeatedChange({ workload }: Session, name: string): ChangeIdentity {
+  const { kind, subject, command } = recipeChange(workload.name, name);
   return { kind, subject, command };
 }
 
@@ -82,13 +82,13 @@ export async function namesOtherSetup(
 }
 
 async function compareOptions(session: Session, setup: FinishedSetup): Promise<Outcome> {
-  const { definition, input } = session;
+  const { workload, input } = session;
   const found = await findDifferences(session, setup);
   if (!found.ok || found.value.length === 0) return found;
   const canUpdate =
-    definition.isUnique !== true && found.value.every(({ update }) => update !== undefined);
+    workload.isUnique !== true && found.value.every(({ update }) => update !== undefined);
   const hint =
-    definition.isUnique === true || input.options['name'] !== undefined
+    workload.isUnique === true || input.options['name'] !== undefined
       ? ''
       : '; a second setup needs its own --name';
   return fail([

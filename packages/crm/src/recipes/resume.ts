@@ -20,7 +20,7 @@ export async function resumeSetup(
   progress: SetupProgress,
   cib: XmlElement,
 ): Promise<PlanOutcome> {
-  const { shell, nodes, definition } = session;
+  const { shell, nodes, workload } = session;
   const wanted = withCorrectedChecks(session, progress.plan, cib);
   if (!wanted.ok) return fail({ errors: wanted.fault, code: SHELL_EXIT_USAGE });
   const { plan, commands } = wanted.value;
@@ -30,7 +30,7 @@ export async function resumeSetup(
   if (error !== undefined) return fail({ errors: [error], code: SHELL_EXIT_USAGE });
   const cluster = await checkCluster(shell);
   if (cluster.errors.length > 0) return fail(cluster.errors);
-  const planned = (await definition.planCorrections?.(nodes, plan)) ?? ok([]);
+  const planned = (await workload.planCorrections?.(nodes, plan)) ?? ok([]);
   if (!planned.ok) return planned;
   const corrections = [
     ...planned.value.map((step) => changeStep(session, step)),

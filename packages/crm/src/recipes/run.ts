@@ -15,8 +15,7 @@ import {
   type ShellExitCode,
 } from '../core/shell.ts';
 import { findValueConflicts } from '../workloads/common/objects.ts';
-import { isResumable, PASSWORD_OPTION } from '../workloads/common/plan.ts';
-import type { Recipe } from '../workloads/common/recipe.ts';
+import { PASSWORD_OPTION } from '../workloads/common/plan.ts';
 import { readRingLinks } from '../workloads/common/replication/ring-links.ts';
 import { collectAnswers, givenAnswers } from './answers.ts';
 import { rollbackChange, setupChange } from './apply.ts';
@@ -32,10 +31,12 @@ import { namesOtherSetup, repeatSetup } from './repeat.ts';
 import { resumeSetup } from './resume.ts';
 import type { RecipeInput, Session } from './session.ts';
 import { findMissingSharedFiles } from '../workloads/common/shared-files.ts';
+import { isResumable } from './steps.ts';
+import type { Workload } from '../workloads/common/workload.ts';
 
 export function runRecipe(
   shell: CrmShell,
-  definition: Recipe,
+  workload: Workload,
   input: RecipeInput,
 ): Promise<ShellExitCode> {
   const usageError =
@@ -46,11 +47,11 @@ export function runRecipe(
     usageError === undefined
       ? undefined
       : (inner) => Promise.resolve(reportShellError(inner, usageError, SHELL_EXIT_USAGE));
-  return runChange(shell, input, (context) => dispatch({ ...context, definition, input }), refuse);
+  return runChange(shell, input, (context) => dispatch({ ...context, workload, input }), refuse);
 }
 
 async function dispatch(session: Session): Promise<PlanOutcome> {
-  const { shell, definition, input } = session;
+  const { shell, workload, input } = session;
   const found = findUnfinishedSetup(session);
   if (!found.ok) return fail({ errors: [found.fault], code: SHELL_EXIT_USAGE });
   const progress = found.value;
@@ -62,7 +63,7 @@ async function dispatch(session: Session): Promise<PlanOutcome> {
     if (!input.undo) return (await repeat(session, cib)) ?? startSetup(session, {});
     const others = session.unfinished.flatMap(({ undoCommand }) => undoCommand ?? []);
     return fail([
-      `there is no unfinished crm setup ${definition.name} to roll back${others.length > 0 ? ' with these options' : ''}`,
+      `there is no unfinished crm setup ${workload.name} to roll back${others.length > 0 ? ' with these options' : ''}`,
       ...others.map((command) => `another setup is unfinished; to roll it back, run ${command}`),
     ]);
   }
@@ -74,9 +75,9 @@ async function continueSetup(
   progress: SetupProgress,
   cib: XmlElement,
 ): Promise<PlanOutcome> {
-  const { definition, input, running } = session;
+  const { workload, input, running } = session;
   const { plan, started, wasManaged } = progress;
-  const name = setupName(definition.name, plan.answers);
+  const name = setupName(workload.name, plan.answers);
   if (running?.subject === name) return fail(running.error);
   if (!input.undo && plan.steps.slice(0, started).some(isResumable))
     return resumeSetup(session, progress, cib);
@@ -93,13 +94,13 @@ async function restartSetup(
   progress: SetupProgress,
   cib: XmlElement,
 ): Promise<PlanOutcome> {
-  const { shell, definition, input } = session;
+  const { shell, workload, input } = session;
   const { answers } = progress.plan;
   // The administrator may have completed the setup by hand, and a rollback would then damage a running service.
   const own = ['address', 'datastore-address', ...('with' in answers ? [] : ['mount'])];
   const values = own.flatMap((name) => answers[name] ?? []);
   if (findValueConflicts(cib, values).length > 0) {
-    const error = `an interrupted setup is recorded, but a resource now uses its address or mount point; if that setup was completed by hand, run crm cluster changes --discard ${setupName(definition.name, answers)}`;
+    const error = `an interrupted setup is recorded, but a resource now uses its address or mount point; if that setup was completed by hand, run crm cluster changes --discard ${setupName(workload.name, answers)}`;
     return fail({ errors: [error], code: SHELL_EXIT_UNSAFE });
   }
   shell.io.out(
@@ -116,7 +117,7 @@ async function restartSetup(
 
 /** `earlier` holds the answers of an interrupted setup, which the command line can override. */
 async function startSetup(session: Session, earlier: SetupAnswers): Promise<PlanOutcome> {
-  const { shell, nodes, definition, unfinished, running, input } = session;
+  const { shell, nodes, workload, unfinished, running, input } = session;
   if (running !== undefined && !input.dryRun) return fail(running.error);
   const cluster = await checkCluster(shell);
   if (cluster.errors.length > 0) return fail(cluster.errors);
@@ -132,7 +133,7 @@ async function startSetup(session: Session, earlier: SetupAnswers): Promise<Plan
   if (missing.length > 0) return fail(missing);
   const links = await readRingLinks(shell);
   const given = { ...earlier, ...givenAnswers(input) };
-  const planned = await definition.plan({ nodes, cib, answers: answers.value, given, links });
+  const planned = await workload.plan({ nodes, cib, answers: answers.value, given, links });
   if (!planned.ok) return planned;
   const plan = planned.value;
   const progress = { plan, started: 0, wasManaged: false };

@@ -1,8 +1,8 @@
 /** The input of a running recipe. */
 import type { Consent } from '../change/confirm.ts';
 import type { ChangeContext } from '../change/plan.ts';
-import type { Recipe } from '../workloads/common/recipe.ts';
 import type { GivenAnswers } from './answers.ts';
+import type { Workload } from '../workloads/common/workload.ts';
 
 export type RecipeInput = Consent &
   GivenAnswers & {
@@ -17,6 +17,6 @@ export type RecipeInput = Consent &
   };
 
 export type Session = ChangeContext & {
-  readonly definition: Recipe;
+  readonly workload: Workload;
   readonly input: RecipeInput;
 };

@@ -1,122 +1,108 @@
-/** Runs and rolls back the individual steps of a plan. */
-import { assertNever, fail, ok } from '@holdfast/base';
+/** Describes, runs and rolls back the steps of a plan: the common ones, and those that the workloads register. */
+import { assert, fail, ok } from '@holdfast/base';
 import { isUnverifiedWipe } from '@holdfast/drbd';
 import { type CrmShell, printShellWarning } from '../core/shell.ts';
 import { deleteSecretFiles, writeSecretFiles } from '../host/secret-files.ts';
-import {
-  type NodePair,
-  onBothNodes,
-  type RecipeNode,
-  runScript,
-  startingWith,
-} from '../change/nodes.ts';
-import type { CommandsStep, RecipePlan, RecipeStep } from '../workloads/common/plan.ts';
-import { scramVerifier } from '../workloads/postgres/password.ts';
+import { type RecipeNode, startingWith } from '../change/nodes.ts';
+import type { CommandsStep, HostStep, RecipeStep } from '../workloads/common/plan.ts';
 import { addResources, removeResources } from '../workloads/common/resources.ts';
-import { copyImages } from '../workloads/compose/images.ts';
-import { verifyDiskUnchanged } from '../workloads/volume/disk.ts';
-import { synchronizeDisks } from '../workloads/volume/synchronize.ts';
-import { stepEntry } from './plan-text.ts';
 import { waitUntilStarted } from '../workloads/common/readiness.ts';
-import { importGuest } from '../workloads/guest/import.ts';
-import { type GuestRollback, undoImport } from '../workloads/guest/undo.ts';
 import {
-  type StepResult,
-  removeFile,
-  printWarnings,
-  runCommands,
   hostStep,
+  hostStepEntry,
+  printWarnings,
+  removeFile,
+  runCommands,
+  type StepEntry,
   type StepPlace,
+  type StepResult,
 } from '../workloads/common/host-steps.ts';
 import type { ChangeStep } from '../change/plan.ts';
+import type { RunContext, StepKind, StepKinds, UndoContext } from '../workloads/common/workload.ts';
+import { STORAGE, WORKLOADS } from './workloads.ts';
+import { formatObject } from '../workloads/common/objects.ts';
 
-export type StepContext = {
-  readonly shell: CrmShell;
-  readonly nodes: NodePair;
-  readonly plan: RecipePlan;
-  readonly password: string | undefined;
+const ON_HOST: StepKind<HostStep> = {
+  text: hostStepEntry,
+  run: (context, step) => hostStep(context, step).run(),
 };
 
-export async function runStep(
-  context: Omit<StepContext, 'plan'>,
-  step: RecipeStep,
-): Promise<StepResult> {
-  const { shell, password = '' } = context;
-  const [node, peer] = nodesOfStep(context, step);
-  switch (step.kind) {
-    case 'commands':
-    case 'file':
-    case 'copy':
-      return hostStep(context, step).run();
-    case 'verify-disk':
-      return verifyDiskUnchanged(node, step);
-    case 'synchronize':
-      return synchronizeDisks(shell, [node, peer], step);
-    case 'guest':
-      return importGuest(shell, [node, peer], step);
-    case 'images':
-      return copyImages([node, peer], step);
-    case 'password':
-      return setRolePassword(node, step.psql, `'${scramVerifier(password)}'`);
-    case 'secret':
-      return writeSecretFiles(shell, passwordSecret(step.resource), password, false);
-    case 'configure':
-      return configure(shell, step);
-    default:
-      return assertNever(step);
-  }
+const COMMON_STEPS: StepKinds = {
+  commands: {
+    ...ON_HOST,
+    undo: ({ shell, nodes: [node] }, step) => undoCommands(shell, node, step),
+  },
+  file: { ...ON_HOST, undo: ({ shell, nodes: [node] }, step) => removeFile(shell, node, step) },
+  // The step that saves the destination of a copy also restores it.
+  copy: ON_HOST,
+  secret: {
+    text: ({ resource }) => ({
+      title: `store the password of ${resource} on both nodes, outside the cluster configuration`,
+      details: [],
+    }),
+    run: ({ shell, password = '' }, { resource }) =>
+      writeSecretFiles(shell, passwordSecret(resource), password, false),
+    undo: async ({ shell }, { resource }) => {
+      const errors = await deleteSecretFiles(shell, passwordSecret(resource));
+      return errors.length === 0 ? ok(undefined) : fail(errors.join('; '));
+    },
+  },
+  configure: {
+    text: ({ objects }) => ({
+      title: 'add the resources to the cluster configuration',
+      details: objects.flatMap((object) => formatObject(object).split('\n')),
+    }),
+    run: async ({ shell }, { objects, waits, trialGroup }) => {
+      const added = await addResources(shell, objects, trialGroup);
+      return added.ok && waits === true ? waitUntilStarted(shell, objects) : added;
+    },
+    undo: ({ shell, plan }, { objects }) =>
+      removeResources(
+        shell,
+        plan,
+        objects,
+        (cluster) => STORAGE.flatMap((each) => each.findRollbackObstacle?.(cluster, plan) ?? [])[0],
+      ),
+    isResumable: () => true,
+  },
+};
+
+const STEP_KINDS = WORKLOADS.reduce((all, { steps }) => ({ ...all, ...steps }), COMMON_STEPS);
+
+function kindOf({ kind }: RecipeStep): StepKind<RecipeStep> {
+  // The key guarantees that the functions accept this step.
+  const found = STEP_KINDS[kind] as StepKind<RecipeStep> | undefined;
+  assert(found !== undefined, `a workload registers the step ${kind}`);
+  return found;
+}
+
+export function stepEntry(step: RecipeStep): StepEntry {
+  return kindOf(step).text(step);
+}
+
+export function runStep(context: RunContext, step: RecipeStep): Promise<StepResult> {
+  return kindOf(step).run(placed(context, step), step);
 }
 
 /** Returns a step of a change that needs neither a password nor a rollback. */
-export function changeStep({ shell, nodes }: StepPlace, step: RecipeStep): ChangeStep {
-  return { ...stepEntry(step), run: () => runStep({ shell, nodes, password: undefined }, step) };
+export function changeStep(place: StepPlace, step: RecipeStep): ChangeStep {
+  return { ...stepEntry(step), run: () => runStep(place, step) };
 }
 
-export async function undoStep(
-  context: StepContext & GuestRollback,
-  step: RecipeStep,
-): Promise<StepResult> {
-  const { shell, nodes, plan } = context;
-  const [node] = nodesOfStep(context, step);
-  switch (step.kind) {
-    case 'commands':
-      return undoCommands(shell, node, step);
-    case 'file':
-      return removeFile(shell, node, step);
-    case 'synchronize':
-      return onBothNodes(nodes, (each) =>
-        runScript(each, '[ ! -e /proc/drbd ] || drbdadm down "$1"', { args: [step.resource] }),
-      );
-    case 'guest':
-      return undoImport({ ...context, nodes: nodesOfStep(context, step) }, step);
-    case 'password':
-      return setRolePassword(node, step.psql, 'NULL');
-    case 'secret': {
-      const errors = await deleteSecretFiles(shell, passwordSecret(step.resource));
-      return errors.length === 0 ? ok(undefined) : fail(errors.join('; '));
-    }
-    case 'configure':
-      return removeResources(shell, plan, step.objects);
-    // The step that saves the destination of a copy also restores it.
-    case 'copy':
-    case 'images':
-    case 'verify-disk':
-      return ok(undefined);
-    default:
-      return assertNever(step);
-  }
+export function isResumable(step: RecipeStep): boolean {
+  return kindOf(step).isResumable?.(step) === true;
 }
 
-async function configure(
-  shell: CrmShell,
-  { objects, waits, trialGroup }: Extract<RecipeStep, { kind: 'configure' }>,
-): Promise<StepResult> {
-  const added = await addResources(shell, objects, trialGroup);
-  return added.ok && waits === true ? waitUntilStarted(shell, objects) : added;
+export function hasEffectToUndo(step: RecipeStep): boolean {
+  return step.kind === 'commands' ? step.undo.length > 0 : kindOf(step).undo !== undefined;
 }
 
-function nodesOfStep({ nodes }: Pick<StepContext, 'nodes'>, step: RecipeStep): NodePair {
-  return 'node' in step ? startingWith(nodes, step.node) : nodes;
+export async function undoStep(context: UndoContext, step: RecipeStep): Promise<StepResult> {
+  return (await kindOf(step).undo?.(placed(context, step), step)) ?? ok(undefined);
+}
+
+function placed<Context extends StepPlace>(context: Context, step: RecipeStep): Context {
+  return 'node' in step ? { ...context, nodes: startingWith(context.nodes, step.node) } : context;
 }
 
 async function undoCommands(
@@ -127,13 +113,6 @@ async function undoCommands(
   if (!isUnverifiedWipe(undo)) return printWarnings(shell, node, await runCommands(node, undo));
   printShellWarning(shell, keptNote);
   return ok(undefined);
-}
-
-/** The session disables statement logging, so that not even the hash of the password reaches the server's log. */
-function setRolePassword(node: RecipeNode, psql: string, value: string): Promise<StepResult> {
-  const input = `SET log_statement = none; SET log_min_duration_statement = -1; SET log_min_error_statement = panic;
-ALTER ROLE postgres PASSWORD ${value};\n`;
-  return runScript(node, psql, { input });
 }
 
 function passwordSecret(resource: string): { resource: string; parameter: string } {

@@ -1,23 +1,27 @@
-/** The registry of the workloads. */
-import type { WorkloadKind } from '../workloads/common/workload.ts';
+/** The registry of the workloads. No other file of this directory imports one. */
+import type { Storage, WorkloadPart } from '../workloads/common/workload.ts';
 import type { ConfiguredPrimitive } from '../workloads/common/preparation.ts';
 import { COMPOSE } from '../workloads/compose/workload.ts';
 import { GUEST } from '../workloads/guest/workload.ts';
 import { KUBERNETES } from '../workloads/kubernetes/workload.ts';
 import { POSTGRES } from '../workloads/postgres/workload.ts';
-import { UNITS } from '../workloads/service/workload.ts';
+import { SERVICE } from '../workloads/service/workload.ts';
 import { VOLUME } from '../workloads/volume/workload.ts';
 
 /** A host is prepared in this order, so that a unit has stopped before its mount point is protected. */
-export const WORKLOADS: readonly WorkloadKind[] = [
+export const WORKLOADS: readonly WorkloadPart[] = [
   KUBERNETES,
-  UNITS,
+  SERVICE,
   COMPOSE,
   GUEST,
   POSTGRES,
   VOLUME,
 ];
 
-export function workloadOf({ agent }: ConfiguredPrimitive): WorkloadKind | undefined {
+export const STORAGE: readonly Storage[] = WORKLOADS.flatMap(({ storage }) => storage ?? []);
+
+export function workloadOf({
+  agent,
+}: Pick<ConfiguredPrimitive, 'agent'>): WorkloadPart | undefined {
   return WORKLOADS.find(({ owns }) => owns(agent));
 }

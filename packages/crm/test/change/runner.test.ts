@@ -1,16 +1,16 @@
 /** Tests the question, the records and the choice of an unfinished setup. Commands are recorded but not run. */
 import { ok } from '@holdfast/base';
 import { CHANGE_RECORDS_PATH } from '@holdfast/crm-status';
-import type { Recipe } from '#src/workloads/common/recipe.js';
 import { planService } from '#src/workloads/service/plan.js';
 import { serviceFacts, valueOf } from '../support/recipe-facts.js';
 import { fixture, PLAN } from '../support/recipe-run.js';
+import type { Workload } from '#src/workloads/common/workload.js';
 import t, { type Test } from 'tap';
 
 const LEGACY = '/var/lib/holdfast-setup/service.json';
 
 /** The plan has the options as its answers. */
-const SERVICE: Partial<Recipe> = {
+const SERVICE: Partial<Workload> = {
   name: 'service',
   plan: ({ answers }) => Promise.resolve(ok({ ...PLAN, answers })),
 };

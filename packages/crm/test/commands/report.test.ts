@@ -15,10 +15,10 @@ import { dirname, join } from 'node:path';
 import { fail, ok } from '@holdfast/base';
 import { emptyCib, encodeCibFile, parseXml } from '@holdfast/cib';
 import { createRedactor } from '#src/commands/report/redaction.js';
-import { logLinesWithin, parseReportWindow } from '#src/commands/report/time-window.js';
 import t, { type Test } from 'tap';
 import { shellFor } from '../support/crm.js';
 import { fakeDaemon, withNodes } from '../support/fake-daemon.js';
+import { logLinesWithin, parseReportWindow } from '#src/commands/report/time-window.js';
 
 const NOW = Date.UTC(2026, 10, 25);
 

@@ -5,8 +5,7 @@ import { explainDrbdFailure, readDrbdResources } from '@holdfast/drbd';
 import { drbdHostOf } from '#src/workloads/volume/copies.js';
 import { planService } from '#src/workloads/service/plan.js';
 import { runStep, undoStep } from '#src/recipes/steps.js';
-import { planVolumeUpdates, updatePlan } from '#src/recipes/update.js';
-import { carryOutLinkPlan } from '#src/workloads/volume/secure/change.js';
+import { updatePlan } from '#src/recipes/update.js';
 import { planSecuring, type SecureInput } from '#src/workloads/volume/secure/run.js';
 import { cibOf, REPLICATED_DISK } from '@holdfast/analysis/test/support/designs.js';
 import { readClusterFromXml } from '@holdfast/crm-status';
@@ -20,6 +19,7 @@ import { type InProcess, shellFor } from '../support/crm.js';
 import { fakeDaemon } from '../support/fake-daemon.js';
 import { createLinkPair, type LinkPair } from '../support/link-pair.js';
 import { serviceFacts, valueOf } from '../support/recipe-facts.js';
+import { planVolumeUpdate } from '#src/workloads/volume/secure/update.js';
 
 const skip =
   missing({ root: true, packages: ['drbd-utils'] }) ||
@@ -40,6 +40,7 @@ type Fixture = LinkPair &
   Pick<InProcess, 'said'> & {
     readonly secure: (input?: Partial<SecureInput & ChangeOptions>) => Promise<number>;
     readonly update: (dryRun?: boolean) => Promise<number>;
+    readonly planUpdate: () => ReturnType<typeof planVolumeUpdate>;
     readonly files: () => readonly string[];
   };
 
@@ -51,9 +52,11 @@ async function runningPair(t: Test, version: '8.4.11' | '9.2.12' = '8.4.11'): Pr
   );
   const { place, said } = await shellFor(await fakeDaemon(t));
   const connect = connectorOf(pair.nodes);
+  const planUpdate = () => planVolumeUpdate({ shell: place.shell, nodes: pair.nodes }, 'shop');
   return {
     ...pair,
     said,
+    planUpdate,
     secure: (input) =>
       runChange(
         place.shell,
@@ -65,7 +68,7 @@ async function runningPair(t: Test, version: '8.4.11' | '9.2.12' = '8.4.11'): Pr
       const plan = updatePlan(
         place.shell,
         { change, services: [] },
-        await planVolumeUpdates(pair.nodes, ['shop']),
+        { steps: valueOf(await planUpdate()), errors: [] },
       );
       return runChange(
         place.shell,
@@ -133,7 +136,7 @@ for (const version of ['8.4.11', '9.2.12'] as const) {
       const drbd = { version: Number.parseInt(version, 10) };
       const plan = valueOf(planService(serviceFacts({ drbd }, { drbd })));
       const steps = plan.steps.filter(({ kind }) => kind === 'file');
-      const context = { shell, nodes, password: undefined };
+      const context = { shell, nodes };
       for (const step of steps.slice(0, 1)) valueOf(await runStep(context, step));
       const text = read('haone/shop.res');
       for (const step of steps) valueOf(await runStep(context, step));
@@ -141,9 +144,8 @@ for (const version of ['8.4.11', '9.2.12'] as const) {
       t.same([read('haone/shop.res'), read('hatwo/shop.res')], [text, text]);
       t.equal(statSync(`${directory}/hatwo/shop.res`).mode & 0o777, 0o600);
       await onBoth('drbdadm dump shop');
-      t.same(await planVolumeUpdates(nodes, ['shop']), { volumes: [], errors: [] });
-      for (const step of steps)
-        valueOf(await undoStep({ shell, nodes, plan, password: undefined }, step));
+      t.same(await planVolumeUpdate(context, 'shop'), ok([]));
+      for (const step of steps) valueOf(await undoStep({ shell, nodes, plan }, step));
       t.same(readdirSync(`${directory}/haone`), ['global_common.conf']);
     },
   );
@@ -162,16 +164,13 @@ void t.test(
   'an update changes both nodes or neither, and connects nothing',
   { skip },
   async (t) => {
-    const { update, files, said, read, onBoth, nodes } = await runningPair(t);
+    const { update, files, said, read, onBoth, planUpdate } = await runningPair(t);
     await onBoth('touch "$PAIR/haone.refuses"');
     t.equal(await update(), 1);
     t.match(said.err, /were restored/);
     t.notMatch(read('haone.active') + read('hatwo.active'), /ping-int/);
     await onBoth('drbdadm disconnect shop');
-    t.match(await planVolumeUpdates(nodes, ['shop']), {
-      volumes: [],
-      errors: [/shop is StandAlone on haone; first connect/],
-    });
+    t.match(await planUpdate(), { fault: /shop is StandAlone on haone; first connect/ });
     t.same(files(), [FILE, FILE]);
   },
 );
@@ -257,12 +256,11 @@ void t.test(
   'an update keeps the change of an earlier resource in the same file',
   { skip },
   async (t) => {
-    const { nodes, onBoth, files } = await runningPair(t);
-    const { volumes } = await planVolumeUpdates(nodes, ['shop']);
+    const { planUpdate, onBoth, files } = await runningPair(t);
+    const steps = valueOf(await planUpdate());
     await onBoth("echo '# another resource' >>site/a.conf");
-    const { place } = await shellFor(await fakeDaemon(t));
-    for (const { task, plan } of volumes)
-      t.same(await carryOutLinkPlan(place.shell, task, plan), ok(undefined));
+    for (const { run } of steps)
+      t.same(await run({ save: () => Promise.resolve(ok(undefined)) }), ok(undefined));
     for (const text of files()) t.match(text, /ping-int 1;[^]*# another resource/);
   },
 );

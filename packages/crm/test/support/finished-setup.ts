@@ -4,11 +4,11 @@ import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { parseCrmObject, putCrmObject } from '@holdfast/crm-language';
 import type { RecipeNode } from '#src/change/nodes.js';
-import type { Recipe } from '#src/workloads/common/recipe.js';
 import type { RecipePlan } from '#src/workloads/common/plan.js';
 import { compareSetup } from '#src/workloads/common/setting.js';
 import { cibWith, valueOf } from './recipe-facts.js';
 import { scriptedNode } from './scripted-node.js';
+import type { Workload } from '#src/workloads/common/workload.js';
 
 type Plan = Pick<RecipePlan, 'steps'>;
 
@@ -27,7 +27,7 @@ export function configuredBy({ steps }: Plan, before = cibWith()): XmlElement {
 
 /** Returns the current value of each option that differs, or undefined if the recipe finds no setup. */
 export async function differencesAfter(
-  recipe: Recipe,
+  recipe: Workload,
   plan: Plan,
   given: SetupAnswers,
   hosts: Hosts = {},

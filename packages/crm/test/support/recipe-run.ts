@@ -3,7 +3,6 @@ import { CHANGE_RECORDS_PATH, type ChangeRecord, parseChangeRecords } from '@hol
 import { parseXml } from '@holdfast/cib';
 import type { Test } from 'tap';
 import { fail, ok } from '@holdfast/base';
-import type { Recipe } from '#src/workloads/common/recipe.js';
 import type { RecipePlan, RecipeStep } from '#src/workloads/common/plan.js';
 import type { RecipeInput } from '#src/recipes/session.js';
 import { runRecipe } from '#src/recipes/run.js';
@@ -12,6 +11,8 @@ import { type InProcess, shellFor } from './crm.js';
 import { fakeDaemon, type FakeDaemon } from './fake-daemon.js';
 import { cibText, type ClusterState, CONF, GOAL, NODES } from './recipe-cluster.js';
 import { valueOf } from './recipe-facts.js';
+import type { Workload } from '#src/workloads/common/workload.js';
+import { preparationOf } from '#src/workloads/common/preparation.js';
 
 function step(node: string, name: string): RecipeStep {
   return { kind: 'commands', node, title: name, commands: [`do-${name}`], undo: [`undo-${name}`] };
@@ -51,7 +52,7 @@ export async function fixture(
   t: Test,
   io: Partial<ShellIo> = {},
   isForced = false,
-  changes: Partial<Recipe> = {},
+  changes: Partial<Workload> = {},
 ): Promise<Fixture> {
   const commands: string[] = [];
   const files = new Map<string, string>();
@@ -92,12 +93,15 @@ export async function fixture(
   shell.place.shell.runCommandIn = () => Promise.resolve(0);
   for (const directory of ['holdfast', 'corosync'])
     shell.files.set(`/etc/${directory}/corosync.conf`, CONF);
-  const recipe: Recipe = {
+  const recipe: Workload = {
     name: 'test',
     questions: () => [],
     readSetup: () => undefined,
     survey: () => Promise.resolve([]),
     plan: () => Promise.resolve(ok(PLAN)),
+    owns: () => false,
+    prepare: () => Promise.resolve(preparationOf([])),
+    remove: () => ok({}),
     ...changes,
   };
   const defaults = {

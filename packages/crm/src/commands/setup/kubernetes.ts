@@ -96,7 +96,7 @@ export const kubernetesCommand = defineShellCommand({
       return SHELL_EXIT_OK;
     }
     const { runRecipe } = await import('../../recipes/run.ts');
-    const { KUBERNETES_RECIPE } = await import('../../workloads/kubernetes/recipe.ts');
+    const { KUBERNETES } = await import('../../workloads/kubernetes/workload.ts');
     const { address, datastore, data, port, distribution, kubeconfig, name } = input;
     const options = {
       ...{ address, datastore, data, port, distribution, kubeconfig, name },
@@ -110,6 +110,6 @@ export const kubernetesCommand = defineShellCommand({
       'service-subnet': input.serviceSubnet,
       'node-map': input.nodeMap,
     };
-    return runRecipe(shell, KUBERNETES_RECIPE, { ...input, options });
+    return runRecipe(shell, KUBERNETES, { ...input, options });
   },
 });

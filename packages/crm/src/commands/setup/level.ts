@@ -56,7 +56,7 @@ const postgresCommand = defineShellCommand({
   ],
   run: async (shell, input) => {
     const { runRecipe } = await import('../../recipes/run.ts');
-    const { POSTGRES_RECIPE } = await import('../../workloads/postgres/recipe.ts');
+    const { POSTGRES } = await import('../../workloads/postgres/workload.ts');
     const { address, data, synchronous, port, name } = input;
     const options = {
       address,
@@ -67,7 +67,7 @@ const postgresCommand = defineShellCommand({
       'shared-files': joined(input.sharedFiles, '\n'),
       'replication-network': input.replicationNetwork,
     };
-    return runRecipe(shell, POSTGRES_RECIPE, { ...input, options });
+    return runRecipe(shell, POSTGRES, { ...input, options });
   },
 });
 

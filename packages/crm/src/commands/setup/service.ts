@@ -96,7 +96,7 @@ export const serviceCommand = defineShellCommand({
       ? 'each --service and --local must be on one line'
       : undefined;
     const { runRecipe } = await import('../../recipes/run.ts');
-    const { SERVICE_RECIPE } = await import('../../workloads/service/recipe.ts');
+    const { SERVICE } = await import('../../workloads/service/workload.ts');
     const { data, mount, address, user, check, ready, name, engine, project, compose } = input;
     const options = {
       ...{ data, mount, address, user, check, ready, name, engine, project, with: input.with },
@@ -108,6 +108,6 @@ export const serviceCommand = defineShellCommand({
       'shared-files': joined(input.sharedFiles, '\n'),
       'replication-network': input.replicationNetwork,
     };
-    return runRecipe(shell, SERVICE_RECIPE, { ...input, options, usageError });
+    return runRecipe(shell, SERVICE, { ...input, options, usageError });
   },
 });

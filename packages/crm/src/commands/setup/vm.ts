@@ -68,7 +68,7 @@ export const vmCommand = defineShellCommand({
       ...(input.to !== undefined && !input.undo ? ['--to applies only to --undo'] : []),
     ];
     const { runRecipe } = await import('../../recipes/run.ts');
-    const { VM_RECIPE } = await import('../../workloads/guest/recipe.ts');
+    const { GUEST } = await import('../../workloads/guest/workload.ts');
     const options = {
       ...{ domain, check, name },
       disk: disk.length === 0 ? undefined : disk.join(','),
@@ -79,6 +79,6 @@ export const vmCommand = defineShellCommand({
       'shared-files': joined(input.sharedFiles, '\n'),
       'replication-network': input.replicationNetwork,
     };
-    return runRecipe(shell, VM_RECIPE, { ...input, options, usageError });
+    return runRecipe(shell, GUEST, { ...input, options, usageError });
   },
 });

@@ -1,7 +1,7 @@
 /** The part of `crm setup service` that runs the application: units and commands, or a Compose project. */
 import type { Result } from '@holdfast/base';
 import type { CrmObject } from './objects.ts';
-import type { DataCopy, PlanningContext, RecipeStep, RecipeGoal, RecipePlan } from './plan.ts';
+import type { PlanningContext, RecipeGoal, RecipePlan, RecipeStep } from './plan.ts';
 
 export type Planned<Value> = Promise<Result<Value, readonly string[]>>;
 
@@ -11,6 +11,18 @@ export type ApplicationContext = PlanningContext & {
   readonly directory: string | undefined;
   /** The mount point that contains `directory`, if the volume belongs to another resource. */
   readonly sharedDirectory?: string | undefined;
+};
+
+/** Existing files that are copied to the replicated volume. */
+export type DataCopy = {
+  /** An absolute path, which may be missing or empty. */
+  readonly from: string;
+  /** Relative to the replicated directory, whose root is `.`. */
+  readonly to: string;
+  /** Set if the original must not be renamed, for example because it belongs to a container engine. */
+  readonly staysInPlace?: boolean;
+  /** Whether `from` becomes a symbolic link to the copy. */
+  readonly leavesLink?: boolean;
 };
 
 export type Application = {

@@ -162,3 +162,15 @@ export function nameQuestion(proposal: string): SetupQuestion {
   const question = { option: 'name', text: 'Name of the resources', check };
   return check(proposal) === undefined ? { ...question, proposal, isSettled: true } : question;
 }
+
+/** Formats an object in the syntax of `crm configure`, with one line for each operation. */
+export function formatObject(args: CrmObject): string {
+  const quoted = args.map((arg) => {
+    const [, name, value = ''] = /^([\w-]+)=(.*)$/s.exec(arg) ?? [];
+    if (name === undefined || /^[\w.:/@-]+$/.test(value)) return arg;
+    return `${name}="${value.replace(/[\\"]/g, '\\$&')}"`;
+  });
+  const startsLine = (arg: string): boolean =>
+    args[0] === 'primitive' && ['params', 'meta', 'op'].includes(arg);
+  return quoted.map((arg) => (startsLine(arg) ? `\\\n    ${arg}` : arg)).join(' ');
+}

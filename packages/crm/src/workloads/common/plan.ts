@@ -2,11 +2,10 @@
 import { type ClientPlace, shellLine, wallClockNow } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
-import type { ComposeEngine } from '@holdfast/compose';
-import type { MarkedDisk } from '@holdfast/drbd';
 import type { NodePair } from '../../change/nodes.ts';
 import type { RingLink } from './replication/ring-links.ts';
 import type { DataLoss } from '../../change/plan.ts';
+import type { CrmObject } from './objects.ts';
 
 export type CommandsStep = {
   readonly kind: 'commands';
@@ -24,70 +23,7 @@ export type CommandsStep = {
   readonly keptNote?: string;
 };
 
-/** Existing files that are copied to the replicated volume. */
-export type DataCopy = {
-  /** An absolute path, which may be missing or empty. */
-  readonly from: string;
-  /** Relative to the replicated directory, whose root is `.`. */
-  readonly to: string;
-  /** Set if the original must not be renamed, for example because it belongs to a container engine. */
-  readonly staysInPlace?: boolean;
-  /** Whether `from` becomes a symbolic link to the copy. */
-  readonly leavesLink?: boolean;
-};
-
-export type SynchronizeStep = {
-  readonly kind: 'synchronize';
-  /** The node whose disk is copied. */
-  readonly node: string;
-  readonly resource: string;
-  readonly device: string;
-  readonly port: number;
-  /** The command that creates the filesystem. Absent if an existing filesystem is kept, or none is needed. */
-  readonly mkfs?: string;
-  /** Whether both disks were read completely and contain only zeros, so that nothing has to be copied. */
-  readonly isBlank?: boolean;
-  /** Absent in a plan of release 0.3.0. */
-  readonly disks?: readonly MarkedDisk[];
-  readonly copies?: readonly DataCopy[];
-  /** The step ends when the disks are connected. It precedes those that stop a service, and another one copies. */
-  readonly onlyConnects?: boolean;
-};
-
-/** Copies container images from `node` to the other node. A rollback leaves them there. */
-export type ImagesStep = {
-  readonly kind: 'images';
-  readonly node: string;
-  readonly engine: ComposeEngine;
-  readonly images: readonly string[];
-};
-
-export type StoppedVolume = Pick<SynchronizeStep, 'resource' | 'device' | 'disks'> & {
-  readonly port?: number;
-};
-
-/** A disk of a guest outside the volume. */
-export type GuestImage = {
-  readonly target: string;
-  readonly path: string;
-  readonly format: string;
-  readonly sizeBytes: number;
-};
-
-/** Moves a libvirt guest to the volume. Its definition may contain passwords, so the step reads it when it runs. */
-export type GuestStep = {
-  readonly kind: 'guest';
-  readonly node: string;
-  readonly domain: string;
-  readonly uuid: string;
-  readonly images: readonly GuestImage[];
-  readonly volume: StoppedVolume;
-  readonly wasActive: boolean;
-  readonly shutdownSeconds: number;
-  /** Receives the original definition, UEFI variables and TPM state. */
-  readonly backupDirectory: string;
-};
-
+/** Writes a file. A rollback deletes it. In both cases, a file with other content is kept under another name. */
 export type FileStep = {
   readonly kind: 'file';
   readonly node: string;
@@ -95,6 +31,7 @@ export type FileStep = {
   readonly content: string;
 };
 
+/** Copies a directory from `node` to the other node. */
 export type CopyStep = {
   readonly kind: 'copy';
   readonly node: string;
@@ -106,40 +43,35 @@ export type CopyStep = {
   readonly keepsExisting?: boolean;
 };
 
-/** The steps that belong to no particular workload. */
-export type HostStep =
-  | CommandsStep
-  /** Writes a file. A rollback deletes it. In both cases, a file with other content is kept under another name. */
-  | FileStep
-  /** Copies a directory from `node` to the other node. */
-  | CopyStep;
+export type HostStep = CommandsStep | FileStep | CopyStep;
 
-export type RecipeStep =
-  | HostStep
-  | GuestStep
-  | ImagesStep
-  | SynchronizeStep
-  /** Verifies that a disk still has the content that the plan describes. */
-  | {
-      readonly kind: 'verify-disk';
-      readonly node: string;
-      readonly path: string;
-      readonly checksum: string;
-      readonly isBlank?: boolean;
-    }
-  /** Sets the password of the role postgres. `psql` is the command that connects to the server. */
-  | { readonly kind: 'password'; readonly node: string; readonly psql: string }
+/** Adds objects to the cluster configuration. */
+export type ConfigureStep = {
+  readonly kind: 'configure';
+  readonly objects: readonly CrmObject[];
+  /** Whether the step ends only when the resources run, because later steps need them. */
+  readonly waits?: boolean;
+  /** As in the plan. Up to 0.5.0, the group's definition had the setting, which did not expire. */
+  readonly trialGroup?: string;
+};
+
+/** Each workload adds its own steps in its `workload.ts`. Records store the steps, so their fields are a file format. */
+export interface Steps {
+  readonly commands: CommandsStep;
+  readonly file: FileStep;
+  readonly copy: CopyStep;
   /** Stores the password as a secret parameter of the resource on both nodes. */
-  | { readonly kind: 'secret'; readonly resource: string }
-  /** Adds objects to the cluster configuration. Each object is given as the arguments of a `configure` command. */
-  | {
-      readonly kind: 'configure';
-      readonly objects: readonly (readonly string[])[];
-      /** Whether the step ends only when the resources run, because later steps need them. */
-      readonly waits?: boolean;
-      /** As in the plan. Up to 0.5.0, the group's definition had the setting, which did not expire. */
-      readonly trialGroup?: string;
-    };
+  readonly secret: { readonly kind: 'secret'; readonly resource: string };
+  readonly configure: ConfigureStep;
+}
+
+export type RecipeStep = Steps[keyof Steps];
+
+/** Like `Steps`, this is extended by the workloads. */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type
+export interface Replicas {}
+
+export type Replica = Replicas[keyof Replicas];
 
 /** The resources that must be running when the recipe finishes. */
 export type RecipeGoal = {
@@ -150,10 +82,8 @@ export type RecipeGoal = {
   readonly dependents: readonly string[];
   /** The additional time that the service check may need for its first pass. */
   readonly bootMs?: number;
-  /** The replicated data. `psql` is the command that connects to the local server. */
-  readonly replica:
-    | { readonly kind: 'drbd'; readonly resource: string }
-    | { readonly kind: 'postgres'; readonly psql: string };
+  /** Tells the workload that replicates the data how to follow the first copy. */
+  readonly replica: Replica;
 };
 
 export type RecipePlan = {
@@ -195,15 +125,8 @@ export type RepeatContext = PlanningContext & { readonly given: SetupAnswers };
 /** The answer that holds the password. */
 export const PASSWORD_OPTION = 'password-file';
 
-/**
- * Returns true if an interrupted setup can continue at this step.
- *
- * All earlier steps depend on what was found on the hosts, and some of them overwrite disks. They are never repeated
- * from a stored plan, because the hosts may have changed since. Instead they are rolled back, and the hosts are
- * inspected again.
- */
-export function isResumable(step: RecipeStep): boolean {
-  return step.kind === 'synchronize' ? step.onlyConnects !== true : step.kind === 'configure';
+export function configuredObjects({ steps }: Pick<RecipePlan, 'steps'>): readonly CrmObject[] {
+  return steps.flatMap((step) => (step.kind === 'configure' ? step.objects : []));
 }
 
 /** Returns a time stamp that makes the names of backups unique. */

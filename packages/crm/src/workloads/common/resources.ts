@@ -19,7 +19,6 @@ import { readCrmStatus } from '../../core/status.ts';
 import { type CrmObject, objectId, primitiveIds, topResourceIds } from './objects.ts';
 import type { RecipePlan } from './plan.ts';
 import { followProgress, type Progress } from '../../change/progress.ts';
-import { nodeWithRole } from './readiness.ts';
 import type { ChangeStep } from '../../change/plan.ts';
 
 const STOP_STALL_MS = 10 * 60_000;
@@ -51,42 +50,42 @@ export async function addResources(
 /** Stops the resources, and deletes the objects together with all constraints that refer to them. */
 export async function removeResources(
   shell: CrmShell,
-  plan: RecipePlan,
+  { goal }: RecipePlan,
   objects: readonly CrmObject[],
+  findObstacle: (cluster: Cluster) => string | undefined,
 ): Promise<Result<unknown, string>> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
   const ids = existingIds(current.value.cib, objects);
   if (ids.length === 0) {
     // The resources may have been deleted by hand after a failover.
-    const stale = findStaleOriginal(readClusterFromXml(current.value.cib, shell.io.now()), plan);
+    const stale = findObstacle(readClusterFromXml(current.value.cib, shell.io.now()));
     return stale === undefined ? ok(undefined) : fail(stale);
   }
   const existing = objects.filter((each) => ids.includes(objectId(each)));
-  const stopped = await stopResources(shell, plan, existing);
+  const stopped = await stopResources(shell, existing, findObstacle);
   if (!stopped.ok) return stopped;
   const commands = [
     ...topResourceIds(existing).map((id) => ['resource', 'cleanup', id]),
     ['configure', 'delete', ...ids.toReversed()],
   ];
   const removed = await runCrmCommands(shell, commands);
-  const { goal } = plan;
   const hasData = goal !== undefined && primitiveIds(objects).includes(goal.replicated);
   return removed.ok && hasData ? removeRecords(shell, [goal.replicated, goal.clone]) : removed;
 }
 
 async function stopResources(
   shell: CrmShell,
-  plan: RecipePlan,
   objects: readonly CrmObject[],
+  findObstacle: (cluster: Cluster) => string | undefined,
 ): Promise<Result<unknown, string>> {
   const before = await readCrmStatus(shell);
   if (!before.ok) return fail(before.fault.message);
-  const stale = findStaleOriginal(before.value.found, plan);
+  const stale = findObstacle(before.value.found);
   if (stale !== undefined) return fail(stale);
   const stopped = await stopAndWait(shell, topResourceIds(objects), primitiveIds(objects));
   if (!stopped.ok) return stopped;
-  const error = findStaleOriginal(stopped.value, plan);
+  const error = findObstacle(stopped.value);
   return error === undefined ? ok(undefined) : fail(error);
 }
 
@@ -117,18 +116,6 @@ export async function stopAndWait(
   });
 }
 
-/** Returns an error if a rollback would restart the original database although the other node has newer commits. */
-export function findStaleOriginal(cluster: Cluster, plan: RecipePlan): string | undefined {
-  const { originalNode, goal } = plan;
-  const original = cluster.nodes.find(({ name }) => name === originalNode);
-  if (original === undefined || goal === undefined) return undefined;
-  const primary = nodeWithRole(cluster, goal.replicated, 'Promoted') ?? original;
-  const isOutdated = original.attributes.get(`postgres-${goal.replicated}-data`) === 'outdated';
-  return primary === original && !isOutdated
-    ? undefined
-    : `the database has failed over, so ${original.name} may lack commits; when both nodes run it, move it back with crm resource move ${goal.clone} ${original.name}`;
-}
-
 /** Deletes the data records of the resources, which would mislead a later setup. */
 export async function removeRecords(
   shell: CrmShell,
@@ -148,8 +135,7 @@ export async function removeRecords(
   return runCrmCommands(shell, commands);
 }
 
-/** An interrupted rollback may have stopped the resources. Starting a group ends its trial, so that comes second. */
-/** An interrupted rollback or the administrator may have stopped the resources. */
+/** An interrupted rollback or the administrator may have stopped the resources. A start ends a trial, so it comes first. */
 async function cleanUp(
   shell: CrmShell,
   cib: XmlElement,

@@ -7,7 +7,7 @@ import {
   startingWith,
   withLocalFirst,
 } from '../../change/nodes.ts';
-import type { RecipePlan, RecipeStep } from '../common/plan.ts';
+import { configuredObjects, type RecipePlan, type RecipeStep } from '../common/plan.ts';
 import type { Planned } from '../common/application.ts';
 import { findStorageChanges } from './deploy/plan.ts';
 import { planDistribution } from './distribute.ts';
@@ -32,10 +32,8 @@ export async function planComposeCorrections(
   return ok([]);
 }
 
-function plannedSettings({ steps }: RecipePlan): ComposeSettings | undefined {
-  const object = steps
-    .flatMap((step) => (step.kind === 'configure' ? step.objects : []))
-    .find(([, , agent]) => agent === COMPOSE_AGENT);
+function plannedSettings(plan: RecipePlan): ComposeSettings | undefined {
+  const object = configuredObjects(plan).find(([, , agent]) => agent === COMPOSE_AGENT);
   const pairs = object?.map((word) => {
     const [name = '', ...value] = word.split('=');
     return [name, value.join('=')] as const;

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import { type ComposeProject, type ComposeStorage, MANAGED_PROJECT_LABEL } from '@holdfast/compose';
-import type { DataCopy } from '../common/plan.ts';
+import type { DataCopy } from '../common/application.ts';
 
 type Labels = Readonly<Record<string, string>> | null;
 

@@ -1,8 +1,17 @@
 /** Copies container images from one node to the other, without a registry. */
 import { fail, ok, type Result } from '@holdfast/base';
+import type { ComposeEngine } from '@holdfast/compose';
 import { type NodePair, onBothNodes, runScript } from '../../change/nodes.ts';
-import type { ImagesStep } from '../common/plan.ts';
 import { engineLine } from './host.ts';
+import type { StepKind } from '../common/workload.ts';
+
+/** Copies container images from `node` to the other node. A rollback leaves them there. */
+export type ImagesStep = {
+  readonly kind: 'images';
+  readonly node: string;
+  readonly engine: ComposeEngine;
+  readonly images: readonly string[];
+};
 
 const PIECE_BYTES = 32 * 1024 * 1024;
 const timeoutMs = 60 * 60_000;
@@ -10,6 +19,14 @@ const timeoutMs = 60 * 60_000;
 const SAVE = 'save --output "$1/image.tar" "$2" >&2 && stat -c %s "$1/image.tar"';
 const READ_PIECE = `dd if="$1/image.tar" bs=${PIECE_BYTES} skip="$2" count=1 iflag=fullblock status=none`;
 const LOAD = 'load --input "$1/image.tar"';
+
+export const IMAGES: StepKind<ImagesStep> = {
+  text: ({ node, images }) => ({
+    title: `copy images from ${node} to the other node`,
+    details: images,
+  }),
+  run: ({ nodes }, step) => copyImages(nodes, step),
+};
 
 /** Copies the images from the first node to the second. */
 export async function copyImages(

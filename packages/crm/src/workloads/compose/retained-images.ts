@@ -5,7 +5,8 @@ import { type ComposeSettings, inspectImages } from '@holdfast/compose';
 import { type NodePair, onBothNodes, type RecipeNode } from '../../change/nodes.ts';
 import { commandsStep, engineLine, runnerOn } from './host.ts';
 import { storePath, type Version } from './versions.ts';
-import type { HostStep, ImagesStep } from '../common/plan.ts';
+import type { HostStep } from '../common/plan.ts';
+import type { ImagesStep } from './images.ts';
 
 type Image = Version['images'][number];
 

@@ -5,9 +5,9 @@ import { type GuestDomain, guestLayoutOf, guestStateCommand, localGuestXml } fro
 import { formatVolumeBytes } from '../volume/text.ts';
 import { probeNode, type RecipeNode, runScript } from '../../change/nodes.ts';
 import { IMAGE_DIRECTORY } from './image-directory.ts';
-import type { GuestImage } from '../common/plan.ts';
 import { writeDefinition } from './definition.ts';
 import { copyAndVerify, EXPORT, type Transfer } from './transfer.ts';
+import type { GuestImage } from './images.ts';
 
 export type GuestExport = {
   readonly domain: GuestDomain;

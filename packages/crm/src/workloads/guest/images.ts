@@ -3,9 +3,16 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { everyElement } from '@holdfast/cib';
 import { type GuestDisk, type GuestDomain, guestRefusals } from '@holdfast/guest';
 import { probeNode, type RecipeNode, runScript } from '../../change/nodes.ts';
-import type { GuestImage } from '../common/plan.ts';
 import { withUsableName } from './definition.ts';
 import { type LibvirtGuest, statePaths, virsh } from './libvirt.ts';
+
+/** A disk of a guest outside the volume. */
+export type GuestImage = {
+  readonly target: string;
+  readonly path: string;
+  readonly format: string;
+  readonly sizeBytes: number;
+};
 
 type ImageInfo = { readonly filename: string; readonly 'virtual-size': number };
 

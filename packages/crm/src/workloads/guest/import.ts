@@ -12,14 +12,12 @@ import {
   planGuestLayout,
   replicatedGuestXml,
 } from '@holdfast/guest';
-import type { CrmShell } from '../../core/shell.ts';
 import { formatVolumeBytes } from '../volume/text.ts';
-import { type NodePair, type RecipeNode, runScript } from '../../change/nodes.ts';
-import type { GuestStep } from '../common/plan.ts';
+import { type RecipeNode, runScript } from '../../change/nodes.ts';
 import { followProgress, type Progress } from '../../change/progress.ts';
-import { withPromotedVolume } from '../volume/synchronize.ts';
+import { type StoppedVolume, withPromotedVolume } from '../volume/synchronize.ts';
 import { withUsableName, writeDefinition } from './definition.ts';
-import { inspectImages } from './images.ts';
+import { type GuestImage, inspectImages } from './images.ts';
 import {
   isActive,
   isRetired,
@@ -38,6 +36,21 @@ import {
   runImageJob,
   type Transfer,
 } from './transfer.ts';
+import type { StepEntry, StepPlace } from '../common/host-steps.ts';
+
+/** Moves a libvirt guest to the volume. Its definition may contain passwords, so the step reads it when it runs. */
+export type GuestStep = {
+  readonly kind: 'guest';
+  readonly node: string;
+  readonly domain: string;
+  readonly uuid: string;
+  readonly images: readonly GuestImage[];
+  readonly volume: StoppedVolume;
+  readonly wasActive: boolean;
+  readonly shutdownSeconds: number;
+  /** Receives the original definition, UEFI variables and TPM state. */
+  readonly backupDirectory: string;
+};
 
 /** A guest that is booting or asleep can miss a request. */
 const REQUEST_INTERVAL_MS = 10_000;
@@ -47,30 +60,28 @@ const WAKE_COMMANDS: Readonly<Record<string, string>> = {
   pmsuspended: 'dompmwakeup',
 };
 
-export function importDetails({
-  images,
-  volume,
-  wasActive,
-  shutdownSeconds,
-  backupDirectory,
-}: GuestStep): readonly string[] {
-  return [
-    ...images.map(
-      ({ target, path, format, sizeBytes }) =>
-        `copy ${target} (${formatVolumeBytes(sizeBytes)}, ${format}) from ${path} to ${volume.device}`,
-    ),
-    ...(wasActive
-      ? [`ask the guest to shut down, wait up to ${shutdownSeconds} s, and copy what has changed`]
-      : []),
-    'verify the copies, and add any UEFI variables and TPM state',
-    `create ${guestDefinitionPath(volume.resource)} on both nodes`,
-    `save the original definition in ${backupDirectory}, and remove it and any autostart from libvirt`,
-  ];
+export function importText(step: GuestStep): StepEntry {
+  const { node, domain, images, volume, wasActive, shutdownSeconds, backupDirectory } = step;
+  return {
+    title: `${node}: move the guest ${domain} to the volume`,
+    details: [
+      ...images.map(
+        ({ target, path, format, sizeBytes }) =>
+          `copy ${target} (${formatVolumeBytes(sizeBytes)}, ${format}) from ${path} to ${volume.device}`,
+      ),
+      ...(wasActive
+        ? [`ask the guest to shut down, wait up to ${shutdownSeconds} s, and copy what has changed`]
+        : []),
+      'verify the copies, and add any UEFI variables and TPM state',
+      `create ${guestDefinitionPath(volume.resource)} on both nodes`,
+      `save the original definition in ${backupDirectory}, and remove it and any autostart from libvirt`,
+    ],
+    impact: wasActive ? `STOP the guest ${domain} while its disks are copied.` : undefined,
+  };
 }
 
 export async function importGuest(
-  shell: CrmShell,
-  nodes: NodePair,
+  { shell, nodes }: StepPlace,
   step: GuestStep,
 ): Promise<Result<unknown, string>> {
   const [node] = nodes;

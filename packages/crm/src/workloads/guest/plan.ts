@@ -15,12 +15,7 @@ import {
   followLinkMeta,
   primitiveObject,
 } from '../common/objects.ts';
-import {
-  type CommandsStep,
-  type GuestImage,
-  type GuestStep,
-  type RecipePlan,
-} from '../common/plan.ts';
+import type { CommandsStep, RecipePlan } from '../common/plan.ts';
 import { serviceCheckAdvice, unitCheckMeta } from '../common/checks.ts';
 import {
   type DeviceFacts,
@@ -35,6 +30,8 @@ import { isActive, reinstateCommands, retireCommands } from './libvirt.ts';
 import { secondsOf } from './questions.ts';
 import type { GuestSource, PlacedGuest } from './source.ts';
 import { sharedFilesAdvice, sharedFilesMeta } from '../common/shared-files.ts';
+import type { GuestImage } from './images.ts';
+import type { GuestStep } from './import.ts';
 
 export type GuestFacts = GuestSource & {
   readonly answers: SetupAnswers;

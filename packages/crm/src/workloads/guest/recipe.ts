@@ -11,10 +11,8 @@ import {
 } from '@holdfast/guest';
 import { onBothNodes, probeNode, type RecipeNode, startingWith } from '../../change/nodes.ts';
 import { backupStamp, type PlanningContext, type RecipePlan } from '../common/plan.ts';
-import type { Recipe } from '../common/recipe.ts';
-import { readGuestSetup } from './inspect.ts';
 import { findMissingCheckProgram } from '../common/checks.ts';
-import { inspectDevice, listDisks, planDevice } from '../volume/device.ts';
+import { inspectDevice, planDevice } from '../volume/device.ts';
 import type { DiskFacts } from '../volume/disk.ts';
 import type { Planned } from '../common/application.ts';
 import {
@@ -29,16 +27,7 @@ import {
 import { inspectImages, listUsedPaths } from './images.ts';
 import { listGuests, runnerOf, statePaths } from './libvirt.ts';
 import { planGuest } from './plan.ts';
-import { vmQuestions } from './questions.ts';
 import { chooseSource, type PlacedGuest } from './source.ts';
-
-export const VM_RECIPE: Recipe = {
-  name: 'vm',
-  questions: vmQuestions,
-  readSetup: readGuestSetup,
-  survey: listDisks,
-  plan: inspectAndPlan,
-};
 
 type Site = {
   readonly name: string;
@@ -47,7 +36,7 @@ type Site = {
   readonly managed: readonly ManagedGuest[];
 };
 
-async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
+export async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
   const { cib, answers } = context;
   const managed = await listManagedGuests(context.nodes, cib);
   const owner = managed.find(({ domain }) =>

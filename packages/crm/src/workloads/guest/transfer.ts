@@ -3,8 +3,9 @@ import { DIRECT_IO_COMMAND, fail, ok, type Result, shellLine } from '@holdfast/b
 import type { GuestLayout } from '@holdfast/guest';
 import type { CrmShell } from '../../core/shell.ts';
 import { type RecipeNode, runScript } from '../../change/nodes.ts';
-import type { GuestImage, StoppedVolume } from '../common/plan.ts';
 import { followCopy } from '../../change/progress.ts';
+import type { GuestImage } from './images.ts';
+import type { StoppedVolume } from '../volume/synchronize.ts';
 
 export type Transfer = {
   readonly shell: CrmShell;

@@ -1,9 +1,9 @@
 /** Gives a guest back to libvirt when its setup is rolled back. A guest that has written to the volume keeps that data. */
 import { ok, type Result, shellLine } from '@holdfast/base';
 import { guestDefinitionPath, guestLayoutOf } from '@holdfast/guest';
-import { type CrmShell, printShellWarning } from '../../core/shell.ts';
-import { type NodePair, onBothNodes, runScript } from '../../change/nodes.ts';
-import { backupStamp, type GuestImage, type GuestStep, setAsideCommand } from '../common/plan.ts';
+import { printShellWarning } from '../../core/shell.ts';
+import { onBothNodes, runScript } from '../../change/nodes.ts';
+import { backupStamp, setAsideCommand } from '../common/plan.ts';
 import { withPromotedVolume } from '../volume/synchronize.ts';
 import { readDefinition } from './definition.ts';
 import { exportImages, exportState, planExport } from './export.ts';
@@ -17,16 +17,12 @@ import {
   virsh,
 } from './libvirt.ts';
 import { isEqualToVolume, type Transfer } from './transfer.ts';
-
-export type GuestRollback = {
-  readonly shell: CrmShell;
-  readonly nodes: NodePair;
-  readonly wasManaged?: boolean;
-  readonly to?: string | undefined;
-};
+import type { GuestImage } from './images.ts';
+import type { GuestStep } from './import.ts';
+import type { UndoContext } from '../common/workload.ts';
 
 export async function undoImport(
-  context: GuestRollback,
+  context: UndoContext,
   step: GuestStep,
 ): Promise<Result<unknown, string>> {
   const { shell, nodes } = context;
@@ -46,7 +42,7 @@ export async function undoImport(
 }
 
 async function defineAgain(
-  context: GuestRollback,
+  context: UndoContext,
   step: GuestStep,
 ): Promise<Result<unknown, string>> {
   const { shell, nodes, wasManaged } = context;
@@ -68,7 +64,7 @@ async function defineAgain(
 
 /** Returns the path of a new definition, or undefined if the original disks are still current. */
 async function exportChanges(
-  { shell, nodes: [node], to }: GuestRollback,
+  { shell, nodes: [node], to }: UndoContext,
   { volume, images }: GuestStep,
 ): Promise<Result<string | undefined, string>> {
   const domain = await readDefinition(node, guestDefinitionPath(volume.resource));

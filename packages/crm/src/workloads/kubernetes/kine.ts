@@ -3,7 +3,6 @@ import { fail, ok, SECRET_IN_FILE } from '@holdfast/base';
 import { onBothNodes, probeNode } from '../../change/nodes.ts';
 import { primitiveObject } from '../common/objects.ts';
 import type { RecipePlan } from '../common/plan.ts';
-import { POSTGRES_RECIPE } from '../postgres/recipe.ts';
 import { findProgramErrors } from './checks.ts';
 import {
   certificateStep,
@@ -14,6 +13,7 @@ import {
   type PlannedDatastore,
 } from './datastore.ts';
 import { FIND_PROGRAMS, freePort, hostAndPort } from './hosts.ts';
+import { POSTGRES } from '../postgres/workload.ts';
 
 /** A wrapper script may print no help. The agent then checks at the start that Kine requires certificates. */
 const PROBE = `${FIND_PROGRAMS}
@@ -23,7 +23,7 @@ export async function planKine(context: KubernetesContext): Promise<PlannedDatas
   const { answers } = context;
   const { 'datastore-address': address = '', name = '', distribution } = answers;
   const errors = distribution === 'k3s' ? [] : await findKineErrors(context);
-  const database = await POSTGRES_RECIPE.plan({
+  const database = await POSTGRES.plan({
     ...context,
     answers: { ...answers, address, name: `${name}-db`, synchronous: 'yes' },
   });

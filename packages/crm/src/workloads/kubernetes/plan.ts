@@ -8,7 +8,12 @@ import {
   findValueConflicts,
   primitiveObject,
 } from '../common/objects.ts';
-import { PASSWORD_OPTION, type RecipePlan, type RecipeStep } from '../common/plan.ts';
+import {
+  configuredObjects,
+  PASSWORD_OPTION,
+  type RecipePlan,
+  type RecipeStep,
+} from '../common/plan.ts';
 import { findAgentWarnings, findFencingWarnings, findHostWarnings } from './checks.ts';
 import { credentialSteps } from './credential.ts';
 import type { Datastore, KubernetesContext } from './datastore.ts';
@@ -113,7 +118,7 @@ function checked(
   { cib, hosts, answers }: KubernetesFacts,
   plan: Omit<RecipePlan, 'answers'>,
 ): Result<RecipePlan, readonly string[]> {
-  const objects = plan.steps.flatMap((step) => (step.kind === 'configure' ? step.objects : []));
+  const objects = configuredObjects(plan);
   const { address } = answers;
   const errors = [
     ...findIdConflicts(cib, objects),

@@ -4,9 +4,9 @@ import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { ADDRESS_QUESTION } from '../common/address.ts';
 import { nameQuestion } from '../common/objects.ts';
 import { PASSWORD_OPTION } from '../common/plan.ts';
-import { POSTGRES_RECIPE } from '../postgres/recipe.ts';
 import { volumeQuestions } from '../service/questions.ts';
 import { NETWORK_OPTION } from '../common/replication/network.ts';
+import { postgresQuestions } from '../postgres/recipe.ts';
 
 export const KUBERNETES_NAME = /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/;
 /** The names of the datastore's resources have a suffix. */
@@ -85,7 +85,7 @@ function datastoreQuestions(
 ): readonly SetupQuestion[] {
   const inherited =
     answers['datastore'] === 'kine'
-      ? POSTGRES_RECIPE.questions(nodes, answers)
+      ? postgresQuestions(nodes, answers)
       : volumeQuestions(nodes, answers);
   return [
     {

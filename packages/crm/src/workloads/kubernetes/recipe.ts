@@ -9,9 +9,7 @@ import {
   type RecipeCompletion,
   type RecipePlan,
 } from '../common/plan.ts';
-import type { Recipe } from '../common/recipe.ts';
 import { emptyCompletion, readKubernetesSetup } from './inspect.ts';
-import { SERVICE_RECIPE } from '../service/recipe.ts';
 import { findNewClusterErrors, findProgramErrors, findRunningClusterErrors } from './checks.ts';
 import { findAgent, planCompletion, withFurthestFirst } from './completion.ts';
 import { planEtcd } from './etcd.ts';
@@ -19,19 +17,8 @@ import { KUBELET_PORT } from './files.ts';
 import { inspectKubernetesHosts, type KubernetesHosts } from './hosts.ts';
 import { planKine } from './kine.ts';
 import { planExistingCluster, planNewCluster } from './plan.ts';
-import { kubernetesQuestions } from './questions.ts';
 
-export const KUBERNETES_RECIPE: Recipe = {
-  name: 'kubernetes',
-  questions: kubernetesQuestions,
-  readSetup: readKubernetesSetup,
-  survey: SERVICE_RECIPE.survey,
-  plan: inspectAndPlan,
-  planCompletion: inspectAndComplete,
-  isUnique: true,
-};
-
-async function inspectAndComplete(
+export async function inspectAndComplete(
   context: PlanningContext,
 ): Promise<Result<RecipeCompletion, readonly string[]> | undefined> {
   const { nodes, cib, answers: given } = context;
@@ -61,7 +48,7 @@ async function testKubeletPort(nodes: NodePair, hosts: KubernetesHosts): Promise
   return testPort(nodes, { user: 'the kubelet', port: KUBELET_PORT, addresses, mayBeInUse: true });
 }
 
-async function inspectAndPlan(
+export async function inspectAndPlan(
   context: PlanningContext,
 ): Promise<Result<RecipePlan, readonly string[]>> {
   const { nodes, answers } = context;

@@ -1,13 +1,24 @@
 /** The agent and the files of `crm setup kubernetes`. Its datastore is a volume or a database. */
-import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
 import { KUBERNETES_AGENT } from './files.ts';
 import { prepareKubernetes, rebuildKubernetes } from './prepare.ts';
 import { kubernetesRemoval } from './remove.ts';
+import type { Workload } from '../common/workload.ts';
+import { readKubernetesSetup } from './inspect.ts';
+import { inspectAndComplete, inspectAndPlan } from './recipe.ts';
+import { kubernetesQuestions } from './questions.ts';
+import { listDisks } from '../volume/device.ts';
 
-export const KUBERNETES: WorkloadKind = {
+export const KUBERNETES: Workload = {
+  name: 'kubernetes',
+  questions: kubernetesQuestions,
+  readSetup: readKubernetesSetup,
+  survey: listDisks,
+  plan: inspectAndPlan,
+  planCompletion: inspectAndComplete,
+  isUnique: true,
   owns: isAgent(KUBERNETES_AGENT),
-  plan: prepareKubernetes,
+  prepare: prepareKubernetes,
   rebuild: rebuildKubernetes,
   remove: kubernetesRemoval,
 };

@@ -1,6 +1,9 @@
 /** Hashes and verifies passwords as PostgreSQL does, so that a password never has to be sent to the server as text. */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { md5 } from '@holdfast/base';
+import type { StepKind } from '../common/workload.ts';
+import type { StepResult } from '../common/host-steps.ts';
+import { type RecipeNode, runScript } from '../../change/nodes.ts';
 
 const ITERATIONS = 4096;
 const SALT_BYTES = 16;
@@ -35,4 +38,25 @@ export function isStoredPassword(stored: string, password: string): boolean {
   return iterations === undefined
     ? stored === `md5${md5(`${password}postgres`)}`
     : stored === scramVerifier(password, Buffer.from(salt, 'base64'), Number(iterations));
+}
+
+/** Sets the password of the role postgres. `psql` is the command that connects to the server. */
+export type PasswordStep = {
+  readonly kind: 'password';
+  readonly node: string;
+  readonly psql: string;
+};
+
+export const PASSWORD: StepKind<PasswordStep> = {
+  text: ({ node }) => ({ title: `${node}: set the password of the role postgres`, details: [] }),
+  run: ({ nodes: [node], password = '' }, { psql }) =>
+    setRolePassword(node, psql, `'${scramVerifier(password)}'`),
+  undo: ({ nodes: [node] }, { psql }) => setRolePassword(node, psql, 'NULL'),
+};
+
+/** The session disables statement logging, so that not even the hash of the password reaches the server's log. */
+function setRolePassword(node: RecipeNode, psql: string, value: string): Promise<StepResult> {
+  const input = `SET log_statement = none; SET log_min_duration_statement = -1; SET log_min_error_statement = panic;
+ALTER ROLE postgres PASSWORD ${value};\n`;
+  return runScript(node, psql, { input });
 }

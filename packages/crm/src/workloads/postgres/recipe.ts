@@ -11,9 +11,7 @@ import {
   type PlanningContext,
   type RecipePlan,
 } from '../common/plan.ts';
-import type { Recipe } from '../common/recipe.ts';
 import { type PortFindings, testPort } from '../common/port-test.ts';
-import { readPostgresSetup } from './inspect.ts';
 import { inspectReachableLink } from '../common/replication/reachable.ts';
 import { NETWORK_OPTION, networkQuestion } from '../common/replication/network.ts';
 import {
@@ -43,15 +41,7 @@ type Database = Pick<PostgresFacts, 'binaries' | 'port' | 'server'> & {
 const DEFAULT_PORT = 5432;
 const VERSION_MIN = 14;
 
-export const POSTGRES_RECIPE: Recipe = {
-  name: 'postgres',
-  questions: postgresQuestions,
-  readSetup: readPostgresSetup,
-  survey: listDatabases,
-  plan: inspectAndPlan,
-};
-
-function postgresQuestions(
+export function postgresQuestions(
   nodes: readonly string[],
   answers: SetupAnswers,
 ): readonly SetupQuestion[] {
@@ -94,7 +84,7 @@ function postgresQuestions(
   ];
 }
 
-async function listDatabases(nodes: NodePair): Promise<readonly string[]> {
+export async function listDatabases(nodes: NodePair): Promise<readonly string[]> {
   const hosts = await onBothNodes(nodes, inspectPostgresHost);
   const instances = hosts.ok ? hosts.value.flatMap((host) => host.instances) : [];
   return instances
@@ -109,7 +99,7 @@ function describeInstance(instance: PostgresInstance): string {
   return `${directory} (PostgreSQL ${version}, ${size}, ${state})`;
 }
 
-async function inspectAndPlan(
+export async function inspectAndPlan(
   context: PlanningContext,
 ): Promise<Result<RecipePlan, readonly string[]>> {
   const nodes = startingWith(context.nodes, context.answers['data'] ?? '');

@@ -1,14 +1,42 @@
 /** A PostgreSQL primary and its standby. */
-import type { WorkloadKind } from '../common/workload.ts';
 import { isAgent } from '../common/preparation.ts';
 import { preparePostgres } from './prepare.ts';
 import { findDatabaseHolders, rebuildPostgres } from './rebuild.ts';
 import { postgresRemoval } from './remove.ts';
+import type { Workload } from '../common/workload.ts';
+import { PASSWORD, type PasswordStep } from './password.ts';
+import { findStaleOriginal, standbyProgress } from './standby.ts';
+import { inspectAndPlan, listDatabases, postgresQuestions } from './recipe.ts';
+import { readPostgresSetup } from './inspect.ts';
+import { planDatabaseMove } from './move-database.ts';
 
-export const POSTGRES: WorkloadKind = {
+declare module '../common/plan.ts' {
+  interface Steps {
+    readonly password: PasswordStep;
+  }
+  interface Replicas {
+    readonly postgres: { readonly kind: 'postgres'; readonly psql: string };
+  }
+}
+
+export const POSTGRES: Workload = {
+  name: 'postgres',
+  questions: postgresQuestions,
+  readSetup: readPostgresSetup,
+  survey: listDatabases,
+  plan: inspectAndPlan,
   owns: isAgent('ocf:holdfast:postgres'),
-  inspect: findDatabaseHolders,
-  plan: preparePostgres,
+  steps: { password: PASSWORD },
+  storage: {
+    findHolders: findDatabaseHolders,
+    canChooseCopy: true,
+    copyProgress: (nodes, replica, meter) =>
+      replica.kind === 'postgres' ? standbyProgress(nodes, replica.psql, meter) : undefined,
+    findRollbackObstacle: findStaleOriginal,
+    planMove: (target, resource) =>
+      resource.volume === undefined ? planDatabaseMove(target, resource) : undefined,
+  },
+  prepare: preparePostgres,
   rebuild: rebuildPostgres,
   remove: postgresRemoval,
 };

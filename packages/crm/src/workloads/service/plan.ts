@@ -1,7 +1,7 @@
 /** Combines the storage, the address and the application of a service into one plan. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { addressObject, findIdConflicts, findValueConflicts, objectId } from '../common/objects.ts';
-import type { PlanningContext, RecipePlan } from '../common/plan.ts';
+import { configuredObjects, type PlanningContext, type RecipePlan } from '../common/plan.ts';
 import { serviceCheckAdvice } from '../common/checks.ts';
 import type { Application, ServiceStorage } from '../common/application.ts';
 import { sharedFilesAdvice } from '../common/shared-files.ts';
@@ -22,7 +22,7 @@ export function planService(parts: ServiceParts): Result<RecipePlan, readonly st
   if (!application.ok || !storage.ok)
     return fail([...errors, ...findIdConflicts(cib, [['group', name]])]);
   const plan = combine(parts, application.value, storage.value);
-  const objects = plan.steps.flatMap((step) => (step.kind === 'configure' ? step.objects : []));
+  const objects = configuredObjects(plan);
   errors.push(...findIdConflicts(cib, objects));
   return errors.length > 0 ? fail(errors) : ok(plan);
 }

@@ -3,30 +3,22 @@ import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import { checkFloatingAddress, findKeepalivedWarnings } from '../common/address.ts';
 import { onBothNodes, startingWith } from '../../change/nodes.ts';
 import type { PlanningContext, RecipePlan } from '../common/plan.ts';
-import type { Recipe } from '../common/recipe.ts';
-import { readServiceSetup } from './inspect.ts';
 import { findCompanion, planBeside } from './companion.ts';
-import { planComposeCorrections } from '../compose/corrections.ts';
 import { planComposeApplication } from '../compose/plan.ts';
 import { planData } from '../volume/data/plan.ts';
-import { diskPairOf, inspectDevice, listDisks } from '../volume/device.ts';
+import { diskPairOf, inspectDevice } from '../volume/device.ts';
 import { volumeBytes } from '../volume/disk-plan.ts';
 import { checkMountPoint } from '../volume/mount-point.ts';
 import { planService, withoutStorage } from './plan.ts';
 import { planProgramApplication } from '../units/plan.ts';
-import { hasDisk, serviceQuestions } from './questions.ts';
+import { hasDisk } from './questions.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
 import { emptyContent, planVolume, type VolumeContent, type VolumeFacts } from '../volume/plan.ts';
 import type { Planned, Application } from '../common/application.ts';
 
-export const SERVICE_RECIPE: Recipe = {
-  name: 'service',
-  questions: serviceQuestions,
-  readSetup: readServiceSetup,
-  survey: listDisks,
-  plan: async (context) => withAddressChecked(context, await planByStorage(context)),
-  planCorrections: planComposeCorrections,
-};
+export async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
+  return withAddressChecked(context, await planByStorage(context));
+}
 
 /** Plans a service on a new volume for another recipe. The mount point must be empty, and stays writable. */
 export async function planOnEmptyVolume(context: PlanningContext): Planned<RecipePlan> {

@@ -9,13 +9,7 @@ import {
   primitiveObject,
   promotionObjects,
 } from '../common/objects.ts';
-import type {
-  PlanningContext,
-  RecipeGoal,
-  RecipePlan,
-  RecipeStep,
-  SynchronizeStep,
-} from '../common/plan.ts';
+import type { PlanningContext, RecipeGoal, RecipePlan, RecipeStep } from '../common/plan.ts';
 import { NO_PORT_FINDINGS, type PortFindings, testPort } from '../common/port-test.ts';
 import type { Replication } from '../common/replication/choice.ts';
 import { inspectReachableLink } from '../common/replication/reachable.ts';
@@ -39,6 +33,7 @@ import {
   resourceFile,
 } from './drbd.ts';
 import { parseDisks } from './answers.ts';
+import type { SynchronizeStep } from './synchronize.ts';
 
 export type DeviceNodeFacts = {
   /** The node's own address, which DRBD uses. */

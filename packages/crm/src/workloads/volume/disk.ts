@@ -3,6 +3,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { HAS_METADATA } from '@holdfast/drbd';
 import { probeNode, type ProbeOutput, type RecipeNode } from '../../change/nodes.ts';
 import { decodeEscapes, FIND_USERS, readUses } from './disk-users.ts';
+import type { StepKind } from '../common/workload.ts';
 
 export type DiskSignature = {
   readonly type: string;
@@ -201,3 +202,20 @@ function readExternalParts({ first }: ProbeOutput): readonly string[] {
     ...(Number(first('btrfsdevices')) > 1 ? ['other member disks'] : []),
   ];
 }
+
+/** Verifies that a disk still has the content that the plan describes. */
+export type VerifyDiskStep = {
+  readonly kind: 'verify-disk';
+  readonly node: string;
+  readonly path: string;
+  readonly checksum: string;
+  readonly isBlank?: boolean;
+};
+
+export const VERIFY_DISK: StepKind<VerifyDiskStep> = {
+  text: ({ node, path }) => ({
+    title: `${node}: verify that ${path} has not changed since it was inspected`,
+    details: [],
+  }),
+  run: ({ nodes: [node] }, step) => verifyDiskUnchanged(node, step),
+};

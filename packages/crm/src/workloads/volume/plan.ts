@@ -1,7 +1,6 @@
 /** Plans the new volume of a service, and its filesystem, from what was found on the two nodes. */
 import { fail, installAdvice, ok, type Result, shellLine } from '@holdfast/base';
 import { type CrmObject, findValueConflicts, primitiveObject } from '../common/objects.ts';
-import type { SynchronizeStep } from '../common/plan.ts';
 import type { DataPlan } from './data/plan.ts';
 import {
   type DeviceFacts,
@@ -13,6 +12,7 @@ import {
 } from './device.ts';
 import { type DiskPair, findDiskErrors, lacksExtTools, soleFilesystem } from './disk-plan.ts';
 import { type ServiceStorage, STOP_SECONDS, type Application } from '../common/application.ts';
+import type { SynchronizeStep } from './synchronize.ts';
 
 export type VolumeNodeFacts = DeviceNodeFacts & { readonly mountErrors: readonly string[] };
 

@@ -16,7 +16,6 @@ import {
 } from '@holdfast/drbd';
 import { LIST_ADDRESSES, onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
 import type { RebuildContext } from '../common/workload.ts';
-import type { SynchronizeStep } from '../common/plan.ts';
 import { NO_PORT_FINDINGS } from '../common/port-test.ts';
 import {
   type ConfiguredPrimitive,
@@ -54,6 +53,7 @@ import {
   testVolumePort,
 } from './prepare.ts';
 import { acceptOutdatedCopy, warnOfInconsistentCopy } from './unusable-copies.ts';
+import type { SynchronizeStep } from './synchronize.ts';
 
 export type RebuiltNode = {
   readonly disk: DiskFacts;

@@ -8,22 +8,48 @@
  * Two blank disks are already identical, so nothing is copied. Otherwise, a new filesystem is handed to the cluster
  * while the copy continues, because DRBD resumes it and the agent never promotes an incomplete copy.
  */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import {
   type DrbdStatus,
   findDrbdProblems,
+  hasMarkCommand,
   isDrbdConnected,
+  type MarkedDisk,
   readDrbdResources,
   readDrbdStatus,
-  hasMarkCommand,
 } from '@holdfast/drbd';
+import { posix } from 'node:path';
 import type { CrmShell } from '../../core/shell.ts';
 import { drbdHostOf } from './copies.ts';
 import { resyncProgress, STALL_MS } from './maintenance/resync.ts';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../../change/nodes.ts';
-import type { StoppedVolume, SynchronizeStep } from '../common/plan.ts';
 import { followCopy, followProgress, type Progress } from '../../change/progress.ts';
 import { fillVolume, watchFill } from './data/fill.ts';
+import type { StepKind } from '../common/workload.ts';
+import type { StepPlace } from '../common/host-steps.ts';
+import type { DataCopy } from '../common/application.ts';
+
+export type SynchronizeStep = {
+  readonly kind: 'synchronize';
+  /** The node whose disk is copied. */
+  readonly node: string;
+  readonly resource: string;
+  readonly device: string;
+  readonly port: number;
+  /** The command that creates the filesystem. Absent if an existing filesystem is kept, or none is needed. */
+  readonly mkfs?: string;
+  /** Whether both disks were read completely and contain only zeros, so that nothing has to be copied. */
+  readonly isBlank?: boolean;
+  /** Absent in a plan of release 0.3.0. */
+  readonly disks?: readonly MarkedDisk[];
+  readonly copies?: readonly DataCopy[];
+  /** The step ends when the disks are connected. It precedes those that stop a service, and another one copies. */
+  readonly onlyConnects?: boolean;
+};
+
+export type StoppedVolume = Pick<SynchronizeStep, 'resource' | 'device' | 'disks'> & {
+  readonly port?: number;
+};
 
 type ReadStatus = () => Promise<Result<DrbdStatus, string>>;
 
@@ -32,9 +58,48 @@ const MKFS_TIMEOUT_MS = 60 * 60_000;
 /** The exit code of `blkid` if it finds no signature. */
 const BLKID_NOT_FOUND = 2;
 
-export async function synchronizeDisks(
-  shell: CrmShell,
-  nodes: NodePair,
+export const SYNCHRONIZE: StepKind<SynchronizeStep> = {
+  text: (step) => ({ title: synchronizeTitle(step), details: synchronizeDetails(step) }),
+  run: synchronizeDisks,
+  undo: ({ nodes }, { resource }) =>
+    onBothNodes(nodes, (node) =>
+      runScript(node, '[ ! -e /proc/drbd ] || drbdadm down "$1"', { args: [resource] }),
+    ),
+  isResumable: ({ onlyConnects }) => onlyConnects !== true,
+};
+
+function synchronizeTitle(step: SynchronizeStep): string {
+  if (step.onlyConnects === true) return 'connect the disks while the service is still running';
+  if ((step.copies ?? []).length > 0)
+    return `create the filesystem, and copy the existing files of ${step.node} to it`;
+  return step.isBlank === true
+    ? `connect the blank disks${step.mkfs === undefined ? '' : ' and create the filesystem'}`
+    : `copy the disk of ${step.node} to the other node`;
+}
+
+function synchronizeDetails(step: SynchronizeStep): readonly string[] {
+  const { resource, isBlank, mkfs, copies = [] } = step;
+  const when = copiesInBackground(step)
+    ? 'the copy continues while the service runs'
+    : 'when both copies are up to date';
+  const connect = `drbdadm adjust ${resource}  # on both nodes`;
+  if (step.onlyConnects === true) return [connect];
+  return [
+    connect,
+    ...(isBlank === true ? [`drbdadm new-current-uuid --clear-bitmap ${resource}/0`] : []),
+    `drbdadm primary --force ${resource}`,
+    ...(mkfs === undefined ? [] : [mkfs]),
+    ...copies.map(
+      ({ from, to }) =>
+        `${shellLine('copy_files', from, posix.join('VOLUME', to))}  # and verify the copy`,
+    ),
+    `drbdadm secondary ${resource}  # ${when}`,
+    `drbdadm down ${resource}  # on both nodes`,
+  ];
+}
+
+async function synchronizeDisks(
+  { shell, nodes }: StepPlace,
   step: SynchronizeStep,
 ): Promise<Result<unknown, string>> {
   const [source] = nodes;
@@ -97,12 +162,8 @@ async function connectDisks(
   );
 }
 
-export function copiesInBackground({ mkfs, isBlank }: SynchronizeStep): boolean {
+function copiesInBackground({ mkfs, isBlank }: SynchronizeStep): boolean {
   return mkfs !== undefined && isBlank !== true;
-}
-
-export function copiesFiles({ copies = [] }: SynchronizeStep): boolean {
-  return copies.length > 0;
 }
 
 async function copyFiles(

@@ -12,10 +12,11 @@ import {
   markedDisk,
 } from '#src/workloads/volume/disk-plan.js';
 import { inspectDisk, verifyDiskUnchanged } from '#src/workloads/volume/disk.js';
-import { runStep, type StepContext, undoStep } from '#src/recipes/steps.js';
+import { runStep, undoStep } from '#src/recipes/steps.js';
 import t from 'tap';
 import { commandsOf, createHost, resourceText } from '../../support/disk-host.js';
 import { valueOf } from '../../support/recipe-facts.js';
+import type { UndoContext } from '#src/workloads/common/workload.js';
 
 const skip = missing({
   root: true,
@@ -24,9 +25,9 @@ const skip = missing({
 });
 const ODD_SIZE = String(32 * 1024 * 1024 - 33 * 512);
 
-function contextOn(node: RecipeNode, printed: string[] = []): StepContext {
+function contextOn(node: RecipeNode, printed: string[] = []): UndoContext {
   const shell = { io: { err: (text: string) => printed.push(text) } };
-  return { shell, nodes: [node, node] } as unknown as StepContext;
+  return { shell, nodes: [node, node] } as unknown as UndoContext;
 }
 
 void t.test('users that do not claim the disk are found', { skip }, async (t) => {

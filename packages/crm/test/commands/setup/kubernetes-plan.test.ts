@@ -13,10 +13,10 @@ import { parseProbeOutput } from '#src/change/nodes.js';
 import { formatSteps } from '../../support/plan-text.js';
 import { emptyCompletion } from '#src/workloads/kubernetes/inspect.js';
 import { planService } from '#src/workloads/service/plan.js';
-import { KUBERNETES_RECIPE } from '#src/workloads/kubernetes/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, serviceFacts, valueOf } from '../../support/recipe-facts.js';
+import { KUBERNETES } from '#src/workloads/kubernetes/workload.js';
 
 type Answers = Record<string, string>;
 
@@ -66,7 +66,7 @@ function plan(found: ReturnType<typeof facts>) {
 void t.test('the options are read back from the finished setup', async (t) => {
   for (const distribution of ['kubeadm', 'k3s']) {
     const made = plan(facts([], [], { distribution, 'node-map': 'hatwo=b' }));
-    t.same(await differencesAfter(KUBERNETES_RECIPE, made, made.answers), {}, distribution);
+    t.same(await differencesAfter(KUBERNETES, made, made.answers), {}, distribution);
   }
   const other = {
     name: 'k',
@@ -74,7 +74,7 @@ void t.test('the options are read back from the finished setup', async (t) => {
     'pod-subnet': '10.1.0.0/16',
     'node-map': 'haone:a',
   };
-  t.same(await differencesAfter(KUBERNETES_RECIPE, plan(facts()), other), {
+  t.same(await differencesAfter(KUBERNETES, plan(facts()), other), {
     ...{ name: 'kubernetes', datastore: 'etcd', 'pod-subnet': '10.244.0.0/16' },
     'node-map': 'haone:haone,hatwo:hatwo',
   });

@@ -12,10 +12,10 @@ import {
   type PostgresNodeFacts,
 } from '#src/workloads/postgres/plan.js';
 import type { SourceServer } from '#src/workloads/postgres/source.js';
-import { POSTGRES_RECIPE } from '#src/workloads/postgres/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, valueOf } from '../../support/recipe-facts.js';
+import { POSTGRES } from '#src/workloads/postgres/workload.js';
 
 const CONFIGURATION = '/etc/postgresql/15/main';
 const SERVER: SourceServer = {
@@ -177,7 +177,7 @@ void t.test('the options are read back from the finished setup', async (t) => {
     const answers = { ...facts.answers, synchronous, port: '5432', data: 'new' };
     const plan = valueOf(planPostgres({ ...facts, answers }));
     const compare = (changes: Record<string, string>) =>
-      differencesAfter(POSTGRES_RECIPE, plan, { ...answers, ...changes }, { files });
+      differencesAfter(POSTGRES, plan, { ...answers, ...changes }, { files });
     t.same(await compare({}), {});
     t.same(await compare({ synchronous: other, port: '5433', 'password-file': 'lion' }), {
       synchronous,

@@ -4,11 +4,11 @@ import { parseXml } from '@holdfast/cib';
 import { forecastFailover } from '@holdfast/readiness';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import { resourceProgress } from '#src/workloads/common/readiness.js';
-import { findStaleOriginal } from '#src/workloads/common/resources.js';
 import { readStatusWithFindings } from '#src/core/status.js';
 import { cibText, type ClusterState, GOAL, NODES } from '../../support/recipe-cluster.js';
 import { valueOf } from '../../support/recipe-facts.js';
 import { fixture, PLAN } from '../../support/recipe-run.js';
+import { findStaleOriginal } from '#src/workloads/postgres/standby.js';
 import t from 'tap';
 
 void t.test('a plan is printed, applied and verified, and leaves no record', async (t) => {

@@ -5,7 +5,6 @@ import { checkSetupAnswer } from '@holdfast/bootstrap';
 import { splitCommandLine } from '@holdfast/crm-language';
 import { findSubnetErrors } from '#src/workloads/common/address.js';
 import { parseProbeOutput } from '#src/change/nodes.js';
-import { isResumable } from '#src/workloads/common/plan.js';
 import { formatSteps } from '../../support/plan-text.js';
 import { readDiskFacts } from '#src/workloads/volume/disk.js';
 import { readDrbdFacts } from '#src/workloads/volume/drbd.js';
@@ -22,6 +21,7 @@ import {
   serviceNode,
   valueOf,
 } from '../../support/recipe-facts.js';
+import { isResumable } from '#src/recipes/steps.js';
 
 const KEEP = { keepsData: true };
 const ONE_GIB = 1024 * MIB;

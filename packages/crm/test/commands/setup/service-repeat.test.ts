@@ -5,10 +5,10 @@ import { primitiveObject } from '#src/workloads/common/objects.js';
 import { planService, withoutStorage } from '#src/workloads/service/plan.js';
 import { programApplication } from '#src/workloads/units/plan.js';
 import { parseServiceProgram } from '#src/workloads/units/program.js';
-import { SERVICE_RECIPE } from '#src/workloads/service/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, inspectedProgram, serviceFacts, valueOf } from '../../support/recipe-facts.js';
+import { SERVICE } from '#src/workloads/service/workload.js';
 
 type Answers = Record<string, string>;
 
@@ -53,12 +53,12 @@ void t.test('a unit on a volume', async (t) => {
   ];
   for (const [changes, expected, probe = ''] of rows)
     t.strictSame(
-      await differencesAfter(SERVICE_RECIPE, SHOP, { ...given, ...changes }, { probe }),
+      await differencesAfter(SERVICE, SHOP, { ...given, ...changes }, { probe }),
       expected,
       JSON.stringify(changes),
     );
   t.same(
-    await differencesAfter(SERVICE_RECIPE, SHOP, { address: '192.0.2.9', mount: '/srv/new' }),
+    await differencesAfter(SERVICE, SHOP, { address: '192.0.2.9', mount: '/srv/new' }),
     { mount: '/srv/shop' },
     'without a name, the address identifies the service',
   );
@@ -77,7 +77,7 @@ void t.test('several programs, with each kind of check', async (t) => {
       planService(withoutDisk({ ...stored, name: 'web', address: '2001:db8::9' })),
     );
     t.same(
-      await differencesAfter(SERVICE_RECIPE, plan, { ...plan.answers, address: '2001:DB8:0::9' }),
+      await differencesAfter(SERVICE, plan, { ...plan.answers, address: '2001:DB8:0::9' }),
       {},
     );
     const other = {
@@ -88,7 +88,7 @@ void t.test('several programs, with each kind of check', async (t) => {
       ready: '81',
       disk: '/dev/sdb',
     };
-    t.same(await differencesAfter(SERVICE_RECIPE, plan, other), stored);
+    t.same(await differencesAfter(SERVICE, plan, other), stored);
   }
 });
 
@@ -104,7 +104,7 @@ void t.test('a command or a Compose project beside a volume', async (t) => {
       ...SHOP.steps,
       ...valueOf(planService({ ...parts, application, storage })).steps,
     ];
-    return differencesAfter(SERVICE_RECIPE, { steps }, { ...common, ...given });
+    return differencesAfter(SERVICE, { steps }, { ...common, ...given });
   };
   t.same(await compare(parts.application, parts.answers), {});
   t.same(await compare(parts.application, { with: 'shop', mount: '/srv/shop' }), {

@@ -13,11 +13,11 @@ import { findGuestErrors } from '#src/workloads/guest/images.js';
 import { type GuestFacts, planGuest } from '#src/workloads/guest/plan.js';
 import { vmQuestions } from '#src/workloads/guest/questions.js';
 import { chooseSource, type PlacedGuest } from '#src/workloads/guest/source.js';
-import { VM_RECIPE } from '#src/workloads/guest/recipe.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, serviceNode, valueOf } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
+import { GUEST } from '#src/workloads/guest/workload.js';
 
 const NODES = ['haone', 'hatwo'];
 const UUID = '11111111-2222-3333-4444-555555555555';
@@ -177,7 +177,7 @@ void t.test('the options are read back from the finished setup', async (t) => {
   };
   const given = { ...plan.answers, name: 'till', domain: 'till', disk: '/dev/sdb' };
   const compare = (changes: Record<string, string>) =>
-    differencesAfter(VM_RECIPE, plan, { ...given, ...changes }, { files });
+    differencesAfter(GUEST, plan, { ...given, ...changes }, { files });
   for (const domain of ['till', UUID, 'renamed by the setup'])
     t.same(await compare({ domain }), {}, domain);
   t.same(await compare({ name: 'x', 'boot-timeout': '1h', 'shutdown-timeout': '1h' }), {

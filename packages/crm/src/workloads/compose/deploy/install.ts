@@ -13,8 +13,8 @@ import {
   type Version,
 } from '../versions.ts';
 import type { Target } from './resource.ts';
-import { copyImages } from '../images.ts';
-import type { HostStep, ImagesStep } from '../../common/plan.ts';
+import { copyImages, type ImagesStep } from '../images.ts';
+import type { HostStep } from '../../common/plan.ts';
 
 /** A stored version, with the value of the parameter `local` that belongs to it. */
 export type Release = { readonly version: Version; readonly local: readonly string[] };

@@ -24,7 +24,8 @@ import {
 } from '../versions.ts';
 import { unusedOverrideWarnings } from '../plan.ts';
 import type { Target } from './resource.ts';
-import type { HostStep, ImagesStep } from '../../common/plan.ts';
+import type { HostStep } from '../../common/plan.ts';
+import type { ImagesStep } from '../images.ts';
 
 export type DeployPlan = {
   readonly project: ComposeProject;

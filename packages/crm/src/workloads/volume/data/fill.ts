@@ -2,10 +2,10 @@
 import { posix } from 'node:path';
 import { type Result, shellLine } from '@holdfast/base';
 import { type RecipeNode, runScript } from '../../../change/nodes.ts';
-import type { DataCopy } from '../../common/plan.ts';
 import type { CopyPosition } from '../../../change/progress.ts';
 import { DATA_FUNCTIONS } from './functions.ts';
 import { isMountPoint } from './inspect.ts';
+import type { DataCopy } from '../../common/application.ts';
 
 const STAGE = '/run/holdfast-copy';
 const SECTOR_BYTES = 512;

@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { isBelow, ok, type Result } from '@holdfast/base';
 import { probeNode, type ProbeOutput, type RecipeNode } from '../../../change/nodes.ts';
-import type { DataCopy } from '../../common/plan.ts';
 import { DATA_FUNCTIONS } from './functions.ts';
+import type { DataCopy } from '../../common/application.ts';
 
 /** `from` contains no symbolic links. */
 export type Original = DataCopy & {

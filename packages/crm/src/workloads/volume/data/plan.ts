@@ -1,7 +1,7 @@
 /** Plans how the files that a service already has reach its replicated volume. No original is ever deleted. */
 import { fail, ok, ownValue, type Result, shellLine } from '@holdfast/base';
 import { type NodePair, onBothNodes, startingWith } from '../../../change/nodes.ts';
-import { backupStamp, type DataCopy, type RecipeStep } from '../../common/plan.ts';
+import { backupStamp, type RecipeStep } from '../../common/plan.ts';
 import {
   findDestinationErrors,
   findOriginalErrors,
@@ -19,6 +19,7 @@ import {
 } from './inspect.ts';
 import { chooseSource, describeData } from './source.ts';
 import { copyToMountedStep, keepOriginalStep, keptPath, linkStep, protectStep } from './steps.ts';
+import type { DataCopy } from '../../common/application.ts';
 
 export type DataTarget =
   | { readonly kind: 'new'; readonly sizeBytes: number }

@@ -2,9 +2,10 @@
 import { posix } from 'node:path';
 import { shellLine } from '@holdfast/base';
 import { linkCommand, unlinkCommand } from '@holdfast/compose';
-import type { CommandsStep, DataCopy } from '../../common/plan.ts';
+import type { CommandsStep } from '../../common/plan.ts';
 import { DATA_FUNCTIONS } from './functions.ts';
 import { isMountPoint } from './inspect.ts';
+import type { DataCopy } from '../../common/application.ts';
 
 type Place = { readonly node: string; readonly stamp: string };
 

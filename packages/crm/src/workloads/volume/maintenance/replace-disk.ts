@@ -34,8 +34,7 @@ import { followResync } from './resync.ts';
 import { type ChangeStep, type PlanOutcome, optionWords } from '../../../change/plan.ts';
 import { commandsStep, guarded, volumeChange } from './steps.ts';
 import { hostStep, type StepPlace } from '../../common/host-steps.ts';
-import { verifyDiskUnchanged } from '../disk.ts';
-import type { RecipeNode } from '../../../change/nodes.ts';
+import { VERIFY_DISK, verifyDiskUnchanged } from '../disk.ts';
 
 type ReplaceRequest = {
   readonly resource: string;
@@ -204,24 +203,14 @@ function replacementSteps(
   ];
   const steps = diskSteps({ ...disk, keepsData: true }, object, [target]).flatMap(
     (step): readonly ChangeStep[] => {
-      if (step.kind === 'verify-disk') return [verifyDiskStep(copy.node, step)];
+      if (step.kind === 'verify-disk')
+        return [{ ...VERIFY_DISK.text(step), run: () => verifyDiskUnchanged(copy.node, step) }];
       if (step.kind !== 'commands') return [];
       const erase = hostStep(replacement, { ...step, commands: [...step.commands, ...after] });
       return [...before, ...files, erase].map((each) => guarded(each, pair, findObstacle));
     },
   );
   return stopped === undefined ? steps : [...steps, cleanupStep(shell, copy, stopped)];
-}
-
-function verifyDiskStep(
-  node: RecipeNode,
-  disk: Parameters<typeof verifyDiskUnchanged>[1],
-): ChangeStep {
-  return {
-    title: `${node.name}: verify that ${disk.path} has not changed since it was inspected`,
-    details: [],
-    run: () => verifyDiskUnchanged(node, disk),
-  };
 }
 
 function findWarnings({ pair: [target, source], volume }: Replacement): readonly string[] {

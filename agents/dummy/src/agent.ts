@@ -10,6 +10,7 @@ import {
   resourceFileName,
 } from '@holdfast/agent';
 import type { Milliseconds } from '@holdfast/base';
+import { hasErrorCode } from '@holdfast/base';
 
 type Parameters = {
   readonly state: string | undefined;
@@ -114,8 +115,8 @@ async function readState(context: Asked): Promise<'started' | 'stopped' | 'forei
   try {
     text = await files.read(stateFile(context));
   } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'EISDIR') return 'foreign';
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOTDIR') return 'stopped';
+    if (hasErrorCode(cause, 'EISDIR')) return 'foreign';
+    if (hasErrorCode(cause, 'ENOTDIR')) return 'stopped';
     throw cause;
   }
   if (text === undefined) return 'stopped';

@@ -3,9 +3,8 @@
  * HTTP Basic authentication: a BMC has few sessions, and an agent that is killed could not close its own.
  */
 import type { DeviceAnswer } from '@holdfast/agent';
-import { fail, ok, redactSecretValues, type Result } from '@holdfast/base';
+import { fail, isRecord, ok, redactSecretValues, type Result } from '@holdfast/base';
 import {
-  isJsonObject,
   type DeviceEndpoint,
   type HttpResponse,
   type Transport,
@@ -63,7 +62,7 @@ export class RedfishClient {
         status === 404 ? '; check systems_uri and redfish_uri, and that Redfish is enabled' : '';
       return fail(`${request} failed (${this.describe(sent.value)})${advice}`);
     }
-    if (!isJsonObject(json))
+    if (!isRecord(json))
       return fail(
         `the response to ${request} is not a JSON object; check that ip and ipport belong to a Redfish service`,
       );

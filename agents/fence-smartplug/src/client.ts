@@ -1,10 +1,6 @@
 /** Sends authenticated requests to a plug. Every request is idempotent, so it can be repeated after a lost response. */
-import {
-  type DeviceEndpoint,
-  type HttpResponse,
-  isJsonObject,
-  type Transport,
-} from '@holdfast/device-http';
+import { isRecord } from '@holdfast/base';
+import { type DeviceEndpoint, type HttpResponse, type Transport } from '@holdfast/device-http';
 import { digestAuthorization, type DigestNonce, parseDigestChallenge } from './digest.ts';
 import type { PlugContext } from './parameters.ts';
 
@@ -94,7 +90,6 @@ export async function requestWithDigest(client: PlugClient, path: string): Promi
 export function bodyOf({ status, json }: HttpResponse): Readonly<Record<string, unknown>> {
   if (status === UNAUTHORIZED) throw new Error(LOGIN_DENIED);
   if (status !== 200) throw new Error(`the plug rejected the request (HTTP ${status})`);
-  if (!isJsonObject(json))
-    throw new Error('the response is not a JSON object; check ip and firmware');
+  if (!isRecord(json)) throw new Error('the response is not a JSON object; check ip and firmware');
   return json;
 }

@@ -1,6 +1,7 @@
 /** Tasmota's web commands (https://tasmota.github.io/docs/Commands/). */
 import type { PowerState } from '@holdfast/agent';
-import { isJsonObject, numberAt, textAt, valueAt } from '@holdfast/device-http';
+import { isRecord } from '@holdfast/base';
+import { numberAt, textAt, valueAt } from '@holdfast/device-http';
 import { bodyOf, LOGIN_DENIED, type PlugClient, request } from './client.ts';
 import { type Firmware, type UnsafeSetting, unsafeSettings } from './firmware.ts';
 
@@ -12,7 +13,7 @@ export const TASMOTA: Firmware = {
   read: async (client) => {
     const status = await command(client, 'Status 0');
     const state = valueAt(status, 'StatusSTS');
-    const powers = Object.entries(isJsonObject(state) ? state : {}).filter(([name]) =>
+    const powers = Object.entries(isRecord(state) ? state : {}).filter(([name]) =>
       /^POWER\d*$/.test(name),
     );
     const texts = await readStateTexts(

@@ -4,6 +4,7 @@ import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { describeFailedCommand, type HostSystem } from '@holdfast/agent';
 import type { Mount } from '@holdfast/base';
+import { hasErrorCode } from '@holdfast/base';
 import { findBtrfsUuid, listBtrfsDevices } from './btrfs.ts';
 import type { FilesystemContext, FilesystemSettings } from './settings.ts';
 
@@ -102,6 +103,6 @@ export async function isDeviceClaimed(
     ).close();
     return false;
   } catch (cause) {
-    return cause instanceof Error && 'code' in cause && cause.code === 'EBUSY';
+    return hasErrorCode(cause, 'EBUSY');
   }
 }

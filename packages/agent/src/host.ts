@@ -4,11 +4,12 @@
  */
 import {
   fail,
-  ok,
-  type Result,
+  hasErrorCode,
   type LogSeverity,
-  timerDelayMs,
+  ok,
   parseProcessStat,
+  type Result,
+  timerDelayMs,
 } from '@holdfast/base';
 import type {
   HostSystem,
@@ -180,8 +181,8 @@ function kill(host: Host, child: Child, { killsChildren }: RunOptions): void {
 }
 
 function describeSpawnError(cause: Error): string {
-  if (isErrno(cause, 'ENOENT')) return 'No such file or directory';
-  return isErrno(cause, 'EACCES') ? 'Permission denied' : cause.message;
+  if (hasErrorCode(cause, 'ENOENT')) return 'No such file or directory';
+  return hasErrorCode(cause, 'EACCES') ? 'Permission denied' : cause.message;
 }
 
 function sleep(host: Host, { signal }: AgentContextOptions, ms: number): Promise<void> {
@@ -247,7 +248,7 @@ function sendSignal(host: Host, pid: number, signal: string): boolean {
     host.kill(pid, signal);
     return true;
   } catch (cause) {
-    if (isErrno(cause, 'ESRCH')) return false;
+    if (hasErrorCode(cause, 'ESRCH')) return false;
     throw cause;
   }
 }
@@ -257,11 +258,7 @@ async function unlessMissing(reading: Promise<string>): Promise<string | undefin
     return await reading;
   } catch (cause) {
     // Reading from /proc fails with ESRCH if the process exits during the read.
-    if (isErrno(cause, 'ENOENT') || isErrno(cause, 'ESRCH')) return undefined;
+    if (hasErrorCode(cause, 'ENOENT') || hasErrorCode(cause, 'ESRCH')) return undefined;
     throw cause;
   }
-}
-
-function isErrno(cause: unknown, code: string): boolean {
-  return cause instanceof Error && 'code' in cause && cause.code === code;
 }

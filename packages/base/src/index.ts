@@ -61,12 +61,13 @@ export {
   SSH_TRUST_DIRECTORY,
   type SshPeer,
 } from './values/ssh-peers.ts';
+export { isRecord, isStringList, parseJson } from './data/json-values.ts';
 export { ownValue } from './data/own-value.ts';
 export { LOG_EVENTS, type LogEvent } from './logging/log-events.ts';
 export type { LogFields } from './logging/log-fields.ts';
 export { type Note, note, type LogSeverity } from './logging/note.ts';
 export { explainOddCharacter, formatCodePoint } from './text/odd-character.ts';
-export { errorMessage, errorStack, isMissingFileError } from './errors/text.ts';
+export { errorMessage, errorStack, hasErrorCode, isMissingFileError } from './errors/text.ts';
 export {
   ALERT_EXIT_TEMPORARY,
   handoverAttribute,
@@ -109,10 +110,10 @@ export {
   type NamedValue,
 } from './logging/harmless.ts';
 export { appendItem } from './data/short-list.ts';
-export { listOf } from './text/name-list.ts';
+export { listOf, plural } from './text/name-list.ts';
 export { DIRECT_IO_COMMAND } from './text/direct-io.ts';
 export { NEIGHBOR_SCRIPT } from './text/neighbor-script.ts';
-export { nearestWord } from './text/nearest-word.ts';
+export { didYouMean, nearestWord } from './text/nearest-word.ts';
 export { parseJsonText } from './text/json-text.ts';
 export { findUndecodedText, INVALID_BYTES, NUL_BYTES } from './text/undecoded.ts';
 export {

@@ -4,7 +4,7 @@
  */
 import { Command, CommanderError, type ParseOptionsResult } from 'commander';
 import { fail, ok, type Result } from './errors/result.ts';
-import { nearestWord } from './text/nearest-word.ts';
+import { didYouMean } from './text/nearest-word.ts';
 
 /** The value that an option takes: none, any text, one of a set of choices, or an integer in a range. */
 export type ProgramOptionKind =
@@ -43,7 +43,7 @@ export function parseProgramOptions<Option extends string>(
   const error = findValueError(args, known, given);
   if (error !== undefined) return fail(error);
   const [extra] = syntax.hasOperands === true ? unknown : [...operands, ...unknown];
-  if (extra !== undefined) return fail(`unknown option ${extra}${hint(extra, known.keys())}`);
+  if (extra !== undefined) return fail(`unknown option ${extra}${didYouMean(extra, known.keys())}`);
   const texts = (name: Option): readonly string[] =>
     given.filter(({ option }) => option === name).map(({ value }) => value);
   return ok({
@@ -97,11 +97,6 @@ function findValueError(
     if (expected !== undefined) return `${`${option} ${value}`.trim()}: expected ${expected}`;
   }
   return undefined;
-}
-
-function hint(word: string, known: Iterable<string>): string {
-  const near = nearestWord(word, known);
-  return near === undefined ? '' : `; did you mean ${near}?`;
 }
 
 /** Returns a description of the expected value, or undefined if `value` is valid. */

@@ -1,4 +1,5 @@
 /** Formats the status as text, in the layout that scripts and operators expect. */
+import { plural } from '@holdfast/base';
 import type {
   ClusterStatus,
   FailoverReadiness,
@@ -273,10 +274,6 @@ function instancesText(found: Cluster): string {
   ];
   const said = flags.length === 0 ? '' : ` (${flags.join(', ')})`;
   return `${plural(all, 'resource instance')} configured${said}`;
-}
-
-function plural(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
 /** Returns one line for monitoring: the problems if there are any, otherwise node and resource counts. */

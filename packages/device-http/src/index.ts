@@ -1,6 +1,6 @@
 export { expiryWarnings } from './certificate.ts';
 export { type DeviceEndpoint, ENDPOINT_PARAMETERS, identityOf, readEndpoint } from './endpoint.ts';
-export { isJsonObject, listAt, numberAt, textAt, valueAt } from './json.ts';
+export { listAt, numberAt, textAt, valueAt } from './json.ts';
 export {
   type HttpResponse,
   httpTransport,

@@ -1,9 +1,10 @@
 /** Reads values from JSON documents whose structure cannot be trusted. */
+import { isRecord } from '@holdfast/base';
 
 /** Returns the value at a path of property names, or undefined if any of them is missing. */
 export function valueAt(json: unknown, ...path: readonly string[]): unknown {
   return path.reduce<unknown>(
-    (value, name) => (isJsonObject(value) && Object.hasOwn(value, name) ? value[name] : undefined),
+    (value, name) => (isRecord(value) && Object.hasOwn(value, name) ? value[name] : undefined),
     json,
   );
 }
@@ -21,8 +22,4 @@ export function numberAt(json: unknown, ...path: readonly string[]): number | un
 export function listAt(json: unknown, ...path: readonly string[]): readonly unknown[] | undefined {
   const value = valueAt(json, ...path);
   return Array.isArray(value) ? value : undefined;
-}
-
-export function isJsonObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

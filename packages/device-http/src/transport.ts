@@ -7,7 +7,15 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { errorMessage, fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
+import {
+  errorMessage,
+  fail,
+  monotonicNow,
+  ok,
+  parseJson,
+  type Result,
+  timerDelayMs,
+} from '@holdfast/base';
 import { connectionOptionsWithin } from '@holdfast/base/connections';
 import { peerChainValidUntilMs } from '@holdfast/certificates';
 import {
@@ -252,14 +260,6 @@ async function readResponse(
   const json = parseJson(new TextDecoder().decode(Buffer.concat(chunks)));
   const { location, 'www-authenticate': challenge } = headers;
   return ok({ status, location, challenge, ageSeconds: Number(headers.age ?? 0), json });
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Resolves with the first result that `start` passes to `finish`, or with `timeout` after `timeoutMs`. */

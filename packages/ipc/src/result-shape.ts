@@ -1,4 +1,5 @@
 /** Reduces a result to the fields and enum values that its reader knows. */
+import { ownValue } from '@holdfast/base';
 import type { RpcSchema } from './schema-parts.ts';
 
 /** The part of a value that a reader knows. The shape of a list applies to each element. */
@@ -25,7 +26,7 @@ export function reduceToShape(shape: ResultShape, value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value).flatMap(([name, field]) => {
-      const known = shape.kind === 'map' ? shape.entry : ownField(shape.fields, name);
+      const known = shape.kind === 'map' ? shape.entry : ownValue(shape.fields, name);
       return known === undefined ? [] : [[name, reduceToShape(known, field)]];
     }),
   );
@@ -76,10 +77,3 @@ type SchemaKeywords = {
   readonly properties?: Readonly<Record<string, RpcSchema>>;
   readonly additionalProperties?: RpcSchema | boolean;
 };
-
-function ownField(
-  fields: Readonly<Record<string, ResultShape>>,
-  name: string,
-): ResultShape | undefined {
-  return Object.hasOwn(fields, name) ? fields[name] : undefined;
-}

@@ -1,5 +1,5 @@
 /** Encodes and decodes JSON-RPC 2.0 messages. Neither side trusts the other. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, isRecord, ok, type Result } from '@holdfast/base';
 import { type FaultCode, isRpcFaultCode, type RpcFault, jsonRpcErrorCode } from './faults.ts';
 
 export type RpcRequestId = number | string;
@@ -67,9 +67,9 @@ export function readRpcResponse(line: string): Result<WireResponse | undefined, 
 }
 
 function readFault(error: unknown): RpcFault {
-  if (!isObject(error))
+  if (!isRecord(error))
     return { code: 'garbled', message: 'the error in the response is not an object' };
-  const data = isObject(error['data']) ? error['data'] : {};
+  const data = isRecord(error['data']) ? error['data'] : {};
   const code: FaultCode = isRpcFaultCode(data['code']) ? data['code'] : 'failed';
   const message = typeof error['message'] === 'string' ? error['message'] : 'no reason was given';
   const details = data['details'];
@@ -80,12 +80,8 @@ function readFault(error: unknown): RpcFault {
 function parse(line: string): Record<string, unknown> | undefined {
   try {
     const document: unknown = JSON.parse(line);
-    return isObject(document) ? document : undefined;
+    return isRecord(document) ? document : undefined;
   } catch {
     return undefined;
   }
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

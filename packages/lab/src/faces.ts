@@ -1,5 +1,5 @@
 /** The device kinds available in a scenario, with their options and the functions that start them. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, isRecord, ok, type Result } from '@holdfast/base';
 import type { OutletBank } from './bank.ts';
 import { SIMULATED_BMC_FIELDS, simulatedBmcConfig } from './bmc/config.ts';
 import { startSimulatedBmc } from './bmc/server.ts';
@@ -44,7 +44,7 @@ type FaceGiven = {
 const LOGINS: field.FieldCheck = (value) =>
   Array.isArray(value) &&
   value.length > 0 &&
-  value.every((each) => field.isFields(each) && isText(each['name']) && isText(each['password']))
+  value.every((each) => isRecord(each) && isText(each['name']) && isText(each['password']))
     ? undefined
     : 'a list of users, each with name and password';
 
@@ -152,7 +152,7 @@ function snmpUsers(value: unknown): string | undefined {
 }
 
 function isSnmpUser(value: unknown): boolean {
-  if (!field.isFields(value) || !isText(value['name'])) return false;
+  if (!isRecord(value) || !isText(value['name'])) return false;
   const { access, auth, priv } = value;
   if (access !== 'read' && access !== 'write') return false;
   if (auth === undefined) return priv === undefined;
@@ -160,7 +160,7 @@ function isSnmpUser(value: unknown): boolean {
 }
 
 function isSecret(value: unknown, protocols: readonly string[]): boolean {
-  if (!field.isFields(value)) return false;
+  if (!isRecord(value)) return false;
   const { protocol, password } = value;
   return (
     typeof protocol === 'string' &&

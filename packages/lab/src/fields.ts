@@ -2,7 +2,7 @@
  * Validates user-written configuration. Every field must be known and have the right type. An error names the
  * location, the value and the fix.
  */
-import { fail, nearestWord, ok, type Result } from '@holdfast/base';
+import { fail, isRecord, nearestWord, ok, type Result } from '@holdfast/base';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -17,7 +17,7 @@ export function readFields(
   place: string,
   specs: Readonly<Record<string, FieldSpec>>,
 ): Result<Fields, string> {
-  if (!isFields(value)) return fail(`${place} must be a JSON object`);
+  if (!isRecord(value)) return fail(`${place} must be a JSON object`);
   for (const name of Object.keys(value)) {
     if (Object.hasOwn(specs, name)) continue;
     const meant = nearestWord(name, Object.keys(specs));
@@ -43,10 +43,6 @@ export function readFields(
     return fail(`${place}: ${name} ${said}; it must be ${wrong}`);
   }
   return ok(read);
-}
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Returns the value if it is a string, otherwise an empty string. */
@@ -86,7 +82,7 @@ export const textListField: FieldCheck = (value) =>
     : 'a non-empty list of strings';
 
 export const textTableField: FieldCheck = (value) =>
-  isFields(value) && Object.values(value).every((each) => typeof each === 'string')
+  isRecord(value) && Object.values(value).every((each) => typeof each === 'string')
     ? undefined
     : 'an object with string values';
 

@@ -2,7 +2,7 @@
  * Parses a scenario file, which defines machines, the devices that power or control them, and a script of timed
  * events.
  */
-import { fail, ok, parseDuration, parseJsonText, type Result } from '@holdfast/base';
+import { fail, isRecord, ok, parseDuration, parseJsonText, type Result } from '@holdfast/base';
 import { type DeviceKind, findDeviceKind } from './faces.ts';
 import { NO_DEVICE_FAULTS, readDeviceFaults } from './faults.ts';
 import * as field from './fields.ts';
@@ -137,7 +137,7 @@ const COMMON = {
 } as const;
 
 function readDevice(value: unknown, place: string): Result<DeviceConfig, string> {
-  if (!field.isFields(value)) return fail(`${place} must be a JSON object`);
+  if (!isRecord(value)) return fail(`${place} must be a JSON object`);
   const kind = findDeviceKind(String(value['kind']));
   if (!kind.ok) return fail(`${place}: ${kind.fault}`);
   const driven = drivenFields(kind.value);
@@ -193,7 +193,7 @@ function readStep(value: unknown, place: string): Result<ScriptStep, string> {
   if (!after.ok) return fail(`${place}: after must be a duration, such as 2s or 500ms`);
   const afterMs: number = after.value;
   const { device, fault, machine, press } = read.value;
-  if (device !== undefined && field.isFields(fault)) {
+  if (device !== undefined && isRecord(fault)) {
     const faults = readDeviceFaults(NO_DEVICE_FAULTS, fault);
     if (!faults.ok) return fail(`${place}: ${faults.fault}`);
     return ok({ afterMs, kind: 'fault', device: field.textOrEmpty(device), fault });

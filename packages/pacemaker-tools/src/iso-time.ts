@@ -1,6 +1,6 @@
 /** Parses and formats the ISO 8601 dates and durations of `iso8601`. */
+import { plural } from '@holdfast/base';
 import { dateSpecFieldsOf, parseRuleDate, type RuleDuration } from '@holdfast/cib';
-import { crmMonPlural } from './monitor/text.ts';
 
 /** A time in seconds since 1970, and the UTC offset with which it was written. */
 export type IsoTime = { readonly seconds: number; readonly offsetSeconds: number };
@@ -28,9 +28,7 @@ export function parseIsoDuration(text: string): Required<RuleDuration> | undefin
 
 export function formatIsoDuration(parts: Required<RuleDuration>): string {
   const counted = (count: number, unit: string, width = 0): readonly string[] =>
-    count === 0
-      ? []
-      : [' '.repeat(Math.max(0, width - `${count}`.length)) + crmMonPlural(count, unit)];
+    count === 0 ? [] : [' '.repeat(Math.max(0, width - `${count}`.length)) + plural(count, unit)];
   const date = [
     ...counted(parts.years, 'year', 4),
     ...counted(parts.months, 'month', 2),
@@ -45,7 +43,7 @@ export function formatIsoDuration(parts: Required<RuleDuration>): string {
     ...counted(Math.floor(total / 60) % 60, 'minute'),
     ...counted(total % 60, 'second'),
   ];
-  return `${date}${crmMonPlural(total, 'second')}${total < 60 ? '' : ` (${units.join(' ')})`}`;
+  return `${date}${plural(total, 'second')}${total < 60 ? '' : ` (${units.join(' ')})`}`;
 }
 
 export type IsoTimeStyle = {

@@ -2,6 +2,7 @@
  * Orders that change the vote count between membership changes. They are multicast in agreed order, and every member
  * applies them at the same point (T5.5, T9.34).
  */
+import { isRecord } from '@holdfast/base';
 
 /** The device's vote as seen by one node: in favor of the node's partition, against it, or none (absent or expired). */
 export type QuorumDeviceVote = 'yes' | 'no' | 'none';
@@ -87,10 +88,6 @@ function readDigests(value: unknown): QuorumDigests | undefined {
   if (!isRecord(value)) return undefined;
   const known = Object.entries(value).filter((each): each is [string, string] => isText(each[1]));
   return Object.fromEntries(known);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isText(value: unknown): value is string {

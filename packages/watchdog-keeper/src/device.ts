@@ -11,7 +11,14 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { errorMessage, fail, type Milliseconds, ok, type Result } from '@holdfast/base';
+import {
+  errorMessage,
+  fail,
+  isMissingFileError,
+  type Milliseconds,
+  ok,
+  type Result,
+} from '@holdfast/base';
 import type { WatchdogGuardEnding } from '@holdfast/watchdog';
 import { WATCHDOG_HELD, setWatchdogTimeout } from './device-timeout.ts';
 
@@ -84,7 +91,7 @@ export function notAWatchdog(path: string): string | undefined {
   try {
     found = statSync(path);
   } catch (cause) {
-    const isAbsent = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+    const isAbsent = isMissingFileError(cause);
     return isAbsent
       ? `watchdog ${path} does not exist: load its driver (modprobe softdog if there is no hardware watchdog), or set SBD_WATCHDOG_DEV to another device`
       : `${path} cannot be accessed: ${words(cause)}`;

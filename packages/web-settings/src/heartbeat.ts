@@ -3,13 +3,13 @@ import {
   errorMessage,
   fail,
   isMissingFileError,
+  isRecord,
   ok,
   parseJsonText,
   type Result,
 } from '@holdfast/base';
 import { readLimitedText, SMALL_FILE_BYTES_MAX } from '@holdfast/base/input-files';
 import { webPaths } from './files.ts';
-import { isFields } from './settings.ts';
 
 export const HEARTBEAT_FORMATS = ['json', 'healthchecks', 'uptime-kuma', 'pushgateway'] as const;
 
@@ -55,7 +55,7 @@ const CHECKS: Readonly<Record<keyof HeartbeatSettings, Check>> = {
 
 export function parseHeartbeatSettings(text: string): Result<HeartbeatSettings, string> {
   const parsed = parseJsonText(text);
-  if (!parsed.ok || !isFields(parsed.value)) return fail('the file is not a JSON object');
+  if (!parsed.ok || !isRecord(parsed.value)) return fail('the file is not a JSON object');
   const given: Readonly<Record<string, unknown>> = {
     format: 'json',
     site: '',

@@ -1,7 +1,7 @@
 /** The settings of the web process: their defaults and their validation. */
 import { isIP, isIPv6 } from 'node:net';
 import { isAbsolute } from 'node:path';
-import { fail, ok, parseJsonText, type Result } from '@holdfast/base';
+import { fail, isRecord, ok, parseJsonText, type Result } from '@holdfast/base';
 
 export type ListenAddress = { readonly address: string; readonly port: number };
 
@@ -38,7 +38,7 @@ const CHECKS: Readonly<Record<keyof WebSettings, (value: unknown) => string | un
       ? undefined
       : 'host names or IP addresses, without a scheme or port',
   tls: (value) =>
-    value === null || (isFields(value) && isPath(value['certificate']) && isPath(value['key']))
+    value === null || (isRecord(value) && isPath(value['certificate']) && isPath(value['key']))
       ? undefined
       : 'the absolute paths of a certificate and of its key',
 };
@@ -48,7 +48,7 @@ export function parseWebSettings(text: string): Result<WebSettings, string> {
   const parsed = parseJsonText(text);
   if (!parsed.ok) return fail(`the file ${parsed.fault}`);
   const given = parsed.value;
-  if (!isFields(given)) return fail('the file is not a JSON object');
+  if (!isRecord(given)) return fail('the file is not a JSON object');
   for (const [name, value] of Object.entries(given)) {
     if (!Object.hasOwn(CHECKS, name))
       return fail(`unknown setting "${name}"; valid settings: ${Object.keys(CHECKS).join(', ')}`);
@@ -64,15 +64,11 @@ export function parseWebSettings(text: string): Result<WebSettings, string> {
 }
 
 function checkListenAddress(value: unknown): string | undefined {
-  const { address, port }: Fields = isFields(value) ? value : {};
+  const { address, port }: Fields = isRecord(value) ? value : {};
   if (typeof address !== 'string' || isIP(address) === 0)
     return 'an IP address, such as 127.0.0.1, or 0.0.0.0 for all interfaces';
   const isPort = typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536;
   return isPort ? undefined : 'a port from 1 to 65535';
-}
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isHostName(value: unknown): boolean {

@@ -15,7 +15,11 @@ export function errorStack(cause: unknown): string {
   return cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
 }
 
+export function hasErrorCode(cause: unknown, code: string): boolean {
+  return cause instanceof Error && 'code' in cause && cause.code === code;
+}
+
 /** Returns true if a file operation has failed because the file does not exist. */
 export function isMissingFileError(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+  return hasErrorCode(cause, 'ENOENT');
 }

@@ -36,3 +36,9 @@ function editDistance(a: string, b: string): number {
   }
   return previous[b.length] ?? 0;
 }
+
+/** Returns the end of an error message that suggests the nearest known word, or an empty string if none is near. */
+export function didYouMean(word: string, known: Iterable<string>): string {
+  const near = nearestWord(word, known);
+  return near === undefined ? '' : `; did you mean ${near}?`;
+}

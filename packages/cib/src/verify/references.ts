@@ -1,5 +1,5 @@
 /** Checks that the names referred to in the configuration exist. */
-import { nearestWord } from '@holdfast/base';
+import { didYouMean } from '@holdfast/base';
 import { everyResource } from '../model/every-resource.ts';
 import type { CibFault } from '../fault.ts';
 import { compilePosixRegex, POSIX_REGEX_LIMITS } from '../rules/posix-regex.ts';
@@ -44,7 +44,7 @@ function checkConstraint(constraint: Constraint, known: ReadonlySet<string>): re
       element: constraint.id,
       attribute,
       value,
-      what: `there is no resource with this id${hint(value, known)}`,
+      what: `there is no resource with this id${didYouMean(value, known)}`,
     }));
 }
 
@@ -144,7 +144,7 @@ function unknownNode(
 ): readonly CibFault[] {
   const isKnown = [...nodes].some((name) => name.toLowerCase() === place.value.toLowerCase());
   if (isKnown || nodes.size === 0) return [];
-  const what = `no node with this name has been seen yet${hint(place.value, nodes)}`;
+  const what = `no node with this name has been seen yet${didYouMean(place.value, nodes)}`;
   return [{ ...place, severity: 'warning', what }];
 }
 
@@ -156,7 +156,7 @@ function checkLevel(
   const missing = devices
     .filter((device) => !known.has(device))
     .map((value): CibFault => {
-      const what = `there is no fence device with this id${hint(value, known)}`;
+      const what = `there is no fence device with this id${didYouMean(value, known)}`;
       return { severity: 'error', element: id, attribute: 'devices', value, what };
     });
   if (target.kind !== 'name') return missing;
@@ -164,9 +164,4 @@ function checkLevel(
     ...missing,
     ...unknownNode({ element: id, attribute: 'target', value: target.name }, nodes),
   ];
-}
-
-function hint(word: string, known: ReadonlySet<string>): string {
-  const near = nearestWord(word, known);
-  return near === undefined ? '' : `; did you mean ${near}?`;
 }

@@ -1,5 +1,5 @@
 /** The `site` level, which manages the tickets that allow this cluster to run resources shared with other sites. */
-import { nearestWord } from '@holdfast/base';
+import { didYouMean } from '@holdfast/base';
 import type { TicketState } from '@holdfast/cib';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import { type Cluster, describeTicketStatus, everyTicket, statusTimeText } from '@holdfast/status';
@@ -81,11 +81,10 @@ async function runTicketAction(
 }
 
 function unknownTicketText(name: string, tickets: readonly TicketState[]): string {
-  const near = nearestWord(
+  const hint = didYouMean(
     name,
     tickets.map(({ id }) => id),
   );
-  const hint = near === undefined ? '' : `; did you mean ${near}?`;
   return `ticket ${name} has no state at this site, and no constraint names it${hint}`;
 }
 

@@ -1,5 +1,5 @@
 /** Parses a command's arguments according to its table, and reports any error in one sentence. */
-import { fail, nearestWord, ok, parseDuration, parseScore, type Result } from '@holdfast/base';
+import { didYouMean, fail, ok, parseDuration, parseScore, type Result } from '@holdfast/base';
 import type {
   ShellArgument,
   ShellArgumentKind,
@@ -59,7 +59,7 @@ function takeOptions(
       const fault = takeOption(option, isFollowed ? words[at] : joined, values);
       if (fault !== undefined) return fail(fault);
     } else if (takesAnyText || !/^(--[a-z]|-[a-z]$)/i.test(word)) rest.push(word);
-    else return fail(`unknown option ${name}${hint(name, optionNames(table.options))}`);
+    else return fail(`unknown option ${name}${didYouMean(name, optionNames(table.options))}`);
   }
   return ok(rest);
 }
@@ -239,10 +239,5 @@ function expectation(argument: Pick<ShellArgument, 'name' | 'kind'>, word: strin
   if (typeof kind === 'string') return `expected ${FORMS[kind]?.expected ?? name}, found "${word}"`;
   if ('from' in kind)
     return `expected ${name}, a whole number from ${kind.from} to ${kind.to}, found "${word}"`;
-  return `expected ${kind.join(' or ')}, found "${word}"${hint(word, kind)}`;
-}
-
-function hint(word: string, known: readonly string[]): string {
-  const near = nearestWord(word, known);
-  return near === undefined ? '' : `; did you mean ${near}?`;
+  return `expected ${kind.join(' or ')}, found "${word}"${didYouMean(word, kind)}`;
 }

@@ -3,8 +3,7 @@ import { close, mkdirSync, open, openSync, write, writeSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { errorMessage } from '@holdfast/base';
-import { hasFileErrorCode } from '../storage/durable-files.ts';
+import { errorMessage, hasErrorCode } from '@holdfast/base';
 
 const RETRY_MS = 5000;
 /** The maximum number of characters that wait for the disk. */
@@ -51,8 +50,7 @@ export class LogFile {
       if (typeof target === 'string') mkdirSync(dirname(target), { recursive: true });
       this.#file = typeof target === 'string' ? openSync(target, 'a') : target;
     } catch (cause) {
-      if (MISPLACED.some((code) => hasFileErrorCode(cause, code)))
-        this.misplaced = errorMessage(cause);
+      if (MISPLACED.some((code) => hasErrorCode(cause, code))) this.misplaced = errorMessage(cause);
     }
   }
 

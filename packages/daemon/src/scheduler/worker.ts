@@ -3,12 +3,13 @@ import { totalmem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import {
+  errorStack,
   formatDuration,
+  hasErrorCode,
   milliseconds,
   note,
   type Note,
   wallClockNow,
-  errorStack,
 } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import type { Cib } from '@holdfast/cib';
@@ -208,8 +209,7 @@ class SchedulerThread implements SchedulerWorker {
   #onError(cause: unknown): void {
     const retryMs = this.#errorRetryMs;
     this.#errorRetryMs = Math.min(2 * retryMs, RETRY_MS);
-    const isOutOfMemory =
-      cause instanceof Error && 'code' in cause && cause.code === 'ERR_WORKER_OUT_OF_MEMORY';
+    const isOutOfMemory = hasErrorCode(cause, 'ERR_WORKER_OUT_OF_MEMORY');
     this.#giveUp(isOutOfMemory ? tookTooMuch(this.#memory) : threw(cause, retryMs));
   }
 

@@ -4,8 +4,7 @@
  */
 import type { BigIntStats } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
-import { sha256 } from '@holdfast/base';
-import { hasFileErrorCode } from './durable-files.ts';
+import { hasErrorCode, sha256 } from '@holdfast/base';
 import { incarnationPath } from './load-state.ts';
 
 type Content<Value> = {
@@ -34,7 +33,7 @@ export async function readBoundRecord<Value>(
     const isOriginal = content.check === checkOf(content, await stat(path, { bigint: true }));
     return isOfLastDaemon && isOriginal ? content.record : 'void';
   } catch (cause) {
-    return hasFileErrorCode(cause, 'ENOENT') ? undefined : 'void';
+    return hasErrorCode(cause, 'ENOENT') ? undefined : 'void';
   }
 }
 

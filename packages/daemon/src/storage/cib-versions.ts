@@ -4,7 +4,7 @@
  */
 import { link, mkdir, open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Note, note } from '@holdfast/base';
+import { hasErrorCode, note, type Note } from '@holdfast/base';
 import {
   cibFileChecksum,
   compareCibVersions,
@@ -12,7 +12,7 @@ import {
   parseXml,
   type XmlElement,
 } from '@holdfast/cib';
-import { fileExists, hasFileErrorCode } from './durable-files.ts';
+import { fileExists } from './durable-files.ts';
 
 const DIRECTORY = 'versions';
 
@@ -95,7 +95,7 @@ export class CibVersions {
       // The link may already exist because the same version is rewritten when a term begins.
       await linkInPlace(path, target);
     } catch (cause) {
-      if (!hasFileErrorCode(cause, 'ENOENT')) throw cause;
+      if (!hasErrorCode(cause, 'ENOENT')) throw cause;
       await mkdir(this.#folder, { recursive: true, mode: 0o700 });
       await linkInPlace(path, target);
     }
@@ -164,7 +164,7 @@ export async function linkInPlace(path: string, target: string): Promise<void> {
   try {
     await link(path, target);
   } catch (cause) {
-    if (!hasFileErrorCode(cause, 'EEXIST')) throw cause;
+    if (!hasErrorCode(cause, 'EEXIST')) throw cause;
     await rm(target, { force: true });
     await link(path, target);
   }

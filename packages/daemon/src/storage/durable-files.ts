@@ -86,11 +86,6 @@ async function writeWhole(file: number, bytes: Buffer): Promise<void> {
   for (let at = 0; at < bytes.length;) at += (await writeBytes(file, bytes, at)).bytesWritten;
 }
 
-/** Returns true if the error has this system error code, such as `ENOENT` or `ENOSPC`. */
-export function hasFileErrorCode(cause: unknown, code: string): boolean {
-  return cause instanceof Error && 'code' in cause && cause.code === code;
-}
-
 export function fileExists(path: string): Promise<boolean> {
   return access(path).then(
     () => true,

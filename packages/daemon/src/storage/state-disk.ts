@@ -9,7 +9,7 @@ import { constants } from 'node:fs';
 import { access, copyFile, mkdir, readdir, readFile, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { type Note, note, sha256 } from '@holdfast/base';
+import { hasErrorCode, note, type Note, sha256 } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
 import type { ReplicatedCibDiskEffect, StoppedNodes } from '@holdfast/controller';
 import { CheckpointThrottle } from './checkpoint-throttle.ts';
@@ -18,7 +18,7 @@ import { CibVersions, cibVersionFileName } from './cib-versions.ts';
 import { DecisionFiles } from './decision-files.ts';
 import { DISK_HANGS, type DiskOperation, DiskQueue } from './disk-queue.ts';
 import { storeRememberedNodes } from './remembered-nodes.ts';
-import { fileExists, hasFileErrorCode, writeFlushed } from './durable-files.ts';
+import { fileExists, writeFlushed } from './durable-files.ts';
 import {
   type FENCE_HISTORY_FILE,
   type OVERRIDES_FILE,
@@ -228,7 +228,7 @@ export class StateDisk {
 
   async #retryOnFullDisk(act: () => Promise<void>): Promise<void> {
     await act().catch(async (cause: unknown) => {
-      if (!hasFileErrorCode(cause, 'ENOSPC')) throw cause;
+      if (!hasErrorCode(cause, 'ENOSPC')) throw cause;
       await this.#makeRoom();
       await act();
     });

@@ -1,5 +1,5 @@
 /** Checks the parameters of one fence device for invalid or probably unintended values. */
-import { fenceAgentFacts, nearestWord, nodeName, parseDuration } from '@holdfast/base';
+import { didYouMean, fenceAgentFacts, nodeName, parseDuration } from '@holdfast/base';
 import { type CibFault, parseDurationLeniently, optionValueFault } from '@holdfast/cib';
 import { fenceAgentAction, whyFenceActionIsIgnored } from '../actions.ts';
 import type { ConfiguredFenceDevice } from '../configuration.ts';
@@ -53,11 +53,10 @@ function faultsIn(device: FenceDevice, name: string, value: string): readonly Fa
 }
 
 function unknown(name: string): Fault {
-  const near = nearestWord(
+  const hint = didYouMean(
     name,
     FENCING_PARAMETERS.map((each) => each.name),
   );
-  const hint = near === undefined ? '' : `; did you mean ${near}?`;
   return warning(`unknown fencing parameter${hint}`);
 }
 

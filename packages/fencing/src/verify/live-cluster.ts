@@ -1,5 +1,5 @@
 /** Checks that need a live cluster: redundant fencing paths, node names, and shared points of failure. */
-import { nearestWord, type NodeName, sameNodeName } from '@holdfast/base';
+import { didYouMean, type NodeName, sameNodeName } from '@holdfast/base';
 import { probableSubnetOf } from '@holdfast/base/addresses';
 import type { CibFault, Configuration } from '@holdfast/cib';
 import { parseHostList, parseHostMap } from '../hosts.ts';
@@ -83,8 +83,7 @@ function checkTargets(
 
 function strangerFault(name: string, known: readonly NodeName[]): readonly string[] {
   if (known.some((each) => sameNodeName(each, name))) return [];
-  const near = nearestWord(name, known);
-  const hint = near === undefined ? '' : `; did you mean ${near}?`;
+  const hint = didYouMean(name, known);
   return [`there is no node ${name}${hint}`];
 }
 

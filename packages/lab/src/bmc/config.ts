@@ -1,4 +1,5 @@
 /** Configuration of a simulated BMC: users, privileges, cipher suites and session limits. */
+import { isRecord } from '@holdfast/base';
 import {
   type IpmiCipherSuite,
   PRIVILEGE_LEVEL,
@@ -91,7 +92,7 @@ function users(value: unknown): string | undefined {
 }
 
 function isUser(value: unknown): boolean {
-  if (!field.isFields(value)) return false;
+  if (!isRecord(value)) return false;
   const { name, password, privilege, sessions } = value;
   return (
     isWithin(name, NAME_BYTES_MAX) &&

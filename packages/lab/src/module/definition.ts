@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, isRecord, ok, type Result } from '@holdfast/base';
 import * as field from '../fields.ts';
 
 /** The address and the account of a simulated device. */
@@ -71,7 +71,7 @@ export async function loadDeviceModule(file: string): Promise<Result<DeviceModul
     return fail(`${place} could not be loaded: ${errorMessage(cause)}`);
   }
   const { device } = exported;
-  if (!field.isFields(device))
+  if (!isRecord(device))
     return fail(`${place} does not export a device; add export const device = { … }`);
   const read = field.readFields(device, place, MEMBERS);
   if (!read.ok) return read;

@@ -5,8 +5,8 @@ import type * as http from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
+import { isRecord } from '@holdfast/base';
 import type { OutletBank } from '../bank.ts';
-import { isFields } from '../fields.ts';
 import { basicLoginOf } from '../redfish/server.ts';
 import { type DeviceAccess, type DeviceModule, loadDeviceModule } from './definition.ts';
 import { exchangeWithModule, type ModuleExchange, type ModuleService } from './exchange.ts';
@@ -81,7 +81,7 @@ async function serveHttp(
     ...connectionOf(socket),
     handle: (lab) => service.device.http?.(parsed, lab),
     send: (result) => {
-      if (!isFields(result) || !('status' in result || 'body' in result))
+      if (!isRecord(result) || !('status' in result || 'body' in result))
         throw new Error('http must return an object with status or body');
       const { status = 200, body = '' } = result;
       const isText = typeof body === 'string';

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
+import { isRecord } from '@holdfast/base';
 import { type CertificateWithKey, makeCertificate } from '@holdfast/certificates';
 import { labNowMs } from '../clock.ts';
 import * as field from '../fields.ts';
@@ -71,7 +72,7 @@ export function loadRedfishCertificate({
 }
 
 function isUser(value: unknown): boolean {
-  if (!field.isFields(value)) return false;
+  if (!isRecord(value)) return false;
   const { name, password, readOnly = false } = value;
   return (
     [name, password].every((each) => field.textField(each) === undefined) &&

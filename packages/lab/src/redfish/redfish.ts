@@ -1,10 +1,10 @@
 /** A Redfish service (DMTF DSP0266) for one machine. It maps requests to responses and has no socket of its own. */
 import { randomBytes } from 'node:crypto';
+import { isRecord } from '@holdfast/base';
 import type { OutletBank } from '../bank.ts';
 import { labNowMs } from '../clock.ts';
 import type { OutletCommand } from '../command.ts';
 import type { PduEventSource } from '../event-log.ts';
-import { isFields } from '../fields.ts';
 import type { RedfishConfig, RedfishUser } from './config.ts';
 import {
   REDFISH_RESET,
@@ -237,6 +237,6 @@ function messageResponse({ status, id, text }: RedfishMessage): RedfishResponse 
 }
 
 function textOf(body: unknown, field: string): string {
-  const value = isFields(body) ? body[field] : undefined;
+  const value = isRecord(body) ? body[field] : undefined;
   return typeof value === 'string' ? value : '';
 }

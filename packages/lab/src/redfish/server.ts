@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseJson } from '@holdfast/base';
 import type { OutletBank } from '../bank.ts';
 import { loadRedfishCertificate, type RedfishConfig } from './config.ts';
 import { type RedfishRequest, RedfishService } from './redfish.ts';
@@ -99,11 +100,7 @@ async function bodyOf(request: IncomingMessage): Promise<unknown> {
     text += chunk.toString();
     if (text.length > BODY_BYTES_MAX) throw new Error('the request is too long');
   }
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
+  return parseJson(text);
 }
 
 function typeOf(body: object | undefined): Record<string, string> {

@@ -1,5 +1,6 @@
 /** The server's side of HTTP Digest authentication, with the nonce limits of Shelly's firmware 2.0. */
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
+import { sha256 } from '@holdfast/base';
 import { labNowMs } from '../clock.ts';
 import type { DeviceHardware, DeviceHttpRequest } from '../module/definition.ts';
 import type { PlugResponse } from './state.ts';
@@ -43,8 +44,4 @@ export function makeDigestGuard(): Guard {
     const password = sent('response') === expected ? lab.password : undefined;
     return lab.login(sent('username'), password) ? undefined : challenge(false);
   };
-}
-
-function sha256(text: string): string {
-  return createHash('sha256').update(text).digest('hex');
 }

@@ -1,6 +1,6 @@
 /** Formats the status as one line for monitoring systems such as Nagios. */
+import { plural } from '@holdfast/base';
 import { type Cluster, countInstances } from '@holdfast/status';
-import { crmMonPlural } from './text.ts';
 
 export function crmMonSimpleStatus(cluster: Cluster): string {
   const { dc, nodes } = cluster;
@@ -11,10 +11,10 @@ export function crmMonSimpleStatus(cluster: Cluster): string {
   const standby = nodes.filter(({ isStandby }) => isStandby).length;
   const maintained = nodes.filter(({ isStandby, isMaintenance }) => !isStandby && isMaintenance);
   const counts = [
-    `${crmMonPlural(nodes.length - standby - maintained.length, 'node')} online`,
-    ...(standby === 0 ? [] : [crmMonPlural(standby, 'standby node')]),
-    ...(maintained.length === 0 ? [] : [crmMonPlural(maintained.length, 'maintenance node')]),
-    `${crmMonPlural(countInstances(cluster).all, 'resource instance')} configured`,
+    `${plural(nodes.length - standby - maintained.length, 'node')} online`,
+    ...(standby === 0 ? [] : [plural(standby, 'standby node')]),
+    ...(maintained.length === 0 ? [] : [plural(maintained.length, 'maintenance node')]),
+    `${plural(countInstances(cluster).all, 'resource instance')} configured`,
   ];
   return `CLUSTER OK: ${counts.join(', ')}`;
 }

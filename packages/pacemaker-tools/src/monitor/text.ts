@@ -1,4 +1,5 @@
 /** Renders the status as text sections, each with a title and a list. The HTML format uses the same sections. */
+import { plural } from '@holdfast/base';
 import { lastCibChange } from '@holdfast/cib';
 import {
   statusBulletLine,
@@ -89,11 +90,7 @@ function summaryLines(facts: CrmMonFacts, { shown, isDetailed }: CrmMonView): re
       `Last updated: ${statusTimeText(now)}`,
       `Last change:  ${changeText(cluster)}`,
     ),
-    ...only(
-      'counts',
-      `${crmMonPlural(cluster.nodes.length, 'node')} configured`,
-      countText(cluster),
-    ),
+    ...only('counts', `${plural(cluster.nodes.length, 'node')} configured`, countText(cluster)),
     ...only('options', ...optionLines(cluster)),
   ];
 }
@@ -121,11 +118,7 @@ function countText(cluster: Cluster): string {
     ...(blocked > 0 ? [`${blocked} BLOCKED from further action due to failure`] : []),
   ];
   const said = flags.length === 0 ? '' : ` (${flags.join(', ')})`;
-  return `${crmMonPlural(all, 'resource instance')} configured${said}`;
-}
-
-export function crmMonPlural(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
+  return `${plural(all, 'resource instance')} configured${said}`;
 }
 
 const WITHOUT_QUORUM = {

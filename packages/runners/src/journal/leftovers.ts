@@ -1,4 +1,5 @@
 /** Kills the processes that a previous daemon left running, before this daemon joins the ring. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { note, type Note } from '@holdfast/base';
 import type { InterruptedOperation } from '@holdfast/executor';
 import { agentLauncherMark } from '../process/launcher.ts';
@@ -86,7 +87,7 @@ async function whenGone(victims: readonly ProcessId[], log: (note: Note) => void
       log(note('critical', 'leftovers', text));
       tellAt += TELL_EVERY_MS;
     }
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    await sleep(pauseMs);
     pauseMs = Math.min(LOOK_MAX_MS, pauseMs * 2);
   }
 }

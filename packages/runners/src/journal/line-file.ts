@@ -13,6 +13,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { isMissingFileError } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 
 const LINE_BYTES = 1024;
@@ -90,7 +91,7 @@ function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return '';
+    if (isMissingFileError(cause)) return '';
     throw cause;
   }
 }

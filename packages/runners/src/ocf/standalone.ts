@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type AgentName,
   milliseconds,
@@ -138,7 +139,7 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
       if (signal !== 'SIGKILL') return;
       const until = performance.now() + GONE_MS_MAX;
       while (performance.now() < until && sent.some(({ pid }) => existsSync(`/proc/${pid}`)))
-        await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+        await sleep(LOOK_EVERY_MS);
     },
     forgetState: (resource, processes) => {
       for (const name of readdirSync(stateFolder))

@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { wallClockNow } from '@holdfast/base';
 import type { OutputPipe, OutputPipes } from './output-pipes.ts';
 import { AGENT_RUN_MARK, isProcessGone, killProcesses } from './process-tree.ts';
@@ -187,7 +188,7 @@ export async function killAgentProcesses(
   for (;;) {
     victims = victims.filter((victim) => !isProcessGone(victim));
     if (victims.length === 0) return;
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    await sleep(pauseMs);
     pauseMs = Math.min(GONE_MAX_MS, pauseMs * 2);
   }
 }

@@ -1,4 +1,5 @@
 /** Implements `crm fence drill`, which tests every fencing path of a node with a status query or a real power cycle. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
@@ -101,7 +102,7 @@ async function waitFor(shell: CrmShell, node: string): Promise<ShellExitCode> {
     const status = await callDaemonFromShell(shell, 'cluster.status', {});
     if (!status.ok) return reportShellDaemonFault(shell, status.fault);
     if (status.value.ring.members.includes(node)) return SHELL_EXIT_OK;
-    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+    await sleep(LOOK_EVERY_MS);
   }
   reportShellError(shell, `${node} has not rejoined; the remaining devices were not tested`);
   return SHELL_EXIT_FAILED;

@@ -3,6 +3,7 @@ import { access, constants } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Result } from '@holdfast/base';
+import { hasErrorCode } from '@holdfast/base';
 import type {
   CibVersionRecord,
   ClusterStatus,
@@ -100,7 +101,7 @@ function missingForDisk({ node, disks = [] }: ClusterStatus): readonly string[] 
 }
 
 function isRefused(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && cause.code === 'EACCES';
+  return hasErrorCode(cause, 'EACCES');
 }
 
 function missingDecisions(node: string, { code, message }: RpcFault): string {

@@ -6,7 +6,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { fail, ok, parseJsonText, type Result } from '@holdfast/base';
+import { fail, isStringList, ok, parseJsonText, type Result } from '@holdfast/base';
 import { decodeTextFile } from '@holdfast/base/encoding';
 import { SMALL_FILE_BYTES_MAX } from '@holdfast/base/input-files';
 import { CONF_NODES_MAX } from '@holdfast/corosync-conf';
@@ -140,10 +140,6 @@ function isNodeList(value: unknown): boolean {
     new Set(names).size === names.length &&
     nodes.every(({ addresses }) => isStringList(addresses))
   );
-}
-
-function isStringList(value: unknown): boolean {
-  return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

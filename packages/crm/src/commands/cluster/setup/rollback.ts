@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, hasErrorCode, ok, type Result } from '@holdfast/base';
 import { planSetupUndo, type SetupRecord, type SetupUndo } from '@holdfast/bootstrap';
 import { THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
@@ -27,7 +27,7 @@ export async function setFileAside(
     await rename(join(root, path), join(root, kept));
     return kept;
   } catch (cause) {
-    if (!(cause instanceof Error && 'code' in cause && cause.code === 'EBUSY')) throw cause;
+    if (!hasErrorCode(cause, 'EBUSY')) throw cause;
     // A mount point cannot be renamed, so its contents are moved into a subdirectory.
     const inside = join(path, basename(kept));
     await moveEntries(join(root, path), join(root, inside));

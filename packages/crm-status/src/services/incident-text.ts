@@ -1,5 +1,4 @@
 /** The words for an incident in the status, the alerts and the dashboard. The browser imports this file too. */
-import { listOf } from '@holdfast/base';
 import type { ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 
 export type IncidentText = {
@@ -14,10 +13,10 @@ export type IncidentText = {
 const NAMES_MAX = 4;
 
 export function serviceNames(names: readonly string[]): string {
-  const shown = NAMES_MAX - 1;
-  return listOf(
-    names.length > NAMES_MAX ? [...names.slice(0, shown), `${names.length - shown} more`] : names,
-  );
+  const first = names.slice(0, Math.min(names.length, NAMES_MAX) - 1);
+  const last =
+    names.length > NAMES_MAX ? `${names.length - first.length} more` : (names.at(-1) ?? '');
+  return first.length === 0 ? last : `${first.join(', ')} and ${last}`;
 }
 
 /** Returns a length of time in its two largest units, such as `45 s` or `2 h 5 min`. */

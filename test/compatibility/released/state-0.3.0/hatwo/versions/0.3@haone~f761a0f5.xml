@@ -1,0 +1,42 @@
+<!-- holdfast term="1" sha256="f761a0f572949c8f6c4ce64bc9241f3e4291bfdb1221bfc340e178968e0669ff" -->
+<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_epoch="0" epoch="3" num_updates="0" changes-at-risk="0 2 1" cib-last-written="Tue Jan  5 13:31:40 2027" update-user="root" update-origin="haone" lineage="1 1.9-myiqyljg:0.3.0" update-client="configure primitive spare ocf:test:journal meta target-role=Stopped">
+  <configuration>
+    <crm_config/>
+    <nodes>
+      <node id="2" uname="hatwo"/>
+      <node id="1" uname="haone"/>
+    </nodes>
+    <resources>
+      <primitive id="power" class="stonith" type="fence_folder">
+        <instance_attributes id="power-instance_attributes">
+          <nvpair name="pcmk_host_map" value="haone:1;hatwo:2" id="power-instance_attributes-pcmk_host_map"/>
+        </instance_attributes>
+      </primitive>
+      <primitive id="web" class="ocf" provider="test" type="journal">
+        <operations>
+          <op name="monitor" interval="2s" id="web-monitor-2s"/>
+        </operations>
+      </primitive>
+      <primitive id="db" class="ocf" provider="test" type="journal">
+        <operations>
+          <op name="monitor" interval="2s" id="db-monitor-2s"/>
+        </operations>
+      </primitive>
+      <primitive id="spare" class="ocf" provider="test" type="journal">
+        <meta_attributes id="spare-meta_attributes">
+          <nvpair name="target-role" value="Stopped" id="spare-meta_attributes-target-role"/>
+        </meta_attributes>
+      </primitive>
+    </resources>
+    <constraints>
+      <rsc_location id="web-home" rsc="web" score="100" node="haone"/>
+      <rsc_location id="db-home" rsc="db" score="100" node="hatwo"/>
+    </constraints>
+    <rsc_defaults>
+      <meta_attributes id="rsc-options">
+        <nvpair name="resource-stickiness" value="1000" id="rsc-options-resource-stickiness"/>
+      </meta_attributes>
+    </rsc_defaults>
+  </configuration>
+  <status/>
+</cib>

@@ -16,7 +16,7 @@ type Fact = readonly [subject: string, value: unknown, atMs?: number];
 
 export const recordedStateOf = (version: string): string => join(RELEASED, `state-${version}`);
 
-/** Starts haone, which has yet to restore the power of hatwo, and then hatwo. */
+/** Starts haone, which may have yet to restore the power of hatwo, and then hatwo. */
 export async function openRecordedState(t: Test, checkout: string, version: string): Promise<Pair> {
   const pair = prepareJournalPair(t, checkout);
   for (const name of NODES)
@@ -24,7 +24,7 @@ export async function openRecordedState(t: Test, checkout: string, version: stri
   const node = pair.cluster.node('haone');
   node.write(...WEB_SETTINGS);
   const plug = join(pair.folder, 'plug-2.off');
-  writeFileSync(plug, '');
+  if (existsSync(join(recordedStateOf(version), 'haone/power-on.json'))) writeFileSync(plug, '');
   startNode(pair, 'haone');
   await eventually('the command in power-on.json is sent', () => !existsSync(plug) || node.log());
   startNode(pair, 'hatwo');
@@ -94,8 +94,10 @@ export async function readRestoredState(
   const { parsePowerRecords } = (await importFrom(checkout, 'power-monitor/dist/records.js')) as {
     readonly parsePowerRecords: (text: string) => unknown;
   };
-  const power = parsePowerRecords(cluster.node('haone').read('var/lib/holdfast/power.json'));
-  restored.set('haone power.json', fieldsOf(power));
+  if (existsSync(join(recordedStateOf(version), 'haone/power.json'))) {
+    const power = parsePowerRecords(cluster.node('haone').read('var/lib/holdfast/power.json'));
+    restored.set('haone power.json', fieldsOf(power));
+  }
   const messages = await endRecordedIncidents(checkout, join(recordedStateOf(version), 'haone'));
   restored.set('haone incidents.json', fieldsOf(messages));
   for (const [file, ledger] of await readLedgers(checkout, join(recordedStateOf(version), 'haone')))

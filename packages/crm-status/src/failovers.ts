@@ -9,11 +9,10 @@ export type DaemonLogLine = {
   /** The machine-readable event code, such as `fence-confirmed`. */
   readonly event: string;
   readonly text: string;
-  /** Versions up to 0.2.0 neither log nor send these fields. The shell derives them from the text. */
   readonly fields?: LogFields;
 };
 
-function logFieldsOf({ fields = {} }: DaemonLogLine): LogFields {
+export function logFieldsOf({ fields = {} }: DaemonLogLine): LogFields {
   return fields;
 }
 

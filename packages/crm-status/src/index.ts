@@ -12,6 +12,7 @@ export {
   type Failover,
   type FailoverResourceKinds,
   failoversInLog,
+  logFieldsOf,
 } from './failovers.ts';
 export { fenceHistoryLine } from './fence-line.ts';
 export {
@@ -88,11 +89,6 @@ export {
 } from './findings/text.ts';
 export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';
 export {
-  LEGACY_RECIPE_PATHS,
-  parseLegacyChangeRecord,
-  recipeChange,
-} from './changes/legacy-records.ts';
-export {
   CHANGE_RECORDS_PATH,
   type ChangeIdentity,
   type ChangeOwner,
@@ -102,6 +98,7 @@ export {
   NO_CHANGE_RECORDS,
   parseChangeRecords,
   runningChangeText,
+  recipeChange,
   SETUP_DIRECTORY,
   unfinishedChangeAdvice,
   unfinishedChangeChoices,

@@ -7,7 +7,6 @@ const SHOP = {
   command: 'crm setup service --name shop',
   startedAtMs: 5,
 };
-const OLD = { ...SHOP, subject: 'wiki', startedAtMs: null };
 
 const codes = (...reports: readonly (readonly object[])[]) =>
   findingsOfReports(reports.map((entries) => ({ entries }))).map(
@@ -19,7 +18,6 @@ void t.test("the newest records count, and only the owner's node knows that it r
   t.same(codes([SHOP], [{ ...SHOP, running: 'it runs' }]), ['change-running shop']);
   t.same(codes([SHOP], []), ['change-unfinished shop'], 'a replaced node has no records');
   t.same(codes([], [SHOP]), [], 'one node has missed the removal');
-  t.same(codes([], [OLD]), ['change-unfinished wiki'], 'a record of 0.5.0 has no serial');
   t.end();
 });
 

@@ -117,11 +117,6 @@ function zeroCommand(path: string, blockBytes: number, first: number, count: num
   return `dd if=/dev/zero ${shellLine(`of=${path}`)} bs=${blockBytes} count=${count} seek=${first} conv=nocreat,fsync status=none`;
 }
 
-/** Returns true for the rollback in a plan that release 0.3.0 has stored, which cannot identify its disk. */
-export function isUnverifiedWipe([first = '']: readonly string[]): boolean {
-  return first.startsWith('wipefs ');
-}
-
 function superblockOffset(sizeBytes: number): number {
   return (Math.floor(sizeBytes / BLOCK_BYTES) - 1) * BLOCK_BYTES;
 }

@@ -126,5 +126,4 @@ export {
   markUpToDateCommand,
   removeMetadataCommands,
   undoMetadataCommands,
-  isUnverifiedWipe,
 } from './disk-metadata.ts';

@@ -21,7 +21,7 @@ const ENTRIES_MAX = 1024;
 
 /** Identifies the outlet. Another discharge time must not make a wrong outlet trusted again. */
 export function pathKey(device: FenceDevice, target: NodeName): string {
-  // The keys that 0.4.0 has stored for smart plugs include that time.
+  // The stored keys of smart plugs include that time, and the members compare them.
   if (fenceAgentFacts(device.agent).variant === 'smartplug') return drillKey(device, target);
   const others = Object.entries(device.parameters).filter(([name]) => name !== 'discharge_time');
   return drillKey({ ...device, parameters: Object.fromEntries(others) }, target);

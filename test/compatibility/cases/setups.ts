@@ -1,18 +1,16 @@
 /** Opens the files that the recipes, deployments and agents of a release have left on a host. */
+import { join } from 'node:path';
+import { emptyCib } from '@holdfast/cib';
 import { differencesAfter } from '@holdfast/crm/test/support/finished-setup.js';
 import { fixture } from '@holdfast/crm/test/support/recipe-run.js';
 import { parseChangeRecords } from '@holdfast/crm-status';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
+import { migrateStoredData } from '@holdfast/migration';
 import type { Test } from 'tap';
 import { lostNames, type Names } from '../interfaces.ts';
 import { NODES } from '../pair.ts';
 import { recorded } from '../recordings.ts';
-import {
-  type HostFiles,
-  RECORDS_FILE,
-  SETUP_DIRECTORY,
-  temporaryRoot,
-} from '../setups/host-files.ts';
+import { type HostFiles, RECORDS_FILE, filesBelow, temporaryRoot } from '../setups/host-files.ts';
 import { exportOf } from '../setups/internals.ts';
 import { type Engine, hostWith, runComposeAgent } from '../setups/project.ts';
 import { readSetups } from '../setups/read.ts';
@@ -21,21 +19,17 @@ type Recipe = Parameters<typeof differencesAfter>[0];
 type Plan = Parameters<typeof differencesAfter>[1] & { readonly answers: Record<string, string> };
 type Texts = Readonly<Record<string, string>>;
 
-async function testRecipeRecord(t: Test, name: string, files: Texts): Promise<void> {
-  const recipe = await exportOf<Recipe>(
-    CHECKOUT,
-    `setup/${name}/recipe#${name.toUpperCase()}_RECIPE`,
-  );
-  const path = RECORDS_FILE in files ? RECORDS_FILE : `${SETUP_DIRECTORY}/${name}.json`;
-  const text = files[path] ?? '';
+async function testRecipeRecord(t: Test, recipe: Recipe, files: Texts): Promise<void> {
+  const { name } = recipe;
+  const text = files[RECORDS_FILE] ?? '';
   const record = parseChangeRecords(text)?.records.find(({ kind }) => kind === `setup ${name}`);
-  const { plan } = (record?.data ?? JSON.parse(text)) as { readonly plan: Plan };
+  const { plan } = record?.data as { readonly plan: Plan };
   const differences = await differencesAfter(recipe, plan, plan.answers, { files });
   t.strictSame(differences, {}, 'the options are read back from the finished setup');
 
   const pair = await fixture(t, {}, false, recipe);
   const { said } = pair.shell;
-  for (const node of NODES) pair.files.set(`${node}:${path}`, text);
+  for (const node of NODES) pair.files.set(`${node}:${RECORDS_FILE}`, text);
   t.equal(await pair.run({ dryRun: true }), 0, said.err);
   t.match(said.out, 'Resuming the unfinished setup');
   t.equal(await pair.run({ undo: true, dryRun: true }), 0, said.err);
@@ -60,18 +54,23 @@ export function testSetups(t: Test, version: string): Promise<void> {
 }
 
 export async function testSetupFiles(t: Test, files: HostFiles, expected: Names): Promise<void> {
+  const root = temporaryRoot(t, files);
+  const places = { root, fenceHistory: join(root, 'none'), decisions: join(root, 'none') };
+  t.strictSame(migrateStoredData(places, emptyCib()), []);
   const texts = Object.fromEntries(
-    Object.entries(files).flatMap(([path, each]) =>
+    Object.entries(filesBelow(root)).flatMap(([path, each]) =>
       typeof each === 'string' ? [[path, each]] : [],
     ),
   );
-  const today = await readSetups(CHECKOUT, temporaryRoot(t, files));
+  const today = await readSetups(CHECKOUT, root);
   t.strictSame(
     lostNames(expected, today),
     [],
     'the records have the same meaning, and the data has the same place',
   );
-  for (const name of ['service', 'vm', 'postgres'])
-    await t.test(`crm setup ${name}`, (t) => testRecipeRecord(t, name, texts));
+  for (const name of ['service', 'guest', 'postgres']) {
+    const recipe = await exportOf<Recipe>(CHECKOUT, `setup/${name}/workload#${name.toUpperCase()}`);
+    await t.test(`crm setup ${recipe.name}`, (t) => testRecipeRecord(t, recipe, texts));
+  }
   await t.test('a running Compose project', (t) => testRunningProject(t, texts));
 }

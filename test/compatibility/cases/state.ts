@@ -21,11 +21,7 @@ export async function testStateDirectories(t: Test, old: string): Promise<void> 
   for (const name of NODES) clearVolatileFiles(pair, name);
   for (const name of NODES) startNode({ ...pair, checkout: CHECKOUT }, name);
   await untilIdle(pair);
-  // The 0.2.0 daemon also reports the reason for fencing, which unversioned clients no longer get.
-  const expected: unknown = JSON.parse(JSON.stringify(before), (key, value: unknown) =>
-    key === 'reason' ? undefined : value,
-  );
-  t.strictSame(await readPersistentState(pair), expected);
+  t.match(await readPersistentState(pair), before);
 }
 
 /** A copy of `resume.json` is void, so a recording cannot show that the file survives an upgrade. */

@@ -9,9 +9,7 @@ import {
   releasesSince,
 } from '../build-release.ts';
 import { testClientLibrary } from './client.ts';
-import { testRecordings } from './recordings.ts';
 import { testServices } from './services.ts';
-import { testSetups } from './setups.ts';
 import { testResumeRecord, testStateDirectories, testStoppedNodes } from './state.ts';
 import { testRefusedTickets, testSharedTickets } from './tickets.ts';
 import { testMixedFencing, testRollingUpgrade, testShutdownWithOlderPeer } from './upgrade.ts';
@@ -35,19 +33,8 @@ const only = (...versions: readonly string[]): readonly Release[] =>
 const CASES: Readonly<Record<Group, readonly Case[]>> = {
   upgrade: [{ name: 'shells and a rolling upgrade', run: testRollingUpgrade }],
   state: [
-    { name: 'state directories', run: testStateDirectories },
-    { name: 'stopped nodes', run: testStoppedNodes, releases: releasesSince('0.5.0') },
-    // The gate checks the recordings of the latest release.
-    {
-      name: 'recordings',
-      run: (t, _, version) => testRecordings(t, version),
-      releases: releasesSince('0.4.0').slice(0, -1),
-    },
-    {
-      name: 'setups',
-      run: (t, _, version) => testSetups(t, version),
-      releases: releasesSince('0.5.0').slice(0, -1),
-    },
+    { name: 'state directories', run: testStateDirectories, releases: [LATEST_RELEASE] },
+    { name: 'stopped nodes', run: testStoppedNodes, releases: [LATEST_RELEASE] },
   ],
   services: [
     { name: 'services in an encrypted mixed pair', run: testServices, checked: ['0.1.0', LATEST] },

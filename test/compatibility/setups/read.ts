@@ -1,5 +1,5 @@
 /** Reads the recorded files with the code of a checkout, and asks it where data belongs. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChangeRecords } from '@holdfast/crm-status';
 import type { Names } from '../interfaces.ts';
@@ -19,18 +19,10 @@ export const GUEST_IMAGES = [
 /** The state area at the start of the guest's volume. */
 export const GUEST_VOLUME = '/volume-of-till';
 
-/** Since 0.6.0, the file of an earlier release is read as the record of a change. */
-async function readDeployment(checkout: string, root: string, settings: unknown): Promise<unknown> {
-  const call = callerOf(checkout);
-  if (existsSync(join(root, RECORDS_FILE))) {
-    const stored = readFileSync(join(root, RECORDS_FILE), 'utf8');
-    const { records } = await call<ChangeRecords>('crm-status#parseChangeRecords', stored);
-    return records.find(({ kind }) => kind === 'setup deploy')?.data;
-  }
-  const path = await call<string>('setup/service/compose/versions#storePath', settings, 'pending');
-  const text = readFileSync(join(root, path), 'utf8');
-  return (await call<{ readonly data: unknown }>('crm-status#parseLegacyChangeRecord', path, text))
-    .data;
+async function readDeployment(call: Call, root: string): Promise<unknown> {
+  const stored = readFileSync(join(root, RECORDS_FILE), 'utf8');
+  const { records } = await call<ChangeRecords>('crm-status#parseChangeRecords', stored);
+  return records.find(({ kind }) => kind === 'setup deploy')?.data;
 }
 
 async function projectFacts(checkout: string, root: string): Promise<Facts> {
@@ -58,7 +50,7 @@ async function projectFacts(checkout: string, root: string): Promise<Facts> {
       id: undefined,
     },
     'deployed version': { ...deployed, checksums: [...deployed.checksums] },
-    'interrupted deployment': await readDeployment(checkout, root, settings),
+    'interrupted deployment': await readDeployment(call, root),
   };
 }
 

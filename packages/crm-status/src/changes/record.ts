@@ -4,7 +4,7 @@
  */
 import { parseJsonText, shellLine } from '@holdfast/base';
 
-/** Also holds the records of 0.5.0 and earlier, and copies of the files that a setup has replaced. */
+/** Also holds copies of the files that a setup has replaced. */
 export const SETUP_DIRECTORY = '/var/lib/holdfast-setup';
 export const CHANGE_RECORDS_PATH = `${SETUP_DIRECTORY}/changes/records.json`;
 
@@ -13,8 +13,7 @@ export type ChangeOwner = {
   readonly pid: number;
   /** The start time of the process, which distinguishes it from a later one with the same PID. */
   readonly startTicks: string;
-  /** Absent in a record of 0.5.0 or earlier. */
-  readonly bootId?: string;
+  readonly bootId: string;
   readonly user?: string;
 };
 
@@ -34,14 +33,11 @@ export type ChangeIdentity = {
 export type ChangeRecord = ChangeIdentity & {
   /** The process that is running the change, unless it has died. Null if it has exited after a failure. */
   readonly owner: ChangeOwner | null;
-  /** Null in a record of 0.5.0 or earlier. */
-  readonly startedAtMs: number | null;
+  readonly startedAtMs: number;
   /** The last step that was started. It may be incomplete. */
   readonly step: { readonly number: number; readonly count: number; readonly title: string } | null;
   /** Whatever the command needs in order to continue, such as a stored plan. */
   readonly data?: unknown;
-  /** The file from which a record of 0.5.0 or earlier was read. */
-  readonly legacyPath?: string;
 };
 
 export type ChangeRecords = {
@@ -49,9 +45,16 @@ export type ChangeRecords = {
   /** Increases with every write. If a write has reached only one node, the higher number identifies the newer copy. */
   readonly serial: number;
   readonly records: readonly ChangeRecord[];
+  /** The plans that the migration has adopted on either node, and must not adopt again. */
+  readonly converted?: readonly string[] | undefined;
 };
 
 export const NO_CHANGE_RECORDS: ChangeRecords = { format: 1, serial: 0, records: [] };
+
+export function recipeChange(recipe: string, subject: string): ChangeIdentity {
+  const command = shellLine('crm', 'setup', recipe, '--name', subject);
+  return { kind: `setup ${recipe}`, subject, command, undoCommand: `${command} --undo` };
+}
 
 export function isSameChange(one: ChangeIdentity, other: ChangeIdentity): boolean {
   return one.kind === other.kind && one.subject === other.subject;
@@ -60,13 +63,13 @@ export function isSameChange(one: ChangeIdentity, other: ChangeIdentity): boolea
 /** Returns undefined if the text is damaged or has another format. */
 export function parseChangeRecords(text: string): ChangeRecords | undefined {
   const parsed = parseJsonText(text);
-  const { format, serial, records } = (parsed.ok ? (parsed.value ?? {}) : {}) as Record<
+  const { format, serial, records, converted } = (parsed.ok ? (parsed.value ?? {}) : {}) as Record<
     string,
     unknown
   >;
   const isValid =
     format === 1 && Number.isInteger(serial) && Array.isArray(records) && records.every(isRecord);
-  return isValid ? ({ format, serial, records } as ChangeRecords) : undefined;
+  return isValid ? ({ format, serial, records, converted } as ChangeRecords) : undefined;
 }
 
 function isRecord(value: unknown): boolean {

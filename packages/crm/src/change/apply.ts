@@ -75,12 +75,10 @@ function tolerantWriter(shell: CrmShell, write: RecordWriter): RecordWriter {
 }
 
 function openJournal({ shell, nodes, plan, planned }: Application, owner: ChangeOwner): Journal {
-  const { change, continues } = plan;
-  const adopted = continues === undefined ? [] : [{ ...continues, ...change }];
-  const records = [...planned.records, ...adopted];
-  const writer = openRecordWriter(nodes, { ...planned, records });
+  const { change } = plan;
+  const writer = openRecordWriter(nodes, planned);
   const write = plan.isRepair === true ? tolerantWriter(shell, writer) : writer;
-  const before = records.find((each) => isSameChange(each, change));
+  const before = planned.records.find((each) => isSameChange(each, change));
   const startedAtMs = before?.startedAtMs ?? shell.io.now();
   const earlier = { startedAtMs, step: before?.step ?? null, data: before?.data };
   let record: ChangeRecord = { ...change, ...earlier, owner };
@@ -89,7 +87,7 @@ function openJournal({ shell, nodes, plan, planned }: Application, owner: Change
       record = { ...record, ...changes };
       return write(change, record);
     },
-    restore: () => write(change, before && { ...before, ...earlier, owner: null }),
+    restore: () => write(change, before && { ...before, owner: null }),
     remove: () => write(change, undefined),
   };
 }

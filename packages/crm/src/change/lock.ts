@@ -44,7 +44,8 @@ export async function currentOwner(
 ): Promise<Result<ChangeOwner, string>> {
   const local = nodes.find(({ isLocal }) => isLocal);
   const { pid } = process;
-  const found = local === undefined ? ok({ startTicks: '' }) : await identifyProcess(local, pid);
+  const found =
+    local === undefined ? ok({ bootId: '', startTicks: '' }) : await identifyProcess(local, pid);
   return found.ok
     ? ok({ node: local?.name ?? hostname(), pid, ...found.value, user: shell.options.user })
     : found;
@@ -68,7 +69,7 @@ export async function isOwnerRunning(nodes: NodePair, owner: ChangeOwner | null)
   const found = await identifyProcess(node, owner.pid);
   if (!found.ok) return true;
   const { bootId, startTicks } = found.value;
-  return startTicks === owner.startTicks && (owner.bootId ?? bootId) === bootId;
+  return startTicks === owner.startTicks && bootId === owner.bootId;
 }
 
 /** Returns the reason why no other change may begin, if one of the holders is running. */

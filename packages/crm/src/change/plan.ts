@@ -51,8 +51,6 @@ export type ChangePlan = {
   readonly isRepair?: boolean;
   /** Set if the steps only renew what the hosts already have, so that `--json` reports no change. */
   readonly isRenewal?: boolean;
-  /** A record of an earlier release that the change continues, if the runner has not read it. */
-  readonly continues?: ChangeRecord | undefined;
   readonly steps: readonly ChangeStep[];
   /** The index of the first step to run. Earlier ones are only counted. */
   readonly from?: number;

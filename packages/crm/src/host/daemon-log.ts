@@ -1,14 +1,8 @@
 /** Parses `holdfast.log`, which has one JSON object per line. */
-import type { LogFields } from '@holdfast/base';
-import type { DaemonLogLine } from '@holdfast/crm-status';
-import { legacyLogFields } from './legacy-text.ts';
+import { type DaemonLogLine, logFieldsOf } from '@holdfast/crm-status';
+import { logFieldsInText } from '@holdfast/migration/log-fields';
 
-export type { DaemonLogLine };
-
-/** Returns the line's fields, which versions up to 0.2.0 neither log nor send. */
-export function logFieldsOf({ event, text, fields }: DaemonLogLine): LogFields {
-  return fields ?? legacyLogFields(event, text);
-}
+export { type DaemonLogLine, logFieldsOf };
 
 /** Parses a log line, or returns undefined if it is incomplete or not a log entry. */
 export function parseDaemonLogLine(line: string): DaemonLogLine | undefined {
@@ -19,8 +13,9 @@ export function parseDaemonLogLine(line: string): DaemonLogLine | undefined {
   } catch {
     return undefined;
   }
-  const { time, node, severity, event, msg, fields } = read;
+  const { time, node, severity, event, msg } = read;
   if (typeof time !== 'number' || typeof event !== 'string') return undefined;
+  const { fields = logFieldsInText(event, String(msg)) } = read;
   return {
     ...{ atMs: time, node: String(node), severity: String(severity) },
     ...{ event, text: String(msg) },

@@ -9,7 +9,6 @@ import { outlineSetup } from './outline.ts';
 import { findRollbackObstacle, type SetupProgress, setupName } from './record.ts';
 import type { Session } from './session.ts';
 import { hasEffectToUndo, runStep, stepEntry, undoStep } from './steps.ts';
-import { withCurrentDiskRollback } from '../workloads/volume/disk-plan.ts';
 
 /** The change continues with the step that was interrupted. */
 export function setupChange(
@@ -50,7 +49,7 @@ export function rollbackChange(
   const { plan, started, wasManaged } = progress;
   const name = setupName(workload.name, plan.answers);
   const change = recipeChange(workload.name, name);
-  const effective = [...withCurrentDiskRollback(plan.steps).slice(0, started).entries()]
+  const effective = [...plan.steps.slice(0, started).entries()]
     .filter(([, step]) => hasEffectToUndo(step))
     .toReversed();
   const keptNoteOf = (step: RecipeStep): string | undefined =>

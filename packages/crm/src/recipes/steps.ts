@@ -1,10 +1,8 @@
 /** Describes, runs and rolls back the steps of a plan: the common ones, and those that the workloads register. */
 import { assert, fail, ok } from '@holdfast/base';
-import { isUnverifiedWipe } from '@holdfast/drbd';
-import { type CrmShell, printShellWarning } from '../core/shell.ts';
 import { deleteSecretFiles, writeSecretFiles } from '../host/secret-files.ts';
-import { type RecipeNode, startingWith } from '../change/nodes.ts';
-import type { CommandsStep, HostStep, RecipeStep } from '../workloads/common/plan.ts';
+import { startingWith } from '../change/nodes.ts';
+import type { HostStep, RecipeStep } from '../workloads/common/plan.ts';
 import { addResources, removeResources } from '../workloads/common/resources.ts';
 import { waitUntilStarted } from '../workloads/common/readiness.ts';
 import {
@@ -30,7 +28,8 @@ const ON_HOST: StepKind<HostStep> = {
 const COMMON_STEPS: StepKinds = {
   commands: {
     ...ON_HOST,
-    undo: ({ shell, nodes: [node] }, step) => undoCommands(shell, node, step),
+    undo: async ({ shell, nodes: [node] }, { undo }) =>
+      printWarnings(shell, node, await runCommands(node, undo)),
   },
   file: { ...ON_HOST, undo: ({ shell, nodes: [node] }, step) => removeFile(shell, node, step) },
   // The step that saves the destination of a copy also restores it.
@@ -103,16 +102,6 @@ export async function undoStep(context: UndoContext, step: RecipeStep): Promise<
 
 function placed<Context extends StepPlace>(context: Context, step: RecipeStep): Context {
   return 'node' in step ? { ...context, nodes: startingWith(context.nodes, step.node) } : context;
-}
-
-async function undoCommands(
-  shell: CrmShell,
-  node: RecipeNode,
-  { undo, keptNote = '' }: CommandsStep,
-): Promise<StepResult> {
-  if (!isUnverifiedWipe(undo)) return printWarnings(shell, node, await runCommands(node, undo));
-  printShellWarning(shell, keptNote);
-  return ok(undefined);
 }
 
 function passwordSecret(resource: string): { resource: string; parameter: string } {

@@ -7,8 +7,6 @@ import { fixture, PLAN } from '../support/recipe-run.js';
 import type { Workload } from '#src/workloads/common/workload.js';
 import t, { type Test } from 'tap';
 
-const LEGACY = '/var/lib/holdfast-setup/service.json';
-
 /** The plan has the options as its answers. */
 const SERVICE: Partial<Workload> = {
   name: 'service',
@@ -122,25 +120,4 @@ void t.test('a node with an older or damaged copy gets the newer one', async (t)
   }
   files.set(two, '{"format":2,"serial":99}');
   t.equal(await run({ options: { name: 'wiki' } }), 1, 'a later format is not overwritten');
-});
-
-void t.test('a setup that 0.5.0 has begun is finished from its record', async (t) => {
-  const { shell, commands, files, records, run } = await fixture(t, {}, false, SERVICE);
-  const plan = { ...PLAN, answers: { name: 'shop' } };
-  const record = (started: number) =>
-    JSON.stringify({
-      format: 1,
-      serial: started,
-      plan,
-      started,
-      wasManaged: started > 2,
-      owner: null,
-    });
-  files.set(`haone:${LEGACY}`, record(2)).set(`hatwo:${LEGACY}`, record(3));
-  t.equal(await run(), 0, shell.said.err);
-  t.same(
-    [commands, records(), [...files.keys()].filter((key) => key.endsWith(LEGACY))],
-    [[], [], []],
-  );
-  t.match(shell.said.out, '[3/3] add the resources');
 });

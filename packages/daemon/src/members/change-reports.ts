@@ -90,7 +90,7 @@ function entryOf(record: ChangeRecord, isRunning: boolean): MemberReport {
   };
 }
 
-/** The newest copy of the records counts. The records of 0.5.0, which have no start time, count on any node. */
+/** The newest copy of the records counts. */
 export function changeFindings(node: NodeMachine): readonly Finding[] {
   const { view, config } = node.controller;
   const all = readMemberReports(node, 'changes');
@@ -104,18 +104,12 @@ export function changeFindings(node: NodeMachine): readonly Finding[] {
 /** `reports` begins with the newest one. */
 export function findingsOfReports(reports: readonly MemberReport[]): readonly Finding[] {
   const entries = reports.flatMap(reportEntries);
-  const current = [
-    ...reportEntries(reports[0]),
-    ...entries.filter(({ startedAtMs }) => startedAtMs === null),
-  ];
   const isSame = (one: MemberReport, other: MemberReport): boolean =>
     isSameChange(identityOf(one), identityOf(other));
-  return current
-    .filter((entry, index) => current.findIndex((each) => isSame(each, entry)) === index)
-    .map((entry) => {
-      const running = entries.find((each) => isSame(each, entry) && each['running'] !== undefined);
-      return findingOf(entry, running && reportText(running['running']));
-    });
+  return reportEntries(reports[0]).map((entry) => {
+    const running = entries.find((each) => isSame(each, entry) && each['running'] !== undefined);
+    return findingOf(entry, running && reportText(running['running']));
+  });
 }
 
 function identityOf(entry: MemberReport): ChangeIdentity {

@@ -17,15 +17,18 @@ export type LoadedState = {
   readonly isCibWhole: boolean;
   readonly ringSeq: number;
   readonly quorum: QuorumRecord | undefined;
+  readonly safeMode?: SafeModeStart | undefined;
+  /** Messages about damaged files and the fallbacks that were used. */
+  readonly trouble: readonly string[];
+};
+
+export type FencingRecords = {
   /** Completed fencing operations and fencing path checks, in the form in which the node serialized them. */
   readonly fences: string | undefined;
   /** The verified and the distrusted power devices, in the form in which the node serialized them. */
   readonly powerRecords: string | undefined;
   /** The fenced nodes whose power has yet to be restored, in the form in which the node serialized them. */
   readonly powerOn: string | undefined;
-  readonly safeMode?: SafeModeStart | undefined;
-  /** Messages about damaged files and the fallbacks that were used. */
-  readonly trouble: readonly string[];
 };
 
 /** File name prefix for configurations that lost a conflict with another member's configuration. */
@@ -44,7 +47,7 @@ export const POWER_RECORDS_FILE = 'power.json';
 export const POWER_ON_FILE = 'power-on.json';
 
 /**
- * Reads all state files. Damaged files are reported, and a damaged CIB is kept under another name. `runDirectory` holds
+ * Reads the CIB and the state of the membership. Damaged files are reported, and a damaged CIB is kept under another name. `runDirectory` holds
  * copies of the sequence numbers.
  */
 export function loadStateDirectory(
@@ -60,10 +63,15 @@ export function loadStateDirectory(
     isCibWhole: trouble.length === 0,
     ringSeq: Math.max(loadRingSeq(directory, trouble), loadRingSeq(runDirectory, [])),
     quorum: loadQuorum(directory, trouble),
+    trouble,
+  };
+}
+
+export function loadFencingRecords(directory: string): FencingRecords {
+  return {
     fences: loadText(directory, FENCE_HISTORY_FILE),
     powerRecords: loadText(directory, POWER_RECORDS_FILE),
     powerOn: loadText(directory, POWER_ON_FILE),
-    trouble,
   };
 }
 

@@ -1,9 +1,18 @@
 /** Prepares the run and state directories at startup, and loads the stored state. */
 import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/base';
 import { freeSocketPath, IpcError } from '@holdfast/ipc';
+import { migrateStoredData } from '@holdfast/migration';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
-import { type LoadedState, loadStateDirectory } from './load-state.ts';
+import { DECISIONS_DIRECTORY } from './decision-files.ts';
+import {
+  FENCE_HISTORY_FILE,
+  type FencingRecords,
+  type LoadedState,
+  loadFencingRecords,
+  loadStateDirectory,
+} from './load-state.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import { probeStateDisk, stateDirectoryBytesNeeded } from './state-disk.ts';
 import { countCrashes } from './crash-record.ts';
@@ -12,13 +21,14 @@ import { takeRememberedNodes } from './remembered-nodes.ts';
 import type { StoppedNodes, StoredResumeRecord } from '@holdfast/controller';
 import { ringIncarnationFromClock } from '@holdfast/ring-thread';
 
-export type PreparedState = LoadedState & {
-  /** The lowest number that this daemon's incarnation may have. */
-  readonly clockIncarnation: number;
-  readonly resume: StoredResumeRecord;
-  readonly resumeFile: ResumeFile;
-  readonly remembered: StoppedNodes | undefined;
-};
+export type PreparedState = LoadedState &
+  FencingRecords & {
+    /** The lowest number that this daemon's incarnation may have. */
+    readonly clockIncarnation: number;
+    readonly resume: StoredResumeRecord;
+    readonly resumeFile: ResumeFile;
+    readonly remembered: StoppedNodes | undefined;
+  };
 
 export async function prepareDirectories(
   paths: DaemonPaths,
@@ -29,11 +39,19 @@ export async function prepareDirectories(
     await freeSocketPath(paths.socket);
     const loaded = loadStateDirectory(paths.state, paths.run, String(wallClockNow()));
     await probeStateDisk(paths.state, stateDirectoryBytesNeeded(0));
+    const fenceHistory = join(paths.state, FENCE_HISTORY_FILE);
+    const decisions = join(paths.state, DECISIONS_DIRECTORY);
+    const unconverted = migrateStoredData(
+      { root: paths.root, fenceHistory, decisions },
+      loaded.root,
+    );
     const resumeFile = new ResumeFile(paths.state);
     const clockIncarnation = ringIncarnationFromClock(wallClockNow());
     const resume = await resumeFile.takeOver(clockIncarnation, loaded.isCibWhole);
     return ok({
       ...loaded,
+      ...loadFencingRecords(paths.state),
+      trouble: [...loaded.trouble, ...unconverted],
       clockIncarnation,
       resume,
       resumeFile,

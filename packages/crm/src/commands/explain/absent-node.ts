@@ -1,7 +1,6 @@
 /** Explains why an offline node is not a member, and how to bring it back. */
 import type { FenceRecord } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
-import { isLegacyManualConfirmation } from '../../host/legacy-text.ts';
 import { type Answer, namesText, timeText, wayOut, type WayOut } from './explanation.ts';
 import { type ClusterFacts, lostSinceMs } from './facts.ts';
 import { downLinks, linkText, localLinkFault } from './links.ts';
@@ -31,13 +30,9 @@ function describeAbsence(
       ? 'it stopped responding'
       : `it has not joined since holdfastd started on ${facts.cluster.node}`;
   const when = timeText(fence.endedAtMs ?? fence.startedAtMs, facts.now);
-  if (isConfirmedByHand(fence))
+  if (fence.isConfirmedByHand === true)
     return `it was lost, and its power-off was ${fence.detail} at ${when}`;
   return `it was fenced (${fence.action}) at ${when} and has not rejoined`;
-}
-
-export function isConfirmedByHand(fence: FenceRecord): boolean {
-  return fence.isConfirmedByHand ?? isLegacyManualConfirmation(fence);
 }
 
 /**

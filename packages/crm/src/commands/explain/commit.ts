@@ -2,7 +2,6 @@
 import { formatCibVersion } from '@holdfast/cib';
 import type { RefusalRecord } from '@holdfast/ipc';
 import { momentText } from '../history/text.ts';
-import { isLegacyUnknownOutcome } from '../../host/legacy-text.ts';
 import { type Answer, type FullAnswer, timeText, wayOut, type WayOut } from './explanation.ts';
 import { diskWayOut, explainDiskTrouble } from './disk.ts';
 import type { ClusterFacts } from './facts.ts';
@@ -97,7 +96,7 @@ function explainRepeat(
   }
   const notes = ['no member currently reports a problem'];
   // The change may already have been applied or retried.
-  const mayBeMade = isOutdated || (refusal.isOutcomeUnknown ?? isLegacyUnknownOutcome(refusal));
+  const mayBeMade = isOutdated || refusal.isOutcomeUnknown === true;
   if (mayBeMade)
     return {
       notes,

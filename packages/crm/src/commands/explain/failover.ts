@@ -2,11 +2,14 @@
  * Implements `crm explain failover`, which uses the logs to show how long each step of the recovery from a lost node
  * took, or why a service has left a running node.
  */
-import { type Failover, type FailoverStep, failoverSteps } from '@holdfast/crm-status';
+import {
+  type Failover,
+  type FailoverStep,
+  failoversInLog,
+  failoverSteps,
+} from '@holdfast/crm-status';
 import { everyResourcePart, primitivesOf } from '@holdfast/status';
 import type { DaemonLogLine } from '../../host/daemon-log.ts';
-import { legacyFenceHeadline } from '../../host/legacy-text.ts';
-import { findFailovers } from '../history/failovers.ts';
 import type { NodeHistory } from '../history/node-history.ts';
 import { clockText } from '../history/text.ts';
 import {
@@ -134,12 +137,7 @@ function describeOtherLosses(
 
 function describeEvent({ node }: Failover, { event, text, fields }: DaemonLogLine): string {
   if (event === 'node-lost') return `${node} was lost`;
-  return event === 'fence-failed' ||
-    event === 'fence-taken-over' ||
-    event === 'fence-level' ||
-    event === 'fence-started'
-    ? (fields?.headline ?? legacyFenceHeadline(text))
-    : text;
+  return fields?.headline ?? text;
 }
 
 function preciseClockText(atMs: number): string {
@@ -165,7 +163,7 @@ function chooseFailover(
   const known = new Set(parts.map(({ xmlId }) => xmlId));
   const all = histories
     .flatMap((history) =>
-      findFailovers(history, {
+      failoversInLog(history, {
         isKnown: (id) => known.has(id),
         isInstance: (id) => instances.has(id),
       }),

@@ -6,7 +6,6 @@ import { fenceHistoryLine } from '@holdfast/crm-status';
 import { maintenanceRefusal } from '@holdfast/fencing';
 import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
-import { legacyFenceDevice } from '../../host/legacy-text.ts';
 import {
   type Answer,
   type FullAnswer,
@@ -158,8 +157,7 @@ function explainFailures(
   const devices = devicesOf(facts, name);
   // Failed operator requests are not counted, so the last counted failure is not necessarily the most recent one.
   const counted = powerCutsOf(facts, name).findLast(({ detail }) => detail === reason);
-  const { lastDevice = legacyFenceDevice(reason) } = counted ?? {};
-  const device = devices.find((id) => id === lastDevice) ?? devices[0];
+  const device = devices.find((id) => id === counted?.lastDevice) ?? devices[0];
   const isGivenUp =
     nextAtMs === null && powerCutsOf(facts, name).every(({ state }) => state !== 'pending');
   const repair =

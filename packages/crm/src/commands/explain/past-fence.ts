@@ -4,8 +4,7 @@
  */
 import { fencedFailureText } from '@holdfast/crm-status';
 import type { FenceRecord } from '@holdfast/ipc';
-import { isLegacyFenceRequest } from '../../host/legacy-text.ts';
-import { isConfirmedByHand, returnWays } from './absent-node.ts';
+import { returnWays } from './absent-node.ts';
 import { type Answer, namesText, timeText, wayOut } from './explanation.ts';
 import { type ClusterFacts, powerCutsOf } from './facts.ts';
 import { localLinkFault } from './links.ts';
@@ -43,7 +42,7 @@ function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | u
     fencedFailureText(fence) ??
     fenceReasonOf(fence) ??
     fenceReasonOf(failed.at(-1)) ??
-    (isConfirmedByHand(fence) ? 'it was absent' : undefined)
+    (fence.isConfirmedByHand === true ? 'it was absent' : undefined)
   );
 }
 
@@ -54,7 +53,7 @@ function describeEarlierTries(failed: readonly FenceRecord[]): readonly string[]
 
 function describeFenceEnd(fence: FenceRecord): string {
   const { target, state, action } = fence;
-  if (isConfirmedByHand(fence)) return `${target} was confirmed off`;
+  if (fence.isConfirmedByHand === true) return `${target} was confirmed off`;
   const ends = {
     done: `${target} was fenced (${action})`,
     failed: `fencing of ${target} failed`,
@@ -66,7 +65,7 @@ function describeFenceEnd(fence: FenceRecord): string {
 
 function describeExecution(fence: FenceRecord): string {
   const { origin, devices, detail, tried } = fence;
-  if (isConfirmedByHand(fence)) return `not confirmed by a fence device: ${detail}`;
+  if (fence.isConfirmedByHand === true) return `not confirmed by a fence device: ${detail}`;
   const device = devices.length === 0 ? '' : ` using ${namesText(devices)}`;
   const after = tried.length === 0 ? '' : `, after ${namesText(tried)} failed`;
   return `by ${origin}${device}${after}: ${detail}`;
@@ -98,8 +97,7 @@ export function failuresBefore(
  */
 export function fenceReasonOf(fence: FenceRecord | undefined): string | undefined {
   if (fence?.reason === undefined) return undefined;
-  const isRequested = fence.isRequested ?? isLegacyFenceRequest(fence);
-  return isRequested ? `fencing was ${fence.reason}` : fence.reason;
+  return fence.isRequested === true ? `fencing was ${fence.reason}` : fence.reason;
 }
 
 /** Converts the scheduler's fencing reason into a clause that follows "because". */

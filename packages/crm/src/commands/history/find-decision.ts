@@ -1,6 +1,5 @@
 /** Finds a decision by name or by time. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { legacyDecisionSubjects } from '../../host/legacy-text.ts';
 import { parseMoment, type ReportWindow } from '../report/time-window.ts';
 import type { ClusterDecision } from './merge.ts';
 import { clockText, momentText } from './text.ts';
@@ -55,8 +54,7 @@ export function findDecisionAt(
   const { fromMs, toMs } = span.value;
   const made = decisions.filter(({ atMs }) => atMs < toMs);
   const within = made.filter(
-    ({ atMs, summary, subjects }) =>
-      atMs >= fromMs && (subjects ?? legacyDecisionSubjects(summary)).includes(subject),
+    ({ atMs, subjects }) => atMs >= fromMs && subjects?.includes(subject) === true,
   );
   const found = within.at(-1) ?? made.at(-1);
   if (found !== undefined) return ok(found);

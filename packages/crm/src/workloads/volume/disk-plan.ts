@@ -215,18 +215,6 @@ export function diskSteps(
   });
 }
 
-/** Gives a plan that 0.4.0 or 0.5.0 has stored the rollback that leaves a blank disk blank. */
-export function withCurrentDiskRollback(steps: readonly RecipeStep[]): readonly RecipeStep[] {
-  const disks = steps.flatMap((step) => (step.kind === 'synchronize' ? (step.disks ?? []) : []));
-  return steps.map((step, index) => {
-    const check = steps[index - 1];
-    if (step.kind !== 'commands' || check?.kind !== 'verify-disk' || check.isBlank !== true)
-      return step;
-    const disk = disks.find((each) => step.commands.includes(markCommand(each)));
-    return disk ? { ...step, undo: undoMetadataCommands(disk, usableBytes(disk.sizeBytes)) } : step;
-  });
-}
-
 export function erasedDiskImpact({ node, path, sizeBytes, signatures, scan }: DiskFacts): string {
   const content =
     signatures.length === 0 && scan !== 'data' ? 'appears to be blank' : 'contains data';

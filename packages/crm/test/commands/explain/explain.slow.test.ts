@@ -34,12 +34,6 @@ const ROWS: readonly (readonly [
     /^hatwo was fenced \(reboot\) at .*; the node is now a cluster member\n {2}because it stopped responding\n {2}by haone using pdu: .*\n {2}1 attempt failed earlier: pdu: no answer\n$/,
   ],
   [
-    'one that an operator requested from 0.2.0',
-    { daemon: { fences: [fence({ reason: 'asked for on haone' })] } },
-    'fence HATWO',
-    /because fencing was asked for on haone/,
-  ],
-  [
     'none of this node',
     { daemon: { fences: [fence({})] } },
     'fence haone',

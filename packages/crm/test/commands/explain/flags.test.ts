@@ -1,4 +1,4 @@
-/** `crm explain` reads the flags of fence and refusal records, and their text only if 0.2.0 wrote them. */
+/** `crm explain` reads the flags of fence and refusal records, whatever their texts say. */
 import t from 'tap';
 import { fence, given, refusal, type Situation } from '../../support/troubled-pair.js';
 
@@ -20,12 +20,6 @@ const ROWS: readonly (readonly [title: string, Situation, subject: string, answe
   [
     'a change with an unknown outcome',
     { daemon: refusal({ isOutcomeUnknown: true }) },
-    'commit',
-    CHECK_FIRST,
-  ],
-  [
-    'a change with an unknown outcome, recorded by 0.2.0',
-    { daemon: refusal({ reasons: ['the membership changed; look whether it was made'] }) },
     'commit',
     CHECK_FIRST,
   ],

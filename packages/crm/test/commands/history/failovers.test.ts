@@ -1,14 +1,14 @@
 /** Tests reconstructing failovers from the log of one node. */
-import { findFailovers } from '#src/commands/history/failovers.js';
 import type { LogFields } from '@holdfast/base';
-import { failoverSteps } from '@holdfast/crm-status';
+import { failoversInLog, failoverSteps } from '@holdfast/crm-status';
+import { logFieldsInText } from '@holdfast/migration/log-fields';
 import t from 'tap';
 
 type Line = readonly [atMs: number, event: string, text: string, fields?: LogFields];
 
 function failoversIn(...lines: readonly Line[]) {
   const events = lines.map(([atMs, event, text, fields]) => ({
-    ...(fields && { fields }),
+    fields: fields ?? logFieldsInText(event, text) ?? {},
     atMs,
     event,
     text,
@@ -19,7 +19,7 @@ function failoversIn(...lines: readonly Line[]) {
     isKnown: (id: string) => id !== 'hidden',
     isInstance: (id: string) => id === 'db' || id === 'ping',
   };
-  return findFailovers({ node: 'haone', events }, kinds);
+  return failoversInLog({ node: 'haone', events }, kinds);
 }
 
 const NOTICED: Line = [

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, ok } from '@holdfast/base';
 import type { DecisionRecord } from '@holdfast/ipc';
+import { logFieldsInText } from '@holdfast/migration/log-fields';
 import type { DaemonLogLine } from '#src/host/daemon-log.js';
 import { tellDecision } from '#src/commands/history/causes.js';
 import { findDecision, findDecisionAt } from '#src/commands/history/find-decision.js';
@@ -22,13 +23,13 @@ const NOW = Date.UTC(2026, 10, 25);
 const START = NOW - 900_000;
 
 const line = (node: string, atMs: number, event: string, text: string): DaemonLogLine => ({
-  ...{ node, atMs, event, text },
+  ...{ node, atMs, event, text, fields: logFieldsInText(event, text) ?? {} },
   severity: event === 'op-done' || event === 'transition' ? 'info' : 'notice',
 });
 
 const decision = (number: number, atMs: number, more: Partial<DecisionRecord>): DecisionRecord => ({
   ...{ number, atMs, node: 'haone', why: 'the membership changed', version: '0.4.0' },
-  ...{ summary: ['start web (haone)'], transition: number },
+  ...{ summary: ['start web (haone)'], subjects: ['web'], transition: number },
   ...more,
 });
 
@@ -309,14 +310,13 @@ void t.test('a failed fencing operation is shown in the lane of its device', (t)
   const failed = { state: 'failed', devices: [], startedAtMs: NOW, endedAtMs: NOW + 1 } as const;
   const fences = [
     fence({ ...failed, detail: 'any wording', lastDevice: 'ipmi' }),
-    fence({ ...failed, detail: 'pdu: recorded by 0.2.0' }),
     fence({ ...failed, detail: 'sbd is not the device', lastDevice: null }),
   ];
   const subjects = { nodes: [], resources: [], fences, devices: ['ipmi', 'pdu', 'sbd'], links: [] };
   const { lanes } = makeTimeline(mergeNodeHistories([]), subjects, { fromMs: NOW, toMs: NOW + 2 });
   t.same(
     lanes.map(({ name, marks }) => `${name} ${marks.length}`),
-    ['ipmi 1', 'pdu 1'],
+    ['ipmi 1'],
   );
   t.end();
 });

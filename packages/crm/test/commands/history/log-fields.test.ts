@@ -1,7 +1,7 @@
 /** Log records are read by their fields, and those of released versions by their text. */
 import type { LogFields } from '@holdfast/base';
 import t from 'tap';
-import { findFailovers } from '#src/commands/history/failovers.js';
+import { failoversInLog } from '@holdfast/crm-status';
 import { mergeNodeHistories } from '#src/commands/history/merge.js';
 import type { NodeHistory } from '#src/commands/history/node-history.js';
 import { type DaemonLogLine, logFieldsOf, parseDaemonLogLine } from '#src/host/daemon-log.js';
@@ -30,9 +30,21 @@ const FAILOVER: readonly Row[] = [
       ],
     },
   ],
-  ['fence-started', 'haone fences hatwo (reboot): peer is no longer part of the cluster', TWO],
-  ['fence-taken-over', 'hathree fences hatwo now: haone could not: no answer', TWO],
-  ['fence-failed', 'fencing hatwo failed: pdu: no answer', TWO],
+  [
+    'fence-started',
+    'haone fences hatwo (reboot): peer is no longer part of the cluster',
+    { ...TWO, headline: 'haone fences hatwo (reboot)' },
+  ],
+  [
+    'fence-taken-over',
+    'hathree fences hatwo now: haone could not: no answer',
+    { ...TWO, headline: 'hathree fences hatwo now' },
+  ],
+  [
+    'fence-failed',
+    'fencing hatwo failed: pdu: no answer',
+    { ...TWO, headline: 'fencing hatwo failed' },
+  ],
   ['fence-confirmed', 'hatwo is fenced: hatwo is off, proven in 90 ms', OFF],
   ['op-done', 'web start on haone: exit code 0', { node: 'haone', operation: START }],
 ];
@@ -42,7 +54,7 @@ const OTHERS: readonly Row[] = [
   ['node-lost', 'hatwo is lost; it ran no resources', { ...TWO, active: [] }],
   ['goodbye', 'hatwo leaves: everything on it has stopped', TWO],
   ['fence-delay', 'pdu waits 5000 ms before it fences hatwo', TWO],
-  ['fence-level', 'bmc: no answer; hatwo is fenced by pdu next', TWO],
+  ['fence-level', 'bmc: no answer; hatwo is fenced by pdu next', { ...TWO, headline: 'bmc' }],
   ['fence-retry', 'hatwo is not proven off after 1 try', TWO],
   ['fence-withdrawn', 'fencing of hatwo was withdrawn: it is back', TWO],
   ['fence-withdrawn', 'hatwo is not fenced any more: it is back', TWO],
@@ -91,7 +103,7 @@ void t.test('the messages of 0.1.0 and 0.2.0 yield the same fields', (t) => {
 
 void t.test('a failover is found whatever the wording of its messages', (t) => {
   const kinds = { isKnown: () => true, isInstance: () => false };
-  t.match(findFailovers(logOf('haone', FAILOVER, 'current'), kinds), [
+  t.match(failoversInLog(logOf('haone', FAILOVER, 'current'), kinds), [
     {
       ...{ node: 'hatwo', lastSeenMs: 100, agreedMs: 3000, fencedMs: 7000, failedFences: 1 },
       resources: [

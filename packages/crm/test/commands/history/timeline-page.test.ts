@@ -3,6 +3,7 @@ import { timelineDetails } from '#src/commands/history/timeline/details.js';
 import { timelinePage } from '#src/commands/history/timeline/page.js';
 import type { Timeline, TimelineLane } from '#src/commands/history/timeline/states.js';
 import { makeTimeline } from '#src/commands/history/timeline/lanes.js';
+import { logFieldsInText } from '@holdfast/migration/log-fields';
 import t from 'tap';
 import { FAILED } from '../../support/troubled-pair.js';
 
@@ -65,6 +66,7 @@ void t.test(
       atMs,
       event: kind,
       text,
+      fields: logFieldsInText(kind, text) ?? {},
       node: 'haone',
       nodes: ['haone'],
       severity: 'notice',
@@ -76,7 +78,10 @@ void t.test(
     ];
     const subjects = {
       ...{ nodes: [{ name: 'hatwo', id: '2', isOnline: true }], resources: [], links: [] },
-      ...{ devices: ['pdu', 'pdu2'], fences: [{ ...FAILED, startedAtMs: 10, endedAtMs: 90 }] },
+      ...{
+        devices: ['pdu', 'pdu2'],
+        fences: [{ ...FAILED, lastDevice: 'pdu', startedAtMs: 10, endedAtMs: 90 }],
+      },
     };
     const { lanes } = makeTimeline({ decisions: [], events }, subjects, { fromMs: 0, toMs: 400 });
     t.same(

@@ -94,14 +94,6 @@ for (const size of ['32M', ODD_SIZE])
 
         await sh(`blkdiscard -fz "$1"; ${createMetadata}`);
         t.match(await sh(commandsOf(steps, 'undo')), 'was left unchanged');
-        const undo = [`wipefs --quiet --all --types drbd ${device}`];
-        await undoStep(contextOn(node), {
-          kind: 'commands',
-          node: 'haone',
-          title: 'from 0.3.0',
-          commands: [],
-          undo,
-        });
         const target = await inspect();
         t.match(findDiskLosses({ source: disk, target, keepsData: true }), [
           { description: /DRBD metadata/ },

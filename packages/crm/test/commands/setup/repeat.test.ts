@@ -1,4 +1,5 @@
 /** Tests the results and exit codes of a recipe that is repeated or interrupted. */
+import { CHANGE_RECORDS_PATH, recipeChange } from '@holdfast/crm-status';
 import { planService } from '#src/workloads/service/plan.js';
 import t, { type Test } from 'tap';
 import { configuredBy } from '../../support/finished-setup.js';
@@ -91,10 +92,9 @@ void t.test('only the unfinished one of two setups is resumed', async (t) => {
         address: name === 'web' ? '192.0.2.8' : '192.0.2.9',
       },
     };
-    files.set(
-      'haone:/var/lib/holdfast-setup/service.json',
-      JSON.stringify({ format: 1, serial: 1, started: 3, owner: null, plan }),
-    );
+    const record = { ...recipeChange('service', name), owner: null, startedAtMs: 0, step: null };
+    const records = [{ ...record, data: { started: 3, plan } }];
+    files.set(`haone:${CHANGE_RECORDS_PATH}`, JSON.stringify({ format: 1, serial: 9, records }));
     t.equal(await shell.runCommand(...SETUP, '192.0.2.9', '--dry-run'), 0, shell.said.err);
     t.match(takeResult(shell.said), { changed: name === 'shop' });
   }

@@ -9,7 +9,6 @@ import { webPaths } from '@holdfast/web-settings';
 import {
   CHANGE_RECORDS_PATH,
   parseChangeRecords,
-  SETUP_DIRECTORY,
   unfinishedChangeAdvice,
 } from '@holdfast/crm-status';
 import type { CrmShell } from '../../../core/shell.ts';
@@ -19,7 +18,6 @@ import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
 import { queryFenceDevice } from '../setup/fence/login.ts';
 import { type AddressMapping, mapAddress } from './mapping.ts';
 import {
-  listDirectory,
   type NodeChanges,
   POSTGRES_AGENTS,
   readBytesAsText,
@@ -35,7 +33,7 @@ const OTHER_FILES_MAX = 20;
 export async function findRefusals(root: string, changes: NodeChanges): Promise<readonly string[]> {
   const { mapping, own, cib } = changes;
   const { quorum, nodes } = own.conf;
-  const setups = await listDirectory(join(root, SETUP_DIRECTORY), /\.json$/);
+
   const isServiceMoved = exclusiveAddresses(changes).some(
     (each) => mapAddress(mapping, each) !== each,
   );
@@ -45,9 +43,6 @@ export async function findRefusals(root: string, changes: NodeChanges): Promise<
     ...kubernetes.map(
       ({ id }) =>
         `${id}: Kubernetes cannot be renumbered, because its certificates and its datastore contain the addresses; keep them, or remove Kubernetes and set it up on the new network`,
-    ),
-    ...setups.map(
-      (path) => `${path} records an unfinished crm setup; complete it, or roll it back with --undo`,
     ),
     ...(await findUnfinishedSetups(root)),
     ...(waitsForAllNodes({ nodes, quorum })

@@ -1,6 +1,5 @@
 /** Builds a timeline with one lane for each node, link, fence device and resource. */
 import type { FenceRecord } from '@holdfast/ipc';
-import { legacyFenceDevice } from '../../../host/legacy-text.ts';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterHistory } from '../merge.ts';
 import { linkLanes } from './links.ts';
@@ -66,8 +65,7 @@ function deviceLanes(
 
 /** Returns true if the fencing operation used the device. Only a successful operation lists all of its devices. */
 function usedDevice(fence: FenceRecord, name: string): boolean {
-  const { state, devices, detail, progress } = fence;
+  const { state, devices, lastDevice, progress } = fence;
   if (state === 'pending' && progress === null) return false;
-  const { lastDevice = legacyFenceDevice(progress?.words ?? detail) } = fence;
   return devices.includes(name) || lastDevice === name;
 }

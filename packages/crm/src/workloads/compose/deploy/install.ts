@@ -48,9 +48,8 @@ export async function endDeployment(
     runQuietly(target, [markCurrentStep(name, settings, installed.version)]),
   );
   if (!marked.ok) return marked;
-  // Release 0.5.0 recorded a deployment in the file `pending`.
   const script = [
-    `set -e; cd ${storePath(settings)}; rm -f pending`,
+    `set -e; cd ${storePath(settings)}`,
     shellLine('find', '.', ...others, '-exec', 'rm', '-r', '{}', '+'),
     releaseImagesCommand(settings, kept),
   ].join('\n');

@@ -68,11 +68,7 @@ export async function readTarget(
   const settingsOf = (each: ClusterResource): ComposeSettings =>
     readComposeSettings(Object.fromEntries(instanceParameters(found, each, each.active[0])));
   const named = parts.filter(({ xmlId }) => xmlId === name).flatMap(primitivesOf);
-  // An interrupted deployment of 0.5.0 is reported under the name of its project.
-  const [resource, second] =
-    named.length > 0
-      ? named.filter(isProject)
-      : parts.filter((each) => isProject(each) && settingsOf(each).project === name);
+  const [resource, second] = named.filter(isProject);
   if (resource?.primitive === undefined || second !== undefined) {
     const known = parts
       .filter(isProject)

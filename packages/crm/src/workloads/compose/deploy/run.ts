@@ -7,7 +7,6 @@ import { fail, ok, shellLine } from '@holdfast/base';
 import type { ChangeIdentity } from '@holdfast/crm-status';
 import type { CrmShell, ShellExitCode } from '../../../core/shell.ts';
 import type { StepResult } from '../../common/host-steps.ts';
-import { storePath } from '../versions.ts';
 import { composeTimeouts } from '../plan.ts';
 import { type Deployment, endDeployment, installRelease, runQuietly } from './install.ts';
 import { type DeployPlan, planDeploy } from './plan.ts';
@@ -56,7 +55,7 @@ export function runDeploy(shell: CrmShell, input: DeployInput): Promise<ShellExi
 }
 
 async function dispatch(context: ChangeContext, input: DeployInput): Promise<PlanOutcome> {
-  const { shell, nodes, unfinished } = context;
+  const { shell, nodes } = context;
   const read = await readTarget(shell, withLocalFirst(nodes), input.name);
   if (!read.ok) return read;
   const target = read.value;
@@ -72,16 +71,12 @@ async function dispatch(context: ChangeContext, input: DeployInput): Promise<Pla
     ),
   };
   const job = { target, change, input };
-  const own = unfinishedRecord(context, change);
-  const record =
-    own ??
-    unfinished.find(({ legacyPath }) => legacyPath === storePath(target.settings, 'pending'));
+  const record = unfinishedRecord(context, change);
   const data = record?.data as Deployment | Source | undefined;
   if (data === undefined || !('next' in data))
     return planDeployment(job, sourceOf(job, data), record !== undefined);
   return ok({
     ...resumption(job, data),
-    continues: own === undefined ? record : undefined,
     // The file may have changed since, so success must not be reported for it without a comparison.
     ...(input.compose !== undefined && { next: (later) => dispatch(later, input) }),
   });

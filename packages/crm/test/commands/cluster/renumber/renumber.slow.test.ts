@@ -65,7 +65,6 @@ for (const step of ['block', 'rewrite', 'release'])
 void t.test('a refusal changes nothing', async (t) => {
   const cases: readonly (readonly [RegExp, Files, string?])[] = [
     [/Kubernetes cannot/, { [CIB]: cibText(4, 'kubernetes') }],
-    [/unfinished crm setup/, { 'var/lib/holdfast-setup/postgres.json': '{}' }],
     [/crm setup service for shop is unfinished/, { [CHANGE_RECORDS_PATH]: UNFINISHED_SETUP }],
     [/wait_for_all/, { [CONF]: CONF_TEXT.replace('two_node: 1', '') }],
     [/another cluster/, { [CONF]: CONF_TEXT.replace('shop', 'other') }],

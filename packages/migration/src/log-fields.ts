@@ -1,9 +1,8 @@
 /**
- * Extracts data from the messages of Holdfast 0.1.0 and 0.2.0, which logged and sent this data only as text. The
- * patterns describe released versions and must not be updated when the current messages change.
+ * Extracts the fields from the log messages of 0.1.0 and 0.2.0, which had only a text. A log is never rewritten, so this
+ * conversion runs when a line is read. The patterns must not be updated when the current messages change.
  */
 import type { LogFields } from '@holdfast/base';
-import type { FenceRecord, RefusalRecord } from '@holdfast/ipc';
 
 type Groups = readonly (string | undefined)[];
 type Format = readonly [event: RegExp, text: RegExp, read: (groups: Groups) => LogFields];
@@ -58,38 +57,13 @@ function readLoss([node = '', ran = '']: Groups): LogFields {
   return { node, active };
 }
 
-/** Returns the fields that the current version logs with the same event. */
-export function legacyLogFields(event: string, text: string): LogFields {
+/** Returns the fields that the current version logs with the same event, if any. */
+export function logFieldsInText(event: string, text: string): LogFields | undefined {
   for (const [events, pattern, read] of FORMATS) {
     const match = events.test(event) ? pattern.exec(text) : null;
-    if (match !== null) return read(match.slice(1));
+    if (match === null) continue;
+    const hasReason = /^fence-(failed|taken-over|level|started)$/.test(event);
+    return { ...read(match.slice(1)), ...(hasReason && { headline: text.replace(/: .*/s, '') }) };
   }
-  return {};
-}
-
-export function isLegacyManualConfirmation({ detail }: FenceRecord): boolean {
-  return detail.startsWith('confirmed by ');
-}
-
-export function isLegacyFenceRequest({ reason }: FenceRecord): boolean {
-  return reason?.startsWith('asked for on ') === true;
-}
-
-export function isLegacyUnknownOutcome({ reasons }: RefusalRecord): boolean {
-  return reasons.some((reason) => reason.includes('look whether'));
-}
-
-/** Returns the first word of a fencing error or progress message, which is the device if one was called. */
-export function legacyFenceDevice(text: string): string | undefined {
-  return text.split(/[: ]/, 1)[0];
-}
-
-/** Returns the words of a decision's summary, which include the names of its resources and nodes. */
-export function legacyDecisionSubjects(summary: readonly string[]): readonly string[] {
-  return summary.flatMap((line) => line.split(/[\s(),:]+/));
-}
-
-/** Returns a fencing event's message without the reason at its end. */
-export function legacyFenceHeadline(text: string): string {
-  return text.split(': ', 1)[0] ?? '';
+  return undefined;
 }

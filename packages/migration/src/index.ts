@@ -1,0 +1,1 @@
+export { migrateStoredData, type StoredDataPlaces } from './migrate.ts';

@@ -20,7 +20,7 @@ import {
 import { DrbdRecorder } from './drbd-recorder.ts';
 import { log } from './drbd.ts';
 
-const RECORDING = 'packages/simulated-drbd/test/drbd-8.4.json';
+const RECORDING = 'tools/simulated-drbd/test/drbd-8.4.json';
 
 const USAGE = `npm run accept -- drbd [--output FILE]
 

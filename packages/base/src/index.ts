@@ -62,6 +62,12 @@ export {
   type SshPeer,
 } from './values/ssh-peers.ts';
 export { isRecord, isStringList, parseJson } from './data/json-values.ts';
+export {
+  newToolSocketFraming,
+  splitToolSocketMessages,
+  type ToolSocketMessage,
+  toolSocketMessage,
+} from './data/tool-wire.ts';
 export { ownValue } from './data/own-value.ts';
 export { LOG_EVENTS, type LogEvent } from './logging/log-events.ts';
 export type { LogFields } from './logging/log-fields.ts';

@@ -1,12 +1,14 @@
 /** Serves one caller on the tool socket: receives its call, and sends it requests while the call runs. */
 import type { Socket } from 'node:net';
-import { fail, ok, type Result } from '@holdfast/base';
 import {
+  fail,
   newToolSocketFraming,
+  ok,
+  type Result,
   splitToolSocketMessages,
   type ToolSocketMessage,
   toolSocketMessage,
-} from './tool-wire.ts';
+} from '@holdfast/base';
 
 export type ToolSocketCall = {
   readonly program: string;

@@ -4,13 +4,13 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runProgram } from '@holdfast/base/test/run-program.js';
-import t from 'tap';
 import {
   newToolSocketFraming,
   splitToolSocketMessages,
   toolSocketMessage as message,
-} from '#src/tool-wire.js';
+} from '@holdfast/base';
+import { runProgram } from '@holdfast/base/test/run-program.js';
+import t from 'tap';
 
 const LIBEXEC = join(import.meta.dirname, '../../../libexec');
 

@@ -2,7 +2,7 @@
  * The tool socket's wire format: a type letter, a four-byte length, and the payload. The format is kept simple because
  * the client is a script without a parser.
  */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '../errors/result.ts';
 
 /** Maximum message size. The largest messages are files that a tool reads or writes. */
 const TOOL_MESSAGE_BYTES_MAX = 64 * 1024 * 1024;

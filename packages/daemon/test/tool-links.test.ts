@@ -11,7 +11,6 @@ void t.test('every command has an executable', (t) => {
   const files = readdirSync(installedFolder('libexec'));
   const others = [
     'tool-client',
-    'tool-client.mjs',
     'tool-client-local',
     'holdfast-exec',
     'agent-launcher.py',

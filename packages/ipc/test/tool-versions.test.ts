@@ -1,6 +1,6 @@
-/** Tests the tool clients against a daemon of a later release. */
+/** Tests the tool client against a daemon of a later release. */
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import t from 'tap';
 
 const LIBEXEC = join(import.meta.dirname, '../../../libexec');
 
-void t.test('the tool clients announce a version and tolerate unknown messages', async (t) => {
+void t.test('the tool client announces a version and tolerates unknown messages', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-tools-'));
   mkdirSync(join(root, 'run/holdfast'), { recursive: true });
   const received: string[] = [];
@@ -35,14 +35,7 @@ void t.test('the tool clients announce a version and tolerate unknown messages',
     rmSync(root, { recursive: true });
   });
   await once(later, 'listening');
-  const clients = [
-    [process.execPath, 'tool-client.mjs'],
-    ['/usr/bin/perl', 'tool-client'],
-  ] as const;
-  for (const [interpreter, client] of clients.filter(([path]) => existsSync(path))) {
-    const env = { HOLDFAST_ROOT: root };
-    const ended = await runProgram([interpreter, join(LIBEXEC, client)], { env });
-    t.strictSame(ended, { code: 7, out: 'done', err: '' }, client);
-    t.strictSame(received.splice(0), ['P', 'U', 'V', 'G', 'F'], client);
-  }
+  const ended = await runProgram([join(LIBEXEC, 'tool-client')], { env: { HOLDFAST_ROOT: root } });
+  t.strictSame(ended, { code: 7, out: 'done', err: '' });
+  t.strictSame(received, ['P', 'U', 'V', 'G', 'F']);
 });

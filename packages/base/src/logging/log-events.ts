@@ -9,7 +9,7 @@ export const LOG_EVENTS = {
     signal: 'The daemon received a signal and is shutting down.',
     broken: 'The daemon encountered an internal error.',
     'safe-mode': 'The daemon has entered safe mode after repeated crashes, or has left it.',
-    tool: 'A Pacemaker-compatible command encountered an internal error.',
+    tool: 'A Pacemaker-compatible command cannot run, or encountered an internal error.',
     configuration: 'A file that the daemon reads at startup has a questionable setting.',
     reload: 'The result of reloading corosync.conf or the cluster key.',
     'address-awaited':

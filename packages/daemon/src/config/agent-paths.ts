@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { BUILT_IN_FENCE_AGENTS } from '@holdfast/base';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
 import type { DaemonPaths } from './paths.ts';
-import { prepareToolDirectory } from '../tools/links.ts';
 
 type AgentPlaces = {
   readonly ocf: string[];
@@ -36,6 +35,6 @@ export function agentPaths(paths: DaemonPaths): AgentPlaces {
     fence: [...paths.fence, installedFolder('agents/sbin')],
     plugins: PLUGINS.map(installedAgentModule).filter((path) => existsSync(path)),
     alerts: installedFolder('agents/alerts'),
-    tools: prepareToolDirectory(paths.run),
+    tools: installedFolder('libexec'),
   };
 }

@@ -1,4 +1,6 @@
 /** Connects the runners of agents to the node. */
+import { existsSync } from 'node:fs';
+import { note } from '@holdfast/base';
 import { everyResource } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import { createRunners, type Runners, type TimerLedger } from '@holdfast/runners';
@@ -20,6 +22,11 @@ export function openRunners(
   sbd: SbdAnnouncement,
 ): Runners {
   const places = agentPaths(paths);
+  if (!existsSync('/usr/bin/perl')) {
+    const text =
+      'agents cannot call crm_attribute and similar commands, because /usr/bin/perl is missing; install Perl';
+    life.log.write(note('error', 'tool', text));
+  }
   const ledger = (): TimerLedger | undefined => life.world?.diagnostics.units.timers;
   return createRunners({
     root: paths.root,

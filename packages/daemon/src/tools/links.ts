@@ -1,8 +1,7 @@
-/** Creates the links that make the Pacemaker-compatible commands available to agents and scripts. */
+/** Creates the links that make the Pacemaker-compatible commands available to scripts and other programs. */
 import {
   existsSync,
   lstatSync,
-  mkdirSync,
   readFileSync,
   readlinkSync,
   realpathSync,
@@ -14,33 +13,14 @@ import { distributionFamily, OS_RELEASE, pacemakerDaemonDirectories } from '@hol
 import { installedFolder } from '@holdfast/base/installation';
 import { DAEMON_TOOL_NAMES, TOOL_NAMES } from '@holdfast/pacemaker-tools';
 
-/** The client is a Perl script, which starts faster than Node.js. Hosts without Perl use a Node.js version. */
-const PERL = '/usr/bin/perl';
-
-function toolClient(): string {
-  return join(installedFolder('libexec'), existsSync(PERL) ? 'tool-client' : 'tool-client.mjs');
-}
-
 /** A stable link that the package keeps when an upgrade removes the versioned directory. */
 const PACKAGE_COMMANDS = '/usr/lib/holdfast/bin';
 
 /** Returns the target for user-facing links, preferring a path that survives an upgrade. */
 function lastingToolClient(): string {
-  const client = toolClient();
+  const client = join(installedFolder('libexec'), 'tool-client');
   const lasting = join(PACKAGE_COMMANDS, basename(client));
   return existsSync(lasting) && realpathSync(lasting) === realpathSync(client) ? lasting : client;
-}
-
-/**
- * Returns the directory in which agents find the commands. The installed commands need Perl; if Perl is missing, links
- * are created under `run`.
- */
-export function prepareToolDirectory(run: string): string {
-  if (existsSync(PERL)) return installedFolder('libexec');
-  const directory = join(run, 'bin');
-  mkdirSync(directory, { recursive: true });
-  linkTools(directory);
-  return directory;
 }
 
 /** Returns the directories in which this distribution's clients expect the commands, with the names for each. */
@@ -87,6 +67,5 @@ export function unlinkTools(directory: string, names = TOOL_NAMES): ToolLinks {
 }
 
 function isOurLink(path: string): boolean {
-  if (lstatSync(path).isSymbolicLink()) return /\/tool-client(\.mjs)?$/.test(readlinkSync(path));
-  return false;
+  return lstatSync(path).isSymbolicLink() && readlinkSync(path).endsWith('/tool-client');
 }

@@ -40,7 +40,7 @@ async function withHostAgents<Value>(
   // Metadata is read as an unprivileged user.
   chmodSync(root, 0o711);
   const paths = pathsUnder(process.env['HOLDFAST_ROOT'] ?? '/', undefined);
-  const places = agentPaths({ ...paths, run: root });
+  const places = agentPaths(paths);
   const runners = createRunners({
     ...{ root, moduleRoot: paths.root, ocfPaths: places.ocf, fencePaths: places.fence },
     ...{ plugins: EXECUTABLE.test(agent) ? [] : places.plugins, toolFolder: places.tools },

@@ -1,10 +1,16 @@
 /**
  * Sends a plugin's calls to crm_attribute, cibadmin and similar commands directly to the daemon's tool socket. The
  * executables merely forward their arguments to that socket, and starting one takes longer than the call itself.
+ * Whatever needs more than arguments and output is left to them.
  */
 import { createConnection } from 'node:net';
 import type { AgentContext, Ran, RunOptions } from '@holdfast/agent';
-import { timerDelayMs } from '@holdfast/base';
+import {
+  newToolSocketFraming,
+  splitToolSocketMessages,
+  timerDelayMs,
+  toolSocketMessage as frame,
+} from '@holdfast/base';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -17,7 +23,6 @@ const PROGRAMS: ReadonlySet<string> = new Set([
 ]);
 /** The variables that libexec/tool-client sends. */
 const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
-const HEAD_BYTES = 5;
 
 /** `env` is the environment that the context gives to commands. */
 export function withDirectTools(context: AgentContext, env: Environment): AgentContext {
@@ -31,13 +36,6 @@ export function withDirectTools(context: AgentContext, env: Environment): AgentC
       return ran ?? context.run(command, options);
     },
   };
-}
-
-function frame(kind: string, content: string): Buffer {
-  const bytes = Buffer.from(content);
-  const head = Buffer.alloc(HEAD_BYTES, kind);
-  head.writeUInt32BE(bytes.length, 1);
-  return Buffer.concat([head, bytes]);
 }
 
 function request([program = '', ...words]: readonly string[], env: Environment): Buffer {
@@ -64,7 +62,7 @@ function callTool(
   return new Promise((resolve) => {
     const socket = createConnection(`${env['HOLDFAST_ROOT'] ?? ''}/run/holdfast/tools.sock`);
     const output = { O: [] as Buffer[], E: [] as Buffer[] };
-    let held = Buffer.alloc(0);
+    const framing = newToolSocketFraming();
     let isConnected = false;
     const end = (ran: Ran | undefined): void => {
       resolve(ran);
@@ -89,13 +87,11 @@ function callTool(
       socket.write(request(command, env));
     });
     socket.on('data', (chunk) => {
-      held = Buffer.concat([held, chunk]);
-      while (held.length >= HEAD_BYTES && held.length >= HEAD_BYTES + held.readUInt32BE(1)) {
-        const kind = held.toString('latin1', 0, 1);
-        const content = held.subarray(HEAD_BYTES, HEAD_BYTES + held.readUInt32BE(1));
-        held = held.subarray(HEAD_BYTES + content.length);
-        if (kind === 'O' || kind === 'E') output[kind].push(content);
-        else if (kind === 'X') end(result(Number(content.toString())));
+      const messages = splitToolSocketMessages(framing, chunk);
+      if (!messages.ok) socket.destroy();
+      for (const { kind, bytes } of messages.ok ? messages.value : []) {
+        if (kind === 'O' || kind === 'E') output[kind].push(bytes);
+        else if (kind === 'X') end(result(Number(bytes.toString())));
         else if (/[A-Zl]/.test(kind)) end(undefined);
       }
     });

@@ -112,6 +112,13 @@ module.exports = {
     ...downwardRules(SHELL_LAYERS),
     ...downwardRules(SHELL_LEVELS),
     {
+      name: 'crm-workloads-through-registry',
+      severity: 'error',
+      comment: 'The code that runs the recipes reaches a workload only through the registry.',
+      from: { path: '^packages/crm/src/recipes/', pathNot: '/recipes/workloads\\.ts$' },
+      to: { path: '^packages/crm/src/workloads/(?!common/)' },
+    },
+    {
       name: 'crm-known-workloads',
       severity: 'error',
       comment: 'Every workload has a place in WORKLOADS of layers.cjs.',

@@ -15,7 +15,7 @@ import { exportOf } from '../setups/internals.ts';
 import { type Engine, hostWith, runComposeAgent } from '../setups/project.ts';
 import { readSetups } from '../setups/read.ts';
 
-type Recipe = Parameters<typeof differencesAfter>[0];
+type Recipe = Required<NonNullable<Parameters<typeof fixture>[3]>>;
 type Plan = Parameters<typeof differencesAfter>[1] & { readonly answers: Record<string, string> };
 type Texts = Readonly<Record<string, string>>;
 

@@ -24,9 +24,28 @@ const DOMAIN = `<domain type='kvm'><name>till</name><uuid>${GUEST_UUID}</uuid><m
     `<disk type='file'><source file='${path}'/><target dev='${target}'/></disk>`,
 ).join('')}</devices></domain>`;
 
+const ANSWERS = {
+  service: {
+    name: 'shop',
+    address: '192.0.2.9',
+    mount: '/srv/shop',
+    check: '80',
+    service: ['shop.service'],
+    disk: ['/dev/sdb'],
+  },
+  guest: {
+    name: 'till',
+    domain: 'till',
+    disk: ['/dev/sdb'],
+    check: '192.0.2.20:3389',
+    bootTimeout: '20min',
+    shutdownTimeout: '10min',
+  },
+  postgres: { name: 'db', address: '192.0.2.9', synchronous: 'yes' },
+};
+
 async function planService(call: Call): Promise<unknown> {
-  const answers = { check: '80', service: 'shop.service', disk: '/dev/sdb' };
-  const facts = await call(`${FACTS}#serviceFacts`, {}, {}, { answers });
+  const facts = await call(`${FACTS}#serviceFacts`, {}, {}, { answers: ANSWERS.service });
   return call('setup/service/plan#planService', facts);
 }
 
@@ -36,12 +55,11 @@ async function planGuest(call: Call): Promise<unknown> {
     await call(`${FACTS}#serviceNode`, 'haone'),
     await call(`${FACTS}#serviceNode`, 'hatwo'),
   ];
-  const times = { 'boot-timeout': '20min', 'shutdown-timeout': '10min' };
   return call('setup/vm/plan#planGuest', {
     guest: { node: 'haone', uuid: GUEST_UUID, domain, live: domain, state: 'shut off' },
     images: GUEST_IMAGES,
     stamp: 'T',
-    answers: { name: 'till', domain: 'till', disk: '/dev/sdb', check: '192.0.2.20:3389', ...times },
+    answers: ANSWERS.guest,
     device: { cib: await call(`${FACTS}#cibWith`), name: 'till', keepsData: false, nodes },
     hosts: { errors: [], blockers: [] },
     hostTies: [],
@@ -63,7 +81,7 @@ async function planPostgres(call: Call): Promise<unknown> {
   });
   return call('setup/postgres/plan#planPostgres', {
     cib: await call(`${FACTS}#cibWith`),
-    answers: { name: 'db', address: '192.0.2.9', synchronous: 'yes', 'password-file': 'tiger' },
+    answers: { ...ANSWERS.postgres, password: 'tiger' },
     nodes,
     binaries: '/usr/lib/postgresql/15/bin',
     port: 5432,
@@ -72,14 +90,16 @@ async function planPostgres(call: Call): Promise<unknown> {
 }
 
 /** Returns the records of setups that were interrupted in their last step. */
-async function recipeRecords(call: Call, root: string): Promise<readonly object[]> {
-  const planners = { service: planService, vm: planGuest, postgres: planPostgres };
+async function recipeRecords(release: string, root: string): Promise<readonly object[]> {
+  const call = callerOf(release);
+  const planners = { service: planService, guest: planGuest, postgres: planPostgres };
   const records = [];
-  for (const [name, planner] of Object.entries(planners)) {
+  for (const name of ['service', 'guest', 'postgres'] as const) {
+    const workload = await exportOf(release, `setup/${name}/workload#${name.toUpperCase()}`);
     const { change, steps } = await call<Change>(
       'crm/dist/recipes/apply#setupChange',
-      { nodes: nodesBelow(root), definition: { name }, workload: { name } },
-      { plan: await planner(call), started: 0, wasManaged: false },
+      { nodes: nodesBelow(root), workload },
+      { plan: await planners[name](call), answers: ANSWERS[name], started: 0, wasManaged: false },
     );
     const { title, data } = steps.at(-1) ?? {};
     records.push({ ...change, step: { number: steps.length, count: steps.length, title }, data });
@@ -177,11 +197,11 @@ export async function compileFacts(release: string): Promise<void> {
   });
 }
 
-/** `release` is a checkout of 0.6.0 or later. Unless its tests are built, it needs `compileFacts` first. */
+/** `release` is a checkout of 0.7.0 or later. Unless its tests are built, it needs `compileFacts` first. */
 export async function writeSetups(t: Test, release: string): Promise<HostFiles> {
   const call = callerOf(release);
   const root = temporaryRoot(t);
-  const records = [...(await recipeRecords(call, root)), await writeDeployments(call, root)];
+  const records = [...(await recipeRecords(release, root)), await writeDeployments(call, root)];
   await writeRecords(release, root, records);
   await writeGuest(t, call, root);
   await writeVolumeRecords(call, root);

@@ -1,43 +1,60 @@
 /** Turns the stored plan of a setup into a change that applies it or rolls it back. */
 import { recipeChange } from '@holdfast/crm-status';
-import { ok } from '@holdfast/base';
+import { listOf, ok } from '@holdfast/base';
 import type { ChangePlan, ChangeStep } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
 import type { RecipeStep } from '../workloads/common/plan.ts';
 import { finishSetup, waitForStandby } from './finish.ts';
-import { outlineSetup } from './outline.ts';
-import { findRollbackObstacle, type SetupProgress, setupName } from './record.ts';
+import { findRollbackObstacle, setupName, type SetupProgress, storedProgress } from './record.ts';
 import type { Session } from './session.ts';
 import { hasEffectToUndo, runStep, stepEntry, undoStep } from './steps.ts';
+import { type AnyAnswers, NONE, optionName } from '../workloads/common/answers.ts';
 
 /** The change continues with the step that was interrupted. */
 export function setupChange(
-  { shell, nodes, workload }: Session,
-  { plan, started, wasManaged }: SetupProgress,
+  session: Session,
+  progress: SetupProgress,
   password?: string,
 ): ChangePlan {
-  const name = setupName(workload.name, plan.answers);
+  const { shell, nodes, workload } = session;
+  const { plan, answers, started, wasManaged } = progress;
+  const name = setupName(workload, answers);
   const change = recipeChange(workload.name, name);
   const configured = plan.steps.findIndex(({ kind }) => kind === 'configure');
+  const [check] = workload.roles.checks ?? [];
   const hint =
-    (plan.answers['check'] ?? 'none') === 'none' ? '' : ' (with a new --check if that was wrong)';
+    check === undefined || (answers[check.option] ?? NONE) === NONE
+      ? ''
+      : ` (with a new --${optionName(check.option)} if that was wrong)`;
   return {
     change,
     steps: plan.steps.map((step, index) => ({
       ...stepEntry(step),
-      data: {
-        plan,
+      data: storedProgress(workload, {
+        ...progress,
         started: index + 1,
         wasManaged: wasManaged || (configured !== -1 && index >= configured),
-      } satisfies SetupProgress,
+      }),
       run: () => runStep({ shell, nodes, password }, step),
     })),
     from: Math.max(0, started - 1),
-    summary: outlineSetup(workload.name, nodes, plan.answers),
+    summary: outlineSetup(session, answers),
     finish: () => finishSetup(shell, plan),
     wait: () => waitForStandby(shell, nodes, name, plan),
     advice: `the setup is incomplete; correct the problem and run ${change.command} again${hint}, or roll it back with ${change.undoCommand ?? ''}`,
   };
+}
+
+/** Returns the few lines above the question. */
+function outlineSetup({ nodes, workload }: Session, answers: AnyAnswers): readonly string[] {
+  const { application, data } = workload.describe(answers);
+  const names = listOf(nodes.map(({ name }) => name));
+  return [
+    `${setupName(workload, answers)}: ${application}`,
+    data === undefined
+      ? `No files are replicated between ${names}.`
+      : `Replicate ${data} between ${names}.`,
+  ];
 }
 
 /** Rolls back the started steps in reverse order. A record can be weeks old, and its resources may be in production. */
@@ -46,8 +63,8 @@ export function rollbackChange(
   progress: SetupProgress,
   needsConsent: boolean,
 ): ChangePlan {
-  const { plan, started, wasManaged } = progress;
-  const name = setupName(workload.name, plan.answers);
+  const { plan, answers, started, wasManaged } = progress;
+  const name = setupName(workload, answers);
   const change = recipeChange(workload.name, name);
   const effective = [...plan.steps.slice(0, started).entries()]
     .filter(([, step]) => hasEffectToUndo(step))
@@ -61,7 +78,7 @@ export function rollbackChange(
       title: `rolling back: ${stepEntry(step).title}`,
       details: step.kind === 'commands' ? step.undo : [],
       impact: step.kind === 'configure' ? `STOP and delete the resources of ${name}.` : undefined,
-      data: { plan, started: index + 1, wasManaged } satisfies SetupProgress,
+      data: storedProgress(workload, { ...progress, started: index + 1 }),
       run: () => undoStep(context, step),
     }));
   const preview = effective.map(([, step]) => {
@@ -79,7 +96,7 @@ export function rollbackChange(
     recheck: async () => {
       const current = await fetchCib(shell);
       return current.ok
-        ? findRollbackObstacle(current.value.cib, name, progress)
+        ? findRollbackObstacle(workload, current.value.cib, progress)
         : current.fault.message;
     },
     question: needsConsent ? 'Roll back these steps?' : null,

@@ -13,34 +13,31 @@ import type { CrmShell } from '../core/shell.ts';
 import { readCrmStatus } from '../core/status.ts';
 import { combinedEdit } from '../workloads/common/override.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
-import type { FinishedSetup, SetupDifference } from '../workloads/common/setting.ts';
+import type { FinishedSetup } from '../workloads/common/setting.ts';
 import { setupNamed } from '../workloads/common/setups.ts';
-import { givenAnswers } from './answers.ts';
-import { changeAdvice, findDifferences, findSetup } from './differences.ts';
+import { changeAdvice, findDifferences, findSetup, type SetupDifference } from './differences.ts';
 import { type HostRepair, planHostRepair } from './hosts.ts';
 import type { Session } from './session.ts';
 import { planTrial, type UpdateProgress } from './settings-trial.ts';
 import { planDefaults } from './update.ts';
-
-/** A new list of programs decides which resource has the check, and a new check may already have the new address. */
-const ORDER = ['service', 'check', 'ready'];
+import { answersOf, textsOf } from './option-texts.ts';
 
 /** Returns undefined if the options describe a new setup. */
 export async function updateSetup(
-  given: Session,
+  command: Session,
   cib: XmlElement,
 ): Promise<PlanOutcome | undefined> {
-  const setup = await findSetup(given, cib);
+  const setup = await findSetup(command, cib);
   if (setup === undefined) {
-    given.shell.io.out('The options match no existing setup, so they describe a new one.\n');
+    command.shell.io.out('The options match no existing setup, so they describe a new one.\n');
     return undefined;
   }
-  const change = updateChange(given.workload.name, setup.name);
-  const earlier = given.unfinished.find((each) => isSameChange(each, change))?.data as
+  const change = updateChange(command.workload.name, setup.name);
+  const earlier = command.unfinished.find((each) => isSameChange(each, change))?.data as
     | UpdateProgress
     | undefined;
-  const options = { ...earlier?.options, ...givenAnswers(given.input) };
-  const session = { ...given, input: { ...given.input, options } };
+  const given = { ...answersOf(command.workload, earlier?.options ?? {}), ...command.given };
+  const session = { ...command, given };
   const differences = await findDifferences(session, (await findSetup(session, cib)) ?? setup);
   if (!differences.ok) return differences;
   const updates = await planUpdates(setup, differences.value);
@@ -61,7 +58,7 @@ async function planChange(
   },
   updates: readonly SettingUpdate[],
 ): Promise<PlanOutcome> {
-  const { shell, input } = session;
+  const { shell, workload, given } = session;
   const name = change.subject;
   const edited = combinedEdit(updates.flatMap(({ edits }) => edits))(cib);
   if (!edited.ok) return edited;
@@ -71,7 +68,7 @@ async function planChange(
   const defaults = await planDefaults(session, found, change);
   const repair = await planRepair(session, name, updates);
   if (!repair.ok) return repair;
-  const data = { options: input.options, previous: earlier?.previous };
+  const data = { options: textsOf(workload, given), previous: earlier?.previous };
   const trial = planTrial({ ...data, session, name, cib, found, updates });
   const preparation = [...repair.value.steps, ...defaults.steps];
   const steps = [...preparation, ...trial.steps].map((step) => ({ ...step, data }));
@@ -136,7 +133,7 @@ function updateChange(recipe: string, name: string): ChangeIdentity {
 }
 
 async function planUpdates(
-  { name }: FinishedSetup,
+  { name, updatedFirst = [] }: FinishedSetup,
   differences: readonly SetupDifference[],
 ): Promise<Result<readonly SettingUpdate[], readonly string[]>> {
   const fixed = differences.filter(({ update }) => update === undefined);
@@ -145,8 +142,7 @@ async function planUpdates(
       `--update cannot change these settings of ${name}, so nothing was changed`,
       ...changeAdvice(name, fixed),
     ]);
-  const rank = ({ difference }: SetupDifference): number =>
-    [...ORDER, difference.setting].indexOf(difference.setting);
+  const rank = ({ key }: SetupDifference): number => [...updatedFirst, key].indexOf(key);
   const updates: SettingUpdate[] = [];
   for (const { update } of differences.toSorted((a, b) => rank(a) - rank(b))) {
     const planned = await update?.();

@@ -11,7 +11,7 @@ import type { RemovalContext, RemovalPart } from '../workloads/common/removal.ts
 import { findRemovableSetup } from '../workloads/common/setups.ts';
 import { readChangeRecords } from '../change/records.ts';
 import { progressOf } from './record.ts';
-import { workloadOf } from './workloads.ts';
+import { workloadOf, workloadOfChange } from './workloads.ts';
 
 export type Removal = Setup & {
   readonly primitives: readonly ConfiguredPrimitive[];
@@ -53,8 +53,10 @@ async function findUnfinishedSetup(
   const stored = await readChangeRecords(nodes);
   if (!stored.ok) return stored.fault;
   for (const record of stored.value.records) {
-    const { name, with: host } = progressOf(record)?.plan.answers ?? {};
-    const id = ids.find((each) => each === name || each === host);
+    const workload = workloadOfChange(record);
+    const answers = workload && progressOf(workload, record)?.answers;
+    const used = answers === undefined ? [] : [answers.name, workload?.describe(answers).companion];
+    const id = ids.find((each) => used.includes(each));
     if (id !== undefined)
       return `an unfinished setup uses ${id}; ${unfinishedChangeAdvice(record)}`;
   }

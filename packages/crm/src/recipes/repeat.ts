@@ -3,33 +3,30 @@ import type { XmlElement } from '@holdfast/cib';
 import { fail, ok } from '@holdfast/base';
 import { type ChangeIdentity, isSameChange, recipeChange } from '@holdfast/crm-status';
 import { printShellWarning } from '../core/shell.ts';
-import { givenAnswers } from './answers.ts';
-import type { RecipeCompletion, RecipePlan } from '../workloads/common/plan.ts';
+import type { RecipeCompletion } from '../workloads/common/plan.ts';
 import type { Session } from './session.ts';
-import { compareSetup, type FinishedSetup } from '../workloads/common/setting.ts';
+import type { FinishedSetup } from '../workloads/common/setting.ts';
 import type { PlanOutcome, Outcome, ChangePlan } from '../change/plan.ts';
 import { planHostRepair } from './hosts.ts';
 import { changeStep } from './steps.ts';
-import { IDENTIFYING_OPTIONS, setupName } from './record.ts';
-import { findSetup, findDifferences, changeAdvice } from './differences.ts';
+import { agree, identifyingOptions, setupName, type SetupProgress } from './record.ts';
+import { changeAdvice, compareSetup, findDifferences, findSetup } from './differences.ts';
+import { optionName } from '../workloads/common/answers.ts';
 
 /** Returns undefined if the options describe a new setup. */
 export async function repeatSetup(
   session: Session,
   cib: XmlElement,
 ): Promise<PlanOutcome | undefined> {
-  const { shell, nodes, workload, input } = session;
+  const { shell, nodes, workload, given } = session;
   const setup = await findSetup(session, cib);
   const compared = setup && (await compareOptions(session, setup));
   if (compared?.ok === false) return compared;
-  const answers = givenAnswers(input);
-  const planned = await workload.planCompletion?.({ nodes, cib, answers });
+  const planned = await workload.planCompletion?.({ nodes, cib, given });
   if (planned !== undefined) {
     if (!planned.ok) return planned;
     if (planned.value.steps.length > 0)
-      return ok(
-        completeSetup(session, planned.value, setup?.name ?? setupName(workload.name, answers)),
-      );
+      return ok(completeSetup(session, planned.value, setup?.name ?? setupName(workload, given)));
     for (const warning of planned.value.warnings) printShellWarning(shell, warning);
   }
   return setup && repairSetup(session, setup);
@@ -54,12 +51,11 @@ function repeatedChange({ workload }: Session, name: string): ChangeIdentity {
   return { kind, subject, command };
 }
 
-function reportFinished({ shell, input }: Session, setup: FinishedSetup): PlanOutcome {
-  const answers = givenAnswers(input);
+function reportFinished({ shell, given }: Session, setup: FinishedSetup): PlanOutcome {
   shell.io.out(`${setup.name} is already set up; nothing was changed.\n`);
   const skipped = setup.unstored
-    .filter((option) => option in answers)
-    .map((option) => `--${option}`);
+    .filter((key) => given[key] !== undefined)
+    .map((key) => `--${optionName(key)}`);
   if (skipped.length > 0)
     shell.io.out(`Options that are not stored, and were not compared: ${skipped.join(', ')}\n`);
   return ok(undefined);
@@ -69,26 +65,27 @@ function reportFinished({ shell, input }: Session, setup: FinishedSetup): PlanOu
 export async function namesOtherSetup(
   session: Session,
   cib: XmlElement,
-  { answers }: RecipePlan,
+  { answers }: SetupProgress,
 ): Promise<boolean> {
-  const own = Object.entries(givenAnswers(session.input)).filter(
-    ([option, value]) => IDENTIFYING_OPTIONS.includes(option) && answers[option] !== value,
+  const { workload, given } = session;
+  const own = Object.entries(given).filter(
+    ([key]) => identifyingOptions(workload).includes(key) && !agree([key], given, answers),
   );
   if (own.length === 0 || session.input.undo) return false;
   const setup = await findSetup(session, cib);
-  if (setup === undefined || setup.name === answers['name']) return false;
-  const differences = await compareSetup(setup, Object.fromEntries(own));
+  if (setup === undefined || setup.name === answers.name) return false;
+  const differences = await compareSetup(workload, setup, Object.fromEntries(own));
   return !differences.ok || differences.value.length < own.length;
 }
 
 async function compareOptions(session: Session, setup: FinishedSetup): Promise<Outcome> {
-  const { workload, input } = session;
+  const { workload, given } = session;
   const found = await findDifferences(session, setup);
   if (!found.ok || found.value.length === 0) return found;
   const canUpdate =
     workload.isUnique !== true && found.value.every(({ update }) => update !== undefined);
   const hint =
-    workload.isUnique === true || input.options['name'] !== undefined
+    workload.isUnique === true || given.name !== undefined
       ? ''
       : '; a second setup needs its own --name';
   return fail([

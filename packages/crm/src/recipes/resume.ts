@@ -3,10 +3,9 @@ import { fail, ok, type Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { findCrmObject } from '@holdfast/crm-language';
 import { SHELL_EXIT_USAGE } from '../core/shell.ts';
-import { findInvalidAnswers, givenAnswers, onOneLine } from './answers.ts';
+import { findInvalidAnswers } from './answers.ts';
 import { correctChecks, type CorrectedPlan } from './check-corrections.ts';
 import { checkCluster } from '../change/cluster-checks.ts';
-import type { RecipePlan } from '../workloads/common/plan.ts';
 import type { Session } from './session.ts';
 import type { ChangePlan, PlanOutcome } from '../change/plan.ts';
 import { setupChange } from './apply.ts';
@@ -14,6 +13,8 @@ import type { SetupProgress } from './record.ts';
 import { changeStep } from './steps.ts';
 import { crmCommandsStep } from '../workloads/common/resources.ts';
 import { formatEntries } from '../change/plan-text.ts';
+import { onOneLine, textsOf } from './option-texts.ts';
+import { type AnyAnswers, NONE } from '../workloads/common/answers.ts';
 
 export async function resumeSetup(
   session: Session,
@@ -21,12 +22,12 @@ export async function resumeSetup(
   cib: XmlElement,
 ): Promise<PlanOutcome> {
   const { shell, nodes, workload } = session;
-  const wanted = withCorrectedChecks(session, progress.plan, cib);
+  const wanted = withCorrectedChecks(session, progress, cib);
   if (!wanted.ok) return fail({ errors: wanted.fault, code: SHELL_EXIT_USAGE });
-  const { plan, commands } = wanted.value;
-  const resumed = setupChange(session, { ...progress, plan });
+  const { plan, answers, commands } = wanted.value;
+  const resumed = setupChange(session, { ...progress, plan, answers });
   const { from = 0, summary = [] } = resumed;
-  const error = findOtherAnswer(session, plan.answers, resumed.change);
+  const error = findOtherAnswer(session, answers, resumed.change);
   if (error !== undefined) return fail({ errors: [error], code: SHELL_EXIT_USAGE });
   const cluster = await checkCluster(shell);
   if (cluster.errors.length > 0) return fail(cluster.errors);
@@ -50,33 +51,35 @@ export async function resumeSetup(
 }
 
 function findOtherAnswer(
-  { input, differs }: Session,
-  answers: RecipePlan['answers'],
+  { workload, given, differs }: Session,
+  answers: AnyAnswers,
   { command, undoCommand = '' }: ChangePlan['change'],
 ): string | undefined {
-  const differences = Object.entries(givenAnswers(input))
-    .map(([setting, requested]) => ({ setting, current: answers[setting] ?? null, requested }))
+  const stored = textsOf(workload, answers);
+  const differences = Object.entries(textsOf(workload, given))
+    .map(([setting, requested]) => ({ setting, current: stored[setting] ?? null, requested }))
     .filter(({ current, requested }) => current !== requested);
   differs(differences);
   const option = differences[0]?.setting;
   return option === undefined
     ? undefined
-    : `an unfinished setup has a different value of --${option} (${onOneLine(answers[option] ?? 'none')}); resume it with ${command}, or roll it back with ${undoCommand}`;
+    : `an unfinished setup has a different value of --${option} (${onOneLine(stored[option] ?? NONE)}); resume it with ${command}, or roll it back with ${undoCommand}`;
 }
 
 function withCorrectedChecks(
   session: Session,
-  recorded: RecipePlan,
+  recorded: SetupProgress,
   cib: XmlElement,
 ): Result<CorrectedPlan, readonly string[]> {
-  const { plan, commands } = correctChecks(recorded, givenAnswers(session.input));
-  const changed = Object.entries(plan.answers).filter(
+  const { plan, answers, commands } = correctChecks(session, recorded);
+  const changed = Object.entries(answers).filter(
     ([option, answer]) => answer !== recorded.answers[option],
   );
-  const errors = findInvalidAnswers(session, Object.fromEntries(changed), plan.answers);
+  const errors = findInvalidAnswers(session, Object.fromEntries(changed), answers);
   if (errors.length > 0) return fail(errors);
   return ok({
     plan,
+    answers,
     commands: commands.filter(([, , id = '']) => findCrmObject(cib, id) !== undefined),
   });
 }

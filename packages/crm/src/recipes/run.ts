@@ -1,6 +1,5 @@
 /** Runs a recipe: decides whether the options mean a new setup, an unfinished one or a finished one, and plans it. */
 import { fail, ok } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement } from '@holdfast/crm-language';
 import { checkCluster } from '../change/cluster-checks.ts';
@@ -15,9 +14,8 @@ import {
   type ShellExitCode,
 } from '../core/shell.ts';
 import { findValueConflicts } from '../workloads/common/objects.ts';
-import { PASSWORD_OPTION } from '../workloads/common/plan.ts';
 import { readRingLinks } from '../workloads/common/replication/ring-links.ts';
-import { collectAnswers, givenAnswers } from './answers.ts';
+import { collectAnswers } from './answers.ts';
 import { rollbackChange, setupChange } from './apply.ts';
 import { updateSetup } from './change-settings.ts';
 import {
@@ -30,15 +28,30 @@ import {
 import { namesOtherSetup, repeatSetup } from './repeat.ts';
 import { resumeSetup } from './resume.ts';
 import type { RecipeInput, Session } from './session.ts';
-import { findMissingSharedFiles } from '../workloads/common/shared-files.ts';
 import { isResumable } from './steps.ts';
 import type { Workload } from '../workloads/common/workload.ts';
+import type { AnyAnswers, OptionKey } from '../workloads/common/answers.ts';
+import { answersOf, type OptionValue, textsOf, withAnyAnswers } from './option-texts.ts';
 
-export function runRecipe(
+/** The command must have every option of its recipe. It may give a list as one text with commas. */
+type CommandOptions<Answers> = {
+  readonly [Key in Exclude<OptionKey<Answers>, 'password'>]:
+    | Answers[Key]
+    | (NonNullable<Answers[Key]> extends readonly string[] ? string : never)
+    | (NonNullable<Answers[Key]> extends true ? false : undefined);
+};
+
+export function runRecipe<Answers>(
   shell: CrmShell,
-  workload: Workload,
-  input: RecipeInput,
+  typed: Workload<Answers>,
+  input: RecipeInput & NoInfer<CommandOptions<Answers>>,
 ): Promise<ShellExitCode> {
+  const workload = withAnyAnswers(typed);
+  const values = input as Readonly<Record<string, OptionValue>>;
+  const options = Object.fromEntries(
+    Object.keys(workload.options).map((key) => [key, values[key]]),
+  );
+  const given = answersOf(workload, textsOf(workload, options));
   const usageError =
     input.undo && input.update === true
       ? '--undo and --update cannot be combined'
@@ -47,7 +60,12 @@ export function runRecipe(
     usageError === undefined
       ? undefined
       : (inner) => Promise.resolve(reportShellError(inner, usageError, SHELL_EXIT_USAGE));
-  return runChange(shell, input, (context) => dispatch({ ...context, workload, input }), refuse);
+  return runChange(
+    shell,
+    input,
+    (context) => dispatch({ ...context, workload, input, given }),
+    refuse,
+  );
 }
 
 async function dispatch(session: Session): Promise<PlanOutcome> {
@@ -58,7 +76,7 @@ async function dispatch(session: Session): Promise<PlanOutcome> {
   const current = await fetchCib(shell);
   if (!current.ok) return daemonFailure(current.fault);
   const { cib } = current.value;
-  if (progress === undefined || (await namesOtherSetup(session, cib, progress.plan))) {
+  if (progress === undefined || (await namesOtherSetup(session, cib, progress))) {
     const repeat = input.update === true ? updateSetup : repeatSetup;
     if (!input.undo) return (await repeat(session, cib)) ?? startSetup(session, {});
     const others = session.unfinished.flatMap(({ undoCommand }) => undoCommand ?? []);
@@ -76,12 +94,12 @@ async function continueSetup(
   cib: XmlElement,
 ): Promise<PlanOutcome> {
   const { workload, input, running } = session;
-  const { plan, started, wasManaged } = progress;
-  const name = setupName(workload.name, plan.answers);
+  const { plan, answers, started, wasManaged } = progress;
+  const name = setupName(workload, answers);
   if (running?.subject === name) return fail(running.error);
   if (!input.undo && plan.steps.slice(0, started).some(isResumable))
     return resumeSetup(session, progress, cib);
-  const obstacle = findRollbackObstacle(cib, name, progress);
+  const obstacle = findRollbackObstacle(workload, cib, progress);
   if (obstacle !== undefined) return fail({ errors: [obstacle], code: SHELL_EXIT_UNSAFE });
   return input.undo
     ? ok(rollbackChange(session, progress, wasManaged))
@@ -95,12 +113,11 @@ async function restartSetup(
   cib: XmlElement,
 ): Promise<PlanOutcome> {
   const { shell, workload, input } = session;
-  const { answers } = progress.plan;
+  const { answers } = progress;
   // The administrator may have completed the setup by hand, and a rollback would then damage a running service.
-  const own = ['address', 'datastore-address', ...('with' in answers ? [] : ['mount'])];
-  const values = own.flatMap((name) => answers[name] ?? []);
+  const values = workload.describe(answers).claims?.flatMap((each) => each ?? []) ?? [];
   if (findValueConflicts(cib, values).length > 0) {
-    const error = `an interrupted setup is recorded, but a resource now uses its address or mount point; if that setup was completed by hand, run crm cluster changes --discard ${setupName(workload.name, answers)}`;
+    const error = `an interrupted setup is recorded, but a resource now uses its address or mount point; if that setup was completed by hand, run crm cluster changes --discard ${setupName(workload, answers)}`;
     return fail({ errors: [error], code: SHELL_EXIT_UNSAFE });
   }
   shell.io.out(
@@ -115,30 +132,28 @@ async function restartSetup(
   });
 }
 
-/** `earlier` holds the answers of an interrupted setup, which the command line can override. */
-async function startSetup(session: Session, earlier: SetupAnswers): Promise<PlanOutcome> {
-  const { shell, nodes, workload, unfinished, running, input } = session;
+async function startSetup(session: Session, earlier: AnyAnswers): Promise<PlanOutcome> {
+  const { shell, nodes, workload, running, input } = session;
   if (running !== undefined && !input.dryRun) return fail(running.error);
   const cluster = await checkCluster(shell);
   if (cluster.errors.length > 0) return fail(cluster.errors);
   const answers = await collectAnswers(session, earlier);
   if (!answers.ok) return fail({ errors: answers.fault, code: SHELL_EXIT_USAGE });
-  const shared = findSharedWithUnfinished(unfinished, answers.value);
+  const shared = findSharedWithUnfinished(session, answers.value);
   if (shared !== undefined) return fail({ errors: [shared], code: SHELL_EXIT_USAGE });
   const current = await fetchCib(shell);
   if (!current.ok) return daemonFailure(current.fault);
   const { cib } = current.value;
   shell.io.out(`Checking ${nodes.map(({ name }) => name).join(' and ')} …\n`);
-  const missing = await findMissingSharedFiles(nodes, answers.value);
-  if (missing.length > 0) return fail(missing);
   const links = await readRingLinks(shell);
-  const given = { ...earlier, ...givenAnswers(input) };
+  const given = { ...earlier, ...session.given };
   const planned = await workload.plan({ nodes, cib, answers: answers.value, given, links });
   if (!planned.ok) return planned;
   const plan = planned.value;
-  const progress = { plan, started: 0, wasManaged: false };
+  const { password, ...stored } = answers.value;
+  const progress = { plan, answers: stored, started: 0, wasManaged: false };
   return ok({
-    ...setupChange(session, progress, answers.value[PASSWORD_OPTION]),
+    ...setupChange(session, progress, password),
     losses: plan.losses,
     warnings: [...cluster.warnings, ...plan.warnings],
     notes: plan.notes,

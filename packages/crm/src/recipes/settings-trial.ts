@@ -5,6 +5,7 @@ import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { type Cluster, everyResourcePart, resourceStatusTargetRole } from '@holdfast/status';
+import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
 import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
@@ -27,7 +28,8 @@ import { changedObjects, type PreviousSettings, restoringEdit } from './previous
 
 /** The record of an update. */
 export type UpdateProgress = {
-  readonly options: Session['input']['options'];
+  /** The texts of the options that were given. */
+  readonly options: SetupAnswers;
   /** Is set before the commit. */
   readonly previous?: PreviousSettings | undefined;
 };

@@ -1,5 +1,6 @@
 /** The registry of the workloads. No other file of this directory imports one. */
-import type { Storage, WorkloadPart } from '../workloads/common/workload.ts';
+import type { ChangeIdentity } from '@holdfast/crm-status';
+import type { Storage, Workload, WorkloadPart } from '../workloads/common/workload.ts';
 import type { ConfiguredPrimitive } from '../workloads/common/preparation.ts';
 import { COMPOSE } from '../workloads/compose/workload.ts';
 import { GUEST } from '../workloads/guest/workload.ts';
@@ -24,4 +25,11 @@ export function workloadOf({
   agent,
 }: Pick<ConfiguredPrimitive, 'agent'>): WorkloadPart | undefined {
   return WORKLOADS.find(({ owns }) => owns(agent));
+}
+
+/** Returns the workload whose recipe has made this change. */
+export function workloadOfChange({ kind }: ChangeIdentity): Workload | undefined {
+  return WORKLOADS.filter((each): each is Workload => 'name' in each).find(
+    ({ name }) => kind === `setup ${name}`,
+  );
 }

@@ -3,15 +3,10 @@ import { ok } from '@holdfast/base';
 import { CHANGE_RECORDS_PATH } from '@holdfast/crm-status';
 import { planService } from '#src/workloads/service/plan.js';
 import { serviceFacts, valueOf } from '../support/recipe-facts.js';
-import { fixture, PLAN } from '../support/recipe-run.js';
-import type { Workload } from '#src/workloads/common/workload.js';
+import { fixture } from '../support/recipe-run.js';
 import t, { type Test } from 'tap';
 
-/** The plan has the options as its answers. */
-const SERVICE: Partial<Workload> = {
-  name: 'service',
-  plan: ({ answers }) => Promise.resolve(ok({ ...PLAN, answers })),
-};
+const SERVICE = { name: 'service', questions: () => [] };
 
 /** Returns a pair on which the setup of the shop has failed after its resources were added. */
 async function withUnfinishedShop(t: Test) {

@@ -5,10 +5,11 @@ import type { XmlElement } from '@holdfast/cib';
 import { parseCrmObject, putCrmObject } from '@holdfast/crm-language';
 import type { RecipeNode } from '#src/change/nodes.js';
 import type { RecipePlan } from '#src/workloads/common/plan.js';
-import { compareSetup } from '#src/workloads/common/setting.js';
 import { cibWith, valueOf } from './recipe-facts.js';
 import { scriptedNode } from './scripted-node.js';
 import type { Workload } from '#src/workloads/common/workload.js';
+import { compareSetup } from '#src/recipes/differences.js';
+import { answersOf, withAnyAnswers } from '#src/recipes/option-texts.js';
 
 type Plan = Pick<RecipePlan, 'steps'>;
 
@@ -26,16 +27,18 @@ export function configuredBy({ steps }: Plan, before = cibWith()): XmlElement {
 }
 
 /** Returns the current value of each option that differs, or undefined if the recipe finds no setup. */
-export async function differencesAfter(
-  recipe: Workload,
+export async function differencesAfter<Answers>(
+  typed: Workload<Answers>,
   plan: Plan,
-  given: SetupAnswers,
+  options: SetupAnswers,
   hosts: Hosts = {},
 ): Promise<Record<string, string | null> | undefined> {
+  const recipe = withAnyAnswers(typed);
+  const given = answersOf(recipe, options);
   const nodes = [nodeAfter('haone', plan, hosts), nodeAfter('hatwo', plan, hosts)] as const;
   const setup = await recipe.readSetup({ nodes, cib: configuredBy(plan), answers: given, given });
   if (setup === undefined) return undefined;
-  const found = valueOf(await compareSetup(setup, given));
+  const found = valueOf(await compareSetup(recipe, setup, given));
   return Object.fromEntries(
     found.map(({ difference }) => [difference.setting, difference.current]),
   );

@@ -14,6 +14,7 @@ import {
   type VolumeFacts,
   type VolumeNodeFacts,
 } from '#src/workloads/volume/plan.js';
+import type { ServiceAnswers } from '#src/workloads/service/questions.js';
 
 export const MIB = 1024 * 1024;
 
@@ -90,8 +91,11 @@ export function inspectedProgram(
   };
 }
 
-type Settings = Omit<VolumeFacts, 'nodes'> &
-  Pick<ServiceParts, 'answers'> & { readonly address: string; readonly program: ServiceProgram };
+type Settings = Omit<VolumeFacts, 'nodes'> & {
+  readonly answers: Partial<ServiceAnswers>;
+  readonly address: string;
+  readonly program: ServiceProgram;
+};
 
 /** Returns the parts of a service on a new volume. */
 export function serviceFacts(

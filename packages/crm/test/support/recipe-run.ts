@@ -3,6 +3,7 @@ import { CHANGE_RECORDS_PATH, type ChangeRecord, parseChangeRecords } from '@hol
 import { parseXml } from '@holdfast/cib';
 import type { Test } from 'tap';
 import { fail, ok } from '@holdfast/base';
+import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { RecipePlan, RecipeStep } from '#src/workloads/common/plan.js';
 import type { RecipeInput } from '#src/recipes/session.js';
 import { runRecipe } from '#src/recipes/run.js';
@@ -12,14 +13,16 @@ import { fakeDaemon, type FakeDaemon } from './fake-daemon.js';
 import { cibText, type ClusterState, CONF, GOAL, NODES } from './recipe-cluster.js';
 import { valueOf } from './recipe-facts.js';
 import type { Workload } from '#src/workloads/common/workload.js';
-import { preparationOf } from '#src/workloads/common/preparation.js';
+import { typedAnswers } from './recipe-answers.js';
+import { withAnyAnswers } from '#src/recipes/option-texts.js';
+import { SERVICE } from '#src/workloads/service/workload.js';
+import type { ServiceAnswers } from '#src/workloads/service/questions.js';
 
 function step(node: string, name: string): RecipeStep {
   return { kind: 'commands', node, title: name, commands: [`do-${name}`], undo: [`undo-${name}`] };
 }
 
 export const PLAN: RecipePlan & Required<Pick<RecipePlan, 'goal'>> = {
-  answers: { mount: '/srv/a' },
   steps: [
     step('haone', 'first'),
     step('hatwo', 'second'),
@@ -45,14 +48,16 @@ type Fixture = {
   /** The output of the scripts that contain a text. */
   readonly outputs: Map<string, string>;
   readonly setState: (state: ClusterState) => void;
-  readonly run: (input?: Partial<RecipeInput>) => Promise<number>;
+  readonly run: (
+    input?: Partial<RecipeInput> & { readonly options?: SetupAnswers },
+  ) => Promise<number>;
 };
 
 export async function fixture(
   t: Test,
   io: Partial<ShellIo> = {},
   isForced = false,
-  changes: Partial<Workload> = {},
+  changes: Partial<Workload<ServiceAnswers>> = {},
 ): Promise<Fixture> {
   const commands: string[] = [];
   const files = new Map<string, string>();
@@ -93,27 +98,30 @@ export async function fixture(
   shell.place.shell.runCommandIn = () => Promise.resolve(0);
   for (const directory of ['holdfast', 'corosync'])
     shell.files.set(`/etc/${directory}/corosync.conf`, CONF);
-  const recipe: Workload = {
+  const recipe: Workload<ServiceAnswers> = {
+    ...SERVICE,
     name: 'test',
-    questions: () => [],
+    questions: () => [
+      { option: 'mount', text: 'Mount point', proposal: '/srv/a', isSettled: true },
+    ],
     readSetup: () => undefined,
     survey: () => Promise.resolve([]),
     plan: () => Promise.resolve(ok(PLAN)),
-    owns: () => false,
-    prepare: () => Promise.resolve(preparationOf([])),
-    remove: () => ok({}),
     ...changes,
   };
   const defaults = {
-    options: {},
     yes: true,
     overwrite: ['hatwo:ext4:photos'],
     dryRun: false,
     json: false,
     undo: false,
   };
-  const run: Fixture['run'] = (input) =>
-    runRecipe(shell.place.shell, recipe, { ...defaults, ...input });
+  const run: Fixture['run'] = ({ options = {}, ...input } = {}) =>
+    runRecipe(shell.place.shell, withAnyAnswers(recipe), {
+      ...defaults,
+      ...input,
+      ...typedAnswers(recipe, options),
+    } as never);
   const records: Fixture['records'] = () =>
     parseChangeRecords(files.get(`hatwo:${CHANGE_RECORDS_PATH}`) ?? '')?.records ?? [];
   return { shell, daemon, commands, files, records, failing, outputs, setState, run };

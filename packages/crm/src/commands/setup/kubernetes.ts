@@ -97,19 +97,6 @@ export const kubernetesCommand = defineShellCommand({
     }
     const { runRecipe } = await import('../../recipes/run.ts');
     const { KUBERNETES } = await import('../../workloads/kubernetes/workload.ts');
-    const { address, datastore, data, port, distribution, kubeconfig, name } = input;
-    const options = {
-      ...{ address, datastore, data, port, distribution, kubeconfig, name },
-      disk: input.disk.length === 0 ? undefined : input.disk.join(','),
-      'datastore-address': input.datastoreAddress,
-      'replication-network': input.replicationNetwork,
-      'run-kubeadm': input.runKubeadm ? 'yes' : undefined,
-      'kubeadm-patches': input.kubeadmPatches,
-      'ignore-preflight-errors': input.ignorePreflightErrors,
-      'pod-subnet': input.podSubnet,
-      'service-subnet': input.serviceSubnet,
-      'node-map': input.nodeMap,
-    };
-    return runRecipe(shell, KUBERNETES, { ...input, options });
+    return runRecipe(shell, KUBERNETES, input);
   },
 });

@@ -10,7 +10,6 @@ import {
   REPLICATION_NETWORK_OPTION,
   SHARED_FILES_OPTION,
   UPDATE_OPTION,
-  joined,
 } from './options.ts';
 import { removeCommand } from './remove.ts';
 import { deployCommand } from './deploy.ts';
@@ -57,17 +56,7 @@ const postgresCommand = defineShellCommand({
   run: async (shell, input) => {
     const { runRecipe } = await import('../../recipes/run.ts');
     const { POSTGRES } = await import('../../workloads/postgres/workload.ts');
-    const { address, data, synchronous, port, name } = input;
-    const options = {
-      address,
-      data,
-      synchronous,
-      port,
-      name,
-      'shared-files': joined(input.sharedFiles, '\n'),
-      'replication-network': input.replicationNetwork,
-    };
-    return runRecipe(shell, POSTGRES, { ...input, options });
+    return runRecipe(shell, POSTGRES, input);
   },
 });
 

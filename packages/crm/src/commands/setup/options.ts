@@ -58,7 +58,3 @@ export const UPDATE_OPTION = {
 
 export const PROCEDURE =
   'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node. If the setup is finished, the command fails if the given options differ from it, and otherwise restores what the hosts lack.';
-
-export function joined(values: readonly string[], separator: string): string | undefined {
-  return values.length === 0 ? undefined : values.join(separator);
-}

@@ -9,7 +9,6 @@ import {
   REPLICATION_NETWORK_OPTION,
   SHARED_FILES_OPTION,
   UPDATE_OPTION,
-  joined,
 } from './options.ts';
 
 export const serviceCommand = defineShellCommand({
@@ -97,17 +96,7 @@ export const serviceCommand = defineShellCommand({
       : undefined;
     const { runRecipe } = await import('../../recipes/run.ts');
     const { SERVICE } = await import('../../workloads/service/workload.ts');
-    const { data, mount, address, user, check, ready, name, engine, project, compose } = input;
-    const options = {
-      ...{ data, mount, address, user, check, ready, name, engine, project, with: input.with },
-      disk: joined(input.disk, ','),
-      service: joined(input.service, '\n'),
-      local: joined(input.local, '\n'),
-      compose: compose === undefined || compose === '' ? compose : resolve(compose),
-      'copy-from': input.copyFrom,
-      'shared-files': joined(input.sharedFiles, '\n'),
-      'replication-network': input.replicationNetwork,
-    };
-    return runRecipe(shell, SERVICE, { ...input, options, usageError });
+    const compose = input.compose && resolve(input.compose);
+    return runRecipe(shell, SERVICE, { ...input, compose, usageError });
   },
 });

@@ -8,7 +8,6 @@ import {
   REPLICATION_NETWORK_OPTION,
   SHARED_FILES_OPTION,
   UPDATE_OPTION,
-  joined,
 } from './options.ts';
 
 export const vmCommand = defineShellCommand({
@@ -62,23 +61,13 @@ export const vmCommand = defineShellCommand({
     EXPORT_OPTION,
   ],
   run: async (shell, input) => {
-    const { guest, domain = guest, disk, check, name } = input;
+    const { guest, domain = guest } = input;
     const [usageError] = [
       ...(guest !== undefined && guest !== domain ? ['name only one guest'] : []),
       ...(input.to !== undefined && !input.undo ? ['--to applies only to --undo'] : []),
     ];
     const { runRecipe } = await import('../../recipes/run.ts');
     const { GUEST } = await import('../../workloads/guest/workload.ts');
-    const options = {
-      ...{ domain, check, name },
-      disk: disk.length === 0 ? undefined : disk.join(','),
-      'copy-from': input.copyFrom,
-      'local-network': input.localNetwork,
-      'boot-timeout': input.bootTimeout,
-      'shutdown-timeout': input.shutdownTimeout,
-      'shared-files': joined(input.sharedFiles, '\n'),
-      'replication-network': input.replicationNetwork,
-    };
-    return runRecipe(shell, GUEST, { ...input, options, usageError });
+    return runRecipe(shell, GUEST, { ...input, domain, usageError });
   },
 });

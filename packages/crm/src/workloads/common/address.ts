@@ -2,8 +2,8 @@
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import { isSameAddress, isInSubnet, reservedRole } from '@holdfast/base/addresses';
-import type { SetupQuestion } from '@holdfast/bootstrap';
 import { type NodePair, onBothNodes, probeNode, type RecipeNode } from '../../change/nodes.ts';
+import type { Question } from './answers.ts';
 
 const LIST_ADDRESSES = `require ip
 ip -oneline address show | sed -n 's/.* inet6\\{0,1\\} \\([^ ]*\\) .*/address=\\1/p'`;
@@ -21,7 +21,7 @@ ip neighbor show to "$1" | sed -n 's/.* lladdr \\([^ ]*\\) .*REACHABLE.*/owner=\
 
 const FIND_KEEPALIVED = `if systemctl -q is-active keepalived || systemctl -q is-enabled keepalived; then echo found=yes; fi`;
 
-export const ADDRESS_QUESTION: SetupQuestion = {
+export const ADDRESS_QUESTION: Question<{ readonly address: string }> = {
   option: 'address',
   text: 'Unused IP address that clients will connect to',
   check: (answer) => {

@@ -2,10 +2,30 @@
 import type { Result } from '@holdfast/base';
 import type { CrmObject } from './objects.ts';
 import type { PlanningContext, RecipeGoal, RecipePlan, RecipeStep } from './plan.ts';
+import type { SharedFilesAnswers } from './shared-files.ts';
+import type { Given } from './answers.ts';
+import type { CheckAnswers } from './checks.ts';
 
 export type Planned<Value> = Promise<Result<Value, readonly string[]>>;
 
-export type ApplicationContext = PlanningContext & {
+export type ApplicationAnswers = CheckAnswers &
+  SharedFilesAnswers &
+  Given<{
+    /** The units and commands, in start order. */
+    service: readonly string[];
+    user: string;
+    compose: string;
+    engine: 'docker' | 'podman';
+    project: string;
+    local: readonly string[];
+    address: string;
+    with: string;
+    disk: readonly string[];
+    data: string;
+    copyFrom: string;
+  }>;
+
+export type ApplicationContext = PlanningContext<ApplicationAnswers> & {
   readonly name: string;
   /** The directory whose files are replicated, or undefined if there is none. */
   readonly directory: string | undefined;
@@ -45,11 +65,6 @@ export type Application = {
 
 /** A stop waits for blocked writes. If a disk hangs, the volume releases them within about 80 s. */
 export const STOP_SECONDS = 120;
-
-/** Returns the values of an option that can be repeated. Its answer has one value on each line. */
-export function repeatedAnswer(answer: string | undefined): readonly string[] {
-  return answer?.split('\n') ?? [];
-}
 
 /** A new volume, an existing resource, or nothing. Its steps include those that release the application. */
 export type ServiceStorage = Pick<

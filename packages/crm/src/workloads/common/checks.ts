@@ -1,34 +1,50 @@
 /** Turns the options `--check` and `--ready` into settings of the service's resource. */
 import { isIPv4 } from 'node:net';
 import { bracketIpv6, checkKindOf, parseCheck } from '@holdfast/base';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { splitCommandLine } from '@holdfast/crm-language';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
+import { type Given, NONE, type Question, type Questions } from './answers.ts';
 
-const NONE = 'none';
+export type CheckAnswers = Given<{ check: string; ready: string }>;
+
+/** Where a check is in the definition of its resource. */
+export type CheckPlace<Key> = {
+  readonly option: Key;
+  readonly set: 'meta' | 'param';
+  readonly nameFor: (check: string) => string;
+};
+
+/** A proposal is derived from these. */
+type Checked = Given<{ address: string; service: readonly string[] }>;
+
+export const SERVICE_CHECK: CheckPlace<'check'> = {
+  option: 'check',
+  set: 'meta',
+  nameFor: () => 'service-check',
+};
 
 /** A web server is the only unit whose port can be guessed before it runs. */
-const WEB_SERVER = /^(nginx|apache2|httpd|lighttpd|caddy)\.service$/m;
+const WEB_SERVER = /^(nginx|apache2|httpd|lighttpd|caddy)\.service$/;
 
 export function serviceCheckQuestions(
-  answers: SetupAnswers,
+  answers: CheckAnswers & Checked,
   isUnit: boolean,
-): readonly SetupQuestion[] {
-  const check = {
+): Questions<CheckAnswers> {
+  const check: Question<CheckAnswers> = {
     option: 'check',
     text: `Check that shows whether the service works (a port, a command, or a URL such as ${proposedCheck(answers)})`,
     proposal: NONE,
     check: findCheckError,
   };
-  const ready = {
+  const ready: Question<CheckAnswers> = {
     option: 'ready',
     text: 'Readiness check',
-    check: (answer: string) =>
+    check: (answer) =>
       isUnit
         ? 'a unit reports its own state (Type=notify, ExecStartPost=); omit this option'
         : findCheckError(answer),
   };
-  return answers['ready'] === undefined ? [check] : [check, ready];
+  return answers.ready === undefined ? [check] : [check, ready];
 }
 
 export function checkParameterName(purpose: 'monitor' | 'ready', check: string): string {
@@ -38,32 +54,35 @@ export function checkParameterName(purpose: 'monitor' | 'ready', check: string):
 /** Returns the parameter of `ocf:holdfast:service` for which its start waits. */
 export function readinessParameters({
   ready = NONE,
-}: SetupAnswers): Readonly<Record<string, string>> {
+}: CheckAnswers): Readonly<Record<string, string>> {
   return ready === NONE ? {} : { [checkParameterName('ready', ready)]: ready };
 }
 
-export function unitCheckMeta({ check = NONE }: SetupAnswers): Readonly<Record<string, string>> {
+export function unitCheckMeta({ check = NONE }: CheckAnswers): Readonly<Record<string, string>> {
   return check === NONE ? {} : { 'service-check': check };
 }
 
 /** A guessed check is only proposed, because a wrong one would restart a healthy service. */
-export function serviceCheckAdvice(answers: SetupAnswers, resource: string): readonly string[] {
-  return (answers['check'] ?? NONE) === NONE
+export function serviceCheckAdvice(
+  answers: CheckAnswers & Checked,
+  resource: string,
+): readonly string[] {
+  return (answers.check ?? NONE) === NONE
     ? [
         `The service has no check, so the cluster would not notice if it hung. To add one, run crm resource meta ${resource} set service-check ${proposedCheck(answers)}`,
       ]
     : [];
 }
 
-function proposedCheck({ address = 'ADDRESS', service = '' }: SetupAnswers): string {
+function proposedCheck({ address = 'ADDRESS', service = [] }: Checked): string {
   const host = bracketIpv6(address);
-  return `http://${host}${WEB_SERVER.test(service) ? '' : ':PORT'}/`;
+  return `http://${host}${service.some((each) => WEB_SERVER.test(each)) ? '' : ':PORT'}/`;
 }
 
 /** A host name without a port is also read as a command. */
 export async function findMissingCheckProgram(
   node: RecipeNode,
-  { check = NONE }: SetupAnswers,
+  { check = NONE }: CheckAnswers,
 ): Promise<readonly string[]> {
   const parsed = parseCheck(check);
   if (check === NONE || !parsed.ok || parsed.value.kind !== 'command') return [];

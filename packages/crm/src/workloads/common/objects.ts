@@ -1,6 +1,5 @@
 /** Builds the configuration objects of a recipe, and finds conflicts with the existing configuration. */
 import { parseDurationLeniently } from '@holdfast/base';
-import type { SetupQuestion } from '@holdfast/bootstrap';
 import { RECOMMENDED_FAILURE_POLICY, type XmlElement } from '@holdfast/cib';
 import {
   cibSectionElements,
@@ -8,6 +7,7 @@ import {
   findCrmObject,
   nvpairValues,
 } from '@holdfast/crm-language';
+import type { Question } from './answers.ts';
 
 /** The arguments of a `crm configure` command that defines an object. */
 export type CrmObject = readonly string[];
@@ -154,12 +154,12 @@ export function findValueConflicts(cib: XmlElement, values: readonly string[]): 
 }
 
 /** Returns the question for `--name`. The user is prompted only if the proposal is not a valid name. */
-export function nameQuestion(proposal: string): SetupQuestion {
+export function nameQuestion(proposal: string): Question<{ readonly name: string }> {
   const check = (name: string): string | undefined =>
     /^[A-Za-z][\w-]{0,31}$/.test(name) && name !== 'all' && !name.startsWith('minor-')
       ? undefined
       : 'use a letter followed by at most 31 letters, digits, hyphens or underscores; "all" is reserved';
-  const question = { option: 'name', text: 'Name of the resources', check };
+  const question = { option: 'name', text: 'Name of the resources', check } as const;
   return check(proposal) === undefined ? { ...question, proposal, isSettled: true } : question;
 }
 

@@ -1,11 +1,11 @@
 /** The plan of a recipe. A plan is plain data without secrets, so that it can be printed, stored and resumed. */
 import { type ClientPlace, shellLine, wallClockNow } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { NodePair } from '../../change/nodes.ts';
 import type { RingLink } from './replication/ring-links.ts';
 import type { DataLoss } from '../../change/plan.ts';
 import type { CrmObject } from './objects.ts';
+import type { Given } from './answers.ts';
 
 export type CommandsStep = {
   readonly kind: 'commands';
@@ -87,8 +87,6 @@ export type RecipeGoal = {
 };
 
 export type RecipePlan = {
-  /** The answers, without the password. */
-  readonly answers: SetupAnswers;
   readonly steps: readonly RecipeStep[];
   readonly losses: readonly DataLoss[];
   readonly warnings: readonly string[];
@@ -109,21 +107,23 @@ export type RecipePlan = {
 /** Steps that complete an earlier setup. They can be repeated, so they need neither a record nor a rollback. */
 export type RecipeCompletion = Pick<RecipePlan, 'steps' | 'warnings' | 'summary'>;
 
-export type PlanningContext = {
-  readonly nodes: NodePair;
-  readonly cib: XmlElement;
-  readonly answers: SetupAnswers;
+export type Pair = { readonly nodes: NodePair; readonly cib: XmlElement };
+
+export type PlanningContext<Answers> = Pair & {
+  readonly answers: Answers;
   /** The answers without the defaults. */
-  readonly given?: SetupAnswers | undefined;
+  readonly given?: Given<Answers> | undefined;
   readonly links?: readonly RingLink[];
   /** The places at which clients reach the service, apart from the answer `address`. */
   readonly clients?: readonly ClientPlace[];
 };
 
-export type RepeatContext = PlanningContext & { readonly given: SetupAnswers };
-
-/** The answer that holds the password. */
-export const PASSWORD_OPTION = 'password-file';
+/** A command for a setup that exists needs only some of the options. */
+export type RepeatContext<Answers> = Pair & {
+  /** Includes the defaults. */
+  readonly answers: Given<Answers>;
+  readonly given: Given<Answers>;
+};
 
 export function configuredObjects({ steps }: Pick<RecipePlan, 'steps'>): readonly CrmObject[] {
   return steps.flatMap((step) => (step.kind === 'configure' ? step.objects : []));

@@ -2,22 +2,21 @@
  * The settings of a finished setup. They are read from the live configuration, because a record of the original
  * options would be wrong after any later change, such as a new address or a replaced disk.
  */
-import { fail, maskSecretsInMessage, ok, ownValue, type Result, shellLine } from '@holdfast/base';
+import { maskSecretsInMessage, ok, type Result, shellLine } from '@holdfast/base';
 import { canonicalAddress } from '@holdfast/base/addresses';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import { findResourceElement, nvpairValue } from '@holdfast/crm-language';
 import type { NodePair } from '../../change/nodes.ts';
-import type { Difference } from '../../core/change-report.ts';
 import {
   addressUpdate,
   checkUpdate,
   type PlannedUpdate,
   replaceAddress,
 } from './setting-updates.ts';
+import type { AnswerValue, AnyAnswers, OptionKey } from './answers.ts';
 
 export type Mismatch = {
-  readonly current: string | undefined;
+  readonly current: AnswerValue | undefined;
   /** Replaces the option's value in the report. */
   readonly requested?: string;
   /** How to change the setting, as in `run crm …`. Undefined if the setup has to be removed first. */
@@ -29,51 +28,34 @@ export type Mismatch = {
 /** The value is undefined if the setup has the requested setting. */
 export type Comparison = Result<Mismatch | undefined, string>;
 
-export type Setting = (requested: string) => Comparison | Promise<Comparison>;
+export type Setting<Value = string> = (requested: Value) => Comparison | Promise<Comparison>;
 
-export type Settings = Readonly<Record<string, Setting>>;
-
-export type FinishedSetup = {
-  readonly name: string;
-  /** By option. An option that is neither here nor in `unstored` counts as not set. */
-  readonly settings: Settings;
-  /** The options that leave no setting behind, such as the source of the first copy. */
-  readonly unstored: readonly string[];
+export type Settings<Answers> = {
+  readonly [Key in OptionKey<Answers>]?: Setting<NonNullable<Answers[Key]>>;
 };
 
-export type SetupDifference = Pick<Mismatch, 'fix' | 'update'> & {
-  readonly difference: Difference;
+export type FinishedSetup<Answers = AnyAnswers> = {
+  readonly name: string;
+  /** An option that is neither here nor in `unstored` counts as not set. */
+  readonly settings: Settings<Answers>;
+  /** The options that leave no setting behind, such as the source of the first copy. */
+  readonly unstored: readonly OptionKey<Answers>[];
+  /** `--update` changes these options first, in this order. */
+  readonly updatedFirst?: readonly OptionKey<Answers>[];
 };
 
 export const EQUAL: Comparison = ok(undefined);
 
-export async function compareSetup(
-  { name, settings, unstored }: FinishedSetup,
-  given: SetupAnswers,
-): Promise<Result<readonly SetupDifference[], string>> {
-  const all: Settings = { name: valueSetting(name), ...settings };
-  const found: SetupDifference[] = [];
-  for (const [setting, value] of Object.entries(given)) {
-    if (unstored.includes(setting)) continue;
-    const compared = await (ownValue(all, setting) ?? valueSetting(undefined))(value);
-    if (!compared.ok) return fail(`--${setting} cannot be compared: ${compared.fault}`);
-    if (compared.value === undefined) continue;
-    const { current = null, requested = value, fix, update } = compared.value;
-    found.push({ difference: { setting, current, requested }, fix, update });
-  }
-  return ok(found);
-}
-
-type ValueOptions = {
-  readonly normalize?: (value: string) => string | number;
-  readonly fix?: ((requested: string) => string) | undefined;
-  readonly update?: ((requested: string) => PlannedUpdate | Promise<PlannedUpdate>) | undefined;
+type ValueOptions<Value> = {
+  readonly normalize?: (value: Value) => string | number;
+  readonly fix?: ((requested: Value) => string) | undefined;
+  readonly update?: ((requested: Value) => PlannedUpdate | Promise<PlannedUpdate>) | undefined;
 };
 
-export function valueSetting(
-  current: string | undefined,
-  { normalize = String, fix, update }: ValueOptions = {},
-): Setting {
+export function valueSetting<Value extends AnswerValue = string>(
+  current: NoInfer<Value> | undefined,
+  { normalize = String, fix, update }: ValueOptions<NoInfer<Value>> = {},
+): Setting<Value> {
   return (requested) =>
     current !== undefined && normalize(current) === normalize(requested)
       ? EQUAL

@@ -1,15 +1,15 @@
 /** The option `--shared-files`, which sets the meta-attribute of the same name. */
 import { posix } from 'node:path';
-import { fail, isBelow, ok } from '@holdfast/base';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
+import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import { type NodePair, onBothNodes, probeNode } from '../../change/nodes.ts';
-import { repeatedAnswer } from './application.ts';
-import type { PlanningContext } from './plan.ts';
+import type { Pair, PlanningContext, RecipePlan } from './plan.ts';
 import { metaEdit } from './setting-updates.ts';
 import { metaOf, type Settings, valueSetting } from './setting.ts';
+import { type Given, ifGiven, isNone, NONE, type Questions } from './answers.ts';
+
+export type SharedFilesAnswers = Given<{ sharedFiles: readonly string[] }>;
 
 const OPTION = 'shared-files';
-const NONE = 'none';
 const OF_THE_HOST = /^\/((boot|etc|home|root|tmp|usr|var|var\/lib)?$|(dev|proc|run|sys)(\/|$))/;
 const FIND_PATHS = `for path; do if [ -e "$path" ] || [ -L "$path" ]; then printf 'found=%s\\n' "$path"; fi; done`;
 
@@ -17,14 +17,17 @@ export function isSystemDirectory(path: string): boolean {
   return OF_THE_HOST.test(path);
 }
 
-export function sharedFilesQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
-  const check = (answer: string): string | undefined =>
+export function sharedFilesQuestions(
+  answers: SharedFilesAnswers,
+  mount?: string,
+): Questions<SharedFilesAnswers> {
+  const check = (answer: readonly string[]): string | undefined =>
     pathsOf(answer)
-      .map((path) => findPathError(path, answers['mount']))
+      .map((path) => findPathError(path, mount))
       .find((error) => error !== undefined);
-  return OPTION in answers
-    ? [{ option: OPTION, text: 'Files that must be equal on both nodes', check }]
-    : [];
+  return ifGiven(answers, [
+    { option: 'sharedFiles', text: 'Files that must be equal on both nodes', check },
+  ]);
 }
 
 function findPathError(path: string, mount: string | undefined): string | undefined {
@@ -38,12 +41,22 @@ function findPathError(path: string, mount: string | undefined): string | undefi
     : undefined;
 }
 
+/** Returns a planner that inspects nothing else if a path is missing. */
+export function withSharedFilesChecked<Answers extends SharedFilesAnswers>(
+  plan: (context: PlanningContext<Answers>) => Promise<Result<RecipePlan, readonly string[]>>,
+): typeof plan {
+  return async (context) => {
+    const missing = await findMissingSharedFiles(context.nodes, context.answers);
+    return missing.length > 0 ? fail(missing) : plan(context);
+  };
+}
+
 /** A path that only one node has is valid, because it can be copied. */
-export async function findMissingSharedFiles(
+async function findMissingSharedFiles(
   nodes: NodePair,
-  answers: SetupAnswers,
+  answers: SharedFilesAnswers,
 ): Promise<readonly string[]> {
-  const paths = pathsOf(answers[OPTION]);
+  const paths = pathsOf(answers.sharedFiles);
   if (paths.length === 0) return [];
   const outputs = await onBothNodes(nodes, (node) => probeNode(node, FIND_PATHS, paths));
   if (!outputs.ok) return [outputs.fault];
@@ -55,36 +68,36 @@ export async function findMissingSharedFiles(
 
 /** `own` are the paths that the recipe itself lists. */
 export function sharedFilesMeta(
-  answers: SetupAnswers,
+  answers: SharedFilesAnswers,
   own: readonly string[] = [],
 ): Readonly<Record<string, string>> {
-  const paths = [...new Set([...own, ...pathsOf(answers[OPTION])])];
+  const paths = [...new Set([...own, ...pathsOf(answers.sharedFiles)])];
   return paths.length === 0 ? {} : { [OPTION]: paths.join(' ') };
 }
 
-export function sharedFilesAdvice(answers: SetupAnswers): readonly string[] {
-  const paths = pathsOf(answers[OPTION]);
+export function sharedFilesAdvice(answers: SharedFilesAnswers, name: string): readonly string[] {
+  const paths = pathsOf(answers.sharedFiles);
   return paths.length === 0
     ? []
     : [
-        `After a change in ${paths.join(' or ')}, copy it to the other node with crm resource sync-files ${answers['name'] ?? ''}`,
+        `After a change in ${paths.join(' or ')}, copy it to the other node with crm resource sync-files ${name}`,
       ];
 }
 
 export function sharedFilesSettings(
-  { cib, nodes }: PlanningContext,
+  { cib, nodes }: Pair,
   id: string,
   own: readonly string[] = [],
-): Settings {
+): Settings<SharedFilesAnswers> {
   const isGiven = (path: string): boolean => path !== '' && !own.includes(path);
   const current = (metaOf(cib, id, OPTION) ?? '').split(/[\s,]+/).filter(isGiven);
   return {
-    [OPTION]: valueSetting(current.join('\n') || NONE, {
+    sharedFiles: valueSetting<readonly string[]>(current.length === 0 ? [NONE] : current, {
       normalize: (answer) => pathsOf(answer).filter(isGiven).sort().join(' '),
-      update: async (answer) => {
-        const errors = await findMissingSharedFiles(nodes, { [OPTION]: answer });
+      update: async (sharedFiles) => {
+        const errors = await findMissingSharedFiles(nodes, { sharedFiles });
         if (errors.length > 0) return fail(errors);
-        const value = sharedFilesMeta({ [OPTION]: answer }, own)[OPTION] ?? null;
+        const value = sharedFilesMeta({ sharedFiles }, own)[OPTION] ?? null;
         return ok({
           text: `set the shared files of ${id} to ${value ?? NONE}`,
           edits: [metaEdit(id, OPTION, value)],
@@ -94,8 +107,8 @@ export function sharedFilesSettings(
   };
 }
 
-function pathsOf(answer = NONE): readonly string[] {
-  return answer === NONE ? [] : [...new Set(repeatedAnswer(answer).map(normalize))];
+function pathsOf(answer: readonly string[] = []): readonly string[] {
+  return isNone(answer) ? [] : [...new Set(answer.map(normalize))];
 }
 
 function normalize(path: string): string {

@@ -1,12 +1,12 @@
 /** The interface behind which the setup commands see every workload (`docs/internals/decisions/0040-one-runner.md`). */
 import type { AgentName, Result } from '@holdfast/base';
 import type { Cluster, ReplicatedResource } from '@holdfast/status';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { Planned } from './application.ts';
 import type { ConfiguredPrimitive, HostContext, Preparation } from './preparation.ts';
 import type { PlannedPart, RemovalContext } from './removal.ts';
 import type { LiveChange, MoveTarget } from './replication/live-change.ts';
 import type {
+  Pair,
   PlanningContext,
   RecipeCompletion,
   RecipePlan,
@@ -20,27 +20,57 @@ import type { StepEntry, StepPlace, StepResult } from './host-steps.ts';
 import type { CopyMeter, Progress } from '../../change/progress.ts';
 import type { NodePair } from '../../change/nodes.ts';
 import type { FinishedSetup } from './setting.ts';
+import type { AnyAnswers, Given, OptionForms, OptionKey, Questions } from './answers.ts';
+import type { CheckPlace } from './checks.ts';
 
-export type Workload = WorkloadPart & {
+export type Workload<Answers = AnyAnswers> = WorkloadPart & {
   /** The command of `crm setup` that creates it. */
   readonly name: string;
   /** Set if a pair can have only one such setup. */
   readonly isUnique?: boolean;
-  readonly questions: (nodes: readonly string[], answers: SetupAnswers) => readonly SetupQuestion[];
+  readonly options: OptionForms<Answers>;
+  readonly roles: OptionRoles<OptionKey<Answers>>;
+  readonly questions: (nodes: readonly string[], answers: Given<Answers>) => Questions<Answers>;
   /** Returns lines that help a user at a terminal to answer the questions. */
-  readonly survey: (nodes: NodePair) => Promise<readonly string[]>;
+  readonly survey: (nodes: NodePair, given: Given<Answers>) => Promise<readonly string[]>;
+  readonly describe: (answers: Given<Answers>) => SetupDescription;
   /** Inspects both nodes without changing them, and returns the plan or all obstacles that were found. */
-  readonly plan: (context: PlanningContext) => Planned<RecipePlan>;
+  readonly plan: (context: PlanningContext<Answers>) => Planned<RecipePlan>;
   /** Returns the steps that apply the user's corrections before a setup is resumed. They can be repeated. */
   readonly planCorrections?: (nodes: NodePair, plan: RecipePlan) => Planned<readonly RecipeStep[]>;
   /** For a recipe that is run twice. Returns undefined if the first run has not taken place. */
   readonly planCompletion?: (
-    context: PlanningContext,
+    context: Pair & { readonly given: Given<Answers> },
   ) => Promise<Result<RecipeCompletion, readonly string[]> | undefined>;
   /** Returns the setup that the options refer to, or undefined if it does not exist. */
   readonly readSetup: (
-    context: RepeatContext,
-  ) => FinishedSetup | undefined | Promise<FinishedSetup | undefined>;
+    context: RepeatContext<Answers>,
+  ) => FinishedSetup<Answers> | undefined | Promise<FinishedSetup<Answers> | undefined>;
+};
+
+/** The options that tell several setups apart, in addition to `--name`. */
+export type OptionRoles<Key> = {
+  /** A command without `--name` means the unfinished setup with the same application. */
+  readonly application?: readonly Key[];
+  /** These options decide between several such setups. */
+  readonly address?: readonly Key[];
+  /** The rollback of one setup would damage another one with the same value. */
+  readonly exclusive: readonly Key[];
+  /** The checks that can be replaced when a setup is resumed. The first one is mentioned after a failure. */
+  readonly checks?: readonly CheckPlace<Key>[];
+};
+
+export type SetupDescription = {
+  /** Follows the name above the question, as in "PostgreSQL at 192.0.2.9". */
+  readonly application: string;
+  /** The object of "Replicate", or undefined if nothing is replicated. */
+  readonly data: string | undefined;
+  /** The addresses and mount points. A resource that uses one shows that the setup was completed by hand. */
+  readonly claims?: readonly (string | undefined)[];
+  /** The units that a rollback gives back to the hosts. */
+  readonly units?: readonly string[];
+  /** The resource that the setup runs with. */
+  readonly companion?: string | undefined;
 };
 
 /** A volume or a Compose project has only these members, because the command of another workload creates it. */

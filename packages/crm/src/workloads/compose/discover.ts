@@ -9,7 +9,7 @@ import {
   type RecipeNode,
   startingWith,
 } from '../../change/nodes.ts';
-import { repeatedAnswer, type ApplicationContext } from '../common/application.ts';
+import type { ApplicationContext } from '../common/application.ts';
 import {
   configFilesOf,
   type Container,
@@ -41,7 +41,7 @@ export async function discoverProject({
   answers,
 }: ApplicationContext): Promise<Result<Discovery, string>> {
   const { compose: file = '', project: wanted = '' } = answers;
-  const engine = await chooseEngine(nodes[0], answers['engine']);
+  const engine = answers.engine ?? (await detectEngine(nodes[0]));
   const hosts = await onBothNodes(nodes, (node) => inspectHost(node, engine, file));
   if (!hosts.ok) return hosts;
   const started = identifyProject(
@@ -52,7 +52,7 @@ export async function discoverProject({
   if (!started.ok) return started;
   const { project = wanted, files } = started.value ?? {};
   const preferences: readonly ((facts: HostFacts) => boolean)[] = [
-    ({ node }) => node === answers['copy-from'],
+    ({ node }) => node === answers.copyFrom,
     ({ created }) => containersOf(created, project).some(({ State }) => State.Running),
     ({ created }) => containersOf(created, project).length > 0,
     ({ host }) => host.isLocal,
@@ -72,7 +72,7 @@ export async function discoverProject({
       engine,
       project,
       files: files ?? [file, ...(await findOverride(source.host, file))],
-      local: repeatedAnswer(answers['local']),
+      local: answers.local ?? [],
     },
   });
 }
@@ -91,8 +91,7 @@ export async function findOverride(node: RecipeNode, file: string): Promise<read
   return found.ok ? found.value.all('file').slice(0, 1) : [];
 }
 
-async function chooseEngine(node: RecipeNode, answer: string | undefined): Promise<ComposeEngine> {
-  if (answer === 'docker' || answer === 'podman') return answer;
+async function detectEngine(node: RecipeNode): Promise<ComposeEngine> {
   const onlyPodman = await runnerOn(node)([
     'sh',
     '-c',

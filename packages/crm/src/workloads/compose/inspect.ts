@@ -3,15 +3,15 @@ import { fail, ok, shellLine } from '@holdfast/base';
 import { type ComposeSettings, readComposeSettings } from '@holdfast/compose';
 import { findResourceElement, nvpairValues } from '@holdfast/crm-language';
 import { type NodePair, withLocalFirst } from '../../change/nodes.ts';
-import type { PlanningContext } from '../common/plan.ts';
 import { compareWithDeployed } from './deploy/plan.ts';
 import { readChecksums, readProject } from './host.ts';
 import { readCurrentVersion } from './versions.ts';
-import { repeatedAnswer } from '../common/application.ts';
 import { type Comparison, EQUAL, type Settings, valueSetting } from '../common/setting.ts';
 import { isAmongFiles } from '../volume/inspect.ts';
+import type { Pair } from '../common/plan.ts';
+import type { ApplicationAnswers } from '../common/application.ts';
 
-export function composeSettings({ cib, nodes }: PlanningContext, name: string): Settings {
+export function composeSettings({ cib, nodes }: Pair, name: string): Settings<ApplicationAnswers> {
   const resource = findResourceElement(cib, `${name}-service`);
   const settings = readComposeSettings(
     resource === undefined ? {} : nvpairValues(resource, 'instance_attributes'),
@@ -21,9 +21,8 @@ export function composeSettings({ cib, nodes }: PlanningContext, name: string): 
     compose: (file) => compareProject(withLocalFirst(nodes), settings, name, file),
     engine: valueSetting(engine),
     project: valueSetting(project),
-    local: (requested) => {
-      const wanted = repeatedAnswer(requested);
-      const current = local.length === 0 ? undefined : local.join('\n');
+    local: (wanted) => {
+      const current = local.length === 0 ? undefined : local;
       if (local.some((each) => !wanted.includes(each))) return ok({ current });
       const options = wanted.flatMap((each) => (local.includes(each) ? [] : ['--local', each]));
       return options.length === 0 ? EQUAL : ok({ current, fix: deployAdvice(name, ...options) });

@@ -22,6 +22,7 @@ import {
   isUsersContainer,
 } from './existing.ts';
 import { runnerOn } from './host.ts';
+import type { ApplicationAnswers } from '../common/application.ts';
 
 const CAN_BIND =
   'ip -o address show to "$1" | grep -q . || grep -qx 1 "/proc/sys/net/$2/ip_nonlocal_bind"';
@@ -57,13 +58,13 @@ export async function findUnmetRequirements(
 
 /** Returns an error for each address of a published port that a node lacks, and that does not float. */
 export async function findAddressErrors(
-  { nodes, cib, answers }: PlanningContext,
+  { nodes, cib, answers }: PlanningContext<ApplicationAnswers>,
   { ports }: ComposeProject,
 ): Promise<readonly string[]> {
   const floating = everyResourceElement(cib)
     .map((each) => nvpairValues(each, 'instance_attributes'))
     .flatMap(({ ip, ipv6addr }) => ip ?? ipv6addr ?? [])
-    .concat(answers['address']?.split(/[\s,]+/) ?? [])
+    .concat(answers.address ?? [])
     .map((each) => each.replace(/\/.*/, ''));
   const fixed = ports
     .flatMap(({ address }) => address ?? [])

@@ -56,7 +56,7 @@ export async function planComposeApplication(context: ApplicationContext): Plann
   if (!discovery.ok) return fail([discovery.fault]);
   const { nodes, hosts } = discovery.value;
   // Projects that share a volume may use the same names for their own volumes.
-  const prefix = answers['with'] === undefined ? '.' : name;
+  const prefix = answers.with === undefined ? '.' : name;
   const given = {
     ...discovery.value.settings,
     volumeDirectory: directory && posix.join(directory, prefix),

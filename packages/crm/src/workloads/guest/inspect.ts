@@ -1,7 +1,6 @@
 /** Reads the options of `crm setup vm` back from the cluster. */
 import { ok } from '@holdfast/base';
 import { type NodePair, onBothNodes } from '../../change/nodes.ts';
-import type { PlanningContext } from '../common/plan.ts';
 import {
   listManagedGuests,
   LOCAL_NETWORK,
@@ -10,7 +9,7 @@ import {
   withUsableName,
 } from './definition.ts';
 import { listGuests } from './libvirt.ts';
-import { secondsOf } from './questions.ts';
+import { type GuestAnswers, secondsOf } from './questions.ts';
 import {
   agentOf,
   checkSetting,
@@ -24,15 +23,18 @@ import {
 } from '../common/setting.ts';
 import { volumeSettings } from '../volume/inspect.ts';
 import { sharedFilesSettings } from '../common/shared-files.ts';
+import type { RepeatContext } from '../common/plan.ts';
 
-export async function readGuestSetup(context: PlanningContext): Promise<FinishedSetup | undefined> {
+export async function readGuestSetup(
+  context: RepeatContext<GuestAnswers>,
+): Promise<FinishedSetup<GuestAnswers> | undefined> {
   const { nodes, cib, answers } = context;
   const guests = (await listManagedGuests(nodes, cib)).filter(
     ({ id }) => agentOf(cib, id) === 'vm',
   );
   const guest =
-    guests.find(({ domain }) => [domain.name, domain.uuid].includes(answers['domain'] ?? '')) ??
-    guests.find(({ id }) => id === answers['name']);
+    guests.find(({ domain }) => [domain.name, domain.uuid].includes(answers.domain ?? '')) ??
+    guests.find(({ id }) => id === answers.name);
   if (guest === undefined) return undefined;
   const { id } = guest;
   const acceptsLocalNetwork = (metaOf(cib, id, 'harmless-warnings') ?? '').includes(LOCAL_NETWORK);
@@ -47,14 +49,14 @@ export async function readGuestSetup(context: PlanningContext): Promise<Finished
       ...volumeSettings(context, id),
       domain: (name) => compareDomain(nodes, guest, name),
       ...sharedFilesSettings(context, id, [parameterOf(cib, id, 'config') ?? '']),
-      'local-network': valueSetting(acceptsLocalNetwork ? 'accept' : undefined, {
+      localNetwork: valueSetting(acceptsLocalNetwork ? 'accept' : undefined, {
         fix: () => `run crm resource meta ${id} set harmless-warnings ${LOCAL_NETWORK}`,
       }),
       check: checkSetting(cib, id),
-      'boot-timeout': valueSetting(metaOf(cib, id, 'service-check-timeout'), duration),
-      'shutdown-timeout': valueSetting(parameterOf(cib, id, 'shutdown_timeout'), duration),
+      bootTimeout: valueSetting(metaOf(cib, id, 'service-check-timeout'), duration),
+      shutdownTimeout: valueSetting(parameterOf(cib, id, 'shutdown_timeout'), duration),
     },
-    unstored: ['copy-from'],
+    unstored: ['copyFrom'],
   };
 }
 

@@ -1,6 +1,5 @@
 /** Plans the volume and the resources of a guest from what was found on the two nodes. */
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import {
   guestDefinitionPath,
   guestMigrationTimeoutSeconds,
@@ -27,14 +26,14 @@ import {
 import { findDiskErrors } from '../volume/disk-plan.ts';
 import { type HostVerdict, LOCAL_NETWORK, VM_AGENT, withUsableName } from './definition.ts';
 import { isActive, reinstateCommands, retireCommands } from './libvirt.ts';
-import { secondsOf } from './questions.ts';
+import { type GuestAnswers, secondsOf } from './questions.ts';
 import type { GuestSource, PlacedGuest } from './source.ts';
 import { sharedFilesAdvice, sharedFilesMeta } from '../common/shared-files.ts';
 import type { GuestImage } from './images.ts';
 import type { GuestStep } from './import.ts';
 
 export type GuestFacts = GuestSource & {
-  readonly answers: SetupAnswers;
+  readonly answers: GuestAnswers;
   readonly images: readonly GuestImage[];
   readonly device: DeviceFacts;
   readonly hosts: HostVerdict;
@@ -72,10 +71,9 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
   const move: GuestStep = {
     ...{ kind: 'guest', node: guest.node, domain: guest.domain.name, uuid: guest.uuid },
     ...{ images, volume: synchronize, wasActive: isActive(guest), backupDirectory },
-    shutdownSeconds: secondsOf(answers['shutdown-timeout']),
+    shutdownSeconds: secondsOf(answers.shutdownTimeout),
   };
   return ok({
-    answers,
     steps: [
       ...(twin === undefined ? [] : [retireTwinStep(twin, backupDirectory)]),
       ...steps,
@@ -86,11 +84,11 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
     losses,
     notes,
     warnings: [...warnings, ...facts.hostTies, ...findWarnings(facts)],
-    goal: { ...goal, dependents: [name], bootMs: secondsOf(answers['boot-timeout']) * 1000 },
+    goal: { ...goal, dependents: [name], bootMs: secondsOf(answers.bootTimeout) * 1000 },
     summary: [
       `The original disks remain on ${guest.node}, and are no longer used: ${images.map(({ path }) => path).join(', ')}`,
       `Start and stop the guest with crm resource, and change it with crm vm edit ${name}.`,
-      ...sharedFilesAdvice(answers),
+      ...sharedFilesAdvice(answers, name),
       ...serviceCheckAdvice(answers, name),
     ],
   });
@@ -98,8 +96,8 @@ export function planGuest(facts: GuestFacts): Result<RecipePlan, readonly string
 
 function guestObject({ answers, guest, device: { cib, name }, hosts }: GuestFacts): CrmObject {
   const config = guestDefinitionPath(name);
-  const bootSeconds = secondsOf(answers['boot-timeout']);
-  const shutdownSeconds = secondsOf(answers['shutdown-timeout']);
+  const bootSeconds = secondsOf(answers.bootTimeout);
+  const shutdownSeconds = secondsOf(answers.shutdownTimeout);
   return primitiveObject(cib, {
     id: name,
     agent: VM_AGENT,
@@ -107,7 +105,7 @@ function guestObject({ answers, guest, device: { cib, name }, hosts }: GuestFact
     meta: {
       'allow-migrate': String(hosts.blockers.length === 0),
       'resource-stickiness': String(STICKINESS),
-      ...(answers['local-network'] === 'accept' && { 'harmless-warnings': LOCAL_NETWORK }),
+      ...(answers.localNetwork === 'accept' && { 'harmless-warnings': LOCAL_NETWORK }),
       ...followLinkMeta(cib),
       ...sharedFilesMeta(answers, [config]),
       ...unitCheckMeta(answers),
@@ -125,7 +123,7 @@ function guestObject({ answers, guest, device: { cib, name }, hosts }: GuestFact
 }
 
 function findNetworkErrors({ answers, localNetworks = [] }: GuestFacts): readonly string[] {
-  return answers['local-network'] === 'accept'
+  return answers.localNetwork === 'accept'
     ? []
     : localNetworks.map((problem) => `${problem}; otherwise, add --local-network accept`);
 }

@@ -1,42 +1,75 @@
-/** The questions of `crm setup vm`. */
+/** The answers and questions of `crm setup vm`. */
 import { parseDurationLeniently } from '@holdfast/base';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { nameQuestion } from '../common/objects.ts';
 import { findCheckError } from '../common/checks.ts';
-import { volumeQuestions } from '../service/questions.ts';
-import { sharedFilesQuestions } from '../common/shared-files.ts';
+import { type SharedFilesAnswers, sharedFilesQuestions } from '../common/shared-files.ts';
+import { type DiskAnswers, diskQuestion } from '../volume/answers.ts';
+import {
+  type Given,
+  ifGiven,
+  NONE,
+  type OptionForms,
+  type Question,
+  type Questions,
+} from '../common/answers.ts';
+import { networkQuestions } from '../common/replication/network.ts';
+
+export type GuestAnswers = DiskAnswers &
+  SharedFilesAnswers & {
+    readonly name: string;
+    readonly domain: string;
+    readonly check: string;
+    readonly bootTimeout: string;
+    readonly shutdownTimeout: string;
+    readonly copyFrom?: string | undefined;
+    readonly localNetwork?: string | undefined;
+  };
+
+export const GUEST_OPTIONS: OptionForms<GuestAnswers> = {
+  domain: 'text',
+  check: 'text',
+  name: 'text',
+  disk: 'commas',
+  copyFrom: 'text',
+  localNetwork: 'text',
+  bootTimeout: 'text',
+  shutdownTimeout: 'text',
+  sharedFiles: 'lines',
+  replicationNetwork: 'text',
+};
 
 const SECONDS_MAX = 24 * 60 * 60;
-const LOCAL_NETWORK_QUESTION: SetupQuestion = {
-  option: 'local-network',
+const LOCAL_NETWORK_QUESTION: Question<GuestAnswers> = {
+  option: 'localNetwork',
   text: 'Networks that are local to each node',
   choices: [{ word: 'accept', help: 'no client has to follow the guest' }],
 };
 
 export function vmQuestions(
   nodes: readonly string[],
-  answers: SetupAnswers,
-): readonly SetupQuestion[] {
+  answers: Given<GuestAnswers>,
+): Questions<GuestAnswers> {
   const { domain } = answers;
   const choices = nodes.map((word) => ({ word, help: `copy the guest of ${word}` }));
   return [
     { option: 'domain', text: 'Guest (see virsh list --all)' },
-    ...volumeQuestions(nodes, answers).filter(({ option }) => option !== 'data'),
-    ...('copy-from' in answers
-      ? [{ option: 'copy-from', text: 'Node with the guest', choices }]
-      : []),
-    ...('local-network' in answers ? [LOCAL_NETWORK_QUESTION] : []),
+    diskQuestion(nodes),
+    ...networkQuestions(nodes, answers),
+    ...ifGiven(answers, [
+      { option: 'copyFrom', text: 'Node with the guest', choices },
+      LOCAL_NETWORK_QUESTION,
+    ] as const),
     {
       option: 'check',
       text: 'Check that shows whether the guest works (ADDRESS:PORT, a URL or a command)',
-      proposal: 'none',
+      proposal: NONE,
       check: (answer) =>
         /^\d+$/.test(answer)
           ? `a port alone would check the host; add the guest's address, as in 192.0.2.20:${answer}`
           : findCheckError(answer),
     },
-    durationQuestion('boot-timeout', 'Time for a boot', '5min'),
-    durationQuestion('shutdown-timeout', 'Time for a shutdown', '2min'),
+    durationQuestion('bootTimeout', 'Time for a boot', '5min'),
+    durationQuestion('shutdownTimeout', 'Time for a shutdown', '2min'),
     ...sharedFilesQuestions(answers),
     ...(domain === undefined ? [] : [nameQuestion(proposedName(domain))]),
   ];
@@ -46,7 +79,11 @@ export function secondsOf(duration: string | undefined): number {
   return Math.ceil((parseDurationLeniently(duration) ?? 0) / 1000);
 }
 
-function durationQuestion(option: string, text: string, proposal: string): SetupQuestion {
+function durationQuestion(
+  option: 'bootTimeout' | 'shutdownTimeout',
+  text: string,
+  proposal: string,
+): Question<GuestAnswers> {
   const check = (answer: string): string | undefined =>
     /^[1-9]\d*(s|m|min|h)?$/.test(answer) && secondsOf(answer) <= SECONDS_MAX
       ? undefined

@@ -28,6 +28,7 @@ import { inspectImages, listUsedPaths } from './images.ts';
 import { listGuests, runnerOf, statePaths } from './libvirt.ts';
 import { planGuest } from './plan.ts';
 import { chooseSource, type PlacedGuest } from './source.ts';
+import type { GuestAnswers } from './questions.ts';
 
 type Site = {
   readonly name: string;
@@ -36,12 +37,10 @@ type Site = {
   readonly managed: readonly ManagedGuest[];
 };
 
-export async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
+export async function inspectAndPlan(context: PlanningContext<GuestAnswers>): Planned<RecipePlan> {
   const { cib, answers } = context;
   const managed = await listManagedGuests(context.nodes, cib);
-  const owner = managed.find(({ domain }) =>
-    [domain.name, domain.uuid].includes(answers['domain']),
-  );
+  const owner = managed.find(({ domain }) => [domain.name, domain.uuid].includes(answers.domain));
   if (owner !== undefined)
     return fail([
       `the resource ${owner.id} already manages ${owner.domain.name}; to set it up again, remove that resource first`,

@@ -1,7 +1,7 @@
 /** Decides which node has the guest that the user means. */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import { isActive, type LibvirtGuest } from './libvirt.ts';
+import type { GuestAnswers } from './questions.ts';
 
 export type PlacedGuest = LibvirtGuest & { readonly node: string };
 
@@ -13,7 +13,7 @@ export type GuestSource = {
 
 export function chooseSource(
   guests: readonly PlacedGuest[],
-  { domain: wanted = '', 'copy-from': from }: SetupAnswers,
+  { domain: wanted, copyFrom: from }: Pick<GuestAnswers, 'domain' | 'copyFrom'>,
 ): Result<GuestSource, string> {
   const named = guests.filter(
     ({ domain, uuid, node }) => [domain.name, uuid].includes(wanted) && node === (from ?? node),

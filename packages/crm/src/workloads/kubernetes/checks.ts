@@ -1,12 +1,13 @@
 /** Finds the obstacles to a Kubernetes setup, other than those of its disk or database. */
 import { installAdvice } from '@holdfast/base';
 import { isInSubnet } from '@holdfast/base/addresses';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import { clusterOption, readCibElement, type XmlElement } from '@holdfast/cib';
 import { deviceKindOf, readFencingConfig } from '@holdfast/fencing';
 import { API_PORT, KUBEADM_PKI, KUBELET_PORT, KUBERNETES_DIRECTORY } from './files.ts';
 import { isPortInUse, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { KUBERNETES_NAME, kubernetesNodeName } from './questions.ts';
+import type { KubernetesOptions, NewClusterAnswers } from './answers.ts';
+import { optionName } from '../common/answers.ts';
 
 /** The first version of kubeadm that reads the configuration format v1beta4. */
 const KUBEADM_VERSION_MIN = '1.31';
@@ -70,15 +71,11 @@ export function findKeyErrors(
 /** Checks hosts on which the recipe prepares a new Kubernetes cluster. */
 export function findNewClusterErrors(
   hosts: KubernetesHosts,
-  answers: SetupAnswers,
+  answers: NewClusterAnswers,
 ): readonly string[] {
-  const isKubeadm = answers['distribution'] === 'kubeadm';
+  const isKubeadm = answers.distribution === 'kubeadm';
   const version = hosts[0].versions.get('kubeadm') ?? KUBEADM_VERSION_MIN;
-  const {
-    'pod-subnet': pods = '',
-    'service-subnet': services = '',
-    'kubeadm-patches': patches,
-  } = answers;
+  const { podSubnet: pods, serviceSubnet: services, kubeadmPatches: patches } = answers;
   return [
     ...hosts.flatMap((host) => findHostErrors(host, answers)),
     ...findProgramErrors(hosts, isKubeadm ? ['kubeadm'] : []),
@@ -100,18 +97,18 @@ export function findNewClusterErrors(
   ];
 }
 
-function findHostErrors(host: KubernetesHost, answers: SetupAnswers): readonly string[] {
+function findHostErrors(host: KubernetesHost, answers: NewClusterAnswers): readonly string[] {
   const { node, installation, recipeFiles, subnets } = host;
   if (installation !== '')
     return [
       `${node}: Kubernetes is already set up (${installation}), and a new datastore would be empty; use --datastore existing, or remove that installation`,
     ];
-  const overlapping = ['pod-subnet', 'service-subnet'].flatMap((option) => {
-    const subnet = answers[option] ?? '';
+  const overlapping = (['podSubnet', 'serviceSubnet'] as const).flatMap((option) => {
+    const subnet = answers[option];
     const own = subnets.find((each) => overlaps(each, subnet));
     return own === undefined
       ? []
-      : [`the network ${own} overlaps ${subnet}; choose another --${option}`];
+      : [`the network ${own} overlaps ${subnet}; choose another --${optionName(option)}`];
   });
   return [
     ...overlapping,
@@ -139,12 +136,12 @@ function findHostErrors(host: KubernetesHost, answers: SetupAnswers): readonly s
 /** Checks hosts on which Kubernetes runs. The first host has the administrator's kubeconfig, if either has. */
 export function findRunningClusterErrors(
   hosts: KubernetesHosts,
-  answers: SetupAnswers,
+  answers: KubernetesOptions,
 ): readonly string[] {
   const [{ node, kubeconfig, apiError, programs }] = hosts;
   if (kubeconfig === '')
     return [
-      `neither node has ${answers['kubeconfig'] ?? "an administrator's kubeconfig"}; start Kubernetes, or name the file with --kubeconfig`,
+      `neither node has ${answers.kubeconfig ?? "an administrator's kubeconfig"}; start Kubernetes, or name the file with --kubeconfig`,
     ];
   if (!programs.has('kubectl') && !programs.has('k3s'))
     return [`${node}: kubectl is not in PATH; install it`];
@@ -178,7 +175,7 @@ export function findRunningClusterErrors(
 /** Warns of what would keep the agent from releasing Pods in a cluster that the recipe has not prepared. */
 export function findAgentWarnings(
   hosts: KubernetesHosts,
-  answers: SetupAnswers,
+  answers: KubernetesOptions,
   hasLocalApi: boolean,
 ): readonly string[] {
   const [{ server, nodeNames, digests }] = hosts;
@@ -209,15 +206,15 @@ export function findAgentWarnings(
 
 export function findHostWarnings(
   { node, hasSwap, localDatastore, installation, digests }: KubernetesHost,
-  answers: SetupAnswers,
+  answers: KubernetesOptions,
 ): readonly string[] {
   return applicable([
     [
-      hasSwap && installation === '' && answers['distribution'] === 'kubeadm',
+      hasSwap && installation === '' && answers.distribution === 'kubeadm',
       `${node}: swap is on, and by default the kubelet then refuses to start; run swapoff -a, and remove swap from /etc/fstab`,
     ],
     [
-      answers['data'] === node && answers['distribution'] === 'kubeadm' && digests.size === 0,
+      answers.data === node && answers.distribution === 'kubeadm' && digests.size === 0,
       `${node}: if the kept data contains a Kubernetes cluster, restore its keys in ${KUBEADM_PKI} first; new keys would invalidate its tokens and certificates`,
     ],
     [

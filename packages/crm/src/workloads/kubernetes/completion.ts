@@ -22,8 +22,8 @@ import { isPortInUse, type KubernetesHost, type KubernetesHosts } from './hosts.
 import { kubeadmRunSteps, needsKubeadm } from './kubeadm-run.ts';
 import type { KubernetesFacts } from './plan.ts';
 import { COMPLETE_SUMMARY, KUBEADM_SUMMARY } from './summary.ts';
-
-const OPTIONS = ['run-kubeadm', 'kubeconfig'];
+import { givenKeys, optionName } from '../common/answers.ts';
+import type { KubernetesOptions } from './answers.ts';
 
 /** Returns the parameters of the agent that an earlier run has configured. */
 export function findAgent(cib: XmlElement): Readonly<Record<string, string>> | undefined {
@@ -51,18 +51,18 @@ export function withFurthestFirst([one, other]: KubernetesHosts): KubernetesHost
 }
 
 export function planCompletion(
-  facts: KubernetesFacts,
+  facts: KubernetesFacts<KubernetesOptions>,
 ): Result<RecipeCompletion, readonly string[]> {
   const { cib, answers, stamp } = facts;
   const hosts = withFurthestFirst(facts.hosts);
-  const extra = Object.keys(answers).filter((option) => !OPTIONS.includes(option));
+  const extra = givenKeys(answers).filter((key) => key !== 'runKubeadm' && key !== 'kubeconfig');
   if (extra.length > 0)
     return fail([
-      `the resources for Kubernetes already exist; to complete or check that setup, omit ${extra.map((option) => `--${option}`).join(', ')}`,
+      `the resources for Kubernetes already exist; to complete or check that setup, omit ${extra.map((key) => `--${optionName(key)}`).join(', ')}`,
     ]);
   const isLocal = findAgent(cib)?.['api_url'] !== undefined;
   const warnings = hosts.flatMap((host) => findHostWarnings(host, answers));
-  const runsKubeadm = answers['run-kubeadm'] !== undefined && hosts.some(needsKubeadm);
+  const runsKubeadm = answers.runKubeadm !== undefined && hosts.some(needsKubeadm);
   const absent = isLocal ? findAbsentControlPlanes(hosts) : [];
   const others = absent.length > 0 ? absent : findRunningClusterErrors(hosts, answers);
   const errors = runsKubeadm ? findKubeadmErrors(hosts) : others;

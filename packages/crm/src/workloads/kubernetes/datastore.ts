@@ -4,8 +4,12 @@ import type { CrmObject } from '../common/objects.ts';
 import type { PlanningContext, RecipePlan, RecipeStep } from '../common/plan.ts';
 import { PKI_DIRECTORY } from './files.ts';
 import type { KubernetesHosts } from './hosts.ts';
+import type { NewClusterAnswers } from './answers.ts';
 
-export type KubernetesContext = PlanningContext & { readonly hosts: KubernetesHosts };
+export type KubernetesContext<Answers = NewClusterAnswers> = Omit<
+  PlanningContext<Answers>,
+  'given'
+> & { readonly hosts: KubernetesHosts };
 
 export type Datastore = {
   /** The plan of the recipe that replicates the data. */

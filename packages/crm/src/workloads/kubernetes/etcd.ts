@@ -33,28 +33,31 @@ export async function planEtcd(context: KubernetesContext): Promise<PlannedDatas
   const { hosts, answers } = context;
   const errors = findProgramErrors(hosts, ['etcd', 'openssl']);
   if (errors.length > 0) return fail(errors);
-  const { 'datastore-address': address = '', name = '' } = answers;
+  const { datastoreAddress: address, disk, data, replicationNetwork } = answers;
+  const { name, mount, command } = etcdService(context);
   const service = await planOnEmptyVolume({
     ...context,
-    answers: {
-      ...{
-        ...answers,
-        address,
-        user: 'root',
-        name: `${name}-etcd`,
-        mount: `/var/lib/${name}-etcd`,
-      },
-      service: shellLine(hosts[0].programs.get('etcd') ?? '', '--config-file', CONFIGURATION),
-    },
+    answers: { name, mount, service: [command], address, disk, data, replicationNetwork },
   });
   return service.ok ? etcdDatastore(context, service.value) : service;
 }
 
+function etcdService({
+  hosts,
+  answers,
+}: Omit<KubernetesContext, 'nodes'>): Record<'name' | 'mount' | 'command', string> {
+  const name = `${answers.name}-etcd`;
+  const command = shellLine(hosts[0].programs.get('etcd') ?? '', '--config-file', CONFIGURATION);
+  return { name, mount: `/var/lib/${name}`, command };
+}
+
 export function etcdDatastore(
-  { cib, hosts }: Omit<KubernetesContext, 'nodes'>,
+  context: Omit<KubernetesContext, 'nodes'>,
   plan: RecipePlan,
 ): PlannedDatastore {
-  const { address = '', name = '', mount = '', service: command } = plan.answers;
+  const { cib, hosts, answers } = context;
+  const { datastoreAddress: address } = answers;
+  const { name, mount, command } = etcdService(context);
   const [{ node }] = hosts;
   const findings = examine({ hosts }, plan);
   if (findings.errors.length > 0) return fail(findings.errors);

@@ -1,6 +1,5 @@
 /** Inspects what a node has of Kubernetes: programs, ports, keys and an existing control plane. */
 import { bracketIpv6, type DistributionFamily, ok, type Result, shellLine } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import {
   LIST_DISTRIBUTION,
   type NodePair,
@@ -18,6 +17,7 @@ import {
   RKE2_SERVER,
   UNFINISHED_MARK,
 } from './files.ts';
+import type { KubernetesOptions } from './answers.ts';
 
 export type KubernetesHost = {
   readonly node: string;
@@ -96,9 +96,9 @@ done`;
 
 export function inspectKubernetesHosts(
   nodes: NodePair,
-  answers: SetupAnswers,
+  { address = '', kubeconfig = '', kubeadmPatches = '' }: KubernetesOptions,
 ): Promise<Result<KubernetesHosts, string>> {
-  const args = ['address', 'kubeconfig', 'kubeadm-patches'].map((name) => answers[name] ?? '');
+  const args = [address, kubeconfig, kubeadmPatches];
   return onBothNodes(nodes, async (node) => {
     const output = await probeNode(node, INSPECT, args);
     return output.ok ? ok(readKubernetesHost(node.name, output.value)) : output;

@@ -1,7 +1,6 @@
 /** Reads the options of `crm setup kubernetes` back from the cluster and from kubeadm's configuration. */
 import { fail } from '@holdfast/base';
 import { canonicalAddress } from '@holdfast/base/addresses';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { findKeyErrors } from './checks.ts';
 import { AGENT_KUBECONFIG, API_PORT, K3S_SERVER, kubeadmFile } from './files.ts';
@@ -9,7 +8,7 @@ import { isPortInUse, type KubernetesHosts } from './hosts.ts';
 import { needsKubeadm } from './kubeadm-run.ts';
 import { kubernetesNodeName } from './questions.ts';
 import type { RecipeNode } from '../../change/nodes.ts';
-import type { PlanningContext, RecipeCompletion } from '../common/plan.ts';
+import type { Pair, RecipeCompletion } from '../common/plan.ts';
 import { setupsIn } from '../common/setups.ts';
 import { databaseSettings } from '../postgres/inspect.ts';
 import {
@@ -23,17 +22,19 @@ import {
   valueSetting,
 } from '../common/setting.ts';
 import { volumeSettings } from '../volume/inspect.ts';
+import { givenKeys } from '../common/answers.ts';
+import type { KubernetesAnswers, KubernetesOptions } from './answers.ts';
 
 const UNSTORED = [
   'data',
-  'run-kubeadm',
+  'runKubeadm',
   'kubeconfig',
-  'kubeadm-patches',
-  'ignore-preflight-errors',
-];
+  'kubeadmPatches',
+  'ignorePreflightErrors',
+] as const;
 
 /** A pair has at most one such setup, whatever its name. */
-export function readKubernetesSetup(context: PlanningContext): FinishedSetup | undefined {
+export function readKubernetesSetup(context: Pair): FinishedSetup<KubernetesAnswers> | undefined {
   const { cib, nodes } = context;
   const name = setupsIn(cib).find(
     (each) => parameterOf(cib, `${each.name}-node`, 'kubeconfig') === AGENT_KUBECONFIG,
@@ -41,25 +42,26 @@ export function readKubernetesSetup(context: PlanningContext): FinishedSetup | u
   if (name === undefined) return undefined;
   const agent = `${name}-node`;
   const isK3s = parameterOf(cib, agent, 'shared_files')?.includes(K3S_SERVER) === true;
-  const fullMap = (map: string): string =>
-    nodes
-      .map((node) => `${node.name}:${kubernetesNodeName({ 'node-map': map }, node.name)}`)
-      .join(',');
+  const fullMap = (nodeMap: readonly string[]): readonly string[] =>
+    nodes.map((node) => `${node.name}:${kubernetesNodeName({ nodeMap }, node.name)}`);
   return {
     name,
     settings: {
       ...datastoreSettings(context, name),
       address: fixedAddress(cib, name),
       distribution: valueSetting(isK3s ? 'k3s' : 'kubeadm'),
-      'node-map': valueSetting(fullMap(parameterOf(cib, agent, 'node_map') ?? ''), {
-        normalize: fullMap,
-        fix: editAdvice(agent),
-      }),
-      'pod-subnet': subnetSetting(nodes[0], /^[^#\n]*\bpodSubnet: *["']?([\w.:/]+)/m),
-      'service-subnet': subnetSetting(nodes[0], /^[^#\n]*\bserviceSubnet: *["']?([\w.:/]+)/m),
+      nodeMap: valueSetting<readonly string[]>(
+        fullMap([parameterOf(cib, agent, 'node_map') ?? '']),
+        {
+          normalize: (map) => fullMap(map).join(),
+          fix: editAdvice(agent),
+        },
+      ),
+      podSubnet: subnetSetting(nodes[0], /^[^#\n]*\bpodSubnet: *["']?([\w.:/]+)/m),
+      serviceSubnet: subnetSetting(nodes[0], /^[^#\n]*\bserviceSubnet: *["']?([\w.:/]+)/m),
     },
     // The options of k3s are only printed.
-    unstored: [...UNSTORED, ...(isK3s ? ['pod-subnet', 'service-subnet'] : [])],
+    unstored: isK3s ? [...UNSTORED, 'podSubnet', 'serviceSubnet'] : UNSTORED,
   };
 }
 
@@ -69,21 +71,21 @@ export function readKubernetesSetup(context: PlanningContext): FinishedSetup | u
  */
 export function emptyCompletion(
   hosts: KubernetesHosts,
-  given: SetupAnswers,
+  given: KubernetesOptions,
 ): RecipeCompletion | undefined {
-  if (Object.keys(given).every((option) => option === 'kubeconfig')) return undefined;
-  const runsKubeadm = 'run-kubeadm' in given;
+  if (givenKeys(given).every((key) => key === 'kubeconfig')) return undefined;
+  const runsKubeadm = given.runKubeadm === true;
   if (runsKubeadm && hosts.some(needsKubeadm)) return undefined;
   if (hosts.every(({ recipeFiles }) => recipeFiles.includes(AGENT_KUBECONFIG)))
     return { steps: [], summary: [], warnings: findKeyErrors(hosts, false) };
-  if (runsKubeadm || given['datastore'] === 'existing') return undefined;
+  if (runsKubeadm || given.datastore === 'existing') return undefined;
   const warnings = hosts
     .filter((host) => !isPortInUse(host, API_PORT))
     .map(({ node }) => `${node}: Kubernetes does not run yet; when it does, run the command again`);
   return warnings.length === 0 ? undefined : { steps: [], summary: [], warnings };
 }
 
-function datastoreSettings(context: PlanningContext, name: string): Settings {
+function datastoreSettings(context: Pair, name: string): Settings<KubernetesAnswers> {
   const { cib } = context;
   // `existing` accepts any datastore, including one that an earlier setup has created.
   const kind =
@@ -98,12 +100,12 @@ function datastoreSettings(context: PlanningContext, name: string): Settings {
         [`${name}-kine`].filter((id) => agentOf(cib, id) === 'kine'),
       ),
       datastore: kind('kine'),
-      'datastore-address': fixedAddress(cib, `${name}-db`),
+      datastoreAddress: fixedAddress(cib, `${name}-db`),
     };
   return {
     ...volumeSettings(context, `${name}-etcd`),
     datastore: kind(agentOf(cib, `${name}-etcd-service`) === undefined ? 'existing' : 'etcd'),
-    'datastore-address': fixedAddress(cib, `${name}-etcd`),
+    datastoreAddress: fixedAddress(cib, `${name}-etcd`),
   };
 }
 

@@ -14,14 +14,15 @@ import {
 } from './datastore.ts';
 import { FIND_PROGRAMS, freePort, hostAndPort } from './hosts.ts';
 import { POSTGRES } from '../postgres/workload.ts';
+import type { KineAnswers } from './answers.ts';
 
 /** A wrapper script may print no help. The agent then checks at the start that Kine requires certificates. */
 const PROBE = `${FIND_PROGRAMS}
 timeout -k 5 20 kine --help 2>&1 | grep -o -e --endpoint -e --trusted-ca-file | emit option`;
 
-export async function planKine(context: KubernetesContext): Promise<PlannedDatastore> {
+export async function planKine(context: KubernetesContext<KineAnswers>): Promise<PlannedDatastore> {
   const { answers } = context;
-  const { 'datastore-address': address = '', name = '', distribution } = answers;
+  const { datastoreAddress: address, name, distribution } = answers;
   const errors = distribution === 'k3s' ? [] : await findKineErrors(context);
   const database = await POSTGRES.plan({
     ...context,
@@ -44,8 +45,8 @@ async function findKineErrors({ hosts, nodes }: KubernetesContext): Promise<read
   });
 }
 
-function kineWarnings(answers: KubernetesContext['answers']): readonly string[] {
-  const { data = 'new', distribution, 'datastore-address': address = '' } = answers;
+function kineWarnings(answers: KineAnswers): readonly string[] {
+  const { data, distribution, datastoreAddress: address } = answers;
   const warnings = [
     'with Kine, a write that timed out can be read and then vanish in a failover; acknowledged writes are kept',
   ];
@@ -62,11 +63,11 @@ function kineWarnings(answers: KubernetesContext['answers']): readonly string[] 
 }
 
 export function kineDatastore(
-  { cib, hosts, answers }: Omit<KubernetesContext, 'nodes'>,
+  { cib, hosts, answers }: Omit<KubernetesContext<KineAnswers>, 'nodes'>,
   postgres: RecipePlan,
 ): Datastore {
   const plan = { ...postgres, warnings: [...postgres.warnings, ...kineWarnings(answers)] };
-  const { 'datastore-address': address = '', name = '', port = '', distribution } = answers;
+  const { datastoreAddress: address, name, port, distribution } = answers;
   const database = `${hostAndPort(address, port)}/kubernetes`;
   // k3s contains Kine.
   if (distribution === 'k3s')

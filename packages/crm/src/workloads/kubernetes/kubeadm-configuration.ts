@@ -1,12 +1,12 @@
 /** Writes the configuration with which kubeadm creates the control plane on either node, or joins it from there. */
 import { shellLine } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { RecipeStep } from '../common/plan.ts';
 import { type Datastore, DATASTORE_TLS } from './datastore.ts';
 import { API_PORT, kubeadmFile, KUBERNETES_DIRECTORY } from './files.ts';
 import { hostAndPort, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { kubernetesNodeName } from './questions.ts';
 import { COPY_FUNCTIONS } from '../common/copy-tree.ts';
+import type { NewClusterAnswers } from './answers.ts';
 
 const PATCHES = `${KUBERNETES_DIRECTORY}/patches`;
 /** A joining node finds the cluster with a temporary kubeconfig, which it signs with its copy of the authority's key. */
@@ -47,11 +47,11 @@ type KubeadmDatastore = Pick<Datastore, 'endpoint' | 'ignoredChecks'>;
 /** Returns the steps that write the files for both nodes on the first one. */
 export function kubeadmFileSteps(
   hosts: KubernetesHosts,
-  answers: SetupAnswers,
+  answers: NewClusterAnswers,
   datastore: KubeadmDatastore,
 ): readonly RecipeStep[] {
   const [{ node }] = hosts;
-  const own = answers['kubeadm-patches'];
+  const own = answers.kubeadmPatches;
   return [
     {
       ...{ kind: 'commands', node, title: `create ${PATCHES}`, undo: [] },
@@ -81,10 +81,10 @@ export function kubeadmFileSteps(
 
 function clusterDocuments(
   { versions }: KubernetesHost,
-  answers: SetupAnswers,
+  answers: NewClusterAnswers,
   { endpoint }: KubeadmDatastore,
 ): readonly string[] {
-  const { address = '', 'pod-subnet': pods = '', 'service-subnet': services = '' } = answers;
+  const { address, podSubnet: pods, serviceSubnet: services } = answers;
   return [
     `apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
@@ -112,10 +112,10 @@ scheduler:${LEADER_ELECTION}
 /** The node's address is fixed, because the kubelet and the API server could otherwise choose a floating one. */
 function nodeDocuments(
   { node, address }: KubernetesHost,
-  answers: SetupAnswers,
+  answers: NewClusterAnswers,
   { ignoredChecks }: KubeadmDatastore,
 ): readonly string[] {
-  const ignored = [...ignoredChecks, ...(answers['ignore-preflight-errors']?.split(',') ?? [])];
+  const ignored = [...ignoredChecks, ...(answers.ignorePreflightErrors ?? [])];
   const endpoint = `localAPIEndpoint: { advertiseAddress: "${address}" }`;
   const common = `patches: { directory: ${PATCHES} }
 nodeRegistration:

@@ -8,12 +8,7 @@ import {
   findValueConflicts,
   primitiveObject,
 } from '../common/objects.ts';
-import {
-  configuredObjects,
-  PASSWORD_OPTION,
-  type RecipePlan,
-  type RecipeStep,
-} from '../common/plan.ts';
+import { configuredObjects, type RecipePlan, type RecipeStep } from '../common/plan.ts';
 import { findAgentWarnings, findFencingWarnings, findHostWarnings } from './checks.ts';
 import { credentialSteps } from './credential.ts';
 import type { Datastore, KubernetesContext } from './datastore.ts';
@@ -21,7 +16,6 @@ import {
   AGENT_KUBECONFIG,
   API_PORT,
   CERTIFICATE_DIRECTORIES,
-  type Distribution,
   K3S_KUBELET_FILE,
   KUBEADM_ADMIN,
   KUBERNETES_AGENT,
@@ -35,8 +29,12 @@ import { kubeadmFileSteps, KUBELET_CONFIGURATION } from './kubeadm-configuration
 import { kubeadmRunSteps } from './kubeadm-run.ts';
 import { nodeMapParameter } from './questions.ts';
 import { COMPLETE_SUMMARY, newClusterSummary } from './summary.ts';
+import type { KubernetesOptions, NewClusterAnswers } from './answers.ts';
 
-export type KubernetesFacts = Omit<KubernetesContext, 'nodes'> & { readonly stamp: string };
+export type KubernetesFacts<Answers = KubernetesOptions & { readonly name: string }> = Omit<
+  KubernetesContext<Answers>,
+  'nodes'
+> & { readonly stamp: string };
 
 /** What the agent watches in addition to the fenced nodes. */
 type Watched = {
@@ -46,11 +44,11 @@ type Watched = {
 };
 
 export function planNewCluster(
-  facts: KubernetesFacts,
+  facts: KubernetesFacts<NewClusterAnswers>,
   datastore: Datastore,
 ): Result<RecipePlan, readonly string[]> {
   const { hosts, answers, stamp } = facts;
-  const distribution = answers['distribution'] as Distribution;
+  const { distribution } = answers;
   const objects = clusterObjects(facts, {
     hasLocalApi: true,
     files: [...SHARED_KEYS[distribution], ...datastore.files],
@@ -79,7 +77,7 @@ export function planNewCluster(
         step.kind === 'configure' ? { ...step, waits: true } : step,
       ),
       { kind: 'configure', objects: [...datastore.objects, ...objects], waits: true },
-      ...(answers['run-kubeadm'] === undefined
+      ...(answers.runKubeadm === undefined
         ? []
         : [...kubeadmRunSteps(hosts, stamp), ...credentialSteps(hosts, KUBEADM_ADMIN, true)]),
     ],
@@ -116,7 +114,7 @@ export function planExistingCluster(facts: KubernetesFacts): Result<RecipePlan, 
 
 function checked(
   { cib, hosts, answers }: KubernetesFacts,
-  plan: Omit<RecipePlan, 'answers'>,
+  plan: RecipePlan,
 ): Result<RecipePlan, readonly string[]> {
   const objects = configuredObjects(plan);
   const { address } = answers;
@@ -127,12 +125,9 @@ function checked(
   if (errors.length > 0) return fail(errors);
   return ok({
     ...plan,
-    answers: Object.fromEntries(
-      Object.entries(answers).filter(([name]) => name !== PASSWORD_OPTION),
-    ),
     warnings: [
       ...plan.warnings,
-      ...findFencingWarnings(cib, `${answers['name'] ?? ''}-node`),
+      ...findFencingWarnings(cib, `${answers.name}-node`),
       ...hosts.flatMap((host) => findHostWarnings(host, answers)),
     ],
   });
@@ -155,7 +150,7 @@ function clusterObjects(
   { cib, answers }: KubernetesFacts,
   { hasLocalApi, files, certificates }: Watched,
 ): readonly CrmObject[] {
-  const { name = '', address } = answers;
+  const { name, address } = answers;
   const attribute = `${name}-api`;
   const agent = primitiveObject(cib, {
     id: `${name}-node`,

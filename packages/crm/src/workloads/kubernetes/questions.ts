@@ -1,12 +1,12 @@
 /** The questions of `crm setup kubernetes`. */
 import { isIP } from 'node:net';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { ADDRESS_QUESTION } from '../common/address.ts';
 import { nameQuestion } from '../common/objects.ts';
-import { PASSWORD_OPTION } from '../common/plan.ts';
-import { volumeQuestions } from '../service/questions.ts';
-import { NETWORK_OPTION } from '../common/replication/network.ts';
-import { postgresQuestions } from '../postgres/recipe.ts';
+import { databaseQuestion, PASSWORD_QUESTION, PORT_QUESTION } from '../postgres/questions.ts';
+import { givenKeys, ifGiven, type Question, type Questions, refused } from '../common/answers.ts';
+import type { KubernetesAnswers, KubernetesOptions } from './answers.ts';
+import { diskQuestion, filesystemQuestion } from '../volume/answers.ts';
+import { networkQuestions } from '../common/replication/network.ts';
 
 export const KUBERNETES_NAME = /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/;
 /** The names of the datastore's resources have a suffix. */
@@ -18,8 +18,10 @@ const PREFIX_MAX: Readonly<Record<string, readonly [number, number]>> = {
   Service: [28, 124],
 };
 
-const DATASTORE_QUESTION: SetupQuestion = {
-  ...{ option: 'datastore', text: 'Where does Kubernetes store its objects?', proposal: 'etcd' },
+const DATASTORE_QUESTION: Question<KubernetesAnswers> = {
+  option: 'datastore',
+  text: 'Where does Kubernetes store its objects?',
+  proposal: 'etcd',
   choices: [
     { word: 'etcd', help: 'etcd on a replicated disk' },
     { word: 'kine', help: 'Kine on PostgreSQL with a standby' },
@@ -27,8 +29,10 @@ const DATASTORE_QUESTION: SetupQuestion = {
   ],
 };
 
-const DISTRIBUTION_QUESTION: SetupQuestion = {
-  ...{ option: 'distribution', text: 'Kubernetes distribution', proposal: 'kubeadm' },
+const DISTRIBUTION_QUESTION: Question<KubernetesAnswers> = {
+  option: 'distribution',
+  text: 'Kubernetes distribution',
+  proposal: 'kubeadm',
   choices: [
     { word: 'kubeadm', help: 'write the configuration for kubeadm' },
     { word: 'k3s', help: 'print the options for k3s' },
@@ -39,87 +43,77 @@ const API_QUESTION = { ...ADDRESS_QUESTION, text: 'Unused IP address for the Kub
 
 export function kubernetesQuestions(
   nodes: readonly string[],
-  answers: SetupAnswers,
-): readonly SetupQuestion[] {
+  answers: KubernetesOptions,
+): Questions<KubernetesAnswers> {
   const { datastore = 'etcd', distribution = 'kubeadm' } = answers;
-  const isGiven = ({ option }: SetupQuestion): boolean => answers[option] !== undefined;
   const name = nameQuestion('kubernetes');
-  const questions: readonly SetupQuestion[] = [
+  const questions: Questions<KubernetesAnswers> = [
     DATASTORE_QUESTION,
     ...(datastore === 'existing'
-      ? [API_QUESTION, pathQuestion('kubeconfig')].filter(isGiven)
+      ? ifGiven(answers, [API_QUESTION, pathQuestion('kubeconfig')])
       : [
           ...[DISTRIBUTION_QUESTION, API_QUESTION],
           ...datastoreQuestions(nodes, answers),
           ...subnetQuestions(answers),
-          ...(distribution === 'kubeadm' ? KUBEADM_OPTIONS.filter(isGiven) : []),
+          ...(distribution === 'kubeadm' ? ifGiven(answers, KUBEADM_OPTIONS) : []),
         ]),
-    ...[
-      { option: 'node-map', text: 'Node names', check: (map: string) => checkNodeMap(nodes, map) },
-    ].filter(isGiven),
+    ...ifGiven(answers, [nodeMapQuestion(nodes)]),
     {
       ...name,
-      check: (answer) =>
+      check: (answer: string) =>
         answer.length > NAME_LENGTH_MAX
           ? `use at most ${NAME_LENGTH_MAX} characters`
           : name.check?.(answer),
     },
   ];
-  if (answers['datastore'] === undefined) return questions;
+  if (answers.datastore === undefined) return questions;
   const selection = `--datastore ${datastore}${datastore === 'existing' ? '' : ` --distribution ${distribution}`}`;
-  const unused = Object.keys(answers).filter((option) =>
-    questions.every((each) => each.option !== option),
+  const unused = givenKeys(answers).filter((key) =>
+    questions.every(({ option }) => option !== key),
   );
-  return [
-    ...questions,
-    ...unused.map((option) => ({
-      ...{ option, text: option, isSecret: option === PASSWORD_OPTION },
-      check: () => `this option does not apply to ${selection}`,
-    })),
-  ];
+  return [...questions, ...refused(answers, unused, `this option does not apply to ${selection}`)];
 }
 
 function datastoreQuestions(
   nodes: readonly string[],
-  answers: SetupAnswers,
-): readonly SetupQuestion[] {
-  const inherited =
-    answers['datastore'] === 'kine'
-      ? postgresQuestions(nodes, answers)
-      : volumeQuestions(nodes, answers);
+  answers: KubernetesOptions,
+): Questions<KubernetesAnswers> {
+  const settled = { proposal: 'new', isSettled: true };
   return [
     {
-      option: 'datastore-address',
+      option: 'datastoreAddress',
       text: 'Unused IP address for the datastore',
       check: (answer) =>
-        answer === answers['address']
+        answer === answers.address
           ? 'the datastore and the API need different addresses'
           : ADDRESS_QUESTION.check?.(answer),
     },
-    ...inherited
-      .filter(({ option }) =>
-        ['disk', 'data', 'port', NETWORK_OPTION, PASSWORD_OPTION].includes(option),
-      )
-      .map((each) =>
-        each.option === 'data' ? { ...each, proposal: 'new', isSettled: true } : each,
-      ),
+    ...(answers.datastore === 'kine'
+      ? [{ ...databaseQuestion(nodes), ...settled }, PASSWORD_QUESTION, PORT_QUESTION]
+      : [diskQuestion(nodes), { ...filesystemQuestion(nodes), ...settled }]),
+    ...networkQuestions(nodes, answers),
   ];
 }
 
 /** The proposals are the defaults of k3s, and those of kubeadm and Flannel. */
-function subnetQuestions({ address, distribution }: SetupAnswers): readonly SetupQuestion[] {
+function subnetQuestions({
+  address,
+  distribution,
+}: KubernetesOptions): Questions<KubernetesAnswers> {
   const family = isIP(address ?? '');
   const ipv4 =
     distribution === 'k3s' ? ['10.42.0.0/16', '10.43.0.0/16'] : ['10.244.0.0/16', '10.96.0.0/12'];
   const proposals = family === 6 ? ['fd00:10:244::/56', 'fd00:10:96::/112'] : ipv4;
-  return ['Pod', 'Service'].map((kind, index) => ({
-    ...{
-      option: `${kind.toLowerCase()}-subnet`,
-      text: `Subnet for ${kind}s`,
-      proposal: proposals[index],
-      isSettled: true,
-    },
-    check: (answer) => {
+  const kinds = [
+    ['podSubnet', 'Pod'],
+    ['serviceSubnet', 'Service'],
+  ] as const;
+  return kinds.map(([option, kind], index) => ({
+    option,
+    text: `Subnet for ${kind}s`,
+    proposal: proposals[index],
+    isSettled: true,
+    check: (answer: string) => {
       const [, ip = '', prefix] = /^([^%]+)\/(\d{1,3})$/.exec(answer) ?? [];
       const isValid =
         isIP(ip) !== 0 &&
@@ -132,55 +126,59 @@ function subnetQuestions({ address, distribution }: SetupAnswers): readonly Setu
   }));
 }
 
-function pathQuestion(option: string): SetupQuestion {
+function pathQuestion(option: 'kubeconfig' | 'kubeadmPatches'): Question<KubernetesAnswers> {
   return {
     option,
     text: 'Path',
-    check: (path) => (/^\/\P{Cc}*$/u.test(path) ? undefined : 'expected an absolute path'),
+    check: (path: string) => (/^\/\P{Cc}*$/u.test(path) ? undefined : 'expected an absolute path'),
   };
 }
 
-const KUBEADM_OPTIONS: readonly SetupQuestion[] = [
-  { option: 'run-kubeadm', text: 'Run kubeadm?' },
-  pathQuestion('kubeadm-patches'),
+const KUBEADM_OPTIONS: Questions<KubernetesAnswers> = [
+  { option: 'runKubeadm', text: 'Run kubeadm?' },
+  pathQuestion('kubeadmPatches'),
   {
-    option: 'ignore-preflight-errors',
+    option: 'ignorePreflightErrors',
     text: 'Checks that kubeadm ignores',
     check: (list) =>
-      list.split(',').every((name) => /^[\w.-]+$/.test(name) && name.toLowerCase() !== 'all')
+      list.every((name) => /^[\w.-]+$/.test(name) && name.toLowerCase() !== 'all')
         ? undefined
         : 'expected the names of single checks, such as NumCPU,Mem',
   },
 ];
 
-function nodeMapEntries(map: string): readonly (readonly string[])[] {
-  return map.split(/[;,]/).map((entry) => entry.trim().split(/[:=]/));
+function nodeMapQuestion(nodes: readonly string[]): Question<KubernetesAnswers> {
+  return { option: 'nodeMap', text: 'Node names', check: (map) => checkNodeMap(nodes, map) };
 }
 
-function checkNodeMap(nodes: readonly string[], map: string): string | undefined {
-  const isValid = nodeMapEntries(map).every(
+/** As in the agent's parameter, semicolons also separate entries. */
+function nodeMapEntries(map: readonly string[]): readonly (readonly string[])[] {
+  return map.flatMap((each) => each.split(/[;,]/)).map((entry) => entry.trim().split(/[:=]/));
+}
+
+function checkNodeMap(nodes: readonly string[], nodeMap: readonly string[]): string | undefined {
+  const isValid = nodeMapEntries(nodeMap).every(
     ([node = '', name = '', extra]) =>
       nodes.includes(node) && KUBERNETES_NAME.test(name) && extra === undefined,
   );
   if (!isValid)
     return `expected ${nodes.map((node) => `${node}:NAME`).join(',')}, where each NAME is a lowercase DNS name`;
   const names = nodes.flatMap((node) => [
-    ...new Set([node.toLowerCase(), kubernetesNodeName({ 'node-map': map }, node)]),
+    ...new Set([node.toLowerCase(), kubernetesNodeName({ nodeMap }, node)]),
   ]);
   return new Set(names).size === names.length
     ? undefined
     : "each node needs its own name, which is not the other node's";
 }
 
-export function kubernetesNodeName(answers: SetupAnswers, node: string): string {
+export function kubernetesNodeName(answers: KubernetesOptions, node: string): string {
   return (
-    nodeMapEntries(answers['node-map'] ?? '').find(([name]) => name === node)?.[1] ??
-    node.toLowerCase()
+    nodeMapEntries(answers.nodeMap ?? []).find(([name]) => name === node)?.[1] ?? node.toLowerCase()
   );
 }
 
 /** Returns `--node-map` in the format of the agent's parameter. */
-export function nodeMapParameter({ 'node-map': map }: SetupAnswers): string | undefined {
+export function nodeMapParameter({ nodeMap: map }: KubernetesOptions): string | undefined {
   return map === undefined
     ? undefined
     : nodeMapEntries(map)

@@ -5,6 +5,7 @@ import { NO_PORT_FINDINGS, type PortFindings, testPort } from '../common/port-te
 import { type NodePair, withLocalFirst } from '../../change/nodes.ts';
 import {
   backupStamp,
+  type Pair,
   type PlanningContext,
   type RecipeCompletion,
   type RecipePlan,
@@ -17,19 +18,18 @@ import { KUBELET_PORT } from './files.ts';
 import { inspectKubernetesHosts, type KubernetesHosts } from './hosts.ts';
 import { planKine } from './kine.ts';
 import { planExistingCluster, planNewCluster } from './plan.ts';
+import type { KubernetesAnswers, KubernetesOptions } from './answers.ts';
 
 export async function inspectAndComplete(
-  context: PlanningContext,
+  context: Pair & { readonly given: KubernetesOptions },
 ): Promise<Result<RecipeCompletion, readonly string[]> | undefined> {
-  const { nodes, cib, answers: given } = context;
+  const { nodes, cib, given } = context;
   if (findAgent(cib) === undefined) return undefined;
   // The other options have been compared with the setup, unless its resources were renamed.
   const isCompared = readKubernetesSetup(context) !== undefined;
-  const answers = Object.fromEntries(
-    Object.entries(given).filter(
-      ([option]) => !isCompared || option === 'run-kubeadm' || option === 'kubeconfig',
-    ),
-  );
+  const answers = isCompared
+    ? { runKubeadm: given.runKubeadm, kubeconfig: given.kubeconfig }
+    : given;
   const hosts = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
   if (!hosts.ok) return fail([hosts.fault]);
   const empty = isCompared ? emptyCompletion(hosts.value, given) : undefined;
@@ -49,23 +49,29 @@ async function testKubeletPort(nodes: NodePair, hosts: KubernetesHosts): Promise
 }
 
 export async function inspectAndPlan(
-  context: PlanningContext,
+  context: PlanningContext<KubernetesAnswers>,
 ): Promise<Result<RecipePlan, readonly string[]>> {
   const { nodes, answers } = context;
   const inspected = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
   if (!inspected.ok) return fail([inspected.fault]);
   const hosts = withFurthestFirst(inspected.value);
-  const { address, datastore: kind } = answers;
+  const { address } = answers;
   const facts = { ...context, hosts, clients: [{ ip: address }], stamp: backupStamp() };
   const port = await testKubeletPort(nodes, hosts);
   const errors = [
     ...port.errors,
-    ...(kind === 'existing' ? findRunningClusterErrors : findNewClusterErrors)(hosts, answers),
-    ...findProgramErrors(hosts, answers['run-kubeadm'] === undefined ? [] : ['kubelet', 'kubectl']),
+    ...(answers.datastore === 'existing'
+      ? findRunningClusterErrors(hosts, answers)
+      : findNewClusterErrors(hosts, answers)),
+    ...findProgramErrors(hosts, answers.runKubeadm === undefined ? [] : ['kubelet', 'kubectl']),
     ...(address === undefined ? [] : await checkFloatingAddress(nodes, address)),
   ];
-  if (kind === 'existing') return errors.length > 0 ? fail(errors) : planExistingCluster(facts);
-  const datastore = await (kind === 'kine' ? planKine : planEtcd)(facts);
+  if (answers.datastore === 'existing')
+    return errors.length > 0 ? fail(errors) : planExistingCluster(facts);
+  const datastore =
+    answers.datastore === 'kine'
+      ? await planKine({ ...facts, answers })
+      : await planEtcd({ ...facts, answers });
   if (!datastore.ok) return fail([...errors, ...datastore.fault]);
-  return errors.length > 0 ? fail(errors) : planNewCluster(facts, datastore.value);
+  return errors.length > 0 ? fail(errors) : planNewCluster({ ...facts, answers }, datastore.value);
 }

@@ -1,22 +1,22 @@
 /** Tells the user what remains to be done after the recipe. */
 import { shellLine } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import { DATASTORE_TLS } from './datastore.ts';
 import { API_PORT, K3S_KUBELET_FILE, KUBEADM_ADMIN, kubeadmFile } from './files.ts';
 import { hostAndPort, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { kubernetesNodeName } from './questions.ts';
+import type { NewClusterAnswers } from './answers.ts';
 
 export const COMPLETE_SUMMARY = 'When a node is fenced, its Pods are released to the other node.';
 export const KUBEADM_SUMMARY = `To use kubectl, run export KUBECONFIG=${KUBEADM_ADMIN}. A node becomes Ready when a Pod network is installed.`;
 
 export function newClusterSummary(
   hosts: KubernetesHosts,
-  answers: SetupAnswers,
+  answers: NewClusterAnswers,
   endpoint: string,
 ): readonly string[] {
-  const api = `The address of the API is https://${hostAndPort(answers['address'] ?? '', API_PORT)}.`;
-  if (answers['run-kubeadm'] !== undefined) return [api, COMPLETE_SUMMARY, KUBEADM_SUMMARY];
-  if (answers['distribution'] === 'kubeadm')
+  const api = `The address of the API is https://${hostAndPort(answers.address, API_PORT)}.`;
+  if (answers.runKubeadm !== undefined) return [api, COMPLETE_SUMMARY, KUBEADM_SUMMARY];
+  if (answers.distribution === 'kubeadm')
     return [
       api,
       `Kubernetes does not run yet. Review ${kubeadmFile('NODE')} on each node, and then run:`,
@@ -42,7 +42,7 @@ function hasPassword(endpoint: string): boolean {
 
 function k3sOptions(
   { node, address }: KubernetesHost,
-  answers: SetupAnswers,
+  answers: NewClusterAnswers,
   endpoint: string,
 ): readonly string[] {
   const options = {
@@ -52,13 +52,13 @@ function k3sOptions(
       'datastore-certfile': DATASTORE_TLS.clientCert,
       'datastore-keyfile': DATASTORE_TLS.clientKey,
     }),
-    'tls-san': answers['address'],
-    'cluster-cidr': answers['pod-subnet'],
-    'service-cidr': answers['service-subnet'],
+    'tls-san': answers.address,
+    'cluster-cidr': answers.podSubnet,
+    'service-cidr': answers.serviceSubnet,
     'node-name': kubernetesNodeName(answers, node),
     'node-ip': address,
     'advertise-address': address,
     'kubelet-arg': `config=${K3S_KUBELET_FILE}`,
   };
-  return Object.entries(options).map(([name, value = '']) => shellLine(`--${name}`, value));
+  return Object.entries(options).map(([name, value]) => shellLine(`--${name}`, value));
 }

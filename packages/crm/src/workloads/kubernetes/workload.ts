@@ -8,12 +8,20 @@ import { readKubernetesSetup } from './inspect.ts';
 import { inspectAndComplete, inspectAndPlan } from './recipe.ts';
 import { kubernetesQuestions } from './questions.ts';
 import { listDisks } from '../volume/device.ts';
+import { KUBERNETES_OPTIONS, type KubernetesAnswers } from './answers.ts';
 
-export const KUBERNETES: Workload = {
+export const KUBERNETES: Workload<KubernetesAnswers> = {
   name: 'kubernetes',
+  options: KUBERNETES_OPTIONS,
+  roles: { address: ['address'], exclusive: ['address', 'disk'] },
   questions: kubernetesQuestions,
   readSetup: readKubernetesSetup,
   survey: listDisks,
+  describe: ({ address, datastoreAddress }) => ({
+    application: address === undefined ? 'Kubernetes' : `Kubernetes at ${address}`,
+    data: 'its datastore',
+    claims: [address, datastoreAddress],
+  }),
   plan: inspectAndPlan,
   planCompletion: inspectAndComplete,
   isUnique: true,

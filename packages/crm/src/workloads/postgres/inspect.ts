@@ -5,8 +5,7 @@ import { HIDDEN_SETTING } from '../../core/change-report.ts';
 import { PACEMAKER_SECRETS } from '../../host/secret-files.ts';
 import { findReplicationAddresses } from '../common/address.ts';
 import { onBothNodes } from '../../change/nodes.ts';
-import { PASSWORD_OPTION, type PlanningContext } from '../common/plan.ts';
-import { isOnNetwork, NETWORK_OPTION } from '../common/replication/network.ts';
+import { isOnNetwork } from '../common/replication/network.ts';
 import { parameterEdit, type SettingUpdate } from '../common/setting-updates.ts';
 import {
   addressSetting,
@@ -21,8 +20,14 @@ import {
   valueSetting,
 } from '../common/setting.ts';
 import { sharedFilesSettings } from '../common/shared-files.ts';
+import type { Pair, RepeatContext } from '../common/plan.ts';
+import type { DatabaseAnswers, PostgresAnswers } from './questions.ts';
 
-export function readPostgresSetup(context: PlanningContext): FinishedSetup | undefined {
+type Synchronous = PostgresAnswers['synchronous'];
+
+export function readPostgresSetup(
+  context: RepeatContext<PostgresAnswers>,
+): FinishedSetup<PostgresAnswers> | undefined {
   const {
     cib,
     answers: { name = '' },
@@ -45,21 +50,21 @@ export function readPostgresSetup(context: PlanningContext): FinishedSetup | und
 
 /** `clients` are the resources that have their own copy of the port and the password. */
 export function databaseSettings(
-  context: PlanningContext,
+  context: Pair,
   id: string,
   clients: readonly string[] = [],
-): Settings {
+): Settings<DatabaseAnswers> {
   return {
     port: valueSetting(parameterOf(context.cib, id, 'port') ?? '5432', {
       normalize: Number,
       fix: editAdvice(id, ...clients),
     }),
-    [PASSWORD_OPTION]: passwordSetting(context, id, clients),
-    [NETWORK_OPTION]: networkSetting(context, id),
+    password: passwordSetting(context, id, clients),
+    replicationNetwork: networkSetting(context, id),
   };
 }
 
-function networkSetting({ cib, nodes }: PlanningContext, id: string): Setting {
+function networkSetting({ cib, nodes }: Pair, id: string): Setting {
   const names = nodes.map(({ name }) => name);
   const hosts = readPostgresAddresses(parameterOf(cib, id, 'addresses') ?? '');
   return async (requested) => {
@@ -71,22 +76,22 @@ function networkSetting({ cib, nodes }: PlanningContext, id: string): Setting {
   };
 }
 
-function synchronousAnswer(cib: XmlElement, id: string): string {
+function synchronousAnswer(cib: XmlElement, id: string): Synchronous {
   const valueOf = (name: string): boolean | undefined => parseBoolean(parameterOf(cib, id, name));
   if (valueOf('synchronous_strict') === true) return 'strict';
   return valueOf('synchronous') === false ? 'no' : 'yes';
 }
 
-const SYNCHRONOUS_EFFECTS: Readonly<Record<string, string>> = {
+const SYNCHRONOUS_EFFECTS: Readonly<Record<Synchronous, string>> = {
   no: 'a failover can then lose the latest commits',
   yes: 'commits then wait for the standby, unless it is down',
   strict: 'commits then wait for as long as the standby is down',
 };
 
 /** The agent reloads these parameters without a restart. */
-function synchronousUpdate(id: string, answer: string): SettingUpdate {
+function synchronousUpdate(id: string, answer: Synchronous): SettingUpdate {
   return {
-    text: `set --synchronous of ${id} to ${answer}; ${SYNCHRONOUS_EFFECTS[answer] ?? ''}`,
+    text: `set --synchronous of ${id} to ${answer}; ${SYNCHRONOUS_EFFECTS[answer]}`,
     edits: [
       parameterEdit(id, 'synchronous', String(answer !== 'no')),
       parameterEdit(id, 'synchronous_strict', answer === 'strict' ? 'true' : null),
@@ -94,11 +99,7 @@ function synchronousUpdate(id: string, answer: string): SettingUpdate {
   };
 }
 
-function passwordSetting(
-  { cib, nodes }: PlanningContext,
-  id: string,
-  clients: readonly string[],
-): Setting {
+function passwordSetting({ cib, nodes }: Pair, id: string, clients: readonly string[]): Setting {
   const value = parameterOf(cib, id, 'password');
   const isStashed = value === SECRET_IN_FILE;
   const commands = [id, ...clients].map((each) =>

@@ -1,7 +1,6 @@
 /** Plans a PostgreSQL primary, its standby and an address from what was found on the two nodes. */
 import { posix } from 'node:path';
 import { fail, formatPostgresAddresses, ok, type Result, SECRET_IN_FILE } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { formatVolumeBytes } from '../volume/text.ts';
 import {
@@ -13,7 +12,7 @@ import {
   promotionObjects,
 } from '../common/objects.ts';
 import type { DataLoss } from '../../change/plan.ts';
-import { PASSWORD_OPTION, type RecipePlan, type RecipeStep } from '../common/plan.ts';
+import type { RecipePlan, RecipeStep } from '../common/plan.ts';
 import { contentWarnings } from './contents.ts';
 import {
   allowReplicationStep,
@@ -29,6 +28,7 @@ import { isStoredPassword } from './password.ts';
 import { psqlCommand, type SourceServer } from './source.ts';
 import { reloadSteps, rotatedLogFile } from './host-tools.ts';
 import { sharedFilesAdvice, sharedFilesMeta } from '../common/shared-files.ts';
+import type { PostgresAnswers } from './questions.ts';
 
 export type PostgresNodeFacts = {
   readonly host: PostgresHost;
@@ -40,7 +40,7 @@ export type PostgresNodeFacts = {
 
 export type PostgresFacts = PostgresSite & {
   readonly cib: XmlElement;
-  readonly answers: SetupAnswers;
+  readonly answers: PostgresAnswers;
 };
 
 export type PostgresSite = {
@@ -56,8 +56,7 @@ export type PostgresSite = {
 
 export function planPostgres(facts: PostgresFacts): Result<RecipePlan, readonly string[]> {
   const { cib, nodes, server, stamp } = facts;
-  const { [PASSWORD_OPTION]: password = '', ...answers } = facts.answers;
-  const { name = '', address = '' } = answers;
+  const { name, address, password } = facts.answers;
   const [{ data: first }] = nodes;
   const objects = postgresObjects(facts);
   const errors = [
@@ -74,7 +73,6 @@ export function planPostgres(facts: PostgresFacts): Result<RecipePlan, readonly 
   );
   const needsPassword = server?.storedPassword === '';
   return ok({
-    answers,
     steps: [
       { kind: 'secret', resource: name },
       ...(needsPassword ? [{ kind: 'password', node: first.node, psql } as const] : []),
@@ -94,7 +92,7 @@ export function planPostgres(facts: PostgresFacts): Result<RecipePlan, readonly 
       replica: { kind: 'postgres', psql },
     },
     ...(server === undefined ? {} : { originalNode: first.node }),
-    summary: [...summaryLines(facts), ...sharedFilesAdvice(facts.answers)],
+    summary: [...summaryLines(facts), ...sharedFilesAdvice(facts.answers, name)],
   });
 }
 
@@ -201,7 +199,7 @@ function nodeSteps(facts: PostgresFacts, node: PostgresNodeFacts): readonly Reci
   const { data, host } = node;
   const { answers, binaries, stamp } = facts;
   return [
-    ...reloadSteps(host, { name: answers['name'] ?? '', binaries, directory: data.directory }),
+    ...reloadSteps(host, { name: answers.name, binaries, directory: data.directory }),
     ...stopServersSteps(facts, node),
     (isKept(facts, data) ? keepDirectoryStep : freeDirectoryStep)(data, stamp),
   ];
@@ -264,9 +262,9 @@ function summaryLines({
   const reload = host.hasDebianTools
     ? 'systemctl reload postgresql'
     : `sudo -u postgres ${binaries}/pg_ctl reload -D ${data.directory}`;
-  const { address = '', name = '' } = answers;
+  const { address, name } = answers;
   return [
-    `The standby streams ${answers['synchronous'] === 'no' ? 'asynchronously' : 'synchronously'}. Clients connect with:`,
+    `The standby streams ${answers.synchronous === 'no' ? 'asynchronously' : 'synchronously'}. Clients connect with:`,
     `  psql "host=${address} port=${port} user=postgres dbname=postgres"`,
     server === undefined
       ? "Password logins are accepted from the nodes' subnets."
@@ -278,7 +276,7 @@ function summaryLines({
 
 function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
   const { cib, answers, nodes, server, binaries, port } = facts;
-  const { name = '', address = '' } = answers;
+  const { name, address } = answers;
   const [{ data }] = nodes;
   const configFile = server?.settings['config_file'];
   return [
@@ -293,8 +291,8 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
           ? rotatedLogFile(name, data)
           : undefined,
         port: String(port),
-        synchronous: String(answers['synchronous'] !== 'no'),
-        synchronous_strict: answers['synchronous'] === 'strict' ? 'true' : undefined,
+        synchronous: String(answers.synchronous !== 'no'),
+        synchronous_strict: answers.synchronous === 'strict' ? 'true' : undefined,
         create_on: server === undefined ? data.node : undefined,
         password: SECRET_IN_FILE,
         addresses: formatPostgresAddresses(nodes.map((node) => [node.host.node, node.address])),

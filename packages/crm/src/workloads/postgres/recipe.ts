@@ -1,26 +1,17 @@
-/** The recipe `crm setup postgres`: asks its questions, inspects both nodes and passes the findings to the planner. */
+/** The recipe `crm setup postgres`: inspects both nodes and passes the findings to the planner. */
 import { fail, ok, postgresInstallAdvice, type Result } from '@holdfast/base';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { formatVolumeBytes } from '../volume/text.ts';
-import { ADDRESS_QUESTION, checkFloatingAddress } from '../common/address.ts';
+import { checkFloatingAddress } from '../common/address.ts';
 import { type NodePair, onBothNodes, type RecipeNode, startingWith } from '../../change/nodes.ts';
-import { nameQuestion } from '../common/objects.ts';
-import {
-  backupStamp,
-  PASSWORD_OPTION,
-  type PlanningContext,
-  type RecipePlan,
-} from '../common/plan.ts';
+import { backupStamp, type PlanningContext, type RecipePlan } from '../common/plan.ts';
 import { type PortFindings, testPort } from '../common/port-test.ts';
 import { inspectReachableLink } from '../common/replication/reachable.ts';
-import { NETWORK_OPTION, networkQuestion } from '../common/replication/network.ts';
 import {
   inspectDirectory,
   inspectPostgresHost,
   type PostgresHost,
   type PostgresInstance,
 } from './instances.ts';
-import { checkPassword } from './password.ts';
 import {
   isKept,
   planPostgres,
@@ -29,7 +20,8 @@ import {
   separateConfiguration,
 } from './plan.ts';
 import { checkCopyRequirements, psqlCommand, querySource, type SourceServer } from './source.ts';
-import { sharedFilesQuestions } from '../common/shared-files.ts';
+import type { Given } from '../common/answers.ts';
+import type { PostgresAnswers } from './questions.ts';
 
 type HostPair = readonly [PostgresHost, PostgresHost];
 
@@ -38,53 +30,13 @@ type Database = Pick<PostgresFacts, 'binaries' | 'port' | 'server'> & {
   readonly directory: string;
 };
 
-const DEFAULT_PORT = 5432;
 const VERSION_MIN = 14;
 
-export function postgresQuestions(
-  nodes: readonly string[],
-  answers: SetupAnswers,
-): readonly SetupQuestion[] {
-  return [
-    ADDRESS_QUESTION,
-    {
-      option: 'data',
-      text: 'Create a new database, or replicate an existing one?',
-      choices: [
-        { word: 'new', help: 'create an empty database' },
-        ...nodes.map((word) => ({ word, help: `replicate the database that runs on ${word}` })),
-      ],
-    },
-    {
-      option: PASSWORD_OPTION,
-      text: 'Password of the role postgres',
-      isSecret: true,
-      check: checkPassword,
-    },
-    {
-      option: 'synchronous',
-      text: 'Should commits wait for the standby?',
-      proposal: 'yes',
-      choices: [
-        { word: 'yes', help: 'a failover loses no commit' },
-        { word: 'no', help: 'commits are faster, but a failover can lose the latest ones' },
-        { word: 'strict', help: 'like yes, but commits are blocked while either node is down' },
-      ],
-    },
-    {
-      ...{ option: 'port', text: 'Port', proposal: String(DEFAULT_PORT), isSettled: true },
-      check: (port) =>
-        /^\d+$/.test(port) && Number(port) >= 1024 && Number(port) <= 65_535
-          ? undefined
-          : 'expected a number from 1024 to 65535',
-    },
-    ...(answers[NETWORK_OPTION] === undefined ? [] : [networkQuestion(nodes)]),
-    ...sharedFilesQuestions(answers),
-    nameQuestion('db'),
-  ];
-}
-
-export async function listDatabases(nodes: NodePair): Promise<readonly string[]> {
+export async function listDatabases(
+  nodes: NodePair,
+  { data }: Given<PostgresAnswers>,
+): Promise<readonly string[]> {
+  if (data !== undefined) return [];
   const hosts = await onBothNodes(nodes, inspectPostgresHost);
   const instances = hosts.ok ? hosts.value.flatMap((host) => host.instances) : [];
   return instances
@@ -100,9 +52,9 @@ function describeInstance(instance: PostgresInstance): string {
 }
 
 export async function inspectAndPlan(
-  context: PlanningContext,
+  context: PlanningContext<PostgresAnswers>,
 ): Promise<Result<RecipePlan, readonly string[]>> {
-  const nodes = startingWith(context.nodes, context.answers['data'] ?? '');
+  const nodes = startingWith(context.nodes, context.answers.data);
   const ordered = { ...context, nodes };
   const inspected = await inspectReachableLink(ordered, 'PostgreSQL', async (replication) => {
     const facts = await inspectNodes(ordered, replication.addresses);
@@ -119,7 +71,7 @@ export async function inspectAndPlan(
   const errors = [
     ...port.errors,
     ...(await checkPeer(nodes[1], facts)),
-    ...(await checkFloatingAddress(nodes, context.answers['address'] ?? '')),
+    ...(await checkFloatingAddress(nodes, context.answers.address)),
   ];
   if (!plan.ok || errors.length > 0) return fail([...(plan.ok ? [] : plan.fault), ...errors]);
   return ok({
@@ -139,16 +91,16 @@ export function testPostgresPort(
 }
 
 async function inspectNodes(
-  context: PlanningContext,
+  context: PlanningContext<PostgresAnswers>,
   addresses: readonly [string, string],
 ): Promise<Result<PostgresFacts, string>> {
   const { nodes, cib, answers } = context;
   const hosts = await onBothNodes(nodes, inspectPostgresHost);
   if (!hosts.ok) return hosts;
   const database =
-    answers['data'] === 'new'
+    answers.data === 'new'
       ? chooseNewDatabase(hosts.value, answers)
-      : await findExistingDatabase(nodes[0], hosts.value, Number(answers['port']));
+      : await findExistingDatabase(nodes[0], hosts.value, Number(answers.port));
   if (!database.ok) return database;
   const facts = await onBothNodes(nodes, async (node) => {
     const index = node === nodes[0] ? 0 : 1;
@@ -162,7 +114,7 @@ async function inspectNodes(
 
 function chooseNewDatabase(
   [one, other]: HostPair,
-  answers: SetupAnswers,
+  answers: PostgresAnswers,
 ): Result<Database, string> {
   const [newest] = [...one.binaries]
     .filter(
@@ -178,8 +130,8 @@ function chooseNewDatabase(
       `both nodes need the same major version of PostgreSQL, ${VERSION_MIN} or later, in the same directory; found ${installed.join(' and ')}`,
     );
   }
-  const directory = `${one.home}/${answers['name'] ?? ''}`;
-  return ok({ directory, binaries: newest[1], port: Number(answers['port']), server: undefined });
+  const directory = `${one.home}/${answers.name}`;
+  return ok({ directory, binaries: newest[1], port: Number(answers.port), server: undefined });
 }
 
 async function findExistingDatabase(

@@ -6,9 +6,11 @@ import { postgresRemoval } from './remove.ts';
 import type { Workload } from '../common/workload.ts';
 import { PASSWORD, type PasswordStep } from './password.ts';
 import { findStaleOriginal, standbyProgress } from './standby.ts';
-import { inspectAndPlan, listDatabases, postgresQuestions } from './recipe.ts';
+import { inspectAndPlan, listDatabases } from './recipe.ts';
 import { readPostgresSetup } from './inspect.ts';
 import { planDatabaseMove } from './move-database.ts';
+import { POSTGRES_OPTIONS, type PostgresAnswers, postgresQuestions } from './questions.ts';
+import { withSharedFilesChecked } from '../common/shared-files.ts';
 
 declare module '../common/plan.ts' {
   interface Steps {
@@ -19,12 +21,19 @@ declare module '../common/plan.ts' {
   }
 }
 
-export const POSTGRES: Workload = {
+export const POSTGRES: Workload<PostgresAnswers> = {
   name: 'postgres',
+  options: POSTGRES_OPTIONS,
+  roles: { address: ['address'], exclusive: ['address'] },
   questions: postgresQuestions,
   readSetup: readPostgresSetup,
   survey: listDatabases,
-  plan: inspectAndPlan,
+  describe: ({ address = '', data = '' }) => ({
+    application: `PostgreSQL at ${address}`,
+    data: data === 'new' ? 'a new database' : `the database of ${data}`,
+    claims: [address],
+  }),
+  plan: withSharedFilesChecked(inspectAndPlan),
   owns: isAgent('ocf:holdfast:postgres'),
   steps: { password: PASSWORD },
   storage: {

@@ -20,6 +20,7 @@ import { planData } from '../volume/data/plan.ts';
 import type { ServiceStorage, Planned, Application } from '../common/application.ts';
 import { withoutStorage } from './plan.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
+import type { ServiceAnswers } from './questions.ts';
 
 export type Companion = {
   readonly id: string;
@@ -38,8 +39,8 @@ if [ -d "$1" ]; then echo kind=directory; elif [ -e "$1" ] || [ -L "$1" ]; then 
 export function findCompanion({
   cib,
   answers,
-}: Omit<PlanningContext, 'nodes'>): Result<Companion, string> {
-  const { with: wanted = '', name = '', mount } = answers;
+}: Omit<PlanningContext<ServiceAnswers>, 'nodes'>): Result<Companion, string> {
+  const { with: wanted = '', name, mount } = answers;
   const cluster = readClusterFromXml(cib, wallClockNow());
   const found = findCompanionResource(cluster, wanted);
   if (!found.ok) return fail(`--with ${wanted}: ${found.fault}`);
@@ -62,7 +63,7 @@ export function findCompanion({
 }
 
 export async function planBeside(
-  { nodes, answers }: PlanningContext,
+  { nodes, answers }: PlanningContext<ServiceAnswers>,
   companion: Companion,
   application: Application,
 ): Planned<ServiceStorage> {
@@ -73,8 +74,8 @@ export async function planBeside(
   const created = await directorySteps(startingWith(nodes, node)[0], companion, application.owner);
   if (!created.ok) return fail([created.fault]);
   const data = await planData({
-    ...{ nodes, directory, application, copyFrom: answers['copy-from'] },
-    isContainerized: 'compose' in answers,
+    ...{ nodes, directory, application, copyFrom: answers.copyFrom },
+    isContainerized: answers.compose !== undefined,
     target: { kind: 'mounted', node },
   });
   if (!data.ok) return data;

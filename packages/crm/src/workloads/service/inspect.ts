@@ -7,14 +7,14 @@ import { cibSectionElements } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Setup } from '@holdfast/status';
 import { probeNode } from '../../change/nodes.ts';
-import type { PlanningContext, RepeatContext } from '../common/plan.ts';
+import type { RepeatContext } from '../common/plan.ts';
 import { idOf, setupsIn } from '../common/setups.ts';
 import { findCompanionResource } from './companion.ts';
 import { parseServiceProgram } from '../units/program.ts';
 import { normalizeMountPoint } from '../volume/answers.ts';
 import { agentCheckUpdate, planProgramsUpdate, programOf } from '../units/update.ts';
 import type { PlannedUpdate } from '../common/setting-updates.ts';
-import { repeatedAnswer, type ApplicationContext } from '../common/application.ts';
+import type { ApplicationAnswers, ApplicationContext } from '../common/application.ts';
 import { composeSettings } from '../compose/inspect.ts';
 import {
   addressSetting,
@@ -31,11 +31,15 @@ import {
 } from '../common/setting.ts';
 import { volumeSettings } from '../volume/inspect.ts';
 import { sharedFilesSettings } from '../common/shared-files.ts';
+import type { ServiceAnswers } from './questions.ts';
+import type { CheckAnswers } from '../common/checks.ts';
 
 /** systemd forgets the names in `Alias=` when the setup disables the unit. */
 const LIST_ALIASES = `{ systemctl show --property=Names --value -- "$1"; systemctl cat -- "$1" | sed -n 's/^Alias *=//p'; } | tr ' ' '\\n' | emit name`;
 
-export function readServiceSetup(context: RepeatContext): FinishedSetup | undefined {
+export function readServiceSetup(
+  context: RepeatContext<ServiceAnswers>,
+): FinishedSetup<ServiceAnswers> | undefined {
   const { cib } = context;
   const setup = findService(context);
   if (setup?.program === undefined) return undefined;
@@ -64,19 +68,21 @@ export function readServiceSetup(context: RepeatContext): FinishedSetup | undefi
     },
     unstored: [
       'data',
-      'copy-from',
-      ...(isCompose ? [] : ['local']),
-      ...(isMountUnknown ? ['mount'] : []),
+      'copyFrom',
+      ...(isCompose ? [] : (['local'] as const)),
+      ...(isMountUnknown ? (['mount'] as const) : []),
     ],
+    // A new list of programs decides which resource has the check, and a new check may already have the new address.
+    updatedFirst: ['service', 'check', 'ready'],
   };
 }
 
 /** The default name changes with `--mount` or `--service`, so the address identifies a service too. */
-function findService({ cib, answers, given }: RepeatContext): Setup | undefined {
+function findService({ cib, answers, given }: RepeatContext<ServiceAnswers>): Setup | undefined {
   const services = setupsIn(cib).filter(({ program }) => program !== undefined);
-  const named = services.find(({ name }) => name === answers['name']);
+  const named = services.find(({ name }) => name === answers.name);
   const { address } = given;
-  if (named !== undefined || address === undefined || 'name' in given) return named;
+  if (named !== undefined || address === undefined || given.name !== undefined) return named;
   return services.find(
     ({ name }) =>
       canonicalAddress(parameterOf(cib, `${name}-address`, 'ip') ?? '') ===
@@ -106,7 +112,10 @@ function mountOf(cib: XmlElement, ids: readonly string[]): string | undefined {
   })[0];
 }
 
-function programSettings(context: ApplicationContext, ids: readonly string[]): Settings {
+function programSettings(
+  context: ApplicationContext,
+  ids: readonly string[],
+): Settings<ApplicationAnswers> {
   const { cib } = context;
   const commands = ids.filter((id) => agentOf(cib, id) === 'service');
   const users = new Set(commands.map((id) => parameterOf(cib, id, 'user') ?? 'root'));
@@ -122,16 +131,17 @@ function programSettings(context: ApplicationContext, ids: readonly string[]): S
   };
 }
 
-function programsSetting(context: ApplicationContext, ids: readonly string[]): Setting {
+function programsSetting(
+  context: ApplicationContext,
+  ids: readonly string[],
+): Setting<readonly string[]> {
   const { cib, nodes, answers } = context;
-  const programs = ids.flatMap((id) => programOf(cib, id) ?? []);
-  const current = programs.join('\n');
-  return async (requested) => {
-    const wanted = repeatedAnswer(requested);
+  const current = ids.flatMap((id) => programOf(cib, id) ?? []);
+  return async (wanted) => {
     const update = (): Promise<PlannedUpdate> =>
-      planProgramsUpdate({ ...context, answers: { ...answers, service: requested } }, ids);
-    if (wanted.length !== programs.length) return ok({ current, update });
-    for (const [index, program] of programs.entries()) {
+      planProgramsUpdate({ ...context, answers: { ...answers, service: wanted } }, ids);
+    if (wanted.length !== current.length) return ok({ current, update });
+    for (const [index, program] of current.entries()) {
       if (program === wanted[index]) continue;
       if (parseServiceProgram(program, '').kind === 'command')
         return ok({ current, fix: editAdvice(...ids)(), update });
@@ -144,7 +154,10 @@ function programsSetting(context: ApplicationContext, ids: readonly string[]): S
 }
 
 /** Before 0.6.0, a command had its check in a parameter. */
-function checkSettings({ cib, answers }: PlanningContext, id: string): Settings {
+function checkSettings(
+  { cib, answers }: RepeatContext<CheckAnswers>,
+  id: string,
+): Settings<CheckAnswers> {
   const stored = (prefix: string): readonly string[] =>
     ['tcp', 'url', 'command'].flatMap((kind) => parameterOf(cib, id, `${prefix}_${kind}`) ?? []);
   const oneOf = (values: readonly (string | undefined)[], option: 'check' | 'ready'): Setting =>

@@ -6,15 +6,16 @@ import { serviceCheckAdvice } from '../common/checks.ts';
 import type { Application, ServiceStorage } from '../common/application.ts';
 import { sharedFilesAdvice } from '../common/shared-files.ts';
 import { hasOnlyTimers } from '../units/timers.ts';
+import type { ServiceAnswers } from './questions.ts';
 
-export type ServiceParts = Omit<PlanningContext, 'nodes'> & {
+export type ServiceParts = Omit<PlanningContext<ServiceAnswers>, 'nodes'> & {
   readonly application: Result<Application, readonly string[]>;
   readonly storage: Result<ServiceStorage, readonly string[]>;
 };
 
 export function planService(parts: ServiceParts): Result<RecipePlan, readonly string[]> {
   const { cib, answers, application, storage } = parts;
-  const { address, name = '' } = answers;
+  const { address, name } = answers;
   const errors = [
     ...[storage, application].flatMap((part) => (part.ok ? [] : part.fault)),
     ...findValueConflicts(cib, address === undefined ? [] : [address]),
@@ -39,8 +40,8 @@ function combine(
   application: Application,
   storage: ServiceStorage,
 ): RecipePlan {
-  const { name = '', address } = answers;
-  const isOnTrial = answers['with'] !== undefined;
+  const { name, address } = answers;
+  const isOnTrial = answers.with !== undefined;
   const members = [
     ...storage.members,
     ...(address === undefined ? [] : [addressObject(cib, `${name}-address`, address)]),
@@ -49,7 +50,6 @@ function combine(
   const ids = members.map(objectId);
   const group = ['group', name, ...ids];
   return {
-    answers,
     steps: [
       ...application.prepare,
       ...storage.steps,
@@ -70,7 +70,7 @@ function combine(
       ...(address === undefined ? [] : [`Clients connect to ${address}.`]),
       ...storage.summary,
       ...application.summary,
-      ...sharedFilesAdvice(answers),
+      ...sharedFilesAdvice(answers, name),
       ...(hasOnlyTimers(answers) ? [] : serviceCheckAdvice(answers, `${name}-service`)),
     ],
   };

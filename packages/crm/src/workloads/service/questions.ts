@@ -1,34 +1,78 @@
-/** The questions of `crm setup service`. */
+/** The answers and questions of `crm setup service`. */
 import { posix } from 'node:path';
-import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { ADDRESS_QUESTION } from '../common/address.ts';
 import { nameQuestion } from '../common/objects.ts';
 import { serviceCheckQuestions, checkServiceAnswer } from '../common/checks.ts';
 import { idStem, mainProgramIndex } from '../units/plan.ts';
 import { parseServiceProgram, programName } from '../units/program.ts';
-import { NETWORK_OPTION, networkQuestion } from '../common/replication/network.ts';
-import { repeatedAnswer } from '../common/application.ts';
-import { parseDisks, normalizeMountPoint } from '../volume/answers.ts';
+import {
+  diskQuestion,
+  filesystemQuestion,
+  hasDisk,
+  normalizeMountPoint,
+  type VolumeAnswers,
+} from '../volume/answers.ts';
 import { isSystemDirectory, sharedFilesQuestions } from '../common/shared-files.ts';
 import { hasOnlyTimers } from '../units/timers.ts';
+import type { ApplicationAnswers } from '../common/application.ts';
+import { networkQuestions } from '../common/replication/network.ts';
+import {
+  type Given,
+  ifGiven,
+  isNone,
+  NONE,
+  type OptionForms,
+  type Question,
+  type Questions,
+  refused,
+} from '../common/answers.ts';
 
-const NO_DISK = 'none';
-const DISK_OPTIONS = ['mount', 'data', 'copy-from', NETWORK_OPTION];
+export type ServiceAnswers = ApplicationAnswers &
+  VolumeAnswers & { readonly name: string; readonly mount?: string | undefined };
 
-const MOUNT_QUESTION: SetupQuestion = {
+type Known = Given<ServiceAnswers>;
+
+export const SERVICE_OPTIONS: OptionForms<ServiceAnswers> = {
+  data: 'text',
+  mount: 'text',
+  address: 'text',
+  user: 'text',
+  check: 'text',
+  ready: 'text',
+  name: 'text',
+  engine: 'text',
+  project: 'text',
+  with: 'text',
+  disk: 'commas',
+  service: 'lines',
+  local: 'lines',
+  compose: 'text',
+  copyFrom: 'text',
+  sharedFiles: 'lines',
+  replicationNetwork: 'text',
+};
+
+const DISK_OPTIONS = ['mount', 'data', 'copyFrom', 'replicationNetwork'] as const;
+
+const MOUNT_QUESTION: Question<ServiceAnswers> = {
   option: 'mount',
   text: 'Mount point',
   check: checkMountAnswer,
 };
 
-const LOCAL_QUESTION: SetupQuestion = {
-  ...{ option: 'local', text: 'Storage that is not replicated' },
-  check: (list) => (list.includes(',') ? 'repeat the option instead of using commas' : undefined),
+const LOCAL_QUESTION: Question<ServiceAnswers> = {
+  option: 'local',
+  text: 'Storage that is not replicated',
+  check: (list) =>
+    list.some((each) => each.includes(','))
+      ? 'repeat the option instead of using commas'
+      : undefined,
 };
 
-const COMPOSE_QUESTIONS: readonly SetupQuestion[] = [
+const COMPOSE_QUESTIONS: Questions<ServiceAnswers> = [
   {
-    ...{ option: 'compose', text: 'Compose file' },
+    option: 'compose',
+    text: 'Compose file',
     check: (path) =>
       /[\p{Cc},]/u.test(path)
         ? 'the path must not contain a comma or a control character'
@@ -36,7 +80,8 @@ const COMPOSE_QUESTIONS: readonly SetupQuestion[] = [
   },
   { option: 'engine', text: 'Container engine' },
   {
-    ...{ option: 'project', text: 'Name of the Compose project' },
+    option: 'project',
+    text: 'Name of the Compose project',
     check: (name) =>
       /^[a-z\d][a-z\d_-]*$/.test(name)
         ? undefined
@@ -47,74 +92,48 @@ const COMPOSE_QUESTIONS: readonly SetupQuestion[] = [
 
 export function serviceQuestions(
   nodes: readonly string[],
-  answers: SetupAnswers,
-): readonly SetupQuestion[] {
-  const name = proposedName(answers) ?? answers['name'];
+  answers: Known,
+): Questions<ServiceAnswers> {
+  const name = proposedName(answers) ?? answers.name;
   return [
-    ...(answers['with'] === undefined
+    ...(answers.with === undefined
       ? [...diskQuestions(nodes, answers), ...forClients(answers, [ADDRESS_QUESTION])]
       : companionQuestions(nodes, answers)),
-    ...(answers['compose'] === undefined ? programQuestions(answers) : composeQuestions(answers)),
-    ...sharedFilesQuestions(answers),
+    ...(answers.compose === undefined ? programQuestions(answers) : composeQuestions(answers)),
+    ...sharedFilesQuestions(answers, answers.mount),
     ...(name === undefined ? [] : [nameQuestion(idStem(name))]),
   ];
 }
 
-export function hasDisk({ disk = NO_DISK }: SetupAnswers): boolean {
-  return disk !== NO_DISK;
-}
-
-/** Returns the questions about a disk that is required. */
-export function volumeQuestions(
-  nodes: readonly string[],
-  answers: SetupAnswers,
-): readonly [disk: SetupQuestion, ...SetupQuestion[]] {
-  return [
-    {
-      option: 'disk',
-      text: `Disk to replicate (one path, or ${nodes.map((node) => `${node}=PATH`).join(',')})`,
-      check: (answer) => {
-        const disks = parseDisks(nodes, answer);
-        return disks.ok ? undefined : disks.fault;
-      },
-    },
-    {
-      option: 'data',
-      text: 'Create a new filesystem, or keep an existing one?',
-      choices: [
-        { word: 'new', help: 'erase both disks and create an ext4 filesystem' },
-        ...nodes.map((word) => ({
-          word,
-          help: `keep the filesystem of ${word}; erase the other disk`,
-        })),
-      ],
-    },
-    ...(answers[NETWORK_OPTION] === undefined ? [] : [networkQuestion(nodes)]),
-  ];
-}
-
 /** A forgotten `--disk` must not yield a service without replication, so its related options make it required. */
-function diskQuestions(nodes: readonly string[], answers: SetupAnswers): readonly SetupQuestion[] {
-  const [disk, ...others] = volumeQuestions(nodes, answers);
+function diskQuestions(nodes: readonly string[], answers: Known): Questions<ServiceAnswers> {
+  const disk = diskQuestion(nodes);
   const isImplied =
-    answers['disk'] === undefined && DISK_OPTIONS.some((option) => option in answers);
+    answers.disk === undefined && DISK_OPTIONS.some((option) => answers[option] !== undefined);
   if (hasDisk(answers) || isImplied)
-    return [disk, ...others, MOUNT_QUESTION, ...ifGiven(answers, [copyQuestion(nodes, answers)])];
+    return [
+      disk,
+      filesystemQuestion(nodes),
+      ...networkQuestions(nodes, answers),
+      MOUNT_QUESTION,
+      ...ifGiven(answers, [copyQuestion(nodes, answers)]),
+    ];
   return [
     {
       ...disk,
-      proposal: NO_DISK,
-      check: (answer) => (answer === NO_DISK ? undefined : disk.check?.(answer)),
+      proposal: NONE,
+      check: (answer: readonly string[]) => (isNone(answer) ? undefined : disk.check?.(answer)),
     },
     ...refused(answers, DISK_OPTIONS, 'this option needs a disk'),
   ];
 }
 
-function companionQuestions(
-  nodes: readonly string[],
-  answers: SetupAnswers,
-): readonly SetupQuestion[] {
-  const unused = [...(hasDisk(answers) ? ['disk'] : []), 'data', NETWORK_OPTION];
+function companionQuestions(nodes: readonly string[], answers: Known): Questions<ServiceAnswers> {
+  const unused = [
+    ...(hasDisk(answers) ? (['disk'] as const) : []),
+    'data',
+    'replicationNetwork',
+  ] as const;
   return [
     { option: 'with', text: 'Resource that the service runs with' },
     ...ifGiven(answers, [MOUNT_QUESTION, ADDRESS_QUESTION, copyQuestion(nodes, answers)]),
@@ -122,29 +141,29 @@ function companionQuestions(
   ];
 }
 
-function copyQuestion(nodes: readonly string[], { data = 'new' }: SetupAnswers): SetupQuestion {
+function copyQuestion(nodes: readonly string[], { data = 'new' }: Known): Question<ServiceAnswers> {
   return {
-    option: 'copy-from',
+    option: 'copyFrom',
     text: 'Node whose files are copied',
     choices: nodes.map((word) => ({ word, help: `copy the files of ${word}` })),
     check: () => (data === 'new' ? undefined : 'files are copied only with --data new'),
   };
 }
 
-function programQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
-  const programs = repeatedAnswer(answers['service'] ?? '');
+function programQuestions(answers: Known): Questions<ServiceAnswers> {
+  const programs = answers.service ?? [''];
   const areUnits = programs.map((each) => parseServiceProgram(each, '').kind === 'unit');
   return [
     {
       option: 'service',
       text: 'Service (a systemd unit such as shop.service, or a command line)',
-      check: (answer) =>
-        repeatedAnswer(answer)
-          .map(checkServiceAnswer)
-          .find((error) => error !== undefined),
+      check: (answer) => answer.map(checkServiceAnswer).find((error) => error !== undefined),
     },
     {
-      ...{ option: 'user', text: 'User who runs the command', proposal: 'root', isSettled: true },
+      option: 'user',
+      text: 'User who runs the command',
+      proposal: 'root',
+      isSettled: true,
       check: (user) => {
         if (!areUnits.includes(false) && user !== 'root')
           return 'a unit has its own setting User=; omit this option';
@@ -160,7 +179,7 @@ function programQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
   ];
 }
 
-function composeQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
+function composeQuestions(answers: Known): Questions<ServiceAnswers> {
   return [
     ...ifGiven(answers, COMPOSE_QUESTIONS),
     ...serviceCheckQuestions(answers, false),
@@ -169,37 +188,19 @@ function composeQuestions(answers: SetupAnswers): readonly SetupQuestion[] {
 }
 
 /** Returns undefined until the answer from which the name is derived is known. */
-function proposedName(answers: SetupAnswers): string | undefined {
-  const { mount, compose, project, service } = answers;
+function proposedName(answers: Known): string | undefined {
+  const { mount, compose, project, service = [] } = answers;
   if (hasDisk(answers)) return mount;
   if (compose !== undefined) return project ?? posix.dirname(compose);
-  const [first] = repeatedAnswer(service);
+  const [first] = service;
   return first === undefined ? undefined : programName(parseServiceProgram(first, ''));
 }
 
 function forClients(
-  answers: SetupAnswers,
-  questions: readonly SetupQuestion[],
-): readonly SetupQuestion[] {
+  answers: Known,
+  questions: Questions<ServiceAnswers>,
+): Questions<ServiceAnswers> {
   return hasOnlyTimers(answers) ? ifGiven(answers, questions) : questions;
-}
-
-function ifGiven(
-  answers: SetupAnswers,
-  questions: readonly SetupQuestion[],
-): readonly SetupQuestion[] {
-  return questions.filter(({ option }) => answers[option] !== undefined);
-}
-
-function refused(
-  answers: SetupAnswers,
-  options: readonly string[],
-  error: string,
-): readonly SetupQuestion[] {
-  return ifGiven(
-    answers,
-    options.map((option) => ({ option, text: option, check: () => error })),
-  );
 }
 
 function checkMountAnswer(answer: string): string | undefined {

@@ -11,17 +11,19 @@ import { volumeBytes } from '../volume/disk-plan.ts';
 import { checkMountPoint } from '../volume/mount-point.ts';
 import { planService, withoutStorage } from './plan.ts';
 import { planProgramApplication } from '../units/plan.ts';
-import { hasDisk } from './questions.ts';
-import { normalizeMountPoint } from '../volume/answers.ts';
+import type { ServiceAnswers } from './questions.ts';
+import { hasDisk, normalizeMountPoint } from '../volume/answers.ts';
 import { emptyContent, planVolume, type VolumeContent, type VolumeFacts } from '../volume/plan.ts';
 import type { Planned, Application } from '../common/application.ts';
 
-export async function inspectAndPlan(context: PlanningContext): Planned<RecipePlan> {
+type ServiceContext = PlanningContext<ServiceAnswers>;
+
+export async function inspectAndPlan(context: ServiceContext): Planned<RecipePlan> {
   return withAddressChecked(context, await planByStorage(context));
 }
 
 /** Plans a service on a new volume for another recipe. The mount point must be empty, and stays writable. */
-export async function planOnEmptyVolume(context: PlanningContext): Planned<RecipePlan> {
+export async function planOnEmptyVolume(context: ServiceContext): Planned<RecipePlan> {
   const volume = await inspectVolume(context, { allowsFiles: false });
   if (!volume.ok) return fail([volume.fault]);
   const application = await planApplication(
@@ -36,7 +38,7 @@ export async function planOnEmptyVolume(context: PlanningContext): Planned<Recip
 }
 
 async function withAddressChecked(
-  { nodes, answers: { address } }: PlanningContext,
+  { nodes, answers: { address } }: ServiceContext,
   plan: Result<RecipePlan, readonly string[]>,
 ): Planned<RecipePlan> {
   if (address === undefined) return plan;
@@ -47,8 +49,8 @@ async function withAddressChecked(
   return ok({ ...plan.value, warnings });
 }
 
-async function planByStorage(context: PlanningContext): Planned<RecipePlan> {
-  if (context.answers['with'] !== undefined) return planWithCompanion(context);
+async function planByStorage(context: ServiceContext): Planned<RecipePlan> {
+  if (context.answers.with !== undefined) return planWithCompanion(context);
   if (hasDisk(context.answers)) return planOnVolume(context);
   const application = await planApplication(context, undefined);
   const storage = application.ok ? ok(withoutStorage(application.value)) : fail([]);
@@ -56,16 +58,16 @@ async function planByStorage(context: PlanningContext): Planned<RecipePlan> {
 }
 
 function planApplication(
-  context: PlanningContext,
+  context: ServiceContext,
   directory: string | undefined,
   sharedDirectory?: string,
 ): Planned<Application> {
-  const { name = '', compose } = context.answers;
+  const { name, compose } = context.answers;
   const plan = compose === undefined ? planProgramApplication : planComposeApplication;
   return plan({ ...context, name, directory, sharedDirectory });
 }
 
-async function planWithCompanion(context: PlanningContext): Planned<RecipePlan> {
+async function planWithCompanion(context: ServiceContext): Planned<RecipePlan> {
   const companion = findCompanion(context);
   if (!companion.ok) return fail([companion.fault]);
   const { directory, mountPoints } = companion.value;
@@ -77,7 +79,7 @@ async function planWithCompanion(context: PlanningContext): Planned<RecipePlan> 
   return planService({ ...context, application, storage });
 }
 
-async function planOnVolume(context: PlanningContext): Planned<RecipePlan> {
+async function planOnVolume(context: ServiceContext): Planned<RecipePlan> {
   const volume = await inspectVolume(context, { allowsFiles: true });
   if (!volume.ok) return fail([volume.fault]);
   const application = await planApplication(context, volume.value.directory);
@@ -93,21 +95,21 @@ async function planOnVolume(context: PlanningContext): Planned<RecipePlan> {
 }
 
 async function planContent(
-  { nodes, answers }: PlanningContext,
+  { nodes, answers }: ServiceContext,
   volume: VolumeFacts,
   application: Application,
 ): Planned<VolumeContent> {
   const sizeBytes = volumeBytes(diskPairOf(volume));
   const data = await planData({
-    ...{ nodes, application, directory: volume.directory, copyFrom: answers['copy-from'] },
-    isContainerized: 'compose' in answers,
+    ...{ nodes, application, directory: volume.directory, copyFrom: answers.copyFrom },
+    isContainerized: answers.compose !== undefined,
     target: volume.keepsData ? { kind: 'kept' } : { kind: 'new', sizeBytes },
   });
   return data.ok ? ok({ ...data.value, owner: application.owner }) : data;
 }
 
 async function inspectVolume(
-  context: PlanningContext,
+  context: ServiceContext,
   { allowsFiles }: { readonly allowsFiles: boolean },
 ): Promise<Result<VolumeFacts, string>> {
   const { data = '', mount = '' } = context.answers;

@@ -2,19 +2,37 @@
 import { ok } from '@holdfast/base';
 import { isAgent } from '../common/preparation.ts';
 import { prepareProgram } from '../units/prepare.ts';
-import type { Workload } from '../common/workload.ts';
-import { serviceQuestions } from './questions.ts';
+import type { SetupDescription, Workload } from '../common/workload.ts';
+import { SERVICE_OPTIONS, type ServiceAnswers, serviceQuestions } from './questions.ts';
 import { planComposeCorrections } from '../compose/corrections.ts';
 import { inspectAndPlan } from './recipe.ts';
 import { readServiceSetup } from './inspect.ts';
 import { listDisks } from '../volume/device.ts';
+import { withSharedFilesChecked } from '../common/shared-files.ts';
+import { type Given, NONE } from '../common/answers.ts';
+import { checkParameterName, SERVICE_CHECK } from '../common/checks.ts';
+import { hasDisk } from '../volume/answers.ts';
 
-export const SERVICE: Workload = {
+export const SERVICE: Workload<ServiceAnswers> = {
   name: 'service',
+  options: SERVICE_OPTIONS,
+  roles: {
+    application: ['service', 'compose'],
+    address: ['address'],
+    exclusive: ['address', 'disk', 'mount', 'service', 'compose'],
+    checks: [
+      SERVICE_CHECK,
+      // The setup of a command may have been begun by a release before 0.6.0.
+      { option: 'check', set: 'param', nameFor: (check) => checkParameterName('monitor', check) },
+      { option: 'ready', set: 'param', nameFor: (check) => checkParameterName('ready', check) },
+    ],
+  },
   questions: serviceQuestions,
   readSetup: readServiceSetup,
-  survey: listDisks,
-  plan: inspectAndPlan,
+  survey: (nodes, given) =>
+    given.with === undefined ? listDisks(nodes, given) : Promise.resolve([]),
+  describe: describeService,
+  plan: withSharedFilesChecked(inspectAndPlan),
   planCorrections: planComposeCorrections,
   owns: (agent) => agent.class === 'systemd' || isAgent('ocf:holdfast:service')(agent),
   prepare: prepareProgram,
@@ -25,3 +43,20 @@ export const SERVICE: Workload = {
         : {},
     ),
 };
+
+function describeService(answers: Given<ServiceAnswers>): SetupDescription {
+  const { service = [], compose, address, mount, with: companion, check = NONE } = answers;
+  const application = [
+    compose === undefined ? service.join(', ') : `the Compose project ${compose}`,
+    address === undefined ? '' : ` at ${address}`,
+    companion === undefined ? '' : `, on the node of ${companion}`,
+    check === NONE ? '' : `, checked with ${check}`,
+  ];
+  return {
+    application: application.join(''),
+    data: mount ?? (hasDisk(answers) ? 'its data' : undefined),
+    claims: [address, companion === undefined ? mount : undefined],
+    units: service.filter((each) => /\.(service|timer)$/.test(each)),
+    companion,
+  };
+}

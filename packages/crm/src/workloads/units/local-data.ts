@@ -2,9 +2,10 @@
 import { isBelow, listOf, ownValue, shellLine } from '@holdfast/base';
 import { isDataFile } from '@holdfast/compose';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
-import { repeatedAnswer, type ApplicationContext } from '../common/application.ts';
+import type { ApplicationContext } from '../common/application.ts';
 import type { LaunchFacts } from './launch.ts';
 import { programName, type ServiceProgram } from './program.ts';
+import { isNone } from '../common/answers.ts';
 
 type Launched = {
   readonly program: ServiceProgram;
@@ -91,8 +92,8 @@ export async function findLocalDataErrors(
   { nodes, given, answers, directory }: ApplicationContext,
   programs: readonly Launched[],
 ): Promise<readonly string[]> {
-  if (given === undefined || given['disk'] === 'none') return [];
-  const accepted = repeatedAnswer(answers['local']);
+  if (given === undefined || isNone(given.disk)) return [];
+  const accepted = answers.local ?? [];
   const errors: string[] = [];
   for (const { program, launch } of programs) {
     const found = await Promise.all(

@@ -18,11 +18,10 @@ import {
   type ServiceProgram,
 } from './program.ts';
 import {
-  type Planned,
-  repeatedAnswer,
-  STOP_SECONDS,
   type Application,
   type ApplicationContext,
+  type Planned,
+  STOP_SECONDS,
 } from '../common/application.ts';
 import { sharedFilesMeta } from '../common/shared-files.ts';
 import { awaitJobSteps, findTimerErrors } from './timers.ts';
@@ -59,9 +58,9 @@ export async function planProgramApplication(context: ApplicationContext): Plann
 export async function inspectPrograms(
   context: ApplicationContext,
 ): Planned<readonly InspectedProgram[]> {
-  const { service, user = 'root' } = context.answers;
+  const { service = [], user = 'root' } = context.answers;
   const programs: InspectedProgram[] = [];
-  for (const each of repeatedAnswer(service)) {
+  for (const each of service) {
     const inspected = await inspect(context.nodes, parseServiceProgram(each, user));
     if (!inspected.ok) return fail([inspected.fault]);
     programs.push(inspected.value);
@@ -152,7 +151,7 @@ function findErrors(
   const isInstalled = facts.some(
     ({ isPresent, absentPrograms }) => isPresent && absentPrograms.length === 0,
   );
-  const isUnmounted = (answers['data'] ?? 'new') !== 'new';
+  const isUnmounted = (answers.data ?? 'new') !== 'new';
   // A program on the volume is visible on one node at most.
   const shared = isInstalled || isUnmounted ? directory : undefined;
   // The user's IDs matter only for replicated files.

@@ -1,16 +1,15 @@
 /** What `--service NAME.timer` needs in addition to other units. Its job is the service that it triggers. */
 import { isTimerUnit, shellLine } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
-import { repeatedAnswer } from '../common/application.ts';
 import type { HostStep } from '../common/plan.ts';
 import type { LaunchFacts } from './launch.ts';
 import type { ProgramFacts } from './program.ts';
+import type { ApplicationAnswers } from '../common/application.ts';
 
 const AWAIT_JOB = `for second in $(seq 60); do case $(systemctl show --property=SubState --value -- "$0") in dead|failed|exited) exit 0 ;; esac; sleep 1; done; echo "$0 is still running; repeat the command when it has finished" >&2; exit 1`;
 
 /** Such a setup has no clients, so it needs neither an address nor a check. */
-export function hasOnlyTimers({ service }: SetupAnswers): boolean {
-  return service !== undefined && repeatedAnswer(service).every(isTimerUnit);
+export function hasOnlyTimers({ service }: ApplicationAnswers): boolean {
+  return service?.every(isTimerUnit) === true;
 }
 
 /** `listed` are the names of all programs of the setup. */

@@ -32,8 +32,9 @@ import {
   inspectDrbd,
   resourceFile,
 } from './drbd.ts';
-import { parseDisks } from './answers.ts';
+import { parseDisks, type VolumeAnswers } from './answers.ts';
 import type { SynchronizeStep } from './synchronize.ts';
+import { isNone } from '../common/answers.ts';
 
 export type DeviceNodeFacts = {
   /** The node's own address, which DRBD uses. */
@@ -61,7 +62,14 @@ type DevicePlan = Pick<RecipePlan, 'steps' | 'losses' | 'warnings'> & {
   readonly goal: Omit<RecipeGoal, 'dependents'>;
 };
 
-export async function listDisks(nodes: NodePair): Promise<readonly string[]> {
+type DeviceContext = PlanningContext<VolumeAnswers & { readonly name: string }>;
+
+/** Returns nothing if the options have already decided what happens to the disks. */
+export async function listDisks(
+  nodes: NodePair,
+  { data, disk }: VolumeAnswers,
+): Promise<readonly string[]> {
+  if (data !== undefined || isNone(disk)) return [];
   const script = 'lsblk --paths --output NAME,SIZE,FSTYPE,LABEL,MOUNTPOINT | emit line';
   const listings = await onBothNodes(nodes, async (node) => {
     const output = await probeNode(node, script);
@@ -71,18 +79,18 @@ export async function listDisks(nodes: NodePair): Promise<readonly string[]> {
   return listings.ok ? listings.value.flat() : [];
 }
 
-export function inspectDevice(context: PlanningContext): Promise<Result<DeviceFacts, string>> {
+export function inspectDevice(context: DeviceContext): Promise<Result<DeviceFacts, string>> {
   return inspectReachableLink(context, 'DRBD', (replication) => inspectOver(context, replication));
 }
 
 async function inspectOver(
-  { nodes, cib, answers }: PlanningContext,
+  { nodes, cib, answers }: DeviceContext,
   replication: Replication,
 ): Promise<Result<DeviceFacts, string>> {
-  const { name = '', data = 'new' } = answers;
+  const { name, disk: wanted = [], data = 'new' } = answers;
   const paths = parseDisks(
     nodes.map((node) => node.name),
-    answers['disk'] ?? '',
+    wanted,
   );
   if (!paths.ok) return paths;
   const facts = await onBothNodes(nodes, async (node) => {

@@ -8,9 +8,8 @@ import {
   type RecipeNode,
   startingWith,
 } from '../../change/nodes.ts';
-import type { PlanningContext } from '../common/plan.ts';
 import { readVolumeCopy } from './remove.ts';
-import { parseDisks } from './answers.ts';
+import { type DiskAnswers, parseDisks } from './answers.ts';
 import { isOnNetwork, NETWORK_OPTION } from '../common/replication/network.ts';
 import {
   type Comparison,
@@ -20,13 +19,15 @@ import {
   valueSetting,
 } from '../common/setting.ts';
 import { readResourceFiles, hostSection } from './definition.ts';
+import type { Pair } from '../common/plan.ts';
+import { NONE } from '../common/answers.ts';
 
-export function volumeSettings({ cib, nodes }: PlanningContext, name: string): Settings {
+export function volumeSettings({ cib, nodes }: Pair, name: string): Settings<DiskAnswers> {
   const resource = parameterOf(cib, `${name}-volume`, 'drbd_resource');
-  if (resource === undefined) return { disk: valueSetting('none') };
+  if (resource === undefined) return { disk: valueSetting([NONE]) };
   return {
     disk: (requested) => compareDisks(nodes, resource, requested),
-    [NETWORK_OPTION]: (requested) => compareNetwork(nodes, resource, requested),
+    replicationNetwork: (requested) => compareNetwork(nodes, resource, requested),
   };
 }
 
@@ -58,7 +59,7 @@ async function readConfiguredDisk(
 async function compareDisks(
   nodes: NodePair,
   resource: string,
-  requested: string,
+  requested: readonly string[],
 ): Promise<Comparison> {
   const wanted = parseDisks(
     nodes.map(({ name }) => name),
@@ -66,7 +67,7 @@ async function compareDisks(
   );
   const copies = await onBothNodes(nodes, (node) => readConfiguredDisk(nodes, node, resource));
   if (!copies.ok) return copies;
-  const current = copies.value.map(({ node, disk }) => `${node.name}=${disk}`).join(',');
+  const current = copies.value.map(({ node, disk }) => `${node.name}=${disk}`);
   if (!wanted.ok) return ok({ current });
   for (const { node, disk } of copies.value) {
     const path = wanted.value.get(node.name) ?? '';

@@ -1,5 +1,4 @@
 /** Tests the questions, the checks and the plan of `crm setup kubernetes` for hosts in various states. */
-import { answerSetupUnattended, checkSetupAnswer } from '@holdfast/bootstrap';
 import {
   findNewClusterErrors,
   findRunningClusterErrors,
@@ -8,7 +7,6 @@ import { planCompletion } from '#src/workloads/kubernetes/completion.js';
 import { etcdDatastore } from '#src/workloads/kubernetes/etcd.js';
 import { readKubernetesHost } from '#src/workloads/kubernetes/hosts.js';
 import { planExistingCluster, planNewCluster } from '#src/workloads/kubernetes/plan.js';
-import { kubernetesQuestions } from '#src/workloads/kubernetes/questions.js';
 import { parseProbeOutput } from '#src/change/nodes.js';
 import { formatSteps } from '../../support/plan-text.js';
 import { emptyCompletion } from '#src/workloads/kubernetes/inspect.js';
@@ -17,6 +15,8 @@ import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, serviceFacts, valueOf } from '../../support/recipe-facts.js';
 import { KUBERNETES } from '#src/workloads/kubernetes/workload.js';
+import { answerUnattended, optionErrors, typedAnswers } from '../../support/recipe-answers.js';
+import type { NewClusterAnswers } from '#src/workloads/kubernetes/answers.js';
 
 type Answers = Record<string, string>;
 
@@ -28,7 +28,6 @@ const RUNNING = [
   'listener=*:6443',
   `${KEY} 1`,
 ];
-const questions = (answers: Answers) => kubernetesQuestions(['haone', 'hatwo'], answers);
 
 function host(node: string, address: string, lines: readonly string[]) {
   const programs = ['etcd', 'openssl', 'kubeadm', 'kubelet', 'kubectl'].map(
@@ -44,29 +43,26 @@ function host(node: string, address: string, lines: readonly string[]) {
 }
 
 function facts(one: readonly string[] = [], two: readonly string[] = [], given: Answers = {}) {
+  const { answers: options } = answerUnattended(KUBERNETES, { ...GIVEN, ...given });
   return {
     ...{ cib: cibWith(), stamp: 'T' },
-    answers: answerSetupUnattended(questions, { ...GIVEN, ...given }).answers,
+    options,
+    answers: typedAnswers(KUBERNETES, options) as NewClusterAnswers,
     hosts: [host('haone', '192.0.2.1', one), host('hatwo', '192.0.2.2', two)] as const,
   };
 }
 
 function plan(found: ReturnType<typeof facts>) {
   const name = 'kubernetes-etcd';
-  const answers = {
-    name,
-    address: found.answers['datastore-address'] ?? '',
-    mount: `/var/lib/${name}`,
-    service: 'etcd',
-  };
-  const service = valueOf(planService({ ...serviceFacts({}, {}, { name }), answers }));
+  const address = found.answers.datastoreAddress;
+  const service = valueOf(planService(serviceFacts({}, {}, { name, address })));
   return valueOf(planNewCluster(found, valueOf(etcdDatastore(found, service))));
 }
 
 void t.test('the options are read back from the finished setup', async (t) => {
   for (const distribution of ['kubeadm', 'k3s']) {
-    const made = plan(facts([], [], { distribution, 'node-map': 'hatwo=b' }));
-    t.same(await differencesAfter(KUBERNETES, made, made.answers), {}, distribution);
+    const found = facts([], [], { distribution, 'node-map': 'hatwo=b' });
+    t.same(await differencesAfter(KUBERNETES, plan(found), found.options), {}, distribution);
   }
   const other = {
     name: 'k',
@@ -84,7 +80,7 @@ void t.test('a repeated command acts only if the setup can be completed', (t) =>
   const complete = [...RUNNING, 'file=/etc/holdfast/kubernetes/agent.conf'];
   const kubeadm = { ...GIVEN, 'run-kubeadm': 'yes' };
   const acts = (lines: string[], given: Answers) =>
-    emptyCompletion(facts(lines, lines).hosts, given) === undefined;
+    emptyCompletion(facts(lines, lines).hosts, typedAnswers(KUBERNETES, given)) === undefined;
   t.same([acts([], GIVEN), acts(complete, GIVEN), acts(complete, kubeadm)], [false, false, false]);
   t.same([acts([], kubeadm), acts(RUNNING, GIVEN), acts(complete, {})], [true, true, true]);
   t.end();
@@ -106,10 +102,7 @@ void t.test('invalid and inapplicable options are refused by name', (t) => {
     [{ name: 'k'.repeat(28) }, /at most 27/],
   ];
   for (const [given, error] of rows) {
-    const answers: Answers = { datastore: 'etcd', ...GIVEN, ...given };
-    const errors = questions(answers).flatMap((each) =>
-      each.option in answers ? (checkSetupAnswer(each, answers[each.option] ?? '') ?? []) : [],
-    );
+    const errors = optionErrors(KUBERNETES, { datastore: 'etcd', ...GIVEN, ...given });
     t.match(errors.join('\n'), error);
   }
   t.end();
@@ -189,7 +182,9 @@ void t.test('obstacles to a new cluster are reported with a fix', (t) => {
 
 void t.test('a running cluster is checked, and gets only the agent', (t) => {
   const errors = (lines: string[], answers: Answers = {}) =>
-    findRunningClusterErrors(facts(RUNNING, lines).hosts, answers).join('\n');
+    findRunningClusterErrors(facts(RUNNING, lines).hosts, typedAnswers(KUBERNETES, answers)).join(
+      '\n',
+    );
   t.equal(errors([]), '', 'a worker has no keys');
   t.match(errors(['listener=*:6443']), 'sa.key is missing on hatwo');
   t.match(errors([...RUNNING, 'unlisted=NOT'], GIVEN), 'certificate does not name 192.0.2.10');
@@ -220,7 +215,10 @@ void t.test(
       (name) => `file=/etc/holdfast/kubernetes/${name}`,
     );
     const complete = (lines: string[], answers: Answers = { 'run-kubeadm': 'yes' }) =>
-      planCompletion({ ...facts(files, [...files, ...lines]), answers });
+      planCompletion({
+        ...facts(files, [...files, ...lines]),
+        answers: typedAnswers(KUBERNETES, answers),
+      });
     t.same(formatSteps(valueOf(complete(RUNNING)).steps).match(/\w+: run kubeadm \w+/g), [
       'haone: run kubeadm join',
     ]);

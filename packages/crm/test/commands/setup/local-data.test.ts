@@ -2,12 +2,13 @@
 import { spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { ok } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
 import t from 'tap';
 import type { RecipeNode } from '#src/change/nodes.js';
 import { findLocalDataErrors } from '#src/workloads/units/local-data.js';
 import { parseServiceProgram } from '#src/workloads/units/program.js';
 import { cibWith, inspectedProgram } from '../../support/recipe-facts.js';
+import type { ServiceAnswers } from '#src/workloads/service/questions.js';
+import type { Given } from '#src/workloads/common/answers.js';
 
 const run: RecipeNode['access']['run'] = ([program = '', ...args]) => {
   const { status, stdout, stderr } = spawnSync(program, args);
@@ -18,12 +19,12 @@ const node = { name: 'haone', access: { run } } as RecipeNode;
 async function errorsOf(
   service: string,
   launch: string,
-  given: SetupAnswers = {},
+  given: Given<ServiceAnswers> = {},
 ): Promise<string> {
   const program = inspectedProgram(parseServiceProgram(service, 'root'), { launch }, { launch });
   const context = { nodes: [node, node] as const, cib: cibWith(), name: 'shop', given };
-  const answers = { disk: 'none', ...given };
-  const errors = await findLocalDataErrors({ ...context, answers, directory: given['mount'] }, [
+  const answers = { disk: ['none'], ...given };
+  const errors = await findLocalDataErrors({ ...context, answers, directory: given.mount }, [
     program,
   ]);
   return errors.join();
@@ -44,7 +45,7 @@ const STATEFUL = [
 void t.test('known local data is refused unless the user has typed --disk none', async (t) => {
   for (const [service, launch, place] of STATEFUL) {
     t.match(await errorsOf(service, launch), `keeps data in ${place}, which`);
-    t.equal(await errorsOf(service, launch, { disk: 'none' }), '');
+    t.equal(await errorsOf(service, launch, { disk: ['none'] }), '');
   }
 });
 
@@ -62,12 +63,12 @@ void t.test('a service without known data is accepted', async (t) => {
 void t.test('with a disk, the data must be on it', async (t) => {
   const top = t.testdir({ volume: {} });
   const mount = `${top}/volume`;
-  const withDisk = (launch: string, more: SetupAnswers = {}): Promise<string> =>
-    errorsOf('valkey.service', launch, { disk: '/dev/sdb', mount, ...more });
+  const withDisk = (launch: string, more: Given<ServiceAnswers> = {}): Promise<string> =>
+    errorsOf('valkey.service', launch, { disk: ['/dev/sdb'], mount, ...more });
   t.match(await withDisk(''), /configure it to use .*--local \/var\/lib\/valkey /);
   t.equal(await withDisk('', { mount: '/var/lib/valkey' }), '');
-  t.equal(await withDisk('', { local: '/var/lib/valkey' }), '');
+  t.equal(await withDisk('', { local: ['/var/lib/valkey'] }), '');
   t.equal(await withDisk('text=valkey-server --dir /srv/a', { mount: '/srv/a' }), '');
   symlinkSync(mount, `${top}/link`);
-  t.equal(await withDisk(`open=${top}/link/a.db`, { local: '/var/lib/valkey' }), '');
+  t.equal(await withDisk(`open=${top}/link/a.db`, { local: ['/var/lib/valkey'] }), '');
 });

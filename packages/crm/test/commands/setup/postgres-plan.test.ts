@@ -16,6 +16,7 @@ import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, valueOf } from '../../support/recipe-facts.js';
 import { POSTGRES } from '#src/workloads/postgres/workload.js';
+import { textsOf, withAnyAnswers } from '#src/recipes/option-texts.js';
 
 const CONFIGURATION = '/etc/postgresql/15/main';
 const SERVER: SourceServer = {
@@ -64,7 +65,14 @@ function existing(
   const source = instance('haone', { content: 'database' });
   return {
     cib: cibWith(),
-    answers: { name: 'db', address: '192.0.2.9', synchronous: 'yes', 'password-file': 'tiger' },
+    answers: {
+      name: 'db',
+      address: '192.0.2.9',
+      synchronous: 'yes',
+      password: 'tiger',
+      port: '5432',
+      data: 'new',
+    },
     nodes: [nodeFacts(source), nodeFacts(instance('hatwo', peer))],
     ...{ binaries: '/bin15', port: 5432, server: { ...SERVER, ...server }, stamp: 'T1' },
   };
@@ -174,10 +182,15 @@ void t.test('the options are read back from the finished setup', async (t) => {
     [existing(), 'strict', 'no'],
     [existing(), 'no', 'yes'],
   ] as const) {
-    const answers = { ...facts.answers, synchronous, port: '5432', data: 'new' };
+    const answers = { ...facts.answers, synchronous };
     const plan = valueOf(planPostgres({ ...facts, answers }));
     const compare = (changes: Record<string, string>) =>
-      differencesAfter(POSTGRES, plan, { ...answers, ...changes }, { files });
+      differencesAfter(
+        POSTGRES,
+        plan,
+        { ...textsOf(withAnyAnswers(POSTGRES), answers), ...changes },
+        { files },
+      );
     t.same(await compare({}), {});
     t.same(await compare({ synchronous: other, port: '5433', 'password-file': 'lion' }), {
       synchronous,

@@ -1,7 +1,10 @@
 /** Tests the link over which the recipes replicate. */
 import { WIRINGS } from '@holdfast/base/test/interfaces.js';
-import type { PlanningContext } from '#src/workloads/common/plan.js';
-import { chooseReplication, type Replicator } from '#src/workloads/common/replication/choice.js';
+import {
+  chooseReplication,
+  type ReplicationContext,
+  type Replicator,
+} from '#src/workloads/common/replication/choice.js';
 import { inspectDevice, planDevice } from '#src/workloads/volume/device.js';
 import { formatSteps } from '../../support/plan-text.js';
 import t from 'tap';
@@ -13,7 +16,7 @@ import { scriptedNode } from '../../support/scripted-node.js';
 const [LAN, DIRECT, THIRD] = ['192.0.2.', '198.51.100.', '203.0.113.'];
 const CLIENTS = { address: '192.0.2.100' };
 
-type Site = Partial<Pick<PlanningContext, 'answers' | 'clients' | 'cib'>> & {
+type Site = Partial<Pick<ReplicationContext, 'answers' | 'clients' | 'cib'>> & {
   readonly down?: string;
   /** Further output of every probe. */
   readonly probe?: string;
@@ -23,7 +26,7 @@ function contextOf(
   wiring: keyof typeof WIRINGS,
   networks: readonly string[],
   { down, probe = '', ...rest }: Site = {},
-): PlanningContext {
+): ReplicationContext {
   const node = (name: string, n: number) => ({
     ...scriptedNode(
       name,
@@ -44,14 +47,14 @@ function contextOf(
   return { nodes, links, cib: cibWith(), answers: CLIENTS, ...rest };
 }
 
-async function choose(context: PlanningContext, replicator: Replicator = 'DRBD') {
+async function choose(context: ReplicationContext, replicator: Replicator = 'DRBD') {
   return valueOf(await chooseReplication(context, replicator));
 }
 
 void t.test('a volume avoids the LAN, even if both links are on one card', async (t) => {
-  const answers = { ...CLIENTS, name: 'shop', disk: '/dev/sdb' };
+  const answers = { ...CLIENTS, name: 'shop', disk: ['/dev/sdb'] };
   const probe = 'path=/dev/sdb\ndevice=/dev/sdb\ntype=disk\nsize=67108864\n';
-  const facts = await inspectDevice(contextOf('oneCard', [LAN, DIRECT], { answers, probe }));
+  const facts = await inspectDevice({ ...contextOf('oneCard', [LAN, DIRECT], { probe }), answers });
   const { steps, notes } = planDevice(valueOf(facts));
   t.match(formatSteps(steps), /address 198.51.100.1:7788;[^]*address 198.51.100.2:7788;/);
   t.match(notes, [/^DRBD replicates over link 1 \(direct, .*\): it is not the clients' interface/]);
@@ -61,7 +64,7 @@ void t.test('the link that has the least in common with the clients is chosen', 
   const floating = cibWith(
     '<primitive class="ocf"><instance_attributes><nvpair name="ip" value="192.0.2.9"/></instance_attributes></primitive>',
   );
-  const rows: readonly (readonly [PlanningContext, string, RegExp])[] = [
+  const rows: readonly (readonly [ReplicationContext, string, RegExp])[] = [
     [contextOf('twoCards', [LAN, DIRECT]), DIRECT, /link 1 .*shares no cable/],
     [contextOf('twoCards', [DIRECT, LAN]), DIRECT, /link 0 .*shares no cable/],
     [contextOf('twoCards', [LAN]), LAN, /only link/],
@@ -87,7 +90,7 @@ void t.test('the link that has the least in common with the clients is chosen', 
     [contextOf('twoCards', [LAN, DIRECT], { answers: {} }), LAN, /not known/],
     [
       contextOf('twoCards', [LAN, DIRECT], {
-        answers: { ...CLIENTS, 'replication-network': '192.0.2.0/24' },
+        answers: { ...CLIENTS, replicationNetwork: '192.0.2.0/24' },
       }),
       LAN,
       /as --replication-network specifies/,

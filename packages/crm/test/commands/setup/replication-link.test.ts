@@ -2,7 +2,6 @@
 import { ok } from '@holdfast/base';
 import { parseDrbdLink, setDrbdOption } from '@holdfast/drbd';
 import { recordedAnswers, recordedStatus } from '@holdfast/drbd/test/recordings.js';
-import { kubernetesQuestions } from '#src/workloads/kubernetes/questions.js';
 import type { RecipeNode } from '#src/change/nodes.js';
 import { findNetworkAddresses } from '#src/workloads/common/replication/network.js';
 import type { LinkFacts } from '#src/workloads/volume/secure/inspect.js';
@@ -10,6 +9,8 @@ import { planLink } from '#src/workloads/volume/secure/plan.js';
 import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import t from 'tap';
 import { cibWith } from '../../support/recipe-facts.js';
+import { questionsFor } from '../../support/recipe-answers.js';
+import { KUBERNETES } from '#src/workloads/kubernetes/workload.js';
 
 function nodeWith(name: string, addresses: string): RecipeNode {
   const stdout = Buffer.from(addresses.replace(/(\S+) ?/g, 'address=$1\n'));
@@ -44,7 +45,7 @@ void t.test('a network selects one fixed address of each node', async (t) => {
 
 void t.test('Kubernetes accepts a network for either datastore', (t) => {
   const check = (datastore: string): unknown =>
-    kubernetesQuestions(['a', 'b'], { datastore, 'replication-network': '' })
+    questionsFor(KUBERNETES, { datastore, 'replication-network': '' })
       .filter(({ option }) => option === 'replication-network')
       .map((question) => question.check?.('10.0.0.0/24'));
   t.strictSame(check('etcd'), [undefined]);

@@ -15,10 +15,10 @@ async function failedSetup(t: Test, option: string, word: string) {
   const steps: RecipeStep[] = [COPY, { kind: 'configure', objects: [['primitive', 'db', word]] }];
   const setup = await fixture(t, {}, false, {
     questions: (_nodes, answers) => serviceCheckQuestions(answers, false),
-    plan: () => Promise.resolve(ok({ ...PLAN, answers: { [option]: '80' }, steps })),
+    plan: () => Promise.resolve(ok({ ...PLAN, steps })),
   });
   setup.setState({ startCode: 1 });
-  t.equal(await setup.run(), 1);
+  t.equal(await setup.run({ options: { [option]: '80' } }), 1);
   const changes: string[] = [];
   setup.shell.place.shell.runCommandIn = (_shell, words) => {
     if (words.length > 3) changes.push(words.slice(1).join(' '));

@@ -1,14 +1,13 @@
 /** Tests `crm setup service` without a disk, with several units, and beside another resource. */
 import { ok } from '@holdfast/base';
-import { answerSetupUnattended, checkSetupAnswer, type SetupAnswers } from '@holdfast/bootstrap';
+import type { SetupAnswers } from '@holdfast/bootstrap';
 import { parseXml } from '@holdfast/cib';
 import { formatSteps } from '../../support/plan-text.js';
 import { findCompanion } from '#src/workloads/service/companion.js';
 import { planService, withoutStorage } from '#src/workloads/service/plan.js';
 import { type InspectedProgram, programApplication } from '#src/workloads/units/plan.js';
-import { serviceQuestions } from '#src/workloads/service/questions.js';
 import t from 'tap';
-import { cibText, type ClusterState, NODES } from '../../support/recipe-cluster.js';
+import { cibText, type ClusterState } from '../../support/recipe-cluster.js';
 import {
   cibWith,
   errorsOf,
@@ -16,6 +15,8 @@ import {
   type NodeChanges,
   valueOf,
 } from '../../support/recipe-facts.js';
+import { answerUnattended, optionErrors } from '../../support/recipe-answers.js';
+import { SERVICE } from '#src/workloads/service/workload.js';
 
 const answers = { name: 'web', address: '192.0.2.9', check: '80' };
 const CONTEXT = { cib: cibWith(), answers, name: 'web', directory: undefined };
@@ -60,8 +61,7 @@ void t.test('a slow stop causes a warning', (t) => {
 });
 
 void t.test('a disk is optional unless another option implies it', (t) => {
-  const outcome = (given: SetupAnswers) =>
-    answerSetupUnattended((each) => serviceQuestions(NODES, each), given);
+  const outcome = (given: SetupAnswers) => answerUnattended(SERVICE, given);
   const nginx = { address: '192.0.2.9', service: 'nginx.service\nb.service' };
   t.match(outcome(nginx), { missing: [], answers: { disk: 'none', name: 'nginx' } });
   for (const option of ['mount', 'data', 'copy-from', 'replication-network'])
@@ -82,13 +82,7 @@ void t.test('options that would be ignored are refused', (t) => {
     [{ data: 'haone', 'copy-from': 'haone' }, /only with --data new/],
     [{ service: 'a.service\na | b' }, /without a shell/],
   ];
-  for (const [given, error] of rows) {
-    const asked = serviceQuestions(NODES, given).filter(({ option }) => option in given);
-    t.match(
-      asked.flatMap((each) => checkSetupAnswer(each, given[each.option] ?? '') ?? []),
-      [error],
-    );
-  }
+  for (const [given, error] of rows) t.match(optionErrors(SERVICE, given), [error]);
   t.end();
 });
 

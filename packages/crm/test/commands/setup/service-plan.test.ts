@@ -11,7 +11,6 @@ import { readDrbdFacts } from '#src/workloads/volume/drbd.js';
 import { findMountErrors } from '#src/workloads/volume/mount-point.js';
 import { planService, type ServiceParts } from '#src/workloads/service/plan.js';
 import { readProgramFacts } from '#src/workloads/units/program.js';
-import { serviceQuestions } from '#src/workloads/service/questions.js';
 import t from 'tap';
 import {
   cibWith,
@@ -22,6 +21,8 @@ import {
   valueOf,
 } from '../../support/recipe-facts.js';
 import { isResumable } from '#src/recipes/steps.js';
+import { questionsFor } from '../../support/recipe-answers.js';
+import { SERVICE } from '#src/workloads/service/workload.js';
 
 const KEEP = { keepsData: true };
 const ONE_GIB = 1024 * MIB;
@@ -216,7 +217,9 @@ void t.test('a start gets five minutes, or longer if the unit asks for that', (t
 void t.test('answers are validated before any host is inspected', (t) => {
   const check = (option: string, answer: string): string | undefined => {
     const answers = { mount: '/srv/x', service: 'x.service' };
-    const question = serviceQuestions(['a', 'b'], answers).find((each) => each.option === option);
+    const question = questionsFor(SERVICE, answers, ['a', 'b']).find(
+      (each) => each.option === option,
+    );
     return question === undefined ? 'no question' : checkSetupAnswer(question, answer);
   };
   const valid = [
@@ -258,7 +261,7 @@ void t.test('the manual shows the file and the configuration that the recipe cre
 
 void t.test('the checks of a command are validated and configured', (t) => {
   const errorOf = (service: string, check: string): string | undefined =>
-    serviceQuestions([], { service, check })
+    questionsFor(SERVICE, { service, check })
       .find(({ option }) => option === 'check')
       ?.check?.(check);
   const program = { kind: 'command', command: 'shop', user: 'root' } as const;

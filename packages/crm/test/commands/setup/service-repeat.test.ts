@@ -9,24 +9,24 @@ import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, inspectedProgram, serviceFacts, valueOf } from '../../support/recipe-facts.js';
 import { SERVICE } from '#src/workloads/service/workload.js';
+import { typedAnswers } from '../../support/recipe-answers.js';
 
 type Answers = Record<string, string>;
 
 const SHOP = valueOf(planService(serviceFacts({}, {}, { answers: { check: '80' } })));
 
-function withoutDisk(answers: Answers, directory?: string) {
+function withoutDisk(options: Answers, directory?: string) {
+  const answers = typedAnswers(SERVICE, options);
   const context = { cib: cibWith(), answers, name: 'web', directory };
-  const { service = '', user = 'root' } = answers;
-  const programs = service
-    .split('\n')
-    .map((each) => inspectedProgram(parseServiceProgram(each, user)));
+  const { service = [], user = 'root' } = answers;
+  const programs = service.map((each) => inspectedProgram(parseServiceProgram(each, user)));
   const application = programApplication(context, programs);
   return { ...context, application, storage: ok(withoutStorage(valueOf(application))) };
 }
 
 void t.test('a unit on a volume', async (t) => {
   const given = {
-    ...SHOP.answers,
+    ...{ name: 'shop', address: '192.0.2.9', mount: '/srv/shop', check: '80' },
     disk: '/dev/sdb',
     data: 'new',
     service: 'shop.service',
@@ -77,7 +77,7 @@ void t.test('several programs, with each kind of check', async (t) => {
       planService(withoutDisk({ ...stored, name: 'web', address: '2001:db8::9' })),
     );
     t.same(
-      await differencesAfter(SERVICE, plan, { ...plan.answers, address: '2001:DB8:0::9' }),
+      await differencesAfter(SERVICE, plan, { ...stored, name: 'web', address: '2001:DB8:0::9' }),
       {},
     );
     const other = {
@@ -106,7 +106,7 @@ void t.test('a command or a Compose project beside a volume', async (t) => {
     ];
     return differencesAfter(SERVICE, { steps }, { ...common, ...given });
   };
-  t.same(await compare(parts.application, parts.answers), {});
+  t.same(await compare(parts.application, { service: '/bin/web' }), {});
   t.same(await compare(parts.application, { with: 'shop', mount: '/srv/shop' }), {
     with: 'shop-filesystem',
     mount: common.mount,

@@ -1,5 +1,5 @@
 /** Tests the questions of `crm setup vm`, its choice of the guest, and its plan. */
-import { answerSetupUnattended, checkSetupAnswer } from '@holdfast/bootstrap';
+import { checkSetupAnswer } from '@holdfast/bootstrap';
 import {
   type GuestDomain,
   guestDefinitionPath,
@@ -11,17 +11,24 @@ import { formatSteps } from '../../support/plan-text.js';
 import { findMissingCheckProgram } from '#src/workloads/common/checks.js';
 import { findGuestErrors } from '#src/workloads/guest/images.js';
 import { type GuestFacts, planGuest } from '#src/workloads/guest/plan.js';
-import { vmQuestions } from '#src/workloads/guest/questions.js';
 import { chooseSource, type PlacedGuest } from '#src/workloads/guest/source.js';
 import t from 'tap';
 import { differencesAfter } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, MIB, serviceNode, valueOf } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
 import { GUEST } from '#src/workloads/guest/workload.js';
+import { answerUnattended, questionsFor, typedAnswers } from '../../support/recipe-answers.js';
 
-const NODES = ['haone', 'hatwo'];
 const UUID = '11111111-2222-3333-4444-555555555555';
 const IMAGE = { target: 'vda', path: '/till.img', format: 'raw', sizeBytes: 100 * MIB };
+const OPTIONS = {
+  name: 'till',
+  domain: 'till',
+  disk: '/dev/sdb',
+  check: '192.0.2.20:3389',
+  'boot-timeout': '20min',
+  'shutdown-timeout': '10min',
+};
 
 function domainOn(path: string): GuestDomain {
   return valueOf(
@@ -53,7 +60,7 @@ function facts(sizeBytes = 1024 * MIB): GuestFacts {
   ] as const;
   return {
     ...{ guest: guestOn('haone'), twin: undefined, images: [IMAGE], stamp: 'now' },
-    answers: { 'boot-timeout': '20min', 'shutdown-timeout': '10min', check: '192.0.2.20:3389' },
+    answers: typedAnswers(GUEST, OPTIONS),
     device: { cib: cibWith(), name: 'till', keepsData: false, nodes },
     hosts: { errors: [], blockers: [] },
     hostTies: [],
@@ -67,8 +74,8 @@ void t.test('the source is chosen only if it is unambiguous', (t) => {
     ['the saved copy', { hasManagedSave: true }, {}, /^hatwo$/],
     ['by UUID', running, { domain: UUID }, /^hatwo$/],
     ['both are off', {}, {}, /--copy-from NODE/],
-    ['the named node', {}, { 'copy-from': 'haone' }, /^haone$/],
-    ['the other copy runs', running, { 'copy-from': 'haone' }, /may have newer data/],
+    ['the named node', {}, { copyFrom: 'haone' }, /^haone$/],
+    ['the other copy runs', running, { copyFrom: 'haone' }, /may have newer data/],
     ['a different guest', { ...running, uuid: 'other' }, {}, /haone: another guest.*domrename/],
     ['a wrong name', {}, { domain: 'til' }, /known guests: till on haone, till on hatwo/],
   ] as const;
@@ -94,7 +101,7 @@ void t.test('a guest is refused if a shutdown would lose its definition or a dis
 void t.test('a guest that clients cannot follow must be accepted', (t) => {
   const given = { ...facts(), localNetworks: ['default is local'] };
   t.match(planGuest(given), { fault: [/default is local; .* --local-network accept/] });
-  const answers = { ...given.answers, 'local-network': 'accept' };
+  const answers = { ...given.answers, localNetwork: 'accept' };
   const { steps } = valueOf(planGuest({ ...given, answers }));
   t.match(formatSteps(steps), 'harmless-warnings=guest-local-network');
   t.end();
@@ -137,7 +144,7 @@ void t.test('the advised size of the disk is sufficient', (t) => {
 });
 
 void t.test('an odd name becomes an ID, and unusable settings are rejected', (t) => {
-  const { answers } = answerSetupUnattended((given) => vmQuestions(NODES, given), {
+  const { answers } = answerUnattended(GUEST, {
     domain: '7 Büro.example',
     disk: '/dev/sdb',
   });
@@ -149,7 +156,7 @@ void t.test('an odd name becomes an ID, and unusable settings are rejected', (t)
     ['boot-timeout', '0', /expected a duration/],
     ['shutdown-timeout', '25h', /at most a day/],
   ] as const) {
-    const question = vmQuestions(NODES, answers).find((each) => each.option === option);
+    const question = questionsFor(GUEST, answers).find((each) => each.option === option);
     t.match(question && checkSetupAnswer(question, answer), expected);
   }
   t.end();
@@ -175,9 +182,8 @@ void t.test('the options are read back from the finished setup', async (t) => {
       planGuestLayout([IMAGE]),
     ),
   };
-  const given = { ...plan.answers, name: 'till', domain: 'till', disk: '/dev/sdb' };
   const compare = (changes: Record<string, string>) =>
-    differencesAfter(GUEST, plan, { ...given, ...changes }, { files });
+    differencesAfter(GUEST, plan, { ...OPTIONS, ...changes }, { files });
   for (const domain of ['till', UUID, 'renamed by the setup'])
     t.same(await compare({ domain }), {}, domain);
   t.same(await compare({ name: 'x', 'boot-timeout': '1h', 'shutdown-timeout': '1h' }), {

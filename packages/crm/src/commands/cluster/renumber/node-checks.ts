@@ -24,7 +24,7 @@ import {
   resourcesOf,
   VOLUME_AGENTS,
 } from './node-files.ts';
-import { progressOf } from '../../../recipes/record.ts';
+import { hasStoredPlan } from '../../../recipes/record.ts';
 
 export const ADDRESS_AGENTS = /^(address|IPaddr2?)$/;
 const CONNECT_MS = 10_000;
@@ -63,7 +63,7 @@ export async function findRefusals(root: string, changes: NodeChanges): Promise<
 async function findUnfinishedSetups(root: string): Promise<readonly string[]> {
   const stored = parseChangeRecords((await readBytesAsText(join(root, CHANGE_RECORDS_PATH))) ?? '');
   return (stored?.records ?? [])
-    .filter((record) => progressOf(record) !== undefined)
+    .filter(hasStoredPlan)
     .map(
       (record) =>
         `crm ${record.kind} for ${record.subject} is unfinished; ${unfinishedChangeAdvice(record)}`,

@@ -18,8 +18,14 @@ import { clientAttachment, ownAttachment } from '@holdfast/base/attachments';
 import { findReplicationAddresses } from '../address.ts';
 import { type NodePair, onBothNodes } from '../../../change/nodes.ts';
 import type { PlanningContext } from '../plan.ts';
-import { findNetworkAddresses, listFloatingAddresses, NETWORK_OPTION } from './network.ts';
+import {
+  findNetworkAddresses,
+  listFloatingAddresses,
+  NETWORK_OPTION,
+  type NetworkAnswers,
+} from './network.ts';
 import { findCarrierDependency, type HostNetwork, inspectHostNetwork } from './host-network.ts';
+import type { Given } from '../answers.ts';
 
 export type Replication = {
   /** In the order of the nodes. */
@@ -28,6 +34,8 @@ export type Replication = {
   readonly notes: readonly string[];
   readonly warnings: readonly string[];
 };
+
+export type ReplicationContext = PlanningContext<NetworkAnswers & Given<{ address: string }>>;
 
 export type Replicator = 'DRBD' | 'PostgreSQL';
 
@@ -59,7 +67,7 @@ const DRBD_RISK =
   'on a direct cable, DRBD would then be unable to take over from a node that is off';
 
 export async function chooseReplication(
-  context: PlanningContext,
+  context: ReplicationContext,
   replicator: Replicator,
 ): Promise<Result<Replication, string>> {
   const { nodes, cib, answers } = context;
@@ -67,7 +75,7 @@ export async function chooseReplication(
   if (!hosts.ok) return hosts;
   const clients = hosts.value.map((host) => findClients(context, host));
   const site = { nodes, hosts: hosts.value, clients };
-  const network = answers[NETWORK_OPTION];
+  const network = answers.replicationNetwork;
   if (network === undefined) return chooseLink(context, site, replicator);
   const addresses = await findNetworkAddresses(nodes, cib, network);
   if (!addresses.ok) return addresses;
@@ -80,7 +88,7 @@ export async function chooseReplication(
 }
 
 async function chooseLink(
-  { links = [] }: PlanningContext,
+  { links = [] }: ReplicationContext,
   site: Site,
   replicator: Replicator,
 ): Promise<Result<Replication, string>> {
@@ -127,7 +135,7 @@ function carrierWarnings({ dependencies }: Candidate, replicator: Replicator): r
 
 /** Without an address or a bridge of its own, a service is presumably reached like the others, or over the gateway. */
 function findClients(
-  { cib, answers: { address }, clients = [] }: PlanningContext,
+  { cib, answers: { address }, clients = [] }: ReplicationContext,
   { interfaces, defaultNics }: HostNetwork,
 ): readonly Attachment[] {
   const attach = (places: readonly ClientPlace[]): readonly Attachment[] =>

@@ -2,18 +2,21 @@
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import { isInSubnet, subnetOf } from '@holdfast/base/addresses';
-import type { SetupQuestion } from '@holdfast/bootstrap';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import { LIST_ADDRESSES, type NodePair, onBothNodes, probeNode } from '../../../change/nodes.ts';
+import { ifGiven, type Questions } from '../answers.ts';
 
 export const NETWORK_OPTION = 'replication-network';
 
-export function networkQuestion(nodes: readonly string[]): SetupQuestion {
-  return {
-    option: NETWORK_OPTION,
-    text: 'Replication network',
-    check: (answer) => (parseNetwork(nodes, answer) === undefined ? expectation(nodes) : undefined),
-  };
+export type NetworkAnswers = { readonly replicationNetwork?: string | undefined };
+
+export function networkQuestions(
+  nodes: readonly string[],
+  answers: NetworkAnswers,
+): Questions<NetworkAnswers> {
+  const check = (answer: string): string | undefined =>
+    parseNetwork(nodes, answer) === undefined ? expectation(nodes) : undefined;
+  return ifGiven(answers, [{ option: 'replicationNetwork', text: 'Replication network', check }]);
 }
 
 function expectation(nodes: readonly string[]): string {

@@ -1,13 +1,16 @@
 /** Falls back to the first link if a firewall closes the replication port on the preferred one, as on a heartbeat network. */
 import type { Result } from '@holdfast/base';
-import type { PlanningContext } from '../plan.ts';
 import type { PortFindings } from '../port-test.ts';
-import { NETWORK_OPTION } from './network.ts';
-import { chooseReplication, type Replication, type Replicator } from './choice.ts';
+import {
+  chooseReplication,
+  type Replication,
+  type ReplicationContext,
+  type Replicator,
+} from './choice.ts';
 
 /** Returns the result of `inspect` for the preferred link, unless only the first link passes its port test. */
 export async function inspectReachableLink<Facts extends { readonly port?: PortFindings }>(
-  context: PlanningContext,
+  context: ReplicationContext,
   replicator: Replicator,
   inspect: (replication: Replication) => Promise<Result<Facts, string>>,
 ): Promise<Result<Facts, string>> {
@@ -15,7 +18,7 @@ export async function inspectReachableLink<Facts extends { readonly port?: PortF
   if (!chosen.ok) return chosen;
   const preferred = await inspect(chosen.value);
   const error = portErrorOf(preferred);
-  if (error === undefined || context.answers[NETWORK_OPTION] !== undefined) return preferred;
+  if (error === undefined || context.answers.replicationNetwork !== undefined) return preferred;
   const links = context.links?.slice(0, 1) ?? [];
   const first = await chooseReplication({ ...context, links }, replicator);
   if (!first.ok || first.value.addresses.join() === chosen.value.addresses.join()) return preferred;

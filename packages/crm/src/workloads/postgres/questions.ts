@@ -1,0 +1,87 @@
+/** The answers and questions of `crm setup postgres`. */
+import { ADDRESS_QUESTION } from '../common/address.ts';
+import { checkPassword } from './password.ts';
+import type { Given, OptionForms, Question, Questions } from '../common/answers.ts';
+import { type SharedFilesAnswers, sharedFilesQuestions } from '../common/shared-files.ts';
+import { type NetworkAnswers, networkQuestions } from '../common/replication/network.ts';
+import { nameQuestion } from '../common/objects.ts';
+
+/** The answers that another recipe needs for a database of its own. */
+export type DatabaseAnswers = NetworkAnswers & {
+  /** `new`, or the node whose database is replicated. */
+  readonly data: string;
+  readonly password: string;
+  readonly port: string;
+};
+
+export type PostgresAnswers = DatabaseAnswers &
+  SharedFilesAnswers & {
+    readonly name: string;
+    readonly address: string;
+    readonly synchronous: 'yes' | 'no' | 'strict';
+  };
+
+export const POSTGRES_OPTIONS: OptionForms<PostgresAnswers> = {
+  address: 'text',
+  data: 'text',
+  synchronous: 'text',
+  port: 'text',
+  name: 'text',
+  sharedFiles: 'lines',
+  replicationNetwork: 'text',
+  password: 'text',
+};
+
+export const PASSWORD_QUESTION: Question<DatabaseAnswers> = {
+  option: 'password',
+  text: 'Password of the role postgres',
+  isSecret: true,
+  check: checkPassword,
+};
+
+export const PORT_QUESTION: Question<DatabaseAnswers> = {
+  option: 'port',
+  text: 'Port',
+  proposal: '5432',
+  isSettled: true,
+  check: (port) =>
+    /^\d+$/.test(port) && Number(port) >= 1024 && Number(port) <= 65_535
+      ? undefined
+      : 'expected a number from 1024 to 65535',
+};
+
+export function databaseQuestion(nodes: readonly string[]): Question<{ data: string }> {
+  return {
+    option: 'data',
+    text: 'Create a new database, or replicate an existing one?',
+    choices: [
+      { word: 'new', help: 'create an empty database' },
+      ...nodes.map((word) => ({ word, help: `replicate the database that runs on ${word}` })),
+    ],
+  };
+}
+
+export function postgresQuestions(
+  nodes: readonly string[],
+  answers: Given<PostgresAnswers>,
+): Questions<PostgresAnswers> {
+  return [
+    ADDRESS_QUESTION,
+    databaseQuestion(nodes),
+    PASSWORD_QUESTION,
+    {
+      option: 'synchronous',
+      text: 'Should commits wait for the standby?',
+      proposal: 'yes',
+      choices: [
+        { word: 'yes', help: 'a failover loses no commit' },
+        { word: 'no', help: 'commits are faster, but a failover can lose the latest ones' },
+        { word: 'strict', help: 'like yes, but commits are blocked while either node is down' },
+      ],
+    },
+    PORT_QUESTION,
+    ...networkQuestions(nodes, answers),
+    ...sharedFilesQuestions(answers),
+    nameQuestion('db'),
+  ];
+}

@@ -7,8 +7,14 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ROOT } from './workspaces.mjs';
 
 const BUILT = join(ROOT, 'packages/ipc/dist');
-const SOURCES = ['schemas.js', 'schema-parts.js', 'result-shape.js', 'validators.js'];
-const USES = ['params', 'result', 'answer'];
+const SOURCES = [
+  'schemas.js',
+  'report-schemas.js',
+  'schema-parts.js',
+  'result-shape.js',
+  'validators.js',
+];
+const USES = ['params', 'result', 'answer', 'report'];
 const fileOf = (use) => join(BUILT, `validators/${use}.cjs`);
 const changedAt = (path) => (existsSync(path) ? statSync(path).mtimeMs : 0);
 
@@ -20,19 +26,18 @@ export async function writeValidators() {
   const requireFromIpc = createRequire(join(BUILT, 'index.js'));
   const { Ajv } = requireFromIpc('ajv');
   const { default: codeOf } = requireFromIpc('ajv/dist/standalone');
-  const { METHOD_NAMES } = await import(pathToFileURL(join(BUILT, 'schemas.js')).href);
-  const { schemaFor, VALIDATOR_OPTIONS } = await import(
+  const { schemaFor, schemaNames, VALIDATOR_OPTIONS } = await import(
     pathToFileURL(join(BUILT, 'validators.js')).href
   );
   mkdirSync(join(BUILT, 'validators'), { recursive: true });
   for (const use of USES) {
     const ajv = new Ajv({ ...VALIDATOR_OPTIONS[use], code: { source: true } });
     const schemas = {};
-    for (const method of METHOD_NAMES) {
+    for (const method of schemaNames(use)) {
       ajv.addSchema(schemaFor(use, method), method);
       schemas[method] = schemaFor(use, method);
     }
-    const names = Object.fromEntries(METHOD_NAMES.map((method) => [method, method]));
+    const names = Object.fromEntries(schemaNames(use).map((method) => [method, method]));
     writeFileSync(fileOf(use).replace(/cjs$/, 'json'), JSON.stringify(schemas));
     writeFileSync(fileOf(use), codeOf(ajv, names));
   }
@@ -48,7 +53,8 @@ export const writtenValidators = {
       contents: `
         export const paramsValidator = (method) => require('./params.cjs')[method];
         export const resultValidator = (method) => require('./result.cjs')[method];
-        export const answerValidator = (method) => require('./answer.cjs')[method];`,
+        export const answerValidator = (method) => require('./answer.cjs')[method];
+        export const reportValidator = (name) => require('./report.cjs')[name];`,
     }));
     // Generated code has no names worth keeping, and V8 holds the source text in memory.
     onLoad({ filter: /packages\/ipc\/dist\/validators\/\w+\.cjs$/ }, async ({ path }) => {

@@ -6,6 +6,7 @@ export {
   SYSTEMD_UNIT_TYPES,
   isTimerAgent,
   isTimerUnit,
+  JOB_OUTCOMES,
   systemdUnitName,
   UNIT_TIMEOUT_MS_MAX,
 } from './values/agent-name.ts';

@@ -1,3 +1,4 @@
+import type { ReportEntry } from '@holdfast/ipc/reports';
 import t from 'tap';
 import { findingsOfReports } from '#src/members/change-reports.js';
 
@@ -8,7 +9,7 @@ const SHOP = {
   startedAtMs: 5,
 };
 
-const codes = (...reports: readonly (readonly object[])[]) =>
+const codes = (...reports: readonly (readonly ReportEntry<'changes'>[])[]) =>
   findingsOfReports(reports.map((entries) => ({ entries }))).map(
     ({ code, subject }) => `${code} ${subject}`,
   );

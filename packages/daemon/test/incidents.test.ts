@@ -226,7 +226,7 @@ void t.test('the peer sends a message if the DC cannot start the program', async
 
 void t.test("a peer's local findings last until it withdraws them or is removed", (t) => {
   const full = newFinding('low-disk-space', '9 MiB free');
-  const report = changedFindingsReport([full, LINK], undefined) ?? {};
+  const report = changedFindingsReport([full, LINK], undefined) ?? { entries: [] };
   t.equal(changedFindingsReport([{ ...full, text: '8 MiB free' }], report), undefined);
   t.same(changedFindingsReport([{ ...full, isAccepted: true }], report), { entries: [] });
   const peers = new PeerFindings();

@@ -1,12 +1,9 @@
-/** What the members of this release and of earlier ones learn from a node's preflight results. */
+/** What the other members learn from a node's preflight results. */
 import type { PreflightRecord } from '@holdfast/ipc';
+import { parseReport } from '@holdfast/ipc/reports';
 import t from 'tap';
 import { migrationFindings } from '#src/preflight/migration.js';
-import {
-  preflightRecordsIn,
-  preflightReport,
-  recordForEarlierReleases,
-} from '#src/preflight/report.js';
+import { preflightRecordsIn, preflightReport } from '#src/preflight/report.js';
 
 const MIGRATION = 'guest-migration';
 const OBSTACLE = { code: MIGRATION, message: 'a live migration would fail: no login' };
@@ -28,13 +25,12 @@ function record(
   };
 }
 
-void t.test('an earlier release sees nothing that it would take for an obstacle', (t) => {
+void t.test('a report carries the results', (t) => {
   const records = [record('a', '1', [OBSTACLE])];
-  const files = [{ name: 'the CPU', path: '', digest: 'theirs', mustMatch: true }];
-  const report = preflightReport(records, [], [{ ...record('b', ''), files }]);
-  t.match(report, { entries: [{ problems: [], files: [{ name: 'the CPU', digest: 'theirs' }] }] });
-  t.same(recordForEarlierReleases(record('a', '1'), [{ ...record('b', ''), files }]).files, files);
-  t.same(preflightRecordsIn(report, 'a'), records, 'this release reads everything');
+  const text = JSON.stringify(preflightReport(records, []));
+  t.same(preflightRecordsIn(parseReport('preflight', text), 'a'), records);
+  const released = text.replace('"digest":"1"', '"digest":"other","value":"1"');
+  t.same(preflightRecordsIn(parseReport('preflight', released), 'a'), records, 'from 0.6.0');
   t.end();
 });
 

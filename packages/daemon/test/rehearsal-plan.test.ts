@@ -3,7 +3,7 @@ import { readCib } from '@holdfast/cib';
 import { readClusterStatus } from '@holdfast/status';
 import t from 'tap';
 import { planRehearsal } from '#src/rehearsal/plan.js';
-import { readRehearsalRecord } from '#src/rehearsal/record.js';
+import { NO_REHEARSAL } from '#src/rehearsal/record.js';
 
 const ONLINE = 'in_ccm="true" crmd="online" join="member" expected="member"';
 const attribute = (name: string, value: string): string =>
@@ -49,7 +49,7 @@ async function plan({
     checkTimeoutMs: 1000,
     isScheduled: false,
   };
-  const rounds = await planRehearsal(context, request, readRehearsalRecord({ failedCycles }));
+  const rounds = await planRehearsal(context, request, { ...NO_REHEARSAL, failedCycles });
   return rounds.map(({ node, devices }) => [node, ...devices].join(' ')).join(', ');
 }
 

@@ -7,7 +7,7 @@ import t from 'tap';
 import { checkLabel, runClientCheck } from '#src/rehearsal/client-check.js';
 import type { RehearsalContext } from '#src/rehearsal/context.js';
 import { listeningUrls } from '#src/rehearsal/listeners.js';
-import { readRehearsalRecord } from '#src/rehearsal/record.js';
+import { NO_REHEARSAL, type RehearsalRecord } from '#src/rehearsal/record.js';
 import { runRehearsal } from '#src/rehearsal/run.js';
 import { withRehearsal } from '#src/rehearsal/verdict.js';
 
@@ -48,11 +48,12 @@ async function rehearse(
 ) {
   const nodes = ['one', 'two'];
   const pair: Pair = { host: 'one', banned: [], available: nodes, drills: 0, now: 0 };
-  let record = readRehearsalRecord({
+  let record: RehearsalRecord = {
+    ...NO_REHEARSAL,
     homes: [{ ...WEB, nodes: ['one'] }],
     timeoutMs: 5000,
     changedAtMs: Date.now(),
-  });
+  };
   const done = () => Promise.resolve();
   const context: RehearsalContext = {
     ...{ self: 'two', preflight: done, report: done, handOver: done },

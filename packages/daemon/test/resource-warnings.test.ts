@@ -2,15 +2,12 @@
 import { instant, resourceId } from '@holdfast/base';
 import { executor } from '@holdfast/executor';
 import t from 'tap';
-import type { MemberReport } from '#src/members/report-values.js';
-import {
-  ResourceWarningPublisher,
-  resourceWarningRecords,
-} from '#src/members/resource-warnings.js';
+import type { MemberReport } from '@holdfast/ipc/reports';
+import { ResourceWarningPublisher } from '#src/members/resource-warnings.js';
 
 const WALL_MS = 1_000_000;
 
-function publisher(initial?: MemberReport) {
+function publisher(initial?: MemberReport<'warnings'>) {
   const state = executor();
   const cluster = { report: initial, sent: 0 };
   let nowMs = 0;
@@ -30,7 +27,7 @@ function publisher(initial?: MemberReport) {
     state.warnings.set(resourceId('db'), { sets: new Map(), active });
     state.warningsRevision += 1;
     subject.update(instant(ms));
-    return resourceWarningRecords(new Map([['a', cluster.report ?? {}]]), ['a']).map(
+    return (cluster.report?.entries ?? []).map(
       (each) => `${each.message} since ${each.sinceMs - WALL_MS}`,
     );
   };
@@ -66,14 +63,5 @@ void t.test("the previous daemon's report is withdrawn, but its start times are 
   t.same(update(1000, 'new'), ['new since -5000']);
   update(2000);
   t.same(update(3000, 'again'), ['again since 3000']);
-  t.end();
-});
-
-void t.test('reports from absent nodes and malformed reports are ignored', (t) => {
-  const reports = new Map<string, MemberReport>([
-    ['gone', { entries: [{ resource: 'db' }] }],
-    ['odd', { entries: 7 }],
-  ]);
-  t.same(resourceWarningRecords(reports, ['odd']), []);
   t.end();
 });

@@ -14,7 +14,7 @@ import { isCurrentPass } from '@holdfast/recovery';
 import { readClusterStatus } from '@holdfast/status';
 import t, { type Test } from 'tap';
 import { planServiceChecks, runServiceTarget } from '#src/rehearsal/service-checks.js';
-import { serviceCheckRecords } from '#src/services/check-reports.js';
+import { readMemberEntries } from '#src/members/reports.js';
 import { ServiceWatch } from '#src/services/watch.js';
 import { designOf } from './support/served-pair.ts';
 
@@ -53,7 +53,7 @@ async function watchesNode(t: Test): Promise<void> {
     eventually(`the link is ${state}`, () => read().nodes[0]?.attributes.get('#link-ip') === state);
   await untilLink('up');
   await eventually('the check passes', () =>
-    serviceCheckRecords(a.machine, ['a']).some(
+    readMemberEntries(a.machine, 'checks', ['a']).some(
       (each) => each.passId !== undefined && isCurrentPass(each, watch.checked()),
     ),
   );

@@ -3,15 +3,12 @@ import { setImmediate } from 'node:timers/promises';
 import { type Instant, nodeName } from '@holdfast/base';
 import { readDrbdVolumeFacts } from '@holdfast/drbd';
 import { recordedHost } from '@holdfast/drbd/test/recordings.js';
+import type { MemberReport } from '@holdfast/ipc/reports';
 import { forecastDeparture, forecastFailover, type ReadinessInput } from '@holdfast/readiness';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import t from 'tap';
 import { withReportedProblems } from '#src/api/status/drbd-facts.js';
-import type { MemberReport } from '#src/members/report-values.js';
-import {
-  ResourceWarningPublisher,
-  resourceWarningRecords,
-} from '#src/members/resource-warnings.js';
+import { ResourceWarningPublisher } from '#src/members/resource-warnings.js';
 import { VolumeWatch } from '#src/members/volume-warnings.js';
 
 const NODES = ['n1', 'n2'];
@@ -31,7 +28,7 @@ function pair(primary: string, agent = 'ocf:linbit:drbd') {
     'clone disks disk meta promotable=true',
   ]);
   const { configuration, status } = input.cib;
-  const reports = new Map<string, MemberReport>();
+  const reports = new Map<string, MemberReport<'warnings'>>();
   let states: readonly string[] = [];
   let nowMs = 0;
   const publishers = status.nodes.map(
@@ -46,7 +43,7 @@ function pair(primary: string, agent = 'ocf:linbit:drbd') {
           onAdditions: () => undefined,
         }),
         read: () => reports.get(node),
-        publish: (report) => void reports.set(node, report ?? {}),
+        publish: (report) => void reports.set(node, report ?? { entries: [] }),
         log: () => undefined,
         wallClockNow: () => nowMs,
       }),
@@ -58,7 +55,10 @@ function pair(primary: string, agent = 'ocf:linbit:drbd') {
     for (const publisher of publishers) publisher.update(nowMs as Instant);
     await setImmediate();
     for (const publisher of publishers) publisher.update(nowMs as Instant);
-    return { ...input, warnings: resourceWarningRecords(reports, NODES) };
+    const warnings = NODES.flatMap((node) =>
+      (reports.get(node)?.entries ?? []).map((each) => ({ node, ...each })),
+    );
+    return { ...input, warnings };
   };
 }
 

@@ -1,4 +1,4 @@
-/** Adds the fields whose content the fencing history and the decisions of formats 1 to 4 had only in their texts. */
+/** Adds the fields that earlier formats lack to the fencing history, the decisions and the record of rehearsals. */
 import { join } from 'node:path';
 import { namesIn, readJson, replaceJson } from './files.ts';
 
@@ -44,4 +44,12 @@ export function migrateDecisions(directory: string): void {
     const subjects = record.decision.summary.flatMap((line) => line.split(/[\s(),:]+/));
     replaceJson(path, record, { ...record, decision: { ...record.decision, subjects } });
   }
+}
+
+/** Format 4 lacks all of these fields, and format 5 `interim`. */
+export function migrateRehearsal(path: string): void {
+  const stored = readJson(path) as Readonly<Record<string, unknown>> | undefined;
+  if (stored === undefined) return;
+  const { failedCycles = [], checked = [], interim = null } = stored;
+  replaceJson(path, stored, { ...stored, failedCycles, checked, interim });
 }

@@ -23,7 +23,7 @@ function hostWith(t: Test, files: Readonly<Record<string, unknown>>, cib: XmlEle
   };
   for (const [name, content] of Object.entries(files)) write(name, content);
   const text = (name: string) => readFileSync(path(name), 'utf8');
-  const places = { root, fenceHistory: path('fences.json'), decisions: path('decisions') };
+  const places = { root, state: root };
   return {
     ...{ path, write, text },
     read: (name: string): unknown => JSON.parse(text(name)),

@@ -12,7 +12,6 @@ export { forecastFailover } from './forecast.ts';
 export { suspendedForecast } from './suspended.ts';
 export {
   differingFiles,
-  digestForEarlierReleases,
   hasPreflightResult,
   hasUnknownFiles,
   PREFLIGHT_FAILED,

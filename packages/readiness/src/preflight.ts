@@ -98,22 +98,6 @@ function differences(one: PreflightRecord, other: PreflightRecord): Files {
   });
 }
 
-/**
- * Returns the digest to show to releases before 0.6.0, which know no basis and compare all digests. If theirs cannot be
- * compared with this one, they get their own back, so that they find no difference either.
- */
-export function digestForEarlierReleases(
-  file: Files[number],
-  resource: string,
-  peers: readonly PreflightRecord[],
-): string {
-  if (file.basis === undefined) return file.digest;
-  const twin = peers
-    .flatMap((each) => (each.resource === resource ? each.files : []))
-    .find(({ name, basis }) => name === file.name && basis === undefined);
-  return twin === undefined || areComparable(file, twin) ? file.digest : twin.digest;
-}
-
 /** A file in /etc that replaces a package's file is the administrator's, so no update explains the difference. */
 function areComparable(one: Files[number], other: Files[number]): boolean {
   return one.basis === other.basis || [one, other].some(({ path }) => path.startsWith('/etc/'));

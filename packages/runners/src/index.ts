@@ -30,4 +30,4 @@ export {
 } from './fence/standalone.ts';
 export { findAgentModules, findPackageAgentModules } from './plugins/discovery.ts';
 export { provideAgentLibrary } from './plugins/agent-library.ts';
-export { JOB_OUTCOMES, type TimerLedger, type TimerRecord } from './systemd/timers/jobs.ts';
+export type { TimerLedger, TimerRecord } from './systemd/timers/jobs.ts';

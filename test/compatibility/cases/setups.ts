@@ -1,5 +1,4 @@
 /** Opens the files that the recipes, deployments and agents of a release have left on a host. */
-import { join } from 'node:path';
 import { emptyCib } from '@holdfast/cib';
 import { differencesAfter } from '@holdfast/crm/test/support/finished-setup.js';
 import { fixture } from '@holdfast/crm/test/support/recipe-run.js';
@@ -55,8 +54,7 @@ export function testSetups(t: Test, version: string): Promise<void> {
 
 export async function testSetupFiles(t: Test, files: HostFiles, expected: Names): Promise<void> {
   const root = temporaryRoot(t, files);
-  const places = { root, fenceHistory: join(root, 'none'), decisions: join(root, 'none') };
-  t.strictSame(migrateStoredData(places, emptyCib()), []);
+  t.strictSame(migrateStoredData({ root, state: root }, emptyCib()), []);
   const texts = Object.fromEntries(
     Object.entries(filesBelow(root)).flatMap(([path, each]) =>
       typeof each === 'string' ? [[path, each]] : [],

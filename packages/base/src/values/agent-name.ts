@@ -49,3 +49,6 @@ export function isTimerAgent(
 ): boolean {
   return (agent?.class === 'systemd' || agent?.class === 'service') && isTimerUnit(agent.type);
 }
+
+/** The outcomes of the job that a timer runs. */
+export const JOB_OUTCOMES = ['none', 'running', 'done', 'failed', 'interrupted'] as const;

@@ -6,13 +6,8 @@
  * A reporter that fails between a delivery and its entry causes a duplicate, never a loss.
  */
 import type { IncidentEvent } from '@holdfast/alerts';
-import { epochMs } from '@holdfast/base';
-import {
-  type MemberReport,
-  parseReport,
-  reportText,
-  reportTime,
-} from '../members/report-values.ts';
+import { epochMs, parseJson } from '@holdfast/base';
+import type { MemberReport } from '@holdfast/ipc/reports';
 import type { AlertCaller, IncidentDelivery } from '../node/alert-caller.ts';
 import { type Incident, initialIncidents, type Observation, stepIncidents } from './grouping.ts';
 import { incidentEvent, type IncidentSite } from './message.ts';
@@ -20,12 +15,7 @@ import { incidentEvent, type IncidentSite } from './message.ts';
 type Message = { readonly event: IncidentEvent; readonly atMs: number; readonly sentTo: string[] };
 type Contents = { incidents?: Incident[] | undefined; outbox: Message[] };
 
-/** Changes without quorum raise only `minor`, so that the quorate side's record prevails after a split. */
-export type IncidentRecord = {
-  readonly major: number;
-  readonly minor: number;
-  readonly contents: string;
-};
+export type IncidentRecord = MemberReport<'incidents'>;
 
 export type IncidentDrivers = {
   readonly alerts: Pick<AlertCaller, 'offerIncident' | 'withdrawIncidents'>;
@@ -48,11 +38,9 @@ export class IncidentReporter {
   }
 
   /** Continues from a stored or published record, if it is readable and newer. */
-  adopt(report: MemberReport): void {
-    const [major, minor] = [reportTime(report['major']) ?? 0, reportTime(report['minor']) ?? 0];
+  adopt({ major, minor, contents }: IncidentRecord): void {
     if ((major - this.#record.major || minor - this.#record.minor) <= 0) return;
-    const contents = reportText(report['contents']);
-    const { incidents, outbox } = parseReport(contents);
+    const { incidents, outbox } = (parseJson(contents) ?? {}) as Record<string, unknown>;
     if (!Array.isArray(outbox) || !Array.isArray(incidents ?? [])) return;
     this.#record = { major, minor, contents };
     // Only `#commit` writes this text.

@@ -6,13 +6,13 @@ import { within } from '@holdfast/base/time-limit';
 import { cibMessageMasker } from '@holdfast/cib';
 import { findingsFrom } from '@holdfast/crm-status';
 import type { Finding, ServiceOverview } from '@holdfast/ipc';
+import { parseReport } from '@holdfast/ipc/reports';
 import type { Runners } from '@holdfast/runners';
 import type { Cluster } from '@holdfast/status';
 import { PrivateParameters } from '../api/access/private-parameters.ts';
 import { currentFindings } from '../api/status/findings.ts';
 import { currentServices } from '../api/status/services.ts';
-import { parseReport } from '../members/report-values.ts';
-import { publishMemberReport, readMemberReports } from '../members/reports.ts';
+import { publishMemberReport, readMemberReports, updateMemberReport } from '../members/reports.ts';
 import type { RelayedIncident } from '../node/alert-caller.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { outageRecorder } from '../outages/recorder.ts';
@@ -54,7 +54,8 @@ export class IncidentWatch {
       isQuorate: this.#isQuorate.bind(this),
       nowMs: wallClockNow,
     });
-    this.#reporter.adopt(parseReport(readAdvisoryRecord(disk.directory, INCIDENTS_FILE)));
+    const stored = parseReport('incidents', readAdvisoryRecord(disk.directory, INCIDENTS_FILE));
+    if (stored !== undefined) this.#reporter.adopt(stored);
     void left.then(() => (this.#hasLeft = true));
   }
 
@@ -212,15 +213,12 @@ export class IncidentWatch {
   }
 
   async #share(record: IncidentRecord): Promise<void> {
-    const { node, disk, confFile } = this.#world.parts;
+    const { disk } = this.#world.parts;
     if (this.#hasLeft || record.major + record.minor === 0) return;
     if (record !== this.#stored) disk.keep(INCIDENTS_FILE, `${JSON.stringify(record)}\n`);
     this.#stored = record;
-    if (!this.#mayPublish()) return;
-    const { major, minor } =
-      readMemberReports(node, 'incidents').get(confFile.configured.self.name) ?? {};
-    if (major === record.major && minor === record.minor) return;
-    await within(publishMemberReport(this.#world, 'incidents', record), RESPONSE_MS);
+    if (this.#mayPublish())
+      await within(updateMemberReport(this.#world, 'incidents', record), RESPONSE_MS);
   }
 
   /** The incident may be that this node has lost its uplink. */

@@ -3,8 +3,12 @@ import { note, wallClockNow } from '@holdfast/base';
 import { type CertificateExpiry, certificateExpiryWarning } from '@holdfast/certificates';
 import type { NodeMachine } from '@holdfast/node';
 import type { DaemonLog } from '../process/log.ts';
-import { reportEntries, reportText } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  readMemberEntries,
+  updateMemberReport,
+} from './reports.ts';
 
 type Driver = MemberReportPublisher & { readonly parts: { readonly log: DaemonLog } };
 
@@ -28,7 +32,7 @@ export class CertificateReports {
   /** Call this after each input to the node. */
   update(now: number): void {
     const { node, log } = this.#driver.parts;
-    const { config, view } = node.controller;
+    const { view } = node.controller;
     if (now < this.#checkAt || view.kind !== 'agreed') return;
     this.#checkAt = now + CHECK_EVERY_MS;
     if (node.config.qdevice === undefined) this.#byUse.delete('arbitrator');
@@ -36,16 +40,9 @@ export class CertificateReports {
       .flat()
       .flatMap((each) => certificateExpiryWarning(each, wallClockNow()) ?? [])
       .map((text) => ({ text }));
-    const published = readMemberReports(node, 'certificates').get(
-      config.names.get(config.self) ?? '',
-    );
-    if (JSON.stringify(entries) === JSON.stringify(reportEntries(published))) return;
-    for (const { text } of entries) log.write(note('warning', 'certificate', text));
-    void publishMemberReport(
-      this.#driver,
-      'certificates',
-      entries.length === 0 ? null : { entries },
-    );
+    void updateMemberReport(this.#driver, 'certificates', listReport(entries)).then((isNew) => {
+      if (isNew) for (const { text } of entries) log.write(note('warning', 'certificate', text));
+    });
   }
 }
 
@@ -53,8 +50,7 @@ export function memberCertificateWarnings(
   node: NodeMachine,
   members: readonly string[],
 ): readonly string[] {
-  const reports = readMemberReports(node, 'certificates');
-  return members.flatMap((name) =>
-    reportEntries(reports.get(name)).map(({ text }) => `${name}: ${reportText(text)}`),
+  return readMemberEntries(node, 'certificates', members).map(
+    (each) => `${each.node}: ${each.text}`,
   );
 }

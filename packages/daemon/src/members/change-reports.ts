@@ -4,7 +4,6 @@
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import {
-  type ChangeIdentity,
   type ChangeRecord,
   isSameChange,
   newFinding,
@@ -12,12 +11,14 @@ import {
   unfinishedChangeAdvice,
 } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
+import type { MemberReport, ReportEntry } from '@holdfast/ipc/reports';
 import type { NodeMachine } from '@holdfast/node';
 import { isLocalOwnerRunning, readLocalChanges } from './change-files.ts';
-import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import { type MemberReportPublisher, readMemberReport, updateMemberReport } from './reports.ts';
 
 type Driver = MemberReportPublisher & { readonly parts: { readonly root: string } };
+
+type Entry = ReportEntry<'changes'>;
 
 /** `crm` asks for a check when a change begins or ends, but not when it is killed. */
 const CHECK_EVERY = { running: milliseconds(1000), idle: milliseconds(10_000) };
@@ -58,75 +59,58 @@ export class ChangeReports {
     const { config } = node.controller;
     const self = config.names.get(config.self) ?? '';
     const { serial, records } = await readLocalChanges(root);
-    const entries: MemberReport[] = [];
+    const entries: Entry[] = [];
     for (const record of records.slice(-ENTRIES_MAX)) {
       const { owner } = record;
       entries.push(entryOf(record, owner?.node === self && (await isLocalOwnerRunning(owner))));
     }
-    const running = entries.map(({ running }) => reportText(running)).find((text) => text !== '');
+    const running = entries.find((each) => each.running !== undefined)?.running;
     clearTimeout(this.#timer);
     // An idle node may have no input for half a minute.
     if (running !== undefined)
       this.#timer = setTimeout(() => void this.refresh(), CHECK_EVERY.running).unref();
-    const report = serial === 0 && entries.length === 0 ? undefined : { serial, entries };
-    if (JSON.stringify(report) !== JSON.stringify(readMemberReports(node, 'changes').get(self)))
-      await publishMemberReport(this.#driver, 'changes', report ?? null);
+    const report = serial === 0 && entries.length === 0 ? null : { serial, entries };
+    await updateMemberReport(this.#driver, 'changes', report);
     return running ?? null;
   }
 }
 
-function entryOf(record: ChangeRecord, isRunning: boolean): MemberReport {
+function entryOf(record: ChangeRecord, isRunning: boolean): Entry {
   const { kind, subject, command, undoCommand, consequence, startedAtMs, owner, step } = record;
   const place = step && `step ${step.number} of ${step.count} (${step.title})`;
   return {
-    kind,
-    subject,
-    command,
-    undoCommand,
-    consequence,
-    startedAtMs,
-    running: isRunning && owner !== null ? runningChangeText(record, owner) : undefined,
-    place: isRunning ? undefined : place?.slice(0, TEXT_LENGTH_MAX),
+    ...{ kind, subject, command, startedAtMs },
+    ...(undoCommand !== undefined && { undoCommand }),
+    ...(consequence !== undefined && { consequence }),
+    ...(isRunning && owner !== null && { running: runningChangeText(record, owner) }),
+    ...(!isRunning && place !== null && { place: place.slice(0, TEXT_LENGTH_MAX) }),
   };
 }
 
 /** The newest copy of the records counts. */
 export function changeFindings(node: NodeMachine): readonly Finding[] {
   const { view, config } = node.controller;
-  const all = readMemberReports(node, 'changes');
   const members = view.kind === 'agreed' ? view.members : [config.self];
   const reports = members
-    .map((id) => all.get(config.names.get(id) ?? '') ?? {})
-    .toSorted((a, b) => (reportTime(b['serial']) ?? 0) - (reportTime(a['serial']) ?? 0));
+    .flatMap((id) => readMemberReport(node, 'changes', config.names.get(id) ?? '') ?? [])
+    .toSorted((a, b) => b.serial - a.serial);
   return findingsOfReports(reports);
 }
 
 /** `reports` begins with the newest one. */
-export function findingsOfReports(reports: readonly MemberReport[]): readonly Finding[] {
-  const entries = reports.flatMap(reportEntries);
-  const isSame = (one: MemberReport, other: MemberReport): boolean =>
-    isSameChange(identityOf(one), identityOf(other));
-  return reportEntries(reports[0]).map((entry) => {
-    const running = entries.find((each) => isSame(each, entry) && each['running'] !== undefined);
-    return findingOf(entry, running && reportText(running['running']));
-  });
+export function findingsOfReports(
+  reports: readonly Pick<MemberReport<'changes'>, 'entries'>[],
+): readonly Finding[] {
+  const running = reports.flatMap(({ entries }) => entries).filter((each) => 'running' in each);
+  return (reports[0]?.entries ?? []).map((entry) =>
+    findingOf(entry, running.find((each) => isSameChange(each, entry))?.running),
+  );
 }
 
-function identityOf(entry: MemberReport): ChangeIdentity {
-  const { kind, subject, command, undoCommand } = entry;
-  return {
-    kind: reportText(kind),
-    subject: reportText(subject),
-    command: reportText(command),
-    ...(undoCommand !== undefined && { undoCommand: reportText(undoCommand) }),
-  };
-}
-
-function findingOf(entry: MemberReport, running: string | undefined): Finding {
-  const change = identityOf(entry);
-  const details = { subject: change.subject, sinceMs: reportTime(entry['startedAtMs']) };
+function findingOf(entry: Entry, running: string | undefined): Finding {
+  const { kind, subject, place = '', consequence = '' } = entry;
+  const details = { subject, sinceMs: entry.startedAtMs };
   if (running !== undefined) return newFinding('change-running', running, details);
-  const [place, consequence] = [reportText(entry['place']), reportText(entry['consequence'])];
-  const text = `crm ${change.kind} for ${change.subject} is unfinished${place && `; it ended at ${place}`}${consequence && `; ${consequence}`}`;
-  return newFinding('change-unfinished', text, { ...details, fix: unfinishedChangeAdvice(change) });
+  const text = `crm ${kind} for ${subject} is unfinished${place && `; it ended at ${place}`}${consequence && `; ${consequence}`}`;
+  return newFinding('change-unfinished', text, { ...details, fix: unfinishedChangeAdvice(entry) });
 }

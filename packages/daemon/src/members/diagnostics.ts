@@ -16,7 +16,7 @@ import {
 } from '@holdfast/base';
 import { cibSecretValues } from '@holdfast/cib';
 import type { DrbdGenerationsByResource } from '@holdfast/drbd';
-import type { AlertFailureRecord, Methods, RpcFault } from '@holdfast/ipc';
+import type { Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners, UnitWarning } from '@holdfast/runners';
 import { readLocalDrbdGenerations } from '../api/status/drbd-facts.ts';
@@ -30,8 +30,7 @@ import { ChangeReports } from './change-reports.ts';
 import { MemberCalls } from './calls.ts';
 import { type MissingFilePublisher, openMissingFilePublisher } from './missing-files.ts';
 import { openPowerReportPublisher } from './power-reports.ts';
-import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
-import { publishMemberReport, readMemberReports } from './reports.ts';
+import { listReport, updateMemberReport } from './reports.ts';
 import {
   openResourceWarningPublisher,
   type ResourceWarningPublisher,
@@ -76,8 +75,8 @@ type Request =
   | {
       readonly method: 'resource.preflight';
       readonly params: Methods['resource.preflight']['params'];
-      /** Absent if the caller runs a release before 0.6.0. */
-      readonly knowsBasis?: boolean;
+      /** 0.6.0 needs this field. Remove it after 0.7.0. */
+      readonly knowsBasis: true;
     }
   | { readonly method: 'resource.files'; readonly params: Methods['resource.files']['params'] }
   | { readonly method: 'node.command'; readonly params: Methods['node.command']['params'] }
@@ -217,9 +216,9 @@ export class NodeDiagnostics {
     watchdog: async ({ params }) => ok(await this.#driver.watchdogs.serve(params)),
     'change.status': async () => ok(await this.#changeStatus()),
     'agent.units': async () => ok(await this.units.survey()),
-    'resource.preflight': async ({ params, knowsBasis = false }) => {
+    'resource.preflight': async ({ params }) => {
       await this.#missingFiles.refresh();
-      return ok(await this.preflight.examine(params.resources, knowsBasis));
+      return ok(await this.preflight.examine(params.resources));
     },
     'resource.files': async ({ params }) => ok(await this.preflight.listFiles(params.resources)),
     'node.command': ({ params }) => this.#commands.serve(params),
@@ -255,32 +254,11 @@ export class NodeDiagnostics {
 
   #publishAlertFailures(now: Instant): void {
     const { node, alerts } = this.#driver.parts;
-    const { config, store } = node.controller;
-    alerts.configure(store.configuration.alerts);
+    alerts.configure(node.controller.store.configuration.alerts);
     const isDue = this.#alertRefreshAt === undefined || this.#alertRefreshAt <= now;
     if (!isDue && alerts.revision === this.#alertRevision) return;
     this.#alertRevision = alerts.revision;
     this.#alertRefreshAt = instantAfter(now, ALERT_REFRESH_EVERY);
-    const entries = alerts.failures;
-    const published = readMemberReports(node, 'alerts').get(config.names.get(config.self) ?? '');
-    if (JSON.stringify(entries) !== JSON.stringify(reportEntries(published)))
-      void publishMemberReport(this.#driver, 'alerts', entries.length === 0 ? null : { entries });
+    void updateMemberReport(this.#driver, 'alerts', listReport(alerts.failures));
   }
-}
-
-/** Leaves out the reports of nodes that are no longer members. */
-export function alertFailureRecords(
-  reports: ReadonlyMap<string, MemberReport>,
-  members: readonly string[],
-): readonly AlertFailureRecord[] {
-  return members.flatMap((node) =>
-    reportEntries(reports.get(node)).map(({ alert, recipient, reason, failures, sinceMs }) => ({
-      node,
-      alert: reportText(alert),
-      recipient: reportText(recipient),
-      reason: reportText(reason),
-      failures: reportTime(failures) ?? 1,
-      sinceMs: reportTime(sinceMs) ?? 0,
-    })),
-  );
 }

@@ -9,8 +9,7 @@ import type { Cib } from '@holdfast/cib';
 import { DISK_TROUBLE_ATTRIBUTE as ATTRIBUTE } from '@holdfast/controller';
 import type { DiskTroubleRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
-import { reportText, reportTime } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import { type MemberReportPublisher, publishMemberReport, readMemberReport } from './reports.ts';
 import type { ConfFile } from '../config/conf-file.ts';
 import { DISK_HANGS } from '../storage/disk-queue.ts';
 
@@ -59,9 +58,8 @@ export function memberDiskTroubles(
   return status.nodes.flatMap(({ name, transientAttributes }) => {
     const trouble = transientAttributes[ATTRIBUTE];
     if (trouble === undefined) return [];
-    const { folder, mountPoint, sinceMs } = readMemberReports(machine, 'disk').get(name) ?? {};
-    const place = { folder: reportText(folder), mountPoint: reportText(mountPoint) };
-    return [{ node: name, trouble, ...place, sinceMs: reportTime(sinceMs) }];
+    const place = readMemberReport(machine, 'disk', name);
+    return [{ node: name, trouble, folder: '', mountPoint: '', sinceMs: null, ...place }];
   });
 }
 

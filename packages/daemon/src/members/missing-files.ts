@@ -10,11 +10,16 @@ import {
   SECRET_IN_FILE,
 } from '@holdfast/base';
 import { type Configuration, everyResource, instanceAttributesOf } from '@holdfast/cib';
+import type { ReportEntry } from '@holdfast/ipc/reports';
 import type { NodeMachine } from '@holdfast/node';
 import type { MissingFile } from '@holdfast/readiness';
 import type { Runners } from '@holdfast/runners';
-import { type MemberReport, reportEntries, reportText } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  readMemberEntries,
+  updateMemberReport,
+} from './reports.ts';
 
 type Driver = MemberReportPublisher & {
   readonly parts: { readonly runners: Pick<Runners, 'isAgentMissing' | 'isSecretMissing'> };
@@ -35,11 +40,8 @@ export function openMissingFilePublisher(driver: Driver): MissingFilePublisher {
   let checkAt: Instant | undefined;
   let running: Promise<void> | undefined;
   const check = async (): Promise<void> => {
-    const { config, store } = node.controller;
-    const entries = await missingEntries(store.configuration, runners);
-    const published = readMemberReports(node, 'agents').get(config.names.get(config.self) ?? '');
-    if (JSON.stringify(entries) !== JSON.stringify(reportEntries(published)))
-      await publishMemberReport(driver, 'agents', entries.length === 0 ? null : { entries });
+    const entries = await missingEntries(node.controller.store.configuration, runners);
+    await updateMemberReport(driver, 'agents', listReport(entries));
   };
   const start = (): Promise<void> => (running ??= check().finally(() => (running = undefined)));
   return {
@@ -58,7 +60,7 @@ export function openMissingFilePublisher(driver: Driver): MissingFilePublisher {
 async function missingEntries(
   { resources }: Configuration,
   { isAgentMissing, isSecretMissing }: Driver['parts']['runners'],
-): Promise<readonly MemberReport[]> {
+): Promise<readonly ReportEntry<'agents'>[]> {
   const primitives = [...everyResource(resources)].filter((each) => each.kind === 'primitive');
   const agents = new Map(primitives.map(({ agent }) => [formatAgentName(agent), agent]));
   const secrets = primitives.flatMap((primitive) =>
@@ -66,7 +68,7 @@ async function missingEntries(
       .filter(([, value]) => value === SECRET_IN_FILE)
       .map(([parameter]) => ({ resource: primitive.id, parameter })),
   );
-  const missing: MemberReport[] = [];
+  const missing: ReportEntry<'agents'>[] = [];
   for (const [name, agent] of agents)
     if (await isAgentMissing(agent)) missing.push({ agent: name });
   for (const secret of secrets)
@@ -78,17 +80,10 @@ export function missingFileRecords(
   node: NodeMachine,
   members: readonly string[],
 ): readonly MissingFile[] {
-  const reports = readMemberReports(node, 'agents');
-  return members.flatMap((name) =>
-    reportEntries(reports.get(name)).map(({ agent, resource, parameter }): MissingFile =>
+  return readMemberEntries(node, 'agents', members).map(
+    ({ node, agent, resource = '', parameter = '' }) =>
       agent === undefined
-        ? {
-            kind: 'secret',
-            node: name,
-            resource: reportText(resource),
-            parameter: reportText(parameter),
-          }
-        : { kind: 'agent', node: name, agent: reportText(agent) },
-    ),
+        ? { kind: 'secret', node, resource, parameter }
+        : { kind: 'agent', node, agent },
   );
 }

@@ -3,9 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { readDrbdGuardRecord } from '@holdfast/drbd';
 import type { Runners } from '@holdfast/runners';
 import { localDrbdHost } from '../api/status/drbd-facts.ts';
-import { reportEntries } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
-import { resourceWarningRecords } from './resource-warnings.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  readMemberEntries,
+  updateMemberReport,
+} from './reports.ts';
 import { type GuardSources, VolumeGuard } from './volume-guard.ts';
 import { VolumeWatch } from './volume-warnings.ts';
 
@@ -30,21 +33,14 @@ export function openVolumes(driver: Driver): Volumes {
       const { view, config } = controller;
       const ids = view.kind === 'agreed' ? view.members.filter((id) => id !== config.self) : [];
       const names = ids.flatMap((id) => config.names.get(id) ?? []);
-      return {
-        names,
-        warnings: resourceWarningRecords(readMemberReports(node, 'warnings'), names),
-      };
+      return { names, warnings: readMemberEntries(node, 'warnings', names) };
     },
   });
   const watch = new VolumeWatch({
     ...{ host: localDrbdHost, guard },
     read: () => ({ ...read(), history: controller.local.own.history }),
     readRecord: (name) => readDrbdGuardRecord((path) => readFile(path, 'latin1'), name, root),
-    onAdditions: (entries) => {
-      const published = reportEntries(readMemberReports(node, 'additions').get(self()));
-      if (JSON.stringify(entries) !== JSON.stringify(published))
-        void publishMemberReport(driver, 'additions', entries.length === 0 ? null : { entries });
-    },
+    onAdditions: (entries) => void updateMemberReport(driver, 'additions', listReport(entries)),
   });
   return { guard, watch };
 }

@@ -1,12 +1,17 @@
 /** Shares what this node's power monitor has found, so that every member can show it. */
 import type { NodeName } from '@holdfast/base';
 import type { PowerEvidenceRecord } from '@holdfast/ipc';
+import type { ReportEntry } from '@holdfast/ipc/reports';
 import { distrustedPaths, type FenceQueryTime, type NodeMachine } from '@holdfast/node';
 import { type PowerFinding, powerMonitorStatus } from '@holdfast/power-monitor';
 import type { FailingQuery } from '@holdfast/readiness';
 import { trackSlowQueries } from './slow-queries.ts';
-import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  publishMemberReport,
+  readMemberEntries,
+} from './reports.ts';
 
 /** Returns a function that publishes the findings if they have changed. */
 export function openPowerReportPublisher(driver: MemberReportPublisher): () => void {
@@ -25,11 +30,9 @@ export function openPowerReportPublisher(driver: MemberReportPublisher): () => v
     const text = JSON.stringify(entries);
     if (text === published) return;
     published = text;
-    void publishMemberReport(driver, 'power', entries.length === 0 ? null : { entries }).then(
-      (isSent) => {
-        if (!isSent) published = '';
-      },
-    );
+    void publishMemberReport(driver, 'power', listReport(entries)).then((isSent) => {
+      if (!isSent) published = '';
+    });
   };
 }
 
@@ -37,7 +40,7 @@ export function openPowerReportPublisher(driver: MemberReportPublisher): () => v
 function failingQueries(
   { peers, denied }: NodeMachine['power'],
   target: NodeName,
-): readonly MemberReport[] {
+): ReportEntry<'power'>['failures'] {
   return (peers.get(target)?.paths ?? []).flatMap(({ device: { id }, failure, failures }) =>
     failure !== undefined && (failures > 1 || denied.has(id)) ? [{ device: id, failure }] : [],
   );
@@ -48,36 +51,19 @@ export function failingQueryRecords(
   node: NodeMachine,
   members: readonly string[],
 ): readonly FailingQuery[] {
-  const reports = readMemberReports(node, 'power');
-  return members.flatMap((executor) =>
-    reportEntries(reports.get(executor)).flatMap(({ target, failures }) =>
-      reportEntries({ entries: failures }).map(({ device, failure }) => ({
-        executor,
-        target: reportText(target),
-        device: reportText(device),
-        failure: reportText(failure),
-      })),
-    ),
+  return readMemberEntries(node, 'power', members).flatMap(({ node: executor, target, failures }) =>
+    failures.map((each) => ({ executor, target, ...each })),
   );
 }
 
 /** Returns the devices whose periodic queries are slow. */
 export function slowQueryRecords(node: NodeMachine): readonly FenceQueryTime[] {
-  return findings(node).flatMap(({ target, slow }) =>
-    reportEntries({ entries: slow }).map(({ device, tookMs }) => ({
-      target: reportText(target),
-      device: reportText(device),
-      tookMs: reportTime(tookMs) ?? 0,
-    })),
-  );
+  return findings(node).flatMap(({ target, slow }) => slow.map((each) => ({ target, ...each })));
 }
 
-function findings(node: NodeMachine): readonly MemberReport[] {
+function findings(node: NodeMachine): readonly ReportEntry<'power'>[] {
   const members = node.power.members.map(({ name }): string => name);
-  const reports = readMemberReports(node, 'power');
-  return members
-    .flatMap((name) => reportEntries(reports.get(name)))
-    .filter(({ target }) => members.includes(reportText(target)));
+  return readMemberEntries(node, 'power', members).filter(({ target }) => members.includes(target));
 }
 
 const BEST_FIRST = ['verified', 'unverified', 'limited', 'unavailable'] as const;
@@ -87,10 +73,10 @@ export function powerEvidenceRecord(
   node: NodeMachine,
   target: string,
 ): PowerEvidenceRecord | undefined {
-  const own = findings(node).filter((finding) => finding['target'] === target);
+  const own = findings(node).filter((finding) => finding.target === target);
   for (const state of BEST_FIRST) {
     const finding = own.find(({ evidence }) => evidence === state);
-    if (finding !== undefined) return { state, detail: reportText(finding['detail']) };
+    if (finding !== undefined) return { state, detail: finding.detail };
   }
   return undefined;
 }
@@ -100,19 +86,11 @@ export function neighborEvidenceRecord(
   node: NodeMachine,
   target: string,
 ): PowerFinding['neighbor'] {
-  const entries = findings(node).flatMap((finding) =>
-    finding['target'] === target ? (finding['neighbor'] ?? []) : [],
-  );
-  const [found] = reportEntries({ entries });
-  return (
-    found && { isAvailable: found['isAvailable'] === true, detail: reportText(found['detail']) }
-  );
+  return findings(node).find((each) => each.target === target && each.neighbor)?.neighbor;
 }
 
 /** Returns a warning for each device that reports, or is distrusted for having reported, a running member as off. */
 export function powerMisreportWarnings(node: NodeMachine): readonly string[] {
-  const errors = findings(node).flatMap(({ errors }) =>
-    Array.isArray(errors) ? errors.map(reportText) : [],
-  );
+  const errors = findings(node).flatMap(({ errors }) => errors);
   return [...new Set([...errors, ...distrustedPaths(node).map(({ words }) => words)])];
 }

@@ -6,36 +6,15 @@
 import { newestAttribute } from '@holdfast/attributes';
 import { type NodeName, nodeName } from '@holdfast/base';
 import { attributesHere, type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
+import {
+  type MemberReport,
+  parseReport,
+  type ReportEntry,
+  type ReportName,
+} from '@holdfast/ipc/reports';
 import type { NodeMachine } from '@holdfast/node';
-import { type MemberReport, parseReport } from './report-values.ts';
 
 const PREFIX = 'holdfast-report-';
-
-type ReportName =
-  | 'disk'
-  | 'scheduler'
-  | 'certificates'
-  | 'web'
-  | 'refusal'
-  | 'warnings'
-  | 'additions'
-  | 'alerts'
-  | 'incidents'
-  | 'outages'
-  | 'findings'
-  | 'power'
-  | 'agents'
-  | 'units'
-  | 'timers'
-  | 'checks'
-  | 'changes'
-  | 'networks'
-  | 'preflight'
-  | 'rehearsal'
-  | 'standby'
-  | 'watchdog'
-  | 'unlisted'
-  | 'maintenance';
 
 export type MemberReportPublisher = {
   readonly parts: { readonly node: NodeMachine };
@@ -50,34 +29,82 @@ export function isMemberReportAttribute(name: string): boolean {
  * Replaces the report of a node (default: this one), or withdraws it if `report` is null. Returns false if the node has not joined a
  * membership yet.
  */
-export async function publishMemberReport(
+export async function publishMemberReport<Name extends ReportName>(
   world: MemberReportPublisher,
-  name: ReportName,
-  report: MemberReport | null,
+  name: Name,
+  report: MemberReport<Name> | null,
   node?: NodeName,
 ): Promise<boolean> {
-  const { config } = world.parts.node.controller;
   const update = {
     kind: 'set',
     name: { exact: `${PREFIX}${name}` },
-    node: node ?? config.names.get(config.self) ?? nodeName(''),
+    node: node ?? ownName(world.parts.node),
     value: report === null ? null : JSON.stringify(report),
     isPrivate: true,
   } as const;
   return (await world.request({ kind: 'update-attributes', update })).kind === 'outcome';
 }
 
+/** Publishes this node's report unless the members already have it. Returns true if it has changed. */
+export async function updateMemberReport<Name extends ReportName>(
+  world: MemberReportPublisher,
+  name: Name,
+  report: MemberReport<Name> | null,
+): Promise<boolean> {
+  const { node } = world.parts;
+  const isKnown = JSON.stringify(report) === (reportText(node, name, ownName(node)) ?? 'null');
+  return !isKnown && publishMemberReport(world, name, report);
+}
+
+/** An empty list withdraws the report. */
+export function listReport<Entry>(entries: readonly Entry[]): { entries: readonly Entry[] } | null {
+  return entries.length === 0 ? null : { entries };
+}
+
+function ownName({ controller: { config } }: NodeMachine): NodeName {
+  return config.names.get(config.self) ?? nodeName('');
+}
+
+function reportText({ controller }: NodeMachine, name: ReportName, member: string): string | null {
+  const state = attributesHere(controller).nodes.get(nodeName(member));
+  return state === undefined ? null : newestAttribute(state, `${PREFIX}${name}`);
+}
+
+/** Returns the report of a node (default: this one), if it has a valid one. */
+export function readMemberReport<Name extends ReportName>(
+  machine: NodeMachine,
+  name: Name,
+  member: string = ownName(machine),
+): MemberReport<Name> | undefined {
+  const text = reportText(machine, name, member);
+  return text === null ? undefined : parseReport(name, text);
+}
+
 /** Returns the reports with this name, keyed by node. */
-export function readMemberReports(
-  { controller }: NodeMachine,
-  name: ReportName,
-): ReadonlyMap<string, MemberReport> {
-  const reports = new Map<string, MemberReport>();
-  for (const [node, state] of attributesHere(controller).nodes) {
-    const text = newestAttribute(state, `${PREFIX}${name}`);
-    if (text !== null) reports.set(node, parseReport(text));
+export function readMemberReports<Name extends ReportName>(
+  machine: NodeMachine,
+  name: Name,
+): ReadonlyMap<string, MemberReport<Name>> {
+  const reports = new Map<string, MemberReport<Name>>();
+  for (const node of attributesHere(machine.controller).nodes.keys()) {
+    const report = readMemberReport(machine, name, node);
+    if (report !== undefined) reports.set(node, report);
   }
   return reports;
+}
+
+/** Returns the entries in the reports of these members, each with the name of its member. */
+export function readMemberEntries<Name extends ReportName>(
+  machine: NodeMachine,
+  name: Name,
+  members: readonly string[],
+): readonly (ReportEntry<Name> & { readonly node: string })[] {
+  return members.flatMap((node) => {
+    const report = readMemberReport(machine, name, node) as
+      | { entries: (ReportEntry<Name> & object)[] }
+      | undefined;
+    return report?.entries.map((entry) => ({ node, ...entry })) ?? [];
+  });
 }
 
 /** Returns the unparsed reports, which is cheap enough to detect a change after every input. */

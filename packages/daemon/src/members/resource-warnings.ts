@@ -1,4 +1,4 @@
-/** Publishes the warnings of this node's resources as a member report, and reads those of all members. */
+/** Publishes the warnings of this node's resources as a member report. */
 import {
   type Instant,
   instantAfter,
@@ -8,20 +8,24 @@ import {
   wallClockNow,
 } from '@holdfast/base';
 import type { ExecutorState } from '@holdfast/executor';
-import type { ResourceWarningRecord } from '@holdfast/ipc';
+import type { MemberReport, ReportEntry } from '@holdfast/ipc/reports';
 import type { DaemonLog } from '../process/log.ts';
-import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  publishMemberReport,
+  readMemberReport,
+} from './reports.ts';
 import type { VolumeWarning, VolumeWatch } from './volume-warnings.ts';
 
-type Entry = Omit<ResourceWarningRecord, 'node'>;
+type Entry = ReportEntry<'warnings'>;
 
 type ResourceWarningDrivers = {
   readonly executor: Pick<ExecutorState, 'warnings' | 'warningsRevision'>;
   readonly volumes?: Pick<VolumeWatch, 'update' | 'warnings'>;
   /** Returns this node's report as currently replicated in the cluster. */
-  readonly read: () => MemberReport | undefined;
-  readonly publish: (report: MemberReport | null) => void;
+  readonly read: () => MemberReport<'warnings'> | undefined;
+  readonly publish: (report: MemberReport<'warnings'> | null) => void;
   readonly log: (note: Note) => void;
   readonly wallClockNow: () => number;
 };
@@ -42,11 +46,10 @@ export function openResourceWarningPublisher(
   volumes: VolumeWatch,
 ): ResourceWarningPublisher {
   const { node, log } = driver.parts;
-  const { config } = node.controller;
   return new ResourceWarningPublisher({
     executor: node.executor,
     volumes,
-    read: () => readMemberReports(node, 'warnings').get(config.names.get(config.self) ?? ''),
+    read: () => readMemberReport(node, 'warnings'),
     publish: (report) => void publishMemberReport(driver, 'warnings', report),
     log: (entry) => {
       log.write(entry);
@@ -76,15 +79,14 @@ export class ResourceWarningPublisher {
     const isDue = this.#refreshAt === undefined || this.#refreshAt <= now;
     if (!isDue && !haveVolumesChanged && executor.warningsRevision === this.#revision) return;
     this.#revision = executor.warningsRevision;
-    const published = entriesOf(read());
+    const published = read()?.entries ?? [];
     this.#inherit(published, now);
     const entries = this.#currentEntries(now);
     this.#logChanges(entries);
     this.#entries = entries;
     if (!isDue && entries.map(keyOf).join() === published.map(keyOf).join()) return;
     this.#refreshAt = instantAfter(now, REFRESH_EVERY);
-    if (JSON.stringify(entries) !== JSON.stringify(published))
-      publish(entries.length === 0 ? null : { entries });
+    if (JSON.stringify(entries) !== JSON.stringify(published)) publish(listReport(entries));
   }
 
   #updateVolumes(now: Instant): boolean {
@@ -135,24 +137,4 @@ export class ResourceWarningPublisher {
 
 function keyOf({ resource, code }: Pick<Entry, 'resource' | 'code'>): string {
   return `${resource} ${code}`;
-}
-
-function entriesOf(report: MemberReport | undefined): readonly Entry[] {
-  return reportEntries(report).map((entry) => ({
-    resource: reportText(entry['resource']),
-    code: reportText(entry['code']),
-    message: reportText(entry['message']),
-    sinceMs: reportTime(entry['sinceMs']) ?? 0,
-    ...(entry['isHarmless'] === true && { isHarmless: true }),
-  }));
-}
-
-/** Returns the warnings of all members, omitting the reports of nodes that are no longer members. */
-export function resourceWarningRecords(
-  reports: ReadonlyMap<string, MemberReport>,
-  members: readonly string[],
-): readonly ResourceWarningRecord[] {
-  return members.flatMap((node) =>
-    entriesOf(reports.get(node)).map((entry) => ({ node, ...entry })),
-  );
 }

@@ -3,8 +3,7 @@ import { formatDuration } from '@holdfast/base';
 import { isSchedulingSuspended, SAFE_MODE_GRACE_MS } from '@holdfast/controller';
 import type { NodeMachine } from '@holdfast/node';
 import type { Obstacle } from '@holdfast/readiness';
-import { reportText } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import { type MemberReportPublisher, readMemberReport, updateMemberReport } from './reports.ts';
 
 const CONSEQUENCE = 'no resource is started, stopped or recovered';
 
@@ -13,14 +12,7 @@ export function publishSchedulerFailure(
   driver: MemberReportPublisher,
   failure: string | undefined,
 ): void {
-  const { node } = driver.parts;
-  const { names, self } = node.controller.config;
-  if (schedulerFailureOn(node, names.get(self) ?? '') === (failure ?? '')) return;
-  void publishMemberReport(driver, 'scheduler', failure === undefined ? null : { failure });
-}
-
-function schedulerFailureOn(node: NodeMachine, name: string): string {
-  return reportText(readMemberReports(node, 'scheduler').get(name)?.['failure']);
+  void updateMemberReport(driver, 'scheduler', failure === undefined ? null : { failure });
 }
 
 export function clusterSuspensions(node: NodeMachine, dc = ''): readonly Obstacle[] {
@@ -35,8 +27,8 @@ export function clusterSuspensions(node: NodeMachine, dc = ''): readonly Obstacl
     const text = `${name} is in safe mode: ${reason}; ${effect}`;
     return { code: 'safe-mode', subject: name, text, fix: 'correct the configuration' };
   });
-  const failure = schedulerFailureOn(node, dc);
-  if (failure === '') return safe;
+  const { failure } = readMemberReport(node, 'scheduler', dc) ?? {};
+  if (failure === undefined) return safe;
   const text = `the scheduler on ${dc} ${failure}; until a retry succeeds, ${CONSEQUENCE}`;
   const fix = `see the log on ${dc}, and undo the last change`;
   return [...safe, { code: 'scheduler', subject: dc, text, fix }];

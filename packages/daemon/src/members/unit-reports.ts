@@ -15,8 +15,12 @@ import { readClusterStatus } from '@holdfast/status';
 import type { DaemonConfiguration } from '../config/node-configuration.ts';
 import { CablingSurvey } from '../services/cabling-survey.ts';
 import { GuestSurvey } from '../services/guest-survey.ts';
-import { reportEntries, reportTime } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  readMemberReport,
+  updateMemberReport,
+} from './reports.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { SharedTimerLedger } from '../timers/ledger.ts';
 
@@ -75,30 +79,27 @@ export class UnitReports {
 
   async #surveyAndPublish(earlier: readonly UnitWarning[]): Promise<readonly UnitWarning[]> {
     const { node, runners } = this.#driver.parts;
-    const { config, safeMode } = node.controller;
+    const { safeMode } = node.controller;
     const units = safeMode.own === undefined ? await runners.surveyUnits() : undefined;
     if (units === undefined) return earlier;
     // Every member reads the same configuration, so an error must not end the daemon.
     const warnings = [...units, ...(await this.guests.survey().catch(() => []))];
     await this.cabling.survey().catch(() => undefined);
-    const published = reportEntries(
-      readMemberReports(node, 'units').get(config.names.get(config.self) ?? ''),
-    );
+    const published = readMemberReport(node, 'units')?.entries ?? [];
     const entries = warnings
       .filter(({ isAdvice }) => !isAdvice)
       .slice(0, ENTRIES_MAX)
       .map(({ resource, code, message, isHarmless }) => {
-        const known = published.find((old) => old['resource'] === resource && old['code'] === code);
+        const known = published.find((old) => old.resource === resource && old.code === code);
         return {
           resource,
           code,
           message,
-          sinceMs: reportTime(known?.['sinceMs']) ?? wallClockNow(),
+          sinceMs: known?.sinceMs ?? wallClockNow(),
           ...(isHarmless && { isHarmless }),
         };
       });
-    if (JSON.stringify(entries) !== JSON.stringify(published))
-      await publishMemberReport(this.#driver, 'units', entries.length === 0 ? null : { entries });
+    await updateMemberReport(this.#driver, 'units', listReport(entries));
     return warnings.slice(0, ENTRIES_MAX);
   }
 }

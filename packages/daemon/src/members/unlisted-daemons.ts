@@ -3,8 +3,12 @@ import { note } from '@holdfast/base';
 import type { UnlistedDaemon } from '@holdfast/links';
 import type { NodeMachine } from '@holdfast/node';
 import type { DaemonLog } from '../process/log.ts';
-import { reportEntries, reportText } from './report-values.ts';
-import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  publishMemberReport,
+  readMemberReport,
+} from './reports.ts';
 
 type Driver = MemberReportPublisher & { readonly parts: { readonly log: DaemonLog } };
 
@@ -37,8 +41,7 @@ export class UnlistedDaemons {
   publish(): void {
     if (this.#isPublished) return;
     this.#isPublished = true;
-    const report = this.#entries.length === 0 ? null : { entries: this.#entries };
-    void publishMemberReport(this.#driver, 'unlisted', report).then((isSent) => {
+    void publishMemberReport(this.#driver, 'unlisted', listReport(this.#entries)).then((isSent) => {
       this.#isPublished &&= isSent;
     });
   }
@@ -48,10 +51,9 @@ export function unlistedDaemonWarnings(
   machine: NodeMachine,
   members: readonly string[],
 ): readonly string[] {
-  const reports = readMemberReports(machine, 'unlisted');
   const texts = members
-    .flatMap((member) => reportEntries(reports.get(member)))
-    .map(({ node, address }) => warningText(reportText(node), reportText(address)));
+    .flatMap((member) => readMemberReport(machine, 'unlisted', member)?.entries ?? [])
+    .map(({ node, address }) => warningText(node, address));
   return [...new Set(texts)];
 }
 

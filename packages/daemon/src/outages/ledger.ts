@@ -1,6 +1,6 @@
 /** The histories of all services as one node knows them, and their stored and published form. */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { type MemberReport, reportText, reportTime } from '../members/report-values.ts';
+import type { MemberReport } from '@holdfast/ipc/reports';
 import {
   boundedHistory,
   type Condition,
@@ -35,7 +35,7 @@ export class OutageLedger {
   #behindMs: number;
   #packed = { json: '', text: '' };
 
-  constructor(stored: MemberReport, clocks: Clocks) {
+  constructor(stored: MemberReport<'outages'>, clocks: Clocks) {
     const { histories, seenAtMs, aheadMs } = unpack(stored, clocks.wallMs - 1);
     this.#histories = histories;
     this.#seenAtMs = seenAtMs;
@@ -88,7 +88,7 @@ export class OutageLedger {
   }
 
   /** Merges another member's ledger. `prevails` decides about the times that both have observed. */
-  merge(report: MemberReport, prevails: boolean): void {
+  merge(report: MemberReport<'outages'>, prevails: boolean): void {
     const { histories, seenAtMs } = unpack(report, this.#clocks.wallMs);
     this.#update((own, name) => {
       const other = histories.get(name);
@@ -126,15 +126,15 @@ export class OutageLedger {
 
 /** Returns no histories if the report is damaged. A ledger from the future is moved back by `aheadMs`. */
 function unpack(
-  report: MemberReport,
+  report: MemberReport<'outages'>,
   nowMs: number,
 ): { readonly histories: Histories; readonly seenAtMs: number; readonly aheadMs: number } {
   const empty = { histories: new Map<string, History>(), seenAtMs: nowMs, aheadMs: 0 };
-  const seenAtMs = reportTime(report['seenAtMs']) ?? NaN;
-  if (!Number.isSafeInteger(seenAtMs)) return empty;
+  const { seenAtMs, histories: packed = '' } = report;
+  if (seenAtMs === undefined) return empty;
   const aheadMs = Math.max(0, seenAtMs - nowMs);
   try {
-    const bytes = Buffer.from(reportText(report['histories']), 'base64');
+    const bytes = Buffer.from(packed, 'base64');
     const json = gunzipSync(bytes, { maxOutputLength: UNPACKED_BYTES_MAX }).toString();
     // Only `pack` writes this text, and gzip has verified its checksum.
     const entries = JSON.parse(json) as readonly (readonly [string, History])[];

@@ -14,8 +14,8 @@ import {
   serviceStates,
 } from '@holdfast/crm-status';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
+import { parseReport } from '@holdfast/ipc/reports';
 import { type Cluster, downServices, primitivesOf, serviceResourceIds } from '@holdfast/status';
-import { parseReport } from '../members/report-values.ts';
 import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { serviceCheckFacts } from '../services/check-reports.ts';
@@ -72,7 +72,7 @@ class OutageRecorder {
   constructor(world: NodeDriver) {
     this.#world = world;
     const stored = readAdvisoryRecord(world.parts.disk.directory, OUTAGES_FILE);
-    this.#ledger = new OutageLedger(parseReport(stored), readClocks());
+    this.#ledger = new OutageLedger(parseReport('outages', stored) ?? {}, readClocks());
   }
 
   /** True if the record may change with time alone. */
@@ -256,13 +256,13 @@ class OutageRecorder {
     const { replica, config } = node.controller;
     const self: string = confFile.configured.self.name;
     const reports = readMemberReports(node, 'outages');
-    // A release before 0.6.0 has no report, and cannot lead.
+    // A member that has not yet published a report cannot lead.
     const members = replica.seniority
       .flatMap((id): string | readonly string[] => config.names.get(id) ?? [])
       .filter((name) => name === self || reports.has(name));
     for (const name of members.filter((each) => each !== self)) {
       const report = reports.get(name) ?? {};
-      const prevails = name === members[0] && report['isLeader'] === true;
+      const prevails = name === members[0] && report.isLeader === true;
       const key = JSON.stringify([prevails, report]);
       if (this.#merged.get(name) !== key) this.#ledger.merge(report, prevails);
       this.#merged.set(name, key);

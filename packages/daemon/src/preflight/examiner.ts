@@ -39,7 +39,7 @@ export class Examiner {
   readonly #drivers: ExaminerDrivers;
   readonly #examined = new Map<string, Examined>();
 
-  constructor(drivers: ExaminerDrivers, saved: readonly PreflightRecord[]) {
+  constructor(drivers: ExaminerDrivers, saved: StartLog['all']) {
     this.#drivers = drivers;
     this.starts = new StartLog(saved);
   }

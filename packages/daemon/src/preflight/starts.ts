@@ -26,7 +26,7 @@ type Entry = { record: StartRecord; readonly endedAt: number };
 export class StartLog {
   readonly #entries: Map<string, readonly Entry[]>;
 
-  constructor(saved: readonly PreflightRecord[]) {
+  constructor(saved: readonly Pick<PreflightRecord, 'resource' | 'starts'>[]) {
     this.#entries = new Map(
       saved.map(({ resource, starts }) => [
         resource,

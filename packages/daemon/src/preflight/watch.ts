@@ -3,22 +3,22 @@ import type { AlertEvent } from '@holdfast/alerts';
 import { errorStack, monotonicNow, note, wallClockNow } from '@holdfast/base';
 import { cibSnapshot } from '@holdfast/controller';
 import type { PreflightRecord } from '@holdfast/ipc';
+import { parseReport } from '@holdfast/ipc/reports';
 import { readNodeActivity } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { ConfFile } from '../config/conf-file.ts';
-import { parseReport } from '../members/report-values.ts';
 import {
   type MemberReportPublisher,
   memberReportTexts,
-  publishMemberReport,
   readMemberReports,
+  updateMemberReport,
 } from '../members/reports.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { readAdvisoryRecord, STARTS_FILE } from '../storage/load-state.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { Examiner } from './examiner.ts';
 import { rebootProblems } from './reboot-checks.ts';
-import { preflightRecordsIn, preflightReport, recordForEarlierReleases } from './report.ts';
+import { preflightRecordsIn, preflightReport } from './report.ts';
 import { preflightTargets } from './targets.ts';
 import { listLocalFiles, type LocalFileList } from './file-list.ts';
 
@@ -61,7 +61,7 @@ export class PreflightWatch {
         preflight: (request) => runners.preflight(request),
         peerRecords: (id) => this.#peerRecords.filter(({ resource }) => resource === id),
       },
-      preflightRecordsIn(parseReport(this.#saved), self),
+      parseReport('starts', this.#saved)?.entries ?? [],
     );
   }
 
@@ -89,16 +89,10 @@ export class PreflightWatch {
   }
 
   /** Repeats the checks of these resources, or of all, and resolves when the results have been published. */
-  async examine(
-    resources: readonly string[] | undefined,
-    knowsBasis: boolean,
-  ): Promise<readonly PreflightRecord[]> {
+  async examine(resources: readonly string[] | undefined): Promise<readonly PreflightRecord[]> {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
-    const records = this.#examiner.records.filter(({ resource }) => isRequested(resource));
-    return knowsBasis
-      ? records
-      : records.map((record) => recordForEarlierReleases(record, this.#peerRecords));
+    return this.#examiner.records.filter(({ resource }) => isRequested(resource));
   }
 
   /** Lists the files of these resources, or of all. */
@@ -167,16 +161,10 @@ export class PreflightWatch {
     const report =
       targets.length === 0
         ? null
-        : preflightReport(
-            this.#examiner.records,
-            await rebootProblems(confFile),
-            this.#peerRecords,
-          );
+        : preflightReport(this.#examiner.records, await rebootProblems(confFile));
     if (this.#isClosed) return;
     this.#save();
-    const published = readMemberReports(node, 'preflight').get(self.name) ?? null;
-    if (JSON.stringify(report) !== JSON.stringify(published))
-      await publishMemberReport(this.#driver, 'preflight', report);
+    await updateMemberReport(this.#driver, 'preflight', report);
   }
 
   #save(): void {

@@ -12,7 +12,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import type { OverrideRecord } from '@holdfast/ipc';
-import { parseReport, reportEntries, reportText, reportTime } from '../members/report-values.ts';
+import { parseReport } from '@holdfast/ipc/reports';
 
 type Setting = Pick<OverrideRecord, 'kind' | 'scope' | 'id'>;
 type Author = Pick<OverrideRecord, 'by' | 'sinceMs'>;
@@ -57,17 +57,13 @@ export class OverrideRecorder {
 }
 
 function parseAuthors(text: string): ReadonlyMap<string, Author> {
-  return new Map(
-    reportEntries(parseReport(text)).map(({ key, by, sinceMs }) => [
-      reportText(key),
-      { by: reportText(by) || null, sinceMs: reportTime(sinceMs) },
-    ]),
-  );
+  const { entries = [] } = parseReport('overrides', text) ?? {};
+  return new Map(entries.map(({ key, ...author }) => [key, author]));
 }
 
 function authorOf({ attributes }: XmlElement): Author {
   const sinceMs = Date.parse(attributes['cib-last-written'] ?? '');
-  return { by: attributes['update-user'] ?? null, sinceMs: reportTime(sinceMs) };
+  return { by: attributes['update-user'] ?? null, sinceMs: sinceMs >= 0 ? sinceMs : null };
 }
 
 function keyOf({ kind, scope, id }: Setting): string {

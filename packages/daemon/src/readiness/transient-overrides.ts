@@ -6,11 +6,10 @@ import { nodeName, wallClockNow } from '@holdfast/base';
 import { parseBoolean } from '@holdfast/cib';
 import type { OverrideRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
-import { reportText, reportTime } from '../members/report-values.ts';
 import {
   type MemberReportPublisher,
   publishMemberReport,
-  readMemberReports,
+  readMemberReport,
 } from '../members/reports.ts';
 
 const KINDS = ['standby', 'maintenance'] as const;
@@ -48,8 +47,7 @@ export function transientOverrides(node: NodeMachine): readonly OverrideRecord[]
     nodes
       .filter(({ transientAttributes }) => parseBoolean(transientAttributes[kind]) === true)
       .map(({ name: id }): OverrideRecord => {
-        const { by, sinceMs } = readMemberReports(node, kind).get(id) ?? {};
-        const author = { by: reportText(by) || null, sinceMs: reportTime(sinceMs) };
+        const author = readMemberReport(node, kind, id) ?? { by: null, sinceMs: null };
         return { kind, scope: 'node', id, ...author, isUntilReboot: true };
       }),
   );

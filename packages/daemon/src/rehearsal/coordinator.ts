@@ -8,8 +8,8 @@
 import { randomUUID } from 'node:crypto';
 import { errorMessage, monotonicNow, nodeName, note, wallClockNow } from '@holdfast/base';
 import type { RehearsalRequest } from '@holdfast/ipc';
-import { parseReport } from '../members/report-values.ts';
-import { publishMemberReport, readMemberReports } from '../members/reports.ts';
+import { parseReport } from '@holdfast/ipc/reports';
+import { publishMemberReport, readMemberReport, readMemberReports } from '../members/reports.ts';
 import { readAdvisoryRecord, REHEARSAL_FILE } from '../storage/load-state.ts';
 import { hasRehearsalBans } from './bans.ts';
 import { callMember, openRehearsalCluster, type RehearsalDriver, serveCheck } from './cluster.ts';
@@ -17,7 +17,7 @@ import type { RehearsalCall, RehearsalContext } from './context.ts';
 import { listeningUrls } from './listeners.ts';
 import { withGuestTimes } from './migration.ts';
 import { planRehearsal } from './plan.ts';
-import { isNewerRecord, readRehearsalRecord, type RehearsalRecord } from './record.ts';
+import { isNewerRecord, NO_REHEARSAL, type RehearsalRecord } from './record.ts';
 import { abandonRehearsal } from './return-home.ts';
 import { runRehearsal } from './run.ts';
 
@@ -46,15 +46,14 @@ export class RehearsalCoordinator {
     const { disk, confFile } = driver.parts;
     this.#driver = driver;
     this.#self = confFile.configured.self.name;
-    this.#record = readRehearsalRecord(
-      parseReport(readAdvisoryRecord(disk.directory, REHEARSAL_FILE)),
-    );
+    this.#record =
+      parseReport('rehearsal', readAdvisoryRecord(disk.directory, REHEARSAL_FILE)) ?? NO_REHEARSAL;
   }
 
   /** Returns the newest record that any member has published. */
   current(): RehearsalRecord {
     for (const report of readMemberReports(this.#driver.parts.node, 'rehearsal').values())
-      this.adopt(readRehearsalRecord(report));
+      this.adopt(report);
     return this.#record;
   }
 
@@ -132,9 +131,7 @@ export class RehearsalCoordinator {
   }
 
   #republish(): void {
-    const own = readRehearsalRecord(
-      readMemberReports(this.#driver.parts.node, 'rehearsal').get(this.#self) ?? {},
-    );
+    const own = readMemberReport(this.#driver.parts.node, 'rehearsal') ?? NO_REHEARSAL;
     if (this.#isPublishing || !isNewerRecord(this.#record, own)) return;
     this.#isPublishing = true;
     void publishMemberReport(this.#driver, 'rehearsal', this.#record).then(

@@ -5,6 +5,7 @@ import { isConfinedNode } from '@holdfast/base/confinement';
 import { type Configuration, everyResource, type NvSet } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
 import type { Operation } from '@holdfast/executor';
+import type { MemberReport } from '@holdfast/ipc/reports';
 import type { NodeInput } from '@holdfast/node';
 import {
   auxiliaryUnit,
@@ -23,10 +24,15 @@ import {
   linkedResources,
   readClusterStatus,
 } from '@holdfast/status';
-import { type MemberReportPublisher, publishMemberReport } from '../members/reports.ts';
+import {
+  listReport,
+  type MemberReportPublisher,
+  publishMemberReport,
+  readMemberEntries,
+} from '../members/reports.ts';
 import type { DaemonLog } from '../process/log.ts';
 import type { CablingSurvey } from './cabling-survey.ts';
-import { networkReports, serviceCheckRecords } from './check-reports.ts';
+import { networkReports } from './check-reports.ts';
 import { runServiceCheck } from './check-runner.ts';
 import { ClientLinks, isRestorable } from './client-links.ts';
 import type { GuestSurvey } from './guest-survey.ts';
@@ -188,14 +194,14 @@ export class ServiceWatch {
     });
     if (isChanging) this.#soon = setTimeout(this.#onLinkEvent, UNSETTLED_REVIEW_MS).unref();
     if (!isDeepStrictEqual(reports, networkReports(node, [reading.self.name])))
-      this.#publish('networks', reports);
+      this.#publish('networks', listReport(reports));
   }
 
   #reviewChecks(reading: Reading): void {
     const { node } = this.#driver.parts;
     const situation = {
       ...reading,
-      records: serviceCheckRecords(node, onlinePeers(reading)),
+      records: readMemberEntries(node, 'checks', onlinePeers(reading)),
       executor: node.executor,
       wallMs: wallClockNow(),
     };
@@ -218,8 +224,8 @@ export class ServiceWatch {
         });
         break;
       case 'report':
-        if (!isDeepStrictEqual(effect.records, serviceCheckRecords(node, [this.#name()])))
-          this.#publish('checks', effect.records);
+        if (!isDeepStrictEqual(effect.records, readMemberEntries(node, 'checks', [this.#name()])))
+          this.#publish('checks', listReport(effect.records));
         break;
       case 'monitor-due':
         this.#driver.nodeInput(effect);
@@ -229,9 +235,12 @@ export class ServiceWatch {
     }
   }
 
-  #publish(name: 'checks' | 'networks', entries: readonly object[]): void {
-    this.#sendOnce(`${name} ${JSON.stringify(entries)}`, () =>
-      publishMemberReport(this.#driver, name, entries.length === 0 ? null : { entries }),
+  #publish<Name extends 'checks' | 'networks'>(
+    name: Name,
+    report: MemberReport<Name> | null,
+  ): void {
+    this.#sendOnce(`${name} ${JSON.stringify(report)}`, () =>
+      publishMemberReport(this.#driver, name, report),
     );
   }
 

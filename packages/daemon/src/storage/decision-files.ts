@@ -11,7 +11,7 @@ import type { DecisionRecord } from '@holdfast/ipc';
 import { decisionTopic, type StoredDecision, surplusDecisions } from './decision-retention.ts';
 import { fileExists } from './durable-files.ts';
 
-export const DECISIONS_DIRECTORY = 'decisions';
+const DIRECTORY = 'decisions';
 const RECORD = '.json';
 const INPUT = '.xml.gz';
 
@@ -41,7 +41,7 @@ export class DecisionFiles {
   #isRefused = false;
 
   constructor(stateFolder: string, log: (told: Note) => void) {
-    this.#folder = join(stateFolder, DECISIONS_DIRECTORY);
+    this.#folder = join(stateFolder, DIRECTORY);
     this.#log = log;
   }
 

@@ -1,13 +1,10 @@
 /** Prepares the run and state directories at startup, and loads the stored state. */
 import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/base';
 import { freeSocketPath, IpcError } from '@holdfast/ipc';
 import { migrateStoredData } from '@holdfast/migration';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
-import { DECISIONS_DIRECTORY } from './decision-files.ts';
 import {
-  FENCE_HISTORY_FILE,
   type FencingRecords,
   type LoadedState,
   loadFencingRecords,
@@ -39,12 +36,7 @@ export async function prepareDirectories(
     await freeSocketPath(paths.socket);
     const loaded = loadStateDirectory(paths.state, paths.run, String(wallClockNow()));
     await probeStateDisk(paths.state, stateDirectoryBytesNeeded(0));
-    const fenceHistory = join(paths.state, FENCE_HISTORY_FILE);
-    const decisions = join(paths.state, DECISIONS_DIRECTORY);
-    const unconverted = migrateStoredData(
-      { root: paths.root, fenceHistory, decisions },
-      loaded.root,
-    );
+    const unconverted = migrateStoredData(paths, loaded.root);
     const resumeFile = new ResumeFile(paths.state);
     const clockIncarnation = ringIncarnationFromClock(wallClockNow());
     const resume = await resumeFile.takeOver(clockIncarnation, loaded.isCibWhole);

@@ -16,9 +16,9 @@ import {
   mayResourceBeActive,
   type ResourceHistory,
 } from '@holdfast/cib';
+import { parseReport } from '@holdfast/ipc/reports';
 import type { TimerLedger, TimerRecord } from '@holdfast/runners';
 import { pathsUnder } from '../config/paths.ts';
-import { parseReport } from '../members/report-values.ts';
 import {
   type MemberReportPublisher,
   memberReportTexts,
@@ -49,7 +49,7 @@ export class SharedTimerLedger implements TimerLedger {
     this.#path = join(pathsUnder(driver.parts.root, undefined).state, 'timers.json');
     try {
       this.#saved = readFileSync(this.#path, 'utf8');
-      this.#records.merge(parseReport(this.#saved));
+      this.#records.merge(parseReport('timers', this.#saved));
     } catch {
       // The other members and systemd's own stamps replace a missing file.
     }

@@ -2,16 +2,10 @@
  * The last run of each timer. Every member keeps the latest record that it has seen, stores it and publishes it, so
  * that a record survives the loss of its node and a blackout, without a change of the configuration.
  */
-import { JOB_OUTCOMES, type TimerRecord } from '@holdfast/runners';
-import {
-  type MemberReport,
-  reportEntries,
-  reportText,
-  reportTime,
-} from '../members/report-values.ts';
+import type { MemberReport, ReportEntry } from '@holdfast/ipc/reports';
+import type { TimerRecord } from '@holdfast/runners';
 
-/** `serial` orders the records that have the same stamp. */
-type Entry = TimerRecord & { readonly timer: string; readonly serial: number };
+type Entry = ReportEntry<'timers'>;
 
 /** A stamp that is further ahead comes from a wrong clock, and must not hide the runs that follow it. */
 const AHEAD_MS_MAX = 3_600_000;
@@ -34,17 +28,8 @@ export class TimerRecords {
       this.#keepLatest({ timer, stampMs, outcome, serial: (known?.serial ?? 0) + 1 });
   }
 
-  merge(report: MemberReport): void {
-    for (const entry of reportEntries(report)) {
-      const stampMs = reportTime(entry['stampMs']);
-      if (stampMs === null || !Number.isSafeInteger(stampMs)) continue;
-      this.#keepLatest({
-        timer: reportText(entry['timer']),
-        stampMs,
-        outcome: JOB_OUTCOMES.find((each) => each === entry['outcome']) ?? 'none',
-        serial: reportTime(entry['serial']) ?? 0,
-      });
-    }
+  merge(report: MemberReport<'timers'> | undefined): void {
+    for (const entry of report?.entries ?? []) this.#keepLatest(entry);
   }
 
   retain(isWanted: (timer: string) => boolean): void {
@@ -52,7 +37,7 @@ export class TimerRecords {
   }
 
   /** Returns null if there are no records. */
-  report(): MemberReport | null {
+  report(): MemberReport<'timers'> | null {
     return this.#entries.size === 0 ? null : { entries: [...this.#entries.values()] };
   }
 

@@ -11,11 +11,10 @@ import {
   watchdogDrillInput,
 } from '@holdfast/node';
 import { pathsUnder } from '../config/paths.ts';
-import { reportText } from '../members/report-values.ts';
 import {
   type MemberReportPublisher,
   publishMemberReport,
-  readMemberReports,
+  readMemberReport,
 } from '../members/reports.ts';
 import { armWatchdog, type Guarded, type WatchdogGuard } from '../node/watchdog.ts';
 import { bootId } from '../process/boot-id.ts';
@@ -57,7 +56,7 @@ const RESPONSE_MS_MAX = { arm: 25_000, starve: 5000, read: 2000 };
 
 /** Identifies a member's watchdog and timeout. The result is empty if it has none, or runs 0.4.0 or earlier. */
 export function reportedWatchdog(node: NodeMachine, member: string): string {
-  return reportText(readMemberReports(node, 'watchdog').get(member)?.['settings']);
+  return readMemberReport(node, 'watchdog', member)?.settings ?? '';
 }
 
 /** Returns the reason why the member's watchdog cannot be drilled now, or undefined if it can. */

@@ -13,7 +13,7 @@ import {
   word,
 } from '../schema-parts.ts';
 
-const startRecord = record({
+export const startRecord = record({
   task: oneOf('start', 'promote'),
   /** The node's fingerprint of the resource at that time, and those of the other nodes. */
   fingerprint: text,

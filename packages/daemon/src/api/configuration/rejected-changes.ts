@@ -4,7 +4,6 @@ import { cibMessageMasker, formatCibVersion, readCibVersion, type XmlElement } f
 import type { RefusalRecord, RpcFault } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { type ApiAccess, hasDenyRule } from '../access/access.ts';
-import { reportText, reportTime } from '../../members/report-values.ts';
 import { publishMemberReport, readMemberReports } from '../../members/reports.ts';
 import type { NodeDriver } from '../../node/driver.ts';
 
@@ -69,15 +68,6 @@ function shorten(text: string): string {
 export function apiRefusals(machine: NodeMachine, access: ApiAccess): readonly RefusalRecord[] {
   const isHidden = hasDenyRule(access);
   return [...readMemberReports(machine, 'refusal')]
-    .map(([node, { atMs, user, words, code, reasons, version, isOutcomeUnknown }]) => ({
-      node,
-      atMs: reportTime(atMs) ?? 0,
-      user: reportText(user),
-      words: isHidden ? '' : reportText(words),
-      code: reportText(code),
-      reasons: isHidden || !Array.isArray(reasons) ? [] : reasons.map(reportText),
-      version: reportText(version),
-      ...(isOutcomeUnknown === true && { isOutcomeUnknown }),
-    }))
+    .map(([node, report]) => ({ node, ...report, ...(isHidden && { words: '', reasons: [] }) }))
     .sort((a, b) => b.atMs - a.atMs);
 }

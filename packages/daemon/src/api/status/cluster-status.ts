@@ -14,11 +14,8 @@ import { memberDiskTroubles } from '../../members/disk-reports.ts';
 import { apiQuorumStatus } from '../quorum.ts';
 import type { DaemonConfiguration } from '../../config/node-configuration.ts';
 import type { NodeDriver } from '../../node/driver.ts';
-import { readMemberReports } from '../../members/reports.ts';
+import { readMemberEntries } from '../../members/reports.ts';
 import { memberDashboards } from '../../members/dashboards.ts';
-import { alertFailureRecords } from '../../members/diagnostics.ts';
-import { resourceWarningRecords } from '../../members/resource-warnings.ts';
-import { serviceCheckRecords } from '../../services/check-reports.ts';
 import { daemonFindings, warningTexts } from './warnings.ts';
 
 type StatusParts = {
@@ -91,25 +88,23 @@ function memberReports(
   const machine = world.parts.node;
   const clockSkews = world.diagnostics.clocks.records(members);
   const failing = failingResources(machine.controller, world.now());
-  const passing = serviceCheckRecords(machine, members).filter((each) =>
+  const passing = readMemberEntries(machine, 'checks', members).filter((each) =>
     isCurrentPass(each, world.services.checked()),
   );
   const resourceRetries = [
     ...pausedRetries(machine.controller, world.now()),
     ...upcomingBanRetries(machine.controller, world.now()),
   ].map(({ resource, node, inMs }) => ({ resource, node, inMs: Math.ceil(inMs) }));
-  const additions = resourceWarningRecords(readMemberReports(machine, 'additions'), members).map(
-    ({ node, resource, code, message }) => ({ node, resource, code, message }),
-  );
+  const additions = readMemberEntries(machine, 'additions', members);
   return {
     resourceWarnings: (['warnings', 'units'] as const).flatMap((name) =>
-      resourceWarningRecords(readMemberReports(machine, name), members),
+      readMemberEntries(machine, name, members),
     ),
     ...(additions.length > 0 && { resourceAdditions: additions }),
     failingResources: failing.filter(({ node }) => members.includes(node)),
     ...(resourceRetries.length > 0 && { resourceRetries }),
     ...(clockSkews.length > 0 && { clockSkews }),
-    alertFailures: alertFailureRecords(readMemberReports(machine, 'alerts'), members),
+    alertFailures: readMemberEntries(machine, 'alerts', members),
     passingChecks: [...new Set(passing.map(({ resource }) => resource))],
     ...(passing.length > 0 && {
       areChecksCurrent: passing.every(({ passId }) => passId !== undefined),

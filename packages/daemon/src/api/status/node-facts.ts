@@ -3,8 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, wallClockNow } from '@holdfast/base';
 import type { NodeDevices, NodeServing } from '@holdfast/ipc';
 import { openSbdDisk } from '@holdfast/sbd';
-import { readMemberReports } from '../../members/reports.ts';
-import { resourceWarningRecords } from '../../members/resource-warnings.ts';
+import { readMemberEntries } from '../../members/reports.ts';
 import type { NodeDriver } from '../../node/driver.ts';
 import { readDrbdFacts, withReportedProblems } from './drbd-facts.ts';
 import { withSplitBrains } from './drbd-splits.ts';
@@ -41,7 +40,7 @@ async function readDevices(world: NodeDriver): Promise<NodeDevices> {
   const { guard, node } = world.parts;
   const { configuration } = node.controller.store;
   const members = node.power.members.map(({ name }) => name);
-  const warnings = resourceWarningRecords(readMemberReports(node, 'warnings'), members);
+  const warnings = readMemberEntries(node, 'warnings', members);
   const drbd = readDrbdFacts(configuration).then(
     (volumes) =>
       volumes && withSplitBrains(world, withReportedProblems(volumes, configuration, warnings)),

@@ -4,10 +4,10 @@ import { within } from '@holdfast/base/time-limit';
 import { type ServiceState, silentMembers, type StatusWithFindings } from '@holdfast/crm-status';
 import type { ServiceIncident } from '@holdfast/ipc';
 import type { IncidentQuestion } from '@holdfast/readiness';
+import { readMemberEntries } from '../../members/reports.ts';
 import { clusterSuspensions } from '../../members/suspensions.ts';
 import type { NodeDriver } from '../../node/driver.ts';
 import { calculateIncidents } from '../../readiness/calculator.ts';
-import { serviceCheckRecords } from '../../services/check-reports.ts';
 import { apiFencingStatus } from '../fencing.ts';
 
 type Status = Pick<StatusWithFindings, 'found' | 'cluster' | 'findings'>;
@@ -69,7 +69,7 @@ function questionOf(
     cluster,
     silent: silentMembers(cluster.ring),
     fencing: apiFencingStatus(node).targets,
-    records: serviceCheckRecords(node, cluster.ring.members),
+    records: readMemberEntries(node, 'checks', cluster.ring.members),
     retried: [...node.controller.agreement.banRetries.values()]
       .filter(({ count, lastAt }) => count > 0 && world.now() - lastAt < ATTEMPT_MS)
       .map(({ resource }) => resource),

@@ -1,9 +1,8 @@
 /** A job is the service that a timer triggers. */
-import { isTimerUnit } from '@holdfast/base';
+import { isTimerUnit, type JOB_OUTCOMES } from '@holdfast/base';
 import type { UnitFamily } from '../unit-family.ts';
 import { relatedUnitNames, type UnitProperties } from '../unit-properties.ts';
 
-export const JOB_OUTCOMES = ['none', 'running', 'done', 'failed', 'interrupted'] as const;
 export type JobOutcome = (typeof JOB_OUTCOMES)[number];
 
 export type TimerRecord = {

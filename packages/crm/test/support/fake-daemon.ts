@@ -25,6 +25,7 @@ import {
   type FenceRace,
   type FenceRecord,
   type FencingStatus,
+  type Finding,
   type MethodName,
   type Methods,
   type RpcFault,
@@ -32,7 +33,9 @@ import {
   type RpcStopProgress,
 } from '@holdfast/ipc';
 import type { Test } from 'tap';
-import { nodeName } from '@holdfast/base';
+import { nodeName, wallClockNow } from '@holdfast/base';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import { collectFindings } from '@holdfast/readiness';
 import { isMissingFenceMeans, newCibFaults, verifyCibWithFencing } from '@holdfast/fencing';
 import { metadata, PARAMETERS, SHOP_METADATA, SLOW_METADATA } from './fake-agents.ts';
 import { PAIR_STATUS } from './pair-status.js';
@@ -49,7 +52,7 @@ export type FakeDaemon = {
   cib: XmlElement;
   epoch: number;
   isDurable: boolean;
-  /** If undefined, the daemon behaves like a release that does not report readiness. */
+  /** If undefined, the findings are derived from the other fields. */
   findings?: Methods['cluster.findings']['result']['findings'];
   failover?: Methods['cluster.readiness']['result'];
   cost?: Methods['node.forecast']['result'];
@@ -82,6 +85,21 @@ export type FakeDaemon = {
   brokenAgents: readonly { readonly path: string; readonly reason: string }[];
   reload: Methods['corosync.reload']['result'];
 };
+
+const READY: Methods['cluster.readiness']['result'] = {
+  state: 'ready',
+  nodes: [],
+  causes: [],
+  overrides: [],
+  sinceMs: 0,
+  isCurrent: true,
+};
+
+function findingsOf({ status, cib, fencing, failover }: FakeDaemon): readonly Finding[] {
+  const now = wallClockNow();
+  const found = readClusterFromXml(cib, now);
+  return collectFindings({ cluster: status, found, fencing, failover, now: new Date(now) });
+}
 
 export function withNodes(cib: XmlElement, ...names: readonly string[]): XmlElement {
   const nodes = names.map((uname, index) =>
@@ -256,14 +274,8 @@ function answersOf(daemon: FakeDaemon): Answers {
     'fence.drill': ({ node, device = 'every device', really }) =>
       ok({ outcome: `${node} by ${device}: ${really ? 'cycled' : 'asked'}` }),
     'fence.status': () => ok(daemon.fencing),
-    'cluster.readiness': () =>
-      daemon.failover === undefined
-        ? fail({ code: 'unknown-method', message: 'there is no method cluster.readiness' })
-        : ok(daemon.failover),
-    'cluster.findings': () =>
-      daemon.findings === undefined
-        ? fail({ code: 'unknown-method', message: 'there is no method cluster.findings' })
-        : ok({ findings: daemon.findings }),
+    'cluster.readiness': () => ok(daemon.failover ?? READY),
+    'cluster.findings': () => ok({ findings: daemon.findings ?? findingsOf(daemon) }),
     'node.forecast': () => ok(daemon.cost ?? { losesQuorum: false, lost: [], causes: [] }),
     'node.devices': () => ok({ watchdog: null, sbd: [], drbd: [] }),
     'node.statistics': () =>

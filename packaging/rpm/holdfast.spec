@@ -14,6 +14,7 @@ Requires: /usr/bin/perl perl(Cwd) perl(Errno) perl(Fcntl) perl(POSIX) perl(Socke
 Requires: coreutils diffutils findutils gawk grep gzip sed tar util-linux
 Requires: (procps-ng or procps)
 Requires(post,posttrans): /usr/sbin/groupadd /usr/sbin/useradd
+Requires(pre): coreutils grep sed
 Requires(post,preun): coreutils grep
 Recommends: (iproute or iproute2)
 Recommends: logrotate python3
@@ -28,6 +29,9 @@ Pacemaker and runs their agents.
 %install
 cp -a "%{staged}/." "%{buildroot}"
 
+%pre
+@REFUSE_SKIP@
+
 %post
 # During an upgrade, the files of both versions are still present at this point.
 [ "$1" != 1 ] || /usr/lib/holdfast/lifecycle configure
@@ -36,7 +40,7 @@ cp -a "%{staged}/." "%{buildroot}"
 /usr/lib/holdfast/lifecycle configure
 
 %preun
-# After a downgrade, this is the script of a release that permits no guarded unit to start.
+# After a downgrade, this is the script of a release that permits no guarded unit to start. Remove in 0.8.0.
 grep -q remove-guards /usr/lib/holdfast/lifecycle || /usr/lib/holdfast/remove-guards
 [ "$1" = 0 ] || exit 0
 /usr/lib/holdfast/lifecycle remove || exit

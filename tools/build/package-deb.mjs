@@ -33,7 +33,7 @@ function pack(staged) {
   const size = files.reduce((sum, path) => sum + Math.ceil(statSync(path).size / 1024), 0);
   const all = { ...words, SIZE: size };
   put(join(control, 'control'), template(`debian/${name}.control`, all));
-  for (const script of ['postinst', 'prerm', 'postrm'])
+  for (const script of ['preinst', 'postinst', 'prerm', 'postrm'])
     if (existsSync(join(TEMPLATES, `${name}.${script}`)))
       put(join(control, script), template(`debian/${name}.${script}`, words), 0o755);
   if (existsSync(join(TEMPLATES, `${name}.triggers`)))

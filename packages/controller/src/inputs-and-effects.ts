@@ -11,6 +11,7 @@ import type { FenceAction, FenceOrder, FencerResult, FenceDevice } from '@holdfa
 import type { FencingRingTimes, SbdAnnouncement } from '@holdfast/fencing';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { StoppedNodes } from './view/witness-state.ts';
+import type { StayOut } from './view/release-state.ts';
 import type { TicketChange } from './tickets/ticket-values.ts';
 import type { ArbitratorListing, PeerAnswer, ResumeRecord } from './resume/rules.ts';
 
@@ -195,9 +196,13 @@ export type ViewMembership = {
   readonly members: readonly NodeId[];
   /** The members that came directly from this node's previous ring and therefore have not restarted. */
   readonly stayed?: readonly NodeId[];
+  /** The protocol version that all members use. */
+  readonly protocol: number;
 };
 
 export type ControllerInput =
+  /** A running node has no ring protocol in common with this one. */
+  | { readonly kind: 'incompatible'; readonly node: NodeId; readonly isOursTooOld: boolean }
   | { readonly kind: 'delivered'; readonly from: NodeId; readonly payload: Uint8Array }
   | {
       readonly kind: 'membership';
@@ -360,5 +365,7 @@ export type ControllerEffect =
       readonly stopped?: StoppedNodes;
       /** May also be passed on only once, but even after a reboot. */
       readonly remembered?: StoppedNodes | undefined;
+      /** Set if no administrator has asked for the shutdown, so that the daemon must return later. */
+      readonly stayOut?: StayOut | undefined;
     }
   | Note;

@@ -221,6 +221,7 @@ function hasExecutor(
 function stopHere(state: ControllerState, id: string, now: Instant): void {
   state.waiting.set(id, { kind: 'stopping' });
   state.leavingSince ??= now;
+  state.releases.stayOut = undefined;
   if (state.view.kind === 'none') {
     answerOperatorRequest(state, id, {
       kind: 'outcome',

@@ -1,28 +1,17 @@
 #!/usr/bin/env node
 /** The entry point and composition root of holdfastd, the daemon that runs on each cluster node. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import {
-  errorStack,
-  fail,
-  formatProgramHelp,
-  note,
-  ok,
-  type Result,
-  wallClockNow,
-} from '@holdfast/base';
+import { fail, formatProgramHelp, note, ok, type Result } from '@holdfast/base';
 import { reduceMemoryUse } from '@holdfast/base/idle-collection';
 import { installedVersion } from '@holdfast/base/installation';
 import { allowSlowConnections } from '@holdfast/base/connections';
 import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
-import { type Server, socketPath } from '@holdfast/ipc';
+import { socketPath } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
-import { protectFromOomKiller, type Runners, sharePriorityWith } from '@holdfast/runners';
-import { type RingThread, startRingThread } from '@holdfast/ring-thread';
+import { protectFromOomKiller, sharePriorityWith } from '@holdfast/runners';
+import { startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
 import { IncidentWatch } from './incidents/watch.ts';
-import { outageRecorder } from './outages/recorder.ts';
 import { AlertCaller } from './node/alert-caller.ts';
 import { openRunners } from './node/open-runners.ts';
 import { linkCorosyncConf } from './config/conf-link.ts';
@@ -31,7 +20,7 @@ import { DecisionRecorder } from './storage/decision-recorder.ts';
 import { reportDiskFaults } from './members/disk-reports.ts';
 import { watchHungDisks } from './members/open-hung-disks.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './cli/exit.ts';
-import { type WatchdogGuard, openWatchdogGuard } from './node/watchdog.ts';
+import { openWatchdogGuard } from './node/watchdog.ts';
 import { KeptAttributesFile } from './storage/saved-attributes.ts';
 import { type CleanStart, endLeftoverOperations } from './node/leftover-operations.ts';
 import { configureDaemonInTime, waitForDaemonAddress } from './config/local-address.ts';
@@ -47,7 +36,7 @@ import { ringOptions } from './config/ring-options.ts';
 import { ownSbdAnnouncement } from './node/sbd-watch.ts';
 import { checkDaemonStart } from './cli/start-check.ts';
 import { takeSchedulerReply } from './scheduler/reply.ts';
-import { type SchedulerWorker, startSchedulerWorker } from './scheduler/worker.ts';
+import { startSchedulerWorker } from './scheduler/worker.ts';
 import { type DaemonConfiguration, describeStart } from './config/node-configuration.ts';
 import { nodeBootId } from './process/boot-id.ts';
 import { resetDaemonProcess } from './process/inherited-state.ts';
@@ -55,9 +44,8 @@ import { StateDisk } from './storage/state-disk.ts';
 import { openSockets } from './api/sockets.ts';
 import { NodeDriver } from './node/driver.ts';
 import { StartReport } from './process/start-report.ts';
+import { closeDrivers, type Drivers, endBroken, endPolitely } from './process/end.ts';
 import { isStderrJournal } from './process/journal.ts';
-
-type Running = { readonly world: NodeDriver; readonly server: Server; readonly log: DaemonLog };
 
 async function main(): Promise<void> {
   resetDaemonProcess();
@@ -105,13 +93,6 @@ type Life = {
   world: NodeDriver | undefined;
   readonly log: DaemonLog;
   readonly onBroken: (cause: unknown) => void;
-};
-
-type Drivers = {
-  readonly guard: WatchdogGuard | undefined;
-  readonly ring: RingThread;
-  readonly runners: Runners;
-  readonly scheduler: SchedulerWorker;
 };
 
 type WorldDrivers = {
@@ -171,7 +152,7 @@ async function run(
     return server;
   }
   world.parts.left.then(
-    () => endPolitely({ world, server: server.value, log }, drivers),
+    () => endPolitely({ world, server: server.value, log, report }, drivers),
     life.onBroken,
   );
   log.write(note('notice', 'start', describeStart(configured)));
@@ -205,6 +186,7 @@ async function openRing(
         event: { kind: 'delivered', from, payload: payload.slice() },
       }),
     onMembership: (event) => life.world?.nodeInput({ kind: 'ring', event }),
+    onIncompatible: (event) => life.world?.nodeInput({ kind: 'ring', event }),
     onRefused: (count, why) => {
       log.write(note('error', 'ring-refused', `the ring rejected ${count} messages: ${why}`));
     },
@@ -297,33 +279,6 @@ function attendSignals(world: NodeDriver, life: Life): void {
       void world.request({ kind: 'stop' });
     });
   }
-}
-
-async function closeDrivers({ guard, ring, runners, scheduler }: Drivers): Promise<void> {
-  await Promise.all([guard?.disarm(), ring.close(), runners.close(), scheduler.close()]);
-}
-
-async function endPolitely({ world, server, log }: Running, drivers: Drivers): Promise<void> {
-  outageRecorder(world).store(true);
-  world.close();
-  await Promise.all([world.parts.disk.close(), world.parts.resumeFile.close()]);
-  await closeDrivers(world.parts);
-  await drivers.runners.releaseUnits();
-  await server.close();
-  log.write(note('notice', 'end', 'this node has left the cluster'));
-  process.exit(HOLDFASTD_EXIT.ok);
-}
-
-/** Handles a bug in Holdfast: records it and exits. The cluster fences this node if necessary. */
-function endBroken(paths: DaemonPaths, log: DaemonLog, cause: unknown): void {
-  const words = errorStack(cause);
-  log.write(note('critical', 'broken', `this is a bug in Holdfast: ${words}`));
-  try {
-    writeFileSync(join(paths.state, `broken-${wallClockNow()}.txt`), `${words}\n`);
-  } catch {
-    // The error is already in the log.
-  }
-  process.exit(HOLDFASTD_EXIT.bug);
 }
 
 await main();

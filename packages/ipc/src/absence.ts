@@ -6,6 +6,8 @@ export type DaemonAbsence = {
   readonly text: string;
   /** If set, the reason applies only while this process exists. */
   readonly pid?: number;
+  /** Whether the daemon has left the cluster, and waits for an upgrade of another node. */
+  readonly staysOut?: boolean;
 };
 
 function absencePath(socket: string): string {
@@ -28,14 +30,14 @@ export function recordDaemonAbsence(socket: string, absence: DaemonAbsence | und
   }
 }
 
-export function readDaemonAbsence(socket: string): string | undefined {
+export function readDaemonAbsence(socket: string): DaemonAbsence | undefined {
   const path = absencePath(socket);
   try {
-    const { text, pid } = JSON.parse(readFileSync(path, 'utf8')) as DaemonAbsence;
-    return pid === undefined || existsSync(`/proc/${pid}`) ? text : undefined;
+    const absence = JSON.parse(readFileSync(path, 'utf8')) as DaemonAbsence;
+    return absence.pid === undefined || existsSync(`/proc/${absence.pid}`) ? absence : undefined;
   } catch {
     return existsSync(path)
-      ? 'holdfastd has not started; run this command as root to see why'
+      ? { text: 'holdfastd has not started; run this command as root to see why' }
       : undefined;
   }
 }

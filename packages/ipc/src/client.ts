@@ -121,7 +121,8 @@ function open(path: string, timeoutMs: number): Promise<Socket> {
       const why =
         cause.code === 'EACCES'
           ? 'permission denied'
-          : (readDaemonAbsence(path) ?? 'is holdfastd running? Start it with crm cluster start');
+          : (readDaemonAbsence(path)?.text ??
+            'is holdfastd running? Start it with crm cluster start');
       const message = `Cannot connect to the daemon at ${path}: ${why} (${cause.code ?? cause.message})`;
       reject(new IpcError({ code: 'unreachable', message }, { cause }));
     });

@@ -61,7 +61,7 @@ export type {
   RpcResourceRunEnd,
 } from './methods/resources.ts';
 export type { WebSessionRecord } from './methods/web.ts';
-export { readDaemonAbsence, recordDaemonAbsence } from './absence.ts';
+export { type DaemonAbsence, readDaemonAbsence, recordDaemonAbsence } from './absence.ts';
 export { socketPath, socketPathFor, type SocketChoice } from './paths.ts';
 export { READING_METHODS } from './reading-methods.ts';
 export { isMethodName, METHOD_NAMES, type MethodName, type Methods } from './schemas.ts';

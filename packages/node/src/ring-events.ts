@@ -14,6 +14,7 @@ export function controllerInputFor(
 ): ControllerInput | undefined {
   switch (event.kind) {
     case 'delivered':
+    case 'incompatible':
       return event;
     case 'transitional':
       state.stayed = event.members;

@@ -109,9 +109,8 @@ export class RingHost {
         });
       },
     });
-    if (!opened.ok) return opened;
-    this.#transport = opened.value;
-    return { ok: true, value: undefined };
+    if (opened.ok) this.#transport = opened.value;
+    return opened.ok ? { ok: true, value: undefined } : opened;
   }
 
   /** Starts looking for the other nodes. */
@@ -147,12 +146,12 @@ export class RingHost {
     });
   }
 
-  /** Announces that this node is leaving. Afterward, nothing is sent or delivered. */
-  leave(): void {
+  /** Announces that this node is leaving. Afterward, nothing is delivered, and only the links may stay up. */
+  leave(keepsLinks = false): void {
     this.#guard(() => {
       this.#toRing({ kind: 'leave' }, monotonicNow());
     });
-    this.#isEnded = true;
+    if (!keepsLinks) this.#isEnded = true;
   }
 
   /** Applies new members, timeouts, links and optionally a key. Returns an error if a link cannot be opened. */
@@ -245,6 +244,7 @@ export class RingHost {
           this.#frames.push(effect);
           break;
         case 'delivered':
+        case 'incompatible':
         case 'transitional':
         case 'regular':
           if (effect.kind === 'regular') this.#presence.setMembers(effect.members);

@@ -5,7 +5,7 @@
 import { Worker } from 'node:worker_threads';
 import type { NodeId, Note } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
-import type { RingMembership } from '@holdfast/totem';
+import type { IncompatibleNode, RingMembership } from '@holdfast/totem';
 import { collectGarbageOnOwnThread, YOUNG_GENERATION_MB } from './collector.ts';
 import type { HostLinkEvent } from './contract.ts';
 import type { RingThreadOptions, RingReload } from './options.ts';
@@ -28,6 +28,7 @@ export type RingThreadEvents = {
    */
   readonly onDelivered: (from: NodeId, payload: Uint8Array) => void;
   readonly onMembership: (membership: RingMembership) => void;
+  readonly onIncompatible?: (event: IncompatibleNode) => void;
   /**
    * Called if this node's payloads were refused. Receives the number of refused payloads and the reason for the last
    * refusal.
@@ -57,8 +58,8 @@ export type RingThread = {
    * opened.
    */
   readonly reload: (change: RingReload) => Promise<OpenResult>;
-  /** Leaves the ring. Nothing is delivered afterward. */
-  readonly leave: () => Promise<void>;
+  /** Leaves the ring. Nothing is delivered afterward. With `keepsLinks`, `status` continues to follow the peers. */
+  readonly leave: (keepsLinks?: boolean) => Promise<void>;
   readonly close: () => Promise<void>;
 };
 
@@ -154,13 +155,13 @@ class Life implements RingThread {
     });
   };
 
-  leave: RingThread['leave'] = () =>
+  leave: RingThread['leave'] = (keepsLinks = false) =>
     new Promise((resolve) => {
       this.#onLeft = resolve;
       // Send this turn's pending multicasts first.
       setImmediate(() => {
         this.#sendWaiting();
-        this.#order({ kind: 'leave' });
+        this.#order({ kind: 'leave', keepsLinks });
       });
     });
 
@@ -202,6 +203,9 @@ class Life implements RingThread {
         return;
       case 'membership':
         if (!this.#isClosed) this.#events.onMembership(message.membership);
+        return;
+      case 'incompatible':
+        this.#events.onIncompatible?.(message);
         return;
       case 'refused':
         this.#events.onRefused(message.count, message.text);

@@ -8,7 +8,7 @@
  */
 import type { Note, Result } from '@holdfast/base';
 import { type NodeId, nodeId } from '@holdfast/base';
-import type { RingMembership, RingEvent } from '@holdfast/totem';
+import type { IncompatibleNode, RingMembership, RingEvent } from '@holdfast/totem';
 import type { UdpFault } from '@holdfast/transport-udp';
 import type { HostStatus, HostLinkEvent } from './contract.ts';
 import type { RingReload } from './options.ts';
@@ -26,7 +26,7 @@ export type ToRingThread =
   | { readonly kind: 'taken'; readonly bytes: number }
   | { readonly kind: 'watch'; readonly peers: readonly NodeId[] }
   | { readonly kind: 'exclude'; readonly node: NodeId; readonly silence: number }
-  | { readonly kind: 'leave' }
+  | { readonly kind: 'leave'; readonly keepsLinks: boolean }
   | { readonly kind: 'status'; readonly id: number }
   | { readonly kind: 'reload'; readonly id: number; readonly change: RingReload }
   | { readonly kind: 'close' };
@@ -37,6 +37,7 @@ export type FromRingThread =
   /** A single payload that fills its buffer, which is transferred without repacking. */
   | { readonly kind: 'delivered-one'; readonly from: NodeId; readonly payload: ArrayBuffer }
   | { readonly kind: 'membership'; readonly membership: RingMembership }
+  | IncompatibleNode
   | { readonly kind: 'refused'; readonly count: number; readonly text: string }
   | { readonly kind: 'link'; readonly event: HostLinkEvent }
   | { readonly kind: 'note'; readonly note: Note }

@@ -53,7 +53,8 @@ function handUp(events: readonly RingEvent[]): void {
     if (event.kind === 'delivered' && whole !== undefined) {
       behindBytes += whole.byteLength;
       say({ kind: 'delivered-one', from: event.from, payload: whole }, whole);
-    } else if (event.kind !== 'delivered') say({ kind: 'membership', membership: event });
+    } else if (event.kind === 'incompatible') say(event);
+    else if (event.kind !== 'delivered') say({ kind: 'membership', membership: event });
   }
   flush();
   if (behindBytes > BEHIND_BYTES_MAX)
@@ -116,7 +117,7 @@ async function obey(order: ToRingThread): Promise<void> {
       host.exclude(order.node, order.silence);
       return;
     case 'leave':
-      host.leave();
+      host.leave(order.keepsLinks);
       say({ kind: 'left' });
       return;
     case 'status':

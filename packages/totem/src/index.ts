@@ -4,7 +4,7 @@ export type { RingMessage } from './message.ts';
 export { RING_PAYLOAD_BYTES_MAX } from './queue.ts';
 export type { RingProtocolStatus } from './version-negotiation.ts';
 export { RING_PROTOCOL_VERSIONS, type RingProtocolRange } from './versions.ts';
-export type { RingMembership, RingEvent } from './ring-interface.ts';
+export type { IncompatibleNode, RingMembership, RingEvent } from './ring-interface.ts';
 export { ring, type RingConfig, type RingEffect, type RingInput, type RingState } from './state.ts';
 export { totemTimeouts, type TotemTimeouts } from './timeouts.ts';
 export { ringSendCapacity, type RingStatus, ringStatus } from './ring-status.ts';

@@ -175,7 +175,12 @@ function install(state: RingState, recovery: RingRecovery): void {
   settle(state, recovery);
   deliverInOrder(state, old);
   if (state.members.length > 0)
-    state.out.push({ kind: 'transitional', ringId: store.ringId, members: together });
+    state.out.push({
+      kind: 'transitional',
+      ringId: store.ringId,
+      members: together,
+      protocol: recovery.version,
+    });
   deliverBeyondGaps(state, together);
   state.assembly.clear();
   restartFirstPayload(state.queue);
@@ -187,7 +192,7 @@ function install(state: RingState, recovery: RingRecovery): void {
   const before = state.version;
   state.version = recovery.version;
   logProtocolVersion(state, before);
-  state.out.push({ kind: 'regular', ringId: store.ringId, members });
+  state.out.push({ kind: 'regular', ringId: store.ringId, members, protocol: state.version });
   deliverInOrder(state, store);
   // All members have the recovered messages, or the ring would not have been installed.
   freeMessages(store, recovery.installSeq);

@@ -21,7 +21,8 @@ export type RingEvent =
       /** Sequence number in the ring in which the payload was multicast. Several small payloads may share one. */
       readonly seq?: number;
     }
-  | RingMembership;
+  | RingMembership
+  | IncompatibleNode;
 
 /**
  * A membership change, with `members` in ascending order. A transitional membership carries the ID of the next ring
@@ -31,6 +32,15 @@ export type RingMembership = {
   readonly kind: 'transitional' | 'regular';
   readonly ringId: RingId;
   readonly members: readonly NodeId[];
+  /** The protocol version that all members use. */
+  readonly protocol: number;
+};
+
+/** A node that is running, but has no protocol version in common with this one. */
+export type IncompatibleNode = {
+  readonly kind: 'incompatible';
+  readonly node: NodeId;
+  readonly isOursTooOld: boolean;
 };
 
 /** A request to deliver a payload to every member in the agreed order. */

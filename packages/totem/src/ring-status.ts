@@ -19,6 +19,8 @@ export type RingStatus = {
   /** Peers whose configuration differs from this node's. */
   readonly differing: readonly NodeId[];
   readonly protocol: RingProtocolStatus;
+  /** The last incarnation of each peer that has been heard. Still updated after this node has left. */
+  readonly peerIncarnations: ReadonlyMap<NodeId, number>;
 };
 
 /** Returns how much can be multicast now without being rejected. */
@@ -36,6 +38,9 @@ export function ringStatus(state: RingState): RingStatus {
     voidUpTo: state.voidUpTo,
     differing: [...state.differing],
     protocol: ringProtocolStatus(state),
+    peerIncarnations: new Map(
+      [...state.peerIncarnations].map(([id, { incarnation }]) => [id, incarnation]),
+    ),
   };
 }
 

@@ -6,6 +6,7 @@ import type { RingMessage } from './message.ts';
 import { forwardToken } from './operational.ts';
 import { setRingTimer, nextRingMember, emitNote, unicastRingMessage } from './outbox.ts';
 import type { RingState, RingTimers } from './state.ts';
+import { askForVersions } from './version-negotiation.ts';
 
 export function expireRingTimers(state: RingState): void {
   for (const name of ['hold', 'retransmit', 'join', 'consensus', 'token', 'merge'] as const) {
@@ -28,6 +29,7 @@ function onTimer(state: RingState, name: keyof RingTimers): void {
     case 'join':
       if (phase.kind !== 'gather') return;
       repeatJoin(state);
+      askForVersions(state);
       return;
     case 'consensus':
       if (phase.kind === 'gather') onConsensusTimeout(state);

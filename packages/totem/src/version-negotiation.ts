@@ -1,7 +1,7 @@
 /** Negotiates the protocol version of a ring and detects incompatible nodes (see `versions.ts`). */
 import type { NodeId } from '@holdfast/base';
 import type { JoinMessage } from './message.ts';
-import { emitNote } from './outbox.ts';
+import { emitNote, unicastRingMessage } from './outbox.ts';
 import type { RingState } from './state.ts';
 import { FIRST_PROTOCOL_VERSION, type RingProtocolRange } from './versions.ts';
 
@@ -16,7 +16,7 @@ function rangeOf({ config, protocol, ranges }: RingState, id: NodeId): RingProto
   return ranges.get(id) ?? { oldest: FIRST_PROTOCOL_VERSION, newest: FIRST_PROTOCOL_VERSION };
 }
 
-/** Records the sender's versions. If none is compatible, logs an error once and returns false. */
+/** Records the sender's versions. If none is compatible, reports that once and returns false. */
 export function sharesProtocolWith(
   state: RingState,
   { sender, protocol, isLeaving }: JoinMessage,
@@ -28,7 +28,20 @@ export function sharesProtocolWith(
   if (hasCommon(state.protocol, theirs)) return true;
   if (before?.oldest === theirs.oldest && before.newest === theirs.newest) return false;
   emitNote(state, 'error', 'protocol', describeApart(sender, state.protocol, theirs));
+  const isOursTooOld = state.protocol.newest < theirs.oldest;
+  state.out.push({ kind: 'incompatible', node: sender, isOursTooOld });
   return false;
+}
+
+/**
+ * Provokes a join from each node that has made itself heard, but not answered this node's joins. A node ignores the
+ * joins of an incompatible one, which would otherwise take it for absent and fence it.
+ */
+export function askForVersions(state: RingState): void {
+  const { self } = state.config;
+  for (const id of state.heard.keys())
+    if (!state.ranges.has(id))
+      unicastRingMessage(state, id, { kind: 'merge', sender: self, ringId: state.store.ringId });
 }
 
 function hasCommon(a: RingProtocolRange, b: RingProtocolRange): boolean {

@@ -19,6 +19,7 @@ export {
 export { GOOD_PATH, type PathQuality } from './hardware/network.ts';
 export type { Daemon } from './host/daemon.ts';
 export type { Host } from './host/host.ts';
+export { type SimulatedRelease, withRelease } from './releases.ts';
 export type { DaemonSettings, HostSpec, Level, Range, SbdSpec, Timing, WorldSpec } from './spec.ts';
 export {
   ARBITRATOR,

@@ -14,8 +14,8 @@ export type DaemonSettings = {
   readonly node: Omit<NodeConfig, 'incarnation' | 'bootId' | 'seed' | 'watchdogMs' | 'sbd'>;
   /** If set, the daemon's link state machine monitors these links and selects one. Otherwise, only link 0 exists. */
   readonly links?: Pick<LinksConfig, 'links' | 'mode'> | undefined;
-  /** If set, the daemon lengthens no fencing delay, like 0.6.0. */
-  readonly keepsDelays?: boolean | undefined;
+  /** If set, the daemon's offers are those of 0.5.0. */
+  readonly isOutdated?: boolean | undefined;
 };
 
 /** The shared disks that a host watches. All hosts use the same path for a disk, and all disks have the same timeouts. */

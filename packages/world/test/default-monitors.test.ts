@@ -60,7 +60,7 @@ void t.test('default monitors wait until every member has them', (t) => {
   const { world, haone } = simulatedPair({
     level: 'memberships',
     web: primitive(),
-    keepingDelays: ['hatwo'],
+    previousRelease: ['hatwo'],
   });
   const tasks: string[] = [];
   world.on('operation-started', ({ op }) => tasks.push(op.task));

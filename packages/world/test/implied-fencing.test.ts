@@ -64,10 +64,14 @@ for (const [name, [options, survivor]] of Object.entries(DESIGNS))
 
 void t.test('beside a node of 0.6.0, the race is that of two such nodes', (t) => {
   for (const [name, [options]] of Object.entries(DESIGNS)) {
-    const before = split(pairWith({ ...options, keepingDelays: ['haone', 'hatwo'] }));
+    const before = split(pairWith({ ...options, previousRelease: ['haone', 'hatwo'] }));
     if (name === 'no delay') t.equal(Object.keys(before).length, 2, 'both were switched off');
     for (const older of ['haone', 'hatwo'])
-      t.same(split(pairWith({ ...options, keepingDelays: [older] })), before, `${name}, ${older}`);
+      t.same(
+        split(pairWith({ ...options, previousRelease: [older] })),
+        before,
+        `${name}, ${older}`,
+      );
   }
   t.end();
 });

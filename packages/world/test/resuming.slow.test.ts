@@ -41,7 +41,7 @@ void t.test(
 );
 
 void t.test('a peer of 0.6.0 is not assumed to follow the implied policy', (t) => {
-  const options = { hasArbitrator: true, properties: {}, keepingDelays: ['haone'] };
+  const options = { hasArbitrator: true, properties: {}, previousRelease: ['haone'] };
   const { haone, hatwo, kill } = site(options);
   kill(haone);
   t.match(hatwo.daemon?.node.controller.resume.record, { peerPolicy: 'never' });

@@ -36,14 +36,6 @@ cp /etc/corosync/corosync.conf.distrib /etc/corosync/corosync.conf
 /usr/lib/holdfast/may-start corosync.service || fail 'another cluster on this host is blocked'
 mv /tmp/link /etc/corosync/corosync.conf
 
-# The test's packages have versions below 0.3.0, in which the script does nothing on a downgrade.
-sed -E "s/'[0-9][^']*' ge /'0.3.0' ge /" /var/lib/dpkg/info/holdfast.prerm >/tmp/prerm
-sh /tmp/prerm upgrade 0.2.0-1
-is_ours crm_mon && ! is_ours corosync-cfgtool || fail 'a downgrade leaves commands that 0.2.0 cannot give back'
-[ ! -L /etc/corosync/corosync.conf ] || fail 'a downgrade leaves the link'
-dpkg-reconfigure holdfast
-is_ours corosync-cfgtool || fail 'an upgrade does not take over new commands'
-
 crm cluster init --undo 2>&1 | grep 'shell is holdfast-crm' || fail 'init --undo does not report the commands'
 [ -x /usr/sbin/crm_mon ] && ! is_ours crm_mon || fail 'init --undo does not give the commands back'
 holdfast-crm cluster init --node one --address 127.0.0.1 --fence none

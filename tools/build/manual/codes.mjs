@@ -15,6 +15,7 @@ const DAEMON_MEANINGS = {
   unavailable: 'another daemon is running, or the address or the watchdog is unavailable',
   bug: 'internal error; the log has the details',
   io: 'disk I/O error',
+  again: 'the daemon had stayed out of the cluster, and must be started again',
   permission: 'no permission to read or write a file',
   config: 'invalid configuration',
   fenced: 'this node was fenced, and the daemon must stay down',

@@ -118,7 +118,12 @@ export function stageHoldfast(directory, options, format) {
   put(join(doc, 'changelog.gz'), gzipSync(read('CHANGELOG.md'), { level: 9 }));
   installManual(doc);
   // dpkg and rpm sort `1.0.0~rc.1` before `1.0.0`, and treat a hyphen as the start of the package's revision.
-  return { VERSION: version.replaceAll('-', '~'), ARCHITECTURE: 'all' };
+  const VERSION = version.replaceAll('-', '~');
+  return {
+    VERSION,
+    ARCHITECTURE: 'all',
+    REFUSE_SKIP: template('common/refuse-skip', { VERSION }).trimEnd(),
+  };
 }
 
 /** Returns the words for the templates of the package. */

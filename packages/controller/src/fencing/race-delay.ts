@@ -31,14 +31,13 @@ export function raceDelaysAgainst(state: ControllerState, target: NodeName): Rac
     const priorityMs = clusterOption(state.store.configuration, 'priority-fencing-delay');
     return { addedMs: 0, priorityMs, tieMs: 0 };
   }
-  const breaksTies =
-    pair.priorityDelayMs > 0 && state.agreement.membersThatCanYield.includes(pair.self);
   return {
     addedMs: addedFenceDelayMs(pair, target),
     priorityMs: pair.priorityDelayMs,
-    tieMs: breaksTies
-      ? priorityTieDelayMs(pair, !hasLowestId(state, targetId), peerResumesMs(state, targetId))
-      : 0,
+    tieMs:
+      pair.priorityDelayMs > 0
+        ? priorityTieDelayMs(pair, !hasLowestId(state, targetId), peerResumesMs(state, targetId))
+        : 0,
   };
 }
 

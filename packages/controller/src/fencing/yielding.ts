@@ -21,8 +21,8 @@ export function whyMemberYields(
   name: NodeName,
   atMs: number,
 ): string | undefined {
-  const { config, agreement, safeMode } = state;
-  if (config.names.size !== 2 || !agreement.membersThatCanYield.includes(name)) return undefined;
+  const { config, replica, safeMode } = state;
+  if (config.names.size !== 2 || replica.nodes.get(name)?.inCluster !== true) return undefined;
   if (safeMode.members.has(name)) return SAFE_MODE;
   // Reading this configuration may be what has made the daemon crash.
   if (safeMode.own !== undefined) return undefined;

@@ -51,10 +51,6 @@ export type ResumeState = {
   /** Undefined while there is an arbitrator that has not answered. */
   listing: ArbitratorListing | undefined;
   answers: ReadonlyMap<NodeId, PeerAnswer>;
-  /** The last offer of each node, which also says whether its wait after a restart covers the fencing delays. */
-  readonly canYield: Map<NodeId, boolean>;
-  /** The last offer of each node. See `view/previous-release.ts`. */
-  readonly hasSafeDefaults: Map<NodeId, boolean>;
   /** These two determine the rank (`view/rank.ts`). */
   isServingAlone: boolean;
   servedAloneAtMs: number | undefined;
@@ -96,8 +92,6 @@ export function newResumeState(
     settings: undefined,
     settingsSources: [],
     agentKinds: new Map(),
-    canYield: new Map(),
-    hasSafeDefaults: new Map(),
     listing: undefined,
     answers: new Map(),
     isServingAlone: false,

@@ -16,17 +16,17 @@ export function ownSameBootWaitMs(state: ControllerState, node = state.config.se
  * restart at once, while this node needs the token and consensus timeouts to notice the loss.
  */
 export function peerResumesMs(state: ControllerState, peer: NodeId): number {
-  const { settings, canYield } = state.resume;
+  const { settings } = state.resume;
   const pair = configuredPair(state);
   if (settings === undefined || pair === undefined) return Infinity;
   // Without a tie, the user is told how much longer `stonith-timeout` would have to be.
-  const coversTie = canYield.get(peer) === true && priorityTieDelayMs(pair, false) > 0;
+  const coversTie = priorityTieDelayMs(pair, false) > 0;
   return (
     (coversTie ? ownSameBootWaitMs(state, peer) : sameBootWaitMs(state, peer)) - detectionMs(state)
   );
 }
 
-/** Returns the time that a node of any release waits at least. */
+/** Returns the time that a node waits at least. */
 function sameBootWaitMs(state: ControllerState, node: NodeId): number {
   const timeoutMs = clusterOption(state.store.configuration, 'stonith-timeout');
   return (state.config.ringTimes?.tokenMs ?? 0) + staggered(state, node, timeoutMs);

@@ -9,7 +9,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import { CONFINED_DAEMON_PATH, isConfinedNode } from '@holdfast/base/confinement';
 import { installedCommand } from '@holdfast/base/installation';
-import { type ClusterStatus, readDaemonAbsence, socketPath } from '@holdfast/ipc';
+import {
+  type ClusterStatus,
+  type DaemonAbsence,
+  readDaemonAbsence,
+  socketPath,
+} from '@holdfast/ipc';
 import { callDaemonFromShell, closeShell, type CrmShell } from '../core/shell.ts';
 import { changeBootUnit } from './boot-units.ts';
 import { runHostProgram } from './run-program.ts';
@@ -45,20 +50,21 @@ export async function startDaemonOfHost(
   const { root } = shell.options;
   const running = await callDaemonFromShell(shell, 'cluster.status', {});
   if (running.ok) return running;
+  const outside = daemonOutside(shell);
+  if (outside !== undefined) return fail(outside.text);
   let whyEnded: () => string | undefined = () => undefined;
   if (isSystemdNode(root)) {
     // After repeated failures, systemd refuses further starts for several minutes.
     await runHostProgram('systemctl', ['reset-failed', UNIT]);
     const started = await runHostProgram('systemctl', ['start', UNIT]);
-    if (started.code !== 0)
-      return fail(readDaemonAbsence(socketPath({})) ?? (await lastWordsOfUnit(started.stderr)));
+    if (started.code !== 0) return fail(await whyUnitFailed(started.stderr));
   } else whyEnded = launch(root, node);
   const end = monotonicNow() + START_MS_MAX;
   for (;;) {
     closeShell(shell);
     const status = await callDaemonFromShell(shell, 'cluster.status', {});
     if (status.ok) return status;
-    const why = whyEnded();
+    const why = whyEnded() ?? daemonOutside(shell)?.text;
     if (why !== undefined) return fail(why);
     if (monotonicNow() > end)
       return fail(
@@ -68,7 +74,37 @@ export async function startDaemonOfHost(
   }
 }
 
-async function lastWordsOfUnit(stderr: string): Promise<string> {
+/** Returns the record of a daemon that has left because of another node's release, and has closed its socket. */
+export function daemonOutside(shell: CrmShell): DaemonAbsence | undefined {
+  const absence = readDaemonAbsence(shell.options.socket);
+  return absence?.staysOut === true ? absence : undefined;
+}
+
+/** A daemon answers before it has looked for the other nodes, which takes less than this. */
+const MEETING_MS = 1500;
+
+/** Gives a daemon that has just started time to meet another node. Returns an error if it then stays out. */
+export async function awaitFirstMeeting(
+  shell: CrmShell,
+  first: ClusterStatus,
+): Promise<Result<ClusterStatus, string>> {
+  const end = monotonicNow() + MEETING_MS;
+  let status = first;
+  while (status.staysOut === undefined) {
+    const { ring, dc } = status;
+    const hasMet = ring.links.length === 0 || (ring.members.length > 1 && dc !== null);
+    if (hasMet || monotonicNow() > end) return ok(status);
+    await sleep(LOOK_EVERY_MS);
+    const next = await callDaemonFromShell(shell, 'cluster.status', {});
+    if (!next.ok) return fail(daemonOutside(shell)?.text ?? next.fault.message);
+    status = next.value;
+  }
+  return fail(status.staysOut);
+}
+
+async function whyUnitFailed(stderr: string): Promise<string> {
+  const absence = readDaemonAbsence(socketPath({}));
+  if (absence !== undefined) return absence.text;
   const { stdout } = await runHostProgram('journalctl', ['-u', UNIT, '-n', '8', '-o', 'cat']);
   return `${UNIT} did not start: ${stdout.trim() || stderr.trim()}`;
 }
@@ -114,7 +150,8 @@ export async function awaitDaemonEnd(shell: CrmShell): Promise<Result<void, stri
   while (monotonicNow() < end) {
     closeShell(shell);
     const status = await callDaemonFromShell(shell, 'cluster.status', {});
-    const isGone = !status.ok && status.fault.code === 'unreachable';
+    const isGone =
+      !status.ok && status.fault.code === 'unreachable' && daemonOutside(shell) === undefined;
     if (isGone && !(await isUnitActive(shell.options.root))) return ok(undefined);
     await sleep(LOOK_EVERY_MS);
   }

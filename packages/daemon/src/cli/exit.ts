@@ -9,6 +9,8 @@ export const HOLDFASTD_EXIT = {
   unavailable: 69,
   bug: 70,
   io: 74,
+  /** The daemon has stayed out of the cluster, and the service manager must start it again. */
+  again: 75,
   permission: 77,
   config: 78,
   /** A destructive operation was not confirmed. */

@@ -312,7 +312,7 @@ export class NodeDriver {
     else this.parts.onEndAtOnce(code);
   }
 
-  #leave({ isForced = false, stopped, remembered }: NodeEffect & { kind: 'leave' }): void {
+  #leave({ isForced = false, stopped, remembered, stayOut }: NodeEffect & { kind: 'leave' }): void {
     if (isForced) {
       this.#endAtOnce('ok');
       return;
@@ -321,7 +321,7 @@ export class NodeDriver {
     clearTimeout(this.#timer);
     this.parts.attributes.replaceWithStoppedNodes(stopped);
     if (remembered !== undefined) this.parts.disk.rememberNodes(remembered);
-    this.parts.ring.leave().then(this.parts.onLeft, this.parts.onBroken);
+    this.parts.ring.leave(stayOut !== undefined).then(this.parts.onLeft, this.parts.onBroken);
   }
 
   #tellClock(): void {

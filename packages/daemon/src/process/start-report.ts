@@ -22,6 +22,10 @@ export class StartReport {
     this.#notifySystemd();
   }
 
+  stayingOut(text: string): void {
+    recordDaemonAbsence(this.#socket, { text, pid: process.pid, staysOut: true });
+  }
+
   started(): void {
     recordDaemonAbsence(this.#socket, undefined);
     this.#notifySystemd();

@@ -86,6 +86,8 @@ const clusterStatus = record({
    * the following optional fields.
    */
   quorumSinceMs: optional(count),
+  /** Set while this node is leaving because of another node's release. Says why. */
+  staysOut: optional(text),
   /** Says whether and when this node of a pair will stop waiting for its peer. */
   resumeWait: optional(text),
   /** Members that cannot write their state. */

@@ -3,6 +3,7 @@
  * them, and disks and agents respond immediately. Use it to test decisions that nodes make together; the simulator
  * covers everything else.
  */
+import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import { epochMs, type Instant, instant, milliseconds } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { parseXml, replaceChild, firstChild } from '@holdfast/cib';
@@ -60,6 +61,7 @@ export function beginView(c: Cluster, members: readonly Host[]): void {
     kind: 'regular',
     ringId: { representative: first.id, seq: c.ringSeq },
     members: members.map(({ id }) => id),
+    protocol: RING_PROTOCOL_VERSIONS.newest,
   } as const;
   for (const host of members) {
     const stayed = members.filter(

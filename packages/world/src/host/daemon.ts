@@ -143,7 +143,8 @@ export class Daemon {
       }
       if (event.kind === 'delivered')
         context.emit('delivered', { node, from: event.from, payload: event.payload });
-      else context.emit('membership', { node, membership: event });
+      else if (event.kind !== 'incompatible')
+        context.emit('membership', { node, membership: event });
       this.#jobs.push({ kind: 'ring', event });
     }
     this.#work();

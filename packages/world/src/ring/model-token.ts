@@ -4,7 +4,7 @@
  * which is what extended virtual synchrony allows.
  */
 import type { NodeId } from '@holdfast/base';
-import { type RingEvent, type RingMembership } from '@holdfast/totem';
+import { RING_PROTOCOL_VERSIONS, type RingEvent, type RingMembership } from '@holdfast/totem';
 import type { Network } from '../hardware/network.ts';
 import type { DaemonSettings } from '../spec.ts';
 import type { RingOwner } from './engine.ts';
@@ -168,5 +168,8 @@ function membership(
   ringId: RingMembership['ringId'],
   members: readonly Member[],
 ): RingMembership {
-  return { kind, ringId, members: members.map(({ owner }) => owner.machine.id) };
+  const protocol = Math.min(
+    ...members.map(({ settings }) => (settings.ring.protocol ?? RING_PROTOCOL_VERSIONS).newest),
+  );
+  return { kind, ringId, members: members.map(({ owner }) => owner.machine.id), protocol };
 }

@@ -166,6 +166,7 @@ class TotemRing implements RingEngine {
         this.#send(effect.to, effect.bytes);
         return;
       case 'delivered':
+      case 'incompatible':
       case 'transitional':
       case 'regular':
         events.push(effect);

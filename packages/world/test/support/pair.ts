@@ -9,6 +9,7 @@ import {
   type HostSpec,
   type Level,
   watchOwnership,
+  withRelease,
   type World,
 } from '@holdfast/world';
 
@@ -27,8 +28,8 @@ export type PairOptions = {
   /** The agent and the parameters of the PDU, other than its host map. By default, a delay protects hatwo. */
   readonly pdu?: Readonly<Record<string, string>>;
   readonly isOwnershipChecked?: boolean;
-  /** The nodes that behave like 0.6.0 in a split. */
-  readonly keepingDelays?: readonly string[];
+  /** The nodes that present themselves as the previous release. */
+  readonly previousRelease?: readonly string[];
   readonly meterLagMs?: number;
   readonly holdUpMs?: number;
   readonly properties?: Readonly<Record<string, string>>;
@@ -123,11 +124,13 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
         cibFile: cibFile(options),
         hasLauncher: true,
       },
-      settings: {
-        ring: ringConfig(conf.value, self),
-        node: nodeMachineSettings(conf.value, self, quorum.value),
-        keepsDelays: options.keepingDelays?.includes(self.name),
-      },
+      settings: withRelease(
+        {
+          ring: ringConfig(conf.value, self),
+          node: nodeMachineSettings(conf.value, self, quorum.value),
+        },
+        options.previousRelease?.includes(self.name) === true ? 'previous' : 'current',
+      ),
       watchdogMs: (options.fencing ?? 'pdu') === 'pdu' ? undefined : milliseconds(5000),
       sbd: options.fencing === 'sbd' ? SBD_FILE : undefined,
     };

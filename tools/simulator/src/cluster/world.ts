@@ -11,6 +11,7 @@ import {
   type Timing,
   type Wiring,
   type World,
+  withRelease,
 } from '@holdfast/world';
 import { NODE_NAMES, nodeNames, type Scenario } from '../scenario/scenario.ts';
 import { cibElement } from './cib.ts';
@@ -61,15 +62,17 @@ export function worldOf(
     return {
       id: settings.ring.self,
       name: nodeName(NODE_NAMES[index] ?? ''),
-      settings: {
-        ...settings,
-        node: {
-          ...settings.node,
-          canProbeNeighbors: cluster.hasNeighborProbes,
-          canMissPauses: cluster.missesPauses === NODE_NAMES[index],
+      settings: withRelease(
+        {
+          ...settings,
+          node: {
+            ...settings.node,
+            canProbeNeighbors: cluster.hasNeighborProbes,
+            canMissPauses: cluster.missesPauses === NODE_NAMES[index],
+          },
         },
-        keepsDelays: isLast && cluster.hasPreviousRelease,
-      },
+        isLast && cluster.hasPreviousRelease === true ? 'previous' : 'current',
+      ),
       cibFile: isLast && cluster.hasBlankNode === true ? undefined : cibFile,
       watchdogMs: cluster.watchdogMs === undefined ? undefined : milliseconds(cluster.watchdogMs),
       sbd: sbdSpec(cluster),

@@ -1,5 +1,5 @@
 /** Operator actions that leave the configuration alone. */
-import { type Host, pick, type World } from '@holdfast/world';
+import { type Host, pick, withRelease, type World } from '@holdfast/world';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
 import { send } from './configuration-actions.ts';
@@ -140,7 +140,7 @@ export const CLUSTER_ACTIONS: StepKinds = {
     suits: (cluster) => cluster.hasPreviousRelease === true,
     apply: ({ world }) => {
       world.log('operator', 'installs the current release');
-      for (const host of world.hosts) host.settings = { ...host.settings, keepsDelays: false };
+      for (const host of world.hosts) host.settings = withRelease(host.settings, 'current');
     },
   },
   /** Changes the token timeout in every node's corosync.conf, and reloads it. */

@@ -1,7 +1,13 @@
 /** Defines `cluster start`, `stop`, `restart`, `enable` and `disable`, which control the daemon. */
 import type { Methods } from '@holdfast/ipc';
 import { cancelRestartTimer } from '../../host/restart-timer.ts';
-import { setDaemonAtBoot, startDaemonOfHost, awaitDaemonEnd } from '../../host/service.ts';
+import {
+  setDaemonAtBoot,
+  startDaemonOfHost,
+  awaitDaemonEnd,
+  awaitFirstMeeting,
+  daemonOutside,
+} from '../../host/service.ts';
 import { readSetupRecord } from './setup/record.ts';
 import {
   askConfirmation,
@@ -84,7 +90,8 @@ export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = COMMANDS.map(
 async function start(shell: CrmShell): Promise<ShellExitCode> {
   const { root } = shell.options;
   const node = root === '/' ? undefined : readSetupRecord(shell)?.node;
-  const started = await startDaemonOfHost(shell, node);
+  const running = await startDaemonOfHost(shell, node);
+  const started = running.ok ? await awaitFirstMeeting(shell, running.value) : running;
   if (!started.ok) return reportShellError(shell, started.fault);
   const { node: name, quorum } = started.value;
   const waiting =
@@ -115,6 +122,8 @@ export async function stopLocalNode(
   shell: CrmShell,
   shutdown?: Methods['cluster.stop']['params']['shutdown'],
 ): Promise<ShellExitCode> {
+  const { pid } = daemonOutside(shell) ?? {};
+  if (pid !== undefined) return stopOutside(shell, pid);
   const stopped = callDaemonFromShell(shell, 'cluster.stop', {
     user: shell.options.user,
     ...(shutdown && { shutdown }),
@@ -134,6 +143,14 @@ export async function stopLocalNode(
   const { active = [] } = answer.value;
   if (active.length === 0) return SHELL_EXIT_OK;
   return reportShellError(shell, `not known to have stopped: ${active.join(', ')}`);
+}
+
+async function stopOutside(shell: CrmShell, pid: number): Promise<ShellExitCode> {
+  process.kill(pid);
+  const ended = await awaitDaemonEnd(shell);
+  if (!ended.ok) return reportShellError(shell, ended.fault);
+  printShellInfo(shell, 'holdfastd had stayed out of the cluster, and has stopped');
+  return SHELL_EXIT_OK;
 }
 
 async function atBoot(shell: CrmShell, isStarted: boolean): Promise<ShellExitCode> {

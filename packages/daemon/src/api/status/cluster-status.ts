@@ -42,6 +42,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
   const sources = { world, reading, thread, quorum, nameOf };
   const reported = daemonFindings(sources);
   const cabling = world.diagnostics.units.cabling.latest;
+  const { stayOut } = world.parts.node.controller.releases;
   const cluster = {
     cluster: conf.totem.clusterName ?? '',
     node: self.name,
@@ -59,6 +60,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
     ...(resumeWait !== null && { resumeWait }),
     lost: world.lostNodes.list(),
     quorumSinceMs: world.changeTimes.quorumSinceMs,
+    ...(stayOut && { staysOut: stayOut.text }),
     disks: memberDiskTroubles(world.parts.node, reading.cib),
     ...memberReports(world, ring.members.map(nameOf)),
     ...memberDashboards(world.parts.node),

@@ -1,0 +1,17 @@
+/** This node's knowledge of the releases that the other nodes run. */
+import type { NodeId, NodeName } from '@holdfast/base';
+
+/** The reason why this node leaves the cluster. It tries again when one of `nodes` has restarted. */
+export type StayOut = { readonly nodes: readonly NodeId[]; readonly text: string };
+
+export type ReleaseState = {
+  /** The protocol of the last agreed view that had each node as a member. */
+  readonly protocols: Map<NodeId, number>;
+  /** The members that this node shuts down or has shut down (`skipped-release.ts`), until they return upgraded. */
+  readonly refused: Set<NodeName>;
+  stayOut: StayOut | undefined;
+};
+
+export function newReleaseState(): ReleaseState {
+  return { protocols: new Map(), refused: new Set(), stayOut: undefined };
+}

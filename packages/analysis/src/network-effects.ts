@@ -6,7 +6,7 @@ import {
   lossEffect,
   type NetworkLoss,
 } from '@holdfast/base';
-import { cablingFindings } from '@holdfast/readiness';
+import { cablingFindings } from '@holdfast/findings/producers';
 import { addLink, type Fix } from './advice/fixes.ts';
 import { type Advice, manual } from './advice/situation.ts';
 import type { Design } from './design/design.ts';

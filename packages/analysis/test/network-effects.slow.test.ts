@@ -1,6 +1,6 @@
 /** Tests what a lost cable or switch means for clients and replication, and that the findings agree. */
 import type { Attachment, Cabling } from '@holdfast/base';
-import { cablingFindings } from '@holdfast/readiness';
+import { cablingFindings } from '@holdfast/findings/producers';
 import { adviseNetwork, networkEffectsText, unmodeledCabling } from '#src/network-effects.js';
 import { formatWiring } from '#src/report/text.js';
 import t from 'tap';

@@ -1,5 +1,6 @@
 /** Formats summaries of fencing path tests and failed fencing attempts. */
 import { formatDuration, milliseconds } from '@holdfast/base';
+import { fenceDrillCommand } from '@holdfast/findings';
 import type { FencePath, FencingStatus } from '@holdfast/ipc';
 
 type Target = FencingStatus['targets'][number];
@@ -91,13 +92,4 @@ export function fenceProofSentence(all: readonly FencePath[], now: number): stri
     return `Fencing: ${never.length} of ${paths.length} paths were NEVER TESTED${bad} (${next.isWatchdog === true ? fenceDrillCommand(next) : 'crm fence drill NODE'})`;
   if (oldest === undefined) return '';
   return `Fencing: the oldest successful test was ${formatAge(oldest.at, now)} (${oldest.target} via ${oldest.device} from ${oldest.executor})${bad}`;
-}
-
-/** Returns the command that tests a path. A watchdog cannot be queried. */
-export function fenceDrillCommand({
-  target,
-  device,
-  isWatchdog,
-}: Pick<FencePath, 'target' | 'device' | 'isWatchdog'>): string {
-  return `crm fence drill ${target}${isWatchdog === true ? ` --really --device ${device}` : ''}`;
 }

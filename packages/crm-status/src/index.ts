@@ -17,7 +17,6 @@ export {
 export { fenceHistoryLine } from './fence-line.ts';
 export {
   failedFenceLines,
-  fenceDrillCommand,
   fenceProofSentence,
   formatAge,
   powerEvidenceLines,
@@ -26,16 +25,10 @@ export { fitStatusText } from './fit-status.ts';
 export {
   isStatusNodeWrong,
   liveDownServices,
-  silentMembers,
   showsStatusProblems,
   type StatusProblem,
 } from './problem-detection.ts';
-export {
-  alertFailureText,
-  failingResourceText,
-  fencedFailureText,
-  subjectNotices,
-} from './resource-notices.ts';
+export { fencedFailureText, subjectNotices } from './resource-notices.ts';
 export {
   estimateText,
   failoverLines,
@@ -43,10 +36,8 @@ export {
   type FailoverVerdict,
   failoverVerdict,
   unprovenStepText,
-  hasForecastFailed,
   readinessCauseText,
 } from './readiness-text.ts';
-export { resourceWarningText } from './resource-warnings.ts';
 export { STATUS_ARGUMENTS, STATUS_OPTIONS, STATUS_WORDS } from './status-table.ts';
 export {
   cibFileStatusText,
@@ -63,31 +54,12 @@ export {
 } from './status-view.ts';
 export { failurePolicyNotes } from './failure-policy.ts';
 export {
-  FINDING_CODES,
-  FINDING_IMPACTS,
-  type FindingCode,
-  type FindingImpact,
-  findingRule,
-  type FindingRule,
-} from './findings/codes.ts';
-export {
-  alarmingFindings,
-  effectiveImpact,
-  findingBlocks,
-  findingsFrom,
-  findingText,
-  isLatentCause,
-  newFinding,
-} from './findings/finding.ts';
-export { unmonitoredFindings } from './findings/unmonitored.ts';
-export {
   EXPLAINED_CODES,
   hasRunningServices,
   isExplainedFinding,
   servicesText,
   warningLines,
-} from './findings/text.ts';
-export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';
+} from './findings-text.ts';
 export {
   CHANGE_RECORDS_PATH,
   type ChangeIdentity,
@@ -103,7 +75,7 @@ export {
   unfinishedChangeAdvice,
   unfinishedChangeChoices,
 } from './changes/record.ts';
-export { incidentText, lengthText, serviceNames } from './services/incident-text.ts';
+export { incidentText, serviceNames } from './services/incident-text.ts';
 export { serviceOverview } from './services/overview.ts';
 export { type ServiceState, serviceStates } from './services/state.ts';
 export { outagesText } from './services/table.ts';

@@ -1,4 +1,5 @@
 /** The type of an explained problem, and the conditions that findings and their explanations share. */
+import { silentMembers } from '@holdfast/findings';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { type Cluster, type ClusterNode, type DownService, downServices } from '@holdfast/status';
 import type { CrmStatusView } from './status-view.ts';
@@ -17,20 +18,6 @@ export type StatusProblem = {
   /** Alternative fixes. */
   readonly alternatives?: readonly string[];
 };
-
-/** Returns the members that no link reaches. They remain members until the ring's timeouts have expired. */
-export function silentMembers<Node>({
-  members,
-  links,
-}: {
-  readonly members: readonly Node[];
-  readonly links: readonly { readonly node: Node; readonly state: string }[];
-}): readonly Node[] {
-  return members.filter((member) => {
-    const own = links.filter(({ node }) => node === member);
-    return own.length > 0 && own.every(({ state }) => state !== 'up');
-  });
-}
 
 /** Returns the services that are down, including those on silent members. */
 export function liveDownServices(status: {

@@ -1,5 +1,6 @@
 /** Formats failover readiness, in the same words for the status, the health check, the log and alerts. */
 import { formatDuration, milliseconds } from '@holdfast/base';
+import { ageText, findingsFrom } from '@holdfast/findings';
 import type {
   FailoverReadiness,
   Finding,
@@ -8,8 +9,6 @@ import type {
   UnprovenStep,
 } from '@holdfast/ipc';
 import { formatAge } from './fence-text.ts';
-import { ageText } from './resource-warnings.ts';
-import { findingsFrom } from './findings/finding.ts';
 
 type Verdict = Pick<FailoverReadiness, 'state' | 'nodes' | 'causes' | 'isProven' | 'unproven'>;
 
@@ -61,11 +60,6 @@ export function readinessCauseText(cause: ReadinessCause, nowMs?: number): strin
   ];
   const details = origin.length === 0 ? '' : ` (${origin.join(', ')})`;
   return `${text}${details}${fix === null ? '' : `; fix: ${fix}`}`;
-}
-
-/** Returns true if the calculation has failed. An unknown verdict that is not current is still being calculated. */
-export function hasForecastFailed(readiness: FailoverReadiness | undefined): boolean {
-  return readiness?.state === 'unknown' && readiness.isCurrent;
 }
 
 /** Formats an estimate in whole seconds, rounded up. */

@@ -1,11 +1,11 @@
 /** Problems that the operation history does not show: repeated short runs, fencing after a failure, failed alerts. */
-import { formatDuration, milliseconds } from '@holdfast/base';
-import type {
-  AlertFailureRecord,
-  ClusterStatus,
-  FailingResourceRecord,
-  FenceRecord,
-} from '@holdfast/ipc';
+import {
+  failingResourceText,
+  findingText,
+  resourceWarningText,
+  unmonitoredFindings,
+} from '@holdfast/findings';
+import type { ClusterStatus, FenceRecord } from '@holdfast/ipc';
 import {
   type Cluster,
   type ClusterResource,
@@ -14,9 +14,6 @@ import {
   statusTimeText,
 } from '@holdfast/status';
 import { failurePolicyNotes } from './failure-policy.ts';
-import { findingText } from './findings/finding.ts';
-import { unmonitoredFindings } from './findings/unmonitored.ts';
-import { resourceWarningText } from './resource-warnings.ts';
 
 type Status = {
   readonly cluster: ClusterStatus;
@@ -27,23 +24,6 @@ type Status = {
 
 /** How long the status output continues to report that a node was fenced because of a failed operation. */
 const FENCE_SHOWN_MS = 24 * 60 * 60_000;
-
-export function failingResourceText(failing: FailingResourceRecord): string {
-  const { resource, node, failures, withinMs } = failing;
-  const within = formatDuration(milliseconds(Math.max(1, Math.ceil(withinMs / 1000)) * 1000));
-  return `${resource} keeps failing on ${node}: its monitor failed within ${within} of each of its last ${failures} starts`;
-}
-
-export function alertFailureText({
-  alert,
-  recipient,
-  node,
-  reason,
-  failures,
-}: AlertFailureRecord): string {
-  const count = failures > 1 ? ` ${failures} times in a row` : '';
-  return `alert ${alert}${recipient === '' ? '' : ` to ${recipient}`} failed on ${node}${count}: the program ${reason}`;
-}
 
 /**
  * Marks resources that keep failing. Between a restart and the next monitor operation, the history shows such a

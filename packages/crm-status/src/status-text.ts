@@ -1,5 +1,6 @@
 /** Formats the status as text, in the layout that scripts and operators expect. */
 import { plural } from '@holdfast/base';
+import type { FindingCode } from '@holdfast/findings';
 import type {
   ClusterStatus,
   FailoverReadiness,
@@ -26,10 +27,9 @@ import {
   statusBulletLine,
   statusTimeText,
 } from '@holdfast/status';
-import type { FindingCode } from './findings/codes.ts';
 import { fenceHistoryLine } from './fence-line.ts';
 import { failedFenceLines, fenceProofSentence, unverifiedPowerSentence } from './fence-text.ts';
-import { briefWarnings, hasRunningServices, servicesText, warningLines } from './findings/text.ts';
+import { briefWarnings, hasRunningServices, servicesText, warningLines } from './findings-text.ts';
 import { fitStatusText } from './fit-status.ts';
 import { markFailingResources, recentFailureFenceLines } from './resource-notices.ts';
 import { missingAgentLines } from './missing-resources.ts';

@@ -1,8 +1,9 @@
+import { lengthText } from '@holdfast/base/length-text';
 import { parseXml } from '@holdfast/cib';
-import { newFinding, readClusterFromXml, serviceOverview } from '@holdfast/crm-status';
+import { readClusterFromXml, serviceOverview } from '@holdfast/crm-status';
+import { newFinding } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import t from 'tap';
-import { lengthText } from '#src/services/incident-text.js';
 import { outagesText, servicesTable } from '#src/services/table.js';
 
 function primitive(id: string, agent = 'heartbeat:apache', ip?: string): string {

@@ -3,7 +3,7 @@ import { cibOf } from '@holdfast/analysis/test/support/designs.js';
 import { type Cabling, epochMs, type IpInterface, ok } from '@holdfast/base';
 import { nic, WIRINGS } from '@holdfast/base/test/interfaces.js';
 import { readCibElement } from '@holdfast/cib';
-import { cablingFindings } from '@holdfast/readiness';
+import { cablingFindings } from '@holdfast/findings/producers';
 import { readClusterStatus } from '@holdfast/status';
 import { CablingSurvey } from '#src/services/cabling-survey.js';
 import t from 'tap';

@@ -3,12 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { AlertCallEnd } from '@holdfast/alerts';
 import { nodeName } from '@holdfast/base';
 import { parseXml, readConfiguration } from '@holdfast/cib';
-import {
-  alarmingFindings,
-  FINDING_CODES,
-  type FindingCode,
-  newFinding,
-} from '@holdfast/crm-status';
+import { alarmingFindings, FINDING_CODES, type FindingCode, newFinding } from '@holdfast/findings';
 import type { Finding, ServiceIncident } from '@holdfast/ipc';
 import t from 'tap';
 import { type Incident, type Observation, stepIncidents } from '#src/incidents/grouping.js';

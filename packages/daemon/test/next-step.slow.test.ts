@@ -1,9 +1,11 @@
 /** The step that an incident announces is the one that two complete nodes then take. */
 import { nodeName } from '@holdfast/base';
-import { newFinding, serviceStates } from '@holdfast/crm-status';
+import { serviceStates } from '@holdfast/crm-status';
+import { newFinding } from '@holdfast/findings';
+import { cibFileFindings } from '@holdfast/findings/producers';
 import type { ServiceIncident } from '@holdfast/ipc';
 import { locationXml, primitiveXml } from '@holdfast/node/test/support/failing-resources.js';
-import { cibFileFindings, serviceIncidents } from '@holdfast/readiness';
+import { serviceIncidents } from '@holdfast/readiness';
 import t, { type Test } from 'tap';
 import { servedPair } from './support/served-pair.ts';
 

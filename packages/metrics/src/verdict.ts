@@ -1,5 +1,6 @@
 /** The series that list the findings and say whether a failover is proven. */
-import { effectiveImpact, type FailoverVerdict, failoverVerdict } from '@holdfast/crm-status';
+import { type FailoverVerdict, failoverVerdict } from '@holdfast/crm-status';
+import { effectiveImpact } from '@holdfast/findings';
 import type { FailoverReadiness, Finding } from '@holdfast/ipc';
 import { gauge, type Metric, type Sample } from './exposition.ts';
 

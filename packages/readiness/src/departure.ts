@@ -1,9 +1,10 @@
 /** Predicts what it would cost to put members in standby, stop them or fence them now. */
+import { isSameForecastCause } from '@holdfast/findings';
 import type { DepartureCost } from '@holdfast/ipc';
 import type { NodeLoss } from '@holdfast/scheduler';
 import { readClusterStatus } from '@holdfast/status';
 import { absenceObstacles, quorumObstacle } from './forecast.ts';
-import { isSameForecastCause, type Obstacle, type ReadinessInput } from './model.ts';
+import type { Obstacle, ReadinessInput } from './model.ts';
 import { forecastRecovery, recoveryQuestion } from './recovery.ts';
 
 /** `nodes` must be members. */

@@ -25,8 +25,8 @@ import {
   waitOfFenceLevel,
   fenceDeviceTries,
 } from '@holdfast/fencing';
+import { fenceDrillCommand } from '@holdfast/findings';
 import { type Cluster, hasEqualPriorities, priorityFencingDelay } from '@holdfast/status';
-import { fenceDrillCommand } from '@holdfast/crm-status';
 import { deviceObstacle, type FenceQuestion } from './fence-devices.ts';
 import type { ForecastCause, Obstacle, ReadinessInput } from './model.ts';
 

@@ -1,24 +1,17 @@
 /** Predicts for each member whether every service would keep running, or run again, if that member failed now. */
-import { findingRule, findingsFrom, isLatentCause } from '@holdfast/crm-status';
 import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
+import { findingRule, findingsFrom, isLatentCause, isSameForecastCause } from '@holdfast/findings';
+import { withAcceptance, standingFindings } from '@holdfast/findings/producers';
 import type { Finding, NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
 import { scheduleRecheckAt } from '@holdfast/scheduler';
-import { type Cluster, readClusterStatus } from '@holdfast/status';
+import { type Cluster, isDeclaredHarmless, readClusterStatus } from '@holdfast/status';
 import { estimateOutage } from './estimate.ts';
 import { forecastFencing, unprovenFencing, withUntestedPaths } from './fencing.ts';
-import { withAcceptance } from './findings/acceptance.ts';
-import { standingFindings } from './findings/standing.ts';
-import {
-  type FailoverForecast,
-  type ForecastCause,
-  isSameForecastCause,
-  type Obstacle,
-  type ReadinessInput,
-} from './model.ts';
+import type { FailoverForecast, ForecastCause, Obstacle, ReadinessInput } from './model.ts';
 import { outageObstacles } from './outages.ts';
 import { forecastRecovery, recoveryQuestion, type RecoveryQuestion } from './recovery.ts';
-import { isDeclaredHarmless, namesOf } from './services.ts';
+import { namesOf } from './services.ts';
 
 type Situation = RecoveryQuestion & { readonly cluster: Cluster; readonly config: FencingConfig };
 

@@ -1,11 +1,10 @@
-export {
-  type FailoverForecast,
-  type ForecastCause,
-  type FailingQuery,
-  type MissingFile,
-  type Obstacle,
-  type ReadinessInput,
-  isSameForecastCause,
+export type {
+  FailoverForecast,
+  ForecastCause,
+  FailingQuery,
+  MissingFile,
+  Obstacle,
+  ReadinessInput,
 } from './model.ts';
 export { type Departure, forecastDeparture } from './departure.ts';
 export { forecastFailover } from './forecast.ts';
@@ -20,13 +19,6 @@ export {
   startProblems,
   preflightSettings,
 } from './preflight.ts';
-export { needsFailover, runningServices, metaList } from './services.ts';
-export { withAcceptance } from './findings/acceptance.ts';
-export { cablingFindings, exposedRingAddresses } from './findings/cabling.ts';
-export { cibFileFindings, collectFindings } from './findings/collect.ts';
-export { fencingSettingFindings } from './findings/fencing.ts';
-export type { ServiceCheckFacts } from './findings/service-checks.ts';
-export type { FindingsInput } from './findings/input.ts';
-export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './findings/nodes.ts';
+export { runningServices } from './services.ts';
 export { serviceIncidents } from './incidents/incidents.ts';
 export { forecastIncidents, type IncidentQuestion } from './incidents/question.ts';

@@ -1,6 +1,7 @@
 /** The input and the result of a failover forecast. Both are plain data, so that they can cross threads. */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
+import type { ServiceCheckFacts } from '@holdfast/findings/producers';
 import type {
   DiskTroubleRecord,
   Finding,
@@ -12,7 +13,6 @@ import type {
   ResourceWarningRecord,
 } from '@holdfast/ipc';
 import type { NodeLossFacts, UntestedFencePath } from '@holdfast/node';
-import type { ServiceCheckFacts } from './findings/service-checks.ts';
 
 /** An agent or a secret parameter that a member has reported as missing, regardless of what its probes found. */
 export type MissingFile = { readonly node: string } & (
@@ -80,11 +80,3 @@ export type FailoverForecast = {
   /** The time at which a rule or an expiring failure may change the forecast. */
   readonly recheckAtMs: number | undefined;
 };
-
-/** Compares two causes without their texts, which may contain changing figures. */
-export function isSameForecastCause(
-  one: Pick<Obstacle, 'code' | 'subject'>,
-  other: Pick<Obstacle, 'code' | 'subject'>,
-): boolean {
-  return one.code === other.code && one.subject === other.subject;
-}

@@ -5,10 +5,10 @@ import {
   type DownService,
   downServices,
   downServiceText,
+  needsFailover,
   readClusterStatus,
 } from '@holdfast/status';
 import type { Obstacle, ReadinessInput } from './model.ts';
-import { needsFailover } from './services.ts';
 
 const LISTED_MAX = 20;
 

@@ -1,9 +1,15 @@
 /** Interprets what the members have found out about their ability to start each resource. */
 import { formatAgentName, LIVE_MIGRATION, sha256, UNKNOWN_DIGEST } from '@holdfast/base';
 import type { PreflightRecord, StartRecord } from '@holdfast/ipc';
-import { type Cluster, type ClusterResource, instanceParameters } from '@holdfast/status';
+import {
+  type Cluster,
+  type ClusterResource,
+  instanceParameters,
+  isDeclaredHarmless,
+  metaList,
+} from '@holdfast/status';
 import type { Obstacle } from './model.ts';
-import { isDeclaredHarmless, metaList, type Move } from './services.ts';
+import type { Move } from './services.ts';
 
 export const PREFLIGHT_FAILED = 'preflight-failed';
 

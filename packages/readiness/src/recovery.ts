@@ -3,7 +3,7 @@ import type { NodeName } from '@holdfast/base';
 import { untiedVolumeUsers } from '@holdfast/cib';
 import type { NodeReadiness } from '@holdfast/ipc';
 import { type NodeLoss, type NodeLossOutcome, simulateNodeLoss } from '@holdfast/scheduler';
-import { type Cluster, primitivesOf, topAncestorOf } from '@holdfast/status';
+import { type Cluster, isDeclaredHarmless, primitivesOf, topAncestorOf } from '@holdfast/status';
 import { type ActionDurations, criticalPathMs, recordedDurations } from './duration.ts';
 import { missingFileObstacles } from './missing-files.ts';
 import type { Obstacle, ReadinessInput } from './model.ts';
@@ -15,13 +15,7 @@ import {
   unprovenStart,
   unrepairedStart,
 } from './preflight.ts';
-import {
-  isDeclaredHarmless,
-  type Move,
-  namesOf,
-  runningServices,
-  type RunningPrimitive,
-} from './services.ts';
+import { type Move, namesOf, runningServices, type RunningPrimitive } from './services.ts';
 import {
   conflictWarnings,
   missingDataWarnings,

@@ -1,12 +1,6 @@
 /** Determines which services a cluster provides, so that the states before and after a failure can be compared. */
 import type { NodeName } from '@holdfast/base';
-import { metaOption } from '@holdfast/cib';
-import {
-  type Cluster,
-  type ClusterResource,
-  primitivesOf,
-  resourceStatusTargetRole,
-} from '@holdfast/status';
+import { type Cluster, type ClusterResource, needsFailover, primitivesOf } from '@holdfast/status';
 
 /** A primitive in one role. All instances of an anonymous clone are one service, which any of them can provide. */
 export type RunningPrimitive = {
@@ -43,27 +37,6 @@ export type Move = Pick<RunningPrimitive, 'resource' | 'task'> & {
   readonly from: NodeName;
   readonly to: NodeName;
 };
-
-export function metaList(
-  { meta }: ClusterResource,
-  name: 'harmless-warnings' | 'shared-files' | 'local-files',
-): readonly string[] {
-  return (metaOption(meta, name) ?? '').split(/[\s,]+/).filter((each) => each !== '');
-}
-
-export function isDeclaredHarmless(resource: ClusterResource, code: string): boolean {
-  return metaList(resource, 'harmless-warnings').includes(code);
-}
-
-export function needsFailover(resource: ClusterResource): boolean {
-  const isStopping = resource.isManaged && resourceStatusTargetRole(resource) === 'Stopped';
-  return (
-    !resource.isRemoved &&
-    !isStopping &&
-    resource.agent?.class !== 'stonith' &&
-    metaOption(resource.meta, 'needs-failover')
-  );
-}
 
 function tasksOf({ role }: ClusterResource): readonly RunningPrimitive['task'][] {
   return role === 'Promoted' ? ['start', 'promote'] : ['start'];

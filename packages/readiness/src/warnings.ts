@@ -1,7 +1,8 @@
 /** Interprets the warnings of agents. A warning can reveal a problem before the promotion score reflects it. */
 import type { ResourceWarningRecord } from '@holdfast/ipc';
+import { isDeclaredHarmless } from '@holdfast/status';
 import type { Obstacle } from './model.ts';
-import { isDeclaredHarmless, type Move } from './services.ts';
+import type { Move } from './services.ts';
 
 /** The codes by which an agent reports that the instance on its own node could not be promoted. */
 const NOT_PROMOTABLE: ReadonlySet<string> = new Set([

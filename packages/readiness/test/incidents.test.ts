@@ -1,11 +1,11 @@
 import type { Cib } from '@holdfast/cib';
 import { incidentText, serviceStates } from '@holdfast/crm-status';
-import { cibFileFindings, serviceIncidents } from '@holdfast/readiness';
+import { cibFileFindings, serviceCheckFindings } from '@holdfast/findings/producers';
+import { serviceIncidents } from '@holdfast/readiness';
 import { nodeName } from '@holdfast/base';
 import type { WhatIfInjection } from '@holdfast/scheduler';
 import { readClusterStatus } from '@holdfast/status';
 import t from 'tap';
-import { serviceCheckFindings } from '#src/findings/service-checks.js';
 import type { IncidentFacts } from '#src/incidents/cause.js';
 import { after, settledCluster } from './support/settled.ts';
 

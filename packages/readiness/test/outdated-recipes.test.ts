@@ -1,8 +1,8 @@
 /** The configurations are those that `crm setup` of 0.5.0 has written. */
-import { recipeUpdates } from '@holdfast/crm-status';
+import { recipeUpdates } from '@holdfast/findings';
+import { serviceCheckFindings } from '@holdfast/findings/producers';
 import { readClusterStatus } from '@holdfast/status';
 import t from 'tap';
-import { serviceCheckFindings } from '#src/findings/service-checks.js';
 import { settledCluster } from './support/settled.ts';
 
 const SHOP = [

@@ -1,9 +1,12 @@
+import {
+  type ServiceCheckFacts,
+  clientLinkFindings,
+  serviceCheckFindings,
+} from '@holdfast/findings/producers';
 import t from 'tap';
-import { forecastFailover, type ServiceCheckFacts } from '@holdfast/readiness';
+import { forecastFailover } from '@holdfast/readiness';
 import type { ServiceCheckRecord } from '@holdfast/recovery';
 import { readClusterStatus } from '@holdfast/status';
-import { clientLinkFindings } from '#src/findings/client-links.js';
-import { serviceCheckFindings } from '#src/findings/service-checks.js';
 import { settledCluster } from './support/settled.ts';
 
 /** Returns the codes of the causes and unproven steps that concern links and checks. */

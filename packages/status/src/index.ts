@@ -204,3 +204,4 @@ export {
   programName,
   resourceFailureText,
 } from './service/failure-text.ts';
+export { isDeclaredHarmless, metaList, needsFailover } from './service/failover-options.ts';

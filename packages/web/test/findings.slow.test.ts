@@ -1,13 +1,13 @@
 /** Passes every code through every output. The impact determines whether an output reports it. */
 import { readFileSync } from 'node:fs';
+import { openCrmOutputs } from '@holdfast/crm/test/support/finding-outputs.js';
 import {
   FINDING_CODES,
   type FindingCode,
   type FindingImpact,
   findingRule,
   newFinding,
-} from '@holdfast/crm-status';
-import { openCrmOutputs } from '@holdfast/crm/test/support/finding-outputs.js';
+} from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { formatMetrics, newMetricTotals } from '@holdfast/metrics';
 import { forecastFailover } from '@holdfast/readiness';

@@ -1,6 +1,6 @@
 /** Runs the heartbeat's loop in virtual time. */
 import { fail, ok } from '@holdfast/base';
-import { type FindingCode, newFinding } from '@holdfast/crm-status';
+import { type FindingCode, newFinding } from '@holdfast/findings';
 import t from 'tap';
 import { repeatHeartbeat } from '#src/heartbeat/sender.js';
 

@@ -1,5 +1,5 @@
 // The reference page of the finding codes.
-import { FINDING_CODES, FINDING_IMPACTS } from '../../../packages/crm-status/dist/index.js';
+import { FINDING_CODES, FINDING_IMPACTS } from '../../../packages/findings/dist/index.js';
 import { findingEntryLink } from './finding-entries.mjs';
 import { page, table } from './markdown.mjs';
 

@@ -1,4 +1,5 @@
 /** Says in a few words whether another node could take a service over. */
+import { effectiveImpact } from '@holdfast/findings';
 import type { FailoverReadiness, Finding, NodeStatistics, ServiceStatus } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -6,7 +7,6 @@ import {
   type ClusterResource,
   primitivesOf,
 } from '@holdfast/status';
-import { effectiveImpact } from '../findings/finding.ts';
 import type { ServiceState } from './state.ts';
 
 export type CopyFacts = {

@@ -1,4 +1,5 @@
 /** The words for an incident in the status, the alerts and the dashboard. The browser imports this file too. */
+import { lengthText } from '@holdfast/base/length-text';
 import type { ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 
 export type IncidentText = {
@@ -17,25 +18,6 @@ export function serviceNames(names: readonly string[]): string {
   const last =
     names.length > NAMES_MAX ? `${names.length - first.length} more` : (names.at(-1) ?? '');
   return first.length === 0 ? last : `${first.join(', ')} and ${last}`;
-}
-
-/** Returns a length of time in its two largest units, such as `45 s` or `2 h 5 min`. */
-export function lengthText(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  const parts = [
-    [Math.floor(seconds / 86_400), 'd'],
-    [Math.floor(seconds / 3600) % 24, 'h'],
-    [Math.floor(seconds / 60) % 60, 'min'],
-    [seconds % 60, 's'],
-  ] as const;
-  const first = parts.findIndex(([count]) => count > 0);
-  return first === -1
-    ? '0 s'
-    : parts
-        .slice(first, first + 2)
-        .filter(([count]) => count > 0)
-        .flat()
-        .join(' ');
 }
 
 export function recordText(

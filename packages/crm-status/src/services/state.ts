@@ -1,5 +1,6 @@
 /** Derives the state of each service from the findings. */
 import { isTimerAgent } from '@holdfast/base';
+import { effectiveImpact } from '@holdfast/findings';
 import type { Finding, ServiceStatus } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -11,7 +12,6 @@ import {
   primitivesOf,
   serviceResourceIds,
 } from '@holdfast/status';
-import { effectiveImpact } from '../findings/finding.ts';
 
 export type ServiceState = Pick<ServiceStatus, 'state' | 'nodes'> & {
   readonly service: ClusterService;

@@ -1,9 +1,10 @@
 /** Formats the services and their outages for a terminal. */
 import { wrapHelpText } from '@holdfast/base';
+import { lengthText } from '@holdfast/base/length-text';
 import type { ServiceOverview, ServiceRecord, ServiceStatus } from '@holdfast/ipc';
 import { statusTimeText } from '@holdfast/status';
 import { eastAsianWidth } from 'get-east-asian-width';
-import { incidentText, lengthText, recordText, serviceNames } from './incident-text.ts';
+import { incidentText, recordText, serviceNames } from './incident-text.ts';
 
 const COLUMNS = 80;
 const INCIDENTS_MAX = 3;

@@ -1,10 +1,10 @@
 /** The one verdict below the services: whether they are served, and what would happen if a node failed now. */
+import { lengthText } from '@holdfast/base/length-text';
+import { type FindingImpact, alarmingFindings, effectiveImpact } from '@holdfast/findings';
 import type { FailoverReadiness, Finding, ServiceOverview, ServiceStatus } from '@holdfast/ipc';
 import { formatAge } from '../fence-text.ts';
-import type { FindingImpact } from '../findings/codes.ts';
-import { alarmingFindings, effectiveImpact } from '../findings/finding.ts';
 import { failoverVerdict } from '../readiness-text.ts';
-import { lengthText, serviceNames } from './incident-text.ts';
+import { serviceNames } from './incident-text.ts';
 
 type Verdict = ServiceOverview['verdict'];
 

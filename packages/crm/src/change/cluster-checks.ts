@@ -1,8 +1,9 @@
 /** Checks that the cluster could move a service from either node to the other. */
 import { fenceKindOfAgent } from '@holdfast/bootstrap';
 import { clusterOption } from '@holdfast/cib';
-import { findingBlocks, findingText, type StatusWithFindings } from '@holdfast/crm-status';
+import type { StatusWithFindings } from '@holdfast/crm-status';
 import { readFencingConfig } from '@holdfast/fencing';
+import { findingBlocks, findingText } from '@holdfast/findings';
 import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
 import { readStatusWithFindings } from '../core/status.ts';
 

@@ -133,7 +133,7 @@ async function liveFaults(shell: CrmShell, cib: XmlElement): Faults {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok) return shell.cibFile === undefined ? status : fileFaults(shell, cib);
   const { configuration } = readConfiguration(cib);
-  const { exposedRingAddresses } = await import('@holdfast/readiness');
+  const { exposedRingAddresses } = await import('@holdfast/findings/producers');
   const ringAddresses = exposedRingAddresses(status.value);
   return ok([
     ...cibFaultsWithArbitrator(

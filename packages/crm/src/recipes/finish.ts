@@ -1,6 +1,6 @@
 /** Ends a setup. It is finished once its service is served, however long the other node still needs for its copy. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { findingBlocks } from '@holdfast/crm-status';
+import { findingBlocks } from '@holdfast/findings';
 import type { NodePair } from '../change/nodes.ts';
 import type { Outcome } from '../change/plan.ts';
 import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';

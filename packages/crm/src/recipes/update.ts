@@ -1,10 +1,6 @@
 /** Implements `crm setup update`. */
-import {
-  type RecipeUpdate,
-  recipeUpdates,
-  type ChangeIdentity,
-  readClusterFromXml,
-} from '@holdfast/crm-status';
+import { type ChangeIdentity, readClusterFromXml } from '@holdfast/crm-status';
+import { type RecipeUpdate, recipeUpdates } from '@holdfast/findings';
 import type { Cluster } from '@holdfast/status';
 import { fail, ok } from '@holdfast/base';
 import {

@@ -3,7 +3,7 @@
  * incident, which ends when all of them are gone. A finding that lasts for months therefore hides no later incident.
  */
 import type { IncidentEvent } from '@holdfast/alerts';
-import { alarmingFindings, findingRule, findingsFrom, isLatentCause } from '@holdfast/crm-status';
+import { alarmingFindings, findingRule, findingsFrom, isLatentCause } from '@holdfast/findings';
 import type { Finding, ServiceOverview } from '@holdfast/ipc';
 
 type Entry = {

@@ -1,14 +1,9 @@
 /** Words the message about an incident. */
 import type { IncidentEvent } from '@holdfast/alerts';
 import { listOf, type NodeName } from '@holdfast/base';
-import {
-  alarmingFindings,
-  findingsFrom,
-  findingText,
-  incidentText,
-  lengthText,
-  serviceNames,
-} from '@holdfast/crm-status';
+import { lengthText } from '@holdfast/base/length-text';
+import { incidentText, serviceNames } from '@holdfast/crm-status';
+import { alarmingFindings, findingsFrom, findingText } from '@holdfast/findings';
 import type { ServiceIncident, ServiceStatus } from '@holdfast/ipc';
 import { type Incident, type IncidentNews, type Observation, outageMsOf } from './grouping.ts';
 

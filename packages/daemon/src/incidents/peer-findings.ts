@@ -1,5 +1,5 @@
 /** Passes on the findings that only one member knows, so that the DC can report them. */
-import { alarmingFindings, type FindingCode, findingRule, newFinding } from '@holdfast/crm-status';
+import { alarmingFindings, type FindingCode, findingRule, newFinding } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import type { MemberReport } from '@holdfast/ipc/reports';
 

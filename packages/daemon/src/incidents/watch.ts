@@ -4,7 +4,7 @@ import { receivesIncidents } from '@holdfast/alerts';
 import { errorStack, monotonicNow, nodeName, note, wallClockNow } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
 import { cibMessageMasker } from '@holdfast/cib';
-import { findingsFrom } from '@holdfast/crm-status';
+import { findingsFrom } from '@holdfast/findings';
 import type { Finding, ServiceOverview } from '@holdfast/ipc';
 import { parseReport } from '@holdfast/ipc/reports';
 import type { Runners } from '@holdfast/runners';

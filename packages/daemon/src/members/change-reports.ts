@@ -6,10 +6,10 @@ import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import {
   type ChangeRecord,
   isSameChange,
-  newFinding,
   runningChangeText,
   unfinishedChangeAdvice,
 } from '@holdfast/crm-status';
+import { newFinding } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import type { MemberReport, ReportEntry } from '@holdfast/ipc/reports';
 import type { NodeMachine } from '@holdfast/node';

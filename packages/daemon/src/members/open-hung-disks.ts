@@ -2,7 +2,7 @@
 import type { Instant } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { mayFenceUnfitMember } from '@holdfast/controller';
-import { findingBlocks } from '@holdfast/crm-status';
+import { findingBlocks } from '@holdfast/findings';
 import type { DaemonLog } from '../process/log.ts';
 import type { NodeReadinessWatch } from '../readiness/open.ts';
 import type { StateDisk } from '../storage/state-disk.ts';

@@ -6,13 +6,8 @@
  * the times that the leader has missed. An empty or outdated ledger therefore never erases another.
  */
 import { monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
-import {
-  failoversInLog,
-  findingRule,
-  findingsFrom,
-  type ServiceState,
-  serviceStates,
-} from '@holdfast/crm-status';
+import { failoversInLog, type ServiceState, serviceStates } from '@holdfast/crm-status';
+import { findingRule, findingsFrom } from '@holdfast/findings';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 import { parseReport } from '@holdfast/ipc/reports';
 import { type Cluster, downServices, primitivesOf, serviceResourceIds } from '@holdfast/status';

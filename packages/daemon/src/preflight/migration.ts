@@ -1,6 +1,6 @@
 /** Reports the obstacles to a live migration, which the members' preflight checks have found. */
 import { LIVE_MIGRATION } from '@holdfast/base';
-import { newFinding } from '@holdfast/crm-status';
+import { newFinding } from '@holdfast/findings';
 import type { Finding, PreflightRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { migrationObstacles } from '@holdfast/readiness';

@@ -1,11 +1,13 @@
 /** Selects the primitives that this node examines. */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib, HistoryEntry } from '@holdfast/cib';
-import { metaList, needsFailover, preflightSettings } from '@holdfast/readiness';
+import { preflightSettings } from '@holdfast/readiness';
 import type { PreflightRequest } from '@holdfast/runners';
 import {
   type Cluster,
   type ClusterResource,
+  metaList,
+  needsFailover,
   primitivesOf,
   readClusterStatus,
 } from '@holdfast/status';

@@ -1,7 +1,7 @@
 /** Compares the fencing delay of a pair with the measured speed of its devices. */
 import { formatDuration, listOf, milliseconds } from '@holdfast/base';
-import { newFinding } from '@holdfast/crm-status';
 import type { SafeFenceDelay } from '@holdfast/fencing';
+import { newFinding } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { type NodeMachine, readNodeFenceDelay } from '@holdfast/node';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';

@@ -3,7 +3,7 @@ import { readdir, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { monotonicNow, nextSpaceTrend, type SpaceTrend } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
-import { diskSpace, HOST_DIRECTORIES, type HostFacts } from '@holdfast/readiness';
+import { diskSpace, HOST_DIRECTORIES, type HostFacts } from '@holdfast/findings/producers';
 
 const AGE_MS_MAX = 5000;
 const WAIT_MS_MAX = 200;

@@ -4,9 +4,10 @@
  */
 import { errorStack, monotonicNow, note, type Note, wallClockNow } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
-import { failoverSummary, isLatentCause } from '@holdfast/crm-status';
+import { failoverSummary } from '@holdfast/crm-status';
+import { isLatentCause, isSameForecastCause } from '@holdfast/findings';
 import type { FailoverReadiness, OverrideRecord, ReadinessCause } from '@holdfast/ipc';
-import { type FailoverForecast, isSameForecastCause } from '@holdfast/readiness';
+import type { FailoverForecast } from '@holdfast/readiness';
 import type { RehearsalRecord } from '../rehearsal/record.ts';
 import { withRehearsal } from '../rehearsal/verdict.ts';
 import type { ForecastCalculator } from './calculator.ts';

@@ -1,7 +1,13 @@
 /** Describes where the top-level resources run, so that a rehearsal can move them and put them back. */
 import { listOf } from '@holdfast/base';
-import { needsFailover, runningServices } from '@holdfast/readiness';
-import { type Cluster, failedOperationText, isDegraded, topAncestorOf } from '@holdfast/status';
+import { runningServices } from '@holdfast/readiness';
+import {
+  type Cluster,
+  failedOperationText,
+  isDegraded,
+  needsFailover,
+  topAncestorOf,
+} from '@holdfast/status';
 import { handoverObstacle } from './migration.ts';
 
 export type Placement = {

@@ -1,7 +1,7 @@
 /** Plans a rehearsal from the failover forecast, or throws the reason to refuse it. */
 import { isIP } from 'node:net';
 import { nodeName } from '@holdfast/base';
-import { findingBlocks, readinessCauseText } from '@holdfast/crm-status';
+import { readinessCauseText } from '@holdfast/crm-status';
 import {
   deviceKnowsTarget,
   fenceLevelsFor,
@@ -11,6 +11,7 @@ import {
   readFencingConfig,
   switchingDevicesOf,
 } from '@holdfast/fencing';
+import { findingBlocks } from '@holdfast/findings';
 import type {
   FailoverReadiness,
   NodeReadiness,

@@ -4,12 +4,12 @@
  */
 import { clientFailureOf } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
-import { metaList } from '@holdfast/readiness';
 import { mayBeLocal } from '@holdfast/recovery';
 import {
   type CheckedService,
   checkedServices,
   type Cluster,
+  metaList,
   topAncestorOf,
 } from '@holdfast/status';
 import { runServiceCheck } from '../services/check-runner.ts';

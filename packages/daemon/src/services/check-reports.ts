@@ -1,7 +1,7 @@
 /** Reads the members' reports of their service checks and client networks. */
 import { isIP } from 'node:net';
+import type { ServiceCheckFacts } from '@holdfast/findings/producers';
 import type { NodeMachine } from '@holdfast/node';
-import type { ServiceCheckFacts } from '@holdfast/readiness';
 import { readMemberEntries, readMemberReports } from '../members/reports.ts';
 import { isNewerRecord, NO_REHEARSAL } from '../rehearsal/record.ts';
 import type { NetworkReport } from './gateway-decision.ts';

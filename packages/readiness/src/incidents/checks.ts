@@ -1,5 +1,6 @@
 /** The outage of a service that runs, but fails its check. Its node reports what the recovery policy has planned. */
 import { serviceNames, type ServiceState } from '@holdfast/crm-status';
+import { checkFailingSinceMs } from '@holdfast/findings/producers';
 import type { CheckOutage, ServiceCheckRecord } from '@holdfast/recovery';
 import {
   type CheckedService,
@@ -9,7 +10,6 @@ import {
   programName,
   topAncestorOf,
 } from '@holdfast/status';
-import { checkFailingSinceMs } from '../findings/service-checks.ts';
 import { advise, type IncidentFacts, type OutageCause, timesText } from './cause.ts';
 import { outlookOf, settledPlacement } from './outlook.ts';
 

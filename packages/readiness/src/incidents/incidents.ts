@@ -1,6 +1,7 @@
 /** Says why services are down, what was tried, what comes next, and whether a person must act. */
 import { maskSecretsInMessage } from '@holdfast/base';
-import { findingsFrom, serviceNames, type ServiceState } from '@holdfast/crm-status';
+import { serviceNames, type ServiceState } from '@holdfast/crm-status';
+import { findingsFrom } from '@holdfast/findings';
 import type { Finding, ServiceIncident } from '@holdfast/ipc';
 import { primitivesOf, topAncestorOf, withNeededResources } from '@holdfast/status';
 import { advise, type IncidentFacts, type OutageCause } from './cause.ts';

@@ -5,7 +5,7 @@
  * interruptions, must be reported within a minute of its failure, and its monitor needs part of that minute. The time
  * with findings is therefore added up, and is forgotten only after a quiet period.
  */
-import { alarmingFindings } from '@holdfast/crm-status';
+import { alarmingFindings } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 
 /** A shorter heartbeat interval replaces each of these times. */

@@ -1,10 +1,6 @@
 /** The verdict of a heartbeat, and the request that carries it to each kind of receiver. */
-import {
-  alarmingFindings,
-  type FailoverVerdict,
-  failoverVerdict,
-  findingsFrom,
-} from '@holdfast/crm-status';
+import { type FailoverVerdict, failoverVerdict } from '@holdfast/crm-status';
+import { alarmingFindings, findingsFrom } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { clusterHealth } from '@holdfast/metrics';
 import type { HeartbeatSettings } from '@holdfast/web-settings';

@@ -1,7 +1,7 @@
 /** Sends the heartbeat at its interval. This runs in the web process, so a slow receiver cannot affect the daemon. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorStack, fail, monotonicNow, ok, type Result } from '@holdfast/base';
-import { alarmingFindings } from '@holdfast/crm-status';
+import { alarmingFindings } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { formatMetrics, newMetricTotals } from '@holdfast/metrics';
 import { type HeartbeatSettings, readHeartbeatSettings } from '@holdfast/web-settings';

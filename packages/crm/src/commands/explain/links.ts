@@ -1,6 +1,6 @@
 /** Explains why a link is down, as far as this node can determine. */
 import { RENUMBER_ADVICE } from '@holdfast/base';
-import { silentMembers } from '@holdfast/crm-status';
+import { silentMembers } from '@holdfast/findings';
 import type { LinkRecord } from '@holdfast/ipc';
 import type { HostInterface } from '../../host/interfaces.ts';
 import { type Answer, wayOut, type WayOut } from './explanation.ts';

@@ -1,11 +1,6 @@
 /** Implements `crm explain readiness`, which shows what would happen if each node failed now. */
-import {
-  estimateText,
-  hasForecastFailed,
-  isLatentCause,
-  readinessCauseText,
-  unprovenStepText,
-} from '@holdfast/crm-status';
+import { estimateText, readinessCauseText, unprovenStepText } from '@holdfast/crm-status';
+import { hasForecastFailed, isLatentCause } from '@holdfast/findings';
 import type { FailoverReadiness, NodeReadiness } from '@holdfast/ipc';
 import { type FullAnswer, namesText, secondsText } from './explanation.ts';
 

@@ -63,7 +63,7 @@ async function readFileStatusText(
   const found = readClusterFromXml(read.value.cib, now);
   const findings =
     view.isSimple || view.subject === 'services'
-      ? (await import('@holdfast/readiness')).cibFileFindings(found)
+      ? (await import('@holdfast/findings/producers')).cibFileFindings(found)
       : [];
   return ok(cibFileStatusText({ found, findings, now: new Date(now) }, view));
 }

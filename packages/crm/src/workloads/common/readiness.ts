@@ -1,13 +1,13 @@
 /** Waits until the resources of a recipe run on one node and could fail over to the other. */
 import type { Result } from '@holdfast/base';
+import type { StatusWithFindings } from '@holdfast/crm-status';
 import {
   alarmingFindings,
   findingRule,
   findingsFrom,
   findingText,
   isLatentCause,
-  type StatusWithFindings,
-} from '@holdfast/crm-status';
+} from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import {
   checkedServices,

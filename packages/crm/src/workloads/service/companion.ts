@@ -1,6 +1,7 @@
 /** Plans `--with`: the service runs on the node of an existing resource, its companion. */
 import { fail, isBelow, ok, type Result, shellLine, wallClockNow } from '@holdfast/base';
-import { companionOrders, readClusterFromXml } from '@holdfast/crm-status';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import { companionOrders } from '@holdfast/findings';
 import {
   type Cluster,
   type ClusterResource,

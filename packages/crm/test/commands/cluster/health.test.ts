@@ -1,5 +1,5 @@
 /** Tests that `crm cluster health` finds latent problems in the facts that the nodes report. */
-import { newFinding } from '@holdfast/crm-status';
+import { newFinding } from '@holdfast/findings';
 import type { NodeHealthFacts } from '#src/commands/cluster/health/facts.js';
 import { compareNodes, healthFindings } from '#src/commands/cluster/health/findings.js';
 import t from 'tap';

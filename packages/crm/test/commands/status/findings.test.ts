@@ -1,7 +1,8 @@
 /** Tests which conditions become findings, and which of them make the failover "NOT ready". */
-import { effectiveImpact } from '@holdfast/crm-status';
+import { effectiveImpact } from '@holdfast/findings';
+import { collectFindings, type FindingsInput } from '@holdfast/findings/producers';
 import type { ClusterStatus, FencePath } from '@holdfast/ipc';
-import { collectFindings, type FindingsInput, forecastFailover } from '@holdfast/readiness';
+import { forecastFailover } from '@holdfast/readiness';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import { readClusterStatus } from '@holdfast/status';
 import t from 'tap';

@@ -1,8 +1,8 @@
 /** The daemon's current list of findings. */
 import { ok, type Result, wallClockNow } from '@holdfast/base';
+import { collectFindings, type HostFacts, hostFindings } from '@holdfast/findings/producers';
 import type { ClusterStatus, FailoverReadiness, Finding, Methods } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
-import { collectFindings, type HostFacts, hostFindings } from '@holdfast/readiness';
 import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
 import type { NodeDriver } from '../../node/driver.ts';
 import { hostFactsReader } from '../../readiness/host-facts.ts';

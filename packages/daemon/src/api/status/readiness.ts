@@ -1,6 +1,6 @@
 /** The socket methods for failover readiness. */
 import { fail, instant, ok, type Result } from '@holdfast/base';
-import { silentMembers } from '@holdfast/crm-status';
+import { silentMembers } from '@holdfast/findings';
 import type {
   DepartureCost,
   FailoverReadiness,

@@ -1,7 +1,8 @@
 /** Collects the timers and reports from which the next step of each outage is derived, and has it calculated. */
 import { errorMessage, wallClockNow } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
-import { type ServiceState, silentMembers, type StatusWithFindings } from '@holdfast/crm-status';
+import type { ServiceState, StatusWithFindings } from '@holdfast/crm-status';
+import { silentMembers } from '@holdfast/findings';
 import type { ServiceIncident } from '@holdfast/ipc';
 import type { IncidentQuestion } from '@holdfast/readiness';
 import { readMemberEntries } from '../../members/reports.ts';

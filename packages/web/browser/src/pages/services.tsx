@@ -1,5 +1,6 @@
 /** The services, their incidents and their record. */
-import { incidentText, lengthText, recordText } from '@holdfast/crm-status/incident-text';
+import { lengthText } from '@holdfast/base/length-text';
+import { incidentText, recordText } from '@holdfast/crm-status/incident-text';
 import type { ServiceRecord, ServiceStatus } from '@holdfast/ipc';
 import type { VNode } from 'preact';
 import type { Level } from '#src/dashboard/types.js';

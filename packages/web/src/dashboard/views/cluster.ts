@@ -4,14 +4,13 @@ import { type CibVersion, firstChild } from '@holdfast/cib';
 import { type EmbeddedCaller, findStatusProblems, openEmbeddedShell } from '@holdfast/crm';
 import {
   failoverVerdict,
-  findingsFrom,
   hasRunningServices,
   isExplainedFinding,
   liveDownServices,
   serviceOverview,
-  silentMembers,
   warningLines,
 } from '@holdfast/crm-status';
+import { findingsFrom, silentMembers } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { failedOperationText, type FailedOperation } from '@holdfast/status';
 import { readFindings } from '../../daemon/findings.ts';

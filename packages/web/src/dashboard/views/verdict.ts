@@ -1,11 +1,6 @@
 /** The sentence at the top of the dashboard. It says whether the services are served, and then the worst finding. */
-import {
-  effectiveImpact,
-  type FailoverVerdict,
-  type FindingImpact,
-  findingsFrom,
-  servicesText,
-} from '@holdfast/crm-status';
+import { type FailoverVerdict, servicesText } from '@holdfast/crm-status';
+import { effectiveImpact, type FindingImpact, findingsFrom } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import type { ClusterView } from '../types.ts';
 

@@ -1,8 +1,9 @@
 /** Implements `cluster health`, which queries every node and compares the responses. */
 import { hostname } from 'node:os';
 import { fail, ok, type Result } from '@holdfast/base';
-import { newFinding, type StatusWithFindings } from '@holdfast/crm-status';
-import { withAcceptance } from '@holdfast/readiness';
+import type { StatusWithFindings } from '@holdfast/crm-status';
+import { newFinding } from '@holdfast/findings';
+import { withAcceptance } from '@holdfast/findings/producers';
 import { type ClusterHost, findClusterHosts } from '../../../host/cluster-hosts.ts';
 import { readStatusWithFindings } from '../../../core/status.ts';
 import {

@@ -1,4 +1,5 @@
 /** Adds the comparisons between the nodes to the list of findings, and words it for `crm cluster health`. */
+import { unprovenStepText } from '@holdfast/crm-status';
 import {
   alarmingFindings,
   effectiveImpact,
@@ -6,10 +7,9 @@ import {
   findingsFrom,
   findingText,
   newFinding,
-  unprovenStepText,
-} from '@holdfast/crm-status';
+} from '@holdfast/findings';
+import { hostFindings } from '@holdfast/findings/producers';
 import type { Finding } from '@holdfast/ipc';
-import { hostFindings } from '@holdfast/readiness';
 import type { NodeHealthFacts } from './facts.ts';
 
 export type HealthFinding = Pick<Finding, 'code' | 'subject' | 'impact' | 'isAccepted'> & {

@@ -1,6 +1,6 @@
 /** Waits until a renumbered pair could fail over again. */
 import type { Result } from '@holdfast/base';
-import { alarmingFindings, findingRule, findingsFrom, findingText } from '@holdfast/crm-status';
+import { alarmingFindings, findingRule, findingsFrom, findingText } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { callDaemonFromShell, closeShell, type CrmShell } from '../../../core/shell.ts';
 import { checkCluster } from '../../../change/cluster-checks.ts';

@@ -1,5 +1,4 @@
 /** The findings about the state of the resources. */
-import { failingResourceText, newFinding } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -10,6 +9,8 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import type { FindingsInput } from './input.ts';
+import { failingResourceText } from '../texts.ts';
+import { newFinding } from '../finding.ts';
 
 /** `failing` has the resources whose service check has not passed since it failed. */
 export function resourceFindings(

@@ -1,12 +1,6 @@
 /** The findings about the configuration of fencing, and about the results of its last uses. */
 import { type CibFault, clusterOption, type Configuration, describeCibFault } from '@holdfast/cib';
 import {
-  FINDING_CODES,
-  type FindingCode,
-  newFinding,
-  fenceDrillCommand,
-} from '@holdfast/crm-status';
-import {
   cibFaultsWithArbitrator,
   IMPLIED_WATCHDOG,
   isManualFenceDevice,
@@ -16,6 +10,9 @@ import {
 } from '@holdfast/fencing';
 import type { FencePath, Finding } from '@holdfast/ipc';
 import type { FindingsInput } from './input.ts';
+import { FINDING_CODES, type FindingCode } from '../codes.ts';
+import { newFinding } from '../finding.ts';
+import { fenceDrillCommand } from '../texts.ts';
 
 /** If a device has not been used for this long, its password may have changed unnoticed. */
 const TEST_DAYS_MAX = 30;

@@ -1,6 +1,5 @@
 /** The finding about virtual machines that depend on one hypervisor. */
 import { listOf } from '@holdfast/base';
-import { newFinding } from '@holdfast/crm-status';
 import {
   deviceHost,
   hypervisorGuests,
@@ -9,6 +8,7 @@ import {
 } from '@holdfast/fencing';
 import type { Finding } from '@holdfast/ipc';
 import type { Cluster } from '@holdfast/status';
+import { newFinding } from '../finding.ts';
 
 /** The address may also be that of a manager, such as vCenter, which does not reveal where the machines run. */
 export function sharedHypervisorFindings({ cib, nodes }: Cluster): readonly Finding[] {

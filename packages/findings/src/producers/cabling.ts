@@ -7,8 +7,8 @@ import {
   findSingleRingPath,
   listOf,
 } from '@holdfast/base';
-import { newFinding } from '@holdfast/crm-status';
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
+import { newFinding } from '../finding.ts';
 
 export function cablingFindings(cabling: Cabling): readonly Finding[] {
   return [...sharedCableFindings(cabling), ...ringFindings(cabling), ...switchFindings(cabling)];

@@ -1,13 +1,5 @@
 /** Collects everything that is wrong with a cluster into one list, from which every verdict is derived. */
-import {
-  findingRule,
-  findingsFrom,
-  hasForecastFailed,
-  newFinding,
-  silentMembers,
-} from '@holdfast/crm-status';
 import type { FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
-import { isSameForecastCause } from '../model.ts';
 import { withAcceptance } from './acceptance.ts';
 import { cablingFindings, exposedRingAddresses } from './cabling.ts';
 import { fencingPathFindings } from './fencing.ts';
@@ -16,6 +8,9 @@ import type { FindingsInput } from './input.ts';
 import { memberFindings, nodeFindings } from './nodes.ts';
 import { failingFindings, resourceFindings } from './resources.ts';
 import { standingFindings } from './standing.ts';
+import { findingRule } from '../codes.ts';
+import { findingsFrom, newFinding } from '../finding.ts';
+import { hasForecastFailed, silentMembers, isSameForecastCause } from '../conditions.ts';
 
 /** Returns the findings, the most severe first. Only `failover` may be out of date, so no outage waits for a forecast. */
 export function collectFindings(input: FindingsInput): readonly Finding[] {

@@ -1,8 +1,7 @@
 /** Words the list of findings for the status and the dashboard. */
+import { type FindingCode, findingRule, findingsFrom, findingText } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { type Cluster, primitivesOf } from '@holdfast/status';
-import { type FindingCode, findingRule } from './codes.ts';
-import { findingsFrom, findingText } from './finding.ts';
 
 /** The codes for which the status works out causes and remedies, by the topic of the explanation. */
 export const EXPLAINED_CODES = {

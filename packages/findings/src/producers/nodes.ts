@@ -1,13 +1,11 @@
 /** The findings about the partition, its nodes and their hosts. */
 import { describeSpaceTrend, RENUMBER_ADVICE } from '@holdfast/base';
-import {
-  alertFailureText,
-  type FindingCode,
-  newFinding,
-  silentMembers,
-} from '@holdfast/crm-status';
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
 import { awaitsRebuild, type Cluster, type ClusterNode, endStandbyCommand } from '@holdfast/status';
+import { alertFailureText } from '../texts.ts';
+import type { FindingCode } from '../codes.ts';
+import { newFinding } from '../finding.ts';
+import { silentMembers } from '../conditions.ts';
 
 export function nodeFindings(
   cluster: Cluster,

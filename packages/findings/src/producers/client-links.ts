@@ -1,6 +1,5 @@
 /** The findings about the links on which clients reach the floating addresses and the guests. */
 import { isGuestAgent } from '@holdfast/base';
-import { newFinding } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
 import {
   clientLinkState,
@@ -8,11 +7,13 @@ import {
   type ClusterNode,
   type ClusterResource,
   linkedResources,
+  metaList,
+  needsFailover,
   primitivesOf,
   separationOf,
   tiedResources,
 } from '@holdfast/status';
-import { metaList, needsFailover } from '../services.ts';
+import { newFinding } from '../finding.ts';
 
 export function clientLinkFindings(found: Cluster): readonly Finding[] {
   return linkedResources(found.resources)

@@ -2,19 +2,16 @@
  * The producers that need only the CIB and the agents' warnings. The forecast runs them too, so a finding from here
  * makes the failover "NOT ready" if its impact is `no-failover` or worse.
  */
-import {
-  type FindingCode,
-  findingRule,
-  newFinding,
-  resourceWarningText,
-  unmonitoredFindings,
-} from '@holdfast/crm-status';
 import type { Finding, ResourceWarningRecord } from '@holdfast/ipc';
 import type { Cluster } from '@holdfast/status';
 import { clientLinkFindings } from './client-links.ts';
 import { fencingSettingFindings } from './fencing.ts';
 import { isOnlyServedOn } from './resources.ts';
 import { type ServiceCheckFacts, serviceCheckFindings } from './service-checks.ts';
+import { type FindingCode, findingRule } from '../codes.ts';
+import { newFinding } from '../finding.ts';
+import { resourceWarningText } from '../texts.ts';
+import { unmonitoredFindings } from '../unmonitored.ts';
 
 export type StandingInput = {
   readonly found: Cluster;

@@ -1,6 +1,6 @@
 /** The findings about service checks that fail, are missing, or have not been rehearsed. */
 import { bracketIpv6, isServiceClass, isTimerAgent } from '@holdfast/base';
-import { lengthText, newFinding, recipeUpdates } from '@holdfast/crm-status';
+import { lengthText } from '@holdfast/base/length-text';
 import type { Finding } from '@holdfast/ipc';
 import type { ServiceCheckRecord } from '@holdfast/recovery';
 import {
@@ -12,14 +12,16 @@ import {
   type Cluster,
   type ClusterResource,
   floatingAddresses,
+  needsFailover,
   primitivesOf,
   programName,
   separationOf,
   tiedResources,
   topAncestorOf,
 } from '@holdfast/status';
-import { needsFailover } from '../services.ts';
 import { isMeantToBeUnreachable, separationFinding } from './client-links.ts';
+import { newFinding } from '../finding.ts';
+import { recipeUpdates } from '../outdated-recipes.ts';
 
 export type ServiceCheckFacts = {
   readonly records: readonly ServiceCheckRecord[];

@@ -1,8 +1,13 @@
 /** Applies the meta-attribute `harmless-warnings` to findings. */
-import { findingRule } from '@holdfast/crm-status';
 import type { Finding } from '@holdfast/ipc';
-import { type Cluster, type ClusterResource, primitivesOf } from '@holdfast/status';
-import { isDeclaredHarmless, needsFailover } from '../services.ts';
+import {
+  type Cluster,
+  type ClusterResource,
+  isDeclaredHarmless,
+  needsFailover,
+  primitivesOf,
+} from '@holdfast/status';
+import { findingRule } from '../codes.ts';
 
 /** A resource accepts the findings about itself. Any other finding needs every service, as `rsc_defaults` provides. */
 export function withAcceptance(

@@ -1,0 +1,20 @@
+export {
+  FINDING_CODES,
+  FINDING_IMPACTS,
+  type FindingCode,
+  type FindingImpact,
+  findingRule,
+} from './codes.ts';
+export { hasForecastFailed, isSameForecastCause, silentMembers } from './conditions.ts';
+export {
+  alarmingFindings,
+  effectiveImpact,
+  findingBlocks,
+  findingsFrom,
+  findingText,
+  isLatentCause,
+  newFinding,
+} from './finding.ts';
+export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';
+export { ageText, failingResourceText, fenceDrillCommand, resourceWarningText } from './texts.ts';
+export { unmonitoredFindings } from './unmonitored.ts';

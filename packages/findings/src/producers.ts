@@ -1,0 +1,14 @@
+/** The producers have their own entry point, so that a command that only shows findings does not load them. */
+export { withAcceptance } from './producers/acceptance.ts';
+export { cablingFindings, exposedRingAddresses } from './producers/cabling.ts';
+export { clientLinkFindings } from './producers/client-links.ts';
+export { cibFileFindings, collectFindings } from './producers/collect.ts';
+export { fencingSettingFindings } from './producers/fencing.ts';
+export type { FindingsInput } from './producers/input.ts';
+export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './producers/nodes.ts';
+export {
+  checkFailingSinceMs,
+  type ServiceCheckFacts,
+  serviceCheckFindings,
+} from './producers/service-checks.ts';
+export { standingFindings } from './producers/standing.ts';

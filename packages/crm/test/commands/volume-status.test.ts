@@ -50,7 +50,7 @@ async function statusIn(
     connect,
     out: (more) => void (text += more),
     err: () => undefined,
-    readFile: () => Promise.resolve(CONF),
+    readBytes: () => Promise.resolve(Buffer.from(CONF)),
     resolves: () => Promise.resolve(true),
   };
   const clock = { now: () => nowMs, sleep: (ms: number) => Promise.resolve((nowMs += ms)) };

@@ -18,14 +18,7 @@ import {
   primitivesOf,
   resourceStatusTargetRole,
 } from '@holdfast/status';
-import { changeCib } from '../../../core/cib/change.ts';
-import { type CrmShell, SHELL_EXIT_OK } from '../../../core/shell.ts';
-import { dcWallClockMs } from '../../../core/dc-time.ts';
-import {
-  setResourcePair,
-  type ShellCibEdit,
-  overrideUntil,
-} from '../../../core/cib/resource-edits.ts';
+import type { CrmShell } from '../../../core/shell.ts';
 import { readCrmStatus } from '../../../core/status.ts';
 import type { NodePair } from '../../../change/nodes.ts';
 import { followProgress, type Progress } from '../../../change/progress.ts';
@@ -33,6 +26,8 @@ import { awaitedCheck, findFailure, nodeWithRole } from '../../common/readiness.
 import { runCrmCommands, stopAndWait } from '../../common/resources.ts';
 import type { StepResult } from '../../common/host-steps.ts';
 import { COMPOSE_AGENT } from '../host.ts';
+import { commitEdits, expiringOverride, IN_PLACE, withoutOverride } from '../../common/override.ts';
+import { parameterEdit } from '../../common/setting-updates.ts';
 
 export type Target = {
   readonly shell: CrmShell;
@@ -52,9 +47,6 @@ const DEFAULT_TIMEOUT_MS = 20_000;
 const STABLE_MS = 12_000;
 /** Longer than the agent reports a container that has exited and runs again. */
 const SETTLE_MS = 60_000;
-
-/** A version that fails must not move the volume or the database to the other node, where it would fail too. */
-const IN_PLACE = { critical: 'false' };
 
 export async function readTarget(
   shell: CrmShell,
@@ -184,14 +176,15 @@ export function containerProgress(
     : { kind: 'failed', error: warning.message };
 }
 
-/** Lets the resource's own settings apply again. */
-export function endOverride(target: Target): Promise<StepResult> {
-  return edit(target, (cib) => overrideUntil(cib, target.id, undefined));
+export function endOverride({ shell, id }: Target): Promise<StepResult> {
+  return commitEdits(shell, id, withoutOverride(id));
 }
 
-export function setLocalStorage(target: Target, local: readonly string[]): Promise<StepResult> {
-  const pair = { name: 'local', value: local.length === 0 ? null : local.join(',') };
-  return edit(target, (cib) => setResourcePair(cib, target.id, 'instance_attributes', pair));
+export function setLocalStorage(
+  { shell, id }: Target,
+  local: readonly string[],
+): Promise<StepResult> {
+  return commitEdits(shell, id, parameterEdit(id, 'local', local.join(',') || null));
 }
 
 /** Raises the explicit timeouts that are shorter than `seconds`. */
@@ -216,24 +209,15 @@ export function raiseTimeouts(
       attributes: { ...op.attributes, timeout: `${needed}s` },
     });
   };
-  return edit(target, (cib) => ok(Object.entries(seconds).reduce(raise, cib)));
+  return commitEdits(target.shell, target.id, (cib) =>
+    ok(Object.entries(seconds).reduce(raise, cib)),
+  );
 }
 
 async function override(
-  target: Target,
+  { shell, id }: Target,
   meta: Readonly<Record<string, string>>,
   durationMs: number,
 ): Promise<StepResult> {
-  const until = new Date((await dcWallClockMs(target.shell)) + durationMs + MARGIN_MS);
-  return edit(target, (cib) => overrideUntil(cib, target.id, until, meta));
-}
-
-async function edit(
-  { shell, id }: Target,
-  change: (cib: XmlElement) => ShellCibEdit,
-): Promise<StepResult> {
-  const code = await changeCib(shell, change);
-  return code === SHELL_EXIT_OK
-    ? ok(undefined)
-    : fail(`the configuration of ${id} could not be changed`);
+  return commitEdits(shell, id, await expiringOverride(shell, id, meta, durationMs + MARGIN_MS));
 }

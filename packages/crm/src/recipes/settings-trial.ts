@@ -1,5 +1,4 @@
 /** Commits the new settings of a setup, and restores the previous ones if its service is not served with them. */
-import { setTimeout } from 'node:timers/promises';
 import { fail, ok, type Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
@@ -8,7 +7,7 @@ import { type Cluster, everyResourcePart, resourceStatusTargetRole } from '@hold
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
-import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
+import type { CrmShell } from '../core/shell.ts';
 import { runToolStepsFromShell } from '../core/tool-steps.ts';
 import { hostStep, type StepResult } from '../workloads/common/host-steps.ts';
 import {
@@ -43,8 +42,6 @@ type Trial = UpdateProgress & {
   readonly updates: readonly SettingUpdate[];
 };
 
-/** A daemon before 0.6.0 does not report which check has passed, and needs this long to withdraw an old result. */
-const OLD_DAEMON_MS = 3000;
 /** While the cluster is busy, failures are looked for at this interval. */
 const IDLE_WAIT_MS = 2000;
 /** The time for a new check to pass if nothing is restarted. */
@@ -240,9 +237,5 @@ async function confirmServed(
     if (!idle.ok) return fail(idle.fault.message);
     if (idle.value === 'idle') break;
   }
-  const status = await callDaemonFromShell(shell, 'cluster.status', {});
-  if (!status.ok) return fail(status.fault.message);
-  const { passingChecks = [], areChecksCurrent = passingChecks.length === 0 } = status.value;
-  if (!areChecksCurrent) await setTimeout(OLD_DAEMON_MS);
   return wait();
 }

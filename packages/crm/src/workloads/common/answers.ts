@@ -18,16 +18,24 @@ export type OptionKey<Answers> = keyof Answers & string;
 /** The answers that are known before the questions have been asked. */
 export type Given<Answers> = { readonly [Key in OptionKey<Answers>]?: Answers[Key] | undefined };
 
-/** How each answer is written in a record or at a prompt. Differences are reported in this order. */
-export type OptionForms<Answers> = {
-  readonly [Key in OptionKey<Answers>]: FormOf<NonNullable<Answers[Key]>>;
-};
+/**
+ * The form of each option, which determines the type of its answer, and its text in a record or at a prompt. A list of
+ * words is a choice. Differences are reported in the order of the table.
+ */
+export type OptionTable = Readonly<Record<string, keyof Values | readonly string[]>>;
 
-type FormOf<Value> = Value extends string
-  ? 'text'
-  : Value extends true
-    ? 'flag'
-    : 'lines' | 'commas';
+type Values = { text: string; flag: true; lines: readonly string[]; commas: readonly string[] };
+
+type ValueOf<Form> = Form extends keyof Values
+  ? Values[Form]
+  : Form extends readonly (infer Word)[]
+    ? Word
+    : never;
+
+/** `Asked` are the options whose questions are always answered. */
+export type AnswersTo<Table extends OptionTable, Asked extends keyof Table> = {
+  readonly [Key in Asked]: ValueOf<Table[Key]>;
+} & { readonly [Key in keyof Table]?: ValueOf<Table[Key]> | undefined };
 
 export type Question<Answers> = {
   readonly [Key in OptionKey<Answers>]: Omit<SetupQuestion, 'option' | 'check'> & {

@@ -20,7 +20,7 @@ import type { StepEntry, StepPlace, StepResult } from './host-steps.ts';
 import type { CopyMeter, Progress } from '../../change/progress.ts';
 import type { NodePair } from '../../change/nodes.ts';
 import type { FinishedSetup } from './setting.ts';
-import type { AnyAnswers, Given, OptionForms, OptionKey, Questions } from './answers.ts';
+import type { AnyAnswers, Given, OptionKey, OptionTable, Questions } from './answers.ts';
 import type { CheckPlace } from './checks.ts';
 
 export type Workload<Answers = AnyAnswers> = WorkloadPart & {
@@ -28,7 +28,7 @@ export type Workload<Answers = AnyAnswers> = WorkloadPart & {
   readonly name: string;
   /** Set if a pair can have only one such setup. */
   readonly isUnique?: boolean;
-  readonly options: OptionForms<Answers>;
+  readonly options: OptionTable;
   readonly roles: OptionRoles<OptionKey<Answers>>;
   readonly questions: (nodes: readonly string[], answers: Given<Answers>) => Questions<Answers>;
   /** Returns lines that help a user at a terminal to answer the questions. */

@@ -2,30 +2,19 @@
 import { parseDurationLeniently } from '@holdfast/base';
 import { nameQuestion } from '../common/objects.ts';
 import { findCheckError } from '../common/checks.ts';
-import { type SharedFilesAnswers, sharedFilesQuestions } from '../common/shared-files.ts';
-import { type DiskAnswers, diskQuestion } from '../volume/answers.ts';
+import { sharedFilesQuestions } from '../common/shared-files.ts';
+import { diskQuestion } from '../volume/answers.ts';
 import {
+  type AnswersTo,
   type Given,
   ifGiven,
   NONE,
-  type OptionForms,
   type Question,
   type Questions,
 } from '../common/answers.ts';
 import { networkQuestions } from '../common/replication/network.ts';
 
-export type GuestAnswers = DiskAnswers &
-  SharedFilesAnswers & {
-    readonly name: string;
-    readonly domain: string;
-    readonly check: string;
-    readonly bootTimeout: string;
-    readonly shutdownTimeout: string;
-    readonly copyFrom?: string | undefined;
-    readonly localNetwork?: string | undefined;
-  };
-
-export const GUEST_OPTIONS: OptionForms<GuestAnswers> = {
+export const GUEST_OPTIONS = {
   domain: 'text',
   check: 'text',
   name: 'text',
@@ -36,7 +25,12 @@ export const GUEST_OPTIONS: OptionForms<GuestAnswers> = {
   shutdownTimeout: 'text',
   sharedFiles: 'lines',
   replicationNetwork: 'text',
-};
+} as const;
+
+export type GuestAnswers = AnswersTo<
+  typeof GUEST_OPTIONS,
+  'name' | 'domain' | 'check' | 'bootTimeout' | 'shutdownTimeout'
+>;
 
 const SECONDS_MAX = 24 * 60 * 60;
 const LOCAL_NETWORK_QUESTION: Question<GuestAnswers> = {

@@ -1,50 +1,12 @@
 /** The answers of `crm setup kubernetes`. The datastore determines which of them are certain to be present. */
-import type { Distribution } from './files.ts';
-import type { Given, OptionForms } from '../common/answers.ts';
-import type { VolumeAnswers } from '../volume/answers.ts';
-import type { DatabaseAnswers } from '../postgres/questions.ts';
+import type { AnswersTo, Given } from '../common/answers.ts';
 
-type Options = VolumeAnswers & {
-  readonly name: string;
-} & Given<{
-    address: string;
-    distribution: Distribution;
-    datastoreAddress: string;
-    port: string;
-    password: string;
-    podSubnet: string;
-    serviceSubnet: string;
-    runKubeadm: true;
-    kubeadmPatches: string;
-    ignorePreflightErrors: readonly string[];
-    /** Each entry is `NODE:NAME`. */
-    nodeMap: readonly string[];
-    kubeconfig: string;
-  }>;
-
-export type NewClusterAnswers = Options & {
-  readonly address: string;
-  readonly distribution: Distribution;
-  readonly datastoreAddress: string;
-  readonly podSubnet: string;
-  readonly serviceSubnet: string;
-};
-
-export type KineAnswers = NewClusterAnswers & DatabaseAnswers;
-
-export type KubernetesAnswers =
-  | (Options & { readonly datastore: 'existing' })
-  | (NewClusterAnswers & { readonly datastore: 'etcd' })
-  | (KineAnswers & { readonly datastore: 'kine' });
-
-export type KubernetesOptions = Given<KubernetesAnswers>;
-
-export const KUBERNETES_OPTIONS: OptionForms<KubernetesAnswers> = {
+export const KUBERNETES_OPTIONS = {
   address: 'text',
-  datastore: 'text',
+  datastore: ['etcd', 'kine', 'existing'],
   data: 'text',
   port: 'text',
-  distribution: 'text',
+  distribution: ['kubeadm', 'k3s'],
   kubeconfig: 'text',
   name: 'text',
   disk: 'commas',
@@ -57,4 +19,22 @@ export const KUBERNETES_OPTIONS: OptionForms<KubernetesAnswers> = {
   serviceSubnet: 'text',
   nodeMap: 'commas',
   password: 'text',
-};
+} as const;
+
+type Answered<Asked extends keyof typeof KUBERNETES_OPTIONS> = AnswersTo<
+  typeof KUBERNETES_OPTIONS,
+  Asked | 'name'
+>;
+
+export type NewClusterAnswers = Answered<
+  'address' | 'distribution' | 'datastoreAddress' | 'podSubnet' | 'serviceSubnet'
+>;
+
+export type KineAnswers = NewClusterAnswers & Answered<'data' | 'password' | 'port'>;
+
+export type KubernetesAnswers =
+  | (Answered<never> & { readonly datastore: 'existing' })
+  | (NewClusterAnswers & { readonly datastore: 'etcd' })
+  | (KineAnswers & { readonly datastore: 'kine' });
+
+export type KubernetesOptions = Given<KubernetesAnswers>;

@@ -1,36 +1,32 @@
 /** The answers and questions of `crm setup postgres`. */
 import { ADDRESS_QUESTION } from '../common/address.ts';
 import { checkPassword } from './password.ts';
-import type { Given, OptionForms, Question, Questions } from '../common/answers.ts';
-import { type SharedFilesAnswers, sharedFilesQuestions } from '../common/shared-files.ts';
-import { type NetworkAnswers, networkQuestions } from '../common/replication/network.ts';
+import type { AnswersTo, Given, Question, Questions } from '../common/answers.ts';
+import { sharedFilesQuestions } from '../common/shared-files.ts';
+import { networkQuestions } from '../common/replication/network.ts';
 import { nameQuestion } from '../common/objects.ts';
 
-/** The answers that another recipe needs for a database of its own. */
-export type DatabaseAnswers = NetworkAnswers & {
-  /** `new`, or the node whose database is replicated. */
-  readonly data: string;
-  readonly password: string;
-  readonly port: string;
-};
-
-export type PostgresAnswers = DatabaseAnswers &
-  SharedFilesAnswers & {
-    readonly name: string;
-    readonly address: string;
-    readonly synchronous: 'yes' | 'no' | 'strict';
-  };
-
-export const POSTGRES_OPTIONS: OptionForms<PostgresAnswers> = {
+export const POSTGRES_OPTIONS = {
   address: 'text',
   data: 'text',
-  synchronous: 'text',
+  synchronous: ['yes', 'no', 'strict'],
   port: 'text',
   name: 'text',
   sharedFiles: 'lines',
   replicationNetwork: 'text',
   password: 'text',
-};
+} as const;
+
+export type PostgresAnswers = AnswersTo<
+  typeof POSTGRES_OPTIONS,
+  'name' | 'address' | 'data' | 'password' | 'synchronous' | 'port'
+>;
+
+/** The answers that another recipe needs for a database of its own. */
+export type DatabaseAnswers = Pick<
+  PostgresAnswers,
+  'data' | 'password' | 'port' | 'replicationNetwork'
+>;
 
 export const PASSWORD_QUESTION: Question<DatabaseAnswers> = {
   option: 'password',

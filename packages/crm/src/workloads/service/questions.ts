@@ -10,29 +10,22 @@ import {
   filesystemQuestion,
   hasDisk,
   normalizeMountPoint,
-  type VolumeAnswers,
 } from '../volume/answers.ts';
 import { isSystemDirectory, sharedFilesQuestions } from '../common/shared-files.ts';
 import { hasOnlyTimers } from '../units/timers.ts';
-import type { ApplicationAnswers } from '../common/application.ts';
 import { networkQuestions } from '../common/replication/network.ts';
 import {
+  type AnswersTo,
   type Given,
   ifGiven,
   isNone,
   NONE,
-  type OptionForms,
   type Question,
   type Questions,
   refused,
 } from '../common/answers.ts';
 
-export type ServiceAnswers = ApplicationAnswers &
-  VolumeAnswers & { readonly name: string; readonly mount?: string | undefined };
-
-type Known = Given<ServiceAnswers>;
-
-export const SERVICE_OPTIONS: OptionForms<ServiceAnswers> = {
+export const SERVICE_OPTIONS = {
   data: 'text',
   mount: 'text',
   address: 'text',
@@ -40,7 +33,7 @@ export const SERVICE_OPTIONS: OptionForms<ServiceAnswers> = {
   check: 'text',
   ready: 'text',
   name: 'text',
-  engine: 'text',
+  engine: ['docker', 'podman'],
   project: 'text',
   with: 'text',
   disk: 'commas',
@@ -50,7 +43,11 @@ export const SERVICE_OPTIONS: OptionForms<ServiceAnswers> = {
   copyFrom: 'text',
   sharedFiles: 'lines',
   replicationNetwork: 'text',
-};
+} as const;
+
+export type ServiceAnswers = AnswersTo<typeof SERVICE_OPTIONS, 'name'>;
+
+type Known = Given<ServiceAnswers>;
 
 const DISK_OPTIONS = ['mount', 'data', 'copyFrom', 'replicationNetwork'] as const;
 

@@ -18,6 +18,7 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
+import { collectFindings } from '@holdfast/findings/producers';
 import {
   type AttributeRecord,
   type CibVersionRecord,
@@ -35,7 +36,6 @@ import {
 import type { Test } from 'tap';
 import { nodeName, wallClockNow } from '@holdfast/base';
 import { readClusterFromXml } from '@holdfast/crm-status';
-import { collectFindings } from '@holdfast/readiness';
 import { isMissingFenceMeans, newCibFaults, verifyCibWithFencing } from '@holdfast/fencing';
 import { metadata, PARAMETERS, SHOP_METADATA, SLOW_METADATA } from './fake-agents.ts';
 import { PAIR_STATUS } from './pair-status.js';

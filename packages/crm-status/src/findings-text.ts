@@ -1,5 +1,11 @@
 /** Words the list of findings for the status and the dashboard. */
-import { type FindingCode, findingRule, findingsFrom, findingText } from '@holdfast/findings';
+import {
+  type FindingCode,
+  findingRule,
+  findingsFrom,
+  findingText,
+  isWarningFinding,
+} from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { type Cluster, primitivesOf } from '@holdfast/status';
 
@@ -29,16 +35,13 @@ export function isExplainedFinding({ code, agentCode }: Finding): boolean {
   return EXPLAINED.has(code) || agentCode !== undefined;
 }
 
-/** Returns the daemon's warnings, and every finding that has no other place in the status. */
-export function warningLines(
-  warnings: readonly string[],
-  findings: readonly Finding[],
-): readonly string[] {
+/** Returns the warnings, and every other finding that has no place in the status. */
+export function warningLines(findings: readonly Finding[]): readonly string[] {
   const rest = findingsFrom('minor', findings)
-    .filter((each) => !isExplainedFinding(each) && !SHOWN_ELSEWHERE.has(each.code))
-    .filter(({ impact, isCause }) => impact !== 'no-failover' || isCause !== true)
-    .filter(({ text }) => !warnings.some((each) => each.startsWith(text)));
-  return [...warnings, ...rest.map(findingText)];
+    .filter((each) => !isWarningFinding(each) && !isExplainedFinding(each))
+    .filter(({ code }) => !SHOWN_ELSEWHERE.has(code))
+    .filter(({ impact, isCause }) => impact !== 'no-failover' || isCause !== true);
+  return [...findings.filter(isWarningFinding), ...rest].map(findingText);
 }
 
 export function hasRunningServices({ resources }: Cluster): boolean {

@@ -125,7 +125,7 @@ function statusSections(
   facts: CrmMonFacts,
   view: CrmStatusView,
 ): readonly CrmMonTextSection[] {
-  const { cluster, found, fencing, failover, now } = status;
+  const { found, fencing, failover, now } = status;
   const { monitor } = view;
   const sections = crmMonTextSections(facts, monitor);
   const stated = view.hasHeaders ? statedOutage(status) : undefined;
@@ -154,9 +154,7 @@ function statusSections(
     ...section('Fenced After a Failure', recentFailureFenceLines(status).map(statusBulletLine)),
     ...section(
       'Warnings',
-      [...warningLines(cluster.warnings, unstated), ...missingAgentLines(found)].map(
-        statusBulletLine,
-      ),
+      [...warningLines(unstated), ...missingAgentLines(found)].map(statusBulletLine),
     ),
     ...section('What Is Wrong', status.problems.flatMap(problemLines)),
   ];

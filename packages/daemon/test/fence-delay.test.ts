@@ -1,7 +1,7 @@
 import { nodeName } from '@holdfast/base';
+import { fenceDelayFindings } from '@holdfast/findings/producers';
 import t from 'tap';
 import { trackSlowQueries } from '#src/members/slow-queries.js';
-import { fenceDelayFindings } from '#src/readiness/fence-delay.js';
 
 void t.test('only a delay that is at risk affects the verdict', (t) => {
   const delay = {

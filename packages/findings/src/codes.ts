@@ -42,6 +42,8 @@ export type FindingRule = {
   readonly isSetting?: true;
   /** Whether the finding begins an incident, however soon the cluster recovers. */
   readonly isFailure?: true;
+  /** Whether the `warnings` of the status always have the finding. Every user may read it. */
+  readonly isWarning?: true;
 };
 
 type Options = Omit<FindingRule, 'impact' | 'meaning'>;
@@ -69,6 +71,7 @@ const UNWATCHED: Options = { hidesOutages: true };
 const LATENT: Options = { ...ACCEPTABLE, ...LASTING, isLatent: true, blocks: [] };
 const NO_REBOOT: Options = { blocks: ['power-cycle'] };
 const NO_SETUP: Options = { blocks: ['setup'] };
+const WARNING: Options = { isWarning: true };
 const FAILURE: Options = { isFailure: true };
 const NO_MOVE: Options = { blocks: ['rehearsal', 'takeover'] };
 /** A service with a doubtful standby is still better off there, and an outage may be the result of the hanging disk. */
@@ -95,9 +98,9 @@ export const FINDING_CODES = {
   'disk-stalled': down('The disk under the promoted volume neither completes nor fails requests.', AGENT),
   'peer-stalled': down('The promoted volume waits for a peer that acknowledges no writes.', AGENT),
 
-  'partial-fencing-level': unsafe('A configured fencing level leaves a power supply or storage path of its target connected.'),
-  'shared-power-switch': unsafe('Two nodes are assigned to the same outlet or BMC.', NO_REBOOT),
-  'watchdog-timeouts': unsafe('The timeouts of a watchdog conflict with those of fencing or of the arbitrator.'),
+  'partial-fencing-level': unsafe('A configured fencing level leaves a power supply or storage path of its target connected.', WARNING),
+  'shared-power-switch': unsafe('Two nodes are assigned to the same outlet or BMC.', NO_REBOOT, WARNING),
+  'watchdog-timeouts': unsafe('The timeouts of a watchdog conflict with those of fencing or of the arbitrator.', WARNING),
 
   'node-offline': noFailover('The node that would take over is absent.'),
   'node-unclean': noFailover('A lost node has not been confirmed off.'),
@@ -123,8 +126,8 @@ export const FINDING_CODES = {
   'standby-link-down': noFailover('Another node has no link for a floating address, is cut off from the gateway, or keeps losing that link.', ACCEPTABLE),
   'nodes-separated': noFailover('The nodes cannot reach each other on the network of a floating address, and no gateway shows which of them the clients can reach. The service may be unreachable.', ACCEPTABLE),
   'not-promotable': noFailover('The other instance has no promotion score.'),
-  'safe-mode': noFailover('A member is in safe mode.'),
-  scheduler: noFailover("The DC's last calculation has failed."),
+  'safe-mode': noFailover('A member is in safe mode.', WARNING),
+  scheduler: noFailover("The DC's last calculation has failed.", WARNING),
   disk: noFailover('The node that would take over cannot write its state.'),
   placement: noFailover('Anything else prevents the scheduler from placing the resource, such as a lack of capacity.'),
 
@@ -137,42 +140,42 @@ export const FINDING_CODES = {
   'member-standby': attention('A node is in standby.', ACCEPTABLE, NO_SETUP, { label: 'standby node' }),
   'standby-on-fail': attention('A node is in standby because an operation with `on-fail=standby` has failed.', NO_SETUP, { label: 'standby node' }),
   'maintenance-mode': attention('The cluster or a node is in maintenance mode.', UNWATCHED, NO_SETUP),
-  'cluster-shutdown': attention('The cluster is shutting down.'),
-  'left-active': attention('A node has left the cluster with active resources.'),
-  'running-alone': attention('This node has not seen its peer, is waiting for it, or could not resume without it.'),
-  'unlisted-daemon': attention('A daemon that is not in the node list is contacting the cluster.'),
-  'link-down': attention('One of the links to a member is down.'),
-  'link-mtu': attention('A link drops large packets.', ACCEPTABLE, LOCAL),
+  'cluster-shutdown': attention('The cluster is shutting down.', WARNING),
+  'left-active': attention('A node has left the cluster with active resources.', WARNING),
+  'running-alone': attention('This node has not seen its peer, is waiting for it, or could not resume without it.', WARNING),
+  'unlisted-daemon': attention('A daemon that is not in the node list is contacting the cluster.', WARNING),
+  'link-down': attention('One of the links to a member is down.', WARNING),
+  'link-mtu': attention('A link drops large packets.', ACCEPTABLE, LOCAL, WARNING),
   'replication-shares-cable': attention("A volume or database replicates over the cable of its clients, although the ring has another link. If that cable is pulled, the standby becomes outdated and cannot take over. `crm setup update --replication-network` moves the replication.", ACCEPTABLE, LOCAL),
-  'arbitrator-unavailable': attention("This node would not get the arbitrator's vote.", LOCAL),
-  'arbitrator-placement': attention('The arbitrator is not independent of the nodes.', ACCEPTABLE),
-  unencrypted: attention('Cluster traffic is not encrypted.', SETTING),
-  'weak-cipher': attention('`corosync.conf` selects a weak algorithm, which is ignored.', SETTING),
-  'conf-differs': attention('The nodes have different `corosync.conf` files or keys.', HEALTH_ERROR),
+  'arbitrator-unavailable': attention("This node would not get the arbitrator's vote.", LOCAL, WARNING),
+  'arbitrator-placement': attention('The arbitrator is not independent of the nodes.', ACCEPTABLE, WARNING),
+  unencrypted: attention('Cluster traffic is not encrypted.', SETTING, WARNING),
+  'weak-cipher': attention('`corosync.conf` selects a weak algorithm, which is ignored.', SETTING, WARNING),
+  'conf-differs': attention('The nodes have different `corosync.conf` files or keys.', HEALTH_ERROR, WARNING),
   'conf-unreadable': attention('`crm cluster health` cannot read the list of nodes.', HEALTH_ERROR),
-  'versions-differ': attention('The nodes run different releases.'),
+  'versions-differ': attention('The nodes run different releases.', WARNING),
   'ssh-failed': attention('`crm cluster health` cannot query a node through the daemons or over SSH.'),
-  'clock-skew': attention('The clocks of the nodes differ.', ACCEPTABLE),
-  'time-zone': attention('Date rules may be evaluated in an unintended time zone.', ACCEPTABLE),
-  certificate: attention('A certificate of the dashboard or the arbitrator expires soon, or has expired.', ACCEPTABLE),
-  'invalid-value': attention('An option has an invalid value.', ACCEPTABLE),
-  'unconfirmed-commit': attention('A change will be rolled back unless it is confirmed.'),
-  'discarded-changes': attention("One partition's changes were discarded, and no administrator has viewed them.", LOCAL),
-  'state-unwritable': attention('A member cannot write its state.'),
-  'log-unwritable': attention('This node cannot write its log.', LOCAL),
+  'clock-skew': attention('The clocks of the nodes differ.', ACCEPTABLE, WARNING),
+  'time-zone': attention('Date rules may be evaluated in an unintended time zone.', ACCEPTABLE, WARNING),
+  certificate: attention('A certificate of the dashboard or the arbitrator expires soon, or has expired.', ACCEPTABLE, WARNING),
+  'invalid-value': attention('An option has an invalid value.', ACCEPTABLE, WARNING),
+  'unconfirmed-commit': attention('A change will be rolled back unless it is confirmed.', WARNING),
+  'discarded-changes': attention("One partition's changes were discarded, and no administrator has viewed them.", LOCAL, WARNING),
+  'state-unwritable': attention('A member cannot write its state.', WARNING),
+  'log-unwritable': attention('This node cannot write its log.', LOCAL, WARNING),
   'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free, or will be full within 70 days at its rate of growth.", ACCEPTABLE, LOCAL),
   'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE, HEALTH_ERROR, LOCAL),
-  'fencing-disabled': attention('`stonith-enabled` is false.', SETTING),
+  'fencing-disabled': attention('`stonith-enabled` is false.', SETTING, WARNING),
   'no-fence-device': attention('No device can fence a node.', NO_SETUP, HEALTH_ERROR),
-  'fencing-invalid': attention('A fence device or fencing level has an invalid setting.'),
+  'fencing-invalid': attention('A fence device or fencing level has an invalid setting.', WARNING),
   'fence-device-down': attention('A fence device is not running.', { label: 'resource down' }, HEALTH_ERROR),
   'fence-path-failed': attention('The last use of a fencing path has failed.', NO_SETUP, HEALTH_ERROR),
   'fencing-failed': attention('The attempts to fence a node have failed.'),
-  'fencing-limit': attention('A node has been fenced too often, and a limit applies.'),
-  'power-on-failed': attention('A fenced node has not been switched on again.', LOCAL),
-  'power-misreported': attention('A fence device reports the wrong power state.'),
-  watchdog: attention('A watchdog is missing, unusable or only simulated, or one of its settings is ignored.', ACCEPTABLE, LOCAL),
-  sbd: attention('A node does not watch the shared disks through which it is fenced.'),
+  'fencing-limit': attention('A node has been fenced too often, and a limit applies.', WARNING),
+  'power-on-failed': attention('A fenced node has not been switched on again.', LOCAL, WARNING),
+  'power-misreported': attention('A fence device reports the wrong power state.', WARNING),
+  watchdog: attention('A watchdog is missing, unusable or only simulated, or one of its settings is ignored.', ACCEPTABLE, LOCAL, WARNING),
+  sbd: attention('A node does not watch the shared disks through which it is fenced.', WARNING),
   'resource-failed': attention('An operation has failed, and the resource has not recovered.', FAILURE, { label: 'failed resource' }),
   'resource-blocked': attention('The cluster can take no further action on a resource.'),
   'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.', HEALTH_ERROR),
@@ -184,18 +187,18 @@ export const FINDING_CODES = {
   'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE, UNWATCHED),
   'alert-failed': attention('The last call of an alert program has failed.', { label: 'failed alert' }),
   'rehearsal-failed': attention('The last rehearsal has failed.'),
-  'change-unfinished': attention('A command that changes the hosts, such as a setup, has failed or was interrupted. Other changes of that service wait for it.', { preventsProof: true, label: 'unfinished change' }),
+  'change-unfinished': attention('A command that changes the hosts, such as a setup, has failed or was interrupted. Other changes of that service wait for it.', { preventsProof: true, label: 'unfinished change' }, WARNING),
   'forecast-failed': attention('Failover readiness could not be calculated.', { label: 'failover readiness unknown' }),
   'daemon-warning': attention('A daemon of a release before 0.5.0 reports a warning, which has no code.'),
 
   'past-failure': minor('An operation has failed, and the resource has recovered.', FAILURE, ACCEPTABLE, { label: 'failed resource' }),
-  'change-running': minor('A command is changing the hosts. Other changes and rehearsals are refused until it has finished.', { preventsProof: true }),
+  'change-running': minor('A command is changing the hosts. Other changes and rehearsals are refused until it has finished.', { preventsProof: true }, WARNING),
   'replication-lag': minor('A standby database has the commits but has not replayed them, which delays a failover.', HEALTH_WARNING, ACCEPTABLE, AGENT),
 
   'not-drilled': unproven("No real drill has switched the node off with the device's current address, agent and outlet. A watchdog must have reset the node with its current timeout."),
   'path-untested': unproven('A fencing path has never passed a test.'),
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
-  'fence-delay-short': unproven('Since its drill, a fence device has become too slow for the fencing delay of a pair.', ACCEPTABLE),
+  'fence-delay-short': unproven('Since its drill, a fence device has become too slow for the fencing delay of a pair.', ACCEPTABLE, WARNING),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
   'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
@@ -220,7 +223,9 @@ export const FINDING_CODES = {
   'single-link': advice('The ring of a pair depends on one cable: it has one link that is not a bond, or all links use one port. If the fence devices are behind the same switch, replicated writes wait while it is down.'),
   'single-switch': advice('Clients reach a floating address or a guest through an interface that is not a bond, so one switch can cut off both nodes.'),
   'no-watchdog': advice('`crm cluster health` has found no watchdog on a node.'),
-  'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING),
+  'fencing-running': advice('This node is fencing another one.', WARNING),
+  'retry-pending': advice('A resource has failed repeatedly on a node, and its next attempt there is delayed.', WARNING),
+  'rejected-datagrams': advice('Datagrams with another key or encryption setting have arrived since the daemon started.', HEALTH_WARNING, WARNING),
 } satisfies Readonly<Record<string, FindingRule>>;
 
 export type FindingCode = keyof typeof FINDING_CODES;

@@ -63,6 +63,10 @@ export function isLatentCause({ code }: Pick<Finding, 'code'>): boolean {
   return findingRule(code).isLatent === true;
 }
 
+export function isWarningFinding({ code }: Pick<Finding, 'code'>): boolean {
+  return findingRule(code).isWarning === true;
+}
+
 export function findingText({ text, fix }: Pick<Finding, 'text' | 'fix'>): string {
   return fix === null ? text : `${text}; fix: ${fix}`;
 }

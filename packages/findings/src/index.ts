@@ -13,6 +13,7 @@ export {
   findingsFrom,
   findingText,
   isLatentCause,
+  isWarningFinding,
   newFinding,
 } from './finding.ts';
 export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';

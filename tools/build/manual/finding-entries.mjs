@@ -30,12 +30,19 @@ const ENTRIES = [
   [
     'stopped resource',
     'guide/troubleshoot.md#a-resource-is-stopped',
-    ['resource-down', 'resource-failed', 'unmanaged', 'agent-missing', 'secret-missing'],
+    [
+      'resource-down',
+      'resource-failed',
+      'retry-pending',
+      'unmanaged',
+      'agent-missing',
+      'secret-missing',
+    ],
   ],
   [
     'UNCLEAN',
     'guide/troubleshoot.md#a-node-is-unclean',
-    ['node-unclean', 'member-unclean', 'fencing-failed'],
+    ['node-unclean', 'member-unclean', 'fencing-running', 'fencing-failed'],
   ],
   [
     'rehearsing',

@@ -168,7 +168,7 @@ void t.test('status shows nodes, resource locations and failures', async (t) => 
   await shell.run('status simple');
   t.match(
     shell.said.out,
-    /^CLUSTER WARN: failed resource: fs_res on haone, resource down: fs_res, .*daemon-warning on haone\n$/,
+    /^CLUSTER WARN: failed resource: fs_res on haone, resource down: fs_res, .*certificate on haone.*\n$/,
   );
   shell.said.out = '';
   await shell.run('status --json');

@@ -18,7 +18,7 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import { collectFindings } from '@holdfast/findings/producers';
+import { collectFindings, findingsOfTexts } from '@holdfast/findings/producers';
 import {
   type AttributeRecord,
   type CibVersionRecord,
@@ -98,7 +98,15 @@ const READY: Methods['cluster.readiness']['result'] = {
 function findingsOf({ status, cib, fencing, failover }: FakeDaemon): readonly Finding[] {
   const now = wallClockNow();
   const found = readClusterFromXml(cib, now);
-  return collectFindings({ cluster: status, found, fencing, failover, now: new Date(now) });
+  const reported = findingsOfTexts({ certificate: status.warnings }, status.node);
+  return collectFindings({
+    cluster: status,
+    found,
+    fencing,
+    failover,
+    reported,
+    now: new Date(now),
+  });
 }
 
 export function withNodes(cib: XmlElement, ...names: readonly string[]): XmlElement {

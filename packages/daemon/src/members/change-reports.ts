@@ -9,7 +9,7 @@ import {
   runningChangeText,
   unfinishedChangeAdvice,
 } from '@holdfast/crm-status';
-import { newFinding } from '@holdfast/findings';
+import { changeFinding } from '@holdfast/findings/producers';
 import type { Finding } from '@holdfast/ipc';
 import type { MemberReport, ReportEntry } from '@holdfast/ipc/reports';
 import type { NodeMachine } from '@holdfast/node';
@@ -88,7 +88,7 @@ function entryOf(record: ChangeRecord, isRunning: boolean): Entry {
 }
 
 /** The newest copy of the records counts. */
-export function changeFindings(node: NodeMachine): readonly Finding[] {
+export function readChangeFindings(node: NodeMachine): readonly Finding[] {
   const { view, config } = node.controller;
   const members = view.kind === 'agreed' ? view.members : [config.self];
   const reports = members
@@ -103,14 +103,9 @@ export function findingsOfReports(
 ): readonly Finding[] {
   const running = reports.flatMap(({ entries }) => entries).filter((each) => 'running' in each);
   return (reports[0]?.entries ?? []).map((entry) =>
-    findingOf(entry, running.find((each) => isSameChange(each, entry))?.running),
+    changeFinding(
+      running.find((each) => isSameChange(each, entry)) ?? entry,
+      unfinishedChangeAdvice(entry),
+    ),
   );
-}
-
-function findingOf(entry: Entry, running: string | undefined): Finding {
-  const { kind, subject, place = '', consequence = '' } = entry;
-  const details = { subject, sinceMs: entry.startedAtMs };
-  if (running !== undefined) return newFinding('change-running', running, details);
-  const text = `crm ${kind} for ${subject} is unfinished${place && `; it ended at ${place}`}${consequence && `; ${consequence}`}`;
-  return newFinding('change-unfinished', text, { ...details, fix: unfinishedChangeAdvice(entry) });
 }

@@ -63,17 +63,6 @@ export function memberDiskTroubles(
   });
 }
 
-/** Returns warnings for the disk problems that other members have reported. */
-export function peersDiskWarnings({ status }: Cib, self: string): readonly string[] {
-  return status.nodes.flatMap(({ name, transientAttributes }) => {
-    const trouble = transientAttributes[ATTRIBUTE];
-    if (trouble === undefined || name === self) return [];
-    return [
-      `${name} cannot write its state (${trouble}); the node will keep running, but the configuration cannot be changed until its disk is working again`,
-    ];
-  });
-}
-
 export function peersWithHungDisk({ controller }: NodeMachine): readonly NodeName[] {
   const { view, config, replica } = controller;
   return (view.kind === 'agreed' ? view.members : [])

@@ -1,6 +1,6 @@
 /** Reports the obstacles to a live migration, which the members' preflight checks have found. */
 import { LIVE_MIGRATION } from '@holdfast/base';
-import { newFinding } from '@holdfast/findings';
+import { liveMigrationFinding } from '@holdfast/findings/producers';
 import type { Finding, PreflightRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { migrationObstacles } from '@holdfast/readiness';
@@ -29,12 +29,6 @@ export function migrationFindings(records: readonly PreflightRecord[]): readonly
       .filter(({ resource }) => resource === subject)
       .flatMap((record) => migrationObstacles(record, concerned))
       .slice(0, 1)
-      .map((text) =>
-        newFinding('resource-warning', `${subject}: ${text} (${LIVE_MIGRATION})`, {
-          subject,
-          agentCode: LIVE_MIGRATION,
-          fix: `see crm resource preflight ${subject}`,
-        }),
-      ),
+      .map((text) => liveMigrationFinding(subject, text)),
   );
 }

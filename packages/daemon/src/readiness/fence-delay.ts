@@ -1,8 +1,5 @@
 /** Compares the fencing delay of a pair with the measured speed of its devices. */
-import { formatDuration, listOf, milliseconds } from '@holdfast/base';
 import type { SafeFenceDelay } from '@holdfast/fencing';
-import { newFinding } from '@holdfast/findings';
-import type { Finding } from '@holdfast/ipc';
 import { type NodeMachine, readNodeFenceDelay } from '@holdfast/node';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { ConfFile } from '../config/conf-file.ts';
@@ -10,43 +7,10 @@ import { slowQueryRecords } from '../members/power-reports.ts';
 
 type Sources = { readonly node: NodeMachine; readonly confFile: ConfFile };
 
-export const SET_DELAY_COMMAND = 'crm fence race --set';
-
 /** Returns undefined if the nodes do not race, or if no device has ever been drilled. */
 export function measuredFenceDelay({ node, confFile }: Sources): SafeFenceDelay | undefined {
   if (node.controller.replica.proofs.every(({ drilledMs }) => drilledMs === undefined))
     return undefined;
   const { tokenMs, consensusMs } = ringTimeoutsFromConf(confFile.running);
   return readNodeFenceDelay(node, tokenMs + consensusMs, slowQueryRecords(node));
-}
-
-export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly Finding[] {
-  if (delay === undefined) return [];
-  const { risk, configuredMs, shortestMs } = delay;
-  const current = `the fencing delay of ${delayText(configuredMs)}`;
-  const fix =
-    shortestMs === null ? 'crm cluster rehearse --power-cycle --set-delay' : SET_DELAY_COMMAND;
-  if (risk === 'too-short') {
-    const text = `${current} is too short for the measured speed of the devices, so a network split may switch off both nodes`;
-    return [newFinding('fence-delay-short', text, { fix })];
-  }
-  const unmeasured = delay.levels.find(({ drilledMs }) => drilledMs === null);
-  // The forecast asks for this drill too, but only if the target runs a service.
-  if (risk === 'unmeasured' && unmeasured !== undefined) {
-    const subject = `${listOf(unmeasured.devices)} for ${unmeasured.target}`;
-    const text = `no drill has measured the current settings of ${subject}, so ${current} may be too short`;
-    return [
-      newFinding('not-drilled', text, { subject, fix: 'crm cluster rehearse --power-cycle' }),
-    ];
-  }
-  if (shortestMs === null || shortestMs === configuredMs) return [];
-  const shortest = delayText(shortestMs);
-  if (shortestMs < configuredMs)
-    return [newFinding('fence-delay-long', `${current} can be shortened to ${shortest}`, { fix })];
-  const text = `${current} would have to be ${shortest} to allow for a slower device or a failed level`;
-  return [newFinding('fence-delay-tight', text, { fix: 'see crm fence race' })];
-}
-
-export function delayText(ms: number): string {
-  return formatDuration(milliseconds(ms));
 }

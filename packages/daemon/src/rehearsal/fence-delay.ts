@@ -1,8 +1,8 @@
 /** The last step of a rehearsal with power cycles. The daemon takes it, because the user's session has ended by then. */
 import { errorMessage } from '@holdfast/base';
 import type { SafeFenceDelay } from '@holdfast/fencing';
+import { delayText, SET_DELAY_COMMAND } from '@holdfast/findings/producers';
 import type { RehearsalRequest } from '@holdfast/ipc';
-import { delayText, SET_DELAY_COMMAND } from '../readiness/fence-delay.ts';
 import type { RehearsalContext } from './context.ts';
 import { Supervisor } from './supervisor.ts';
 

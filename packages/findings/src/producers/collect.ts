@@ -1,23 +1,21 @@
 /** Collects everything that is wrong with a cluster into one list, from which every verdict is derived. */
-import type { FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
+import type { Configuration } from '@holdfast/cib';
+import type { ClusterStatus, FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
 import { withAcceptance } from './acceptance.ts';
 import { cablingFindings, exposedRingAddresses } from './cabling.ts';
-import { fencingPathFindings } from './fencing.ts';
+import { fencingPathFindings, fencingSettingFindings } from './fencing.ts';
 import { sharedHypervisorFindings } from './hypervisors.ts';
 import type { FindingsInput } from './input.ts';
 import { memberFindings, nodeFindings } from './nodes.ts';
 import { failingFindings, resourceFindings } from './resources.ts';
 import { standingFindings } from './standing.ts';
 import { findingRule } from '../codes.ts';
-import { findingsFrom, newFinding } from '../finding.ts';
+import { findingsFrom, findingText, isWarningFinding, newFinding } from '../finding.ts';
 import { hasForecastFailed, silentMembers, isSameForecastCause } from '../conditions.ts';
 
 /** Returns the findings, the most severe first. Only `failover` may be out of date, so no outage waits for a forecast. */
 export function collectFindings(input: FindingsInput): readonly Finding[] {
-  const { found, cluster, failover, now } = input;
-  const reported =
-    input.reported ??
-    cluster.warnings.map((text) => newFinding('daemon-warning', text, { node: cluster.node }));
+  const { found, cluster, failover, now, reported = [] } = input;
   const failing = input.checks?.records.flatMap((each) =>
     each.failure === null ? [] : each.resource,
   );
@@ -44,6 +42,18 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     'advice',
     failover === undefined ? observed : withForecast(observed, failover),
   );
+}
+
+/** Returns the `warnings` of a status. Every status request calls this, so it omits the producers that have none. */
+export function clusterWarningTexts(
+  cluster: Omit<ClusterStatus, 'warnings'>,
+  configuration: Configuration,
+  reported: readonly Finding[],
+): readonly string[] {
+  const settings = fencingSettingFindings(configuration, cluster.quorum.device !== null);
+  return [...reported, ...memberFindings(cluster), ...settings]
+    .filter(isWarningFinding)
+    .map(findingText);
 }
 
 /** Returns the findings that the status section of a CIB file shows. */

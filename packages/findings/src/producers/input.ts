@@ -9,6 +9,6 @@ export type FindingsInput = {
   readonly failover?: FailoverReadiness | undefined;
   readonly now: Date;
   readonly checks?: ServiceCheckFacts;
-  /** The findings that only the daemon can make. Without them, `cluster.warnings` is used, which has no codes. */
+  /** The findings that only the daemon can make. */
   readonly reported?: readonly Finding[];
 };

@@ -50,7 +50,7 @@ function nodeFinding(node: ClusterNode): Finding | undefined {
     : undefined;
 }
 
-export function memberFindings(cluster: ClusterStatus): readonly Finding[] {
+export function memberFindings(cluster: Omit<ClusterStatus, 'warnings'>): readonly Finding[] {
   const { ring, disks = [], alertFailures = [] } = cluster;
   const silent = silentMembers(ring);
   return [

@@ -5,6 +5,7 @@ import {
   pausedRetries,
   upcomingBanRetries,
 } from '@holdfast/controller';
+import { clusterWarningTexts } from '@holdfast/findings/producers';
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
 import { readNodeMachine } from '@holdfast/node';
@@ -16,7 +17,7 @@ import type { DaemonConfiguration } from '../../config/node-configuration.ts';
 import type { NodeDriver } from '../../node/driver.ts';
 import { readMemberEntries } from '../../members/reports.ts';
 import { memberDashboards } from '../../members/dashboards.ts';
-import { daemonFindings, warningTexts } from './warnings.ts';
+import { daemonFindings } from './daemon-findings.ts';
 
 type StatusParts = {
   readonly world: NodeDriver;
@@ -39,8 +40,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
     conf.nodes.find((node) => node.id === id)?.name ?? `node-${id}`;
   const quorum = apiQuorumStatus(reading.quorum, nameOf);
   const resumeWait = describeResumeWait(world.parts.node.controller, world.now());
-  const sources = { world, reading, thread, quorum, nameOf };
-  const reported = daemonFindings(sources);
+  const reported = daemonFindings({ world, reading, thread, quorum, nameOf });
   const cabling = world.diagnostics.units.cabling.latest;
   const { stayOut } = world.parts.node.controller.releases;
   const cluster = {
@@ -67,10 +67,10 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
     ...(world.lastShutdown.record && { lastShutdown: world.lastShutdown.record }),
     ...(cabling && { cabling }),
     controller: reading.activity,
-    warnings: warningTexts(sources, reported),
     counters: counters(thread),
   };
-  return { cluster, reported };
+  const warnings = clusterWarningTexts(cluster, reading.cib.configuration, reported);
+  return { cluster: { ...cluster, warnings }, reported };
 }
 
 function memberReports(

@@ -1,5 +1,6 @@
 /** The daemon's current list of findings. */
 import { ok, type Result, wallClockNow } from '@holdfast/base';
+import { isWarningFinding } from '@holdfast/findings';
 import { collectFindings, type HostFacts, hostFindings } from '@holdfast/findings/producers';
 import type { ClusterStatus, FailoverReadiness, Finding, Methods } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
@@ -82,8 +83,6 @@ async function visibleFindings(
 ): Promise<readonly Finding[]> {
   const { findings } = await currentFindings(parts.world, waitMs);
   if (await maySeeDetails(parts)) return findings;
-  // Every user may read these in `cluster.status`.
-  const { warnings } = (await readDaemonStatus({ world: parts.world, version: '' })).cluster;
   const isReadable = await readableObjects(parts, ['primitive', 'alert']);
   const nodes: readonly string[] = [...parts.world.parts.node.controller.config.names.values()];
   return findings.map((finding) => {
@@ -93,6 +92,6 @@ async function visibleFindings(
     const isKnown = isReadable(subject.replace(/:\d+$/, '')) || nodes.includes(subject);
     // The forecast may quote other objects than its subject.
     if (isKnown) return impact === 'no-failover' ? { ...hidden, subject } : finding;
-    return warnings.includes(finding.text) ? finding : hidden;
+    return isWarningFinding(finding) ? finding : hidden;
   });
 }

@@ -115,7 +115,7 @@ async function viewOf(
       cluster: cluster.cluster,
       node: cluster.node,
       dc: cluster.dc,
-      warnings: warningLines(cluster.warnings, findings),
+      warnings: warningLines(findings),
     },
     ...{
       fences,

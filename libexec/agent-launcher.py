@@ -1,7 +1,6 @@
 #!/usr/bin/python3 -IS
 # Starts agents for holdfastd and collects their output. A fork copies the parent's page tables, which stalls all
-# threads of the daemon for several milliseconds; posix_spawn in this small process copies nothing. The launcher also
-# repeats monitors, so that the daemon is involved only when a result changes.
+# threads of the daemon for several milliseconds; posix_spawn in this small process copies nothing.
 #
 # Frames are read from stdin and written to stdout. Each has a length, a type letter, a run number and a body.
 # Numbers are 32-bit big-endian, and the fields of a request are separated by NUL.
@@ -9,16 +8,11 @@
 # Requests:
 #   S  Start an agent: working directory, UID and GID (or empty), number of arguments, program and arguments,
 #      environment.
-#   R  Repeat an agent: the interval in ms, the duration in ms after which a run is reported, the expected exit code,
-#      and then the fields of S. The last variable is the run's mark, to which ".COUNT" is appended.
-#   H  Stop repeating.
 #   P  Query the PID.
 #
 # Responses:
 #   E  The agent has exited: wait status, errno if it could not be started, truncation flag (one byte), length of
 #      stdout, stdout, stderr.
-#   H  The repetition has stopped, on request or not: running flag (one byte), the ms since the run started or until
-#      the next was due, and the count of the last run. If the agent is running, E follows.
 #   P  The PID, or 0 if the agent has exited.
 #
 # The `signal` module is avoided because its imports would double the memory use.
@@ -31,15 +25,10 @@ from os import posix_spawn  # Requires Python 3.8. If the import fails, holdfast
 OUTPUT_MAX = 10 * 1024 * 1024
 # How long to keep reading after an agent has exited. Processes that inherited its pipes are not waited for.
 PIPES_SECONDS = 0.05
-# poll() accepts at most 24 days, and a frame at most 49.
-POLL_TIMEOUT_MAX = 60 * 60 * 1000
-MILLISECONDS_MAX = 2**32 - 1
 READ_BYTES = 65536
 FAILED = 127
 SHELL = b'/bin/sh'
 ENOEXEC = 8
-# A monitor that prints a warning is reported to the daemon even if its exit code is unchanged.
-WARNING_PREFIX = b'holdfast-warning:'
 # Python ignores these signals. Agents must get the default disposition.
 IGNORED_SIGNALS = [_signal.SIGPIPE, _signal.SIGXFSZ]
 
@@ -48,7 +37,6 @@ null = os.open('/dev/null', os.O_RDONLY)
 requests = bytearray()
 poll = select.poll()
 runs = {}
-repeats = {}
 run_of_process = {}
 of_pipe = {}
 
@@ -62,31 +50,6 @@ class Run:
         self.is_dropped = False
         self.pipes = []
         self.pipes_until = 0
-
-
-class Repeat:
-    def __init__(self, number, interval, long_run, code, *words):
-        self.number = number
-        self.interval = int(interval) / 1000
-        self.long_run = int(long_run) / 1000
-        self.status = int(code) << 8
-        self.words = words
-        self.count = 0
-        self.rest()
-
-    def rest(self):
-        self.is_running = False
-        self.due = time.monotonic() + self.interval
-
-    # Starts the next run, or reports that the current one is taking too long.
-    def on_due(self):
-        if self.is_running:
-            end_repeat(self.number)
-            return
-        self.count += 1
-        self.is_running = True
-        self.due = time.monotonic() + self.long_run
-        start(self.number, *self.words[:-1], self.words[-1] + b'.%d' % self.count)
 
 
 def number_bytes(number):
@@ -107,30 +70,9 @@ def finish(run, errno=0):
     for pipe in list(run.pipes):
         close_pipe(run, pipe)
     runs.pop(run.number, None)
-    repeat = repeats.get(run.number)
-    if repeat:
-        if run.status == repeat.status and WARNING_PREFIX not in run.texts[1]:
-            repeat.rest()
-            return
-        # If the agent could not be started, it is due at once, so that the daemon retries and reports the error.
-        if errno:
-            repeat.is_running, repeat.due = False, 0
-        end_repeat(run.number)
-        if errno:
-            return
     output, errors = run.texts
     numbers = [run.number, run.status or 0, errno]
     respond(b'E', *map(number_bytes, numbers), bytes([run.is_dropped]), number_bytes(len(output)), output, errors)
-
-
-def end_repeat(number):
-    repeat = repeats.pop(number, None)
-    if repeat is None:
-        return
-    left = repeat.due - time.monotonic()
-    seconds = repeat.long_run - left if repeat.is_running else left
-    milliseconds = min(max(0, round(seconds * 1000)), MILLISECONDS_MAX)
-    respond(b'H', number_bytes(number), bytes([repeat.is_running]), *map(number_bytes, [milliseconds, repeat.count]))
 
 
 def finish_if_over(run):
@@ -236,10 +178,6 @@ def read_requests():
         del requests[:end]
         if kind == b'S':
             start(number, *rest.split(b'\0'))
-        elif kind == b'R':
-            repeats[number] = Repeat(number, *rest.split(b'\0'))
-        elif kind == b'H':
-            end_repeat(number)
         else:
             respond(b'P', number_bytes(number), number_bytes(runs[number].pid if number in runs else 0))
     return received != b''
@@ -267,14 +205,6 @@ def collect_ended():
         finish_if_over(run)
 
 
-# Returns the poll timeout in ms, or None if nothing is scheduled.
-def poll_timeout(lingering):
-    seconds = [repeat.due - time.monotonic() for repeat in repeats.values()]
-    if lingering:
-        seconds.append(PIPES_SECONDS / 2)
-    return min(max(0, min(seconds) * 1000), POLL_TIMEOUT_MAX) if seconds else None
-
-
 def main():
     ended, ended_end = os.pipe()
     os.set_blocking(ended_end, False)
@@ -286,7 +216,7 @@ def main():
     while runs or not is_alone:
         # These agents have exited, but other processes still hold their pipes.
         lingering = [run for run in runs.values() if run.status is not None]
-        ready = [file for file, _ in poll.poll(poll_timeout(lingering))]
+        ready = [file for file, _ in poll.poll(PIPES_SECONDS * 1000 / 2 if lingering else None)]
         for file in ready:
             if file in of_pipe:
                 collect(file)
@@ -300,10 +230,6 @@ def main():
         if 0 in ready and not read_requests():
             poll.unregister(0)
             is_alone = True
-            repeats.clear()
-        now = time.monotonic()
-        for repeat in [repeat for repeat in repeats.values() if repeat.due <= now]:
-            repeat.on_due()
 
 
 main()

@@ -115,12 +115,6 @@ function acceptRecurring(lane: ResourceQueue, op: Operation, now: Instant): Exec
       }
       known.phase = { kind: 'queued' };
       enqueue(lane, op, now);
-      // If the driver is repeating the operation and the operation has not changed, do not kill it. The repetition
-      // will end before the next run starts.
-      if (lane.running?.kind === 'repeated' && isSameOperation(before, op)) {
-        lane.running = { ...lane.running, op };
-        return [];
-      }
       return killRunningOperation(lane, op, now);
     default:
       return assertNever(known.phase);

@@ -8,7 +8,6 @@ export type {
   Operation,
   OperationResult,
   OperationWarning,
-  RepeatEnded,
 } from './protocol.ts';
 export { executorView } from './view.ts';
 export { checkExecutorInvariants } from './invariants.ts';

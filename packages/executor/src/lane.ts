@@ -43,14 +43,6 @@ type Running =
        * latest.
        */
       readonly unreported?: UnreportedTimeout | undefined;
-    }
-  /** The driver repeats this operation on its own, and may be running it now. */
-  | {
-      readonly kind: 'repeated';
-      readonly call: CallId;
-      readonly op: Operation;
-      /** Whether `end-repeat` was sent and has not been acknowledged yet. */
-      readonly isEnding: boolean;
     };
 
 export type UnreportedTimeout = {
@@ -65,7 +57,6 @@ export type UnreportedTimeout = {
 
 export type AliveOperation = Extract<Running, { readonly kind: 'alive' }>;
 export type DyingOperation = Extract<Running, { readonly kind: 'dying' }>;
-export type RepeatedOperation = Extract<Running, { readonly kind: 'repeated' }>;
 
 type Phase =
   | { readonly kind: 'idle'; readonly dueAt: Instant }

@@ -5,8 +5,6 @@
  * is then due again after its interval. On a timeout or cancellation, the operation is killed and reported, and is
  * `dying` until it has exited; only then can the next one start.
  *
- * A monitor whose result has not changed may be repeated by the driver itself until another operation is due.
- *
  * This state machine only makes decisions; a driver runs the processes. It reads no clock: `stepExecutor` is given
  * the time, and `executorDeadline` returns when to call it again.
  */
@@ -23,7 +21,6 @@ import {
 } from './lane.ts';
 import { advanceMonitor, withCheckFailure } from './process-exit.ts';
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
-import { endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
 import { endLate, reportDeferredTimeout, reportOperation, tellOverdue } from './reports.ts';
 import { isRunningResult } from './results.ts';
 import { recordOperationWarnings } from './warnings.ts';
@@ -83,8 +80,7 @@ export function executorDeadline(state: ExecutorState): Instant | undefined {
     for (const { phase } of recurring) if (phase.kind === 'idle') consider(phase.dueAt);
     if (running === undefined) consider(queue[0]?.notBefore);
     else if (running.kind === 'alive') consider(running.killAt);
-    else if (running.kind === 'dying') consider(running.unreported?.until ?? running.overdueAt);
-    else if (!running.isEnding) consider(queue[0]?.notBefore);
+    else consider(running.unreported?.until ?? running.overdueAt);
   }
   return soonest;
 }
@@ -101,9 +97,6 @@ function take(state: ExecutorState, input: ExecutorInput, now: Instant): Executo
       return postpone(state, input.call, now);
     case 'own-timeout':
       return applyOwnTimeout(state, input);
-    case 'repeat-ended':
-      onRepeatEnded(state, input, now);
-      return [];
     case 'process-exited':
     case 'monitor-due':
       return advanceMonitor(state, input, now);
@@ -117,7 +110,6 @@ function take(state: ExecutorState, input: ExecutorInput, now: Instant): Executo
 function startNext(state: ExecutorState, lane: ResourceQueue, now: Instant): ExecutorEffect[] {
   const head = lane.queue[0];
   if (head === undefined || head.notBefore > now) return [];
-  if (lane.running?.kind === 'repeated') return endRepeat(lane, lane.running);
   if (lane.running !== undefined) return [];
   lane.queue.shift();
   state.lastCall += 1;
@@ -171,16 +163,12 @@ function exited(
     if (running?.call !== call) continue;
     const result = withCheckFailure(lane, running.op, ofAgent);
     lane.running = undefined;
-    const isDueAgain = rearm(lane, running.op, result, now);
+    rearm(lane, running.op, result, now);
     if (running.kind === 'dying') return onKilledExit(state, running, result, now);
-    // The exit arrived without a preceding `repeat-ended`. The next run will determine the result.
-    if (running.kind === 'repeated') return [];
     if (result.startedAt > 0) state.wallOffsetMs = result.startedAt - running.startedAt;
     remember(lane, running.op, result);
     recordOperationWarnings(state, running.op, result, now);
-    const effects = reportOperation(state, running, result, now);
-    const isOver = effects.length > 0 || isDueAgain || result.isRepeatable !== true;
-    return isOver ? effects : repeatOperation(lane, running, result.rc);
+    return reportOperation(state, running, result, now);
   }
   return [];
 }
@@ -230,16 +218,15 @@ function postpone(state: ExecutorState, call: CallId, now: Instant): ExecutorEff
 }
 
 /**
- * Schedules the next run one interval after the end of this one, whatever its result (C2.1.1). Returns true if the
- * next run is due now instead, because this run may have missed the exit of a process. A failed run is not repeated
+ * Schedules the next run one interval after the end of this one, whatever its result (C2.1.1). The next run is due
+ * now instead if this run may have missed the exit of a process. A failed run is not repeated
  * early, because a different exit code would count as a second failure.
  */
-function rearm(lane: ResourceQueue, op: Operation, result: OperationResult, now: Instant): boolean {
+function rearm(lane: ResourceQueue, op: Operation, result: OperationResult, now: Instant): void {
   const recurring = lane.recurring.find((each) => isSameOperationKey(each.op, op));
-  if (recurring?.phase.kind !== 'running') return false;
+  if (recurring?.phase.kind !== 'running') return;
   const isDueAgain = recurring.phase.isDueAgain === true && isRunningResult(result);
   recurring.phase = { kind: 'idle', dueAt: isDueAgain ? now : instantAfter(now, op.intervalMs) };
-  return isDueAgain;
 }
 
 function remember(lane: ResourceQueue, op: Operation, result: OperationResult): void {

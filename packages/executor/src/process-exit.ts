@@ -7,7 +7,6 @@ import {
   type ResourceQueue,
 } from './lane.ts';
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
-import { endRepeat } from './repeat.ts';
 import { isRunningResult } from './results.ts';
 
 /**
@@ -29,33 +28,27 @@ export function advanceMonitor(
   if (lane === undefined || monitor === undefined) return [];
   if (input.kind === 'monitor-due') {
     monitor.checkFailure ??= input.failure;
-    return makeDue(lane, monitor, now) ?? [];
+    makeDue(monitor, now);
+    return [];
   }
   // An agent may report a dead service as an error, for example if worker processes remain.
   monitor.tolerated = 'ended';
   const text = `a process of ${resource} has exited; running the monitor now`;
-  const effects = makeDue(lane, monitor, now);
-  return effects === undefined
-    ? []
-    : [note('info', 'process-exited', text, { resource }), ...effects];
+  return makeDue(monitor, now) ? [note('info', 'process-exited', text, { resource })] : [];
 }
 
-/** Returns undefined if the monitor is already due. */
-function makeDue(
-  lane: ResourceQueue,
-  monitor: Recurring,
-  now: Instant,
-): ExecutorEffect[] | undefined {
+/** Returns false if the monitor is already due. */
+function makeDue(monitor: Recurring, now: Instant): boolean {
   switch (monitor.phase.kind) {
     case 'queued':
-      return undefined;
+      return false;
     case 'idle':
-      if (monitor.phase.dueAt <= now) return undefined;
+      if (monitor.phase.dueAt <= now) return false;
       monitor.phase = { kind: 'idle', dueAt: now };
-      return [];
+      return true;
     case 'running':
       monitor.phase = { kind: 'running', isDueAgain: true };
-      return lane.running?.kind === 'repeated' ? endRepeat(lane, lane.running) : [];
+      return true;
   }
 }
 
@@ -77,6 +70,5 @@ export function withCheckFailure(
     rc: isPromoted ? OCF.promotedFailed : OCF.error,
     reason,
     checkRecovery: recovery,
-    isRepeatable: false,
   };
 }

@@ -72,8 +72,6 @@ export type OperationResult = {
   readonly checkRecovery?: CheckRecovery;
   /** Identifies the run of the service that the operation has found, if the agent can tell one run from the next. */
   readonly invocation?: string;
-  /** Whether the driver can repeat the operation on its own until the result changes. See `repeat`. */
-  readonly isRepeatable?: boolean | undefined;
 };
 
 /** An operation that an earlier daemon on this node started but never finished. */
@@ -84,15 +82,6 @@ export type InterruptedOperation = Pick<Operation, 'resource' | 'agent' | 'task'
   /** Set if the operation itself completed. This applies to a migration whose source has not been stopped yet. */
   readonly isDone?: boolean | undefined;
 };
-
-/**
- * The driver has stopped repeating a call. Either the call has been running for `runningForMs` and an `exited` input
- * will follow, or it is not running and its next run would have been due in `dueInMs`.
- */
-export type RepeatEnded = { readonly kind: 'repeat-ended'; readonly call: CallId } & (
-  | { readonly runningForMs: Milliseconds }
-  | { readonly dueInMs: Milliseconds }
-);
 
 export type FailedCheck = { readonly reason: string; readonly recovery: CheckRecovery };
 
@@ -113,7 +102,6 @@ export type ExecutorInput =
   | { readonly kind: 'postponed'; readonly call: CallId }
   /** The service has a timeout of its own for this call. It applies only if the operation has a `timeoutLimitMs`. */
   | { readonly kind: 'own-timeout'; readonly call: CallId; readonly timeoutMs: Milliseconds }
-  | RepeatEnded
   /** A process of the resource has exited, so its most frequent monitor is due now. The driver limits the rate. */
   | { readonly kind: 'process-exited'; readonly resource: string }
   /** Makes the most frequent monitor due. With `failure`, that run fails even if the agent finds the resource running. */
@@ -133,19 +121,6 @@ export type ExecutorEffect =
    * processes are left running for an administrator to inspect (`on-fail=block`, C1.7.1).
    */
   | { readonly kind: 'kill'; readonly call: CallId; readonly isAlone?: boolean }
-  /**
-   * Asks the driver to repeat this call for as long as its exit code is `rc`, starting each run one interval after the
-   * previous run ends. The driver reports nothing until the result changes, a run is slow, or the driver receives
-   * `end-repeat` or `kill`. It then sends `repeat-ended`.
-   */
-  | {
-      readonly kind: 'repeat';
-      readonly call: CallId;
-      readonly op: Operation;
-      readonly rc: number;
-    }
-  /** Stops the repetition because another operation is waiting for the resource. */
-  | { readonly kind: 'end-repeat'; readonly call: CallId }
   /**
    * Reports a result. A one-time operation is reported once; a recurring one on its first result, and then only when
    * rc or status changes (C2).

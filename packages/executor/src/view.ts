@@ -45,7 +45,7 @@ export function executorView(state: ExecutorState, now: Instant): readonly Resou
 }
 
 function runningView({ running }: ResourceQueue): RunningOperationView | undefined {
-  if (running === undefined || running.kind === 'repeated') return undefined;
+  if (running === undefined) return undefined;
   const { call, op, kind } = running;
   return { call, task: op.task, intervalMs: op.intervalMs, isKilled: kind === 'dying' };
 }

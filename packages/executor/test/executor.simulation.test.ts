@@ -4,8 +4,8 @@
  * nothing is left queued at the end.
  *
  * The test generates a workload and agent durations from a seed, runs them on a simulated clock, and checks after
- * every step. Some agents exceed every timeout, some are slow to exit when killed, and some monitors are repeated
- * outside the executor. A failure prints its seed; set SEED=n to replay it.
+ * every step. Some agents exceed every timeout, and some are slow to exit when killed.
+ * A failure prints its seed; set SEED=n to replay it.
  */
 import {
   assert,
@@ -41,7 +41,6 @@ type World = {
   readonly owed: Map<string, number>;
   runs: number;
   kills: number;
-  repeats: number;
 };
 
 void t.test(
@@ -49,20 +48,17 @@ void t.test(
   (t) => {
     let runs = 0;
     let kills = 0;
-    let repeats = 0;
     for (const seed of SEEDS) {
       try {
         const world = simulate(seed);
         runs += world.runs;
         kills += world.kills;
-        repeats += world.repeats;
       } catch (cause) {
         t.fail(`SEED=${seed}: ${String(cause)}`);
       }
     }
     t.ok(runs > SEEDS.length * 10, `${runs} runs`);
     t.ok(kills > 0, `${kills} kills`);
-    t.ok(repeats > SEEDS.length / 2, `${repeats} repeats`);
     t.end();
   },
 );
@@ -75,7 +71,7 @@ void t.test('the same seed gives the same run', (t) => {
 function simulate(seed: number): World {
   const dice = prng(seed);
   const state = executor();
-  const counts = { runs: 0, kills: 0, repeats: 0 };
+  const counts = { runs: 0, kills: 0 };
   const world: World = { dice, pending: [], alive: new Map(), owed: new Map(), ...counts };
   for (let index = 0; index < INPUTS_PER_RUN; index += 1) {
     const input = drawInput(dice, `op-${index}`);
@@ -97,11 +93,7 @@ function simulate(seed: number): World {
     const next = takeNext(world.pending, executorDeadline(state));
     if (next === undefined) break;
     assert(next.at < LIMIT_MS, 'it comes to rest');
-    if (
-      next.input.kind === 'exited' ||
-      (next.input.kind === 'repeat-ended' && 'dueInMs' in next.input)
-    )
-      forget(world.alive, next.input.call);
+    if (next.input.kind === 'exited') forget(world.alive, next.input.call);
     const effects = stepExecutor(state, next.input, instant(next.at));
     checkExecutorInvariants(state);
     for (const effect of effects) apply(world, effect, next.at);
@@ -122,8 +114,6 @@ function apply(world: World, effect: ExecutorEffect, at: number): void {
     case 'kill': {
       world.kills += 1;
       const within = dice.chance(1, 10) ? 8000 : dice.below(20);
-      // For a repeated monitor, the repetition is ended first.
-      if (endRepeat(world, effect.call, at, within)) return;
       const index = pending.findIndex(
         ({ input }) => input.kind === 'exited' && input.call === effect.call,
       );
@@ -132,30 +122,12 @@ function apply(world: World, effect: ExecutorEffect, at: number): void {
       pending[index] = { ...dies, at: at + within };
       return;
     }
-    case 'repeat': {
-      world.repeats += 1;
-      assert(!alive.has(effect.op.resource), `two operations on ${effect.op.resource}`);
-      alive.set(effect.op.resource, effect.call);
-      const ends = { kind: 'repeat-ended', call: effect.call } as const;
-      const changesAt = at + effect.op.intervalMs * (1 + dice.below(10));
-      const runningForMs = milliseconds(dice.below(2000));
-      pending.push({ at: changesAt + runningForMs, input: { ...ends, runningForMs } });
-      pending.push({
-        at: changesAt + runningForMs + dice.below(3),
-        input: { kind: 'exited', call: effect.call, result: result(1) },
-      });
-      return;
-    }
-    case 'end-repeat':
-      assert(endRepeat(world, effect.call, at, dice.below(3000)), 'it is asked for once');
-      return;
     case 'run': {
       world.runs += 1;
       assert(!alive.has(effect.op.resource), `two operations on ${effect.op.resource}`);
       alive.set(effect.op.resource, effect.call);
       const takes = dice.chance(1, 5) ? 30_000 : dice.below(3000);
-      const isRepeatable = effect.op.intervalMs > 0;
-      const ended = dice.chance(1, 4) ? result(1) : result(0, { isRepeatable });
+      const ended = dice.chance(1, 4) ? result(1) : result(0);
       pending.push({ at: at + takes, input: { kind: 'exited', call: effect.call, result: ended } });
       return;
     }
@@ -163,27 +135,6 @@ function apply(world: World, effect: ExecutorEffect, at: number): void {
     case 'note':
       return;
   }
-}
-
-/**
- * Ends the repetition of a monitor, or returns false if it is no longer repeated. A run in progress exits within
- * `within` milliseconds.
- */
-function endRepeat({ dice, pending }: World, call: CallId, at: number, within: number): boolean {
-  const index = pending.findIndex(({ input }) => {
-    return input.kind === 'repeat-ended' && input.call === call;
-  });
-  const end = pending[index];
-  const exit = pending.find(({ input }) => input.kind === 'exited' && input.call === call);
-  if (end === undefined) return false;
-  if (exit === undefined) return true;
-  const soon = at + dice.below(5);
-  const isRunning = dice.chance(1, 3);
-  const state = isRunning ? { runningForMs: milliseconds(5) } : { dueInMs: milliseconds(500) };
-  pending[index] = { at: soon, input: { kind: 'repeat-ended', call, ...state } };
-  pending.splice(pending.indexOf(exit), 1);
-  if (isRunning) pending.push({ ...exit, at: soon + within });
-  return true;
 }
 
 /** Returns the next pending event or a tick at the state machine's deadline, whichever is earlier. */

@@ -1,9 +1,8 @@
-import { callId, milliseconds, OCF } from '@holdfast/base';
+import { OCF } from '@holdfast/base';
 import t from 'tap';
-import { type Driven, driven, every, op, result, web } from './support.ts';
+import { type Driven, driven, every, op, web } from './support.ts';
 
 const EXITED = { kind: 'process-exited', resource: web } as const;
-const REPEATABLE = result(OCF.ok, { isRepeatable: true });
 
 /** Returns an executor whose 10 s monitor has been running as call 2 since 10,000 ms. */
 function monitoring(): Driven {
@@ -11,12 +10,6 @@ function monitoring(): Driven {
   machine.ask(every(web, 10_000), 0);
   machine.exit(1, OCF.ok, 0);
   machine.tick(10_000);
-  return machine;
-}
-
-function repeating(): Driven {
-  const machine = monitoring();
-  machine.send({ kind: 'exited', call: callId(2), result: REPEATABLE }, 10_000);
   return machine;
 }
 
@@ -58,7 +51,7 @@ void t.test('a monitor that may have missed the exit runs once more', (t) => {
   const { exit, send, tick } = monitoring();
   send(EXITED, 10_010);
   t.same(tick(10_010), []);
-  t.same(send({ kind: 'exited', call: callId(2), result: REPEATABLE }, 10_020), []);
+  t.same(exit(2, OCF.ok, 10_020), []);
   t.same(tick(10_020), ['run web monitor #3']);
   exit(3, OCF.ok, 10_030);
   t.same(tick(20_029), []);
@@ -70,22 +63,5 @@ void t.test('a monitor that has found the failure does not run once more', (t) =
   send(EXITED, 10_010);
   t.same(exit(2, OCF.notRunning, 10_020), ['report web monitor done 7']);
   t.same(tick(20_019), []);
-  t.end();
-});
-
-void t.test('a monitor that the driver repeats is taken back and runs at once', (t) => {
-  const { send, tick } = repeating();
-  t.same(send(EXITED, 12_000), ['note process-exited', 'end-repeat #2']);
-  send({ kind: 'repeat-ended', call: callId(2), dueInMs: milliseconds(8000) }, 12_001);
-  t.same(tick(12_001), ['run web monitor #3']);
-  t.end();
-});
-
-void t.test('a repeated run that started before the exit is followed by another run', (t) => {
-  const { send, tick } = repeating();
-  send(EXITED, 20_010);
-  send({ kind: 'repeat-ended', call: callId(2), runningForMs: milliseconds(11) }, 20_011);
-  t.same(send({ kind: 'exited', call: callId(2), result: REPEATABLE }, 20_020), []);
-  t.same(tick(20_020), ['run web monitor #3']);
   t.end();
 });

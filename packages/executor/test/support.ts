@@ -61,10 +61,6 @@ export function say(effect: ExecutorEffect): string {
       return `run ${effect.op.resource} ${effect.op.task} #${effect.call}`;
     case 'kill':
       return `kill #${effect.call}`;
-    case 'repeat':
-      return `repeat ${effect.op.resource} ${effect.op.task} #${effect.call}`;
-    case 'end-repeat':
-      return `end-repeat #${effect.call}`;
     case 'report':
       return `report ${effect.op.resource} ${effect.op.task} ${effect.result.status} ${effect.result.rc}`;
     case 'refused':

@@ -55,7 +55,6 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
     case 'exited':
     case 'postponed':
     case 'own-timeout':
-    case 'repeat-ended':
     case 'process-exited':
     case 'monitor-due':
       toExecutor(state, input, now, effects);

@@ -16,7 +16,6 @@ import type {
   StoredResumeRecord,
 } from '@holdfast/controller';
 import type {
-  ExecutorEffect,
   ExecutorInput,
   InterruptedOperation,
   Operation,
@@ -119,7 +118,7 @@ export type NodeInput =
   /** This node is not ready to run the call's agent yet. */
   | { readonly kind: 'postponed'; readonly call: CallId }
   | { readonly kind: 'own-timeout'; readonly call: CallId; readonly timeoutMs: Milliseconds }
-  | Extract<ExecutorInput, { kind: 'repeat-ended' | 'process-exited' | 'monitor-due' }>
+  | Extract<ExecutorInput, { kind: 'process-exited' | 'monitor-due' }>
   | {
       readonly kind: 'device-result';
       readonly call: CallId;
@@ -201,8 +200,6 @@ export type NodeEffect =
     }
   | { readonly kind: 'run'; readonly call: CallId; readonly op: Operation }
   | { readonly kind: 'kill'; readonly call: CallId; readonly isAlone?: boolean }
-  /** These effects are emitted only for operations whose result had `isRepeatable` set. */
-  | Extract<ExecutorEffect, { kind: 'repeat' | 'end-repeat' }>
   | { readonly kind: 'run-device'; readonly call: CallId; readonly run: FenceAgentRun }
   | { readonly kind: 'kill-device'; readonly call: CallId }
   | Extract<FencerEffect, { kind: 'persist-power-on' }>

@@ -239,8 +239,6 @@ function fromExecutor(
       return;
     case 'run':
     case 'kill':
-    case 'repeat':
-    case 'end-repeat':
     case 'note':
       out.push(effect);
       return;

@@ -48,14 +48,13 @@ export class AgentCalls<End> {
     this.#running.set(call, undefined);
     const act = (): void => {
       const isKilled = !this.#running.has(call) || this.#running.get(call) !== undefined;
-      if (!this.#isClosed && !isKilled) this.goOn(call, begin);
+      if (!this.#isClosed && !isKilled) this.#begin(call, begin);
     };
     if (located === undefined) act();
     else void located.then(act);
   }
 
-  /** Continues a call that has already started. */
-  goOn(call: CallId, begin: (onEnd: (end: End) => void) => AgentRun): void {
+  #begin(call: CallId, begin: (onEnd: (end: End) => void) => AgentRun): void {
     const running = beginOrFail(begin, this.#failed, (end) => {
       setImmediate(() => {
         this.#end(call, end);

@@ -1,5 +1,4 @@
 /** Starts the agent of an operation or a fencing action according to its class, and records the run in the journal. */
-import { epochMs, milliseconds } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { type FenceAgentRun, isSbdFenceDevice } from '@holdfast/fencing';
 import type { AgentReloads } from './ocf/reloadable-parameters.ts';
@@ -7,7 +6,6 @@ import { fenceAgentRequest, runFenceAgent, runFenceAgentAsResource } from './fen
 import { runOcfScript } from './ocf/runner.ts';
 import type { AgentRunJournal } from './journal/operation-journal.ts';
 import type { OperationOutput } from './output/operation-output.ts';
-import type { ContinuedAgentRun } from './ocf/repeated-monitors.ts';
 import {
   agentResultWithoutRun,
   agentNotInstalledResult,
@@ -107,24 +105,6 @@ function startRecorded(
     journal.end(context.mark, op, result);
     onEnd(result);
   });
-}
-
-/**
- * Continues a repeated run that the launcher has handed over. The reported start time and duration include the time
- * before the handover.
- */
-export function continueRepeated(
-  tools: Recording,
-  { op, mark, launcher, runningForMs }: ContinuedAgentRun,
-  started: Set<string>,
-  onEnd: (result: OperationResult) => void,
-): AgentRun {
-  return withCompletion(tools, op, onEnd, (onAgentEnd) =>
-    startRecorded({ ...tools, launcher }, op, { mark, started }, (result) => {
-      const startedAt = epochMs(result.startedAt - runningForMs);
-      onAgentEnd({ ...result, startedAt, execMs: milliseconds(result.execMs + runningForMs) });
-    }),
-  );
 }
 
 export function fenceRecorded(

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
 import { type CallId, formatAgentName, type Milliseconds } from '@holdfast/base';
-import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
+import type { Operation, OperationResult } from '@holdfast/executor';
 import { AgentCalls } from './agent-calls.ts';
 import { AgentLauncher } from './process/launcher.ts';
 import { AlertProgramRunner } from './alerts.ts';
@@ -33,7 +33,6 @@ import { OperationOutput } from './output/operation-output.ts';
 import { OutputPipes } from './process/output-pipes.ts';
 import {
   type Context,
-  continueRepeated,
   fenceRecorded,
   type Recording,
   startAgent,
@@ -41,7 +40,6 @@ import {
   failedFenceRun,
   failedOperation,
 } from './dispatch.ts';
-import { RepeatedMonitors } from './ocf/repeated-monitors.ts';
 import { SecretFiles } from './ocf/secrets.ts';
 import { NodeUnits } from './systemd/node-units.ts';
 import { type UnitSurveys, unitSurveys } from './systemd/survey.ts';
@@ -73,8 +71,6 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onPostponed?: (call: CallId) => void;
   /** Called with the time that a systemd unit's own settings allow for its start or stop. */
   readonly onOwnTimeout?: (call: CallId, timeoutMs: Milliseconds) => void;
-  /** Called when a `repeat` ends. If undefined, no operation is repeatable. */
-  readonly onRepeatEnded?: (ended: RepeatEnded) => void;
   /** Called when a process of a running resource has exited, at most once a second for each resource. */
   readonly onProcessExit?: (resource: string) => void;
   readonly onFenceExit: (call: CallId, end: FenceAgentRunnerExit) => void;
@@ -89,9 +85,6 @@ type OwnCalls = {
    * afterward.
    */
   readonly kill: (call: CallId, isAlone?: boolean) => void;
-  /** Repeats a call whose result was repeatable until the result changes. `onRepeatEnded` is then called once. */
-  readonly repeat: (call: CallId, op: Operation, rc: number) => void;
-  readonly endRepeat: (call: CallId) => void;
   /**
    * Runs an operation outside the cluster's control. It does not wait for other operations and is not recorded in the
    * history.
@@ -166,7 +159,7 @@ export function createRunners(given: RunnersOptions): Runners {
   }, POSTPONED_EVERY_MS).unref();
 
   return {
-    ...operationCalls(tools, operations, { launcher, life, started }, preflights),
+    ...operationCalls(tools, operations, { life, started }, preflights),
     runDirectly: (op) => startDirectly(tools, op, ask, started),
     ...fenceCalls(tools, fences, life),
     preflight: preflights.run,
@@ -213,49 +206,27 @@ function fenceCalls(
   };
 }
 
-type OperationCalls = Pick<Runners, 'run' | 'kill' | 'repeat' | 'endRepeat'>;
-
 function operationCalls(
-  tools: Recording & Pick<RunnersOptions, 'onRepeatEnded' | 'onOwnTimeout'>,
+  tools: Recording & Pick<RunnersOptions, 'onOwnTimeout'>,
   operations: AgentCalls<OperationResult>,
-  { launcher, life, started }: Pick<Context, 'started'> & { launcher: AgentLauncher; life: string },
+  { life, started }: Pick<Context, 'started'> & { life: string },
   preflights: PreflightRunner,
-): OperationCalls {
-  const contextOf = (call: CallId): Context => ({
-    mark: `${life}-op-${call}`,
-    started,
-    onOwnTimeout: (timeoutMs) => tools.onOwnTimeout?.(call, timeoutMs),
-  });
-  const { onRepeatEnded } = tools;
-  const kill = (call: CallId, isAlone?: boolean): void => {
-    operations.kill(call, killedBeforeItBegan(), isAlone);
-  };
-  const monitors = new RepeatedMonitors({
-    ...{ tools, launcher, kill },
-    onEnded: (ended) => onRepeatEnded?.(ended),
-    goOn: (run) => {
-      operations.goOn(run.call, (onEnd) => continueRepeated(tools, run, started, onEnd));
-    },
-  });
+): Pick<Runners, 'run' | 'kill'> {
   return {
     run: (call, op) => {
       preflights.giveWayTo(op);
       const located = locateAgent(tools, op.agent);
+      const context: Context = {
+        mark: `${life}-op-${call}`,
+        started,
+        onOwnTimeout: (timeoutMs) => tools.onOwnTimeout?.(call, timeoutMs),
+      };
       const begin = (onEnd: (result: OperationResult) => void): AgentRun =>
-        startAttended(tools, op, contextOf(call), (result) => {
-          const isRepeatable = onRepeatEnded !== undefined && monitors.isRepeatable(op, result);
-          onEnd(isRepeatable ? { ...result, isRepeatable } : result);
-        });
+        startAttended(tools, op, context, onEnd);
       operations.start(call, begin, tools.secrets.loadWith(located, op.resource, op.parameters));
     },
     kill: (call, isAlone) => {
-      if (!monitors.kill(call, isAlone === true)) kill(call, isAlone);
-    },
-    repeat: (call, op, rc) => {
-      monitors.repeat(call, op, rc, contextOf(call).mark);
-    },
-    endRepeat: (call) => {
-      monitors.end(call);
+      operations.kill(call, killedBeforeItBegan(), isAlone);
     },
   };
 }

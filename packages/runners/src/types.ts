@@ -6,7 +6,7 @@ import type { ResourceWatches } from './exits/resource-watches.ts';
 import type { ProgramLocations } from './metadata/program-locations.ts';
 import type { SecretFiles } from './ocf/secrets.ts';
 import type { ChildOptions } from './process/child.ts';
-import type { AgentRunLauncher } from './process/launched-child.ts';
+import type { AgentLauncher } from './process/launcher.ts';
 import type { PluginHost } from './plugins/host.ts';
 import type { ContainerSelector } from './systemd/guards/containers.ts';
 import type { ConfiguredDatabase, ConfiguredMount } from './systemd/guards/guards.ts';
@@ -61,7 +61,7 @@ export type AgentRunnerTools = AgentRunnerOptions & {
   /** The directory for the run-time state of agents, passed to executables as HA_RSCTMP. */
   readonly stateFolder: string;
   readonly childOptions: ChildOptions;
-  readonly launcher: AgentRunLauncher;
+  readonly launcher: AgentLauncher;
   readonly watches: ResourceWatches;
   readonly units: NodeUnits;
 };

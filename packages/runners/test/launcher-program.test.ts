@@ -147,7 +147,6 @@ void t.test('a launcher that does not work is disabled with a warning', async (t
   const { end } = await launch(launcher, '/bin/true', []);
   t.equal(end, undefined, 'the caller has to retry the run');
   t.notOk(launcher.isUsable);
-  t.notOk(launcher.canRepeat);
   t.match(notes, [{ event: 'agent-launcher' }]);
   launcher.close();
 });
@@ -155,6 +154,5 @@ void t.test('a launcher that does not work is disabled with a warning', async (t
 void t.test('without Python, the launcher is not used', (t) => {
   const launcher = new AgentLauncher(MARK, () => t.fail('nothing is logged'), '/not/there');
   t.notOk(launcher.isUsable);
-  t.notOk(launcher.canRepeat);
   t.end();
 });

@@ -13,7 +13,7 @@ import {
   resourceId,
 } from '@holdfast/base';
 import { readProcessStat } from '@holdfast/base/processes';
-import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
+import type { Operation, OperationResult } from '@holdfast/executor';
 import type { FenceAgentRun, SbdDiskId } from '@holdfast/fencing';
 import { createRunners, type FenceAgentRunnerExit, type Runners } from '@holdfast/runners';
 import type { ConfiguredService } from '#src/systemd/node-units.js';
@@ -29,14 +29,8 @@ export type Harness = {
   readonly notes: Note[];
   /** Calls that were postponed until the plugins are loaded. */
   readonly postponed: CallId[];
-  readonly repeatEnds: RepeatEnded[];
   /** The resources for which the exit of a process was reported. */
   readonly processExits: string[];
-  /** Repeats the operation under the ID of the last call. */
-  readonly repeat: (op: Operation) => {
-    readonly call: CallId;
-    readonly end: Promise<OperationResult>;
-  };
   readonly op: (agent: string, task: string, more?: Partial<Operation>) => Operation;
   readonly run: (op: Operation) => Promise<OperationResult>;
   /** Runs an operation and kills it after `afterMs` milliseconds. */
@@ -79,7 +73,6 @@ export function harness(agents: Agents = {}): Harness {
   const fenceEnds = new Map<CallId, (end: FenceAgentRunnerExit) => void>();
   const notes: Note[] = [];
   const postponed: CallId[] = [];
-  const repeatEnds: RepeatEnded[] = [];
   const processExits: string[] = [];
   const runners = createRunners({
     root,
@@ -95,7 +88,6 @@ export function harness(agents: Agents = {}): Harness {
       take(ends, call)(result);
     },
     onPostponed: (call) => postponed.push(call),
-    onRepeatEnded: (ended) => repeatEnds.push(ended),
     onProcessExit: (resource) => processExits.push(resource),
     onFenceExit: (call, end) => {
       take(fenceEnds, call)(end);
@@ -123,14 +115,7 @@ export function harness(agents: Agents = {}): Harness {
     runners,
     notes,
     postponed,
-    repeatEnds,
     processExits,
-    repeat: (op) => {
-      const call = callId(lastCall);
-      const end = new Promise<OperationResult>((resolve) => ends.set(call, resolve));
-      runners.repeat(call, op, 0);
-      return { call, end };
-    },
     op: operation,
     run: (op) => begin(op).end,
     runAndKill: async (op, afterMs) => {

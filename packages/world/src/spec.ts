@@ -40,8 +40,6 @@ export type HostSpec = {
   /** The time at which the first daemon starts. The default is 0. */
   readonly startsAtMs?: number;
   readonly wallOffsetMs?: number;
-  /** Whether an agent launcher repeats monitors on behalf of the daemon. */
-  readonly hasLauncher?: boolean;
 };
 
 /** How long things take in a world without faults. */

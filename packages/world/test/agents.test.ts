@@ -51,13 +51,9 @@ void t.test('a live migration moves the service without starting it', (t) => {
   t.end();
 });
 
-void t.test('a monitor that the launcher repeats reports a crashed service', (t) => {
+void t.test('a recurring monitor reports a crashed service', (t) => {
   const { world, haone } = simulatedPair({ level: 'memberships' });
-  const kinds: string[] = [];
-  world.run(15_000);
-  world.on('effect', ({ effect }) => kinds.push(effect.kind));
-  world.run(35_000);
-  t.notOk(kinds.includes('run'), 'the daemon does not start the monitors');
+  world.run(50_000);
   haone.services.crash('web');
   world.run(12_000);
   t.same(haone.services.running(), ['web']);

@@ -60,7 +60,6 @@ export function openRunners(
     onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),
     onOwnTimeout: (call, timeoutMs) =>
       life.world?.nodeInput({ kind: 'own-timeout', call, timeoutMs }),
-    onRepeatEnded: (ended) => life.world?.nodeInput(ended),
     onProcessExit: (resource) => life.world?.nodeInput({ kind: 'process-exited', resource }),
     onFenceExit: (call, end) => life.world?.nodeInput({ kind: 'device-result', call, ...end }),
   });

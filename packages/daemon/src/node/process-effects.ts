@@ -16,8 +16,6 @@ import type { WatchdogGuard } from './watchdog.ts';
 const KINDS = [
   'run',
   'kill',
-  'repeat',
-  'end-repeat',
   'run-device',
   'kill-device',
   'engage-watchdog',
@@ -64,12 +62,6 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       return;
     case 'kill':
       if (!driver.heldOperations.kill(effect.call)) runners.kill(effect.call, effect.isAlone);
-      return;
-    case 'repeat':
-      runners.repeat(effect.call, effect.op, effect.rc);
-      return;
-    case 'end-repeat':
-      runners.endRepeat(effect.call);
       return;
     case 'run-device':
       runners.runFence(effect.call, withWatchedSbdDisks(node.controller, effect.run));

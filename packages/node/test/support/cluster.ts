@@ -290,8 +290,6 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
     case 'kill':
     case 'kill-device':
     case 'qdevice':
-    case 'repeat':
-    case 'end-repeat':
       return;
     case 'reread':
       if (host.file !== undefined)

@@ -5,7 +5,6 @@
 import type { OperationWarning } from '@holdfast/executor';
 import { printableLine } from './printable-text.ts';
 
-/** The launcher (`libexec/agent-launcher.py`) looks for the same prefix. */
 export const WARNING_PREFIX = 'holdfast-warning:';
 
 const WARNINGS_MAX = 8;

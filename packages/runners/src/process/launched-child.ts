@@ -17,9 +17,6 @@ import { AGENT_RUN_MARK } from './process-tree.ts';
 /** After this delay the agent's PID is recorded, so that it can be found even if /proc/PID/environ is unreadable. */
 const LONG_RUN_MS = 1000;
 
-/** The part of the launcher that an agent run uses. */
-export type AgentRunLauncher = Pick<AgentLauncher, 'isUsable' | 'start' | 'processOf'>;
-
 /**
  * A command for the launcher. Process group and stdin are not configurable, because the launcher handles them the
  * same way for every program.
@@ -33,7 +30,7 @@ export type LaunchedAgentCommand = Omit<ChildCommand, 'leadsGroup' | 'stdin'> & 
  * Starts an agent through the launcher. If no launcher is available or it exits, the daemon starts the agent itself.
  */
 export function startLaunchedAgent(
-  launcher: AgentRunLauncher,
+  launcher: AgentLauncher,
   command: LaunchedAgentCommand,
   onEnd: (ended: ChildEnd) => void,
 ): AgentChild {
@@ -81,8 +78,7 @@ export function startLaunchedAgent(
   };
 }
 
-/** Converts a command to the launcher's format. The mark is the last environment variable. */
-export function launchedAgent(command: LaunchedAgentCommand): LaunchedAgent {
+function launchedAgent(command: LaunchedAgentCommand): LaunchedAgent {
   const { path, args, commonEnv, mark, user, options } = command;
   const env = { ...command.env, [AGENT_RUN_MARK]: mark };
   return { path, args, commonEnv, env, user, directory: options.directory };
@@ -91,7 +87,7 @@ export function launchedAgent(command: LaunchedAgentCommand): LaunchedAgent {
 const NO_OUTPUT = { stdout: '', stderr: '', isTruncated: false };
 
 async function killLaunched(
-  launcher: AgentRunLauncher,
+  launcher: AgentLauncher,
   run: number,
   mark: string,
   isAlone: boolean,

@@ -14,14 +14,6 @@ export type LaunchedAgentEnd = {
   readonly isTruncated: boolean;
 };
 
-/**
- * The state at the end of a repetition. If the agent is running, the state contains the elapsed run time, and `count`
- * is the number of the last run. Otherwise the state contains the time at which the next run would have been due.
- */
-export type LaunchedRepeatEnd =
-  | { readonly runningForMs: number; readonly count: number }
-  | { readonly dueInMs: number };
-
 /** Removes NUL characters, which cannot be passed to a program. */
 export function withoutNul(word: string | number): string {
   return String(word).replaceAll('\0', '');
@@ -34,7 +26,7 @@ export function launcherEnvironmentWords(
   return set.map(([name, value]) => withoutNul(`${name}=${value ?? ''}`));
 }
 
-export function launcherRequest(kind: 'S' | 'P' | 'R' | 'H', run: number, text: string): Buffer {
+export function launcherRequest(kind: 'S' | 'P', run: number, text: string): Buffer {
   const length = 1 + 4 + Buffer.byteLength(text);
   const bytes = Buffer.allocUnsafe(LENGTH_BYTES + length);
   bytes.writeUInt32BE(length, 0);
@@ -58,15 +50,6 @@ export function readLaunchedAgentEnd(frame: Buffer): LaunchedAgentEnd {
     stdout: frame.toString('utf8', 18, errorsAt),
     stderr: frame.toString('utf8', errorsAt),
   };
-}
-
-/**
- * Decodes a repeat-end frame. After the type letter and run number come a running flag, the elapsed time or the time
- * until the next run, and the number of the last run.
- */
-export function readLaunchedRepeatEnd(frame: Buffer): LaunchedRepeatEnd {
-  const ms = frame.readUInt32BE(6);
-  return frame[5] === 0 ? { dueInMs: ms } : { runningForMs: ms, count: frame.readUInt32BE(10) };
 }
 
 function endOfProcess(status: number, errno: number): LaunchedAgentEnd['how'] {

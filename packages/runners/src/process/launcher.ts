@@ -11,12 +11,10 @@ import { assert, note, type Note } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
 import {
   type LaunchedAgentEnd,
-  type LaunchedRepeatEnd,
   launcherEnvironmentWords,
   LauncherFrames,
   launcherRequest,
   readLaunchedAgentEnd,
-  readLaunchedRepeatEnd,
   withoutNul,
 } from './launcher-protocol.ts';
 import { AGENT_RUN_MARK, killProcesses } from './process-tree.ts';
@@ -24,10 +22,6 @@ import { spawnUnprotected } from './protection.ts';
 
 /** The launcher's interpreter. If it is missing or does not work, the daemon spawns agents itself. */
 const AGENT_LAUNCHER_PYTHON = '/usr/bin/python3';
-/** Interval between liveness checks of the launcher while it is repeating runs. */
-const ALIVE_EVERY_MS = 10_000;
-/** A run number that refers to no run. */
-const NO_RUN = 0;
 
 type LaunchedEnvironment = Readonly<Record<string, string | undefined>>;
 
@@ -42,20 +36,9 @@ export type LaunchedAgent = {
   readonly user: { readonly uid: number; readonly gid: number } | undefined;
 };
 
-/** The settings for a repeated agent run. */
-export type LaunchedRepetition = {
-  readonly intervalMs: number;
-  /** A run that takes longer than this is reported. */
-  readonly longRunMs: number;
-  /** The expected exit code, which is not reported. */
-  readonly code: number;
-};
-
 type Run = {
   /** Called with the result, or with undefined if the launcher exited before the agent. */
   readonly onEnd: (end: LaunchedAgentEnd | undefined) => void;
-  /** Undefined if the run is not repeated. */
-  onRepeatEnd?: ((end: LaunchedRepeatEnd) => void) | undefined;
   readonly onProcess: ((pid: number | undefined) => void)[];
 };
 
@@ -73,7 +56,6 @@ export class AgentLauncher {
   readonly #mark: string;
   readonly #log: (note: Note) => void;
   readonly #python: string;
-  readonly #aliveEveryMs: number;
   readonly #runs = new Map<number, Run>();
   readonly #frames = new LauncherFrames((frame) => {
     this.#onFrame(frame);
@@ -82,19 +64,10 @@ export class AgentLauncher {
   #process: Process | undefined;
   #lastRun = 0;
   #hasRunAnAgent = false;
-  #isTooOldToRepeat = false;
-  #isAnswering = true;
-  #aliveTimer: NodeJS.Timeout | undefined;
   #isUsable: boolean;
 
   /** `mark` is the mark of any agent of this daemon. */
-  constructor(
-    mark: string,
-    log: (note: Note) => void,
-    python = AGENT_LAUNCHER_PYTHON,
-    aliveEveryMs = ALIVE_EVERY_MS,
-  ) {
-    this.#aliveEveryMs = aliveEveryMs;
+  constructor(mark: string, log: (note: Note) => void, python = AGENT_LAUNCHER_PYTHON) {
     this.#mark = agentLauncherMark(mark);
     this.#log = log;
     this.#python = python;
@@ -105,44 +78,13 @@ export class AgentLauncher {
     return this.#isUsable;
   }
 
-  get canRepeat(): boolean {
-    return this.#isUsable && !this.#isTooOldToRepeat;
-  }
-
   /** Starts an agent and returns the run number, for use with `processOf`. */
   start(agent: LaunchedAgent, onEnd: Run['onEnd']): number {
-    return this.#send('S', this.#wordsOf(agent), { onEnd, onProcess: [] });
-  }
-
-  /**
-   * Runs an agent periodically, starting after one interval. `onRepeatEnd` is called once. If the agent is running at
-   * that time, `onEnd` is called afterward. If the launcher exits or hangs, only `onEnd` is called, with undefined as
-   * its argument.
-   */
-  repeat(
-    agent: LaunchedAgent,
-    { intervalMs, longRunMs, code }: LaunchedRepetition,
-    on: Required<Pick<Run, 'onEnd' | 'onRepeatEnd'>>,
-  ): number {
-    const words = [intervalMs, longRunMs, code, ...this.#wordsOf(agent)];
-    const run = this.#send('R', words, { ...on, onProcess: [] });
-    this.#aliveTimer ??= setInterval(() => {
-      this.#checkLiveness();
-    }, this.#aliveEveryMs).unref();
-    return run;
-  }
-
-  /** Stops a repetition. `onRepeatEnd` will then be called, unless it has been called already. */
-  endRepeat(run: number): void {
-    this.#process?.stdin.write(launcherRequest('H', run, ''));
-  }
-
-  #send(kind: 'S' | 'R', words: readonly (string | number)[], run: Run): number {
     this.#lastRun = (this.#lastRun % (2 ** 32 - 1)) + 1;
     const process = (this.#process ??= spawnUnprotected(() => this.#spawn()));
     if (this.#runs.size === 0) hold(process);
-    this.#runs.set(this.#lastRun, run);
-    process.stdin.write(launcherRequest(kind, this.#lastRun, words.join('\0')));
+    this.#runs.set(this.#lastRun, { onEnd, onProcess: [] });
+    process.stdin.write(launcherRequest('S', this.#lastRun, this.#wordsOf(agent).join('\0')));
     return this.#lastRun;
   }
 
@@ -151,27 +93,6 @@ export class AgentLauncher {
     const place = [directory, user?.uid ?? '', user?.gid ?? ''];
     const words = [...place, args.length + 1, path, ...args].map(withoutNul);
     return [...words, ...this.#environmentOf(agent)];
-  }
-
-  /**
-   * Checks that the launcher is responsive. If it is not, its repeated runs are handled as if the launcher had exited,
-   * so that running them again will reveal the problem.
-   */
-  #checkLiveness(): void {
-    const repeated = [...this.#runs].filter(([, { onRepeatEnd }]) => onRepeatEnd !== undefined);
-    const hasAnswered = this.#isAnswering;
-    this.#isAnswering = repeated.length === 0;
-    if (repeated.length === 0) {
-      clearInterval(this.#aliveTimer);
-      this.#aliveTimer = undefined;
-    } else if (hasAnswered) this.#process?.stdin.write(launcherRequest('P', NO_RUN, ''));
-    else {
-      for (const [run, { onEnd }] of repeated) {
-        this.endRepeat(run);
-        this.#forget(run);
-        onEnd(undefined);
-      }
-    }
   }
 
   /** Returns the environment entries. If a name occurs twice, the last value wins. */
@@ -201,7 +122,6 @@ export class AgentLauncher {
     const process = this.#process;
     const isBusy = this.#runs.size > 0;
     const waiting = [...this.#runs.values()].flatMap(({ onProcess }) => onProcess);
-    clearInterval(this.#aliveTimer);
     this.#isUsable = false;
     this.#process = undefined;
     this.#runs.clear();
@@ -243,7 +163,6 @@ export class AgentLauncher {
   #onLauncherExit(process: Process): void {
     if (this.#process !== process) return;
     this.#process = undefined;
-    this.#isAnswering = true;
     this.#frames.clear();
     if (!this.#hasRunAnAgent) this.#disable();
     const runs = [...this.#runs.values()];
@@ -263,35 +182,17 @@ export class AgentLauncher {
   #onFrame(frame: Buffer): void {
     const kind = frame.toString('latin1', 0, 1);
     const id = frame.readUInt32BE(1);
-    if (id === NO_RUN) this.#isAnswering = true;
     const run = this.#runs.get(id);
     if (run === undefined) return;
-    if (kind === 'H') this.#onRepeatEnd(id, run, readLaunchedRepeatEnd(frame));
-    else if (kind === 'P') this.#onProcess(id, run, frame.readUInt32BE(5));
-    else {
+    if (kind === 'P') {
+      const pid = frame.readUInt32BE(5);
+      run.onProcess.shift()?.(pid === 0 ? undefined : pid);
+    } else {
       this.#hasRunAnAgent = true;
       this.#forget(id);
       for (const resolve of run.onProcess) resolve(undefined);
       run.onEnd(readLaunchedAgentEnd(frame));
     }
-  }
-
-  #onRepeatEnd(id: number, run: Run, end: LaunchedRepeatEnd): void {
-    const { onRepeatEnd } = run;
-    run.onRepeatEnd = undefined;
-    if ('dueInMs' in end) this.#forget(id);
-    onRepeatEnd?.(end);
-  }
-
-  #onProcess(id: number, run: Run, pid: number): void {
-    const resolve = run.onProcess.shift();
-    if (resolve !== undefined) {
-      resolve(pid === 0 ? undefined : pid);
-      return;
-    }
-    // A launcher from an older release interprets the repeat request as a PID query.
-    this.#isTooOldToRepeat = true;
-    this.#onRepeatEnd(id, run, { dueInMs: 0 });
   }
 
   #forget(id: number): void {

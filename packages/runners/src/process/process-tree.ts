@@ -107,7 +107,7 @@ function find(
   const family = new Set<number>([...roots, ...known.keys()]);
   for (const { pid, startTime } of all) {
     const key = `${pid} ${startTime}`;
-    const isMarked = seen.get(key) ?? isOneOfMarks(marks, variableOf(pid, AGENT_RUN_MARK) ?? '');
+    const isMarked = seen.get(key) ?? marks.has(variableOf(pid, AGENT_RUN_MARK) ?? '');
     seen.set(key, isMarked);
     if (isMarked && !spared.has(pid)) family.add(pid);
   }
@@ -116,14 +116,6 @@ function find(
     for (const { pid, parent } of all) if (family.has(parent) && !spared.has(pid)) family.add(pid);
   }
   return all.filter(({ pid }) => family.has(pid) && !known.has(pid) && !spared.has(pid));
-}
-
-/**
- * Returns true if `mark` is in the set. Each run of a repeated operation appends a dot and its number, and the base
- * mark matches all of them.
- */
-function isOneOfMarks(marks: ReadonlySet<string>, mark: string): boolean {
-  return marks.has(mark) || marks.has(mark.replace(/\.\d+$/, ''));
 }
 
 /** Returns the PIDs of this process and its ancestors. */

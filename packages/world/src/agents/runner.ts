@@ -1,4 +1,4 @@
-/** Runs resource agents on behalf of one daemon, and repeats monitors as the agent launcher does. */
+/** Runs resource agents on behalf of one daemon. */
 import { type CallId, epochMs, milliseconds, OCF } from '@holdfast/base';
 import type { Operation } from '@holdfast/executor';
 import { isSbdFenceDevice } from '@holdfast/fencing';
@@ -18,20 +18,12 @@ export type RunnerParts = Pick<AgentRun, 'servicesOf'> & {
   readonly devices: FenceDevices;
   readonly sbdAgent: SbdFenceAgent;
   readonly modelOf: (op: Operation) => AgentModel;
-  readonly hasLauncher: boolean;
 };
-
-/** A monitor that is repeated without the daemon for as long as it exits with `rc`. */
-type Repetition = { readonly rc: number; dueAt: number };
-
-/** A repeated run that takes longer than this is handed back to the daemon, which enforces its timeout. */
-const SLOW_MS = 1000;
 
 export class AgentRunner {
   readonly #daemon: Daemon;
   readonly #parts: RunnerParts;
   readonly #running = new Map<CallId, AgentProcess>();
-  readonly #repeated = new Map<CallId, Repetition>();
   /** The fence device resources that are started. Only this daemon knows about them. */
   readonly #devices = new Set<string>();
 
@@ -72,41 +64,12 @@ export class AgentRunner {
   }
 
   kill(call: CallId): void {
-    this.endRepeat(call);
     const process = this.#running.get(call);
     if (process?.isAlive !== true) return;
     process.isAlive = false;
     this.#daemon.later(between(this.#daemon.machine.random, 1, 20), () => {
       this.#end(call, process, undefined);
     });
-  }
-
-  repeat(call: CallId, op: Operation, rc: number): void {
-    const { machine } = this.#daemon;
-    const repetition = { rc, dueAt: machine.now() + op.intervalMs };
-    const isCurrent = (): boolean =>
-      this.#daemon.isAlive && this.#repeated.get(call) === repetition;
-    this.#repeated.set(call, repetition);
-    machine.later(op.intervalMs, () => {
-      if (!isCurrent()) return;
-      this.run(call, op);
-      machine.later(SLOW_MS, () => {
-        if (isCurrent()) this.endRepeat(call);
-      });
-    });
-  }
-
-  endRepeat(call: CallId): void {
-    const repetition = this.#repeated.get(call);
-    if (repetition === undefined) return;
-    this.#repeated.delete(call);
-    const { machine } = this.#daemon;
-    const process = this.#running.get(call);
-    const state =
-      process === undefined
-        ? { dueInMs: milliseconds(Math.max(0, repetition.dueAt - machine.now())) }
-        : { runningForMs: milliseconds(machine.now() - process.since) };
-    this.#daemon.input({ kind: 'repeat-ended', call, ...state });
   }
 
   /** Handles the end of a run. `code` is undefined if the agent was killed. */
@@ -119,22 +82,15 @@ export class AgentRunner {
     const { machine } = this.#daemon;
     const { op, startedAt } = process;
     const rc = code ?? OCF.error;
-    const isUnchanged = this.#repeated.get(call)?.rc === rc;
-    if (!isUnchanged) this.endRepeat(call);
     this.#running.delete(call);
     this.#parts.processes.record(process, code);
     machine.context.emit('operation-ended', { node: machine.name, op, rc });
-    if (isUnchanged) {
-      this.repeat(call, op, rc);
-      return;
-    }
     if (rc === OCF.error)
       machine.log(`${describe(op)} ${code === undefined ? 'is killed' : 'fails'}`);
     const result = {
       ...({ rc, status: 'done', output: '', startedAt: epochMs(startedAt) } as const),
       reason: rc === OCF.error ? 'the simulated agent failed' : '',
       execMs: milliseconds(machine.now() - process.since),
-      isRepeatable: this.#parts.hasLauncher && op.intervalMs > 0 && op.agent.class === 'ocf',
       ...printed,
     };
     this.#daemon.input({ kind: 'exited', call, result });

@@ -241,7 +241,6 @@ export class Host extends Machine {
       ...this.#environment,
       services: this.services,
       processes: this.#processes,
-      hasLauncher: this.#spec.hasLauncher === true,
     });
     return {
       ...this.#environment,

@@ -122,7 +122,6 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
         id: self.id,
         name: nodeName(namesOf(options)[index] ?? ''),
         cibFile: cibFile(options),
-        hasLauncher: true,
       },
       settings: withRelease(
         {

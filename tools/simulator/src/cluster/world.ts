@@ -79,7 +79,6 @@ export function worldOf(
       powerRecords,
       startsAtMs: between(random, 0, 1000),
       wallOffsetMs: between(random, -200, 200),
-      hasLauncher: cluster.hasLauncher === true,
     };
   });
   const timing = {

@@ -35,7 +35,7 @@ function drawRound(random: Prng, cluster: ClusterDesign): readonly Move[] {
 
 export function drawAdvice(random: Prng): Omit<Scenario, 'seed' | 'level'> {
   const cluster: ClusterDesign = {
-    ...{ nodes: 2, tokenMs: 1000, links: 1, slowestDeviceMs: 600, hasLauncher: true },
+    ...{ nodes: 2, tokenMs: 1000, links: 1, slowestDeviceMs: 600 },
     quorum: { wait_for_all: '1' },
     fencing: pick(random, ['shared-pdu', 'pdu-per-node']),
     delay: { node: 'haone', ms: 5000, style: 'base' },

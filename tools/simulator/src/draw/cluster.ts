@@ -76,7 +76,6 @@ function drawExtras(
     ...(cluster.quorum['wait_for_all'] === '1' && random.chance(1, 4) && { hasBlankNode: true }),
     ...(mayBeOlder && random.chance(1, 8) && { hasPreviousRelease: true }),
     ...(isExplainable && { isExplained: true }),
-    ...(random.chance(1, 2) && { hasLauncher: true }),
     ...(random.chance(1, 10) && { hasAttributeAgents: true }),
   };
 }

@@ -57,7 +57,7 @@ export function drawExercises(
       'bmc-then-pdu',
     ]),
     ...{ tokenMs: 1000, links: 1, slowestDeviceMs: 600, quorum: { wait_for_all: '1' } },
-    ...{ properties: {}, resources: [], hasLauncher: random.chance(1, 2) },
+    ...{ properties: {}, resources: [] },
     resourceDefaults: random.chance(1, 2) ? { 'resource-stickiness': '100' } : {},
   };
   if (only === 'blackouts' || only === 'survivor-restarts') {

@@ -90,7 +90,7 @@ function drawDesign(random: Prng, nodes: number): ClusterDesign {
   ]);
   const web = { id: FRONT_SERVICE, kind: 'service', monitorS: 30 } as const;
   const cluster: ClusterDesign = {
-    ...{ nodes, tokenMs: 1000, links: 1, slowestDeviceMs: 600, hasLauncher: true },
+    ...{ nodes, tokenMs: 1000, links: 1, slowestDeviceMs: 600 },
     ...drawQuorum(random, nodes),
     fencing: pick(random, ['shared-pdu', 'pdu-per-node', 'dual-pdu', 'bmc', 'bmc', 'bmc-then-pdu']),
     properties:

@@ -57,8 +57,6 @@ const EFFECTS: Readonly<Record<NodeEffect['kind'], true>> = {
   answer: true,
   run: true,
   kill: true,
-  repeat: true,
-  'end-repeat': true,
   'run-device': true,
   'watch-peers': true,
   'neighbor-task': true,

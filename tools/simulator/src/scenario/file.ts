@@ -95,7 +95,6 @@ const CLUSTER = object(
       missesPauses: NODE,
       hasNoTopology: FLAG,
       isYieldingChecked: FLAG,
-      hasLauncher: FLAG,
       isUnattended: FLAG,
       fenceAgents: { enum: FENCE_AGENT_KINDS },
       isDrilled: FLAG,

@@ -114,7 +114,6 @@ export type ClusterDesign = {
   readonly hasPreviousRelease?: boolean;
   /** Whether the survivor of each cut is checked, and that fencing never switches off both nodes. */
   readonly isYieldingChecked?: boolean;
-  readonly hasLauncher?: boolean;
   /** Whether a drill has verified every fencing level, so that a power loss ends the membership timeouts. */
   readonly isDrilled?: boolean;
   /** If set, both nodes are drilled with relays this slow before the steps, and get the shortest safe delay. */

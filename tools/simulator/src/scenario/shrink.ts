@@ -83,7 +83,6 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'isExplained',
     'hasClockFaults',
     'hasAttributeAgents',
-    'hasLauncher',
     'isDrilled',
     'meterLagMs',
     'holdUpMs',

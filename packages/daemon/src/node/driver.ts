@@ -32,6 +32,7 @@ import { ChangeWatch } from './change-watch.ts';
 import { ChangeTimes } from '../members/change-times.ts';
 import type { ConfFile } from '../config/conf-file.ts';
 import type { DecisionRecorder } from '../storage/decision-recorder.ts';
+import { isRoutineMonitorStep } from './routine-steps.ts';
 import type { WatchdogGuard } from './watchdog.ts';
 import type { KeptAttributesFile } from '../storage/saved-attributes.ts';
 import type { DaemonLog } from '../process/log.ts';
@@ -220,7 +221,7 @@ export class NodeDriver {
     this.changeTimes.onQuorum(this.parts.node.controller.quorum, wallClockNow);
     this.diagnostics.update();
     this.changes.onStep(input, effects);
-    this.readiness.update();
+    if (!isRoutineMonitorStep(input, effects)) this.readiness.update();
     this.rehearsal.update();
     this.watchdogs.update();
   }

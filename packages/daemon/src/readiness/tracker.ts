@@ -61,7 +61,7 @@ export class ReadinessTracker {
     this.#times = times;
   }
 
-  /** Call this after each input to the node. The node's clock input ensures that time-based changes are noticed. */
+  /** Call this after each input that may change the forecast. The node's clock input ensures that time-based changes are noticed. */
   update(): void {
     if (this.#timer !== undefined || this.#isClosed) return;
     this.#timer = setTimeout(() => {

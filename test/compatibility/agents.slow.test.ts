@@ -1,4 +1,4 @@
-/** Tests that agents written against 0.1.0 still work. */
+/** Tests that agents written against the SDK of the previous release still work. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

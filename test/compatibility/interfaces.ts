@@ -101,7 +101,7 @@ export async function publicNames(checkout: string): Promise<Names> {
   return mergeNames([
     ...commands(page('commands')),
     ...sections(page('agents'), '##').map(([agent, body]): Entry => [agent, firstColumn(body)]),
-    ...(await Promise.all(['client', 'agent', 'agent-process'].map(exported))),
+    ...(await Promise.all(['client', 'agent'].map(exported))),
     [
       'Pacemaker-compatible commands',
       readdirSync(join(checkout, 'libexec')).filter((name) =>

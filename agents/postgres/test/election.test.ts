@@ -7,7 +7,6 @@ import {
   postgresPromotionScore,
   type PostgresRole,
 } from '#src/election/election.js';
-import { formatPostgresReport, parsePostgresReport } from '#src/election/report.js';
 
 const standby = (timeline?: number, location = 0n): PostgresRole => ({
   kind: 'standby',
@@ -37,7 +36,6 @@ void t.test('the newest data has the highest score', (t) => {
     postgresPromotionScore({
       ...{ self: 'hatwo', role, others: new Map(Object.entries(others)) },
       states: new Map(Object.entries(states)),
-      reports: new Map([['haone', parsePostgresReport(formatPostgresReport({}))]]),
     });
   t.equal(score({ kind: 'empty' }), undefined, 'there is nothing to promote');
   t.equal(score(standby()), 100_100, 'a standby that follows a primary');
@@ -88,13 +86,5 @@ void t.test('finds the standbys that are ahead and the primary to follow', (t) =
     ['hathree', primary(3)],
   ]);
   t.same(findPostgresPrimary(roles, 'hatwo'), { node: 'hathree', timeline: 3 });
-  t.end();
-});
-
-void t.test('a standby does not outscore the primary of an older release', (t) => {
-  const others = new Map([['haone', primary(1)]]);
-  const candidate = { self: 'hatwo', role: standby(), others, states: new Map() };
-  for (const reports of [[], [['haone', parsePostgresReport('system=7')] as const]])
-    t.equal(postgresPromotionScore({ ...candidate, reports: new Map(reports) }), 100);
   t.end();
 });

@@ -106,7 +106,4 @@ export type {
   TimedAgentContext,
   AgentContext,
 } from './agent-context.ts';
-// Names from version 0.1.0, kept for agents that use them.
-export { type AgentContextOptions as WorldOptions, hostAgentContext as hostWorld } from './host.ts';
-export type { AgentContext as World } from './agent-context.ts';
 export { unlessAborted } from './fence/guards.ts';

@@ -79,8 +79,7 @@ export function nodeAttributes(caller: Caller): NodeAttributes {
 
 /**
  * Returns true if this node is allowed to run resources even though it has not seen another node since its daemon
- * started, for example after `crm quorum unblock`. The node's data may then be stale. Always false under Pacemaker and
- * Holdfast 0.2.0 or older.
+ * started, for example after `crm quorum unblock`. The node's data may then be stale. Always false under Pacemaker.
  */
 export async function hasNodeStartedAlone(attributes: NodeAttributes): Promise<boolean> {
   return (await attributes.get('holdfast-started-alone')) === 'true';

@@ -141,7 +141,7 @@ export {
   type ProgramHelp,
   wrapHelpText,
 } from './text/program-help.ts';
-// The name used in version 0.1.0, which agents need for the type of `log`.
+// The name under which agents know the type of `log`.
 export type { LogSeverity as Severity } from './logging/note.ts';
 export {
   COMPARED_TEXT_BYTES_MAX,

@@ -6,7 +6,7 @@
  * that makes it crash again, it returns as the newest member and is no longer the DC.
  *
  * A member announces safe mode in its offer, so the DC knows of it before its first decision. The end is announced as
- * the deletion of an attribute that was never set, which has no effect on older members.
+ * the deletion of an attribute that was never set.
  */
 import {
   formatDuration,

@@ -50,6 +50,7 @@ void t.test('a running node exits when it is confirmed off', (t) => {
       ...{ kind: 'fence-end', ids: [`f-${target}`], target, outcome: 'fenced', by: 'device' },
       ...{ life: null, devices: ['pdu'], detail: 'it is off', isHopeless: false, tookMs: 5 },
       atMs: 9,
+      failedDevice: null,
     });
     return taken(state).map(({ kind }) => kind);
   };

@@ -12,6 +12,7 @@ import { chooseSnapshotSender } from '#src/view/snapshot-sender.js';
 import { markMember, isNodeProvenDown, markNodeAbsent } from '#src/view/replica.js';
 import type { ControllerState } from '#src/state.js';
 import { HAONE, HATWO, member, ONE, said, taken, TWO } from './support/member.ts';
+import { BLANK_OFFER } from './support/offer.ts';
 
 /**
  * Returns a state in which fencing of hatwo's first incarnation is pending, and hatwo has since rejoined and been
@@ -36,6 +37,7 @@ function proof(life: string | null): ClusterCommand & { kind: 'fence-end' } {
     ...{ kind: 'fence-end', ids: ['f'], target: HATWO, outcome: 'fenced', by: 'device', life },
     ...{ devices: ['pdu'], detail: 'it is off', isHopeless: false, tookMs: 5, atMs: 9 },
     provenIn: '1.4',
+    failedDevice: null,
   };
 }
 
@@ -78,12 +80,9 @@ type Brought = Partial<Pick<ViewOffer, 'term' | 'version' | 'previous'>> & { isQ
 
 function winner(first: Brought, second: Brought): NodeId | undefined {
   const offer = ({ isQuorate = false, ...given }: Brought): ViewOffer => ({
-    ...{ kind: 'offer', previous: '1.4', incarnation: 'x', term: 1, version: '0.5.0' },
-    quorum: {
-      ...{ isQuorate, isWaiting: false, expectedVotes: 2, epoch: undefined, votes: 1 },
-      ...{ hasDevice: false, digests: {} },
-    },
-    ...{ shooting: [], ended: [], watchdogMs: null, atMs: 0, history: [], transientAttributes: {} },
+    ...BLANK_OFFER,
+    ...{ previous: '1.4', incarnation: 'x', term: 1, version: '0.5.0' },
+    quorum: { ...BLANK_OFFER.quorum, isQuorate },
     ...given,
   });
   return chooseSnapshotSender(

@@ -13,6 +13,7 @@ const target = nodeName('hathree');
 const FAILURE: ClusterCommand & { kind: 'fence-end' } = {
   ...{ kind: 'fence-end', ids: ['f'], target, outcome: 'failed', by: 'device', life: null },
   ...{ devices: [], detail: 'no answer', isHopeless: false, tookMs: 0, atMs: 9 },
+  failedDevice: null,
 };
 
 /** Returns a state in which haone has failed to fence the target and hatwo has taken over. */

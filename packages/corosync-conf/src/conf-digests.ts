@@ -22,7 +22,7 @@ const DIGITS = 16;
  * them. Secrets, host-specific paths, heuristics and `config_version` are excluded.
  */
 export function confSectionDigests({ totem, nodes, quorum, written }: CorosyncConf): ConfDigests {
-  // Version 0.1.0 used the same default for all transports, and its checksum must match ours.
+  // The checksum must match that of the previous release, so the default cannot be dropped from it in one step.
   const alike = written.has('totem.ip_version') ? totem : { ...totem, ipVersion: 'ipv6-4' };
   return { totem: digest(alike), nodelist: digest(nodes), quorum: digest(quorum) };
 }

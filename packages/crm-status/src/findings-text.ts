@@ -69,7 +69,7 @@ export function servicesText(findings: readonly Finding[], isAnyRunning: boolean
   return isUnwatched ? 'started and not fully monitored' : 'being served';
 }
 
-/** The order in which earlier releases printed these labels. */
+/** The order in which these labels are printed. */
 const LABEL_ORDER = [
   'no DC',
   'no quorum',

@@ -20,18 +20,18 @@ export function failoverVerdict({
   isProven,
 }: Pick<Verdict, 'state' | 'isProven'>): FailoverVerdict {
   if (state !== 'ready') return state;
-  return isProven === true ? 'proven' : 'unproven';
+  return isProven ? 'proven' : 'unproven';
 }
 
 /** Returns the verdict with its first cause and the fix. Ages are included if `nowMs` is given. */
 export function failoverSummary(verdict: Verdict, nowMs?: number): string {
-  const { state, nodes, causes, isProven, unproven = [] } = verdict;
+  const { state, nodes, causes, isProven, unproven } = verdict;
   if (causes[0] !== undefined)
     return `NOT ready: ${readinessCauseText(causes[0], nowMs)}${moreText(causes)}`;
   if (state !== 'ready') return state.replace('-', ' ');
   if (unproven[0] !== undefined)
     return `ready but not proven${timesText(nodes)}: ${unprovenStepText(unproven[0])}${moreText(unproven)}`;
-  return `${isProven === true ? 'ready and proven' : 'ready'}${timesText(nodes)}`;
+  return `${isProven ? 'ready and proven' : 'ready'}${timesText(nodes)}`;
 }
 
 function moreText({ length }: readonly unknown[]): string {

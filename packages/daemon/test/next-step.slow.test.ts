@@ -18,7 +18,7 @@ function incidentOf({ status: found, records, wallMs }: Pair): ServiceIncident |
   const findings = [...cibFileFindings(found), newFinding('check-failed', '', { subject: 'web' })];
   const facts = {
     found,
-    cluster: { node: 'b' },
+    cluster: { lost: [], quorumSinceMs: 0, node: 'b' },
     silent: [],
     fencing: [],
     records: [...records.values()].flat(),

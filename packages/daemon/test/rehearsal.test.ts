@@ -14,6 +14,7 @@ import { withRehearsal } from '#src/rehearsal/verdict.js';
 const WEB = { resource: 'web', task: 'start', count: 1 } as const;
 const READY: FailoverReadiness = {
   ...{ state: 'ready', sinceMs: 0, isCurrent: true, isProven: true, causes: [], overrides: [] },
+  unproven: [],
   nodes: [{ node: 'one', isReady: true, moves: [], lost: [], estimate: null }],
 };
 const JOB = {

@@ -189,7 +189,6 @@ export const FINDING_CODES = {
   'rehearsal-failed': attention('The last rehearsal has failed.'),
   'change-unfinished': attention('A command that changes the hosts, such as a setup, has failed or was interrupted. Other changes of that service wait for it.', { preventsProof: true, label: 'unfinished change' }, WARNING),
   'forecast-failed': attention('Failover readiness could not be calculated.', { label: 'failover readiness unknown' }),
-  'daemon-warning': attention('A daemon of a release before 0.5.0 reports a warning, which has no code.'),
 
   'past-failure': minor('An operation has failed, and the resource has recovered.', FAILURE, ACCEPTABLE, { label: 'failed resource' }),
   'change-running': minor('A command is changing the hosts. Other changes and rehearsals are refused until it has finished.', { preventsProof: true }, WARNING),
@@ -200,7 +199,7 @@ export const FINDING_CODES = {
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
   'fence-delay-short': unproven('Since its drill, a fence device has become too slow for the fencing delay of a pair.', ACCEPTABLE, WARNING),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
-  'not-examined': unproven('The standby has no preflight result for the current parameters, or runs a release before 0.4.0.'),
+  'not-examined': unproven('The standby has no preflight result for the current parameters.'),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
   changed: unproven('The parameters or files of the resource have changed since that start, on the standby or on the active node.'),
   'start-unproven': unproven('That start failed, or a monitor failed within a minute of it. A cleanup does not erase this. In `failover.unproven`, the code is `start-failed`.'),

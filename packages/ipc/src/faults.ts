@@ -42,7 +42,7 @@ export type RpcFault = {
   readonly message: string;
   /** Further details, one sentence each. */
   readonly details?: readonly string[];
-  /** Set if the change may have been applied despite the error. Versions up to 0.2.0 do not set it. */
+  /** Set if the change may have been applied despite the error. */
   readonly isOutcomeUnknown?: boolean;
 };
 

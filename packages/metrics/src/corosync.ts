@@ -9,7 +9,7 @@ export function corosyncMetrics({ cluster }: Pick<CrmStatus, 'cluster'>): readon
   const links = [...new Map(ring.links.map((each) => [each.link, each])).values()];
   const isDown = (link: number): boolean =>
     ring.links.some((each) => each.link === link && each.state !== 'up');
-  const rings = links.map(({ link, localAddress = '' }): Sample => {
+  const rings = links.map(({ link, localAddress }): Sample => {
     const labels = { ring_id: ring.id, node_id: nodeId, number: link, address: localAddress };
     return [labels, !isDown(link)];
   });

@@ -80,9 +80,7 @@ export function drbdMetrics(all: readonly DrbdVolumeFacts[]): readonly Metric[] 
     gauge(
       'holdfast_drbd_in_sync',
       'Whether all copies of a volume are connected, working and identical.',
-      volumes.flatMap(({ labels, isInSync }): readonly Sample[] =>
-        isInSync === undefined ? [] : [[labels, isInSync]],
-      ),
+      volumes.map(({ labels, isInSync }): Sample => [labels, isInSync]),
     ),
     ...statisticMetrics(VOLUME_STATISTICS, volumes),
     ...statisticMetrics(PEER_STATISTICS, peers),

@@ -103,6 +103,7 @@ void t.test('the verdict, both estimates and the rehearsal are exported', (t) =>
   const text = formatExposition(
     verdictMetrics({
       ...{ state: 'ready', sinceMs: 0, isCurrent: true, causes: [], overrides: [] },
+      ...{ isProven: false, unproven: [] },
       nodes: [{ node: 'a', isReady: true, moves: [], lost: [], estimate }],
       rehearsal: { atMs: 5000, isGood: false, text: '', outageMs: null },
     }),

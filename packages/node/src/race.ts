@@ -143,7 +143,7 @@ export function readNodeFenceDelay(
 }
 
 const SKIP_NOTE =
-  "the first node to get the arbitrator's vote skips the fencing delay; keep one configured, because the other node waits for it if the vote changes sides (both since 0.5.0)";
+  "the first node to get the arbitrator's vote skips the fencing delay; keep one configured, because the other node waits for it if the vote changes sides";
 
 const ARBITRATOR_NOTE =
   'this assumes that both sides can reach the arbitrator and have the same heuristics result; otherwise the arbitrator prefers the side with the better result';

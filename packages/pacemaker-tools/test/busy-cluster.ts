@@ -44,19 +44,21 @@ const CONF = parseCorosyncConf(
   'corosync.conf',
 );
 
+const ENDS = { address: '', localAddress: '', sinceMs: 0 };
 const STATUS: ClusterStatus = {
   ...{ cluster: 'c', node: 'node1', nodeId: 1, version: '0.1.0', dc: 'node1', controller: 'idle' },
   ring: {
     ...{ id: '1.5', state: 'operational', members: ['node1', 'node2'], addresses: [] },
     links: [
-      { link: 0, node: 'node2', state: 'up', rttMs: 0.4, downs: 0 },
-      { link: 1, node: 'node2', state: 'down', rttMs: null, downs: 3 },
+      { link: 0, node: 'node2', state: 'up', rttMs: 0.4, downs: 0, ...ENDS },
+      { link: 1, node: 'node2', state: 'down', rttMs: null, downs: 3, ...ENDS },
     ],
   },
   quorum: {
     ...{ quorate: true, totalVotes: 2, expectedVotes: 2, needed: 2, flags: ['Quorate'] },
     ...{ waitingFor: [], strangers: [], device: null },
   },
+  ...{ lost: [], quorumSinceMs: 0, disks: [] },
   warnings: [],
   counters: { retransmitted: 7 },
 };

@@ -37,6 +37,9 @@ const conf = read.value;
 const STATUS: ClusterStatus = {
   cluster: 'ft',
   node: 'n1',
+  lost: [],
+  quorumSinceMs: 0,
+  disks: [],
   nodeId: 1,
   version: '0.1.0',
   dc: 'n1',

@@ -29,7 +29,7 @@ function told(cib: Cib, changes: Partial<IncidentFacts> = {}): readonly string[]
   const found = readClusterStatus(cib, now);
   const facts = {
     found,
-    cluster: { node: 'b' },
+    cluster: { lost: [], quorumSinceMs: 0, node: 'b' },
     silent: [],
     fencing: [],
     records: [],
@@ -107,7 +107,7 @@ void t.test('a start that has failed everywhere', (t) => {
   ]);
   const resourceRetries = [{ resource: 'shop', node: 'a', inMs: 30_000 }];
   t.match(
-    told(failed, { cluster: { node: 'b', resourceRetries } })[2],
+    told(failed, { cluster: { lost: [], quorumSinceMs: 0, node: 'b', resourceRetries } })[2],
     'try again to start shop and job in 30 s',
   );
   t.end();
@@ -165,7 +165,10 @@ void t.test('a failed check takes the database along', (t) => {
   const later = { records, nowMs: now + 20_000 };
   t.match(told(after(confined, []), later).join(), 'you need not act');
   t.match(
-    told(after(confined, []), { ...later, cluster: { node: 'b', resourceWarnings } }).join(),
+    told(after(confined, []), {
+      ...later,
+      cluster: { lost: [], quorumSinceMs: 0, node: 'b', resourceWarnings },
+    }).join(),
     /start the failed nginx.service again.*will restart.*MUST ACT/,
     'a unit that keeps failing on the last node needs a person',
   );

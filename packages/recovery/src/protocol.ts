@@ -25,11 +25,11 @@ export type ServiceCheckRecord = RecoveryTally & {
   readonly resource: string;
   /** Whether the service runs on this node and passes its check there. */
   readonly isPassing: boolean;
-  /** The result of `passIdOf` if the check passes. Releases before 0.6.0 do not report it. */
+  /** The result of `passIdOf` if the check passes. */
   readonly passId?: string;
   /** The reason for the last failure on this node. It outlasts restarts and moves, until the check passes. */
   readonly failure: string | null;
-  /** Accompanies `failure`. Releases before 0.6.0 do not report it. */
+  /** Accompanies `failure`. */
   readonly outage?: CheckOutage;
   /** The reason why this node cannot use the service as a client. */
   readonly clientFailure: string | null;

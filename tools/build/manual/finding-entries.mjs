@@ -58,7 +58,7 @@ const ENTRIES = [
   ],
   ['replacing', 'guide/replace.md#replace-a-disk', ['disk-lost']],
   ['migrating', 'guide/migrate.md#switch-over', ['conflicting-unit']],
-  ['upgrading', 'guide/maintenance.md#upgrade-holdfast', ['versions-differ', 'daemon-warning']],
+  ['upgrading', 'guide/maintenance.md#upgrade-holdfast', ['versions-differ']],
   [
     'quorum',
     'operate/troubleshooting.md#the-cluster-has-no-quorum',

@@ -95,16 +95,8 @@ export type PostgresCandidate = {
   readonly states: PostgresDataStates;
 };
 
-/** The scores of 0.4.0 and earlier have no base, so a standby that added it would displace such a primary. */
-function baseScore({ self, others, reports }: ScoredCandidate): number {
-  const peers = [...others.keys(), ...reports.keys()].filter((node) => node !== self);
-  return peers.every((node) => reports.get(node)?.hasBaseScore === true) ? BASE_SCORE : 0;
-}
-
-type ScoredCandidate = PostgresCandidate & Pick<PostgresView, 'reports'>;
-
 /** Returns the candidate's promotion score, or undefined if it must not be promoted. */
-export function postgresPromotionScore(candidate: ScoredCandidate): number | undefined {
+export function postgresPromotionScore(candidate: PostgresCandidate): number | undefined {
   const { self, role, others, states } = candidate;
   if (role.kind === 'empty') return undefined;
   if (!isPromotablePostgresNode(self, states)) return undefined;
@@ -112,10 +104,10 @@ export function postgresPromotionScore(candidate: ScoredCandidate): number | und
     const other = findPostgresPrimary(others, self);
     return other === undefined || other.timeline < role.timeline
       ? POSTGRES_PRIMARY_SCORE
-      : baseScore(candidate) + OLDER_PRIMARY_SCORE;
+      : BASE_SCORE + OLDER_PRIMARY_SCORE;
   }
   const newer = newerPostgresStandbys(candidate).length;
-  return baseScore(candidate) + Math.max(1, STANDBY_SCORE - newer * BEHIND_COSTS);
+  return BASE_SCORE + Math.max(1, STANDBY_SCORE - newer * BEHIND_COSTS);
 }
 
 /** Returns the other promotable standbys whose WAL position is ahead of the candidate's. */

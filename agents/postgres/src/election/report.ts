@@ -21,8 +21,6 @@ export type PostgresReport = {
   readonly origin?: (typeof ORIGINS)[number] | undefined;
   /** The cleanly stopped primary has set its promotion score. */
   readonly isScored?: boolean | undefined;
-  /** The node's agent adds the base to its promotion scores. Every report of this release says so. */
-  readonly hasBaseScore?: boolean | undefined;
   readonly alone?: PostgresAlone | undefined;
   /** The nodes that have a replication slot on this server. Set only for a primary. */
   readonly slots?: readonly string[] | undefined;
@@ -39,6 +37,7 @@ export function formatPostgresReport(report: PostgresReport): string {
   const { system = 'none', version, checkpoint, isShutDown, alone, slots, description } = report;
   const fields = Object.entries({
     ...{ system, version, description, origin: report.origin, lineage: report.lineage },
+    // Without this field, the agent of 0.6.0 drops the base of its promotion scores. Remove in 0.8.0.
     base: 'true',
     scored: report.isScored === true ? 'true' : undefined,
     checkpoint: checkpoint && `${checkpoint.timeline} ${formatWalLocation(checkpoint.location)}`,
@@ -64,7 +63,6 @@ export function parsePostgresReport(text: string): PostgresReport {
     version: field('version'),
     checkpoint: location === undefined ? undefined : { timeline: Number(timeline), location },
     origin: ORIGINS.find((each) => each === field('origin')),
-    hasBaseScore: fields.has('base'),
     isScored: fields.has('scored'),
     isShutDown: fields.has('shutdown'),
     alone: led === undefined ? undefined : { timeline: Number(led), covered, ...mode },

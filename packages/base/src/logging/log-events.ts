@@ -40,7 +40,7 @@ export const LOG_EVENTS = {
     'unlisted-daemon': 'A daemon at an address that corosync.conf does not list is trying to join.',
     'configuration-differs': 'Another node has a different corosync.conf.',
     protocol:
-      'The ring is using an older protocol version, or two nodes have no version in common.',
+      'The ring is using an older protocol version, or a node is refused because of its release.',
     'unknown-command': 'A member sent a command that this version does not support.',
     'ring-refused': 'The ring rejected a message.',
     'ring-number': 'The ring sequence number cannot be stored, or can be stored again.',
@@ -75,7 +75,6 @@ export const LOG_EVENTS = {
   configuration: {
     'cib-installed': 'The node has adopted the configuration of another member.',
     'cib-not-stored': 'A configuration could not be written to disk.',
-    'term-not-stored': 'A member did not store the term of a new membership in time.',
     'change-refused': 'A configuration change was rejected.',
     'change-undone': 'A change was rolled back because it was not confirmed in time.',
     'changes-lost':

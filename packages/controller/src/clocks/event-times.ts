@@ -137,7 +137,7 @@ function adoptRepeatedEvents(
   now: Instant,
 ): void {
   const lowestAges = new Map<string, number>();
-  for (const [node, stampMs, ageMs] of [...offers.values()].flatMap(({ ages = [] }) => ages)) {
+  for (const [node, stampMs, ageMs] of [...offers.values()].flatMap(({ ages }) => ages)) {
     const key = `${node} ${stampMs}`;
     if (stampMs % 1000 === 0) lowestAges.set(key, Math.min(ageMs, lowestAges.get(key) ?? ageMs));
   }
@@ -163,7 +163,7 @@ export function adoptEventAges(
   };
   adoptRepeatedEvents(state, offers, now);
   const untilMs = unconfirmedUntilMs(state.store.root);
-  for (const { ages = [], confirmation } of offers.values()) {
+  for (const { ages, confirmation } of offers.values()) {
     for (const [node, stampMs, ageMs] of ages) adopt([node, stampMs], ageMs);
     if (
       untilMs !== undefined &&

@@ -48,7 +48,7 @@ export function announceClusterShutdown(state: ControllerState): void {
   }
 }
 
-/** Lets the marked members run resources again, including those of older releases, which cannot do this themselves. */
+/** Lets the marked members run resources again. */
 export function releaseMarkedMembers(state: ControllerState): void {
   for (const node of remainingMembers(state).filter(isMarked)) {
     if (!hasAskedToLeave(node)) setAttribute(state, node.name, 'shutdown', null);

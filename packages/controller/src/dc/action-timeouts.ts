@@ -42,7 +42,7 @@ export function withExtendedTimeout(
   const place = placesIn(configuration).get(id);
   const configuredMs = configuredMsOf(configuration, place, { agent, task, timeoutMs });
   // Only the node that runs a unit knows the unit's own timeouts, so the DC grants an upper limit and waits for that
-  // long. An older node ignores the grant, and an older DC makes none; both then use the default timeout.
+  // long.
   const hasOwnTimeout = configuredMs === undefined && isServiceClass(agent.class);
   const granted = hasOwnTimeout ? { ...action, timeoutLimitMs: UNIT_TIMEOUT_MAX } : action;
   if (task === 'stop' || place === undefined || !isLeftToFinish(configuration, place, action))

@@ -9,7 +9,7 @@ import { isCibNodeDaemonStopped } from '@holdfast/cib';
 import type { ControllerState } from '../state.ts';
 import { absentNodeNames } from '../view/votes.ts';
 
-/** Begins or ends the wait. It ends early when no node is left to look for, or when an older member is the DC. */
+/** Begins or ends the wait. It ends early when no node is left to look for, or when a more senior member is the DC. */
 export function trackStartupWait(state: ControllerState, now: Instant): void {
   const { view, config, replica, scheduling } = state;
   if (view.kind !== 'agreed' || scheduling.startupWait === 'over') return;

@@ -1,4 +1,4 @@
-/** Records and lifts fencing incidents. Every member does this by itself, so older members need not take part. */
+/** Records and lifts fencing incidents. Every member does this by itself. */
 import { epochMs, type NodeId } from '@holdfast/base';
 import { mayResourceBeActive } from '@holdfast/cib';
 import {

@@ -42,10 +42,7 @@ export type FenceIncident = {
   readonly life: string;
   readonly atMs: number;
   readonly stage: (typeof STAGES)[number];
-  /**
-   * Present if a request caused the failed stop. Such an incident is `lifted` from the start, which also overrides the
-   * copy that a member with 0.5.0 has counted.
-   */
+  /** Present if a request caused the failed stop. Such an incident is `lifted` from the start. */
   readonly isRequested?: true;
 };
 

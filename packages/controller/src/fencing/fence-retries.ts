@@ -77,10 +77,7 @@ export function resourcesWithFailCount(state: ControllerState): ReadonlySet<stri
   return new Set(names.flatMap((name) => resourceOfFailureAttribute(name) ?? []));
 }
 
-/**
- * Clears the failures of a device on this node. A cleanup also resets the fencing attempts and runs the scheduler, even
- * if the DC runs an older release.
- */
+/** Clears the failures of a device on this node. A cleanup also resets the fencing attempts and runs the scheduler. */
 export function onFenceDeviceResponse(
   state: ControllerState,
   { device, target }: FencerResult & { kind: 'device-responds' },

@@ -19,15 +19,12 @@ import type { ReplicatedState } from '../view/replica.ts';
 
 const NO_DISKS: SbdAnnouncement = { watched: [], named: [] };
 
-/**
- * Records the SBD announcements in the offers. Members running an older version send none, but they report a watchdog
- * timeout only if they have no disks.
- */
+/** Records the SBD announcements in the offers. */
 export function recordSbdAnnouncements(
   replica: ReplicatedState,
   offers: ReadonlyMap<NodeName, ViewOffer>,
 ): void {
-  for (const { knownSbd = {} } of offers.values())
+  for (const { knownSbd } of offers.values())
     for (const [name, announced] of Object.entries(knownSbd))
       if (!replica.sbd.has(nodeName(name))) replica.sbd.set(nodeName(name), announced);
   for (const [name, { sbd, watchdogMs, incarnation }] of offers) {
@@ -43,12 +40,12 @@ export function withdrawSbdAnnouncement(replica: ReplicatedState, name: NodeName
 }
 
 /**
- * Merges the announcements in a snapshot instead of replacing the local ones, because a snapshot from an older
- * version contains none.
+ * Merges the announcements in a snapshot instead of replacing the local ones, because the sender may not have
+ * received them all.
  */
 export function mergeSbdAnnouncements(
   replica: ReplicatedState,
-  snapshot: Readonly<Record<string, ReplicatedSbdAnnouncement>> = {},
+  snapshot: Readonly<Record<string, ReplicatedSbdAnnouncement>>,
 ): void {
   for (const [name, announced] of Object.entries(snapshot)) {
     const own = replica.sbd.get(nodeName(name));

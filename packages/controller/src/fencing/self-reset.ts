@@ -30,7 +30,7 @@ import { currentResourceIncident } from '../fence-limits/resource-limits.ts';
 import { wouldResumeAfterReboot } from '../resume/facts.ts';
 import { persistFences } from './persist-history.ts';
 
-/** The time for a member to reset itself and drop out of the ring. A member that runs 0.3.0 or earlier never does. */
+/** The time for a member to reset itself and drop out of the ring. */
 const RESET_MS_MAX = milliseconds(120_000);
 /** The time for a working node to return after it has been fenced. */
 const REBOOT_MS_MAX = 10 * 60_000;

@@ -223,10 +223,7 @@ export function resourceBaseName(resource: string): string {
   return resource.replace(/:\d+$/, '');
 }
 
-/**
- * Returns true if the result counts as a failure of its resource (C4.8.2). A member before 0.6.0 counts every failed
- * service check, which is what it needs as the DC, because its scheduler moves a service only at the threshold.
- */
+/** Returns true if the result counts as a failure of its resource (C4.8.2). */
 export function isCountedFailure(entry: HistoryEntry): boolean {
   if ((entry.checkRecovery ?? 'count') !== 'count') return false;
   const isCounted =

@@ -119,7 +119,7 @@ function lastNodeWarnings(state: ControllerState): readonly string[] {
     );
   if (!outlastsReboot(record) && listing !== 'listed')
     warnings.push(
-      `this node would not resume after a reboot until ${peer} has joined with Holdfast 0.4.0 or later and stored resume-policy`,
+      `this node would not resume after a reboot until ${peer} has joined and stored resume-policy`,
     );
   return warnings;
 }

@@ -22,7 +22,7 @@ export type ResumeRecord = {
   readonly hasPrecedence?: boolean | undefined;
   /** Any value but `current` means that the peer may have run later. */
   readonly data: 'current' | 'unblocked' | 'forced';
-  /** The policy on the peer's disk. It is `never` if the peer runs 0.3.0 or earlier. */
+  /** The policy on the peer's disk. */
   readonly peerPolicy: ResumePolicy;
   readonly keepsPeerOff: boolean;
   /** True for a while after a resumption that relied on this record alone. */

@@ -49,10 +49,7 @@ export type CibProposalOrigin = {
    */
   readonly origin: string;
   readonly writtenAt: string;
-  /**
-   * Shown as `update-client`. Omitted from a patch, because older members process patches and leave that attribute
-   * unchanged.
-   */
+  /** Shown as `update-client`. Omitted from a patch, which leaves that attribute unchanged. */
   readonly client?: string;
   /** Wall-clock time at which the change is rolled back unless it has been confirmed. */
   readonly confirmUntilMs?: number;
@@ -89,7 +86,6 @@ export type ReplicatedCibStoreInput =
        */
       readonly isKept: boolean;
       readonly proposals: readonly CibProposal[];
-      /** Undefined in rings with older members, which would not write the same lineage. */
       readonly branch?: CibBranch | undefined;
     }
   /** All members have prepared the batch, so it is now committed. */

@@ -24,7 +24,7 @@ export type Testimony = StoppedNodes & {
   readonly configuredVotes: number;
   /** True if a minority may have run resources since the sender last saw all nodes together. */
   readonly allowsMinority: boolean;
-  /** What the sender knew before a clean reboot. Absent up to version 0.4.0, and if the quorum rules make it unsafe. */
+  /** What the sender knew before a clean reboot. Absent if the quorum rules make it unsafe. */
   readonly remembered?: StoppedNodes;
 };
 

@@ -2,6 +2,7 @@
 import { nodeId, nodeName } from '@holdfast/base';
 import type { ViewOffer } from '#src/commands.js';
 import { isStopWitnessed } from '#src/view/witness.js';
+import { BLANK_OFFER } from './offer.ts';
 
 const TARGET = nodeName('target');
 
@@ -18,17 +19,8 @@ export function isWitnessedBy(
   const offers = members.map((isWitness, index) => {
     const down = isWitness ? [TARGET] : [];
     const offer: ViewOffer = {
-      ...{ kind: 'offer', previous: '', incarnation: '', term: 0, version: '', atMs: 0 },
-      ...{ shooting: [], ended: [], watchdogMs: null, history: [], transientAttributes: {} },
-      quorum: {
-        isQuorate: false,
-        isWaiting: false,
-        expectedVotes: nodes,
-        epoch: undefined,
-        votes: 1,
-        hasDevice: false,
-        digests: {},
-      },
+      ...BLANK_OFFER,
+      quorum: { ...BLANK_OFFER.quorum, expectedVotes: nodes },
       testimony: {
         down,
         left: {},

@@ -17,7 +17,7 @@ export type MemberCommand = {
   readonly input?: Buffer;
   /** The limit over SSH. */
   readonly timeoutMs?: number;
-  /** Does the same over SSH, where the node may have an earlier release. By default, `crm` runs there. */
+  /** Does the same over SSH. By default, `crm` runs there. */
   readonly overSsh?: (access: ClusterHostAccess) => Promise<CommandResult>;
   /** Set if the command changes the node, so that it must not be repeated once it may have its input. */
   readonly isChange?: boolean;
@@ -57,7 +57,7 @@ async function start(
   const started = await callDaemonFromShell(shell, 'node.command', { ...target, words });
   if (started.ok) return started;
   const { code, message } = started.fault;
-  return fail(['unknown-method', 'forbidden', 'unreachable'].includes(code) ? '' : message);
+  return fail(['forbidden', 'unreachable'].includes(code) ? '' : message);
 }
 
 /** Only one piece is on the ring at a time, so a transfer cannot hold up the cluster's own messages. */

@@ -18,7 +18,6 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import { collectFindings, findingsOfTexts } from '@holdfast/findings/producers';
 import {
   type AttributeRecord,
   type CibVersionRecord,
@@ -26,7 +25,6 @@ import {
   type FenceRace,
   type FenceRecord,
   type FencingStatus,
-  type Finding,
   type MethodName,
   type Methods,
   type RpcFault,
@@ -34,10 +32,10 @@ import {
   type RpcStopProgress,
 } from '@holdfast/ipc';
 import type { Test } from 'tap';
-import { nodeName, wallClockNow } from '@holdfast/base';
-import { readClusterFromXml } from '@holdfast/crm-status';
+import { nodeName } from '@holdfast/base';
 import { isMissingFenceMeans, newCibFaults, verifyCibWithFencing } from '@holdfast/fencing';
 import { metadata, PARAMETERS, SHOP_METADATA, SLOW_METADATA } from './fake-agents.ts';
+import { findingsOf, READY } from './fake-findings.ts';
 import { PAIR_STATUS } from './pair-status.js';
 
 /** An agent that is installed but provides no metadata. */
@@ -85,29 +83,6 @@ export type FakeDaemon = {
   brokenAgents: readonly { readonly path: string; readonly reason: string }[];
   reload: Methods['corosync.reload']['result'];
 };
-
-const READY: Methods['cluster.readiness']['result'] = {
-  state: 'ready',
-  nodes: [],
-  causes: [],
-  overrides: [],
-  sinceMs: 0,
-  isCurrent: true,
-};
-
-function findingsOf({ status, cib, fencing, failover }: FakeDaemon): readonly Finding[] {
-  const now = wallClockNow();
-  const found = readClusterFromXml(cib, now);
-  const reported = findingsOfTexts({ certificate: status.warnings }, status.node);
-  return collectFindings({
-    cluster: status,
-    found,
-    fencing,
-    failover,
-    reported,
-    now: new Date(now),
-  });
-}
 
 export function withNodes(cib: XmlElement, ...names: readonly string[]): XmlElement {
   const nodes = names.map((uname, index) =>
@@ -271,7 +246,9 @@ function answersOf(daemon: FakeDaemon): Answers {
     'rehearsal.plan': () => ok({ rounds: [] }),
     'watchdog.arm': (params) => {
       const message = daemon.armWatchdog?.(params);
-      return message === undefined ? ok({ outcome: 'armed' }) : fail({ code: 'failed', message });
+      return message === undefined
+        ? ok({ outcome: 'armed', wasArmed: true })
+        : fail({ code: 'failed', message });
     },
     'rehearsal.start': () => ok({ id: daemon.rehearsal === undefined ? null : 'rehearsal' }),
     'rehearsal.follow': () => ok(daemon.rehearsal?.shift() ?? { steps: [], result: null }),

@@ -78,6 +78,8 @@ export async function given(t: Test, situation: Situation): Promise<Caller> {
     rttMs: null,
     downs: 1,
     address: '10.0.1.2',
+    localAddress: '10.0.1.1',
+    sinceMs: 0,
   } as const;
   const alone = {
     ring: { ...ring, members: ['haone'], links: [link] },
@@ -116,6 +118,7 @@ export const givenUp = (
       levels,
       attempts: { failures: 2, reason, nextAtMs: null },
       isHeld: false,
+      isMember: false,
       budgetMs: 0,
     },
   ],

@@ -22,7 +22,7 @@ export async function apiResourceFiles(
       const answer = await world.diagnostics.call(request, node, LIST_MS_MAX);
       return answer.ok
         ? answer.value
-        : { files: [], gaps: [{ node, reason: explained(answer.fault, node).message }] };
+        : { files: [], gaps: [{ node, reason: answer.fault.message }] };
     }),
   );
   return ok({
@@ -45,13 +45,5 @@ export async function apiNodeCommand(
       message: 'cluster traffic is not encrypted (secauth: off)',
     });
   const request = { method: 'node.command', params } as const;
-  const answer = await world.diagnostics.call(request, node.value, CALL_MS_MAX);
-  return answer.ok ? answer : fail(explained(answer.fault, node.value));
-}
-
-/** Releases before 0.6.0 take an unknown request for an invalid alert test. */
-function explained(fault: RpcFault, node: string): RpcFault {
-  return fault.code === 'invalid'
-    ? { code: 'unsupported', message: `${node} runs a release before 0.6.0` }
-    : fault;
+  return await world.diagnostics.call(request, node.value, CALL_MS_MAX);
 }

@@ -9,7 +9,7 @@ type Driver = {
 
 const RESPONSE_MS_MAX = 5000;
 
-/** Also brings the findings up to date. A member of 0.5.0 or earlier does not respond. */
+/** Also brings the findings up to date. */
 export async function surveyChanges({ parts, diagnostics }: Driver): Promise<MemberChanges> {
   const { view, config } = parts.node.controller;
   const members = view.kind === 'agreed' ? view.members : [];

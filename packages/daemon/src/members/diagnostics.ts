@@ -75,7 +75,7 @@ type Request =
   | {
       readonly method: 'resource.preflight';
       readonly params: Methods['resource.preflight']['params'];
-      /** 0.6.0 needs this field. Remove it after 0.7.0. */
+      /** 0.6.0 needs this field. Remove in 0.8.0. */
       readonly knowsBasis: true;
     }
   | { readonly method: 'resource.files'; readonly params: Methods['resource.files']['params'] }

@@ -19,5 +19,5 @@ export function withRehearsal<Verdict extends Omit<FailoverReadiness, 'isCurrent
       fix: `crm cluster rehearse${failedCycles.length > 0 ? ' --power-cycle' : ''}`,
     });
   if (steps.length === 0 || verdict.nodes.length === 0) return known;
-  return { ...known, isProven: false, unproven: [...steps, ...(verdict.unproven ?? [])] };
+  return { ...known, isProven: false, unproven: [...steps, ...verdict.unproven] };
 }

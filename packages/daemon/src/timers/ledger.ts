@@ -1,21 +1,9 @@
 /** Keeps the records of the timers in step with the other members' reports and with the disk. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  errorMessage,
-  isTimerAgent,
-  type NodeId,
-  OCF_OPERATION_STATUS,
-  note,
-  wallClockNow,
-} from '@holdfast/base';
+import { errorMessage, isTimerAgent, note, wallClockNow } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
-import {
-  type Configuration,
-  everyResource,
-  mayResourceBeActive,
-  type ResourceHistory,
-} from '@holdfast/cib';
+import { type Configuration, everyResource } from '@holdfast/cib';
 import { parseReport } from '@holdfast/ipc/reports';
 import type { TimerLedger, TimerRecord } from '@holdfast/runners';
 import { pathsUnder } from '../config/paths.ts';
@@ -38,7 +26,6 @@ export class SharedTimerLedger implements TimerLedger {
   readonly #records = new TimerRecords(wallClockNow);
   /** The resource of each shared timer. */
   #resources: ReadonlyMap<string, string> = new Map();
-  #onOlderMembers: readonly string[] = [];
   #inputs: readonly unknown[] = [];
   #published = '';
   #saved = 'null';
@@ -76,7 +63,6 @@ export class SharedTimerLedger implements TimerLedger {
     if (store.configuration !== this.#inputs[0])
       this.#resources = sharedTimers(store.configuration);
     else if (this.#resources.size === 0) return;
-    this.#followOlderMembers(view.members);
     const inputs = [store.configuration, view.id, ...memberReportTexts(node, 'timers')];
     if (inputs.every((each, index) => each === this.#inputs[index])) return;
     if (view.id !== this.#inputs[1]) this.#published = 'null';
@@ -84,24 +70,6 @@ export class SharedTimerLedger implements TimerLedger {
     for (const report of readMemberReports(node, 'timers').values()) this.#records.merge(report);
     this.#records.retain((timer) => this.isShared(timer));
     this.#share();
-  }
-
-  /** A member before 0.6.0 reports no runs, so it is taken to have made all that were due while it had the timer. */
-  #followOlderMembers(members: readonly NodeId[]): void {
-    const { node } = this.#driver.parts;
-    const { replica, config } = node.controller;
-    const peers = members.filter((id) => id !== config.self).map((id) => config.names.get(id));
-    const reports = memberReportTexts(node, 'timers');
-    const active = [...replica.nodes]
-      .filter(([name], index) => peers.includes(name) && reports[index] === null)
-      .flatMap(([, { history }]) => history.filter(hasStarted))
-      .map(({ resource }): string => resource);
-    const before = this.#onOlderMembers;
-    this.#onOlderMembers = [...this.#resources]
-      .filter(([, id]) => active.includes(id))
-      .map(([timer]) => timer);
-    for (const timer of before.filter((each) => !this.#onOlderMembers.includes(each)))
-      this.write(timer, { stampMs: wallClockNow(), outcome: 'none' });
   }
 
   #share(): void {
@@ -126,11 +94,6 @@ export class SharedTimerLedger implements TimerLedger {
     }
     this.#isSaving = false;
   }
-}
-
-function hasStarted(history: ResourceHistory): boolean {
-  const ops = history.ops.filter(({ opStatus }) => opStatus !== OCF_OPERATION_STATUS.pending);
-  return mayResourceBeActive({ ...history, ops });
 }
 
 /** A timer in a clone, or in several resources, is meant to run on each of its nodes. */

@@ -54,7 +54,7 @@ type Driver = MemberReportPublisher & {
 const SETTLE_MS_MAX = 10_000;
 const RESPONSE_MS_MAX = { arm: 25_000, starve: 5000, read: 2000 };
 
-/** Identifies a member's watchdog and timeout. The result is empty if it has none, or runs 0.4.0 or earlier. */
+/** Identifies a member's watchdog and timeout. The result is empty if it has none. */
 export function reportedWatchdog(node: NodeMachine, member: string): string {
   return readMemberReport(node, 'watchdog', member)?.settings ?? '';
 }
@@ -68,11 +68,6 @@ export function watchdogDrillObstacle(node: NodeMachine, target: string): string
     return `the cluster cannot rely on the watchdog of ${target}; run crm cluster init watchdog`;
   if (members.length < 2 || !member.keepsQuorum)
     return `the cluster would lose quorum without ${target}; start the other nodes and the arbitrator first`;
-  const older = members.find(
-    ({ name, watchdogWaitMs }) =>
-      watchdogWaitMs !== undefined && reportedWatchdog(node, name) === '',
-  );
-  if (older !== undefined) return `a watchdog drill requires 0.5.0 or later; upgrade ${older.name}`;
   return isLeftOff(node, member.name)
     ? `the fencing that follows the reset would leave ${target} off; set stonith-action and pcmk_reboot_action to reboot for the drill`
     : undefined;
@@ -165,9 +160,7 @@ export class WatchdogService {
     const request = { method: 'watchdog', params } as const;
     const response = await this.#driver.diagnostics.call(request, member, limitMs);
     if (response.ok) return response.value;
-    // Only a daemon that does not know the method responds with this code.
-    const { code, message } = response.fault;
-    throw new Error(code === 'invalid' ? `upgrade ${member} to 0.5.0 or later first` : message);
+    throw new Error(response.fault.message);
   }
 
   /** Two nodes that drilled each other would both be reset. */

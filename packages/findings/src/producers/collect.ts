@@ -91,7 +91,7 @@ function findingOf({ code, subject, text, fix }: UnprovenStep): Finding {
 }
 
 function proofFindings(failover: FailoverReadiness): readonly Finding[] {
-  const { isCurrent, unproven = [], rehearsal } = failover;
+  const { isCurrent, unproven, rehearsal } = failover;
   const findings = unproven
     .filter(({ code }) => code !== 'rehearsal-failed')
     .map((step): Finding => ({

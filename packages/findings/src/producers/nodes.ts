@@ -51,7 +51,7 @@ function nodeFinding(node: ClusterNode): Finding | undefined {
 }
 
 export function memberFindings(cluster: Omit<ClusterStatus, 'warnings'>): readonly Finding[] {
-  const { ring, disks = [], alertFailures = [] } = cluster;
+  const { ring, disks, alertFailures = [] } = cluster;
   const silent = silentMembers(ring);
   return [
     ...silent.map((subject) =>
@@ -64,7 +64,7 @@ export function memberFindings(cluster: Omit<ClusterStatus, 'warnings'>): readon
         ({ node, state }) =>
           state !== 'up' && ring.members.includes(node) && !silent.includes(node),
       )
-      .map(({ link, state, node: subject, sinceMs = null }) =>
+      .map(({ link, state, node: subject, sinceMs }) =>
         newFinding('link-down', `link ${link} to ${subject} is down`, {
           subject,
           sinceMs,

@@ -16,7 +16,6 @@ import { unmonitoredFindings } from '../unmonitored.ts';
 export type StandingInput = {
   readonly found: Cluster;
   readonly warnings: readonly ResourceWarningRecord[];
-  /** Undefined if the daemon runs a release before 0.5.0, which has no service checks and follows no links. */
   readonly checks?: ServiceCheckFacts | undefined;
   readonly hasArbitrator: boolean;
   readonly ringAddresses?: readonly string[];

@@ -43,11 +43,11 @@ const linkRecord = record({
   rttMs: orNull(number),
   /** Number of times that the link has gone down since the daemon started. */
   downs: count,
-  /** The peer's address; `localAddress` is this node's. Older daemons omit this and the following fields. */
-  address: optional(text),
-  localAddress: optional(text),
+  /** The peer's address; `localAddress` is this node's. */
+  address: text,
+  localAddress: text,
   /** The time at which the link last went up or down, or else the daemon's start time. */
-  sinceMs: optional(count),
+  sinceMs: count,
 });
 
 export type LinkRecord = ValueOf<typeof linkRecord>;
@@ -79,19 +79,16 @@ const clusterStatus = record({
     /** The quorum device's votes and whether this node counts them, or null if there is no device. */
     device: orNull(record({ votes: count, counted: flag })),
   }),
-  /** The nodes that this daemon has seen leave, and when. Older daemons omit this field. */
-  lost: optional(list(record({ node: text, sinceMs: count }))),
-  /**
-   * The time at which quorum was last gained or lost, or else the daemon's start time. Older daemons omit this and
-   * the following optional fields.
-   */
-  quorumSinceMs: optional(count),
+  /** The nodes that this daemon has seen leave, and when. */
+  lost: list(record({ node: text, sinceMs: count })),
+  /** The time at which quorum was last gained or lost, or else the daemon's start time. */
+  quorumSinceMs: count,
   /** Set while this node is leaving because of another node's release. Says why. */
   staysOut: optional(text),
   /** Says whether and when this node of a pair will stop waiting for its peer. */
   resumeWait: optional(text),
   /** Members that cannot write their state. */
-  disks: optional(list(diskTroubleRecord)),
+  disks: list(diskTroubleRecord),
   resourceWarnings: optional(list(resourceWarningRecord)),
   /** The protections that the cluster has added to the files of a resource, with their reasons. */
   resourceAdditions: optional(
@@ -147,18 +144,16 @@ const quorumDeviceRecord = record({
   counted: flag,
   /** The logged reason why the arbitrator is not connected, or null if there is no current problem. */
   trouble: orNull(text),
-  /** Null if heuristics are disabled. Older daemons omit this field. */
-  heuristics: optional(
-    orNull(
-      record({
-        mode: text,
-        commands: list(record({ name: text, command: text })),
-        /** The result of the last run, `pass` or `fail`, or null before the first run. */
-        result: orNull(text),
-        /** The command that failed and how it failed. */
-        failure: orNull(text),
-      }),
-    ),
+  /** Null if heuristics are disabled. */
+  heuristics: orNull(
+    record({
+      mode: text,
+      commands: list(record({ name: text, command: text })),
+      /** The result of the last run, `pass` or `fail`, or null before the first run. */
+      result: orNull(text),
+      /** The command that failed and how it failed. */
+      failure: orNull(text),
+    }),
   ),
 });
 
@@ -201,7 +196,7 @@ export const CLUSTER_METHODS = {
   'cluster.stop': {
     params: record({
       user: word,
-      /** Stops the resources on all nodes instead of moving them. Since 0.4.0. */
+      /** Stops the resources on all nodes instead of moving them. */
       shutdown: optional(record({ timeoutMs: shutdownTime, restartAfterMs: shutdownTime })),
     }),
     /** During a cluster shutdown, `active` lists the resources that are not known to have stopped. */

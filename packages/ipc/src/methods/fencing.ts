@@ -77,10 +77,9 @@ const fencingStatus = record({
       powerEvidence: optional(powerEvidence),
       /** Whether a hang of the node would skip its fencing delay, with the probed addresses or the reason why not. */
       neighborEvidence: optional(record({ isAvailable: flag, detail: text })),
-      /** Set if the arbitrator's vote would let the peer fence this node without a delay. Since 0.5.0. */
+      /** Set if the arbitrator's vote would let the peer fence this node without a delay. */
       isDelayArbitrated: optional(flag),
-      /** Versions up to 0.3.0 do not set it. */
-      isMember: optional(flag),
+      isMember: flag,
       /** The fencing operation that ended every process on the host, if this daemon has not seen the node since. */
       stoppedBy: optional(
         record({ id: text, method: oneOf('power', 'watchdog', 'manual'), atMs: count }),
@@ -104,7 +103,7 @@ const fenceCut = record({
       mostMs: count,
       /** The total timeout of the devices. */
       timeoutMs: count,
-      /** How long the target may keep running after the devices have acted. Since 0.5.0. */
+      /** How long the target may keep running after the devices have acted. */
       dischargeMs: optional(count),
     }),
   ),
@@ -118,7 +117,7 @@ export type FenceCut = ValueOf<typeof fenceCut>;
 
 const fenceRace = record({
   cuts: list(fenceCut),
-  /** The shortest safe delay of two nodes that fence each other. Since 0.4.0. */
+  /** The shortest safe delay of two nodes that fence each other. */
   delay: optional(
     record({
       /** The node that should survive, or null if `priority-fencing-delay` decides. */
@@ -134,19 +133,19 @@ const fenceRace = record({
           target: text,
           devices: texts,
           drilledMs: orNull(count),
-          /** The time of recent status queries, which counts if it exceeds the drill's. Since 0.5.0. */
+          /** The time of recent status queries, which counts if it exceeds the drill's. */
           queriedMs: optional(count),
-          /** How long the target may keep running after the level is off. Since 0.5.0. */
+          /** How long the target may keep running after the level is off. */
           dischargeMs: optional(count),
           beforeMs: count,
         }),
       ),
       /** The commands that set the delay, or else those that run the missing drills. */
       commands: texts,
-      /** The same changes as data. A null device means a cluster property, and a null value a deletion. Since 0.5.0. */
-      changes: optional(list(record({ device: orNull(text), name: text, value: orNull(text) }))),
-      /** Set if the first level is too slow for the configured delay, or has changed since its drill. Since 0.5.0. */
-      risk: optional(orNull(oneOf('too-short', 'unmeasured'))),
+      /** The same changes as data. A null device means a cluster property, and a null value a deletion. */
+      changes: list(record({ device: orNull(text), name: text, value: orNull(text) })),
+      /** Set if the first level is too slow for the configured delay, or has changed since its drill. */
+      risk: orNull(oneOf('too-short', 'unmeasured')),
     }),
   ),
   /** Notes on omissions, and remarks that apply to all splits. */
@@ -162,7 +161,7 @@ const fenceRecord = record({
   action: text,
   /** The node whose fencer executes the operation. The nodes in `tried` have already tried and failed. */
   origin: text,
-  /** The reason for the operation. Absent if the operation was recorded by an older daemon or was not requested. */
+  /** The reason for the operation. Absent in old records, and if the operation was not requested. */
   reason: optional(text),
   /** A description of what the fencer is doing, or of why it failed. */
   detail: text,
@@ -207,8 +206,8 @@ export const FENCING_METHODS = {
     params: record({ node: word, device: optional(word), dry: flag, user: word }),
     result: record({
       outcome: text,
-      /** Whether the watchdog was armed before the request. Older daemons omit this field. */
-      wasArmed: optional(flag),
+      /** Whether the watchdog was armed before the request. */
+      wasArmed: flag,
     }),
   },
   /** Returns each node's fencing levels, and the last test of each path. */

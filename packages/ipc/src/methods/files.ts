@@ -1,4 +1,4 @@
-/** The methods with which root reaches the files of another member without SSH. Since 0.6.0. */
+/** The methods with which root reaches the files of another member without SSH. */
 import {
   boundedText,
   flag,

@@ -23,7 +23,7 @@ export const refusalRecord = record({
   atMs: count,
   /** One message per reason, the decisive one first. Empty if hidden by ACLs. */
   reasons: texts,
-  /** Set if the change may have been applied despite the error. Versions up to 0.2.0 do not set it. */
+  /** Set if the change may have been applied despite the error. */
   isOutcomeUnknown: optional(flag),
 });
 
@@ -34,10 +34,7 @@ export const diskTroubleRecord = record({
   node: text,
   /** The operating system's error message. */
   trouble: text,
-  /**
-   * The state directory and the mount point of its file system. Both are empty if an older daemon did not report
-   * them.
-   */
+  /** The state directory and the mount point of its file system. */
   folder: text,
   mountPoint: text,
   sinceMs: orNull(count),

@@ -32,8 +32,7 @@ const drbdVolume = record({
   role: text,
   disk: text,
   hasQuorum: flag,
-  /** Absent if the daemon runs a release before 0.5.0. */
-  isInSync: optional(flag),
+  isInSync: flag,
   /** Absent if the volume is disconnected and no other copy could be examined. */
   isSplitBrain: optional(flag),
   statistics,

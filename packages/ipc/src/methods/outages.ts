@@ -1,4 +1,4 @@
-/** The method that returns the record of each service's outages. Since 0.6.0. */
+/** The method that returns the record of each service's outages. */
 import { count, list, oneOf, orNull, record, text, type ValueOf } from '../schema-parts.ts';
 import { nothing } from './common.ts';
 

@@ -102,9 +102,9 @@ const failoverReadiness = record({
   nodes: list(nodeReadiness),
   /** The most important cause is first. Empty unless `state` is `not-ready`. */
   causes: list(readinessCause),
-  /** True if `state` is `ready` and `unproven` is empty. Daemons before 0.4.0 report neither field. */
-  isProven: optional(flag),
-  unproven: optional(list(unprovenStep)),
+  /** True if `state` is `ready` and `unproven` is empty. */
+  isProven: flag,
+  unproven: list(unprovenStep),
   overrides: list(overrideRecord),
   /** The result of the last `crm cluster rehearse`, if there has been one. */
   rehearsal: optional(rehearsalResult),

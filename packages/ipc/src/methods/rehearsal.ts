@@ -29,7 +29,7 @@ const rehearsalRequest = record({
   checkTimeoutMs: timeout,
   /** Records a refusal as a failure, and skips the rehearsal if another node's timer was first. */
   isScheduled: flag,
-  /** Sets the shortest safe fencing delay if the rehearsal passes. Since 0.5.0. */
+  /** Sets the shortest safe fencing delay if the rehearsal passes. */
   setDelay: optional(flag),
 });
 
@@ -57,7 +57,7 @@ const rehearsalRound = record({
 export type RehearsalRound = ValueOf<typeof rehearsalRound>;
 
 export const REHEARSAL_METHODS = {
-  /** Asks every member whether a change to the hosts or a rehearsal is in progress, since they exclude each other. Since 0.6.0. */
+  /** Asks every member whether a change to the hosts or a rehearsal is in progress, since they exclude each other. */
   'change.status': {
     params: nothing,
     result: record({
@@ -76,7 +76,7 @@ export const REHEARSAL_METHODS = {
     result: record({
       steps: texts,
       result: orNull(rehearsalResult),
-      /** The result so far, if all moves have passed and this node is power-cycled next. The client may then exit. Since 0.6.0. */
+      /** The result so far, if all moves have passed and this node is power-cycled next. The client may then exit. */
       interim: optional(rehearsalResult),
     }),
   },

@@ -35,7 +35,7 @@ const resourceRun = record({
   task: oneOf<string>('start', 'stop', 'monitor', 'promote', 'demote', 'validate-all'),
   /** The monitor's check level. */
   level: optional(count),
-  /** Parameters that replace the configured ones for this call. Since 0.3.0. */
+  /** Parameters that replace the configured ones for this call. */
   overrides: optional(dictionary(text)),
   user: word,
 });
@@ -48,7 +48,7 @@ const resourceRunEnd = record({
   /** The reason for the failure, or an empty string if none was given. */
   reason: text,
   output: text,
-  /** The messages of the agent's warnings. Absent if there are no warnings or the daemon is older than 0.3.0. */
+  /** The messages of the agent's warnings. Absent if there are no warnings. */
   warnings: optional(texts),
 });
 

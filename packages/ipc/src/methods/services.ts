@@ -1,4 +1,4 @@
-/** The method that describes the cluster by its services. Since 0.6.0. */
+/** The method that describes the cluster by its services. */
 import {
   count,
   flag,

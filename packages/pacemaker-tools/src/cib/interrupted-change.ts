@@ -87,7 +87,7 @@ function memberNames({ status }: Cib): readonly string[] {
 function* readJustLostNodes({ nowMs }: ToolCall, cib: Cib): ToolSteps<readonly string[]> {
   if (cib.status.nodes.every(({ name }) => isMemberOrDown(cib, name))) return [];
   const status = yield* ask('cluster.status', {});
-  const lost = status.ok ? (status.value.lost ?? []) : [];
+  const lost = status.ok ? status.value.lost : [];
   return lost
     .filter(({ sinceMs }) => sinceMs > nowMs - FENCE_PEER_CHECK_MS)
     .map(({ node }) => node);

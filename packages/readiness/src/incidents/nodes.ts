@@ -12,7 +12,7 @@ export function quorumCause(facts: IncidentFacts, state: ServiceState): OutageCa
   );
   return {
     problem: `${cluster.node} has no quorum${absent === '' ? '' : `, and cannot reach ${absent}`}`,
-    sinceMs: cluster.quorumSinceMs ?? null,
+    sinceMs: cluster.quorumSinceMs,
     advice: [advise('Options', 'explain', 'quorum')],
     ...(resumesInMs !== undefined && {
       step: () => `resume on ${cluster.node} alone`,
@@ -32,7 +32,7 @@ export function fencingCause(facts: IncidentFacts, state: ServiceState): OutageC
   if (!isInvolved && nodes.length === 0 && node.isSeen) return undefined;
   const cause = {
     problem: problemOf(facts, node),
-    sinceMs: cluster.lost?.find((each) => each.node === name)?.sinceMs ?? null,
+    sinceMs: cluster.lost.find((each) => each.node === name)?.sinceMs ?? null,
     advice: [advise('Details', 'explain', 'fence', name)],
   };
   const [attempts] = fencing.flatMap((each) => (each.node === name ? (each.attempts ?? []) : []));

@@ -101,7 +101,7 @@ function triggerOf(facts: IncidentFacts, tied: readonly ClusterResource[]): Outa
   );
   const failure = failingCheck(facts, tied) ?? failureCause(recent);
   if (failure !== undefined) return failure;
-  const lost = cluster.lost?.find(({ sinceMs }) => nowMs - sinceMs < 2 * RECENT_MS);
+  const lost = cluster.lost.find(({ sinceMs }) => nowMs - sinceMs < 2 * RECENT_MS);
   if (lost !== undefined) return { problem: `${lost.node} has left the cluster` };
   const left = found.nodes.find(
     ({ isOnline, isStandby, isLeaving }) => isOnline && (isStandby || isLeaving),

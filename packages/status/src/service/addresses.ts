@@ -78,7 +78,7 @@ export function followsLink({ meta }: ClusterResource): boolean {
   return metaOption(meta, 'follow-link');
 }
 
-/** Returns undefined if the node is offline, runs an older release, or has no interface for the address. */
+/** Returns undefined if the node is offline or has no interface for the address. */
 export function clientLinkState(
   { xmlId }: ClusterResource,
   node: ClusterNode,

@@ -8,7 +8,7 @@ import {
   type Outcome,
   promoted,
   success,
-  type World,
+  type AgentContext,
 } from '@holdfast/agent';
 import type { Milliseconds, Severity } from '@holdfast/base';
 
@@ -95,6 +95,6 @@ function fileOf({ stateFolder, resource }: Lamp, what: string): string {
   return `${stateFolder}/lamp-${resource}.${what}`;
 }
 
-function tell(world: World, severity: Severity, text: string): void {
+function tell(world: AgentContext, severity: Severity, text: string): void {
   world.log(severity, text);
 }

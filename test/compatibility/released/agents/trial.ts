@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import * as fs from 'node:fs/promises';
 import {
   type Host,
-  hostWorld,
+  hostAgentContext,
   type Performed,
-  type World,
-  type WorldOptions,
+  type AgentContext,
+  type AgentContextOptions,
 } from '@holdfast/agent';
 import { lamp } from './lamp.ts';
 
@@ -22,13 +22,13 @@ const host: Host = {
 const parameters = { room: 'hall', power: '60' };
 
 export function tryInFolder(stateFolder: string, task: string): Promise<Performed> {
-  const options: WorldOptions = { env: process.env, stateFolder, log: () => undefined };
-  return lamp.perform({ task, resource: 'trial', parameters }, hostWorld(host, options));
+  const options: AgentContextOptions = { env: process.env, stateFolder, log: () => undefined };
+  return lamp.perform({ task, resource: 'trial', parameters }, hostAgentContext(host, options));
 }
 
 /** Nothing burns in this world, and its clock stands still. */
 export function tryInDarkWorld(task: string): Promise<Performed> {
-  const world: World = {
+  const world: AgentContext = {
     run: () => Promise.resolve({ code: 0, stdout: '', stderr: '', failure: undefined }),
     launch: () => Promise.resolve({ ok: false, fault: 'no power' }),
     files: {

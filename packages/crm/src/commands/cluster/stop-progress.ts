@@ -22,7 +22,6 @@ export async function watchStopFromShell<Answer>(
   let isOver = false;
   let explainedAt = -REPEAT_AFTER;
   const look = async (): Promise<void> => {
-    // An older daemon does not support this request; no progress is reported in that case.
     const progress = await callDaemonFromShell(shell, 'cluster.stopping', {});
     looks += 1;
     if (!progress.ok) return;

@@ -91,7 +91,7 @@ async function confirmChanges(
   ignored: readonly RpcFault['code'][] = [],
 ): Promise<ShellExitCode | 'nothing-waits'> {
   const answer = await callDaemonFromShell(shell, 'cib.confirm', { user: shell.options.user });
-  // An older daemon, or a CIB file used instead of a daemon, has no changes awaiting confirmation.
+  // A CIB file that is used instead of a daemon has no changes awaiting confirmation.
   if (!answer.ok && ['unknown-method', ...ignored].includes(answer.fault.code))
     return 'nothing-waits';
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);

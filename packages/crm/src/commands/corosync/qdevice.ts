@@ -44,7 +44,7 @@ function deviceLines(device: QuorumDeviceRecord): readonly string[] {
 }
 
 function heuristicsLines({ heuristics }: QuorumDeviceRecord): readonly string[] {
-  if (heuristics === undefined || heuristics === null) return ['Heuristics:  off'];
+  if (heuristics === null) return ['Heuristics:  off'];
   const { mode, commands, result, failure } = heuristics;
   const why = failure === null ? '' : `: ${failure}`;
   return [

@@ -27,7 +27,7 @@ function currentObstacle(facts: ClusterFacts): Answer | undefined {
   const { cluster, found } = facts;
   if (!cluster.quorum.quorate && found.options.quorumPolicy !== 'ignore')
     return explainNoQuorum(facts);
-  const [disk] = cluster.disks ?? [];
+  const [disk] = cluster.disks;
   return disk && explainDiskTrouble(disk);
 }
 
@@ -82,7 +82,7 @@ function explainRepeat(
 ): Pick<Answer, 'notes' | 'ways'> {
   const fault = FAULTS_OF_THE_CHANGE[refusal.code];
   if (fault !== undefined) return { notes: [], ways: [fault] };
-  const [disk] = facts.cluster.disks ?? [];
+  const [disk] = facts.cluster.disks;
   const obstacle = currentObstacle(facts);
   if (obstacle !== undefined) {
     const note =

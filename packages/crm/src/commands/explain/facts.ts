@@ -18,7 +18,7 @@ export type ClusterFacts = CrmStatus & {
   readonly ledger: () => Ledger | undefined;
 };
 
-/** Collects the data. Anything that an older daemon does not support or that ACLs forbid is omitted. */
+/** Collects the data. Anything that ACLs forbid is omitted. */
 export async function readClusterFacts(shell: CrmShell, status: CrmStatus): Promise<ClusterFacts> {
   const { cluster, found, now } = status;
   const hasLinkDown = cluster.ring.links.some(({ state }) => state !== 'up');
@@ -47,5 +47,5 @@ export function powerCutsOf({ fences }: CrmStatus, node: string): readonly Fence
 
 /** Returns the time at which the queried daemon lost the node, or null if unknown. */
 export function lostSinceMs({ cluster }: CrmStatus, node: string): number | null {
-  return cluster.lost?.find((each) => each.node === node)?.sinceMs ?? null;
+  return cluster.lost.find((each) => each.node === node)?.sinceMs ?? null;
 }

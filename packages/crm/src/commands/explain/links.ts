@@ -43,7 +43,7 @@ export function localLinkFault(
 
 function localFaultOf(
   { interfaces, cluster }: ClusterFacts,
-  { state, localAddress = '' }: LinkRecord,
+  { state, localAddress }: LinkRecord,
 ): LinkFault | undefined {
   // The daemon reports only whether its address is usable. If the address is unusable, the host's interfaces show why.
   if (state !== 'no-interface' || interfaces === undefined || localAddress === '') return undefined;
@@ -58,7 +58,7 @@ export function downLinks(
 }
 
 /** Formats a link, such as `link 0 (10.0.0.2)`. */
-export function linkText({ link, address = '' }: LinkRecord): string {
+export function linkText({ link, address }: LinkRecord): string {
   return address === '' ? `link ${link}` : `link ${link} (${address})`;
 }
 
@@ -80,13 +80,13 @@ export function explainSilentMember(facts: ClusterFacts, node: string): Answer {
       `unless it responds within the token and consensus timeouts, it is declared lost; ${next}`,
     ],
     ways: local === undefined ? [] : [local.way],
-    sinceMs: Math.max(0, ...links.map(({ sinceMs = 0 }) => sinceMs)) || null,
+    sinceMs: Math.max(0, ...links.map(({ sinceMs }) => sinceMs)) || null,
   };
 }
 
 /** Explains a failed link to a member. */
 export function explainDownLink(facts: ClusterFacts, link: LinkRecord): Answer {
-  const { node, sinceMs = null } = link;
+  const { node, sinceMs } = link;
   if (silentMembers(facts.cluster.ring).includes(node)) return explainSilentMember(facts, node);
   const local = localFaultOf(facts, link);
   const ask = wayOut({

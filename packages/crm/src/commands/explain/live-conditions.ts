@@ -58,7 +58,7 @@ function nodeObstacle(facts: ClusterFacts, node: ClusterNode): Answer | undefine
   if (node.isLeaving) return explainStop(facts, node.name);
   // The scheduler's explanation of standby or maintenance is more relevant.
   if (node.isStandby || node.isMaintenance) return undefined;
-  const disk = cluster.disks?.find((each) => each.node === node.name);
+  const disk = cluster.disks.find((each) => each.node === node.name);
   if (disk !== undefined) return explainDiskTrouble(disk);
   const link = cluster.ring.links.find((each) => each.node === node.name && each.state !== 'up');
   return link && explainDownLink(facts, link);

@@ -43,7 +43,7 @@ function votesText({ cluster: { quorum } }: ClusterFacts): string {
 }
 
 function explainQuorate(facts: ClusterFacts): Answer {
-  const { quorum, ring, quorumSinceMs = null } = facts.cluster;
+  const { quorum, ring, quorumSinceMs } = facts.cluster;
   const absent = absentNodes(facts);
   const [first] = absent;
   const spare = quorum.totalVotes - quorum.needed;
@@ -67,13 +67,12 @@ function explainQuorate(facts: ClusterFacts): Answer {
 
 export function explainNoQuorum(facts: ClusterFacts): Answer {
   const { cluster, found, now } = facts;
-  const { quorum, ring, quorumSinceMs = null, resumeWait = null } = cluster;
+  const { quorum, ring, quorumSinceMs, resumeWait = null } = cluster;
   const absent = absentNodes(facts);
   const isWaiting = quorum.waitingFor.length > 0 && quorum.totalVotes >= quorum.needed;
   const missing = absent.length === 0 ? '' : `; absent: ${namesText(absent)}`;
   const partition = ring.members.length === 0 ? cluster.node : namesText(ring.members);
-  const since =
-    quorumSinceMs === null ? [] : [`it has had no quorum since ${timeText(quorumSinceMs, now)}`];
+  const since = [`it has had no quorum since ${timeText(quorumSinceMs, now)}`];
   return {
     state: `this partition (${partition}) has no quorum, so ${POLICY_EFFECTS[found.options.quorumPolicy] ?? POLICY_EFFECTS['stop'] ?? ''}`,
     reason: isWaiting

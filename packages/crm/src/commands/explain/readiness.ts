@@ -33,7 +33,7 @@ export function explainReadiness(
   }
   const nodes = readiness.nodes.filter((each) => (node ?? each.node) === each.node);
   const causes = readiness.causes.filter((each) => node === undefined || each.nodes.includes(node));
-  const unproven = (readiness.unproven ?? []).filter(
+  const unproven = readiness.unproven.filter(
     (each) => node === undefined || each.nodes.includes(node),
   );
   const unready = nodes.filter(({ isReady }) => !isReady);

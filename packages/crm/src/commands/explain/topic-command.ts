@@ -134,12 +134,12 @@ async function answerTopic(
             read.value.refusals.filter(({ node }) => (name ?? node) === node),
           ),
         );
-      return fail(olderDaemonFault(facts, read.fault, 'record refused changes'));
+      return read;
     }
     case 'wait':
-      return answerWait(shell, facts);
+      return answerWait(shell);
     case 'readiness':
-      return answerReadiness(shell, facts, name);
+      return answerReadiness(shell, name);
     case 'failover': {
       const toMs = facts.now.getTime();
       const window = { fromMs: (untilMs ?? toMs) - FAILOVER_DAYS * DAY_MS, toMs };
@@ -158,26 +158,13 @@ async function answerTopic(
 
 async function answerReadiness(
   shell: CrmShell,
-  facts: ClusterFacts,
   node: string | undefined,
 ): Promise<Result<FullAnswer, RpcFault>> {
   const read = await callDaemonFromShell(shell, 'cluster.readiness', {});
-  return read.ok
-    ? ok(explainReadiness(read.value, node, shell.io.now()))
-    : fail(olderDaemonFault(facts, read.fault, 'report failover readiness'));
+  return read.ok ? ok(explainReadiness(read.value, node, shell.io.now())) : read;
 }
 
-async function answerWait(
-  shell: CrmShell,
-  facts: ClusterFacts,
-): Promise<Result<FullAnswer, RpcFault>> {
+async function answerWait(shell: CrmShell): Promise<Result<FullAnswer, RpcFault>> {
   const read = await callDaemonFromShell(shell, 'cluster.waiting', {});
-  return read.ok
-    ? ok(explainDcWait(read.value))
-    : fail(olderDaemonFault(facts, read.fault, 'report why the DC waits'));
-}
-
-function olderDaemonFault({ cluster }: ClusterFacts, fault: RpcFault, ability: string): RpcFault {
-  const message = `holdfastd on ${cluster.node} is an older version that does not ${ability}: run crm cluster restart to complete the upgrade`;
-  return fault.code === 'unknown-method' ? { code: 'unsupported', message } : fault;
+  return read.ok ? ok(explainDcWait(read.value)) : read;
 }

@@ -46,13 +46,7 @@ export async function setFenceDelay(shell: CrmShell, isJson: boolean): Promise<S
     );
     return showFenceRace(shell, isJson);
   }
-  const { changes } = delay;
-  if (changes === undefined)
-    return reportShellError(
-      shell,
-      '--set needs a daemon of 0.5.0 or later; run the commands that crm fence race prints',
-    );
-  const code = await changeCib(shell, (cib) => withSafeFenceDelay(cib, { ...delay, changes }));
+  const code = await changeCib(shell, (cib) => withSafeFenceDelay(cib, delay));
   if (code !== SHELL_EXIT_OK) return code;
   const [from, to] = [seconds(delay.configuredMs), seconds(delay.shortestMs ?? 0)];
   if (from !== to) printShellInfo(shell, `changed the fencing delay from ${from} to ${to}`);

@@ -93,7 +93,7 @@ async function readLogFromDaemon(shell: CrmShell, fromMs: number): Promise<strin
   return parts.join('');
 }
 
-function missingForDisk({ node, disks = [] }: ClusterStatus): readonly string[] {
+function missingForDisk({ node, disks }: ClusterStatus): readonly string[] {
   if (!disks.some((each) => each.node === node)) return [];
   return [
     `${node} cannot record decisions while its disk is not writable, and deletes old ones if the disk is full (crm status)`,
@@ -104,10 +104,8 @@ function isRefused(cause: unknown): boolean {
   return hasErrorCode(cause, 'EACCES');
 }
 
-function missingDecisions(node: string, { code, message }: RpcFault): string {
-  return code === 'unknown-method'
-    ? `holdfastd on ${node} is an older version that does not record decisions: run crm cluster restart to complete the upgrade`
-    : `the decisions made by ${node} are unavailable: ${message}`;
+function missingDecisions(node: string, { message }: RpcFault): string {
+  return `the decisions made by ${node} are unavailable: ${message}`;
 }
 
 /** Events that are omitted because they are redundant or irrelevant. */

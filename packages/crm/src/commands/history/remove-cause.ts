@@ -18,7 +18,6 @@ type Scope = {
 /** Converts the matched words into removals, or returns undefined if they are not recognized. */
 type Reader = (words: Words, scope: Scope) => readonly CauseRemoval[] | undefined;
 
-// The patterns also accept the wording used by 0.2.0, which users may still have in scripts and notes.
 const UNCLEAN =
   '(?:must be fenced first|is lost and (?:not|has not been) (?:confirmed|proven) off)';
 const AWAY = '(?:is offline|is lost|is shutting down|is leaving|has not joined yet)';

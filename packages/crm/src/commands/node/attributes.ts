@@ -12,7 +12,6 @@ export async function newerAttributeValue(
   counted: string | undefined,
 ): Promise<string | undefined> {
   const read = await callDaemonFromShell(shell, 'attribute.query', { name });
-  // A 0.1.0 daemon does not support this query.
   const record = read.ok ? read.value.attributes[0] : undefined;
   const value = record?.values[node];
   if (record === undefined || record.isUtilization || value === counted) return undefined;

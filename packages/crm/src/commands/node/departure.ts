@@ -12,14 +12,11 @@ import { awaitLogicalSlots } from './slot-loss.ts';
 
 type Departure = Methods['node.forecast']['params'];
 
-/**
- * Set for a `cluster stop` that another node runs over SSH after its own forecast. Unlike an option, a variable does no
- * harm on a node with an older release.
- */
+/** Set for a `cluster stop` that another node runs over SSH after its own forecast. */
 export const FORECAST_SHOWN = 'HOLDFAST_FORECAST_SHOWN';
 
-/** An older daemon has no forecast, and the command itself reports the other errors. */
-const UNREPORTED: readonly RpcFault['code'][] = ['unknown-method', 'unreachable', 'forbidden'];
+/** The command itself reports these errors. */
+const UNREPORTED: readonly RpcFault['code'][] = ['unreachable', 'forbidden'];
 const LISTED_MAX = 10;
 
 /** Prints the warnings and returns the forecast, or undefined if there is none. */

@@ -37,8 +37,6 @@ type Source = {
 
 const LINES_DEFAULT = 50;
 const POLL_MS = 500;
-const OLD_DAEMON =
-  'the running daemon is an older version that does not keep resource logs; restart it to complete the upgrade';
 /** Errors that a retry cannot resolve. */
 const FINAL_ERRORS: ReadonlySet<string> = new Set([
   ...['forbidden', 'unknown-node', 'unknown-resource', 'invalid'],
@@ -133,7 +131,6 @@ async function printNewLines(
       continue;
     }
     const { code, message } = answer.fault;
-    if (code === 'unknown-method') return reportShellError(shell, OLD_DAEMON);
     // The configuration may name a node that has been removed from corosync.conf.
     const isFinal = code === 'unknown-node' ? printer.isOnlyNode : FINAL_ERRORS.has(code);
     if (isFinal) return reportShellDaemonFault(shell, answer.fault);

@@ -48,7 +48,7 @@ const EXPLAINERS: Readonly<Record<Topic, Explainer>> = {
       .filter((node) => isStatusNodeWrong(node) && !covered.includes(node.name))
       .map((node) => nodeProblem(facts, node));
   },
-  disks: ({ cluster: { disks = [] } }) => disks.map(explainDiskTrouble).map(problemOf),
+  disks: ({ cluster: { disks } }) => disks.map(explainDiskTrouble).map(problemOf),
   links: (facts, findings) =>
     downLinks(facts, subjectsOf(findings)).map((link) => problemOf(explainDownLink(facts, link))),
   resources: (facts, _, all) => resourceProblems(facts, all),

@@ -1,5 +1,5 @@
 /** `crm status services` and `crm status outages`. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { ok, type Result } from '@holdfast/base';
 import {
   type CrmStatusView,
   outagesText,
@@ -9,7 +9,7 @@ import {
 import type { RpcFault, ServiceOverview } from '@holdfast/ipc';
 import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
 
-/** A daemon of an earlier release and a user who may read only a part of the CIB get no incidents. */
+/** A user who may read only a part of the CIB gets no incidents. */
 export async function readServices(
   shell: CrmShell,
   status: StatusWithFindings,
@@ -23,11 +23,6 @@ export async function readOutagesText(
   { format, columns }: CrmStatusView,
 ): Promise<Result<string, RpcFault>> {
   const answer = await callDaemonFromShell(shell, 'cluster.outages', {});
-  if (!answer.ok && answer.fault.code === 'unknown-method')
-    return fail({
-      code: 'unsupported',
-      message: 'the record needs holdfastd 0.6.0 or later on this node',
-    });
   if (!answer.ok) return answer;
   return ok(
     format === 'json'

@@ -233,10 +233,5 @@ export async function applySettings(shell: CrmShell, settings: WebSettings): Pro
   await writeHostFile(webPaths(root).settings, text, { mode: 0o644 });
   const reloaded = await callDaemonFromShell(shell, 'web.reload', {});
   if (reloaded.ok || reloaded.fault.code === 'unreachable') return;
-  printShellWarning(
-    shell,
-    reloaded.fault.code === 'unknown-method'
-      ? 'holdfastd is an older version without a dashboard: run crm cluster restart to complete the upgrade'
-      : reloaded.fault.message,
-  );
+  printShellWarning(shell, reloaded.fault.message);
 }

@@ -118,7 +118,7 @@ export async function sendCibChange(
   const about = { user: shell.options.user, words: await typedWordsOfChange(shell, cib), ...limit };
   const texts = cibChangeTexts(read.cib, cib);
   const answer = await callDaemonFromShell(shell, 'cib.change', { ...texts, ...about });
-  // A daemon started before an upgrade may accept only complete documents.
+  // A CIB file accepts only complete documents.
   const isKnown = answer.ok || answer.fault.code !== 'unknown-method';
   return isKnown ? answer : replaceCib(shell, read.version, cib, limit);
 }

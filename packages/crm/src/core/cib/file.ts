@@ -33,7 +33,7 @@ export function openCibFile(shell: CrmShell, path: string): ShellCibFile {
 }
 
 function refuse(method: string, path: string): Result<never, RpcFault> {
-  // Respond like an older daemon, so that the shell falls back to sending the whole configuration.
+  // With this code, the shell sends the whole configuration.
   if (method.startsWith('cib.'))
     return fail({
       code: 'unknown-method',

@@ -10,7 +10,7 @@ import { typedWordsOfChange } from './recorded-commands.ts';
 /** This limit is higher than the number of reasons that the daemon retains. */
 const REASONS_MAX = 16;
 
-/** Reports a rejected commit. Errors, such as from an older daemon or an ACL denial, are ignored. */
+/** Reports a rejected commit. Errors, such as an ACL denial, are ignored. */
 export async function recordRefusedCommit(
   shell: CrmShell,
   { cib }: ConfigureDraft,

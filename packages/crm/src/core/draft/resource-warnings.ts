@@ -77,7 +77,6 @@ async function unitWarnings(
     .filter(({ agent }) => isServiceClass(agent?.class ?? '') || isGuestAgent(agent))
     .map(({ xmlId }) => xmlId);
   if (ids.length === 0 || shell.cibFile !== undefined) return [];
-  // An older daemon does not support this request.
   const answer = await callDaemonFromShell(shell, 'agent.units', {});
   return (answer.ok ? answer.value.warnings : [])
     .filter(({ resource }) => ids.includes(resource))

@@ -51,16 +51,12 @@ const KINDS_BY_PRECEDENCE: readonly ServiceFile['kind'][] = [
 ];
 const KEY_OR_CERTIFICATE = /\.(pem|crt|cer|key)$/;
 
-/** The list is empty while the local daemon is one of an earlier release. */
 export async function readServiceFiles(
   shell: CrmShell,
   resources?: readonly string[],
 ): Promise<Result<ServiceFileList, string>> {
   const list = await callDaemonFromShell(shell, 'resource.files', resources ? { resources } : {});
-  if (list.ok) return list;
-  return list.fault.code === 'unknown-method'
-    ? ok({ files: [], gaps: [] })
-    : fail(list.fault.message);
+  return list.ok ? list : fail(list.fault.message);
 }
 
 /** If `only` has paths, the comparison is limited to them and to what they lead to. */

@@ -8,7 +8,7 @@ const WELL: NodeHealthFacts = {
   node: 'haone',
   version: '0.1.0',
   nowMs: 0,
-  daemon: { members: ['haone'], links: [], warnings: [] },
+  daemon: { members: ['haone'], links: [], warnings: [], findings: [] },
   digests: { totem: 'a', key: 'k' },
   disks: [{ path: '/var/lib/holdfast', freeBytes: 1e10, freePercent: 50 }],
   bootUnits: ['holdfast.service'],
@@ -20,7 +20,7 @@ void t.test('each problem is reported with its fix', (t) => {
     nodes: [WELL, { ...WELL, node: 'hatwo' }],
     clockOffsetsMs: { hatwo: 900 },
   };
-  const daemon = { members: [], links: [], warnings: ['old'] };
+  const daemon = { members: [], links: [], warnings: [] };
   const findings = [newFinding('shared-power-switch', 'a race')];
   const second = (facts: Partial<NodeHealthFacts>): typeof base => ({
     ...base,
@@ -42,7 +42,6 @@ void t.test('each problem is reported with its fix', (t) => {
     ],
     [second({ hasWatchdog: false }), /no watchdog/],
     [{ ...base, clockOffsetsMs: { hatwo: -2500 } }, /2.5 s behind/],
-    [second({ daemon }), /old/],
     [
       { ...base, nodes: base.nodes.map((each) => ({ ...each, daemon: { ...daemon, findings } })) },
       /a race/,

@@ -3,7 +3,14 @@ import t from 'tap';
 import { given, NO_QUORUM } from '../../support/troubled-pair.js';
 
 const quorum = { ...NO_QUORUM, expectedVotes: 3, device: { votes: 1, counted: false } };
-const SERVER = { host: 'third', port: 5403, algorithm: 'ffsplit', votes: 1, counted: false };
+const SERVER = {
+  heuristics: null,
+  host: 'third',
+  port: 5403,
+  algorithm: 'ffsplit',
+  votes: 1,
+  counted: false,
+};
 
 void t.test(
   'no quorum override is suggested if the arbitrator votes for the other partition',

@@ -221,6 +221,8 @@ void t.test('status reports each problem once, with its start time and fixes', a
     state: 'down',
     rttMs: null,
     downs: 1,
+    address: '',
+    localAddress: '',
     sinceMs: NOW,
   } as const;
   const ring = {

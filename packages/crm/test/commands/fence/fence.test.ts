@@ -18,6 +18,7 @@ function good(atMs: number): FencePath['last'] {
 }
 
 const TARGET: FencingStatus['targets'][number] = {
+  isMember: true,
   node: 'hatwo',
   levels: [['bmc2'], ['pdu1', 'pdu2']],
   attempts: null,

@@ -3,7 +3,8 @@ import t from 'tap';
 import { crm } from '../../support/crm.js';
 import { fakeDaemon } from '../../support/fake-daemon.js';
 
-const OLD = {
+const DELAY = {
+  risk: null,
   protects: 'haone',
   configuredMs: 10_000,
   shortestMs: 4000,
@@ -26,17 +27,16 @@ primitive derived @common`;
   const { epoch } = daemon;
   for (const [delay, expected] of [
     [undefined, { code: 0, err: 'nothing was changed' }],
-    [OLD, { code: 1, err: '0.5.0 or later' }],
     [
-      { ...OLD, shortestMs: null, changes: [], commands: ['a drill'] },
+      { ...DELAY, shortestMs: null, changes: [], commands: ['a drill'] },
       { code: 1, err: 'first run a drill' },
     ],
     [
-      { ...OLD, changes: changesOf('derived') },
+      { ...DELAY, changes: changesOf('derived') },
       { code: 1, err: 'pcmk_delay_max of derived comes from a template' },
     ],
     [
-      { ...OLD, changes: changesOf('pdu') },
+      { ...DELAY, changes: changesOf('pdu') },
       { code: 0, err: 'changed the fencing delay from', out: /^\{.*\}\n$/s },
     ],
   ] as const) {

@@ -274,7 +274,7 @@ void t.test('other nodes are queried over SSH, and those that fail are reported'
   t.match(shell.said.out, '1@hatwo  ');
   answer = { code: 1, stdout: Buffer.from(''), stderr: 'ERROR: "history" of crmsh is not here: …' };
   await other.runCommand('history', 'list');
-  t.match(shell.said.err, /from hatwo is unavailable: .* an older Holdfast version/);
+  t.match(shell.said.err, /from hatwo is unavailable: .* no valid result/);
 });
 
 void t.test(

@@ -70,7 +70,9 @@ void t.test('a cluster that could not fail over is rejected before any change', 
   }
   setState({});
   daemon.fencing = {
-    targets: [{ node: 'hatwo', levels: [], isHeld: false, budgetMs: 0, attempts: null }],
+    targets: [
+      { node: 'hatwo', levels: [], isMember: true, isHeld: false, budgetMs: 0, attempts: null },
+    ],
     paths: [],
   };
   t.equal(await run(), 1);
@@ -146,6 +148,7 @@ void t.test(
       });
       daemon.failover = {
         ...{ state: 'not-ready', nodes, sinceMs: 0, isCurrent: true, overrides: [] },
+        ...{ isProven: false, unproven: [] },
         causes: causes.map((each) => ({ ...each, sinceMs: 0, by: null })),
       };
       return resourceProgress(valueOf(await readStatusWithFindings(shell.place.shell)), GOAL);

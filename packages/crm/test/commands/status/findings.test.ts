@@ -31,6 +31,7 @@ function list(
     ...input,
     fencing: { targets: [], paths: [] },
     now: new Date(now),
+    reported: [],
     ...more,
   })
     .filter(({ code }) => code !== 'fencing-advice')
@@ -93,7 +94,9 @@ void t.test("an agent's warning is an outage only on the instance that serves", 
 });
 
 void t.test('the fencing paths', (t) => {
-  const targets = [{ node: 'a', levels: [], attempts: null, isHeld: false, budgetMs: 1 }];
+  const targets = [
+    { node: 'a', levels: [], attempts: null, isMember: true, isHeld: false, budgetMs: 1 },
+  ];
   const path = { target: 'a', device: 'pdu', executor: 'b', goodAtMs: null, last: null };
   const last = { kind: 'asked', isGood: false, words: '', tookMs: 0, atMs: 0 } as const;
   const fenced = (device: string, ...paths: readonly FencePath[]): string =>
@@ -118,6 +121,8 @@ void t.test('a forecast that has failed or is out of date', (t) => {
     state: 'unknown',
     isCurrent: true,
     sinceMs: 0,
+    isProven: false,
+    unproven: [],
     nodes: [],
     causes: [],
     overrides: [],
@@ -129,6 +134,8 @@ void t.test('a forecast that has failed or is out of date', (t) => {
     text: '',
     fix: null,
     sinceMs: 0,
+    isProven: false,
+    unproven: [],
     by: null,
     nodes: [],
   }));

@@ -27,7 +27,7 @@ export async function apiReadiness(
     ...readiness,
     nodes: readiness.nodes.map((each) => ({ ...each, moves: [], lost: [] })),
     causes: readiness.causes.map((each) => ({ ...withoutDetails(each), by: null })),
-    unproven: (readiness.unproven ?? []).map(withoutDetails),
+    unproven: readiness.unproven.map(withoutDetails),
     overrides: [],
     ...(readiness.rehearsal && { rehearsal: { ...readiness.rehearsal, text: HIDDEN } }),
   };

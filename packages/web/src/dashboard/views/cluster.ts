@@ -66,7 +66,7 @@ export const clusterView: Query<ClusterView> = async (
   return ok({ ...view, ...(await serviceView(caller, facts)) });
 };
 
-/** A daemon of an earlier release and a user who may read only a part of the CIB get the rows alone. */
+/** A user who may read only a part of the CIB gets the rows alone. */
 async function serviceView(
   { client }: EmbeddedCaller,
   facts: Parameters<typeof serviceOverview>[0],

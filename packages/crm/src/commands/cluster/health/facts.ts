@@ -19,9 +19,9 @@ export type NodeHealthFacts = HostFacts & {
   readonly daemon: {
     readonly members: readonly string[];
     readonly links: readonly LinkRecord[];
+    /** 0.6.0 requires this field. Remove in 0.8.0. */
     readonly warnings: readonly string[];
-    /** Absent before 0.5.0. */
-    readonly findings?: readonly Finding[];
+    readonly findings: readonly Finding[];
   } | null;
   /** Checksums of the corosync.conf sections and of the key, by name. */
   readonly digests: Readonly<Record<string, string>>;
@@ -50,7 +50,7 @@ export async function collectHealthFacts(
           members: status.value.ring.members,
           links: status.value.ring.links,
           warnings: status.value.warnings,
-          ...(findings && { findings }),
+          findings: findings ?? [],
         }
       : null,
     digests,

@@ -77,9 +77,7 @@ function daemonFindings({ node, daemon }: NodeHealthFacts): readonly Finding[] {
         fix: 'crm cluster start',
       }),
     ];
-  return (
-    daemon.findings ?? daemon.warnings.map((text) => newFinding('daemon-warning', text, { node }))
-  );
+  return daemon.findings;
 }
 
 /** Reports differences in versions, corosync.conf sections and keys, which must be the same on all nodes. */

@@ -18,7 +18,6 @@ export async function awaitMembers(
     if (status.ok && isReady(status.value, members)) return status;
     if (monotonicNow() > end) {
       const seen = status.ok ? status.value.ring.members.join(', ') : status.fault.message;
-      // A joining host that runs 0.2.0 recognizes the timeout by this wording.
       return fail(`${members.join(' and ')} did not meet within ${timeoutMs / 1000} s (${seen})`);
     }
     await sleep(LOOK_EVERY_MS);

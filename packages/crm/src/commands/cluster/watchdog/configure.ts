@@ -31,7 +31,7 @@ type WatchdogRequest = {
   readonly isDryRun: boolean;
 };
 
-type Armed = { readonly code: ShellExitCode; readonly wasArmed?: boolean | undefined };
+type Armed = { readonly code: ShellExitCode; readonly wasArmed?: boolean };
 
 const CONSEQUENCES = `A watchdog resets its node if the daemon fails, or if the node loses both its peers and the arbitrator.
 A watchdog level also turns off some shortcuts of a failover; see docs/operate/watchdog.md.

@@ -144,7 +144,7 @@ async function listFilesToCompare(
       ({ path }) => path.includes('/systemd/') && differing.every((each) => each.path !== path),
     )
     .map(({ path }) => path);
-  // A daemon of an earlier release has no list, and reports only digests.
+  // A member whose list is missing has reported only digests.
   const unlisted = differing
     .filter(({ path, mustMatch }) => mustMatch && files.every(({ source }) => source !== path))
     .filter(() => files.length === 0 || gaps.length > 0)

@@ -192,11 +192,10 @@ void t.test('a join does not start while another member is unreachable', async (
   );
 });
 
-void t.test('a membership timeout is recognized by its flag, or by the wording of 0.2.0', (t) => {
+void t.test('a membership timeout is recognized by its flag', (t) => {
   const isTimeout = (answer: object): boolean =>
     parseAdmissionAnswer('haone', JSON.stringify(answer)).isMembershipTimeout === true;
   t.ok(isTimeout({ ...fail('any wording'), isMembershipTimeout: true }));
-  t.ok(isTimeout(fail('hatwo did not meet within 30 s (haone)')));
   t.notOk(isTimeout(fail('the disk is full')));
   t.end();
 });

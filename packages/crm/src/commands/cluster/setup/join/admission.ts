@@ -77,13 +77,13 @@ export type AdmissionAnswers = SshAnswers & {
     readonly members: readonly string[];
     /** Setup answers for the new node, derived from the existing fence devices. */
     readonly known: SetupAnswers;
-    /** Whether every node needs a watchdog. Older members omit this field. */
-    readonly needsWatchdog?: boolean;
+    /** Whether every node needs a watchdog. */
+    readonly needsWatchdog: boolean;
     readonly hasArbitrator?: boolean;
-    /** The systemd units that only the cluster may start. Older members omit this field. */
-    readonly units?: readonly string[];
-    /** The member's own addresses that could become links. Members before 0.6.0 omit this field. */
-    readonly networks?: readonly HostAddress[];
+    /** The systemd units that only the cluster may start. */
+    readonly units: readonly string[];
+    /** The member's own addresses that could become links. */
+    readonly networks: readonly HostAddress[];
     /** Wall-clock time in milliseconds since the epoch. */
     readonly now: number;
   };
@@ -91,7 +91,7 @@ export type AdmissionAnswers = SshAnswers & {
     readonly conf: string;
     /** The key in base64, or an empty string if there is no key file. */
     readonly key: string;
-    /** Arbitrator certificates in base64, keyed by path relative to the root. Older members omit this field. */
+    /** Arbitrator certificates in base64, keyed by path relative to the root. Absent without an arbitrator. */
     readonly certificates?: Readonly<Record<string, string>>;
   };
   readonly admit: { readonly members: readonly string[] };

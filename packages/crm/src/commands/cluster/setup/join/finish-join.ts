@@ -198,7 +198,7 @@ function describeFenceKind(
   others: readonly string[],
 ): readonly string[] {
   if (way === undefined) return [];
-  const isNewNeed = way.needsWatchdog && needsWatchdog === false;
+  const isNewNeed = way.needsWatchdog && !needsWatchdog;
   const caveat = fenceKindCaveat(way, hasArbitrator, needsWatchdog);
   return [
     ...(caveat === undefined ? [] : [caveat]),

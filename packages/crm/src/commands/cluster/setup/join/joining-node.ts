@@ -270,7 +270,7 @@ async function carryOutJoin(
 
 async function setUpHost(
   shell: CrmShell,
-  { units = [], members }: Cluster,
+  { units, members }: Cluster,
   steps: readonly SetupStep[],
   record: SetupRecord,
 ): Promise<Result<SetupRecord, string>> {

@@ -35,7 +35,7 @@ const UNANSWERED = '';
 /** A larger cluster needs the addresses of all nodes, so it gets no proposal. */
 export async function chooseLinks(
   shell: CrmShell,
-  { node, nodes, networks = [] }: Cluster,
+  { node, nodes, networks }: Cluster,
   host: JoiningHost,
 ): Promise<Result<LinkChoice, readonly string[]>> {
   const shared =
@@ -96,7 +96,7 @@ export async function deadLinkRisks(
     );
     if (dead.length === 0 || monotonicNow() > end)
       return dead.map(
-        ({ link, node, address = '' }) =>
+        ({ link, node, address }) =>
           `link ${link} does not reach ${node} at ${address}: check its cable and the firewall, or run crm corosync link remove ${link} && crm corosync push && crm corosync reload`,
       );
     await sleep(POLL_MS);

@@ -38,7 +38,7 @@ export async function publishMemberReport<Name extends ReportName>(
   const update = {
     kind: 'set',
     name: { exact: `${PREFIX}${name}` },
-    node: node ?? ownName(world.parts.node),
+    node: node ?? nodeName(ownName(world.parts.node)),
     value: report === null ? null : JSON.stringify(report),
     isPrivate: true,
   } as const;
@@ -61,12 +61,13 @@ export function listReport<Entry>(entries: readonly Entry[]): { entries: readonl
   return entries.length === 0 ? null : { entries };
 }
 
-function ownName({ controller: { config } }: NodeMachine): NodeName {
-  return config.names.get(config.self) ?? nodeName('');
+function ownName({ controller: { config } }: NodeMachine): string {
+  return config.names.get(config.self) ?? '';
 }
 
+/** `member` may be empty, as the name of the DC is while there is none. */
 function reportText({ controller }: NodeMachine, name: ReportName, member: string): string | null {
-  const state = attributesHere(controller).nodes.get(nodeName(member));
+  const state = attributesHere(controller).nodes.get(member as NodeName);
   return state === undefined ? null : newestAttribute(state, `${PREFIX}${name}`);
 }
 

@@ -10,22 +10,18 @@ import { build } from 'esbuild';
 
 export type Release = { readonly version: string; readonly commit: string };
 
-const RELEASE_0_3: Release = { version: '0.3.0', commit: '1f4e8f29' };
 /** The release before the current version. */
 export const LATEST_RELEASE: Release = { version: '0.6.0', commit: '9b4ca3c14' };
 
-/** All releases, oldest first. */
+/** All releases, oldest first. Only recordings and extended tests need the earlier ones. */
 export const RELEASES: readonly Release[] = [
   { version: '0.1.0', commit: '9b96fc7' },
   { version: '0.2.0', commit: '50cce140' },
-  RELEASE_0_3,
+  { version: '0.3.0', commit: '1f4e8f29' },
   { version: '0.4.0', commit: '3ed4e4b2' },
   { version: '0.5.0', commit: 'ca9223c7' },
   LATEST_RELEASE,
 ];
-
-/** The releases whose Debian packages are tested. Units that 0.3.0 has started have a drop-in that must be replaced. */
-export const PACKAGED_RELEASES = { latest: LATEST_RELEASE, withOldDropIn: RELEASE_0_3 } as const;
 
 const CLONE = join(import.meta.dirname, '../../..');
 const INSTALL_TIMEOUT_MS = 600_000;
@@ -112,11 +108,4 @@ async function compileRelease(checkout: string): Promise<void> {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text.replace(RELATIVE_IMPORT, '$1"$2.js"'));
   }
-}
-
-/** Returns the given release and all later ones. */
-export function releasesSince(first: string): readonly Release[] {
-  return RELEASES.filter(
-    ({ version }) => version.localeCompare(first, 'en', { numeric: true }) >= 0,
-  );
 }

@@ -1,4 +1,4 @@
-/** Tests tickets, fencing, shutdown and the client library across releases. */
+/** Tests tickets, fencing, resuming and the client library across releases. */
 import { runCases } from './cases/table.ts';
 
-runCases('features', 'release');
+runCases('features');

@@ -1,4 +1,4 @@
 /** Runs services in a pair of a released and a current daemon. */
 import { runCases } from './cases/table.ts';
 
-runCases('services', 'release');
+runCases('services');

@@ -2,7 +2,7 @@
  * Runs two daemons of a given checkout on loopback addresses in a temporary directory, and provides common user
  * operations on them.
  */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -17,8 +17,6 @@ export const RELEASED = join(CHECKOUT, 'test/compatibility/released');
 export const NODES = ['haone', 'hatwo'] as const;
 export const CRM = 'packages/crm/dist/main.js';
 export const HOLDFASTD = 'packages/daemon/dist/main.js';
-
-const LAB = '{"name":"small","machines":[{"name":"haone"}],"devices":[]}';
 
 export type Pair = {
   readonly checkout: string;
@@ -41,9 +39,6 @@ export function preparePair(checkout: string, hasState: boolean): Pair {
     if (hasState)
       cpSync(join(RELEASED, 'state', node.name), stateOf(folder, node.name), { recursive: true });
   }
-  writeFileSync(join(folder, 'disk'), Buffer.alloc(1 << 20));
-  writeFileSync(join(folder, 'lab.json'), LAB);
-  writeFileSync(join(folder, 'script.crm'), 'help\n');
   return { checkout, folder, cluster };
 }
 
@@ -139,11 +134,6 @@ export async function readPersistentState(pair: Pair): Promise<Readonly<Record<s
   const { quorum } = (await read('cluster.status')) ?? {};
   const { expectedVotes } = quorum as { readonly expectedVotes: number };
   return { configuration: xml, fences: entries, provenPaths: paths, expectedVotes };
-}
-
-/** Returns the parameter names in an agent's metadata. */
-export function parameterNames(xml: string): readonly string[] {
-  return [...xml.matchAll(/<parameter name="([^"]+)"/g)].map(([, name = '']) => name);
 }
 
 /** Runs a program from the checkout as a user on the first node would. */

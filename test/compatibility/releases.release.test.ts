@@ -1,4 +1,4 @@
-/** Upgrades a running pair from every release. */
+/** Upgrades a running pair from the previous release. */
 import { runCases } from './cases/table.ts';
 
-runCases('upgrade', 'release');
+runCases('upgrade');

@@ -19,4 +19,4 @@ for (const version of ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0'])
 
 void t.test('0.5.0: recorded setups', OPTIONS, (t) => testSetups(t, '0.5.0'));
 
-runCases('state', 'release');
+runCases('state');

@@ -62,7 +62,7 @@ const onOldestNode = (step) => ({
 
 /** Downloads and builds what several steps share. They run without network access. */
 export const PREPARATION = {
-  name: "earlier releases, the arm64 runtime and the site's generator",
+  name: "the previous release, the arm64 runtime and the site's generator",
   command: [
     'node test/dist-test/compatibility/build-releases-main.js',
     `node --input-type=module -e "(await import('./tools/build/runtime.mjs')).fetchRuntime('arm64')"`,

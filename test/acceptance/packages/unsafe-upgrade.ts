@@ -1,6 +1,6 @@
 /**
  * Upgrades pairs that were configured by hand with the unsafe defaults of 0.6.0, node by node and under a writing
- * client, and then causes the failures that those defaults did not survive.
+ * client. The database is also downgraded once. Then causes the failures that those defaults did not survive.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
@@ -67,14 +67,18 @@ async function installRelease(hosts: SystemdHosts): Promise<void> {
 }
 
 /** `settle` waits until the pair could lose either node. */
-async function upgradeInTurn(hosts: SystemdHosts, settle: () => Promise<void>): Promise<void> {
+async function upgradeInTurn(
+  hosts: SystemdHosts,
+  settle: () => Promise<void>,
+  { version, file } = { version: installedVersion(), file: '/srv/holdfast/holdfast_*' },
+): Promise<void> {
   await settle();
   for (const host of [hosts.two, hosts.one]) {
-    log(`upgrading ${host.name}`);
-    await host.install('/srv/holdfast/holdfast_*');
+    log(`installing ${version} on ${host.name}`);
+    await host.install('--allow-downgrades', file);
     await host.must('systemctl restart holdfast');
     const daemon = await host.must('ps -o args= "$(systemctl show -P MainPID holdfast)"');
-    assert.match(daemon, new RegExp(`/holdfast/${installedVersion()}-`));
+    assert.match(daemon, new RegExp(`/holdfast/${version}-`));
     await untilPairOnline(hosts);
     await settle();
   }
@@ -137,6 +141,11 @@ async function upgradeDatabase(hosts: SystemdHosts, writer: Writer): Promise<voi
     await client.until(psql("select state || ' ' || sync_state from pg_stat_replication"), state);
   };
   await untilReplicating(/streaming async/);
+  await upgradeInTurn(hosts, untilReplicating);
+  await upgradeInTurn(hosts, untilReplicating, {
+    version: LATEST_RELEASE.version,
+    file: '/srv/share/released.deb',
+  });
   await upgradeInTurn(hosts, untilReplicating);
   const status = await one.must('crm fence status');
   log(status);

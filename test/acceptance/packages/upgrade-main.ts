@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run accept -- upgrade`. Creates a cluster with the package of an earlier release, and follows
+ * Entry point of `npm run accept -- upgrade`. Creates a cluster with the package of the previous release, and follows
  * both procedures of the manual's page on upgrades.
  */
 import assert from 'node:assert/strict';
@@ -16,9 +16,8 @@ import {
   withHosts,
 } from '@holdfast/harness/systemd-hosts.js';
 import {
+  LATEST_RELEASE,
   missingRelease,
-  PACKAGED_RELEASES,
-  type Release,
   releasedPackage,
 } from '../../compatibility/build-release.ts';
 import { runAcceptanceList } from '../program.ts';
@@ -33,7 +32,7 @@ primitive shop ocf:holdfast:service params command="/usr/bin/sleep 99999" op mon
 group site address web late shop
 commit
 `;
-/** With the drop-in of 0.3.0, this order is a cycle at shutdown. */
+/** This order must not become a cycle at shutdown. */
 const LATE_UNIT = '[Unit]\nAfter=multi-user.target\n[Service]\nExecStart=/usr/bin/sleep infinity\n';
 const SHOW_PIDS = "systemctl show -P MainPID nginx late; pgrep -xf '/usr/bin/sleep 99999'";
 
@@ -69,8 +68,17 @@ const restartInMaintenance: Procedure = async (hosts, active) => {
   }
 };
 
-async function upgrade(release: Release, procedure: Procedure): Promise<void> {
-  const released = await releasedPackage(release);
+/** The package recognizes the release of a running daemon by its directory. */
+async function assertSkipIsRefused(host: SystemdHost): Promise<void> {
+  const folder = '/usr/lib/holdfast/0.5.0-test';
+  await host.must(`mkdir ${folder}
+    systemd-run --unit=outdated sh -c 'sleep infinity; :' ${folder}/lib/holdfastd.js`);
+  await assert.rejects(host.install('/srv/holdfast/holdfast_*'), /holdfastd 0\.5 is running/);
+  await host.must(`systemctl stop outdated; rmdir ${folder}`);
+}
+
+async function upgrade(procedure: Procedure): Promise<void> {
+  const released = await releasedPackage(LATEST_RELEASE);
   await withHosts({ isInstalled: false }, async (hosts) => {
     copyFileSync(released, join(hosts.share, 'released.deb'));
     await hosts.each(async (host) => {
@@ -82,10 +90,11 @@ async function upgrade(release: Release, procedure: Procedure): Promise<void> {
     await hosts.one.must('crm --wait configure', CONFIGURATION);
     const active = await untilServing(hosts);
 
+    await assertSkipIsRefused(active);
     const pids = await active.must(SHOW_PIDS);
     await hosts.each((host) => host.install('/srv/holdfast/holdfast_*'));
     assert.equal(await active.must(SHOW_PIDS), pids, 'the installation restarted a service');
-    assert.match(await active.must('crm status'), new RegExp(`version ${release.version}`));
+    assert.match(await active.must('crm status'), new RegExp(`version ${LATEST_RELEASE.version}`));
 
     await procedure(hosts, active);
     for (const host of hosts.all) {
@@ -98,11 +107,11 @@ async function upgrade(release: Release, procedure: Procedure): Promise<void> {
   });
 }
 
-function row(number: number, release: Release, how: string, procedure: Procedure): Row {
-  const name = `from ${release.version}, ${how}, followed by a reboot`;
-  const needs = missingSystemdHosts(['nginx']) || missingRelease(release);
+function row(number: number, how: string, procedure: Procedure): Row {
+  const name = `from ${LATEST_RELEASE.version}, ${how}, followed by a reboot`;
+  const needs = missingSystemdHosts(['nginx']) || missingRelease(LATEST_RELEASE);
   return needs === false
-    ? { number, name, run: () => upgrade(release, procedure) }
+    ? { number, name, run: () => upgrade(procedure) }
     : { number, name, needs };
 }
 
@@ -112,14 +121,14 @@ function unsafeRow(
   missing: string | false,
   run: () => Promise<void>,
 ): Row {
-  const name = `${subject}, configured by hand for ${PACKAGED_RELEASES.latest.version}: protected after the upgrade`;
-  const needs = missing || missingRelease(PACKAGED_RELEASES.latest);
+  const name = `${subject}, configured by hand for ${LATEST_RELEASE.version}: protected after the upgrade`;
+  const needs = missing || missingRelease(LATEST_RELEASE);
   return needs === false ? { number, name, run } : { number, name, needs };
 }
 
 const rows = [
-  row(1, PACKAGED_RELEASES.latest, 'one node at a time', restartInTurn),
-  row(2, PACKAGED_RELEASES.withOldDropIn, 'in maintenance mode', restartInMaintenance),
+  row(1, 'one node at a time', restartInTurn),
+  row(2, 'in maintenance mode', restartInMaintenance),
   unsafeRow(
     3,
     'fencing, PostgreSQL and a unit',

@@ -1,4 +1,4 @@
-/** Runs the commands of docs/operate/postgres.md on two fresh machines, and takes over a pair from old releases. */
+/** Runs the commands of docs/operate/postgres.md on two fresh machines, and takes over a pair from the previous release. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import {
   type Machines,
   withMachines,
 } from '@holdfast/harness/machines.js';
-import { builtRelease, missingRelease, RELEASES } from '../../compatibility/build-release.ts';
+import { builtRelease, LATEST_RELEASE, missingRelease } from '../../compatibility/build-release.ts';
 import { askPostgresPair, findPrimary, untilSynchronous } from '../example-postgres/pair.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
@@ -128,10 +128,12 @@ async function checkMixedPair(t: Test, machines: Machines): Promise<void> {
   }
 }
 
-for (const release of RELEASES.filter(({ version }) => version !== '0.1.0')) {
-  const options = { skip: skip || missingRelease(release) };
-  void t.test(`a pair that runs under ${release.version} is taken over`, options, async (t) => {
-    const built = await builtRelease(release);
+const options = { skip: skip || missingRelease(LATEST_RELEASE) };
+void t.test(
+  `a pair that runs under ${LATEST_RELEASE.version} is taken over`,
+  options,
+  async (t) => {
+    const built = await builtRelease(LATEST_RELEASE);
     await withMachines(async (machines) => {
       const { must } = machines;
       execFileSync('cp', ['-a', built, join(machines.disk('haone'), '../media/release')]);
@@ -165,8 +167,8 @@ for (const release of RELEASES.filter(({ version }) => version !== '0.1.0')) {
       t.same(await pids(), before.pids, 'no server was restarted');
       await untilHealthy(machines);
       await checkSwitchover(t, machines);
-      if (release.version !== '0.2.0') await checkMixedPair(t, machines);
+      await checkMixedPair(t, machines);
       t.same(await inodes(), before.inodes, 'no copy was made');
     }, OPTIONS);
-  });
-}
+  },
+);

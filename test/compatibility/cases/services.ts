@@ -32,7 +32,6 @@ async function addService(t: Test, pair: Pair): Promise<() => number> {
   installAgent(pair, 'haone', CHECKOUT);
   installAgent(pair, 'hatwo', pair.checkout);
   const node = pair.cluster.node('haone');
-  // The nodes share a process table, and 0.1.0 does not mark its processes, so hatwo must not recognize the command.
   const script = `#!/bin/sh\necho >>"$0.starts"\nexec sh -c 'while [ -e "$0" ]; do sleep 1; done' "$0"\n`;
   const lines = [
     `primitive shop ocf:holdfast:service params command=${node.write('shop', script, 0o755)} op monitor interval=10s`,

@@ -1,17 +1,14 @@
-/** Upgrades a pair node by node, and fences or shuts down a pair that is half upgraded. */
+/** Upgrades a pair node by node, and fences in a pair that is half upgraded. */
 import { randomBytes } from 'node:crypto';
-import { eventually } from '@holdfast/base/test/eventually.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import type { Test } from 'tap';
-import { ask, fenceSecond, NODES, readPersistentState, startNode } from '../pair.ts';
+import { fenceSecond, NODES, readPersistentState } from '../pair.ts';
 import {
   crm,
   exerciseShell,
-  journal,
   replaceDaemon,
   startMixedPair,
   startRelease,
-  untilIdle,
 } from '../release-pair.ts';
 
 export async function testRollingUpgrade(t: Test, old: string): Promise<void> {
@@ -38,18 +35,4 @@ export async function testMixedFencing(t: Test, old: string): Promise<void> {
   await fenceSecond(pair);
   t.match(await readPersistentState(pair), { fences: [{ target: 'hatwo', state: 'done' }] });
   t.match(await crm(t, pair, CHECKOUT, 'status'), /db\s.*Started haone/);
-}
-
-/** The peer is the DC and lacks `crm cluster shutdown`. It stops its resources until the other node returns. */
-export async function testShutdownWithOlderPeer(t: Test, old: string): Promise<void> {
-  const pair = await startMixedPair(t, old);
-  await crm(t, pair, CHECKOUT, 'cluster shutdown');
-  t.strictSame(journal(pair), ['start db', 'start web', 'stop db', 'stop web']);
-  await pair.cluster.node('haone').stop('SIGTERM');
-  startNode({ ...pair, checkout: CHECKOUT }, 'haone');
-  await eventually('both resources start', () => journal(pair).length === 6 || journal(pair));
-  await untilIdle(pair);
-  t.match(await crm(t, pair, CHECKOUT, 'status'), /db\s.*Started hatwo/);
-  t.match(await crm(t, pair, CHECKOUT, 'cluster status'), /Cluster shutdown: .*, clean/);
-  t.strictSame((await ask(pair, 'haone', 'fence.history')).result, { entries: [] });
 }

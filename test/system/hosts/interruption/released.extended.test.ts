@@ -10,7 +10,7 @@ import {
 import t from 'tap';
 import {
   missingRelease,
-  PACKAGED_RELEASES,
+  LATEST_RELEASE,
   releasedPackage,
 } from '../../../compatibility/build-release.ts';
 import { advisedCommand, runUntilKilled } from './interrupt.ts';
@@ -23,7 +23,7 @@ import {
   SETUP_SHOP,
 } from './shop.ts';
 
-const release = PACKAGED_RELEASES.latest;
+const release = LATEST_RELEASE;
 const skip = missingSystemdHosts(['postgresql']) || missingRelease(release);
 
 void t.test('setups that 0.5.0 has begun', { skip }, async (t) => {

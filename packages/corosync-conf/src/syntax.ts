@@ -101,6 +101,8 @@ function readLine(open: OpenSection[], raw: string, line: number, found: ConfFin
     addFault(found, { line, key: '' }, what, 'shorten it');
     return true;
   }
+  if (text.includes('\uFFFD'))
+    addFault(found, { line, key: '', value: shown(text) }, INVALID_BYTES.what, INVALID_BYTES.fix);
   if (text.includes('{')) return openSection(open, text, line, found);
   if (text.includes(':')) return readEntry(open, text, line, found);
   if (text.includes('}')) return closeSection(open, text, line, found);
@@ -159,8 +161,6 @@ function readEntry(open: OpenSection[], text: string, line: number, found: ConfF
     );
     return true;
   }
-  if (value.includes('\uFFFD'))
-    addFault(found, { line, key, value: shown(value) }, INVALID_BYTES.what, INVALID_BYTES.fix);
   if (PASTED_CHARACTERS.test(value)) {
     const what = 'contains special characters that will become part of the value';
     addWarning(

@@ -182,6 +182,7 @@ void t.test('a byte-order mark and CRLF are accepted, and UTF-16 and CR are reje
   t.match(faults(conf({ totem: 'keyfile: /k\uFFFDy' })), [
     /^c:\d+: .*keyfile.* contains bytes that are not valid UTF-8.*; retype/,
   ]);
+  t.match(faults(conf({ totem: '\uFFFDtoken: 900' })), [/not valid UTF-8/], 'also in a key');
   t.same(faults(SEED.replaceAll('\n', '\r')), [
     'c:1: the file uses CR-only line endings; save it as plain text in UTF-8.',
   ]);

@@ -95,7 +95,7 @@ const preflight = record({
   problems: list(record({ code: text, message: text })),
   /** The obstacle to a live migration, which does not prevent a failover. */
   migration: optional(text),
-  /** 0.6.0 sends the digest of a file that has a basis as `value`. Remove that field after 0.7.0. */
+  /** 0.6.0 sends the digest of a file that has a basis as `value`. Remove in 0.8.0. */
   files: list(
     record({ name: text, path: text, digest: text, basis: optional(text), value: optional(text) }),
   ),

@@ -8,8 +8,11 @@ import {
   isSameChange,
   NO_CHANGE_RECORDS,
   parseChangeRecords,
+  SETUP_DIRECTORY,
 } from '@holdfast/crm-status';
-import { type NodePair, onBothNodes, type RecipeNode } from './nodes.ts';
+import { type NodePair, onBothNodes, type RecipeNode, runScript } from './nodes.ts';
+
+const REMOVE_CONVERTED_FILES = `cd ${SETUP_DIRECTORY} && rm -f service.json postgres.json vm.json kubernetes.json compose/*/pending`;
 
 /** `isDivergent` is set if one node has missed the last write, or has been replaced. */
 export type StoredChanges = ChangeRecords & { readonly isDivergent: boolean };
@@ -43,9 +46,11 @@ function writeCopies(
   { format, serial, records, converted }: ChangeRecords,
 ): Promise<Result<unknown, string>> {
   const text = JSON.stringify({ format, serial, records, converted });
-  return onBothNodes(nodes, async ({ name, access }) => {
-    const result = await access.writeFile(CHANGE_RECORDS_PATH, text, 0o600);
-    return result.ok ? result : fail(`${name}: ${result.fault}`);
+  return onBothNodes<unknown>(nodes, async (node) => {
+    const result = await node.access.writeFile(CHANGE_RECORDS_PATH, text, 0o600);
+    if (!result.ok) return fail(`${node.name}: ${result.fault}`);
+    // A peer with 0.6.0 would offer to roll back a finished setup from its unconverted copy. Remove in 0.8.0.
+    return converted === undefined ? result : runScript(node, REMOVE_CONVERTED_FILES);
   });
 }
 

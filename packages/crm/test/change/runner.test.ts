@@ -116,3 +116,13 @@ void t.test('a node with an older or damaged copy gets the newer one', async (t)
   files.set(two, '{"format":2,"serial":99}');
   t.equal(await run({ options: { name: 'wiki' } }), 1, 'a later format is not overwritten');
 });
+
+void t.test('a setup that one node has converted loses its old file on the other', async (t) => {
+  const { files, commands, run } = await withUnfinishedShop(t);
+  const path = `haone:${CHANGE_RECORDS_PATH}`;
+  const stored = JSON.parse(files.get(path) ?? '') as object;
+  files.set(path, JSON.stringify({ ...stored, serial: 50, converted: ['digest'] }));
+  t.equal(await run(), 0);
+  t.match(commands.join('\n'), /^hatwo: .* rm -f service\.json/m);
+  t.match(files.get(`hatwo:${CHANGE_RECORDS_PATH}`), '"records":[],"converted":["digest"]');
+});

@@ -68,10 +68,9 @@ export async function fixture(
     return Promise.resolve(
       ok({
         target: { host, port: 22, user: 'root' },
-        run: ([, , script = '', , path = '']) => {
+        run: ([, , script = '']) => {
           const command = script.split('\n').at(-1) ?? '';
-          if (command.startsWith('rm -f')) files.delete(`${node}:${path}`);
-          if (command.includes('do-')) commands.push(`${node}: ${command}`);
+          if (/do-|rm -f service\.json/.test(command)) commands.push(`${node}: ${command}`);
           if (failing.has(command)) return Promise.resolve(fail('the connection was lost'));
           const [, output = 'streaming hatwo\n'] =
             [...outputs].find(([text]) => script.includes(text)) ?? [];

@@ -35,7 +35,7 @@ void t.test(
     const status = await first.call('cluster.status', {});
     t.match(
       status.ok ? status.value.warnings.join('\n') : '',
-      /two_node is set, but no fence device is in use: if the nodes lose contact/,
+      /cluster traffic is neither encrypted nor authenticated/,
     );
     t.match(cluster.node('haone').log(), /no longer waiting for absent nodes: requested on haone/);
 

@@ -166,7 +166,7 @@ export const FINDING_CODES = {
   'low-disk-space': attention("The file system of a node's state or log has less than 5% or 100 MiB free, or will be full within 70 days at its rate of growth.", ACCEPTABLE, LOCAL),
   'conflicting-unit': attention('Pacemaker or Corosync starts at boot.', ACCEPTABLE, HEALTH_ERROR, LOCAL),
   'fencing-disabled': attention('`stonith-enabled` is false.', SETTING, WARNING),
-  'no-fence-device': attention('No device can fence a node.', NO_SETUP, HEALTH_ERROR),
+  'no-fence-device': attention('No device can fence a node.', NO_SETUP, HEALTH_ERROR, WARNING),
   'fencing-invalid': attention('A fence device or fencing level has an invalid setting.', WARNING),
   'fence-device-down': attention('A fence device is not running.', { label: 'resource down' }, HEALTH_ERROR),
   'fence-path-failed': attention('The last use of a fencing path has failed.', NO_SETUP, HEALTH_ERROR),

@@ -1,17 +1,15 @@
-/**
- * IP addresses and subnets. A zone such as `%eth0` is ignored. This is a separate entry point, so that only its users
- * load the library.
- */
-import ipaddr from 'ipaddr.js';
+/** IP addresses and subnets. A zone such as `%eth0` is ignored. */
+import type { IPv4, IPv6 } from 'ipaddr.js';
+import ipaddr from '../load-ipaddr.cjs';
 
-type Ip = ipaddr.IPv4 | ipaddr.IPv6;
+type Ip = IPv4 | IPv6;
 
 /** Rejects the abbreviated and octal forms of IPv4, as Node.js does. */
 function parseIp(text: string): Ip | undefined {
   if (!text.includes(':'))
-    return ipaddr.IPv4.isValidFourPartDecimal(text) ? ipaddr.IPv4.parse(text) : undefined;
+    return ipaddr().IPv4.isValidFourPartDecimal(text) ? ipaddr().IPv4.parse(text) : undefined;
   const bare = text.replace(/%.*/, '');
-  return ipaddr.IPv6.isValid(bare) ? ipaddr.IPv6.parse(bare) : undefined;
+  return ipaddr().IPv6.isValid(bare) ? ipaddr().IPv6.parse(bare) : undefined;
 }
 
 function bitCount(ip: Ip): number {
@@ -21,7 +19,7 @@ function bitCount(ip: Ip): number {
 /** Returns the notation that the kernel prints. Any other text, such as a host name, is returned unchanged. */
 export function canonicalAddress(text: string): string {
   const ip = parseIp(text);
-  return ip instanceof ipaddr.IPv6 && ip.isIPv4MappedAddress()
+  return ip instanceof ipaddr().IPv6 && ip.isIPv4MappedAddress()
     ? `::ffff:${ip.toIPv4Address().toString()}`
     : (ip?.toString() ?? text);
 }
@@ -39,7 +37,7 @@ export function isIpv6Address(text: string): boolean {
 /** Like `canonicalAddress`, but returns an IPv4-mapped address as IPv4. */
 export function unmappedAddress(text: string): string {
   const ip = parseIp(text);
-  return ip === undefined ? text : ipaddr.process(ip.toString()).toString();
+  return ip === undefined ? text : ipaddr().process(ip.toString()).toString();
 }
 
 export function isLoopbackAddress(text: string): boolean {
@@ -51,7 +49,7 @@ export function subnetOf(address: string, prefix: number): string | undefined {
   const ip = parseIp(address);
   if (ip === undefined || !Number.isInteger(prefix) || prefix < 0 || prefix > bitCount(ip))
     return undefined;
-  const family = ip.kind() === 'ipv4' ? ipaddr.IPv4 : ipaddr.IPv6;
+  const family = ip.kind() === 'ipv4' ? ipaddr().IPv4 : ipaddr().IPv6;
   return `${family.networkAddressFromCIDR(`${ip.toString()}/${prefix}`).toString()}/${prefix}`;
 }
 
@@ -74,7 +72,7 @@ export function reservedRole(address: string, prefix: number): 'network' | 'broa
   const subnet = prefix > 30 || address.includes(':') ? undefined : subnetOf(address, prefix);
   if (subnet === undefined) return undefined;
   if (subnet === `${address}/${prefix}`) return 'network';
-  const broadcast = ipaddr.IPv4.broadcastAddressFromCIDR(subnet).toString();
+  const broadcast = ipaddr().IPv4.broadcastAddressFromCIDR(subnet).toString();
   return broadcast === address ? 'broadcast' : undefined;
 }
 
@@ -90,5 +88,7 @@ export function addressOfBits(bits: string): string {
 
 /** The result lists all eight groups of an IPv6 address. */
 export function addressOfBytes(bytes: Iterable<number>): string {
-  return ipaddr.fromByteArray([...bytes]).toNormalizedString();
+  return ipaddr()
+    .fromByteArray([...bytes])
+    .toNormalizedString();
 }

@@ -1,0 +1,4 @@
+import type ipaddr from 'ipaddr.js';
+
+declare function load(): typeof ipaddr;
+export = load;

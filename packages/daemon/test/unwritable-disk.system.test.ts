@@ -36,8 +36,8 @@ void t.test(
     writeFileSync(state, 'not a directory');
     const refused = await client.call('node.attribute', { ...CHANGE, name: 'early' });
     t.match(refused, { ok: false, fault: { message: /hatwo could not store the change/ } });
-    t.match(await warningsOf(client), /this node cannot write its state/);
-    const said = /^hatwo cannot write its state \(.+\); the node will keep running/m;
+    const said = /^hatwo cannot write its state: .+; fix: free space/m;
+    await eventually('the node shows it', async () => said.test(await warningsOf(client)));
     await eventuallyValue(
       'its peer shows it too',
       () => warningsOf(peer),

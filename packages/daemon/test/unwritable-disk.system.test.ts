@@ -43,7 +43,7 @@ void t.test(
       () => warningsOf(peer),
       (seen) => said.test(seen),
     );
-    t.notMatch(await warningsOf(client), said, 'the node itself does not show a duplicate warning');
+    t.equal((await warningsOf(client)).split('cannot write').length, 2, 'the node shows it once');
     rmSync(state);
     await eventuallyValue(
       'and shows when it is over',

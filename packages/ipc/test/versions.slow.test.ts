@@ -39,6 +39,7 @@ const ALWAYS_SENT: Readonly<Partial<Record<MethodName, readonly string[]>>> = {
   'cluster.readiness': ['isProven', 'unproven'],
   'quorum.device': ['heuristics'],
   'fence.status': ['isMember'],
+  'node.devices': ['isInSync'],
   'fence.race': ['changes', 'risk'],
   'watchdog.arm': ['wasArmed'],
 };

@@ -55,7 +55,7 @@ export function applyClusterCommand(
   state.local.incarnationsSince = now;
   const isSettled =
     command.kind === 'offer'
-      ? onJoinOffer(state, from, command)
+      ? onJoinOffer(state, from, command, now)
       : command.kind === 'snapshot'
         ? onReplicaSnapshot(state, from, command)
         : false;

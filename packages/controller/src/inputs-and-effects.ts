@@ -198,6 +198,8 @@ export type ViewMembership = {
   readonly stayed?: readonly NodeId[];
   /** The protocol version that all members use. */
   readonly protocol: number;
+  /** The members whose newest protocol is older than this node's, if there are any. */
+  readonly older?: readonly NodeId[];
 };
 
 export type ControllerInput =

@@ -16,7 +16,7 @@ import { noteExclusion } from './excluded.ts';
 import { formingWait } from './send-join.ts';
 import { acceptToken, deliverInOrder, forwardToken, deliverMessage } from './operational.ts';
 import type { PackedMessage } from './packing.ts';
-import { logProtocolVersion } from './version-negotiation.ts';
+import { logProtocolVersion, olderMembers } from './version-negotiation.ts';
 import { restartFirstPayload } from './queue.ts';
 import {
   newTokenRotation,
@@ -192,7 +192,14 @@ function install(state: RingState, recovery: RingRecovery): void {
   const before = state.version;
   state.version = recovery.version;
   logProtocolVersion(state, before);
-  state.out.push({ kind: 'regular', ringId: store.ringId, members, protocol: state.version });
+  const older = olderMembers(state);
+  state.out.push({
+    kind: 'regular',
+    ringId: store.ringId,
+    members,
+    protocol: state.version,
+    ...(older.length > 0 && { older }),
+  });
   deliverInOrder(state, store);
   // All members have the recovered messages, or the ring would not have been installed.
   freeMessages(store, recovery.installSeq);

@@ -34,6 +34,8 @@ export type RingMembership = {
   readonly members: readonly NodeId[];
   /** The protocol version that all members use. */
   readonly protocol: number;
+  /** The members whose newest protocol is older than this node's, if there are any. */
+  readonly older?: readonly NodeId[];
 };
 
 /** A node that is running, but has no protocol version in common with this one. */

@@ -61,14 +61,14 @@ function describeApart(node: NodeId, ours: RingProtocolRange, theirs: RingProtoc
 export function logProtocolVersion(state: RingState, before: number): void {
   const { version, protocol } = state;
   if (version < protocol.newest) {
-    const text = `the ring uses protocol version ${version} instead of ${protocol.newest} until these nodes are upgraded: ${older(state).join(', ')}`;
+    const text = `the ring uses protocol version ${version} instead of ${protocol.newest} until these nodes are upgraded: ${olderMembers(state).join(', ')}`;
     if (version !== before || state.counters.rings === 1)
       emitNote(state, 'notice', 'protocol', text);
   } else if (version > before && state.counters.rings > 1)
     emitNote(state, 'notice', 'protocol', `all members now use protocol version ${version}`);
 }
 
-function older(state: RingState): readonly NodeId[] {
+export function olderMembers(state: RingState): readonly NodeId[] {
   return state.members.filter((id) => rangeOf(state, id).newest < state.protocol.newest);
 }
 
@@ -88,7 +88,7 @@ export function ringProtocolStatus(state: RingState): RingProtocolStatus {
   return {
     version,
     newest: protocol.newest,
-    older: older(state),
+    older: olderMembers(state),
     apart: apart.map(([id, { oldest }]) => ({ id, isOursTooOld: protocol.newest < oldest })),
   };
 }

@@ -6,6 +6,7 @@ import { type PairOptions, simulatedPair } from './support/pair.ts';
 
 const DESIGNS: Readonly<Record<string, PairOptions>> = {
   wait_for_all: {},
+  'a scheduler that is faster than the ring': { scheduleMs: [0, 0] },
   'startup fencing': { waitsForAll: false },
   'resume-policy': { properties: { 'resume-policy': 'safe' } },
   'an arbitrator': { hasArbitrator: true },

@@ -1,5 +1,6 @@
 /** This node's knowledge of the releases that the other nodes run. */
 import type { NodeId, NodeName } from '@holdfast/base';
+import type { ViewOffer } from '../commands.ts';
 
 /** The reason why this node leaves the cluster. It tries again when one of `nodes` has restarted. */
 export type StayOut = { readonly nodes: readonly NodeId[]; readonly text: string };
@@ -10,8 +11,10 @@ export type ReleaseState = {
   /** The members that this node shuts down or has shut down (`skipped-release.ts`), until they return upgraded. */
   readonly refused: Set<NodeName>;
   stayOut: StayOut | undefined;
+  /** This node's offer while it waits for those of other members (`skipped-release.ts`). */
+  waiting: { readonly offer: ViewOffer; readonly after: readonly NodeId[] } | undefined;
 };
 
 export function newReleaseState(): ReleaseState {
-  return { protocols: new Map(), refused: new Set(), stayOut: undefined };
+  return { protocols: new Map(), refused: new Set(), stayOut: undefined, waiting: undefined };
 }

@@ -128,7 +128,10 @@ export class ModelRing {
     if (ending === undefined) return [];
     this.#endings.delete(member);
     member.installed = this;
-    return [...ending, membership('regular', this.id, this.members)];
+    const older = this.members
+      .filter((each) => newestOf(each) < newestOf(member))
+      .map(({ owner }) => owner.machine.id);
+    return [...ending, { ...membership('regular', this.id, this.members), older }];
   }
 
   /** Returns the rest of this ring for a member of `cohort`, the members that move to the next ring together. */
@@ -163,13 +166,15 @@ export class ModelRing {
   }
 }
 
+function newestOf({ settings }: Member): number {
+  return (settings.ring.protocol ?? RING_PROTOCOL_VERSIONS).newest;
+}
+
 function membership(
   kind: RingMembership['kind'],
   ringId: RingMembership['ringId'],
   members: readonly Member[],
 ): RingMembership {
-  const protocol = Math.min(
-    ...members.map(({ settings }) => (settings.ring.protocol ?? RING_PROTOCOL_VERSIONS).newest),
-  );
+  const protocol = Math.min(...members.map(newestOf));
   return { kind, ringId, members: members.map(({ owner }) => owner.machine.id), protocol };
 }

@@ -32,6 +32,7 @@ export type PairOptions = {
   readonly previousRelease?: readonly string[];
   readonly meterLagMs?: number;
   readonly holdUpMs?: number;
+  readonly scheduleMs?: readonly [number, number];
   readonly properties?: Readonly<Record<string, string>>;
 };
 
@@ -147,7 +148,7 @@ export function simulatedPair(options: PairOptions = {}): Pair {
       bootMs: [60_000, 60_000],
       startMs: [[10, 800]],
       stopMs: [[10, 500]],
-      scheduleMs: [[2, 40]],
+      scheduleMs: [options.scheduleMs ?? [2, 40]],
     },
     wiring: {
       elements: [

@@ -10,6 +10,7 @@ import type { Finding, LinkRecord } from '@holdfast/ipc';
 import { clusterKeyPath } from '../../../host/cluster-key.ts';
 import { readOwnCorosyncConf } from '../../../host/corosync-file.ts';
 import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
+import { daemonOutside } from '../../../host/service.ts';
 
 export type NodeHealthFacts = HostFacts & {
   readonly version: string;
@@ -23,6 +24,8 @@ export type NodeHealthFacts = HostFacts & {
     readonly warnings: readonly string[];
     readonly findings: readonly Finding[];
   } | null;
+  /** Why the daemon stays out of the cluster, if it does. */
+  readonly staysOut?: string | undefined;
   /** Checksums of the corosync.conf sections and of the key, by name. */
   readonly digests: Readonly<Record<string, string>>;
   readonly hasWatchdog: boolean;
@@ -53,6 +56,7 @@ export async function collectHealthFacts(
           findings: findings ?? [],
         }
       : null,
+    staysOut: daemonOutside(shell)?.text,
     digests,
     disks: disks.flat(),
     bootUnits: boot.ok ? boot.value.units : null,

@@ -69,7 +69,8 @@ function sentenceOf(finding: Finding): string {
   return `${isCause ? 'not ready for failover: ' : ''}${findingText(finding)}`;
 }
 
-function daemonFindings({ node, daemon }: NodeHealthFacts): readonly Finding[] {
+function daemonFindings({ node, daemon, staysOut }: NodeHealthFacts): readonly Finding[] {
+  if (staysOut !== undefined) return [newFinding('versions-differ', staysOut, { node })];
   if (daemon === null)
     return [
       newFinding('daemon-unreachable', 'holdfastd is not responding', {

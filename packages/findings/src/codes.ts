@@ -98,6 +98,7 @@ export const FINDING_CODES = {
   'disk-stalled': down('The disk under the promoted volume neither completes nor fails requests.', AGENT),
   'peer-stalled': down('The promoted volume waits for a peer that acknowledges no writes.', AGENT),
 
+  'fence-race': unsafe('The fencing delays of a pair let both nodes fence each other, and the cluster adds none while one node runs 0.6.0.', WARNING),
   'partial-fencing-level': unsafe('A configured fencing level leaves a power supply or storage path of its target connected.', WARNING),
   'shared-power-switch': unsafe('Two nodes are assigned to the same outlet or BMC.', NO_REBOOT, WARNING),
   'watchdog-timeouts': unsafe('The timeouts of a watchdog conflict with those of fencing or of the arbitrator.', WARNING),

@@ -10,7 +10,12 @@ export {
   type TextsByCode,
   valueFindings,
 } from './producers/daemon.ts';
-export { delayText, fenceDelayFindings, SET_DELAY_COMMAND } from './producers/fence-delay.ts';
+export {
+  delayText,
+  fenceDelayFindings,
+  SET_DELAY_COMMAND,
+  withheldDelayFinding,
+} from './producers/fence-delay.ts';
 export { fencingSettingFindings } from './producers/fencing.ts';
 export type { FindingsInput } from './producers/input.ts';
 export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './producers/nodes.ts';

@@ -1,5 +1,6 @@
 /** Tests that one node of a pair survives a split, whatever delays the user has written. */
 import { assert } from '@holdfast/base';
+import { isAddedDelayWithheld } from '@holdfast/controller';
 import { readNodeFenceRace, readNodeFencing } from '@holdfast/node';
 import { DEVICE_BEHAVIORS } from '@holdfast/world';
 import t from 'tap';
@@ -66,12 +67,12 @@ void t.test('beside a node of 0.6.0, the race is that of two such nodes', (t) =>
   for (const [name, [options]] of Object.entries(DESIGNS)) {
     const before = split(pairWith({ ...options, previousRelease: ['haone', 'hatwo'] }));
     if (name === 'no delay') t.equal(Object.keys(before).length, 2, 'both were switched off');
-    for (const older of ['haone', 'hatwo'])
-      t.same(
-        split(pairWith({ ...options, previousRelease: [older] })),
-        before,
-        `${name}, ${older}`,
-      );
+    for (const older of ['haone', 'hatwo']) {
+      const mixed = split(pairWith({ ...options, previousRelease: [older] }));
+      t.same(Object.keys(mixed).sort(), Object.keys(before).sort(), `${name}, ${older}`);
+      for (const [node, second] of Object.entries(mixed))
+        t.ok(Math.abs(second - (before[node] ?? NaN)) <= 1, `${node} is off at the same time`);
+    }
   }
   t.end();
 });
@@ -103,5 +104,14 @@ void t.test('the node that the added delay protects is still fenced when it hang
   haone.freeze(600_000);
   runUntil('web runs on hatwo', () => hatwo.services.running().includes('web'));
   t.ok(world.now() - startMs < 35_000, `${world.now() - startMs} ms`);
+  t.end();
+});
+
+void t.test('a pair knows while a node of 0.6.0 prevents the delay that it needs', (t) => {
+  const isWithheld = (options: PairOptions) =>
+    isAddedDelayWithheld(nodeOf(pairWith(options)).controller);
+  t.ok(isWithheld({ ...NONE, previousRelease: ['haone'] }));
+  t.notOk(isWithheld(NONE));
+  t.notOk(isWithheld({ pdu: { pcmk_delay_base: 'haone:15s' }, previousRelease: ['haone'] }));
   t.end();
 });

@@ -108,7 +108,7 @@ const ENTRIES = [
   [
     'delays',
     'operate/fencing.md#choosing-a-fencing-delay',
-    ['fence-delay-short', 'fence-delay-long', 'fence-delay-tight'],
+    ['fence-race', 'fence-delay-short', 'fence-delay-long', 'fence-delay-tight'],
   ],
   ['supplies', 'operate/fencing.md#two-power-supplies', ['partial-fencing-level']],
   ['power', 'operate/fencing.md#restoring-power', ['power-on-failed']],

@@ -41,11 +41,23 @@ export function fencingPairOf(
   peer: NodeName,
   fencer: FencingConfig = readFencingConfig(state.store.configuration),
 ): FencingPair {
-  const { store, config, replica } = state;
-  const priorityDelayMs = clusterOption(store.configuration, 'priority-fencing-delay');
+  const priorityDelayMs = clusterOption(state.store.configuration, 'priority-fencing-delay');
   const pair = { fencer, self, peer, priorityDelayMs };
   // A peer of 0.6.0 derives its yields from the configured delays, so a longer wait could end together with its own.
-  if (!isRacingPair(state) || hasPreviousRelease(state)) return pair;
+  return !isRacingPair(state) || hasPreviousRelease(state) ? pair : withAddedHeadStart(state, pair);
+}
+
+/** Returns true if a peer of 0.6.0 prevents a delay that the pair needs. Remove in 0.8.0. */
+export function isAddedDelayWithheld(state: ControllerState): boolean {
+  const [self] = state.config.names.values();
+  if (self === undefined || !isRacingPair(state) || !hasPreviousRelease(state)) return false;
+  if (!clusterOption(state.store.configuration, 'stonith-enabled')) return false;
+  const pair = pairAgainst(state, self);
+  return pair !== undefined && withAddedHeadStart(state, pair).addedDelay !== undefined;
+}
+
+function withAddedHeadStart(state: ControllerState, pair: FencingPair): FencingPair {
+  const { config, replica } = state;
   return withSafeHeadStart(pair, {
     first: nodeNameOf(
       state,
@@ -57,7 +69,7 @@ export function fencingPairOf(
         (each) =>
           each.target === target && each.device === device.id && each.drilledMs !== undefined,
       );
-      const key = drills.length > 0 && machineDrillKey(fencer, device, target);
+      const key = drills.length > 0 && machineDrillKey(pair.fencer, device, target);
       return drills.find(({ drilledPath, executor }) => drilledPath === key && executor !== target)
         ?.drilledMs;
     },

@@ -6,6 +6,13 @@ import { newFinding } from '../finding.ts';
 
 export const SET_DELAY_COMMAND = 'crm fence race --set';
 
+/** Remove in 0.8.0. */
+export function withheldDelayFinding(): Finding {
+  const text =
+    'a split could switch off both nodes, because no fencing delay is added while one runs 0.6.0';
+  return newFinding('fence-race', text, { fix: 'upgrade the other node, or set pcmk_delay_base' });
+}
+
 export function fenceDelayFindings(delay: SafeFenceDelay | undefined): readonly Finding[] {
   if (delay === undefined) return [];
   const { risk, configuredMs, shortestMs } = delay;

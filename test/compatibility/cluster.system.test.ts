@@ -50,7 +50,7 @@ void t.test('a cluster continues from the state written by 0.1.0', async (t) => 
   await t.test('the daemons exit with the documented codes', async (t) => {
     t.equal(await fenceSecond(pair), 100, 'the daemon of a fenced node exits with 100');
     t.equal(
-      await pair.cluster.node('haone').stop(),
+      await pair.cluster.node('haone').stop('SIGTERM'),
       0,
       'the daemon of a stopped node exits with 0',
     );

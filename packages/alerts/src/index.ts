@@ -2,9 +2,7 @@ export { type AlertCall, alertTimeoutMsMax, receivesIncidents } from './calls.ts
 export type { AlertEvent, IncidentEvent } from './event.ts';
 export {
   type AlertCallEnd,
-  type AlertEffect,
   type AlertInput,
-  type AlertState,
   alertFailureText,
   alertQueueKey,
   eventAlertCalls,

@@ -5,9 +5,8 @@ export {
   type Plan,
   planAnalysis,
   type Progress,
-  type Row,
   runRow,
 } from './analyze.ts';
-export { type Design, type DesignInput, readDesign } from './design/design.ts';
+export { type DesignInput, readDesign } from './design/design.ts';
 export { analysisJson, storyJson } from './report/json.ts';
 export { formatAnalysis, formatStory, formatWiring } from './report/text.ts';

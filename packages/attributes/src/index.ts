@@ -1,8 +1,7 @@
-export type { AttributeChange, DampeningChange, DueAttribute } from './change.ts';
+export type { AttributeChange, DueAttribute } from './change.ts';
 export {
   clearFailCountAttributes,
   incrementFailCountAttribute,
-  type FailedOperation,
   type FailedOperationKey,
   resourceOfFailureAttribute,
 } from './fail-counts.ts';

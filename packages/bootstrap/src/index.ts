@@ -37,7 +37,6 @@ export {
   type SetupQuestion,
 } from './question.ts';
 export {
-  type ClusterToJoin,
   firstNodeQuestions,
   joiningNodeQuestions,
   NO_ARBITRATOR,

@@ -6,11 +6,9 @@ export {
   DER_OBJECT_ID,
   DER_OCTETS,
   DER_SEQUENCE,
-  DER_SET,
 } from './der.ts';
 export {
   certificatePem,
-  type CertificateSubject,
   type CertificateWithKey,
   makeCertificate,
   makeCertificateRequest,

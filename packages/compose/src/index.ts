@@ -4,7 +4,6 @@ export { inspectImages } from './images.ts';
 export { inspectComposeProject } from './inspect.ts';
 export { composeOverride, type RelocatedStorage, relocatedStorage } from './override.ts';
 export type {
-  ComposeProblem,
   ComposeProject,
   ComposeService,
   ComposeStorage,

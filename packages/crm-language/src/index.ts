@@ -44,7 +44,6 @@ export { shellNormalForm } from './syntax/normal-form.ts';
 export { OBJECT_COMMANDS, parseCrmObject } from './syntax/parse.ts';
 export { type ParsedCrmObject } from './syntax/parsed.ts';
 export { unquotePastedWord } from './syntax/pasted-characters.ts';
-export { isCrmResourceElement } from './syntax/resource-elements.ts';
 export { showNode } from './syntax/show-objects.ts';
 export { isCommandContinued, joinContinuedLines, splitCommandLine } from './syntax/tokens.ts';
 export { OBJECT_USAGE } from './syntax/usage.ts';

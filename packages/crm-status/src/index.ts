@@ -7,13 +7,7 @@ export {
   type ShellActiveNode,
 } from './active-nodes.ts';
 export { type FailoverStep, failoverSteps } from './failover-steps.ts';
-export {
-  type DaemonLogLine,
-  type Failover,
-  type FailoverResourceKinds,
-  failoversInLog,
-  logFieldsOf,
-} from './failovers.ts';
+export { type DaemonLogLine, type Failover, failoversInLog, logFieldsOf } from './failovers.ts';
 export { fenceHistoryLine } from './fence-line.ts';
 export {
   failedFenceLines,

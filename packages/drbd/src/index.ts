@@ -91,7 +91,6 @@ export {
 export {
   chooseDrbdStallAction,
   DRBD_DISK_TIMEOUT_MS,
-  DRBD_STALL_REPORT_MS,
   type DrbdDiskTest,
   type DrbdWait,
   watchDrbdProgress,

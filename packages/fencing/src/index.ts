@@ -126,6 +126,6 @@ export {
 export { type RingLayout, ringLayoutWarnings } from './ring-layout.ts';
 export { ringAddressFaults } from './verify/ring-addresses.ts';
 export { maintenanceRefusal } from './maintenance.ts';
-export { type RaceFacts, withSafeHeadStart } from './head-start.ts';
+export { withSafeHeadStart } from './head-start.ts';
 export { redundancyOf } from './redundancy.ts';
 export { drillKey, machineDrillKey } from './drill-key.ts';

@@ -7,13 +7,8 @@ export {
   virshCommand,
 } from './commands.ts';
 export { guestDefinitionPath, localGuestXml, replicatedGuestXml } from './definition.ts';
-export {
-  type GuestDisk,
-  type GuestDomain,
-  type GuestInterface,
-  parseGuestDomain,
-} from './domain.ts';
-export { examineGuestHost, type GuestHostReport, missingGuestFiles } from './host.ts';
+export { type GuestDisk, type GuestDomain, parseGuestDomain } from './domain.ts';
+export { examineGuestHost, missingGuestFiles } from './host.ts';
 export { growGuestLayout, type GuestLayout, guestLayoutOf, planGuestLayout } from './layout.ts';
 export { guestLiveChanges } from './live-changes.ts';
 export { restoreGuestAutostart, suspendGuestAutostart } from './autostart.ts';

@@ -1,8 +1,7 @@
 export type { SocketOwner } from './bind.ts';
-export { checkParams, checkResult } from './check.ts';
+export { checkParams } from './check.ts';
 export { type Client, connect, connectAsUser } from './client.ts';
 export { type FaultCode, IpcError, type RpcFault } from './faults.ts';
-export { MESSAGE_BYTES_MAX } from './framing.ts';
 export type { AttributeRecord, RpcAttributeUpdate } from './methods/attributes.ts';
 export type { CibVersionRecord, RpcChangeNote } from './methods/cib.ts';
 export type {
@@ -62,25 +61,14 @@ export type {
 } from './methods/resources.ts';
 export type { WebSessionRecord } from './methods/web.ts';
 export { type DaemonAbsence, readDaemonAbsence, recordDaemonAbsence } from './absence.ts';
-export { socketPath, socketPathFor, type SocketChoice } from './paths.ts';
+export { socketPath, socketPathFor } from './paths.ts';
 export { READING_METHODS } from './reading-methods.ts';
 export { isMethodName, METHOD_NAMES, type MethodName, type Methods } from './schemas.ts';
-export {
-  type Caller,
-  type Handler,
-  readOnlyRefusal,
-  serve,
-  type ServeOptions,
-  type Server,
-} from './server.ts';
-export { sessionClient, type SessionScope } from './session-client.ts';
+export { type Caller, type Handler, readOnlyRefusal, serve, type Server } from './server.ts';
+export { sessionClient } from './session-client.ts';
 export { freeSocketPath } from './socket-file.ts';
-export type { ToolSocketAnswer, ToolSocketClient, ToolSocketCall } from './tool-client.ts';
-export {
-  serveToolSocket,
-  type ServeToolSocketOptions,
-  type ToolSocketHandler,
-} from './tool-server.ts';
+export type { ToolSocketAnswer, ToolSocketClient } from './tool-client.ts';
+export { serveToolSocket, type ToolSocketHandler } from './tool-server.ts';
 export { CLUSTER_SHUTDOWN_MS } from './methods/cluster.ts';
 export { reconnectingClient } from './reconnecting-client.ts';
 export type { ServiceRecord } from './methods/outages.ts';

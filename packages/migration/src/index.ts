@@ -1,1 +1,1 @@
-export { migrateStoredData, type StoredDataPlaces } from './migrate.ts';
+export { migrateStoredData } from './migrate.ts';

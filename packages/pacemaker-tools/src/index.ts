@@ -1,13 +1,12 @@
-export {
-  type AgentValidation,
-  type ToolCall,
-  type ToolCib,
-  type ToolRepeat,
-  type ToolRequest,
-  type ToolRequestName,
-  type ToolRequests,
-  type ToolResult,
-  type ToolSteps,
+export type {
+  AgentValidation,
+  ToolCall,
+  ToolCib,
+  ToolRequest,
+  ToolRequestName,
+  ToolRequests,
+  ToolResult,
+  ToolSteps,
 } from './call.ts';
 export { DAEMON_TOOL_NAMES, TOOL_NAMES } from './commands.ts';
 export { CRM_EXIT } from './exit-codes.ts';

@@ -17,7 +17,6 @@ export {
 export {
   decodeQdeviceMessage,
   encodeQdeviceMessage,
-  QDEVICE_MESSAGE_TYPES,
   type QdeviceDecodeFault,
 } from './wire/codec.ts';
 export {
@@ -28,16 +27,10 @@ export {
   readQdeviceFrames,
 } from './wire/frames.ts';
 export type { QdeviceMessage, QdeviceMessageKind, QdeviceMessageOf } from './wire/messages.ts';
-export { QDEVICE_OPTION_TYPES } from './wire/options.ts';
 export {
-  describeQdeviceError,
   QDEVICE_ERROR,
   type QdeviceAlgorithm,
   type QdeviceHeuristics,
-  type QdeviceNodeInfo,
-  type QdeviceNodeListType,
-  type QdeviceNodeState,
-  type QdeviceRingId,
   type QdeviceTieBreaker,
   type QdeviceTlsSupport,
   type QdeviceVote,
@@ -45,12 +38,7 @@ export {
 export { QNETD_MAX_MESSAGE_BYTES, REMEMBERS_VOTES_OPTION } from './server/introduction.ts';
 export { qnetd, qnetdDeadline, stepQnetd } from './server/machine.ts';
 export { qnetdRecords } from './server/old-votes.ts';
-export type {
-  QnetdClusterRecord,
-  QnetdConfig,
-  QnetdEffect,
-  QnetdInput,
-} from './server/protocol.ts';
+export type { QnetdClusterRecord, QnetdEffect, QnetdInput } from './server/protocol.ts';
 export type { QnetdState } from './server/state.ts';
 export { type QnetdClusterView, type QnetdNodeView, qnetdView } from './server/view.ts';
 export {

@@ -18,6 +18,6 @@ export {
 } from './state.ts';
 export { wouldBeQuorateAfterSplit, wouldKeepQuorum } from './forecast.ts';
 export { quorumView } from './view.ts';
-export { dependsOnQuorateMemberships, votesNeeded } from './votes.ts';
+export { dependsOnQuorateMemberships } from './votes.ts';
 export { configuredPartitionRules, currentPartitionRules } from './partition-rules.ts';
 export { checkQuorumInvariants, checkQuorumRuntimeInvariants } from './invariants.ts';

@@ -1,6 +1,5 @@
 export type {
   FailoverForecast,
-  ForecastCause,
   FailingQuery,
   MissingFile,
   Obstacle,

@@ -1,6 +1,6 @@
 export { auxiliaryUnit } from './auxiliary.ts';
 export { mayBeLocal } from './circumstances.ts';
-export { newServiceChecks, type ServiceChecks, stepServiceChecks } from './machine.ts';
+export { newServiceChecks, stepServiceChecks } from './machine.ts';
 export { isCurrentPass } from './passes.ts';
 export type {
   CheckOutage,

@@ -1,10 +1,5 @@
 export { connectOverSsh, type SshOptions } from './connect.ts';
-export {
-  type RemoteCommandOptions,
-  type RemoteOutput,
-  type SshConnection,
-  withRemoteFiles,
-} from './connection.ts';
+export { type RemoteOutput, type SshConnection, withRemoteFiles } from './connection.ts';
 export { sshFingerprint } from './host-key.ts';
 export { generateSshKeyPair } from './key-pair.ts';
 export type { SshQuestions } from './questions.ts';

@@ -12,12 +12,7 @@ export type { FenceAgentRunnerExit } from './types.ts';
 export { endLeftoverProcesses } from './journal/leftovers.ts';
 export { createRunners, type Runners, type RunnersOptions } from './runners.ts';
 export { writeAgentSecret } from './ocf/secrets.ts';
-export {
-  createStandaloneRunner,
-  type StandaloneRun,
-  type StandaloneRunner,
-  type StandaloneRunEnd,
-} from './ocf/standalone.ts';
+export { createStandaloneRunner, type StandaloneRunner } from './ocf/standalone.ts';
 export { isTypeScriptFile, whyNoTypeScript } from './plugins/typescript-hooks.ts';
 export { protectFromOomKiller, sharePriorityWith, spawnUnprotected } from './process/protection.ts';
 export type { PreflightRequest } from './preflight/request.ts';
@@ -26,7 +21,6 @@ export {
   createStandaloneFenceRunner,
   type StandaloneFenceEnd,
   type StandaloneFenceRun,
-  type StandaloneFenceRunner,
 } from './fence/standalone.ts';
 export { findAgentModules, findPackageAgentModules } from './plugins/discovery.ts';
 export { provideAgentLibrary } from './plugins/agent-library.ts';

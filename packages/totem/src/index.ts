@@ -2,7 +2,6 @@ export { decodeRingFrame, encodeRingFrame } from './codec.ts';
 export { MAIN_THREAD_STALL_MS_MAX, ringDeadline, ringFrozenMs, stepRing } from './machine.ts';
 export type { RingMessage } from './message.ts';
 export { RING_PAYLOAD_BYTES_MAX } from './queue.ts';
-export type { RingProtocolStatus } from './version-negotiation.ts';
 export { RING_PROTOCOL_VERSIONS, type RingProtocolRange } from './versions.ts';
 export type { IncompatibleNode, RingMembership, RingEvent } from './ring-interface.ts';
 export { ring, type RingConfig, type RingEffect, type RingInput, type RingState } from './state.ts';

@@ -1,4 +1,4 @@
-export { readWebCertificate, readWebSettings, type WebPaths, webPaths, WEB_USER } from './files.ts';
+export { readWebCertificate, readWebSettings, webPaths, WEB_USER } from './files.ts';
 export {
   DEFAULT_WEB_SETTINGS,
   type ListenAddress,

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
 import { errorMessage, fail, ok, type Result } from '@holdfast/agent';
+import { parseJson } from '@holdfast/base';
 import type { Kubeconfig } from './kubeconfig.ts';
 
 /** `signal` is aborted at the deadline of the whole monitor. */
@@ -67,11 +68,7 @@ export async function callApiForObject<Value>(
 
 /** Returns an empty object if the text is not a JSON object. */
 export function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return { ...(JSON.parse(text) as object) };
-  } catch {
-    return {};
-  }
+  return { ...(parseJson(text) as object | undefined) };
 }
 
 function requestOptions(

@@ -1,6 +1,6 @@
 /** State that one operation leaves for the next. It survives a restart of the daemon, but not a reboot. */
 import { resourceFileName } from '@holdfast/agent';
-import type { SpaceTrend } from '@holdfast/base';
+import { parseJson, type SpaceTrend } from '@holdfast/base';
 import type { PostgresWorld } from './world.ts';
 
 export type PostmasterIdentity = {
@@ -75,12 +75,8 @@ function memoryFile({ stateFolder, resource }: PostgresWorld): string {
 
 export async function readPostgresMemory(world: PostgresWorld): Promise<PostgresMemory> {
   const text = await world.files.read(memoryFile(world));
-  try {
-    // Only `rememberPostgres` writes this file.
-    return JSON.parse(text ?? '{}') as PostgresMemory;
-  } catch {
-    return {};
-  }
+  // Only `rememberPostgres` writes this file.
+  return parseJson(text ?? '{}') ?? {};
 }
 
 export async function rememberPostgres(

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseJson } from '@holdfast/base';
 import { replaceFile } from '@holdfast/base/replace-file';
 import type { QnetdClusterRecord } from '@holdfast/qdevice';
 
@@ -29,13 +30,10 @@ export function readRecordFile(directory: string): RecordReading {
 }
 
 function parseRecords(text: string): readonly QnetdClusterRecord[] | undefined {
-  try {
-    const { format, clusters } = JSON.parse(text) as Partial<Record<string, unknown>>;
-    if (format !== FORMAT || !Array.isArray(clusters)) return undefined;
-    return clusters.every(isRecord) ? clusters : undefined;
-  } catch {
-    return undefined;
-  }
+  const { format, clusters } = (parseJson(text) ?? {}) as Partial<Record<string, unknown>>;
+  return format === FORMAT && Array.isArray(clusters) && clusters.every(isRecord)
+    ? clusters
+    : undefined;
 }
 
 function isRecord(value: unknown): value is QnetdClusterRecord {

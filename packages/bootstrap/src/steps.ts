@@ -1,4 +1,5 @@
 /** Models a setup as steps that can be repeated, and rolled back in reverse order. */
+import { parseJson } from '@holdfast/base';
 
 export type SetupStep =
   /** Writes a file at a path relative to the root directory. An existing file is kept as a backup next to it. */
@@ -81,11 +82,7 @@ export function formatSetupRecord(record: SetupRecord): string {
 
 /** Parses a setup record. Returns undefined if the text is not a valid record. */
 export function parseSetupRecord(text: string): SetupRecord | undefined {
-  try {
-    const read = JSON.parse(text) as Partial<SetupRecord> | null;
-    const isWhole = typeof read?.node === 'string' && Array.isArray(read.completed);
-    return isWhole ? (read as SetupRecord) : undefined;
-  } catch {
-    return undefined;
-  }
+  const read = parseJson(text) as Partial<SetupRecord> | null | undefined;
+  const isWhole = typeof read?.node === 'string' && Array.isArray(read.completed);
+  return isWhole ? (read as SetupRecord) : undefined;
 }

@@ -2,6 +2,7 @@
  * Tracks the periods in which a copy was primary without its peer. Data written during these periods exists on no
  * other disk.
  */
+import { parseJson } from '@holdfast/base';
 import { type DrbdStatus, isDrbdConnected } from './status.ts';
 import { isDrbdUpToDate } from './sync.ts';
 
@@ -48,12 +49,8 @@ export function noteDrbdAloneTime(
 
 /** Parses the record. A damaged file is treated as empty, because no decision depends on these times. */
 export function parseDrbdAloneTimes(text: string | undefined): readonly DrbdAloneTime[] {
-  try {
-    const told: unknown = JSON.parse(text ?? '[]');
-    return Array.isArray(told) ? told.filter(isAloneTime) : [];
-  } catch {
-    return [];
-  }
+  const times = parseJson(text ?? '[]');
+  return Array.isArray(times) ? times.filter(isAloneTime) : [];
 }
 
 function isAloneTime(told: unknown): told is DrbdAloneTime {

@@ -1,5 +1,5 @@
 /** Encodes and decodes JSON-RPC 2.0 messages. Neither side trusts the other. */
-import { fail, isRecord, ok, type Result } from '@holdfast/base';
+import { fail, isRecord, ok, parseJson, type Result } from '@holdfast/base';
 import { type FaultCode, isRpcFaultCode, type RpcFault, jsonRpcErrorCode } from './faults.ts';
 
 export type RpcRequestId = number | string;
@@ -78,10 +78,6 @@ function readFault(error: unknown): RpcFault {
 }
 
 function parse(line: string): Record<string, unknown> | undefined {
-  try {
-    const document: unknown = JSON.parse(line);
-    return isRecord(document) ? document : undefined;
-  } catch {
-    return undefined;
-  }
+  const document = parseJson(line);
+  return isRecord(document) ? document : undefined;
 }

@@ -4,7 +4,7 @@
 import { rmSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import { errorMessage } from '@holdfast/base';
+import { errorMessage, isRecord, parseJson } from '@holdfast/base';
 
 /** The maximum line length. A longer line causes the connection to be closed. */
 const LINE_CHARS_MAX = 1_000_000;
@@ -102,10 +102,6 @@ async function answerTo(
 }
 
 function parseObject(line: string): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? { ...value } : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(line);
+  return isRecord(value) ? value : undefined;
 }

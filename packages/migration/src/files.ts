@@ -1,6 +1,6 @@
 /** Reads and replaces the JSON files that a migration converts. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { parseJsonText } from '@holdfast/base';
+import { parseJson } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 
 export function namesIn(directory: string): readonly string[] {
@@ -9,8 +9,7 @@ export function namesIn(directory: string): readonly string[] {
 
 /** Returns undefined if the file is missing or damaged. */
 export function readJson(path: string): unknown {
-  const parsed = parseJsonText(existsSync(path) ? readFileSync(path, 'utf8') : '');
-  return parsed.ok ? (parsed.value ?? undefined) : undefined;
+  return existsSync(path) ? (parseJson(readFileSync(path, 'utf8')) ?? undefined) : undefined;
 }
 
 /** Leaves the file alone if the conversion has changed nothing. */

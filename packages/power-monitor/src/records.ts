@@ -1,5 +1,5 @@
 /** What a node has learned about the power devices of its peers, and keeps across restarts. */
-import { fenceAgentFacts, type NodeName, sha256 } from '@holdfast/base';
+import { fenceAgentFacts, isStringList, type NodeName, parseJson, sha256 } from '@holdfast/base';
 import { drillKey, type FenceDevice } from '@holdfast/fencing';
 
 /** The lists contain keys, so an entry no longer applies if its device, plugs or level are reconfigured. */
@@ -48,22 +48,8 @@ export function formatPowerRecords(records: PowerRecords): string {
 
 /** Parses the stored records. If they are missing or damaged, no level is verified. */
 export function parsePowerRecords(text: string | undefined): PowerRecords {
-  try {
-    const {
-      verified,
-      distrusted,
-      unloaded = [],
-      erratic = [],
-      unmetered = [],
-    } = JSON.parse(text ?? '') as Readonly<Record<string, unknown>>;
-    const lists = { verified, distrusted, unloaded, erratic, unmetered };
-    if (Object.values(lists).every(isKeyList)) return lists as PowerRecords;
-  } catch {
-    // Handled like a file with the wrong fields.
-  }
-  return NO_POWER_RECORDS;
-}
-
-function isKeyList(value: unknown): value is readonly string[] {
-  return Array.isArray(value) && value.every((each) => typeof each === 'string');
+  const stored = (parseJson(text ?? '') ?? {}) as Readonly<Record<string, unknown>>;
+  const { verified, distrusted, unloaded = [], erratic = [], unmetered = [] } = stored;
+  const lists = { verified, distrusted, unloaded, erratic, unmetered };
+  return Object.values(lists).every(isStringList) ? (lists as PowerRecords) : NO_POWER_RECORDS;
 }

@@ -2,7 +2,7 @@
  * The records of running and unfinished changes to the hosts (`docs/internals/decisions/0040-one-runner.md`). `crm`
  * writes them on both nodes, and the daemons report them.
  */
-import { parseJsonText, shellLine } from '@holdfast/base';
+import { parseJson, shellLine } from '@holdfast/base';
 
 /** Also holds copies of the files that a setup has replaced. */
 export const SETUP_DIRECTORY = '/var/lib/holdfast-setup';
@@ -62,11 +62,7 @@ export function isSameChange(one: ChangeIdentity, other: ChangeIdentity): boolea
 
 /** Returns undefined if the text is damaged or has another format. */
 export function parseChangeRecords(text: string): ChangeRecords | undefined {
-  const parsed = parseJsonText(text);
-  const { format, serial, records, converted } = (parsed.ok ? (parsed.value ?? {}) : {}) as Record<
-    string,
-    unknown
-  >;
+  const { format, serial, records, converted } = (parseJson(text) ?? {}) as Record<string, unknown>;
   const isValid =
     format === 1 && Number.isInteger(serial) && Array.isArray(records) && records.every(isRecord);
   return isValid ? ({ format, serial, records, converted } as ChangeRecords) : undefined;

@@ -1,4 +1,5 @@
 /** Parses `holdfast.log`, which has one JSON object per line. */
+import { isRecord, parseJson } from '@holdfast/base';
 import { type DaemonLogLine, logFieldsOf } from '@holdfast/crm-status';
 import { logFieldsInText } from '@holdfast/migration/log-fields';
 
@@ -7,12 +8,8 @@ export { type DaemonLogLine, logFieldsOf };
 /** Parses a log line, or returns undefined if it is incomplete or not a log entry. */
 export function parseDaemonLogLine(line: string): DaemonLogLine | undefined {
   if (line === '') return undefined;
-  let read: Readonly<Record<string, unknown>>;
-  try {
-    read = JSON.parse(line) as Readonly<Record<string, unknown>>;
-  } catch {
-    return undefined;
-  }
+  const read = parseJson(line);
+  if (!isRecord(read)) return undefined;
   const { time, node, severity, event, msg } = read;
   if (typeof time !== 'number' || typeof event !== 'string') return undefined;
   const { fields = logFieldsInText(event, String(msg)) } = read;

@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { isRecord, parseJson } from '@holdfast/base';
 import { decodeTextFile } from '@holdfast/base/encoding';
 import { decodeCibFile, describeCibFileFault, emptyCib, type XmlElement } from '@holdfast/cib';
 import type { SafeModeStart } from '@holdfast/controller';
@@ -130,14 +131,8 @@ function loadText(directory: string, name: string): string | undefined {
 }
 
 function parseQuorum(text: string): QuorumRecord | undefined {
-  let read: unknown;
-  try {
-    read = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  if (typeof read !== 'object' || read === null) return undefined;
-  if (!('allSeen' in read) || !('expectedVotes' in read)) return undefined;
+  const read = parseJson(text);
+  if (!isRecord(read)) return undefined;
   const { allSeen, expectedVotes } = read;
   if (typeof allSeen !== 'boolean' || typeof expectedVotes !== 'number') return undefined;
   return { allSeen, expectedVotes };

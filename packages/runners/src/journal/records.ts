@@ -3,7 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorMessage } from '@holdfast/base';
+import { errorMessage, parseJson } from '@holdfast/base';
 import { type InterruptedOperation, isStateChangingOperation } from '@holdfast/executor';
 import { AgentRunRecordFile } from './line-file.ts';
 import { identifyProcess, type ProcessId } from '../process/process-tree.ts';
@@ -111,10 +111,5 @@ export class AgentRunRecords {
 
 /** Parses a record. Returns undefined for an empty or corrupt line. */
 function parse(line: string): AgentRunRecord | undefined {
-  if (line === '') return undefined;
-  try {
-    return JSON.parse(line) as AgentRunRecord;
-  } catch {
-    return undefined;
-  }
+  return line === '' ? undefined : (parseJson(line) as AgentRunRecord | undefined);
 }

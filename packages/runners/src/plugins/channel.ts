@@ -1,5 +1,6 @@
 /** The connection between the daemon and a plugin process: one JSON object per line on a socket pair. */
 import type { Duplex } from 'node:stream';
+import { isRecord, parseJson } from '@holdfast/base';
 
 /** Node's own IPC channel is not used, because libraries write to it if they find `process.send`. */
 export const PLUGIN_CHANNEL_FD = 3;
@@ -34,10 +35,6 @@ export function readPluginMessages(
 }
 
 function parse(line: string): object | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(line);
+  return isRecord(value) ? value : undefined;
 }

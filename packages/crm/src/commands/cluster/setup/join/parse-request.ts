@@ -1,6 +1,6 @@
 /** Reads the requests that a joining host sends to a member. */
 import { isIP } from 'node:net';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, parseJson, type Result } from '@holdfast/base';
 import { setupNodeName } from '../options.ts';
 import { readSshRequest } from '../ssh/requests.ts';
 import type { AdmissionRequest, NewMember } from './admission.ts';
@@ -10,12 +10,8 @@ import type { AdmissionRequest, NewMember } from './admission.ts';
  * a file.
  */
 export function parseAdmissionRequest(text: string): Result<AdmissionRequest, string> {
-  let read: unknown;
-  try {
-    read = JSON.parse(text);
-  } catch {
-    return fail('not a valid crm cluster join request');
-  }
+  const read = parseJson(text);
+  if (read === undefined) return fail('not a valid crm cluster join request');
   const sshRequest = readSshRequest(read);
   return sshRequest === undefined ? readJoinRequest(read) : ok(sshRequest);
 }

@@ -76,7 +76,7 @@ export function statedOutage(status: {
   return outage?.text === status.failover?.causes[0]?.text ? outage : undefined;
 }
 
-/** Returns the status lines, or none if there is nothing to fail over or the daemon is too old to report it. */
+/** Returns the status lines, or none if there is nothing to fail over. */
 export function failoverLines(
   readiness: FailoverReadiness | undefined,
   nowMs: number,

@@ -46,7 +46,7 @@ export type CrmStatus = {
   readonly found: Cluster;
   readonly fences: readonly FenceRecord[];
   readonly fencing: FencingStatus;
-  /** Undefined if the daemon is too old to report it. */
+  /** Undefined if the view needs no forecast. */
   readonly failover?: FailoverReadiness | undefined;
   readonly problems: readonly StatusProblem[];
   readonly now: Date;

@@ -75,7 +75,7 @@ export function yieldAdvice(
     return { leastYieldMs: 0, notes: [] };
   const plan = fenceYieldOf(state, power.self);
   const { missingMs } = plan;
-  // Both nodes must add the same time, and a waiver of 0.5.0 may have announced a shorter one.
+  // Both nodes must add the same time, and a waiver may have announced another one.
   const yieldMs = plan.yieldMs && (yieldToPeerMs(power, target, Infinity) || plan.yieldMs);
   const outcome =
     missingMs > 0

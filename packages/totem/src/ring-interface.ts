@@ -44,11 +44,3 @@ export type IncompatibleNode = {
   readonly node: NodeId;
   readonly isOursTooOld: boolean;
 };
-
-/** A request to deliver a payload to every member in the agreed order. */
-export type MulticastRequest = {
-  readonly kind: 'multicast';
-  readonly payload: Uint8Array;
-  /** Whether to deliver the payload only after every member has received it (T1.35). */
-  readonly isSafe?: boolean;
-};

@@ -18,8 +18,7 @@ const HEAD_BYTES = 5;
  * own process; its payload is the exit code for a client that cannot.
  *
  * The daemon ignores unknown messages in a call. A client that sends `V` ignores unknown lowercase messages and
- * responds to unknown uppercase ones with `F`. The 0.2.0 client sends no `V` and treats any unknown message as the
- * exit code, so it must receive only the messages listed above.
+ * responds to unknown uppercase ones with `F`.
  */
 export type ToolSocketMessage = { readonly kind: string; readonly bytes: Buffer };
 

@@ -39,8 +39,6 @@ const cibFault = record({
   code: optional(text),
 });
 
-export type RpcCibFault = ValueOf<typeof cibFault>;
-
 const cibVersionRecord = record({
   /** The name for `cib.version`: `13`, or `13@haone` if two partitions have each created a version 13. */
   name: text,

@@ -23,7 +23,7 @@ const decisionRecord = record({
   atMs: count,
   /** One line for each affected resource and each fencing operation, including blocked actions. */
   summary: texts,
-  /** The names of the resources and nodes that the summary is about. Versions up to 0.2.0 do not record them. */
+  /** The names of the resources and nodes that the summary is about. */
   subjects: optional(texts),
   /** The transition number in that node's log, or null if no action could be taken. */
   transition: orNull(count),

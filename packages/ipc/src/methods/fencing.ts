@@ -169,11 +169,11 @@ const fenceRecord = record({
   tried: texts,
   /** The failed operation that caused the node to be fenced. */
   failure: optional(record({ resource: text, operation: text, reason: text })),
-  /** Set if an operator requested the fencing. Versions up to 0.2.0 do not set it. */
+  /** Set if an operator requested the fencing. */
   isRequested: optional(flag),
-  /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
+  /** Set if an operator, not a device, confirmed that the target is off. */
   isConfirmedByHand: optional(flag),
-  /** The device that is being called, or whose failure `detail` reports. Versions up to 0.2.0 do not set it. */
+  /** The device that is being called, or whose failure `detail` reports. */
   lastDevice: optional(orNull(text)),
   /** The current step and its deadline, or null if nothing is in progress. */
   progress: orNull(record({ words: text, untilMs: orNull(count) })),

@@ -27,8 +27,6 @@ const resourceCleanup = record({
   user: word,
 });
 
-export type RpcResourceCleanup = ValueOf<typeof resourceCleanup>;
-
 const resourceRun = record({
   resource: word,
   /** The action, such as `start` or `monitor`. */

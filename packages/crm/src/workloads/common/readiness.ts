@@ -214,7 +214,7 @@ function remainingObstacle(
   return awaitedCheck(status, ids);
 }
 
-/** A start does not wait for the meta-attribute `service-check`. An older daemon does not report the results. */
+/** A start does not wait for the meta-attribute `service-check`. */
 export function awaitedCheck(
   { found, cluster }: Pick<StatusWithFindings, 'found' | 'cluster'>,
   ids: readonly string[],

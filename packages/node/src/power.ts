@@ -1,6 +1,11 @@
 /** Connects the power monitor to the rest of the node: what it needs to know, and what the fencer learns from it. */
 import { type Instant, note } from '@holdfast/base';
-import { type ControllerEffect, isNodeProvenDown, pendingFences } from '@holdfast/controller';
+import {
+  type ControllerEffect,
+  detectionMs,
+  isNodeProvenDown,
+  pendingFences,
+} from '@holdfast/controller';
 import { fenceDevicesInUse, type FencerEffect, type FencerInput } from '@holdfast/fencer';
 import type { FenceOrder } from '@holdfast/fencing';
 import {
@@ -15,11 +20,12 @@ import type { NodeMachine } from './state.ts';
 import { lateYieldMs, yieldAdvice } from './yielding.ts';
 
 export function powerMembersOf(
-  { config }: NodeMachine,
+  { config, controller }: NodeMachine,
   { members }: ControllerEffect & { kind: 'agreed' },
 ): PowerMonitorInput {
   return {
     kind: 'members',
+    detectMs: detectionMs(controller),
     members: members.flatMap(({ id, incarnation, bootId }) => {
       const name = config.names.get(id);
       return name === undefined ? [] : [{ id, name, incarnation, bootId }];

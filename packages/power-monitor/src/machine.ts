@@ -22,6 +22,7 @@ export function powerMonitor(
     self,
     config,
     members: [],
+    detectMs: undefined,
     peers: new Map(),
     silences: new Map(),
     watched: [],
@@ -64,6 +65,7 @@ function take(turn: StepContext, input: PowerMonitorInput): void {
       configure(turn, input.config);
       return;
     case 'members':
+      state.detectMs = input.detectMs;
       checkReturnedMembers(turn, input.members);
       updateMembers(turn, input.members);
       planPeers(turn);

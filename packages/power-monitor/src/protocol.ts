@@ -14,7 +14,12 @@ export type PowerMember = {
 export type PowerMonitorInput =
   | { readonly kind: 'configure'; readonly config: FencingConfig }
   /** The members of a new view, including this node, in the order of their IDs. */
-  | { readonly kind: 'members'; readonly members: readonly PowerMember[] }
+  /** `detectMs` is the time that the ring needs to notice a loss. */
+  | {
+      readonly kind: 'members';
+      readonly members: readonly PowerMember[];
+      readonly detectMs?: number;
+    }
   /** A node that has left the membership is known to be down, possibly by a drill of these devices. */
   | { readonly kind: 'down'; readonly target: NodeName; readonly drilled?: readonly string[] }
   /** Nothing has arrived from the peer for `silentMs`. `silence` numbers the periods of silence. */

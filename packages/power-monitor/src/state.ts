@@ -74,6 +74,7 @@ export type PowerMonitorState = {
   readonly self: NodeName;
   config: FencingConfig;
   members: readonly PowerMember[];
+  detectMs: number | undefined;
   readonly peers: Map<NodeName, PowerPeer>;
   readonly silences: Map<NodeId, Silence>;
   watched: readonly NodeId[];

@@ -16,10 +16,15 @@ export function checkLateness(turn: StepContext, peer: PowerPeer, isApart: boole
   const { state, now } = turn;
   const { pairing } = peer;
   if (now - (pairing.checkedAt ?? now) > FROZEN_MS) pairing.thawedAt = now;
-  const since = state.silences.get(peer.id)?.since ?? now - RECENT_MS;
+  const since = state.silences.get(peer.id)?.since ?? now - recentMs(state);
   pairing.isLate =
     isApart &&
     (pairing.isLate || pairing.thawedAt > since - FROZEN_MS || hasLostDevices(turn, peer));
+}
+
+/** If silences are not watched, this applies to every loss. It then covers only a few attempts to form a ring. */
+function recentMs({ watched, detectMs = 0 }: PowerMonitorState): number {
+  return watched.length > 0 || detectMs === 0 ? RECENT_MS : 3 * detectMs;
 }
 
 /** Returns the time of the next check. There are none without a race, unless a waiver may still be outstanding. */

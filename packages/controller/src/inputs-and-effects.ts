@@ -11,7 +11,6 @@ import type { FenceAction, FenceOrder, FencerResult, FenceDevice } from '@holdfa
 import type { FencingRingTimes, SbdAnnouncement } from '@holdfast/fencing';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { StoppedNodes } from './view/witness-state.ts';
-import type { StayOut } from './view/release-state.ts';
 import type { TicketChange } from './tickets/ticket-values.ts';
 import type { ArbitratorListing, PeerAnswer, ResumeRecord } from './resume/rules.ts';
 
@@ -189,6 +188,9 @@ export type OperatorAnswer =
   | { readonly kind: 'receipt'; readonly receipt: ChangeReceipt }
   | { readonly kind: 'outcome'; readonly text: string }
   | { readonly kind: 'fault'; readonly fault: OperatorRequestFault };
+
+/** The reason why this node leaves the cluster. It tries again when one of `nodes` has restarted. */
+export type StayOut = { readonly nodes: readonly NodeId[]; readonly text: string };
 
 export type ViewMembership = {
   readonly kind: 'regular';

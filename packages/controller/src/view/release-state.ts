@@ -1,9 +1,7 @@
 /** This node's knowledge of the releases that the other nodes run. */
 import type { NodeId, NodeName } from '@holdfast/base';
 import type { ViewOffer } from '../commands.ts';
-
-/** The reason why this node leaves the cluster. It tries again when one of `nodes` has restarted. */
-export type StayOut = { readonly nodes: readonly NodeId[]; readonly text: string };
+import type { StayOut } from '../inputs-and-effects.ts';
 
 export type ReleaseState = {
   /** The protocol of the last agreed view that had each node as a member. */

@@ -120,6 +120,8 @@ export function feed(w: World, life: Life, input: RingInput): void {
 
 function perform(w: World, life: Life, effect: RingEffect): void {
   switch (effect.kind) {
+    case 'incompatible':
+      return;
     case 'persist-ring-seq':
       w.disk.set(life.id, effect.seq);
       return;

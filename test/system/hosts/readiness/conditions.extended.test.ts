@@ -63,7 +63,7 @@ async function readVerdict({ one }: SystemdHosts, { cause }: Condition) {
     (each) => each.state === 'not-ready' || performance.now() > until,
   );
   return {
-    verdict: isProven === true ? 'proven' : state,
+    verdict: isProven ? 'proven' : state,
     causes: causes.map(({ code, text }) => `${code}: ${text}`),
   };
 }
@@ -75,7 +75,7 @@ async function rehearse({ two, client }: SystemdHosts): Promise<string> {
     await client.until(ASK, /haone/);
     return (
       /rehearsal failed: .*(failed on hatwo|failed from haone)/.test(err) &&
-      (await readinessOn(two)).isProven === false
+      !(await readinessOn(two)).isProven
     );
   };
   if (await isFound('')) return 'found';

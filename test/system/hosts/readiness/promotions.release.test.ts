@@ -43,7 +43,7 @@ void t.test('a rehearsal moves promoted roles', { skip: missingSystemdHosts() },
   t.match(out, /110:5432.*haone OFF and on with bmc.*with fence-haone.*111:80.*with fence-hatwo/s);
   const ended = await readinessOn(
     one,
-    ({ unproven = [], nodes }) => nodes.length > 0 && unproven[0]?.code !== 'rehearsing',
+    ({ unproven, nodes }) => nodes.length > 0 && unproven[0]?.code !== 'rehearsing',
   );
   t.match(ended, { isProven: true, unproven: [], rehearsal: { isGood: true } });
   t.match(await one.must(sql('show cluster_name')), 'haone');

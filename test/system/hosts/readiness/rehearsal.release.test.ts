@@ -13,7 +13,7 @@ const REHEARSE = 'cluster rehearse --yes';
 const CONSTRAINTS = 'cibadmin -Q -o constraints';
 
 const untilEnded = (host: SystemdHost) =>
-  readinessOn(host, ({ unproven = [] }) => unproven.every(({ code }) => code !== 'rehearsing'));
+  readinessOn(host, ({ unproven }) => unproven.every(({ code }) => code !== 'rehearsing'));
 
 /** Starts a rehearsal whose check hangs while the shop is on hatwo, and returns the PID of the command. */
 async function startStalled({ client }: SystemdHosts, host: SystemdHost): Promise<string> {
@@ -126,7 +126,7 @@ async function cyclesOwnNode(t: Test, hosts: SystemdHosts) {
       `crm --wait resource param $(crm configure show type:primitive | awk '/stonith:/ { print $2; exit }') set pcmk_delay_base haone:${delay}`,
     );
   await setDelay('2s');
-  await readinessOn(two, ({ unproven = [] }) =>
+  await readinessOn(two, ({ unproven }) =>
     unproven.some(({ code }) => code === 'fence-delay-short'),
   );
   await setDelay('10s');

@@ -118,7 +118,7 @@ export async function readinessOn(
 /** Rehearses while the shop runs on haone. The command returns before the last step, the power cycle of its own host. */
 export async function provePair({ one, two }: SystemdHosts): Promise<void> {
   await two.reboot(() => two.must('crm cluster rehearse --yes --power-cycle'));
-  for (const host of [one, two]) await readinessOn(host, ({ isProven }) => isProven === true);
+  for (const host of [one, two]) await readinessOn(host, ({ isProven }) => isProven);
 }
 
 /** Returns the command that drops the matching packets. */

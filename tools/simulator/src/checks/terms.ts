@@ -61,7 +61,7 @@ function newestEpochs({ offers }: JoiningView): readonly (string | undefined)[] 
     haveAllServed ? servedAloneAtMs : term,
   );
   const newest = all.filter((_, index) => ranks[index] === Math.max(...ranks));
-  const changed = newest.filter(({ hasChangeInTerm }) => hasChangeInTerm === true);
+  const changed = newest.filter(({ hasChangeInTerm }) => hasChangeInTerm);
   return (changed.length > 0 ? changed : newest).map(({ version }) => version.split('.')[1]);
 }
 

@@ -39,9 +39,9 @@ export function watchWitnesses(world: World, cluster: ClusterDesign): void {
 /** A list that was kept across a reboot counts only next to a member that has not rebooted. */
 function countWitnesses(offers: JoiningView['offers'], name: NodeName): number {
   const all = [...offers.values()].map(({ testimony }) => testimony);
-  const live = all.filter((each) => each?.down.includes(name));
-  if (live.length === 0 || all.some((each) => each?.remembered === undefined)) return live.length;
-  return all.filter((each) => live.includes(each) || each?.remembered?.down.includes(name)).length;
+  const live = all.filter((each) => each.down.includes(name));
+  if (live.length === 0 || all.some((each) => each.remembered === undefined)) return live.length;
+  return all.filter((each) => live.includes(each) || each.remembered?.down.includes(name)).length;
 }
 
 class WitnessChecker {

@@ -134,8 +134,11 @@ export function watchOperations(world: World): void {
         `the ${task} of ${resource} begins on ${node} while its ${other} is still running`,
       );
     const { services } = world.host(node);
+    // The cluster cannot know that two IDs mean one service, and a renaming can be undone while the new ID starts.
+    const isRenamed = running.get(`${node} ${resource}-renamed`) === 'start';
     if (
       task === 'start' &&
+      !isRenamed &&
       (services.get(resource)?.isHealthy === true || services.jobs.has(resource))
     )
       world.report(

@@ -145,7 +145,11 @@ export class AvailabilityChecker {
 
   #costOfPairSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
     const cluster = this.#cluster;
-    if (episode.hasLossyDevice || hasOpenPriorities(cluster)) return sides;
+    const { delay } = cluster;
+    // Stickiness can keep the services, and with them the priority, away from the preferred node.
+    const hasMoved =
+      delay?.style === 'priority' && this.#world.host(delay.node).services.running().length === 0;
+    if (episode.hasLossyDevice || hasOpenPriorities(cluster) || hasMoved) return sides;
     return [nodeNames(cluster).filter((each) => each !== cluster.delay?.node)];
   }
 

@@ -80,7 +80,7 @@ export function fencingAdvice(
   const { leastYieldMs, notes } = yieldAdvice(state, order, now);
   const dueMs = Math.max(leastYieldMs, yieldToPeerMs(power, target, now));
   const lateMs = lateYieldMs(state, order);
-  const text = `${power.self} was frozen and cannot tell when ${target} will fence it, so it waits ${lateMs} ms longer`;
+  const text = `${power.self} was frozen or could not reach its fence devices, and ${target} may be about to fence it, so it waits ${lateMs} ms longer`;
   const lateNotes = lateMs > dueMs ? [note('notice', 'fence-delay', text, { node: target })] : [];
   return {
     ...advice,

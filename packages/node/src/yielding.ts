@@ -44,7 +44,7 @@ export function fenceYieldOf(state: NodeMachine, node: NodeName): FenceYield {
 }
 
 /**
- * Returns what this node adds to its delays after a freeze. The peer's delay began at an unknown time before, so this
+ * Returns what this node adds to its delays after a freeze or an outage of its devices. The peer's delay began earlier, so this
  * node waits for the peer's whole turn, which is longer if the peer yields.
  */
 export function lateYieldMs(state: NodeMachine, { target, isManual }: FenceOrder): number {

@@ -1,90 +1,9 @@
 /** The waiver of a fencing delay, from the side of each node. */
-import { instant, nodeId } from '@holdfast/base';
-import type { FencingConfig } from '@holdfast/fencing';
 import { device, level } from '@holdfast/fencing/test/support/device.js';
-import {
-  hasNeighborEvidence,
-  type NeighborAnnouncement,
-  neighborNotes,
-  type NeighborResult,
-  type NeighborTask,
-  type PairFacts,
-  powerMonitorStatus,
-  waiverRaceNotes,
-  yieldToPeerMs,
-} from '@holdfast/power-monitor';
+import { isLateAgainst, powerMonitorStatus, waiverRaceNotes } from '@holdfast/power-monitor';
 import t from 'tap';
-import { fencing, HATWO, member, Monitor, ON, PDU } from './support/monitor.ts';
-
-const FACTS: PairFacts = {
-  obstacle: undefined,
-  isServing: true,
-  isPeerServing: false,
-  isPeerRestricted: false,
-  isFencing: false,
-  priorityDelayMs: 0,
-};
-const DELAYED = { ...PDU.parameters, ip: 'pdu', pcmk_delay_base: 'haone:10s' };
-const WAIVER = { token: 'secret', addresses: ['a', 'b'], delayMs: 10_000 };
-
-class Side extends Monitor {
-  facts(changed: Partial<PairFacts> = {}): void {
-    this.send({ kind: 'pair', facts: { ...FACTS, ...changed } });
-  }
-  hear(announcement: NeighborAnnouncement): void {
-    this.send({ kind: 'announced', from: HATWO, announcement });
-  }
-  announced(): NeighborAnnouncement {
-    return this.effects.findLast((effect) => effect.kind === 'announce')?.announcement ?? {};
-  }
-  task(): NeighborTask | undefined {
-    return this.effects.findLast((effect) => effect.kind === 'neighbor-task')?.task;
-  }
-  report(result: NeighborResult, id = this.state.neighbor.taskId): void {
-    this.send({ kind: 'neighbor-result', id, result });
-  }
-  probe(rounds: number, responding: readonly string[] = []): void {
-    for (let round = 0; round < rounds; round += 1) {
-      this.run(250);
-      if (this.task() !== undefined) this.report({ kind: 'probed', responding });
-    }
-  }
-  passTrial(): void {
-    this.report({ kind: 'listening', addresses: ['a'] });
-    this.report({ kind: 'received', token: this.task()?.token ?? '' });
-  }
-  split(): void {
-    this.send({ kind: 'members', members: [member(1)] });
-  }
-  rejoin(): void {
-    this.send({ kind: 'members', members: [member(1), member(2)] });
-    this.send({ kind: 'heard', peer: nodeId(2) });
-  }
-  outcome(): string {
-    if (hasNeighborEvidence(this.state, HATWO, instant(this.now))) return 'skip';
-    return neighborNotes(this.state, HATWO)[0]?.text.replace(/^.*?: /, '') ?? 'wait';
-  }
-  yieldMs(): number {
-    return yieldToPeerMs(this.state, HATWO, this.now);
-  }
-}
-
-function protectedNode(
-  config: FencingConfig = fencing([device('pdu', DELAYED)]),
-  facts: Partial<PairFacts> = {},
-): Side {
-  const side = new Side({ config });
-  side.facts(facts);
-  side.passTrial();
-  return side;
-}
-
-function holder(): Side {
-  const side = new Side();
-  side.facts({ isServing: false, isPeerServing: true });
-  side.hear({ waiver: WAIVER, turns: { holderMs: 15_000, yieldMs: 30_000 } });
-  return side;
-}
+import { fencing, HATWO, member, ON, PDU } from './support/monitor.ts';
+import { DELAYED, holder, protectedNode, type Side, WAIVER } from './support/side.ts';
 
 /** Lets the peer hang, with `disturb` in the middle of the probes. */
 function afterHang(disturb?: (side: Side) => void): Side {
@@ -316,3 +235,20 @@ void t.test('a protected node that has lost its devices does not take its waiver
   t.equal(side.yieldMs(), 30_000);
   t.end();
 });
+
+void t.test(
+  'without a waiver, only a protected node is late, and only after a longer outage',
+  (t) => {
+    const isLateAfter = (side: Side, outageMs: number): boolean => {
+      side.lose(null);
+      side.split();
+      side.run(outageMs);
+      return isLateAgainst(side.state, HATWO);
+    };
+    const unwaived = (): Side => protectedNode(undefined, { isPeerServing: true });
+    t.notOk(isLateAfter(unwaived(), 1000));
+    t.ok(isLateAfter(unwaived(), 15_000));
+    t.notOk(isLateAfter(holder(), 15_000));
+    t.end();
+  },
+);

@@ -49,12 +49,20 @@ export function onPaused({ state, now }: StepContext): void {
   for (const { pairing } of state.peers.values()) pairing.thawedAt = now;
 }
 
-/** Applies to the protected node only. Its peer is late only if it misses the end of its turn. */
+/**
+ * Applies to the protected node only. Its peer is late only if it misses the end of its turn. Without a waiver, the
+ * peer serves its whole delay, so a brief outage does not count.
+ */
 function hasLostDevices(
   { state, now }: StepContext,
   { id, name, levels, pairing }: PowerPeer,
 ): boolean {
-  if (pairing.own.waiver === undefined || levels.length === 0 || !state.silences.has(id))
-    return false;
-  return respondingLevels(state, name, now).length === 0;
+  const silence = state.silences.get(id);
+  if (levels.length === 0 || silence === undefined) return false;
+  if (pairing.own.waiver !== undefined) return respondingLevels(state, name, now).length === 0;
+  return (
+    pairing.own.terms !== undefined &&
+    now - silence.since > FROZEN_MS &&
+    levels.every(({ paths }) => paths.some(({ failures }) => failures > 0))
+  );
 }

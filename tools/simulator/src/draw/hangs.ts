@@ -18,12 +18,6 @@ export function withNeighborProbes(random: Prng, cluster: ClusterDesign): Cluste
   };
 }
 
-/** Without a waiver, a delay cannot protect a node that regains its devices late while the ring stays cut. */
-function canReturnLate({ delay, resources, missesPauses }: ClusterDesign, node: string): boolean {
-  const isWaived = delay?.style === 'priority' || resources[0]?.prefers === delay?.node;
-  return (isWaived && missesPauses === undefined) || node !== delay?.node;
-}
-
 /** Returns steps whose times count from the start of the fault. */
 export function drawHang(site: {
   readonly random: Prng;
@@ -60,13 +54,12 @@ export function drawHang(site: {
   const longRing = fault('isolate', {
     forMs: drawFrom(random, [500, longestMs], [longestMs, longestMs + delayMs]),
   });
-  const cableRing = canReturnLate(cluster, node) ? longRing : ring;
   const hang = forMs % 2 === 0 ? 'freeze' : 'pause';
   return pick(random, [
     [longRing, fault(hang)],
     [longRing, fault(hang), ...noArp({ forMs: longestMs })],
-    [cableRing, fault('pull-cables')],
-    [cableRing, fault('pull-cables')],
+    [longRing, fault('pull-cables')],
+    [longRing, fault('pull-cables')],
     [fault(hang)],
     [fault('pull-cables')],
     [ring],

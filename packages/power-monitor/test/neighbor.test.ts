@@ -2,7 +2,7 @@
 import { device, level } from '@holdfast/fencing/test/support/device.js';
 import { isLateAgainst, powerMonitorStatus, waiverRaceNotes } from '@holdfast/power-monitor';
 import t from 'tap';
-import { fencing, HATWO, member, ON, PDU } from './support/monitor.ts';
+import { fencing, HATWO, ON, PDU } from './support/monitor.ts';
 import { DELAYED, holder, protectedNode, type Side, WAIVER } from './support/side.ts';
 
 /** Lets the peer hang, with `disturb` in the middle of the probes. */

@@ -23,9 +23,9 @@ const UNSAFE = 'UNSAFE: active on two nodes';
 
 const CASES: readonly Case[] = [
   {
-    why: 'without a delay, both nodes fence each other',
+    why: 'without a delay, the cluster adds one',
     crm: WEB + NO_DELAY,
-    rows: { 'link:0': 'waits for an operator: both nodes fenced' },
+    rows: { 'link:0': 'continues: hatwo fenced' },
   },
   {
     why: "the agent's own delay parameter decides the race",
@@ -69,8 +69,13 @@ const CASES: readonly Case[] = [
     rows: { 'power:hatwo': 'stops safely: no quorum' },
   },
   {
-    why: 'two supplies on separate fencing levels leave the node running',
+    why: 'two supplies without a topology form one level',
     crm: WEB + TWO_PDUS,
+    rows: { 'hang:haone': 'fails over in N s: haone fenced' },
+  },
+  {
+    why: 'two supplies on separate fencing levels leave the node running',
+    crm: `${WEB}${TWO_PDUS}fencing_topology haone: pdu-a pdu-b hatwo: pdu-a pdu-b`,
     rows: { 'hang:haone': UNSAFE },
   },
   {
@@ -89,8 +94,8 @@ const CASES: readonly Case[] = [
     quorum: arbitratorAt('10.0.0.2'),
     crm: WEB + PDU,
     rows: {
-      'power:hatwo': 'stops safely: no quorum',
-      'hang:hatwo': 'stops safely: no quorum',
+      'power:hatwo': 'waits for an operator: waits for all nodes',
+      'hang:hatwo': 'waits for an operator: waits for all nodes',
       'power:haone': 'fails over in N s',
     },
   },
@@ -98,7 +103,7 @@ const CASES: readonly Case[] = [
     why: 'one switch carries the link and the path to the arbitrator',
     quorum: arbitratorAt('10.0.0.9'),
     crm: WEB + WATCHDOG,
-    rows: { 'switch:switch0': 'stops safely: no quorum' },
+    rows: { 'switch:switch0': 'waits for an operator: waits for all nodes' },
   },
   {
     why: 'a BMC that shares the network port of its node is lost with the cable',
@@ -187,11 +192,11 @@ void t.test('two fencing levels, a delay and an arbitrator survive every single 
   t.end();
 });
 
-void t.test('random delays that can be equal are reported, even if no run hits that case', (t) => {
+void t.test('random delays cannot be equal, because the cluster lengthens one', (t) => {
   const { weakPoints, findings } = analysisOf(
     planOf({ crm: WEB + PDU.replace(/pcmk_delay_base.*/, 'pcmk_delay_max=60s') }),
   );
   t.notMatch(weakPoints.map(({ problem }) => problem).join(), /each other/);
-  t.match(findings, [{ kind: 'fence-race', isUnsafe: false }]);
+  t.same(findings, []);
   t.end();
 });

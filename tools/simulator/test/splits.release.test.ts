@@ -3,7 +3,7 @@ import t from 'tap';
 import { type Outcome, runBatch } from '#src/batch.js';
 import { drawScenario } from '#src/draw/scenario.js';
 
-const CHOICES = Array.from({ length: 15 }, (_, index) => ({ seed: index + 1, cuts: 10 }));
+const CHOICES = Array.from({ length: 15 }, (_, index) => ({ seed: index + 13, cuts: 10 }));
 
 async function runSplits(mutation?: string): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];

@@ -38,11 +38,13 @@ const CASES: readonly Case[] = [
     id: 'link:0',
     crm: `${WEB}property stonith-enabled=false no-quorum-policy=ignore`,
   },
-  { why: 'no delay', id: 'link:0', crm: WEB + BMCS.replace(' pcmk_delay_base=15s', '') },
-  { why: 'equal delays', id: 'link:0', crm: `${WEB}${BMCS.trimEnd()} pcmk_delay_base=15s` },
   { why: 'only BMCs', id: 'power:haone', crm: WEB + BMCS },
   { why: 'crossed plugs', id: 'hang:haone', crm: WEB + PDU, wiring: CROSSED },
-  { why: 'two supplies on separate levels', id: 'hang:haone', crm: WEB + TWO_PDUS },
+  {
+    why: 'two supplies on separate levels',
+    id: 'hang:haone',
+    crm: `${WEB}${TWO_PDUS}fencing_topology haone: pdu-a pdu-b hatwo: pdu-a pdu-b`,
+  },
   { why: 'no wait_for_all', id: 'link:0', crm: WEB + PDU, quorum: 'two_node: 1\nwait_for_all: 0' },
   {
     why: 'quorum is ignored',

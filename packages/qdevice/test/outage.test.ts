@@ -82,6 +82,30 @@ void t.test('the survivor of two nodes keeps its vote through a short outage', (
   t.end();
 });
 
+void t.test('the winner of a split keeps its vote if the loser dies while reconnecting', (t) => {
+  const heuristics = { commands: [], timeoutMs: 1000, syncTimeoutMs: 1000, intervalMs: undefined };
+  const losses: string[] = [];
+  for (const algorithm of ALGORITHMS)
+    for (let hops = 1; hops <= 20; hops += 1) {
+      const { net, one, two } = wholePair(0, { algorithm, heuristics });
+      net.ring(one, 8, [1]);
+      net.ring(two, 8, [2]);
+      net.run(4000);
+      const since = net.nowMs;
+      net.stopServer();
+      net.run(5000);
+      net.startServer();
+      one.isCut = true;
+      two.hopsLeft = hops;
+      net.run(3000);
+      one.isCut = false;
+      net.run(30_000);
+      if (castsSince(one, since).join() !== 'yes') losses.push(`${algorithm}, ${hops} messages`);
+    }
+  t.same(losses, []);
+  t.end();
+});
+
 void t.test('a node whose peer dies during a short outage waits and gets the vote', (t) => {
   for (const { kind, algorithm, phaseMs } of OUTAGES) {
     const pair = wholePair(phaseMs, { algorithm });

@@ -4,7 +4,7 @@ import type { QdeviceVote } from '../wire/values.ts';
 import { hasIdentity } from './cluster-identity.ts';
 import { decideFfsplit, grantFfsplit } from './ffsplit.ts';
 import { decideLms, isNewcomer } from './lms.ts';
-import { isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
+import { isRenewal, isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
 import type { QnetdEffect } from './protocol.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 import { decideTwoNodeLms } from './two-node-lms.ts';
@@ -95,7 +95,8 @@ function decideLmsVote(
   const decide = lmsAlgorithmOf(cluster);
   const wish = decide(cluster, node, isNew);
   const members = node.members ?? [node.nodeId];
-  const holders = wish === 'ack' && !node.holdsContestedVote ? otherHolders(cluster, members) : [];
+  const isHeld = node.holdsContestedVote || isRenewal(cluster, members);
+  const holders = wish === 'ack' && !isHeld ? otherHolders(cluster, members) : [];
   const isTaken = holders.length > 0 || isVoteTakenElsewhere(cluster, members, now);
   if (wish === 'wait-for-reply' || (wish === 'ack' && isTaken)) {
     node.retryAt = instantAfter(now, RETRY_MS);

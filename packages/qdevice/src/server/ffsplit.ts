@@ -4,7 +4,7 @@
  */
 import type { Instant } from '@holdfast/base';
 import { hasIdentity } from './cluster-identity.ts';
-import { isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
+import { isRenewal, isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
 import type { QnetdEffect } from './protocol.ts';
 import { withReturningMembers } from './returning-nodes.ts';
 import { isTieBreakNode, sameIds, sameRing } from './rings.ts';
@@ -53,7 +53,10 @@ export function grantFfsplit(
   const { chosen } = cluster;
   if (chosen === undefined || chosen.length === 0) return [];
   const isOutside = ({ nodeId }: QnetdNode): boolean => !chosen.includes(nodeId);
-  if (cluster.nodes.some((node) => isOutside(node) && node.unansweredNack !== undefined)) return [];
+  const isRevoking = cluster.nodes.some(
+    (node) => isOutside(node) && node.unansweredNack !== undefined,
+  );
+  if (isRevoking && !isRenewal(cluster, chosen)) return [];
   if (isVoteTakenElsewhere(cluster, chosen, now)) return [];
   const stores = unlistOthers(state, cluster, chosen, now);
   if (cluster.unlisting !== undefined) return stores;
@@ -70,13 +73,17 @@ export function grantFfsplit(
 
 /**
  * Returns true if all connected nodes report the same configuration, and all nodes of each partition report the same
- * ring.
+ * ring. A Holdfast node that has not sent its configuration yet may have died, so only its own partition waits for it.
  */
-function isStable({ nodes }: QnetdCluster): boolean {
-  return nodes.every(({ configured = [], members = [], ringId }) => {
+function isStable(cluster: QnetdCluster): boolean {
+  const { nodes } = cluster;
+  const reported = nodes.filter(
+    (node) => node.configured !== undefined || !hasIdentity(cluster, node),
+  );
+  return reported.every(({ configured = [], members = [], ringId }) => {
     const mates = nodes.filter(({ nodeId }) => members.includes(nodeId));
     return (
-      nodes.every((other) => sameIds(other.configured ?? [], configured)) &&
+      reported.every((other) => sameIds(other.configured ?? [], configured)) &&
       mates.every(
         (mate) =>
           sameRing(mate.ringId, ringId) && members.every((id) => mate.members?.includes(id)),

@@ -14,7 +14,7 @@ import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { QdeviceRingId } from '../wire/values.ts';
 import type { QnetdClusterRecord, QnetdEffect } from './protocol.ts';
 import { reservedAfterGrant } from './reservations.ts';
-import { sameRing } from './rings.ts';
+import { sameIds, sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 
 /** Number of heartbeats without a message from a node after which its connection is considered dead (T7.13). */
@@ -62,6 +62,15 @@ export function isVoteTakenElsewhere(
 ): boolean {
   if ([...cluster.endingReservations.keys()].some((node) => !members.includes(node))) return true;
   return [...cluster.oldVotes].some(([node, end]) => now < end && !members.includes(node));
+}
+
+/**
+ * Returns true if the vote was last granted to exactly these nodes. Every other node lost it before that grant, so the
+ * server repeats the grant without waiting for their acknowledgments. Otherwise, the loser of a split that is reset while
+ * it reconnects would make the winner's vote expire. Clusters without an identity follow corosync-qnetd, which waits.
+ */
+export function isRenewal(cluster: QnetdCluster, members: readonly number[]): boolean {
+  return cluster.identity !== undefined && sameIds(members, cluster.partition);
 }
 
 /**

@@ -30,6 +30,8 @@ export type WiredNode = {
   /** Every change of the vote, with its time. */
   readonly casts: { readonly atMs: number; readonly cast: QdeviceCast }[];
   inFlight: (() => void)[];
+  /** The number of messages and other events after which the node goes silent for good. */
+  hopsLeft: number;
   /** The result of the node's heuristics, if it has any. */
   heuristicsFailure?: string | undefined;
 };
@@ -48,7 +50,7 @@ export class WiredPair {
   add(self: number, changes: Partial<QdeviceClientConfig> = {}): WiredNode {
     const state = newQdeviceClient({ ...CLIENT_CONFIG, self: nodeId(self), ...changes }, self);
     state.hasFencing = true;
-    const node: WiredNode = { state, isCut: false, casts: [], inFlight: [] };
+    const node: WiredNode = { state, isCut: false, casts: [], inFlight: [], hopsLeft: Infinity };
     this.nodes.push(node);
     return node;
   }
@@ -75,7 +77,11 @@ export class WiredPair {
       this.#toServer({ kind: 'tick' });
       for (const node of this.nodes) {
         if (node.state.ring !== undefined) this.#toClient(node, { kind: 'tick' });
-        for (let hop = 0; hop < 100 && !node.isCut; hop += 1) node.inFlight.shift()?.();
+        for (let hop = 0; hop < 100 && !node.isCut && node.inFlight.length > 0; hop += 1) {
+          node.inFlight.shift()?.();
+          node.hopsLeft -= 1;
+          node.isCut = node.hopsLeft === 0;
+        }
       }
     }
   }

@@ -4,6 +4,7 @@ import type { AlertEvent } from '@holdfast/alerts';
 import type { EpochMs, Milliseconds, NodeId, NodeName, Note, ResourceId } from '@holdfast/base';
 import type { Cib, CibChange, Configuration, XmlElement } from '@holdfast/cib';
 import type { ClusterShutdownTimes } from './cluster-shutdown/shutdown-state.ts';
+import type { ActiveResource } from './operations/active-resources.ts';
 import type { RejoinAttributes } from './attributes/attribute-state.ts';
 import type { ReplicatedCibStoreEffect } from './store/store-inputs-and-effects.ts';
 import type { Operation, OperationResult } from '@holdfast/executor';
@@ -318,6 +319,8 @@ export type ControllerEffect =
    * before any later one.
    */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
+  /** Persist the resources for the next daemon on this host, until the host reboots. */
+  | { readonly kind: 'persist-active'; readonly resources: readonly ActiveResource[] }
   /** Write the record, or delete it if it is null. Flush the change, and respond with `resume-stored`. */
   | {
       readonly kind: 'persist-resume';

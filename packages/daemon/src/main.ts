@@ -21,6 +21,7 @@ import { reportDiskFaults } from './members/disk-reports.ts';
 import { watchHungDisks } from './members/open-hung-disks.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './cli/exit.ts';
 import { openWatchdogGuard } from './node/watchdog.ts';
+import { ActiveResourcesFile } from './storage/active-resources.ts';
 import { KeptAttributesFile } from './storage/saved-attributes.ts';
 import { type CleanStart, endLeftoverOperations } from './node/leftover-operations.ts';
 import { configureDaemonInTime, waitForDaemonAddress } from './config/local-address.ts';
@@ -218,7 +219,9 @@ function openWorld(
   { life, drivers, sbd }: WorldDrivers,
 ): NodeDriver {
   const attributes = new KeptAttributesFile(paths.run, life.log);
-  const left = { ...disk, attributes: attributes.read(), stopped: attributes.takeStoppedNodes() };
+  const active = new ActiveResourcesFile(paths.run, life.log);
+  const kept = { attributes: attributes.read(), active: active.read() };
+  const left = { ...disk, ...kept, stopped: attributes.takeStoppedNodes() };
   let onLeft = (): void => undefined;
   const hasLeft = new Promise<void>((resolve) => {
     onLeft = resolve;
@@ -240,6 +243,7 @@ function openWorld(
     node,
     ...drivers,
     attributes,
+    active,
     alerts: new AlertCaller(drivers.runners, life.log, () => life.world?.diagnostics.update()),
     log: life.log,
     confFile: new ConfFile(configured, (conf) =>

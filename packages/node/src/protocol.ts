@@ -4,6 +4,7 @@ import type { CallId, EpochMs, Milliseconds, NodeId, NodeName, Note } from '@hol
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type {
   AgentSecretFile,
+  ActiveResource,
   ControllerEffect,
   ControllerInput,
   PeerAnswer,
@@ -90,6 +91,8 @@ export type NodeDisk = {
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   /** The attributes written by the last `persist-attributes` effect, unless the host has rebooted since. */
   readonly attributes?: RejoinAttributes | undefined;
+  /** The resources written by the last `persist-active` effect, unless the host has rebooted since. */
+  readonly active?: readonly ActiveResource[] | undefined;
   /**
    * The stopped nodes recorded by the previous daemon's `leave` effect, provided that no other daemon has run since.
    */
@@ -187,6 +190,7 @@ export type NodeEffect =
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
   /** Store the attributes until the host reboots. Do this before performing any later effect. */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
+  | Extract<ControllerEffect, { kind: 'persist-active' }>
   /** This node is fenced. Exit immediately, and reset the machine if `reaction` is `panic`. */
   | Extract<ControllerEffect, { kind: 'fenced-alive' }>
   /** Run the alert agents for this event without waiting for them. */

@@ -167,6 +167,7 @@ function fromController(
     case 'persist-fences':
     case 'persist-resume':
     case 'persist-attributes':
+    case 'persist-active':
     case 'secret-file':
     case 'member-message':
     case 'fenced-alive':

@@ -1,5 +1,5 @@
 /** Tests that an arbitrator outage shorter than `quorum.device.timeout` has no effect. */
-import { prng } from '@holdfast/base';
+import { milliseconds, prng } from '@holdfast/base';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
 import t from 'tap';
 import { castsSince, type WiredNode, WiredPair } from './support/wired-pair.ts';
@@ -83,7 +83,8 @@ void t.test('the survivor of two nodes keeps its vote through a short outage', (
 });
 
 void t.test('the winner of a split keeps its vote if the loser dies while reconnecting', (t) => {
-  const heuristics = { commands: [], timeoutMs: 1000, syncTimeoutMs: 1000, intervalMs: undefined };
+  const timeoutMs = milliseconds(1000);
+  const heuristics = { commands: [], timeoutMs, syncTimeoutMs: timeoutMs, intervalMs: undefined };
   const losses: string[] = [];
   for (const algorithm of ALGORITHMS)
     for (let hops = 1; hops <= 20; hops += 1) {

@@ -34,6 +34,7 @@ import type { ConfFile } from '../config/conf-file.ts';
 import type { DecisionRecorder } from '../storage/decision-recorder.ts';
 import { isRoutineMonitorStep } from './routine-steps.ts';
 import type { WatchdogGuard } from './watchdog.ts';
+import type { ActiveResourcesFile } from '../storage/active-resources.ts';
 import type { KeptAttributesFile } from '../storage/saved-attributes.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { LostNodes } from '../members/lost-nodes.ts';
@@ -74,6 +75,7 @@ type NodeDriverParts = {
   readonly disk: StateDisk;
   readonly resumeFile: ResumeFile;
   readonly attributes: KeptAttributesFile;
+  readonly active: ActiveResourcesFile;
   readonly alerts: AlertCaller;
   /** Resolved once by `onLeft`, after the node has left the ring. */
   readonly left: Promise<void>;
@@ -243,6 +245,7 @@ export class NodeDriver {
       case 'persist-quorum':
       case 'persist-fences':
       case 'persist-attributes':
+      case 'persist-active':
       case 'persist-power-records':
       case 'persist-power-on':
       case 'persist-resume':

@@ -1,6 +1,7 @@
 /** Writes each of the node's small persistent records to its file. */
 import type { NodeEffect, NodeInput } from '@holdfast/node';
 import { writeAgentSecret } from '@holdfast/runners';
+import type { ActiveResourcesFile } from './active-resources.ts';
 import type { KeptAttributesFile } from './saved-attributes.ts';
 import {
   FENCE_HISTORY_FILE,
@@ -15,11 +16,12 @@ type Files = {
   readonly root: string;
   readonly disk: StateDisk;
   readonly attributes: KeptAttributesFile;
+  readonly active: ActiveResourcesFile;
   readonly resumeFile: ResumeFile;
 };
 
 export function persistNodeRecord(
-  { root, disk, attributes, resumeFile }: Files,
+  { root, disk, attributes, active, resumeFile }: Files,
   effect: Extract<NodeEffect, { kind: `persist-${string}` | 'secret-file' }>,
   reply: (input: NodeInput) => void,
 ): void {
@@ -47,6 +49,9 @@ export function persistNodeRecord(
       void writeAgentSecret(root, effect, effect.value).then((fault) => {
         reply({ kind: 'secret-file-end', id: effect.id, fault: fault ?? null });
       });
+      return;
+    case 'persist-active':
+      active.write(effect.resources);
       return;
     case 'persist-attributes':
       attributes.write(effect.attributes);

@@ -6,65 +6,41 @@
  * overwrite this file when they join a cluster. The list therefore never survives a later daemon run during which one
  * of those nodes might have rejoined.
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorMessage, note } from '@holdfast/base';
-import { replaceFileSync } from '@holdfast/base/replace-file';
+import { note } from '@holdfast/base';
 import type { RejoinAttributes, StoppedNodes } from '@holdfast/controller';
-import { bootId } from '../process/boot-id.ts';
 import type { DaemonLog } from '../process/log.ts';
-
-type Content = { readonly boot: string; readonly attributes: RejoinAttributes };
+import { BootFile } from './boot-file.ts';
 
 export class KeptAttributesFile {
-  readonly #folder: string;
-  readonly #log: Pick<DaemonLog, 'write'>;
-  #isRefused = false;
+  readonly #file: BootFile;
 
   constructor(runDirectory: string, log: Pick<DaemonLog, 'write'>) {
-    this.#folder = runDirectory;
-    this.#log = log;
+    this.#file = new BootFile(join(runDirectory, 'attributes.json'), (reason) => {
+      const text = `could not save node attributes to disk (${reason}); if holdfastd crashes, agents will have to set them again. Free up space in ${runDirectory}`;
+      log.write(note('warning', 'attributes', text));
+    });
   }
 
   /**
    * Returns the attributes that the previous daemon saved during this boot, or undefined if there are no usable ones.
    */
   read(): RejoinAttributes | undefined {
-    try {
-      const read = JSON.parse(readFileSync(this.#path, 'utf8')) as Partial<Content>;
-      return read.boot === bootId() && isWhole(read.attributes) ? read.attributes : undefined;
-    } catch {
-      // The file is missing, or was not written by Holdfast.
-      return undefined;
-    }
+    const attributes = this.#file.read()['attributes'] as Partial<RejoinAttributes> | undefined;
+    return isWhole(attributes) ? attributes : undefined;
   }
 
   /** Writes synchronously, so that the file is saved before the client that set the attribute gets its response. */
   write(attributes: RejoinAttributes): void {
-    const content: Content = { boot: bootId(), attributes };
-    try {
-      mkdirSync(this.#folder, { recursive: true });
-      replaceFileSync(this.#path, JSON.stringify(content), { mode: 0o600, isVolatile: true });
-      this.#isRefused = false;
-    } catch (cause) {
-      this.#removeOutdated();
-      if (this.#isRefused) return;
-      this.#isRefused = true;
-      const words = errorMessage(cause);
-      const text = `could not save node attributes to disk (${words}); if holdfastd crashes, agents will have to set them again. Free up space in ${this.#folder}`;
-      this.#log.write(note('warning', 'attributes', text));
-    }
+    this.#file.write({ attributes });
   }
 
+  /** Losing the list is safe: at worst, a node that is already down will be fenced. */
   replaceWithStoppedNodes(stopped: StoppedNodes | undefined): void {
     this.remove();
     if (stopped === undefined) return;
     if (stopped.down.length + Object.keys(stopped.left).length === 0 && !stopped.resume) return;
-    try {
-      writeFileSync(this.#path, JSON.stringify({ boot: bootId(), stopped }), { mode: 0o600 });
-    } catch {
-      // Losing the list is safe: at worst, a node that is already down will be fenced.
-    }
+    this.#file.write({ stopped });
   }
 
   /**
@@ -72,32 +48,12 @@ export class KeptAttributesFile {
    * cannot be deleted.
    */
   takeStoppedNodes(): StoppedNodes | undefined {
-    try {
-      const read = JSON.parse(readFileSync(this.#path, 'utf8')) as Record<string, unknown>;
-      const { boot, stopped } = read;
-      if (boot !== bootId() || !isStoppedNodes(stopped)) return undefined;
-      this.remove();
-      return stopped;
-    } catch {
-      return undefined;
-    }
+    const { stopped } = this.#file.read();
+    return isStoppedNodes(stopped) && this.#file.remove() ? stopped : undefined;
   }
 
   remove(): void {
-    rmSync(this.#path, { force: true });
-  }
-
-  /** The old file may hold a right to resume that this node has given up. Deleting it needs no free space. */
-  #removeOutdated(): void {
-    try {
-      this.remove();
-    } catch {
-      // The directory is read-only, and the failed write is logged.
-    }
-  }
-
-  get #path(): string {
-    return join(this.#folder, 'attributes.json');
+    this.#file.remove();
   }
 }
 

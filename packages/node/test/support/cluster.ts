@@ -22,6 +22,7 @@ export function boot(c: Cluster, host: Host): void {
   host.runs.clear();
   host.promoted.clear();
   host.disk.stopped = undefined;
+  host.disk.active = undefined;
   restart(c, host);
 }
 
@@ -225,6 +226,9 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
       return;
     case 'persist-attributes':
       host.disk.attributes = effect.attributes;
+      return;
+    case 'persist-active':
+      host.disk.active = effect.resources;
       return;
     case 'persist-fences':
       host.disk.fences = effect.text;

@@ -9,7 +9,12 @@ import {
   type Note,
 } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
-import type { RejoinAttributes, OperatorAnswer, StoppedNodes } from '@holdfast/controller';
+import type {
+  ActiveResource,
+  RejoinAttributes,
+  OperatorAnswer,
+  StoppedNodes,
+} from '@holdfast/controller';
 import { newNodeMachine, type NodeInput, type NodeMachine } from '@holdfast/node';
 import type { QuorumRecord } from '@holdfast/quorum';
 
@@ -36,6 +41,7 @@ export type Host = {
     isReplacedSeen?: boolean | undefined;
     fences?: string | undefined;
     attributes?: RejoinAttributes | undefined;
+    active?: readonly ActiveResource[] | undefined;
     /** State that a daemon saved on a clean exit, for use by `restart`. */
     stopped?: StoppedNodes | undefined;
   };

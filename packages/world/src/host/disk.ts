@@ -35,6 +35,8 @@ export class Disk {
   resume: NodeDisk['resume'];
   /** The node's transient attributes, which are kept in memory and lost on a power failure. */
   attributes: RejoinAttributes | undefined;
+  /** The definitions of the active resources, which are lost on a power failure too. */
+  active: NodeDisk['active'];
   /** State that a daemon passes to its successor after a clean shutdown. It is lost on a power failure. */
   stopped: StoppedNodes | undefined;
   /** The same, but in the state directory. */
@@ -94,6 +96,7 @@ export class Disk {
       if (this.#beforeRename !== undefined && this.#random.chance(1, 2))
         this.#files = this.#beforeRename;
       this.attributes = undefined;
+      this.active = undefined;
       this.stopped = undefined;
     }
     this.#beforeRename = undefined;
@@ -102,7 +105,7 @@ export class Disk {
 
   /** Returns the state that a daemon would find at startup. */
   read(): NodeDisk {
-    const { quorum, fences, powerRecords, powerOn, attributes } = this;
+    const { quorum, fences, powerRecords, powerOn, attributes, active } = this;
     return {
       ...decode(recovered(this.#files).cib),
       quorum,
@@ -110,6 +113,7 @@ export class Disk {
       powerRecords,
       powerOn,
       attributes,
+      active,
     };
   }
 

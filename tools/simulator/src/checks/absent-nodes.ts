@@ -2,7 +2,7 @@
  * Checks what a partition that may act believes about absent nodes. A wrong belief is reported at once, without waiting
  * for the further faults that would turn it into two owners.
  */
-import { everyResource, isCibNodeDaemonStopped, isCibNodeDown } from '@holdfast/cib';
+import { isCibNodeDaemonStopped, isCibNodeDown } from '@holdfast/cib';
 import { leftActiveWarnings } from '@holdfast/controller';
 import type { NodeMachine } from '@holdfast/node';
 import type { Daemon, Host, World } from '@holdfast/world';
@@ -14,22 +14,8 @@ import { watchesAllDisks } from './sbd.ts';
 
 const STARTED_ALONE = 'holdfast-started-alone';
 
-/** Returns a function that lists a host's services, except deleted ones that its last daemon has never known. */
-function trackManagedServices(
-  world: World,
-): (host: Host, machine: NodeMachine) => readonly string[] {
-  const inherited = new Map<string, readonly string[]>();
-  world.on('daemon-started', ({ node }) => inherited.set(node, world.host(node).services.active()));
-  return ({ name, services }, { controller }) =>
-    services
-      .active()
-      .filter(
-        (id) =>
-          inherited.get(name)?.includes(id) !== true ||
-          [...everyResource(controller.store.configuration.resources)].some((each) =>
-            each.id.startsWith(id),
-          ),
-      );
+function isUnguarded({ services, watchdog }: Host): boolean {
+  return watchdog?.isArmed() !== true && services.active().length > 0;
 }
 
 /** Reports `false-down` if a node counts as down although it runs a service or has since been part of a majority. */
@@ -38,12 +24,8 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     cluster.nodes > 2 && cluster.arbitrator !== 'lms' && !lowersExpectedVotes(cluster);
   /** The first ring in which each daemon was quorate with a majority of the nodes. */
   const majorityRings = new WeakMap<Daemon, number>();
-  const managedServices = trackManagedServices(world);
-  const evidenceOfLife = (
-    { daemon }: Host,
-    ringSeq: number,
-    active: string | undefined,
-  ): string | undefined => {
+  const evidenceOfLife = ({ services, daemon }: Host, ringSeq: number): string | undefined => {
+    const [active] = services.active();
     if (active !== undefined) return `${active} is active there`;
     const hasReturned = daemon !== undefined && (majorityRings.get(daemon) ?? Infinity) < ringSeq;
     return hasReturned && needsMajority && !waivers.has('one-quorum')
@@ -52,12 +34,7 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
   };
   const checkAbsent = (node: string, machine: NodeMachine, host: Host): void => {
     const { replica, witness } = machine.controller;
-    const [active] = managedServices(host, machine);
-    if (
-      witness.watchdogs.has(host.name) &&
-      host.watchdog?.isArmed() !== true &&
-      active !== undefined
-    )
+    if (witness.watchdogs.has(host.name) && isUnguarded(host))
       world.report(
         'false-down',
         `${node} relies on the watchdog of ${host.name}, which is disarmed while services are active there`,
@@ -66,8 +43,8 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     // The SBD guarantee assumes that an unseen node watches the disks. One that does not must still run no service.
     const isAssumed =
       usesSbd(cluster) && !replica.sbd.has(host.name) && !watchesAllDisks(host, cluster);
-    if (isAssumed && active === undefined) return;
-    const evidence = evidenceOfLife(host, machine.ringSeq, active);
+    if (isAssumed && host.services.active().length === 0) return;
+    const evidence = evidenceOfLife(host, machine.ringSeq);
     if (evidence !== undefined)
       world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);
   };

@@ -49,6 +49,7 @@ const EFFECTS: Readonly<Record<NodeEffect['kind'], true>> = {
   'disk-store': true,
   'persist-quorum': true,
   'persist-attributes': true,
+  'persist-active': true,
   'persist-fences': true,
   'secret-file': true,
   'fenced-alive': true,

@@ -12,10 +12,10 @@ import {
 } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { type ClusterResource, readClusterStatus } from '@holdfast/status';
-import { announceClusterShutdown } from './cluster-shutdown/announcements.ts';
+import { announceClusterShutdown, announceShutdown } from './cluster-shutdown/announcements.ts';
 import { answerOperatorRequest } from './configuration/proposals.ts';
 import { cibSnapshot } from './dc/cib-snapshot.ts';
-import { emitEffect, logEvent, multicastClusterCommand } from './emit-effects.ts';
+import { emitEffect, logEvent } from './emit-effects.ts';
 import { pendingFences } from './fencing/fence-history.ts';
 import { watchdogReleaseWait } from './goodbye.ts';
 import { operationsUnderWay } from './operations/operations-under-way.ts';
@@ -36,13 +36,7 @@ export type ShutdownWait = {
 export function requestShutdown(state: ControllerState, now: Instant): void {
   if (state.leavingSince === undefined) return;
   announceClusterShutdown(state);
-  const value = String(Math.floor(wallClockMs(state, now) / 1000));
-  multicastClusterCommand(state, {
-    kind: 'attribute',
-    node: localNodeName(state),
-    name: 'shutdown',
-    value,
-  });
+  announceShutdown(state, state.config.self, now);
 }
 
 /** Returns the reasons why a requested shutdown has not completed, or an empty list if nothing blocks it. */

@@ -35,8 +35,10 @@ export function migrateSetups(root: string, cib: XmlElement): void {
     : NO_CHANGE_RECORDS;
   // The next command that changes the hosts repairs or reports a damaged file.
   if (stored === undefined) return;
-  const files = oldFiles(join(root, SETUP_DIRECTORY), cib).filter((each) => existsSync(each.path));
-  const intact = files.filter((each) => planOf(readJson(each.path)) !== undefined);
+  const files = oldFiles(join(root, SETUP_DIRECTORY), cib)
+    .filter((each) => existsSync(each.path))
+    .map((each) => ({ ...each, data: readJson(each.path) as Progress }));
+  const intact = files.filter(({ data }) => planOf(data) !== undefined);
   const adopted = intact.reduce(adopt, stored);
   const records = adopted.records.map(withCurrentRollback);
   if (JSON.stringify(stored) !== JSON.stringify({ ...adopted, records })) {
@@ -80,8 +82,10 @@ function planOf(data: unknown): string | undefined {
 }
 
 /** The peer may have converted its copy long ago, and the change may have been finished since. */
-function adopt(stored: ChangeRecords, { path, identify }: OldFile): ChangeRecords {
-  const data = readJson(path) as Progress;
+function adopt(
+  stored: ChangeRecords,
+  { path, identify, data }: OldFile & { readonly data: Progress },
+): ChangeRecords {
   const digest = planOf(data) ?? '';
   const { records, converted = [] } = stored;
   if (converted.includes(digest)) return stored;

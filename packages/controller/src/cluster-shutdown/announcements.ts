@@ -2,10 +2,10 @@
  * The transient attributes of a cluster shutdown. Each leaving node announces it, and sets `shutdown` on the other
  * members, which a DC of any release obeys. A mark distinguishes that value from a member's own request to leave.
  */
-import type { NodeName } from '@holdfast/base';
+import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import type { CibNodeState } from '@holdfast/cib';
 import { multicastClusterCommand } from '../emit-effects.ts';
-import { type ControllerState, localNodeName } from '../state.ts';
+import { type ControllerState, localNodeName, nodeNameOf, wallClockMs } from '../state.ts';
 import type { ClusterShutdownTimes } from './shutdown-state.ts';
 
 export const CLUSTER_SHUTDOWN_ATTRIBUTE = 'holdfast-shutdown';
@@ -63,4 +63,10 @@ function setAttribute(
   value: string | null,
 ): void {
   multicastClusterCommand(state, { kind: 'attribute', node, name, value });
+}
+
+/** Sets a node's `shutdown` attribute, which makes the DC stop its resources. */
+export function announceShutdown(state: ControllerState, id: NodeId, now: Instant): void {
+  const [node, value] = [nodeNameOf(state, id), String(Math.floor(wallClockMs(state, now) / 1000))];
+  multicastClusterCommand(state, { kind: 'attribute', node, name: 'shutdown', value });
 }

@@ -8,11 +8,12 @@
  * The shutdown is announced before the last offer. Otherwise, the DC could begin to move a service to the leaving node.
  */
 import type { Instant, NodeId, NodeName } from '@holdfast/base';
+import { announceShutdown } from '../cluster-shutdown/announcements.ts';
 import type { ViewOffer } from '../commands.ts';
 import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import type { ViewMembership } from '../inputs-and-effects.ts';
 import { sendViewOffer } from '../resume/record-file.ts';
-import { type ControllerState, nodeNameOf, wallClockMs } from '../state.ts';
+import { type ControllerState, nodeNameOf } from '../state.ts';
 import { activeResourceNames, isBeingProbed } from './left-active.ts';
 import { PREVIOUS_PROTOCOL } from './previous-release.ts';
 import { stayOut } from './stay-out.ts';
@@ -78,11 +79,6 @@ export function refuseOutdatedMembers(state: ControllerState, offers: Offers, no
       announceShutdown(state, id, now);
     }
   }
-}
-
-function announceShutdown(state: ControllerState, id: NodeId, now: Instant): void {
-  const [node, value] = [nodeNameOf(state, id), String(Math.floor(wallClockMs(state, now) / 1000))];
-  multicastClusterCommand(state, { kind: 'attribute', node, name: 'shutdown', value });
 }
 
 /**

@@ -118,6 +118,7 @@ export default defineConfig(
             '@holdfast/base/postgres-files',
             '@holdfast/base/processes',
             '@holdfast/base/replace-file',
+            '@holdfast/base/sockets',
           ],
           paths: [
             {

@@ -93,6 +93,7 @@ export const FINDING_CODES = {
   'client-link-down': down('The node that has a floating address has no link for it, or is cut off from the gateway.'),
   'check-failed': down('A service check has failed and has not passed on any node since, or the service is still starting.'),
   'service-unreachable': down('A service check fails when another node runs it over the client network.', ACCEPTABLE),
+  'clients-waiting': down('A service without a check has not taken any of the clients that wait at one of its ports for 20 s.', AGENT, ACCEPTABLE),
   'commits-blocked': down('The primary database cannot complete commits.', AGENT),
   suspended: down('The I/O of the promoted volume is suspended.', AGENT),
   'disk-stalled': down('The disk under the promoted volume neither completes nor fails requests.', AGENT),

@@ -44,6 +44,7 @@ import { SecretFiles } from './ocf/secrets.ts';
 import { NodeUnits } from './systemd/node-units.ts';
 import { type UnitSurveys, unitSurveys } from './systemd/survey.ts';
 import { PreflightRunner } from './preflight/runner.ts';
+import { StallWatch } from './queues/stall-watch.ts';
 import { PluginHost } from './plugins/host.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES } from './results.ts';
 import {
@@ -73,6 +74,10 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onOwnTimeout?: (call: CallId, timeoutMs: Milliseconds) => void;
   /** Called when a process of a running resource has exited, at most once a second for each resource. */
   readonly onProcessExit?: (resource: string) => void;
+  /** Returns true if no service check covers the resource, so that the queues of its ports are to be watched. */
+  readonly isUnchecked?: (op: Operation) => boolean;
+  /** Called when the warnings that a resource's monitor would report have changed. */
+  readonly onMonitorDue?: (resource: string) => void;
   readonly onFenceExit: (call: CallId, end: FenceAgentRunnerExit) => void;
 };
 
@@ -150,7 +155,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const ask = recordedAgentQueries(journal, life);
   const reloads = openAgentReloads(base, ask);
   const output = new OperationOutput(base, reloads.privateNames);
-  const tools = { ...base, journal, reloads, output };
+  const tools = { ...base, journal, reloads, output, stalls: openStallWatch(options, watches) };
   const alerts = new AlertProgramRunner(tools);
   const heuristics = new HeuristicsRunner(tools);
   const preflights = new PreflightRunner(tools, ask);
@@ -173,7 +178,8 @@ export function createRunners(given: RunnersOptions): Runners {
     loaded: () => host.loaded(),
     close: async () => {
       clearInterval(postponing);
-      for (const calls of [operations, fences, preflights, shared.units.stamps]) calls.close();
+      for (const each of [operations, fences, preflights, shared.units.stamps, tools.stalls])
+        each.close();
       heuristics.cancel();
       launcher.close();
       watches.close();
@@ -207,7 +213,7 @@ function fenceCalls(
 }
 
 function operationCalls(
-  tools: Recording & Pick<RunnersOptions, 'onOwnTimeout'>,
+  tools: Recording & Pick<RunnersOptions, 'onOwnTimeout'> & { readonly stalls: StallWatch },
   operations: AgentCalls<OperationResult>,
   { life, started }: Pick<Context, 'started'> & { life: string },
   preflights: PreflightRunner,
@@ -222,7 +228,9 @@ function operationCalls(
         onOwnTimeout: (timeoutMs) => tools.onOwnTimeout?.(call, timeoutMs),
       };
       const begin = (onEnd: (result: OperationResult) => void): AgentRun =>
-        startAttended(tools, op, context, onEnd);
+        startAttended(tools, op, context, (result) => {
+          onEnd(tools.stalls.attend(op, result));
+        });
       operations.start(call, begin, tools.secrets.loadWith(located, op.resource, op.parameters));
     },
     kill: (call, isAlone) => {
@@ -243,6 +251,14 @@ function openResourceWatches({ root, log, onProcessExit }: RunnersOptions): Reso
     exits: new ProcessExits(log),
     search: new ScriptProcessSearch(root),
     onExit: (resource) => onProcessExit?.(resource),
+  });
+}
+
+function openStallWatch(options: RunnersOptions, watches: ResourceWatches): StallWatch {
+  return new StallWatch({
+    processesOf: (resource) => watches.processesOf(resource),
+    isUnchecked: (op) => options.isUnchecked?.(op) === true,
+    onChange: (resource) => options.onMonitorDue?.(resource),
   });
 }
 

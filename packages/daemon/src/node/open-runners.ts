@@ -1,9 +1,12 @@
 /** Connects the runners of agents to the node. */
 import { existsSync } from 'node:fs';
-import { note } from '@holdfast/base';
+import { isGuestAgent, note } from '@holdfast/base';
 import { everyResource } from '@holdfast/cib';
+import { resourceBaseName } from '@holdfast/controller';
+import type { Operation } from '@holdfast/executor';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import { createRunners, type Runners, type TimerLedger } from '@holdfast/runners';
+import { type CheckedService, checkedPrograms } from '@holdfast/status';
 import { agentPaths } from '../config/agent-paths.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import {
@@ -61,6 +64,15 @@ export function openRunners(
     onOwnTimeout: (call, timeoutMs) =>
       life.world?.nodeInput({ kind: 'own-timeout', call, timeoutMs }),
     onProcessExit: (resource) => life.world?.nodeInput({ kind: 'process-exited', resource }),
+    isUnchecked: (op) => life.world !== undefined && isUnchecked(life.world.services.checked(), op),
+    onMonitorDue: (resource) => life.world?.nodeInput({ kind: 'monitor-due', resource }),
     onFenceExit: (call, end) => life.world?.nodeInput({ kind: 'device-result', call, ...end }),
   });
+}
+
+/** The ports of a guest's process are those of its console, and not of its services. */
+function isUnchecked(services: readonly CheckedService[], { resource, agent }: Operation): boolean {
+  const covers = (service: CheckedService): boolean =>
+    checkedPrograms(service.resource).some(({ xmlId }) => xmlId === resourceBaseName(resource));
+  return !isGuestAgent(agent) && !services.some(covers);
 }

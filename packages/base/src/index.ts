@@ -148,6 +148,7 @@ export {
   withoutAlignment,
   withoutCommentLines,
 } from './text/significant-text.ts';
+export { hostNamedPathSearch, shortHostNames } from './text/host-named-paths.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';
 export {
   CHECK_KINDS,

@@ -82,6 +82,7 @@ async function rehearse(
     drill: () => done().then(() => void (pair.drills += 1)),
     check: () => Promise.resolve(null),
     resourcePorts: () => [],
+    hostNamedPaths: (node) => Promise.resolve({ names: [node], paths: [] }),
     listeners: () => Promise.resolve([]),
     record: () => record,
     save: (change) => done().then(() => void (record = { ...record, ...change })),

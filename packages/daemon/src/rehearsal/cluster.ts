@@ -27,6 +27,7 @@ import { watchdogDrillObstacle, type WatchdogService } from '../watchdog/service
 import { type Ban, hasRehearsalBans, replaceRehearsalBans } from './bans.ts';
 import { isUrlCheck, runClientCheck } from './client-check.ts';
 import type { RehearsalCall, RehearsalCluster } from './context.ts';
+import type { HostNamedPaths } from './host-named-data.ts';
 import { type ClusterSituation, readSituation } from './placement.ts';
 import type { RehearsalRecord } from './record.ts';
 import { activeNodeFor, isServiceTarget, runServiceTarget } from './service-checks.ts';
@@ -45,6 +46,7 @@ type Responses = {
   readonly readiness: FailoverReadiness;
   readonly cancel: null;
   readonly check: string | null;
+  readonly 'host-named-paths': HostNamedPaths;
   readonly listeners: readonly string[];
 };
 
@@ -119,6 +121,8 @@ export function openRehearsalCluster(
         timeoutMs,
       }),
     listeners: (host, addresses) => callMember(driver, host, { kind: 'listeners', addresses }),
+    hostNamedPaths: (host, others) =>
+      callMember(driver, host, { kind: 'host-named-paths', others }),
     resourcePorts: (host) =>
       readPreflightReports(driver.parts.node, [host])
         .preflights.flatMap(({ learned = [] }) => learned)

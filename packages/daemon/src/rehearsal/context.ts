@@ -2,6 +2,7 @@
 import type { SafeFenceDelay } from '@holdfast/fencing';
 import type { FailoverReadiness, RehearsalRequest, RehearsalRound } from '@holdfast/ipc';
 import type { Ban } from './bans.ts';
+import type { HostNamedPaths } from './host-named-data.ts';
 import type { ClusterSituation } from './placement.ts';
 import type { RehearsalRecord } from './record.ts';
 
@@ -19,6 +20,7 @@ export type RehearsalCall =
   | { readonly kind: 'readiness' }
   | { readonly kind: 'cancel'; readonly id: string }
   | { readonly kind: 'check'; readonly target: string; readonly timeoutMs: number }
+  | { readonly kind: 'host-named-paths'; readonly others: readonly string[] }
   | { readonly kind: 'listeners'; readonly addresses: readonly string[] };
 
 /** An operation that fails rejects with a message for the user. */
@@ -49,6 +51,8 @@ export type RehearsalCluster = {
   readonly check: (node: string, target: string, timeoutMs: number) => Promise<string | null>;
   /** Returns a `tcp:` URL for each port on which the node would accept connections to one of the addresses. */
   readonly listeners: (node: string, addresses: readonly string[]) => Promise<readonly string[]>;
+  /** Returns the node's names and, unless `others` is empty, the paths on its volumes that contain these or `others`. */
+  readonly hostNamedPaths: (node: string, others: readonly string[]) => Promise<HostNamedPaths>;
   /** Returns the TCP ports on which preflight has seen the node's resources listen. */
   readonly resourcePorts: (node: string) => readonly string[];
 };

@@ -10,10 +10,12 @@ import { errorMessage, monotonicNow, nodeName, note, wallClockNow } from '@holdf
 import type { RehearsalRequest } from '@holdfast/ipc';
 import { parseReport } from '@holdfast/ipc/reports';
 import { publishMemberReport, readMemberReport, readMemberReports } from '../members/reports.ts';
+import { configuredMounts } from '../members/unit-resources.ts';
 import { readAdvisoryRecord, REHEARSAL_FILE } from '../storage/load-state.ts';
 import { hasRehearsalBans } from './bans.ts';
 import { callMember, openRehearsalCluster, type RehearsalDriver, serveCheck } from './cluster.ts';
 import type { RehearsalCall, RehearsalContext } from './context.ts';
+import { searchHostNamedPaths } from './host-named-data.ts';
 import { listeningUrls } from './listeners.ts';
 import { withGuestTimes } from './migration.ts';
 import { planRehearsal } from './plan.ts';
@@ -109,6 +111,11 @@ export class RehearsalCoordinator {
         return this.#driver.readiness.current();
       case 'check':
         return serveCheck(this.#driver, call);
+      case 'host-named-paths': {
+        const mounts = configuredMounts(this.#driver.parts.node.controller);
+        const { status, self } = openRehearsalCluster(this.#driver);
+        return searchHostNamedPaths(status(), mounts, self, call.others);
+      }
       case 'listeners':
         return listeningUrls(call.addresses);
     }

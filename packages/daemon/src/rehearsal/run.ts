@@ -4,6 +4,7 @@ import type { RehearsalRound } from '@holdfast/ipc';
 import { checkedHost, isUrlCheck } from './client-check.ts';
 import type { RehearsalContext, RehearsalJob } from './context.ts';
 import { reviewFenceDelay } from './fence-delay.ts';
+import { requireSameData } from './host-named-data.ts';
 import { placementOf, resourceList } from './placement.ts';
 import { readinessObstacles } from './plan.ts';
 import { abandonRehearsal, returnHome } from './return-home.ts';
@@ -73,6 +74,7 @@ async function runRound(planned: Round): Promise<Round['checks']> {
   await measureOutage(round, node, leftAt);
   await supervisor.during(context.sleep(HOLD_MS));
   await supervisor.untilIdle();
+  if (round.moves.length > 0) await supervisor.during(requireSameData(context, node, peer));
   // This records the starts, together with the files that they used.
   await supervisor.during(context.preflight());
   for (const device of devices) await powerCycle(round, device);

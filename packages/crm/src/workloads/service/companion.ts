@@ -75,7 +75,7 @@ export async function planBeside(
   const created = await directorySteps(startingWith(nodes, node)[0], companion, application.owner);
   if (!created.ok) return fail([created.fault]);
   const data = await planData({
-    ...{ nodes, directory, application, copyFrom: answers.copyFrom },
+    ...{ nodes, directory, application, copyFrom: answers.copyFrom, local: answers.local },
     isContainerized: answers.compose !== undefined,
     target: { kind: 'mounted', node },
   });

@@ -102,6 +102,7 @@ async function planContent(
   const sizeBytes = volumeBytes(diskPairOf(volume));
   const data = await planData({
     ...{ nodes, application, directory: volume.directory, copyFrom: answers.copyFrom },
+    local: answers.local,
     isContainerized: answers.compose !== undefined,
     target: volume.keepsData ? { kind: 'kept' } : { kind: 'new', sizeBytes },
   });

@@ -43,3 +43,21 @@ void t.test('a running installation does not win against a stopped one', async (
   const root = t.testdir({ ...KEPT, data: { rows: '1' } });
   t.match(await errors(root, 'content=files\ninodes=200'), /they differ.*--copy-from/);
 });
+
+void t.test('data that is named after a node is refused', async (t) => {
+  const data = {
+    mnesia: { 'rabbit@haone': { 'haone.dat': '' }, 'rabbit@haone.pid': '' },
+    'HAONE.example.org-bin.000001': '',
+    ...{ 'haone.err': '', 'haone-slow.log.1': '', logs: { haone: '' }, haone2: '', chaone: '' },
+    cur: { '1700000000.V801I2M3.haone:2,S': '' },
+  };
+  const root = t.testdir({ data });
+  const [rabbit, binlog] = ['mnesia/rabbit@haone', 'HAONE.example.org-bin.000001'].map(
+    (name) => `${root}/data/${name}`,
+  ) as [string, string];
+  const application = { copies: {}, activeOn: ['haone'], release: [] };
+  const refusal = (...local: string[]) => errors(root, '', { application, local });
+  t.match(await refusal(), `is part of ${rabbit} and ${binlog}. A service`);
+  t.match(await refusal(binlog), /NODENAME=rabbit@localhost .* add --local \S+rabbit@haone'?$/);
+  t.notMatch(await refusal(binlog, rabbit), /name of a node/);
+});

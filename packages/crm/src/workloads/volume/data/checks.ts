@@ -1,9 +1,9 @@
 /** Finds the reasons why existing files cannot be taken over, before anything is stopped. */
 import { posix } from 'node:path';
-import { isBelow, shellLine } from '@holdfast/base';
+import { hostNamedPathSearch, isBelow, listOf, shellLine } from '@holdfast/base';
 import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import { formatVolumeBytes } from '../text.ts';
-import { probeNode, type RecipeNode } from '../../../change/nodes.ts';
+import { onBothNodes, probeNode, type RecipeNode } from '../../../change/nodes.ts';
 import {
   hasFiles,
   isMountPoint,
@@ -24,7 +24,7 @@ const HOST_DIRECTORIES = [
 ];
 /** Each node has its own programs, configuration, logs and temporary files, so a link to them loses no data. */
 const LOCAL_TARGET = /^\/(dev|etc|proc|run|sys|tmp|usr|var\/(cache|log|tmp))(\/|$)/;
-const LINKS_SHOWN = 3;
+const PATHS_SHOWN = 3;
 
 /** With its default settings, ext4 leaves at least this share of a disk of 1 GiB or more to ordinary users. */
 const EXT4_USABLE_SHARE = 0.88;
@@ -122,12 +122,52 @@ export async function findPeerErrors(
   const { from, linkTargets } = original;
   const links = linkTargets
     .filter((target) => !LOCAL_TARGET.test(target))
-    .slice(0, LINKS_SHOWN)
+    .slice(0, PATHS_SHOWN)
     .map(
       (target) =>
         `${node.name}: a symbolic link in ${from} leads to ${target}, which would not be replicated; replace the link with its target, or remove it until the setup has finished (${shellLine('find', from, '-type', 'l', '-ls')} lists the links)`,
     );
   return [...links, ...(await findOwnerErrors(original, node.name, peer))];
+}
+
+/** `accepted` has the paths of `--local`. The name of a host may differ from that of its node. */
+export async function findHostNamedErrors(
+  [source, peer]: readonly [NodeData, NodeData],
+  accepted: readonly string[],
+): Promise<readonly string[]> {
+  const hosts = await onBothNodes([source.node, peer.node], (node) =>
+    probeNode(node, 'uname -n | emit name'),
+  );
+  if (!hosts.ok) return [hosts.fault];
+  const names = [
+    source.node.name,
+    peer.node.name,
+    ...hosts.value.map(({ first }) => first('name')),
+  ];
+  const directories = source.originals.filter(hasFiles).map(({ from }) => from);
+  if (directories.length === 0) return [];
+  const script = 'find "$@" | emit path';
+  const output = await probeNode(source.node, script, [
+    ...directories,
+    ...hostNamedPathSearch(names),
+  ]);
+  if (!output.ok) return [output.fault];
+  const paths = output.value
+    .all('path')
+    .filter((path) => !accepted.some((each) => isBelow(each, path)))
+    .toSorted((a, b) => a.length - b.length);
+  const [first] = paths;
+  if (first === undefined) return [];
+  const shown = [
+    ...paths.slice(0, PATHS_SHOWN),
+    ...(paths.length > PATHS_SHOWN ? [`${paths.length - PATHS_SHOWN} more`] : []),
+  ];
+  const remedy = first.includes('/rabbit')
+    ? 'set NODENAME=rabbit@localhost in /etc/rabbitmq/rabbitmq-env.conf on both nodes, and move the data to that name'
+    : 'configure it to use one name on both nodes, and rename or remove these paths';
+  return [
+    `${source.node.name}: the name of a node is part of ${listOf(shown)}. A service that names its data after the host would start without it on ${peer.node.name}; ${remedy} (see docs/operate/existing-data.md). If the service does not depend on these names, add ${shellLine('--local', paths.length === 1 ? first : posix.dirname(first))}`,
+  ];
 }
 
 async function findOwnerErrors(

@@ -4,6 +4,7 @@ import { type NodePair, onBothNodes, startingWith } from '../../../change/nodes.
 import { backupStamp, type RecipeStep } from '../../common/plan.ts';
 import {
   findDestinationErrors,
+  findHostNamedErrors,
   findOriginalErrors,
   findPeerErrors,
   findRenamedErrors,
@@ -38,7 +39,9 @@ export type DataRequest = {
     readonly release: readonly RecipeStep[];
   };
   readonly target: DataTarget;
-  /** Set for containers, whose users and symbolic links do not depend on the host. */
+  /** The paths whose names may contain that of a node. */
+  readonly local?: readonly string[] | undefined;
+  /** Set for containers, whose users, symbolic links and host names do not depend on the host. */
   readonly isContainerized?: boolean;
 };
 
@@ -74,6 +77,9 @@ export async function planData(request: DataRequest): Promise<Planned> {
   if (!source.ok) return fail([source.fault]);
   if (source.value.originals.length === 0) return ok(planWithoutCopy(request));
   const ordered: DataPair = source.value === pair[0] ? pair : [pair[1], pair[0]];
+  const named =
+    request.isContainerized === true ? [] : await findHostNamedErrors(ordered, request.local ?? []);
+  if (named.length > 0) return fail(named);
   return target.kind === 'new'
     ? planNewVolume(request, ordered, target.sizeBytes)
     : planMountedVolume(request, ordered, target.node);

@@ -37,16 +37,11 @@ export async function monitorService(
   const processes = await monitorServiceProcess(context, service);
   if (processes.code !== OCF.ok) return processes;
   const limitMs = Math.min(operationBudgetMs(context), timeoutMsOf(context));
-  const { failure, notices = [] } = await runChecks(
-    context,
-    service,
-    service.healthChecks,
-    limitMs,
-  );
-  if (failure !== undefined) return failed(`the process runs, but ${failure}`);
+  const answer = await runChecks(context, service, service.healthChecks, limitMs);
+  if (answer.result === 'failed') return failed(`the process runs, but ${answer.reason}`);
   return withWarnings(
     success,
-    notices.map((notice) => ({ ...notice, harmless: true })),
+    (answer.notices ?? []).map((notice) => ({ ...notice, harmless: true })),
   );
 }
 
@@ -64,15 +59,15 @@ export async function startService(
   for (let attemptMs = FIRST_ATTEMPT_MS; ;) {
     const from = context.monotonicNow();
     const limitMs = Math.min(attemptMs, Math.max(READY_POLL_MS, until - from));
-    const { failure: error } = await runChecks(context, service, checks, limitMs);
+    const answer = await runChecks(context, service, checks, limitMs);
     // Another server may have answered on the same port.
     const processes = await monitorServiceProcess(context, service);
     if (processes.code !== OCF.ok) return failed(processes.reason || 'the service has exited');
-    if (error === undefined) return success;
+    if (answer.result === 'passed') return success;
     const now = context.monotonicNow();
     if (now >= until || context.signal.aborted)
       return failed(
-        `not ready after ${Math.round(waitMs / 1000)} s: ${error}; increase the start timeout if the service needs longer`,
+        `not ready after ${Math.round(waitMs / 1000)} s: ${answer.reason}; increase the start timeout if the service needs longer`,
       );
     if (now - from > attemptMs / 2) attemptMs *= ATTEMPT_GROWTH;
     await context.sleep(READY_POLL_MS);
@@ -96,10 +91,10 @@ async function runChecks(
   let leftMs = limitMs;
   for (const check of checks) {
     const answer = await runCheck(context, service, check, Math.max(1, Math.round(leftMs)));
-    if (answer.failure !== undefined)
-      return { failure: `${check.parameter} failed: ${answer.failure}` };
+    if (answer.result !== 'passed')
+      return { ...answer, reason: `${check.parameter} failed: ${answer.reason}` };
     notices.push(...(answer.notices ?? []));
     leftMs = until - context.monotonicNow();
   }
-  return { notices };
+  return { result: 'passed', notices };
 }

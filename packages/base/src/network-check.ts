@@ -59,12 +59,13 @@ export async function queryService(
     if (check.kind === 'url')
       return await followUrl(check.url, attempt.signal, verifiesCertificate);
     await openPort(check, attempt.signal);
-    return {};
+    return { result: 'passed' };
   } catch (cause) {
-    if (attempt.signal.aborted) return { failure: `no response within ${timeoutMs / 1000} s` };
+    if (attempt.signal.aborted)
+      return { result: 'failed', reason: `no response within ${timeoutMs / 1000} s` };
     return (cause as NodeJS.ErrnoException).code === 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'
       ? refusal('the server requires a client certificate')
-      : { failure: errorMessage(cause).trim() };
+      : { result: 'failed', reason: errorMessage(cause).trim() };
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener('abort', abort);
@@ -131,17 +132,17 @@ function readStatus(
   place: string,
   isElsewhere: boolean,
 ): CheckAnswer {
-  if (status >= 200 && status < 400) return {};
+  if (status >= 200 && status < 400) return { result: 'passed' };
   const text = `HTTP status ${status}${place}`;
   // Maintenance pages and load shedding announce that the request can be repeated later.
   const isDeliberate = REFUSALS.has(status) || (status === 503 && hasRetryAfter);
   return isDeliberate || (isElsewhere && status < 500)
     ? refusal(text)
-    : { failure: text, isDefinite: !UNAVAILABLE.has(status) };
+    : { result: 'failed', reason: text, isDefinite: !UNAVAILABLE.has(status) };
 }
 
 function refusal(message: string): CheckAnswer {
-  return { notices: [{ code: 'check-refused', message }] };
+  return { result: 'passed', notices: [{ code: 'check-refused', message }] };
 }
 
 function requestUrl(url: URL, signal: AbortSignal, rejectUnauthorized: boolean): Promise<Response> {

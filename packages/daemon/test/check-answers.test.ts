@@ -29,11 +29,10 @@ async function listen(t: Test, server: Server, scheme = 'http'): Promise<string>
 }
 
 async function verdict(url: string, timeoutMs = 10_000): Promise<string> {
-  const { failure, notices = [] } = await runServiceCheck(
-    { kind: 'url', url: new URL(url) },
-    timeoutMs,
-  );
-  return failure ?? (notices.map(({ code, message }) => `${code}: ${message}`).join() || 'passes');
+  const answer = await runServiceCheck({ kind: 'url', url: new URL(url) }, timeoutMs);
+  const { notices = [] } = answer;
+  if (answer.result !== 'passed') return answer.reason;
+  return notices.map(({ code, message }) => `${code}: ${message}`).join() || 'passes';
 }
 
 void t.test('redirects on the same host are followed, and a refusal is no failure', async (t) => {
@@ -109,7 +108,7 @@ void t.test("a command runs in its service's directory", async (t) => {
   const directory = t.testdir({ ready: '' });
   const command = ['test', '-e', 'ready'];
   t.same(await runServiceCheck({ kind: 'command', command, directory }, 10_000), {
-    failure: undefined,
+    result: 'passed',
   });
-  t.match(await runServiceCheck({ kind: 'command', command }, 10_000), { failure: 'exit code 1' });
+  t.match(await runServiceCheck({ kind: 'command', command }, 10_000), { reason: 'exit code 1' });
 });

@@ -58,17 +58,18 @@ export function beginAttempt(series: CheckSeries, attempt: number, now: number):
 export function endAttempt(
   series: CheckSeries,
   attempt: number,
-  { failure: reason, isDefinite = false, notices = [] }: CheckAnswer,
+  answer: CheckAnswer,
   now: number,
 ): void {
   const startedAt = series.running.get(attempt) ?? -Infinity;
   series.running.delete(attempt);
-  if (reason === undefined) {
+  if (answer.result === 'passed') {
     series.failures = undefined;
     series.countsFrom = startedAt;
     series.passedAt = now;
-    series.notices = notices;
-  } else if (startedAt >= series.countsFrom) {
+    series.notices = answer.notices ?? [];
+  } else if (answer.result === 'failed' && startedAt >= series.countsFrom) {
+    const { reason, isDefinite = false } = answer;
     const { since = startedAt, count = 0 } = series.failures ?? {};
     series.failures = { since, until: now, count: count + 1, reason, isDefinite };
   }

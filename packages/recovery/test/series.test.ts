@@ -13,7 +13,7 @@ void t.test('one request that hangs is not a failure, but two are', (t) => {
   for (let now = 0; now < 20_000; now += 1000)
     if (isAttemptDue(series, 20_000, now)) beginAttempt(series, now, now);
   const verdicts = [...series.running.keys()].map((attempt) => {
-    endAttempt(series, attempt, { failure: 'no response' }, attempt + 20_000);
+    endAttempt(series, attempt, { result: 'failed', reason: 'no response' }, attempt + 20_000);
     return failureFor(series, 20_000);
   });
   t.strictSame(verdicts, [undefined, 'no response']);
@@ -24,9 +24,9 @@ void t.test('a hang is reported at the first timeout if the next request hangs t
   const series = newSeries();
   for (const now of [0, 5000]) beginAttempt(series, now, now);
   t.equal(hangOf(series, 20_000), undefined);
-  endAttempt(series, 0, { failure: 'no response' }, 20_000);
+  endAttempt(series, 0, { result: 'failed', reason: 'no response' }, 20_000);
   t.equal(hangOf(series, 20_000), 'no response');
-  endAttempt(series, 5000, {}, 21_000);
+  endAttempt(series, 5000, { result: 'passed' }, 21_000);
   t.equal(hangOf(series, 20_000), undefined);
   t.end();
 });
@@ -39,7 +39,7 @@ void t.test('the verdict comes at the timeout, whatever the reviews have drifted
     for (; failureFor(series, 22_000) === undefined; now += reviewMs) {
       if (!isAttemptDue(series, 22_000, now)) continue;
       beginAttempt(series, now, now);
-      endAttempt(series, now, { failure: 'refused' }, now);
+      endAttempt(series, now, { result: 'failed', reason: 'refused' }, now);
     }
     t.ok(now - reviewMs < 23_000, `${reviewMs} ms`);
   }

@@ -24,13 +24,24 @@ export type CheckNotice = {
   readonly message: string;
 };
 
-/** The result of one attempt. It has passed unless it has a `failure`. */
-export type CheckAnswer = {
-  readonly failure?: string | undefined;
-  /** Set if the application itself has answered with an error, so that it is not still starting. */
-  readonly isDefinite?: boolean;
-  readonly notices?: readonly CheckNotice[];
-};
+/** The result of one attempt. Only `failed` starts a recovery, and only `passed` shows that the service works. */
+export type CheckAnswer = { readonly notices?: readonly CheckNotice[] } & (
+  | { readonly result: 'passed' }
+  | {
+      readonly result: 'failed';
+      readonly reason: string;
+      /** Set if the application itself has answered with an error, so that it is not still starting. */
+      readonly isDefinite?: boolean;
+      /** Set if the server has announced how long it will be unavailable. */
+      readonly postponeMs?: number;
+    }
+  | {
+      readonly result: 'unknown';
+      readonly reason: string;
+      /** Set if the server has responded, so that it has started and the check names the right port. */
+      readonly hasResponded?: boolean;
+    }
+);
 
 /**
  * How the cluster recovers from a failed check:
@@ -46,9 +57,11 @@ export type CheckRecovery = (typeof CHECK_RECOVERIES)[number];
 
 const PORT = /^(?:tcp:\/\/)?(?:([\w.-]+):|\[([\w:.%-]+)\]:)?(\d+)$/;
 
-/** Returns the reason why a client is not served, which may also be a refusal. */
-export function clientFailureOf({ failure, notices = [] }: CheckAnswer): string | undefined {
-  return failure ?? notices.find(({ code }) => code === 'check-refused')?.message;
+/** Returns the reason why the answer does not show that a client is served, which may also be a refusal. */
+export function clientFailureOf(answer: CheckAnswer): string | undefined {
+  if (answer.result === 'passed')
+    return answer.notices?.find(({ code }) => code === 'check-refused')?.message;
+  return answer.result === 'failed' ? answer.reason : `the result is not known: ${answer.reason}`;
 }
 
 export function checkKindOf(text: string): CheckTarget['kind'] {

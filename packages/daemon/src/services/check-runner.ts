@@ -9,16 +9,16 @@ export async function runServiceCheck(
 ): Promise<CheckAnswer> {
   if (target.kind === 'tcp') return queryService(target, timeoutMs);
   if (target.kind === 'url') return maskedAnswer(target.url, await queryService(target, timeoutMs));
-  const failure = await runCheckCommand(shellLine(...target.command), timeoutMs, target.directory);
-  return { failure: failure ?? undefined };
+  const reason = await runCheckCommand(shellLine(...target.command), timeoutMs, target.directory);
+  return reason === null ? { result: 'passed' } : { result: 'failed', reason };
 }
 
 /** An answer may quote the target of a redirect, which often repeats the URL's path. */
 function maskedAnswer({ href }: URL, answer: CheckAnswer): CheckAnswer {
-  const { failure, notices } = answer;
+  const { notices } = answer;
   return {
     ...answer,
-    ...(failure !== undefined && { failure: maskCheckResult(href, failure) }),
+    ...(answer.result !== 'passed' && { reason: maskCheckResult(href, answer.reason) }),
     ...(notices && {
       notices: notices.map((each) => ({ ...each, message: maskCheckResult(href, each.message) })),
     }),

@@ -139,7 +139,7 @@ export class ServiceWatch {
     if (unit === undefined || action?.targetRc !== OCF.ok) return false;
     if (op.task === 'start') return unit.isLastNode;
     return (
-      isKnown || (await runServiceCheck(unit.service.target, EXIT_CHECK_MS)).failure === undefined
+      isKnown || (await runServiceCheck(unit.service.target, EXIT_CHECK_MS)).result === 'passed'
     );
   }
 
@@ -220,7 +220,7 @@ export class ServiceWatch {
         void runServiceCheck(effect.target, effect.timeoutMs).then((answer) => {
           const input = { kind: 'answer', attempt: effect.attempt, answer } as const;
           stepServiceChecks(this.#checks, input, monotonicNow());
-          if (answer.failure !== undefined) this.#withReading(this.#reviewChecks.bind(this));
+          if (answer.result === 'failed') this.#withReading(this.#reviewChecks.bind(this));
         });
         break;
       case 'report':

@@ -1,5 +1,5 @@
 /** Two complete nodes in virtual time, with the daemon's link and check logic. The group `site` starts on a. */
-import { assert, epochMs, instant, resourceId } from '@holdfast/base';
+import { assert, type CheckAnswer, epochMs, instant, resourceId } from '@holdfast/base';
 import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
 import { cibSnapshot, type OperatorRequest } from '@holdfast/controller';
 import type { ExecutorState } from '@holdfast/executor';
@@ -73,8 +73,8 @@ class ServedPair {
   /** The nodes whose queries of the network are not answered yet. */
   readonly delayed = new Set<string>();
   readonly records = new Map<string, readonly ServiceCheckRecord[]>();
-  /** Returns the result of a check that the node runs. */
-  respond: (node: string, resource: string) => string | undefined = () => undefined;
+  /** Returns the result of a check that the node runs. A text is the reason for a failure. */
+  respond: (node: string, resource: string) => CheckAnswer | string | undefined = () => undefined;
   readonly #warnings: ExecutorState['warnings'] = new Map();
   readonly #reports = new Map<string, readonly NetworkReport[]>();
   readonly #pair: ReturnType<typeof startDesign>;
@@ -201,7 +201,9 @@ class ServedPair {
         if (effect.kind === 'report') this.records.set(node, effect.records);
         else if (effect.kind === 'monitor-due') feed(c, host, effect);
         else if (effect.kind === 'check') {
-          const answer = { failure: this.respond(node, effect.resource) };
+          const given = this.respond(node, effect.resource) ?? { result: 'passed' };
+          const answer: CheckAnswer =
+            typeof given === 'string' ? { result: 'failed', reason: given } : given;
           stepServiceChecks(checks, { kind: 'answer', attempt: effect.attempt, answer }, this.#now);
         }
     };

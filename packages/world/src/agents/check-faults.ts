@@ -30,15 +30,18 @@ export class CheckFaults {
     uptimeMs: number | undefined,
   ): CheckAnswer | undefined {
     if (uptimeMs === undefined || uptimeMs < (this.warmUpMs.get(resource) ?? 0))
-      return { failure: 'connection refused' };
+      return { result: 'failed', reason: 'connection refused' };
     const fault = this.#faults.find((each) => each.resource === resource && each.isActive(node));
     switch (fault?.effect) {
       case undefined:
-        return {};
+        return { result: 'passed' };
       case 'errors':
-        return { failure: 'HTTP status 500', isDefinite: true };
+        return { result: 'failed', reason: 'HTTP status 500', isDefinite: true };
       case 'refuses':
-        return { notices: [{ code: 'check-refused', message: 'HTTP status 429' }] };
+        return {
+          result: 'passed',
+          notices: [{ code: 'check-refused', message: 'HTTP status 429' }],
+        };
       case 'hangs':
         return undefined;
     }

@@ -1,6 +1,6 @@
 /** Drives the service checks of one daemon, for as long as its configuration has any. */
 import { newestAttribute } from '@holdfast/attributes';
-import { epochMs } from '@holdfast/base';
+import { type CheckAnswer, epochMs } from '@holdfast/base';
 import { type Configuration, hasServiceCheck } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
 import {
@@ -115,9 +115,9 @@ export class ServiceCheckDriver {
     const place = { node: machine.name, resource };
     const given = checkFaults.answer(place, services.uptimeMs(resource));
     this.#daemon.later(given === undefined ? timeoutMs : between(machine.random, 1, 200), () => {
-      const answer = given ?? { failure: 'no response' };
+      const answer: CheckAnswer = given ?? { result: 'failed', reason: 'no response' };
       stepServiceChecks(this.#state, { kind: 'answer', attempt, answer }, machine.now());
-      if (answer.failure !== undefined) this.#review();
+      if (answer.result === 'failed') this.#review();
     });
   }
 }

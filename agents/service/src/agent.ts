@@ -71,13 +71,14 @@ const PARAMETERS = {
   monitor_tcp: {
     type: 'string',
     shortdesc: 'Health check by TCP port',
-    longdesc: 'PORT or HOST:PORT, which must accept a connection. The default host is localhost.',
+    longdesc:
+      'PORT or HOST:PORT, which must accept a connection. The default host is localhost. With HOST:PORT#expect=TEXT, the greeting must contain TEXT.',
   },
   monitor_url: {
     type: 'string',
-    shortdesc: 'Health check by HTTP or HTTPS URL',
+    shortdesc: 'Health check by HTTP, HTTPS or DNS URL',
     longdesc:
-      'A GET request must return a status from 200 to 399. Redirects on the same host are followed. A refusal, such as 401, 403 or 429, and a certificate that expires cause only a warning.',
+      'A GET request must return a status from 200 to 299, and with URL#expect=TEXT a body that contains TEXT. Redirects to the checked address are followed. Other redirects, a refusal such as 401, 403 or 429, and a certificate that expires cause only a warning. dns://ADDRESS/NAME queries a DNS server instead.',
   },
   ready_command: {
     type: 'string',
@@ -91,7 +92,7 @@ const PARAMETERS = {
   },
   ready_url: {
     type: 'string',
-    shortdesc: 'Readiness check by HTTP or HTTPS URL',
+    shortdesc: 'Readiness check by HTTP, HTTPS or DNS URL',
     longdesc: 'Like monitor_url, but only a start runs it, and a refusal is a failure.',
   },
   match_command: {

@@ -86,6 +86,41 @@ void t.test('a port and a URL are checked', async (t) => {
   });
 });
 
+void t.test('a check without a result fails neither a start nor a monitor', async (t) => {
+  const { perform, sleep: command } = realHost(t);
+  const parameters = { command, monitor_command: '/missing/check' };
+  t.match(await perform('start', parameters), { code: 0 });
+  t.match(await perform('monitor', parameters), { code: 0, warnings: [{ code: 'check-unknown' }] });
+});
+
+void t.test('announced maintenance fails the monitor only after 30 minutes', async (t) => {
+  const host = realHost(t);
+  let status = 503;
+  const server = createServer((_, response) => {
+    response.writeHead(status, { 'retry-after': '120' }).end();
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.teardown(() => void server.close());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const parameters = { command: host.sleep, monitor_url: url };
+  t.match(await host.perform('start', parameters), { code: 0 });
+  const postponed = { code: 0, warnings: [{ code: 'check-postponed' }] };
+  for (const [minutes, given, expected] of [
+    [0, 503, postponed],
+    [1, 502, postponed],
+    [29, 503, postponed],
+    [31, 503, { code: 1 }],
+    [32, 200, { code: 0 }],
+    [33, 503, postponed],
+    [36, 502, { code: 1 }],
+  ] as const) {
+    status = given;
+    const context = { ...host.context, monotonicNow: () => minutes * 60_000 };
+    const outcome = await agent.perform({ task: 'monitor', resource: 'web', parameters }, context);
+    t.match(outcome, expected, `${given} after ${minutes} minutes`);
+  }
+});
+
 void t.test('an invalid check is rejected, but does not fail a stop', async (t) => {
   const { perform, sleep: command } = realHost(t);
   const invalid = {

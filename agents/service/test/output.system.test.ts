@@ -73,8 +73,8 @@ void t.test('a missing monitor_command is reported in words', async (t) => {
   t.match(
     await host.perform('monitor', { command: host.sleep, monitor_command: 'no-such-check' }),
     {
-      code: 1,
-      reason: /no-such-check could not be started: no such file or directory$/i,
+      code: 0,
+      warnings: [{ message: /no-such-check could not be started: no such file or directory$/i }],
     },
   );
 });

@@ -14,6 +14,8 @@ export type RunOptions = {
 
 /** The result of a command. `failure` explains why it could not be started or was killed. */
 export type Ran = {
+  /** Set if the program could not be started at all. */
+  readonly isUnstarted?: true;
   readonly code: number | undefined;
   readonly stdout: string;
   readonly stderr: string;

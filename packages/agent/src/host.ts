@@ -143,7 +143,8 @@ function run(
       signal?.removeEventListener('abort', cancel);
       child.stdout?.destroy();
       child.stderr?.destroy();
-      resolve({ code, stdout: stdout(), stderr: stderr(), failure });
+      const ran = { code, stdout: stdout(), stderr: stderr(), failure };
+      resolve(child.pid === undefined ? { ...ran, isUnstarted: true } : ran);
     };
     // Resolve without waiting for the process to exit, so that a command that hangs in the kernel cannot block the
     // caller.

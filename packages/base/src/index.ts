@@ -150,17 +150,24 @@ export {
 } from './text/significant-text.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';
 export {
-  CHECK_KINDS,
   CHECK_NOTICES,
   CHECK_RECOVERIES,
   type CheckAnswer,
-  checkKindOf,
-  clientFailureOf,
   type CheckNotice,
+  type CheckPostponement,
   type CheckRecovery,
+  clientFailureOf,
+  postponementAfter,
+} from './values/check-answer.ts';
+export {
+  CHECK_KINDS,
+  checkedHostOf,
+  type CheckKind,
+  checkKindOf,
   type CheckTarget,
   type NetworkCheckTarget,
   parseCheck,
+  parseNetworkCheck,
 } from './values/check-target.ts';
 export { splitServiceWords } from './text/service-words.ts';
 export { parseProcessStat } from './text/process-stat.ts';

@@ -49,6 +49,7 @@ const PACKAGES = {
   'libxml2-utils': '/usr/bin/xmllint',
   'man-db': '/usr/bin/man',
   nftables: '/usr/sbin/nft',
+  nginx: '/usr/sbin/nginx',
   openipmi: '/usr/bin/ipmi_sim',
   openssl: '/usr/bin/openssl',
   'openssh-client': '/usr/bin/ssh',

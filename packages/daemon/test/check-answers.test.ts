@@ -1,13 +1,14 @@
 /** Tests how the answers of real HTTP servers are read. */
-import { once } from 'node:events';
-import { createServer, type RequestListener, type Server } from 'node:http';
+import { chmod } from 'node:fs/promises';
+import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { wallClockNow } from '@holdfast/base';
 import { runNetworkCheck } from '@holdfast/base/network-check';
 import { makeCertificate } from '@holdfast/certificates';
-import t, { type Test } from 'tap';
+import t from 'tap';
 import { runServiceCheck } from '#src/services/check-runner.js';
+import { answerTo, listen, serveRaw, verdict } from './support/checked-servers.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -20,21 +21,6 @@ const respond: RequestListener = ({ url = '' }, response) => {
     response.writeHead(Number(status), location ? { location } : {}).end();
 };
 
-async function listen(t: Test, server: Server, scheme = 'http'): Promise<string> {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  t.teardown(() => {
-    server.close().closeAllConnections();
-  });
-  return `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
-
-async function verdict(url: string, timeoutMs = 10_000): Promise<string> {
-  const answer = await runServiceCheck({ kind: 'url', url: new URL(url) }, timeoutMs);
-  const { notices = [] } = answer;
-  if (answer.result !== 'passed') return answer.reason;
-  return notices.map(({ code, message }) => `${code}: ${message}`).join() || 'passes';
-}
-
 void t.test('redirects on the same host are followed, and a refusal is no failure', async (t) => {
   const [base, other] = [
     await listen(t, createServer(respond)),
@@ -46,24 +32,27 @@ void t.test('redirects on the same host are followed, and a refusal is no failur
   for (const [path, expected] of [
     ['200', /^passes$/],
     ['302?/200', /^passes$/],
-    ['301?/308?/502?token=secret', /^HTTP status 502 at \/502$/],
-    ['302?/404', /^HTTP status 404 at/],
-    ['302?http://login.invalid/', /^passes$/],
-    ['302?ftp://127.0.0.1/', /^passes$/],
-    ['302?http://[', /^passes$/],
-    ['302', /^passes$/],
-    ['loop', /^check-refused: more than 10 redirects$/],
+    ['301?/308?/502?token=secret', /^failed: HTTP status 502 at \/502$/],
+    ['302?/404', /^failed: HTTP status 404 at/],
+    ['302?http://127.0.0.2/', /^unknown: .* does not lead to the checked address$/],
+    ['302?ftp://127.0.0.1/', /^unknown: HTTP status 302 without a location/],
+    ['302?http://[', /^unknown/],
+    ['302', /^unknown/],
+    ['loop', /^unknown: more than 10 redirects$/],
     ['401', /^check-refused: HTTP status 401$/],
     ['302?/403', /^check-refused: HTTP status 403 at/],
     ['429', /^check-refused/],
-    ['later', /^check-refused: HTTP status 503$/],
-    ['503', /^HTTP status 503$/],
-    [`302?${other}/500`, /^HTTP status 500 at http:/],
-    [`302?${other}/404`, /^check-refused: HTTP status 404/],
-    [`302?${unused}/`, /^check-refused: .*ECONNREFUSED/],
+    ['later', /^failed: HTTP status 503 with Retry-After$/],
+    ['503', /^failed: HTTP status 503$/],
+    [`302?${other}/500`, /^failed: HTTP status 500 at http:/],
+    [`302?${other}/404`, /^unknown: HTTP status 404/],
+    [`302?${unused}/`, /^unknown: .*ECONNREFUSED/],
   ] as const)
     t.match(await verdict(`${base}/${path}`), expected, path);
-  t.equal(await verdict(`${base}/302?${other}/silent`, 100), 'no response within 0.1 s');
+  t.equal(
+    await verdict(`${base}/302?${other}/silent`, 300),
+    `failed: no response within 0.3 s at ${other}/silent`,
+  );
   const refused = { kind: 'url', url: new URL(`${base}/401`) } as const;
   t.equal(await runNetworkCheck(refused, 10_000), 'HTTP status 401', 'a client is not served');
 });
@@ -100,8 +89,127 @@ void t.test('a certificate is reported before it expires, and fails no check', a
   const leaf = issued('shop', intermediate, 1);
   const chained = await serve(90, 1, { key: leaf.key, cert: leaf.cert + intermediate.cert });
   t.match(await verdict(`${chained}/200`), /^service-certificate: an issuer's .* expired on/);
-  const guarded = await serve(90, 1, { requestCert: true });
-  t.match(await verdict(`${guarded}/200`), /^check-refused: .*client certificate/);
+  const upper = issued('upper', issued('root', undefined, 1), 100);
+  const lower = issued('lower', upper, 1);
+  const { key, cert } = issued('shop', lower, 1);
+  for (const issuers of [lower.cert + upper.cert, upper.cert + lower.cert]) {
+    const long = await serve(90, 1, { key, cert: cert + issuers });
+    t.match(await verdict(`${long}/200`), /an issuer's .* expired on/, 'in any order');
+  }
+  const redirected = `${await serve(90, 1)}/302?${await serve(90, 91)}/200`;
+  t.match(await verdict(redirected), /^service-certificate: .* expired on/);
+});
+
+void t.test('a demand for a client certificate is a refusal in each version of TLS', async (t) => {
+  const keys = makeCertificate({ commonName: 'shop', days: 90 }, wallClockNow());
+  const serve = (options: object) =>
+    listen(t, createSecureServer({ ...keys, ...options }, respond), 'https');
+  for (const maxVersion of ['TLSv1.2', 'TLSv1.3']) {
+    const demanding = await serve({ maxVersion, requestCert: true });
+    t.match(await verdict(`${demanding}/200`), /^check-refused: .*client certificate/, maxVersion);
+    const late = await serve({ maxVersion, requestCert: true, rejectUnauthorized: false });
+    t.match(await verdict(`${late}/400`), /^check-refused: .*client certificate/, maxVersion);
+    t.equal(await verdict(`${late}/500`), 'failed: HTTP status 500');
+    t.equal(await verdict(`${await serve({ maxVersion })}/400`), 'failed: HTTP status 400');
+  }
+  const incompatible = await serve({ maxVersion: 'TLSv1.2', ciphers: 'AES128-SHA' });
+  t.match(
+    await verdict(`${incompatible}/200`),
+    /^unknown: the TLS handshake failed: .*handshake failure/,
+  );
+  const plain = await listen(t, createServer(respond), 'https');
+  t.match(await verdict(`${plain}/200`), /^failed: the TLS handshake failed/);
+});
+
+void t.test(
+  'a redirect to a name of the checked address has that name in Host and SNI',
+  async (t) => {
+    const keys = makeCertificate({ commonName: 'shop', days: 90 }, wallClockNow());
+    const seen: unknown[] = [];
+    const site = createSecureServer(keys, (request, response) => {
+      seen.push(request.headers.host, (request.socket as TLSSocket).servername);
+      respond(request, response);
+    });
+    const named = (await listen(t, site, 'https')).replace('127.0.0.1', 'localhost');
+    const base = await listen(t, createServer(respond));
+    t.equal(await verdict(`${base}/301?${named}/200`), 'passes');
+    t.same(seen, [new URL(named).host, 'localhost']);
+    t.equal(await verdict(`${base}/301?${named}/504`), `failed: HTTP status 504 at ${named}/504`);
+    site.close();
+    t.match(await verdict(`${base}/301?${named}/200`), /^failed: .*ECONNREFUSED/);
+  },
+);
+
+void t.test(
+  "a clone's instance is checked itself after a redirect to the floating address",
+  async (t) => {
+    const [base, site] = [
+      await listen(t, createServer(respond)),
+      await listen(t, createServer(respond)),
+    ];
+    const url = new URL(`${base}/301?${site.replace('127.0.0.1', '127.0.0.2')}/200`);
+    const client = { kind: 'tcp', host: '127.0.0.2', port: 80 } as const;
+    t.match(await runServiceCheck({ kind: 'url', url }, 10_000, client), { result: 'passed' });
+  },
+);
+
+void t.test(
+  'a response that curl accepts passes, and one that cannot be read has no result',
+  async (t) => {
+    const [head, body] = ['HTTP/1.1 200 OK\r\n', 'Content-Length: 2\r\n\r\nok'];
+    const long = `A: ${'x'.repeat(90_000)}\r\n`;
+    for (const response of [
+      ...[
+        'A: b\r\n c\r\n',
+        'A: b\n  c\r\n',
+        'A b: c\r\n',
+        'A : b\r\n',
+        'A: b\x01c\r\n',
+        'Content-Length: 2\r\n',
+        long.repeat(3),
+      ].map((header) => head + header + body),
+      ...[
+        'HTTP/1.1 200',
+        'HTTP/1.1  200 OK',
+        'http/1.1 200 OK',
+        'HTTP/2 200',
+        'HTTP/1.1 200OK',
+      ].map((line) => `${line}\r\n${body}`),
+      'HTTP/1.1 200 OK\nContent-Length: 2\n\nok',
+      'HTTP/1.0 200 OK\r\n\r\nok',
+      `HTTP/1.1 103 Early Hints\r\n\r\n${head}${body}`,
+      `${head}${body}and more`,
+    ])
+      t.equal(
+        await verdict(await serveRaw(t, response)),
+        'passes',
+        JSON.stringify(response.slice(0, 40)),
+      );
+    for (const [response, expected] of [
+      [head + long.repeat(4) + body, /^unknown: .* more than 300 KiB of headers$/],
+      ['SSH-2.0-server\r\n', /^unknown: the response is not valid HTTP/],
+      [`HTTP/1.1 302 Found\r\nA b: c\r\n${body}`, /^unknown/],
+      [`HTTP/1.1 502 Bad Gateway\r\nA b: c\r\n${body}`, /^failed: HTTP status 502$/],
+      ['', /^failed/],
+    ] as const)
+      t.match(await verdict(await serveRaw(t, response)), expected);
+  },
+);
+
+void t.test('only a 503 that announces a minute or more postpones the recovery', async (t) => {
+  const date = 'Date: Mon, 04 Jan 2027 10:00:00 GMT\r\n';
+  for (const [status, retryAfter, postponeMs] of [
+    [503, '60', 60_000],
+    [503, 'Mon, 04 Jan 2027 10:05:00 GMT', 300_000],
+    [503, 'Mon, 04 Jan 2027 10:00:59 GMT', undefined],
+    [503, '59', undefined],
+    [503, 'soon 2099', undefined],
+    [502, '600', undefined],
+  ] as const) {
+    const response = `HTTP/1.1 ${status} No\r\n${date}Retry-After: ${retryAfter}\r\n\r\n`;
+    const answer = await answerTo(await serveRaw(t, response));
+    t.equal(answer.result === 'failed' && answer.postponeMs, postponeMs, retryAfter);
+  }
 });
 
 void t.test("a command runs in its service's directory", async (t) => {
@@ -111,4 +219,16 @@ void t.test("a command runs in its service's directory", async (t) => {
     result: 'passed',
   });
   t.match(await runServiceCheck({ kind: 'command', command }, 10_000), { reason: 'exit code 1' });
+});
+
+void t.test('a program that cannot be run has no result, unlike one that fails', async (t) => {
+  const directory = t.testdir({ data: '', script: '#!/missing/interpreter\n' });
+  await chmod(`${directory}/script`, 0o755);
+  for (const program of ['missing', 'data', 'script'])
+    t.match(
+      await verdict(`${directory}/${program}`),
+      /^unknown: the program cannot be run/,
+      program,
+    );
+  t.match(await verdict('sh -c /missing/dependency'), /^failed: exit code 127/);
 });

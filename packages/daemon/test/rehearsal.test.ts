@@ -205,9 +205,10 @@ void t.test('client checks report why they fail', async (t) => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   t.ok((await listeningUrls(['127.0.0.1'])).includes(`tcp://${host}`));
-  for (const target of [`tcp://${host}`, `http://${host}/302`, 'sleep 60 & true'])
+  for (const target of [`tcp://${host}`, `http://${host}/204`, 'sleep 60 & true'])
     t.equal(await runClientCheck(target, 30_000), null, target);
   t.equal(await runClientCheck(`http://${host}/503`, 30_000), 'HTTP status 503');
+  t.match(await runClientCheck(`http://${host}/302`, 30_000), /^the result is not known/);
   await once(server.close(), 'close');
   t.match(await runClientCheck(`tcp://${host}`, 30_000), 'ECONNREFUSED');
   t.equal(await runClientCheck('echo no >&2; exit 3', 30_000), 'exit code 3: no');

@@ -66,16 +66,6 @@ void t.test('a failure is only reported while a dependency is being repaired', (
   t.end();
 });
 
-void t.test('a name that cannot be resolved is only reported', (t) => {
-  const pair = servedPair({ meta: { 'service-check': 'http://shop.example/' } });
-  const failure = 'getaddrinfo EAI_AGAIN shop.example';
-  pair.respond = () => failure;
-  pair.pass(60_000);
-  t.equal(pair.starts, 'a');
-  t.match(pair.records.get('a'), [{ failure }]);
-  t.end();
-});
-
 void t.test('without failure-retry, a check does not ban the last node', (t) => {
   const policy = { 'failure-retry': '0', 'migration-threshold': '1' };
   const pair = servedPair({ meta: { ...CHECKED.meta, ...policy } });

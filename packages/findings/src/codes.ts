@@ -26,6 +26,8 @@ export type FindingRule = {
   readonly isLasting?: true;
   /** Whether a service could be down without the cluster noticing. */
   readonly hidesOutages?: true;
+  /** Whether a test has no result. The short status lists these findings, and does not say "OK". */
+  readonly isUnexamined?: true;
   /** Whether the failover counts as unproven, although the finding has another impact. */
   readonly preventsProof?: true;
   /** Whether an agent reports the finding, as a warning with this code. */
@@ -68,6 +70,8 @@ const HEALTH_ERROR: Options = { healthSeverity: 'error' };
 const LOCAL: Options = { isLocal: true };
 const SETTING: Options = { ...ACCEPTABLE, isSetting: true };
 const UNWATCHED: Options = { hidesOutages: true };
+const UNEXAMINED: Options = { isUnexamined: true };
+const NOT_KNOWN: Options = { ...UNEXAMINED, ...UNWATCHED, ...AGENT, preventsProof: true };
 const LATENT: Options = { ...ACCEPTABLE, ...LASTING, isLatent: true, blocks: [] };
 const NO_REBOOT: Options = { blocks: ['power-cycle'] };
 const NO_SETUP: Options = { blocks: ['setup'] };
@@ -92,6 +96,7 @@ export const FINDING_CODES = {
   'resource-failing': down('The only instance of a service fails again soon after each start.'),
   'client-link-down': down('The node that has a floating address has no link for it, or is cut off from the gateway.'),
   'check-failed': down('A service check has failed and has not passed on any node since, or the service is still starting.'),
+  'check-postponed': down('A health check of `ocf:holdfast:service` gets the HTTP status 503 with a `Retry-After` that postpones the recovery.', AGENT),
   'service-unreachable': down('A service check fails when another node runs it over the client network.', ACCEPTABLE),
   'commits-blocked': down('The primary database cannot complete commits.', AGENT),
   suspended: down('The I/O of the promoted volume is suspended.', AGENT),
@@ -182,7 +187,9 @@ export const FINDING_CODES = {
   'instance-failing': attention('An instance fails again soon after each start, but another one provides the service.', HEALTH_ERROR),
   'disk-lost': attention('The disk under one copy of a volume has failed or was detached. `crm volume replace-disk` replaces it.', AGENT, HEALTH_ERROR),
   'resource-warning': attention("An agent reports a warning, such as a full disk or a failing archive. To accept it, list the agent's code.", ACCEPTABLE),
-  'check-refused': attention('A service answers its check with a refusal, such as the HTTP status 401, 403 or 429. It is not restarted.', ACCEPTABLE, AGENT),
+  'check-refused': attention('A service answers its check with a refusal, such as the HTTP status 401, 403 or 429. It is not restarted.', ACCEPTABLE, AGENT, UNWATCHED),
+  'check-unknown': attention('A service check neither passes nor fails, for example because it is redirected to another host. The service is not restarted.', NOT_KNOWN),
+  'monitor-unknown': attention('A monitor cannot tell whether its resource works, and reports the role that it last knew.', NOT_KNOWN),
   'service-certificate': attention('The certificate that a service presents to its HTTPS check expires soon, or has expired.', ACCEPTABLE, AGENT),
   'kernel-module': attention("A node's newest installed kernel has no DRBD module, or another major version than the one in use, so a volume would not start after a reboot.", ACCEPTABLE, AGENT, NO_REBOOT),
   'no-monitor': attention('A running resource has no recurring monitor for its role. Fence devices need none.', ACCEPTABLE, UNWATCHED),
@@ -200,7 +207,7 @@ export const FINDING_CODES = {
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
   'fence-delay-short': unproven('Since its drill, a fence device has become too slow for the fencing delay of a pair.', ACCEPTABLE, WARNING),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
-  'not-examined': unproven('The standby has no preflight result for the current parameters.'),
+  'not-examined': unproven('The standby has no preflight result for the current parameters.', UNEXAMINED),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
   changed: unproven('The parameters or files of the resource have changed since that start, on the standby or on the active node.'),
   'start-unproven': unproven('That start failed, or a monitor failed within a minute of it. A cleanup does not erase this. In `failover.unproven`, the code is `start-failed`.'),

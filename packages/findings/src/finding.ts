@@ -51,6 +51,18 @@ export function alarmingFindings(findings: readonly Finding[]): readonly Finding
   return findingsFrom('attention', findings);
 }
 
+/** Returns the findings about tests that have no result, except the accepted ones. */
+export function unexaminedFindings(findings: readonly Finding[]): readonly Finding[] {
+  return findingsFrom('unproven', findings).filter(
+    ({ code }) => findingRule(code).isUnexamined === true,
+  );
+}
+
+/** Returns the findings about checks and monitors that cannot tell whether a running service works. */
+export function inconclusiveFindings(findings: readonly Finding[]): readonly Finding[] {
+  return unexaminedFindings(findings).filter(({ code }) => findingRule(code).hidesOutages === true);
+}
+
 export function findingBlocks(
   { code }: Pick<Finding, 'code'>,
   action: NonNullable<FindingRule['blocks']>[number],

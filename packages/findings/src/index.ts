@@ -15,6 +15,8 @@ export {
   isLatentCause,
   isWarningFinding,
   newFinding,
+  inconclusiveFindings,
+  unexaminedFindings,
 } from './finding.ts';
 export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';
 export { ageText, failingResourceText, fenceDrillCommand, resourceWarningText } from './texts.ts';

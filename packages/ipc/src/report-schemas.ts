@@ -59,6 +59,8 @@ const check = record({
     }),
   ),
   clientFailure: orNull(text),
+  unknown: optional(text),
+  unknownId: optional(text),
   recoveries: count,
   backoffs: count,
   expiredMs: number,

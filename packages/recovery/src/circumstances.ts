@@ -58,7 +58,7 @@ export function isCheckable(service: CheckedService, self: ClusterNode): boolean
  * the resources whose own check fails on this node.
  */
 export function isExcused(
-  { resource, address = resource, target }: CheckedService,
+  { resource, address = resource }: CheckedService,
   { cluster, executor }: CheckSituation,
   {
     reason,
@@ -69,7 +69,6 @@ export function isExcused(
   // A database does not commit while its standby is waiting to be fenced.
   if (!resource.isManaged || cluster.nodes.some(({ isUnclean }) => isUnclean)) return true;
   if (reason === undefined) return false;
-  if (target.kind !== 'command' && reason.startsWith('getaddrinfo ')) return true;
   // A prerequisite with a check has its own recovery, and its own time to start.
   if (failing.some((each) => isPrerequisite(cluster, each, resource))) return true;
   return withNeededResources(cluster, [resource, address]).some((part) => {

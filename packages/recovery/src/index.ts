@@ -1,7 +1,7 @@
 export { auxiliaryUnit } from './auxiliary.ts';
 export { mayBeLocal } from './circumstances.ts';
 export { newServiceChecks, stepServiceChecks } from './machine.ts';
-export { isCurrentPass } from './passes.ts';
+export { isCurrentPass, isCurrentUnknown } from './passes.ts';
 export type {
   CheckOutage,
   CheckSituation,

@@ -1,5 +1,5 @@
 /** What a node tells the others about a failing check: when it began to fail, and what the policy does next. */
-import type { CheckRecovery } from '@holdfast/base';
+import type { CheckPostponement, CheckRecovery } from '@holdfast/base';
 import type { RecoveryPlan } from './policy.ts';
 import type { CheckOutage } from './protocol.ts';
 import { type CheckSeries, failingSince } from './series.ts';
@@ -21,7 +21,15 @@ export function newOutage(series: CheckSeries, now: number, wallMs: number): Wat
 
 export function outageReport(
   { since, sinceMs, isExcused, recoveries, latest }: WatchedOutage,
-  { series, excusedAt }: { readonly series: CheckSeries; readonly excusedAt: number },
+  {
+    series,
+    excusedAt,
+    postponement,
+  }: {
+    readonly series: CheckSeries;
+    readonly excusedAt: number;
+    readonly postponement: CheckPostponement | undefined;
+  },
   plan: RecoveryPlan | undefined,
 ): CheckOutage {
   const report = { sinceMs, recoveries, isExcused, next: null, atMs: null, isBackoff: false };
@@ -29,6 +37,7 @@ export function outageReport(
     return { ...report, recoveries: recoveries - 1, next: latest.recovery };
   if (plan === undefined || isExcused) return report;
   const from = Math.max(failingSince(series) ?? since, excusedAt);
-  const atMs = Math.round(sinceMs + from - since + plan.afterMs);
+  const due = Math.max(from + plan.afterMs, postponement?.until ?? -Infinity);
+  const atMs = Math.round(sinceMs + due - since);
   return { ...report, next: plan.recovery, atMs, isBackoff: plan.tally.backoffs > 0 };
 }

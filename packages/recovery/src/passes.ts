@@ -16,12 +16,29 @@ export function passIdOf({ target, resource }: CheckedService, { state }: Cluste
 
 /** The pass of a member that reports no ID always counts. */
 export function isCurrentPass(
-  { isPassing, passId, resource, node }: ServiceCheckRecord,
+  record: ServiceCheckRecord,
   services: readonly CheckedService[],
 ): boolean {
-  if (passId === undefined) return isPassing;
+  return record.passId === undefined
+    ? record.isPassing
+    : isCurrent(record.passId, record, services);
+}
+
+/** Returns true if the present check has no result on a node that runs the service. */
+export function isCurrentUnknown(
+  record: ServiceCheckRecord,
+  services: readonly CheckedService[],
+): boolean {
+  return record.unknownId !== undefined && isCurrent(record.unknownId, record, services);
+}
+
+function isCurrent(
+  id: string,
+  { resource, node }: ServiceCheckRecord,
+  services: readonly CheckedService[],
+): boolean {
   const service = services.find((each) => each.resource.xmlId === resource);
   return (
-    service?.nodes.some((each) => each.name === node && passIdOf(service, each) === passId) === true
+    service?.nodes.some((each) => each.name === node && passIdOf(service, each) === id) === true
   );
 }

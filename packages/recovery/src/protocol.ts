@@ -33,6 +33,10 @@ export type ServiceCheckRecord = RecoveryTally & {
   readonly outage?: CheckOutage;
   /** The reason why this node cannot use the service as a client. */
   readonly clientFailure: string | null;
+  /** The reason why this node's attempts neither pass nor fail, be it as the active node or as a client. */
+  readonly unknown?: string;
+  /** The result of `passIdOf` if `unknown` is set on a node that runs the service. */
+  readonly unknownId?: string;
   /** Set while the service is starting on this node: the time that it gets. */
   readonly startLimitMs: number | null;
   readonly notices: readonly CheckNotice[];
@@ -62,6 +66,8 @@ export type ServiceCheckEffect =
       readonly resource: string;
       readonly target: CheckTarget;
       readonly timeoutMs: number;
+      /** The check as another node runs it. */
+      readonly client: CheckedService['client'];
     }
   /** This node's complete report. Every review has one. */
   | { readonly kind: 'report'; readonly records: readonly ServiceCheckRecord[] }

@@ -8,6 +8,8 @@ const EARLY_INTERVAL_MS = 1000;
 const SLACK_MS = 500;
 /** A second attempt may begin while one hangs, so that a single lost request is not a failure. */
 const ATTEMPTS = 2;
+/** Fewer inconclusive attempts in a row change nothing, so they neither raise an alarm nor interrupt a failure. */
+const UNKNOWN_ATTEMPTS = 3;
 
 type Failures = {
   readonly since: number;
@@ -25,6 +27,12 @@ export type CheckSeries = {
   countsFrom: number;
   passedAt: number | undefined;
   failures: Failures | undefined;
+  /** The number of inconclusive attempts since the last one that passed or failed. */
+  unknownCount: number;
+  /** The reason why the earlier results have expired. Only a pass clears it. */
+  unknown: string | undefined;
+  /** Set once an attempt has passed, or has received a response that it could not judge. */
+  hasResponded: boolean;
   notices: readonly CheckNotice[];
 };
 
@@ -35,19 +43,27 @@ export function newSeries(): CheckSeries {
     countsFrom: -Infinity,
     passedAt: undefined,
     failures: undefined,
+    unknownCount: 0,
+    unknown: undefined,
+    hasResponded: false,
     notices: [],
   };
 }
 
 /** One attempt is made when the failures have lasted `timeoutMs`, so that the verdict does not wait for the interval. */
 export function isAttemptDue(series: CheckSeries, timeoutMs: number, now: number): boolean {
-  const { running, attemptedAt, failures, passedAt } = series;
+  const { running, attemptedAt, failures, unknownCount } = series;
   if (running.size >= ATTEMPTS) return false;
   if (now - attemptedAt >= INTERVAL_MS - SLACK_MS) return true;
-  if (failures === undefined || running.size > 0) return false;
-  const isEarly = passedAt === undefined && now - failures.since < INTERVAL_MS;
-  if (isEarly) return now - attemptedAt >= EARLY_INTERVAL_MS - SLACK_MS;
+  if (running.size > 0) return false;
+  if (isEarly(series, now)) return now - attemptedAt >= EARLY_INTERVAL_MS - SLACK_MS;
+  if (failures === undefined || unknownCount > 0) return false;
   return failures.until - failures.since < timeoutMs && now - failures.since >= timeoutMs;
+}
+
+function isEarly({ passedAt, unknown, unknownCount, failures }: CheckSeries, now: number): boolean {
+  if (passedAt !== undefined || unknown !== undefined) return false;
+  return unknownCount > 0 || now - (failures?.since ?? -Infinity) < INTERVAL_MS;
 }
 
 export function beginAttempt(series: CheckSeries, attempt: number, now: number): void {
@@ -65,14 +81,28 @@ export function endAttempt(
   series.running.delete(attempt);
   if (answer.result === 'passed') {
     series.failures = undefined;
+    series.unknown = undefined;
     series.countsFrom = startedAt;
     series.passedAt = now;
-    series.notices = answer.notices ?? [];
-  } else if (answer.result === 'failed' && startedAt >= series.countsFrom) {
+    series.hasResponded = true;
+  } else if (startedAt < series.countsFrom) return;
+  series.unknownCount = answer.result === 'unknown' ? series.unknownCount + 1 : 0;
+  if (answer.result === 'failed') {
     const { reason, isDefinite = false } = answer;
     const { since = startedAt, count = 0 } = series.failures ?? {};
     series.failures = { since, until: now, count: count + 1, reason, isDefinite };
+  } else {
+    series.notices = answer.notices ?? [];
+    if (answer.result === 'unknown') noteUnknown(series, answer);
   }
+}
+
+function noteUnknown(series: CheckSeries, answer: CheckAnswer & { result: 'unknown' }): void {
+  series.hasResponded ||= answer.hasResponded === true;
+  if (series.unknownCount < UNKNOWN_ATTEMPTS) return;
+  series.unknown = answer.reason;
+  series.passedAt = undefined;
+  series.failures = undefined;
 }
 
 /** Returns a reason if the check has passed before, but not for this long. Attempts that still hang count too. */

@@ -1,5 +1,5 @@
 /** Follows one checked service through its starts, moves and cleanups. */
-import { resourceId } from '@holdfast/base';
+import { type CheckPostponement, resourceId } from '@holdfast/base';
 import {
   type CheckedService,
   checkedPrograms,
@@ -23,7 +23,7 @@ export type WatchedService = {
   /** The runs of its programs, which also change if a package script restarts one. */
   invocations: string;
   series: CheckSeries;
-  /** Set until the check has passed after a start. */
+  /** Set until the service has responded after a start. */
   isStarting: boolean;
   /** Set if the check was added to a running service. Until it has passed, the check itself may be wrong. */
   isOnTrial: boolean;
@@ -35,13 +35,15 @@ export type WatchedService = {
   excusedAt: number;
   /** The beginning of the failures for which the agent has been asked for its warnings. */
   queriedFor: number | undefined;
-  /** The time since which the check has been passing on some node. */
+  /** The time since which the service has been running on some node without failing its check. */
   passingSince: number | undefined;
   tally: RecoveryTally;
   /** Whether the history has a failure of this node's recovery. Only an administrator's cleanup erases it. */
   isRecorded: boolean;
   failure: string | null;
   outage: WatchedOutage | undefined;
+  /** Outlasts restarts and moves, so that none of them renews its limit. */
+  postponement: CheckPostponement | undefined;
 };
 
 export function followService(
@@ -82,6 +84,7 @@ function newWatch(
     isRecorded: false,
     failure: null,
     outage: undefined,
+    postponement: undefined,
   };
 }
 

@@ -1,5 +1,6 @@
 /** The rows and the verdict that the status, the alerts and the dashboard share. */
-import { bracketIpv6 } from '@holdfast/base';
+import { bracketIpv6, ownValue } from '@holdfast/base';
+import { unexaminedFindings } from '@holdfast/findings';
 import type { Finding, ServiceIncident, ServiceOverview } from '@holdfast/ipc';
 import {
   addressParameters,
@@ -17,6 +18,8 @@ export type OverviewFacts = CopyFacts & {
   readonly findings: readonly Finding[];
   readonly now: Date;
 };
+
+const TEST_NAMES = { 'check-unknown': 'the service check', 'monitor-unknown': 'the monitor' };
 
 /** Only a daemon knows the incidents, and which services have yet to start for the first time. */
 export function serviceOverview(
@@ -37,7 +40,14 @@ export function serviceOverview(
       resources: serviceResourceIds(each.service),
     }))
     .sort((a, b) => Number(b.state === 'down') - Number(a.state === 'down'));
-  return { services, incidents, verdict: serviceVerdict(services, facts) };
+  const notExamined = [...new Set(unexaminedFindings(facts.findings).map(testName))];
+  const verdict = serviceVerdict(services, facts);
+  return { services, incidents, verdict, ...(notExamined.length > 0 && { notExamined }) };
+}
+
+function testName({ code, subject, node }: Finding): string {
+  const test = ownValue(TEST_NAMES, code) ?? 'the preflight test';
+  return `${test} of ${subject}${node === null ? '' : ` on ${node}`}`;
 }
 
 function addressOf(

@@ -1,6 +1,6 @@
 /** Derives the state of each service from the findings. */
 import { isTimerAgent } from '@holdfast/base';
-import { effectiveImpact } from '@holdfast/findings';
+import { effectiveImpact, inconclusiveFindings } from '@holdfast/findings';
 import type { Finding, ServiceStatus } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -78,7 +78,9 @@ function stateOf(
   );
   if (isUnwatched || findings.some(({ code }) => code === 'nodes-separated')) return 'unknown';
   if (isJob(service)) return 'scheduled';
-  return isPartlyStopped(service, parts) ? 'stopped' : 'serving';
+  if (isPartlyStopped(service, parts)) return 'stopped';
+  const doubts = inconclusiveFindings(findings);
+  return nodes.every((name) => doubts.some(({ node }) => node === name)) ? 'unknown' : 'serving';
 }
 
 /** Clients need the address and every program. */

@@ -8,12 +8,13 @@ import { incidentText, recordText, serviceNames } from './incident-text.ts';
 
 const COLUMNS = 80;
 const INCIDENTS_MAX = 3;
+const TESTS_MAX = 3;
 const OUTAGES_MAX = 10;
 /** A longer cell does not widen its column. */
 const CELL_WIDTH_MAX = 28;
 
 export function servicesTable(
-  { services, incidents, verdict }: ServiceOverview,
+  { services, incidents, verdict, notExamined = [] }: ServiceOverview,
   nowMs: number,
   columns = COLUMNS,
 ): string {
@@ -33,7 +34,14 @@ export function servicesTable(
       hanging('', verdict.text, columns),
       ...(verdict.fix === null ? [] : [`  To do:  ${verdict.fix}`]),
     ]);
+  if (notExamined.length > 0)
+    conclusions.push([hanging('', `Not examined: ${testNames(notExamined)}.`, columns)]);
   return paragraphs([...(services.length === 0 ? [] : [serviceRows(services)]), ...conclusions]);
+}
+
+function testNames(names: readonly string[]): string {
+  const hidden = names.length - TESTS_MAX;
+  return `${names.slice(0, TESTS_MAX).join(', ')}${hidden > 0 ? ` (${hidden} more: crm status services --json)` : ''}`;
 }
 
 function serviceRows(services: readonly ServiceStatus[]): readonly string[] {

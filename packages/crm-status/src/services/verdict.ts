@@ -1,6 +1,11 @@
 /** The one verdict below the services: whether they are served, and what would happen if a node failed now. */
 import { lengthText } from '@holdfast/base/length-text';
-import { type FindingImpact, alarmingFindings, effectiveImpact } from '@holdfast/findings';
+import {
+  type FindingImpact,
+  alarmingFindings,
+  effectiveImpact,
+  unexaminedFindings,
+} from '@holdfast/findings';
 import type { FailoverReadiness, Finding, ServiceOverview, ServiceStatus } from '@holdfast/ipc';
 import { formatAge } from '../fence-text.ts';
 import { failoverVerdict } from '../readiness-text.ts';
@@ -50,11 +55,12 @@ function alarmOf(findings: readonly Finding[]): Verdict | undefined {
 function forecastOf({ failover, findings, now }: Facts): Verdict {
   const verdict = failover === undefined ? 'unknown' : failoverVerdict(failover);
   if (verdict === 'not-applicable') return { level: 'ok', text: 'OK.', fix: null };
-  if (failover?.state !== 'ready')
+  const [unexamined] = unexaminedFindings(findings);
+  if (failover?.state !== 'ready' || unexamined !== undefined)
     return {
       level: 'neutral',
       text: 'Running. Whether a failover would work is not known yet.',
-      fix: null,
+      fix: unexamined?.fix ?? null,
     };
   const step = findings.find((each) => effectiveImpact(each) === 'unproven');
   if (verdict === 'unproven' || step !== undefined)

@@ -23,7 +23,8 @@ export async function finishSetup(
   shell: CrmShell,
   { goal, started = [], trialGroup }: RecipePlan,
 ): Promise<Outcome<string>> {
-  const served = await waitUntilServed(shell, goal ?? { dependents: started });
+  const wanted = goal ?? { dependents: started };
+  const served = await waitUntilServed(shell, wanted, { newChecks: wanted.dependents });
   if (!served.ok || trialGroup === undefined) return served;
   const tied = await commitEdits(
     shell,

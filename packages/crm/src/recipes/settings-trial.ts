@@ -20,6 +20,7 @@ import {
 } from '../workloads/common/override.ts';
 import { failureKeys, nodeWithRole, waitUntilServed } from '../workloads/common/readiness.ts';
 import { runCrmCommands, stopAndWait } from '../workloads/common/resources.ts';
+import { metaOf } from '../workloads/common/setting.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import { idOf, setupNamed } from '../workloads/common/setups.ts';
 import type { Session } from './session.ts';
@@ -217,8 +218,15 @@ async function verify(
       [name, ...dependents].includes(each.xmlId) && resourceStatusTargetRole(each) === 'Stopped',
   );
   if (isDisabled) return ok(undefined);
+  const checkOf = (id: string): string | undefined =>
+    everyResourcePart(found.resources)
+      .find(({ xmlId }) => xmlId === id)
+      ?.meta.get('service-check');
   const limits = {
     knownFailures: failureKeys(found),
+    newChecks: dependents.filter(
+      (id) => metaOf(current.value.cib, id, 'service-check') !== checkOf(id),
+    ),
     ...(!needsRestart && { stallMs: CHECK_MS }),
   };
   return confirmServed(shell, () => waitUntilServed(shell, { dependents }, limits));

@@ -7,7 +7,7 @@
  */
 import { monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
 import { failoversInLog, type ServiceState, serviceStates } from '@holdfast/crm-status';
-import { findingRule, findingsFrom } from '@holdfast/findings';
+import { findingRule, findingsFrom, inconclusiveFindings } from '@holdfast/findings';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 import { parseReport } from '@holdfast/ipc/reports';
 import { type Cluster, downServices, primitivesOf, serviceResourceIds } from '@holdfast/status';
@@ -198,15 +198,8 @@ class OutageRecorder {
     incidents: readonly ServiceIncident[],
     nowMs: number,
   ): Condition | undefined {
-    if (state.state === 'unknown') {
-      const isSeparated = state.findings.some(({ code }) => code === 'nodes-separated');
-      const unwatched =
-        state.nodes.length === 0
-          ? 'not monitored in safe mode'
-          : 'not monitored during maintenance';
-      const cause = isSeparated ? 'the client network was split' : unwatched;
-      return { kind: 'unknown', fromMs: nowMs, cause };
-    }
+    if (state.state === 'unknown')
+      return { kind: 'unknown', fromMs: nowMs, cause: unknownCause(state) };
     if (state.state !== 'down') return undefined;
     const { problem = findingsFrom('down', state.findings)[0]?.code ?? '' } =
       incidents.find(({ services }) => services.includes(state.service.name)) ?? {};
@@ -269,4 +262,13 @@ class OutageRecorder {
     const fitting = packed.histories.length <= PACKED_LENGTH_MAX ? packed : {};
     void publishMemberReport(this.#world, 'outages', { ...fitting, isLeader });
   }
+}
+
+function unknownCause({ findings, nodes }: ServiceState): string {
+  if (findings.some(({ code }) => code === 'nodes-separated'))
+    return 'the client network was split';
+  if (nodes.length === 0) return 'not monitored in safe mode';
+  return inconclusiveFindings(findings).length > 0
+    ? 'its check or monitor had no result'
+    : 'not monitored during maintenance';
 }

@@ -1,15 +1,24 @@
-/** Checks a service as a client would: with a TCP connection, an HTTP request or the user's command. */
+/** Checks a service as a client would: with a TCP connection, an HTTP request, a DNS query or the user's command. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  type CheckAnswer,
+  checkedHostOf,
+  type CheckTarget,
+  clientFailureOf,
   doubtfulWords,
   errorMessage,
+  fail,
   type NetworkCheckTarget,
+  parseNetworkCheck,
   redactSecretValues,
+  type Result,
   shellLine,
 } from '@holdfast/base';
 import { runNetworkCheck } from '@holdfast/base/network-check';
 
+/** The signal with which the shell ends itself if it cannot run the program. */
+const NOT_RUN = 'SIGUSR2';
 const OUTPUT_MAX = 200;
 /** More output is read than reported, so that a secret is masked before the text is shortened. */
 const OUTPUT_READ_MAX = 8192;
@@ -29,53 +38,70 @@ export function isUrlCheck(target: string): boolean {
 /** Returns a name for the status and for alerts, without the parts that may hold a password. Throws if a URL is invalid. */
 export function checkLabel(target: string, index: number): string {
   if (!isUrlCheck(target)) return `check ${index + 1} (a command)`;
-  const url = URL.canParse(target) ? new URL(target) : undefined;
-  if (
-    url === undefined ||
-    !(url.protocol === 'tcp:' ? url.port !== '' : /^https?:$/.test(url.protocol))
-  )
-    throw new Error(
-      `check ${index + 1} is not a supported URL; use http://, https:// or tcp://HOST:PORT`,
-    );
-  return `check ${index + 1} (${url.protocol}//${url.host})`;
+  const parsed = parseUrlCheck(target);
+  if (!parsed.ok) throw new Error(`check ${index + 1} is not a supported URL: ${parsed.fault}`);
+  const { protocol, host } = new URL(target);
+  return `check ${index + 1} (${protocol}//${host})`;
+}
+
+function parseUrlCheck(target: string): Result<NetworkCheckTarget, string> {
+  if (!URL.canParse(target)) return fail('use http://, https://, dns:// or tcp://HOST:PORT');
+  const { protocol, host } = new URL(target);
+  return protocol === 'tcp:'
+    ? parseNetworkCheck(`tcp://${host}${/#.*/.exec(target)?.[0] ?? ''}`, 'tcp')
+    : parseNetworkCheck(target, 'url');
 }
 
 export function checkedHost(target: string): string {
-  return new URL(target).hostname.replace(/^\[|\]$/g, '');
+  return checkedHostOf({ kind: 'url', url: new URL(target) });
 }
 
-/** Resolves with the reason for the failure, or with null. */
+/** Resolves with null if the check passes, and otherwise with the reason. */
 export async function runClientCheck(target: string, timeoutMs: number): Promise<string | null> {
-  if (!isUrlCheck(target)) return runCheckCommand(target, timeoutMs);
-  const url = new URL(target);
-  const check: NetworkCheckTarget =
-    url.protocol === 'tcp:'
-      ? { kind: 'tcp', host: checkedHost(target), port: Number(url.port) }
-      : { kind: 'url', url };
-  const failure = await runNetworkCheck(check, timeoutMs, { verifiesCertificate: true });
+  if (!isUrlCheck(target))
+    return clientFailureOf(await runShell(target, target, timeoutMs)) ?? null;
+  const parsed = parseUrlCheck(target);
+  if (!parsed.ok) return maskCheckResult(target, parsed.fault);
+  const failure = await runNetworkCheck(parsed.value, timeoutMs, { verifiesCertificate: true });
   return failure === undefined ? null : maskCheckResult(target, failure);
 }
 
-export function runCheckCommand(
-  command: string,
+/**
+ * A shell changes the directory, because a disk that hangs would block the spawn, and with it the daemon. Its exit codes
+ * for a program that cannot be run are also those of a script whose dependency is missing, so a trap reports that case.
+ */
+export function runCheckProgram(
+  { command, directory = '/' }: CheckTarget & { readonly kind: 'command' },
   timeoutMs: number,
-  directory = '/',
-): Promise<string | null> {
+): Promise<CheckAnswer> {
+  const line = shellLine(...command);
+  const script = [
+    `${shellLine('cd', '--', directory)} || exit`,
+    `trap 'kill -s ${NOT_RUN.slice('SIG'.length)} $$' EXIT`,
+    // Without this option, bash skips the trap.
+    '[ -z "$BASH_VERSION" ] || shopt -s execfail',
+    `exec ${line}`,
+  ];
+  return runShell(script.join('\n'), line, timeoutMs);
+}
+
+/** `check` is the part of the script that the user has written. */
+function runShell(script: string, check: string, timeoutMs: number): Promise<CheckAnswer> {
   const signal = AbortSignal.timeout(timeoutMs);
-  return runCommand(command, directory, signal).catch((cause: unknown) =>
-    signal.aborted ? 'no response' : errorMessage(cause),
+  return runCommand(script, check, signal).catch((cause: unknown) =>
+    signal.aborted
+      ? { result: 'failed', reason: 'no response' }
+      : { result: 'unknown', reason: errorMessage(cause) },
   );
 }
 
 async function runCommand(
-  command: string,
-  directory: string,
+  script: string,
+  check: string,
   signal: AbortSignal,
-): Promise<string | null> {
+): Promise<CheckAnswer> {
   const env = { PATH: process.env['PATH'], HOME: process.env['HOME'] ?? '/root' };
-  // The shell changes the directory, because a disk that hangs would block the spawn, and with it the daemon.
-  const line = directory === '/' ? command : `${shellLine('cd', '--', directory)} && ${command}`;
-  const child = spawn('/bin/sh', ['-c', line], {
+  const child = spawn('/bin/sh', ['-c', script], {
     cwd: '/',
     env,
     detached: true,
@@ -101,10 +127,13 @@ async function runCommand(
     if (child.exitCode === null && child.signalCode === null) killGroup();
     child.stderr.destroy();
   }
-  if (child.exitCode === 0) return null;
-  const detail = maskCheckResult(command, output)
+  if (child.exitCode === 0) return { result: 'passed' };
+  const detail = maskCheckResult(check, output)
     .slice(-OUTPUT_MAX)
     .replace(/\p{Cc}+/gu, ' ')
     .trim();
-  return `${child.signalCode ?? `exit code ${String(child.exitCode)}`}${detail && `: ${detail}`}`;
+  if (child.signalCode === NOT_RUN)
+    return { result: 'unknown', reason: `the program cannot be run: ${detail}` };
+  const how = child.signalCode ?? `exit code ${String(child.exitCode)}`;
+  return { result: 'failed', reason: `${how}${detail && `: ${detail}`}` };
 }

@@ -2,7 +2,7 @@
  * Lets a rehearsal run the configured service checks. A target names the resource instead of quoting its check, so no
  * command is sent to another node, and the check runs as it does for the monitor.
  */
-import { clientFailureOf } from '@holdfast/base';
+import { clientFailureOf, type NetworkCheckTarget } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
 import { mayBeLocal } from '@holdfast/recovery';
 import {
@@ -50,7 +50,7 @@ export async function runServiceTarget(
     return 'the service is not running, or its check has been removed';
   const limitMs = Math.min(timeoutMs, service?.timeoutMs ?? timeoutMs);
   // A refusal, such as the 403 for a missing document root, does not prove that the service works.
-  return clientFailureOf(await runServiceCheck(check, limitMs)) ?? null;
+  return clientFailureOf(await runServiceCheck(check, limitMs, service?.client)) ?? null;
 }
 
 /** Returns the checks of the services that move. Throws if one of them already fails. */
@@ -90,7 +90,7 @@ function candidatesOf(service: CheckedService): readonly Candidate[] {
     mayBeLocal(service) || metaList(resource, 'harmless-warnings').includes('service-unreachable');
   const clientMs = isOptional ? OPTIONAL_MS_MAX : timeoutMs;
   const asClient = { target: `${AS_CLIENT}${xmlId}`, label, isOptional, timeoutMs: clientMs };
-  if (isAgentsOwn) return client?.kind === 'url' ? [asClient] : [];
+  if (isAgentsOwn) return client !== undefined && isMoreThanPort(client) ? [asClient] : [];
   const onActive = {
     target: `${ON_ACTIVE}${xmlId}`,
     label: `${label} (run on its node)`,
@@ -100,9 +100,15 @@ function candidatesOf(service: CheckedService): readonly Candidate[] {
   return client === undefined ? [onActive] : [onActive, asClient];
 }
 
+function isMoreThanPort({ kind, expected }: NetworkCheckTarget): boolean {
+  return kind !== 'tcp' || expected !== undefined;
+}
+
 /** Returns the resources for which the rehearsal tries more than open ports. */
 export function checkedResources({ request, rounds }: RehearsalJob): readonly string[] {
-  const hasOwnChecks = request.checks.some((target) => !target.startsWith('tcp://'));
+  const hasOwnChecks = request.checks.some(
+    (target) => !target.startsWith('tcp://') || target.includes('#'),
+  );
   return rounds.flatMap(({ moves, checks }) => [
     ...(hasOwnChecks ? moves.map(({ resource }) => resource) : []),
     ...checks.flatMap(({ target }) =>

@@ -1,16 +1,23 @@
 /** Runs one attempt of a service check. */
-import { type CheckAnswer, type CheckTarget, shellLine } from '@holdfast/base';
+import {
+  type CheckAnswer,
+  checkedHostOf,
+  type CheckTarget,
+  type NetworkCheckTarget,
+} from '@holdfast/base';
 import { queryService } from '@holdfast/base/network-check';
-import { maskCheckResult, runCheckCommand } from '../rehearsal/client-check.ts';
+import { maskCheckResult, runCheckProgram } from '../rehearsal/client-check.ts';
 
+/** `client` is the same check as another node runs it. */
 export async function runServiceCheck(
   target: CheckTarget,
   timeoutMs: number,
+  client?: NetworkCheckTarget,
 ): Promise<CheckAnswer> {
-  if (target.kind === 'tcp') return queryService(target, timeoutMs);
-  if (target.kind === 'url') return maskedAnswer(target.url, await queryService(target, timeoutMs));
-  const reason = await runCheckCommand(shellLine(...target.command), timeoutMs, target.directory);
-  return reason === null ? { result: 'passed' } : { result: 'failed', reason };
+  if (target.kind === 'command') return runCheckProgram(target, timeoutMs);
+  const clientAddress = client && checkedHostOf(client);
+  const answer = await queryService(target, timeoutMs, { clientAddress });
+  return target.kind === 'url' ? maskedAnswer(target.url, answer) : answer;
 }
 
 /** An answer may quote the target of a redirect, which often repeats the URL's path. */

@@ -217,7 +217,7 @@ export class ServiceWatch {
     const { node, log } = this.#driver.parts;
     switch (effect.kind) {
       case 'check':
-        void runServiceCheck(effect.target, effect.timeoutMs).then((answer) => {
+        void runServiceCheck(effect.target, effect.timeoutMs, effect.client).then((answer) => {
           const input = { kind: 'answer', attempt: effect.attempt, answer } as const;
           stepServiceChecks(this.#checks, input, monotonicNow());
           if (answer.result === 'failed') this.#withReading(this.#reviewChecks.bind(this));

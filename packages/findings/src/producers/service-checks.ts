@@ -41,6 +41,7 @@ export function serviceCheckFindings(
   const running = services.filter(({ nodes }) => nodes.length > 0);
   return [
     ...running.flatMap((service) => failureOf(found, service, records) ?? []),
+    ...running.flatMap((service) => unknownsOf(service, records)),
     ...running.flatMap((service) => noticesOf(service, records)),
     ...leftNodes(found),
     ...outdatedRecipes(found),
@@ -138,6 +139,26 @@ function clientFailureOf(
   const text = `${node} cannot use ${subject} over the client network, so other clients may not be able to either: ${clientFailure ?? ''}`;
   const fix = 'check the firewalls and the switch ports of both nodes';
   return newFinding('service-unreachable', text, { subject, node, fix });
+}
+
+/** A client usually has the same difficulty as the active node, and is then not mentioned. */
+function unknownsOf(
+  service: CheckedService,
+  all: readonly ServiceCheckRecord[],
+): readonly Finding[] {
+  const { resource, nodes } = service;
+  const { xmlId: subject } = resource;
+  const records = all.filter((each) => each.resource === subject && each.unknown !== undefined);
+  const active = records.filter(({ node }) => nodes.some(({ name }) => name === node));
+  const shown = active.length > 0 || isMeantToBeUnreachable(resource) ? active : records;
+  const fix = `if that is to last, choose another check: crm resource meta ${subject} set service-check CHECK`;
+  return shown.map(({ node, unknown = '' }) =>
+    newFinding(
+      'check-unknown',
+      `the service check of ${programName(resource)} has no result on ${node}: ${checkTargetText(service)}: ${unknown}`,
+      { subject, node, fix },
+    ),
+  );
 }
 
 function noticesOf(

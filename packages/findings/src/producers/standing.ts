@@ -38,7 +38,7 @@ export function standingFindings(input: StandingInput): readonly Finding[] {
 /** A warning keeps its code if the table has a row for it. It is an outage only if no other instance serves. */
 function warningFinding({ found, nowMs }: StandingInput, warning: ResourceWarningRecord): Finding {
   const { resource: subject, node, code: agentCode, sinceMs } = warning;
-  const { isFromAgent = false, impact } = findingRule(agentCode);
+  const { isFromAgent = false, isUnexamined = false, impact } = findingRule(agentCode);
   const isListed = isFromAgent && (impact !== 'down' || isOnlyServedOn(found, subject, node));
   const code = isListed ? (agentCode as FindingCode) : 'resource-warning';
   return newFinding(code, resourceWarningText(warning, nowMs), {
@@ -46,5 +46,6 @@ function warningFinding({ found, nowMs }: StandingInput, warning: ResourceWarnin
     node,
     sinceMs,
     agentCode,
+    ...(isUnexamined && { fix: `see crm resource log ${subject}` }),
   });
 }

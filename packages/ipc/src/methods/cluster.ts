@@ -99,6 +99,8 @@ const clusterStatus = record({
   alertFailures: optional(list(alertFailureRecord)),
   /** The primitives whose `service-check` passes on a node that runs them. */
   passingChecks: optional(texts),
+  /** The primitives whose `service-check` neither passes nor fails on a node that runs them. */
+  unknownChecks: optional(list(record({ resource: text, reason: text }))),
   /** True if these passes are known to follow the last start and the last change of the check. */
   areChecksCurrent: optional(flag),
   /** This node's interfaces and cables. Only a pair has this field. */

@@ -54,6 +54,8 @@ const serviceOverview = record({
     text,
     fix: orNull(text),
   }),
+  /** The tests that have no result, such as `the service check of web on haone`. Absent if there are none. */
+  notExamined: optional(texts),
 });
 
 export type ServiceOverview = ValueOf<typeof serviceOverview>;

@@ -1,6 +1,8 @@
 /** Determines the check of each service. The monitor, the standby, the rehearsal and the verdict all use this list. */
 import {
   bracketIpv6,
+  checkedHostOf,
+  type CheckKind,
   type CheckTarget,
   isGuestAgent,
   type NetworkCheckTarget,
@@ -55,7 +57,7 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
       if (target === undefined) return [];
       tiedTo ??= tiedResources(cluster);
       const addresses = floatingAddresses(tiedTo(resource));
-      const host = hostOf(target);
+      const host = target.kind === 'command' ? '' : checkedHostOf(target);
       const floating =
         addresses.find((each) => addressParameters(cluster, each).ip === host) ?? addresses[0];
       const isLoopback = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/.test(host);
@@ -147,21 +149,16 @@ function agentTarget(cluster: Cluster, resource: ClusterResource): CheckTarget |
     .find((each) => each !== undefined);
 }
 
-function targetOf(text = '', kind?: CheckTarget['kind']): CheckTarget | undefined {
+function targetOf(text = '', kind?: CheckKind): CheckTarget | undefined {
   const parsed = text.trim() === '' ? undefined : parseCheck(text, kind);
   return parsed?.ok === true ? parsed.value : undefined;
-}
-
-function hostOf(target: CheckTarget): string {
-  if (target.kind === 'command') return '';
-  return target.kind === 'tcp' ? target.host : target.url.hostname.replace(/^\[|\]$/g, '');
 }
 
 /** A command may need the service's files, so only the active node runs it. */
 function withHost(target: CheckTarget, host: string): NetworkCheckTarget | undefined {
   if (target.kind === 'command' || host === '') return undefined;
-  if (target.kind === 'tcp') return { ...target, host };
+  if (target.kind !== 'url') return { ...target, host };
   const url = new URL(target.url);
   url.hostname = bracketIpv6(host);
-  return { kind: 'url', url };
+  return { ...target, url };
 }

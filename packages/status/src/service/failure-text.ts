@@ -12,6 +12,7 @@ export function programName({ agent, xmlId }: ClusterResource): string {
 /** Omits a URL's credentials, path and query, and a command's arguments, because they may be secret. */
 export function checkTargetText({ target }: CheckedService): string {
   if (target.kind === 'url') return harmlessUrls(`${target.url.origin}${target.url.pathname}`);
+  if (target.kind === 'dns') return `DNS on port ${target.port}`;
   return target.kind === 'tcp' ? `port ${target.port}` : (target.command[0] ?? '');
 }
 

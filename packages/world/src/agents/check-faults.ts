@@ -7,7 +7,7 @@ export type CheckFault = {
   readonly resource: string;
   /** Returns true while the fault affects the node. */
   readonly isActive: (node: string) => boolean;
-  readonly effect: 'errors' | 'hangs' | 'refuses';
+  readonly effect: 'errors' | 'hangs' | 'refuses' | 'inconclusive' | 'maintenance';
 };
 
 export class CheckFaults {
@@ -42,6 +42,10 @@ export class CheckFaults {
           result: 'passed',
           notices: [{ code: 'check-refused', message: 'HTTP status 429' }],
         };
+      case 'inconclusive':
+        return { result: 'unknown', reason: 'it redirects to another host', hasResponded: true };
+      case 'maintenance':
+        return { result: 'failed', reason: 'HTTP status 503', postponeMs: 120_000 };
       case 'hangs':
         return undefined;
     }

@@ -9,6 +9,7 @@ import { attributeOf } from './observations.ts';
 
 const GROUP = 'x-group';
 const MINUTE = 60_000;
+const POSTPONEMENT_MS = 30 * MINUTE;
 const START_MS = 5 * MINUTE;
 /** The check's interval and timeout, and a second attempt that hangs. */
 const DETECTION_MS = 32_000;
@@ -28,6 +29,8 @@ const CASES = {
   sharedFault,
   overload,
   refusal,
+  inconclusive,
+  maintenance,
   slowWarmUp,
   slowStart,
 };
@@ -163,6 +166,36 @@ function expectRest(bench: Bench, restarts: Site['restarts']): void {
 function refusal({ bench, fail, restarts }: Site): void {
   fail(() => true, 'refuses');
   bench.throughout('the service is left alone', () => restarts(B) === 0, 2 * MINUTE);
+}
+
+/** The check has no result, also after a restart. A real failure is recovered as promptly as ever. */
+function inconclusive({ bench, fail, restarts }: Site): void {
+  const { world, random } = bench;
+  let isBroken = false;
+  fail(() => isBroken && restarts(B) === 1);
+  fail(() => true, 'inconclusive');
+  world.checkFaults.warmUpMs.set(B, between(random, 0, MINUTE));
+  bench.owner(B)?.services.crash(B);
+  bench.eventually('the service restarts', () => restarts(B) === 1, FAILOVER_MS);
+  bench.throughout('the service is left alone', () => restarts(B) === 1, START_MS + 2 * MINUTE);
+  isBroken = true;
+  bench.eventually('the failure is recovered', () => restarts(B) === 2, DETECTION_MS + REACTION_MS);
+}
+
+/** An upgrade announces itself, and restarts the application once. Either it ends, or the postponement does. */
+function maintenance({ bench, fail, restarts }: Site): void {
+  const { world, random } = bench;
+  const from = world.now();
+  const restartMs = between(random, MINUTE, 5 * MINUTE);
+  const isBetween = (beginMs: number, endMs: number): boolean =>
+    world.now() - from >= beginMs && world.now() - from < endMs;
+  const lengthMs = random.chance(1, 2) ? Infinity : between(random, 7 * MINUTE, 20 * MINUTE);
+  fail(() => isBetween(restartMs, restartMs + MINUTE));
+  fail(() => isBetween(0, lengthMs) && restarts(B) === 0, 'maintenance');
+  const quietMs = Math.min(lengthMs + MINUTE, POSTPONEMENT_MS - 1000);
+  bench.throughout('the upgrade is not cut short', () => restarts(B) === 0, quietMs);
+  if (lengthMs !== Infinity) fail(() => restarts(B) === 0);
+  bench.eventually('the failure is recovered', () => restarts(B) === 1, DETECTION_MS + REACTION_MS);
 }
 
 /** The start returns at once, but the service answers only after a migration. */

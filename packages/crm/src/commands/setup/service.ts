@@ -74,7 +74,7 @@ export const serviceCommand = defineShellCommand({
     {
       name: '--check',
       value: { name: 'PORT|URL|COMMAND', kind: 'text' },
-      help: 'port, URL or command that shows whether the service works; default: none',
+      help: 'port, URL or command that shows whether the service works, such as 3306, http://ADDRESS/#expect=TEXT or dns://ADDRESS/NAME; default: none',
     },
     {
       name: '--ready',

@@ -92,7 +92,7 @@ export async function findMissingCheckProgram(
 
 /** The cluster would report these errors only after the disks have been erased. */
 export function findCheckError(answer: string): string | undefined {
-  const [host = ''] = answer.trim().split(/[\s/]/);
+  const [host = ''] = answer.trim().split(/[\s/#]/);
   if (isIPv4(host))
     return `an address needs a port or a protocol; write ${host}:PORT or http://${host}/PATH`;
   const parsed = parseCheck(answer);

@@ -32,6 +32,8 @@ type ServedLimits = {
   /** The result of `failureKeys` for the failures that do not count. */
   readonly knownFailures?: readonly string[];
   readonly stallMs?: number;
+  /** The resources whose check is new, and must pass. Any other check may also have no result. */
+  readonly newChecks?: readonly string[];
 };
 
 export function failureKeys({ failures }: Cluster): readonly string[] {
@@ -46,7 +48,7 @@ function failureKey({ node, entry }: Cluster['failures'][number]): string {
 export function waitUntilServed(
   shell: CrmShell,
   { replicated, dependents, bootMs = 0 }: Partial<RecipeGoal> & Pick<RecipeGoal, 'dependents'>,
-  { knownFailures = [], stallMs = STALL_MS + bootMs }: ServedLimits = {},
+  { knownFailures = [], stallMs = STALL_MS + bootMs, newChecks = [] }: ServedLimits = {},
 ): Promise<Result<string, string>> {
   const ids = [...(replicated === undefined ? [] : [replicated]), ...dependents];
   return followProgress(shell, stallMs, async (): Promise<Progress<string>> => {
@@ -54,7 +56,7 @@ export function waitUntilServed(
     if (!status.ok) return { kind: 'failed', error: status.fault.message };
     const { found, cluster } = status.value;
     const failures = found.failures.filter((each) => !knownFailures.includes(failureKey(each)));
-    const error = findFailure({ failures }, ids);
+    const error = findFailure({ failures }, ids) ?? findUnknownCheck(status.value, newChecks);
     if (error !== undefined) return { kind: 'failed', error };
     if (replicated !== undefined && nodeWithRole(found, replicated, 'Promoted') === undefined)
       return waiting(withWarning(status.value, ids, `waiting for ${replicated} to be promoted`));
@@ -214,7 +216,21 @@ function remainingObstacle(
   return awaitedCheck(status, ids);
 }
 
-/** A start does not wait for the meta-attribute `service-check`. */
+/** An instance that passes shows that the check is right. */
+function findUnknownCheck(
+  { cluster: { unknownChecks = [], passingChecks = [] } }: Pick<StatusWithFindings, 'cluster'>,
+  ids: readonly string[],
+): string | undefined {
+  const check = unknownChecks.find(
+    ({ resource }) => ids.includes(resource) && !passingChecks.includes(resource),
+  );
+  return (
+    check &&
+    `the service check of ${check.resource} has no result: ${check.reason}; correct that, or use another --check`
+  );
+}
+
+/** A start does not wait for the meta-attribute `service-check`. Waiting does not help a check that has no result. */
 export function awaitedCheck(
   { found, cluster }: Pick<StatusWithFindings, 'found' | 'cluster'>,
   ids: readonly string[],
@@ -222,6 +238,7 @@ export function awaitedCheck(
   const id = checkedServices(found)
     .filter(({ isAgentsOwn }) => !isAgentsOwn)
     .map(({ resource }) => resource.xmlId)
+    .filter((each) => findUnknownCheck({ cluster }, [each]) === undefined)
     .find((each) => ids.includes(each) && cluster.passingChecks?.includes(each) === false);
   return id === undefined ? undefined : `waiting for the service check of ${id} to pass`;
 }

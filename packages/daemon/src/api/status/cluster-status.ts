@@ -9,7 +9,7 @@ import { clusterWarningTexts } from '@holdfast/findings/producers';
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
 import { readNodeMachine } from '@holdfast/node';
-import { isCurrentPass } from '@holdfast/recovery';
+import { isCurrentPass, isCurrentUnknown } from '@holdfast/recovery';
 import type { RingThreadStatus } from '@holdfast/ring-thread';
 import { memberDiskTroubles } from '../../members/disk-reports.ts';
 import { apiQuorumStatus } from '../quorum.ts';
@@ -85,14 +85,17 @@ function memberReports(
   | 'alertFailures'
   | 'clockSkews'
   | 'passingChecks'
+  | 'unknownChecks'
   | 'areChecksCurrent'
 > {
   const machine = world.parts.node;
   const clockSkews = world.diagnostics.clocks.records(members);
   const failing = failingResources(machine.controller, world.now());
-  const passing = readMemberEntries(machine, 'checks', members).filter((each) =>
-    isCurrentPass(each, world.services.checked()),
-  );
+  const checks = readMemberEntries(machine, 'checks', members);
+  const unknownChecks = checks
+    .filter((each) => isCurrentUnknown(each, world.services.checked()))
+    .map(({ resource, unknown = '' }) => ({ resource, reason: unknown }));
+  const passing = checks.filter((each) => isCurrentPass(each, world.services.checked()));
   const resourceRetries = [
     ...pausedRetries(machine.controller, world.now()),
     ...upcomingBanRetries(machine.controller, world.now()),
@@ -108,6 +111,7 @@ function memberReports(
     ...(clockSkews.length > 0 && { clockSkews }),
     alertFailures: readMemberEntries(machine, 'alerts', members),
     passingChecks: [...new Set(passing.map(({ resource }) => resource))],
+    ...(unknownChecks.length > 0 && { unknownChecks }),
     ...(passing.length > 0 && {
       areChecksCurrent: passing.every(({ passId }) => passId !== undefined),
     }),

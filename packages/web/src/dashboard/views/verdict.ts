@@ -1,6 +1,11 @@
 /** The sentence at the top of the dashboard. It says whether the services are served, and then the worst finding. */
 import { type FailoverVerdict, servicesText } from '@holdfast/crm-status';
-import { effectiveImpact, type FindingImpact, findingsFrom } from '@holdfast/findings';
+import {
+  effectiveImpact,
+  type FindingImpact,
+  findingsFrom,
+  unexaminedFindings,
+} from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import type { ClusterView } from '../types.ts';
 
@@ -22,7 +27,10 @@ export function verdictOf(
   const { level, text } =
     ALARMS[impacts[0] ?? 'advice'] ??
     (isAnyRunning
-      ? proofOf(failover, impacts.includes('unproven'))
+      ? proofOf(
+          unexaminedFindings(findings).length > 0 ? 'unknown' : failover,
+          impacts.includes('unproven'),
+        )
       : { level: 'neutral', text: '' });
   return { level, text: `Services are ${servicesText(findings, isAnyRunning)}${text}.` };
 }

@@ -35,7 +35,7 @@ const OPTIONS = [
     name: '--check',
     value: { name: 'CHECK', kind: 'text' },
     isRepeated: true,
-    help: 'an HTTP or HTTPS URL, tcp://HOST:PORT or a shell command; default: the open TCP ports of the floating addresses',
+    help: 'an HTTP, HTTPS or DNS URL, tcp://HOST:PORT or a shell command; default: the open TCP ports of the floating addresses',
   },
   { name: '--check-timeout', value: TIME, help: 'time for a check to pass; default 30s' },
   {

@@ -143,7 +143,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{checks/*,confinement,connections,data/digest,etcd-call,idle-collection,input-files,installation,network-check,postgres-files,processes,replace-file,time-limit}.ts',
+      'packages/base/src/{checks/*,confinement,connections,data/digest,etcd-call,idle-collection,input-files,installation,network-check,postgres-files,processes,replace-file,sockets,time-limit}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

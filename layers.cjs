@@ -76,7 +76,7 @@ module.exports = {
       from: {
         path: `^packages/(${PURE.join('|')})/src/`,
         pathNot:
-          '^packages/(base/src/(time/clock|checks/[\\w-]+|data/digest|confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
+          '^packages/(base/src/(time/clock|checks/[\\w-]+|data/digest|confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file|sockets)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
     },

@@ -1,9 +1,8 @@
 /** `@holdfast/base/network-check` checks a service with a TCP connection, an HTTP request or a DNS query. */
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import { answerToError, CheckAttempt, readExpected } from './checks/attempt.ts';
+import { answerToError, CheckAttempt } from './checks/attempt.ts';
 import { queryName } from './checks/dns.ts';
 import { followUrl, type HttpCheckOptions } from './checks/http.ts';
+import { checkPort } from './checks/port.ts';
 import { type CheckAnswer, clientFailureOf } from './values/check-answer.ts';
 import type { NetworkCheckTarget } from './values/check-target.ts';
 
@@ -30,7 +29,7 @@ export async function queryService(
   try {
     switch (check.kind) {
       case 'tcp':
-        return await openPort(check, attempt);
+        return await checkPort(check, attempt);
       case 'url':
         return await followUrl(check, attempt, options);
       case 'dns':
@@ -41,20 +40,5 @@ export async function queryService(
   } finally {
     clearTimeout(timer);
     options.signal?.removeEventListener('abort', attempt.abort);
-  }
-}
-
-async function openPort(
-  { host, port, expected }: NetworkCheckTarget & { kind: 'tcp' },
-  attempt: CheckAttempt,
-): Promise<CheckAnswer> {
-  const socket = connect({ host, port, signal: attempt.signal, lookup: attempt.lookup });
-  try {
-    await once(socket, 'connect');
-    return expected === undefined
-      ? { result: 'passed' }
-      : await readExpected(socket, expected, attempt);
-  } finally {
-    socket.destroy();
   }
 }

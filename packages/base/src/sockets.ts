@@ -21,9 +21,17 @@ export type HostSocket = {
   readonly inode: string;
 };
 
-/** The state of one server's listeners. */
+/** The sockets of one TCP port. The kernel's table is not a snapshot, so the listeners are read again at the end. */
+export type PortSockets = {
+  readonly sockets: readonly HostSocket[];
+  readonly finalListeners: readonly HostSocket[];
+};
+
+/** The state of one server's listeners and connections. */
 export type AcceptQueue = {
   readonly length: number;
+  readonly finalLength: number;
+  readonly waiting: ReadonlySet<string>;
   readonly taken: ReadonlySet<string>;
 };
 
@@ -45,39 +53,50 @@ export async function readListeningSockets(
   return listeners;
 }
 
-/** Returns the listeners and the connections of a local TCP port. */
-export async function readPortSockets(port: number): Promise<readonly HostSocket[]> {
+export async function readPortSockets(port: number): Promise<PortSockets> {
   const sockets: HostSocket[] = [];
   for (const table of ['tcp', 'tcp6'])
     for await (const fields of readRows(table))
       if (portOf(fields[1]) === port) sockets.push(socketOf(fields, 'tcp'));
-  return sockets;
+  const finalListeners = (await readListeningSockets('tcp')).filter((each) => each.port === port);
+  return { sockets, finalListeners };
 }
 
 export function isWildcardAddress(address: string): boolean {
   return address === '0.0.0.0' || address === '::';
 }
 
-/** Returns the queue of the server that a connection to `address` reaches. `sockets` are those of one port. */
-export function acceptQueueOf(sockets: readonly HostSocket[], address: string): AcceptQueue {
-  const bound = new Set(
-    sockets.filter(({ state }) => state === 'listening').map((each) => each.address),
-  );
+/** Returns the queue of the server that a connection to `address` reaches. */
+export function acceptQueueOf(
+  { sockets, finalListeners }: PortSockets,
+  address: string,
+): AcceptQueue {
+  const bound = new Set(finalListeners.map((each) => each.address));
   const serverOf = (each: string): string =>
     bound.has(each) && !isWildcardAddress(each) ? each : 'any';
-  const own = sockets.filter((each) => serverOf(each.address) === serverOf(address));
+  const select = (all: readonly HostSocket[], state: HostSocket['state']): readonly HostSocket[] =>
+    all.filter((each) => each.state === state && serverOf(each.address) === serverOf(address));
+  const lengthOf = (all: readonly HostSocket[]): number =>
+    select(all, 'listening').reduce((sum, { queued }) => sum + queued, 0);
   return {
-    length: own.reduce((sum, each) => sum + (each.state === 'listening' ? each.queued : 0), 0),
-    taken: new Set(own.filter(({ state }) => state === 'taken').map(({ peer }) => peer)),
+    length: lengthOf(sockets),
+    finalLength: lengthOf(finalListeners),
+    waiting: new Set(select(sockets, 'waiting').map(({ peer }) => peer)),
+    taken: new Set(select(sockets, 'taken').map(({ peer }) => peer)),
   };
 }
 
 /**
  * Returns true if the server has accepted a connection in between. The queue of an overloaded server stays full, so its
- * length alone does not show that. A client that gives up does not shorten the queue.
+ * length alone does not show that. Only an accept shortens a queue, even if a client gives up, so a queue has also moved
+ * if more connections have entered it than it has grown by.
  */
 export function hasQueueMoved(before: AcceptQueue, after: AcceptQueue): boolean {
-  return after.length < before.length || [...after.taken].some((peer) => !before.taken.has(peer));
+  const entered = [...after.waiting].filter((peer) => !before.waiting.has(peer)).length;
+  return (
+    before.length + entered > after.finalLength ||
+    [...after.taken].some((peer) => !before.taken.has(peer))
+  );
 }
 
 async function* readRows(table: string): AsyncGenerator<readonly string[]> {

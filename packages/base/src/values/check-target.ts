@@ -10,7 +10,13 @@ export type CheckKind = (typeof CHECK_KINDS)[number];
 const RECORD_TYPES = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SOA', 'SRV', 'TXT'] as const;
 
 export type NetworkCheckTarget = (
-  | { readonly kind: 'tcp'; readonly host: string; readonly port: number }
+  | {
+      readonly kind: 'tcp';
+      readonly host: string;
+      readonly port: number;
+      /** Set if only the network path is tested, so that the server need not take the connection. */
+      readonly isConnectionEnough?: boolean;
+    }
   | { readonly kind: 'url'; readonly url: URL }
   | {
       readonly kind: 'dns';

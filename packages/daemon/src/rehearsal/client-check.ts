@@ -62,7 +62,9 @@ export async function runClientCheck(target: string, timeoutMs: number): Promise
     return clientFailureOf(await runShell(target, target, timeoutMs)) ?? null;
   const parsed = parseUrlCheck(target);
   if (!parsed.ok) return maskCheckResult(target, parsed.fault);
-  const failure = await runNetworkCheck(parsed.value, timeoutMs, { verifiesCertificate: true });
+  // Only the node that runs a server can see whether it takes its connections.
+  const check = { ...parsed.value, isConnectionEnough: true };
+  const failure = await runNetworkCheck(check, timeoutMs, { verifiesCertificate: true });
   return failure === undefined ? null : maskCheckResult(target, failure);
 }
 

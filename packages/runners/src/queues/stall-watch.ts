@@ -119,12 +119,11 @@ export class StallWatch {
 }
 
 async function connectionSample({ address, port }: HostSocket): Promise<Sample> {
-  const first = acceptQueueOf(await readPortSockets(port), address);
-  let longest = first.length;
+  let before = acceptQueueOf(await readPortSockets(port), address);
   return async () => {
     const queue = acceptQueueOf(await readPortSockets(port), address);
-    longest = Math.max(longest, queue.length);
-    const hasMoved = queue.length === 0 || hasQueueMoved({ ...first, length: longest }, queue);
+    const hasMoved = queue.length === 0 || hasQueueMoved(before, queue);
+    before = queue;
     return hasMoved ? 'moving' : 'stalled';
   };
 }

@@ -157,7 +157,9 @@ function targetOf(text = '', kind?: CheckKind): CheckTarget | undefined {
 /** A command may need the service's files, so only the active node runs it. */
 function withHost(target: CheckTarget, host: string): NetworkCheckTarget | undefined {
   if (target.kind === 'command' || host === '') return undefined;
-  if (target.kind !== 'url') return { ...target, host };
+  // Only the active node can see whether the server takes its connections.
+  if (target.kind === 'tcp') return { ...target, host, isConnectionEnough: true };
+  if (target.kind === 'dns') return { ...target, host };
   const url = new URL(target.url);
   url.hostname = bracketIpv6(host);
   return { ...target, url };

@@ -147,7 +147,9 @@ async function findArbitratorErrors({
   const { host: old = '', port = 0 } = own.conf.quorum.device?.net ?? {};
   const host = mapAddress(mapping, old);
   const error =
-    host === old ? undefined : await runNetworkCheck({ kind: 'tcp', host, port }, CONNECT_MS);
+    host === old
+      ? undefined
+      : await runNetworkCheck({ kind: 'tcp', host, port, isConnectionEnough: true }, CONNECT_MS);
   return error === undefined
     ? []
     : [`the arbitrator does not respond at ${host} (${error}); start it, or add ${old}=ADDRESS`];

@@ -95,6 +95,7 @@ export const FINDING_CODES = {
   'resource-down': down('A service is wanted but is not running, has failed, or has no promoted instance.', { label: 'resource down' }),
   'resource-failing': down('The only instance of a service fails again soon after each start.'),
   'client-link-down': down('The node that has a floating address has no link for it, or is cut off from the gateway.'),
+  'address-misplaced': down('A floating address is on another node than the programs or the promoted instance that constraints tie it to.', ACCEPTABLE),
   'check-failed': down('A service check has failed and has not passed on any node since, or the service is still starting.'),
   'check-postponed': down('A health check of `ocf:holdfast:service` gets the HTTP status 503 with a `Retry-After` that postpones the recovery.', AGENT),
   'service-unreachable': down('A service check fails when another node runs it over the client network.', ACCEPTABLE),

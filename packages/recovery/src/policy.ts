@@ -26,6 +26,8 @@ export type RecoveryFacts = {
   readonly isDefinite: boolean;
   /** Whether the service runs on every node. */
   readonly isCloned: boolean;
+  /** Whether another instance of the clone passes its check. */
+  readonly isPassingElsewhere: boolean;
   /** Whether the check was added to a running service and has never passed, so that it may be wrong. */
   readonly isOnTrial: boolean;
   /** The `migration-threshold`, if the failure counts toward it instead of moving the service. */
@@ -93,9 +95,12 @@ function recoveryOf({ threshold, isCloned, own }: RecoveryFacts, backoffMs: numb
   return mayDisturb ? 'move' : 'move-alone';
 }
 
-/** Recoveries are prompt until the service has had the chance to reach its last untried node. */
-function isPrompt({ own, others, threshold }: RecoveryFacts): boolean {
+/** Recoveries are prompt until the service has had the chance to reach its last untried node, or one where it works. */
+function isPrompt({ own, others, threshold, isPassingElsewhere }: RecoveryFacts): boolean {
   const hasUntriedNode = others.length === 0 || others.some(({ recoveries }) => recoveries === 0);
   const counted = threshold !== undefined && threshold > 0 && threshold <= THRESHOLD_MAX;
-  return hasUntriedNode && own.recoveries < (counted ? threshold : PROMPT_ATTEMPTS);
+  return (
+    (hasUntriedNode || isPassingElsewhere) &&
+    own.recoveries < (counted ? threshold : PROMPT_ATTEMPTS)
+  );
 }

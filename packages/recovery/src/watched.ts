@@ -5,6 +5,7 @@ import {
   checkedPrograms,
   type ClusterNode,
   isLastFailure,
+  isProbeEntry,
   recordedResourceName,
   topAncestorOf,
 } from '@holdfast/status';
@@ -126,9 +127,10 @@ function followCleanups(
   { self }: CheckSituation,
 ): void {
   const name = recordedResourceName(resource);
+  // The probe after a cleanup is recorded as a failure if it finds the service running.
   const failure = self.state?.history
     .find((each) => each.resource === name)
-    ?.ops.find(isLastFailure);
+    ?.ops.find((each) => isLastFailure(each) && !isProbeEntry(each));
   if (failure === undefined && watched.isRecorded) watched.tally = NO_RECOVERIES;
   // `failure-retry` erases counted failures too, which must not end the backoff.
   watched.isRecorded =

@@ -161,6 +161,7 @@ export {
   type ClientLinkState,
   clientLinkState,
   floatingAddresses,
+  reachedNodes,
   followsLink,
   formatSeparation,
   isAddressAgent,
@@ -186,6 +187,7 @@ export { type CheckFailure, checkFailures } from './service/check-failures.ts';
 export { isFilesystem, isProgram, needsStorage } from './service/parts.ts';
 export { allowedStartMs, START_TIME_MS } from './service/start-time.ts';
 export { onFailOf } from './read/on-fail.ts';
+export { isProbeEntry } from './read/history-reading.ts';
 export { isLastFailure, recordedResourceName } from './read/recoverable-failures.ts';
 export { type ReplicatedResource, replicatedResources } from './replicated.ts';
 export { intendedStops } from './outage/intended-stops.ts';

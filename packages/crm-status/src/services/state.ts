@@ -10,6 +10,7 @@ import {
   downServices,
   isProgram,
   primitivesOf,
+  reachedNodes,
   serviceResourceIds,
 } from '@holdfast/status';
 
@@ -39,7 +40,7 @@ export function serviceStates(
     const ids = new Set(['', ...serviceResourceIds(service), address]);
     const own = [...ids].flatMap((id) => byResource.get(id) ?? []);
     const nodes = servingNodes(service);
-    const state = stateOf(service, nodes, own);
+    const state = stateOf(found, service, nodes, own);
     const isUnknown = state === 'stopped' && unknown.some(({ id }) => ids.has(id));
     return { service, nodes, findings: own, state: isUnknown ? 'unknown' : state };
   });
@@ -63,6 +64,7 @@ function servingNodes({ main }: ClusterService): readonly string[] {
 }
 
 function stateOf(
+  found: Cluster,
   service: ClusterService,
   nodes: readonly string[],
   findings: readonly Finding[],
@@ -80,7 +82,15 @@ function stateOf(
   if (isJob(service)) return 'scheduled';
   if (isPartlyStopped(service, parts)) return 'stopped';
   const doubts = inconclusiveFindings(findings);
-  return nodes.every((name) => doubts.some(({ node }) => node === name)) ? 'unknown' : 'serving';
+  if (doubts.length === 0) return 'serving';
+  const reached = reachedNodes(
+    found,
+    service.main,
+    found.nodes.filter(({ name }) => nodes.includes(name)),
+  );
+  return reached.every(({ name }) => doubts.some(({ node }) => node === name))
+    ? 'unknown'
+    : 'serving';
 }
 
 /** Clients need the address and every program. */

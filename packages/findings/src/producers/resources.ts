@@ -5,6 +5,7 @@ import {
   downServices,
   downServiceText,
   primitivesOf,
+  reachedNodes,
   resourceFailureText,
   topAncestorOf,
 } from '@holdfast/status';
@@ -80,11 +81,19 @@ export function failingFindings({ cluster, found }: FindingsInput): readonly Fin
 }
 
 /** Returns true if the clients of a primitive depend on its instance on this node. */
-export function isOnlyServedOn({ resources }: Cluster, id: string, node: string): boolean {
-  const nodes = resources
+export function isOnlyServedOn(found: Cluster, id: string, node: string): boolean {
+  const parts = found.resources
     .flatMap(primitivesOf)
     .filter((each) => (each.id === id || each.xmlId === id) && each.agent?.class !== 'stonith')
-    .filter((each) => each.role === 'Promoted' || !topAncestorOf(each).isPromotable)
-    .flatMap(({ active }) => active);
+    .filter((each) => each.role === 'Promoted' || !topAncestorOf(each).isPromotable);
+  const [first] = parts;
+  const nodes =
+    first === undefined
+      ? []
+      : reachedNodes(
+          found,
+          first,
+          parts.flatMap(({ active }) => active),
+        );
   return nodes.length > 0 && nodes.every(({ name }) => name === node);
 }

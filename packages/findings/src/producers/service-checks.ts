@@ -15,6 +15,7 @@ import {
   needsFailover,
   primitivesOf,
   programName,
+  reachedNodes,
   separationOf,
   tiedResources,
   topAncestorOf,
@@ -93,8 +94,12 @@ function failureOf(
   const { xmlId: subject } = resource;
   const records = all.filter((each) => each.resource === subject);
   const failed = records.filter(({ failure }) => failure !== null && !isAgentsOwn);
-  const isServed = records.some(({ isPassing }) => isPassing);
-  const current = failed.find(({ node }) => nodes.some(({ name }) => name === node));
+  const reached = failed.length === 0 ? nodes : reachedNodes(found, resource, nodes);
+  const isOn = (list: typeof nodes) => (record: ServiceCheckRecord) =>
+    list.some(({ name }) => name === record.node);
+  const standbys = nodes.filter((each) => !reached.includes(each));
+  const isServed = records.some((each) => each.isPassing && !isOn(standbys)(each));
+  const current = failed.find(isOn(reached)) ?? failed.find(isOn(nodes));
   const local = isServed ? current : (current ?? failed[0]);
   if (local !== undefined) {
     const { node, failure, startLimitMs } = local;

@@ -4,6 +4,7 @@
  */
 import type { Finding, ResourceWarningRecord } from '@holdfast/ipc';
 import type { Cluster } from '@holdfast/status';
+import { misplacedAddressFindings } from './addresses.ts';
 import { clientLinkFindings } from './client-links.ts';
 import { fencingSettingFindings } from './fencing.ts';
 import { isOnlyServedOn } from './resources.ts';
@@ -30,7 +31,11 @@ export function standingFindings(input: StandingInput): readonly Finding[] {
     ...warnings.map((each) => warningFinding(input, each)),
     ...(input.checks === undefined
       ? []
-      : [...clientLinkFindings(found), ...serviceCheckFindings(found, input.checks)]),
+      : [
+          ...misplacedAddressFindings(found),
+          ...clientLinkFindings(found),
+          ...serviceCheckFindings(found, input.checks),
+        ]),
     ...unmonitoredFindings(found.resources),
   ];
 }

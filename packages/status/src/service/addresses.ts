@@ -119,3 +119,17 @@ export function tiedResources(
     return [...found];
   };
 }
+
+/** Returns those of `nodes` that clients reach. A clone runs everywhere, but its clients come to a floating address. */
+export function reachedNodes(
+  cluster: Cluster,
+  resource: ClusterResource,
+  nodes: readonly ClusterNode[],
+): readonly ClusterNode[] {
+  if (nodes.length < 2) return nodes;
+  const holders = floatingAddresses(tiedResources(cluster)(resource)).flatMap(
+    ({ active }) => active,
+  );
+  const reached = nodes.filter((node) => holders.includes(node));
+  return reached.length > 0 ? reached : nodes;
+}

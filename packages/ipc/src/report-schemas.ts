@@ -59,6 +59,7 @@ const check = record({
     }),
   ),
   clientFailure: orNull(text),
+  isDefinite: optional(flag),
   unknown: optional(text),
   unknownId: optional(text),
   recoveries: count,

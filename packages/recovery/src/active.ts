@@ -85,6 +85,7 @@ export function planOf({ situation, service, watched, records }: Review): Recove
     isStarting: watched.isStarting,
     isDefinite: watched.series.failures?.isDefinite === true,
     isCloned: topAncestorOf(resource).variant === 'clone',
+    isPassingElsewhere: service.nodes.length > 1 && records.some(({ isPassing }) => isPassing),
     isOnTrial: watched.isOnTrial,
     threshold: countedThreshold(cluster, resource),
     isLastChance: isLastChance(resource, situation),
@@ -118,13 +119,13 @@ function failingResources({ state, situation, now }: Review): readonly ClusterRe
 
 /** A guest's timeout allows for a reboot. That delays its recovery, but must not hide the outage. */
 function reportedFailure({ situation, service, watched, now }: Review): string | undefined {
-  const { series, isStarting, isOnTrial } = watched;
+  const { series, isStarting } = watched;
   // A unit's failed start already confirms the first failed attempt.
   if (isStarting && series.failures !== undefined && hasExitedUnit(service, situation))
     return series.failures.reason.slice(0, REASON_MAX);
   const isGuest = isGuestAgent(service.resource.agent);
   const earlyMs = isGuest ? GUEST_REPORT_MS : STARTING_REPORT_MS;
-  const afterMs = Math.min(service.timeoutMs, isStarting && !isOnTrial ? earlyMs : Infinity);
+  const afterMs = Math.min(service.timeoutMs, isStarting ? earlyMs : Infinity);
   const lapse = isGuest
     ? lapseFor(series, GUEST_REPORT_MS, now)
     : hangOf(series, service.timeoutMs);

@@ -131,7 +131,10 @@ function activeFields(
 ): Partial<ServiceCheckRecord> {
   const { situation, service, watched } = review;
   if (watched.failure !== null && watched.isStarting)
-    return { startLimitMs: planOf(review)?.afterMs ?? null };
+    return {
+      startLimitMs: planOf(review)?.afterMs ?? null,
+      ...(watched.series.failures?.isDefinite === true && { isDefinite: true }),
+    };
   if (!isPassing && unknown === undefined) return {};
   const id = passIdOf(service, situation.self);
   return { ...(isPassing ? { passId: id } : { unknownId: id }), notices: watched.series.notices };

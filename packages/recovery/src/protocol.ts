@@ -31,6 +31,8 @@ export type ServiceCheckRecord = RecoveryTally & {
   readonly failure: string | null;
   /** Accompanies `failure`. */
   readonly outage?: CheckOutage;
+  /** Set if the application that is starting on this node answers with an error. */
+  readonly isDefinite?: boolean;
   /** The reason why this node cannot use the service as a client. */
   readonly clientFailure: string | null;
   /** The reason why this node's attempts neither pass nor fail, be it as the active node or as a client. */

@@ -19,6 +19,8 @@ export type Progress<Value> =
       readonly text: string;
       /** A value that changes whenever the operation advances, even if the text does not. */
       readonly position?: number;
+      /** Follows the text, also in the error after a stall. A change of the reason is not progress. */
+      readonly reason?: string | undefined;
       /** Follows the text. An estimate keeps changing during a stall, so it does not count as progress. */
       readonly estimate?: string;
     };
@@ -49,9 +51,10 @@ export async function followProgress<Value>(
       if (progress.kind === 'failed') return fail(progress.error);
       const state = `${progress.text} ${progress.position ?? ''}`;
       if (state !== last.state) last = { state, atMs: monotonicNow() };
+      const text = [progress.text, progress.reason ?? []].flat().join(': ');
       if (monotonicNow() - last.atMs > stallMs)
-        return fail(`there was no progress for ${stallMs / 1000} s: ${progress.text}`);
-      display.show(`${maskSecretsInMessage(progress.text)}${progress.estimate ?? ''}`);
+        return fail(`there was no progress for ${stallMs / 1000} s: ${text}`);
+      display.show(`${maskSecretsInMessage(text)}${progress.estimate ?? ''}`);
       await setTimeout(timerDelayMs(waitMs));
     }
   } finally {

@@ -12,6 +12,8 @@ export type PreviousSettings = {
   readonly steps: readonly CommandsStep[];
   readonly needsRestart: boolean;
   readonly wasRunning: boolean;
+  /** The primitives of other services that need this one, and that were served before the update. */
+  readonly neighbors?: readonly string[] | undefined;
 };
 
 const SECTIONS = ['resources', 'constraints'];

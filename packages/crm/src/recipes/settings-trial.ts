@@ -8,6 +8,7 @@ import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
+import { readCrmStatus } from '../core/status.ts';
 import { runToolStepsFromShell } from '../core/tool-steps.ts';
 import { hostStep, type StepResult } from '../workloads/common/host-steps.ts';
 import {
@@ -24,6 +25,7 @@ import { metaOf } from '../workloads/common/setting.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import { idOf, setupNamed } from '../workloads/common/setups.ts';
 import type { Session } from './session.ts';
+import { servedNeighbors } from './neighbors.ts';
 import { changedObjects, type PreviousSettings, restoringEdit } from './previous-settings.ts';
 
 /** The record of an update. */
@@ -47,6 +49,8 @@ type Trial = UpdateProgress & {
 const IDLE_WAIT_MS = 2000;
 /** The time for a new check to pass if nothing is restarted. */
 const CHECK_MS = 30_000;
+/** A service that worked before, and keeps answering with an error, is not just slow to start. */
+const ERROR_MS = 60_000;
 /** If the command is interrupted, the programs start again after this time. */
 const STOP_MS = 10 * 60_000;
 
@@ -59,10 +63,20 @@ export function planTrial(trial: Trial): Required<Pick<ChangePlan, 'steps' | 'fi
     details: updates.map(({ text }) => text),
     impact: updates.flatMap(({ impact }) => impact ?? []).join(' ') || undefined,
     run: ({ save }) =>
-      applyEdit(shell, name, combinedEdit(updates.flatMap(({ edits }) => edits)), (objects) => {
-        previous = { ...previous, objects: [...previous.objects, ...objects] };
-        return save({ options: trial.options, previous } satisfies UpdateProgress);
-      }),
+      applyEdit(
+        shell,
+        name,
+        combinedEdit(updates.flatMap(({ edits }) => edits)),
+        async (objects) => {
+          const status = await readCrmStatus(shell);
+          if (!status.ok) return fail(status.fault.message);
+          const neighbors =
+            previous.neighbors ??
+            servedNeighbors(status.value, setupNamed(trial.cib, name)?.ids ?? []);
+          previous = { ...previous, neighbors, objects: [...previous.objects, ...objects] };
+          return save({ options: trial.options, previous } satisfies UpdateProgress);
+        },
+      ),
   };
   const handovers = updates
     .flatMap(({ steps = [] }) => steps)
@@ -79,6 +93,7 @@ function previousSettings({ previous, updates, found, cib, name }: Trial): Previ
     objects: previous?.objects ?? [],
     steps: [...(previous?.steps ?? []), ...updates.flatMap(({ steps = [] }) => steps)],
     needsRestart: previous?.needsRestart === true || restarts(updates),
+    neighbors: previous?.neighbors,
     wasRunning: previous?.wasRunning ?? isRunning(found, membersOf(cib, name)),
   };
 }
@@ -179,7 +194,10 @@ async function takeBack(
     if (!undone.ok) return fail([error, undone.fault]);
   }
   const cleared = previous.needsRestart
-    ? await runCrmCommands(shell, [['resource', 'cleanup', name]])
+    ? await runCrmCommands(
+        shell,
+        [name, ...(previous.neighbors ?? [])].map((id) => ['resource', 'cleanup', id]),
+      )
     : reverted;
   const served = cleared.ok ? await conclude(trial, { ...previous, objects: [] }) : cleared;
   const outcome = served.ok
@@ -208,7 +226,7 @@ function isRunning(found: Cluster, ids: readonly string[]): boolean {
 /** A service that an administrator has stopped is not tried. */
 async function verify(
   { session: { shell }, name, found }: Trial,
-  { needsRestart }: PreviousSettings,
+  { needsRestart, neighbors = [] }: PreviousSettings,
 ): Promise<Result<unknown, string>> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
@@ -227,9 +245,10 @@ async function verify(
     newChecks: dependents.filter(
       (id) => metaOf(current.value.cib, id, 'service-check') !== checkOf(id),
     ),
-    ...(!needsRestart && { stallMs: CHECK_MS }),
+    ...(needsRestart ? { errorMs: ERROR_MS } : { stallMs: CHECK_MS }),
   };
-  return confirmServed(shell, () => waitUntilServed(shell, { dependents }, limits));
+  const goal = { dependents: [...dependents, ...(needsRestart ? neighbors : [])] };
+  return confirmServed(shell, () => waitUntilServed(shell, goal, limits));
 }
 
 /** Repeats `wait` once the DC has acted on the commit. Until then, another node reports the old state as idle. */

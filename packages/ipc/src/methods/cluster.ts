@@ -101,6 +101,8 @@ const clusterStatus = record({
   passingChecks: optional(texts),
   /** The primitives whose `service-check` neither passes nor fails on a node that runs them. */
   unknownChecks: optional(list(record({ resource: text, reason: text }))),
+  /** The primitives whose `service-check` fails on a node that runs them. `isDefinite` means that they answer with an error. */
+  failingChecks: optional(list(record({ resource: text, reason: text, isDefinite: flag }))),
   /** True if these passes are known to follow the last start and the last change of the check. */
   areChecksCurrent: optional(flag),
   /** This node's interfaces and cables. Only a pair has this field. */

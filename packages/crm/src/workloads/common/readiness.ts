@@ -10,7 +10,6 @@ import {
 } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import {
-  checkedServices,
   type Cluster,
   type ClusterNode,
   everyResourcePart,
@@ -21,6 +20,7 @@ import {
 } from '@holdfast/status';
 import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
 import { readCrmStatus, readStatusWithFindings } from '../../core/status.ts';
+import { awaitedCheck, findUnknownCheck, watchErrorAnswers } from './check-results.ts';
 import type { RecipeGoal } from './plan.ts';
 import { followProgress, type Progress } from '../../change/progress.ts';
 import { type CrmObject, primitiveIds } from './objects.ts';
@@ -34,6 +34,8 @@ type ServedLimits = {
   readonly stallMs?: number;
   /** The resources whose check is new, and must pass. Any other check may also have no result. */
   readonly newChecks?: readonly string[];
+  /** How long a service may answer its check with an error. The default is its time to start. */
+  readonly errorMs?: number;
 };
 
 export function failureKeys({ failures }: Cluster): readonly string[] {
@@ -48,15 +50,24 @@ function failureKey({ node, entry }: Cluster['failures'][number]): string {
 export function waitUntilServed(
   shell: CrmShell,
   { replicated, dependents, bootMs = 0 }: Partial<RecipeGoal> & Pick<RecipeGoal, 'dependents'>,
-  { knownFailures = [], stallMs = STALL_MS + bootMs, newChecks = [] }: ServedLimits = {},
+  {
+    knownFailures = [],
+    stallMs = STALL_MS + bootMs,
+    newChecks = [],
+    errorMs = Infinity,
+  }: ServedLimits = {},
 ): Promise<Result<string, string>> {
   const ids = [...(replicated === undefined ? [] : [replicated]), ...dependents];
+  const findLastingError = watchErrorAnswers(ids, errorMs);
   return followProgress(shell, stallMs, async (): Promise<Progress<string>> => {
     const status = await readCrmStatus(shell);
     if (!status.ok) return { kind: 'failed', error: status.fault.message };
     const { found, cluster } = status.value;
     const failures = found.failures.filter((each) => !knownFailures.includes(failureKey(each)));
-    const error = findFailure({ failures }, ids) ?? findUnknownCheck(status.value, newChecks);
+    const error =
+      findFailure({ failures }, ids) ??
+      findUnknownCheck(cluster, newChecks) ??
+      findLastingError(cluster);
     if (error !== undefined) return { kind: 'failed', error };
     if (replicated !== undefined && nodeWithRole(found, replicated, 'Promoted') === undefined)
       return waiting(withWarning(status.value, ids, `waiting for ${replicated} to be promoted`));
@@ -65,11 +76,9 @@ export function waitUntilServed(
     const isCopying = found.nodes.some(({ running }) =>
       running.some(({ xmlId, isStartPending }) => xmlId === replicated && isStartPending),
     );
-    const obstacle =
-      cluster.controller === 'idle' || isCopying
-        ? awaitedCheck(status.value, ids)
-        : 'waiting for the cluster to finish its actions';
-    return obstacle === undefined ? { kind: 'done', value: '' } : waiting(obstacle);
+    if (cluster.controller !== 'idle' && !isCopying)
+      return waiting('waiting for the cluster to finish its actions');
+    return awaitedCheck(status.value, ids) ?? { kind: 'done', value: '' };
   });
 }
 
@@ -98,7 +107,8 @@ function servingProgress(status: StatusWithFindings, ids: readonly string[]): Pr
   const peer = found.nodes.find((node) => node !== active && node.isOnline);
   if (peer === undefined) return waiting('waiting for the other node to come online');
   const obstacle = remainingObstacle(status, { ids, dependents: ids }, active);
-  return obstacle === undefined ? outcome(status, active, peer) : waiting(obstacle);
+  if (obstacle !== undefined) return waiting(obstacle);
+  return awaitedCheck(status, ids) ?? outcome(status, active, peer);
 }
 
 /** The last preflight results may date from the middle of the setup. */
@@ -156,7 +166,8 @@ export function resourceProgress(status: StatusWithFindings, goal: RecipeGoal): 
       withWarning(status, ids, `waiting for ${goal.replicated} to start on both nodes`),
     );
   const obstacle = remainingObstacle(status, { ids, dependents: goal.dependents }, primary);
-  return obstacle === undefined ? outcome(status, primary, peer) : waiting(obstacle);
+  if (obstacle !== undefined) return waiting(obstacle);
+  return awaitedCheck(status, ids) ?? outcome(status, primary, peer);
 }
 
 function outcome(
@@ -211,36 +222,8 @@ function remainingObstacle(
   // The text of an agent's warning states its age, which would pass for progress.
   if (awaited?.agentCode !== undefined) return `${awaited.subject} reports ${awaited.agentCode}`;
   if (awaited !== undefined) return awaited.text;
-  if (cluster.controller !== 'idle' || failover?.isCurrent === false)
-    return 'waiting for the cluster to finish its actions';
-  return awaitedCheck(status, ids);
-}
-
-/** An instance that passes shows that the check is right. */
-function findUnknownCheck(
-  { cluster: { unknownChecks = [], passingChecks = [] } }: Pick<StatusWithFindings, 'cluster'>,
-  ids: readonly string[],
-): string | undefined {
-  const check = unknownChecks.find(
-    ({ resource }) => ids.includes(resource) && !passingChecks.includes(resource),
-  );
-  return (
-    check &&
-    `the service check of ${check.resource} has no result: ${check.reason}; correct that, or use another --check`
-  );
-}
-
-/** A start does not wait for the meta-attribute `service-check`. Waiting does not help a check that has no result. */
-export function awaitedCheck(
-  { found, cluster }: Pick<StatusWithFindings, 'found' | 'cluster'>,
-  ids: readonly string[],
-): string | undefined {
-  const id = checkedServices(found)
-    .filter(({ isAgentsOwn }) => !isAgentsOwn)
-    .map(({ resource }) => resource.xmlId)
-    .filter((each) => findUnknownCheck({ cluster }, [each]) === undefined)
-    .find((each) => ids.includes(each) && cluster.passingChecks?.includes(each) === false);
-  return id === undefined ? undefined : `waiting for the service check of ${id} to pass`;
+  const isBusy = cluster.controller !== 'idle' || failover?.isCurrent === false;
+  return isBusy ? 'waiting for the cluster to finish its actions' : undefined;
 }
 
 /** A recipe does not wait for the problems of other services. */

@@ -86,6 +86,7 @@ function memberReports(
   | 'clockSkews'
   | 'passingChecks'
   | 'unknownChecks'
+  | 'failingChecks'
   | 'areChecksCurrent'
 > {
   const machine = world.parts.node;
@@ -95,6 +96,13 @@ function memberReports(
   const unknownChecks = checks
     .filter((each) => isCurrentUnknown(each, world.services.checked()))
     .map(({ resource, unknown = '' }) => ({ resource, reason: unknown }));
+  const failingChecks = checks.flatMap(
+    ({ resource, node, failure: reason, isDefinite = false }) => {
+      const service = world.services.checked().find((each) => each.resource.xmlId === resource);
+      const isRunning = service?.nodes.some(({ name }) => name === node) === true;
+      return reason !== null && isRunning ? { resource, reason, isDefinite } : [];
+    },
+  );
   const passing = checks.filter((each) => isCurrentPass(each, world.services.checked()));
   const resourceRetries = [
     ...pausedRetries(machine.controller, world.now()),
@@ -112,6 +120,7 @@ function memberReports(
     alertFailures: readMemberEntries(machine, 'alerts', members),
     passingChecks: [...new Set(passing.map(({ resource }) => resource))],
     ...(unknownChecks.length > 0 && { unknownChecks }),
+    ...(failingChecks.length > 0 && { failingChecks }),
     ...(passing.length > 0 && {
       areChecksCurrent: passing.every(({ passId }) => passId !== undefined),
     }),

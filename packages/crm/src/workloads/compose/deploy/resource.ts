@@ -22,7 +22,8 @@ import type { CrmShell } from '../../../core/shell.ts';
 import { readCrmStatus } from '../../../core/status.ts';
 import type { NodePair } from '../../../change/nodes.ts';
 import { followProgress, type Progress } from '../../../change/progress.ts';
-import { awaitedCheck, findFailure, nodeWithRole } from '../../common/readiness.ts';
+import { awaitedCheck } from '../../common/check-results.ts';
+import { findFailure, nodeWithRole } from '../../common/readiness.ts';
 import { runCrmCommands, stopAndWait } from '../../common/resources.ts';
 import type { StepResult } from '../../common/host-steps.ts';
 import { COMPOSE_AGENT } from '../host.ts';
@@ -140,11 +141,11 @@ export async function tryProject(
       const now = monotonicNow();
       since.started ??= now;
       const elapsedMs = now - since.started;
-      const text = awaitedCheck(status.value, [id]);
-      if (text !== undefined && elapsedMs >= checkMs)
+      const check = awaitedCheck(status.value, [id]);
+      if (check !== undefined && elapsedMs >= checkMs)
         return {
           kind: 'failed',
-          error: `the service check of ${id} did not pass within ${checkMs / 1000} s`,
+          error: `the service check of ${id} did not pass within ${checkMs / 1000} s: ${check.reason ?? 'no response'}`,
         };
       const { resourceWarnings = [] } = status.value.cluster;
       const warnings = resourceWarnings.filter(
@@ -152,7 +153,7 @@ export async function tryProject(
       );
       const trouble = containerProgress(warnings, elapsedMs, startMs);
       if (trouble !== undefined) return trouble;
-      if (text !== undefined) return { kind: 'pending', text };
+      if (check !== undefined) return check;
       since.passed ??= now;
       return now - since.passed < STABLE_MS
         ? { kind: 'pending', text: `checking that ${id} keeps running` }

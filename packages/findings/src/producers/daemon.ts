@@ -53,7 +53,14 @@ export function ringFindings(ring: RingFacts, node: string): readonly Finding[] 
       ),
     'versions-differ': protocolWarnings(ring),
   };
-  return findingsOfTexts(texts, node);
+  return [...encryptionFindings(ring, node), ...findingsOfTexts(texts, node)];
+}
+
+function encryptionFindings({ sealing }: RingFacts, node: string): readonly Finding[] {
+  const text =
+    'cluster traffic is neither encrypted nor authenticated, so anyone on this network can read it, join the cluster and control it';
+  const fix = 'crm cluster encrypt';
+  return sealing.cipher === 'off' ? [newFinding('unencrypted', text, { node, fix })] : [];
 }
 
 export function valueFindings(cib: XmlElement): readonly Finding[] {
@@ -64,17 +71,11 @@ export function valueFindings(cib: XmlElement): readonly Finding[] {
   return findingsOfTexts(texts, null);
 }
 
-/** Weak or disabled encryption settings are accepted, but always produce a warning. */
+/** Weak encryption settings are accepted, but always produce a warning. */
 function cipherWarnings({ sealing, configured }: RingFacts): TextsByCode {
   const { cipher, hash, isWeak } = configured;
-  if (sealing.cipher === 'off')
-    return {
-      unencrypted: [
-        'cluster traffic is neither encrypted nor authenticated (secauth: off), so anyone on this network can read it, join the cluster and control it; create a key with holdfast keygen and set secauth: on',
-      ],
-    };
   const text = `crypto_cipher: ${cipher} with crypto_hash: ${hash} is weak and is ignored; traffic is encrypted with ${sealing.cipher}`;
-  return isWeak ? { 'weak-cipher': [text] } : {};
+  return isWeak && sealing.cipher !== 'off' ? { 'weak-cipher': [text] } : {};
 }
 
 function datagramWarnings({ sealing: { cipher, counters } }: RingFacts): readonly string[] {

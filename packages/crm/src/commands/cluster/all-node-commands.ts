@@ -74,6 +74,12 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
       (await import('../corosync/distribute.ts')).renameCluster(shell, name),
   }),
   defineShellCommand({
+    names: 'encrypt',
+    help: 'Encrypt the traffic of a running cluster, without stopping its services.',
+    details: `The command copies this node's key, or a new one, to the other nodes and sets secauth: on. It then restarts all daemons together in maintenance mode, so nothing fails over for some seconds. It needs all nodes online, and SSH access to them.`,
+    run: async (shell) => (await import('./encrypt.ts')).encryptCluster(shell),
+  }),
+  defineShellCommand({
     names: 'wait_for_startup',
     help: 'Wait until this node has joined its cluster.',
     arguments: [

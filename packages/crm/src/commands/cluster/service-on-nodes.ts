@@ -115,7 +115,7 @@ async function stopResourcesFirst(
   );
 }
 
-async function performStep(
+export async function performStep(
   shell: CrmShell,
   step: Step,
   { hosts, prefix }: { readonly hosts: readonly ClusterHost[]; readonly prefix: readonly string[] },

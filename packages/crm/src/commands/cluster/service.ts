@@ -34,11 +34,11 @@ type ServiceCommand = {
   readonly runLocally: (shell: CrmShell) => Promise<ShellExitCode>;
 };
 
-const STEPS = {
+export const LOCAL_STEPS = {
   start,
   stop,
-  enable: (shell: CrmShell) => atBoot(shell, true),
-  disable: (shell: CrmShell) => atBoot(shell, false),
+  enable: (shell: CrmShell): Promise<ShellExitCode> => atBoot(shell, true),
+  disable: (shell: CrmShell): Promise<ShellExitCode> => atBoot(shell, false),
 };
 
 const COMMANDS: readonly ServiceCommand[] = [
@@ -54,11 +54,15 @@ const COMMANDS: readonly ServiceCommand[] = [
     help: 'Stop all resources on this node, leave the cluster, and rejoin.',
     runLocally: async (shell) => (await confirmAndStop(shell, 'restart')) || start(shell),
   },
-  { action: 'enable', help: 'Start the cluster on this node at boot.', runLocally: STEPS.enable },
+  {
+    action: 'enable',
+    help: 'Start the cluster on this node at boot.',
+    runLocally: LOCAL_STEPS.enable,
+  },
   {
     action: 'disable',
     help: 'Do not start the cluster on this node at boot; use crm cluster start instead.',
-    runLocally: STEPS.disable,
+    runLocally: LOCAL_STEPS.disable,
   },
 ];
 
@@ -82,7 +86,7 @@ export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = COMMANDS.map(
           return reportShellError(shell, 'specify either --all or nodes', SHELL_EXIT_USAGE);
         if (!all && node.length === 0) return runLocally(shell);
         const { controlNodes } = await import('./service-on-nodes.ts');
-        return controlNodes(shell, action, node, (step) => STEPS[step](shell));
+        return controlNodes(shell, action, node, (step) => LOCAL_STEPS[step](shell));
       },
     }),
 );

@@ -87,6 +87,21 @@ void t.test(
   },
 );
 
+void t.test('a database without a disk moves only if its local data is accepted', async (t) => {
+  const { c, a, b } = two();
+  const { script } = await shellsOn(t, c, a);
+  await script('resource param web set command redis-server');
+  const err = /without its data; fix: .* web set harmless-warnings local-data\n.*crm --force/;
+  for (const line of ['node standby a', 'resource move web b', 'resource ban web a'])
+    t.match(await script(line), { code: 107, err }, line);
+  t.same(await script('node standby b'), { code: 0, err: '' }, 'nothing moves');
+  await script('node online b');
+  t.ok(a.runs.has('web'));
+  await script('resource meta web set harmless-warnings local-data');
+  t.same(await script('node standby a'), { code: 0, err: '' });
+  t.ok(b.runs.has('web'));
+});
+
 void t.test('an impossible move is announced, and so is a command that resumes it', async (t) => {
   const { c, a, b } = two();
   const { script, terminal } = await shellsOn(t, c, a);

@@ -194,6 +194,7 @@ export {
   type FenceAgentKind,
 } from './values/fence-agents.ts';
 export { isBlockStorageAgent } from './values/storage-agents.ts';
+export { knownDatabases } from './values/databases.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
 export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';
 export { describeSpaceTrend, nextSpaceTrend, type SpaceTrend } from './data/space-trend.ts';

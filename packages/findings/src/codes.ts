@@ -122,6 +122,7 @@ export const FINDING_CODES = {
   'files-differ': noFailover('A file that must be equal differs between the active node and the one that would take over.', ACCEPTABLE, LASTING, DOUBTFUL),
   'copies-differ': noFailover('The copies of a volume have blocks that differ. The cluster would still fail over, but possibly to damaged data. `crm volume verify --repair-from` repairs them.', AGENT, ACCEPTABLE, LASTING, DOUBTFUL),
   'untied-volume': noFailover('A resource uses a DRBD device, but is not colocated with and ordered after the promotion of that volume.', ACCEPTABLE),
+  'local-data': noFailover('A known database depends on no filesystem or volume of the cluster, so another node would start it without its data. A planned move needs `--force`.', ACCEPTABLE),
   'not-enabled': noFailover('systemd runs Holdfast on a node, but would not start it at boot, so the node would not return after it is fenced.', LATENT, NO_REBOOT),
   'conf-changed': noFailover("A node's `corosync.conf` or key on disk is unusable, or is not the one in use. Comments and logging settings do not count.", LATENT, NO_REBOOT),
   'standby-link-down': noFailover('Another node has no link for a floating address, is cut off from the gateway, or keeps losing that link.', ACCEPTABLE),

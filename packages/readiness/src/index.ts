@@ -21,3 +21,4 @@ export {
 export { runningServices } from './services.ts';
 export { serviceIncidents } from './incidents/incidents.ts';
 export { forecastIncidents, type IncidentQuestion } from './incidents/question.ts';
+export { localDataObstacles } from './local-data.ts';

@@ -5,6 +5,7 @@ import type { NodeReadiness } from '@holdfast/ipc';
 import { type NodeLoss, type NodeLossOutcome, simulateNodeLoss } from '@holdfast/scheduler';
 import { type Cluster, isDeclaredHarmless, primitivesOf, topAncestorOf } from '@holdfast/status';
 import { type ActionDurations, criticalPathMs, recordedDurations } from './duration.ts';
+import { localDataObstacles } from './local-data.ts';
 import { missingFileObstacles } from './missing-files.ts';
 import type { Obstacle, ReadinessInput } from './model.ts';
 import { placementObstacles } from './placement.ts';
@@ -100,6 +101,7 @@ export function forecastRecovery(situation: RecoveryQuestion, loss: Loss): Recov
       ...explainLost(input, outcome, { lost, nodes: loss.nodes }),
       ...moves.flatMap((move) => moveObstacles(situation, move)),
       ...volumeObstacles(input, moves),
+      ...moves.flatMap(({ resource }) => localDataObstacles(outcome.cluster, resource)),
       ...lastCopyObstacles(situation, loss.nodes),
       ...loss.nodes.flatMap((node) => cloneObstacles(situation, node)),
     ],

@@ -204,4 +204,9 @@ export {
   programName,
   resourceFailureText,
 } from './service/failure-text.ts';
-export { isDeclaredHarmless, metaList, needsFailover } from './service/failover-options.ts';
+export {
+  isDeclaredHarmless,
+  LOCAL_DATA,
+  metaList,
+  needsFailover,
+} from './service/failover-options.ts';

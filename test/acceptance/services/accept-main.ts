@@ -68,7 +68,7 @@ async function prepare(hosts: SystemdHosts): Promise<void> {
   await formPair(hosts);
   const lines = SERVICES.flatMap(({ unit, address }) => [
     `primitive ${unit}-address ocf:holdfast:address params ip=${address}`,
-    `primitive ${unit} systemd:${unit} op monitor interval=${MONITOR_SECONDS}s`,
+    `primitive ${unit} systemd:${unit} meta harmless-warnings=local-data op monitor interval=${MONITOR_SECONDS}s`,
     `group ${unit}-group ${unit}-address ${unit}`,
   ]);
   print(await hosts.one.must('crm --wait configure 2>&1', `${lines.join('\n')}\ncommit\n`));

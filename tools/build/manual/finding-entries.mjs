@@ -140,6 +140,7 @@ const ENTRIES = [
   ],
   ['PostgreSQL', 'operate/postgres.md', ['commits-blocked', 'replication-lag']],
   ['volumes', 'operate/volumes.md', ['suspended', 'untied-volume']],
+  ['local data', 'operate/recipes.md#a-database-without-a-disk', ['local-data']],
   ['disks', 'operate/disk-failures.md', ['disk-stalled', 'peer-stalled']],
   ['repairing', 'operate/volume-maintenance.md', ['copies-differ']],
   ['DRBD', 'operate/volume-link.md', ['kernel-module', 'volume-link']],

@@ -1,6 +1,7 @@
 /** Warns before a command takes nodes away, if that would cost the quorum or a service. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { DepartureCost, Methods, RpcFault } from '@holdfast/ipc';
+import { LOCAL_DATA } from '@holdfast/status';
 import { acceptsByDefault } from '../../core/countdown.ts';
 import {
   callDaemonFromShell,
@@ -50,11 +51,19 @@ export function printResumptionNote(shell: CrmShell, cost: DepartureCost | undef
   printShellInfo(shell, `if ${peer} reboots while ${node} is stopped, it waits ${effect}`);
 }
 
-/** Returns false if the standby would lose a logical slot, or has a cost that the user declines. */
+/** Returns false if the standby would lose a logical slot or leave data behind, or has a cost that the user declines. */
 export async function acceptsStandby(shell: CrmShell, nodes: readonly string[]): Promise<boolean> {
   if (!(await awaitLogicalSlots(shell, (_, node) => nodes.includes(node)))) return false;
   const cost = await warnOfDeparture(shell, { nodes, action: 'standby' });
+  if (cost?.causes.some(({ code }) => code === LOCAL_DATA) && !mayLeaveData(shell)) return false;
   return !isCostly(cost) || acceptsWarning(shell);
+}
+
+/** Returns true if a database may move without its data. Otherwise prints how to allow that. */
+export function mayLeaveData(shell: CrmShell): boolean {
+  if (!shell.options.isForced)
+    printShellWarning(shell, 'to leave the data behind, repeat the command with crm --force');
+  return shell.options.isForced;
 }
 
 /** Returns false if a user at the terminal declines to continue. */

@@ -1,6 +1,7 @@
 /** Warns of a move or restart that cannot succeed now, and of a command that may set off such a move later. */
 import { epochMs } from '@holdfast/base';
 import { type Cib, readCibElement, type XmlElement } from '@holdfast/cib';
+import { findingText } from '@holdfast/findings';
 import {
   type Cluster,
   type ClusterNode,
@@ -11,10 +12,10 @@ import {
 } from '@holdfast/status';
 import { type ConfigureDraft, type CrmShell, printShellWarning } from '../../core/shell.ts';
 import { cibsAround } from '../../core/draft/simulate.ts';
-import { acceptsWarning } from '../node/departure.ts';
+import { acceptsWarning, mayLeaveData } from '../node/departure.ts';
 import { awaitLogicalSlots } from '../node/slot-loss.ts';
 
-/** Returns false if the move or ban of `id` would miss its target or stop a service, and the user declines it. */
+/** Returns false if the move or ban of `id` would leave data behind, or has another cost that the user declines. */
 export async function acceptsMove(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -22,7 +23,7 @@ export async function acceptsMove(
 ): Promise<boolean> {
   if (shell.cibFile !== undefined) return true;
   const { simulateSettling, unfulfilledMoves } = await import('@holdfast/scheduler');
-  const { runningServices } = await import('@holdfast/readiness');
+  const { localDataObstacles, runningServices } = await import('@holdfast/readiness');
   const { now, then } = await cibsAround(shell, draft);
   const settled = (cib: Cib): Cluster => simulateSettling(cib, epochMs(shell.io.now()));
   const after = settled(then);
@@ -30,10 +31,14 @@ export async function acceptsMove(
   const isDemoted = (resource: string, node: string): boolean =>
     kept.get(`promote ${resource}`)?.nodes.every((each) => each !== node) === true;
   if (!(await awaitLogicalSlots(shell, isDemoted))) return false;
+  const running = runningServices(settled(now));
+  const leftBehind = [...kept]
+    .filter(([key, { nodes }]) => running.get(key)?.nodes.some((node) => !nodes.includes(node)))
+    .flatMap(([, { resource }]) => localDataObstacles(after, resource));
+  for (const each of leftBehind) printShellWarning(shell, findingText(each));
+  if (leftBehind.length > 0 && !mayLeaveData(shell)) return false;
   const lost = new Set(
-    [...runningServices(settled(now))].flatMap(([key, { resource }]) =>
-      kept.has(key) ? [] : resource.xmlId,
-    ),
+    [...running].flatMap(([key, { resource }]) => (kept.has(key) ? [] : resource.xmlId)),
   );
   const warnings = [
     ...unfulfilledMoves(after)

@@ -1,5 +1,5 @@
 /** Finds the data that a unit or a command keeps outside the replicated directory, and that a move would leave behind. */
-import { isBelow, listOf, ownValue, shellLine } from '@holdfast/base';
+import { isBelow, knownDatabases, listOf, shellLine } from '@holdfast/base';
 import { isDataFile } from '@holdfast/compose';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
 import type { ApplicationContext } from '../common/application.ts';
@@ -14,30 +14,6 @@ type Launched = {
 
 /** `isDefault` means that the program may have been configured to use another place. */
 type DataPlace = { readonly path: string; readonly isDefault: boolean };
-
-/** The directories in /var/lib and in /etc, by the name of a unit or a program. */
-const DATABASES: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(
-    ['redis', 'valkey', 'keydb', 'etcd', 'influxdb', 'rabbitmq', 'couchdb', 'cassandra']
-      .concat(
-        'clickhouse',
-        'elasticsearch',
-        'opensearch',
-        'neo4j',
-        'mosquitto',
-        'prometheus',
-        'grafana',
-      )
-      .map((name) => [name, name]),
-  ),
-  ...Object.fromEntries(
-    ['mariadb', 'mariadbd', 'mysql', 'mysqld', 'mysqld_safe'].map((name) => [name, 'mysql']),
-  ),
-  ...{ postgresql: 'postgresql', postgres: 'postgresql', pg_ctl: 'postgresql' },
-  ...{ mongod: 'mongodb', mongodb: 'mongodb', influxd: 'influxdb', slapd: 'ldap' },
-};
-/** These are also the names of clients, which a service's script may call. */
-const CLIENTS = ['mysql', 'mariadb'];
 
 const NOT_DATA = /^\/(dev|etc|proc|sys|usr\/(share|lib)|(var\/)?(run|tmp)|var\/(log|cache))(\/|$)/;
 
@@ -58,23 +34,10 @@ function dataPlaces(facts: LaunchFacts): readonly DataPlace[] {
   const files = [...(commands.match(/(?<![\w/.:-])\/[^\s'";:,]+/g) ?? []), ...openFiles].filter(
     (path) => isDataFile(path) && !NOT_DATA.test(path),
   );
-  const databases = databaseNames(facts).map((name) => `/var/lib/${name}`);
+  const databases = knownDatabases(facts.id, facts.commands).map((name) => `/var/lib/${name}`);
   return [
     ...[...stateDirectories, ...databases].map((path) => ({ path, isDefault: true })),
     ...[...files, ...containerVolumes(commands)].map((path) => ({ path, isDefault: false })),
-  ];
-}
-
-function databaseNames({ id, commands }: LaunchFacts): readonly string[] {
-  const programs =
-    commands.match(/(?<=(?:^|[;&] |\bexec |\s-c )\s*['"]?(?:\S*\/)?)[\w-]+(?=[\s'"]|$)/gm) ?? [];
-  const names = [id, ...programs.filter((name) => !CLIENTS.includes(name))];
-  return [
-    ...new Set(
-      names.flatMap(
-        (name) => ownValue(DATABASES, name.replace(/(-server|-\d+)?([.@].*)?$/, '')) ?? [],
-      ),
-    ),
   ];
 }
 
@@ -118,7 +81,9 @@ async function findLocalPlaces(
   const places = dataPlaces(facts);
   if (directory === undefined || places.length === 0) return places.map(({ path }) => path);
   const stem = facts.id.replace(/[.@].*/, '');
-  const names = [stem, ...databaseNames(facts)].filter((name) => /^\w[\w-]*$/.test(name)).join(' ');
+  const names = [stem, ...knownDatabases(facts.id, facts.commands)]
+    .filter((name) => /^\w[\w-]*$/.test(name))
+    .join(' ');
   const output = await probeNode(node, INSPECT, [
     directory,
     facts.id,

@@ -1,7 +1,15 @@
 /** Plans the units and commands of `--service`. */
 import { posix } from 'node:path';
-import { fail, isBelow, isTimerUnit, ok, type Result, UNIT_TIMEOUT_MS_MAX } from '@holdfast/base';
-import { START_TIME_MS } from '@holdfast/status';
+import {
+  fail,
+  isBelow,
+  isTimerUnit,
+  knownDatabases,
+  ok,
+  type Result,
+  UNIT_TIMEOUT_MS_MAX,
+} from '@holdfast/base';
+import { LOCAL_DATA, START_TIME_MS } from '@holdfast/status';
 import { type NodePair, onBothNodes } from '../../change/nodes.ts';
 import { type CrmObject, findValueConflicts, primitiveObject } from '../common/objects.ts';
 import { releaseUnitSteps } from '../common/units.ts';
@@ -194,9 +202,16 @@ function suffixOf(names: readonly string[], index: number): string {
 
 function programObject(
   { cib, answers, directory }: Context,
-  { program, facts }: InspectedProgram,
+  { program, facts, launch: [launch] }: InspectedProgram,
   id: string,
 ): CrmObject {
+  // The plan is refused unless the user has accepted such data.
+  const isLocal = directory === undefined && knownDatabases(launch.id, launch.commands).length > 0;
+  const meta = {
+    ...unitCheckMeta(answers),
+    ...sharedFilesMeta(answers),
+    ...(isLocal && { 'harmless-warnings': LOCAL_DATA }),
+  };
   if (program.kind === 'command') {
     const { command, user } = program;
     return primitiveObject(cib, {
@@ -208,7 +223,7 @@ function programObject(
         user: user === 'root' ? undefined : user,
         ...readinessParameters(answers),
       },
-      meta: { ...unitCheckMeta(answers), ...sharedFilesMeta(answers) },
+      meta,
       operations: [
         ['start', START_SECONDS],
         ['stop', STOP_SECONDS],
@@ -223,7 +238,7 @@ function programObject(
     id,
     agent: `systemd:${program.unit.replace(/\.service$/, '')}`,
     parameters: {},
-    meta: { ...unitCheckMeta(answers), ...sharedFilesMeta(answers) },
+    meta,
     operations: [
       ['start', startSeconds === Infinity ? UNLIMITED_START_SECONDS : startSeconds],
       ['stop', Math.max(STOP_SECONDS, timeout('stopSeconds'))],

@@ -5,6 +5,7 @@ import { ok } from '@holdfast/base';
 import t from 'tap';
 import type { RecipeNode } from '#src/change/nodes.js';
 import { findLocalDataErrors } from '#src/workloads/units/local-data.js';
+import { programApplication } from '#src/workloads/units/plan.js';
 import { parseServiceProgram } from '#src/workloads/units/program.js';
 import { cibWith, inspectedProgram } from '../../support/recipe-facts.js';
 import type { ServiceAnswers } from '#src/workloads/service/questions.js';
@@ -71,4 +72,20 @@ void t.test('with a disk, the data must be on it', async (t) => {
   t.equal(await withDisk('text=valkey-server --dir /srv/a', { mount: '/srv/a' }), '');
   symlinkSync(mount, `${top}/link`);
   t.equal(await withDisk(`open=${top}/link/a.db`, { local: ['/var/lib/valkey'] }), '');
+});
+
+void t.test('a database that is set up without a disk does not get the finding', (t) => {
+  const objectsOf = (launch: string, directory?: string): string => {
+    const program = inspectedProgram(
+      parseServiceProgram('shop.service', 'root'),
+      { launch },
+      { launch },
+    );
+    const context = { cib: cibWith(), name: 'shop', answers: {}, directory };
+    return JSON.stringify(programApplication(context, [program]));
+  };
+  t.match(objectsOf('text=/usr/bin/redis-server'), 'harmless-warnings=local-data');
+  t.notMatch(objectsOf('text=/usr/bin/redis-server', '/var/lib/redis'), 'local-data');
+  t.notMatch(objectsOf(''), 'local-data');
+  t.end();
 });

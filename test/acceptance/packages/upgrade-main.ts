@@ -3,9 +3,8 @@
  * both procedures of the manual's page on upgrades.
  */
 import assert from 'node:assert/strict';
-import { copyFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { installedVersion } from '@holdfast/base/installation';
+import { missingEngines } from '@holdfast/harness/engines.js';
 import {
   formPair,
   missingKernelHosts,
@@ -15,16 +14,14 @@ import {
   untilPairOnline,
   withHosts,
 } from '@holdfast/harness/systemd-hosts.js';
-import {
-  LATEST_RELEASE,
-  missingRelease,
-  releasedPackage,
-} from '../../compatibility/build-release.ts';
+import { LATEST_RELEASE, missingRelease } from '../../compatibility/build-release.ts';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
-import { upgradeClassicPair, upgradeUnsafeDatabase } from './unsafe-upgrade.ts';
+import { upgradeClassicPair, upgradeOutdatedPair } from './drbd-upgrade.ts';
+import { upgradeMigratedPair, upgradeProject } from './recipe-upgrade.ts';
+import { upgradeUnsafeDatabase } from './unsafe-upgrade.ts';
+import { ADDRESS, installRelease } from './upgrade-steps.ts';
 
-const ADDRESS = '10.78.0.100';
 const CONFIGURATION = `primitive address ocf:holdfast:address params ip=${ADDRESS} op monitor interval=5s
 primitive web systemd:nginx op monitor interval=5s
 primitive late systemd:late op monitor interval=5s
@@ -78,11 +75,10 @@ async function assertSkipIsRefused(host: SystemdHost): Promise<void> {
 }
 
 async function upgrade(procedure: Procedure): Promise<void> {
-  const released = await releasedPackage(LATEST_RELEASE);
   await withHosts({ isInstalled: false }, async (hosts) => {
-    copyFileSync(released, join(hosts.share, 'released.deb'));
+    await installRelease(hosts);
     await hosts.each(async (host) => {
-      await host.install('/srv/share/released.deb', '/srv/holdfast/holdfast-runtime_*', 'nginx');
+      await host.install('nginx');
       await host.write('/etc/systemd/system/late.service', LATE_UNIT);
       await host.must('systemctl disable --now nginx; hostname >/var/www/html/index.html');
     });
@@ -121,7 +117,7 @@ function unsafeRow(
   missing: string | false,
   run: () => Promise<void>,
 ): Row {
-  const name = `${subject}, configured by hand for ${LATEST_RELEASE.version}: protected after the upgrade`;
+  const name = `${subject}, configured with ${LATEST_RELEASE.version}: protected after the upgrade`;
   const needs = missing || missingRelease(LATEST_RELEASE);
   return needs === false ? { number, name, run } : { number, name, needs };
 }
@@ -136,5 +132,13 @@ const rows = [
     upgradeUnsafeDatabase,
   ),
   unsafeRow(4, 'ocf:linbit:drbd on real DRBD', missingKernelHosts(), upgradeClassicPair),
+  unsafeRow(5, "DRBD's fence constraint on real DRBD", missingKernelHosts(), upgradeOutdatedPair),
+  unsafeRow(
+    6,
+    "Corosync 2's ring, Redis without a disk and an outlet at 0 W",
+    missingSystemdHosts(['redis-server']),
+    upgradeMigratedPair,
+  ),
+  unsafeRow(7, 'a database file inside a container', missingEngines(), upgradeProject),
 ];
 await runAcceptanceList({ name: 'upgrade', rows, count: rows.length, needsMax: 0, atOnce: 1 });

@@ -125,7 +125,7 @@ export function upgradeOutdatedPair(): Promise<void> {
     await standby.must(CUT_REPLICATION);
     await active.until(CONSTRAINTS, new RegExp(RECORD));
     await upgradeInTurn(hosts, () => writer.untilServed(), { isInMaintenance: true });
-    log(await active.until('crm status', /Failover: NOT ready[^]*fix: /));
+    await active.until('crm status', /Failover: NOT ready.*fix: restore the replication link/);
     await hosts.each(assertRecordStays);
 
     log('restoring the replication link');

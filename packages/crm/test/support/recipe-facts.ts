@@ -104,12 +104,12 @@ export function serviceFacts(
   changes: Partial<Settings> = {},
 ): ServiceParts {
   const settings: Settings = {
-    ...{ name: 'shop', keepsData: false, directory: '/srv/shop', address: '192.0.2.9' },
+    ...{ name: 'shop', keepsData: false, directory: '/srv/shop', bound: [], address: '192.0.2.9' },
     ...{ cib: cibWith(), answers: {}, program: { kind: 'unit', unit: 'shop.service' } },
     ...changes,
   };
   const { cib, name, address, directory: mount, program } = settings;
-  const answers = { name, address, mount, ...settings.answers };
+  const answers = { name, address, mount: [mount], ...settings.answers };
   const application = programApplication({ ...settings, answers }, [
     inspectedProgram(program, haone, hatwo),
   ]);

@@ -26,7 +26,8 @@ export const serviceCommand = defineShellCommand({
     {
       name: '--mount',
       value: { name: 'DIR', kind: 'text' },
-      help: 'mount point; with --with, a directory on the existing filesystem',
+      isRepeated: true,
+      help: 'directory to replicate, of which a volume can carry several; with --with, a directory on the existing filesystem',
     },
     {
       name: '--copy-from',
@@ -91,8 +92,10 @@ export const serviceCommand = defineShellCommand({
     UPDATE_OPTION,
   ],
   run: async (shell, input) => {
-    const usageError = [...input.service, ...input.local].some((each) => each.includes('\n'))
-      ? 'each --service and --local must be on one line'
+    const usageError = [...input.service, ...input.mount, ...input.local].some((each) =>
+      each.includes('\n'),
+    )
+      ? 'each --service, --mount and --local must be on one line'
       : undefined;
     const { runRecipe } = await import('../../recipes/run.ts');
     const { SERVICE } = await import('../../workloads/service/workload.ts');

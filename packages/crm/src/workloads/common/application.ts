@@ -18,6 +18,8 @@ export type ApplicationAnswers = CheckAnswers &
     engine: 'docker' | 'podman';
     project: string;
     local: readonly string[];
+    /** With several, each is replicated, and `directory` is the first. */
+    mount: readonly string[];
     address: string;
     with: string;
     disk: readonly string[];
@@ -41,6 +43,8 @@ export type DataCopy = {
   readonly to: string;
   /** Set if the original must not be renamed, for example because it belongs to a container engine. */
   readonly staysInPlace?: boolean;
+  /** Whether the copy is bind-mounted on `from`. */
+  readonly isBound?: boolean;
   /** Whether `from` becomes a symbolic link to the copy. */
   readonly leavesLink?: boolean;
 };

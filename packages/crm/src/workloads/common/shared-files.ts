@@ -19,24 +19,24 @@ export function isSystemDirectory(path: string): boolean {
 
 export function sharedFilesQuestions(
   answers: SharedFilesAnswers,
-  mount?: string,
+  mounts: readonly string[] = [],
 ): Questions<SharedFilesAnswers> {
   const check = (answer: readonly string[]): string | undefined =>
     pathsOf(answer)
-      .map((path) => findPathError(path, mount))
+      .map((path) => findPathError(path, mounts))
       .find((error) => error !== undefined);
   return ifGiven(answers, [
     { option: 'sharedFiles', text: 'Files that must be equal on both nodes', check },
   ]);
 }
 
-function findPathError(path: string, mount: string | undefined): string | undefined {
+function findPathError(path: string, mounts: readonly string[]): string | undefined {
   if (!path.startsWith('/')) return 'expected an absolute path';
   if (/[\s,*?\p{Cc}]/u.test(path))
     return 'a path must not contain a space, a comma or a wildcard; repeat the option, or name the directory';
   if (isSystemDirectory(path))
     return `${path} belongs to the host; name the service's own files, such as /etc/nginx`;
-  return mount !== undefined && isBelow(normalize(mount), path)
+  return mounts.some((mount) => isBelow(normalize(mount), path))
     ? `${path} is on the replicated volume; omit it`
     : undefined;
 }

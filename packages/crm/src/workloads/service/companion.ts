@@ -41,7 +41,7 @@ export function findCompanion({
   cib,
   answers,
 }: Omit<PlanningContext<ServiceAnswers>, 'nodes'>): Result<Companion, string> {
-  const { with: wanted = '', name, mount } = answers;
+  const { with: wanted = '', name, mount: [mount] = [] } = answers;
   const cluster = readClusterFromXml(cib, wallClockNow());
   const found = findCompanionResource(cluster, wanted);
   if (!found.ok) return fail(`--with ${wanted}: ${found.fault}`);

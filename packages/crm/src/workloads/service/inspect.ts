@@ -29,6 +29,7 @@ import {
   type Settings,
   valueSetting,
 } from '../common/setting.ts';
+import { configuredLayout } from '../volume/directories.ts';
 import { volumeSettings } from '../volume/inspect.ts';
 import { sharedFilesSettings } from '../common/shared-files.ts';
 import type { ServiceAnswers } from './questions.ts';
@@ -49,7 +50,8 @@ export function readServiceSetup(
     (id, index) => index <= members.indexOf(last) || isTimerUnit(programOf(cib, id) ?? ''),
   );
   const companion = companionOf(cib, name);
-  const mount = mountOf(cib, ids);
+  const { bound = [] } = configuredLayout(name, (id) => parameterOf(cib, id, 'directory')) ?? {};
+  const mount = bound[0] ?? mountOf(cib, ids);
   // A unit on the volume of another resource has no setting for its directory.
   const isMountUnknown = companion !== undefined && mount === undefined;
   const isCompose = agentOf(cib, last) === 'compose';
@@ -63,7 +65,10 @@ export function readServiceSetup(
       ...checkSettings(context, last),
       ...sharedFilesSettings(context, last),
       address: addressSetting(cib, name, context.nodes),
-      mount: valueSetting(mount, { normalize: normalizeMountPoint }),
+      mount: valueSetting<readonly string[]>(
+        mount === undefined ? undefined : [mount, ...bound.slice(1)],
+        { normalize: (paths) => paths.map(normalizeMountPoint).sort().join('\n') },
+      ),
       with: valueSetting(companion, { normalize: (id) => resolveCompanion(cib, id) }),
     },
     unstored: [

@@ -1,5 +1,6 @@
 /** The answers and questions of `crm setup service`. */
 import { posix } from 'node:path';
+import { isBelow } from '@holdfast/base';
 import { ADDRESS_QUESTION } from '../common/address.ts';
 import { nameQuestion } from '../common/objects.ts';
 import { serviceCheckQuestions, checkServiceAnswer } from '../common/checks.ts';
@@ -27,7 +28,7 @@ import {
 
 export const SERVICE_OPTIONS = {
   data: 'text',
-  mount: 'text',
+  mount: 'lines',
   address: 'text',
   user: 'text',
   check: 'text',
@@ -51,11 +52,9 @@ type Known = Given<ServiceAnswers>;
 
 const DISK_OPTIONS = ['mount', 'data', 'copyFrom', 'replicationNetwork'] as const;
 
-const MOUNT_QUESTION: Question<ServiceAnswers> = {
-  option: 'mount',
-  text: 'Mount point',
-  check: checkMountAnswer,
-};
+/** The standby's directory is empty, which the host's own programs would not survive. */
+const NEEDED_BY_HOST =
+  /^\/(etc\/(alternatives|apt|corosync|cron\.\w+|default|dnf|drbd\.d|holdfast|modprobe\.d|netplan|network|NetworkManager|pam\.d|security|ssh|sudoers\.d|sysconfig|systemd|udev)(\/|$)|(etc\/(pki|ssl)(\/(certs|private|tls))?|var\/(cache|spool))$)/;
 
 const LOCAL_QUESTION: Question<ServiceAnswers> = {
   option: 'local',
@@ -112,7 +111,7 @@ function diskQuestions(nodes: readonly string[], answers: Known): Questions<Serv
       disk,
       filesystemQuestion(nodes),
       ...networkQuestions(nodes, answers),
-      MOUNT_QUESTION,
+      mountQuestion(answers),
       ...ifGiven(answers, [copyQuestion(nodes, answers)]),
     ];
   return [
@@ -133,7 +132,7 @@ function companionQuestions(nodes: readonly string[], answers: Known): Questions
   ] as const;
   return [
     { option: 'with', text: 'Resource that the service runs with' },
-    ...ifGiven(answers, [MOUNT_QUESTION, ADDRESS_QUESTION, copyQuestion(nodes, answers)]),
+    ...ifGiven(answers, [mountQuestion(answers), ADDRESS_QUESTION, copyQuestion(nodes, answers)]),
     ...refused(answers, unused, '--with creates no volume; omit one of the two options'),
   ];
 }
@@ -187,7 +186,7 @@ function composeQuestions(answers: Known): Questions<ServiceAnswers> {
 /** Returns undefined until the answer from which the name is derived is known. */
 function proposedName(answers: Known): string | undefined {
   const { mount, compose, project, service = [] } = answers;
-  if (hasDisk(answers)) return mount;
+  if (hasDisk(answers)) return mount?.[0];
   if (compose !== undefined) return project ?? posix.dirname(compose);
   const [first] = service;
   return first === undefined ? undefined : programName(parseServiceProgram(first, ''));
@@ -200,9 +199,20 @@ function forClients(
   return hasOnlyTimers(answers) ? ifGiven(answers, questions) : questions;
 }
 
-function checkMountAnswer(answer: string): string | undefined {
-  if (!answer.startsWith('/') || /\p{Cc}/u.test(answer)) return 'expected an absolute path';
-  return isSystemDirectory(normalizeMountPoint(answer))
-    ? 'the host needs this directory; choose one such as /srv/data'
-    : undefined;
+function mountQuestion(answers: Known): Question<ServiceAnswers> {
+  const check = (answer: readonly string[]): string | undefined => {
+    if (answer.some((each) => !each.startsWith('/') || /\p{Cc}/u.test(each)))
+      return 'expected an absolute path';
+    const paths = answer.map(normalizeMountPoint);
+    const needed = paths.find((each) => isSystemDirectory(each) || NEEDED_BY_HOST.test(each));
+    if (needed !== undefined)
+      return `the host needs ${needed}; choose a directory such as /srv/data`;
+    if (paths.length > 1 && (answers.with ?? answers.compose) !== undefined)
+      return 'several directories need --disk and --service; give one --mount';
+    const inner = paths.find((each, index) =>
+      paths.some((outer, other) => other !== index && isBelow(outer, each)),
+    );
+    return inner && `${inner} is already replicated by another --mount; omit it`;
+  };
+  return { option: 'mount', text: 'Mount point', check };
 }

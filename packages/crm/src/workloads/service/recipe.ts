@@ -8,11 +8,12 @@ import { planComposeApplication } from '../compose/plan.ts';
 import { planData } from '../volume/data/plan.ts';
 import { diskPairOf, inspectDevice } from '../volume/device.ts';
 import { volumeBytes } from '../volume/disk-plan.ts';
-import { checkMountPoint } from '../volume/mount-point.ts';
+import { layoutOf } from '../volume/directories.ts';
+import { checkMountPoints } from '../volume/mount-point.ts';
 import { planService, withoutStorage } from './plan.ts';
 import { planProgramApplication } from '../units/plan.ts';
 import type { ServiceAnswers } from './questions.ts';
-import { hasDisk, normalizeMountPoint } from '../volume/answers.ts';
+import { hasDisk } from '../volume/answers.ts';
 import { emptyContent, planVolume, type VolumeContent, type VolumeFacts } from '../volume/plan.ts';
 import type { Planned, Application } from '../common/application.ts';
 
@@ -82,7 +83,10 @@ async function planWithCompanion(context: ServiceContext): Planned<RecipePlan> {
 async function planOnVolume(context: ServiceContext): Planned<RecipePlan> {
   const volume = await inspectVolume(context, { allowsFiles: true });
   if (!volume.ok) return fail([volume.fault]);
-  const application = await planApplication(context, volume.value.directory);
+  const application = await planApplication(
+    context,
+    volume.value.bound[0] ?? volume.value.directory,
+  );
   const [one, other] = volume.value.nodes;
   const isUsable = application.ok && one.mountErrors.length + other.mountErrors.length === 0;
   const content = isUsable ? await planContent(context, volume.value, application.value) : fail([]);
@@ -103,6 +107,7 @@ async function planContent(
   const data = await planData({
     ...{ nodes, application, directory: volume.directory, copyFrom: answers.copyFrom },
     local: answers.local,
+    bound: volume.bound,
     isContainerized: answers.compose !== undefined,
     target: volume.keepsData ? { kind: 'kept' } : { kind: 'new', sizeBytes },
   });
@@ -113,15 +118,15 @@ async function inspectVolume(
   context: ServiceContext,
   { allowsFiles }: { readonly allowsFiles: boolean },
 ): Promise<Result<VolumeFacts, string>> {
-  const { data = '', mount = '' } = context.answers;
+  const { name, data = '', mount = [] } = context.answers;
   const nodes = startingWith(context.nodes, data);
   const device = await inspectDevice({ ...context, nodes });
   if (!device.ok) return device;
-  const directory = normalizeMountPoint(mount);
+  const layout = layoutOf(name, mount);
   const facts = await onBothNodes(nodes, async (node) => {
     const found = device.value.nodes[node === nodes[0] ? 0 : 1];
-    const errors = await checkMountPoint(node, directory, found.disk, { allowsFiles });
+    const errors = await checkMountPoints(node, layout, found.disk, { allowsFiles });
     return errors.ok ? ok({ ...found, mountErrors: errors.value }) : errors;
   });
-  return facts.ok ? ok({ ...device.value, directory, nodes: facts.value }) : facts;
+  return facts.ok ? ok({ ...device.value, ...layout, nodes: facts.value }) : facts;
 }

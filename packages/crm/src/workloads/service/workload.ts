@@ -54,8 +54,8 @@ function describeService(answers: Given<ServiceAnswers>): SetupDescription {
   ];
   return {
     application: application.join(''),
-    data: mount ?? (hasDisk(answers) ? 'its data' : undefined),
-    claims: [address, companion === undefined ? mount : undefined],
+    data: mount?.join(' and ') ?? (hasDisk(answers) ? 'its data' : undefined),
+    claims: [address, ...(companion === undefined ? (mount ?? []) : [])],
     units: service.filter((each) => /\.(service|timer)$/.test(each)),
     companion,
   };

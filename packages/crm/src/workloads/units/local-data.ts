@@ -56,7 +56,7 @@ export async function findLocalDataErrors(
   programs: readonly Launched[],
 ): Promise<readonly string[]> {
   if (given === undefined || isNone(given.disk)) return [];
-  const accepted = answers.local ?? [];
+  const accepted = [...(answers.local ?? []), ...(answers.mount ?? []).slice(1)];
   const errors: string[] = [];
   for (const { program, launch } of programs) {
     const found = await Promise.all(
@@ -112,5 +112,5 @@ function localDataError(
   const problem = `${name} keeps data in ${listOf(places)}, which the other node would lack after a move`;
   return directory === undefined
     ? `${problem}; replicate it with --disk and --mount, or add --disk none if each node may have its own data`
-    : `${problem}; configure it to use ${directory}, choose another --mount, or add ${shellLine(...places.flatMap((path) => ['--local', path]))} if each node may have its own data`;
+    : `${problem}; configure it to use ${directory}, replicate that too with ${shellLine(...places.flatMap((path) => ['--mount', path]))}, or add ${shellLine(...places.flatMap((path) => ['--local', path]))} if each node may have its own data`;
 }

@@ -51,7 +51,8 @@ const UNLIMITED_START_SECONDS = UNIT_TIMEOUT_MS_MAX / 1000;
 const LONG_STOP_SECONDS = 300;
 const ROOT = '0:0';
 /** The suffixes of the recipe's other objects. */
-const RESERVED_SUFFIX = /^(service(-\d+)?|address|filesystem|volumes?|(with|after)-.*)$/;
+const RESERVED_SUFFIX =
+  /^(service(-\d+)?|address|filesystem|directory-\d+|volumes?|(with|after)-.*)$/;
 
 export async function planProgramApplication(context: ApplicationContext): Planned<Application> {
   const programs = await inspectPrograms(context);

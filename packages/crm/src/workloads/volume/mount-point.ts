@@ -1,6 +1,7 @@
 /** Checks that the cluster can take over a mount point, and that the host does not mount the disk itself. */
 import { ok, type Result } from '@holdfast/base';
 import { probeNode, type ProbeOutput, type RecipeNode } from '../../change/nodes.ts';
+import { mountPointsOf, type VolumeLayout } from './directories.ts';
 import type { DiskFacts } from './disk.ts';
 
 type MountOptions = { readonly allowsFiles?: boolean };
@@ -30,6 +31,23 @@ export async function checkMountPoint(
 ): Promise<Result<readonly string[], string>> {
   const output = await probeNode(node, INSPECT, [directory]);
   return output.ok ? ok(findMountErrors(output.value, directory, disk, options)) : output;
+}
+
+/** A volume whose directories are bind mounts has a mount point of its own, which must be empty. */
+export async function checkMountPoints(
+  node: RecipeNode,
+  layout: VolumeLayout,
+  disk: DiskFacts,
+  options: MountOptions = {},
+): Promise<Result<readonly string[], string>> {
+  const errors: string[] = [];
+  for (const directory of mountPointsOf(layout)) {
+    const isOwn = layout.bound.length > 0 && directory === layout.directory;
+    const found = await checkMountPoint(node, directory, disk, isOwn ? {} : options);
+    if (!found.ok) return found;
+    errors.push(...found.value);
+  }
+  return ok([...new Set(errors)]);
 }
 
 export function findMountErrors(

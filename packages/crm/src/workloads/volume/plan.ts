@@ -1,5 +1,5 @@
 /** Plans the new volume of a service, and its filesystem, from what was found on the two nodes. */
-import { fail, installAdvice, ok, type Result, shellLine } from '@holdfast/base';
+import { fail, installAdvice, listOf, ok, type Result, shellLine } from '@holdfast/base';
 import { type CrmObject, findValueConflicts, primitiveObject } from '../common/objects.ts';
 import type { DataPlan } from './data/plan.ts';
 import {
@@ -10,13 +10,14 @@ import {
   planDevice,
   volumeObject,
 } from './device.ts';
+import { bindMountObjects, mountPointsOf, type VolumeLayout } from './directories.ts';
 import { type DiskPair, findDiskErrors, lacksExtTools, soleFilesystem } from './disk-plan.ts';
 import { type ServiceStorage, STOP_SECONDS, type Application } from '../common/application.ts';
 import type { SynchronizeStep } from './synchronize.ts';
 
 export type VolumeNodeFacts = DeviceNodeFacts & { readonly mountErrors: readonly string[] };
 
-export type VolumeFacts = DeviceFacts<VolumeNodeFacts> & { readonly directory: string };
+export type VolumeFacts = DeviceFacts<VolumeNodeFacts> & VolumeLayout;
 
 export type VolumeContent = DataPlan & Pick<Application, 'owner'>;
 
@@ -25,7 +26,7 @@ export function planVolume(
   facts: VolumeFacts,
   planned: Result<VolumeContent, readonly string[]>,
 ): Result<ServiceStorage, readonly string[]> {
-  const { directory, keepsData } = facts;
+  const { cib, name, directory, bound, keepsData } = facts;
   const disks = diskPairOf(facts);
   const errors = findErrors(facts, disks);
   if (!planned.ok) return fail([...errors, ...planned.fault]);
@@ -51,8 +52,11 @@ export function planVolume(
       ...content.warnings,
     ],
     primitives: [volumeObject(facts)],
-    members: [filesystemObject(facts, synchronize.device)],
-    summary: [`Files in ${directory} are replicated.`, ...content.summary],
+    members: [filesystemObject(facts, synchronize.device), ...bindMountObjects(cib, name, facts)],
+    summary: [
+      `Files in ${bound.length > 0 ? listOf(bound) : directory} are replicated.`,
+      ...content.summary,
+    ],
   });
 }
 
@@ -61,7 +65,7 @@ export function emptyContent({ owner, release }: Application): VolumeContent {
 }
 
 function findErrors(facts: VolumeFacts, disks: DiskPair): readonly string[] {
-  const { cib, directory, nodes } = facts;
+  const { cib, nodes } = facts;
   const [source] = nodes;
   return [
     ...findDeviceErrors(facts),
@@ -72,7 +76,7 @@ function findErrors(facts: VolumeFacts, disks: DiskPair): readonly string[] {
         ]
       : findDiskErrors(disks)),
     ...nodes.flatMap(({ mountErrors }) => mountErrors),
-    ...findValueConflicts(cib, [directory]),
+    ...findValueConflicts(cib, mountPointsOf(facts)),
   ];
 }
 

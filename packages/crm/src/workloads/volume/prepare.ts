@@ -22,7 +22,8 @@ import {
   inspectDrbd,
   resourceFile,
 } from './drbd.ts';
-import { checkMountPoint } from './mount-point.ts';
+import { configuredLayout, mountPointsOf, type VolumeLayout } from './directories.ts';
+import { checkMountPoints } from './mount-point.ts';
 import {
   findProgramErrors,
   findUnitErrors,
@@ -166,23 +167,35 @@ export function filesystemOf(
   return primitives.find(({ id }) => id === `${name}-filesystem`)?.parameters ?? {};
 }
 
+export function layoutIn(
+  { primitives }: Pick<HostContext, 'primitives'>,
+  name: string,
+): VolumeLayout | undefined {
+  return configuredLayout(
+    name,
+    (id) => primitives.find((each) => each.id === id)?.parameters['directory'],
+  );
+}
+
 /** The volume of etcd is not protected, because only the cluster starts that server. */
 async function protectionSteps(
   { purpose, nodes: [, node], cib, primitives }: HostContext,
   name: string,
 ): Promise<readonly RecipeStep[]> {
-  const { directory } = filesystemOf({ primitives }, name);
-  const isEtcd = ownerOf(cib, name)?.kind === 'kubernetes';
-  if (directory === undefined || isEtcd) return [];
+  if (ownerOf(cib, name)?.kind === 'kubernetes') return [];
   const script = `[ ! -e "$1" ] || echo exists=yes; lsattr -d "$1/" | cut -d ' ' -f 1 | emit flags`;
-  const output = await probeNode(node, script, [directory]);
-  // Some filesystems cannot protect a directory, and a repeated recipe must not try again each time.
-  const isDone =
-    output.ok &&
-    (purpose === 'repair'
-      ? output.value.first('exists') !== ''
-      : output.value.first('flags').includes('i'));
-  return isDone ? [] : [protectStep(node.name, directory)];
+  const steps: RecipeStep[] = [];
+  for (const directory of mountPointsOf(layoutIn({ primitives }, name))) {
+    const output = await probeNode(node, script, [directory]);
+    // Some filesystems cannot protect a directory, and a repeated recipe must not try again each time.
+    const isDone =
+      output.ok &&
+      (purpose === 'repair'
+        ? output.value.first('exists') !== ''
+        : output.value.first('flags').includes('i'));
+    if (!isDone) steps.push(protectStep(node.name, directory));
+  }
+  return steps;
 }
 
 async function inspectVolume(
@@ -314,10 +327,11 @@ export async function checkGroup(
   { nodes, primitives }: HostContext,
   { name, target }: Pick<VolumeFacts, 'name' | 'target'>,
 ): Promise<readonly string[]> {
-  const { directory } = filesystemOf({ primitives }, name);
+  const layout = layoutIn({ primitives }, name);
   const service = primitives.find(({ id }) => id === `${name}-service`);
-  if (directory === undefined || service === undefined) return [];
-  const mount = await checkMountPoint(nodes[1], directory, target);
+  if (layout === undefined || service === undefined) return [];
+  const directory = layout.bound[0] ?? layout.directory;
+  const mount = await checkMountPoints(nodes[1], layout, target);
   if (!mount.ok) return [mount.fault];
   const program = configuredProgram(service);
   if (program === undefined) return mount.value;

@@ -40,6 +40,7 @@ import {
   findWarningsOfDisk,
   markedDisk,
 } from './disk-plan.ts';
+import { boundCopies } from './directories.ts';
 import { type DiskFacts, inspectDisk } from './disk.ts';
 import { type DrbdFacts, findVersionErrors, inspectDrbd } from './drbd.ts';
 import { mkfsCommand } from './plan.ts';
@@ -50,6 +51,7 @@ import {
   findHostErrors,
   findReplacementErrors,
   foreignVolumeWarning,
+  layoutIn,
   testVolumePort,
 } from './prepare.ts';
 import { acceptOutdatedCopy, warnOfInconsistentCopy } from './unusable-copies.ts';
@@ -70,7 +72,9 @@ export type RebuiltVolume = {
   readonly nodes: readonly [RebuiltNode, RebuiltNode];
   readonly files: readonly [string, string];
   /** The mount point and the command that creates the filesystem. A guest has neither. */
-  readonly filesystem?: { readonly directory: string; readonly mkfs: string } | undefined;
+  readonly filesystem?:
+    | { readonly directory: string; readonly mkfs: string; readonly bound?: readonly string[] }
+    | undefined;
 };
 
 /** A disk ends where its last partition or logical volume does, so only devices that hold no others count. */
@@ -167,7 +171,8 @@ async function planFilesystem(
     if (facts?.ok === true) owners.push(facts.value.owner);
   }
   const owner = owners.find((each) => each !== '' && each !== '0:0') ?? '0:0';
-  return { directory, mkfs: mkfsCommand(fstype, owner, deviceOf(file)) };
+  const { bound = [] } = layoutIn(context, name) ?? {};
+  return { directory, bound, mkfs: mkfsCommand(fstype, owner, deviceOf(file)) };
 }
 
 function deviceOf(file: string): string {
@@ -201,12 +206,15 @@ function planDisks(volume: RebuiltVolume): Preparation {
   const blank = nodes.filter(({ state }) => state === 'none').map(({ disk }) => disk);
   const holders = nodes.filter(({ state }) => state === 'copy').map(({ disk }) => disk.node);
   const pair = { source: nodes[0].disk, target: nodes[1].disk, keepsData: false };
+  const bound = filesystem?.bound ?? [];
   const synchronize: SynchronizeStep = {
     ...{ kind: 'synchronize', node: pair.source.node, resource: name, device: deviceOf(file) },
     port: hostSection(file, pair.source.node).port,
     disks: disks.map(markedDisk),
     isBlank: nodes.every(({ state, disk }) => state === 'none' && disk.scan === 'blank'),
     ...(filesystem && { mkfs: filesystem.mkfs }),
+    // The empty mount points become the sources of the bind mounts.
+    ...(bound.length > 0 && { copies: boundCopies({ bound }) }),
   };
   const place = filesystem?.directory ?? `the volume ${name}`;
   return ok({

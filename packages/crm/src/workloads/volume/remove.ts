@@ -33,11 +33,15 @@ export async function volumeRemoval(
     ]);
   const copies = await onBothNodes(pair, (node) => readVolumeCopy(node, name));
   if (!copies.ok) return fail([copies.fault]);
-  const { directory, fstype = 'ext4' } =
-    primitives.find(({ agent }) => agent.type === 'filesystem')?.parameters ?? {};
+  const filesystems = primitives
+    .filter(({ agent }) => agent.type === 'filesystem')
+    .map(({ parameters }) => parameters);
+  const { directory, fstype = 'ext4' } = filesystems[0] ?? {};
   const file = resourceFile(name);
   return ok({
-    steps: directory === undefined ? [] : nodes.map((node) => unprotectStep(node.name, directory)),
+    steps: filesystems
+      .flatMap((each) => each['directory'] ?? [])
+      .flatMap((path) => nodes.map((node) => unprotectStep(node.name, path))),
     lastSteps: stepOnBothNodes(nodes, `set ${file} aside`, [
       setAsideCommand(file, `removed-${stamp}`),
     ]),
@@ -104,6 +108,6 @@ async function locateData(
     `The data is on ${newest.disk} of ${newest.node.name}. ${other.node.name} has an ${relation === 'equal' ? 'equal' : 'older'} copy on ${other.disk}.`,
     `To use it without the cluster, run on ${newest.node.name}:`,
     `  ${mountCommand(newest.disk)}`,
-    `To replicate it again, run the recipe with --data ${newest.node.name}.`,
+    `To replicate it again, run the recipe with --data ${newest.node.name} and the same directories.`,
   ];
 }

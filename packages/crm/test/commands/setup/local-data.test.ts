@@ -25,7 +25,7 @@ async function errorsOf(
   const program = inspectedProgram(parseServiceProgram(service, 'root'), { launch }, { launch });
   const context = { nodes: [node, node] as const, cib: cibWith(), name: 'shop', given };
   const answers = { disk: ['none'], ...given };
-  const errors = await findLocalDataErrors({ ...context, answers, directory: given.mount }, [
+  const errors = await findLocalDataErrors({ ...context, answers, directory: given.mount?.[0] }, [
     program,
   ]);
   return errors.join();
@@ -65,11 +65,12 @@ void t.test('with a disk, the data must be on it', async (t) => {
   const top = t.testdir({ volume: {} });
   const mount = `${top}/volume`;
   const withDisk = (launch: string, more: Given<ServiceAnswers> = {}): Promise<string> =>
-    errorsOf('valkey.service', launch, { disk: ['/dev/sdb'], mount, ...more });
+    errorsOf('valkey.service', launch, { disk: ['/dev/sdb'], mount: [mount], ...more });
   t.match(await withDisk(''), /configure it to use .*--local \/var\/lib\/valkey /);
-  t.equal(await withDisk('', { mount: '/var/lib/valkey' }), '');
+  t.equal(await withDisk('', { mount: ['/var/lib/valkey'] }), '');
+  t.equal(await withDisk('', { mount: [mount, '/var/lib/valkey'] }), '');
   t.equal(await withDisk('', { local: ['/var/lib/valkey'] }), '');
-  t.equal(await withDisk('text=valkey-server --dir /srv/a', { mount: '/srv/a' }), '');
+  t.equal(await withDisk('text=valkey-server --dir /srv/a', { mount: ['/srv/a'] }), '');
   symlinkSync(mount, `${top}/link`);
   t.equal(await withDisk(`open=${top}/link/a.db`, { local: ['/var/lib/valkey'] }), '');
 });

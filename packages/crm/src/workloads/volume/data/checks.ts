@@ -6,7 +6,7 @@ import { formatVolumeBytes } from '../text.ts';
 import { onBothNodes, probeNode, type RecipeNode } from '../../../change/nodes.ts';
 import {
   hasFiles,
-  isMountPoint,
+  isMountedOn,
   type NodeData,
   type Original,
   total,
@@ -46,7 +46,7 @@ export function findOriginalErrors(
     const { from, content, writer, staysInPlace } = original;
     const mount = original.mounts.find((each) => each !== from || staysInPlace !== true);
     // checkMountPoint reports this case.
-    if (isMountPoint(original) && mount === from) return [];
+    if (isMountedOn(original) && mount === from) return [];
     const inner = originals.find((each) => each !== original && isBelow(from, each.from));
     const checks = [
       [
@@ -117,17 +117,23 @@ export async function findPeerErrors(
   { node, originals }: NodeData,
   peer: RecipeNode,
 ): Promise<readonly string[]> {
-  const original = originals.find(isMountPoint);
-  if (original === undefined) return [];
-  const { from, linkTargets } = original;
-  const links = linkTargets
-    .filter((target) => !LOCAL_TARGET.test(target))
-    .slice(0, PATHS_SHOWN)
-    .map(
-      (target) =>
-        `${node.name}: a symbolic link in ${from} leads to ${target}, which would not be replicated; replace the link with its target, or remove it until the setup has finished (${shellLine('find', from, '-type', 'l', '-ls')} lists the links)`,
-    );
-  return [...links, ...(await findOwnerErrors(original, node.name, peer))];
+  const mounted = originals.filter(isMountedOn);
+  const errors: string[] = [];
+  for (const original of mounted) {
+    const { from, linkTargets } = original;
+    const links = linkTargets
+      .filter(
+        (target) =>
+          !LOCAL_TARGET.test(target) && !mounted.some((each) => isBelow(each.from, target)),
+      )
+      .slice(0, PATHS_SHOWN)
+      .map(
+        (target) =>
+          `${node.name}: a symbolic link in ${from} leads to ${target}, which would not be replicated; replace the link with its target, or remove it until the setup has finished (${shellLine('find', from, '-type', 'l', '-ls')} lists the links)`,
+      );
+    errors.push(...links, ...(await findOwnerErrors(original, node.name, peer)));
+  }
+  return errors;
 }
 
 /** `accepted` has the paths of `--local`. The name of a host may differ from that of its node. */

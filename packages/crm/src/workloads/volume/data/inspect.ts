@@ -76,6 +76,11 @@ export function isMountPoint({ to }: DataCopy): boolean {
   return to === '.';
 }
 
+/** Returns true if the cluster mounts the volume, or a part of it, on the original's path. */
+export function isMountedOn(copy: DataCopy): boolean {
+  return isMountPoint(copy) || copy.isBound === true;
+}
+
 export function total({ originals }: NodeData, measure: keyof VolumeSpace): number {
   return originals.reduce((sum, each) => sum + each[measure], 0);
 }

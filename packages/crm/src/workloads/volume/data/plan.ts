@@ -19,7 +19,15 @@ import {
   type Original,
 } from './inspect.ts';
 import { chooseSource, describeData } from './source.ts';
-import { copyToMountedStep, keepOriginalStep, keptPath, linkStep, protectStep } from './steps.ts';
+import { boundCopies } from '../directories.ts';
+import {
+  copyToMountedStep,
+  createStep,
+  keepOriginalStep,
+  keptPath,
+  linkStep,
+  protectStep,
+} from './steps.ts';
 import type { DataCopy } from '../../common/application.ts';
 
 export type DataTarget =
@@ -32,9 +40,12 @@ export type DataTarget =
 export type DataRequest = {
   readonly nodes: NodePair;
   readonly directory: string;
+  /** The directories that are bind-mounted from the volume. */
+  readonly bound?: readonly string[];
   readonly copyFrom: string | undefined;
   readonly application: {
     readonly copies: Readonly<Record<string, readonly DataCopy[]>>;
+    readonly owner?: string;
     readonly activeOn: readonly string[];
     readonly release: readonly RecipeStep[];
   };
@@ -88,6 +99,7 @@ export async function planData(request: DataRequest): Promise<Planned> {
 async function inspectNodes({
   nodes,
   directory,
+  bound = [],
   application,
   target,
   copyFrom,
@@ -97,6 +109,7 @@ async function inspectNodes({
   const found = await onBothNodes(startingWith(nodes, first ?? ''), (node) =>
     inspectData(node, directory, [
       ...(target.kind === 'mounted' ? [] : [{ from: directory, to: '.' }]),
+      ...boundCopies({ bound }),
       ...(ownValue(application.copies, node.name) ?? []),
     ]),
   );
@@ -112,10 +125,13 @@ async function inspectNodes({
     );
   if (renamed.length > 0) return fail(renamed);
   // An empty directory of the application is copied for its owner, and because it may get files before the stop.
+  // The source of a bind mount must exist on the volume, even if the original is missing.
   const matters = (each: Original): boolean =>
     hasFiles(each)
       ? !(each.isReplaced && isOnVolume(each))
-      : each.content !== 'missing' && !isMountPoint(each) && !isOnVolume(each);
+      : (each.content !== 'missing' || each.isBound === true) &&
+        !isMountPoint(each) &&
+        !isOnVolume(each);
   const select = (data: NodeData): NodeData => ({
     ...data,
     originals: data.originals.filter(matters),
@@ -132,14 +148,17 @@ function findUnusedFiles({ node, originals }: NodeData): readonly string[] {
     );
 }
 
-function planWithoutCopy({ nodes, directory, application, target }: DataRequest): DataPlan {
+function planWithoutCopy(request: DataRequest): DataPlan {
+  const { nodes, directory, bound = [], application, target } = request;
   const plan = { source: undefined, copies: [], release: application.release, warnings: [] };
   if (target.kind === 'mounted') return { ...plan, steps: [], summary: [] };
   return {
     ...plan,
-    steps: nodes.map(({ name }) => protectStep(name, directory)),
+    steps: nodes.flatMap(({ name }) =>
+      [directory, ...bound].map((path) => protectStep(name, path)),
+    ),
     summary: [
-      `Before you upgrade a package that writes to ${directory}, see docs/operate/existing-data.md: the standby's empty directory is protected against writes.`,
+      `Before you upgrade a package that writes to ${bound.join(' or ') || directory}, see docs/operate/existing-data.md: the standby's empty directory is protected against writes.`,
     ],
   };
 }
@@ -149,7 +168,7 @@ async function planNewVolume(
   pair: DataPair,
   sizeBytes: number,
 ): Promise<Planned> {
-  const { nodes, directory } = request;
+  const { nodes, directory, bound = [], application } = request;
   const [source, peer] = pair;
   const errors = [
     ...findDestinationErrors(source, directory, newVolumeSpace(sizeBytes)),
@@ -157,12 +176,20 @@ async function planNewVolume(
   ];
   if (errors.length > 0) return fail(errors);
   const plan = planTakeover(request, pair, backupStamp());
-  const protection = nodes.map(({ name }) => ({
-    ...protectStep(name, directory),
-    keptNote: `${name}: ${directory} stays unwritable, so that the service cannot start without its data; to use the directory again, run ${shellLine('chattr', '-i', directory)}`,
-  }));
+  const protection = nodes.flatMap(({ name }) =>
+    [directory, ...bound].map((path) => ({
+      ...protectStep(name, path),
+      keptNote: `${name}: ${path} stays unwritable, so that the service cannot start without its data; to use the directory again, run ${shellLine('chattr', '-i', path)}`,
+    })),
+  );
+  const creation = pair.flatMap(({ node, originals }) =>
+    originals
+      .filter(({ content }) => content === 'missing')
+      .map(({ from }) => createStep(node.name, from, application.owner ?? '0:0')),
+  );
   return ok({
     ...plan,
+    release: [...plan.release, ...creation],
     copies: source.originals.map(({ from, to }) => ({ from, to })),
     steps: [...plan.steps, ...protection],
   });

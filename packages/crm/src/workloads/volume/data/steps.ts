@@ -4,7 +4,7 @@ import { shellLine } from '@holdfast/base';
 import { linkCommand, unlinkCommand } from '@holdfast/compose';
 import type { CommandsStep } from '../../common/plan.ts';
 import { DATA_FUNCTIONS } from './functions.ts';
-import { isMountPoint } from './inspect.ts';
+import { isMountedOn } from './inspect.ts';
 import type { DataCopy } from '../../common/application.ts';
 
 type Place = { readonly node: string; readonly stamp: string };
@@ -16,6 +16,16 @@ export function protectStep(node: string, directory: string): CommandsStep {
     title: `make ${directory} unwritable while the volume is not mounted (chattr +i)`,
     commands: [DATA_FUNCTIONS, shellLine('protect', directory)],
     undo: unprotectStep(node, directory).commands,
+  };
+}
+
+export function createStep(node: string, directory: string, owner: string): CommandsStep {
+  return {
+    kind: 'commands',
+    node,
+    title: `create ${directory}`,
+    commands: [shellLine('mkdir', '-p', directory), shellLine('chown', owner, directory)],
+    undo: [`${shellLine('rmdir', directory)} 2>/dev/null || true`],
   };
 }
 
@@ -74,7 +84,7 @@ export function keepOriginalStep(
       `if [ ! -e ${kept} ]; then`,
       ...[...checks, `mv -T ${from} ${kept}`].map((line) => `  ${line}`),
       'fi',
-      ...(isMountPoint(copy) ? recreate : []),
+      ...(isMountedOn(copy) ? recreate : []),
       `sync -f ${kept}`,
     ],
     undo: [`[ ! -e ${kept} ] || ${restore}`],

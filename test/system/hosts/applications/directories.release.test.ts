@@ -4,7 +4,7 @@ import { bootPair, missingSystemdHosts } from '@holdfast/harness/systemd-hosts.j
 import t from 'tap';
 
 const PACKAGES = ['cups-daemon', 'cups-client'];
-const DIRECTORIES = ['/var/spool/cups', '/etc/cups', '/srv/scans'];
+const DIRECTORIES = ['/var/spool/cups', '/etc/cups', '/var/cache/cups', '/srv/scans'];
 const mounts = (paths: readonly string[]): string =>
   paths.map((each) => `--mount ${each}`).join(' ');
 const SETUP = `crm setup service --yes --name print --service cups.service --check 631 \
@@ -19,9 +19,9 @@ void t.test('the spool and the settings of CUPS move together', { skip }, async 
   await installMockDrbd(hosts);
   await hosts.each(async (host) => {
     await host.install(...PACKAGES, 'e2fsprogs');
-    await host.must('systemctl disable --now cups.socket cups.path; systemctl start cups');
   });
   await one.must('lpadmin -p office -E -v file:/dev/null; lp -d office -H hold /etc/hostname');
+  await hosts.each((host) => host.must('systemctl disable --now cups.socket cups.path'));
   const modes = `stat -c '%n %U:%G %a' ${DIRECTORIES.slice(0, 2).join(' ')}`;
   const before = await one.must(modes);
 

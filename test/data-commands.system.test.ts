@@ -35,6 +35,7 @@ const WITHOUT_VOLUME: Readonly<Record<string, readonly string[]>> = {
   'cluster remove': ['accept -- install'],
   'cluster restore': ['hosts/backup.release'],
   'postgres adopt': ['postgres-maintenance.release'],
+  'postgres restart': ['postgres-settings.release'],
   'postgres restore': ['postgres-maintenance.release'],
   'postgres upgrade': ['postgres-maintenance.release'],
   'resource sync-files': ['hosts/shared-files.release'],
@@ -44,7 +45,7 @@ const WITHOUT_VOLUME: Readonly<Record<string, readonly string[]>> = {
   'setup update': ['hosts/replication-network.release'],
 };
 
-const CHANGING_ONLY_SETTINGS = ['corosync reload', 'web enable', 'web heartbeat'];
+const CHANGING_ONLY_SETTINGS = ['corosync reload', 'postgres set', 'web enable', 'web heartbeat'];
 
 const { RELEASE_STEPS } = (await import(join(CHECKOUT, 'tools/test-runner/catalog.mjs'))) as {
   RELEASE_STEPS: readonly Step[];

@@ -218,6 +218,13 @@ export {
   type Overlap,
   overlapOf,
 } from './network/cables.ts';
+export {
+  isPostgresRoleSetting,
+  POSTGRES_FILE_VALUE,
+  POSTGRES_IS_RAISED,
+  POSTGRES_RECOVERY_SETTINGS,
+  quotePostgresText,
+} from './values/postgres-settings.ts';
 export { formatPostgresAddresses, readPostgresAddresses } from './values/postgres-addresses.ts';
 export {
   type CabledReplica,

@@ -1,6 +1,7 @@
 /** Finds the files that a PostgreSQL server reads. The result does not depend on whether it is running. */
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { isPostgresRoleSetting } from './values/postgres-settings.ts';
 
 type Read = (path: string) => Promise<string | undefined>;
 type Found = { readonly paths: Set<string>; readonly settings: Map<string, string> };
@@ -17,10 +18,14 @@ export async function findPostgresFiles(
 ): Promise<Found & { readonly hbaFile: string }> {
   const [paths, settings] = [new Set<string>(), new Map<string, string>()];
   await follow(read, configFile, { paths, settings });
-  // This file may change with the server's role, so it is not listed.
-  await follow(read, `${data}/postgresql.auto.conf`, { paths: new Set(), settings });
+  const altered: Found = { paths: new Set(), settings: new Map() };
+  await follow(read, `${data}/postgresql.auto.conf`, altered);
+  for (const [name, value] of altered.settings) settings.set(name, value);
   const hbaFile = resolve(data, settings.get('hba_file') ?? 'pg_hba.conf');
   if (paths.size === 0) return { paths, settings, hbaFile };
+  // The file of ALTER SYSTEM belongs to one node while it holds the server's role, as it does after a start by hand.
+  if (![...altered.settings.keys()].some(isPostgresRoleSetting))
+    for (const path of altered.paths) paths.add(path);
   for (const path of [hbaFile, resolve(data, settings.get('ident_file') ?? 'pg_ident.conf')])
     await follow(read, path, { paths, settings: new Map() });
   const ssl = /^(on|true|yes|1)$/i.test(settings.get('ssl') ?? '') ? Object.entries(SSL_FILES) : [];

@@ -1,5 +1,9 @@
 /** The settings of the running server that the agent checks at every monitor. */
-import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
+import {
+  POSTGRES_FILE_VALUE,
+  POSTGRES_IS_RAISED,
+  POSTGRES_RECOVERY_SETTINGS,
+} from '@holdfast/base';
 import { WEAK_COMMIT_OVERRIDES } from './facts.ts';
 import { executePostgres, type PostgresProcess, selectJsonObject } from './query.ts';
 import { POSTGRES_SLOT_SETTINGS, POSTGRES_SLOTS, type PostgresSlot } from '../slots/facts.ts';
@@ -30,23 +34,20 @@ const READ_SETTINGS = [
   ...[...POSTGRES_SETUP_SETTINGS, ...RECOVERY_SETTINGS],
   ...[...POSTGRES_SLOT_SETTINGS, 'wal_receiver_status_interval'],
 ];
-/** The configured value of the row `s` of pg_settings. */
-const FILE_VALUE = `coalesce((select f.setting from pg_file_settings f where lower(f.name) = s.name
-  order by seqno desc limit 1), s.boot_val)`;
 const COMMAND_LINE_SETS_COMMIT = `pg_read_file('postmaster.opts') ~ '"synchronous_commit=(on|remote_apply)"'`;
 
 const CONFIGURATION = selectJsonObject({
   settings: `(select json_object_agg(name, setting) from pg_settings where name in ${names(READ_SETTINGS)})`,
   // An override for the agent's own role or database hides the server-wide value.
   synchronousCommit: `(select case when source !~ 'user|database' then setting
-    when ${COMMAND_LINE_SETS_COMMIT} then 'on' else ${FILE_VALUE} end
+    when ${COMMAND_LINE_SETS_COMMIT} then 'on' else ${POSTGRES_FILE_VALUE} end
     from pg_settings s where name = 'synchronous_commit')`,
-  isReadOnly: `(select setting = 'on' and source !~ 'user|database' or ${FILE_VALUE} ~* '^(on|t|y|1)'
+  isReadOnly: `(select setting = 'on' and source !~ 'user|database' or ${POSTGRES_FILE_VALUE} ~* '^(on|t|y|1)'
     from pg_settings s where name = 'default_transaction_read_only')`,
   weakCommits: `(select json_agg(concat_ws(' in ', 'role ' || nullif(setrole, 0)::regrole,
     'database ' || (select datname from pg_database where oid = setdatabase))) ${WEAK_COMMIT_OVERRIDES})`,
   raised: `(select json_agg(name || ' = ' || setting) from pg_settings s
-    where name in ${names(RECOVERY_SETTINGS)} and source = 'command line' and setting <> ${FILE_VALUE})`,
+    where ${POSTGRES_IS_RAISED})`,
   slots: POSTGRES_SLOTS,
 });
 

@@ -1,15 +1,7 @@
 /** The control file of the data directory, which can be read whether or not the server runs. */
 import { parseWalLocation, type WalPosition } from '@holdfast/base/postgres-wal';
+import { POSTGRES_RECOVERY_SETTINGS } from '@holdfast/base';
 import { askAsPostgres, type PostgresWorld } from '../world.ts';
-
-/** A standby needs at least the primary's value of these settings. The values are pg_controldata's labels. */
-export const POSTGRES_RECOVERY_SETTINGS = {
-  max_connections: 'max_connections',
-  max_worker_processes: 'max_worker_processes',
-  max_wal_senders: 'max_wal_senders',
-  max_prepared_transactions: 'max_prepared_xacts',
-  max_locks_per_transaction: 'max_locks_per_xact',
-} as const;
 
 const FIRST_USER_OID = 16_384;
 

@@ -7,10 +7,11 @@ import {
   postgresContentsScript,
   postgresModuleFile,
   shellLine,
+  quotePostgresText,
 } from '@holdfast/base';
 import { type PostgresWorld, runAsPostgres } from '../world.ts';
 import { postgresServerAt } from './facts.ts';
-import { POSTGRES_SESSION_OPTIONS, queryPostgres, quotePostgresText } from './query.ts';
+import { POSTGRES_SESSION_OPTIONS, queryPostgres } from './query.ts';
 import { findPostgresServer } from './server.ts';
 
 /** The databases that have not been read by then are left out, so that the preflight action does not time out. */

@@ -3,6 +3,7 @@ import { constants, readFile, stat } from 'node:fs/promises';
 import { createConnection } from 'node:net';
 import { normalize } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/agent';
+import { quotePostgresText } from '@holdfast/base';
 import { writePostgresFile } from '../data/disk.ts';
 import { postgresMarks } from '../data/marks.ts';
 import { describePsqlError, PsqlSession, type SessionError } from './session.ts';
@@ -232,10 +233,6 @@ export function postgresConnection(words: ConnectionWords): string {
 
 function quoteConnectionValue(value: string): string {
   return /^[\w./:-]+$/.test(value) ? value : `'${value.replaceAll(/[\\']/g, String.raw`\$&`)}'`;
-}
-
-export function quotePostgresText(text: string): string {
-  return `'${text.replaceAll("'", "''")}'`;
 }
 
 /** Returns SQL that selects a JSON object with these fields. */

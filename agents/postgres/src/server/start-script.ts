@@ -1,7 +1,6 @@
 /** The shell scripts that start the server: as a standby, as a primary, or to recover a restored backup. */
-import { quoteShellWord, shellLine } from '@holdfast/base';
+import { quoteShellWord, shellLine, POSTGRES_RECOVERY_SETTINGS } from '@holdfast/base';
 import { WITHOUT_ARCHIVE_LINES } from '../replication/archive.ts';
-import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
 import { postgresServerAt } from './facts.ts';
 import { postgresMarks } from '../data/marks.ts';
 import { formatPostgresSetting, postgresConnection, postgresIncludeLines } from './query.ts';

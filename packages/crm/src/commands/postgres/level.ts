@@ -1,4 +1,4 @@
-/** The `postgres` level, whose commands replace the database of a pair as a whole. */
+/** The `postgres` level, whose commands act on both servers of a database. */
 import { defineShellCommand, type ShellLevel, JSON_OPTION } from '../../core/level.ts';
 import { PLAN_OPTIONS } from '../setup/options.ts';
 import { withoutGlobalJson } from '../../core/change-report.ts';
@@ -8,6 +8,8 @@ const RESOURCE_OPTION = {
   value: { name: 'RESOURCE', kind: 'resource' },
   help: 'the resource, if the cluster has several PostgreSQL resources',
 } as const;
+
+const DRY_RUN_OPTION = { name: '--dry-run', help: 'print the plan, but change nothing' } as const;
 
 const LOSS_OPTION = {
   name: '--accept-data-loss',
@@ -34,17 +36,50 @@ export const postgresShellLevel: ShellLevel = {
         (await import('../../workloads/postgres/adopt.ts')).waitForPostgres(shell, input),
     }),
     defineShellCommand({
+      names: 'set',
+      help: 'Change settings on both servers.',
+      details:
+        'Runs ALTER SYSTEM on the standby and then on the primary, and reloads both. A setting that needs a restart is first tried on an empty, temporary server. If a value is rejected, no setting is changed.',
+      arguments: [
+        {
+          name: 'SETTINGS',
+          kind: 'text',
+          isRepeated: true,
+          help: 'NAME=VALUE, or NAME=default to remove the setting',
+        },
+      ],
+      options: [RESOURCE_OPTION, DRY_RUN_OPTION, JSON_OPTION],
+      run: async (shell, input) =>
+        (await import('../../workloads/postgres/set.ts')).setPostgres(
+          shell,
+          withoutGlobalJson(shell, input),
+        ),
+    }),
+    defineShellCommand({
+      names: 'restart',
+      help: 'Restart both servers, with one interruption of the clients.',
+      details:
+        'Restarts the standby, switches over to it, and restarts the former primary. If a limit such as max_connections was lowered, the primary is restarted on its node instead. If only the standby has pending settings, only the standby is restarted.',
+      options: [
+        RESOURCE_OPTION,
+        { name: '--in-place', help: 'restart the primary on its node instead of switching over' },
+        { name: '--yes', help: 'apply the plan without a prompt' },
+        DRY_RUN_OPTION,
+        JSON_OPTION,
+      ],
+      run: async (shell, input) =>
+        (await import('../../workloads/postgres/restart.ts')).restartPostgres(
+          shell,
+          withoutGlobalJson(shell, input),
+        ),
+    }),
+    defineShellCommand({
       names: 'restore',
       help: 'Replace the database of both nodes with a backup.',
       details:
         "Stops the database and runs COMMAND on the standby's node, as the database's user and with PGDATA set. The restored copy becomes the primary. The data of the former primary is saved before it is replaced.",
       arguments: [{ name: 'COMMAND', kind: 'text', help: 'shell command that restores PGDATA' }],
-      options: [
-        RESOURCE_OPTION,
-        LOSS_OPTION,
-        { name: '--dry-run', help: 'print the plan, but change nothing' },
-        JSON_OPTION,
-      ],
+      options: [RESOURCE_OPTION, LOSS_OPTION, DRY_RUN_OPTION, JSON_OPTION],
       run: async (shell, input) =>
         (await import('../../workloads/postgres/restore.ts')).restorePostgres(
           shell,

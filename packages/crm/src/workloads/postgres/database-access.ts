@@ -12,6 +12,7 @@ export type RunningServer = {
   readonly node: RecipeNode;
   readonly port: number;
   readonly user: string;
+  readonly binaries: string;
   /** Runs the SQL on its standard input. */
   readonly psql: string;
 };
@@ -45,7 +46,7 @@ const COPYABLE_RULE = /^(host\w*) ((?:trust|password|md5|scram-sha-256|cert)(?: 
 
 export async function findRunningServer(
   node: RecipeNode,
-  { id, parameters }: ReplicatedResource,
+  { id, parameters }: Pick<ReplicatedResource, 'id' | 'parameters'>,
 ): Promise<Result<RunningServer, string>> {
   const host = await inspectPostgresHost(node);
   if (!host.ok) return host;
@@ -57,7 +58,13 @@ export async function findRunningServer(
   if (!isRunning || port === undefined || binaries === undefined)
     return fail(`${node.name}: the server of ${id} is not running; see crm status`);
   const user = parameters.get('user') ?? 'postgres';
-  return ok({ node, port, user, psql: psqlCommand(binaries, port, socketDirectory, user) });
+  return ok({
+    node,
+    port,
+    user,
+    binaries,
+    psql: psqlCommand(binaries, port, socketDirectory, user),
+  });
 }
 
 /** Returns the step that gives the new addresses the rules of the old one, unless they already have them. */
@@ -78,7 +85,7 @@ export async function planAccess(
     return fail(`${node.name}: line ${first('invalid')} of ${file} is invalid; correct it first`);
   if (!listensOn(first('listen_addresses'), own))
     return fail(
-      `${node.name}: listen_addresses is '${first('listen_addresses')}', which lacks ${own}; set it to '*', and restart that server (docs/operate/postgres.md#restarting-a-server)`,
+      `${node.name}: listen_addresses is '${first('listen_addresses')}', which lacks ${own}; run crm postgres set 'listen_addresses=*' and crm postgres restart`,
     );
   const entries: string[] = [];
   for (const address of addresses)

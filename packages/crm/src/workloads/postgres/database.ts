@@ -165,7 +165,7 @@ export function isStopped({ id, status: { found, cluster } }: Database): boolean
 }
 
 /** Waits until `check` returns a sentence, and prints it. A recovery or a copy may take any time. */
-async function waitUntil(
+export async function waitUntil(
   shell: CrmShell,
   { id }: Database,
   subject: string,

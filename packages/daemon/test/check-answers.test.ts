@@ -92,10 +92,8 @@ void t.test('a certificate is reported before it expires, and fails no check', a
   const upper = issued('upper', issued('root', undefined, 1), 100);
   const lower = issued('lower', upper, 1);
   const { key, cert } = issued('shop', lower, 1);
-  for (const issuers of [lower.cert + upper.cert, upper.cert + lower.cert]) {
-    const long = await serve(90, 1, { key, cert: cert + issuers });
-    t.match(await verdict(`${long}/200`), /an issuer's .* expired on/, 'in any order');
-  }
+  const long = await serve(90, 1, { key, cert: cert + lower.cert + upper.cert });
+  t.match(await verdict(`${long}/200`), /an issuer's .* expired on/);
   const redirected = `${await serve(90, 1)}/302?${await serve(90, 91)}/200`;
   t.match(await verdict(redirected), /^service-certificate: .* expired on/);
 });

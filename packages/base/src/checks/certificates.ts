@@ -1,6 +1,5 @@
 /** Finds the certificates of an HTTPS server that are about to expire. */
-import type { X509Certificate } from 'node:crypto';
-import type { TLSSocket } from 'node:tls';
+import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from 'node:tls';
 import { wallClockNow } from '../time/clock.ts';
 import type { CheckNotice } from '../values/check-answer.ts';
 
@@ -12,7 +11,7 @@ const CERTIFICATE_NOTICE_FRACTION = 1 / 5;
 export function certificateNotice({ host }: URL, socket: TLSSocket): CheckNotice | undefined {
   const now = wallClockNow();
   const [first] = certificateChain(socket)
-    .map(({ validFrom: from, validTo: to }, depth) => {
+    .map(({ valid_from: from, valid_to: to }, depth) => {
       const endMs = Date.parse(to);
       const noticeMs = (endMs - Date.parse(from)) * CERTIFICATE_NOTICE_FRACTION;
       return { depth, endMs, isDue: endMs - now < Math.min(noticeMs, CERTIFICATE_NOTICE_MS_MAX) };
@@ -29,17 +28,13 @@ export function certificateNotice({ host }: URL, socket: TLSSocket): CheckNotice
 }
 
 /**
- * Returns the server's certificate and its issuers among those that it has sent. Clients accept them in any order,
- * whereas `getPeerCertificate` ends the chain at the one that was sent last.
+ * Returns the server's certificate and its issuers. A root is its own issuer. If the server sends them out of order,
+ * Node.js may omit the upper ones. `getPeerX509Certificate` has them all, but leaks them with every call on Node.js 20.
  */
-function certificateChain(socket: TLSSocket): readonly X509Certificate[] {
-  const sent: X509Certificate[] = [];
-  for (let each = socket.getPeerX509Certificate(); each; each = each.issuerCertificate)
-    sent.push(each);
-  const chain = new Set(sent.slice(0, 1));
-  for (const link of chain) {
-    const issuer = sent.find((each) => link.checkIssued(each));
-    if (issuer !== undefined) chain.add(issuer);
-  }
-  return [...chain];
+function certificateChain(socket: TLSSocket): readonly PeerCertificate[] {
+  const chain: PeerCertificate[] = [];
+  let link = socket.getPeerCertificate(true) as DetailedPeerCertificate | undefined;
+  for (; link !== undefined && !chain.includes(link); link = link.issuerCertificate)
+    chain.push(link);
+  return chain;
 }

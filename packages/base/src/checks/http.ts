@@ -57,7 +57,7 @@ export async function followUrl(
     const response = await sendRequest(hop, attempt);
     if ('result' in response)
       return finish(located(response, at, hop.mayBeForeign && !attempt.signal.aborted));
-    certificate ??= response.certificate;
+    certificate = response.certificate ?? certificate;
     origin ??= { ...options, url, address: response.address };
     if (response.status < 300 || response.status >= 400) {
       const answer = await readResponse(response, expected, attempt);

@@ -9,8 +9,9 @@ server {
   server_name shop.example;
   add_header Policy "a;\n  b";
   add_header Retry-After 600 always;
-  if (-e /srv/share/upgrade) { return 503; }
-  if (-e /srv/share/login) { return 302 http://10.78.0.111/; }
+  set $share /srv/share;
+  if (-e $share/upgrade) { return 503; }
+  if (-e $share/login) { return 302 http://10.78.0.111/; }
   return 200 "the shop is open";
 }
 `;

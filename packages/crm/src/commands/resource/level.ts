@@ -1,5 +1,5 @@
 /** The `resource` level: starts, stops, moves and cleans up resources, and shows where they run. */
-import { maskSecretValue, type Result } from '@holdfast/base';
+import { maskSecretValue, parseCheck, type Result } from '@holdfast/base';
 import { parseBoolean, type XmlElement } from '@holdfast/cib';
 import { nvpairValue } from '@holdfast/crm-language';
 import { changeCib, fetchCib } from '../../core/cib/change.ts';
@@ -254,9 +254,14 @@ function pairCommand(
       const change = (to: string | null): Promise<ShellExitCode> =>
         changePair(shell, (cib) => setResourcePair(cib, id, tag, { name, value: to }));
       switch (verb) {
-        case 'set':
+        case 'set': {
           if (value === undefined) return reportShellError(shell, 'expected set NAME VALUE');
+          // An invalid check would silently leave the service without one.
+          const check = kind === 'meta-attribute' && name === 'service-check' && parseCheck(value);
+          if (check !== false && !check.ok)
+            return reportShellError(shell, `${name}: ${check.fault}`);
           return change(value);
+        }
         case 'delete':
           return change(null);
         case 'show':

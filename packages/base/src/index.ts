@@ -173,7 +173,7 @@ export {
 export { splitServiceWords } from './text/service-words.ts';
 export { parseProcessStat } from './text/process-stat.ts';
 export { quoteShellWord, shellLine } from './text/shell-quoting.ts';
-export { quadletAdvice, runsCompose } from './text/container-units.ts';
+export { quadletAdvice, runsCompose, runsContainerEngine } from './text/container-units.ts';
 export {
   isBelow,
   isRemoteType,

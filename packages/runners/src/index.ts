@@ -25,3 +25,4 @@ export {
 export { findAgentModules, findPackageAgentModules } from './plugins/discovery.ts';
 export { provideAgentLibrary } from './plugins/agent-library.ts';
 export type { TimerLedger, TimerRecord } from './systemd/timers/jobs.ts';
+export { providedPath } from './preflight/provided.ts';

@@ -41,7 +41,7 @@ async function copiesWithoutSsh(t: Test, hosts: SystemdHosts) {
   await two.must('echo A=later >/etc/till.env');
   t.match(await one.crm('resource sync-files --yes'), {
     code: 1,
-    err: 'till.env is newer on hatwo',
+    err: 'till.env was changed on hatwo',
   });
   await two.must('echo more >>/srv/keys/2');
   t.notMatch((await one.crm('resource diff')).out, /secret|more/);
@@ -137,6 +137,7 @@ void t.test('the files of a service', { skip: missingSystemdHosts() }, async (t)
   await hosts.one.must(
     'crm --wait configure primitive till systemd:till meta shared-files=/etc/till local-files=/etc/till/own op monitor interval=10s',
   );
+  await hosts.each((host) => host.until('grep till.env /var/lib/holdfast/baselines/*.json'));
   await t.test('they are copied without SSH', (t) => copiesWithoutSsh(t, hosts));
   await t.test('only root reaches them, and nothing else', (t) => refusesOthers(t, hosts));
   await t.test('a backup and crm setup node bring them to a new node', (t) =>

@@ -16,6 +16,7 @@ void t.test('a pair with a unit and shared files', { skip: missingSystemdHosts()
   await one.must(`crm --wait configure primitive till systemd:till meta shared-files=/etc/till op monitor interval=10s
     crm --wait configure location home till inf: haone`);
   t.match(await verdict(), 'ready but not proven');
+  t.match(await one.must('crm resource diff'), /Compared for till: .*\/etc\/till \(1 file\)/);
 
   await t.test('changes on the active node are copied', async (t) => {
     await one.must(`echo tax=9 >/etc/till/main.conf; echo Nice=1 >>${UNIT}; systemctl daemon-reload
@@ -28,7 +29,7 @@ void t.test('a pair with a unit and shared files', { skip: missingSystemdHosts()
     });
     t.match(await two.crm('--force resource sync-files till'), {
       code: 1,
-      err: 'nothing was copied',
+      err: 'main.conf was changed on haone',
     });
     await two.must('chmod 750 /etc/till');
     await one.must('crm --force resource sync-files till; crm resource diff');
@@ -40,7 +41,10 @@ void t.test('a pair with a unit and shared files', { skip: missingSystemdHosts()
   });
 
   await t.test('a file is removed only on request', async (t) => {
-    await two.must('echo old >/etc/till/old.conf');
+    await one.must('echo old >/etc/till/old.conf; crm --force resource sync-files; rm /etc/till/old.conf');
+    t.equal((await one.crm('--force resource sync-files')).code, 1);
+    await one.must('crm resource sync-files --yes --delete');
+    await two.must('test ! -e /etc/till/old.conf; echo new >/etc/till/new.conf');
     t.equal((await one.crm('--force resource sync-files')).code, 1);
     await one.must('crm resource sync-files --yes --overwrite');
     t.equal(await two.must('ls /etc/till'), 'keys\nmain.conf\n');

@@ -127,6 +127,7 @@ export const LOG_EVENTS = {
     'failover-not-ready': 'The cluster could not recover from the failure of a node.',
     'failover-ready': 'The cluster could recover from the failure of any node again.',
     'failover-unknown': 'Failover readiness could not be calculated.',
+    'baseline-not-recorded': 'The files that are equal on the nodes could not be recorded.',
     'resource-warning': 'An agent has reported a warning for a running resource.',
     'resource-warning-cleared': 'An agent is no longer reporting a warning.',
     agent: 'A message from an agent module.',

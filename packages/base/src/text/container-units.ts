@@ -18,6 +18,10 @@ export function runsCompose(commandOrScript: string): boolean {
     .some((words) => words.some((_, index) => startsProject(words, index)));
 }
 
+export function runsContainerEngine(words: readonly string[]): boolean {
+  return words.some((word) => ENGINE.test(word) || COMPOSE.test(word));
+}
+
 /**
  * Returns how to keep a unit from starting at boot if Quadlet generated it from `sourcePath`, or undefined for any
  * other unit. `systemctl disable` succeeds for such a unit, but has no effect.

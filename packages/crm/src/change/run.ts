@@ -157,7 +157,13 @@ async function runPlan(
       ? ((await plan.finish?.()) ?? ok(''))
       : applyChange({ shell, nodes, plan, planned: stored, onBegin }),
   );
+  if (done.ok && !isIdle) await recordEqualFiles(shell);
   return done.ok && plan.next !== undefined ? planAndRun(run, nodes, plan.next) : done;
+}
+
+/** The user may edit a file before the daemons have noticed the change. If this fails, they record it later. */
+async function recordEqualFiles(shell: CrmShell): Promise<void> {
+  await (await import('../host/files/record.ts')).recordBaselines(shell);
 }
 
 function findUnfinishedObstacle(

@@ -24,6 +24,8 @@ export type ClusterHost = {
   readonly name: string;
   /** The address of link 0. */
   readonly address: string;
+  /** The addresses of all links. */
+  readonly addresses?: readonly string[];
   readonly isLocal: boolean;
 };
 
@@ -45,9 +47,10 @@ export async function findClusterHosts(
   const conf = parseCorosyncConf(read.value.text, read.value.path);
   if (!conf.ok) return fail(`cannot parse ${read.value.path}; see crm corosync verify`);
   const localId = await findLocalNodeId(shell, conf.value);
-  const hosts = conf.value.nodes.map(({ id, name, addresses: [address = name] }) => ({
+  const hosts = conf.value.nodes.map(({ id, name, addresses }) => ({
     name,
-    address,
+    address: addresses[0] ?? name,
+    addresses,
     isLocal: id === localId,
   }));
   return selectClusterHosts(hosts, names);

@@ -17,8 +17,8 @@ export type MemberCommand = {
   readonly input?: Buffer;
   /** The limit over SSH. */
   readonly timeoutMs?: number;
-  /** Does the same over SSH. By default, `crm` runs there. */
-  readonly overSsh?: (access: ClusterHostAccess) => Promise<CommandResult>;
+  /** Does the same over SSH. By default, `crm` runs there. Null forbids SSH. */
+  readonly overSsh?: ((access: ClusterHostAccess) => Promise<CommandResult>) | null;
   /** Set if the command changes the node, so that it must not be repeated once it may have its input. */
   readonly isChange?: boolean;
 };
@@ -32,7 +32,7 @@ export async function runOnMember(
   const target = { node: host.name, id: randomUUID() };
   const started = await start(shell, target, command);
   const relayed = started.ok ? await exchange(shell, target, command) : started;
-  if (relayed.ok || (started.ok && isChange)) return relayed;
+  if (relayed.ok || overSsh === null || (started.ok && isChange)) return relayed;
   const crm = crmOnHost(['--root', shell.options.root, ...words]);
   const [{ answer } = { answer: relayed }] = await onClusterHosts(
     shell,

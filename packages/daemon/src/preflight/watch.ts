@@ -16,6 +16,7 @@ import {
 import type { DaemonLog } from '../process/log.ts';
 import { readAdvisoryRecord, STARTS_FILE } from '../storage/load-state.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
+import { BaselineTrigger, runBaselineCommand } from './baseline-trigger.ts';
 import { Examiner } from './examiner.ts';
 import { rebootProblems } from './reboot-checks.ts';
 import { preflightRecordsIn, preflightReport } from './report.ts';
@@ -27,6 +28,7 @@ export type PreflightDriver = MemberReportPublisher & {
     readonly confFile: ConfFile;
     readonly disk: StateDisk;
     readonly log: DaemonLog;
+    readonly root: string;
     readonly runners: Pick<Runners, 'preflight'>;
   };
 };
@@ -41,6 +43,14 @@ export class PreflightWatch {
   readonly #examiner: Examiner;
   /** The last records of each other node. They are still needed when that node has just failed. */
   readonly #peers = new Map<string, readonly PreflightRecord[]>();
+  readonly #baseline = new BaselineTrigger({
+    now: monotonicNow,
+    record: () => runBaselineCommand(this.#driver.parts.root),
+    onFailure: (error) => {
+      const text = `could not record which files are equal on the nodes: ${error}`;
+      this.#driver.parts.log.write(note('notice', 'baseline-not-recorded', text));
+    },
+  });
   #saved: string;
   #sources: readonly unknown[] = [];
   /** The time of the earliest change that no round has seen. */
@@ -113,6 +123,14 @@ export class PreflightWatch {
     return [...this.#peers.values()].flat();
   }
 
+  get #memberRecords(): readonly PreflightRecord[] {
+    const { node, confFile } = this.#driver.parts;
+    const peers = [...readMemberReports(node, 'preflight').keys()]
+      .filter((name) => name !== confFile.configured.self.name)
+      .flatMap((name) => this.#peers.get(name) ?? []);
+    return [...this.#examiner.records, ...peers];
+  }
+
   #wakeAfter(waitMs: number): void {
     clearTimeout(this.#timer);
     if (this.#isClosed) return;
@@ -165,6 +183,7 @@ export class PreflightWatch {
     if (this.#isClosed) return;
     this.#save();
     await updateMemberReport(this.#driver, 'preflight', report);
+    if (mayContinue()) void this.#baseline.update(this.#memberRecords);
   }
 
   #save(): void {

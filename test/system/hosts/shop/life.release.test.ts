@@ -61,7 +61,7 @@ async function copiesSettings(t: Test, { one, two }: SystemdHosts) {
     code: 1,
     err: /default exists only on hatwo.*nothing was copied/,
   });
-  await one.must('crm resource sync-files --yes --overwrite');
+  await one.must('crm resource sync-files --yes --delete');
   t.equal(await two.must('nginx -t; ls /etc/nginx/sites-enabled'), 'shop\n');
   t.equal(await two.read(rules), await one.read(rules));
 }

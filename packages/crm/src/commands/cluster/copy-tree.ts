@@ -6,19 +6,15 @@ import type { CrmShell } from '../../core/shell.ts';
 import { type ClusterHost, type ClusterHostAccess, THIS_HOST } from '../../host/cluster-hosts.ts';
 import {
   findChanges,
-  isNewerThere,
   isTypeConflict,
   linkChain,
   listOnBoth,
 } from '../../host/files/changes.ts';
-import {
-  copyFiles,
-  directFileNode,
-  fileBackupDirectory,
-  listFiles,
-} from '../../host/files/operations.ts';
+import { copyFiles } from '../../host/files/copy.ts';
+import { type ListedVersion, listFiles } from '../../host/files/listing.ts';
+import { directFileNode, fileBackupDirectory, type FileChange } from '../../host/files/operations.ts';
 
-const LOCAL = directFileNode({ name: 'this node', address: '' }, THIS_HOST);
+const LOCAL = directFileNode('this node', THIS_HOST);
 
 /** Returns true for a link whose target is not on a volume, part of a package, or another user's choice. */
 export function isFollowedLink(path: string): boolean {
@@ -44,10 +40,10 @@ export async function copyTree(
   access: ClusterHostAccess,
 ): Promise<Result<unknown, string>> {
   const tops = await withLinkTargets(path);
-  const nodes = [LOCAL, directFileNode(host, access)] as const;
+  const nodes = [LOCAL, directFileNode(host.name, access)] as const;
   const listings = tops.ok ? await listOnBoth(nodes, tops.value) : tops;
   if (!listings.ok) return listings;
-  const changes = findChanges(listings.value)
+  const changes = findChanges(listings.value.listings)
     .filter(({ here }) => here !== undefined)
     // A link in a directory may lead to one of the host's own files.
     .filter(
@@ -64,14 +60,22 @@ export async function copyTree(
     : fail(`${newer.path} is newer there, so nothing was copied; to replace it, use crm --force`);
 }
 
+/** The path belongs to no resource, so it has no baseline. */
+function isNewerThere({ here, there }: FileChange<ListedVersion>): boolean {
+  if (here === undefined || there === undefined || here.type === 'd') return false;
+  return here.digest === there.digest
+    ? there.changedAt > here.changedAt
+    : there.modifiedAt > here.modifiedAt;
+}
+
 async function withLinkTargets(path: string): Promise<Result<readonly string[], string>> {
   const tops = new Set([placeOf(path)]);
   for (const top of tops) {
     const listing = await listFiles(LOCAL, [top]);
     if (!listing.ok) return listing;
-    for (const link of [...listing.value.keys()].filter(isFollowedLink))
+    for (const link of [...listing.value.files.keys()].filter(isFollowedLink))
       if (link === top || statSync(link).isFile())
-        tops.add(linkChain(listing.value, link)[1] ?? link);
+        tops.add(linkChain(listing.value.files, link)[1] ?? link);
   }
   return ok([...tops]);
 }

@@ -1,6 +1,6 @@
 /** Implements `cluster files`, which the daemon runs for root on another member. It serves only the listed files. */
 import { dirname, resolve } from 'node:path';
-import { fail, isBelow, parseJsonText, type Result } from '@holdfast/base';
+import { fail, parseJsonText, type Result } from '@holdfast/base';
 import { NODE_COMMAND_BYTES_MAX } from '@holdfast/ipc';
 import {
   type CrmShell,
@@ -9,9 +9,10 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { THIS_HOST } from '../../host/cluster-hosts.ts';
-import { FILE_BACKUPS, type FileRequest, runFileRequest } from '../../host/files/operations.ts';
-import { FILE_SCRIPTS } from '../../host/files/scripts.ts';
-import { readServiceFiles } from '../../host/files/service-files.ts';
+import { FILE_BACKUPS, type FileRequest, runFileRequest, topOf } from '../../host/files/operations.ts';
+import { recordBaselines } from '../../host/files/record.ts';
+import { readServiceFiles } from '../../host/files/scope.ts';
+import { FILE_COMMANDS } from '../../host/files/scripts.ts';
 import { outputOfCommand } from '../../host/member-command.ts';
 import { collectOwnNodeFiles } from './backup/node-files.ts';
 
@@ -19,6 +20,12 @@ type Header = (FileRequest | { readonly operation: 'backup' }) & {
   readonly resources?: readonly string[];
   readonly archiveBytes: number;
 };
+
+/** The daemon runs this, and must not log in anywhere. */
+export async function recordEqualFiles(shell: CrmShell): Promise<ShellExitCode> {
+  const recorded = await recordBaselines(shell, { avoidsSsh: true });
+  return recorded.ok ? SHELL_EXIT_OK : reportShellError(shell, recorded.fault);
+}
 
 export async function serveFileRequest(shell: CrmShell): Promise<ShellExitCode> {
   const input = Buffer.from(await shell.io.readBytes('-', NODE_COMMAND_BYTES_MAX.total));
@@ -41,21 +48,31 @@ async function serve(
   archive: Buffer,
 ): Promise<Result<Buffer, string>> {
   if (request.operation === 'backup') return collectOwnNodeFiles(shell);
-  if (!Object.hasOwn(FILE_SCRIPTS, request.operation))
+  if (!Object.hasOwn(FILE_COMMANDS, request.operation))
     return fail('this release does not know the request; upgrade the node');
-  const list = await readServiceFiles(shell, request.resources);
-  if (!list.ok) return list;
-  const isInstall = request.operation === 'install';
-  if (isInstall && dirname(resolve(request.backup)) !== FILE_BACKUPS)
+  if ('backup' in request && dirname(resolve(request.backup)) !== FILE_BACKUPS)
     return fail(`backups must be in ${FILE_BACKUPS}`);
+  const error = await findUnlistedError(shell, request);
+  return error === undefined
+    ? outputOfCommand(await runFileRequest(THIS_HOST, shell.options.root, request, archive))
+    : fail(error);
+}
+
+async function findUnlistedError(
+  shell: CrmShell,
+  request: Header & FileRequest,
+): Promise<string | undefined> {
+  const isInstall = request.operation === 'install';
+  if (!isInstall && !('paths' in request)) return undefined;
+  const list = await readServiceFiles(shell, request.resources);
+  if (!list.ok) return list.fault;
   const paths = isInstall ? request.changes.map(({ path }) => path) : request.paths;
   const listed = list.value.files.filter(
     (each) => !isInstall || !['local', 'program'].includes(each.kind),
   );
+  const tops = new Set(listed.map(({ path }) => path));
   const unlisted = paths.find(
-    (path) => /\/\.\.(\/|$)|\0/.test(path) || !listed.some((each) => isBelow(each.path, path)),
+    (path) => /\/\.\.(\/|$)|\0/.test(path) || topOf(tops, path) === undefined,
   );
-  return unlisted === undefined
-    ? outputOfCommand(await runFileRequest(THIS_HOST, request, archive))
-    : fail(`${unlisted} is not among the files of a resource`);
+  return unlisted === undefined ? undefined : `${unlisted} is not among the files of a resource`;
 }

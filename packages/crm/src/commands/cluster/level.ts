@@ -46,7 +46,11 @@ export const clusterLevel: ShellLevel = {
     defineShellCommand({
       names: 'files',
       help: 'Serve the files of the resources to root on another node (internal use only).',
-      run: async (shell) => (await import('./file-server.ts')).serveFileRequest(shell),
+      options: [{ name: '--record', help: 'record which files are equal on the nodes instead' }],
+      run: async (shell, { record }) => {
+        const { recordEqualFiles, serveFileRequest } = await import('./file-server.ts');
+        return record ? recordEqualFiles(shell) : serveFileRequest(shell);
+      },
     }),
   ],
 };

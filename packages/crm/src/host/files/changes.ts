@@ -1,17 +1,25 @@
 /** Compares the trees of two nodes. */
 import { dirname, resolve } from 'node:path';
 import { ok, type Result } from '@holdfast/base';
+import { listFiles, type NodeListing } from './listing.ts';
 import {
   type FileChange,
   type FileListing,
   type FileNode,
-  type FileVersion,
-  listFiles,
+  type FileState,
+  topOf,
 } from './operations.ts';
 
 /** The source comes first. */
 export type FileNodes = readonly [FileNode, FileNode];
 export type Listings = readonly [FileListing, FileListing];
+
+type BothLists = {
+  readonly listings: readonly [NodeListing['files'], NodeListing['files']];
+  /** The mount points of either node, which are left out on both. */
+  readonly mounts: ReadonlySet<string>;
+  readonly hasOldRelease: boolean;
+};
 
 const LINKS_MAX = 20;
 
@@ -19,45 +27,54 @@ const LINKS_MAX = 20;
 export async function listOnBoth(
   nodes: FileNodes,
   tops: readonly string[],
-): Promise<Result<Listings, string>> {
-  const [here, there] = await Promise.all([listFiles(nodes[0], tops), listFiles(nodes[1], tops)]);
+  stops: readonly string[] = [],
+): Promise<Result<BothLists, string>> {
+  const stopped = new Set(stops);
+  const wanted = tops.filter((path) => topOf(stopped, path) === undefined);
+  const [here, there] = await Promise.all([
+    listFiles(nodes[0], wanted, stops),
+    listFiles(nodes[1], wanted, stops),
+  ]);
   if (!here.ok) return here;
   if (!there.ok) return there;
-  const linked = [...here.value]
-    .filter(([path, { type }]) => ['dl', 'ld'].includes(type + (there.value.get(path)?.type ?? '')))
+  const mounts = new Set([...stops, ...here.value.mounts, ...there.value.mounts]);
+  const unmounted = ({ files }: NodeListing): NodeListing['files'] =>
+    new Map([...files].filter(([path]) => topOf(mounts, path) === undefined));
+  const listings = [unmounted(here.value), unmounted(there.value)] as const;
+  const linked = [...listings[0]]
+    .filter(([path, { type }]) => ['dl', 'ld'].includes(type + (listings[1].get(path)?.type ?? '')))
     .map(([path]) => `${path}/.`)
     .filter((path) => !tops.includes(path));
   return linked.length === 0
-    ? ok([here.value, there.value])
-    : listOnBoth(nodes, [...tops, ...linked]);
+    ? ok({ listings, mounts, hasOldRelease: there.value.isOldRelease })
+    : listOnBoth(nodes, [...tops, ...linked], stops);
+}
+
+/** Two versions are equal if their texts are. */
+export function stateText(file: FileState | undefined): string {
+  if (file === undefined) return '-';
+  const { type, digest, mode, owner } = file;
+  return type === 'l' ? `l ${digest}` : `${type} ${digest} ${mode} ${owner}`;
 }
 
 /** A directory that the destination has is never removed, and is changed only to protect its files. */
-export function findChanges([own, other]: Listings): readonly FileChange[] {
-  const stateOf = ({ type, digest, mode, owner }: Partial<FileVersion> = {}): string =>
-    (type === 'f' ? [digest, mode, owner] : [type, digest]).join();
+export function findChanges<Version extends FileState>([own, other]: readonly [
+  ReadonlyMap<string, Version>,
+  ReadonlyMap<string, Version>,
+]): readonly FileChange<Version>[] {
   return [...new Set([...own.keys(), ...other.keys()])]
     .sort()
     .map((path) => ({ path, here: own.get(path), there: other.get(path) }))
-    .filter(({ here, there }) => stateOf(here) !== stateOf(there) || isMorePrivate(here, there))
-    .filter(({ here, there }) => here !== undefined || there?.type !== 'd');
-}
-
-function isMorePrivate(here: FileVersion | undefined, there: FileVersion | undefined): boolean {
-  if (here?.type !== 'd' || there?.type !== 'd') return false;
-  return (parseInt(there.mode, 8) & ~parseInt(here.mode, 8) & 0o077) !== 0;
+    .filter(({ here, there }) =>
+      there?.type === 'd' && (here?.type ?? 'd') === 'd'
+        ? here !== undefined && (parseInt(there.mode, 8) & ~parseInt(here.mode, 8) & 0o077) !== 0
+        : stateText(here) !== stateText(there),
+    );
 }
 
 /** Returns true if a directory would have to replace a file, or the reverse. */
 export function isTypeConflict({ here, there }: FileChange): boolean {
   return here !== undefined && there !== undefined && (here.type === 'd') !== (there.type === 'd');
-}
-
-export function isNewerThere({ here, there }: FileChange): boolean {
-  if (here === undefined || there === undefined || here.type === 'd') return false;
-  return here.digest === there.digest
-    ? there.changedAt > here.changedAt
-    : there.modifiedAt > here.modifiedAt;
 }
 
 /** Returns the path and, if it is a link, the paths that it leads to. */
@@ -71,10 +88,8 @@ export function linkChain(files: FileListing, path: string): readonly string[] {
   return chain;
 }
 
-export function changeText(change: FileChange): string {
-  const { path, here, there } = change;
+export function changeText({ path, here, there }: FileChange): string {
   if (here === undefined) return `remove ${path}`;
   if (there === undefined) return `create ${path}`;
-  const action = here.digest === there.digest ? 'set the owner and mode of' : 'replace';
-  return `${action} ${path}${isNewerThere(change) ? ', which is newer' : ''}`;
+  return `${here.digest === there.digest ? 'set the owner and mode of' : 'replace'} ${path}`;
 }

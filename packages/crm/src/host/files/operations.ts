@@ -1,65 +1,83 @@
-/** Lists, reads, packs and installs files on one node, whichever way it is reached. */
-import { dirname, join } from 'node:path';
-import { fail, isBelow, isLeftoverFile, ok, type Result } from '@holdfast/base';
+/** Sends requests for files to one node, whichever way it is reached. */
+import { basename, dirname, join } from 'node:path';
+import { fail, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../core/shell.ts';
 import { type ClusterHost, type ClusterHostAccess, THIS_HOST } from '../cluster-hosts.ts';
 import { type CommandResult, outputOfCommand, runOnMember } from '../member-command.ts';
-import { FILE_SCRIPTS } from './scripts.ts';
+import { STATE_DIRECTORY } from '../stored-cib.ts';
+import { FILE_COMMANDS } from './scripts.ts';
+import { type SyntaxTest, syntaxTestLine } from './syntax-tests.ts';
 
-export type FileVersion = {
+export type FileState = {
   /** A file, a link or a directory. */
   readonly type: 'f' | 'l' | 'd';
   /** The checksum of a file, or the target of a link. */
   readonly digest: string;
-  readonly modifiedAt: number;
-  /** The time of the last change, which may be one of the owner or the mode. */
-  readonly changedAt: number;
   readonly mode: string;
+  /** `USER:GROUP`, as it is compared and set. */
   readonly owner: string;
-  readonly sizeBytes: number;
 };
+
+export type FileVersion = FileState & { readonly sizeBytes: number };
 
 export type FileListing = ReadonlyMap<string, FileVersion>;
 
 /** `here` is the version on the source, and `there` that on the destination. */
-export type FileChange = {
+export type FileChange<Version = FileVersion> = {
   readonly path: string;
-  readonly here?: FileVersion | undefined;
-  readonly there?: FileVersion | undefined;
+  readonly here?: Version | undefined;
+  readonly there?: Version | undefined;
+};
+
+/** What the destination does after it has switched the files. */
+export type AfterCopy = {
+  readonly tests?: readonly SyntaxTest[];
+  /** The data directories of the PostgreSQL servers to reload. */
+  readonly databases?: readonly string[];
+};
+
+type InstallRequest = AfterCopy & {
+  readonly operation: 'install';
+  readonly changes: readonly FileChange<FileState>[];
+  readonly backup: string;
+  /** Set if the archive was sent in earlier requests. */
+  readonly isUploaded?: boolean;
 };
 
 export type FileRequest =
-  | { readonly operation: 'list' | 'read' | 'pack'; readonly paths: readonly string[] }
   | {
-      readonly operation: 'install';
-      readonly changes: readonly FileChange[];
-      readonly backup: string;
-    };
+      readonly operation: 'list' | 'read' | 'pack';
+      readonly paths: readonly string[];
+      /** The paths at which a list stops. If present, the list is detailed. */
+      readonly mounts?: readonly string[];
+    }
+  | { readonly operation: 'upload'; readonly backup: string }
+  | InstallRequest
+  | { readonly operation: 'recall'; readonly peer: string }
+  | { readonly operation: 'remember'; readonly peer: string; readonly replacedDigest: string };
 
-export type FileNode = Pick<ClusterHost, 'name' | 'address'> & {
-  readonly request: (request: FileRequest, archive?: Buffer) => Promise<Result<Buffer, string>>;
+export type FileNode = {
+  readonly name: string;
+  /** Set if this process can read the node's files itself. */
+  readonly isThisHost: boolean;
+  readonly request: (request: FileRequest, content?: Buffer) => Promise<Result<Buffer, string>>;
 };
 
 /** Backups are kept elsewhere, because a service would read a copy in its configuration directory. */
 export const FILE_BACKUPS = '/var/backups/holdfast';
 
-const TIMEOUT_MS = 10 * 60_000;
-const LISTED =
-  /(\w)\/([^/]+)\/([^/]+)\/(\d+)\/([^/]+)\/(\d+)\/([^\0]*)\0([^\0]+)\0|(\w{64}) {2}([^\0]+)\0/gy;
+const FILE_REQUEST_MS_MAX = 10 * 60_000;
 
 export function fileBackupDirectory(nowMs: number): string {
   return join(FILE_BACKUPS, new Date(nowMs).toISOString());
 }
 
-export function directFileNode(
-  { name, address }: Pick<ClusterHost, 'name' | 'address'>,
-  access: ClusterHostAccess,
-): FileNode {
+export function directFileNode(name: string, access: ClusterHostAccess, root = '/'): FileNode {
   return {
     name,
-    address,
-    request: async (request, archive) =>
-      named(name, await runFileRequest(access, request, archive)),
+    isThisHost: access === THIS_HOST,
+    request: async (request, content) =>
+      named(name, await runFileRequest(access, root, request, content)),
   };
 }
 
@@ -67,18 +85,19 @@ export function directFileNode(
 export function memberFileNode(
   shell: CrmShell,
   host: ClusterHost,
-  resources?: readonly string[],
+  options: { readonly resources?: readonly string[] | undefined; readonly avoidsSsh?: true } = {},
 ): FileNode {
-  if (host.isLocal) return directFileNode(host, THIS_HOST);
-  const request: FileNode['request'] = async (request, archive) => {
+  const { root } = shell.options;
+  if (host.isLocal) return directFileNode(host.name, THIS_HOST, root);
+  const request: FileNode['request'] = async (request, content) => {
     const result = await runOnMember(shell, host, {
-      ...fileServerCommand({ ...request, resources }, archive),
-      overSsh: (access) => runFileRequest(access, request, archive),
-      isChange: request.operation === 'install',
+      ...fileServerCommand({ ...request, resources: options.resources }, content),
+      overSsh: options.avoidsSsh ? null : (ssh) => runFileRequest(ssh, root, request, content),
+      isChange: ['install', 'upload'].includes(request.operation),
     });
     return named(host.name, result);
   };
-  return { ...host, request };
+  return { name: host.name, isThisHost: false, request };
 }
 
 export function fileServerCommand(
@@ -96,36 +115,70 @@ function named(node: string, result: CommandResult): Result<Buffer, string> {
 
 export function runFileRequest(
   access: ClusterHostAccess,
+  root: string,
   request: FileRequest,
-  archive: Buffer = Buffer.alloc(0),
+  content: Buffer = Buffer.alloc(0),
 ): Promise<CommandResult> {
-  const list = Buffer.from(
-    fieldsOf(request)
-      .map((field) => `${field}\0`)
-      .join(''),
-  );
-  const input = Buffer.concat([list, archive]);
-  const args = request.operation === 'install' ? [request.backup, list.length, input.length] : [];
-  const command = ['sh', '-c', FILE_SCRIPTS[request.operation], 'sh', ...args.map(String)];
-  return access.run(command, { input, timeoutMs: TIMEOUT_MS });
+  const list = fileRequestInput(request);
+  const args = argumentsOf(request, root, list.length + content.length, list.length);
+  return access.run([...FILE_COMMANDS[request.operation], ...args], {
+    input: list.length === 0 ? content : Buffer.concat([list, content]),
+    timeoutMs: FILE_REQUEST_MS_MAX,
+  });
+}
+
+function argumentsOf(
+  request: FileRequest,
+  root: string,
+  inputBytes: number,
+  listBytes: number,
+): readonly string[] {
+  switch (request.operation) {
+    case 'list':
+      return [join(root, FILE_BACKUPS), request.mounts ? '1' : '0', ...(request.mounts ?? [])];
+    case 'read':
+    case 'pack':
+      return [];
+    case 'upload':
+      return [uploadPath(request.backup)];
+    case 'install':
+      return installArguments(request, listBytes);
+    case 'recall':
+      return [baselinePath(root, request.peer)];
+    case 'remember':
+      return [baselinePath(root, request.peer), request.replacedDigest, String(inputBytes)];
+  }
+}
+
+function installArguments(request: InstallRequest, listBytes: number): readonly string[] {
+  const { backup, isUploaded = false, tests = [], databases = [] } = request;
+  return [
+    ...[dirname(backup), backup, String(listBytes), isUploaded ? uploadPath(backup) : '-'],
+    ...new Set(tests.flatMap((test) => syntaxTestLine(test) ?? []).map((line) => `test=${line}`)),
+    ...databases.map((directory) => `database=${directory}`),
+  ];
+}
+
+function uploadPath(backup: string): string {
+  return join(dirname(backup), `.upload-${basename(backup)}`);
+}
+
+function baselinePath(root: string, peer: string): string {
+  return join(root, STATE_DIRECTORY, 'baselines', `${encodeURIComponent(peer)}.json`);
+}
+
+export function fileRequestInput(request: FileRequest): Buffer {
+  return Buffer.from([...fieldsOf(request), ''].join('\0'));
 }
 
 function fieldsOf(request: FileRequest): readonly string[] {
   if (request.operation === 'pack') return archiveMembers(request.paths);
-  if (request.operation !== 'install') return request.paths;
-  const absent = { type: '-', owner: '', digest: '' };
-  // A link must never lead to a file that has yet to arrive.
-  const rank = ({ here }: FileChange): number => 'dfl-'.indexOf(here?.type ?? '-');
-  return request.changes
-    .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap(({ path, here = absent, there = absent }) => [
-      path,
-      here.type,
-      here.owner,
-      here.digest,
-      there.type,
-      there.digest,
-    ]);
+  if (request.operation !== 'install') return 'paths' in request ? request.paths : [];
+  const stateOf = (file?: FileState): string => (file ? file.type + file.digest : '-');
+  return request.changes.flatMap(({ path, here, there }) => [
+    ...[path, stateOf(here), stateOf(there)],
+    ...[here?.owner ?? '', here?.mode ?? '', '', ''],
+  ]);
 }
 
 /** A parent is stored as a directory, even if it is a link to one. */
@@ -138,70 +191,13 @@ function archiveMembers(paths: readonly string[]): readonly string[] {
 
 /** Leaves out the root directory. */
 export function parentsOf(path: string): readonly string[] {
-  const parent = dirname(path);
-  return parent === dirname(parent) ? [] : [parent, ...parentsOf(parent)];
+  const parents = [];
+  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1))
+    parents.push(path.slice(0, end));
+  return parents;
 }
 
-/** Lists the trees below `tops`. A leftover of an editor or a package counts only if it is one of them. */
-export async function listFiles(
-  node: FileNode,
-  tops: readonly string[],
-): Promise<Result<FileListing, string>> {
-  const files = new Map<string, FileVersion>();
-  if (tops.length === 0) return ok(files);
-  const listed = await node.request({ operation: 'list', paths: [...new Set(tops)] });
-  if (!listed.ok) return listed;
-  const plainTops = tops.map(plainPath);
-  const isWanted = (path: string): boolean =>
-    // A name that is not UTF-8 cannot be passed on.
-    !path.includes('\uFFFD') &&
-    plainTops.some(
-      (top) => isBelow(top, path) && !path.slice(top.length).split('/').some(isLeftoverFile),
-    );
-  for (const match of listed.value.toString().matchAll(LISTED)) {
-    const path = plainPath(match[8] ?? match[10] ?? '');
-    const version = versionOf(match, files.get(path));
-    if (version !== undefined && isWanted(path)) files.set(path, version);
-  }
-  return ok(files);
-}
-
-function plainPath(path: string): string {
-  return join(path, '.');
-}
-
-/** A file's checksum follows its other fields in a record of its own. Devices and sockets are left out. */
-function versionOf(
-  [, type, modified, changed, mode = '', owner = '', size, link = '', , digest]: RegExpMatchArray,
-  known: FileVersion | undefined,
-): FileVersion | undefined {
-  if (digest !== undefined) return known && { ...known, digest };
-  if (type !== 'f' && type !== 'l' && type !== 'd') return undefined;
-  const [modifiedAt, changedAt] = [Number(modified), Number(changed)];
-  return { type, digest: link, modifiedAt, changedAt, mode, owner, sizeBytes: Number(size) };
-}
-
-export async function readFiles(
-  node: FileNode,
-  paths: readonly string[],
-): Promise<Result<ReadonlyMap<string, Buffer>, string>> {
-  const read = paths.length === 0 ? ok('') : await node.request({ operation: 'read', paths });
-  if (!read.ok) return read;
-  const lines = read.value.toString().split('\n');
-  return ok(new Map(paths.map((path, index) => [path, Buffer.from(lines[index] ?? '', 'base64')])));
-}
-
-/** Changes nothing unless the whole archive has arrived, and all files are still as they were compared. */
-export async function copyFiles(
-  [source, destination]: readonly [FileNode, FileNode],
-  files: readonly FileChange[],
-  backup: string,
-): Promise<Result<unknown, string>> {
-  if (files.length === 0) return ok(undefined);
-  const paths = files.filter(({ here }) => here !== undefined).map(({ path }) => path);
-  const archive = await source.request({ operation: 'pack', paths });
-  const changes = files.map(({ path, here, there }) => ({ path, here, there }));
-  return archive.ok
-    ? destination.request({ operation: 'install', changes, backup }, archive.value)
-    : archive;
+/** Returns the nearest of `tops` that is the path or one of its parents. */
+export function topOf(tops: Pick<ReadonlySet<string>, 'has'>, path: string): string | undefined {
+  return tops.has(path) ? path : parentsOf(path).find((parent) => tops.has(parent));
 }

@@ -1,95 +1,76 @@
-/**
- * The shell scripts that list, read and replace files. They also run over SSH on a node with an earlier release. Each
- * reads its paths from standard input, separated by null bytes.
- *
- * A service's user may own a directory, and put links into it at any time. The scripts therefore enter a directory one
- * component at a time, and prepare each new file in a directory that only root can write to.
- */
-import { COMPARED_TEXT_BYTES_MAX, quoteShellWord } from '@holdfast/base';
+/** The commands that list, read and replace files. Each reads its paths from standard input, separated by null bytes. */
+import { COMPARED_TEXT_BYTES_MAX } from '@holdfast/base';
+import { INSTALL_SCRIPT } from './install-script.ts';
+import { PATH_FUNCTIONS, SWITCH_FUNCTIONS } from './perl-functions.ts';
 
 const FILES_MAX = 100_000;
 
-/** `enter DIRECTORY COMMAND` calls the command for each missing component, which is in `$walked`. */
-const ENTER = `enter() {
-  cd /; rest=\${1#/} walked=
-  while [ -n "$rest" ]; do
-    part=\${rest%%/*}; rest=\${rest#"$part"}; rest=\${rest#/}; walked=$walked/$part; next=\${PWD%/}/$part
-    [ -e "./$part" ] || $2 || return
-    cd -P "./$part" || return
-    [ "$PWD" = "$next" ] || case $(stat -c %u%A "$next") in
-      0l*|"$(stat -c %u .)"l*) ;;
-      *) echo "$walked is a link that belongs to neither root nor the owner of its target" >&2; exit 255 ;;
-    esac
-  done
-}`;
+/** Ends a detailed list. 0.6.0 neither asks for the details nor sends them. */
+export const LIST_END = 'end\0';
 
-function forEach(script: string, options = ''): string {
-  return `xargs -0r ${options} sh -c ${quoteShellWord(`${ENTER}\n${script}`)} sh`;
+/**
+ * Follows no links, because they may lead to the cluster's volumes. It stops at the paths in its arguments and at other
+ * filesystems, which have the type `m`. It first waits for a running copy, and rolls back one that was killed.
+ */
+const LIST = String.raw`${PATH_FUNCTIONS}${SWITCH_FUNCTIONS}
+my ($is_detailed, @mounts) = @ARGV;
+if (-e $journal) { take_lock(); roll_back() }
+my %is_mount = map { $_ => 1 } @mounts;
+my (%seen, %owners, @files, $output);
+sub visit {
+  my ($path, $device) = @_;
+  my @status = $seen{$path} ? () : lstat $path or return;
+  my $type = $is_mount{$path} || -d _ && $status[0] != ($device // $status[0]) ? 'm' : -l _ ? 'l' : -d _ ? 'd' : -f _ ? 'f' : return;
+  $seen{$path} = 1;
+  keys %seen <= ${FILES_MAX} or die "there are more than ${FILES_MAX} files at $path; keep data on a volume\n";
+  my $ids = "$status[4]:$status[5]";
+  $owners{$ids} //= join ':', getpwuid($status[4]) // $status[4], getgrgid($status[5]) // $status[5], $is_detailed ? $ids : ();
+  $output .= sprintf "%s/%d/%d/%o/%s/%d/%s\0%s\0", $type, @status[9, 10], $status[2] & 07777, $owners{$ids}, $status[7],
+    $type eq 'l' ? readlink $path : '', $path;
+  push @files, $path if $type eq 'f';
+  $type eq 'd' or return;
+  opendir my $handle, $path or die "$path: $!\n";
+  visit("$path/$_", $status[0]) for grep { !/^\.\.?\z/ && $_ ne $work } readdir $handle;
 }
+enter(parent($_)) and visit($_) for fields(\*STDIN);
+print $output;
+batch(['sha256sum', '--zero'], @files) or exit 1;
+print "end\0" if $is_detailed;`;
 
-/** Stays on one filesystem and follows no links, because they may lead to the cluster's volumes. */
-const LIST = forEach(String.raw`for path; do shift
-  if enter "${'${path%/*}'}" false && { [ -e "$path" ] || [ -L "$path" ]; }; then set -- "$@" "$path"; fi
-done
-[ $# != 0 ] || exit 0
-if [ "$(find "$@" -xdev -printf x | head -c ${FILES_MAX + 1} | wc -c)" -gt ${FILES_MAX} ]; then
-  echo 'there are more than ${FILES_MAX} files; keep data on a volume' >&2; exit 255
-fi
-find "$@" -xdev -printf '%y/%T@/%C@/%m/%u:%g/%s/%l\0%p\0' && find "$@" -xdev -type f -exec sha256sum --zero {} +`);
-
-/** Prints one line for each path. */
-const READ = forEach(`for path; do
-  if enter "\${path%/*}" false; then
-    dd if="./\${path##*/}" iflag=nofollow,nonblock bs=${COMPARED_TEXT_BYTES_MAX} count=1 status=none | base64 -w 0
-  fi; echo
-done`);
+/** Prints one line of Base64 for each path. It is derived from uuencoding, which needs no module. */
+const READ = String.raw`${PATH_FUNCTIONS}
+$| = 0;
+my ($entered, $exists);
+for my $path (fields(\*STDIN)) {
+  ($entered, $exists) = (parent($path), enter(parent($path))) unless defined $entered and $entered eq parent($path);
+  my ($file, $bytes) = (undef, '');
+  $exists and sysopen $file, './' . name($path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK and sysread $file, $bytes, ${COMPARED_TEXT_BYTES_MAX};
+  my $text = pack('u', $bytes) =~ s/^.//mgr =~ tr/\n//dr =~ tr{\140\041-\137}{A-Za-z0-9+/}r;
+  print substr($text, 0, int((4 * length($bytes) + 2) / 3)), "\n";
+}`;
 
 const PACK =
   'tar -C / -cf - --format=posix --acls --hard-dereference --no-recursion --null --files-from=-';
 
-/** The arguments are the path, its new type, owner and digest, and its old type and digest. */
-const VERIFY = `new=$stage/files$1
-refuse() { echo "$1, so nothing was copied" >&2; exit 255; }
-is() { case $2 in
-  f) [ ! -L "$1" ] && [ -f "$1" ] && [ "$(sha256sum <"$1")" = "$3  -" ] ;;
-  l) [ "$(readlink "$1")" = "$3" ] ;;
-  d) [ -d "$1" ] ;;
-  *) [ ! -L "$1" ] && [ ! -e "$1" ] ;;
-esac; }
-is "$new" "$2" "$4" && is "$1" "$5" "$6" || refuse "$1 has changed since the comparison"
-[ "$2" = - ] || chown -h -- "$3" "$stage/owner" 2>/dev/null || refuse "$1 belongs to $3, which does not exist on this node"
-enter "\${1%/*}" false && [ "$5" != - ] && [ "$5" != d ] || exit 0
-mkdir -p "$backup\${1%/*}" && cp -aT "./\${1##*/}" "$backup$1" && is "$backup$1" "$5" "$6" || exit 255`;
+/** Appends a compressed piece to the archive `$1`, and removes the archives of abandoned copies. */
+const UPLOAD = `set -e; umask 077; mkdir -p "\${1%/*}"
+find "\${1%/*}" -maxdepth 1 -name '.upload-*' -mmin +60 -delete
+gzip -dc >>"$1" || { rm -f "$1"; exit 1; }`;
 
-/** A replaced file keeps its ACL and SELinux label. A new directory gets its owner and mode, which may protect its files. */
-const APPLY = `place() (
-  new=$stage/files$1 name=\${1##*/}
-  work=\${PWD%/}/$(mktemp -d .holdfast-XXXXXX) && cd -P "$work" && [ "$PWD" = "$work" ] && [ -O . ] || exit
-  trap 'rm -rf new; rmdir "$work"' EXIT
-  if [ -L "$new" ]; then cp -P --preserve=ownership,timestamps "$new" new
-  else
-    if [ -d "$new" ]; then mkdir new; else cp -p "$new" new; fi &&
-    { [ "$2" != f ] || [ -L "$backup$1" ] || cp --attributes-only --preserve=all "$backup$1" new; } &&
-    chown --reference="$new" new && chmod --reference="$new" new && touch -r "$new" new && sync new
-  fi && mv -T new "../$name" && sync ..
-)
-create() { place "$walked" -; }
-if [ "$5" = d ]; then
-  enter "$1" false && chown -- "$3" . && chmod --reference="$stage/files$1" . && exit; exit 255
-fi
-enter "\${1%/*}" create && if [ "$2" = - ]; then rm -f "./\${1##*/}"; else place "$1" "$5"; fi || exit 255
-case $1 in */systemd/*) touch "$stage/has-units" ;; esac`;
+/** Replaces the file `$1` with `$3` bytes, unless it no longer has the checksum `$2` because of another writer. */
+const REMEMBER = `set -e; umask 077; [ -d "\${1%/*}" ] || mkdir "\${1%/*}"
+exec 9<"\${1%/*}"; flock -w 60 9; cat >"$1.new"; [ "$(wc -c <"$1.new")" = "$3" ]
+if [ "$(cat "$1" 2>/dev/null | sha256sum)" = "$2  -" ]; then sync "$1.new"; mv "$1.new" "$1"; else rm "$1.new"; fi`;
 
-/** The input is a list of `$2` bytes, followed by a tar file. The replaced files are kept in the directory `$1`. */
-const INSTALL = `set -e; trap '' HUP PIPE; umask 077; export backup="$1" stage
-mkdir -p "\${backup%/*}"; exec 9<"\${backup%/*}"; flock -w 60 9
-rm -rf "\${backup%/*}"/.stage-*; stage=$(mktemp -d "\${backup%/*}/.stage-XXXXXX"); trap 'rm -rf "$stage"' EXIT
-cd "$stage"; cat >input; head -c "$2" input >list; mkdir files; touch owner
-[ "$(wc -c <input)" = "$3" ] || { echo 'the transfer was interrupted, so nothing was copied' >&2; exit 1; }
-tail -c "+$(($2 + 1))" input | tar -C files --acls --warning=no-timestamp -xpf -
-${forEach(VERIFY, '-n 6')} <list
-[ ! -d "$backup" ] || sync -f "$backup"
-${forEach(APPLY, '-n 6')} <list
-[ ! -e has-units ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload`;
+const perl = (script: string): readonly string[] => ['perl', '-e', script, '--'];
+const sh = (script: string): readonly string[] => ['sh', '-c', script, 'sh'];
 
-export const FILE_SCRIPTS = { list: LIST, read: READ, pack: PACK, install: INSTALL } as const;
+export const FILE_COMMANDS = {
+  list: perl(LIST),
+  read: perl(READ),
+  pack: sh(PACK),
+  upload: sh(UPLOAD),
+  install: perl(INSTALL_SCRIPT),
+  recall: sh('[ ! -e "$1" ] || cat "$1"'),
+  remember: sh(REMEMBER),
+} as const;

@@ -1,47 +1,39 @@
 /** Compares the listed files of services between two nodes (`docs/internals/decisions/0041-service-files.md`). */
-import { basename, dirname } from 'node:path';
-import {
-  COMPARED_TEXT_BYTES_MAX,
-  fail,
-  isBelow,
-  ok,
-  type Result,
-  withoutAlignment,
-  withoutCommentLines,
-} from '@holdfast/base';
-import type { Methods, ServiceFile } from '@holdfast/ipc';
-import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
-import {
-  type FileNodes,
-  findChanges,
-  isNewerThere,
-  isTypeConflict,
-  linkChain,
-  type Listings,
-  listOnBoth,
-} from './changes.ts';
-import { findNodeSpecific, type TextPair } from './node-specific.ts';
-import {
-  type FileChange,
-  type FileListing,
-  type FileNode,
-  parentsOf,
-  readFiles,
-} from './operations.ts';
+import { isBelow, ok, type Result, withoutAlignment, withoutCommentLines } from '@holdfast/base';
+import type { ServiceFile } from '@holdfast/ipc';
+import { updateBaseline } from './baseline-store.ts';
+import { type FileHistory, historyOf } from './baseline.ts';
+import { type FileNodes, findChanges, linkChain, type Listings, listOnBoth } from './changes.ts';
+import { type FileChange, type FileListing, parentsOf, topOf } from './operations.ts';
+import { withContainerOwners } from './owners.ts';
+import type { FileScope } from './scope.ts';
+import { readTexts, type TextPair } from './texts.ts';
 
-export type ServiceFileList = Methods['resource.files']['result'];
+export type FileDifference = FileChange &
+  Pick<ServiceFile, 'resource' | 'kind' | 'source'> & {
+    /** All resources that list the file. */
+    readonly users: readonly string[];
+    readonly history: FileHistory;
+    /** The paths that the source's link leads to. */
+    readonly targets: readonly string[];
+    /** Set if the files differ only in comments and spacing. */
+    readonly isCosmetic: boolean;
+    /** Present if both are small text files, or links to them. A missing file is empty. */
+    readonly texts: TextPair | undefined;
+  };
 
-export type FileDifference = FileChange & {
-  readonly resource: string;
-  /** A `node-specific` file is a setting that describes its own node. */
-  readonly kind: ServiceFile['kind'] | 'node-specific';
-  /** Set if the files differ only in comments and spacing. */
-  readonly isCosmetic: boolean;
-  /** Set if the destination may have the later change. */
-  readonly isNewerThere: boolean;
-  /** Present if both are small text files, or links to them. A missing file is empty. */
-  readonly texts: TextPair | undefined;
+export type Survey = {
+  /** The entries of the list that were compared. */
+  readonly entries: readonly ServiceFile[];
+  readonly listings: Listings;
+  /** The mount points in the compared trees. */
+  readonly mounts: readonly string[];
+  readonly hasOldRelease: boolean;
+  readonly warnings: readonly string[];
+  readonly historyOf: (change: FileChange) => FileHistory;
 };
+
+export type Comparison = Survey & { readonly files: readonly FileDifference[] };
 
 const KINDS_BY_PRECEDENCE: readonly ServiceFile['kind'][] = [
   'local',
@@ -49,54 +41,69 @@ const KINDS_BY_PRECEDENCE: readonly ServiceFile['kind'][] = [
   'setting',
   'program',
 ];
-const KEY_OR_CERTIFICATE = /\.(pem|crt|cer|key)$/;
 
-export async function readServiceFiles(
-  shell: CrmShell,
-  resources?: readonly string[],
-): Promise<Result<ServiceFileList, string>> {
-  const list = await callDaemonFromShell(shell, 'resource.files', resources ? { resources } : {});
-  return list.ok ? list : fail(list.fault.message);
+/** Lists the files on both nodes, and records those that are equal. */
+export async function surveyServiceFiles(
+  nodes: FileNodes,
+  scope: FileScope,
+): Promise<Result<Survey, string>> {
+  const entries = scope.files.flatMap((file) => comparedEntry(nodes, scope.files, file) ?? []);
+  const tops = new Set(entries.map(({ path }) => path));
+  const listed = await listOnBoth(nodes, [...tops], scope.mounts);
+  if (!listed.ok) return listed;
+  const { mounts, hasOldRelease } = listed.value;
+  const { listings, warnings } = withContainerOwners(nodes, scope, listed.value.listings);
+  const baseline = await updateBaseline(nodes, { entries, listings, mounts }, !hasOldRelease);
+  if (!baseline.ok) return baseline;
+  const { known, current, errors } = baseline.value;
+  return ok({
+    entries,
+    listings,
+    mounts: [...mounts].filter((path) => topOf(tops, path) !== undefined),
+    hasOldRelease,
+    warnings: [...warnings, ...errors],
+    historyOf: (change) => historyOf(known, current, change),
+  });
 }
 
-/** If `only` has paths, the comparison is limited to them and to what they lead to. */
+/** If `only` has paths, the differences are limited to them and to what they lead to. */
 export async function compareServiceFiles(
   nodes: FileNodes,
-  list: readonly ServiceFile[],
+  scope: FileScope,
   only: readonly string[] = [],
-): Promise<Result<readonly FileDifference[], string>> {
-  const files = list.flatMap((file) => comparedEntry(nodes, list, file) ?? []);
-  const listed = await listOnBoth(
-    nodes,
-    files.map(({ path }) => path),
-  );
-  if (!listed.ok) return listed;
-  const listings = listed.value;
-  const selected = only.flatMap((path) => selectPaths(listings[0], files, path));
+): Promise<Result<Comparison, string>> {
+  const survey = await surveyServiceFiles(nodes, scope);
+  if (!survey.ok) return survey;
+  const { entries, listings } = survey.value;
+  const selected = new Set(only.flatMap((path) => selectPaths(listings[0], entries, path)));
   const changes = findChanges(listings).filter(
-    ({ path }) => only.length === 0 || selected.some((top) => isBelow(top, path)),
+    ({ path }) => only.length === 0 || topOf(selected, path) !== undefined,
   );
   const texts = await readTexts(nodes, listings, changes);
   if (!texts.ok) return texts;
-  const specific = findNodeSpecific(nodes, texts.value).flatMap((path) =>
-    listings.flatMap((listing) => linkChain(listing, path)),
-  );
-  return ok(
-    changes.flatMap((change): FileDifference | readonly [] => {
-      const { path } = change;
-      const entry = entryOf(files, change);
-      if (entry === undefined) return [];
-      const pair = texts.value.get(path);
-      return {
-        ...change,
-        resource: entry.resource,
-        kind: entry.kind === 'setting' && specific.includes(path) ? 'node-specific' : entry.kind,
-        isCosmetic: isCosmetic(change, pair),
-        isNewerThere: isNewerThere(change) || mayBeNewThere(listings[0], change),
-        texts: pair,
-      };
-    }),
-  );
+  const byPath = new Map<string, readonly ServiceFile[]>();
+  for (const each of entries) byPath.set(each.path, [...(byPath.get(each.path) ?? []), each]);
+  const files = changes.flatMap((change): FileDifference | readonly [] => {
+    const { path, here, there } = change;
+    const covering = entriesOf(byPath, change);
+    if (covering[0] === undefined) return [];
+    const { resource, kind, source } = covering[0];
+    const pair = texts.value.get(path);
+    return {
+      path,
+      here,
+      there,
+      resource,
+      kind,
+      source,
+      users: covering.map((each) => each.resource),
+      history: survey.value.historyOf(change),
+      targets: linkChain(listings[0], path).slice(1),
+      isCosmetic: isCosmetic(change, pair),
+      texts: pair,
+    };
+  });
+  return ok({ ...survey.value, files });
 }
 
 /** PostgreSQL copies a database only into an empty directory, so a node that has none gets none of its settings. */
@@ -126,112 +133,23 @@ function selectPaths(
   ];
 }
 
-/** The old target of a link, such as an earlier certificate, may stay on the destination. */
-function entryOf(
-  files: readonly ServiceFile[],
+/** The entry that decides comes first. The old target of a link, such as an earlier certificate, may stay on the destination. */
+function entriesOf(
+  byPath: ReadonlyMap<string, readonly ServiceFile[]>,
   { path, here }: FileChange,
-): ServiceFile | undefined {
+): readonly ServiceFile[] {
   const rank = ({ kind }: ServiceFile): number => KINDS_BY_PRECEDENCE.indexOf(kind);
-  return files
-    .filter((each) => isBelow(each.path, path))
+  return [path, ...parentsOf(path)]
+    .flatMap((top) => byPath.get(top) ?? [])
     .filter(
       (each) =>
         here !== undefined || !each.isIndirect || (each.kind !== 'setting' && each.path !== path),
     )
-    .toSorted((a, b) => rank(a) - rank(b))[0];
-}
-
-/** A file that only the destination has was not deleted here if it is newer than the directory. */
-function mayBeNewThere(own: FileListing, { path, here, there }: FileChange): boolean {
-  if (here !== undefined || there === undefined) return false;
-  const [directory] = parentsOf(path).flatMap((parent) => own.get(parent) ?? []);
-  return there.modifiedAt > (directory?.modifiedAt ?? -Infinity);
+    .sort((a, b) => rank(a) - rank(b));
 }
 
 function isCosmetic({ here, there }: FileChange, texts: TextPair | undefined): boolean {
   if (texts === undefined || here?.type !== 'f' || there?.type !== 'f') return false;
   const [own, other] = texts.map((text) => withoutAlignment(withoutCommentLines(text)));
   return own === other && here.mode === there.mode && here.owner === there.owner;
-}
-
-async function readTexts(
-  nodes: FileNodes,
-  listings: Listings,
-  changes: readonly FileChange[],
-): Promise<Result<ReadonlyMap<string, TextPair>, string>> {
-  const paths = changes.filter(({ here }) => here !== undefined).map(({ path }) => path);
-  const [own, other] = await Promise.all([
-    readTextsOn(nodes[0], listings[0], paths),
-    readTextsOn(nodes[1], listings[1], paths),
-  ]);
-  if (!own.ok) return own;
-  if (!other.ok) return other;
-  const pairs = paths.flatMap((path, index) => {
-    const [here, there] = [own.value[index], listings[1].has(path) ? other.value[index] : ''];
-    return here === undefined || there === undefined ? [] : [[path, [here, there]] as const];
-  });
-  return ok(new Map(pairs));
-}
-
-async function readTextsOn(
-  node: FileNode,
-  listing: FileListing,
-  paths: readonly string[],
-): Promise<Result<readonly (string | undefined)[], string>> {
-  const targets = paths.map((path) => linkChain(listing, path).at(-1) ?? path);
-  const small = targets.filter((path) => {
-    const file = listing.get(path);
-    return file?.type === 'f' && file.sizeBytes <= COMPARED_TEXT_BYTES_MAX;
-  });
-  const contents = await readFiles(node, small);
-  if (!contents.ok) return contents;
-  const bytes = targets.map((path) => contents.value.get(path));
-  return ok(
-    bytes.map((each) => (each?.includes(0) === false ? each.toString('latin1') : undefined)),
-  );
-}
-
-export function isCopiedKind({ kind }: Pick<FileDifference, 'kind'>): boolean {
-  return kind === 'shared' || kind === 'setting';
-}
-
-/** Returns the differences that a copy removes. Without `overwrite`, it neither replaces newer files nor removes any. */
-export function selectCopies(
-  differences: readonly FileDifference[],
-  overwrite: boolean,
-): readonly FileDifference[] {
-  const isOwn = ({ kind }: FileDifference): boolean => kind === 'local' || kind === 'node-specific';
-  const hasSibling = ({ resource }: FileDifference, test: typeof isOwn): boolean =>
-    differences.some((each) => each.resource === resource && test(each));
-  const isNewerKey = (file: FileDifference): boolean =>
-    isCopiedKind(file) && isNewerThere(file) && KEY_OR_CERTIFICATE.test(file.path);
-  return differences.filter((file) => {
-    if (!isCopiedKind(file) || isTypeConflict(file)) return false;
-    // The node's own settings may be what refers to the file.
-    const usesIt = (each: FileDifference): boolean =>
-      isOwn(each) && each.texts?.[1].includes(basename(file.path)) === true;
-    if (file.here === undefined)
-      return overwrite && (file.kind === 'shared' || !hasSibling(file, usesIt));
-    // A certificate must not arrive without its key, or the reverse.
-    const isSplit = KEY_OR_CERTIFICATE.test(file.path) && hasSibling(file, isNewerKey);
-    return overwrite || !(file.isNewerThere || isSplit);
-  });
-}
-
-/** Returns true for a setting that only the destination has, if a new one beside it may be meant to replace it. */
-export function mayBeReplaced(file: FileDifference, copies: readonly FileDifference[]): boolean {
-  const { kind, path, here } = file;
-  if (kind !== 'setting' || here !== undefined || KEY_OR_CERTIFICATE.test(path)) return false;
-  return copies.some((each) => each.there === undefined && dirname(each.path) === dirname(path));
-}
-
-/** Names the differing files that are left alone although the user has not asked for that. */
-export function skippedFileWarnings(differences: readonly FileDifference[]): readonly string[] {
-  return differences.flatMap(({ kind, path, resource, isCosmetic }) => {
-    if (kind === 'program' && !isCosmetic)
-      return `${path} differs, but programs are not copied; install it on each node, or list it in shared-files of ${resource}`;
-    return kind === 'node-specific'
-      ? `${path} is not copied, because it describes one node; to decide this yourself, list it in local-files or shared-files of ${resource}`
-      : [];
-  });
 }

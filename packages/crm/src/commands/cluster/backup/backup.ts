@@ -30,7 +30,7 @@ import {
 } from './node-files.ts';
 import { collectServiceFiles } from './service-files.ts';
 import { fileServerCommand } from '../../../host/files/operations.ts';
-import { readServiceFiles } from '../../../host/files/service-files.ts';
+import { readServiceFiles } from '../../../host/files/scope.ts';
 import { outputOfCommand, runOnMember } from '../../../host/member-command.ts';
 
 type BackupInput = {

@@ -4,14 +4,15 @@ import type { ServiceFile } from '@holdfast/ipc';
 import { type CrmShell, printShellInfo, printShellWarning } from '../../../core/shell.ts';
 import { type ClusterHost, THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { findChanges, isTypeConflict } from '../../../host/files/changes.ts';
+import { listFiles } from '../../../host/files/listing.ts';
 import {
   directFileNode,
   fileBackupDirectory,
   type FileChange,
   type FileListing,
-  listFiles,
   memberFileNode,
 } from '../../../host/files/operations.ts';
+import { readFileScope } from '../../../host/files/scope.ts';
 import { withUnpackedFiles } from './restore-files.ts';
 
 export type ServiceRestore = {
@@ -30,7 +31,7 @@ const PACKAGED_UNIT = /^(\/usr)?\/lib\/systemd\//;
 /** A restored node needs an empty data directory. */
 const UNSAVED_KINDS: readonly ServiceFile['kind'][] = ['program', 'database'];
 
-const LOCAL = directFileNode({ name: 'this host', address: '' }, THIS_HOST);
+const LOCAL = directFileNode('this host', THIS_HOST);
 
 export async function collectServiceFiles(
   shell: CrmShell,
@@ -41,9 +42,10 @@ export async function collectServiceFiles(
   const tops = [
     ...new Set(files.filter(({ kind }) => !UNSAVED_KINDS.includes(kind)).map(({ path }) => path)),
   ].filter((path) => !PACKAGED_UNIT.test(path));
-  const listing = await listFiles(node, tops);
+  const scope = await readFileScope(shell, files);
+  const listing = scope.ok ? await listFiles(node, tops, scope.value.mounts) : scope;
   if (!listing.ok) return listing;
-  const { paths, omitted } = selectWithinLimit(listing.value, tops);
+  const { paths, omitted } = selectWithinLimit(listing.value.files, tops);
   for (const top of omitted)
     printShellWarning(
       shell,
@@ -78,7 +80,7 @@ export async function planServiceRestore(archive: Buffer): Promise<Result<Servic
     async (top): Promise<Result<FileListing, string>> => {
       const listing = await listFiles(LOCAL, [top]);
       if (!listing.ok) return listing;
-      const files = [...listing.value].filter(([, { type }]) => type !== 'd');
+      const files = [...listing.value.files].filter(([, { type }]) => type !== 'd');
       return ok(new Map(files.map(([path, file]) => [path.slice(top.length), file])));
     },
   );
@@ -86,7 +88,7 @@ export async function planServiceRestore(archive: Buffer): Promise<Result<Servic
   const paths = [...saved.value.keys()].sort();
   const present = await listFiles(LOCAL, paths);
   if (!present.ok) return present;
-  const changes = findChanges([saved.value, present.value]).filter(
+  const changes = findChanges([saved.value, present.value.files]).filter(
     ({ here }) => here !== undefined,
   );
   return ok({ archive, paths, changes });

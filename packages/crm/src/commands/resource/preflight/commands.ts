@@ -37,8 +37,9 @@ export const PREFLIGHT_COMMANDS: readonly ShellCommand[] = [
       { name: '--yes', help: 'do not ask for confirmation' },
       {
         name: '--overwrite',
-        help: 'also replace newer files, and remove those that this node lacks',
+        help: 'also replace or remove files that the other node has changed, or that have never been equal',
       },
+      { name: '--delete', help: 'also remove the files that were deleted on this node' },
       {
         name: '--only',
         value: { name: 'PATH', kind: 'file' },

@@ -1,21 +1,24 @@
 /** `crm resource diff`: shows how the files of resources differ between the nodes. */
 import {
   type CrmShell,
+  printShellWarning,
   reportShellError,
   SHELL_EXIT_FAILED,
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../core/shell.ts';
+import type { FileHistory } from '../../../host/files/baseline.ts';
 import type { FileNodes } from '../../../host/files/changes.ts';
-import { holdsPrivateKey } from '../../../host/files/node-specific.ts';
+import { holdsPrivateKey } from '../../../host/files/keys.ts';
 import type { FileVersion } from '../../../host/files/operations.ts';
 import type { FileDifference } from '../../../host/files/service-files.ts';
 import { diffWithLocalFile } from '../../cluster/run-on-nodes.ts';
+import { describeCompared } from './compared.ts';
 import { findDifferences } from './differences.ts';
 
 const KEY_PATH = /\.key$|key\d*\.pem$|\/private\//;
 
-/** Exits with 1 if anything differs, like diff(1). */
+/** Exits with 1 if anything differs, like diff(1), and also if nothing was compared. */
 export async function diffResourceFiles(
   shell: CrmShell,
   ids: readonly string[],
@@ -26,11 +29,25 @@ export async function diffResourceFiles(
   const texts = [...new Set(others.map(({ name }) => `${name} differs between the nodes\n`))];
   for (const { nodes, files } of peers)
     for (const file of files.filter(({ kind, isCosmetic }) => kind !== 'local' && !isCosmetic))
-      texts.push(await describe(nodes, file));
-  shell.io.out(texts.join(''));
-  if (texts.length > 0 || !isComplete) return SHELL_EXIT_FAILED;
+      texts.push(await describe(nodes, file), historyLine(nodes, file));
+  for (const warning of peers.flatMap(({ warnings }) => warnings)) printShellWarning(shell, warning);
+  const { lines, isEmpty } = describeCompared(found.value);
+  shell.io.out([...lines.map((line) => `${line}\n`), ...texts].join(''));
+  if (texts.length > 0 || !isComplete || isEmpty) return SHELL_EXIT_FAILED;
   shell.io.out('No differences were found, apart from any comments and blank lines.\n');
   return SHELL_EXIT_OK;
+}
+
+function historyLine([, { name }]: FileNodes, { history, kind }: FileDifference): string {
+  const texts: Record<FileHistory, string> = {
+    'changed-here': 'changed on this node',
+    'changed-there': `changed on ${name}`,
+    'changed-on-both': 'changed on both nodes',
+    'never-equal': 'has never been equal',
+    'as-found': 'has never been equal',
+    forgotten: 'the nodes have no common record of it',
+  };
+  return kind === 'program' ? '' : `  (${texts[history]})\n`;
 }
 
 async function describe([own, { name }]: FileNodes, file: FileDifference): Promise<string> {

@@ -6,17 +6,11 @@ import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
 import { findClusterHosts } from '../../../host/cluster-hosts.ts';
 import type { FileNodes } from '../../../host/files/changes.ts';
 import { memberFileNode } from '../../../host/files/operations.ts';
-import {
-  compareServiceFiles,
-  type FileDifference,
-  readServiceFiles,
-} from '../../../host/files/service-files.ts';
+import { type FileScope, readFileScope, readServiceFiles } from '../../../host/files/scope.ts';
+import { type Comparison, compareServiceFiles } from '../../../host/files/service-files.ts';
 import { filesDifferingFrom, runPreflight, selectPrimitives } from './results.ts';
 
-export type PeerDifferences = {
-  readonly nodes: FileNodes;
-  readonly files: readonly FileDifference[];
-};
+export type PeerDifferences = Comparison & { readonly nodes: FileNodes; readonly scope: FileScope };
 
 /** A difference that the listed files do not explain, such as a program or the ID of a user. */
 type OtherDifference = PreflightRecord['files'][number] & { readonly resource: string };
@@ -24,8 +18,17 @@ type OtherDifference = PreflightRecord['files'][number] & { readonly resource: s
 export type Differences = {
   readonly peers: readonly PeerDifferences[];
   readonly others: readonly OtherDifference[];
+  /** The results of the preflight, whose digests were compared. */
+  readonly records: readonly PreflightRecord[];
   /** False if a node was not examined, or only in part. */
   readonly isComplete: boolean;
+};
+
+type FileList = {
+  readonly files: readonly ServiceFile[];
+  /** Equal units may be in different directories, or have different descriptions. */
+  readonly equalUnits: readonly string[];
+  readonly gaps: readonly string[];
 };
 
 type Selection = {
@@ -58,7 +61,8 @@ export async function findDifferences(
   };
   const peers = await compareWithPeers(shell, records, selection);
   if (!peers.ok) return peers;
-  const { compared, files } = peers.value;
+  const { compared, files, gaps } = peers.value;
+  for (const gap of gaps) printShellWarning(shell, gap);
   const explained = files
     .filter(({ path }) =>
       compared.some((peer) => peer.files.some((each) => isBelow(path, each.path))),
@@ -66,6 +70,7 @@ export async function findDifferences(
     .map(({ source }) => source);
   return ok({
     peers: compared,
+    records,
     others:
       only.length > 0
         ? []
@@ -91,12 +96,10 @@ async function compareWithPeers(
   shell: CrmShell,
   records: readonly PreflightRecord[],
   { resources, only, absent }: Selection,
-): Promise<
-  Result<{ compared: readonly PeerDifferences[]; files: readonly ServiceFile[] }, string>
-> {
-  const listed = await listFilesToCompare(shell, records, { resources, only });
+): Promise<Result<FileList & { compared: readonly PeerDifferences[] }, string>> {
+  const listed = await listFilesToCompare(shell, records, { resources, only, absent });
   if (!listed.ok) return listed;
-  const files = listed.value;
+  const { files, equalUnits } = listed.value;
   const unknown = only.find((top) =>
     files.every((file) =>
       [file.path, file.source].every((path) => !isBelow(top, path) && !isBelow(path, top)),
@@ -104,7 +107,9 @@ async function compareWithPeers(
   );
   if (unknown !== undefined)
     return fail(`--only ${unknown}: no resource is known to use it; list it in shared-files`);
-  if (files.length === 0) return ok({ compared: [], files });
+  if (files.length === 0) return ok({ ...listed.value, compared: [] });
+  const scope = await readFileScope(shell, files);
+  if (!scope.ok) return scope;
   const hosts = await findClusterHosts(shell);
   if (!hosts.ok) return hosts;
   const own = hosts.value.find(({ isLocal }) => isLocal);
@@ -112,28 +117,30 @@ async function compareWithPeers(
     return fail(`run this command on ${hosts.value.map(({ name }) => name).join(' or ')}`);
   const compared: PeerDifferences[] = [];
   for (const host of hosts.value.filter((each) => each !== own && !absent.includes(each.name))) {
-    const nodes = [memberFileNode(shell, own), memberFileNode(shell, host, resources)] as const;
-    const found = await compareServiceFiles(nodes, files, only);
+    const nodes = [memberFileNode(shell, own), memberFileNode(shell, host, { resources })] as const;
+    const found = await compareServiceFiles(nodes, scope.value, only);
     if (!found.ok) return found;
-    compared.push({ nodes, files: found.value });
+    const unequal = found.value.files.filter(
+      ({ kind, source }) => kind === 'local' || !equalUnits.includes(source),
+    );
+    compared.push({ ...found.value, nodes, scope: scope.value, files: unequal });
   }
-  return ok({ compared, files });
+  return ok({ ...listed.value, compared });
 }
 
 async function listFilesToCompare(
   shell: CrmShell,
   records: readonly PreflightRecord[],
-  { resources, only }: Pick<Selection, 'resources' | 'only'>,
-): Promise<Result<readonly ServiceFile[], string>> {
+  { resources, only, absent }: Selection,
+): Promise<Result<FileList, string>> {
   const differing = differingDigests(records).filter(({ path }) => path.startsWith('/'));
   if (process.geteuid?.() !== 0)
     return differing.length + only.length === 0
-      ? ok([])
+      ? ok({ files: [], equalUnits: [], gaps: [] })
       : fail('this command requires root; run it with sudo');
   const list = await readServiceFiles(shell, resources);
   if (!list.ok) return list;
   const { files, gaps } = list.value;
-  // Equal units may be in different directories, or have different descriptions.
   const equalUnits = records
     .filter(
       (record) =>
@@ -156,9 +163,14 @@ async function listFilesToCompare(
   const isNamed = resources !== undefined || only.length > 0;
   const wanted = files
     .filter(({ resource }) => isNamed || records.some((each) => each.resource === resource))
-    .filter(({ kind, source }) => kind === 'local' || !equalUnits.includes(source))
     .filter(
       ({ kind, source }) => kind !== 'program' || differing.some(({ path }) => path === source),
     );
-  return ok([...wanted, ...unlisted]);
+  const texts = gaps
+    .filter(({ node }) => !absent.includes(node))
+    .map(
+      ({ node, resource = 'the resources', reason }) =>
+        `the list of the files of ${resource} is incomplete on ${node}: ${reason}`,
+    );
+  return ok({ files: [...wanted, ...unlisted], equalUnits, gaps: texts });
 }

@@ -1,133 +1,150 @@
 /** `crm resource sync-files`: copies the files of resources from this node to the others. */
-import { existsSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { fail, ok, shellLine } from '@holdfast/base';
+import { fail, isBelow, ok, type Result, shellLine } from '@holdfast/base';
 import { CLUSTER_SUBJECT, type Outcome, type PlanOutcome } from '../../../change/plan.ts';
 import type { CrmShell } from '../../../core/shell.ts';
-import { changeText, isTypeConflict } from '../../../host/files/changes.ts';
-import { copyFiles, fileBackupDirectory } from '../../../host/files/operations.ts';
+import { changeText } from '../../../host/files/changes.ts';
+import { copyFiles, findSizeError } from '../../../host/files/copy.ts';
+import { readIdentities } from '../../../host/files/identities.ts';
+import { fileBackupDirectory } from '../../../host/files/operations.ts';
+import { afterCopyOf } from '../../../host/files/scope.ts';
 import {
-  type FileDifference,
-  skippedFileWarnings,
-  isCopiedKind,
+  type HeldFile,
+  holdText,
   mayBeReplaced,
+  OVERWRITTEN,
   selectCopies,
-} from '../../../host/files/service-files.ts';
+  type Selection,
+} from '../../../host/files/selection.ts';
 import { type Differences, findDifferences, type PeerDifferences } from './differences.ts';
 
 type SyncInput = {
   readonly resource: readonly string[];
   readonly only: readonly string[];
   readonly overwrite: boolean;
+  readonly delete: boolean;
 };
+
+type PeerPlan = PeerDifferences & Selection;
+type SyncPlan = Omit<Differences, 'peers'> & { readonly peers: readonly PeerPlan[] };
 
 /** The cluster may have any size, a node may be down, and files that still differ are a finding. */
 export async function planFileSync(shell: CrmShell, input: SyncInput): Promise<PlanOutcome> {
-  const { resource: ids, overwrite } = input;
-  const missing = input.only.find((path) => !existsSync(path));
-  if (missing !== undefined)
-    return fail(`${shellLine('--only', missing)}: no such file or directory`);
-  const only = input.only.map((path) => resolve(path));
-  const found = await findDifferences(shell, ids, only);
+  const { resource: ids } = input;
+  const found = await selectFiles(shell, input);
   if (!found.ok) return found;
   const { peers } = found.value;
-  const copies = peers
-    .map(({ nodes, files }) => ({ nodes, files: selectCopies(files, overwrite) }))
-    .filter(({ files }) => files.length > 0);
-  const copied = copies.flatMap(({ files }) => files);
-  const conflicts = overwrite
-    ? []
-    : describeFiles(peers, (file, node) => conflictError(file, node, copied));
-  if (conflicts.length > 0) return fail(conflicts);
+  const errors = peers.flatMap(findObstacles);
+  if (errors.length > 0) return fail(errors);
   const command = shellLine('crm', 'resource', 'sync-files', ...ids);
   const change = {
     kind: 'resource sync-files',
     subject: ids.join(' ') || CLUSTER_SUBJECT,
     command,
   };
-  const warnings = listWarnings(found.value, overwrite);
-  const finish = async (): Promise<Outcome<string>> => {
-    const after = copies.length === 0 ? found : await findDifferences(shell, ids, only);
-    return after.ok ? conclude(after.value) : after;
-  };
-  if (copies.length === 0) {
-    const isEqual = conclude(found.value).ok && warnings.length === 0;
+  const warnings = [...new Set(peers.flatMap((peer) => listWarnings(peer, input)))];
+  const details = peers.flatMap(({ nodes, copies }) =>
+    copies.map((file) => `${nodes[1].name}: ${changeText(file)}`),
+  );
+  if (details.length === 0) {
+    const result = conclude(found.value, peers, input);
+    const isEqual = result.ok && warnings.length === 0;
     const text = isEqual ? 'No file needs to be copied.\n' : 'No file was copied.\n';
-    return ok({ change, steps: [], text, warnings, finish });
+    return ok({ change, steps: [], text, warnings, finish: () => Promise.resolve(result) });
   }
-  const details = describeFiles(copies, (file, node) => `${node}: ${changeText(file)}`);
   return ok({
     change,
-    steps: [{ title: 'copy the files', details, run: () => copyToPeers(shell, copies) }],
+    steps: [{ title: 'copy the files', details, run: () => copyToPeers(shell, peers) }],
     text: `${details.join('\n')}\n`,
     summary: ['Copy the files of this node:', ...details],
     warnings,
     question: 'Make these changes?',
-    finish,
+    // This comparison also records the copied files in the baseline.
+    finish: async () => {
+      const after = await selectFiles(shell, input, false);
+      return after.ok ? conclude(after.value, peers, input) : after;
+    },
   });
 }
 
-function describeFiles(
-  peers: readonly PeerDifferences[],
-  describe: (file: FileDifference, node: string) => string | undefined,
-): readonly string[] {
-  return peers.flatMap(({ nodes, files }) =>
-    files.flatMap((file) => describe(file, nodes[1].name) ?? []),
+async function selectFiles(
+  shell: CrmShell,
+  input: SyncInput,
+  isBeforeCopy = true,
+): Promise<Result<SyncPlan, string>> {
+  const only = input.only.map((path) => resolve(path));
+  const found = await findDifferences(shell, input.resource, only);
+  if (!found.ok) return found;
+  const missing = only.find(
+    (path) =>
+      lstatSync(path, { throwIfNoEntry: false }) === undefined &&
+      found.value.peers.every(({ files }) => files.every((each) => !isBelow(path, each.path))),
   );
+  if (missing !== undefined && isBeforeCopy)
+    return fail(`${shellLine('--only', missing)}: no such file or directory`);
+  const overruled = input.overwrite ? OVERWRITTEN : input.delete ? (['deleted'] as const) : [];
+  const peers: PeerPlan[] = [];
+  for (const peer of found.value.peers) {
+    const identities = await readIdentities(shell, peer.nodes);
+    peers.push({ ...peer, ...selectCopies(peer.files, { identities, overruled }) });
+  }
+  return ok({ ...found.value, peers });
 }
 
-function conflictError(
-  file: FileDifference,
-  node: string,
-  copied: readonly FileDifference[],
-): string | undefined {
-  if (mayBeReplaced(file, copied))
-    return `${file.path} exists only on ${node}, and could conflict with a new file, so nothing was copied; to remove it, add --overwrite, or else list it in local-files of ${file.resource}`;
-  return file.kind === 'shared' && file.isNewerThere && !file.isCosmetic
-    ? `${file.path} may have been changed on ${node}, so nothing was copied; run this command there, or add --overwrite`
-    : undefined;
+function findObstacles({ nodes, copies, held }: PeerPlan): readonly string[] {
+  const renamed = held
+    .filter((file) => mayBeReplaced(file, copies))
+    .map(
+      ({ path, resource }) =>
+        `${path} exists only on ${nodes[1].name}, and could conflict with a new file, so nothing was copied; to remove it, add --delete, or else list it in local-files of ${resource}`,
+    );
+  return [renamed, findSizeError(copies) ?? []].flat();
 }
 
-function listWarnings({ peers }: Differences, overwrite: boolean): readonly string[] {
-  const extra = describeFiles(peers, (file, node) =>
-    file.kind === 'setting' && file.here === undefined && !overwrite
-      ? `${file.path} exists only on ${node}; to remove it, add --overwrite`
-      : undefined,
-  );
-  return [...new Set([...skippedFileWarnings(peers.flatMap(({ files }) => files)), ...extra])];
+/** A setting that has differed from the start is not a failure, unless the user has edited it or asked for it. */
+function isFailure({ reason, kind, here }: HeldFile, { only }: SyncInput): boolean {
+  if (kind !== 'setting') return kind === 'shared';
+  return here !== undefined && (reason !== 'as-found' || only.length > 0);
 }
 
-function conclude({ peers, others, isComplete }: Differences): Outcome<string> {
-  const names = others.filter(({ mustMatch }) => mustMatch).map(({ name }) => name);
+function listWarnings(peer: PeerPlan, input: SyncInput): readonly string[] {
+  const { nodes, held, copies, scope, hasOldRelease } = peer;
+  const { tests, databases } = afterCopyOf(scope, copies);
+  return [
+    ...peer.warnings,
+    ...held.flatMap((file) => (isFailure(file, input) ? [] : (holdText(file, nodes) ?? []))),
+    ...(hasOldRelease && tests.length + databases.length > 0
+      ? [`${nodes[1].name} has an older release, which neither tests the files nor reloads a database`]
+      : []),
+  ];
+}
+
+function conclude(now: SyncPlan, planned: readonly PeerPlan[], input: SyncInput): Outcome<string> {
+  const names = now.others.filter(({ mustMatch }) => mustMatch).map(({ name }) => name);
   const errors = [
-    ...describeFiles(peers, remainingError),
+    ...planned.flatMap(({ nodes, held }) =>
+      held.flatMap((file) => (isFailure(file, input) ? (holdText(file, nodes) ?? []) : [])),
+    ),
+    ...now.peers.flatMap(({ nodes, copies }) =>
+      copies.map(({ path }) => `${path} still differs on ${nodes[1].name}`),
+    ),
     ...(names.length === 0
       ? []
       : [`the nodes still differ in ${names.join(', ')}; correct this by hand`]),
   ];
-  return errors.length === 0 && isComplete ? ok('') : fail(errors);
+  return errors.length === 0 && now.isComplete ? ok('') : fail(errors);
 }
 
-function remainingError(file: FileDifference, node: string): string | undefined {
-  const { path, kind, here, resource } = file;
-  if (file.isCosmetic || !isCopiedKind(file)) return undefined;
-  if (here === undefined)
-    return kind === 'shared'
-      ? `${path} exists only on ${node}; to remove it, add --overwrite`
-      : undefined;
-  if (isTypeConflict(file)) return `${path} is a directory on only one node; correct this by hand`;
-  return file.isNewerThere
-    ? `${path} is newer on ${node}; run this command there, add --overwrite, or list it in local-files of ${resource}`
-    : `${path} still differs on ${node}`;
-}
-
-async function copyToPeers(shell: CrmShell, copies: readonly PeerDifferences[]): Promise<Outcome> {
+async function copyToPeers(shell: CrmShell, peers: readonly PeerPlan[]): Promise<Outcome> {
   const backup = fileBackupDirectory(shell.io.now());
   const errors: string[] = [];
-  for (const { nodes, files } of copies) {
-    const copied = await copyFiles(nodes, files, backup);
-    if (copied.ok) shell.io.out(`${nodes[1].name}: updated; any replaced files are in ${backup}\n`);
-    else errors.push(copied.fault);
+  for (const { nodes, scope, copies, hasOldRelease } of peers) {
+    if (copies.length === 0) continue;
+    const copied = await copyFiles(nodes, copies, backup, { ...afterCopyOf(scope, copies), hasOldRelease });
+    const lines = copied.ok ? [`updated; any replaced files are in ${backup}`, ...copied.value] : [];
+    for (const line of lines) shell.io.out(`${nodes[1].name}: ${line}\n`);
+    if (!copied.ok) errors.push(copied.fault);
   }
   return errors.length === 0 ? ok(undefined) : fail(errors);
 }

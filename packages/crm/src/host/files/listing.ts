@@ -1,0 +1,80 @@
+/** Lists and reads the files of one node. */
+import { join } from 'node:path';
+import { isLeftoverFile, ok, type Result } from '@holdfast/base';
+import { type FileNode, type FileVersion, topOf } from './operations.ts';
+import { LIST_END } from './scripts.ts';
+
+export type ListedVersion = FileVersion & {
+  /** `UID:GID` */
+  readonly ids: string | undefined;
+  readonly modifiedAt: number;
+  /** The time of the last change, which may be one of the owner or the mode. */
+  readonly changedAt: number;
+};
+
+export type NodeListing = {
+  readonly files: ReadonlyMap<string, ListedVersion>;
+  /** The paths at which the list has stopped. */
+  readonly mounts: readonly string[];
+  /** Set if 0.6.0 has answered. It reports no `ids`, keeps no baseline, and ignores `AfterCopy`. */
+  readonly isOldRelease: boolean;
+};
+
+const LISTED =
+  /(\w)\/([^/]+)\/([^/]+)\/(\d+)\/([^/:]+:[^/:]+)(?::([^/]+))?\/(\d+)\/([^\0]*)\0([^\0]+)\0|(\w{64}) {2}([^\0]+)\0/gy;
+
+/** Lists the trees below `tops`. A leftover of an editor or a package counts only if it is one of them. */
+export async function listFiles(
+  node: FileNode,
+  tops: readonly string[],
+  stops: readonly string[] = [],
+): Promise<Result<NodeListing, string>> {
+  const files = new Map<string, ListedVersion>();
+  const mounts: string[] = [];
+  const paths = [...new Set(tops)].sort();
+  const listed = await node.request({ operation: 'list', paths, mounts: stops });
+  if (!listed.ok) return listed;
+  const plainTops = new Set(tops.map(plainPath));
+  const text = listed.value.toString();
+  for (const match of text.matchAll(LISTED)) {
+    const path = plainPath(match[9] ?? match[11] ?? '');
+    const version = versionOf(match, files.get(path));
+    if (match[1] === 'm') mounts.push(path);
+    else if (version !== undefined && isWanted(plainTops, path)) files.set(path, version);
+  }
+  return ok({ files, mounts, isOldRelease: !`\0${text.slice(-5)}`.endsWith(`\0${LIST_END}`) });
+}
+
+/** A name that is not UTF-8 cannot be passed on. */
+function isWanted(tops: ReadonlySet<string>, path: string): boolean {
+  const top = topOf(tops, path);
+  if (top === undefined || path.includes('\uFFFD')) return false;
+  return !path.slice(top.length).split('/').some(isLeftoverFile);
+}
+
+function plainPath(path: string): string {
+  return path.includes('/.') ? join(path, '.') : path;
+}
+
+/** A file's checksum follows its other fields in a record of its own. Devices and sockets are left out. */
+function versionOf(
+  match: RegExpMatchArray,
+  known: ListedVersion | undefined,
+): ListedVersion | undefined {
+  const [, type, modified, changed, mode = '', owner = '', ids, size, link = '', , digest] = match;
+  if (digest !== undefined) return known && { ...known, digest };
+  if (type !== 'f' && type !== 'l' && type !== 'd') return undefined;
+  const [modifiedAt, changedAt, sizeBytes] = [Number(modified), Number(changed), Number(size)];
+  return { type, digest: link, modifiedAt, changedAt, mode, owner, ids, sizeBytes };
+}
+
+/** Returns the contents in the order of the paths. */
+export async function readFiles(
+  node: FileNode,
+  paths: readonly string[],
+): Promise<Result<readonly Buffer[], string>> {
+  const read = await node.request({ operation: 'read', paths });
+  if (!read.ok) return read;
+  const lines = read.value.toString().split('\n');
+  return ok(paths.map((_, index) => Buffer.from(lines[index] ?? '', 'base64')));
+}

@@ -1,0 +1,61 @@
+/** Has `crm` record which files of the services are equal on the nodes, so that a later change can be copied. */
+import { execFile } from 'node:child_process';
+import { fail, ok, type Result } from '@holdfast/base';
+import { installedCommand } from '@holdfast/base/installation';
+import type { PreflightRecord } from '@holdfast/ipc';
+import { preflightDigest } from '@holdfast/readiness';
+import { spawnUnprotected } from '@holdfast/runners';
+
+type Drivers = {
+  readonly now: () => number;
+  readonly record: () => Promise<Result<unknown, string>>;
+  readonly onFailure: (error: string) => void;
+};
+
+const RETRY_MS = { least: 30_000, most: 60 * 60_000 };
+const RUN_MS_MAX = 10 * 60_000;
+
+export class BaselineTrigger {
+  readonly #drivers: Drivers;
+  #recorded = '';
+  #notBefore = -Infinity;
+  #failures = 0;
+
+  constructor(drivers: Drivers) {
+    this.#drivers = drivers;
+  }
+
+  /**
+   * Call this after each round with the records of all members. The first call records, and a later one does if a member
+   * or a digest has changed. Recording examines nothing, so it cannot cause another round.
+   */
+  async update(records: readonly PreflightRecord[]): Promise<void> {
+    const { now, record, onFailure } = this.#drivers;
+    const state = preflightDigest(
+      records.map((each) => ({ ...each, problems: [], unknown: [], starts: [], learned: [] })),
+    );
+    if (new Set(records.map(({ node }) => node)).size < 2) this.#recorded = '';
+    else if (state !== this.#recorded && now() >= this.#notBefore) {
+      this.#notBefore = Infinity;
+      const result = await record();
+      if (result.ok) this.#recorded = state;
+      else if (this.#failures === 0) onFailure(result.fault);
+      const waitMs = Math.min(RETRY_MS.most, RETRY_MS.least * 2 ** this.#failures);
+      this.#failures = result.ok ? 0 : this.#failures + 1;
+      this.#notBefore = now() + (result.ok ? 0 : waitMs);
+    }
+  }
+}
+
+/** The services of a node with another root directory do not have their files there. */
+export function runBaselineCommand(root: string): Promise<Result<unknown, string>> {
+  if (root !== '/' || process.geteuid?.() !== 0) return Promise.resolve(ok(undefined));
+  const options = { cwd: '/', timeout: RUN_MS_MAX };
+  return new Promise((resolve) => {
+    spawnUnprotected(() =>
+      execFile(installedCommand('crm'), ['cluster', 'files', '--record'], options, (error, _, text) => {
+        resolve(error === null ? ok(undefined) : fail(text.trim() || error.message));
+      }),
+    );
+  });
+}

@@ -1,0 +1,41 @@
+/** Copies the settings of a real nginx, directly after its setup. */
+import { missingSystemdHosts, pairFor } from '@holdfast/harness/systemd-hosts.js';
+import t from 'tap';
+
+const SITE = '/etc/nginx/conf.d/shop.conf';
+const OWN = '/etc/nginx/conf.d/license.conf';
+
+void t.test('a copy does not harm the standby', { skip: missingSystemdHosts() }, async (t) => {
+  const hosts = await pairFor(t);
+  const { one, two } = hosts;
+  await hosts.each(async (host) => {
+    await host.install('nginx');
+    await host.must(`echo 'keepalive_timeout 10;' >${SITE}
+      echo "add_header License $(cat /etc/machine-id);" >${OWN}`);
+  });
+  const license = await two.read(OWN);
+  await one.must('crm setup service --yes --name shop --service nginx --address 10.78.0.100');
+
+  await one.must(`echo 'keepalive_timeout 20;' >${SITE}`);
+  t.match(await one.crm('resource sync-files shop --yes'), {
+    code: 0,
+    out: 'nginx -t has passed',
+    err: `${OWN} has never been equal`,
+  });
+
+  await one.must(`echo 'no_such_directive;' >${SITE}`);
+  t.match(await one.crm('resource sync-files shop --yes'), {
+    code: 1,
+    err: /old ones were restored.*no_such_directive/,
+  });
+  t.equal(await two.read(SITE), 'keepalive_timeout 20;\n');
+
+  await one.must(`echo 'keepalive_timeout 30;' >${SITE}; echo 'gzip_vary on;' >>${OWN}`);
+  await two.reboot();
+  await one.until('crm_mon -1', /Online: \[ haone hatwo/);
+  t.match(await one.until(`crm resource sync-files shop --yes 2>&1; true`, /has passed/), OWN);
+  t.same([await two.read(SITE), await two.read(OWN)], ['keepalive_timeout 30;\n', license]);
+
+  await one.must('truncate -s 700M /etc/nginx/conf.d/huge.conf');
+  t.match(await one.crm('resource sync-files shop --dry-run'), { code: 1, err: /largest is .*huge/ });
+});

@@ -1,6 +1,7 @@
 /** Reads this node's interfaces and addresses with `ip`. */
 import { isIPv6 } from 'node:net';
-import { describeFailedCommand, type TimedAgentContext } from '@holdfast/agent';
+import { describeFailedCommand, type TimedAgentContext, UnknownStateError } from '@holdfast/agent';
+import { parseJson } from '@holdfast/base';
 import { canonicalAddress, isInSubnet } from '@holdfast/base/addresses';
 
 type Runner = Pick<TimedAgentContext, 'run'>;
@@ -62,8 +63,15 @@ type RouteJson = { readonly dev?: string; readonly gateway?: string; readonly ty
 export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
   const ran = await run(['ip', '-json', 'address', 'show']);
   if (ran.code !== 0)
-    throw new Error(`could not read the addresses of this node: ${describeFailedCommand(ran)}`);
-  const links = JSON.parse(ran.stdout || '[]') as readonly LinkJson[];
+    throw new UnknownStateError(
+      `could not read the addresses of this node: ${describeFailedCommand(ran)}`,
+    );
+  const parsed = parseJson(ran.stdout);
+  if (!Array.isArray(parsed))
+    throw new UnknownStateError(
+      'could not read the addresses of this node: the output of ip is incomplete or invalid',
+    );
+  const links = parsed as readonly LinkJson[];
   return {
     interfaces: links.map(({ ifname = '', ifindex, address = '', flags = [] }) => ({
       name: ifname,

@@ -1,5 +1,12 @@
 /** Restarts single containers as their policies specify, and fails only if the project as a whole needs recovery. */
-import { failed, notRunning, type Outcome, success, withWarnings } from '@holdfast/agent';
+import {
+  failed,
+  notRunning,
+  type Outcome,
+  success,
+  unknownStateWarning,
+  withWarnings,
+} from '@holdfast/agent';
 import { hasServiceCheck, isManaged } from './cluster.ts';
 import { findContainersOnDisk, isActive, listContainers } from './containers.ts';
 import { containerWarnings, describeMember } from './findings.ts';
@@ -134,7 +141,10 @@ async function monitorProcesses(
   await wakeAfter(operation, POLL_MS);
   for (const pid of pids) context.watchProcess?.(pid);
   const message = `the containers cannot be restarted, and their health is unknown: ${error}`;
-  return withWarnings(success, [{ code: 'engine-unavailable', message }]);
+  return withWarnings(success, [
+    { code: 'engine-unavailable', message },
+    unknownStateWarning('the engine does not report the state of the containers'),
+  ]);
 }
 
 /** Containers that the agent did not start may use other data. A failure makes the cluster stop them. */

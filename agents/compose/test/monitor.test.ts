@@ -85,7 +85,7 @@ void t.test('nothing is started by a probe, while unmanaged, or without the volu
 void t.test('the containers return after a restart of the engine', async (t) => {
   const host = await runningHost({ web: WEB });
   host.isEngineHung = true;
-  t.match(await host.monitorFor(60), /^0.*engine-unavailable/);
+  t.match(await host.monitorFor(60), /^0.*engine-unavailable.*monitor-unknown/s);
   host.change('web', { ...CRASHED, exitCode: 0 });
   t.match(await host.monitorFor(20), /^0.*engine-unavailable/);
   host.isEngineHung = false;

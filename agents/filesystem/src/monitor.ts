@@ -9,16 +9,17 @@ import {
   notRunning,
   OCF,
   type Outcome,
-  success,
-  withWarnings,
   resourceFileName,
+  success,
+  UnknownStateError,
+  withWarnings,
 } from '@holdfast/agent';
 import { type Mount, visibleMount } from '@holdfast/base';
 import { findBootMountConflict } from './boot-mounts.ts';
 import { describeSurvivor, findLazyUsers } from './detach.ts';
 import { describeHolders, findHolders } from './holders.ts';
 import { describeMount, removeMountRecord, writeMountRecord } from './mount-record.ts';
-import { readHostMounts } from './mounts.ts';
+import { readHostMounts, requireExit } from './mounts.ts';
 import { findOwnMounts } from './own-mount.ts';
 import { type FilesystemContext, type FilesystemSettings, isMeantReadOnly } from './settings.ts';
 import { findSpaceWarnings } from './space.ts';
@@ -28,6 +29,8 @@ import { describeUsers } from './users.ts';
 const FAILURE_OPTIONS = ['emergency_ro', 'shutdown'];
 
 const WRITE_SCRIPT = 'rm -f "$1" && echo "$2" | dd of="$1" conv=excl,fsync status=none && cat "$1"';
+
+const HOST_LIMIT = /(Cannot |: )fork|Cannot allocate memory|memory exhausted|Too many open files/;
 
 /** Check level 10 also reads the directory, and 20 also writes a file. */
 async function inspectFilesystem(
@@ -134,8 +137,8 @@ async function findReadError(
   { directory, type }: Mount,
 ): Promise<string | undefined> {
   if (context.checkLevel < 10 && type !== 'xfs') return undefined;
-  const result = await context.run(
-    context.checkLevel < 10 ? ['stat', directory] : ['ls', directory],
+  const result = requireExit(
+    await context.run([context.checkLevel < 10 ? 'stat' : 'ls', directory]),
   );
   return result.code === 0 ? undefined : describeFailedCommand(result);
 }
@@ -152,9 +155,11 @@ function countErrors({ system }: FilesystemContext, { type, deviceNumber }: Moun
 async function testWrite(context: FilesystemContext, directory: string): Promise<Outcome> {
   const path = `${directory}/.holdfast-${resourceFileName(context.resource).replaceAll(/[^\w-]/g, '-')}`;
   const text = String(context.now());
-  const result = await context.run(['sh', '-c', WRITE_SCRIPT, 'sh', path, text], {
-    env: { LC_ALL: 'C' },
-  });
+  const result = requireExit(
+    await context.run(['sh', '-c', WRITE_SCRIPT, 'sh', path, text], {
+      env: { LC_ALL: 'C' },
+    }),
+  );
   if (result.code === 0)
     return result.stdout.trim() === text
       ? success
@@ -162,5 +167,9 @@ async function testWrite(context: FilesystemContext, directory: string): Promise
   // A failover would not help, because the filesystem would be just as full on another node.
   if (/No space left|quota exceeded/.test(result.stderr))
     return withWarnings(success, [{ code: 'filesystem-full', message: `${directory} is full` }]);
+  if (HOST_LIMIT.test(result.stderr))
+    throw new UnknownStateError(
+      `cannot test a write to ${directory}: ${describeFailedCommand(result)}`,
+    );
   return failed(`${directory} cannot be written: ${describeFailedCommand(result)}`);
 }

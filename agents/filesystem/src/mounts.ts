@@ -1,8 +1,14 @@
 /** The mount table of a namespace, as the kernel reports it. */
-import type { TimedAgentContext } from '@holdfast/agent';
+import { type Ran, type TimedAgentContext, UnknownStateError } from '@holdfast/agent';
 import { type Mount, readMounts } from '@holdfast/base';
 
 const MOUNTS_FILE = '/proc/self/mountinfo';
+
+/** Throws if the command was killed or not started, which shows nothing about the filesystem. */
+export function requireExit(ran: Ran): Ran {
+  if (ran.failure !== undefined) throw new UnknownStateError(ran.failure);
+  return ran;
+}
 
 /** Rejects if the table is unreadable, because an empty one would mean "stopped". */
 export async function readHostMounts({
@@ -10,7 +16,7 @@ export async function readHostMounts({
 }: Pick<TimedAgentContext, 'files'>): Promise<readonly Mount[]> {
   const text = await files.read(MOUNTS_FILE);
   if (text === undefined)
-    throw new Error(`cannot determine what is mounted: ${MOUNTS_FILE} does not exist`);
+    throw new UnknownStateError(`cannot determine what is mounted: ${MOUNTS_FILE} does not exist`);
   return readMounts(text);
 }
 
@@ -24,7 +30,7 @@ export async function findRealDirectory(
   const directory = given.replace(/(?<=[^/])\/+$/, '');
   const mounts = await readHostMounts(context);
   if (mounts.some((mount) => mount.directory === directory)) return directory;
-  const { code, stdout } = await context.run(['readlink', '-m', directory]);
+  const { code, stdout } = requireExit(await context.run(['readlink', '-m', directory]));
   return code === 0 && stdout.startsWith('/') ? stdout.replace(/\n$/, '') : directory;
 }
 

@@ -17,6 +17,7 @@ import {
   hasDisk,
   isBindMount,
 } from './settings.ts';
+import { requireExit } from './mounts.ts';
 
 /** Returns several mounts if the filesystem was mounted more than once. */
 export async function findOwnMounts(
@@ -126,7 +127,7 @@ async function bindMatcher(
   { device, directory }: FilesystemSettings,
   mounts: readonly Mount[],
 ): Promise<(mount: Mount) => boolean> {
-  const source = (await run(['readlink', '-e', device])).stdout.replace(/\n$/, '');
+  const source = requireExit(await run(['readlink', '-e', device])).stdout.replace(/\n$/, '');
   // The source's filesystem may have been unmounted since the bind mount was created.
   if (source === '') return ({ root }) => root !== '/' && posix.resolve(device).endsWith(root);
   const others = mounts.filter((mount) => !isBelow(directory, mount.directory));

@@ -20,6 +20,25 @@ void t.test('a restart recovers a filesystem that has stopped writing', async (t
   }
 });
 
+void t.test('a read that was killed does not show that the filesystem has failed', async (t) => {
+  const fake = fakeMounts();
+  fake.mount('/dev/drbd0', '/srv/data', 'rw', 'xfs');
+  const killed = { code: undefined, stdout: '', stderr: '', failure: 'stat was killed by SIGKILL' };
+  const run: typeof fake.host.run = (command, options) =>
+    command.join(' ') === 'stat /srv/data'
+      ? Promise.resolve(killed)
+      : fake.host.run(command, options);
+  const asked = {
+    task: 'monitor',
+    resource: 'data',
+    parameters: { ...parameters, CRM_meta_interval: '10000' },
+  };
+  t.match(await agent.perform(asked, { ...fake.host, run }), {
+    code: 0,
+    warnings: [{ code: 'monitor-unknown' }],
+  });
+});
+
 void t.test('a stop waits for a killed process whose I/O is blocked', async (t) => {
   for (const [blockedMs, code] of [
     [45_000, 0],

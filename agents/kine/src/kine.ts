@@ -5,13 +5,14 @@ import {
   monitorServiceProcess,
   OCF,
   type Outcome,
+  resourceFileName,
   type ServiceProcess,
   startServiceProcess,
   stopServiceProcess,
   success,
   type TimedAgentContext,
+  unknownStateWarning,
   withWarnings,
-  resourceFileName,
 } from '@holdfast/agent';
 import { diagnoseDatabase, QUERY_MS } from './database.ts';
 import { callEtcd, type EtcdAnswer, type EtcdTls } from '@holdfast/base/etcd-call';
@@ -176,6 +177,7 @@ async function checkHealth(world: Asked, settings: KineSettings): Promise<Outcom
         harmless: true,
         message: `Kine's health cannot be checked: ${tls.fault}`,
       },
+      unknownStateWarning('no key was read from Kine'),
     ]);
   const health = await readHealthKey(settings, tls.value, HEALTH_LIMIT_MS);
   switch (health.kind) {

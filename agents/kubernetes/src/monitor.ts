@@ -1,5 +1,11 @@
 /** Runs the agent's checks side by side. A problem is a warning, because restarting the agent would repair nothing. */
-import { errorMessage, operationBudgetMs, type Result, type Warning } from '@holdfast/agent';
+import {
+  errorMessage,
+  operationBudgetMs,
+  type Result,
+  unknownStateWarning,
+  type Warning,
+} from '@holdfast/agent';
 import { nextApiScore, readApiHealth, scoreAttribute } from './api-score.ts';
 import { etcdWarnings } from './etcd/check.ts';
 import { certificateWarnings, sharedFileWarnings } from './file-checks.ts';
@@ -40,7 +46,10 @@ export async function runChecks(context: KubernetesContext): Warnings {
       ),
     );
     found.push(await saveMemory(context, memory).then(() => [], asWarnings));
-    return mergeByCode(found.flat());
+    const warnings = mergeByCode(found.flat());
+    return warnings.some(({ code }) => code === 'check-failed')
+      ? [...warnings, unknownStateWarning('a check of Kubernetes could not be completed')]
+      : warnings;
   } finally {
     clearTimeout(timer);
     context.signal.removeEventListener('abort', abort);

@@ -1,5 +1,12 @@
 /** Determines whether the guest is healthy. */
-import { failed, notRunning, type Outcome, success, withWarnings } from '@holdfast/agent';
+import {
+  failed,
+  notRunning,
+  type Outcome,
+  success,
+  unknownStateWarning,
+  withWarnings,
+} from '@holdfast/agent';
 import { shellLine } from '@holdfast/base';
 import { guestLiveChanges, type GuestProblem, virshCommand } from '@holdfast/guest';
 import { findGuest, isAlive, readDefinition, readLiveDomain, type RunningGuest } from './guest.ts';
@@ -17,6 +24,7 @@ export type Health =
 /** QEMU counts as frozen if it leaves a query unanswered for this long. */
 const FROZEN_MS = 20_000;
 const RETRY_MS = 500;
+const FAILED_STATE = /^(paused|shut off|crashed)/;
 const BUSY_STATE =
   /^(in shutdown|paused \((migrating|saving|dumping|.* snapshot|shutting down|starting up|post-copy)\))/;
 
@@ -55,9 +63,12 @@ async function judgeHealth(
     case 'busy':
       return success;
     case 'unknown':
-      return warn(
-        'libvirt-unavailable',
-        `QEMU is running, but libvirt cannot monitor, shut down or migrate the guest; restart libvirtd or virtqemud (${health.reason})`,
+      return withWarnings(
+        warn(
+          'libvirt-unavailable',
+          `QEMU is running, but libvirt cannot monitor, shut down or migrate the guest; restart libvirtd or virtqemud (${health.reason})`,
+        ),
+        [unknownStateWarning('libvirt does not report the state of the guest')],
       );
     case 'paused':
       return warn(
@@ -101,6 +112,7 @@ async function readHealth(operation: Operation, { name }: RunningGuest): Promise
   if (BUSY_STATE.test(state)) return { kind: 'busy', state };
   if (state === 'paused (user)') return { kind: 'paused', resumeWith: 'resume' };
   if (state.startsWith('pmsuspended')) return { kind: 'paused', resumeWith: 'dompmwakeup' };
+  if (!FAILED_STATE.test(state)) return { kind: 'unknown', reason: `unknown state "${state}"` };
   return { kind: 'failed', reason: `the guest is ${state}; see /var/log/libvirt/qemu/${name}.log` };
 }
 

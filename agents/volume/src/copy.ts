@@ -8,6 +8,7 @@ import {
   promoted,
   resourceIdentity,
   success,
+  UnknownStateError,
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
@@ -98,7 +99,10 @@ export async function monitorCopy(
   context: VolumeContext,
   resource: DrbdResource,
 ): Promise<Outcome> {
-  const found = await readSettledStatus(context, resource);
+  // This query has no time limit of its own, so a DRBD that hangs still fails the monitor.
+  const found = await readSettledStatus(context, resource).catch((cause: unknown) => {
+    throw new UnknownStateError(errorMessage(cause));
+  });
   const { state } = (await presence(context).recall()) ?? {};
   if (state === 'left' && found?.role === 'Secondary') return notRunning();
   if (found === undefined && state !== 'without-disk') return monitorAbsentCopy(context, resource);

@@ -230,6 +230,24 @@ testEachVersion(
 );
 
 void t.test(
+  'a status that is not understood fails a probe, but not a recurring monitor',
+  async (t) => {
+    const host = createAgentTestHost({
+      run: ([program]) => (program === 'drbdsetup' ? '[{"name":' : { code: 1 }),
+    });
+    const monitor = (CRM_meta_interval: string) => {
+      const parameters = { drbd_resource: 'r0', CRM_meta_role: 'Promoted', CRM_meta_interval };
+      return agent.perform({ task: 'monitor', resource: 'disk', parameters }, host);
+    };
+    t.match(await monitor('10000'), {
+      code: OCF.promoted,
+      warnings: [{ code: 'monitor-unknown' }],
+    });
+    t.match(await monitor('0'), { code: OCF.error });
+  },
+);
+
+void t.test(
   'stop succeeds if DRBD is not installed, but fails if it cannot be queried',
   async (t) => {
     for (const [errno, code] of [

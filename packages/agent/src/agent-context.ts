@@ -18,6 +18,8 @@ export type Ran = {
   readonly stdout: string;
   readonly stderr: string;
   readonly failure: string | undefined;
+  /** Set if the command could not be started for lack of descriptors, memory or processes. */
+  readonly isOwnLimit?: true;
 };
 
 /** Returns a short reason for a command's failure: the last line of its output, or how it ended. */
@@ -46,7 +48,10 @@ export type ProcessInfo = {
   readonly isZombie: boolean;
 };
 
-/** Read-only access to the operating system. A path that cannot be read gives undefined or an empty list. */
+/**
+ * Read-only access to the operating system. A path that cannot be read gives undefined or an empty list, except that
+ * the synchronous methods throw if this process lacks descriptors or memory.
+ */
 export type HostSystem = {
   /** The PID of the process that runs the agent. */
   readonly pid: number;

@@ -1,5 +1,5 @@
 /** Defines a resource agent and runs its actions on behalf of a runner. */
-import { errorMessage, OCF, formatNeeds } from '@holdfast/base';
+import { formatNeeds, OCF } from '@holdfast/base';
 import { readActionParameters, type Asked } from './agent-request.ts';
 import type { Parametrised } from './check.ts';
 import { findAgentDefinitionFaults } from './definition-faults.ts';
@@ -10,6 +10,7 @@ import type { ParameterSpecs, ParametersOf } from './parameters.ts';
 import { describeValue, fieldOf } from './returned-values.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
 import { clusterAccess, type ClusterAccess } from './cluster-access.ts';
+import { outcomeOfException, rejectingOwnLimits } from './unknown-state.ts';
 
 /** The argument of an action: validated and typed parameters, information from the cluster, and access to the host. */
 export type Context<Specs> = TimedAgentContext &
@@ -159,6 +160,7 @@ async function perform<Specs extends ParameterSpecs>(
     const facts = readOperationFacts(task, meta, asked.parameters['OCF_CHECK_LEVEL']);
     const outcome = await action.run({
       ...withMonotonicClock(world),
+      ...(task === 'monitor' && { run: rejectingOwnLimits(world.run) }),
       ...facts,
       ...{ resource, task, parameters, meta },
       ...clusterAccess({ run: world.run, resource }),
@@ -168,6 +170,6 @@ async function perform<Specs extends ParameterSpecs>(
       `${task} returned ${describeValue(outcome)}; an action must return success, promoted, notRunning() or failed(…)`,
     );
   } catch (cause) {
-    return failed(errorMessage(cause));
+    return outcomeOfException(task, meta, cause);
   }
 }

@@ -5,6 +5,7 @@
 import {
   fail,
   hasErrorCode,
+  isOwnLimitError,
   type LogSeverity,
   ok,
   parseProcessStat,
@@ -138,12 +139,13 @@ function run(
             child.unref();
             end(undefined);
           }, timerDelayMs(timeoutMs));
-    const end = (code: number | undefined): void => {
+    const end = (code: number | undefined, cause?: Error): void => {
       if (timer !== undefined) host.clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
       child.stdout?.destroy();
       child.stderr?.destroy();
-      resolve({ code, stdout: stdout(), stderr: stderr(), failure });
+      const ran = { code, stdout: stdout(), stderr: stderr(), failure };
+      resolve(isOwnLimitError(cause) ? { ...ran, isOwnLimit: true } : ran);
     };
     // Resolve without waiting for the process to exit, so that a command that hangs in the kernel cannot block the
     // caller.
@@ -155,7 +157,7 @@ function run(
     signal?.addEventListener('abort', cancel);
     child.once('error', (cause) => {
       failure ??= `${program} could not be started: ${describeSpawnError(cause)}`;
-      end(undefined);
+      end(undefined, cause);
     });
     child.once('exit', (code, endedBy) => {
       if (code === null) failure ??= `${program} was killed by ${endedBy ?? 'a signal'}`;

@@ -76,6 +76,7 @@ export {
   type Warning,
   withWarnings,
 } from './outcome.ts';
+export { UnknownStateError, unknownStateOutcome, unknownStateWarning } from './unknown-state.ts';
 export {
   describeParameterFault,
   type ParameterFault,

@@ -1,6 +1,7 @@
 /** Reads processes and their relationships from /proc. */
 import { parseProcessStat } from '@holdfast/base';
 import type { HostSystem, ProcessInfo } from './agent-context.ts';
+import { UnknownStateError } from './unknown-state.ts';
 
 export type ProcessId = Pick<ProcessInfo, 'pid' | 'startTime'>;
 
@@ -24,7 +25,7 @@ export function readProcessTable(system: HostSystem): ProcessTable {
     const entry = /^\d+$/.test(name) ? readProcessEntry(system, Number(name)) : undefined;
     if (entry !== undefined) table.set(entry.pid, entry);
   }
-  if (!table.has(system.pid)) throw new Error('cannot list the processes in /proc');
+  if (!table.has(system.pid)) throw new UnknownStateError('cannot list the processes in /proc');
   return table;
 }
 

@@ -5,7 +5,7 @@ import * as fs from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
-import { monotonicNow, wallClockNow } from '@holdfast/base';
+import { isOwnLimitError, monotonicNow, wallClockNow } from '@holdfast/base';
 import { allowSlowConnections } from '@holdfast/base/connections';
 import type { Agent } from './agent.ts';
 import type { FenceAgent } from './fence/agent.ts';
@@ -93,7 +93,9 @@ function processShell(): Shell {
 function unlessUnreadable<Value>(read: () => Value): Value | undefined {
   try {
     return read();
-  } catch {
+  } catch (cause) {
+    // An absent entry in /proc means that a process has exited.
+    if (isOwnLimitError(cause)) throw cause;
     return undefined;
   }
 }

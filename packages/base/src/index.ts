@@ -74,7 +74,13 @@ export { LOG_EVENTS, type LogEvent } from './logging/log-events.ts';
 export type { LogFields } from './logging/log-fields.ts';
 export { type Note, note, type LogSeverity } from './logging/note.ts';
 export { explainOddCharacter, formatCodePoint } from './text/odd-character.ts';
-export { errorMessage, errorStack, hasErrorCode, isMissingFileError } from './errors/text.ts';
+export {
+  errorMessage,
+  errorStack,
+  hasErrorCode,
+  isMissingFileError,
+  isOwnLimitError,
+} from './errors/text.ts';
 export {
   ALERT_EXIT_TEMPORARY,
   handoverAttribute,

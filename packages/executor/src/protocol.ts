@@ -56,6 +56,8 @@ export type OperationResult = {
     | 'no-secrets';
   /** The exit reason from the agent (`ocf-exit-reason:`) or from Holdfast, or an empty string. */
   readonly reason: string;
+  /** Set if the host failed to examine the resource, so that the error shows nothing about its state. */
+  readonly isUnknown?: true;
   readonly output: string;
   /** The last lines that the agent or service printed before a failure, masked. The executor adds them to the reason. */
   readonly lastOutput?: string | undefined;

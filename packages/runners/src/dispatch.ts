@@ -7,9 +7,10 @@ import { runOcfScript } from './ocf/runner.ts';
 import type { AgentRunJournal } from './journal/operation-journal.ts';
 import type { OperationOutput } from './output/operation-output.ts';
 import {
-  agentResultWithoutRun,
-  agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
+  agentNotInstalledResult,
+  agentResultWithoutRun,
+  withLastKnownRole,
 } from './results.ts';
 import { runSbdFenceAgent } from './fence/sbd.ts';
 import { runService } from './systemd/init-scripts.ts';
@@ -135,7 +136,10 @@ export function startAgent(
   if (op.agent.class === 'stonith') return runFenceAgentAsResource(tools, op, context, onEnd);
   tools.watches.begin(context.mark, op);
   const begin = startResourceAgent.bind(undefined, tools, op, context);
-  return beginOrFail(begin, failedOperation, (result) => {
+  return beginOrFail(begin, failedOperation, (raw) => {
+    // A process that has exited is evidence of a failure, even if the monitor cannot confirm it.
+    const isUnknown = raw.isUnknown === true && !tools.watches.hasExit(op.resource);
+    const result = isUnknown ? withLastKnownRole(op, raw) : raw;
     tools.watches.end(context.mark, result);
     onEnd(result);
   });

@@ -1,6 +1,7 @@
 /** Converts a process's exit status into an operation result for the history (C1.6). */
+import { unknownStateOutcome } from '@holdfast/agent';
 import { epochMs, milliseconds, OCF, wallClockNow } from '@holdfast/base';
-import type { OperationResult } from '@holdfast/executor';
+import type { Operation, OperationResult } from '@holdfast/executor';
 import type { ChildEnd } from './process/child.ts';
 import { printableLine } from './output/printable-text.ts';
 
@@ -95,7 +96,7 @@ function outputOf({ how, stdout, stderr }: ChildEnd): string {
 function notStarted(
   errno: string,
   path: string,
-): Pick<OperationResult, 'rc' | 'status' | 'reason'> {
+): Pick<OperationResult, 'rc' | 'status' | 'reason' | 'isUnknown'> {
   const what = 'Child process was unable to execute file';
   if (MAY_NOT.has(errno)) {
     const reason = `${what} ${path}: ${errno}; make it executable (chmod +x)`;
@@ -110,7 +111,17 @@ function notStarted(
     rc: AGENT_RUNNER_EXIT_CODES.error,
     status: 'error',
     reason: `${what} ${path}: ${errno}`,
+    ...(/^E(AGAIN|MFILE|NFILE|NOMEM)$/.test(errno) && { isUnknown: true }),
   };
+}
+
+/** Replaces the failure of a recurring monitor that could not examine its resource. Other operations still fail. */
+export function withLastKnownRole(op: Operation, result: OperationResult): OperationResult {
+  const { code: rc, warnings } = unknownStateOutcome(
+    { task: op.task, interval: `${op.intervalMs}`, role: op.parameters['CRM_meta_role'] },
+    result.reason,
+  );
+  return warnings === undefined ? result : { ...result, rc, status: 'done', reason: '', warnings };
 }
 
 /** Returns the rest of the line after the last `ocf-exit-reason:` in the agent's stderr (C1.5.4). */

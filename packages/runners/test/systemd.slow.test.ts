@@ -1,6 +1,7 @@
 /** Tests the runner against responses that real systemd gives too rarely or too briefly. See also test/system/hosts/units. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { milliseconds } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
 import t, { type Test } from 'tap';
 import { type FakeSystemd, fakeSystemd } from './fake-systemd.ts';
@@ -91,6 +92,22 @@ test('a systemd that executes itself anew makes no service fail', async (t, { sy
   t.match(await run('web', 'start'), { rc: 1 }, 'the start fails because the unit is not running');
   systemd.reexec('show', 100);
   t.match(await run('web', 'monitor'), { rc: 1, reason: /not connected/ });
+});
+
+test('a state that cannot be read is neither a failure nor a stop', async (t, {
+  systemd,
+  h,
+  run,
+}) => {
+  systemd.set('web.service', 'loaded', 'a-later-state');
+  const recurring = { ...h.op('systemd:web', 'monitor'), intervalMs: milliseconds(10_000) };
+  const [monitor, probe, stop] = await Promise.all([
+    h.run(recurring),
+    run('web', 'monitor'),
+    run('web', 'stop'),
+  ]);
+  t.match(monitor, { rc: 0, status: 'done', warnings: [{ code: 'monitor-unknown' }] });
+  t.same([probe.rc, stop.rc], [1, 1]);
 });
 
 test('an operation that waits can be killed, and the next one goes on', async (t, {

@@ -23,3 +23,11 @@ export function hasErrorCode(cause: unknown, code: string): boolean {
 export function isMissingFileError(cause: unknown): boolean {
   return hasErrorCode(cause, 'ENOENT');
 }
+
+/** Returns true if a system call has failed because this process lacks descriptors, memory or processes. */
+export function isOwnLimitError(cause: unknown): boolean {
+  if (['EMFILE', 'ENFILE', 'ENOMEM'].some((code) => hasErrorCode(cause, code))) return true;
+  // From `connect`, this code means that the server's backlog is full.
+  const { syscall = '' } = Object(cause) as { syscall?: string };
+  return hasErrorCode(cause, 'EAGAIN') && syscall.startsWith('spawn');
+}

@@ -106,6 +106,11 @@ export class ResourceWatches {
     return processes.flatMap(({ id, exit }) => (exit === undefined ? id.pid : []));
   }
 
+  hasExit(resource: string): boolean {
+    const processes = [...(this.#watches.get(resource)?.processes.values() ?? [])];
+    return processes.some(({ exit }) => exit !== undefined);
+  }
+
   close(): void {
     this.#watches.clear();
     this.#runs.clear();

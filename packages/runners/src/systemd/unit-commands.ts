@@ -63,7 +63,14 @@ export class SystemdUnitCommands {
   get failure(): OperationResult {
     const query = this.#isKilled ? undefined : this.#failedQuery;
     const result = query === undefined ? unitFailure('the agent was killed') : commandError(query);
-    return { ...result, rc: AGENT_RUNNER_EXIT_CODES.error, status: 'error' };
+    const reason = result.reason || 'the output of systemctl show was not understood';
+    return {
+      ...result,
+      reason,
+      rc: AGENT_RUNNER_EXIT_CODES.error,
+      status: 'error',
+      ...(query && { isUnknown: true }),
+    };
   }
 
   readonly kill = (): void => {

@@ -50,14 +50,17 @@ export const UNIT_NAME = /^(?=.{1,255}$)[\w:.\\-]+(@[\w:.\\@-]+)?\.[a-z]+$/;
 /** Load states that mean that the unit has a file or was deliberately masked (C3.1.7). */
 export const HAS_UNIT_FILE: ReadonlySet<string> = new Set(['loaded', 'masked', 'merged']);
 
+/** Any other state might be one in which the unit has processes, so it must not count as down. */
+const ACTIVE_STATE = /^((in)?active|(de)?activating|reloading|refreshing|failed|maintenance)$/;
+
 const TIME_UNITS_MS: ReadonlyMap<string, number> = new Map(
   Object.entries({ us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 }),
 );
 
-/** Parses the output for one unit. Returns undefined if it lacks the unit's state. */
+/** Parses the output for one unit. Returns undefined if the unit's state is missing or unfamiliar. */
 export function parseUnitProperties(name: string, text: string): UnitProperties | undefined {
   const unit = parseShownProperties(UNIT_PROPERTIES, text);
-  if (unit.LoadState === '' || unit.ActiveState === '') return undefined;
+  if (unit.LoadState === '' || !ACTIVE_STATE.test(unit.ActiveState)) return undefined;
   return UNIT_NAME.test(unit.Id) ? unit : { ...unit, Id: name };
 }
 

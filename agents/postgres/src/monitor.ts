@@ -13,7 +13,7 @@ import {
   hasPromotablePostgresServer,
   POSTGRES_PRIMARY_SCORE,
 } from './election/election.ts';
-import { type PostgresFacts, readPostgresFacts } from './server/facts.ts';
+import type { PostgresFacts, readPostgresFacts } from './server/facts.ts';
 import { tendPostgresStandby } from './replication/follow.ts';
 import { tendHeldPostgres, tendPostgresRestore } from './idle.ts';
 import { publishRunningPostgres, publishStoppedPostgres } from './data/inventory.ts';
@@ -21,12 +21,9 @@ import { type PostgresJob, readPostgresJob } from './data/job.ts';
 import { hasPostgresFile, postgresMarks } from './data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { tendPostgresPrimary } from './primary.ts';
+import { examinePostgresServer } from './server/health.ts';
 import { findPostgresProcesses } from './server/processes.ts';
-import {
-  closePostgresSession,
-  isPostmasterResponsive,
-  type PostgresProcess,
-} from './server/query.ts';
+import { closePostgresSession, type PostgresProcess } from './server/query.ts';
 import { postgresAdoptAttribute } from './election/record.ts';
 import { BLANK_SUFFIX, UNCONFIRMED_SUFFIX } from './data/rejoin-script.ts';
 import { findPostgresServer, readPostgresEnd } from './server/server.ts';
@@ -78,13 +75,7 @@ async function monitorServer(
 ): Promise<Outcome> {
   world.watchProcess?.(server.pid);
   if (server.status !== 'ready') return monitorUnreadyServer(world, server, isProbe);
-  const [isResponsive, first] = await Promise.all([
-    isPostmasterResponsive(world, server),
-    readPostgresFacts(world, server),
-  ]);
-  const hasTimedOut = (read: typeof first): boolean => !read.ok && read.fault.kind === 'timeout';
-  const facts = isResponsive && hasTimedOut(first) ? await readPostgresFacts(world, server) : first;
-  const isHung = !isResponsive || hasTimedOut(facts);
+  const { facts, isHung } = await examinePostgresServer(world, server);
   await warnOnError(world, UNREPORTED, () => rememberPostgres(world, { isHung }));
   if (isHung) return failed('the server does not respond');
   if (facts.ok) notePostgresFlush(world, facts.value.position.location);

@@ -1,5 +1,6 @@
 /** The replication state of a server, read with one query. */
 import { fail, ok, type Result } from '@holdfast/agent';
+import { parseJson } from '@holdfast/base';
 import {
   type PostgresProcess,
   queryOwnPostgres,
@@ -100,8 +101,12 @@ export async function readPostgresFacts(
   server: PostgresProcess,
 ): Promise<Result<PostgresFacts, SessionError>> {
   const answer = await queryOwnPostgres(world, server, OWN_FACTS);
+  if (!answer.ok) return answer;
   // The cast is safe because the query above defines the object's fields.
-  return answer.ok ? ok(factsOf(JSON.parse(answer.value) as OwnAnswer, world.node)) : answer;
+  const own = parseJson(answer.value) as OwnAnswer | undefined;
+  return own === undefined
+    ? fail({ kind: 'error', message: 'the output of psql is not valid JSON' })
+    : ok(factsOf(own, world.node));
 }
 
 function factsOf(own: OwnAnswer, node: string): PostgresFacts {

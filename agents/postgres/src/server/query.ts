@@ -1,6 +1,5 @@
 /** SQL for the local server and for the servers of other nodes. */
 import { constants, readFile, stat } from 'node:fs/promises';
-import { createConnection } from 'node:net';
 import { normalize } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/agent';
 import { writePostgresFile } from '../data/disk.ts';
@@ -24,7 +23,7 @@ export type PostgresProcess = {
 
 type ConnectionWords = Readonly<Record<string, string | number>>;
 
-const RESPONSE_MS = 5000;
+export const RESPONSE_MS = 5000;
 const PSQL = ['--no-psqlrc', '--tuples-only', '--no-align', '--quiet', '--no-password'];
 /** Settings of the role or the database must not break the agent's queries, nor fill the log with them. */
 export const POSTGRES_SESSION_OPTIONS = [
@@ -34,8 +33,6 @@ export const POSTGRES_SESSION_OPTIONS = [
 ]
   .map((setting) => `-c ${setting}`)
   .join(' ');
-/** A request for TLS, which the server answers with one byte before any login. */
-const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
 
 /** Persistent connections, keyed by data directory. */
 const sessions = new Map<string, { readonly pid: number; readonly session: PsqlSession }>();
@@ -126,29 +123,6 @@ export async function queryPostgres(
   const ran = await runAsPostgres(world, command, { timeoutMs: RESPONSE_MS });
   if (ran.code === 0) return ok(ran.stdout.trim());
   return fail(ran.failure ?? describePsqlError(ran.stderr));
-}
-
-/**
- * Returns true if the postmaster accepts new connections, which a query on the persistent connection cannot show.
- * This check needs neither a login nor a free connection slot.
- */
-export function isPostmasterResponsive(
-  { signal }: PostgresWorld,
-  { host, port }: PostgresProcess,
-): Promise<boolean> {
-  const where = host.startsWith('/')
-    ? { path: `${host}/.s.PGSQL.${port}` }
-    : { host, port: Number(port) };
-  return new Promise((resolve) => {
-    const socket = createConnection({ ...where, signal, timeout: RESPONSE_MS });
-    const end = (isResponsive: boolean) => (): void => {
-      resolve(isResponsive);
-      socket.destroy();
-    };
-    socket.on('data', end(true)).on('error', end(false));
-    socket.on('timeout', end(false)).on('close', end(false));
-    socket.write(SSL_REQUEST);
-  });
 }
 
 /** The settings take effect at once, and persist across a restart. */

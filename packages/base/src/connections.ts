@@ -30,3 +30,23 @@ export function connectionOptionsWithin(limitMs: number): {
 export function isLoopbackHost(host: string): boolean {
   return /^((::ffff:)?127(\.\d{1,3}){3}|::1|localhost[46]?(\.localdomain[46]?)?)$/i.test(host);
 }
+
+const BLOCKED: ReadonlyMap<string, string> = new Map([
+  ['ECONNREFUSED', 'connection refused'],
+  ['EHOSTUNREACH', 'no route to host'],
+  ['ENETUNREACH', 'network unreachable'],
+  ['EACCES', 'prohibited'],
+  ['EPERM', 'prohibited'],
+]);
+
+/**
+ * Describes the error code of a test connection if it shows that the port is blocked, and returns undefined otherwise.
+ * Without a listener, a refusal can come from the closed port as well as from a firewall.
+ */
+export function describeBlockedPort(
+  code: string,
+  { hasListener, timeoutMs }: { readonly hasListener: boolean; readonly timeoutMs: number },
+): string | undefined {
+  if (code === 'ETIMEDOUT') return `no response within ${timeoutMs / 1000} s`;
+  return code === 'ECONNREFUSED' && !hasListener ? undefined : BLOCKED.get(code);
+}

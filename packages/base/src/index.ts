@@ -185,6 +185,7 @@ export {
   LIVE_MIGRATION,
   type Need,
   parseNeeds,
+  PREFLIGHT_FAILED,
   UNKNOWN_DIGEST,
 } from './values/agent-needs.ts';
 export {

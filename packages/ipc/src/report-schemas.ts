@@ -92,7 +92,7 @@ const preflight = record({
   resource: text,
   settings: text,
   fingerprint: text,
-  problems: list(record({ code: text, message: text })),
+  problems: list(record({ code: text, message: text, isPartial: optional(flag) })),
   /** The obstacle to a live migration, which does not prevent a failover. */
   migration: optional(text),
   /** 0.6.0 sends the digest of a file that has a basis as `value`. Remove in 0.8.0. */

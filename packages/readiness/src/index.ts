@@ -10,9 +10,9 @@ export { forecastFailover } from './forecast.ts';
 export { suspendedForecast } from './suspended.ts';
 export {
   differingFiles,
+  foundProblems,
   hasPreflightResult,
   hasUnknownFiles,
-  PREFLIGHT_FAILED,
   migrationObstacles,
   preflightDigest,
   startProblems,

@@ -1,5 +1,11 @@
 /** Interprets what the members have found out about their ability to start each resource. */
-import { formatAgentName, LIVE_MIGRATION, sha256, UNKNOWN_DIGEST } from '@holdfast/base';
+import {
+  formatAgentName,
+  LIVE_MIGRATION,
+  PREFLIGHT_FAILED,
+  sha256,
+  UNKNOWN_DIGEST,
+} from '@holdfast/base';
 import type { PreflightRecord, StartRecord } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -10,8 +16,6 @@ import {
 } from '@holdfast/status';
 import type { Obstacle } from './model.ts';
 import type { Move } from './services.ts';
-
-export const PREFLIGHT_FAILED = 'preflight-failed';
 
 /** After one of these problems, a check cannot list all of the resource's files and identities. */
 const ENDS_CHECK: ReadonlySet<string> = new Set([
@@ -55,12 +59,14 @@ export function preflightLookup(
 }
 
 export function hasPreflightResult(record: Pick<PreflightRecord, 'problems'>): boolean {
-  return record.problems.every(({ code }) => code !== PREFLIGHT_FAILED);
+  return record.problems.every(
+    ({ code, isPartial }) => code !== PREFLIGHT_FAILED || isPartial === true,
+  );
 }
 
 /** Returns true if the check has ended early, so that the absence of a file from its record means nothing. */
 function isPartialPreflight({ problems }: Pick<PreflightRecord, 'problems'>): boolean {
-  return problems.some(({ code }) => ENDS_CHECK.has(code));
+  return problems.some(({ code, isPartial }) => ENDS_CHECK.has(code) && isPartial !== true);
 }
 
 type Files = PreflightRecord['files'];
@@ -70,6 +76,13 @@ export function startProblems({
   problems,
 }: Pick<PreflightRecord, 'problems'>): PreflightRecord['problems'] {
   return problems.filter(({ code }) => code !== LIVE_MIGRATION);
+}
+
+/** Like `startProblems`, but without the tests that have no result. */
+export function foundProblems(
+  record: Pick<PreflightRecord, 'problems'>,
+): PreflightRecord['problems'] {
+  return startProblems(record).filter(({ code }) => code !== PREFLIGHT_FAILED);
 }
 
 /** Returns the files that a start needs and that are known to differ, or to exist on only one of the two nodes. */
@@ -117,7 +130,7 @@ export function preflightObstacles(
   const [source, standby] = [lookup(resource, from), lookup(resource, to)];
   if (standby === undefined || !hasPreflightResult(standby)) return [];
   const subject = `${xmlId} on ${to}`;
-  const problems = startProblems(standby)
+  const problems = foundProblems(standby)
     .filter(({ code }) => !isDeclaredHarmless(resource, code))
     .map(({ code, message }) => `${message} (${code})`);
   if (problems.length > 0) {
@@ -169,8 +182,10 @@ export function unprovenStart(lookup: PreflightLookup, move: Move): Obstacle | u
   const { xmlId } = resource;
   const subject = `${xmlId} on ${to}`;
   const [source, standby] = [lookup(resource, from), lookup(resource, to)];
-  if (standby === undefined || !hasPreflightResult(standby)) return notExamined(xmlId, to, standby);
-  if (source !== undefined && !hasPreflightResult(source)) return notExamined(xmlId, from, source);
+  if (standby === undefined || !isExamined(resource, standby))
+    return notExamined(xmlId, to, standby);
+  if (source !== undefined && !isExamined(resource, source))
+    return notExamined(xmlId, from, source);
   const about = { subject, fix: 'crm cluster rehearse' };
   const verb = task === 'start' ? 'started' : 'promoted';
   const start = standby.starts.find((each) => each.task === task);
@@ -196,6 +211,13 @@ export function unprovenStart(lookup: PreflightLookup, move: Move): Obstacle | u
   };
 }
 
+/** A user can accept that single tests have no result, because some limits apply for good. */
+function isExamined(resource: ClusterResource, record: PreflightRecord): boolean {
+  return isDeclaredHarmless(resource, PREFLIGHT_FAILED)
+    ? hasPreflightResult(record)
+    : record.problems.every(({ code }) => code !== PREFLIGHT_FAILED);
+}
+
 function areKnownToDiffer(source: PreflightRecord | undefined, standby: PreflightRecord): boolean {
   if (source === undefined || [source, standby].some(hasUnknownFiles)) return false;
   return source.fingerprint !== standby.fingerprint;
@@ -206,7 +228,9 @@ export function hasUnknownFiles(record: PreflightRecord): boolean {
 }
 
 function notExamined(id: string, node: string, record: PreflightRecord | undefined): Obstacle {
-  const why = record?.problems[0] === undefined ? '' : `: ${record.problems[0].message}`;
+  const problem =
+    record?.problems.find(({ code }) => code === PREFLIGHT_FAILED) ?? record?.problems[0];
+  const why = problem === undefined ? '' : `: ${problem.message}`;
   const text = `${id} has not been examined on ${node}${why}`;
   return {
     code: 'not-examined',

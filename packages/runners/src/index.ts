@@ -25,3 +25,8 @@ export {
 export { findAgentModules, findPackageAgentModules } from './plugins/discovery.ts';
 export { provideAgentLibrary } from './plugins/agent-library.ts';
 export type { TimerLedger, TimerRecord } from './systemd/timers/jobs.ts';
+export {
+  probePorts,
+  type PortProbeRequest,
+  type PortProbeResult,
+} from './preflight/port-probes.ts';

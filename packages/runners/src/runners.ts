@@ -160,7 +160,10 @@ export function createRunners(given: RunnersOptions): Runners {
 
   return {
     ...operationCalls(tools, operations, { life, started }, preflights),
-    runDirectly: (op) => startDirectly(tools, op, ask, started),
+    runDirectly: (op) => {
+      const release = preflights.firewall.listeners.giveWayTo(op);
+      return startDirectly(tools, op, ask, started).finally(release);
+    },
     ...fenceCalls(tools, fences, life),
     preflight: preflights.run,
     callAlert: alerts.call,
@@ -221,8 +224,13 @@ function operationCalls(
         started,
         onOwnTimeout: (timeoutMs) => tools.onOwnTimeout?.(call, timeoutMs),
       };
-      const begin = (onEnd: (result: OperationResult) => void): AgentRun =>
-        startAttended(tools, op, context, onEnd);
+      const begin = (onEnd: (result: OperationResult) => void): AgentRun => {
+        const release = preflights.firewall.listeners.giveWayTo(op);
+        return startAttended(tools, op, context, (result) => {
+          release();
+          onEnd(result);
+        });
+      };
       operations.start(call, begin, tools.secrets.loadWith(located, op.resource, op.parameters));
     },
     kill: (call, isAlone) => {

@@ -109,3 +109,6 @@ export const UNKNOWN_DIGEST = 'unknown';
 
 /** The code of a problem, and the basis of a digest, that concern only a live migration. A failover does not need one. */
 export const LIVE_MIGRATION = 'guest-migration';
+
+/** The code of a preflight test that has neither passed nor failed. */
+export const PREFLIGHT_FAILED = 'preflight-failed';

@@ -18,7 +18,13 @@ import { cibSecretValues } from '@holdfast/cib';
 import type { DrbdGenerationsByResource } from '@holdfast/drbd';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
-import type { Runners, UnitWarning } from '@holdfast/runners';
+import {
+  type PortProbeRequest,
+  type PortProbeResult,
+  probePorts,
+  type Runners,
+  type UnitWarning,
+} from '@holdfast/runners';
 import { readLocalDrbdGenerations } from '../api/status/drbd-facts.ts';
 import type { AlertCaller, RelayedIncident } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
@@ -79,6 +85,7 @@ type Request =
       readonly knowsBasis: true;
     }
   | { readonly method: 'resource.files'; readonly params: Methods['resource.files']['params'] }
+  | { readonly method: 'port.probe'; readonly params: PortProbeRequest }
   | { readonly method: 'node.command'; readonly params: Methods['node.command']['params'] }
   | { readonly method: 'rehearsal'; readonly params: RehearsalCall }
   | { readonly method: 'watchdog'; readonly params: WatchdogCall }
@@ -101,6 +108,7 @@ type Request =
 type Responses = {
   readonly 'resource.preflight': Methods['resource.preflight']['result']['records'];
   readonly 'resource.files': Methods['resource.files']['result'];
+  readonly 'port.probe': readonly PortProbeResult[];
   readonly 'node.command': Methods['node.command']['result'];
   readonly rehearsal: unknown;
   readonly watchdog: unknown;
@@ -121,18 +129,14 @@ type Servers = { readonly [Asked in Request as Asked['method']]: Server<Asked> }
 /** A broken alert fails on every event, so its failure count is sent at most once per interval. */
 const ALERT_REFRESH_EVERY = milliseconds(10_000);
 
-const CLOCK_RESPONSE_MS_MAX = 5000;
+const RESPONSE_MS_MAX = 5000;
 
 export class NodeDiagnostics {
   readonly clocks = new ClockSkew({
     monotonicNow,
     wallClockNow,
     readClock: async (node) => {
-      const read = await this.call(
-        { method: 'clock.read', params: {} },
-        node,
-        CLOCK_RESPONSE_MS_MAX,
-      );
+      const read = await this.call({ method: 'clock.read', params: {} }, node, RESPONSE_MS_MAX);
       return read.ok ? read.value : undefined;
     },
   });
@@ -155,7 +159,9 @@ export class NodeDiagnostics {
   constructor(driver: Driver) {
     this.#driver = driver;
     this.certificates = new CertificateReports(driver);
-    this.preflight = new PreflightWatch(driver);
+    this.preflight = new PreflightWatch(driver, (node, params) =>
+      this.call({ method: 'port.probe', params }, node, RESPONSE_MS_MAX),
+    );
     this.unlisted = new UnlistedDaemons(driver);
     this.volumes = openVolumes(driver);
     this.#warnings = openResourceWarningPublisher(driver, this.volumes.watch);
@@ -221,6 +227,7 @@ export class NodeDiagnostics {
       return ok(await this.preflight.examine(params.resources));
     },
     'resource.files': async ({ params }) => ok(await this.preflight.listFiles(params.resources)),
+    'port.probe': async ({ params }) => ok(await probePorts(params)),
     'node.command': ({ params }) => this.#commands.serve(params),
     'drbd.generations': async ({ params }) => ok(await readLocalDrbdGenerations(params.resources)),
     // Secrets are masked here because only this node has access to its secret files.

@@ -1,12 +1,7 @@
 /** Runs the preflight checks that are due on this node, one at a time, and keeps their results. */
-import { errorMessage, UNKNOWN_DIGEST } from '@holdfast/base';
+import { errorMessage, type NodeName, PREFLIGHT_FAILED, UNKNOWN_DIGEST } from '@holdfast/base';
 import type { PreflightFindings, PreflightRecord } from '@holdfast/ipc';
-import {
-  hasPreflightResult,
-  preflightDigest,
-  PREFLIGHT_FAILED,
-  startProblems,
-} from '@holdfast/readiness';
+import { foundProblems, hasPreflightResult, preflightDigest } from '@holdfast/readiness';
 import type { PreflightRequest } from '@holdfast/runners';
 import { StartLog } from './starts.ts';
 import type { PreflightTarget } from './targets.ts';
@@ -14,7 +9,7 @@ import type { PreflightTarget } from './targets.ts';
 export type ExaminerDrivers = {
   readonly self: string;
   readonly now: () => number;
-  readonly preflight: (request: PreflightRequest) => Promise<PreflightFindings>;
+  readonly preflight: (request: PreflightRequest, peer?: NodeName) => Promise<PreflightFindings>;
   /** Returns the other nodes' records of a resource. */
   readonly peerRecords: (resource: string) => readonly PreflightRecord[];
 };
@@ -74,7 +69,10 @@ export class Examiner {
         target.request !== undefined &&
         (isRequested(target.resource) || this.#isDue(target, periodMs))
       )
-        await this.#examine(target, target.request);
+        await this.#examine(target, {
+          ...target.request,
+          isRequested: isRequested(target.resource),
+        });
     }
   }
 
@@ -108,7 +106,7 @@ export class Examiner {
     const trigger = triggerOf(target, learned);
     const needsFollowUp =
       request.isActive && target.isManaged && trigger !== this.#examined.get(resource)?.trigger;
-    const findings = await preflight({ ...request, learned }).catch(
+    const findings = await preflight({ ...request, learned }, target.peer).catch(
       (cause: unknown): PreflightFindings => ({
         problems: [{ code: PREFLIGHT_FAILED, message: errorMessage(cause) }],
         unknown: [],
@@ -127,8 +125,7 @@ export class Examiner {
         fingerprint,
         peerFingerprints: [...new Set(peerRecords(resource).map((each) => each.fingerprint))],
       });
-    if (hasPreflightResult(findings) && startProblems(findings).length > 0)
-      this.starts.onProblem(resource);
+    if (foundProblems(findings).length > 0) this.starts.onProblem(resource);
     const starts = this.starts.of(resource);
     const record = { node, resource, settings, fingerprint, ...findings, starts };
     this.#examined.set(resource, { record, trigger, needsFollowUp, at, tookMs: now() - at });
@@ -137,12 +134,14 @@ export class Examiner {
 
 /** Changes with the parameters and the learned facts, and with every start, stop, failure and cleanup. */
 function triggerOf(
-  { settings, history, isManaged }: PreflightTarget,
+  { settings, history, isManaged, peer, request }: PreflightTarget,
   learned: readonly string[],
 ): string {
   return [
     settings,
     isManaged,
+    peer,
+    request?.acceptsBlockedPorts,
     ...learned,
     ...history.map(({ callId, rc }) => `${callId}:${rc}`),
   ].join();

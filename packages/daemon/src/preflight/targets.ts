@@ -1,11 +1,13 @@
 /** Selects the primitives that this node examines. */
-import type { EpochMs } from '@holdfast/base';
+import { type EpochMs, type NodeName, nodeName, PREFLIGHT_FAILED } from '@holdfast/base';
 import type { Cib, HistoryEntry } from '@holdfast/cib';
+import type { PreflightRecord } from '@holdfast/ipc';
 import { preflightSettings } from '@holdfast/readiness';
 import type { PreflightRequest } from '@holdfast/runners';
 import {
   type Cluster,
   type ClusterResource,
+  isDeclaredHarmless,
   metaList,
   needsFailover,
   primitivesOf,
@@ -19,6 +21,10 @@ export type PreflightTarget = {
   /** If false, the agent is called only on request. */
   readonly isManaged: boolean;
   readonly history: readonly HistoryEntry[];
+  /** Another node that runs the resource. Unset if the resource is unmanaged, and so may be started by hand. */
+  readonly peer?: NodeName | undefined;
+  /** Set if there are too many primitives for this one to be examined. */
+  readonly isBeyondLimit?: boolean;
   /** Undefined while the agent must not be called, because the resource is stopped or not probed here. */
   readonly request: PreflightRequest | undefined;
 };
@@ -44,7 +50,6 @@ export function preflightTargets(
   // A clone is represented by its instance on this node, if it has one.
   const chosen = [...new Map([...parts, ...active].map((part) => [part.xmlId, part])).values()]
     .sort((a, b) => Number(needsFailover(b)) - Number(needsFailover(a)))
-    .slice(0, TARGETS_MAX)
     .flatMap((part) => {
       const { primitive } = part;
       if (primitive === undefined) return [];
@@ -60,7 +65,8 @@ export function preflightTargets(
       return { part, local: { op, isActive, isWanted } };
     });
   const resources = chosen.map(({ local }) => local);
-  return chosen.map(({ part, local }) => {
+  const peers = activePeers(parts, self);
+  return chosen.map(({ part, local }, index) => {
     const history = histories.find(({ resource }) => resource === local.op.resource)?.ops ?? [];
     const mayRun = history.length > 0 && needsFailover(part);
     const request = {
@@ -68,16 +74,47 @@ export function preflightTargets(
       resources,
       sharedFiles: metaList(part, 'shared-files'),
       localFiles: metaList(part, 'local-files'),
+      acceptsBlockedPorts: isDeclaredHarmless(part, 'port-blocked'),
     };
+    const isManaged = part.isManaged && cluster.nodeByName.get(self.name)?.isMaintenance !== true;
     return {
       resource: part.xmlId,
       settings: preflightSettings(cluster, part, self.name),
       history,
-      isManaged: part.isManaged && cluster.nodeByName.get(self.name)?.isMaintenance !== true,
-      request: mayRun ? request : undefined,
+      isManaged,
+      peer: isManaged ? peers.get(part.xmlId) : undefined,
+      isBeyondLimit: mayRun && index >= TARGETS_MAX,
+      request: mayRun && index < TARGETS_MAX ? request : undefined,
       fileRequest: { ...request, listsFiles: true },
     };
   });
+}
+
+export function omittedRecords(
+  targets: readonly PreflightTarget[],
+  node: string,
+): readonly PreflightRecord[] {
+  const problems = [
+    { code: PREFLIGHT_FAILED, message: `only ${TARGETS_MAX} primitives are examined` },
+  ];
+  const empty = { node, fingerprint: '', problems, unknown: [], files: [], starts: [] };
+  return targets
+    .filter(({ isBeyondLimit }) => isBeyondLimit === true)
+    .map(({ resource, settings }) => ({ ...empty, resource, settings }));
+}
+
+/** Returns another node on which each primitive runs. */
+function activePeers(
+  parts: readonly ClusterResource[],
+  self: LocalNode,
+): ReadonlyMap<string, NodeName> {
+  return new Map(
+    parts.flatMap(({ xmlId, active }) =>
+      active
+        .filter(({ name, isOnline, isUnclean }) => name !== self.name && isOnline && !isUnclean)
+        .map(({ name }) => [xmlId, nodeName(name)] as const),
+    ),
+  );
 }
 
 /** Names a node to which the resource could migrate from here, so that the connection can be examined. */

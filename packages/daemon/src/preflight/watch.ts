@@ -17,9 +17,10 @@ import type { DaemonLog } from '../process/log.ts';
 import { readAdvisoryRecord, STARTS_FILE } from '../storage/load-state.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { Examiner } from './examiner.ts';
+import { preflightPeer, type ProbeFromMember } from './peer.ts';
 import { rebootProblems } from './reboot-checks.ts';
 import { preflightRecordsIn, preflightReport } from './report.ts';
-import { preflightTargets } from './targets.ts';
+import { omittedRecords, preflightTargets } from './targets.ts';
 import { listLocalFiles, type LocalFileList } from './file-list.ts';
 
 export type PreflightDriver = MemberReportPublisher & {
@@ -41,6 +42,8 @@ export class PreflightWatch {
   readonly #examiner: Examiner;
   /** The last records of each other node. They are still needed when that node has just failed. */
   readonly #peers = new Map<string, readonly PreflightRecord[]>();
+  /** The records of the primitives beyond the limit, which are not published. */
+  #omitted: readonly PreflightRecord[] = [];
   #saved: string;
   #sources: readonly unknown[] = [];
   /** The time of the earliest change that no round has seen. */
@@ -49,7 +52,7 @@ export class PreflightWatch {
   #rounds = Promise.resolve();
   #isClosed = false;
 
-  constructor(driver: PreflightDriver) {
+  constructor(driver: PreflightDriver, probe: ProbeFromMember) {
     const { confFile, disk, runners } = driver.parts;
     const { name: self } = confFile.configured.self;
     this.#driver = driver;
@@ -58,7 +61,8 @@ export class PreflightWatch {
       {
         self,
         now: monotonicNow,
-        preflight: (request) => runners.preflight(request),
+        preflight: (request, peer) =>
+          runners.preflight({ ...request, peer: peer && preflightPeer(peer, probe) }),
         peerRecords: (id) => this.#peerRecords.filter(({ resource }) => resource === id),
       },
       parseReport('starts', this.#saved)?.entries ?? [],
@@ -92,7 +96,9 @@ export class PreflightWatch {
   async examine(resources: readonly string[] | undefined): Promise<readonly PreflightRecord[]> {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
-    return this.#examiner.records.filter(({ resource }) => isRequested(resource));
+    return [...this.#examiner.records, ...this.#omitted].filter(({ resource }) =>
+      isRequested(resource),
+    );
   }
 
   /** Lists the files of these resources, or of all. */
@@ -153,6 +159,7 @@ export class PreflightWatch {
     for (const [name, report] of readMemberReports(node, 'preflight'))
       if (name !== self.name) this.#peers.set(name, preflightRecordsIn(report, name));
     const targets = preflightTargets(cibSnapshot(node.controller), self, wallClockNow());
+    this.#omitted = omittedRecords(targets, self.name);
     const mayContinue = (): boolean => {
       if (!this.#isIdle()) this.#changedAt ??= monotonicNow();
       return !this.#isClosed && (isUrgent || this.#changedAt === undefined);

@@ -28,8 +28,11 @@ export const startRecord = record({
 export type StartRecord = ValueOf<typeof startRecord>;
 
 const findings = {
-  /** The reasons to expect that a start would fail. The code `preflight-failed` means that there is no result. */
-  problems: list(record({ code: text, message: text })),
+  /**
+   * The reasons to expect that a start would fail. The code `preflight-failed` means that there is no result or, with
+   * `isPartial`, that one test has none.
+   */
+  problems: list(record({ code: text, message: text, isPartial: optional(flag) })),
   /** What could not be examined, such as a file on a volume that is not mounted. */
   unknown: texts,
   /**

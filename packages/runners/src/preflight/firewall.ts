@@ -1,101 +1,224 @@
-/** Determines whether nftables rejects every new connection to a port. A rule that is not understood may accept it. */
+/**
+ * Tests this node's firewall with a connection from the node that runs the service.
+ *
+ * That node is not a client, and it connects to this node's own address instead of the floating one. Rules for certain
+ * clients or for the floating address may reject it on both nodes. A failed connection is therefore a problem only if
+ * the same connection in the opposite direction gets through.
+ */
+import { randomUUID } from 'node:crypto';
+import { isIP, isIPv4 } from 'node:net';
+import { describeBlockedPort } from '@holdfast/base/connections';
+import type { Inspection } from './inspection.ts';
+import { isWildcard, ownAddresses, ownAddressNear, SHARED_UDP_PORTS } from './network.ts';
+import {
+  CONNECTED,
+  listenOnPort,
+  PortListeners,
+  probePort,
+  type PortProbeResult,
+  PROBE_MS,
+} from './port-probes.ts';
+import { floatingAddresses } from './provided.ts';
+import type { PreflightPeer } from './request.ts';
 import type { Endpoint } from './sockets.ts';
 
-type Match = {
-  readonly op: string;
-  readonly left: Partial<Record<'payload' | 'meta' | 'ct', Readonly<Record<string, string>>>>;
-  readonly right: unknown;
-};
-type Statement = Partial<Record<'jump' | 'goto', { readonly target: string }>> & {
-  readonly match?: Match;
-  readonly xt?: { readonly name?: string } | null;
-};
-type InTable = { readonly family: string; readonly table: string };
-type Chain = InTable & { readonly name: string; readonly hook?: string; readonly policy?: string };
-type Rule = InTable & { readonly chain: string; readonly expr: readonly Statement[] };
-type Entry = { readonly chain?: Chain; readonly rule?: Rule };
-type Packet = Endpoint & { readonly rules: readonly Rule[] };
-type Verdict = 'accept' | 'drop' | 'return';
+/** `instance` identifies a running server that is to get only one test connection, because it may count them as errors. */
+export type OfferedPort = Endpoint & { readonly instance?: number };
 
-const UNDERSTOOD = /^(match|counter|log|accept|drop|reject|return|jump|goto)$/;
+/** `address` is this node's own address. */
+type Target = OfferedPort & { readonly isOnAllAddresses: boolean };
 
-/** Returns the chain that blocks the port for IPv4, given the output of `nft --json list ruleset`. */
-export function blockingChain(ruleset: string, endpoint: Endpoint): string | undefined {
-  const nftables = parseRuleset(ruleset);
-  const found = nftables
-    .flatMap(({ chain }) =>
-      chain?.hook === 'input' && /^(ip|inet)$/.test(chain.family) ? chain : [],
-    )
-    .find(({ family, table, name, policy }) => {
-      const rules = nftables.flatMap(({ rule }) =>
-        rule?.family === family && rule.table === table ? rule : [],
-      );
-      return (traverse(name, { ...endpoint, rules }) ?? policy) === 'drop';
+/**
+ * `excluded` means that the connection fails in both directions, and `unreachable` that the opposite direction cannot
+ * be tested. After `interrupted`, the previous result still applies.
+ */
+type Verdict =
+  | { readonly kind: 'open' }
+  | {
+      readonly kind: 'blocked' | 'excluded' | 'unreachable' | 'interrupted' | 'skipped';
+      readonly why: string;
+    };
+
+type Verdicts = ReadonlyMap<string, Verdict>;
+
+const ADVICE =
+  '; open the port or, if only clients may use it, add port-blocked to harmless-warnings';
+
+export class FirewallTests {
+  readonly listeners = new PortListeners();
+  readonly #last = new Map<string, Verdicts>();
+
+  async run(inspection: Inspection): Promise<void> {
+    const { op, resources, isRequested } = inspection.request;
+    for (const id of this.#last.keys())
+      if (resources.every((each) => each.op.resource !== id)) this.#last.delete(id);
+    const targets = targetsOf(inspection);
+    const last = this.#last.get(op.resource) ?? new Map<string, Verdict>();
+    const wasOpen = (target: Target): boolean => last.get(keyOf(target))?.kind === 'open';
+    const isDue = (target: Target): boolean =>
+      target.instance === undefined || isRequested === true;
+    const verdicts = new Map(last);
+    // The listener of an open port need not wait for the timeout of a blocked one.
+    for (const batch of [
+      targets.filter(wasOpen).filter(isDue),
+      targets.filter((each) => !wasOpen(each)),
+    ])
+      for (const [key, verdict] of await this.#test(inspection, batch, last))
+        if (
+          verdict.kind !== 'interrupted' ||
+          !last.has(key) ||
+          last.get(key)?.kind === 'interrupted'
+        )
+          verdicts.set(key, verdict);
+    const keys = targets.map(keyOf);
+    const current = new Map([...verdicts].filter(([key]) => keys.includes(key)));
+    this.#last.set(op.resource, current);
+    report(inspection, targets, current);
+  }
+
+  async #test(
+    inspection: Inspection,
+    targets: readonly Target[],
+    last: Verdicts,
+  ): Promise<Verdicts> {
+    const { peer } = inspection.request;
+    if (peer === undefined || targets.length === 0) return new Map();
+    const probed = await this.#probe(inspection, peer, targets);
+    const verdicts = probed.map(async ([target, result]) => {
+      const key = keyOf(target);
+      return [
+        key,
+        'kind' in result ? result : await judge(peer, target, result, last.get(key)),
+      ] as const;
     });
-  return found && `${found.family} ${found.table} ${found.name}`;
+    return new Map(await Promise.all(verdicts));
+  }
+
+  /** A running instance is its own listener. Otherwise, a port that is in use is left alone: it may activate a unit. */
+  async #probe(
+    { request, host }: Inspection,
+    peer: PreflightPeer,
+    targets: readonly Target[],
+  ): Promise<readonly (readonly [Target, PortProbeResult | Verdict])[]> {
+    const [token, done, { signal: wanted }] = [randomUUID(), new AbortController(), this.listeners];
+    const close = (): void => {
+      done.abort();
+    };
+    for (const signal of [wanted, host.signal])
+      signal.addEventListener('abort', close, { signal: done.signal });
+    if (wanted.aborted || host.signal.aborted) close();
+    try {
+      const errors = await Promise.all(
+        targets.map(async (each) =>
+          request.isActive ? undefined : listenOnPort(each, token, done.signal),
+        ),
+      );
+      const ready = targets.filter((_, index) => errors[index] === undefined);
+      const floating = floatingAddresses(request);
+      const answer =
+        ready.length === 0 ? [] : await peer.probePorts({ targets: ready, token, floating });
+      return targets.map((target, index) => {
+        if (done.signal.aborted)
+          return [target, { kind: 'interrupted', why: 'an operation was running' }];
+        const error = errors[index];
+        if (error !== undefined) return [target, listenVerdict(error)];
+        return [
+          target,
+          'kind' in answer ? answer : (answer[ready.indexOf(target)] ?? { code: 'UNKNOWN' }),
+        ];
+      });
+    } finally {
+      close();
+    }
+  }
 }
 
-/** The output of a large rule set is cut off. */
-function parseRuleset(json: string): readonly Entry[] {
-  try {
-    return (JSON.parse(json) as { nftables: readonly Entry[] }).nftables;
-  } catch {
+function listenVerdict(code: string): Verdict {
+  return code === 'EADDRINUSE'
+    ? { kind: 'skipped', why: 'the port is in use' }
+    : { kind: 'interrupted', why: `cannot listen on it (${code})` };
+}
+
+function keyOf({ protocol, address, port, instance = 0 }: Target): string {
+  return `${protocol} ${address} ${port} ${instance}`;
+}
+
+function targetsOf(inspection: Inspection): readonly Target[] {
+  const { request, offered } = inspection;
+  if (offered.length === 0) return [];
+  if (request.resources.some(({ op }) => /portblock|firewall|tables/.test(op.agent.type))) {
+    inspection.unknown.add('the firewall, because a resource may change its rules');
     return [];
   }
+  const floating = floatingAddresses(request);
+  const targets = offered
+    .filter(
+      ({ protocol, port }) =>
+        protocol === 'tcp' || !(request.isActive || SHARED_UDP_PORTS.includes(port)),
+    )
+    .flatMap((each) =>
+      testedAddresses(each.address, floating).map((address) => ({
+        ...each,
+        address,
+        isOnAllAddresses: isWildcard(each.address),
+      })),
+    );
+  return [...new Map(targets.map((each) => [keyOf(each), each])).values()];
 }
 
-/** The kernel rejects a rule set with a loop. */
-function traverse(name: string, packet: Packet): Verdict | undefined {
-  for (const { expr } of packet.rules.filter(({ chain }) => chain === name)) {
-    const results = expr.map((statement) => applies(statement, packet));
-    if (results.includes(false)) continue;
-    const verdict = verdictOf(expr.at(-1) ?? {}, packet);
-    if (verdict === undefined) continue;
-    if (!results.includes(undefined)) return verdict === 'return' ? undefined : verdict;
-    if (verdict !== 'drop') return 'accept';
-  }
-  return undefined;
-}
-
-function verdictOf(last: Statement, packet: Packet): Verdict | undefined {
-  if (last.jump !== undefined) return traverse(last.jump.target, packet);
-  if (last.goto !== undefined) return traverse(last.goto.target, packet) ?? 'return';
-  const [kind = ''] = Object.keys(last);
-  if (kind === 'drop' || kind === 'reject' || last.xt?.name === 'REJECT') return 'drop';
-  if (kind === 'return') return kind;
-  return /^(accept|vmap|queue)$/.test(kind) ? 'accept' : undefined;
-}
-
-/** Returns undefined if the result depends on the client or is not known. */
-function applies(statement: Statement, packet: Packet): boolean | undefined {
-  const { match, xt } = statement;
-  if (match === undefined)
-    return UNDERSTOOD.test(Object.keys(statement).join()) || xt?.name === 'REJECT' || undefined;
-  const field = Object.values({ ...match.left.payload, ...match.left.meta, ...match.left.ct }).join(
-    ' ',
+/** Returns this node's addresses in the subnets of the floating ones or, if it has none there, its first address. */
+function testedAddresses(bound: string, floating: readonly string[]): readonly string[] {
+  const isServed = (ip: string): boolean => bound === '::' || isIP(ip) === isIP(bound);
+  const near = (isWildcard(bound) ? floating.filter(isServed) : [bound]).flatMap(
+    (ip) => ownAddressNear(ip, floating) ?? [],
   );
-  if (/^(tcp|udp|icmp|icmpv6|ip6) /.test(field) && !field.startsWith(packet.protocol)) return false;
-  const isEqual = equals(field, match.right, packet);
-  if (isEqual === undefined || !/^(==|!=|in)$/.test(match.op)) return undefined;
-  return isEqual !== (match.op === '!=');
+  if (near.length > 0) return near;
+  return ownAddresses()
+    .filter((ip) => isIPv4(ip) && isServed(ip) && !floating.includes(ip))
+    .slice(0, 1);
 }
 
-function equals(
-  field: string,
-  right: unknown,
-  { port, protocol, address }: Packet,
-): boolean | undefined {
-  if (typeof right === 'string' && right.startsWith('@')) return undefined;
-  if (field.endsWith(' dport')) return contains(right, port);
-  if (field === 'l4proto' || field === 'ip protocol') return contains(right, protocol);
-  if (field === 'ip daddr') return contains(right, address) || undefined;
-  if (field === 'state') return contains(right, 'new');
-  return field.startsWith('iif') && right === 'lo' ? false : undefined;
+async function judge(
+  peer: PreflightPeer,
+  target: Target,
+  { code, source }: PortProbeResult,
+  last: Verdict | undefined,
+): Promise<Verdict> {
+  if (code === CONNECTED) return { kind: 'open' };
+  const reason = describeBlockedPort(code, { hasListener: true, timeoutMs: PROBE_MS });
+  if (reason === undefined)
+    return { kind: 'interrupted', why: `${peer.name} could not connect (${code})` };
+  const why = `${peer.name} cannot reach it at ${target.address} (${reason})`;
+  // The real server gets one connection for as long as the problem lasts.
+  if (last?.kind === 'blocked') return { kind: 'blocked', why };
+  // A real UDP server does not answer a test.
+  if (source === undefined || target.protocol === 'udp') return { kind: 'unreachable', why };
+  const control = await probePort({ ...target, address: source });
+  // A server that is bound to the floating address leaves the port closed on the node's own one.
+  const isClosed = !target.isOnAllAddresses && control === 'ECONNREFUSED' && code !== control;
+  return { kind: control === CONNECTED || isClosed ? 'blocked' : 'excluded', why };
 }
 
-function contains(set: unknown, value: number | string): boolean {
-  if (typeof set !== 'object' || set === null) return set === value;
-  if (!('range' in set)) return Object.values(set).some((each) => contains(each, value));
-  const [from, to] = set.range as [number, number];
-  return Number(value) >= from && Number(value) <= to;
+function report(inspection: Inspection, targets: readonly Target[], verdicts: Verdicts): void {
+  const { acceptsBlockedPorts = false, isActive } = inspection.request;
+  const hasOpenPort = [...verdicts.values()].some(({ kind }) => kind === 'open');
+  for (const target of targets) {
+    const verdict = verdicts.get(keyOf(target));
+    if (verdict?.kind === 'open' || (verdict === undefined && isActive)) continue;
+    const { kind, why } = verdict ?? { kind: 'skipped', why: 'no other node could connect to it' };
+    const port = `${target.protocol.toUpperCase()} port ${target.port}`;
+    // Servers have ports for their own administration, which are rightly closed everywhere.
+    const isExpected =
+      kind === 'skipped' || acceptsBlockedPorts || (kind === 'excluded' && hasOpenPort);
+    if (kind === 'blocked')
+      inspection.problem(
+        'port-blocked',
+        `the firewall blocks ${port}, which is open on the other node: ${why}`,
+      );
+    else if (isExpected) inspection.unknown.add(`the firewall for ${port}: ${why}`);
+    else
+      inspection.cannotTell(
+        `clients may not reach ${port}: ${why}${kind === 'interrupted' ? '' : ADVICE}`,
+      );
+  }
 }

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent';
 import { isBelow, type Mount, readMounts } from '@holdfast/base';
 import { readDigest, readText, shortDigest } from './contents.ts';
+import type { OfferedPort } from './firewall.ts';
 import type { Launch } from './launch.ts';
 import { type FoundPath, HostPaths } from './paths.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
@@ -30,7 +31,12 @@ export class Inspection {
   /** The circumstances of the commands that an agent runs. */
   readonly asAgent: Launch;
   readonly problems: Problem[] = [];
+  /** What no check can see beforehand. This does not count against readiness. */
   unknown = new Set<string>();
+  /** What should have been examined, but could not be. */
+  readonly gaps = new Set<string>();
+  /** The ports that clients use. */
+  readonly offered: OfferedPort[] = [];
   files = new Map<string, PreflightFindings['files'][number]>();
   /** The configuration files, environment files, certificates and keys that have been found. */
   readonly settings = new Set<string>();
@@ -69,6 +75,11 @@ export class Inspection {
 
   problem(code: string, message: string): void {
     (this.#trial ?? this.problems).push({ code, message });
+  }
+
+  /** Reports a test that has neither passed nor failed. The other results still count. */
+  cannotTell(message: string): void {
+    this.gaps.add(message);
   }
 
   /** Returns the file, or records why it is unavailable. `what` is a noun such as `program`. */

@@ -2,13 +2,12 @@
  * Describes a running instance as facts, and checks the facts of another node. A fact is a kind and its values,
  * separated by spaces. Unknown kinds are ignored, because a newer release may have written them.
  */
-import { isIPv4 } from 'node:net';
 import { basename, dirname } from 'node:path';
 import { isBelow } from '@holdfast/base';
 import { isLoopbackAddress } from '@holdfast/base/addresses';
 import { checkId } from './accounts.ts';
 import { checkDirectory, checkFile } from './files.ts';
-import { blockingChain } from './firewall.ts';
+import type { OfferedPort } from './firewall.ts';
 import type { Inspection } from './inspection.ts';
 import type { Instance } from './instance.ts';
 import { checkLocalAddress, checkPort, isWildcard, ownAddresses } from './network.ts';
@@ -32,17 +31,17 @@ export async function describeInstance(
   inspection: Inspection,
   instance: Instance,
 ): Promise<readonly string[]> {
-  const endpoints = instance.endpoints
-    .filter(
-      ({ port }) =>
-        !inspection.inheritsSockets &&
-        (port < EPHEMERAL_PORTS_FROM || mentions(inspection, `${port}`)),
-    )
-    .slice(0, FACTS_PER_KIND_MAX);
-  await guessReachability(inspection, endpoints);
-  const ports = endpoints.map(
-    ({ protocol, address, port }) =>
-      `${protocol} ${address} ${port}${mentions(inspection, `${port}`) ? ' configured' : ''}`,
+  const fixed = instance.endpoints.filter(
+    ({ port }) => port < EPHEMERAL_PORTS_FROM || mentions(inspection, `${port}`),
+  );
+  for (const each of fixed) offerPort(inspection, { ...each, instance: instance.pid });
+  // If systemd listens for the service, it may have the ports on the other nodes too.
+  const { inheritsSockets } = inspection;
+  if (!inheritsSockets) await guessPrivilege(inspection, fixed);
+  const ports = fixed.map(({ protocol, address, port }) =>
+    inheritsSockets
+      ? `offers ${protocol} ${address} ${port}`
+      : `${protocol} ${address} ${port}${mentions(inspection, `${port}`) ? ' configured' : ''}`,
   );
   const accounts = ((await inspection.text('/etc/passwd')) ?? '')
     .split('\n')
@@ -119,12 +118,19 @@ export async function checkLearned(
     if (kind === 'tcp' || kind === 'udp') {
       const endpoint = { protocol: kind, address: first, port: Number(second) } as const;
       endpoints.push(endpoint);
+      offerPort(inspection, endpoint);
       await checkEndpoint(inspection, endpoint, third === 'configured');
-    } else if (kind === 'user') await checkUser(inspection, first, Number(second), third);
+    } else if (kind === 'offers')
+      offerPort(inspection, {
+        protocol: first === 'udp' ? 'udp' : 'tcp',
+        address: second,
+        port: Number(third),
+      });
+    else if (kind === 'user') await checkUser(inspection, first, Number(second), third);
     else if (kind === 'host') await checkHostName(inspection, first);
     else await checkPath(inspection, kind, first);
   }
-  await guessReachability(inspection, endpoints);
+  await guessPrivilege(inspection, endpoints);
 }
 
 async function checkPath(inspection: Inspection, kind: string, path: string): Promise<void> {
@@ -194,60 +200,18 @@ async function checkHostName(inspection: Inspection, name: string): Promise<void
     );
 }
 
-async function guessReachability(
+async function guessPrivilege(
   inspection: Inspection,
   endpoints: readonly Endpoint[],
 ): Promise<void> {
   const lowest = Math.min(...endpoints.map(({ port }) => port));
   if (lowest < 1024)
     await inspection.guess('privileged port', () => checkPrivilege(inspection, lowest));
-  const offered = endpoints.filter(({ address }) => isForClients(inspection, address));
-  if (offered.length === 0) return;
-  const ruleset = await readRuleset(inspection);
-  const floating = inspection.request.resources
-    .flatMap(({ op }) => op.parameters['ip'] ?? [])
-    .slice(0, 4);
-  const targets = offered.flatMap((each) =>
-    isWildcard(each.address) && floating.length > 0
-      ? floating.map((address) => ({ ...each, address }))
-      : each,
-  );
-  for (const endpoint of targets)
-    await inspection.guess(`open ${endpoint.protocol} ${endpoint.address} ${endpoint.port}`, () => {
-      checkUnblocked(inspection, ruleset, endpoint);
-    });
 }
 
-/** Checks a port that an agent has declared for IPv4 clients. A running clone instance learns nothing from its peers. */
-export async function checkOfferedPort(inspection: Inspection, endpoint: Endpoint): Promise<void> {
-  const hasClients = inspection.request.resources.some(({ op }) =>
-    isIPv4(op.parameters['ip'] ?? ''),
-  );
-  if (hasClients && endpoint.address === '0.0.0.0')
-    checkUnblocked(inspection, await readRuleset(inspection), endpoint);
-}
-
-/** Returns undefined if a resource may change the rules. */
-async function readRuleset(inspection: Inspection): Promise<string | undefined> {
-  const isManaged = inspection.request.resources.some(({ op }) =>
-    /portblock|firewall|tables/.test(op.agent.type),
-  );
-  return isManaged
-    ? undefined
-    : runIfInstalled(inspection, ['nft', '--json', '--terse', 'list', 'ruleset']);
-}
-
-function checkUnblocked(
-  inspection: Inspection,
-  ruleset: string | undefined,
-  endpoint: Endpoint,
-): void {
-  const chain = ruleset === undefined ? undefined : blockingChain(ruleset, endpoint);
-  if (chain !== undefined)
-    inspection.problem(
-      'port-blocked',
-      `the firewall blocks port ${endpoint.port} (nftables chain ${chain})`,
-    );
+/** Adds a port to those for which the firewall is tested, unless only local programs can use it. */
+export function offerPort(inspection: Inspection, port: OfferedPort): void {
+  if (isForClients(inspection, port.address)) inspection.offered.push(port);
 }
 
 async function checkPrivilege(inspection: Inspection, port: number): Promise<void> {

@@ -1,4 +1,5 @@
 /** Checks the needs that an agent has declared. */
+import { isIPv4 } from 'node:net';
 import { resolve } from 'node:path';
 import type { Need } from '@holdfast/agent';
 import { checkAccount } from './accounts.ts';
@@ -7,10 +8,11 @@ import { shortDigest } from './contents.ts';
 import { checkDirectory, checkFile } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
-import { checkOfferedPort } from './learned.ts';
+import { offerPort } from './learned.ts';
 import { checkMount } from './mounts.ts';
 import { checkFloatingAddress, checkLocalAddress, checkPort } from './network.ts';
 import { checkTool } from './programs.ts';
+import { floatingAddresses } from './provided.ts';
 
 export async function checkNeed(inspection: Inspection, need: Need): Promise<void> {
   const account = await checkAccount(inspection, 'user' in need ? need.user : undefined);
@@ -67,5 +69,7 @@ async function checkPortNeed(
   const endpoint = { port, address, protocol: protocol === 'udp' ? 'udp' : 'tcp' } as const;
   if (needsAddress === true) await checkLocalAddress(inspection, address);
   await checkPort(inspection, endpoint);
-  await checkOfferedPort(inspection, endpoint);
+  // A running clone instance learns nothing from its peers, so its agent declares the port for IPv4 clients.
+  if (address === '0.0.0.0' && floatingAddresses(inspection.request).some(isIPv4))
+    offerPort(inspection, endpoint);
 }

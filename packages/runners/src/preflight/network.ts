@@ -18,7 +18,7 @@ type LinkJson = {
 };
 
 /** Programs share the ports of SSDP, WS-Discovery, mDNS and LLMNR. */
-const SHARED_UDP_PORTS = [1900, 3702, 5353, 5355];
+export const SHARED_UDP_PORTS = [1900, 3702, 5353, 5355];
 
 export function isWildcard(address: string): boolean {
   return address === '::' || address === '0.0.0.0';
@@ -27,6 +27,16 @@ export function isWildcard(address: string): boolean {
 export function ownAddresses(): readonly string[] {
   const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
   return all.flatMap(({ address, internal }) => (internal ? [] : address));
+}
+
+/** Returns this node's permanent address in the subnet of `ip`. */
+export function ownAddressNear(ip: string, floating: readonly string[]): string | undefined {
+  return Object.values(networkInterfaces())
+    .flatMap((addresses = []) => addresses)
+    .find(
+      ({ address, cidr, internal }) =>
+        !internal && !floating.includes(address) && isInSubnet(ip, cidr ?? ''),
+    )?.address;
 }
 
 function overlaps(one: string, other: string): boolean {

@@ -1,5 +1,7 @@
 /** Derives from the configuration what other resources provide once they have started. */
+import { isIP } from 'node:net';
 import { isBlockStorageAgent } from '@holdfast/base';
+import { canonicalAddress } from '@holdfast/base/addresses';
 import type { Operation } from '@holdfast/executor';
 import type { PreflightRequest } from './request.ts';
 
@@ -46,4 +48,11 @@ export function isProvided(
   return otherResources(request).some(({ parameters }) =>
     names.some((name) => parameters[name]?.toLowerCase() === value),
   );
+}
+
+export function floatingAddresses({ resources }: PreflightRequest): readonly string[] {
+  return resources
+    .flatMap(({ op: { parameters } }) => parameters['ip'] ?? parameters['ipv6addr'] ?? [])
+    .filter((ip) => isIP(ip) !== 0)
+    .map(canonicalAddress);
 }

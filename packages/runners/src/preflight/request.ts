@@ -1,5 +1,6 @@
 /** The request to examine, without changing anything, whether a resource could start on this node. */
 import type { Operation } from '@holdfast/executor';
+import type { PortProbeRequest, PortProbeResult } from './port-probes.ts';
 
 /** A configured primitive with its parameters on this node. */
 type LocalResource = {
@@ -7,6 +8,17 @@ type LocalResource = {
   readonly isActive: boolean;
   /** Whether this node must have the capacity for the resource. The default is true. */
   readonly isWanted?: boolean;
+};
+
+/** Another node on which the resource runs. */
+export type PreflightPeer = {
+  readonly name: string;
+  /** Has that node connect to this one. The result is `skipped` if it has no such function, and `interrupted` after an error. */
+  readonly probePorts: (
+    request: PortProbeRequest,
+  ) => Promise<
+    readonly PortProbeResult[] | { readonly kind: 'skipped' | 'interrupted'; readonly why: string }
+  >;
 };
 
 export type PreflightRequest = LocalResource & {
@@ -20,6 +32,12 @@ export type PreflightRequest = LocalResource & {
   readonly listsFiles?: true;
   /** The `learned` facts of the other nodes. */
   readonly learned?: readonly string[];
+  /** Without a peer, the firewall is not tested, and the last result stays in effect. */
+  readonly peer?: PreflightPeer | undefined;
+  /** Whether the user has accepted the code `port-blocked`. */
+  readonly acceptsBlockedPorts?: boolean;
+  /** Whether a user has asked for this check. */
+  readonly isRequested?: boolean;
 };
 
 /** An entry of the socket method `resource.files`. */
@@ -33,7 +51,11 @@ export type ListedFile = {
 export type PreflightFindings = {
   /** Present if `listsFiles` was set. */
   readonly listed?: readonly ListedFile[];
-  readonly problems: readonly { readonly code: string; readonly message: string }[];
+  readonly problems: readonly {
+    readonly code: string;
+    readonly message: string;
+    readonly isPartial?: boolean;
+  }[];
   readonly unknown: readonly string[];
   readonly files: readonly {
     readonly name: string;

@@ -7,7 +7,13 @@
 import { resolve } from 'node:path';
 import { hostAgentContext } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
-import { errorMessage, formatAgentName, maskSecretsInText, milliseconds } from '@holdfast/base';
+import {
+  errorMessage,
+  formatAgentName,
+  maskSecretsInText,
+  milliseconds,
+  PREFLIGHT_FAILED,
+} from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { GuestRunner } from '@holdfast/guest';
 import { runAgentDirectly } from '../direct-run.ts';
@@ -20,6 +26,7 @@ import { printableLine } from '../output/printable-text.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
 import { isDoneWithin } from '../time-limit.ts';
 import { isLocalFile, recordSharedFile } from './files.ts';
+import { FirewallTests } from './firewall.ts';
 import { guestRunner } from './guests.ts';
 import { Inspection, type InspectionHost } from './inspection.ts';
 import { type Instance, observeInstance } from './instance.ts';
@@ -40,6 +47,7 @@ const FACTS_MAX = 150;
 const MESSAGES_MAX = 12;
 
 export class PreflightRunner {
+  readonly firewall = new FirewallTests();
   readonly #tools: Recording;
   readonly #ask: AskAgents;
   readonly #instances = new Map<string, Instance>();
@@ -127,7 +135,9 @@ export class PreflightRunner {
     if (!request.isActive) await checkLearned(inspection, request.learned ?? []);
     for (const path of request.sharedFiles) await recordSharedFile(inspection, path);
     inspection.host.signal.throwIfAborted();
-    return { learned: await this.#learn(inspection, instance) };
+    const learned = await this.#learn(inspection, instance);
+    await this.firewall.run(inspection);
+    return { learned };
   }
 
   /** Returns the facts for the other nodes. */
@@ -196,7 +206,18 @@ export class PreflightRunner {
 function findingsOf(inspection: Inspection, clean: (text: string) => string): PreflightFindings {
   const problems = new Map(inspection.problems.map(({ code, message }) => [clean(message), code]));
   return {
-    problems: [...problems].slice(0, MESSAGES_MAX).map(([message, code]) => ({ code, message })),
+    problems: [
+      // An accepted code must not crowd out another one.
+      ...[...problems]
+        .map(([message, code]) => ({ code, message }))
+        .filter(
+          ({ code }, index, all) =>
+            index < MESSAGES_MAX || all.findIndex((each) => each.code === code) === index,
+        ),
+      ...[...inspection.gaps]
+        .slice(0, MESSAGES_MAX)
+        .map((text) => ({ code: PREFLIGHT_FAILED, message: clean(text), isPartial: true })),
+    ],
     unknown: [...inspection.unknown].slice(0, MESSAGES_MAX).map(clean),
     files: [...inspection.files.values()].map((file) => ({
       ...file,

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { isTimerUnit } from '@holdfast/base';
 import { checkAccount } from './accounts.ts';
 import type { Inspection } from './inspection.ts';
+import { offerPort } from './learned.ts';
 import { checkMount } from './mounts.ts';
 import { checkLocalAddress, checkPort } from './network.ts';
 import { storageProvider, unitPath } from './provided.ts';
@@ -150,11 +151,9 @@ async function checkSocket(inspection: Inspection, unit: UnitSettings): Promise<
   )) {
     if (isIP(address) === 0) continue;
     if (unit.FreeBind !== 'yes') await checkLocalAddress(inspection, address);
-    await checkPort(inspection, {
-      protocol: kind === 'Datagram' ? 'udp' : 'tcp',
-      address,
-      port: Number(port),
-    });
+    const protocol = kind === 'Datagram' ? 'udp' : 'tcp';
+    await checkPort(inspection, { protocol, address, port: Number(port) });
+    offerPort(inspection, { protocol, address, port: Number(port) });
   }
 }
 

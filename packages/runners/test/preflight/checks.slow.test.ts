@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { readMounts, resourceId } from '@holdfast/base';
 import t from 'tap';
-import { blockingChain } from '#src/preflight/firewall.js';
 import { checkLearned } from '#src/preflight/learned.js';
 import { HostPaths } from '#src/preflight/paths.js';
 import { operation } from '../support.ts';
@@ -110,30 +109,3 @@ void t.test('a network filesystem that does not respond is not entered', async (
   });
   t.equal((await paths.look('/etc/passwd')).kind, 'unresponsive');
 });
-
-function isBlocked(policy: string, ...rules: readonly object[][]): boolean {
-  const table = { family: 'inet', table: 'filter' };
-  const nftables = [
-    { chain: { ...table, name: 'in', hook: 'input', policy } },
-    ...rules.map((expr) => ({ rule: { ...table, chain: 'in', expr } })),
-  ];
-  return (
-    blockingChain(JSON.stringify({ nftables }), {
-      protocol: 'tcp',
-      address: '192.0.2.9',
-      port: 80,
-    }) !== undefined
-  );
-}
-
-const match = (protocol: string, field: string, right: unknown) => ({
-  match: { op: '==', left: { payload: { protocol, field } }, right },
-});
-const [ACCEPT, DROP, SOME] = [{ accept: null }, { drop: null }, match('ip', 'saddr', '192.0.2.1')];
-t.ok(isBlocked('accept', [match('tcp', 'dport', 80), DROP]));
-t.ok(isBlocked('drop', [match('tcp', 'dport', 22), ACCEPT], [match('udp', 'dport', 80), ACCEPT]));
-t.notOk(isBlocked('drop', [match('tcp', 'dport', { set: [22, { range: [79, 81] }] }), ACCEPT]));
-t.notOk(isBlocked('accept', [SOME, DROP]));
-t.notOk(isBlocked('drop', [SOME, ACCEPT]));
-t.ok(isBlocked('accept', [match('ip', 'daddr', '192.0.2.9'), DROP]));
-t.notOk(isBlocked('accept', [match('ip', 'daddr', '192.0.2.8'), DROP]));

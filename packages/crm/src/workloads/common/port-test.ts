@@ -4,6 +4,7 @@
  * No data is sent, because DRBD gives up its connection if it receives an invalid handshake. The client closes first,
  * so that no socket in TIME_WAIT makes the port look used to the next plan.
  */
+import { describeBlockedPort } from '@holdfast/base/connections';
 import { type NodePair, type ProbeOutput, probeNode, type RecipeNode } from '../../change/nodes.ts';
 
 export type PortTest = {
@@ -57,15 +58,6 @@ require('net').connect({ host, port, localAddress, timeout: ${CONNECT_MS} }, () 
 const FIND_NODE = `for node in "$1" /usr/lib/holdfast/runtime/bin/node node; do has "$node" && break; done; shift`;
 const LISTEN = `${FIND_NODE}\n{ "$node" -e "$@" </dev/null 2>&1 & } | head -n 1`;
 const CONNECT = `${FIND_NODE}\n"$node" -e "$@"`;
-
-const BLOCKED: Readonly<Record<string, string>> = {
-  ETIMEDOUT: `no response within ${CONNECT_MS / 1000} s`,
-  ECONNREFUSED: 'connection refused',
-  EHOSTUNREACH: 'no route to host',
-  ENETUNREACH: 'network unreachable',
-  EACCES: 'prohibited',
-  EPERM: 'prohibited',
-};
 
 export async function testPort(nodes: NodePair, test: PortTest): Promise<PortFindings> {
   const [one, other] = await Promise.all([listen(nodes, 0, test), listen(nodes, 1, test)]);
@@ -144,10 +136,9 @@ function judge({ from, to, result, hasListened }: Attempt, { user, port }: PortT
   if (result === 'connected') return NO_PORT_FINDINGS;
   const [source, target] = [from.node.name, to.node.name];
   const place = `TCP port ${port} of ${target} (${to.address})`;
-  const reason = BLOCKED[result];
-  // Without a listener, a refusal can come from the closed port as well as from a firewall.
+  const reason = describeBlockedPort(result, { hasListener: hasListened, timeoutMs: CONNECT_MS });
   if (result === 'ECONNREFUSED' && to.error === LEFT_ALONE) return NO_PORT_FINDINGS;
-  if (reason === undefined || (result === 'ECONNREFUSED' && !hasListened))
+  if (reason === undefined)
     return {
       errors: [],
       warnings: [

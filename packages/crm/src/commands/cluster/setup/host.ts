@@ -1,5 +1,5 @@
 /** Inspects this host before it becomes a node. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { isSameAddress } from '@holdfast/base/addresses';
@@ -147,7 +147,7 @@ export function firewallHint(root: string): string | undefined {
   const service = existsSync('/usr/lib/firewalld/services/holdfast.xml')
     ? 'holdfast'
     : 'high-availability';
-  return hostProcessesNamed(root, new Set(['firewalld'])).length === 0
+  return spawnSync('firewall-cmd', ['--state'], { stdio: 'ignore', timeout: 10_000 }).status !== 0
     ? undefined
     : `firewall-cmd --permanent --add-service=${service} && firewall-cmd --reload`;
 }

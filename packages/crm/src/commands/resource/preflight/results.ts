@@ -93,7 +93,9 @@ export async function showPreflight(
 
 function verdictOf(record: PreflightRecord, problems: readonly string[]): string {
   if (!hasPreflightResult(record)) return 'NO RESULT';
-  return problems.length === 0 ? 'no problem found' : 'FAILED';
+  if (problems.length === 0) return 'no problem found';
+  const gaps = record.problems.filter(({ isPartial }) => isPartial === true);
+  return problems.length === gaps.length ? 'INCOMPLETE' : 'FAILED';
 }
 
 function problemsOf(

@@ -43,6 +43,17 @@ void t.test('a host without power loses its link', options, async (t) => {
   await t.resolves(client.until('! ip link show haone'));
 });
 
+void t.test('a host sees its own interfaces, so an address needs a link', options, async (t) => {
+  const { one, client } = await hostsFor(t, { count: 1, hasClientNetwork: true });
+  const agent = `OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=ip OCF_RESKEY_ip=10.79.0.100 OCF_RESKEY_watch_link=true \\
+    OCF_RESKEY_CRM_meta_interval=10000 /usr/lib/ocf/resource.d/holdfast/address`;
+  t.same((await one.must('ls /sys/class/net')).match(/eth\d|br\d/g), ['eth0', 'eth1']);
+  await one.must(`${agent} start; ${agent} monitor`);
+  await client.must('ip link set haone-1 down');
+  await one.until('cat /sys/class/net/eth1/operstate', /down/);
+  t.match(await one.run(`${agent} monitor`), { code: 1, err: /eth1 has no link/ });
+});
+
 void t.test('the pair fences a host that is cut off', options, async (t) => {
   const pair = await pairFor(t);
   t.same(await pair.fencings(), []);

@@ -19,7 +19,9 @@ connect_links
 env -u HOLDFAST_LAB_OUTLET setsid --fork sh -c "tail --pid $$ -s 0.1 -f /dev/null; ip link delete $name; ip link delete $name-1" &>/dev/null
 
 # systemd-nspawn keeps /sys, /proc/sys and the SysRq trigger read-only, and exposes none of this machine's devices.
-SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 SYSTEMD_NSPAWN_LOCK=0 exec systemd-nspawn --boot --quiet --register=no --keep-unit \
+# It mounts /sys before it joins the network namespace, and sysfs shows the interfaces of the process that mounts it.
+SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 SYSTEMD_NSPAWN_LOCK=0 exec nsenter --net=/run/netns/host \
+  systemd-nspawn --boot --quiet --register=no --keep-unit \
   --directory=$root --machine="$name" --network-namespace-path=/run/netns/host \
   --capability=CAP_NET_ADMIN,CAP_IPC_LOCK --rlimit="RLIMIT_NOFILE=1024:$(ulimit -Hn)" \
   --console=read-only --link-journal=no --resolv-conf=off --timezone=off \

@@ -154,7 +154,7 @@ async function projectNeeds(
         ? []
         : identity(`the presence of the file ${key}`, sha256(String(isLocalFile))),
     ),
-    // The address 0.0.0.0 requests a check of the firewall's input chain, which published ports bypass.
+    // The address 0.0.0.0 requests a test of the host's firewall, which published ports bypass.
     ...project.ports.map(({ address, ...port }): Need => ({
       kind: 'port',
       ...port,

@@ -76,7 +76,12 @@ export {
   type Warning,
   withWarnings,
 } from './outcome.ts';
-export { UnknownStateError, unknownStateOutcome, unknownStateWarning } from './unknown-state.ts';
+export {
+  rejectingOwnLimits,
+  UnknownStateError,
+  unknownStateOutcome,
+  unknownStateWarning,
+} from './unknown-state.ts';
 export {
   describeParameterFault,
   type ParameterFault,

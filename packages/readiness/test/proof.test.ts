@@ -60,6 +60,7 @@ const based = (digest: string, basis?: string, path = '') => ({
 });
 const UNIT = '/usr/lib/systemd/system/x';
 const warning = { node: 'b', resource: 'web', code: 'slow', message: 'slow', sinceMs: 0 };
+const GAP = { code: 'preflight-failed', message: 'a limit', isPartial: true };
 const NOT_ENABLED = { code: 'not-enabled', subject: 'b', text: '', fix: null };
 
 const CASES: Readonly<Record<string, readonly [Changes, string]>> = {
@@ -76,6 +77,19 @@ const CASES: Readonly<Record<string, readonly [Changes, string]>> = {
   ],
   'a check without a result': [{ b: problem('preflight-failed') }, 'ready not-examined'],
   'none on the active node': [{ a: problem('preflight-failed') }, 'ready not-examined'],
+  'one test without a result': [{ b: { problems: [GAP] } }, 'ready not-examined'],
+  'an accepted gap': [
+    { b: { problems: [GAP] }, meta: 'meta harmless-warnings=preflight-failed' },
+    'ready',
+  ],
+  'a problem beside a gap': [
+    { b: { problems: [GAP, ...problem('port').problems] } },
+    'not-ready preflight not-examined',
+  ],
+  'a missing file beside a gap': [
+    { a: file('1'), b: { problems: [GAP] } },
+    'not-ready files-differ not-examined',
+  ],
   'no start': [{ b: { starts: [] } }, 'ready not-started'],
   'a failed start that was cleaned up': [
     { b: { starts: [{ ...START, failure: 'error' }] } },

@@ -6,6 +6,7 @@ import {
   OS_RELEASE,
   postgresContentsScript,
   postgresModuleFile,
+  PREFLIGHT_FAILED,
   shellLine,
 } from '@holdfast/base';
 import { type PostgresWorld, runAsPostgres } from '../world.ts';
@@ -40,10 +41,12 @@ async function findMissing(world: PostgresWorld): Promise<readonly string[]> {
       PGAPPNAME: 'holdfast',
       PGDATABASE: 'postgres',
     };
-    const { stdout } = await runAsPostgres(world, ['sh', '-c', script, 'sh', ...args], {
+    const { stdout, failure } = await runAsPostgres(world, ['sh', '-c', script, 'sh', ...args], {
       env,
       timeoutMs: READ_MS,
     });
+    if (failure !== undefined)
+      world.warn(PREFLIGHT_FAILED, `not all extensions and locales were examined: ${failure}`);
     const lines = stdout
       .split('\n')
       .slice(0, -1)
@@ -79,5 +82,7 @@ async function neededByPrimary(
     postgresServerAt(world, primary),
     `select ${columns.join(', ')}`,
   );
-  return modules.filter((_, index) => !answer.ok || answer.value.split('|')[index] === 't');
+  if (!answer.ok)
+    world.warn(PREFLIGHT_FAILED, `the extensions of ${primary} cannot be listed: ${answer.fault}`);
+  return modules.filter((_, index) => answer.ok && answer.value.split('|')[index] === 't');
 }

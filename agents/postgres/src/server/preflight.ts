@@ -2,7 +2,9 @@
 import { isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { type Need, needs, type Outcome } from '@holdfast/agent';
+import { PREFLIGHT_FAILED } from '@holdfast/base';
 import { readPostgresView } from '../election/cluster.ts';
+import { findPostgresPrimary } from '../election/election.ts';
 import { postgresConfigFile, type PostgresWorld } from '../world.ts';
 import { findPeers } from './checks.ts';
 import { findPostgresFiles } from '@holdfast/base/postgres-files';
@@ -39,19 +41,27 @@ export async function listPostgresNeeds(world: PostgresWorld): Promise<Outcome> 
   );
 }
 
-/** A failed login is left to the monitor. */
 async function compareWithPrimary(world: PostgresWorld, file: string, own: string): Promise<void> {
   const { addresses, port, user } = world.settings;
   const local = Object.values(networkInterfaces()).flatMap((list = []) =>
     list.map(({ address }) => address),
   );
+  const view = await readPostgresView(world).catch(() => undefined);
+  const primary = view && findPostgresPrimary(view.roles, view.self);
   const compare = async (peer: string): Promise<void> => {
     const answer = await queryPostgres(
       world,
       { host: addresses.get(peer) ?? peer, port },
       PRIMARY_RULES,
     );
-    if (!answer.ok) return;
+    if (!answer.ok) {
+      if (peer === primary?.node)
+        world.warn(
+          PREFLIGHT_FAILED,
+          `pg_hba.conf was not compared with that of ${peer}: ${answer.fault}`,
+        );
+      return;
+    }
     const [client = '', server = '', hex = ''] = answer.value.split(' ');
     const nodes = [client, server, ...local, '::1', ...addresses.values()];
     const missing = findMissingHbaRules(Buffer.from(hex, 'hex').toString(), own, { user, nodes });
@@ -62,6 +72,5 @@ async function compareWithPrimary(world: PostgresWorld, file: string, own: strin
       );
     if (answer.value !== '') await checkPostgresModules(world, peer);
   };
-  const view = await readPostgresView(world).catch(() => undefined);
   await Promise.all(findPeers(world, view).map(compare));
 }

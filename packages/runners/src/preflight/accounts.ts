@@ -25,7 +25,9 @@ async function query(
   const key = command.join(' ');
   if (!cache.outputs.has(key)) {
     const { code, stdout, failure } = await inspection.host.run(command);
-    if (failure !== undefined) throw new Error(failure);
+    // getent exits with 2 if there is no such entry.
+    if (failure !== undefined || (command[0] === 'getent' && code !== 0 && code !== 2))
+      throw new Error(failure ?? `${key} failed with exit code ${code}`);
     if (code === 0) cache.outputs.set(key, stdout.trim());
   }
   return cache.outputs.get(key);
@@ -96,6 +98,7 @@ async function mayBeAllowedByAcl(
   const test = ['sh', '-c', 'test "$@"', 'sh', TEST_OPTIONS[access], path];
   const command = ['setpriv', ...ids, ...test];
   const { code, failure } = await inspection.host.run(command);
-  if (failure !== undefined) inspection.unknown.add(`the ACL of ${path}: ${failure}`);
+  if (failure !== undefined)
+    inspection.cannotTell(`the ACL of ${path} cannot be tested: ${failure}`);
   return failure !== undefined || code === 0;
 }

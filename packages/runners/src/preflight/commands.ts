@@ -8,7 +8,13 @@ import { guessModules, type Script } from './modules.ts';
 import { guessNginxConfiguration } from './nginx.ts';
 import { checkProgram, type FoundProgram } from './programs.ts';
 import { guessPaths, guessStateDirectories, noteText, pathsIn } from './references.ts';
-import { isShell, parseAssignments, type ShellCommand, shellCommands } from './shell-text.ts';
+import {
+  isScriptTooLong,
+  isShell,
+  parseAssignments,
+  type ShellCommand,
+  shellCommands,
+} from './shell-text.ts';
 
 const INTERPRETER = /^((ba|da|k|z|a)?sh|python|perl|ruby|node|nodejs|php|lua|java)[\d.]*$/;
 /** Programs that run one of their arguments. */
@@ -231,6 +237,8 @@ async function searchShellScript(
   text: string,
   launch: Launch,
 ): Promise<void> {
+  if (isScriptTooLong(text))
+    inspection.cannotTell('a shell script is too long to be examined completely');
   const optional = new Set<string>();
   let { directory } = launch;
   for (const command of shellCommands(text, launch.env)) {

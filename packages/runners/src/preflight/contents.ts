@@ -4,6 +4,7 @@ import { constants } from 'node:fs';
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import {
   COMPARED_TEXT_BYTES_MAX,
+  isOwnLimitError,
   sha256,
   UNKNOWN_DIGEST,
   wallClockNow,
@@ -13,7 +14,8 @@ import {
 import type { FoundPath, PathState } from './paths.ts';
 
 /** A larger file is represented by its size and by this many bytes from its beginning. */
-const HASHED_BYTES_MAX = 16 * 2 ** 20;
+export const HASHED_BYTES_MAX = 16 * 2 ** 20;
+const SEARCHED_BYTES_MAX = 2 * 2 ** 20;
 const CHUNK_BYTES = 64 * 1024;
 const TICK_MS = 20;
 const ENTRIES_MAX = 4096;
@@ -44,7 +46,8 @@ function cached<Value>(
   };
 }
 
-export const readNames = cached(async ({ path }) => (await readdir(path).catch(() => [])).sort());
+/** Rejects if the directory is unreadable. */
+export const readNames = cached(async ({ path }) => (await readdir(path)).sort());
 
 /** Returns a cached reader. Its result is undefined unless the path is a readable regular file. */
 export function fileReader<Value>(
@@ -52,10 +55,15 @@ export function fileReader<Value>(
 ): (file: PathState) => Promise<Value | undefined> {
   const read = cached(async (file) => {
     const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
-    const handle = await open(file.path, flags).catch(() => undefined);
+    const handle = await open(file.path, flags).catch(rethrowOwnLimit);
     return handle && derive(handle, file).finally(() => handle.close());
   });
   return async (file) => (file.kind === 'found' && mayRead(file) ? read(file) : undefined);
+}
+
+/** The whole check then has no result, because any file could have been missed. */
+export function rethrowOwnLimit(cause: unknown): undefined {
+  if (isOwnLimitError(cause)) throw cause;
 }
 
 /** Reading a kernel file may block or have an effect. */
@@ -72,8 +80,9 @@ async function significantText(
   handle: FileHandle,
   { stats }: FoundPath,
   encoding: BufferEncoding = 'utf8',
+  bytesMax = SEARCHED_BYTES_MAX,
 ): Promise<string | undefined> {
-  if (stats.size > COMPARED_TEXT_BYTES_MAX) return undefined;
+  if (stats.size > bytesMax) return undefined;
   const bytes = await readBytes(handle, 0, stats.size);
   if (bytes.includes(0)) return undefined;
   return withoutCommentLines(bytes.toString(encoding));
@@ -82,8 +91,13 @@ async function significantText(
 /** Returns a small text file without its comments. */
 export const readText = fileReader(significantText);
 
+export const isLongText = fileReader(
+  async (handle, { stats }) =>
+    stats.size > SEARCHED_BYTES_MAX && !(await readBytes(handle, 0, CHUNK_BYTES)).includes(0),
+);
+
 const readFileDigest = fileReader(async (handle, file) => {
-  const text = await significantText(handle, file, 'latin1');
+  const text = await significantText(handle, file, 'latin1', COMPARED_TEXT_BYTES_MAX);
   if (text !== undefined) return shortDigest(withoutAlignment(text));
   const hash = createHash('sha256');
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);

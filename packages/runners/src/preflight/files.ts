@@ -2,14 +2,16 @@
 import { statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
+  errorMessage,
   isBelow,
   isLeftoverFile,
+  isMissingFileError,
   unescapeMountField,
   UNKNOWN_DIGEST,
   visibleMount,
 } from '@holdfast/base';
 import { checkAccess } from './accounts.ts';
-import { readDigest, readNames, shortDigest } from './contents.ts';
+import { HASHED_BYTES_MAX, readDigest, readNames, shortDigest } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 import type { Account } from './launch.ts';
 import type { FoundPath, PathState } from './paths.ts';
@@ -76,7 +78,10 @@ async function checkWritable(
   }
   await checkAccess(inspection, file, account, 'write');
   const use = await statfs(file.path).catch(() => undefined);
-  if (use === undefined) return;
+  if (use === undefined) {
+    inspection.cannotTell(`the free space of ${disk} cannot be read`);
+    return;
+  }
   // ext4 counts up to 4096 blocks as free that not even root can use.
   const free =
     account === undefined && !inspection.isUnprivileged
@@ -107,7 +112,11 @@ export async function listDirectory(
 ): Promise<readonly string[]> {
   const state = await inspection.paths.look(path);
   if (state.kind !== 'found' || !state.stats.isDirectory()) return [];
-  return readNames(state);
+  return readNames(state).catch((cause: unknown) => {
+    if (!isMissingFileError(cause))
+      inspection.cutOff(`${path} cannot be listed: ${errorMessage(cause)}`);
+    return [];
+  });
 }
 
 /** Expands `*` in a path. */
@@ -140,17 +149,25 @@ export async function recordSharedFile(inspection: Inspection, path: string): Pr
   if (top === undefined) return inspection.record(path, true);
   const digest = top.stats.isDirectory()
     ? await treeDigest(inspection, path)
-    : await readDigest(top);
-  if (digest === UNKNOWN_DIGEST) inspection.unknown.add(`${path} could not be read completely`);
+    : await sharedDigest(inspection, top);
+  if (digest === UNKNOWN_DIGEST) inspection.cannotTell(`${path} could not be read completely`);
   if (digest === undefined) inspection.unknown.add(`${path} is not a regular file`);
   else inspection.files.set(path, { name: path, path, digest, mustMatch: true });
+}
+
+function sharedDigest(inspection: Inspection, file: PathState): Promise<string | undefined> {
+  if (file.kind === 'found' && file.stats.isFile() && file.stats.size > HASHED_BYTES_MAX)
+    inspection.cutOff(
+      `only the size and the first ${HASHED_BYTES_MAX / 2 ** 20} MiB of ${file.path} are compared`,
+    );
+  return readDigest(file);
 }
 
 async function treeDigest(inspection: Inspection, top: string): Promise<string> {
   const [paths, lines, seen] = [[top], [] as string[], new Set<string>()];
   for (const path of paths) {
     const state = await inspection.paths.look(path);
-    const digest = await readDigest(state);
+    const digest = await sharedDigest(inspection, state);
     if (digest === UNKNOWN_DIGEST) return digest;
     if (digest !== undefined) lines.push(`${path} ${digest}`);
     const all = seen.has(state.path) ? [] : await listDirectory(inspection, path);
@@ -160,7 +177,7 @@ async function treeDigest(inspection: Inspection, top: string): Promise<string> 
     seen.add(state.path);
     const room = SHARED_ENTRIES_MAX - paths.length;
     if (names.length > room)
-      inspection.unknown.add(`only the first ${SHARED_ENTRIES_MAX} entries of ${top} are compared`);
+      inspection.cutOff(`only the first ${SHARED_ENTRIES_MAX} entries of ${top} are compared`);
     paths.push(...names.slice(0, room).map((name) => join(path, name)));
   }
   return shortDigest(lines.join('\n'));

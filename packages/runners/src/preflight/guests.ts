@@ -71,7 +71,10 @@ async function readDomain(
 ): Promise<GuestDomain | undefined> {
   const { config = '', hypervisor = LIBVIRT_URI } = parameters;
   if (!isGuestAgent(agent) || config === '' || hypervisor !== LIBVIRT_URI) return undefined;
-  const domain = parseGuestDomain((await inspection.text(config)) ?? '');
+  const text = await inspection.text(config);
+  const domain = parseGuestDomain(text ?? '');
+  if (text !== undefined && !domain.ok)
+    inspection.cannotTell(`${config} was not understood: ${domain.fault}`);
   return domain.ok && /^(kvm|qemu)$/.test(domain.value.type) ? domain.value : undefined;
 }
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent';
 import { isBelow, type Mount, readMounts } from '@holdfast/base';
-import { readDigest, readText, shortDigest } from './contents.ts';
+import { isLongText, readDigest, readText, shortDigest } from './contents.ts';
 import type { OfferedPort } from './firewall.ts';
 import type { Launch } from './launch.ts';
 import { type FoundPath, HostPaths } from './paths.ts';
@@ -21,7 +21,7 @@ export type InspectionHost = {
 };
 
 const RESPONSE_MS = 4000;
-const VISITS_MAX = 120;
+const VISITS_MAX = 1000;
 
 export class Inspection {
   readonly request: PreflightRequest;
@@ -35,6 +35,8 @@ export class Inspection {
   unknown = new Set<string>();
   /** What should have been examined, but could not be. */
   readonly gaps = new Set<string>();
+  /** Whether some files have been left out of the comparison. */
+  isCutOff = false;
   /** The ports that clients use. */
   readonly offered: OfferedPort[] = [];
   files = new Map<string, PreflightFindings['files'][number]>();
@@ -82,6 +84,18 @@ export class Inspection {
     this.gaps.add(message);
   }
 
+  /** Like `cannotTell`, if the comparison of files is affected too. */
+  cutOff(message: string): void {
+    this.cannotTell(message);
+    this.isCutOff = true;
+  }
+
+  /** Returns the first items, and reports if there are more. `what` is a plural noun. */
+  limited<Item>(items: readonly Item[], max: number, what: string): readonly Item[] {
+    if (items.length > max) this.cannotTell(`only the first ${max} ${what} are examined`);
+    return items.slice(0, max);
+  }
+
   /** Returns the file, or records why it is unavailable. `what` is a noun such as `program`. */
   async find(what: string, path: string): Promise<FoundPath | undefined> {
     const state = await this.paths.look(path);
@@ -90,13 +104,16 @@ export class Inspection {
       this.unknown.add(`${path} may be created by the start`);
     else if (state.kind === 'missing')
       this.problem(`${what}-missing`, `${what} ${path} does not exist`);
+    else if (state.kind === 'unknown' && state.hasFailed) this.cannotTell(`${path} ${state.why}`);
     else if (state.kind === 'unknown') this.unknown.add(`${path} ${state.why}`);
     else this.problem('storage-unresponsive', `${path} ${state.why}`);
     return undefined;
   }
 
   async text(path: string): Promise<string | undefined> {
-    return readText(await this.paths.look(path));
+    const file = await this.paths.look(path);
+    if ((await isLongText(file)) === true) this.cannotTell(`${path} is too large to be searched`);
+    return readText(file);
   }
 
   /** Records a file's digest. Files that a start or a boot creates are left out. */
@@ -120,9 +137,10 @@ export class Inspection {
 
   /** Returns false if the key has been seen before, or if the limit on the work has been reached. */
   isFirstVisit(key: string): boolean {
-    if (this.#visited.has(key) || this.#visited.size >= VISITS_MAX) return false;
-    this.#visited.add(key);
-    return true;
+    if (this.#visited.has(key)) return false;
+    if (this.#visited.size < VISITS_MAX) this.#visited.add(key);
+    else this.cannotTell(`only the first ${VISITS_MAX} paths and commands are examined`);
+    return this.#visited.has(key);
   }
 
   listeners(protocol: Listener['protocol']): Promise<readonly Listener[]> {

@@ -3,6 +3,7 @@ import { lstat, readlink } from 'node:fs/promises';
 import { isGuestAgent, monotonicNow, parseProcessStat, wallClockNow } from '@holdfast/base';
 import { processStartMs } from '../exits/orphans.ts';
 import type { Inspection } from './inspection.ts';
+import { ownSockets } from './own-sockets.ts';
 import { providedPath } from './provided.ts';
 import { type Endpoint, readKernelFile, readOpenFiles, withDescendants } from './sockets.ts';
 
@@ -25,6 +26,8 @@ const VALID_MS_MAX = 900_000;
 const TICKS_MS = 20;
 const STARTUP_MS = 30_000;
 const SEARCH_MS = 500;
+/** Replaces a user's volume if the search for the user's files was cut off. */
+export const UNKNOWN_VOLUME = '?';
 
 export async function observeInstance(
   inspection: Inspection,
@@ -41,12 +44,12 @@ export async function observeInstance(
   if (stat === undefined) return undefined;
   const ageMs = monotonicNow() - processStartMs({ pid, startTime: stat.startTime });
   const pids = await withDescendants(main);
-  const open = await readOpenFiles(pids);
+  const sockets = await ownSockets(host, main);
   const listeners = [
     ...(await inspection.listeners('tcp')),
     ...(await inspection.listeners('udp')),
   ];
-  const own = listeners.filter(({ socket }) => open.has(socket));
+  const own = listeners.filter(({ socket }) => sockets.has(socket));
   return {
     pid,
     startedAtMs: wallClockNow() - ageMs - TICKS_MS,
@@ -137,8 +140,6 @@ async function findOwnedVolume(
     '%H',
     '-quit',
   ];
-  return (
-    (await host.run(['find', '-H', ...volumes, ...tests], { timeoutMs: SEARCH_MS })).stdout ||
-    undefined
-  );
+  const ran = await host.run(['find', '-H', ...volumes, ...tests], { timeoutMs: SEARCH_MS });
+  return ran.stdout || (ran.failure === undefined ? undefined : UNKNOWN_VOLUME);
 }

@@ -3,13 +3,14 @@
  * separated by spaces. Unknown kinds are ignored, because a newer release may have written them.
  */
 import { basename, dirname } from 'node:path';
+import { describeFailedCommand } from '@holdfast/agent';
 import { isBelow } from '@holdfast/base';
 import { isLoopbackAddress } from '@holdfast/base/addresses';
 import { checkId } from './accounts.ts';
 import { checkDirectory, checkFile } from './files.ts';
 import type { OfferedPort } from './firewall.ts';
 import type { Inspection } from './inspection.ts';
-import type { Instance } from './instance.ts';
+import { type Instance, UNKNOWN_VOLUME } from './instance.ts';
 import { checkLocalAddress, checkPort, isWildcard, ownAddresses } from './network.ts';
 import { locateProgram } from './programs.ts';
 import { isProvided } from './provided.ts';
@@ -17,14 +18,14 @@ import { isUnwritten, predates } from './references.ts';
 import { type Endpoint, readKernelFile } from './sockets.ts';
 
 const EPHEMERAL_PORTS_FROM = 32_768;
-const FACTS_PER_KIND_MAX = 8;
+const FACTS_PER_KIND_MAX = 64;
 /** A path with a digit may name a version or a node. */
 const NOT_COMPARABLE =
   /^\/(proc|sys|dev|tmp|var\/tmp|var\/lib\/sss|run\/systemd)(\/|$)|\/holdfast\/|[\s\d]/;
 
 function mentions({ texts }: Inspection, word: string): boolean {
-  const pattern = new RegExp(`(?<![\\w.-])${word.replace(/\W/g, '\\$&')}(?![\\w.-])`);
-  return [...texts.values()].some((text) => pattern.test(text));
+  const pattern = `(?<![\\w.-])${word.replace(/\W/g, '\\$&')}(?![\\w.-])`;
+  return [...texts.values()].some((text) => text.includes(word) && new RegExp(pattern).test(text));
 }
 
 export async function describeInstance(
@@ -53,13 +54,23 @@ export async function describeInstance(
   const hosts = (await hostNames(inspection))
     .filter((name) => mentions(inspection, name))
     .map((name) => `host ${name}`);
-  return [ports, users, hosts, await describeFiles(inspection, instance)].flatMap((facts) =>
-    [...new Set(facts)].sort().slice(0, FACTS_PER_KIND_MAX),
+  const kinds = {
+    ports,
+    users,
+    'host names': hosts,
+    'open files': await describeFiles(inspection, instance),
+  };
+  return Object.entries(kinds).flatMap(([kind, facts]) =>
+    inspection.limited(
+      [...new Set(facts)].sort(),
+      FACTS_PER_KIND_MAX,
+      `${kind} of the running instance`,
+    ),
   );
 }
 
 async function hostNames(inspection: Inspection): Promise<readonly string[]> {
-  const lines = ((await inspection.text('/etc/hosts')) ?? '').split('\n', 200);
+  const lines = ((await inspection.text('/etc/hosts')) ?? '').split('\n');
   const names = lines.flatMap((line) => line.replace(/#.*/, '').trim().split(/\s+/).slice(1));
   return names.filter((name) => name !== 'localhost');
 }
@@ -182,7 +193,11 @@ async function checkUser(
   if (inspection.main?.launch.account?.name === `${uid}`) return;
   const own = await checkId(inspection, 'user', name, false);
   if (own === undefined || own === uid || volume === undefined) return;
-  if (![...inspection.reowned].some((path) => isBelow(volume, path)))
+  if (volume === UNKNOWN_VOLUME)
+    inspection.cannotTell(
+      `user ${name} has UID ${own} instead of ${uid}, and the search for its files was cut off`,
+    );
+  else if (![...inspection.reowned].some((path) => isBelow(volume, path)))
     inspection.problem(
       'user-id-differs',
       `user ${name} has UID ${own}, but its files in ${volume} belong to UID ${uid}`,
@@ -192,7 +207,10 @@ async function checkUser(
 async function checkHostName(inspection: Inspection, name: string): Promise<void> {
   if (!mentions(inspection, name) || (await hostNames(inspection)).includes(name)) return;
   const ran = await inspection.host.run(['getent', '--', 'hosts', name], { timeoutMs: 3000 });
-  if (ran.failure !== undefined) inspection.unknown.add(`the host name ${name}: ${ran.failure}`);
+  if (ran.code !== 0 && ran.code !== 2)
+    inspection.cannotTell(
+      `the host name ${name} cannot be looked up: ${describeFailedCommand(ran)}`,
+    );
   else if (ran.code !== 0)
     inspection.problem(
       'name-unknown',
@@ -222,19 +240,14 @@ async function checkPrivilege(inspection: Inspection, port: number): Promise<voi
     (await locateProgram(inspection, program, launch)) ?? '',
   );
   if (file.kind !== 'found') return;
-  if ((await runIfInstalled(inspection, ['getcap', file.path]))?.includes('cap_net_bind') !== true)
+  const ran = await inspection.host.run(['getcap', file.path]);
+  if (ran.code !== 0 && !inspection.request.isActive)
+    inspection.cannotTell(
+      `the capabilities of ${program} cannot be read: ${describeFailedCommand(ran)}`,
+    );
+  else if (!ran.stdout.includes('cap_net_bind'))
     inspection.problem(
       'permission-denied',
       `user ${launch.account.name} may not listen on port ${port}: ${program} lacks the capability CAP_NET_BIND_SERVICE`,
     );
-}
-
-async function runIfInstalled(
-  inspection: Inspection,
-  command: readonly string[],
-): Promise<string | undefined> {
-  if ((await locateProgram(inspection, command[0] ?? '', inspection.asAgent)) === undefined)
-    return undefined;
-  const { code, stdout } = await inspection.host.run(command);
-  return code === 0 ? stdout : undefined;
 }

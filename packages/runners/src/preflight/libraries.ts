@@ -16,7 +16,7 @@ type Loaded = {
 /** The ELF machine numbers that each architecture can run. */
 const MACHINES: Readonly<Record<string, readonly number[]>> = { x64: [62, 3], arm64: [183, 40] };
 const SYSTEM_DIRECTORIES = ['/lib64', '/usr/lib64', '/lib', '/usr/lib'];
-const LIBRARIES_MAX = 200;
+const LIBRARIES_MAX = 500;
 
 const readLinkerCache = fileReader(
   async (handle) =>
@@ -38,7 +38,8 @@ export async function checkLibraries(
   const loader =
     elf.loader === undefined ? undefined : await inspection.find('library', elf.loader);
   if (loader === undefined) return;
-  if (loader.path.includes('musl')) inspection.unknown.add(`the libraries of ${file.path}`);
+  if (loader.path.includes('musl'))
+    inspection.cannotTell(`the libraries of ${file.path} are not examined, because it uses musl`);
   else await loadAll(inspection, { file, elf, inherited: [] }, launch, loader);
 }
 
@@ -50,7 +51,13 @@ async function loadAll(
 ): Promise<void> {
   const loaded = new Map<string, Loaded | undefined>([['', program]]);
   for (const user of loaded.values()) {
-    if (user === undefined || loaded.size > LIBRARIES_MAX) continue;
+    if (loaded.size > LIBRARIES_MAX) {
+      inspection.cannotTell(
+        `only the first ${LIBRARIES_MAX} libraries of ${program.file.path} are examined`,
+      );
+      return;
+    }
+    if (user === undefined) continue;
     for (const name of user.elf.needed.filter((each) => !loaded.has(each))) {
       const paths = await candidates(inspection, { name, user, loader }, launch);
       loaded.set(name, await load(inspection, { name, user }, paths, launch));

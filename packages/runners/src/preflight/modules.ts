@@ -64,8 +64,7 @@ const LANGUAGES: readonly Language[] = [
   },
 ];
 
-const MODULES_MAX = 40;
-const LOCAL_MODULES_MAX = 20;
+const MODULES_MAX = 500;
 
 export async function guessModules(
   inspection: Inspection,
@@ -78,7 +77,7 @@ export async function guessModules(
   await recordLocalModules(inspection, language, script.text, directories);
   for (const pattern of language.directories(script))
     directories.push(...(await expandPattern(inspection, pattern)));
-  for (const name of importedNames(language, script.text))
+  for (const name of importedNames(inspection, language, script.text))
     await inspection.guess(`module ${name}`, async () => {
       const path = name.replace(/\b\..*/, '').replaceAll('::', '/');
       const stem = basename(path);
@@ -93,9 +92,13 @@ export async function guessModules(
     });
 }
 
-function importedNames({ imports }: Language, text: string): readonly string[] {
+function importedNames(
+  inspection: Inspection,
+  { imports }: Language,
+  text: string,
+): readonly string[] {
   const names = [...text.matchAll(imports)].flatMap(([, list = '']) => list.split(/, */));
-  return names.slice(0, MODULES_MAX);
+  return inspection.limited([...new Set(names)], MODULES_MAX, 'imports of a script');
 }
 
 /** Records the application's own modules, including those that are imported conditionally or by another module. */
@@ -107,15 +110,18 @@ async function recordLocalModules(
 ): Promise<void> {
   const [texts, seen] = [[script], new Set<string>()];
   const visit = async (path: string): Promise<void> => {
-    const text =
-      seen.has(path) || seen.size >= LOCAL_MODULES_MAX ? undefined : await inspection.text(path);
+    const text = seen.has(path) ? undefined : await inspection.text(path);
     if (text === undefined) return;
+    if (seen.size >= MODULES_MAX) {
+      inspection.cannotTell(`only the first ${MODULES_MAX} modules of a script are examined`);
+      return;
+    }
     seen.add(path);
     texts.push(text);
     await inspection.record(path, false);
   };
   for (const text of texts) {
-    const patterns = importedNames(language, text.replace(/^[ \t]+/gm, ''))
+    const patterns = importedNames(inspection, language, text.replace(/^[ \t]+/gm, ''))
       .flatMap(language.files)
       .flatMap((file) => directories.map((directory) => join(directory, file)));
     for (const pattern of patterns)

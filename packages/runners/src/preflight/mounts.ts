@@ -75,7 +75,8 @@ async function reportMissingSource(
   }
   // Without udev, a tag has no link.
   const found = device.startsWith('/') ? undefined : await inspection.host.run(['findfs', device]);
-  if (found?.failure !== undefined) inspection.unknown.add(`${device}: ${found.failure}`);
+  if (found?.failure !== undefined)
+    inspection.cannotTell(`cannot search for ${device}: ${found.failure}`);
   else if (found?.code !== 0)
     inspection.problem('device-missing', `mount source ${device} does not exist`);
 }

@@ -4,7 +4,8 @@ import { networkInterfaces } from 'node:os';
 import { isInSubnet } from '@holdfast/base/addresses';
 import type { Inspection } from './inspection.ts';
 import { isProvided, otherResources } from './provided.ts';
-import { type Endpoint, readKernelFile, readOpenFiles, withDescendants } from './sockets.ts';
+import { type Endpoint, readKernelFile } from './sockets.ts';
+import { ownSockets } from './own-sockets.ts';
 
 type Link = {
   readonly name: string;
@@ -55,15 +56,12 @@ export async function checkPort(
   );
   if (rival === undefined) return;
   const name = `${protocol.toUpperCase()} port ${port}`;
+  const { stdout } = await host.run(['ss', '-Hlnp', `--${protocol}`, `sport = :${port}`]);
   for (const { op } of request.resources) {
-    if (
-      !(await readOpenFiles(await withDescendants(host.processesOf(op.resource)))).has(rival.socket)
-    )
-      continue;
+    if (!(await ownSockets(host, host.processesOf(op.resource))).has(rival.socket)) continue;
     inspection.unknown.add(`${name} is in use by the resource ${op.resource}`);
     return;
   }
-  const { stdout } = await host.run(['ss', '-Hlnp', `--${protocol}`, `sport = :${port}`]);
   const [, holder = 'another program'] = /users:\(\("([^"]+)/.exec(stdout) ?? [];
   inspection.problem('port-in-use', `${name} is in use by ${holder}`);
 }
@@ -100,6 +98,8 @@ async function queryIp<Entry>(
 ): Promise<readonly Entry[]> {
   const { stdout, failure } = await host.run(['ip', '-json', ...args]);
   if (failure !== undefined) throw new Error(failure);
+  // A host always has an interface, but it may have no route.
+  if (stdout === '' && args[0] !== 'route') throw new Error(`ip ${args.join(' ')} printed nothing`);
   return JSON.parse(stdout || '[]') as readonly Entry[];
 }
 

@@ -15,8 +15,8 @@ const TOKEN = /#.*|"(?:\\[^]|[^"\\])*"|'(?:\\[^]|[^'\\])*'|["'{};]|(?:\\[^]|\$\{
 const PLAIN_PATH = /^\/[^$*?[\\]*$/;
 const SETTING_FILE =
   /ssl_(\w*certificate(_key)?|dhparam|crl|password_file)$|^auth_basic_user_file$/;
-const FILES_MAX = 60;
-const ROOTS_MAX = 8;
+const FILES_MAX = 1000;
+const ROOTS_MAX = 200;
 
 const CHECKS: readonly (readonly [kind: string, name: RegExp, value: RegExp, check: Check])[] = [
   ['user', /^user$/, /.+/, (inspection, name) => checkId(inspection, 'user', name, false)],
@@ -37,7 +37,14 @@ const CHECKS: readonly (readonly [kind: string, name: RegExp, value: RegExp, che
 
 export async function guessNginxConfiguration(inspection: Inspection): Promise<void> {
   const top = [...inspection.texts.keys()].find((name) => /^\/\S*\/nginx\.conf$/.test(name));
-  if (top === undefined) return;
+  if (top === undefined) {
+    // A configuration on a cluster filesystem is the same for all nodes.
+    if (!inspection.paths.hasMetExcluded)
+      inspection.cannotTell(
+        'the configuration of nginx is not examined, because no nginx.conf was found',
+      );
+    return;
+  }
   // Only root can change to the configured user.
   const directives = (await readConfiguration(inspection, top)).filter(
     ([name]) => name !== 'user' || inspection.main?.launch.account === undefined,
@@ -55,7 +62,11 @@ export async function guessNginxConfiguration(inspection: Inspection): Promise<v
     await inspection.guess(`nginx ${kind}`, async () => {
       for (const each of values(name, value)) await check(inspection, each);
     });
-  for (const path of values(/^(root|alias)$/, PLAIN_PATH).slice(0, ROOTS_MAX))
+  for (const path of inspection.limited(
+    values(/^(root|alias)$/, PLAIN_PATH),
+    ROOTS_MAX,
+    'directories of nginx',
+  ))
     await guessServed(inspection, path, directives);
 }
 
@@ -81,11 +92,16 @@ async function readConfiguration(
   const [paths, all, defects] = [new Set([top]), [] as Directive[], [] as string[]];
   let count = 0;
   for (const path of paths) {
-    if ((count += 1) > FILES_MAX) break;
+    if ((count += 1) > FILES_MAX) {
+      inspection.cannotTell(`only the first ${FILES_MAX} files of nginx are examined`);
+      break;
+    }
     const text = await inspection.text(path);
-    // Embedded Lua has another syntax.
-    if (text === undefined || inspection.isCreated(path) || /^[^#\n]*_lua_block/m.test(text))
+    if (text === undefined || inspection.isCreated(path)) continue;
+    if (/^[^#\n]*_lua_block/m.test(text)) {
+      inspection.cannotTell(`${path} is not examined, because it contains Lua`);
       continue;
+    }
     const parsed = parseDirectives(text);
     if (typeof parsed === 'string') {
       defects.push(`${path} has a syntax error: ${parsed}`);
@@ -100,6 +116,10 @@ async function readConfiguration(
   await inspection.guess('nginx syntax', () => {
     for (const defect of defects) inspection.problem('file-invalid', defect);
   });
+  // Unless the files of the active node were understood, the error may be that of this parser.
+  for (const defect of defects)
+    if (inspection.problems.every(({ message }) => message !== defect))
+      inspection.cannotTell(`a file of nginx was not understood: ${defect}`);
   return all;
 }
 

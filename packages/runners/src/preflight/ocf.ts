@@ -1,5 +1,5 @@
 /** Examines a resource that has an OCF agent. */
-import { OCF, parseNeeds } from '@holdfast/base';
+import { OCF, parseNeeds, PREFLIGHT_FAILED } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
 import { examineGuest } from './guests.ts';
 import type { Inspection } from './inspection.ts';
@@ -85,7 +85,8 @@ async function callPreflight(inspection: Inspection, agent: OcfAgent): Promise<v
   if (REFUSALS.includes(result.rc)) inspection.problem('agent-refuses', reasonOf(result));
   else if (result.rc !== OCF.ok) throw new Error(reasonOf(result));
   for (const { code, message, harmless } of result.warnings ?? [])
-    if (harmless !== true) inspection.problem(code, message);
+    if (code === PREFLIGHT_FAILED) inspection.cannotTell(message);
+    else if (harmless !== true) inspection.problem(code, message);
   for (const need of parseNeeds(result.output)) await checkNeed(inspection, need);
 }
 

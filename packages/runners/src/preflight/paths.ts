@@ -37,7 +37,8 @@ type Drivers = {
 
 type Link = { readonly path: string; readonly uid: number };
 
-const LINKS_MAX = 20;
+/** The kernel's own limit. */
+const LINKS_MAX = 40;
 
 export class HostPaths {
   /** The path of the latest lookup, for the message after a timeout. */

@@ -18,20 +18,24 @@ const CONFIGURATION =
   /^\/etc\/|\.(conf|cfg|cnf|ini|toml|ya?ml|env|properties|pem|crt|key)$|(conf|config|settings)(\.json|\.xml)?$/;
 /** Key stores, and directories from which a service reads every file. */
 const OTHER_SETTINGS = /\.(p12|pfx|jks|der|key)$|^\/etc\/.+(\/.+\.d|\/(certs|ssl|tls))$/;
-const TEXTS_MAX = 24;
-const PATHS_PER_TEXT_MAX = 40;
+const TEXTS_MAX = 300;
 
 /** Returns the absolute paths in a text, except those that contain a variable. */
 export function pathsIn(text: string): readonly string[] {
   const paths = [...new Set(text.match(PATH))].filter((path) => !/[$%{]/.test(path));
-  return paths.slice(0, PATHS_PER_TEXT_MAX).map((path) => resolve(path));
+  return paths.map((path) => resolve(path));
 }
 
 /** Returns false if the text has been searched already, or if too many have been. */
-export function noteText({ texts }: Inspection, name: string, text: string): boolean {
-  if (texts.has(name) || texts.size >= TEXTS_MAX) return false;
-  texts.set(name, text);
-  return true;
+export function noteText(inspection: Inspection, name: string, text: string): boolean {
+  const { texts } = inspection;
+  if (texts.has(name)) return false;
+  if (texts.size < TEXTS_MAX) texts.set(name, text);
+  else
+    inspection.cannotTell(
+      `only the first ${TEXTS_MAX} scripts and configuration files are examined`,
+    );
+  return texts.has(name);
 }
 
 export async function guessPaths(
@@ -41,7 +45,7 @@ export async function guessPaths(
 ): Promise<void> {
   for (const pattern of patterns.filter((each) => !OF_THE_HOST.test(each))) {
     if (pattern.includes('*') && !CONFIGURATION.test(pattern)) continue;
-    for (const path of (await expandPattern(inspection, pattern)).slice(0, PATHS_PER_TEXT_MAX))
+    for (const path of await expandPattern(inspection, pattern))
       if (inspection.isFirstVisit(path)) await guessPath(inspection, path, launch);
   }
 }

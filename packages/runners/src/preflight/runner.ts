@@ -5,14 +5,16 @@
  * disk therefore occupies at most one thread of the daemon.
  */
 import { resolve } from 'node:path';
-import { hostAgentContext } from '@holdfast/agent';
+import { hostAgentContext, rejectingOwnLimits } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
 import {
   errorMessage,
+  fail,
   formatAgentName,
   maskSecretsInText,
   milliseconds,
   PREFLIGHT_FAILED,
+  UNKNOWN_DIGEST,
 } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { GuestRunner } from '@holdfast/guest';
@@ -43,8 +45,9 @@ type Examined = Pick<PreflightFindings, 'learned' | 'listed'>;
 const AGENT_MS = milliseconds(10_000);
 const DEADLINE_MS = 15_000;
 const MESSAGE_MAX = 300;
-const FACTS_MAX = 150;
+const FACTS_MAX = 1000;
 const MESSAGES_MAX = 12;
+const UNREAD_FILES = { name: 'further files', path: '', digest: UNKNOWN_DIGEST, mustMatch: false };
 
 export class PreflightRunner {
   readonly firewall = new FirewallTests();
@@ -81,15 +84,19 @@ export class PreflightRunner {
     const clean = await this.#cleaner(request.op);
     if (failure !== undefined) throw new Error(clean(failure));
     const { learned: facts = [], ...list } = result;
-    const learned = facts
-      .filter((fact) => !fact.includes(' ') || clean(fact) === fact)
-      .slice(0, FACTS_MAX);
+    const learned = inspection.limited(
+      facts.filter((fact) => !fact.includes(' ') || clean(fact) === fact),
+      FACTS_MAX,
+      'needs of the running instance',
+    );
     return { ...findingsOf(inspection, clean), ...list, ...(learned.length > 0 && { learned }) };
   };
 
   /** Runs a command that examines the host, with a timeout. */
   readonly queryHost: GuestRunner = (words) =>
-    guestRunner(this.#host(new AbortController().signal).run)(words);
+    guestRunner(this.#host(new AbortController().signal).run)(words).catch((cause: unknown) =>
+      fail(errorMessage(cause)),
+    );
 
   /** The check of a running resource may be reading a volume, which would make its unmount fail. */
   giveWayTo(op: Operation): void {
@@ -111,7 +118,12 @@ export class PreflightRunner {
       signal,
       log: () => undefined,
     });
-    return { run, signal, env, processesOf: (id) => watches.processesOf(id) };
+    return {
+      run: rejectingOwnLimits(run),
+      signal,
+      env,
+      processesOf: (id) => watches.processesOf(id),
+    };
   }
 
   async #examine(inspection: Inspection): Promise<Examined> {
@@ -219,11 +231,13 @@ function findingsOf(inspection: Inspection, clean: (text: string) => string): Pr
         .map((text) => ({ code: PREFLIGHT_FAILED, message: clean(text), isPartial: true })),
     ],
     unknown: [...inspection.unknown].slice(0, MESSAGES_MAX).map(clean),
-    files: [...inspection.files.values()].map((file) => ({
-      ...file,
-      name: clean(file.name),
-      path: clean(file.path),
-      mustMatch: file.mustMatch && !isLocalFile(inspection, file.path),
-    })),
+    files: [...inspection.files.values(), ...(inspection.isCutOff ? [UNREAD_FILES] : [])].map(
+      (file) => ({
+        ...file,
+        name: clean(file.name),
+        path: clean(file.path),
+        mustMatch: file.mustMatch && !isLocalFile(inspection, file.path),
+      }),
+    ),
   };
 }

@@ -15,8 +15,8 @@ export type ShellCommand = {
 const TOKEN = /&&|\|\||\d?>>?&?|[;|&()`]|(?:'[^']*'|"(?:[^"\\]|\\.)*"|[^\s;|&()`>'"])+/g;
 const SEPARATOR = /^(&&|\|\||[;|&()`])$/;
 const KEYWORD = /^(if|elif|then|else|while|until|do|!|\{|exec|export|local|readonly)$/;
-const LINES_MAX = 400;
-const LINE_LENGTH_MAX = 2000;
+const LINES_MAX = 5000;
+const LINE_LENGTH_MAX = 20_000;
 
 export function isShell(program: string): boolean {
   return /^(ba|da|k|z|a)?sh$/.test(basename(program));
@@ -47,10 +47,20 @@ export function parseAssignments(entries: readonly string[]): Record<string, str
   );
 }
 
+/** Returns true if `shellCommands` leaves out a part of the script. */
+export function isScriptTooLong(script: string): boolean {
+  const lines = linesOf(script);
+  return lines.length > LINES_MAX || lines.some(({ length }) => length > LINE_LENGTH_MAX);
+}
+
+function linesOf(script: string): readonly string[] {
+  return script.replaceAll('\\\n', ' ').split('\n');
+}
+
 export function shellCommands(script: string, initial: Variables): readonly ShellCommand[] {
   const commands: ShellCommand[] = [];
   let env = initial;
-  for (const line of script.replaceAll('\\\n', ' ').split('\n', LINES_MAX)) {
+  for (const line of linesOf(script).slice(0, LINES_MAX)) {
     const tokens =
       line
         .slice(0, LINE_LENGTH_MAX)

@@ -15,8 +15,8 @@ const LISTENING = {
   tcp: /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm,
   udp: /^ *\d+: (\w+):(\w+) \S+ 07(?: +\S+){5} +(\d+)/gm,
 };
-const PROCESSES_MAX = 16;
-const DESCRIPTORS_MAX = 128;
+export const PROCESSES_MAX = 16;
+export const DESCRIPTORS_MAX = 128;
 
 /** Returns an empty string if the file is unreadable. */
 export function readKernelFile(path: string): Promise<string> {
@@ -43,12 +43,15 @@ function decodeAddress(hex: string): string {
   return unmappedAddress(addressOfBytes(bytes));
 }
 
-export async function withDescendants(pids: readonly number[]): Promise<readonly number[]> {
-  const all = new Set(pids.slice(0, PROCESSES_MAX));
+export async function withDescendants(
+  pids: readonly number[],
+  max = PROCESSES_MAX,
+): Promise<readonly number[]> {
+  const all = new Set(pids.slice(0, max));
   for (const pid of all)
     for (const child of (await readKernelFile(`/proc/${pid}/task/${pid}/children`)).match(/\d+/g) ??
       [])
-      if (all.size < PROCESSES_MAX) all.add(Number(child));
+      if (all.size < max) all.add(Number(child));
   return [...all];
 }
 

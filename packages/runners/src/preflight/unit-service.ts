@@ -113,6 +113,8 @@ async function checkCommands(
   launch: Launch,
 ): Promise<void> {
   const [main] = unitCommands(unit, 'ExecStartEx');
+  if (main === undefined && writtenSettings(unit, 'ExecStart').length > 0)
+    inspection.cannotTell(`the command of ${unit.Id} was not understood`);
   const isStartOnly = /^(yes|true|on|1)$/.test(
     writtenSettings(unit, 'PermissionsStartOnly').at(-1)?.[1] ?? '',
   );

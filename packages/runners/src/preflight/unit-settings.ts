@@ -118,6 +118,7 @@ async function queryUnits(
   const units = [];
   for (const block of output.trim().split('\n\n')) {
     const unit = parseShownProperties([...PROPERTIES, 'text'], block);
+    if (unit.LoadState === '') throw new Error('the output of systemctl show was not understood');
     let text = '';
     for (const path of unitFiles(unit)) text += `${(await inspection.text(path)) ?? ''}\n`;
     units.push({ ...unit, text: withInstance(text.replaceAll('\\\n', ' '), unit.Id) });

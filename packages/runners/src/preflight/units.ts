@@ -17,7 +17,7 @@ import {
 } from './unit-settings.ts';
 
 const ALWAYS_PRESENT = /\.slice$|^(-\.mount|dbus\.socket|systemd-.*|(sysinit|basic)\.target)$/;
-const DEPTH_MAX = 3;
+const DEPTH_MAX = 8;
 
 /** `resources` are the units of all resources, each of which is examined separately. */
 export async function examineUnit(
@@ -95,6 +95,10 @@ async function checkRequired(
   const names = listed(unit, 'Requires', 'BindsTo', 'Requisite', 'Triggers').filter(
     (name) => !ALWAYS_PRESENT.test(name) && !seen.has(name),
   );
+  if (depth > DEPTH_MAX && names.length > 0) {
+    inspection.cannotTell(`only ${DEPTH_MAX} levels of required units are examined`);
+    return;
+  }
   for (const name of names) seen.add(name);
   for (const other of await readUnitSettings(inspection, names.sort())) {
     const { Id } = other;
@@ -103,8 +107,7 @@ async function checkRequired(
     // The files that the unit creates must be left out of the digests on every node.
     else if (!isStartedAtBoot(other))
       await inspection.tolerate(() => checkByType(inspection, other));
-    if (depth < DEPTH_MAX && !isStartedAtBoot(other))
-      await checkRequired(inspection, other, seen, depth + 1);
+    if (!isStartedAtBoot(other)) await checkRequired(inspection, other, seen, depth + 1);
     if (Id.endsWith('.mount') && !isStartedAtBoot(other))
       await inspection.paths.exclude(unitPath(Id), `is provided by ${Id}`);
   }
@@ -182,19 +185,22 @@ async function checkConditions(
 async function isUnmet(inspection: Inspection, name: string, value: string): Promise<boolean> {
   const [, negation, path] = /^(!?)(\/.*)/.exec(value) ?? [];
   const state = path === undefined ? undefined : await inspection.paths.look(path);
-  if (
-    value.includes('%') ||
-    name.endsWith('Environment') ||
-    (state !== undefined && ('why' in state || inspection.isCreated(state.path)))
-  ) {
+  if (value.includes('%') || name.endsWith('Environment')) {
+    inspection.cannotTell(`only systemd can evaluate ${name}=${value}`);
+    return false;
+  }
+  if (state !== undefined && ('why' in state || inspection.isCreated(state.path))) {
     inspection.unknown.add(`${name}=${value}`);
     return false;
   }
   if (name.endsWith('PathExists')) return (state?.kind === 'found') === (negation === '!');
-  const { stdout, stderr } = await inspection.host.run([
+  const { code, stdout, stderr } = await inspection.host.run([
     'systemd-analyze',
     'condition',
     `${name}=${value}`,
   ]);
-  return /^(Conditions|Asserts) failed/m.test(stdout + stderr);
+  const hasFailed = /^(Conditions|Asserts) failed/m.test(stdout + stderr);
+  if (code !== 0 && !hasFailed)
+    inspection.cannotTell(`systemd-analyze could not evaluate ${name}=${value}`);
+  return hasFailed;
 }

@@ -63,7 +63,7 @@ const CASES: readonly (readonly [Change, RegExp])[] = [
       `nft 'add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in tcp dport 5432 drop'`,
       'nft delete table inet test',
     ],
-    /blocks port 5432/,
+    /blocks TCP port 5432/,
   ],
   [edited(SITE, 's/listen 80/listen 192.0.2.1:80/'), /listens on 192.0.2.1/],
   [edited(SITE, '$a server {'), /closing brace is missing/],
@@ -160,7 +160,7 @@ ip link add lan type veth peer name switch; ip link set lan up; ip link set swit
       healthy.flatMap((each) => (each.node === node && each.resource !== 'db' ? each.files : []));
     t.same(files('hatwo'), files('haone'), 'the digests do not depend on where the resources run');
     await two.must(`touch /etc/nginx/{extra,extra~}; echo local all shop peer >>${HBA}
-mkdir ${UNITS}/nginx.service.d; printf '[Service]\\nExecStartPre=/bin/true' >${UNITS}/nginx.service.d/a.conf
+mkdir -p ${UNITS}/nginx.service.d; printf '[Service]\\nExecStartPre=/bin/true' >${UNITS}/nginx.service.d/a.conf
 systemctl daemon-reload`);
     const { out } = await one.crm('resource diff');
     t.match(out, /the use of \/bin\/true differs.*extra exists.*\+local all shop peer/s);

@@ -1,0 +1,80 @@
+/** A check that reaches a limit, or does not understand its input, has neither passed nor failed. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { hostAgentContext } from '@holdfast/agent';
+import { processHost } from '@holdfast/agent/process';
+import { missing } from '@holdfast/base/test/needs.js';
+import t from 'tap';
+import { ownSockets } from '#src/preflight/own-sockets.js';
+import { readListeners } from '#src/preflight/sockets.js';
+import { harness } from '../support.ts';
+import { codes, inspect, place, request } from './support.ts';
+
+void t.test('a comparison that was cut off is reported', async (t) => {
+  const { directory, sh } = place(t);
+  const { runners, close } = harness({ ocf: { 'test/app': 'echo "<resource-agent/>"' } });
+  t.teardown(close);
+  sh('mkdir many; cd many; touch $(seq 600); truncate -s 17M ../large');
+  for (const [name, message] of [
+    ['many', /first 500 entries/],
+    ['large', /first 16 MiB/],
+  ] as const) {
+    const { problems, files } = await runners.preflight(
+      request({ sharedFiles: [`${directory}/${name}`] }),
+    );
+    t.matchOnly(problems, [{ code: 'preflight-failed', message, isPartial: true }]);
+    t.ok(
+      files.some(({ digest }) => digest === 'unknown'),
+      'crm resource diff warns',
+    );
+  }
+});
+
+void t.test('a search that was cut off is reported', async (t) => {
+  const { directory, sh } = place(t);
+  const rows = [
+    ['yes : | head -n 1000', /^$/],
+    ['yes : | head -n 6000', /too long/],
+    ['yes : | head -c 3000000', /too large/],
+    ['seq -f ". /no/such/%g" 1100', /first 1000 paths/],
+  ] as const;
+  for (const [index, [script, expected]] of rows.entries()) {
+    sh(`${script} >run${index}`);
+    const found = await inspect({ kind: 'program', command: ['sh', `run${index}`], directory });
+    t.match([[...found.gaps].join(), codes(found)], [expected, /^$/], script);
+  }
+});
+
+void t.test(
+  'all sites of nginx are examined, and one that is not understood is reported',
+  async (t) => {
+    const { directory, sh } = place(t);
+    sh(
+      'cp /bin/sleep nginx; mkdir sites; touch $(seq -f sites/%g 70); echo "include sites/*;" >nginx.conf',
+    );
+    const need = { kind: 'program', command: ['./nginx', '-c', 'nginx.conf'], directory } as const;
+    const healthy = await inspect(need, { isActive: true });
+    t.same([...healthy.gaps], []);
+    sh('echo "server {" >sites/last');
+    t.equal(codes(await inspect(need, { learned: [...healthy.confirmed] })), 'file-invalid');
+    t.match([...(await inspect(need, { isActive: true })).gaps], [/was not understood/]);
+  },
+);
+
+void t.test(
+  'a port is found behind many descriptors',
+  { skip: missing({ packages: ['iproute2'] }) },
+  async (t) => {
+    const script = `for (let n = 0; n < 200; n += 1) fs.openSync('/dev/null');
+    const server = net.createServer().listen(0, '127.0.0.1', () => console.log(server.address().port));`;
+    const child = spawn(process.execPath, ['--eval', script]);
+    t.teardown(() => child.kill());
+    const port = Number.parseInt(String(await once(child.stdout, 'data')));
+    const { env } = process;
+    const { run } = hostAgentContext(processHost, { env, stateFolder: '', log: () => undefined });
+    const sockets = await ownSockets({ run }, [child.pid ?? 0]);
+    t.ok(
+      (await readListeners('tcp')).some((each) => each.port === port && sockets.has(each.socket)),
+    );
+  },
+);

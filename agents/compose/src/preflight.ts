@@ -11,7 +11,7 @@ import {
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
-import { sha256, shellLine } from '@holdfast/base';
+import { PREFLIGHT_FAILED, sha256, shellLine } from '@holdfast/base';
 import {
   COMPOSE_DIGEST_BASIS,
   type ComposeProject,
@@ -45,8 +45,17 @@ export async function preflightProject(operation: Operation): Promise<Outcome> {
     inspectProject(operation),
     engineProblems(operation),
   ]);
+  const sums = project.ok ? await sumFurtherFiles(operation, project.value) : undefined;
   const outcome = project.ok
-    ? withWarnings(needs(...(await projectNeeds(operation, project.value))), [
+    ? withWarnings(needs(...projectNeeds(project.value, sums)), [
+        ...(sums?.ok === false
+          ? [
+              {
+                code: PREFLIGHT_FAILED,
+                message: `not all mounted files were compared: ${sums.fault}`,
+              },
+            ]
+          : []),
         ...projectProblems(operation, project.value),
         ...(await missingObjects(operation, project.value)),
         ...joinByCode(
@@ -131,13 +140,14 @@ async function missingObjects(
   return missing;
 }
 
-async function projectNeeds(
-  operation: Operation,
-  project: ComposeProject,
-): Promise<readonly Need[]> {
-  const further = project.files.slice(LISTED_FILES_MAX);
-  const sums =
-    further.length > 0 ? await runCommand(operation, ['sha256sum', '--', ...further]) : undefined;
+type Sums = Result<string, string> | undefined;
+
+async function sumFurtherFiles(operation: Operation, { files }: ComposeProject): Promise<Sums> {
+  const further = files.slice(LISTED_FILES_MAX);
+  return further.length > 0 ? runCommand(operation, ['sha256sum', '--', ...further]) : undefined;
+}
+
+function projectNeeds(project: ComposeProject, sums: Sums): readonly Need[] {
   return [
     ...project.files.slice(0, LISTED_FILES_MAX).map(fileNeed),
     ...identity('the mounted files', sums && sha256(sums.ok ? sums.value : sums.fault)),

@@ -76,9 +76,12 @@ async function judgeHealth(
         `the guest is suspended; run ${shellLine('virsh', health.resumeWith, guest.name)}`,
       );
     case 'running': {
-      if (!(await isFrozen(operation, guest)))
-        return operation.isProbe ? success : adoptGuest(operation, guest);
-      return failed('QEMU does not respond');
+      const qemu = await queryQemu(operation, guest);
+      if (qemu === 'frozen') return failed('QEMU does not respond');
+      const outcome = operation.isProbe ? success : await adoptGuest(operation, guest);
+      return qemu === 'responsive'
+        ? outcome
+        : withWarnings(outcome, [unknownStateWarning('QEMU has not answered a query')]);
     }
   }
 }
@@ -127,10 +130,14 @@ export async function isQemuOverdue(
 }
 
 /** Unlike `domstate`, `domblkerror` queries QEMU. A QEMU that waits for a suspended volume continues with it. */
-async function isFrozen(operation: Operation, guest: RunningGuest): Promise<boolean> {
+async function queryQemu(
+  operation: Operation,
+  guest: RunningGuest,
+): Promise<'responsive' | 'frozen' | 'unknown'> {
   const query = virshCommand('domblkerror', '--domain', guest.name);
-  if ((await runCommand(within(operation, FROZEN_MS + 2000, 0.7), query)).ok) return false;
-  return !(await isVolumeSuspended(operation)) && isQemuOverdue(operation, guest);
+  if ((await runCommand(within(operation, FROZEN_MS + 2000, 0.7), query)).ok) return 'responsive';
+  if (await isVolumeSuspended(operation)) return 'unknown';
+  return (await isQemuOverdue(operation, guest)) ? 'frozen' : 'unknown';
 }
 
 function warn(code: string, message: string): Outcome {

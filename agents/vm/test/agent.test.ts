@@ -111,6 +111,7 @@ void t.test('monitor', async (t) => {
     [{}, attached('<disk/>'), /^0: guest-local-disk$/],
     [{ state: 'paused (user)' }, attached('<disk/>'), /^0: guest-paused,guest-local-disk$/],
     [{}, attached("<hostdev type='usb'/>"), /^0: guest-live-change$/],
+    [{}, { domblkerror: FAILURE }, /^0: monitor-unknown/],
     [{}, frozen, /^1: QEMU does not respond/],
     [{ drbd: SUSPENDED }, frozen, /^0/],
     [{}, { 'state claim': FAILURE }, /^0: guest-state-unsaved/],

@@ -32,6 +32,13 @@ export async function examineUnit(
     inspection.problem('unit-refuses', `unit ${name} has RefuseManualStart=yes`);
   if (unit.NeedDaemonReload === 'yes')
     inspection.unknown.add(`systemd has not loaded the latest changes of ${name}`);
+  const { request, host } = inspection;
+  if (
+    request.isActive &&
+    unit.Id.endsWith('.service') &&
+    host.processesOf(request.op.resource).length === 0
+  )
+    inspection.unknown.add(`the ports of ${name}, because it has no main process`);
   inspection.inheritsSockets = unit.TriggeredBy.includes('.socket');
   const seen = new Set([unit.Id, ...resources]);
   if (isTimerUnit(unit.Id)) await examineJob(inspection, unit, seen);

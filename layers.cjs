@@ -57,7 +57,7 @@ module.exports = {
         pathNot: [
           '^$1/$2/',
           '^(packages|agents)/[^/]+/src/index\\.ts$',
-          '^packages/(base/src/time/length-text|findings/src/producers|ipc/src/reports|migration/src/log-fields|agent/src/(process|xml)|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(addresses|attachments|confinement|connections|encoding|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file|time-limit|options))\\.ts$',
+          '^packages/(base/src/time/length-text|findings/src/producers|ipc/src/reports|migration/src/log-fields|agent/src/(process|xml)|crm/src/(commands/analyze/cib-text|host/local-agents)|base/src/(addresses|attachments|confinement|connections|encoding|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file|sockets|time-limit|options))\\.ts$',
         ],
       },
     },
@@ -76,7 +76,7 @@ module.exports = {
       from: {
         path: `^packages/(${PURE.join('|')})/src/`,
         pathNot:
-          '^packages/(base/src/(time/clock|data/digest|confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
+          '^packages/(base/src/(time/clock|checks/[\\w-]+|data/digest|confinement|connections|etcd-call|idle-collection|input-files|installation|network-check|postgres-files|postgres-lineage|postgres-wal|processes|replace-file)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
     },

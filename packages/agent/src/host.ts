@@ -145,7 +145,8 @@ function run(
       child.stdout?.destroy();
       child.stderr?.destroy();
       const ran = { code, stdout: stdout(), stderr: stderr(), failure };
-      resolve(isOwnLimitError(cause) ? { ...ran, isOwnLimit: true } : ran);
+      const limit = isOwnLimitError(cause) && ({ isOwnLimit: true } as const);
+      resolve(child.pid === undefined ? { ...ran, isUnstarted: true, ...limit } : ran);
     };
     // Resolve without waiting for the process to exit, so that a command that hangs in the kernel cannot block the
     // caller.

@@ -1,5 +1,5 @@
 /** Tests that an arbitrator outage shorter than `quorum.device.timeout` has no effect. */
-import { prng } from '@holdfast/base';
+import { milliseconds, prng } from '@holdfast/base';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
 import t from 'tap';
 import { castsSince, type WiredNode, WiredPair } from './support/wired-pair.ts';
@@ -79,6 +79,31 @@ void t.test('the survivor of two nodes keeps its vote through a short outage', (
     net.run(20_000);
     t.same(castsSince(one, since), ['yes'], `${kind}, ${algorithm}, phase ${phaseMs} ms`);
   }
+  t.end();
+});
+
+void t.test('the winner of a split keeps its vote if the loser dies while reconnecting', (t) => {
+  const timeoutMs = milliseconds(1000);
+  const heuristics = { commands: [], timeoutMs, syncTimeoutMs: timeoutMs, intervalMs: undefined };
+  const losses: string[] = [];
+  for (const algorithm of ALGORITHMS)
+    for (let hops = 1; hops <= 20; hops += 1) {
+      const { net, one, two } = wholePair(0, { algorithm, heuristics });
+      net.ring(one, 8, [1]);
+      net.ring(two, 8, [2]);
+      net.run(4000);
+      const since = net.nowMs;
+      net.stopServer();
+      net.run(5000);
+      net.startServer();
+      one.isCut = true;
+      two.hopsLeft = hops;
+      net.run(3000);
+      one.isCut = false;
+      net.run(30_000);
+      if (castsSince(one, since).join() !== 'yes') losses.push(`${algorithm}, ${hops} messages`);
+    }
+  t.same(losses, []);
   t.end();
 });
 

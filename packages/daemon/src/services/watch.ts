@@ -139,7 +139,7 @@ export class ServiceWatch {
     if (unit === undefined || action?.targetRc !== OCF.ok) return false;
     if (op.task === 'start') return unit.isLastNode;
     return (
-      isKnown || (await runServiceCheck(unit.service.target, EXIT_CHECK_MS)).failure === undefined
+      isKnown || (await runServiceCheck(unit.service.target, EXIT_CHECK_MS)).result === 'passed'
     );
   }
 
@@ -217,10 +217,10 @@ export class ServiceWatch {
     const { node, log } = this.#driver.parts;
     switch (effect.kind) {
       case 'check':
-        void runServiceCheck(effect.target, effect.timeoutMs).then((answer) => {
+        void runServiceCheck(effect.target, effect.timeoutMs, effect.client).then((answer) => {
           const input = { kind: 'answer', attempt: effect.attempt, answer } as const;
           stepServiceChecks(this.#checks, input, monotonicNow());
-          if (answer.failure !== undefined) this.#withReading(this.#reviewChecks.bind(this));
+          if (answer.result === 'failed') this.#withReading(this.#reviewChecks.bind(this));
         });
         break;
       case 'report':

@@ -197,7 +197,10 @@ void t.test('an existing database', { skip }, async (t) => {
       'haone',
       "select pg_terminate_backend(pid, 5000) from pg_stat_activity where application_name = 'holdfast'",
     );
-    const warnings = [{ code: 'cannot-query', message: /pg_hba.conf rejects/ }];
+    const warnings = [
+      { code: 'monitor-unknown' },
+      { code: 'cannot-query', message: /pg_hba.conf rejects/ },
+    ];
     t.match(await pair.ask(cluster, 'haone', 'monitor'), { code: 8, warnings });
     await restore();
   });

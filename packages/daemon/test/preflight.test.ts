@@ -1,9 +1,11 @@
 /** When the preflight checks run, and which starts count as proof. */
+import { fail, nodeName } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type { PreflightFindings, PreflightRecord } from '@holdfast/ipc';
 import type { PreflightRequest } from '@holdfast/runners';
 import t from 'tap';
 import { Examiner } from '#src/preflight/examiner.js';
+import { preflightPeer } from '#src/preflight/peer.js';
 import { preflightRecordsIn, preflightReport } from '#src/preflight/report.js';
 import { type OperationEvent, StartLog } from '#src/preflight/starts.js';
 
@@ -129,3 +131,16 @@ void t.test('a failed start is tied to its files, unless a check explains it', (
   t.not(log.of('web')[0]?.fingerprint, 'v0');
   t.end();
 });
+
+void t.test(
+  'a peer with 0.6.0 skips the firewall test, and a silent one interrupts it',
+  async (t) => {
+    for (const [code, kind] of [
+      ['unsupported', 'skipped'],
+      ['timeout', 'interrupted'],
+    ] as const) {
+      const peer = preflightPeer(nodeName('b'), () => Promise.resolve(fail({ code, message: '' })));
+      t.match(await peer?.probePorts({ targets: [], token: '', floating: [] }), { kind });
+    }
+  },
+);

@@ -208,7 +208,7 @@ export const FINDING_CODES = {
   'fencing-untested': unproven('No fence device of a node has been used or tested.', NO_SETUP, HEALTH_ERROR),
   'fence-delay-short': unproven('Since its drill, a fence device has become too slow for the fencing delay of a pair.', ACCEPTABLE, WARNING),
   'no-fencing': unproven('No drill is possible, because fencing is disabled.'),
-  'not-examined': unproven('The standby has no preflight result for the current parameters.', UNEXAMINED),
+  'not-examined': unproven('A node has no preflight result for the current parameters, or one of its tests has none.', UNEXAMINED),
   'not-started': unproven('The resource has never been started or promoted on the standby.'),
   changed: unproven('The parameters or files of the resource have changed since that start, on the standby or on the active node.'),
   'start-unproven': unproven('That start failed, or a monitor failed within a minute of it. A cleanup does not erase this. In `failover.unproven`, the code is `start-failed`.'),

@@ -211,6 +211,18 @@ export function unprovenStart(lookup: PreflightLookup, move: Move): Obstacle | u
   };
 }
 
+/** A running instance needs no proof of a start, but a test such as that of its firewall may have no result. */
+export function unexaminedInstance(
+  lookup: PreflightLookup,
+  resource: ClusterResource,
+  node: string,
+): readonly Obstacle[] {
+  const record = lookup(resource, node);
+  return record === undefined || isExamined(resource, record)
+    ? []
+    : [notExamined(resource.xmlId, node, record)];
+}
+
 /** A user can accept that single tests have no result, because some limits apply for good. */
 function isExamined(resource: ClusterResource, record: PreflightRecord): boolean {
   return isDeclaredHarmless(resource, PREFLIGHT_FAILED)

@@ -12,6 +12,7 @@ import {
   type PreflightLookup,
   preflightLookup,
   preflightObstacles,
+  unexaminedInstance,
   unprovenStart,
   unrepairedStart,
 } from './preflight.ts';
@@ -103,7 +104,12 @@ export function forecastRecovery(situation: RecoveryQuestion, loss: Loss): Recov
       ...lastCopyObstacles(situation, loss.nodes),
       ...loss.nodes.flatMap((node) => cloneObstacles(situation, node)),
     ],
-    unproven: moves.flatMap((move) => unprovenStart(situation.preflights, move) ?? []),
+    unproven: [
+      ...moves.flatMap((move) => unprovenStart(situation.preflights, move) ?? []),
+      ...loss.nodes
+        .flatMap((node) => remainingInstances(situation, node).flat())
+        .flatMap(({ resource, to }) => unexaminedInstance(situation.preflights, resource, to)),
+    ],
     startMs: outcome.transitions.reduce((sum, each) => sum + criticalPathMs(each, durations), 0),
   };
 }
@@ -157,24 +163,29 @@ function moveObstacles({ input, preflights }: RecoveryQuestion, move: Move): rea
   ];
 }
 
-/** A clone that loses an instance depends on the others, of which at least one must be free of problems. */
-function cloneObstacles(
-  { input, services, preflights }: RecoveryQuestion,
+/** Returns the other instances of each unpromoted clone that has one on this node. */
+function remainingInstances(
+  { services }: RecoveryQuestion,
   from: NodeName,
-): readonly Obstacle[] {
+): readonly (readonly Move[])[] {
   const promoted = namesOf([...services.values()].filter(({ task }) => task === 'promote'));
   return [...services.values()]
     .filter(({ resource, nodes }) => nodes.includes(from) && !promoted.includes(resource.xmlId))
-    .flatMap(({ resource, task, nodes }) => {
-      const found = nodes
-        .filter((to) => to !== from)
-        .map((to) => ({ resource, task, from, to }))
-        .map((move) => [
-          ...standbyWarnings(input.warnings, move),
-          ...preflightObstacles(preflights, move),
-        ]);
-      return found.every(({ length }) => length > 0) ? found.flat() : [];
-    });
+    .map(({ resource, task, nodes }) =>
+      nodes.filter((to) => to !== from).map((to) => ({ resource, task, from, to })),
+    );
+}
+
+/** A clone that loses an instance depends on the others, of which at least one must be free of problems. */
+function cloneObstacles(situation: RecoveryQuestion, from: NodeName): readonly Obstacle[] {
+  const { input, preflights } = situation;
+  return remainingInstances(situation, from).flatMap((others) => {
+    const found = others.map((move) => [
+      ...standbyWarnings(input.warnings, move),
+      ...preflightObstacles(preflights, move),
+    ]);
+    return found.every(({ length }) => length > 0) ? found.flat() : [];
+  });
 }
 
 /** A primary without a usable disk keeps its role when its peer leaves, but loses access to the data. */

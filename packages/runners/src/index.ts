@@ -25,8 +25,5 @@ export {
 export { findAgentModules, findPackageAgentModules } from './plugins/discovery.ts';
 export { provideAgentLibrary } from './plugins/agent-library.ts';
 export type { TimerLedger, TimerRecord } from './systemd/timers/jobs.ts';
-export {
-  probePorts,
-  type PortProbeRequest,
-  type PortProbeResult,
-} from './preflight/port-probes.ts';
+export { probePorts } from './preflight/port-probes.ts';
+export type { PortProbeRequest, PortProbeResult } from './preflight/request.ts';

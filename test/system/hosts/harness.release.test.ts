@@ -46,7 +46,7 @@ void t.test('a host without power loses its link', options, async (t) => {
 void t.test('a host sees its own interfaces, so an address needs a link', options, async (t) => {
   const { one, client } = await hostsFor(t, { count: 1, hasClientNetwork: true });
   const agent = `OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=ip OCF_RESKEY_ip=10.79.0.100 OCF_RESKEY_watch_link=true \\
-    OCF_RESKEY_CRM_meta_interval=10000 /usr/lib/ocf/resource.d/holdfast/address`;
+    OCF_RESKEY_CRM_meta_interval=10000 /usr/lib/holdfast/current/agents/ocf/holdfast/address`;
   t.same((await one.must('ls /sys/class/net')).match(/eth\d|br\d/g), ['eth0', 'eth1']);
   await one.must(`${agent} start; ${agent} monitor`);
   await client.must('ip link set haone-1 down');

@@ -8,22 +8,11 @@
 import { randomUUID } from 'node:crypto';
 import { isIP, isIPv4 } from 'node:net';
 import { describeBlockedPort } from '@holdfast/base/connections';
-import type { Inspection } from './inspection.ts';
+import type { Inspection, OfferedPort } from './inspection.ts';
 import { isWildcard, ownAddresses, ownAddressNear, SHARED_UDP_PORTS } from './network.ts';
-import {
-  CONNECTED,
-  listenOnPort,
-  PortListeners,
-  probePort,
-  type PortProbeResult,
-  PROBE_MS,
-} from './port-probes.ts';
+import { CONNECTED, listenOnPort, PortListeners, PROBE_MS, probePort } from './port-probes.ts';
 import { floatingAddresses } from './provided.ts';
-import type { PreflightPeer } from './request.ts';
-import type { Endpoint } from './sockets.ts';
-
-/** `instance` identifies a running server that is to get only one test connection, because it may count them as errors. */
-export type OfferedPort = Endpoint & { readonly instance?: number };
+import type { PortProbeResult, PreflightPeer } from './request.ts';
 
 /** `address` is this node's own address. */
 type Target = OfferedPort & { readonly isOnAllAddresses: boolean };
@@ -202,20 +191,20 @@ async function judge(
 function report(inspection: Inspection, targets: readonly Target[], verdicts: Verdicts): void {
   const { acceptsBlockedPorts = false, isActive } = inspection.request;
   const hasOpenPort = [...verdicts.values()].some(({ kind }) => kind === 'open');
+  // Servers have ports for their own administration, which are rightly closed everywhere.
+  const isExpected = (kind: Verdict['kind']): boolean =>
+    kind === 'skipped' || acceptsBlockedPorts || (kind === 'excluded' && hasOpenPort);
   for (const target of targets) {
     const verdict = verdicts.get(keyOf(target));
     if (verdict?.kind === 'open' || (verdict === undefined && isActive)) continue;
     const { kind, why } = verdict ?? { kind: 'skipped', why: 'no other node could connect to it' };
     const port = `${target.protocol.toUpperCase()} port ${target.port}`;
-    // Servers have ports for their own administration, which are rightly closed everywhere.
-    const isExpected =
-      kind === 'skipped' || acceptsBlockedPorts || (kind === 'excluded' && hasOpenPort);
     if (kind === 'blocked')
       inspection.problem(
         'port-blocked',
         `the firewall blocks ${port}, which is open on the other node: ${why}`,
       );
-    else if (isExpected) inspection.unknown.add(`the firewall for ${port}: ${why}`);
+    else if (isExpected(kind)) inspection.unknown.add(`the firewall for ${port}: ${why}`);
     else
       inspection.cannotTell(
         `clients may not reach ${port}: ${why}${kind === 'interrupted' ? '' : ADVICE}`,

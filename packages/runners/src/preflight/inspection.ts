@@ -3,13 +3,15 @@ import { readFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent';
 import { isBelow, type Mount, readMounts } from '@holdfast/base';
 import { isLongText, readDigest, readText, shortDigest } from './contents.ts';
-import type { OfferedPort } from './firewall.ts';
 import type { Launch } from './launch.ts';
 import { type FoundPath, HostPaths } from './paths.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
-import { type Listener, readListeners } from './sockets.ts';
+import { type Endpoint, type Listener, readListeners } from './sockets.ts';
 
 type Problem = PreflightFindings['problems'][number];
+
+/** `instance` identifies a running server that is to get only one test connection, because it may count them as errors. */
+export type OfferedPort = Endpoint & { readonly instance?: number };
 
 export type InspectionHost = {
   readonly run: AgentContext['run'];

@@ -113,6 +113,11 @@ async function readConfiguration(
         paths.add(each);
   }
   for (const path of paths) inspection.listSetting(path);
+  await reportDefects(inspection, defects);
+  return all;
+}
+
+async function reportDefects(inspection: Inspection, defects: readonly string[]): Promise<void> {
   await inspection.guess('nginx syntax', () => {
     for (const defect of defects) inspection.problem('file-invalid', defect);
   });
@@ -120,7 +125,6 @@ async function readConfiguration(
   for (const defect of defects)
     if (inspection.problems.every(({ message }) => message !== defect))
       inspection.cannotTell(`a file of nginx was not understood: ${defect}`);
-  return all;
 }
 
 /** Returns the directives, or a description of the syntax error. */

@@ -12,17 +12,8 @@ import { connect, createServer, isIPv6 } from 'node:net';
 import { hasErrorCode } from '@holdfast/base';
 import type { Operation } from '@holdfast/executor';
 import { ownAddressNear } from './network.ts';
+import type { PortProbeRequest, PortProbeResult } from './request.ts';
 import type { Endpoint } from './sockets.ts';
-
-/** A UDP listener answers only a datagram that consists of the token. */
-export type PortProbeRequest = {
-  readonly targets: readonly Endpoint[];
-  readonly token: string;
-  readonly floating: readonly string[];
-};
-
-/** `code` is `CONNECTED` or an error code. `source` is the prober's own address in the target's subnet. */
-export type PortProbeResult = { readonly code: string; readonly source?: string };
 
 export const CONNECTED = 'connected';
 /** Allows the kernel to repeat the first packet once. */

@@ -1,6 +1,6 @@
 /** The request to examine, without changing anything, whether a resource could start on this node. */
 import type { Operation } from '@holdfast/executor';
-import type { PortProbeRequest, PortProbeResult } from './port-probes.ts';
+import type { Endpoint } from './sockets.ts';
 
 /** A configured primitive with its parameters on this node. */
 type LocalResource = {
@@ -9,6 +9,16 @@ type LocalResource = {
   /** Whether this node must have the capacity for the resource. The default is true. */
   readonly isWanted?: boolean;
 };
+
+/** A UDP listener answers only a datagram that consists of the token. */
+export type PortProbeRequest = {
+  readonly targets: readonly Endpoint[];
+  readonly token: string;
+  readonly floating: readonly string[];
+};
+
+/** `code` is `connected` or an error code. `source` is the prober's own address in the target's subnet. */
+export type PortProbeResult = { readonly code: string; readonly source?: string };
 
 /** Another node on which the resource runs. */
 export type PreflightPeer = {

@@ -61,7 +61,7 @@ void t.test('faults of a host', { skip: missingEngines() }, async (t) => {
 
   await t.test('a hung libvirtd fails neither the monitor nor the stop', async (t) => {
     await one.must('systemctl kill --kill-whom=main --signal=STOP libvirtd');
-    t.match(await callAgent(one, 'monitor'), /libvirt-unavailable.*\nexit 0/);
+    t.match(await callAgent(one, 'monitor'), /libvirt-unavailable.*\n.*monitor-unknown.*\nexit 0/);
     t.match(await callAgent(one, 'stop'), /libvirt is not available.*\nexit 0/);
     await one.must('systemctl kill --kill-whom=main --signal=CONT libvirtd');
   });

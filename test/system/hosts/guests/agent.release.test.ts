@@ -52,7 +52,7 @@ void t.test('a guest with UEFI and a TPM', { skip: missingEngines() }, async (t)
 
   await t.test('a guest outlives libvirtd, and stops without it or its file', async (t) => {
     await one.must(`systemctl stop 'libvirtd*'; rm ${CONFIG}`);
-    t.match(await callAgent(one, 'monitor'), /libvirt-unavailable.*\nexit 0/);
+    t.match(await callAgent(one, 'monitor'), /libvirt-unavailable.*\n.*monitor-unknown.*\nexit 0/);
     t.match(await callAgent(one, 'stop'), /libvirt is not available.*\nexit 0/);
     t.notMatch(await one.must('ps -eo args'), /qemu-system|guest-state|swtpm/);
   });

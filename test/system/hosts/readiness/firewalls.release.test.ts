@@ -1,6 +1,7 @@
 /** Tests the setup's advice and the standby's preflight check with the distributions' firewalls. */
-import { hostsFor, missingSystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import { hostsFor, missingSystemdHosts, pairFor } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
+import { drop } from './shop.ts';
 
 const ADDRESS = '10.78.0.100';
 const FIREWALLS = {
@@ -49,3 +50,39 @@ location home site 1: haone
       await t.resolves(client.until(`curl --noproxy '*' -fsS -m 1 http://${ADDRESS}/`));
     },
   );
+
+void t.test(
+  'the port of a running clone instance is tested too',
+  { skip: missingSystemdHosts(['nginx']) },
+  async (t) => {
+    const hosts = await pairFor(t);
+    const { one, two } = hosts;
+    await hosts.each((host) =>
+      host.install('nginx').then(() => host.must('systemctl disable --now nginx')),
+    );
+    await one.must(
+      'crm --wait configure load update -',
+      `primitive ip ocf:holdfast:address params ip=${ADDRESS}
+primitive web systemd:nginx
+clone webs web
+colocation with-web inf: ip webs
+location home ip 1: haone
+`,
+    );
+    const verdict = 'crm resource preflight >/dev/null; crm status';
+    await one.until('crm resource preflight --json', /tcp 0.0.0.0 80/);
+    await two.must(drop('tcp dport 80'));
+    t.match(
+      await one.until(`set +e; ${verdict}`, /port-blocked/),
+      /NOT ready: web would fail on hatwo/,
+    );
+    await one.must(drop('tcp dport 80'));
+    await two.must('crm --wait resource restart webs');
+    t.match(
+      await one.until(`set +e; ${verdict} services`, /Not examined:/),
+      /the preflight test of web/,
+    );
+    await one.must('crm --wait resource meta web set harmless-warnings port-blocked');
+    await t.resolves(one.until('crm resource preflight'));
+  },
+);

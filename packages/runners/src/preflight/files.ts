@@ -19,6 +19,7 @@ import type { FoundPath, PathState } from './paths.ts';
 /** Filesystems refuse writes shortly before their last block is used. */
 const FULL = { bytes: 256 * 1024, share: 0.01 };
 const SHARED_ENTRIES_MAX = 500;
+const COMPARE_ALL = 'crm resource diff compares the rest';
 
 export async function checkFile(
   inspection: Inspection,
@@ -114,7 +115,7 @@ export async function listDirectory(
   if (state.kind !== 'found' || !state.stats.isDirectory()) return [];
   return readNames(state).catch((cause: unknown) => {
     if (!isMissingFileError(cause))
-      inspection.cutOff(`${path} cannot be listed: ${errorMessage(cause)}`);
+      inspection.cannotTell(`${path} cannot be listed: ${errorMessage(cause)}`);
     return [];
   });
 }
@@ -157,8 +158,8 @@ export async function recordSharedFile(inspection: Inspection, path: string): Pr
 
 function sharedDigest(inspection: Inspection, file: PathState): Promise<string | undefined> {
   if (file.kind === 'found' && file.stats.isFile() && file.stats.size > HASHED_BYTES_MAX)
-    inspection.cutOff(
-      `only the size and the first ${HASHED_BYTES_MAX / 2 ** 20} MiB of ${file.path} are compared`,
+    inspection.cannotTell(
+      `only the size and the first ${HASHED_BYTES_MAX / 2 ** 20} MiB of ${file.path} are compared; ${COMPARE_ALL}`,
     );
   return readDigest(file);
 }
@@ -177,7 +178,9 @@ async function treeDigest(inspection: Inspection, top: string): Promise<string> 
     seen.add(state.path);
     const room = SHARED_ENTRIES_MAX - paths.length;
     if (names.length > room)
-      inspection.cutOff(`only the first ${SHARED_ENTRIES_MAX} entries of ${top} are compared`);
+      inspection.cannotTell(
+        `only the first ${SHARED_ENTRIES_MAX} entries of ${top} are compared; ${COMPARE_ALL}`,
+      );
     paths.push(...names.slice(0, room).map((name) => join(path, name)));
   }
   return shortDigest(lines.join('\n'));

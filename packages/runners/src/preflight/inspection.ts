@@ -37,8 +37,6 @@ export class Inspection {
   unknown = new Set<string>();
   /** What should have been examined, but could not be. */
   readonly gaps = new Set<string>();
-  /** Whether some files have been left out of the comparison. */
-  isCutOff = false;
   /** The ports that clients use. */
   readonly offered: OfferedPort[] = [];
   files = new Map<string, PreflightFindings['files'][number]>();
@@ -84,12 +82,6 @@ export class Inspection {
   /** Reports a test that has neither passed nor failed. The other results still count. */
   cannotTell(message: string): void {
     this.gaps.add(message);
-  }
-
-  /** Like `cannotTell`, if the comparison of files is affected too. */
-  cutOff(message: string): void {
-    this.cannotTell(message);
-    this.isCutOff = true;
   }
 
   /** Returns the first items, and reports if there are more. `what` is a plural noun. */

@@ -14,7 +14,6 @@ import {
   maskSecretsInText,
   milliseconds,
   PREFLIGHT_FAILED,
-  UNKNOWN_DIGEST,
 } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { GuestRunner } from '@holdfast/guest';
@@ -47,7 +46,6 @@ const DEADLINE_MS = 15_000;
 const MESSAGE_MAX = 300;
 const FACTS_MAX = 1000;
 const MESSAGES_MAX = 12;
-const UNREAD_FILES = { name: 'further files', path: '', digest: UNKNOWN_DIGEST, mustMatch: false };
 
 export class PreflightRunner {
   readonly firewall = new FirewallTests();
@@ -231,13 +229,11 @@ function findingsOf(inspection: Inspection, clean: (text: string) => string): Pr
         .map((text) => ({ code: PREFLIGHT_FAILED, message: clean(text), isPartial: true })),
     ],
     unknown: [...inspection.unknown].slice(0, MESSAGES_MAX).map(clean),
-    files: [...inspection.files.values(), ...(inspection.isCutOff ? [UNREAD_FILES] : [])].map(
-      (file) => ({
-        ...file,
-        name: clean(file.name),
-        path: clean(file.path),
-        mustMatch: file.mustMatch && !isLocalFile(inspection, file.path),
-      }),
-    ),
+    files: [...inspection.files.values()].map((file) => ({
+      ...file,
+      name: clean(file.name),
+      path: clean(file.path),
+      mustMatch: file.mustMatch && !isLocalFile(inspection, file.path),
+    })),
   };
 }

@@ -19,14 +19,10 @@ void t.test('a comparison that was cut off is reported', async (t) => {
     ['many', /first 500 entries/],
     ['large', /first 16 MiB/],
   ] as const) {
-    const { problems, files } = await runners.preflight(
+    const { problems } = await runners.preflight(
       request({ sharedFiles: [`${directory}/${name}`] }),
     );
     t.matchOnly(problems, [{ code: 'preflight-failed', message, isPartial: true }]);
-    t.ok(
-      files.some(({ digest }) => digest === 'unknown'),
-      'crm resource diff warns',
-    );
   }
 });
 

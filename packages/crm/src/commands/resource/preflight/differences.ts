@@ -1,5 +1,5 @@
 /** Finds the files of resources in which the other nodes differ from this one. */
-import { fail, isBelow, ok, PREFLIGHT_FAILED, type Result } from '@holdfast/base';
+import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import type { PreflightRecord, ServiceFile } from '@holdfast/ipc';
 import { hasUnknownFiles } from '@holdfast/readiness';
 import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
@@ -49,7 +49,7 @@ export async function findDifferences(
   for (const { resource, node, problems, unknown } of partial)
     printShellWarning(
       shell,
-      `${resource} was not examined completely on ${node}: ${(problems.find(({ code }) => code === PREFLIGHT_FAILED) ?? problems[0])?.message ?? unknown[0] ?? 'a file is unreadable'}`,
+      `${resource} was not examined completely on ${node}: ${problems[0]?.message ?? unknown[0] ?? 'a file is unreadable'}`,
     );
   const selection = {
     resources: resources.value,

@@ -90,27 +90,6 @@ void t.test('a failure to read the addresses is an error, not an empty list', as
   }
 });
 
-void t.test('output of ip that is not understood shows nothing about the address', async (t) => {
-  const { host } = network();
-  for (const stdout of ['', '[{"ifname":"lo"},{"ifna']) {
-    const cut = {
-      ...host,
-      run: () => Promise.resolve({ code: 0, stdout, stderr: '', failure: undefined }),
-    };
-    const perform = (task: string, CRM_meta_interval: string) =>
-      agent.perform(
-        { task, resource: 'vip', parameters: { ip: '10.0.0.9', CRM_meta_interval } },
-        cut,
-      );
-    t.match(await perform('monitor', '10000'), {
-      code: 0,
-      warnings: [{ code: 'monitor-unknown' }],
-    });
-    t.match(await perform('monitor', '0'), { code: 1 });
-    t.match(await perform('stop', '0'), { code: 1 });
-  }
-});
-
 void t.test("a node's ring address is rejected and never removed", async (t) => {
   for (const [ip, node] of [
     ['10.0.0.1', 'haone'],

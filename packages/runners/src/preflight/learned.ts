@@ -2,15 +2,14 @@
  * Describes a running instance as facts, and checks the facts of another node. A fact is a kind and its values,
  * separated by spaces. Unknown kinds are ignored, because a newer release may have written them.
  */
-import { isIPv4 } from 'node:net';
 import { basename, dirname } from 'node:path';
+import { describeFailedCommand } from '@holdfast/agent';
 import { isBelow } from '@holdfast/base';
 import { isLoopbackAddress } from '@holdfast/base/addresses';
 import { checkId } from './accounts.ts';
 import { checkDirectory, checkFile } from './files.ts';
-import { blockingChain } from './firewall.ts';
-import type { Inspection } from './inspection.ts';
-import type { Instance } from './instance.ts';
+import type { Inspection, OfferedPort } from './inspection.ts';
+import { type Instance, UNKNOWN_VOLUME } from './instance.ts';
 import { checkLocalAddress, checkPort, isWildcard, ownAddresses } from './network.ts';
 import { locateProgram } from './programs.ts';
 import { isProvided } from './provided.ts';
@@ -18,31 +17,31 @@ import { isUnwritten, predates } from './references.ts';
 import { type Endpoint, readKernelFile } from './sockets.ts';
 
 const EPHEMERAL_PORTS_FROM = 32_768;
-const FACTS_PER_KIND_MAX = 8;
+const FACTS_PER_KIND_MAX = 64;
 /** A path with a digit may name a version or a node. */
 const NOT_COMPARABLE =
   /^\/(proc|sys|dev|tmp|var\/tmp|var\/lib\/sss|run\/systemd)(\/|$)|\/holdfast\/|[\s\d]/;
 
 function mentions({ texts }: Inspection, word: string): boolean {
-  const pattern = new RegExp(`(?<![\\w.-])${word.replace(/\W/g, '\\$&')}(?![\\w.-])`);
-  return [...texts.values()].some((text) => pattern.test(text));
+  const pattern = `(?<![\\w.-])${word.replace(/\W/g, '\\$&')}(?![\\w.-])`;
+  return [...texts.values()].some((text) => text.includes(word) && new RegExp(pattern).test(text));
 }
 
 export async function describeInstance(
   inspection: Inspection,
   instance: Instance,
 ): Promise<readonly string[]> {
-  const endpoints = instance.endpoints
-    .filter(
-      ({ port }) =>
-        !inspection.inheritsSockets &&
-        (port < EPHEMERAL_PORTS_FROM || mentions(inspection, `${port}`)),
-    )
-    .slice(0, FACTS_PER_KIND_MAX);
-  await guessReachability(inspection, endpoints);
-  const ports = endpoints.map(
-    ({ protocol, address, port }) =>
-      `${protocol} ${address} ${port}${mentions(inspection, `${port}`) ? ' configured' : ''}`,
+  const fixed = instance.endpoints.filter(
+    ({ port }) => port < EPHEMERAL_PORTS_FROM || mentions(inspection, `${port}`),
+  );
+  for (const each of fixed) offerPort(inspection, { ...each, instance: instance.pid });
+  // If systemd listens for the service, it may have the ports on the other nodes too.
+  const { inheritsSockets } = inspection;
+  if (!inheritsSockets) await guessPrivilege(inspection, fixed);
+  const ports = fixed.map(({ protocol, address, port }) =>
+    inheritsSockets
+      ? `offers ${protocol} ${address} ${port}`
+      : `${protocol} ${address} ${port}${mentions(inspection, `${port}`) ? ' configured' : ''}`,
   );
   const accounts = ((await inspection.text('/etc/passwd')) ?? '')
     .split('\n')
@@ -54,13 +53,23 @@ export async function describeInstance(
   const hosts = (await hostNames(inspection))
     .filter((name) => mentions(inspection, name))
     .map((name) => `host ${name}`);
-  return [ports, users, hosts, await describeFiles(inspection, instance)].flatMap((facts) =>
-    [...new Set(facts)].sort().slice(0, FACTS_PER_KIND_MAX),
+  const kinds = {
+    ports,
+    users,
+    'host names': hosts,
+    'open files': await describeFiles(inspection, instance),
+  };
+  return Object.entries(kinds).flatMap(([kind, facts]) =>
+    inspection.limited(
+      [...new Set(facts)].sort(),
+      FACTS_PER_KIND_MAX,
+      `${kind} of the running instance`,
+    ),
   );
 }
 
 async function hostNames(inspection: Inspection): Promise<readonly string[]> {
-  const lines = ((await inspection.text('/etc/hosts')) ?? '').split('\n', 200);
+  const lines = ((await inspection.text('/etc/hosts')) ?? '').split('\n');
   const names = lines.flatMap((line) => line.replace(/#.*/, '').trim().split(/\s+/).slice(1));
   return names.filter((name) => name !== 'localhost');
 }
@@ -119,12 +128,19 @@ export async function checkLearned(
     if (kind === 'tcp' || kind === 'udp') {
       const endpoint = { protocol: kind, address: first, port: Number(second) } as const;
       endpoints.push(endpoint);
+      offerPort(inspection, endpoint);
       await checkEndpoint(inspection, endpoint, third === 'configured');
-    } else if (kind === 'user') await checkUser(inspection, first, Number(second), third);
+    } else if (kind === 'offers')
+      offerPort(inspection, {
+        protocol: first === 'udp' ? 'udp' : 'tcp',
+        address: second,
+        port: Number(third),
+      });
+    else if (kind === 'user') await checkUser(inspection, first, Number(second), third);
     else if (kind === 'host') await checkHostName(inspection, first);
     else await checkPath(inspection, kind, first);
   }
-  await guessReachability(inspection, endpoints);
+  await guessPrivilege(inspection, endpoints);
 }
 
 async function checkPath(inspection: Inspection, kind: string, path: string): Promise<void> {
@@ -176,7 +192,11 @@ async function checkUser(
   if (inspection.main?.launch.account?.name === `${uid}`) return;
   const own = await checkId(inspection, 'user', name, false);
   if (own === undefined || own === uid || volume === undefined) return;
-  if (![...inspection.reowned].some((path) => isBelow(volume, path)))
+  if (volume === UNKNOWN_VOLUME)
+    inspection.cannotTell(
+      `user ${name} has UID ${own} instead of ${uid}, and the search for its files was cut off`,
+    );
+  else if (![...inspection.reowned].some((path) => isBelow(volume, path)))
     inspection.problem(
       'user-id-differs',
       `user ${name} has UID ${own}, but its files in ${volume} belong to UID ${uid}`,
@@ -186,7 +206,10 @@ async function checkUser(
 async function checkHostName(inspection: Inspection, name: string): Promise<void> {
   if (!mentions(inspection, name) || (await hostNames(inspection)).includes(name)) return;
   const ran = await inspection.host.run(['getent', '--', 'hosts', name], { timeoutMs: 3000 });
-  if (ran.failure !== undefined) inspection.unknown.add(`the host name ${name}: ${ran.failure}`);
+  if (ran.code !== 0 && ran.code !== 2)
+    inspection.cannotTell(
+      `the host name ${name} cannot be looked up: ${describeFailedCommand(ran)}`,
+    );
   else if (ran.code !== 0)
     inspection.problem(
       'name-unknown',
@@ -194,60 +217,18 @@ async function checkHostName(inspection: Inspection, name: string): Promise<void
     );
 }
 
-async function guessReachability(
+async function guessPrivilege(
   inspection: Inspection,
   endpoints: readonly Endpoint[],
 ): Promise<void> {
   const lowest = Math.min(...endpoints.map(({ port }) => port));
   if (lowest < 1024)
     await inspection.guess('privileged port', () => checkPrivilege(inspection, lowest));
-  const offered = endpoints.filter(({ address }) => isForClients(inspection, address));
-  if (offered.length === 0) return;
-  const ruleset = await readRuleset(inspection);
-  const floating = inspection.request.resources
-    .flatMap(({ op }) => op.parameters['ip'] ?? [])
-    .slice(0, 4);
-  const targets = offered.flatMap((each) =>
-    isWildcard(each.address) && floating.length > 0
-      ? floating.map((address) => ({ ...each, address }))
-      : each,
-  );
-  for (const endpoint of targets)
-    await inspection.guess(`open ${endpoint.protocol} ${endpoint.address} ${endpoint.port}`, () => {
-      checkUnblocked(inspection, ruleset, endpoint);
-    });
 }
 
-/** Checks a port that an agent has declared for IPv4 clients. A running clone instance learns nothing from its peers. */
-export async function checkOfferedPort(inspection: Inspection, endpoint: Endpoint): Promise<void> {
-  const hasClients = inspection.request.resources.some(({ op }) =>
-    isIPv4(op.parameters['ip'] ?? ''),
-  );
-  if (hasClients && endpoint.address === '0.0.0.0')
-    checkUnblocked(inspection, await readRuleset(inspection), endpoint);
-}
-
-/** Returns undefined if a resource may change the rules. */
-async function readRuleset(inspection: Inspection): Promise<string | undefined> {
-  const isManaged = inspection.request.resources.some(({ op }) =>
-    /portblock|firewall|tables/.test(op.agent.type),
-  );
-  return isManaged
-    ? undefined
-    : runIfInstalled(inspection, ['nft', '--json', '--terse', 'list', 'ruleset']);
-}
-
-function checkUnblocked(
-  inspection: Inspection,
-  ruleset: string | undefined,
-  endpoint: Endpoint,
-): void {
-  const chain = ruleset === undefined ? undefined : blockingChain(ruleset, endpoint);
-  if (chain !== undefined)
-    inspection.problem(
-      'port-blocked',
-      `the firewall blocks port ${endpoint.port} (nftables chain ${chain})`,
-    );
+/** Adds a port to those for which the firewall is tested, unless only local programs can use it. */
+export function offerPort(inspection: Inspection, port: OfferedPort): void {
+  if (isForClients(inspection, port.address)) inspection.offered.push(port);
 }
 
 async function checkPrivilege(inspection: Inspection, port: number): Promise<void> {
@@ -258,19 +239,14 @@ async function checkPrivilege(inspection: Inspection, port: number): Promise<voi
     (await locateProgram(inspection, program, launch)) ?? '',
   );
   if (file.kind !== 'found') return;
-  if ((await runIfInstalled(inspection, ['getcap', file.path]))?.includes('cap_net_bind') !== true)
+  const ran = await inspection.host.run(['getcap', file.path]);
+  if (ran.code !== 0 && !inspection.request.isActive)
+    inspection.cannotTell(
+      `the capabilities of ${program} cannot be read: ${describeFailedCommand(ran)}`,
+    );
+  else if (!ran.stdout.includes('cap_net_bind'))
     inspection.problem(
       'permission-denied',
       `user ${launch.account.name} may not listen on port ${port}: ${program} lacks the capability CAP_NET_BIND_SERVICE`,
     );
-}
-
-async function runIfInstalled(
-  inspection: Inspection,
-  command: readonly string[],
-): Promise<string | undefined> {
-  if ((await locateProgram(inspection, command[0] ?? '', inspection.asAgent)) === undefined)
-    return undefined;
-  const { code, stdout } = await inspection.host.run(command);
-  return code === 0 ? stdout : undefined;
 }

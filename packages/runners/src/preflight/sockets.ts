@@ -1,7 +1,6 @@
 /** Reads the listening sockets of the host, and the open files of a resource's processes. */
 import { readdir, readFile, readlink } from 'node:fs/promises';
-import { endianness } from 'node:os';
-import { addressOfBytes, unmappedAddress } from '@holdfast/base/addresses';
+import { readListeningSockets } from '@holdfast/base/sockets';
 
 export type Endpoint = {
   readonly protocol: 'tcp' | 'udp';
@@ -11,10 +10,6 @@ export type Endpoint = {
 /** `socket` is the target of a link in /proc/PID/fd. */
 export type Listener = Endpoint & { readonly socket: string };
 
-const LISTENING = {
-  tcp: /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm,
-  udp: /^ *\d+: (\w+):(\w+) \S+ 07(?: +\S+){5} +(\d+)/gm,
-};
 export const PROCESSES_MAX = 16;
 export const DESCRIPTORS_MAX = 128;
 
@@ -24,23 +19,12 @@ export function readKernelFile(path: string): Promise<string> {
 }
 
 export async function readListeners(protocol: Endpoint['protocol']): Promise<readonly Listener[]> {
-  const table =
-    (await readKernelFile(`/proc/net/${protocol}`)) +
-    (await readKernelFile(`/proc/net/${protocol}6`));
-  return [...table.matchAll(LISTENING[protocol])].map(
-    ([, address = '', port = '', inode = '']) => ({
-      protocol,
-      address: decodeAddress(address),
-      port: parseInt(port, 16),
-      socket: `socket:[${inode}]`,
-    }),
-  );
-}
-
-function decodeAddress(hex: string): string {
-  const bytes = Buffer.from(hex, 'hex');
-  if (endianness() === 'LE') bytes.swap32();
-  return unmappedAddress(addressOfBytes(bytes));
+  return (await readListeningSockets(protocol)).map(({ address, port, inode }) => ({
+    protocol,
+    address,
+    port,
+    socket: `socket:[${inode}]`,
+  }));
 }
 
 export async function withDescendants(

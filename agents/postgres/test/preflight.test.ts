@@ -36,7 +36,7 @@ void t.test('includes and overrides are followed', async (t) => {
     );
   t.equal(
     await find('/c/main'),
-    '/c/main /c/more /c/hba /c/clients /d/pg_ident.conf /d/server.crt /c/key',
+    '/c/main /c/more /d/postgresql.auto.conf /c/hba /c/clients /d/pg_ident.conf /d/server.crt /c/key',
   );
   t.equal(await find('/d/postgresql.conf'), '', 'a node without data needs no files yet');
 });

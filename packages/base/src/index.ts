@@ -155,6 +155,14 @@ export {
   withoutCommentLines,
 } from './text/significant-text.ts';
 export { hostNamedPathSearch, shortHostNames } from './text/host-named-paths.ts';
+export {
+  identifiesService,
+  isHostFile,
+  isInterpreter,
+  isWrapper,
+  LIST_PACKAGED_SETTINGS,
+  packagedSettings,
+} from './text/service-settings.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';
 export {
   CHECK_NOTICES,

@@ -7,7 +7,8 @@ type Read = (path: string) => Promise<string | undefined>;
 type Found = { readonly paths: Set<string>; readonly settings: Map<string, string> };
 
 const SETTING = /^[ \t]*(\w+)[ \t=]*(?:'((?:[^'\n]|'')*)'|"([^"\n]*)"|([^\s#]+))/gm;
-const FILES_MAX = 30;
+/** PostgreSQL itself refuses deeper includes. */
+const NESTING_MAX = 10;
 const SSL_FILES = { ssl_cert_file: 'server.crt', ssl_key_file: 'server.key', ssl_ca_file: '' };
 
 /** `paths` has the required files and the optional ones that exist. It is empty until there is a configuration. */
@@ -34,16 +35,15 @@ export async function findPostgresFiles(
   return { paths, settings, hbaFile };
 }
 
-async function follow(read: Read, path: string, found: Found): Promise<void> {
-  const text =
-    found.paths.has(path) || found.paths.size >= FILES_MAX ? undefined : await read(path);
+async function follow(read: Read, path: string, found: Found, depth = 0): Promise<void> {
+  const text = found.paths.has(path) || depth > NESTING_MAX ? undefined : await read(path);
   if (text === undefined) return;
   found.paths.add(path);
   for (const [, word = '', ...forms] of text.matchAll(SETTING)) {
     const [name, value] = [word.toLowerCase(), forms.join('').replaceAll("''", "'")];
     found.settings.set(name, value);
     for (const each of await includedFiles(name, resolve(dirname(path), value)))
-      await follow(read, each, found);
+      await follow(read, each, found, depth + 1);
   }
 }
 

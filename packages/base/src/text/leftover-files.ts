@@ -1,5 +1,5 @@
 /** Recognizes the files that editors and package managers leave next to a configuration file. */
-const OF_EDITORS = /^\..+\.sw[a-p]$|~$|^#.+#$|^\.#/;
+const OF_EDITORS = /^\..+\.sw[a-p]$|~$|\.conf\.[NO]$|^#.+#$|^\.#/;
 const OF_PACKAGES = /\.((dpkg|ucf)-(old|new|dist|bak|tmp)|(rpm|pac)(new|save|orig)|apk-new)$/;
 
 /** `name` has no directory. */

@@ -5,7 +5,7 @@ export const COMPARED_TEXT_BYTES_MAX = 256 * 1024;
 
 /** Leaves out blank lines and whole-line comments. `#!` and `#include` are not comments. */
 export function withoutCommentLines(text: string): string {
-  const lines = text.split('\n');
+  const lines = text.split(/\n|\r(?!\n)/);
   return lines.filter((line) => !/^\s*($|#(?!!|include)|;(?![;&])|\/\/\s)/.test(line)).join('\n');
 }
 

@@ -142,6 +142,7 @@ function triggerOf(
     isManaged,
     peer,
     request?.acceptsBlockedPorts,
+    request?.check?.command,
     ...learned,
     ...history.map(({ callId, rc }) => `${callId}:${rc}`),
   ].join();

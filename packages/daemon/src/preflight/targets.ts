@@ -5,6 +5,7 @@ import type { PreflightRecord } from '@holdfast/ipc';
 import { preflightSettings } from '@holdfast/readiness';
 import type { PreflightRequest } from '@holdfast/runners';
 import {
+  checkedServices,
   type Cluster,
   type ClusterResource,
   isDeclaredHarmless,
@@ -66,6 +67,7 @@ export function preflightTargets(
     });
   const resources = chosen.map(({ local }) => local);
   const peers = activePeers(parts, self);
+  const checks = checkPrograms(cluster);
   return chosen.map(({ part, local }, index) => {
     const history = histories.find(({ resource }) => resource === local.op.resource)?.ops ?? [];
     const mayRun = history.length > 0 && needsFailover(part);
@@ -74,6 +76,7 @@ export function preflightTargets(
       resources,
       sharedFiles: metaList(part, 'shared-files'),
       localFiles: metaList(part, 'local-files'),
+      check: checks.get(part.xmlId),
       acceptsBlockedPorts: isDeclaredHarmless(part, 'port-blocked'),
     };
     const isManaged = part.isManaged && cluster.nodeByName.get(self.name)?.isMaintenance !== true;
@@ -101,6 +104,15 @@ export function omittedRecords(
   return targets
     .filter(({ isBeyondLimit }) => isBeyondLimit === true)
     .map(({ resource, settings }) => ({ ...empty, resource, settings }));
+}
+
+/** An agent's `preflight` action covers its own check. */
+function checkPrograms(cluster: Cluster): ReadonlyMap<string, PreflightRequest['check']> {
+  return new Map(
+    checkedServices(cluster).flatMap(({ resource, target, isAgentsOwn }) =>
+      target.kind === 'command' && !isAgentsOwn ? [[resource.xmlId, target] as const] : [],
+    ),
+  );
 }
 
 /** Returns another node on which each primitive runs. */

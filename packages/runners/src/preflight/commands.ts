@@ -1,5 +1,6 @@
 /** Checks a command line: its program, the programs and scripts that it runs, and the files that they mention. */
 import { basename, dirname, resolve } from 'node:path';
+import { identifiesService, isInterpreter, isWrapper } from '@holdfast/base';
 import { checkId } from './accounts.ts';
 import { checkDirectory, checkFile } from './files.ts';
 import type { Inspection } from './inspection.ts';
@@ -16,10 +17,6 @@ import {
   shellCommands,
 } from './shell-text.ts';
 
-const INTERPRETER = /^((ba|da|k|z|a)?sh|python|perl|ruby|node|nodejs|php|lua|java)[\d.]*$/;
-/** Programs that run one of their arguments. */
-const WRAPPER =
-  /^(env|nice|ionice|nohup|setsid|timeout|stdbuf|taskset|chrt|flock|sudo|su|runuser|setpriv|start-stop-daemon)$/;
 const CREATOR =
   /^(mkdir|install|touch|cp|ln|mv|rm|tee|mount|mkfifo|rsync|openssl|chown|chgrp|chmod)$/;
 const SHELL_ONLY =
@@ -59,8 +56,8 @@ export async function checkCommand(
   if (launch.isInner !== true) noteText(inspection, words.join(' '), words.join(' '));
   if (CREATOR.test(base)) await noteCreated(inspection, words, launch);
   if (program !== undefined) await searchProgram(inspection, name, program, launch);
-  if (WRAPPER.test(base)) await guessWrapped(inspection, args, launch);
-  else if (INTERPRETER.test(base))
+  if (isWrapper(base)) await guessWrapped(inspection, args, launch);
+  else if (isInterpreter(base))
     await checkInterpreted(inspection, program?.path ?? name, args, launch);
   else await guessArguments(inspection, args, launch);
 }
@@ -76,6 +73,7 @@ async function searchProgram(
   { path, interpreter }: FoundProgram,
   launch: Call,
 ): Promise<void> {
+  if (launch.isMain === true && identifiesService(path)) inspection.packaged.add(path);
   if (launch.isInner === true && PACKAGED.test(path)) return;
   await inspection.record(path, isStartScript(path, interpreter), name.includes('/') ? path : name);
   if (interpreter !== undefined) await searchScriptFile(inspection, path, interpreter, launch);
@@ -89,7 +87,7 @@ export async function checkServiceCommand(
 ): Promise<void> {
   const [program = ''] = words;
   inspection.main ??= { program, launch };
-  await checkCommand(inspection, words, launch);
+  await checkCommand(inspection, words, { ...launch, isMain: true });
   const own = Object.entries(launch.env).filter(
     ([name, value]) => name !== 'PATH' && value !== inspection.host.env[name],
   );
@@ -100,7 +98,7 @@ export async function checkServiceCommand(
   const defaults = DEFAULT_FILES.get(name) ?? [`/etc/${name}.conf`, `/etc/${name}/${name}.conf`];
   if (!words.some((word) => word.endsWith('.conf'))) await guessPaths(inspection, defaults, launch);
   if (name === 'nginx') await guessNginxConfiguration(inspection);
-  if (!INTERPRETER.test(name) && !WRAPPER.test(name)) await guessStateDirectories(inspection, name);
+  if (identifiesService(name)) await guessStateDirectories(inspection, name);
 }
 
 function guessArguments(
@@ -211,6 +209,7 @@ async function searchScriptFile(
   launch: Launch,
 ): Promise<void> {
   const text = await inspection.text(path);
+  if (launch.isMain === true) inspection.packaged.add(path);
   if ([...inspection.files.values()].every((file) => file.path !== path))
     await inspection.record(path, isStartScript(path, interpreter));
   if (text !== undefined && noteText(inspection, path, text))
@@ -241,10 +240,12 @@ async function searchShellScript(
     inspection.cannotTell('a shell script is too long to be examined completely');
   const optional = new Set<string>();
   let { directory } = launch;
-  for (const command of shellCommands(text, launch.env)) {
+  const commands = shellCommands(text, launch.env);
+  for (const command of commands) {
     const { words, env, isOptional } = command;
     const [name = '', first = ''] = words;
-    const inner = { ...launch, env, directory, isInner: true };
+    const isMain = launch.isMain === true && (command.isExec || command === commands.at(-1));
+    const inner = { ...launch, env, directory, isMain, isInner: true };
     if (name === 'cd') directory = resolve(directory, first);
     if (CREATOR.test(basename(name))) await noteCreated(inspection, words, inner);
     if (isOptional) for (const word of words.slice(1)) optional.add(word);

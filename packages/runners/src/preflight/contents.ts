@@ -5,6 +5,7 @@ import { type FileHandle, open, readdir } from 'node:fs/promises';
 import {
   COMPARED_TEXT_BYTES_MAX,
   isOwnLimitError,
+  monotonicNow,
   sha256,
   UNKNOWN_DIGEST,
   wallClockNow,
@@ -14,11 +15,12 @@ import {
 import type { FoundPath, PathState } from './paths.ts';
 
 /** A larger file is represented by its size and by this many bytes from its beginning. */
-export const HASHED_BYTES_MAX = 16 * 2 ** 20;
+export const HASHED_BYTES_MAX = { program: 16 * 2 ** 20, setting: 2 ** 30 };
 const SEARCHED_BYTES_MAX = 2 * 2 ** 20;
 const CHUNK_BYTES = 64 * 1024;
 const TICK_MS = 20;
-const ENTRIES_MAX = 4096;
+/** What has not been needed for this long is forgotten. */
+const UNUSED_MS = 1_800_000;
 
 export function shortDigest(text: string): string {
   return sha256(text).slice(0, 12);
@@ -33,15 +35,27 @@ export function fileVersion(file: PathState): string {
 function cached<Value>(
   derive: (file: FoundPath) => Promise<Value>,
 ): (file: FoundPath) => Promise<Value> {
-  const cache = new Map<string, { readonly version: string; readonly value: Value }>();
+  const cache = new Map<
+    string,
+    { readonly version: string; readonly value: Value; isUsed: boolean }
+  >();
+  let sweptAt = monotonicNow();
   return async (file) => {
+    if (monotonicNow() - sweptAt > UNUSED_MS) {
+      sweptAt = monotonicNow();
+      for (const [path, entry] of cache)
+        if (entry.isUsed) entry.isUsed = false;
+        else cache.delete(path);
+    }
     const [known, version] = [cache.get(file.path), fileVersion(file)];
-    if (known?.version === version) return known.value;
+    if (known?.version === version) {
+      known.isUsed = true;
+      return known.value;
+    }
     // A second change within the same clock tick would leave the version unchanged.
     const isSettled = Math.abs(wallClockNow() - file.stats.ctimeMs) > TICK_MS;
     const value = await derive(file);
-    if (cache.size >= ENTRIES_MAX) cache.clear();
-    if (isSettled) cache.set(file.path, { version, value });
+    if (isSettled) cache.set(file.path, { version, value, isUsed: true });
     return value;
   };
 }
@@ -76,7 +90,7 @@ export async function readBytes(handle: FileHandle, at: number, length: number):
   return buffer.subarray(0, bytesRead);
 }
 
-async function significantText(
+export async function significantText(
   handle: FileHandle,
   { stats }: FoundPath,
   encoding: BufferEncoding = 'utf8',
@@ -96,18 +110,22 @@ export const isLongText = fileReader(
     stats.size > SEARCHED_BYTES_MAX && !(await readBytes(handle, 0, CHUNK_BYTES)).includes(0),
 );
 
-const readFileDigest = fileReader(async (handle, file) => {
-  const text = await significantText(handle, file, 'latin1', COMPARED_TEXT_BYTES_MAX);
-  if (text !== undefined) return shortDigest(withoutAlignment(text));
-  const hash = createHash('sha256');
-  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-  for (let at = 0; at < Math.min(file.stats.size, HASHED_BYTES_MAX); at += CHUNK_BYTES)
-    hash.update(buffer.subarray(0, (await handle.read(buffer, 0, CHUNK_BYTES, at)).bytesRead));
-  return shortDigest(`${file.stats.size} ${hash.digest('hex')}`);
-});
-
-/** Returns `UNKNOWN_DIGEST` after an error, and undefined if there is no file to read. */
-export async function readDigest(file: PathState): Promise<string | undefined> {
-  if (file.kind !== 'found') return 'hasFailed' in file ? UNKNOWN_DIGEST : undefined;
-  return mayRead(file) ? ((await readFileDigest(file)) ?? UNKNOWN_DIGEST) : undefined;
+/** The reader returns `UNKNOWN_DIGEST` after an error, and undefined if there is no file to read. */
+function digestReader(bytesMax: number): (file: PathState) => Promise<string | undefined> {
+  const read = fileReader(async (handle, file) => {
+    const text = await significantText(handle, file, 'latin1', COMPARED_TEXT_BYTES_MAX);
+    if (text !== undefined) return shortDigest(withoutAlignment(text));
+    const hash = createHash('sha256');
+    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+    for (let at = 0; at < Math.min(file.stats.size, bytesMax); at += CHUNK_BYTES)
+      hash.update(buffer.subarray(0, (await handle.read(buffer, 0, CHUNK_BYTES, at)).bytesRead));
+    return shortDigest(`${file.stats.size} ${hash.digest('hex')}`);
+  });
+  return async (file) => {
+    if (file.kind !== 'found') return 'hasFailed' in file ? UNKNOWN_DIGEST : undefined;
+    return mayRead(file) ? ((await read(file)) ?? UNKNOWN_DIGEST) : undefined;
+  };
 }
+
+export const readDigest = digestReader(HASHED_BYTES_MAX.program);
+export const readSettingDigest = digestReader(HASHED_BYTES_MAX.setting);

@@ -1,20 +1,13 @@
 /** Lists the files that belong to a resource, for comparisons, copies and backups. */
 import { join, resolve } from 'node:path';
-import { isBelow, isLeftoverFile } from '@holdfast/base';
+import { isBelow, isHostFile, isLeftoverFile } from '@holdfast/base';
 import { listDirectory } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { PathState } from './paths.ts';
 import type { ListedFile } from './request.ts';
+import { ENTRIES_MAX, isSettingLink } from './trees.ts';
 
-/** These belong to a package or to one host, however a service refers to them. Only `shared-files` can list them. */
-const OF_THE_HOST = [
-  /^\/(boot|dev|proc|run|sys|s?bin|lib\w*|usr(?!\/local\/)|var\/(log|cache|spool))(\/|$)/,
-  /^\/etc(\/(ssl|pki)(\/(certs|private|tls))?)?$/,
-  /^\/etc\/(alternatives|ca-certificates|corosync|crypttab|drbd|fstab|group|g?shadow|holdfast|hostid|hostname|hosts|iscsi|kubernetes|localtime|lvm|machine-id|mailname|netplan|network|NetworkManager|nsswitch|os-release|pam|passwd|pki\/ca-trust|resolv|security|ssh|ssl\/certs\/ca|sudoers|sysconfig\/network|systemd\/network)\b/,
-  /\/\.ssh(\/|$)|ssl-cert-snakeoil|\/localhost\.(crt|key)$|\.keytab$/,
-];
 const CERTBOT_LINEAGE = /^(.*\/letsencrypt)\/live\/([^/]+)/;
-const VISITS_MAX = 5000;
 
 export async function listServiceFiles(inspection: Inspection): Promise<readonly ListedFile[]> {
   const { files, settings, request } = inspection;
@@ -69,7 +62,7 @@ class FileList {
     // A user must not make root copy another user's file by linking to it.
     if (links.some(({ uid }) => uid !== 0 && uid !== owner)) return;
     for (const { path } of links)
-      if (!isOfTheHost(path)) this.#push(await this.#withKind(file, path), path);
+      if (!isHostFile(path)) this.#push(await this.#withKind(file, path), path);
     const target = await this.#withKind(file, state.path);
     if (this.#push(target, state.path)) await this.#addLinksBelow(target, state.path);
   }
@@ -91,14 +84,14 @@ class FileList {
 
   async #addLinksBelow(file: ListedFile, directory: string): Promise<void> {
     for (const name of await listDirectory(this.#inspection, directory)) {
-      if (isLeftoverFile(name) || (this.#visits += 1) > VISITS_MAX) continue;
+      if (isLeftoverFile(name)) continue;
+      if ((this.#visits += 1) > ENTRIES_MAX)
+        throw new Error(`${file.source} brings the list to more than ${ENTRIES_MAX} entries`);
       const path = join(directory, name);
       const state = await this.#inspection.paths.look(path);
       if (state.kind !== 'found') continue;
       if (state.path === path) await this.#addLinksBelow(file, path);
-      // A directory elsewhere may hold data.
-      else if (state.stats.isFile() || isBelow('/etc', state.path))
-        await this.add({ ...file, path, isIndirect: true });
+      else if (isSettingLink(state)) await this.add({ ...file, path, isIndirect: true });
     }
   }
 }
@@ -106,9 +99,5 @@ class FileList {
 function isListable({ path, kind, isIndirect }: ListedFile, state: PathState): boolean {
   if (['shared', 'local'].includes(kind) && !isIndirect)
     return ['found', 'missing'].includes(state.kind);
-  return state.kind === 'found' && ![path, state.path].some(isOfTheHost);
-}
-
-function isOfTheHost(path: string): boolean {
-  return OF_THE_HOST.some((pattern) => pattern.test(path));
+  return state.kind === 'found' && ![path, state.path].some(isHostFile);
 }

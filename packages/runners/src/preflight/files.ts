@@ -1,25 +1,21 @@
 /** Checks files, directories and the disks that hold them. */
 import { statfs } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   errorMessage,
   isBelow,
-  isLeftoverFile,
   isMissingFileError,
   unescapeMountField,
-  UNKNOWN_DIGEST,
   visibleMount,
 } from '@holdfast/base';
 import { checkAccess } from './accounts.ts';
-import { HASHED_BYTES_MAX, readDigest, readNames, shortDigest } from './contents.ts';
+import { readNames } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 import type { Account } from './launch.ts';
 import type { FoundPath, PathState } from './paths.ts';
 
 /** Filesystems refuse writes shortly before their last block is used. */
 const FULL = { bytes: 256 * 1024, share: 0.01 };
-const SHARED_ENTRIES_MAX = 500;
-const COMPARE_ALL = 'crm resource diff compares the rest';
 
 export async function checkFile(
   inspection: Inspection,
@@ -136,56 +132,4 @@ export async function expandPattern(
     if (each.startsWith(prefix) && each.endsWith(suffix) && !/^\.|\*/.test(each))
       paths.push(...(await expandPattern(inspection, directory + each + rest)));
   return paths;
-}
-
-/** Records one digest for a file or a directory tree. A missing path has no entry. */
-export async function recordSharedFile(inspection: Inspection, path: string): Promise<void> {
-  if ((await inspection.paths.look(path)).kind === 'missing') {
-    // This comes first, because a long list is cut off.
-    const text = `${path} is listed in shared-files, but does not exist`;
-    inspection.unknown = new Set([text, ...inspection.unknown]);
-    return;
-  }
-  const top = await inspection.find('file', path);
-  if (top === undefined) return inspection.record(path, true);
-  const digest = top.stats.isDirectory()
-    ? await treeDigest(inspection, path)
-    : await sharedDigest(inspection, top);
-  if (digest === UNKNOWN_DIGEST) inspection.cannotTell(`${path} could not be read completely`);
-  if (digest === undefined) inspection.unknown.add(`${path} is not a regular file`);
-  else inspection.files.set(path, { name: path, path, digest, mustMatch: true });
-}
-
-function sharedDigest(inspection: Inspection, file: PathState): Promise<string | undefined> {
-  if (file.kind === 'found' && file.stats.isFile() && file.stats.size > HASHED_BYTES_MAX)
-    inspection.cannotTell(
-      `only the size and the first ${HASHED_BYTES_MAX / 2 ** 20} MiB of ${file.path} are compared; ${COMPARE_ALL}`,
-    );
-  return readDigest(file);
-}
-
-async function treeDigest(inspection: Inspection, top: string): Promise<string> {
-  const [paths, lines, seen] = [[top], [] as string[], new Set<string>()];
-  for (const path of paths) {
-    const state = await inspection.paths.look(path);
-    const digest = await sharedDigest(inspection, state);
-    if (digest === UNKNOWN_DIGEST) return digest;
-    if (digest !== undefined) lines.push(`${path} ${digest}`);
-    const all = seen.has(state.path) ? [] : await listDirectory(inspection, path);
-    const names = all.filter(
-      (name) => !isLeftoverFile(name) && !isLocalFile(inspection, join(path, name)),
-    );
-    seen.add(state.path);
-    const room = SHARED_ENTRIES_MAX - paths.length;
-    if (names.length > room)
-      inspection.cannotTell(
-        `only the first ${SHARED_ENTRIES_MAX} entries of ${top} are compared; ${COMPARE_ALL}`,
-      );
-    paths.push(...names.slice(0, room).map((name) => join(path, name)));
-  }
-  return shortDigest(lines.join('\n'));
-}
-
-export function isLocalFile({ request }: Inspection, path: string): boolean {
-  return request.localFiles?.some((each) => isBelow(resolve('/', each), path)) === true;
 }

@@ -42,6 +42,10 @@ export class Inspection {
   files = new Map<string, PreflightFindings['files'][number]>();
   /** The configuration files, environment files, certificates and keys that have been found. */
   readonly settings = new Set<string>();
+  /** The unit files, programs and scripts whose packages hold the service's settings. */
+  packaged = new Set<string>();
+  /** The directories of settings that the unit names. */
+  readonly settingDirectories = new Set<string>();
   /** The digests of the guesses that have passed. */
   readonly confirmed = new Set<string>();
   /** The command lines, scripts and configuration files that have been searched, by name. */
@@ -160,7 +164,12 @@ export class Inspection {
 
   /** Runs a check that other nodes may skip, so it must not affect the digests or the later guesses. */
   async aside(check: () => Promise<void>): Promise<void> {
-    const before = { files: new Map(this.files), texts: new Map(this.texts), main: this.main };
+    const before = {
+      files: new Map(this.files),
+      texts: new Map(this.texts),
+      packaged: new Set(this.packaged),
+      main: this.main,
+    };
     const visited = new Set(this.#visited);
     await check();
     Object.assign(this, before);

@@ -1,4 +1,6 @@
-/** Finds the package that has installed a file. While the nodes are updated one at a time, such files differ. */
+/** Asks the package manager about the files of a service. */
+import { describeFailedCommand } from '@holdfast/agent';
+import { LIST_PACKAGED_SETTINGS, packagedSettings } from '@holdfast/base';
 import { fileVersion } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 
@@ -8,11 +10,20 @@ const QUERY = String.raw`if command -v dpkg-query >/dev/null; then
   [ -n "$package" ] && dpkg-query --show --showformat='$'{Version} "$package"
 else rpm --query --queryformat '%{VERSION}-%{RELEASE}' --file "/usr$1"; fi`;
 const CACHED_MAX = 1000;
+/** One of these changes with every installation. */
+const DATABASES = [
+  '/var/lib/dpkg/status',
+  ...['rpmdb.sqlite', 'Packages', 'Packages.db'].map((name) => `/var/lib/rpm/${name}`),
+];
+const NEVER_PACKAGED = /^\/(usr\/local|etc|home|root|run|srv|tmp|var)\//;
 
 /** An update replaces the file, even if its content is the same. */
 const cache = new Map<string, { readonly file: string; readonly version: string | undefined }>();
 
-/** Returns undefined if the file is outside /usr/lib, or belongs to no package. */
+/**
+ * While the nodes are updated one at a time, a package's files differ. Returns undefined if the file is outside
+ * /usr/lib, or belongs to no package.
+ */
 export async function packageVersionOf(
   inspection: Inspection,
   path: string,
@@ -27,4 +38,28 @@ export async function packageVersionOf(
   if (cache.size >= CACHED_MAX) cache.clear();
   if (code !== undefined) cache.set(path, { file, version });
   return version;
+}
+
+const knownSettings = new Map<
+  string,
+  { readonly version: string; readonly paths: readonly string[] }
+>();
+
+/** Returns the paths in /etc that belong to the packages of the service's units and programs. */
+export async function findPackagedSettings(inspection: Inspection): Promise<readonly string[]> {
+  const owned = [...inspection.packaged].filter((path) => !NEVER_PACKAGED.test(path)).sort();
+  if (owned.length === 0) return [];
+  let version = '';
+  for (const path of DATABASES) version += fileVersion(await inspection.paths.look(path));
+  const known = knownSettings.get(owned.join());
+  if (known?.version === version) return known.paths;
+  const ran = await inspection.host.run(['sh', '-c', LIST_PACKAGED_SETTINGS, 'sh', ...owned]);
+  // Without this answer, the digests and the list would look complete.
+  if (ran.code !== 0) throw new Error(`the package query failed: ${describeFailedCommand(ran)}`);
+  const values = (key: string): readonly string[] =>
+    ran.stdout.match(new RegExp(`(?<=^${key}=).*`, 'gm')) ?? [];
+  const paths = packagedSettings(values('package'), values('entry'));
+  if (knownSettings.size >= CACHED_MAX) knownSettings.clear();
+  knownSettings.set(owned.join(), { version, paths });
+  return paths;
 }

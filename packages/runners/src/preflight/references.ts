@@ -1,11 +1,12 @@
 /** Checks the paths that arguments, scripts and configuration files mention. Each check is a guess. */
 import { X509Certificate } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
-import { distributionFamily, OS_RELEASE, wallClockNow } from '@holdfast/base';
+import { distributionFamily, isHostFile, OS_RELEASE, wallClockNow } from '@holdfast/base';
+import { fileReader, significantText } from './contents.ts';
 import { checkDirectory, checkFile, checkOutputFile, expandPattern } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
-import type { PathState } from './paths.ts';
+import type { FoundPath, PathState } from './paths.ts';
 
 const PATH = /(?<=^|[\s"'=,(<>[]|\b(?:unix|file):)\/[\w.@+-]+\/[\w./@+*$%{}-]+/gm;
 /** Files that every host has, and that differ between hosts. */
@@ -18,12 +19,31 @@ const CONFIGURATION =
   /^\/etc\/|\.(conf|cfg|cnf|ini|toml|ya?ml|env|properties|pem|crt|key)$|(conf|config|settings)(\.json|\.xml)?$/;
 /** Key stores, and directories from which a service reads every file. */
 const OTHER_SETTINGS = /\.(p12|pfx|jks|der|key)$|^\/etc\/.+(\/.+\.d|\/(certs|ssl|tls))$/;
+/** A file whose presence the configuration tests, as in nginx's `if (-f PATH)`, is not required. */
+const TESTED_PATH = /(?<=[(\s"']!?-[defx]\s+["']?)\/\S+/g;
 const TEXTS_MAX = 300;
 
 /** Returns the absolute paths in a text, except those that contain a variable. */
 export function pathsIn(text: string): readonly string[] {
   const paths = [...new Set(text.match(PATH))].filter((path) => !/[$%{]/.test(path));
   return paths.map((path) => resolve(path));
+}
+
+function isConfiguration(path: string): boolean {
+  return CONFIGURATION.test(path) && !OUTPUT.test(path) && !path.startsWith('/var/lib/');
+}
+
+/** Returns the settings that a file names, such as certificates. A prefix like Postfix's `hash:` is skipped. */
+export const readReferences = fileReader(async (handle, file) => {
+  const text = (await significantText(handle, file)) ?? '';
+  return pathsIn(text.replaceAll(/:(?=\/\w)/g, ' ')).filter(
+    (path) => (isConfiguration(path) || OTHER_SETTINGS.test(path)) && !isHostFile(path),
+  );
+});
+
+/** Returns true for a file, or for a directory from which a service reads every file. */
+export function isWholeSetting({ path, stats }: FoundPath): boolean {
+  return stats.isFile() || (stats.isDirectory() && OTHER_SETTINGS.test(path));
 }
 
 /** Returns false if the text has been searched already, or if too many have been. */
@@ -58,7 +78,7 @@ async function guessPath(inspection: Inspection, path: string, launch: Launch): 
   }
   const isOutput = OUTPUT.test(path) || inspection.isCreated(path);
   await guessDirectory(inspection, path, launch);
-  if (!isOutput && CONFIGURATION.test(path) && !path.startsWith('/var/lib/')) {
+  if (!isOutput && isConfiguration(path)) {
     await guessConfiguration(inspection, path, launch);
     return;
   }
@@ -158,7 +178,7 @@ async function guessConfiguration(
     const defect = isEmpty ? 'is empty' : contentDefect(path, text);
     if (defect !== undefined) inspection.problem('file-invalid', `${path} ${defect}`);
   });
-  await guessPaths(inspection, pathsIn(text), launch);
+  await guessPaths(inspection, pathsIn(text.replace(TESTED_PATH, '')), launch);
 }
 
 function contentDefect(path: string, text: string): string | undefined {

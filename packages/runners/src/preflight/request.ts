@@ -38,6 +38,10 @@ export type PreflightRequest = LocalResource & {
   readonly sharedFiles: readonly string[];
   /** The paths in the meta-attribute `local-files`. */
   readonly localFiles?: readonly string[];
+  /** The program that checks the service on the node that runs it. */
+  readonly check?:
+    | { readonly command: readonly string[]; readonly directory?: string | undefined }
+    | undefined;
   /** Set if only the list of files is needed. The resource may then be stopped. */
   readonly listsFiles?: true;
   /** The `learned` facts of the other nodes. */

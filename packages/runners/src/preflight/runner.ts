@@ -26,7 +26,6 @@ import { hideSecrets } from '../ocf/secrets.ts';
 import { printableLine } from '../output/printable-text.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
 import { isDoneWithin } from '../time-limit.ts';
-import { isLocalFile, recordSharedFile } from './files.ts';
 import { FirewallTests } from './firewall.ts';
 import { guestRunner } from './guests.ts';
 import { Inspection, type InspectionHost } from './inspection.ts';
@@ -36,6 +35,8 @@ import { checkNeed } from './needs.ts';
 import { examineOcfResource } from './ocf.ts';
 import { otherResources, providedPath } from './provided.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
+import { examineCheck, examineSettings } from './settings.ts';
+import { isLocalFile, recordSharedFile } from './trees.ts';
 import { examineUnit } from './units.ts';
 import { listServiceFiles } from './file-list.ts';
 
@@ -141,8 +142,11 @@ export class PreflightRunner {
     await (op.agent.class === 'ocf'
       ? this.#examineOcf(inspection, op)
       : this.#examineService(inspection, op));
+    if (!request.isActive && !request.listsFiles)
+      await checkLearned(inspection, request.learned ?? []);
+    await examineCheck(inspection);
+    await examineSettings(inspection);
     if (request.listsFiles) return { listed: await listServiceFiles(inspection) };
-    if (!request.isActive) await checkLearned(inspection, request.learned ?? []);
     for (const path of request.sharedFiles) await recordSharedFile(inspection, path);
     inspection.host.signal.throwIfAborted();
     const learned = await this.#learn(inspection, instance);

@@ -10,6 +10,8 @@ export type ShellCommand = {
   readonly env: Variables;
   /** Whether the script tests the result, and continues after a failure. */
   readonly isOptional: boolean;
+  /** Whether the command replaces the shell. */
+  readonly isExec: boolean;
 };
 
 const TOKEN = /&&|\|\||\d?>>?&?|[;|&()`]|(?:'[^']*'|"(?:[^"\\]|\\.)*"|[^\s;|&()`>'"])+/g;
@@ -78,7 +80,8 @@ export function shellCommands(script: string, initial: Variables): readonly Shel
         /^(el)?if$/.test(part[0] ?? '') ||
         (separator === '&&' && isTest(words));
       const isOptional = isTested && !/\bexit\b/.test(line);
-      commands.push({ words, env, isOptional, outputs: all.filter((_, index) => isTarget(index)) });
+      const outputs = all.filter((_, index) => isTarget(index));
+      commands.push({ words, env, isOptional, outputs, isExec: plain[first - 1] === 'exec' });
     }
   }
   return commands;

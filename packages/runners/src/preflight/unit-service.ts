@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path';
 import { checkAccount } from './accounts.ts';
 import { checkCommand, checkServiceCommand } from './commands.ts';
 import { readElf } from './elf.ts';
+import { parseEnvironmentFile } from './environment-file.ts';
 import { checkDirectory, checkFile, checkOutputFile, expandPattern } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
@@ -69,7 +70,7 @@ async function readEnvironment(inspection: Inspection, unit: UnitSettings): Prom
       if (text !== undefined) inspection.texts.set(path, text);
       inspection.listSetting(path);
       await inspection.record(path, false);
-      Object.assign(env, parseAssignments(text?.split('\n') ?? []));
+      Object.assign(env, parseEnvironmentFile(text ?? ''));
     }
   return env;
 }
@@ -81,7 +82,10 @@ async function excludeManagedPaths(inspection: Inspection, unit: UnitSettings): 
       await checkDirectory(inspection, `${parent}/${name}`, undefined, 'create');
       await paths.exclude(`${parent}/${name}`, 'is created by systemd');
     }
-  for (const name of listed(unit, 'ConfigurationDirectory')) inspection.created.add(`/etc/${name}`);
+  for (const name of listed(unit, 'ConfigurationDirectory')) {
+    inspection.created.add(`/etc/${name}`);
+    inspection.settingDirectories.add(`/etc/${name}`);
+  }
   if (unit.PrivateTmp === 'yes')
     for (const path of ['/tmp', '/var/tmp']) await paths.exclude(path, 'is private');
   for (const entry of listed(unit, 'BindPaths', 'BindReadOnlyPaths')) {
@@ -104,6 +108,7 @@ async function checkNamedPaths(inspection: Inspection, unit: UnitSettings): Prom
     if (path === undefined) continue;
     if (/Output|Error/.test(name)) await checkOutputFile(inspection, path, undefined);
     else await inspection.find('file', path);
+    if (name.startsWith('Load')) inspection.listSetting(path);
   }
 }
 

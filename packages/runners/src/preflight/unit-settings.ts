@@ -152,6 +152,7 @@ export function listed(
 
 /** Files are named without their directory, because /etc and /usr/lib may hold the same unit. */
 export async function recordUnitFiles(inspection: Inspection, unit: UnitSettings): Promise<void> {
+  if (/^(\/usr)?\/lib\//.test(unit.FragmentPath)) inspection.packaged.add(unit.FragmentPath);
   for (const path of unitFiles(unit).filter((each) => !GENERATED.test(each))) {
     const name = path === unit.FragmentPath ? basename(path) : path.split('/').slice(-2).join('/');
     const lines = ((await inspection.text(path)) ?? '').split('\n').map((line) => line.trim());

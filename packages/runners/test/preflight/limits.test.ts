@@ -1,6 +1,7 @@
 /** A check that reaches a limit, or does not understand its input, has neither passed nor failed. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { hostAgentContext } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -10,20 +11,37 @@ import { readListeners } from '#src/preflight/sockets.js';
 import { harness } from '../support.ts';
 import { codes, inspect, place, request } from './support.ts';
 
-void t.test('a comparison that was cut off is reported', async (t) => {
+void t.test('the last of many files and the end of a large one are compared', async (t) => {
   const { directory, sh } = place(t);
   const { runners, close } = harness({ ocf: { 'test/app': 'echo "<resource-agent/>"' } });
   t.teardown(close);
   sh('mkdir many; cd many; touch $(seq 600); truncate -s 17M ../large');
-  for (const [name, message] of [
-    ['many', /first 500 entries/],
-    ['large', /first 16 MiB/],
+  for (const [name, change] of [
+    ['many', 'echo new >many/99'],
+    ['large', 'printf x | dd of=large bs=1 seek=17000000 conv=notrunc 2>/dev/null'],
   ] as const) {
-    const { problems } = await runners.preflight(
-      request({ sharedFiles: [`${directory}/${name}`] }),
-    );
-    t.matchOnly(problems, [{ code: 'preflight-failed', message, isPartial: true }]);
+    const examine = () => runners.preflight(request({ sharedFiles: [`${directory}/${name}`] }));
+    const before = await examine();
+    sh(change);
+    const after = await examine();
+    t.same([before.problems, after.problems], [[], []]);
+    t.not(after.files.at(-1)?.digest, before.files.at(-1)?.digest, name);
   }
+});
+
+void t.test('the contents of unchanged files are not read again', async (t) => {
+  const { directory, sh } = place(t);
+  const { runners, close } = harness({ ocf: { 'test/app': 'echo "<resource-agent/>"' } });
+  t.teardown(close);
+  sh('head -c 5000000 /dev/zero | split --bytes=1000 --suffix-length=4; sleep 0.05');
+  const bytesRead = () => Number(/rchar: (\d+)/.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
+  const examine = async () => {
+    const before = bytesRead();
+    await runners.preflight(request({ sharedFiles: [directory] }));
+    return bytesRead() - before;
+  };
+  t.ok((await examine()) > 5_000_000);
+  t.ok((await examine()) < 500_000);
 });
 
 void t.test('a search that was cut off is reported', async (t) => {

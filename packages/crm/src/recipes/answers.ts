@@ -21,8 +21,15 @@ export async function collectAnswers(
   const questions = questionsOf(session);
   const asked = await askSetupQuestions(shell, questions, textsOf(workload, given));
   if (!asked.ok) return fail(asked.fault.map(onOneLine));
-  // A later answer can invalidate an option. The second pass finds every question answered, and only checks.
-  const checked = await askSetupQuestions(shell, questions, asked.value);
+  const mayAsk = shell.io.ask !== undefined && !input.yes;
+  const more = mayAsk ? await workload.followUp?.(nodes, answersOf(workload, asked.value)) : [];
+  const later = textQuestions({ ...workload, questions: () => more ?? [] }, [], {});
+  // A later answer can invalidate an option, so the second pass checks the earlier answers again.
+  const checked = await askSetupQuestions(
+    shell,
+    (texts) => [...later, ...questions(texts)],
+    asked.value,
+  );
   return checked.ok ? ok(answersOf(workload, checked.value)) : checked;
 }
 

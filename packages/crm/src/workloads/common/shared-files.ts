@@ -5,7 +5,7 @@ import { type NodePair, onBothNodes, probeNode } from '../../change/nodes.ts';
 import type { Pair, PlanningContext, RecipePlan } from './plan.ts';
 import { metaEdit } from './setting-updates.ts';
 import { metaOf, type Settings, valueSetting } from './setting.ts';
-import { type Given, ifGiven, isNone, NONE, type Questions } from './answers.ts';
+import { type Given, ifGiven, isNone, NONE, type Question, type Questions } from './answers.ts';
 
 export type SharedFilesAnswers = Given<{ sharedFiles: readonly string[] }>;
 
@@ -21,13 +21,15 @@ export function sharedFilesQuestions(
   answers: SharedFilesAnswers,
   mounts: readonly string[] = [],
 ): Questions<SharedFilesAnswers> {
+  return ifGiven(answers, [sharedFilesQuestion(mounts)]);
+}
+
+export function sharedFilesQuestion(mounts: readonly string[] = []): Question<SharedFilesAnswers> {
   const check = (answer: readonly string[]): string | undefined =>
     pathsOf(answer)
       .map((path) => findPathError(path, mounts))
       .find((error) => error !== undefined);
-  return ifGiven(answers, [
-    { option: 'sharedFiles', text: 'Files that must be equal on both nodes', check },
-  ]);
+  return { option: 'sharedFiles', text: 'Files that must be equal on both nodes', check };
 }
 
 function findPathError(path: string, mounts: readonly string[]): string | undefined {
@@ -107,7 +109,7 @@ export function sharedFilesSettings(
   };
 }
 
-function pathsOf(answer: readonly string[] = []): readonly string[] {
+export function pathsOf(answer: readonly string[] = []): readonly string[] {
   return isNone(answer) ? [] : [...new Set(answer.map(normalize))];
 }
 

@@ -33,6 +33,8 @@ export type Workload<Answers = AnyAnswers> = WorkloadPart & {
   readonly questions: (nodes: readonly string[], answers: Given<Answers>) => Questions<Answers>;
   /** Returns lines that help a user at a terminal to answer the questions. */
   readonly survey: (nodes: NodePair, given: Given<Answers>) => Promise<readonly string[]>;
+  /** Returns the questions that depend on the other answers and on the hosts. Only a user at a terminal is asked. */
+  readonly followUp?: (nodes: NodePair, answers: Given<Answers>) => Promise<Questions<Answers>>;
   readonly describe: (answers: Given<Answers>) => SetupDescription;
   /** Inspects both nodes without changing them, and returns the plan or all obstacles that were found. */
   readonly plan: (context: PlanningContext<Answers>) => Planned<RecipePlan>;

@@ -7,6 +7,7 @@ import { SERVICE_OPTIONS, type ServiceAnswers, serviceQuestions } from './questi
 import { planComposeCorrections } from '../compose/corrections.ts';
 import { inspectAndPlan } from './recipe.ts';
 import { readServiceSetup } from './inspect.ts';
+import { settingsQuestions, withSettingsNotes } from './settings.ts';
 import { listDisks } from '../volume/device.ts';
 import { withSharedFilesChecked } from '../common/shared-files.ts';
 import { type Given, NONE } from '../common/answers.ts';
@@ -31,8 +32,11 @@ export const SERVICE: Workload<ServiceAnswers> = {
   readSetup: readServiceSetup,
   survey: (nodes, given) =>
     given.with === undefined ? listDisks(nodes, given) : Promise.resolve([]),
+  followUp: settingsQuestions,
   describe: describeService,
-  plan: withSharedFilesChecked(inspectAndPlan),
+  plan: withSharedFilesChecked(async (context) =>
+    withSettingsNotes(context, await inspectAndPlan(context)),
+  ),
   planCorrections: planComposeCorrections,
   owns: (agent) => agent.class === 'systemd' || isAgent('ocf:holdfast:service')(agent),
   prepare: prepareProgram,

@@ -77,6 +77,12 @@ export {
   withWarnings,
 } from './outcome.ts';
 export {
+  rejectingOwnLimits,
+  UnknownStateError,
+  unknownStateOutcome,
+  unknownStateWarning,
+} from './unknown-state.ts';
+export {
   describeParameterFault,
   type ParameterFault,
   type ParameterSpec,

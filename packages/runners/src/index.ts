@@ -26,3 +26,5 @@ export { findAgentModules, findPackageAgentModules } from './plugins/discovery.t
 export { provideAgentLibrary } from './plugins/agent-library.ts';
 export type { TimerLedger, TimerRecord } from './systemd/timers/jobs.ts';
 export { providedPath } from './preflight/provided.ts';
+export { probePorts } from './preflight/port-probes.ts';
+export type { PortProbeRequest, PortProbeResult } from './preflight/request.ts';

@@ -18,9 +18,10 @@ import { readAdvisoryRecord, STARTS_FILE } from '../storage/load-state.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 import { BaselineTrigger, runBaselineCommand } from './baseline-trigger.ts';
 import { Examiner } from './examiner.ts';
+import { preflightPeer, type ProbeFromMember } from './peer.ts';
 import { rebootProblems } from './reboot-checks.ts';
 import { preflightRecordsIn, preflightReport } from './report.ts';
-import { preflightTargets } from './targets.ts';
+import { omittedRecords, preflightTargets } from './targets.ts';
 import { listLocalFiles, type LocalFileList } from './file-list.ts';
 
 export type PreflightDriver = MemberReportPublisher & {
@@ -51,6 +52,8 @@ export class PreflightWatch {
       this.#driver.parts.log.write(note('notice', 'baseline-not-recorded', text));
     },
   });
+  /** The records of the primitives beyond the limit, which are not published. */
+  #omitted: readonly PreflightRecord[] = [];
   #saved: string;
   #sources: readonly unknown[] = [];
   /** The time of the earliest change that no round has seen. */
@@ -59,7 +62,7 @@ export class PreflightWatch {
   #rounds = Promise.resolve();
   #isClosed = false;
 
-  constructor(driver: PreflightDriver) {
+  constructor(driver: PreflightDriver, probe: ProbeFromMember) {
     const { confFile, disk, runners } = driver.parts;
     const { name: self } = confFile.configured.self;
     this.#driver = driver;
@@ -68,7 +71,8 @@ export class PreflightWatch {
       {
         self,
         now: monotonicNow,
-        preflight: (request) => runners.preflight(request),
+        preflight: (request, peer) =>
+          runners.preflight({ ...request, peer: peer && preflightPeer(peer, probe) }),
         peerRecords: (id) => this.#peerRecords.filter(({ resource }) => resource === id),
       },
       parseReport('starts', this.#saved)?.entries ?? [],
@@ -102,7 +106,9 @@ export class PreflightWatch {
   async examine(resources: readonly string[] | undefined): Promise<readonly PreflightRecord[]> {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
-    return this.#examiner.records.filter(({ resource }) => isRequested(resource));
+    return [...this.#examiner.records, ...this.#omitted].filter(({ resource }) =>
+      isRequested(resource),
+    );
   }
 
   /** Lists the files of these resources, or of all. */
@@ -171,6 +177,7 @@ export class PreflightWatch {
     for (const [name, report] of readMemberReports(node, 'preflight'))
       if (name !== self.name) this.#peers.set(name, preflightRecordsIn(report, name));
     const targets = preflightTargets(cibSnapshot(node.controller), self, wallClockNow());
+    this.#omitted = omittedRecords(targets, self.name);
     const mayContinue = (): boolean => {
       if (!this.#isIdle()) this.#changedAt ??= monotonicNow();
       return !this.#isClosed && (isUrgent || this.#changedAt === undefined);

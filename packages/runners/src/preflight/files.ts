@@ -1,22 +1,21 @@
 /** Checks files, directories and the disks that hold them. */
 import { statfs } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
+  errorMessage,
   isBelow,
-  isLeftoverFile,
+  isMissingFileError,
   unescapeMountField,
-  UNKNOWN_DIGEST,
   visibleMount,
 } from '@holdfast/base';
 import { checkAccess } from './accounts.ts';
-import { readDigest, readNames, shortDigest } from './contents.ts';
+import { readNames } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 import type { Account } from './launch.ts';
 import type { FoundPath, PathState } from './paths.ts';
 
 /** Filesystems refuse writes shortly before their last block is used. */
 const FULL = { bytes: 256 * 1024, share: 0.01 };
-const SHARED_ENTRIES_MAX = 500;
 
 export async function checkFile(
   inspection: Inspection,
@@ -76,7 +75,10 @@ async function checkWritable(
   }
   await checkAccess(inspection, file, account, 'write');
   const use = await statfs(file.path).catch(() => undefined);
-  if (use === undefined) return;
+  if (use === undefined) {
+    inspection.cannotTell(`the free space of ${disk} cannot be read`);
+    return;
+  }
   // ext4 counts up to 4096 blocks as free that not even root can use.
   const free =
     account === undefined && !inspection.isUnprivileged
@@ -107,7 +109,11 @@ export async function listDirectory(
 ): Promise<readonly string[]> {
   const state = await inspection.paths.look(path);
   if (state.kind !== 'found' || !state.stats.isDirectory()) return [];
-  return readNames(state);
+  return readNames(state).catch((cause: unknown) => {
+    if (!isMissingFileError(cause))
+      inspection.cannotTell(`${path} cannot be listed: ${errorMessage(cause)}`);
+    return [];
+  });
 }
 
 /** Expands `*` in a path. */
@@ -126,46 +132,4 @@ export async function expandPattern(
     if (each.startsWith(prefix) && each.endsWith(suffix) && !/^\.|\*/.test(each))
       paths.push(...(await expandPattern(inspection, directory + each + rest)));
   return paths;
-}
-
-/** Records one digest for a file or a directory tree. A missing path has no entry. */
-export async function recordSharedFile(inspection: Inspection, path: string): Promise<void> {
-  if ((await inspection.paths.look(path)).kind === 'missing') {
-    // This comes first, because a long list is cut off.
-    const text = `${path} is listed in shared-files, but does not exist`;
-    inspection.unknown = new Set([text, ...inspection.unknown]);
-    return;
-  }
-  const top = await inspection.find('file', path);
-  if (top === undefined) return inspection.record(path, true);
-  const digest = top.stats.isDirectory()
-    ? await treeDigest(inspection, path)
-    : await readDigest(top);
-  if (digest === UNKNOWN_DIGEST) inspection.unknown.add(`${path} could not be read completely`);
-  if (digest === undefined) inspection.unknown.add(`${path} is not a regular file`);
-  else inspection.files.set(path, { name: path, path, digest, mustMatch: true });
-}
-
-async function treeDigest(inspection: Inspection, top: string): Promise<string> {
-  const [paths, lines, seen] = [[top], [] as string[], new Set<string>()];
-  for (const path of paths) {
-    const state = await inspection.paths.look(path);
-    const digest = await readDigest(state);
-    if (digest === UNKNOWN_DIGEST) return digest;
-    if (digest !== undefined) lines.push(`${path} ${digest}`);
-    const all = seen.has(state.path) ? [] : await listDirectory(inspection, path);
-    const names = all.filter(
-      (name) => !isLeftoverFile(name) && !isLocalFile(inspection, join(path, name)),
-    );
-    seen.add(state.path);
-    const room = SHARED_ENTRIES_MAX - paths.length;
-    if (names.length > room)
-      inspection.unknown.add(`only the first ${SHARED_ENTRIES_MAX} entries of ${top} are compared`);
-    paths.push(...names.slice(0, room).map((name) => join(path, name)));
-  }
-  return shortDigest(lines.join('\n'));
-}
-
-export function isLocalFile({ request }: Inspection, path: string): boolean {
-  return request.localFiles?.some((each) => isBelow(resolve('/', each), path)) === true;
 }

@@ -2,13 +2,16 @@
 import { readFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent';
 import { isBelow, type Mount, readMounts } from '@holdfast/base';
-import { readDigest, readText, shortDigest } from './contents.ts';
+import { isLongText, readDigest, readText, shortDigest } from './contents.ts';
 import type { Launch } from './launch.ts';
 import { type FoundPath, HostPaths } from './paths.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
-import { type Listener, readListeners } from './sockets.ts';
+import { type Endpoint, type Listener, readListeners } from './sockets.ts';
 
 type Problem = PreflightFindings['problems'][number];
+
+/** `instance` identifies a running server that is to get only one test connection, because it may count them as errors. */
+export type OfferedPort = Endpoint & { readonly instance?: number };
 
 export type InspectionHost = {
   readonly run: AgentContext['run'];
@@ -20,7 +23,7 @@ export type InspectionHost = {
 };
 
 const RESPONSE_MS = 4000;
-const VISITS_MAX = 120;
+const VISITS_MAX = 1000;
 
 export class Inspection {
   readonly request: PreflightRequest;
@@ -30,10 +33,19 @@ export class Inspection {
   /** The circumstances of the commands that an agent runs. */
   readonly asAgent: Launch;
   readonly problems: Problem[] = [];
+  /** What no check can see beforehand. This does not count against readiness. */
   unknown = new Set<string>();
+  /** What should have been examined, but could not be. */
+  readonly gaps = new Set<string>();
+  /** The ports that clients use. */
+  readonly offered: OfferedPort[] = [];
   files = new Map<string, PreflightFindings['files'][number]>();
   /** The configuration files, environment files, certificates and keys that have been found. */
   readonly settings = new Set<string>();
+  /** The unit files, programs and scripts whose packages hold the service's settings. */
+  packaged = new Set<string>();
+  /** The directories of settings that the unit names. */
+  readonly settingDirectories = new Set<string>();
   /** The digests of the guesses that have passed. */
   readonly confirmed = new Set<string>();
   /** The command lines, scripts and configuration files that have been searched, by name. */
@@ -71,6 +83,17 @@ export class Inspection {
     (this.#trial ?? this.problems).push({ code, message });
   }
 
+  /** Reports a test that has neither passed nor failed. The other results still count. */
+  cannotTell(message: string): void {
+    this.gaps.add(message);
+  }
+
+  /** Returns the first items, and reports if there are more. `what` is a plural noun. */
+  limited<Item>(items: readonly Item[], max: number, what: string): readonly Item[] {
+    if (items.length > max) this.cannotTell(`only the first ${max} ${what} are examined`);
+    return items.slice(0, max);
+  }
+
   /** Returns the file, or records why it is unavailable. `what` is a noun such as `program`. */
   async find(what: string, path: string): Promise<FoundPath | undefined> {
     const state = await this.paths.look(path);
@@ -79,13 +102,16 @@ export class Inspection {
       this.unknown.add(`${path} may be created by the start`);
     else if (state.kind === 'missing')
       this.problem(`${what}-missing`, `${what} ${path} does not exist`);
+    else if (state.kind === 'unknown' && state.hasFailed) this.cannotTell(`${path} ${state.why}`);
     else if (state.kind === 'unknown') this.unknown.add(`${path} ${state.why}`);
     else this.problem('storage-unresponsive', `${path} ${state.why}`);
     return undefined;
   }
 
   async text(path: string): Promise<string | undefined> {
-    return readText(await this.paths.look(path));
+    const file = await this.paths.look(path);
+    if ((await isLongText(file)) === true) this.cannotTell(`${path} is too large to be searched`);
+    return readText(file);
   }
 
   /** Records a file's digest. Files that a start or a boot creates are left out. */
@@ -109,9 +135,10 @@ export class Inspection {
 
   /** Returns false if the key has been seen before, or if the limit on the work has been reached. */
   isFirstVisit(key: string): boolean {
-    if (this.#visited.has(key) || this.#visited.size >= VISITS_MAX) return false;
-    this.#visited.add(key);
-    return true;
+    if (this.#visited.has(key)) return false;
+    if (this.#visited.size < VISITS_MAX) this.#visited.add(key);
+    else this.cannotTell(`only the first ${VISITS_MAX} paths and commands are examined`);
+    return this.#visited.has(key);
   }
 
   listeners(protocol: Listener['protocol']): Promise<readonly Listener[]> {
@@ -137,7 +164,12 @@ export class Inspection {
 
   /** Runs a check that other nodes may skip, so it must not affect the digests or the later guesses. */
   async aside(check: () => Promise<void>): Promise<void> {
-    const before = { files: new Map(this.files), texts: new Map(this.texts), main: this.main };
+    const before = {
+      files: new Map(this.files),
+      texts: new Map(this.texts),
+      packaged: new Set(this.packaged),
+      main: this.main,
+    };
     const visited = new Set(this.#visited);
     await check();
     Object.assign(this, before);

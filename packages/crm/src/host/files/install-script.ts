@@ -100,7 +100,7 @@ sysread STDIN, $list, $list_bytes - length $list, length $list or refuse('the tr
   while length $list < $list_bytes;
 my @changes = records($list =~ /([^\0]*)\0/g);
 system 'mkdir', '-p', $backups;
-take_lock();
+take_lock(LOCK_EX);
 roll_back();
 my $is_done = eval {
   system 'rm', '-rf', $stage;

@@ -58,8 +58,9 @@ sub having { my ($side, $types, @changes) = @_; grep { index($types, substr $_->
 sub by_directory { my %groups; push @{ $groups{ parent $_->{path} } }, $_ for @_; map { [$_, @{ $groups{$_} }] } sort keys %groups }
 
 sub take_lock {
+  my $kind = shift;
   open our $lock, '<', $backups or die "$backups: $!\n";
-  for (1 .. 600) { flock $lock, LOCK_EX | LOCK_NB and return; select undef, undef, undef, 0.1 }
+  for (1 .. 600) { flock $lock, $kind | LOCK_NB and return; select undef, undef, undef, 0.1 }
   die "another copy is in progress; try again\n";
 }
 

@@ -14,7 +14,8 @@ export const LIST_END = 'end\0';
  */
 const LIST = String.raw`${PATH_FUNCTIONS}${SWITCH_FUNCTIONS}
 my ($is_detailed, @mounts) = @ARGV;
-if (-e $journal) { take_lock(); roll_back() }
+take_lock(LOCK_SH) if -r $backups;
+if (-e $journal) { take_lock(LOCK_EX); roll_back() }
 my %is_mount = map { $_ => 1 } @mounts;
 my (%seen, %owners, @files, $output);
 sub visit {

@@ -75,7 +75,7 @@ export async function findDifferences(
       only.length > 0
         ? []
         : differing.filter(({ path }) => !explained.includes(path.replace(/\/+$/, ''))),
-    isComplete: unanswered.length + partial.length === 0,
+    isComplete: unanswered.length + partial.length === 0 && (gaps.length === 0 || only.length > 0),
   });
 }
 

@@ -63,6 +63,12 @@ function cached<Value>(
 /** Rejects if the directory is unreadable. */
 export const readNames = cached(async ({ path }) => (await readdir(path)).sort());
 
+/** Returns the names of the regular files in a directory, without examining each. */
+export const readPlainNames = cached(async ({ path }): Promise<ReadonlySet<string>> => {
+  const entries = await readdir(path, { withFileTypes: true }).catch(() => []);
+  return new Set(entries.filter((each) => each.isFile()).map(({ name }) => name));
+});
+
 /** Returns a cached reader. Its result is undefined unless the path is a readable regular file. */
 export function fileReader<Value>(
   derive: (handle: FileHandle, file: FoundPath) => Promise<Value | undefined>,

@@ -1,6 +1,7 @@
 /** Lists the files that belong to a resource, for comparisons, copies and backups. */
 import { join, resolve } from 'node:path';
 import { isBelow, isHostFile, isLeftoverFile } from '@holdfast/base';
+import { readPlainNames } from './contents.ts';
 import { listDirectory } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { PathState } from './paths.ts';
@@ -83,10 +84,14 @@ class FileList {
   }
 
   async #addLinksBelow(file: ListedFile, directory: string): Promise<void> {
+    const top = await this.#inspection.paths.look(directory);
+    if (top.kind !== 'found' || !top.stats.isDirectory()) return;
+    const plainNames = await readPlainNames(top);
     for (const name of await listDirectory(this.#inspection, directory)) {
       if (isLeftoverFile(name)) continue;
       if ((this.#visits += 1) > ENTRIES_MAX)
         throw new Error(`${file.source} brings the list to more than ${ENTRIES_MAX} entries`);
+      if (plainNames.has(name)) continue;
       const path = join(directory, name);
       const state = await this.#inspection.paths.look(path);
       if (state.kind !== 'found') continue;

@@ -36,6 +36,8 @@ void t.test('copies work throughout an upgrade', { skip: missingSystemdHosts() }
   await copy(two, 'TO=old');
   await copy(one, 'TO=new');
   await upgrade(one);
-  await two.until(`grep "$(sha256sum </etc/till.env | cut -c-64)" /var/lib/holdfast/baselines/*.json`);
+  await two.until(
+    `grep "$(sha256sum </etc/till.env | cut -c-64)" /var/lib/holdfast/baselines/*.json`,
+  );
   await copy(one, 'TO=both');
 });

@@ -29,7 +29,9 @@ export async function planServiceFiles(
   if (!found.ok) return found;
   const { copies: planned, held } = selectCopies(found.value.files.map(asOnNewNode), {
     identities: await readIdentities(shell, nodes),
-    overruled: OVERWRITTEN.filter((each) => !['never-equal', 'as-found', 'names-source'].includes(each)),
+    overruled: OVERWRITTEN.filter(
+      (each) => !['never-equal', 'as-found', 'names-source'].includes(each),
+    ),
   });
   const paths = new Set(planned.map(({ path }) => path));
   const replaced = planned.filter(({ there }) => there !== undefined).length;

@@ -33,7 +33,8 @@ function createNode(t: Test, name: string) {
   return {
     ...directFileNode(name, { ...THIS_HOST, run }, '/mnt'),
     root,
-    sh: (text: string) => execFileSync('unshare', [...enter, 'sh', '-ec', text], { encoding: 'utf8' }),
+    sh: (text: string) =>
+      execFileSync('unshare', [...enter, 'sh', '-ec', text], { encoding: 'utf8' }),
   };
 }
 
@@ -46,7 +47,11 @@ export function listEntry(path: string, kind: ServiceFile['kind'] = 'setting'): 
   return { node: 'haone', resource: 'app', path, source: path, kind, isIndirect: false };
 }
 
-export function createFilePair(t: Test, { kind, mounts = [], ...traits }: PairOptions = {}) {
+export function createFilePair(t: Test, options: PairOptions = {}): ReturnType<typeof createPair> {
+  return createPair(t, options);
+}
+
+function createPair(t: Test, { kind, mounts = [], ...traits }: PairOptions) {
   const [one, two] = [createNode(t, 'haone'), createNode(t, 'hatwo')];
   const files = [listEntry('/mnt/app', kind)];
   const scope = { files, mounts, traits: new Map([['app', traits]]) };

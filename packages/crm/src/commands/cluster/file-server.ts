@@ -9,7 +9,12 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { THIS_HOST } from '../../host/cluster-hosts.ts';
-import { FILE_BACKUPS, type FileRequest, runFileRequest, topOf } from '../../host/files/operations.ts';
+import {
+  FILE_BACKUPS,
+  type FileRequest,
+  runFileRequest,
+  topOf,
+} from '../../host/files/operations.ts';
 import { recordBaselines } from '../../host/files/record.ts';
 import { readServiceFiles } from '../../host/files/scope.ts';
 import { FILE_COMMANDS } from '../../host/files/scripts.ts';

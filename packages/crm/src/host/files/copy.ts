@@ -90,24 +90,31 @@ async function upload(
   destination: FileNode,
   backup: string,
 ): Promise<Result<Buffer | undefined, string>> {
+  let isStarted = false;
+  for await (const { bytes, isLast } of piecesOf(archive)) {
+    if (isLast && !isStarted) return ok(bytes);
+    isStarted = true;
+    const compressed = gzipSync(bytes, { level: 1 });
+    const sent = await destination.request({ operation: 'upload', backup }, compressed);
+    if (!sent.ok) return sent;
+  }
+  return ok(undefined);
+}
+
+/** All pieces share one buffer. */
+async function* piecesOf(
+  archive: AsyncIterable<Buffer>,
+): AsyncGenerator<{ readonly bytes: Buffer; readonly isLast: boolean }> {
   const piece = Buffer.allocUnsafe(PIECE_BYTES);
-  let [filled, isStarted] = [0, false];
-  const send = (): Promise<Result<unknown, string>> =>
-    destination.request(
-      { operation: 'upload', backup },
-      gzipSync(piece.subarray(0, filled), { level: 1 }),
-    );
+  let filled = 0;
   for await (const chunk of archive)
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (filled === PIECE_BYTES) {
-        const sent = await send();
-        if (!sent.ok) return sent;
-        [filled, isStarted] = [0, true];
+        yield { bytes: piece, isLast: false };
+        filled = 0;
       }
       const copied = chunk.copy(piece, filled, at);
       [filled, at] = [filled + copied, at + copied];
     }
-  if (!isStarted) return ok(piece.subarray(0, filled));
-  const sent = await send();
-  return sent.ok ? ok(undefined) : sent;
+  yield { bytes: piece.subarray(0, filled), isLast: true };
 }

@@ -58,7 +58,8 @@ export function selectCopies(
     const reason = reasonsOf(file, namesSource).find((each) => !overruled.includes(each));
     if (reason !== undefined) held.set(file.path, { ...file, reason });
   }
-  holdPartners(differences, held);
+  if (held.size > 0) holdPartners(differences, held);
+  holdUsedFiles(differences, held);
   const free = differences.filter(({ path }) => !held.has(path));
   // A directory's mode protects the files that arrive in it.
   const parents = new Set(free.flatMap(({ path, here }) => (here ? parentsOf(path) : [])));
@@ -116,35 +117,35 @@ function describedText(text = ''): string {
 
 /** A key and its certificate, a link and its target, and a table and its compiled form arrive together or not at all. */
 function holdPartners(differences: readonly FileDifference[], held: Map<string, HeldFile>): void {
-  if (held.size === 0) return;
-  const bonds = new Map(differences.map((file) => [file.path, bondsOf(file)]));
   const members = new Map<string, FileDifference[]>();
   for (const file of differences)
-    for (const bond of bonds.get(file.path) ?? [])
-      members.set(bond, [...(members.get(bond) ?? []), file]);
+    for (const bond of bondsOf(file)) members.set(bond, [...(members.get(bond) ?? []), file]);
   // The loop also visits the files that it adds.
-  for (const { path, partner = path, isCosmetic, here } of held.values()) {
-    if (isCosmetic || here === undefined) continue;
-    for (const file of (bonds.get(path) ?? []).flatMap((bond) => members.get(bond) ?? []))
+  for (const holder of held.values()) {
+    if (holder.isCosmetic || holder.here === undefined) continue;
+    const { path, partner = path } = holder;
+    for (const file of bondsOf(holder).flatMap((bond) => members.get(bond) ?? []))
       if (!held.has(file.path)) held.set(file.path, { ...file, reason: 'partner', partner });
-  }
-  for (const file of differences) {
-    // The node's own settings may be what refers to a file that only it has.
-    const user = file.here === undefined && !held.has(file.path) && userOf(file, held.values());
-    if (user) held.set(file.path, { ...file, reason: 'partner', partner: user.path });
   }
 }
 
-function userOf({ path, kind }: FileDifference, held: Iterable<HeldFile>): HeldFile | undefined {
-  if (kind === 'shared') return undefined;
-  return [...held].find(({ texts }) => texts?.[1].includes(basename(path)) === true);
+/** The destination's own settings may be what refers to a file that only it has. */
+function holdUsedFiles(differences: readonly FileDifference[], held: Map<string, HeldFile>): void {
+  const holders = [...held.values()].filter(({ texts }) => texts !== undefined);
+  for (const file of differences) {
+    if (file.here !== undefined || file.kind === 'shared' || held.has(file.path)) continue;
+    const user = holders.find(({ texts }) => texts?.[1].includes(basename(file.path)));
+    if (user) held.set(file.path, { ...file, reason: 'partner', partner: user.path });
+  }
 }
 
 /** Files that have a bond in common belong together. */
 function bondsOf({ path, targets, kind, texts = ['', ''] }: FileDifference): readonly string[] {
   return [
     // A link may lead to a file that each node has its own version of.
-    ...(kind === 'local' || kind === 'program' ? [] : [path.replace(COMPILED_TABLE, ''), ...targets]),
+    ...(kind === 'local' || kind === 'program'
+      ? []
+      : [path.replace(COMPILED_TABLE, ''), ...targets]),
     ...(KEY_OR_CERTIFICATE.test(path) ? [path.replace(KEY_OR_CERTIFICATE, '.pem')] : []),
     ...texts.flatMap((text) => publicKeyIn(text) ?? []),
   ];
@@ -158,12 +159,17 @@ export function mayBeReplaced(file: HeldFile, copies: readonly FileDifference[])
 }
 
 /** States why a file is left alone, and what the user can do. Returns undefined if there is nothing to report. */
-export function holdText(file: HeldFile, [{ name: source }, { name: node }]: FileNodes): string | undefined {
+export function holdText(
+  file: HeldFile,
+  [{ name: source }, { name: node }]: FileNodes,
+): string | undefined {
   const { path, resource, here, there, partner = '' } = file;
   if (file.isCosmetic) return undefined;
   const choice = `to ${here ? 'copy' : 'remove'} it, run crm resource sync-files --overwrite --only ${shellLine(path)}; to keep it, list it in local-files of ${resource}`;
   const unequal =
-    here && there ? 'has never been equal on the nodes' : `has only been on ${here ? source : node}`;
+    here && there
+      ? 'has never been equal on the nodes'
+      : `has only been on ${here ? source : node}`;
   const change = here && there ? 'changed' : there ? 'created' : 'deleted';
   const texts: Record<HoldReason, string | undefined> = {
     local: undefined,

@@ -30,7 +30,8 @@ export async function diffResourceFiles(
   for (const { nodes, files } of peers)
     for (const file of files.filter(({ kind, isCosmetic }) => kind !== 'local' && !isCosmetic))
       texts.push(await describe(nodes, file), historyLine(nodes, file));
-  for (const warning of peers.flatMap(({ warnings }) => warnings)) printShellWarning(shell, warning);
+  for (const warning of peers.flatMap(({ warnings }) => warnings))
+    printShellWarning(shell, warning);
   const { lines, isEmpty } = describeCompared(found.value);
   shell.io.out([...lines.map((line) => `${line}\n`), ...texts].join(''));
   if (texts.length > 0 || !isComplete || isEmpty) return SHELL_EXIT_FAILED;

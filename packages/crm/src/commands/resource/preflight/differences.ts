@@ -75,7 +75,7 @@ export async function findDifferences(
       only.length > 0
         ? []
         : differing.filter(({ path }) => !explained.includes(path.replace(/\/+$/, ''))),
-    isComplete: unanswered.length + partial.length === 0 && (gaps.length === 0 || only.length > 0),
+    isComplete: unanswered.length + partial.length + gaps.length === 0,
   });
 }
 
@@ -167,7 +167,7 @@ async function listFilesToCompare(
       ({ kind, source }) => kind !== 'program' || differing.some(({ path }) => path === source),
     );
   const texts = gaps
-    .filter(({ node }) => !absent.includes(node))
+    .filter(({ node }) => !absent.includes(node) && only.length === 0)
     .map(
       ({ node, resource = 'the resources', reason }) =>
         `the list of the files of ${resource} is incomplete on ${node}: ${reason}`,

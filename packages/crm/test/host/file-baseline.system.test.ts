@@ -109,7 +109,7 @@ void t.test("certbot's renewal needs no earlier comparison", { skip }, async (t)
     for name in key cert; do ln -sf ../../archive/a/\${name}${number}.pem ../../live/a/$name.pem; done`;
   one.sh(renew(1));
   two.sh(`cp -a ${one.root}/app/letsencrypt .`);
-  one.sh(renew(2));
-  t.match(await plan(), { copies: { length: 4 }, held: [] });
+  one.sh(`touch letsencrypt/hook; ${renew(2)}`);
+  t.match(await plan(), { copies: { length: 5 }, held: [] });
   t.match(await back.plan(), { copies: [] });
 });

@@ -115,24 +115,26 @@ function appearedTops(known: Baseline, { entries, listings }: Observation): read
 }
 
 /**
- * Certbot numbers its versions and keeps the earlier ones. If one node's link leads to a version that both have, and the
- * other's to a later one, the links were equal. A renewal is thus recognized even if no comparison has preceded it.
+ * Certbot's hook must work even if no comparison has preceded it. A file of certbot that one node lacks is new. Certbot
+ * also numbers its versions and keeps the earlier ones, so two links were equal if one leads to a version that both
+ * nodes have, and the other to a later one.
  */
 function certbotEntries(listings: Listings): readonly (readonly [string, string])[] {
   return [listings, [listings[1], listings[0]] as const].flatMap(([ahead, behind]) =>
     [...ahead.keys()]
-      .filter((path) => path.includes('/letsencrypt/live/'))
-      .flatMap((path) => {
-        const [later = '', earlier = ''] = [ahead, behind].map((each) => linkChain(each, path)[1]);
-        const [, name, number] = CERTBOT_VERSION.exec(later) ?? [];
-        const [, earlierName, earlierNumber] = CERTBOT_VERSION.exec(earlier) ?? [];
-        const isCommon =
-          behind.has(earlier) && ahead.get(earlier)?.digest === behind.get(earlier)?.digest;
-        const isRenewal = name === earlierName && Number(number) > Number(earlierNumber);
-        if (!isCommon || !isRenewal || behind.has(later)) return [];
-        return [[path, stateText(behind.get(path))] as const, [later, MISSING] as const];
-      }),
+      .filter((path) => path.includes('/letsencrypt/'))
+      .filter((path) => !behind.has(path) || isRenewed([ahead, behind], path))
+      .map((path) => [path, stateText(behind.get(path))] as const),
   );
+}
+
+function isRenewed([ahead, behind]: Listings, path: string): boolean {
+  const [later = '', earlier = ''] = [ahead, behind].map((each) => linkChain(each, path)[1]);
+  const [, name, number] = CERTBOT_VERSION.exec(later) ?? [];
+  const [, earlierName, earlierNumber] = CERTBOT_VERSION.exec(earlier) ?? [];
+  const isCommon =
+    behind.has(earlier) && ahead.get(earlier)?.digest === behind.get(earlier)?.digest;
+  return isCommon && name === earlierName && Number(number) > Number(earlierNumber);
 }
 
 function neverEntry(here: string, there: string): string {

@@ -1,4 +1,4 @@
-/** `@holdfast/base/sockets` reads the kernel's tables of TCP and UDP sockets, and tells whether a server takes its clients. */
+/** `@holdfast/base/sockets` reads the kernel's tables of sockets, and tells whether a server takes its clients. */
 import { open } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
@@ -21,6 +21,8 @@ export type HostSocket = {
   readonly inode: string;
 };
 
+export type DatagramQueue = Pick<HostSocket, 'queued' | 'drops' | 'inode'>;
+
 /** The sockets of one TCP port. The kernel's table is not a snapshot, so the listeners are read again at the end. */
 export type PortSockets = {
   readonly sockets: readonly HostSocket[];
@@ -36,6 +38,7 @@ export type AcceptQueue = {
 };
 
 const LISTENING = { tcp: '0A', udp: '07' };
+const HEADING = /^ *s[lk] /;
 const SYN_RECEIVED = '03';
 /** The other states of a connection follow the server's `close`. */
 const ESTABLISHED_OR_CLOSE_WAIT = ['01', '08'];
@@ -51,6 +54,14 @@ export async function readListeningSockets(
       else if (protocol === 'tcp') break;
     }
   return listeners;
+}
+
+/** Returns the sockets that receive whole frames, as those of a DHCP server do. Their table does not count drops. */
+export async function readPacketSockets(): Promise<readonly DatagramQueue[]> {
+  const sockets: DatagramQueue[] = [];
+  for await (const fields of readRows('packet'))
+    sockets.push({ queued: Number(fields[6]), drops: 0, inode: fields[8] ?? '0' });
+  return sockets;
 }
 
 export async function readPortSockets(port: number): Promise<PortSockets> {
@@ -101,12 +112,12 @@ export function hasQueueMoved(before: AcceptQueue, after: AcceptQueue): boolean 
 
 async function* readRows(table: string): AsyncGenerator<readonly string[]> {
   const file = await open(`/proc/net/${table}`).catch((cause: unknown) => {
-    // A kernel without IPv6 lacks its tables.
+    // A kernel without IPv6 or packet sockets lacks their tables.
     if (!hasErrorCode(cause, 'ENOENT')) throw cause;
   });
   try {
     for await (const line of file?.readLines({ highWaterMark: 4096 }) ?? [])
-      if (line.includes(':')) yield line.trim().split(/ +/);
+      if (!HEADING.test(line)) yield line.trim().split(/ +/);
   } finally {
     await file?.close();
   }

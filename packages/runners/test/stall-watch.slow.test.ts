@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { missing } from '@holdfast/base/test/needs.js';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import t, { type Test } from 'tap';
 import { StallWatch } from '#src/queues/stall-watch.js';
@@ -28,8 +29,20 @@ while True:
         time.sleep(0.03)
 `;
 
-async function watchedServer(t: Test, isUnchecked = true) {
-  const server = spawn('/usr/bin/python3', ['-c', SERVER], {
+/** Reads the frames of the loopback interface. It only reserves its TCP port. */
+const PACKET_SERVER = `
+import os, socket
+tcp = socket.socket()
+tcp.bind(('127.0.0.1', 0))
+frames = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+frames.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE := 33, 1 << 26)
+frames.bind(('lo', 0x800))
+os.write(1, b'%d' % tcp.getsockname()[1])
+while True: frames.recv(100)
+`;
+
+async function watchedServer(t: Test, isUnchecked = true, program = SERVER) {
+  const server = spawn('/usr/bin/python3', ['-c', program], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [tcp = 0, ...udp] = String(await once(server.stdout, 'data'))
@@ -70,6 +83,20 @@ void t.test('an overloaded server is not reported, a frozen one until it continu
   server.kill('SIGCONT');
   await eventually('the end of the stall', () => monitor() === '');
 });
+
+void t.test(
+  'a frozen server with a packet socket is reported',
+  { skip: missing({ root: true }) },
+  async (t) => {
+    const { server, monitor, changes } = await watchedServer(t, true, PACKET_SERVER);
+    await sleep(2 * STALL_MS);
+    t.same(changes, []);
+    server.kill('SIGSTOP');
+    await eventually('a stall', () => monitor().endsWith('(packet socket)'));
+    server.kill('SIGCONT');
+    await eventually('the end of the stall', () => monitor() === '');
+  },
+);
 
 void t.test('a service with a check is left to that check', async (t) => {
   const { server, monitor } = await watchedServer(t, false);

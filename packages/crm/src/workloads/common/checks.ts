@@ -69,7 +69,7 @@ export function serviceCheckAdvice(
 ): readonly string[] {
   return (answers.check ?? NONE) === NONE
     ? [
-        `The service has no check, so the cluster would not notice if it hung. To add one, run crm resource meta ${resource} set service-check ${proposedCheck(answers)}`,
+        `The service has no check, so the cluster would not recover it if it hung. To add one, run crm resource meta ${resource} set service-check ${proposedCheck(answers)}`,
       ]
     : [];
 }

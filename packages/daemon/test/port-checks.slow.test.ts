@@ -55,11 +55,25 @@ for (const [name, options] of Object.entries({
     t.equal(await verdict(`127.0.0.1:${port}`), 'passes');
   });
 
+void t.test('a URL has no result while its request waits in a queue that moves', async (t) => {
+  const { server, port } = await startServer(t, { pauseS: 0.25 });
+  const url = `http://127.0.0.1:${port}/`;
+  t.equal(
+    await verdict(url, TIMEOUT_MS),
+    'failed: no response within 2 s',
+    'accepted, but not answered',
+  );
+  await overload(t, port);
+  t.match(await verdict(url, TIMEOUT_MS), /^unknown: the server is working/);
+  server.kill('SIGSTOP');
+  t.equal(await verdict(url, TIMEOUT_MS), 'failed: no response within 2 s');
+});
+
 void t.test('a full queue fails the check only if it does not move', async (t) => {
   const { server, port } = await startServer(t, { pauseS: 0.25 });
   await overload(t, port);
   t.equal(await verdict(`${port}`), 'passes');
-  t.match(await verdict(`${port}#expect=220`, TIMEOUT_MS), /^unknown: the server is working/);
+  t.match(await verdict(`127.0.0.1:${port}#expect=220`, TIMEOUT_MS), /^unknown: the server is working/);
   server.kill('SIGSTOP');
   t.equal(await verdict(`${port}`, TIMEOUT_MS), FROZEN);
   server.kill('SIGKILL');

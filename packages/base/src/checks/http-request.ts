@@ -6,6 +6,7 @@ import type { CheckAnswer, CheckNotice } from '../values/check-answer.ts';
 import { checkedHostOf } from '../values/check-target.ts';
 import { answerToError, type CheckAttempt, inconclusive, refusal } from './attempt.ts';
 import { certificateNotice } from './certificates.ts';
+import { overloadAnswer, type Probe, probeOf, watchQueue } from './queue-probe.ts';
 
 export type HttpRequest = {
   readonly url: URL;
@@ -56,17 +57,23 @@ export function sendRequest(
     maxHeaderSize: HEADER_KIB_MAX * 1024,
     headers: { Host: url.host, 'User-Agent': 'holdfast', Accept: '*/*' },
   };
-  return new Promise((resolve) => {
+  const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+  const done = new AbortController();
+  return new Promise<HttpResponse | CheckAnswer>((resolve) => {
     let peer: Omit<HttpResponse, 'status' | 'message'> = {
       address,
       certificate: undefined,
       wantsClientCertificate: false,
     };
     let hasKeys = false;
+    let probe: Probe | undefined;
     get(url, options, (message) => {
       resolve({ ...peer, status: message.statusCode ?? 0, message });
     })
       .on('socket', (socket) => {
+        probe = probeOf(socket, options.hostname, port);
+        // The queue only explains a timeout, so the check does not depend on it.
+        watchQueue(probe, /taken/, done.signal).catch(() => undefined);
         socket.once('connect', () => (peer = { ...peer, address: socket.remoteAddress }));
         socket.once('keylog', () => (hasKeys = true));
         socket.once('secureConnect', () => {
@@ -77,6 +84,8 @@ export function sendRequest(
         });
       })
       .on('error', (error: RequestError) => {
+        if (attempt.signal.aborted && probe?.queue === 'moving')
+          resolve(overloadAnswer(attempt.within));
         const status = statusOfRejected(error);
         resolve(
           status === undefined
@@ -87,6 +96,8 @@ export function sendRequest(
       .on('close', () => {
         resolve({ result: 'failed', reason: 'the connection was closed without a response' });
       });
+  }).finally(() => {
+    done.abort();
   });
 }
 

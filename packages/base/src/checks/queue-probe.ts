@@ -1,0 +1,71 @@
+/** Follows the connection of a check through the accept queue of a server on this host. */
+import { isIP, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isLoopbackHost } from '../connections.ts';
+import {
+  type AcceptQueue,
+  acceptQueueOf,
+  hasQueueMoved,
+  isWildcardAddress,
+  readPortSockets,
+} from '../sockets.ts';
+import type { CheckAnswer } from '../values/check-answer.ts';
+import { inconclusive } from './attempt.ts';
+
+export type Probe = {
+  readonly socket: Socket;
+  readonly port: number;
+  /** The addresses that have been tried. */
+  readonly addresses: string[];
+  isConnected: boolean;
+  /** The queue of a server in a container or on another host stays `unseen`. */
+  queue: 'unseen' | 'stalled' | 'moving' | 'taken';
+};
+
+/** Most servers react sooner, so that the socket tables need not be read. */
+const FIRST_SAMPLE_MS = 100;
+const SAMPLE_MS_MAX = 1000;
+
+/** The socket may already have begun to connect if `host` is an address. */
+export function probeOf(socket: Socket, host: string, port: number): Probe {
+  const addresses = isIP(host) === 0 ? [] : [host];
+  const probe: Probe = { socket, port, addresses, isConnected: false, queue: 'unseen' };
+  socket.on('connectionAttempt', (address) => addresses.push(address));
+  socket.once('connect', () => (probe.isConnected = true));
+  return probe;
+}
+
+/** The answer after a timeout during which the queue has moved. */
+export function overloadAnswer(within: string): CheckAnswer {
+  return inconclusive(`the server is working, but did not reach a new connection ${within}`);
+}
+
+/** Updates `probe.queue` until it has a wanted state. */
+export async function watchQueue(probe: Probe, wanted: RegExp, signal: AbortSignal): Promise<void> {
+  let before: AcceptQueue | undefined;
+  for (let ms = FIRST_SAMPLE_MS; !wanted.test(probe.queue); ms = Math.min(2 * ms, SAMPLE_MS_MAX)) {
+    await sleep(ms, undefined, { signal });
+    const { socket, port, isConnected } = probe;
+    const addresses = probe.addresses.slice(isConnected ? -1 : 0).filter(isOwnAddress);
+    if (addresses.length === 0) continue;
+    const table = await readPortSockets(port);
+    const own = table.sockets.find(({ peerPort }) => isConnected && peerPort === socket.localPort);
+    const queue = addresses
+      .map((address) => acceptQueueOf(table, address))
+      .find(({ length }) => length > 0);
+    if (own?.state === 'taken') probe.queue = 'taken';
+    else if (before && queue && hasQueueMoved(before, queue)) probe.queue = 'moving';
+    else if (queue && probe.queue === 'unseen') probe.queue = 'stalled';
+    before = queue;
+  }
+}
+
+function isOwnAddress(address: string): boolean {
+  const own = Object.values(networkInterfaces()).flat();
+  return (
+    isLoopbackHost(address) ||
+    isWildcardAddress(address) ||
+    own.some((each) => each?.address === address)
+  );
+}

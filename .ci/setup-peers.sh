@@ -79,7 +79,8 @@ build_host_images() {
       docker.io docker-cli docker-compose podman systemd-container mariadb-server haproxy resource-agents acl attr jq \
       libvirt-daemon-system libvirt-clients libxml2-utils qemu-system-x86 qemu-utils ovmf swtpm-tools \
       udev kmod apparmor drbd-utils dmsetup iputils-ping nfs-kernel-server samba smbclient rust-coreutils sudo-rs \
-      python3-apt
+      python3-apt unbound bind9-dnsutils postfix kea-dhcp4-server udhcpc varnish rabbitmq-server python3-pika \
+      cups-daemon cups-client apache2 gunicorn
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
       corosync-qnetd corosync-qdevice nut-server nut-client keepalived rpm dnf zypper firewalld qemu-user libstdc++6-arm64-cross \

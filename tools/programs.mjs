@@ -27,6 +27,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/packages/deb-accept-main.js',
         'the Debian packages on a fresh Debian system',
       ],
+      'debian-services': [
+        'test/dist-test/acceptance/debian-services/accept-main.js',
+        'eight Debian services through an overload, a move, a freeze and a power cut, judged by their clients',
+      ],
       rpm: [
         'test/dist-test/acceptance/packages/rpm-accept-main.js',
         'the RPMs with rpm, dnf, zypper and rpmlint',

@@ -109,6 +109,7 @@ export const RELEASE_STEPS = [
   script(`accept -- served ${rows(30, 33)}`, needs.hosts('postgresql')),
   // Beside a control: an exiting worker, a password, and a frozen application that shares a volume.
   script(`accept -- served ${rows(163, 165, 185)} --at-once 1`, needs.engines),
+  script('accept -- debian-services --service postfix --service kea', needs.debianServices),
   // libvirt. The guide has BMCs with a watchdog level.
   script(`accept -- sites ${rows(4)}`, needs.hosts('libvirt-daemon-system')),
   onDebian13(script('accept -- install')),
@@ -157,6 +158,7 @@ export const EXTENDED_STEPS = [
   program(2, `accept -- upgrade ${rows(6)}`, needs.hosts('redis-server')),
   program(2, `accept -- upgrade ${rows(7)}`, needs.engines),
   program(6, 'accept -- services', needs.hosts('samba')),
+  program(25, 'accept -- debian-services', needs.debianServices),
   program(4, 'accept -- ansible', needs.ansible),
   program(15, 'accept -- rollout', needs.ansible),
   program(10, 'example:postgres', needs.peers),

@@ -1,6 +1,7 @@
 // The prerequisites of steps. Each function returns the reason why a step cannot run on this host, or a false value.
 import { existsSync } from 'node:fs';
 import { missing } from '../../packages/base/dist-test/needs.js';
+import { PACKAGES } from '../../test/dist-test/acceptance/debian-services/services.js';
 import { missingReleaseTools } from '../../test/dist-test/acceptance/packages/signing-keys.js';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
@@ -22,6 +23,7 @@ export const hosts =
   () =>
     missingSystemdHosts(packages);
 export const debian13 = () => missingSystemdHosts(['postgresql'], 'trixie');
+export const debianServices = () => missingSystemdHosts(PACKAGES, 'trixie');
 export const rpm = () =>
   missing({ packages: ['rpm', 'rpmlint'] }) || missingSystemdHosts(['dnf', 'zypper', 'firewalld']);
 export const release = () => missingReleaseTools() || missingSystemdHosts();

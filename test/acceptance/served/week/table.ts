@@ -1,4 +1,5 @@
 /** Formats the outcomes as a table. A cell with several services shows the one that fared worst on the pair. */
+import { markdownTable } from '../../table.ts';
 import { type Comparison, type Outcome, seconds } from './verdict.ts';
 
 export type Result = {
@@ -36,11 +37,5 @@ export function cellsOf({ number, event, outcome, hasPassed }: Result): readonly
 }
 
 export function tableOf(results: readonly Result[]): string {
-  const rows = results.toSorted((a, b) => a.number - b.number).map(cellsOf);
-  const widths = HEADER.map((title, at) =>
-    Math.max(title.length, ...rows.map((row) => row[at]?.length ?? 0)),
-  );
-  return [HEADER, widths.map((width) => '-'.repeat(width)), ...rows]
-    .map((row) => `| ${row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(' | ')} |\n`)
-    .join('');
+  return markdownTable(HEADER, results.toSorted((a, b) => a.number - b.number).map(cellsOf));
 }

@@ -1,8 +1,10 @@
 /** Tests port checks against real sockets whose server is frozen, overloaded or merely silent. */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readProcessStat } from '@holdfast/base/processes';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import t, { type Test } from 'tap';
 import { verdict } from './support/checked-servers.ts';
 
@@ -29,6 +31,12 @@ async function startServer(t: Test, { host = '127.0.0.1', pauseS = 0, deferS = 0
   return { server, port: Number(String(await once(server.stdout, 'data'))) };
 }
 
+/** On a busy host, the server can still accept a connection before the signal takes effect. */
+async function freeze(server: ChildProcess): Promise<void> {
+  server.kill('SIGSTOP');
+  await eventually('the server is frozen', () => readProcessStat(server.pid ?? 0)?.state === 'T');
+}
+
 /** Keeps the queue full with clients that give up. */
 async function overload(t: Test, port: number): Promise<void> {
   const timer = setInterval(() => {
@@ -49,7 +57,7 @@ for (const [name, options] of Object.entries({
   void t.test(`${name} passes although it is silent, and fails once it is frozen`, async (t) => {
     const { server, port } = await startServer(t, options);
     t.equal(await verdict(`${port}`), 'passes');
-    server.kill('SIGSTOP');
+    await freeze(server);
     t.equal(await verdict(`${port}`, TIMEOUT_MS), FROZEN);
     server.kill('SIGCONT');
     t.equal(await verdict(`127.0.0.1:${port}`), 'passes');
@@ -65,7 +73,7 @@ void t.test('a URL has no result while its request waits in a queue that moves',
   );
   await overload(t, port);
   t.match(await verdict(url, TIMEOUT_MS), /^unknown: the server is working/);
-  server.kill('SIGSTOP');
+  await freeze(server);
   t.equal(await verdict(url, TIMEOUT_MS), 'failed: no response within 2 s');
 });
 
@@ -74,7 +82,7 @@ void t.test('a full queue fails the check only if it does not move', async (t) =
   await overload(t, port);
   t.equal(await verdict(`${port}`), 'passes');
   t.match(await verdict(`127.0.0.1:${port}#expect=220`, TIMEOUT_MS), /^unknown: the server is working/);
-  server.kill('SIGSTOP');
+  await freeze(server);
   t.equal(await verdict(`${port}`, TIMEOUT_MS), FROZEN);
   server.kill('SIGKILL');
   await once(server, 'exit');

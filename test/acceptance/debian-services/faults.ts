@@ -66,7 +66,8 @@ async function freeze({ two }: SystemdHosts, { unit, check }: Service): Promise<
 async function cutActiveNode({ hosts, clients }: Scene): Promise<void> {
   const careless = clients.filter(({ service }) => service.skipsFlush === true);
   const flushedAtMs = monotonicNow();
-  for (const { service } of careless) await hosts.one.must(`sync -f ${service.volume?.mount}`);
+  for (const mount of careless.flatMap(({ service }) => service.volume?.mounts ?? []))
+    await hosts.one.must(`sync -f ${mount}`);
   await hosts.one.reboot(async () => {
     await cutPower(hosts, hosts.one);
     for (const client of careless) client.excuseSince(flushedAtMs);

@@ -17,7 +17,7 @@ export type Service = {
   readonly datagram?: string;
   /** Runs on both nodes after the installation. */
   readonly settings: string;
-  readonly volume?: { readonly disk: string; readonly mount: string };
+  readonly volume?: { readonly disk: string; readonly mounts: readonly string[] };
   readonly check?: string;
   /** The setup must refuse the data at first. This heading of the manual has the remedy for each node. */
   readonly remedyHeading?: string;
@@ -85,7 +85,7 @@ const POSTFIX: Service = {
       smtpd_peername_lookup=no mail_spool_directory=/var/spool/postfix/mail/
     install -d -m 1777 /var/spool/postfix/mail
     systemctl restart postfix`,
-  volume: { disk: MOCK_DISK, mount: '/var/spool/postfix' },
+  volume: { disk: MOCK_DISK, mounts: ['/var/spool/postfix'] },
   check: '10.78.0.102:25#expect=ESMTP',
   write: `printf 'Subject: order\\r\\n\\r\\norder %s\\r\\n' $id |
     curl -sS -T - --mail-from anna@shop.example --mail-rcpt anna@shop.example smtp://$address/client && echo order $id`,
@@ -113,7 +113,7 @@ const KEA: Service = {
   datagram: `01010600${'00'.repeat(24)}020000000001${'00'.repeat(202)}63825363350107ff`,
   settings: `echo '${JSON.stringify({ Dhcp4: KEA_SETTINGS })}' >/etc/kea/kea-dhcp4.conf
     systemctl restart kea-dhcp4-server`,
-  volume: { disk: SECOND_MOCK_DISK, mount: '/var/lib/kea' },
+  volume: { disk: SECOND_MOCK_DISK, mounts: ['/var/lib/kea'] },
   skipsFlush: true,
   ...repeatable(
     `busybox udhcpc -fnq -i eth0 -t 20 -T 1 -s /bin/true -x 0x3d:$(printf 00%08x $id) 2>&1 |
@@ -142,15 +142,17 @@ const RABBITMQ: Service = {
   floodRate: 100,
   port: 5672,
   settings: `rabbitmqctl add_user shop secret; rabbitmqctl set_permissions shop '.*' '.*' '.*'`,
-  volume: { disk: MOCK_DISK, mount: '/var/lib/rabbitmq' },
+  volume: { disk: MOCK_DISK, mounts: ['/var/lib/rabbitmq'] },
   check: '5672',
   remedyHeading: '#### RabbitMQ',
-  write: amqp(`channel.queue_declare("orders", durable=True)
+  // The remedy keeps only a classic queue's messages, and only a quorum queue flushes a message before it confirms it.
+  write: amqp(`for kind in "classic", "quorum": channel.queue_declare(kind, durable=True, arguments={"x-queue-type": kind})
 channel.confirm_delivery()
-channel.basic_publish("", "orders", "$id", pika.BasicProperties(delivery_mode=2))
+channel.basic_publish("", "classic" if $id == 1 else "quorum", "$id", pika.BasicProperties(delivery_mode=2))
 print($id)`),
   // Messages that are not acknowledged return to the queue.
-  read: amqp('while body := channel.basic_get("orders")[2]: print(body.decode())'),
+  read: amqp(`for queue in "classic", "quorum":
+    while body := channel.basic_get(queue)[2]: print(body.decode())`),
 };
 
 const CUPS: Service = {
@@ -166,9 +168,8 @@ const CUPS: Service = {
     systemctl stop cups
     sed -i -e 's/^Listen localhost:631/Port 631\\nMaxJobs 0\\nDirtyCleanInterval 0/' -e 's/^Browsing .*/Browsing No/' -e '/^IdleExitTimeout/d' \
       -e 's|^<Location />|&\\nAllow all|' -e 's/JobPrivateValues default/JobPrivateValues none/' /etc/cups/cupsd.conf
-    echo 'CacheDir /var/spool/cups/cache' >>/etc/cups/cups-files.conf
     systemctl disable --now cups.socket cups.path`,
-  volume: { disk: SECOND_MOCK_DISK, mount: '/var/spool/cups' },
+  volume: { disk: SECOND_MOCK_DISK, mounts: ['/var/spool/cups', '/var/cache/cups'] },
   check: '631',
   skipsFlush: true,
   write: 'echo $id | lp -s -h $address -U user$id -d office && echo user$id',

@@ -18,7 +18,8 @@ function setupCommand({ name, unit, address, volume, check }: Service): string {
   const words = ['--yes', '--name', name, '--address', address, '--service', unit];
   if (check !== undefined) words.push('--check', check);
   if (volume !== undefined)
-    words.push('--disk', volume.disk, '--data', 'new', '--mount', volume.mount, '--copy-from', 'haone');
+    words.push('--disk', volume.disk, '--data', 'new', '--copy-from', 'haone');
+  for (const mount of volume?.mounts ?? []) words.push('--mount', mount);
   return `crm setup service ${shellLine(...words)}`;
 }
 

@@ -16,10 +16,12 @@ const CODES = new Map([
 const RECORD = Buffer.from('c00c000100010000003c0004c0000207', 'hex');
 
 /** The first label selects the response code. The server ignores other names, and has only A records. */
-async function serveNames(t: Test): Promise<string> {
+async function serveNames(t: Test, dropCount = 0): Promise<string> {
+  let count = 0;
   const socket = createSocket('udp4', (query, { port, address }) => {
     const code = CODES.get(query.toString('latin1', 13, 13 + query.readUInt8(12)));
-    if (code === undefined) return;
+    count += 1;
+    if (code === undefined || count <= dropCount) return;
     const end = query.indexOf(0, 12) + 5;
     const records = code === 0 && query.readUInt16BE(end - 4) === 1 ? [RECORD] : [];
     const header = Buffer.from([0x81, 0x80 + code, 0, 1, 0, records.length, 0, 0, 0, 0]);
@@ -45,6 +47,10 @@ void t.test('a DNS server must return a record', async (t) => {
   t.equal(await verdict(`${server}/silent.example`, 100), 'failed: no response within 0.1 s');
   t.equal(await runClientCheck(`${server}/shop.example`, 10_000), null, 'in a rehearsal');
   t.equal(checkLabel(`${server}/shop.example`, 0), `check 1 (${server})`);
+});
+
+void t.test('a DNS server that drops most queries passes', async (t) => {
+  t.equal(await verdict(`${await serveNames(t, 3)}/shop.example`, 5000), 'passes');
 });
 
 void t.test('a closed DNS port fails', async (t) => {

@@ -1,4 +1,4 @@
-/** Sends one query to a DNS server. */
+/** Repeats a query until the DNS server answers. */
 import { Resolver } from 'node:dns/promises';
 import { bracketIpv6 } from '../text/bracket-ipv6.ts';
 import type { CheckAnswer } from '../values/check-answer.ts';
@@ -8,25 +8,42 @@ import { type CheckAttempt, inconclusive, refusal, TEXT_MISSING } from './attemp
 type Query = NetworkCheckTarget & { readonly kind: 'dns' };
 
 const RETRANSMIT_MS = 2000;
+/** An overloaded server drops most datagrams, and the resolver's own few retransmissions could all be among them. */
+const REPEAT_MS = 500;
 
 export async function queryName(query: Query, { signal }: CheckAttempt): Promise<CheckAnswer> {
-  const { host, port, name, type, expected = '' } = query;
   const resolver = new Resolver({ timeout: RETRANSMIT_MS, tries: 4 });
-  resolver.setServers([`${bracketIpv6(host)}:${port}`]);
-  signal.addEventListener('abort', () => {
+  resolver.setServers([`${bracketIpv6(query.host)}:${query.port}`]);
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    return await new Promise((resolve, reject) => {
+      const send = (): void => {
+        void ask(resolver, query).then((answer) => {
+          if (answer !== undefined) resolve(answer);
+        });
+      };
+      signal.addEventListener('abort', () => {
+        reject(signal.reason as Error);
+      });
+      timer = setInterval(send, REPEAT_MS);
+      send();
+    });
+  } finally {
+    clearInterval(timer);
     resolver.cancel();
-  });
-  // The resolver has its own limit, which may be shorter than that of the check.
-  for (;;) {
-    try {
-      const records = JSON.stringify(await resolver.resolve(name, type));
-      if (records === '[]') return answerToCode('ENODATA', query);
-      return records.includes(expected) ? { result: 'passed' } : TEXT_MISSING;
-    } catch (cause) {
-      signal.throwIfAborted();
-      const { code = '' } = cause as NodeJS.ErrnoException;
-      if (code !== 'ETIMEOUT') return answerToCode(code, query);
-    }
+  }
+}
+
+/** Returns undefined once the resolver has reached its own time limit, which may be shorter than that of the check. */
+async function ask(resolver: Resolver, query: Query): Promise<CheckAnswer | undefined> {
+  const { name, type, expected = '' } = query;
+  try {
+    const records = JSON.stringify(await resolver.resolve(name, type));
+    if (records === '[]') return answerToCode('ENODATA', query);
+    return records.includes(expected) ? { result: 'passed' } : TEXT_MISSING;
+  } catch (cause) {
+    const { code = '' } = cause as NodeJS.ErrnoException;
+    return code === 'ETIMEOUT' ? undefined : answerToCode(code, query);
   }
 }
 

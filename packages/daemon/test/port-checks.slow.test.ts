@@ -81,7 +81,10 @@ void t.test('a full queue fails the check only if it does not move', async (t) =
   const { server, port } = await startServer(t, { pauseS: 0.25 });
   await overload(t, port);
   t.equal(await verdict(`${port}`), 'passes');
-  t.match(await verdict(`127.0.0.1:${port}#expect=220`, TIMEOUT_MS), /^unknown: the server is working/);
+  t.match(
+    await verdict(`127.0.0.1:${port}#expect=220`, TIMEOUT_MS),
+    /^unknown: the server is working/,
+  );
   await freeze(server);
   t.equal(await verdict(`${port}`, TIMEOUT_MS), FROZEN);
   server.kill('SIGKILL');

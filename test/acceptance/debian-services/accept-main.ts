@@ -43,11 +43,13 @@ await runTool(USAGE, { '--service': { oneOf: NAMES } }, async (words) => {
   const pairs = PAIRS.map((services) => services.filter(({ name }) => names.includes(name)));
   const cells: Cell[] = [];
   for (const services of pairs) if (services.length > 0) cells.push(...(await testPair(services)));
-  const rows = pairs.flat().map((service) => [
-    service.name,
-    service.check ?? 'none',
-    ...cells.filter((cell) => cell.service === service).map(textOf),
-  ]);
+  const rows = pairs
+    .flat()
+    .map((service) => [
+      service.name,
+      service.check ?? 'none',
+      ...cells.filter((cell) => cell.service === service).map(textOf),
+    ]);
   print(markdownTable(['service', 'check', ...FAULTS.map(({ name }) => name)], rows));
   const passed = cells.filter(({ problems }) => problems.length === 0);
   return passed.length === rows.length * FAULTS.length;

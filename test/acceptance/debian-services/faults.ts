@@ -24,7 +24,10 @@ export type Fault = {
   readonly inject: (scene: Scene) => Promise<unknown>;
   /** The node that must run the service afterwards. If that is `from`, the service must not have been restarted. */
   readonly to: (service: Service) => 'haone' | 'hatwo';
-  /** Whether the status must show an outage. If undefined, the outage may be too short to be seen. */
+  /**
+   * If true, the status must show an outage. If false, it may only if the client has run out of patience. If undefined,
+   * the outage may be too short for either to see.
+   */
   readonly isOutage?: boolean;
   readonly fencings?: number;
 };

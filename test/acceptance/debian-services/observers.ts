@@ -6,6 +6,9 @@ import type { Service } from './services.ts';
 import { scriptOf } from './setup.ts';
 import type { Sample } from './verdict.ts';
 
+/** How long a client waits for a receipt. A check waits as long. */
+export const PATIENCE_MS = 20_000;
+
 type Receipt = { readonly atMs: number; readonly id: string; readonly text: string };
 
 /** Runs a script until the returned function is called, or the host goes down. */
@@ -16,7 +19,7 @@ function follow(host: SystemdHost, script: string, onLine: (line: string) => voi
   return () => child.stdin.end();
 }
 
-/** Writes an item every two seconds, and waits 20 s for each receipt. */
+/** Writes an item every two seconds. */
 export class Client {
   readonly service: Service;
   readonly stop: () => void;
@@ -27,7 +30,7 @@ export class Client {
   constructor(host: SystemdHost, service: Service) {
     this.service = service;
     this.#host = host;
-    const write = `text=$(id=$id timeout 20 ${scriptOf(service, service.write)}) && echo "$id $text"`;
+    const write = `text=$(id=$id timeout ${PATIENCE_MS / 1000} ${scriptOf(service, service.write)}) && echo "$id $text"`;
     this.stop = follow(host, `id=$((\${id:-$EPOCHSECONDS} + 1)); (${write}) &`, (line) => {
       const [id = '', ...words] = line.split(' ');
       this.#receipts.push({ atMs: monotonicNow(), id, text: words.join(' ') });

@@ -5,7 +5,7 @@ import { drbdRefusals } from '@holdfast/harness/mock-drbd.js';
 import { HOST_WAIT, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { rolesOf } from '../served/roles.ts';
 import { type Fault, FAULTS, type Scene } from './faults.ts';
-import { Client, StatusWatch } from './observers.ts';
+import { Client, PATIENCE_MS, StatusWatch } from './observers.ts';
 import type { Service } from './services.ts';
 import { moveAll, untilOk } from './setup.ts';
 import { disagreement, isServed, longestGap, seconds } from './verdict.ts';
@@ -41,7 +41,9 @@ async function watch({ hosts, status }: Stage, fault: Fault, client: Client) {
   return async (): Promise<Cell> => {
     const gapMs = longestGap(client.receiptTimes, fromMs, monotonicNow());
     const samples = status.samplesSince(service, fromMs);
-    const states = samples.map(({ state }) => state).filter((each, at, all) => each !== all[at - 1]);
+    const states = samples
+      .map(({ state }) => state)
+      .filter((each, at, all) => each !== all[at - 1]);
     const outage = states.find((state) => state !== 'serving');
     const { node, start } = await instanceOf(hosts, service);
     const isRestarted = start !== before.start;
@@ -51,7 +53,10 @@ async function watch({ hosts, status }: Stage, fault: Fault, client: Client) {
       samples.length === 0 && 'missing from the status',
       disagreement(client.receiptTimes, samples),
       fault.isOutage === true && !states.includes('DOWN') && 'never shown as DOWN',
-      fault.isOutage === false && outage !== undefined && `shown as ${outage}`,
+      fault.isOutage === false &&
+        gapMs < PATIENCE_MS &&
+        outage !== undefined &&
+        `shown as ${outage}`,
       node !== fault.to(service) && `runs on ${node}`,
       fault.to(service) === fault.from && isRestarted && 'restarted',
       lost.length > 0 && `lost ${lost.join(', ')}`,
@@ -59,7 +64,12 @@ async function watch({ hosts, status }: Stage, fault: Fault, client: Client) {
       ...drbdRefusals(hosts),
     ].filter((each) => typeof each === 'string');
     const action = node === before.node ? 'stays' : 'moves';
-    return { service, fault, text: `${seconds(gapMs)}; ${outage ?? 'serving'}; ${action}`, problems };
+    return {
+      service,
+      fault,
+      text: `${seconds(gapMs)}; ${outage ?? 'serving'}; ${action}`,
+      problems,
+    };
   };
 }
 

@@ -146,7 +146,8 @@ const RABBITMQ: Service = {
   check: '5672',
   remedyHeading: '#### RabbitMQ',
   // The remedy keeps only a classic queue's messages, and only a quorum queue flushes a message before it confirms it.
-  write: amqp(`for kind in "classic", "quorum": channel.queue_declare(kind, durable=True, arguments={"x-queue-type": kind})
+  write:
+    amqp(`for kind in "classic", "quorum": channel.queue_declare(kind, durable=True, arguments={"x-queue-type": kind})
 channel.confirm_delivery()
 channel.basic_publish("", "classic" if $id == 1 else "quorum", "$id", pika.BasicProperties(delivery_mode=2))
 print($id)`),

@@ -45,7 +45,11 @@ export async function setUp(hosts: SystemdHosts, services: readonly Service[]): 
 }
 
 /** Runs the manual's commands, which must keep an item from before. */
-async function setUpWithRemedy(hosts: SystemdHosts, service: Service, heading: string): Promise<void> {
+async function setUpWithRemedy(
+  hosts: SystemdHosts,
+  service: Service,
+  heading: string,
+): Promise<void> {
   const { one, two, three } = hosts;
   const receipt = await three.must(`id=1 ${scriptOf(one, service.write)}`);
   assert.match((await two.run(setupCommand(service))).err, /the name of a node is part of/);

@@ -27,7 +27,10 @@ export function disagreement(
   let alarmAtMs = Infinity;
   for (const { atMs, state } of samples) {
     alarmAtMs = state === 'serving' ? Infinity : Math.min(alarmAtMs, atMs);
-    if (state === 'serving' && longestGap(receiptTimes, atMs - DETECTION_MS - 1, atMs) > DETECTION_MS)
+    if (
+      state === 'serving' &&
+      longestGap(receiptTimes, atMs - DETECTION_MS - 1, atMs) > DETECTION_MS
+    )
       return `shown as serving after ${seconds(DETECTION_MS)} without an answer`;
     if (atMs - alarmAtMs >= RECOVERY_MS && isServed(receiptTimes, atMs, RECOVERY_MS))
       return `shown as ${state} during ${seconds(RECOVERY_MS)} of answers`;

@@ -198,7 +198,7 @@ const GUNICORN: Service = {
   packages: ['gunicorn'],
   clientPackages: [],
   address: '10.78.0.108',
-  floodRate: 100,
+  floodRate: 70,
   settings: `install -d -o www-data /srv/share/gunicorn /opt/shop
     cat >/opt/shop/shop.py <<END
 from pathlib import Path

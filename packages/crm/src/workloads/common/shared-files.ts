@@ -11,7 +11,7 @@ export type SharedFilesAnswers = Given<{ sharedFiles: readonly string[] }>;
 
 const OPTION = 'shared-files';
 const OF_THE_HOST = /^\/((boot|etc|home|root|tmp|usr|var|var\/lib)?$|(dev|proc|run|sys)(\/|$))/;
-const FIND_PATHS = `for path; do if [ -e "$path" ] || [ -L "$path" ]; then printf 'found=%s\\n' "$path"; fi; done`;
+export const FIND_PATHS = `for path; do if [ -e "$path" ] || [ -L "$path" ]; then printf 'found=%s\\n' "$path"; fi; done`;
 
 export function isSystemDirectory(path: string): boolean {
   return OF_THE_HOST.test(path);

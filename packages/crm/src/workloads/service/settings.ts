@@ -13,7 +13,7 @@ import { type NodePair, onBothNodes, probeNode, type RecipeNode } from '../../ch
 import { type Given, NONE, type Questions } from '../common/answers.ts';
 import type { Planned } from '../common/application.ts';
 import type { PlanningContext, RecipePlan } from '../common/plan.ts';
-import { pathsOf, sharedFilesQuestion } from '../common/shared-files.ts';
+import { FIND_PATHS, pathsOf, sharedFilesQuestion } from '../common/shared-files.ts';
 import { parseServiceProgram, programName } from '../units/program.ts';
 import type { ServiceAnswers } from './questions.ts';
 
@@ -24,8 +24,7 @@ const LIST_PROGRAMS = String.raw`for name; do case $name in
   *) command -v -- "$name" || true
 esac; done 2>/dev/null | emit path`;
 /** A link counts by its target's name. A mounted directory holds data. */
-const LIST_DIGESTS = String.raw`for path; do [ ! -e "$path" ] || printf 'found=%s\n' "$path"; done
-{ find "$@" -xdev \( -type l -printf '%l  %p\n' -o -type f -exec sha256sum {} + \) 2>/dev/null || true; } | emit file`;
+const LIST_DIGESTS = String.raw`{ find "$@" -xdev \( -type l -printf '%l  %p\n' -o -type f -exec sha256sum {} + \) 2>/dev/null || true; } | emit file`;
 const SHOWN_MAX = 10;
 
 /** If no package tells where the settings are, only the user can. */
@@ -53,7 +52,7 @@ export async function withSettingsNotes(
   const notes =
     paths.length === 0
       ? ok([
-          `No package owns ${service.join(' or ')}, so the nodes compare only the files that it names. Give the paths of any other settings with --shared-files.`,
+          `No package has settings for ${service.join(' or ')}, so the nodes compare only the files that it names. Give the paths of any other settings with --shared-files.`,
         ])
       : await describeSettings(nodes, name, paths.filter(isLocal), isLocal);
   if (!notes.ok) return fail([notes.fault]);
@@ -70,9 +69,10 @@ async function findPackagedSettings(
   const paths = programs.value.all('path').filter(identifiesService);
   if (paths.length === 0) return ok([]);
   const owned = await probeNode(node, LIST_PACKAGED_SETTINGS, paths);
-  return owned.ok
-    ? ok(packagedSettings(owned.value.all('package'), owned.value.all('entry')))
-    : owned;
+  if (!owned.ok) return owned;
+  const settings = packagedSettings(owned.value.all('package'), owned.value.all('entry'));
+  const existing = await probeNode(node, FIND_PATHS, settings);
+  return existing.ok ? ok(existing.value.all('found')) : existing;
 }
 
 async function describeSettings(
@@ -84,7 +84,6 @@ async function describeSettings(
   if (paths.length === 0) return ok([]);
   const lists = await onBothNodes(nodes, (node) => probeNode(node, LIST_DIGESTS, paths));
   if (!lists.ok) return lists;
-  const found = new Set(lists.value.flatMap(({ all }) => all('found')));
   const files = lists.value.map(({ all }) => new Set(all('file')));
   const lines = files
     .flatMap((each) => [...each])
@@ -94,9 +93,7 @@ async function describeSettings(
     .sort();
   const rest = differing.length > SHOWN_MAX ? ` and ${differing.length - SHOWN_MAX} more` : '';
   return ok([
-    ...(found.size === 0
-      ? []
-      : [`The nodes will compare the settings in ${[...found].join(', ')}.`]),
+    `The nodes will compare the settings in ${paths.join(', ')}.`,
     ...(differing.length === 0
       ? []
       : [

@@ -159,6 +159,7 @@ export const EXTENDED_STEPS = [
   program(2, `accept -- upgrade ${rows(7)}`, needs.engines),
   program(6, 'accept -- services', needs.hosts('samba')),
   program(25, 'accept -- debian-services', needs.debianServices),
+  program(12, 'accept -- debian-services --settings', needs.debianServices),
   program(4, 'accept -- ansible', needs.ansible),
   program(15, 'accept -- rollout', needs.ansible),
   program(10, 'example:postgres', needs.peers),

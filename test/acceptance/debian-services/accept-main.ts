@@ -8,11 +8,13 @@ import { markdownTable } from '../table.ts';
 import { FAULTS } from './faults.ts';
 import { type Cell, runFaults } from './sequence.ts';
 import { PAIRS, type Service } from './services.ts';
+import { testSettings } from './settings.ts';
 import { setUp } from './setup.ts';
 
 const NAMES = PAIRS.flat().map(({ name }) => name);
-const USAGE = `npm run accept -- debian-services [--service NAME]…
+const USAGE = `npm run accept -- debian-services [--settings] [--service NAME]…
 
+  --settings      change a setting of each service and copy it, instead of injecting the faults
   --service NAME  test only this one of ${NAMES.join(', ')}; may be repeated
 
 Needs root and npm run setup:peers -- --nightly.
@@ -38,9 +40,10 @@ async function testPair(services: readonly Service[]): Promise<readonly Cell[]> 
   return cells;
 }
 
-await runTool(USAGE, { '--service': { oneOf: NAMES } }, async (words) => {
+await runTool(USAGE, { '--service': { oneOf: NAMES }, '--settings': 'flag' }, async (words) => {
   const names = words.has('--service') ? words.texts('--service') : NAMES;
   const pairs = PAIRS.map((services) => services.filter(({ name }) => names.includes(name)));
+  if (words.has('--settings')) return testSettings(pairs);
   const cells: Cell[] = [];
   for (const services of pairs) if (services.length > 0) cells.push(...(await testPair(services)));
   const rows = pairs

@@ -16,6 +16,7 @@ import {
 import type { DaemonLog } from '../process/log.ts';
 import { readAdvisoryRecord, STARTS_FILE } from '../storage/load-state.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
+import { BaselineTrigger, runBaselineCommand } from './baseline-trigger.ts';
 import { Examiner } from './examiner.ts';
 import { preflightPeer, type ProbeFromMember } from './peer.ts';
 import { rebootProblems } from './reboot-checks.ts';
@@ -28,6 +29,7 @@ export type PreflightDriver = MemberReportPublisher & {
     readonly confFile: ConfFile;
     readonly disk: StateDisk;
     readonly log: DaemonLog;
+    readonly root: string;
     readonly runners: Pick<Runners, 'preflight'>;
   };
 };
@@ -42,6 +44,14 @@ export class PreflightWatch {
   readonly #examiner: Examiner;
   /** The last records of each other node. They are still needed when that node has just failed. */
   readonly #peers = new Map<string, readonly PreflightRecord[]>();
+  readonly #baseline = new BaselineTrigger({
+    now: monotonicNow,
+    record: () => runBaselineCommand(this.#driver.parts.root),
+    onFailure: (error) => {
+      const text = `could not record which files are equal on the nodes: ${error}`;
+      this.#driver.parts.log.write(note('notice', 'baseline-not-recorded', text));
+    },
+  });
   /** The records of the primitives beyond the limit, which are not published. */
   #omitted: readonly PreflightRecord[] = [];
   #saved: string;
@@ -119,6 +129,14 @@ export class PreflightWatch {
     return [...this.#peers.values()].flat();
   }
 
+  get #memberRecords(): readonly PreflightRecord[] {
+    const { node, confFile } = this.#driver.parts;
+    const peers = [...readMemberReports(node, 'preflight').keys()]
+      .filter((name) => name !== confFile.configured.self.name)
+      .flatMap((name) => this.#peers.get(name) ?? []);
+    return [...this.#examiner.records, ...peers];
+  }
+
   #wakeAfter(waitMs: number): void {
     clearTimeout(this.#timer);
     if (this.#isClosed) return;
@@ -172,6 +190,7 @@ export class PreflightWatch {
     if (this.#isClosed) return;
     this.#save();
     await updateMemberReport(this.#driver, 'preflight', report);
+    if (mayContinue()) void this.#baseline.update(this.#memberRecords);
   }
 
   #save(): void {

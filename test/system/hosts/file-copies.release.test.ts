@@ -37,5 +37,8 @@ void t.test('a copy does not harm the standby', { skip: missingSystemdHosts() },
   t.same([await two.read(SITE), await two.read(OWN)], ['keepalive_timeout 30;\n', license]);
 
   await one.must('truncate -s 700M /etc/nginx/conf.d/huge.conf');
-  t.match(await one.crm('resource sync-files shop --dry-run'), { code: 1, err: /largest is .*huge/ });
+  t.match(await one.crm('resource sync-files shop --dry-run'), {
+    code: 1,
+    err: /largest is .*huge/,
+  });
 });

@@ -41,7 +41,9 @@ void t.test('a pair with a unit and shared files', { skip: missingSystemdHosts()
   });
 
   await t.test('a file is removed only on request', async (t) => {
-    await one.must('echo old >/etc/till/old.conf; crm --force resource sync-files; rm /etc/till/old.conf');
+    await one.must(
+      'echo old >/etc/till/old.conf; crm --force resource sync-files; rm /etc/till/old.conf',
+    );
     t.equal((await one.crm('--force resource sync-files')).code, 1);
     await one.must('crm resource sync-files --yes --delete');
     await two.must('test ! -e /etc/till/old.conf; echo new >/etc/till/new.conf');

@@ -6,7 +6,8 @@ import type { CrmShell } from '../core/shell.ts';
 import { changeText } from '../host/files/changes.ts';
 import { copyFiles } from '../host/files/copy.ts';
 import { readIdentities } from '../host/files/identities.ts';
-import { directFileNode, FILE_BACKUPS, fileBackupDirectory } from '../host/files/operations.ts';
+import { directFileNode } from '../host/files/operations.ts';
+import { FILE_BACKUPS, fileBackupDirectory } from '../host/files/requests.ts';
 import { readFileScope, readServiceFiles } from '../host/files/scope.ts';
 import { holdText, OVERWRITTEN, selectCopies } from '../host/files/selection.ts';
 import { compareServiceFiles, type FileDifference } from '../host/files/service-files.ts';
@@ -29,7 +30,9 @@ export async function planServiceFiles(
   if (!found.ok) return found;
   const { copies: planned, held } = selectCopies(found.value.files.map(asOnNewNode), {
     identities: await readIdentities(shell, nodes),
-    overruled: OVERWRITTEN.filter((each) => !['never-equal', 'as-found', 'names-source'].includes(each)),
+    overruled: OVERWRITTEN.filter(
+      (each) => !['never-equal', 'as-found', 'names-source'].includes(each),
+    ),
   });
   const paths = new Set(planned.map(({ path }) => path));
   const replaced = planned.filter(({ there }) => there !== undefined).length;

@@ -9,12 +9,12 @@ import { createFilePair } from '../support/file-pair.js';
 
 const NAMES = ['a', 'b', 'sub/c'] as const;
 /** The copy is killed at the call whose number is in /mnt/fuse. */
-const FUSE = `for name in sync xargs tar; do cat >/mnt/bin/$name <<END; chmod +x /mnt/bin/$name; done
+const FUSE = `for name in sync xargs tar flock getent; do cat >/mnt/bin/$name <<END; chmod +x /mnt/bin/$name; done
 #!/bin/sh
 if [ -e /mnt/fuse ]; then
   read left </mnt/fuse; echo \\$((left - 1)) >/mnt/fuse
-  pid=\\$PPID; while [ \\$left = 0 ] && read _ name _ parent _ </proc/\\$pid/stat && [ \\$pid != ${process.pid} ]; do
-    [ \\$name != '(perl)' ] || kill -9 \\$pid; pid=\\$parent
+  pid=\\$PPID; while [ \\$left = 0 ] && read _ _ _ parent _ </proc/\\$pid/stat && [ \\$pid != ${process.pid} ]; do
+    [ \\$parent != ${process.pid} ] || kill -9 \\$pid; pid=\\$parent
   done
 fi
 [ $name = sync ] || PATH=/usr/bin:/bin exec $name "\\$@"
@@ -32,7 +32,7 @@ const round = fc.record({
   overruled: fc.constantFrom([], [], ['deleted'] as const, OVERWRITTEN),
   /** Happens between the comparison and the copy. */
   lateEdit: fc.option(edit, { freq: 2 }),
-  killedAt: fc.option(fc.nat(13), { freq: 2 }),
+  killedAt: fc.option(fc.nat(15), { freq: 2 }),
   losesBaseline: fc.constantFrom(false, false, false, false, true),
 });
 

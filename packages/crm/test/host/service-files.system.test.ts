@@ -1,4 +1,4 @@
-/** Copies files with the real scripts. */
+/** Copies real files between two mount namespaces. */
 import { missing } from '@holdfast/base/test/needs.js';
 import { findSizeError } from '#src/host/files/copy.js';
 import { OVERWRITTEN } from '#src/host/files/selection.js';
@@ -33,7 +33,9 @@ void t.test('a tree arrives with its links, owners and modes', { skip }, async (
 
 void t.test('texts of every length are read exactly', { skip }, async (t) => {
   const { one, compare } = createFilePair(t);
-  const texts = [0, 1, 2, 3, 44, 45, 46, 200].map((length) => '\xff~ ?'.repeat(50).slice(0, length));
+  const texts = [0, 1, 2, 3, 44, 45, 46, 200].map((length) =>
+    '\xff~ ?'.repeat(50).slice(0, length),
+  );
   one.sh(String.raw`for n in 000 001 002 003 044 045 046 200; do
     for i in $(seq 50); do printf '\377~ ?'; done | head -c $n >$n; done`);
   t.same(
@@ -96,7 +98,10 @@ void t.test('a mount point is neither compared nor changed', { skip }, async (t)
     echo 'mount --bind /mnt/volume data; mount --bind /mnt/volume/order file; mount -t tmpfs none scratch' >../setup`);
   one.sh('echo 2 >banner; touch data/stray scratch/own');
   t.match(await copy(await plan(OVERWRITTEN)), { ok: true });
-  t.equal(two.sh('stat -c "%U %a" data; ls data; cat banner file'), 'nobody 775\norder\n2\norder\n');
+  t.equal(
+    two.sh('stat -c "%U %a" data; ls data; cat banner file'),
+    'nobody 775\norder\n2\norder\n',
+  );
   t.match(valueOf(await compare()), { files: [], mounts: { length: 3 } });
 });
 

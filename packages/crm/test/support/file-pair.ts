@@ -1,10 +1,11 @@
-/** Two nodes for the real file scripts. Each is a mount namespace with its own /mnt, and /mnt/bin in its PATH. */
-import { execFileSync } from 'node:child_process';
+/** Two nodes with real files. Each is a mount namespace with its own /mnt, and /mnt/bin in its PATH. */
+import { type ChildProcess, execFileSync, fork } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { fail, type Result } from '@holdfast/base';
 import type { ServiceFile } from '@holdfast/ipc';
-import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import { copyFiles } from '#src/host/files/copy.js';
-import { directFileNode } from '#src/host/files/operations.js';
+import type { FileNode } from '#src/host/files/operations.js';
 import { afterCopyOf, type ResourceTraits } from '#src/host/files/scope.js';
 import { type HoldReason, selectCopies } from '#src/host/files/selection.js';
 import { compareServiceFiles } from '#src/host/files/service-files.js';
@@ -12,6 +13,8 @@ import type { Test } from 'tap';
 import { valueOf } from './recipe-facts.js';
 
 export const BACKUPS = '/mnt/var/backups/holdfast';
+
+const SERVER = new URL('file-node-main.js', import.meta.url);
 
 const IDENTITIES = [
   ['haone', '192.0.2.1', '198.51.100.1'],
@@ -28,13 +31,36 @@ function createNode(t: Test, name: string) {
     mkdirSync(`${root}/${path}`, { recursive: true });
   const script = `mount --bind ${root} /mnt && cd /mnt/app && { [ ! -e ../setup ] || . ../setup; } && PATH=/mnt/bin:$PATH exec "$@"`;
   const enter = ['-m', 'sh', '-c', script, 'sh'];
-  const run: typeof THIS_HOST.run = (words, options) =>
-    THIS_HOST.run(['unshare', ...enter, ...words], options);
-  return {
-    ...directFileNode(name, { ...THIS_HOST, run }, '/mnt'),
-    root,
-    sh: (text: string) => execFileSync('unshare', [...enter, 'sh', '-ec', text], { encoding: 'utf8' }),
+  let server: ChildProcess | undefined;
+  const stop = (): void => {
+    server?.kill();
+    server = undefined;
   };
+  t.teardown(stop);
+  const request: FileNode['request'] = async (...message) => {
+    if (server?.connected !== true)
+      server = fork(SERVER, {
+        execPath: 'unshare',
+        execArgv: [...enter, process.execPath],
+        serialization: 'advanced',
+      });
+    const current = server;
+    const ended = new AbortController();
+    const options = { signal: ended.signal };
+    current.send(message);
+    return Promise.race([
+      once(current, 'message', options).then(([answer]) => answer as Result<Buffer, string>),
+      once(current, 'disconnect', options).then(() => fail('killed')),
+    ]).finally(() => {
+      ended.abort();
+    });
+  };
+  /** The script may change `setup`, so the next request starts a new process. */
+  const sh = (text: string): string => {
+    if (/setup/.test(text)) stop();
+    return execFileSync('unshare', [...enter, 'sh', '-ec', text], { encoding: 'utf8' });
+  };
+  return { name, isThisHost: false, request, root, sh };
 }
 
 type PairOptions = ResourceTraits & {

@@ -53,9 +53,14 @@ export function runBaselineCommand(root: string): Promise<Result<unknown, string
   const options = { cwd: '/', timeout: RUN_MS_MAX };
   return new Promise((resolve) => {
     spawnUnprotected(() =>
-      execFile(installedCommand('crm'), ['cluster', 'files', '--record'], options, (error, _, text) => {
-        resolve(error === null ? ok(undefined) : fail(text.trim() || error.message));
-      }),
+      execFile(
+        installedCommand('crm'),
+        ['cluster', 'files', '--record'],
+        options,
+        (error, _, text) => {
+          resolve(error === null ? ok(undefined) : fail(text.trim() || error.message));
+        },
+      ),
     );
   });
 }

@@ -13,7 +13,10 @@ export function otherResources({ op, resources }: PreflightRequest): readonly Op
 }
 
 /** Returns the mount point or link that a resource creates. */
-export function providedPath({ agent: { type }, parameters }: Pick<Operation, 'agent' | 'parameters'>): string | undefined {
+export function providedPath({
+  agent: { type },
+  parameters,
+}: Pick<Operation, 'agent' | 'parameters'>): string | undefined {
   if (/\.(auto)?mount$/.test(type)) return unitPath(type);
   if (type === 'ZFS') return `/${parameters['pool'] ?? ''}`;
   if (type === 'symlink') return parameters['link'];

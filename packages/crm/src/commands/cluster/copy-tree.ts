@@ -4,15 +4,11 @@ import { basename, dirname, join } from 'node:path';
 import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../core/shell.ts';
 import { type ClusterHost, type ClusterHostAccess, THIS_HOST } from '../../host/cluster-hosts.ts';
-import {
-  findChanges,
-  isTypeConflict,
-  linkChain,
-  listOnBoth,
-} from '../../host/files/changes.ts';
+import { findChanges, isTypeConflict, linkChain, listOnBoth } from '../../host/files/changes.ts';
 import { copyFiles } from '../../host/files/copy.ts';
 import { type ListedVersion, listFiles } from '../../host/files/listing.ts';
-import { directFileNode, fileBackupDirectory, type FileChange } from '../../host/files/operations.ts';
+import { directFileNode } from '../../host/files/operations.ts';
+import { fileBackupDirectory, type FileChange } from '../../host/files/requests.ts';
 
 const LOCAL = directFileNode('this node', THIS_HOST);
 

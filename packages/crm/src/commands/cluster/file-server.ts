@@ -1,4 +1,4 @@
-/** Implements `cluster files`, which the daemon runs for root on another member. It serves only the listed files. */
+/** Implements `cluster files`, which root runs on another node. Through the daemons, it serves only the listed files. */
 import { dirname, resolve } from 'node:path';
 import { fail, parseJsonText, type Result } from '@holdfast/base';
 import { NODE_COMMAND_BYTES_MAX } from '@holdfast/ipc';
@@ -8,12 +8,11 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { THIS_HOST } from '../../host/cluster-hosts.ts';
-import { FILE_BACKUPS, type FileRequest, runFileRequest, topOf } from '../../host/files/operations.ts';
+import { performFileRequest } from '../../host/files/local/serve.ts';
+import { ANY_PATH_VARIABLE } from '../../host/files/operations.ts';
+import { FILE_BACKUPS, type FileRequest, topOf } from '../../host/files/requests.ts';
 import { recordBaselines } from '../../host/files/record.ts';
 import { readServiceFiles } from '../../host/files/scope.ts';
-import { FILE_COMMANDS } from '../../host/files/scripts.ts';
-import { outputOfCommand } from '../../host/member-command.ts';
 import { collectOwnNodeFiles } from './backup/node-files.ts';
 
 type Header = (FileRequest | { readonly operation: 'backup' }) & {
@@ -48,14 +47,15 @@ async function serve(
   archive: Buffer,
 ): Promise<Result<Buffer, string>> {
   if (request.operation === 'backup') return collectOwnNodeFiles(shell);
-  if (!Object.hasOwn(FILE_COMMANDS, request.operation))
-    return fail('this release does not know the request; upgrade the node');
   if ('backup' in request && dirname(resolve(request.backup)) !== FILE_BACKUPS)
     return fail(`backups must be in ${FILE_BACKUPS}`);
-  const error = await findUnlistedError(shell, request);
-  return error === undefined
-    ? outputOfCommand(await runFileRequest(THIS_HOST, shell.options.root, request, archive))
-    : fail(error);
+  const servesAny = process.env[ANY_PATH_VARIABLE] !== undefined;
+  const error = servesAny ? undefined : await findUnlistedError(shell, request);
+  if (error !== undefined) return fail(error);
+  // A lost connection must not interrupt a switch.
+  if (request.operation === 'install')
+    for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
+  return performFileRequest(shell.options.root, request, archive);
 }
 
 async function findUnlistedError(

@@ -9,7 +9,7 @@
 import { parseJsonText } from '@holdfast/base';
 import type { ServiceFile } from '@holdfast/ipc';
 import { linkChain, type Listings, stateText } from './changes.ts';
-import { type FileChange, topOf } from './operations.ts';
+import { type FileChange, topOf } from './requests.ts';
 
 export type Baseline = {
   /** The resources that have been compared. */

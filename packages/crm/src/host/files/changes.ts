@@ -2,13 +2,8 @@
 import { dirname, resolve } from 'node:path';
 import { ok, type Result } from '@holdfast/base';
 import { listFiles, type NodeListing } from './listing.ts';
-import {
-  type FileChange,
-  type FileListing,
-  type FileNode,
-  type FileState,
-  topOf,
-} from './operations.ts';
+import type { FileNode } from './operations.ts';
+import { type FileChange, type FileListing, type FileState, topOf } from './requests.ts';
 
 /** The source comes first. */
 export type FileNodes = readonly [FileNode, FileNode];

@@ -1,18 +1,11 @@
 /** Copies files from one node to another, in pieces of a fixed size. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { buffer, text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { FileNodes } from './changes.ts';
-import {
-  type AfterCopy,
-  type FileChange,
-  type FileNode,
-  fileRequestInput,
-  type FileState,
-} from './operations.ts';
-import { FILE_COMMANDS } from './scripts.ts';
+import type { FileNode } from './operations.ts';
+import type { AfterCopy, FileChange, FileState } from './requests.ts';
+import { packFiles } from './local/reading.ts';
 
 const MIB = 2 ** 20;
 /** An archive from another host arrives in one piece, which SSH limits to 256 MiB. */
@@ -68,20 +61,13 @@ function sentFields({ type, digest, mode, owner }: FileState): FileState {
 }
 
 async function* pack(source: FileNode, paths: readonly string[]): AsyncGenerator<Buffer> {
-  const request = { operation: 'pack', paths } as const;
-  if (!source.isThisHost) {
-    const archive = await source.request(request);
-    if (!archive.ok) throw new Error(archive.fault);
-    yield archive.value;
+  if (source.isThisHost) {
+    yield* packFiles(paths);
     return;
   }
-  const [program = '', ...words] = FILE_COMMANDS.pack;
-  const child = spawn(program, words);
-  const ended = Promise.all([text(child.stderr), once(child, 'close')]);
-  child.stdin.on('error', () => undefined).end(fileRequestInput(request));
-  yield* child.stdout;
-  const [errors] = await ended;
-  if (child.exitCode !== 0) throw new Error(`${source.name}: ${errors.split('\n')[0] ?? ''}`);
+  const archive = await source.request({ operation: 'pack', paths });
+  if (!archive.ok) throw new Error(archive.fault);
+  yield archive.value;
 }
 
 /** Returns an archive that fits into one piece instead of sending it, because it can go with the changes. */
@@ -98,7 +84,7 @@ async function upload(
       gzipSync(piece.subarray(0, filled), { level: 1 }),
     );
   for await (const chunk of archive)
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (filled === PIECE_BYTES) {
         const sent = await send();
         if (!sent.ok) return sent;

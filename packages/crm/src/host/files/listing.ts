@@ -1,8 +1,8 @@
 /** Lists and reads the files of one node. */
 import { join } from 'node:path';
 import { isLeftoverFile, ok, type Result } from '@holdfast/base';
-import { type FileNode, type FileVersion, topOf } from './operations.ts';
-import { LIST_END } from './scripts.ts';
+import type { FileNode } from './operations.ts';
+import { type FileVersion, LIST_END, topOf } from './requests.ts';
 
 export type ListedVersion = FileVersion & {
   /** `UID:GID` */

@@ -1,7 +1,7 @@
 /** Identifies the owners of a container's files by number, and those of other files by name. */
 import type { FileNodes, Listings } from './changes.ts';
 import type { NodeListing } from './listing.ts';
-import { type FileListing, topOf } from './operations.ts';
+import { type FileListing, topOf } from './requests.ts';
 import type { FileScope } from './scope.ts';
 
 type Files = NodeListing['files'];

@@ -9,7 +9,7 @@ import { instanceParameters, primitivesOf } from '@holdfast/status';
 import { fetchCib } from '../../core/cib/change.ts';
 import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
 import { type ClusterHostAccess, THIS_HOST } from '../cluster-hosts.ts';
-import type { AfterCopy } from './operations.ts';
+import type { AfterCopy } from './requests.ts';
 import { findSyntaxTest, type SyntaxTest } from './syntax-tests.ts';
 
 export type ServiceFileList = Methods['resource.files']['result'];

@@ -4,7 +4,7 @@ import { shellLine, withoutCommentLines } from '@holdfast/base';
 import type { FileHistory } from './baseline.ts';
 import { type FileNodes, isTypeConflict } from './changes.ts';
 import { certificateIn, holdsPrivateKey, publicKeyIn } from './keys.ts';
-import { parentsOf } from './operations.ts';
+import { parentsOf } from './requests.ts';
 import type { FileDifference } from './service-files.ts';
 
 export type HoldReason =
@@ -144,7 +144,9 @@ function userOf({ path, kind }: FileDifference, held: Iterable<HeldFile>): HeldF
 function bondsOf({ path, targets, kind, texts = ['', ''] }: FileDifference): readonly string[] {
   return [
     // A link may lead to a file that each node has its own version of.
-    ...(kind === 'local' || kind === 'program' ? [] : [path.replace(COMPILED_TABLE, ''), ...targets]),
+    ...(kind === 'local' || kind === 'program'
+      ? []
+      : [path.replace(COMPILED_TABLE, ''), ...targets]),
     ...(KEY_OR_CERTIFICATE.test(path) ? [path.replace(KEY_OR_CERTIFICATE, '.pem')] : []),
     ...texts.flatMap((text) => publicKeyIn(text) ?? []),
   ];
@@ -158,12 +160,17 @@ export function mayBeReplaced(file: HeldFile, copies: readonly FileDifference[])
 }
 
 /** States why a file is left alone, and what the user can do. Returns undefined if there is nothing to report. */
-export function holdText(file: HeldFile, [{ name: source }, { name: node }]: FileNodes): string | undefined {
+export function holdText(
+  file: HeldFile,
+  [{ name: source }, { name: node }]: FileNodes,
+): string | undefined {
   const { path, resource, here, there, partner = '' } = file;
   if (file.isCosmetic) return undefined;
   const choice = `to ${here ? 'copy' : 'remove'} it, run crm resource sync-files --overwrite --only ${shellLine(path)}; to keep it, list it in local-files of ${resource}`;
   const unequal =
-    here && there ? 'has never been equal on the nodes' : `has only been on ${here ? source : node}`;
+    here && there
+      ? 'has never been equal on the nodes'
+      : `has only been on ${here ? source : node}`;
   const change = here && there ? 'changed' : there ? 'created' : 'deleted';
   const texts: Record<HoldReason, string | undefined> = {
     local: undefined,

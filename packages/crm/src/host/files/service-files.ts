@@ -4,7 +4,7 @@ import type { ServiceFile } from '@holdfast/ipc';
 import { updateBaseline } from './baseline-store.ts';
 import { type FileHistory, historyOf } from './baseline.ts';
 import { type FileNodes, findChanges, linkChain, type Listings, listOnBoth } from './changes.ts';
-import { type FileChange, type FileListing, parentsOf, topOf } from './operations.ts';
+import { type FileChange, type FileListing, parentsOf, topOf } from './requests.ts';
 import { withContainerOwners } from './owners.ts';
 import type { FileScope } from './scope.ts';
 import { readTexts, type TextPair } from './texts.ts';

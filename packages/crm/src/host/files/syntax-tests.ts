@@ -39,9 +39,17 @@ const TESTERS: readonly Tester[] = [
     option: '-c',
     command: (path) => ['unbound-checkconf', ...(path ? [path] : [])],
   },
-  { names: ['named'], option: '-c', command: (path) => ['named-checkconf', ...(path ? [path] : [])] },
+  {
+    names: ['named'],
+    option: '-c',
+    command: (path) => ['named-checkconf', ...(path ? [path] : [])],
+  },
   // `postfix check` would create the queue's directories on the standby.
-  { names: ['postfix'], option: '-c', command: (path) => ['postconf', ...option('-c', path), '-n'] },
+  {
+    names: ['postfix'],
+    option: '-c',
+    command: (path) => ['postconf', ...option('-c', path), '-n'],
+  },
   { names: ['smbd'], option: '-s', command: (path) => ['testparm', '-s', ...(path ? [path] : [])] },
   kea('kea-dhcp4'),
   kea('kea-dhcp6'),

@@ -2,7 +2,8 @@
 import { COMPARED_TEXT_BYTES_MAX, ok, type Result } from '@holdfast/base';
 import { type FileNodes, linkChain, type Listings } from './changes.ts';
 import { readFiles } from './listing.ts';
-import type { FileChange, FileListing, FileNode } from './operations.ts';
+import type { FileNode } from './operations.ts';
+import type { FileChange, FileListing } from './requests.ts';
 
 /** The contents of one file on the source and on the destination. */
 export type TextPair = readonly [string, string];

@@ -5,13 +5,12 @@ import { type CrmShell, printShellInfo, printShellWarning } from '../../../core/
 import { type ClusterHost, THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { findChanges, isTypeConflict } from '../../../host/files/changes.ts';
 import { listFiles } from '../../../host/files/listing.ts';
+import { directFileNode, memberFileNode } from '../../../host/files/operations.ts';
 import {
-  directFileNode,
   fileBackupDirectory,
   type FileChange,
   type FileListing,
-  memberFileNode,
-} from '../../../host/files/operations.ts';
+} from '../../../host/files/requests.ts';
 import { readFileScope } from '../../../host/files/scope.ts';
 import { withUnpackedFiles } from './restore-files.ts';
 

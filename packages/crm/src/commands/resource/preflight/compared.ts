@@ -1,5 +1,5 @@
 /** Names the files that a comparison has covered. */
-import { parentsOf, topOf } from '../../../host/files/operations.ts';
+import { parentsOf, topOf } from '../../../host/files/requests.ts';
 import type { Differences, PeerDifferences } from './differences.ts';
 
 type Compared = { readonly lines: readonly string[]; readonly isEmpty: boolean };

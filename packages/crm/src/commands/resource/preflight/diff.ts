@@ -10,7 +10,7 @@ import {
 import type { FileHistory } from '../../../host/files/baseline.ts';
 import type { FileNodes } from '../../../host/files/changes.ts';
 import { holdsPrivateKey } from '../../../host/files/keys.ts';
-import type { FileVersion } from '../../../host/files/operations.ts';
+import type { FileVersion } from '../../../host/files/requests.ts';
 import type { FileDifference } from '../../../host/files/service-files.ts';
 import { diffWithLocalFile } from '../../cluster/run-on-nodes.ts';
 import { describeCompared } from './compared.ts';
@@ -30,7 +30,8 @@ export async function diffResourceFiles(
   for (const { nodes, files } of peers)
     for (const file of files.filter(({ kind, isCosmetic }) => kind !== 'local' && !isCosmetic))
       texts.push(await describe(nodes, file), historyLine(nodes, file));
-  for (const warning of peers.flatMap(({ warnings }) => warnings)) printShellWarning(shell, warning);
+  for (const warning of peers.flatMap(({ warnings }) => warnings))
+    printShellWarning(shell, warning);
   const { lines, isEmpty } = describeCompared(found.value);
   shell.io.out([...lines.map((line) => `${line}\n`), ...texts].join(''));
   if (texts.length > 0 || !isComplete || isEmpty) return SHELL_EXIT_FAILED;

@@ -7,7 +7,7 @@ import type { CrmShell } from '../../../core/shell.ts';
 import { changeText } from '../../../host/files/changes.ts';
 import { copyFiles, findSizeError } from '../../../host/files/copy.ts';
 import { readIdentities } from '../../../host/files/identities.ts';
-import { fileBackupDirectory } from '../../../host/files/operations.ts';
+import { fileBackupDirectory } from '../../../host/files/requests.ts';
 import { afterCopyOf } from '../../../host/files/scope.ts';
 import {
   type HeldFile,
@@ -115,7 +115,9 @@ function listWarnings(peer: PeerPlan, input: SyncInput): readonly string[] {
     ...peer.warnings,
     ...held.flatMap((file) => (isFailure(file, input) ? [] : (holdText(file, nodes) ?? []))),
     ...(hasOldRelease && tests.length + databases.length > 0
-      ? [`${nodes[1].name} has an older release, which neither tests the files nor reloads a database`]
+      ? [
+          `${nodes[1].name} has an older release, which neither tests the files nor reloads a database`,
+        ]
       : []),
   ];
 }
@@ -141,8 +143,13 @@ async function copyToPeers(shell: CrmShell, peers: readonly PeerPlan[]): Promise
   const errors: string[] = [];
   for (const { nodes, scope, copies, hasOldRelease } of peers) {
     if (copies.length === 0) continue;
-    const copied = await copyFiles(nodes, copies, backup, { ...afterCopyOf(scope, copies), hasOldRelease });
-    const lines = copied.ok ? [`updated; any replaced files are in ${backup}`, ...copied.value] : [];
+    const copied = await copyFiles(nodes, copies, backup, {
+      ...afterCopyOf(scope, copies),
+      hasOldRelease,
+    });
+    const lines = copied.ok
+      ? [`updated; any replaced files are in ${backup}`, ...copied.value]
+      : [];
     for (const line of lines) shell.io.out(`${nodes[1].name}: ${line}\n`);
     if (!copied.ok) errors.push(copied.fault);
   }

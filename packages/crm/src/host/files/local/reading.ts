@@ -1,0 +1,135 @@
+/** Lists, reads and packs the files of this host. */
+import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  closeSync,
+  constants,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+} from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { COMPARED_TEXT_BYTES_MAX, hasErrorCode } from '@holdfast/base';
+import { LIST_END, parentsOf } from '../requests.ts';
+import { inDirectory, WORK_DIRECTORY } from './directories.ts';
+import { lookUpAccounts } from './programs.ts';
+
+type Entry = { readonly path: string; readonly type: string; readonly stats: Stats };
+
+const FILES_MAX = 100_000;
+const PACK = '-C / -cf - --format=posix --acls --hard-dereference --no-recursion --null -T -';
+const chunk = Buffer.allocUnsafe(COMPARED_TEXT_BYTES_MAX);
+
+/** Returns undefined if nothing is there. A link is not followed. */
+export function statsOf(path: string): Stats | undefined {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false });
+  } catch (cause) {
+    if (hasErrorCode(cause, 'ENOTDIR')) return undefined;
+    throw cause;
+  }
+}
+
+export function withFile<Value>(path: string, act: (descriptor: number) => Value): Value {
+  const descriptor = openSync(path, constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  try {
+    return act(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+export function checksumOf(path: string): string {
+  return withFile(path, (descriptor) => {
+    const hash = createHash('sha256');
+    for (let count; (count = readSync(descriptor, chunk)) > 0;)
+      hash.update(chunk.subarray(0, count));
+    return hash.digest('hex');
+  });
+}
+
+/** Returns `f`, `l` or `d`, or `?` for a device, socket or pipe. */
+export function typeOf(stats: Stats): string {
+  if (stats.isSymbolicLink()) return 'l';
+  if (stats.isDirectory()) return 'd';
+  return stats.isFile() ? 'f' : '?';
+}
+
+/** Follows no links, because they may lead to the cluster's volumes. `mounts` and other filesystems get the type `m`. */
+function walk(tops: readonly string[], mounts: readonly string[]): readonly Entry[] {
+  const entries = new Map<string, Entry>();
+  const visit = (path: string, device?: number): void => {
+    const stats = entries.has(path) ? undefined : statsOf(path);
+    if (stats === undefined) return;
+    const isOtherDevice = stats.isDirectory() && stats.dev !== (device ?? stats.dev);
+    const type = isOtherDevice || mounts.includes(path) ? 'm' : typeOf(stats);
+    if (type !== '?') entries.set(path, { path, type, stats });
+    if (entries.size > FILES_MAX)
+      throw new Error(`there are more than ${FILES_MAX} files at ${path}; keep data on a volume`);
+    for (const name of type === 'd' ? readdirSync(path) : [])
+      if (name !== WORK_DIRECTORY) visit(`${path}/${name}`, stats.dev);
+  };
+  for (const top of tops)
+    inDirectory(dirname(top), () => {
+      visit(top);
+    });
+  return [...entries.values()];
+}
+
+/** Returns the text that `listFiles` parses. Without `mounts`, the request is from 0.6.0, and gets no details. */
+export function listTrees(tops: readonly string[], mounts?: readonly string[]): string {
+  const entries = walk(tops, mounts ?? []);
+  const namer = (database: 'passwd' | 'group', field: 'uid' | 'gid') => {
+    const found = lookUpAccounts(
+      database,
+      entries.map(({ stats }) => `${stats[field]}`),
+    );
+    return (stats: Stats) => found.find(({ id }) => id === `${stats[field]}`)?.name ?? stats[field];
+  };
+  const [userOf, groupOf] = [namer('passwd', 'uid'), namer('group', 'gid')];
+  const records = entries.map(({ path, type, stats }) => {
+    const owner = [userOf(stats), groupOf(stats), ...(mounts ? [stats.uid, stats.gid] : [])];
+    const times = [stats.mtimeMs, stats.ctimeMs].map((ms) => Math.floor(ms / 1000));
+    const link = type === 'l' ? readlinkSync(path) : '';
+    const fields = [type, ...times, modeOf(stats), owner.join(':'), stats.size, link];
+    return `${fields.join('/')}\0${path}\0${type === 'f' ? `${checksumOf(path)}  ${path}\0` : ''}`;
+  });
+  return records.join('') + (mounts ? LIST_END : '');
+}
+
+export function modeOf({ mode }: Stats): string {
+  return (mode & 0o7777).toString(8);
+}
+
+/** Returns one line of Base64 for each path. Anything but a regular file is empty. */
+export function readBeginnings(paths: readonly string[]): string {
+  const read = (path: string): string =>
+    statsOf(path)?.isFile() === true
+      ? withFile(path, (descriptor) => chunk.toString('base64', 0, readSync(descriptor, chunk)))
+      : '';
+  return paths
+    .map((path) =>
+      inDirectory(dirname(path), (directory) => read(`${directory}/${basename(path)}`)),
+    )
+    .map((line = '') => `${line}\n`)
+    .join('');
+}
+
+/** Yields a tar file with the paths and their parents. A parent is stored as a directory, even if it is a link to one. */
+export async function* packFiles(paths: readonly string[]): AsyncGenerator<Buffer> {
+  const parents = new Set(paths.flatMap(parentsOf));
+  const members = [...new Set([...parents, ...paths])]
+    .sort()
+    .map((path) => (parents.has(path) ? `.${path}/.\0` : `.${path}\0`));
+  const child = spawn('tar', PACK.split(' '));
+  const ended = Promise.all([text(child.stderr), once(child, 'close')]);
+  child.stdin.on('error', () => undefined).end(members.join(''));
+  yield* child.stdout;
+  const [errors] = await ended;
+  if (child.exitCode !== 0) throw new Error(errors.split('\n')[0]);
+}

@@ -1,0 +1,104 @@
+/** Carries out a request for files on this host. */
+import { createHash } from 'node:crypto';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
+import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/base';
+import { STATE_DIRECTORY } from '../../stored-cib.ts';
+import { FILE_BACKUPS, type FileRequest, uploadPath } from '../requests.ts';
+import { installFiles } from './install.ts';
+import { withDirectoryLock } from './programs.ts';
+import { listTrees, packFiles, readBeginnings } from './reading.ts';
+import { journalIn, rollBack } from './switching.ts';
+
+const ABANDONED_MS = 3_600_000;
+
+export async function performFileRequest(
+  root: string,
+  request: FileRequest,
+  content: Buffer = Buffer.alloc(0),
+): Promise<Result<Buffer, string>> {
+  try {
+    return ok(Buffer.from(await perform(root, request, content)));
+  } catch (cause) {
+    return fail(errorMessage(cause));
+  }
+}
+
+async function perform(
+  root: string,
+  request: FileRequest,
+  content: Buffer,
+): Promise<Buffer | string> {
+  switch (request.operation) {
+    case 'list':
+      finishRunningCopy(join(root, FILE_BACKUPS));
+      return listTrees(request.paths, request.mounts);
+    case 'read':
+      return readBeginnings(request.paths);
+    case 'pack':
+      return buffer(packFiles(request.paths));
+    case 'upload':
+      appendPiece(uploadPath(request.backup), content);
+      return '';
+    case 'install':
+      return [...installFiles(request, content), ''].join('\n');
+    case 'recall':
+      return readBaseline(baselinePath(root, request.peer));
+    case 'remember':
+      replaceBaseline(baselinePath(root, request.peer), request.replacedDigest, content);
+      return '';
+    default:
+      throw new Error('this release does not know the request; upgrade the node');
+  }
+}
+
+/** Waits for a running copy, and takes back one that was killed. */
+function finishRunningCopy(backups: string): void {
+  if (existsSync(journalIn(backups)))
+    withDirectoryLock(backups, () => {
+      rollBack(backups);
+    });
+}
+
+/** Also removes the archives of abandoned copies. */
+function appendPiece(archive: string, compressed: Buffer): void {
+  const backups = dirname(archive);
+  mkdirSync(backups, { recursive: true, mode: 0o700 });
+  for (const path of readdirSync(backups).map((name) => join(backups, name)))
+    if (
+      basename(path).startsWith('.upload-') &&
+      wallClockNow() - statSync(path).mtimeMs > ABANDONED_MS
+    )
+      rmSync(path);
+  appendFileSync(archive, gunzipSync(compressed), { mode: 0o600 });
+}
+
+function baselinePath(root: string, peer: string): string {
+  return join(root, STATE_DIRECTORY, 'baselines', `${encodeURIComponent(peer)}.json`);
+}
+
+function readBaseline(path: string): Buffer {
+  return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
+}
+
+/** Does nothing if another writer has replaced the file in the meantime. */
+function replaceBaseline(path: string, replacedDigest: string, content: Buffer): void {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  withDirectoryLock(dirname(path), () => {
+    if (createHash('sha256').update(readBaseline(path)).digest('hex') !== replacedDigest) return;
+    writeFileSync(`${path}.new`, content, { mode: 0o600, flush: true });
+    renameSync(`${path}.new`, path);
+  });
+}

@@ -1,0 +1,78 @@
+/** The requests with which one node lists, reads and replaces the files of another. */
+import { basename, dirname, join } from 'node:path';
+import type { SyntaxTest } from './syntax-tests.ts';
+
+export type FileState = {
+  /** A file, a link or a directory. */
+  readonly type: 'f' | 'l' | 'd';
+  /** The checksum of a file, or the target of a link. */
+  readonly digest: string;
+  readonly mode: string;
+  /** `USER:GROUP`, as it is compared and set. */
+  readonly owner: string;
+};
+
+export type FileVersion = FileState & { readonly sizeBytes: number };
+
+export type FileListing = ReadonlyMap<string, FileVersion>;
+
+/** `here` is the version on the source, and `there` that on the destination. */
+export type FileChange<Version = FileVersion> = {
+  readonly path: string;
+  readonly here?: Version | undefined;
+  readonly there?: Version | undefined;
+};
+
+/** What the destination does after it has switched the files. */
+export type AfterCopy = {
+  readonly tests?: readonly SyntaxTest[];
+  /** The data directories of the PostgreSQL servers to reload. */
+  readonly databases?: readonly string[];
+};
+
+export type InstallRequest = AfterCopy & {
+  readonly operation: 'install';
+  readonly changes: readonly FileChange<FileState>[];
+  readonly backup: string;
+  /** Set if the archive was sent in earlier requests. */
+  readonly isUploaded?: boolean;
+};
+
+export type FileRequest =
+  | {
+      readonly operation: 'list' | 'read' | 'pack';
+      readonly paths: readonly string[];
+      /** The paths at which a list stops. If present, the list is detailed. */
+      readonly mounts?: readonly string[];
+    }
+  | { readonly operation: 'upload'; readonly backup: string }
+  | InstallRequest
+  | { readonly operation: 'recall'; readonly peer: string }
+  | { readonly operation: 'remember'; readonly peer: string; readonly replacedDigest: string };
+
+/** Backups are kept elsewhere, because a service would read a copy in its configuration directory. */
+export const FILE_BACKUPS = '/var/backups/holdfast';
+
+/** Ends a detailed list. 0.6.0 neither asks for the details nor sends them. */
+export const LIST_END = 'end\0';
+
+export function fileBackupDirectory(nowMs: number): string {
+  return join(FILE_BACKUPS, new Date(nowMs).toISOString());
+}
+
+export function uploadPath(backup: string): string {
+  return join(dirname(backup), `.upload-${basename(backup)}`);
+}
+
+/** Leaves out the root directory. */
+export function parentsOf(path: string): readonly string[] {
+  const parents = [];
+  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1))
+    parents.push(path.slice(0, end));
+  return parents;
+}
+
+/** Returns the nearest of `tops` that is the path or one of its parents. */
+export function topOf(tops: Pick<ReadonlySet<string>, 'has'>, path: string): string | undefined {
+  return tops.has(path) ? path : parentsOf(path).find((parent) => tops.has(parent));
+}

@@ -36,7 +36,7 @@ const FLOOD = readFileSync(join(CHECKOUT, 'test/acceptance/debian-services/flood
 /** More than twice the timeout of a check. */
 const OVERLOAD_SECONDS = 45;
 /** Longer than the status may take to show an outage. */
-const FREEZE_MS = 55_000;
+const FREEZE_MS = 65_000;
 
 /** The service runs for only a sixth of the time, so that few clients suffice to fill its queue. */
 async function overload({ one, three }: SystemdHosts, service: Service): Promise<void> {

@@ -9,13 +9,15 @@ function judge(outageMs: number, alarmMs: number): string | undefined {
     atMs >= 30_000 && atMs < 30_000 + lengthMs;
   return disagreement(
     TIMES.filter((atMs) => !isWithin(atMs, outageMs)),
-    TIMES.map((atMs) => ({ atMs, state: isWithin(atMs, alarmMs) ? 'DOWN' : 'serving' })),
+    TIMES.filter((atMs) => atMs >= 30_000).map((atMs) => ({ atMs, state: isWithin(atMs, alarmMs) ? 'DOWN' : 'serving' })),
   );
 }
 
 void t.test('the status may lag behind the client, but not contradict it for long', (t) => {
   t.equal(judge(60_000, 70_000), undefined);
   t.equal(judge(2000, 4000), undefined, 'a short move');
+  t.equal(judge(60_000, 58_000), undefined, 'the status sees the recovery first');
+  t.match(judge(60_000, 50_000), /^shown as serving/);
   t.match(judge(60_000, 0), /^shown as serving/);
   t.match(judge(0, 30_000), /^shown as DOWN/);
   t.end();

@@ -27,11 +27,10 @@ export function disagreement(
   let alarmAtMs = Infinity;
   for (const { atMs, state } of samples) {
     alarmAtMs = state === 'serving' ? Infinity : Math.min(alarmAtMs, atMs);
-    if (
-      state === 'serving' &&
-      longestGap(receiptTimes, atMs - DETECTION_MS - 1, atMs) > DETECTION_MS
-    )
-      return `shown as serving after ${seconds(DETECTION_MS)} without an answer`;
+    // The status may show a recovery just before the client's next attempt has succeeded.
+    const lastMs = receiptTimes.findLast((each) => each <= atMs + GAP_MS_MAX) ?? -Infinity;
+    if (state === 'serving' && atMs - lastMs > DETECTION_MS)
+      return `shown as serving after ${seconds(atMs - lastMs)} without an answer`;
     if (atMs - alarmAtMs >= RECOVERY_MS && isServed(receiptTimes, atMs, RECOVERY_MS))
       return `shown as ${state} during ${seconds(RECOVERY_MS)} of answers`;
   }

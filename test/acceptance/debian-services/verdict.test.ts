@@ -9,7 +9,10 @@ function judge(outageMs: number, alarmMs: number): string | undefined {
     atMs >= 30_000 && atMs < 30_000 + lengthMs;
   return disagreement(
     TIMES.filter((atMs) => !isWithin(atMs, outageMs)),
-    TIMES.filter((atMs) => atMs >= 30_000).map((atMs) => ({ atMs, state: isWithin(atMs, alarmMs) ? 'DOWN' : 'serving' })),
+    TIMES.filter((atMs) => atMs >= 30_000).map((atMs) => ({
+      atMs,
+      state: isWithin(atMs, alarmMs) ? 'DOWN' : 'serving',
+    })),
   );
 }
 

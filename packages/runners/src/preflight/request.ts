@@ -1,5 +1,6 @@
 /** The request to examine, without changing anything, whether a resource could start on this node. */
 import type { Operation } from '@holdfast/executor';
+import type { Endpoint } from './sockets.ts';
 
 /** A configured primitive with its parameters on this node. */
 type LocalResource = {
@@ -9,6 +10,27 @@ type LocalResource = {
   readonly isWanted?: boolean;
 };
 
+/** A UDP listener answers only a datagram that consists of the token. */
+export type PortProbeRequest = {
+  readonly targets: readonly Endpoint[];
+  readonly token: string;
+  readonly floating: readonly string[];
+};
+
+/** `code` is `connected` or an error code. `source` is the prober's own address in the target's subnet. */
+export type PortProbeResult = { readonly code: string; readonly source?: string };
+
+/** Another node on which the resource runs. */
+export type PreflightPeer = {
+  readonly name: string;
+  /** Has that node connect to this one. The result is `skipped` if it has no such function, and `interrupted` after an error. */
+  readonly probePorts: (
+    request: PortProbeRequest,
+  ) => Promise<
+    readonly PortProbeResult[] | { readonly kind: 'skipped' | 'interrupted'; readonly why: string }
+  >;
+};
+
 export type PreflightRequest = LocalResource & {
   /** All primitives, including this one. They may provide the mounts, devices and addresses that it needs. */
   readonly resources: readonly LocalResource[];
@@ -16,10 +38,20 @@ export type PreflightRequest = LocalResource & {
   readonly sharedFiles: readonly string[];
   /** The paths in the meta-attribute `local-files`. */
   readonly localFiles?: readonly string[];
+  /** The program that checks the service on the node that runs it. */
+  readonly check?:
+    | { readonly command: readonly string[]; readonly directory?: string | undefined }
+    | undefined;
   /** Set if only the list of files is needed. The resource may then be stopped. */
   readonly listsFiles?: true;
   /** The `learned` facts of the other nodes. */
   readonly learned?: readonly string[];
+  /** Without a peer, the firewall is not tested, and the last result stays in effect. */
+  readonly peer?: PreflightPeer | undefined;
+  /** Whether the user has accepted the code `port-blocked`. */
+  readonly acceptsBlockedPorts?: boolean;
+  /** Whether a user has asked for this check. */
+  readonly isRequested?: boolean;
 };
 
 /** An entry of the socket method `resource.files`. */
@@ -33,7 +65,11 @@ export type ListedFile = {
 export type PreflightFindings = {
   /** Present if `listsFiles` was set. */
   readonly listed?: readonly ListedFile[];
-  readonly problems: readonly { readonly code: string; readonly message: string }[];
+  readonly problems: readonly {
+    readonly code: string;
+    readonly message: string;
+    readonly isPartial?: boolean;
+  }[];
   readonly unknown: readonly string[];
   readonly files: readonly {
     readonly name: string;

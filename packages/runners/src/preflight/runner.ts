@@ -5,9 +5,16 @@
  * disk therefore occupies at most one thread of the daemon.
  */
 import { resolve } from 'node:path';
-import { hostAgentContext } from '@holdfast/agent';
+import { hostAgentContext, rejectingOwnLimits } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
-import { errorMessage, formatAgentName, maskSecretsInText, milliseconds } from '@holdfast/base';
+import {
+  errorMessage,
+  fail,
+  formatAgentName,
+  maskSecretsInText,
+  milliseconds,
+  PREFLIGHT_FAILED,
+} from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { GuestRunner } from '@holdfast/guest';
 import { runAgentDirectly } from '../direct-run.ts';
@@ -19,7 +26,7 @@ import { hideSecrets } from '../ocf/secrets.ts';
 import { printableLine } from '../output/printable-text.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
 import { isDoneWithin } from '../time-limit.ts';
-import { isLocalFile, recordSharedFile } from './files.ts';
+import { FirewallTests } from './firewall.ts';
 import { guestRunner } from './guests.ts';
 import { Inspection, type InspectionHost } from './inspection.ts';
 import { type Instance, observeInstance } from './instance.ts';
@@ -28,6 +35,8 @@ import { checkNeed } from './needs.ts';
 import { examineOcfResource } from './ocf.ts';
 import { otherResources, providedPath } from './provided.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
+import { examineCheck, examineSettings } from './settings.ts';
+import { isLocalFile, recordSharedFile } from './trees.ts';
 import { examineUnit } from './units.ts';
 import { listServiceFiles } from './file-list.ts';
 
@@ -36,10 +45,11 @@ type Examined = Pick<PreflightFindings, 'learned' | 'listed'>;
 const AGENT_MS = milliseconds(10_000);
 const DEADLINE_MS = 15_000;
 const MESSAGE_MAX = 300;
-const FACTS_MAX = 150;
+const FACTS_MAX = 1000;
 const MESSAGES_MAX = 12;
 
 export class PreflightRunner {
+  readonly firewall = new FirewallTests();
   readonly #tools: Recording;
   readonly #ask: AskAgents;
   readonly #instances = new Map<string, Instance>();
@@ -73,15 +83,19 @@ export class PreflightRunner {
     const clean = await this.#cleaner(request.op);
     if (failure !== undefined) throw new Error(clean(failure));
     const { learned: facts = [], ...list } = result;
-    const learned = facts
-      .filter((fact) => !fact.includes(' ') || clean(fact) === fact)
-      .slice(0, FACTS_MAX);
+    const learned = inspection.limited(
+      facts.filter((fact) => !fact.includes(' ') || clean(fact) === fact),
+      FACTS_MAX,
+      'needs of the running instance',
+    );
     return { ...findingsOf(inspection, clean), ...list, ...(learned.length > 0 && { learned }) };
   };
 
   /** Runs a command that examines the host, with a timeout. */
   readonly queryHost: GuestRunner = (words) =>
-    guestRunner(this.#host(new AbortController().signal).run)(words);
+    guestRunner(this.#host(new AbortController().signal).run)(words).catch((cause: unknown) =>
+      fail(errorMessage(cause)),
+    );
 
   /** The check of a running resource may be reading a volume, which would make its unmount fail. */
   giveWayTo(op: Operation): void {
@@ -103,7 +117,12 @@ export class PreflightRunner {
       signal,
       log: () => undefined,
     });
-    return { run, signal, env, processesOf: (id) => watches.processesOf(id) };
+    return {
+      run: rejectingOwnLimits(run),
+      signal,
+      env,
+      processesOf: (id) => watches.processesOf(id),
+    };
   }
 
   async #examine(inspection: Inspection): Promise<Examined> {
@@ -123,11 +142,16 @@ export class PreflightRunner {
     await (op.agent.class === 'ocf'
       ? this.#examineOcf(inspection, op)
       : this.#examineService(inspection, op));
+    if (!request.isActive && !request.listsFiles)
+      await checkLearned(inspection, request.learned ?? []);
+    await examineCheck(inspection);
+    await examineSettings(inspection);
     if (request.listsFiles) return { listed: await listServiceFiles(inspection) };
-    if (!request.isActive) await checkLearned(inspection, request.learned ?? []);
     for (const path of request.sharedFiles) await recordSharedFile(inspection, path);
     inspection.host.signal.throwIfAborted();
-    return { learned: await this.#learn(inspection, instance) };
+    const learned = await this.#learn(inspection, instance);
+    await this.firewall.run(inspection);
+    return { learned };
   }
 
   /** Returns the facts for the other nodes. */
@@ -196,7 +220,18 @@ export class PreflightRunner {
 function findingsOf(inspection: Inspection, clean: (text: string) => string): PreflightFindings {
   const problems = new Map(inspection.problems.map(({ code, message }) => [clean(message), code]));
   return {
-    problems: [...problems].slice(0, MESSAGES_MAX).map(([message, code]) => ({ code, message })),
+    problems: [
+      // An accepted code must not crowd out another one.
+      ...[...problems]
+        .map(([message, code]) => ({ code, message }))
+        .filter(
+          ({ code }, index, all) =>
+            index < MESSAGES_MAX || all.findIndex((each) => each.code === code) === index,
+        ),
+      ...[...inspection.gaps]
+        .slice(0, MESSAGES_MAX)
+        .map((text) => ({ code: PREFLIGHT_FAILED, message: clean(text), isPartial: true })),
+    ],
     unknown: [...inspection.unknown].slice(0, MESSAGES_MAX).map(clean),
     files: [...inspection.files.values()].map((file) => ({
       ...file,

@@ -118,6 +118,7 @@ async function queryUnits(
   const units = [];
   for (const block of output.trim().split('\n\n')) {
     const unit = parseShownProperties([...PROPERTIES, 'text'], block);
+    if (unit.LoadState === '') throw new Error('the output of systemctl show was not understood');
     let text = '';
     for (const path of unitFiles(unit)) text += `${(await inspection.text(path)) ?? ''}\n`;
     units.push({ ...unit, text: withInstance(text.replaceAll('\\\n', ' '), unit.Id) });
@@ -151,6 +152,7 @@ export function listed(
 
 /** Files are named without their directory, because /etc and /usr/lib may hold the same unit. */
 export async function recordUnitFiles(inspection: Inspection, unit: UnitSettings): Promise<void> {
+  if (/^(\/usr)?\/lib\//.test(unit.FragmentPath)) inspection.packaged.add(unit.FragmentPath);
   for (const path of unitFiles(unit).filter((each) => !GENERATED.test(each))) {
     const name = path === unit.FragmentPath ? basename(path) : path.split('/').slice(-2).join('/');
     const lines = ((await inspection.text(path)) ?? '').split('\n').map((line) => line.trim());

@@ -68,7 +68,8 @@ async function assertClean(hosts: SystemdHosts, cases: readonly Case[]): Promise
   }
   await hosts.one.must('crm resource preflight');
   await untilOk(hosts);
-  assert.doesNotMatch(await hosts.one.must('crm status'), /not proven/);
+  const { out } = await hosts.one.run('crm explain readiness');
+  assert.doesNotMatch(out, /has not been (started|examined)|files of .* differ/);
   print(await hosts.one.must('crm resource diff'));
 }
 

@@ -72,7 +72,11 @@ export function listEntry(path: string, kind: ServiceFile['kind'] = 'setting'): 
   return { node: 'haone', resource: 'app', path, source: path, kind, isIndirect: false };
 }
 
-export function createFilePair(t: Test, { kind, mounts = [], ...traits }: PairOptions = {}) {
+export function createFilePair(t: Test, options: PairOptions = {}): ReturnType<typeof createPair> {
+  return createPair(t, options);
+}
+
+function createPair(t: Test, { kind, mounts = [], ...traits }: PairOptions) {
   const [one, two] = [createNode(t, 'haone'), createNode(t, 'hatwo')];
   const files = [listEntry('/mnt/app', kind)];
   const scope = { files, mounts, traits: new Map([['app', traits]]) };

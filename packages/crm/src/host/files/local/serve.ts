@@ -20,7 +20,7 @@ import { FILE_BACKUPS, type FileRequest, uploadPath } from '../requests.ts';
 import { installFiles } from './install.ts';
 import { withDirectoryLock } from './programs.ts';
 import { listTrees, packFiles, readBeginnings } from './reading.ts';
-import { journalIn, rollBack } from './switching.ts';
+import { rollBack } from './switching.ts';
 
 const ABANDONED_MS = 3_600_000;
 
@@ -43,8 +43,9 @@ async function perform(
 ): Promise<Buffer | string> {
   switch (request.operation) {
     case 'list':
-      finishRunningCopy(join(root, FILE_BACKUPS));
-      return listTrees(request.paths, request.mounts);
+      return betweenCopies(join(root, FILE_BACKUPS), () =>
+        listTrees(request.paths, request.mounts),
+      );
     case 'read':
       return readBeginnings(request.paths);
     case 'pack':
@@ -64,12 +65,13 @@ async function perform(
   }
 }
 
-/** Waits for a running copy, and takes back one that was killed. */
-function finishRunningCopy(backups: string): void {
-  if (existsSync(journalIn(backups)))
-    withDirectoryLock(backups, () => {
-      rollBack(backups);
-    });
+/** A list must not show files that are then taken back. It waits for a running copy, and rolls back a killed one. */
+function betweenCopies(backups: string, list: () => string): string {
+  if (process.geteuid?.() !== 0 || !existsSync(backups)) return list();
+  return withDirectoryLock(backups, () => {
+    rollBack(backups);
+    return list();
+  });
 }
 
 /** Also removes the archives of abandoned copies. */

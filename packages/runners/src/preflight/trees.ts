@@ -25,10 +25,8 @@ export async function recordSharedFile(inspection: Inspection, path: string): Pr
   }
   const top = await inspection.find('file', path);
   if (top === undefined) return inspection.record(path, true);
-  // A list needs no digests, and every request of a copy asks for the list.
-  const entries = inspection.request.listsFiles ? [] : await readTree(inspection, path, () => true);
   const digest = top.stats.isDirectory()
-    ? await treeDigest(inspection, entries)
+    ? await treeDigest(inspection, await readTree(inspection, path, () => true))
     : await fileDigest(inspection, top);
   if (digest === UNKNOWN_DIGEST) inspection.cannotTell(`${path} could not be read completely`);
   if (digest === undefined) inspection.unknown.add(`${path} is not a regular file`);

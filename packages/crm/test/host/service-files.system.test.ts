@@ -1,4 +1,4 @@
-/** Copies files with the real scripts. */
+/** Copies real files between two mount namespaces. */
 import { missing } from '@holdfast/base/test/needs.js';
 import { findSizeError } from '#src/host/files/copy.js';
 import { OVERWRITTEN } from '#src/host/files/selection.js';

@@ -7,11 +7,8 @@ import { type ClusterHost, type ClusterHostAccess, THIS_HOST } from '../../host/
 import { findChanges, isTypeConflict, linkChain, listOnBoth } from '../../host/files/changes.ts';
 import { copyFiles } from '../../host/files/copy.ts';
 import { type ListedVersion, listFiles } from '../../host/files/listing.ts';
-import {
-  directFileNode,
-  fileBackupDirectory,
-  type FileChange,
-} from '../../host/files/operations.ts';
+import { directFileNode } from '../../host/files/operations.ts';
+import { fileBackupDirectory, type FileChange } from '../../host/files/requests.ts';
 
 const LOCAL = directFileNode('this node', THIS_HOST);
 

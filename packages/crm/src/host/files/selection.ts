@@ -4,7 +4,7 @@ import { shellLine, withoutCommentLines } from '@holdfast/base';
 import type { FileHistory } from './baseline.ts';
 import { type FileNodes, isTypeConflict } from './changes.ts';
 import { certificateIn, holdsPrivateKey, publicKeyIn } from './keys.ts';
-import { parentsOf } from './operations.ts';
+import { parentsOf } from './requests.ts';
 import type { FileDifference } from './service-files.ts';
 
 export type HoldReason =

@@ -10,7 +10,7 @@ import {
 import type { FileHistory } from '../../../host/files/baseline.ts';
 import type { FileNodes } from '../../../host/files/changes.ts';
 import { holdsPrivateKey } from '../../../host/files/keys.ts';
-import type { FileVersion } from '../../../host/files/operations.ts';
+import type { FileVersion } from '../../../host/files/requests.ts';
 import type { FileDifference } from '../../../host/files/service-files.ts';
 import { diffWithLocalFile } from '../../cluster/run-on-nodes.ts';
 import { describeCompared } from './compared.ts';

@@ -7,7 +7,7 @@ import type { CrmShell } from '../../../core/shell.ts';
 import { changeText } from '../../../host/files/changes.ts';
 import { copyFiles, findSizeError } from '../../../host/files/copy.ts';
 import { readIdentities } from '../../../host/files/identities.ts';
-import { fileBackupDirectory } from '../../../host/files/operations.ts';
+import { fileBackupDirectory } from '../../../host/files/requests.ts';
 import { afterCopyOf } from '../../../host/files/scope.ts';
 import {
   type HeldFile,

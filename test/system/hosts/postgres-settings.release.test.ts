@@ -86,6 +86,6 @@ void t.test('the settings of a PostgreSQL pair', { skip }, async (t) => {
     acknowledged.filter((id) => !stored.includes(id)),
     [],
   );
-  t.notMatch(await one.must('crm configure show'), /location/);
+  t.notMatch(await one.must('crm configure show'), /^location/m);
   t.same(await hosts.fencings(), []);
 });

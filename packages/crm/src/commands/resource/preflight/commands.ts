@@ -26,8 +26,9 @@ export const PREFLIGHT_COMMANDS: readonly ShellCommand[] = [
     names: 'diff',
     help: 'Shows how the units, programs, settings and shared files of resources differ between this node and the others.',
     arguments: RESOURCES,
-    run: async (shell, { resource }) =>
-      (await import('./diff.ts')).diffResourceFiles(shell, resource),
+    options: [{ name: '--all', help: 'also show the settings that have differed since the setup' }],
+    run: async (shell, { resource, all }) =>
+      (await import('./diff.ts')).diffResourceFiles(shell, resource, all),
   }),
   defineShellCommand({
     names: 'sync-files',

@@ -7,35 +7,51 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../core/shell.ts';
+import { fetchCib } from '../../../core/cib/change.ts';
 import type { FileHistory } from '../../../host/files/baseline.ts';
 import type { FileNodes } from '../../../host/files/changes.ts';
 import { holdsPrivateKey } from '../../../host/files/keys.ts';
 import type { FileVersion } from '../../../host/files/requests.ts';
 import type { FileDifference } from '../../../host/files/service-files.ts';
+import { setupsIn } from '../../../workloads/common/setups.ts';
 import { diffWithLocalFile } from '../../cluster/run-on-nodes.ts';
 import { describeCompared } from './compared.ts';
 import { findDifferences } from './differences.ts';
 
-const KEY_PATH = /\.key$|key\d*\.pem$|\/private\//;
+const KEY_PATH = /(\.key|secret)$|key\d*\.pem$|\/private\//;
 
 /** Exits with 1 if anything differs, like diff(1), and also if nothing was compared. */
 export async function diffResourceFiles(
   shell: CrmShell,
   ids: readonly string[],
+  showsAll = false,
 ): Promise<ShellExitCode> {
   const found = await findDifferences(shell, ids);
   if (!found.ok) return reportShellError(shell, found.fault);
+  const read = await fetchCib(shell);
+  if (!read.ok) return reportShellError(shell, read.fault.message);
   const { peers, others, isComplete } = found.value;
+  const setUp = new Set(showsAll ? [] : setupsIn(read.value.cib).flatMap((each) => each.ids));
   const texts = [...new Set(others.map(({ name }) => `${name} differs between the nodes\n`))];
+  const known = new Set<string>();
   for (const { nodes, files } of peers)
     for (const file of files.filter(({ kind, isCosmetic }) => kind !== 'local' && !isCosmetic))
-      texts.push(await describe(nodes, file), historyLine(nodes, file));
+      // The plan of the setup has shown these differences, and many are intended, such as a generated password.
+      if (file.kind === 'setting' && file.history === 'as-found' && setUp.has(file.resource))
+        known.add(file.path);
+      else texts.push(await describe(nodes, file), historyLine(nodes, file));
   for (const warning of peers.flatMap(({ warnings }) => warnings))
     printShellWarning(shell, warning);
   const { lines, isEmpty } = describeCompared(found.value);
-  shell.io.out([...lines.map((line) => `${line}\n`), ...texts].join(''));
+  const knownLines =
+    known.size === 0
+      ? []
+      : [`Never equal, and unchanged since the setup (see --all): ${[...known].join(', ')}`];
+  shell.io.out([...[...lines, ...knownLines].map((line) => `${line}\n`), ...texts].join(''));
   if (texts.length > 0 || !isComplete || isEmpty) return SHELL_EXIT_FAILED;
-  shell.io.out('No differences were found, apart from any comments and blank lines.\n');
+  shell.io.out(
+    `No ${known.size === 0 ? '' : 'new '}differences were found, apart from any comments and blank lines.\n`,
+  );
   return SHELL_EXIT_OK;
 }
 

@@ -4,7 +4,15 @@
  * A service's user may own a directory, and put links into it. A directory is therefore opened one component at a time,
  * and then reached through its descriptor. Each new file is prepared in a directory that only root can write to.
  */
-import { closeSync, constants, fstatSync, lstatSync, mkdirSync, openSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  type Stats,
+} from 'node:fs';
 import { errorMessage, hasErrorCode } from '@holdfast/base';
 
 /** This directory is created next to the files that it will replace. */
@@ -54,6 +62,10 @@ export function inDirectory<Value>(
   }
 }
 
+export function isOwnDirectory(stats: Stats): boolean {
+  return stats.isDirectory() && stats.uid === process.geteuid?.() && (stats.mode & 0o077) === 0;
+}
+
 /** Like `inDirectory`, but also creates the work directory. Throws if the directory is missing. */
 export function inWorkDirectory(
   path: string,
@@ -64,9 +76,8 @@ export function inWorkDirectory(
     if (lstatSync(place, { throwIfNoEntry: false }) === undefined) mkdirSync(place, 0o700);
     const work = openDirectory(place, constants.O_NOFOLLOW);
     try {
-      const { uid, mode = 0 } = work === undefined ? {} : fstatSync(work);
-      if (work === undefined || uid !== process.geteuid?.() || (mode & 0o077) !== 0)
-        throw new Error(`${place} is not root's own directory`);
+      if (work === undefined || !isOwnDirectory(fstatSync(work)))
+        throw new Error(`${place} is not root's own directory; remove it`);
       act(pathOf(work), directory);
     } finally {
       if (work !== undefined) closeSync(work);

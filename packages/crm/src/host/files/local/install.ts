@@ -80,9 +80,10 @@ function replaceFiles(request: InstallRequest, archive: Buffer): readonly string
     throw new Error(`${errorMessage(cause)}, so nothing was copied`, { cause });
   }
   switchFiles(backups, changes);
-  if (existsSync('/sys/fs/selinux/enforce'))
-    runWithPaths(['restorecon'], pathsOf(having('old', '-', changes)));
-  const results = lines.map((line) => judgeTest(line, failedBefore.includes(line)));
+  const results = [
+    ...labelNewFiles(changes),
+    ...lines.map((line) => judgeTest(line, failedBefore.includes(line))),
+  ];
   unlinkSync(journalIn(backups));
   flush(backups, []);
   reloadUnits(changes);
@@ -181,6 +182,17 @@ function placeDirectory({ path, old, rights }: Switch): void {
       setRights(draft, rights);
       renameSync(draft, `${directory}/${basename(path)}`);
     });
+}
+
+/** Returns a warning if that fails. */
+function labelNewFiles(changes: readonly Switch[]): readonly string[] {
+  try {
+    if (existsSync('/sys/fs/selinux/enforce'))
+      runWithPaths(['restorecon'], pathsOf(having('old', '-', changes)));
+    return [];
+  } catch (cause) {
+    return [`the new files have no SELinux labels: ${errorMessage(cause).replaceAll('\n', ' ')}`];
+  }
 }
 
 /** Returns the end of the test's output, or undefined if it passes. */

@@ -21,7 +21,7 @@ import {
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { errorMessage, hasErrorCode } from '@holdfast/base';
-import { inDirectory, inWorkDirectory, WORK_DIRECTORY } from './directories.ts';
+import { inDirectory, inWorkDirectory, isOwnDirectory, WORK_DIRECTORY } from './directories.ts';
 import { runWithPaths } from './programs.ts';
 import { checksumOf, statsOf, typeOf } from './reading.ts';
 
@@ -130,7 +130,9 @@ function removeWork(changes: readonly Switch[]): void {
   for (const parent of byDirectory(changes).keys())
     inDirectory(parent, (directory) => {
       const work = `${directory}/${WORK_DIRECTORY}`;
-      if (statsOf(work)?.isDirectory() !== true) return;
+      const stats = statsOf(work);
+      // The start of a service may have given the directory to another user.
+      if (stats === undefined || !isOwnDirectory(stats)) return;
       inWorkDirectory(parent, (own) => {
         for (const name of readdirSync(own)) rmSync(`${own}/${name}`, { recursive: true });
       });

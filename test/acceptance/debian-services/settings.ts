@@ -60,6 +60,11 @@ type Case = Service & Setting;
 /** Neither a rehearsal nor a client's work may leave a difference to report. */
 async function assertClean(hosts: SystemdHosts, cases: readonly Case[]): Promise<void> {
   await untilOk(hosts);
+  // CUPS has given the printer from before the setup another UUID on each node, so the user has to choose once.
+  if (cases.some(({ name }) => name === 'cups'))
+    await hosts.one.must(
+      'crm resource sync-files --yes --overwrite --only /etc/cups/printers.conf',
+    );
   await hosts.one.must('crm cluster rehearse --yes');
   await moveAll(hosts, cases, 'haone');
   for (const each of cases) {

@@ -1,15 +1,15 @@
 /** Decides which paths hold the settings of a service, from what the package manager knows about its programs. */
-import { basename } from 'node:path';
 
 /** These belong to a package or to one host, however a service refers to them. Only `shared-files` can list them. */
 const OF_THE_HOST = [
   /^\/(boot|dev|proc|run|sys|s?bin|lib\w*|usr(?!\/local\/)|var\/(log|cache|spool))(\/|$)/,
-  /^\/etc(\/(ssl|pki)(\/(certs|private|tls))?)?$/,
-  /^\/etc\/(alternatives|ca-certificates|corosync|crypttab|drbd|fstab|group|g?shadow|holdfast|hostid|hostname|hosts|iscsi|kubernetes|localtime|lvm|machine-id|mailname|netplan|network|NetworkManager|nsswitch|os-release|pam|passwd|pki\/ca-trust|resolv|security|ssh|ssl\/certs\/ca|sudoers|sysconfig\/network|systemd\/network)\b/,
+  /^\/etc(\/(ssl|pki)(\/tls)?(\/(certs|private))?)?$/,
+  /^\/etc\/(ssl|pki\/tls)\/(cert\.pem|openssl\.cnf|certs\/ca-(bundle|certificates)\.)/,
+  /^\/etc\/(alternatives|ca-certificates|corosync|crypttab|drbd|fstab|group|g?shadow|holdfast|hostid|hostname|hosts|iscsi|kubernetes|localtime|lvm|machine-id|mailname|netplan|network|NetworkManager|nsswitch|os-release|pam|passwd|pki\/ca-trust|resolv|security|ssh|sudoers|sysconfig\/network(-scripts)?|systemd\/network)(-|\.(allow|conf|d|deny))?(\/|$)/,
   /\/\.ssh(\/|$)|ssl-cert-snakeoil|\/localhost\.(crt|key)$|\.keytab$/,
 ];
-/** Many packages put a file directly into one of these directories, or into one whose name ends with `.d`. */
-const COMMON = /^(cron\..*|init|kernel|skel|systemd|udev|X11|xdg|.*\.d)$/;
+/** Many packages put a file directly into one of these directories. */
+const COMMON = /^(cron\..*|default|init|kernel|skel|sysconfig|systemd|udev|X11|xdg)$/;
 const OPTIONS_FILE = /^\/etc\/(default|sysconfig)\/[^/]+$/;
 const INTERPRETER = /^((ba|da|k|z|a)?sh|python|perl|ruby|node|nodejs|php|lua|java)[\d.]*$/;
 const WRAPPER =
@@ -30,7 +30,8 @@ if command -v dpkg-query >/dev/null; then
   packages=$([ -z "$owners" ] ||
     dpkg-query --show --showformat='$'{Package}' $'{source:Package}' $'{binary:Package}' $'{Priority}' $'{Essential}'\n' |
     owners=$owners awk 'BEGIN { split(ENVIRON["owners"], list, "\n"); for (i in list) isOwner[list[i]] = 1 }
-      $1 in isOwner && !/ (required|important|yes) ?$| (required|important) / { isWanted[$2] = 1 }
+      / (required|important) | yes$/ { next }
+      $1 in isOwner { isWanted[$2] = 1 }
       { source[$3] = $2 } END { for (name in source) if (source[name] in isWanted) print name, source[name] }')
   list='dpkg-query --listfiles'
 elif command -v rpm >/dev/null; then
@@ -50,24 +51,23 @@ export function isHostFile(path: string): boolean {
 }
 
 export function isInterpreter(program: string): boolean {
-  return INTERPRETER.test(basename(program));
+  return INTERPRETER.test(nameOf(program));
 }
 
 /** Returns true for a program that runs one of its arguments. */
 export function isWrapper(program: string): boolean {
-  return WRAPPER.test(basename(program));
+  return WRAPPER.test(nameOf(program));
 }
 
 /** The package of a program that runs other programs says nothing about the service. */
 export function identifiesService(program: string): boolean {
-  return (
-    !isInterpreter(program) && !isWrapper(program) && !CONTAINER_ENGINE.test(basename(program))
-  );
+  return !isInterpreter(program) && !isWrapper(program) && !CONTAINER_ENGINE.test(nameOf(program));
 }
 
 /**
  * Returns the directories and files that hold the settings of the packages, given the output of
- * `LIST_PACKAGED_SETTINGS`. An installation script may create `/etc/PACKAGE`, so some of the paths may not exist.
+ * `LIST_PACKAGED_SETTINGS`. An installation script may create a directory that is named after the
+ * package, so some of the paths may not exist.
  */
 export function packagedSettings(
   packages: readonly string[],
@@ -78,15 +78,21 @@ export function packagedSettings(
     if (OPTIONS_FILE.test(entry)) return entry;
     const [, , top = '', ...below] = entry.split('/');
     const isNamedAlike = packages.some((name) => stemOf(name) === stemOf(top));
-    // A file further down is usually a contribution to the directory of another program.
-    const isOwn = below.length <= 1 && !COMMON.test(top) && isLeaf(entry);
-    return /^(default|sysconfig)$/.test(top) || !(isNamedAlike || isOwn) ? [] : `/etc/${top}`;
+    // A file further down, or in a directory such as logrotate.d, is usually a contribution to another program.
+    const isOwn = below.length <= 1 && !top.endsWith('.d') && isLeaf(entry);
+    return !COMMON.test(top) && (isNamedAlike || isOwn) ? `/etc/${top}` : [];
   });
-  const created = packages.filter((name) => !COMMON.test(name)).map((name) => `/etc/${name}`);
+  const created = packages
+    .map((name) => name.replace(/-(common|daemon|server)$/, ''))
+    .flatMap((name) => (COMMON.test(name) ? [] : `/etc/${name}`));
   return [...new Set([...owned, ...created])].filter((path) => !isHostFile(path)).sort();
 }
 
 /** `php8.4-fpm` and `php` have the same stem, as do `dnsmasq` and `dnsmasq.d`. */
 function stemOf(name: string): string {
   return name.replace(/(\.d|[\d.]+(-.*)?)$/, '');
+}
+
+function nameOf(program: string): string {
+  return program.slice(program.lastIndexOf('/') + 1);
 }

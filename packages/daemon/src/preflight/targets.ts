@@ -63,7 +63,7 @@ export function preflightTargets(
       const isActive = active.has(part);
       // With more than two nodes, the resources of the others are not all expected here at once.
       const isWanted = isActive || (needsFailover(part) && cluster.nodes.length <= 2);
-      return { part, local: { op, isActive, isWanted } };
+      return { part, local: { op, isActive, isWanted, localFiles: metaList(part, 'local-files') } };
     });
   const resources = chosen.map(({ local }) => local);
   const peers = activePeers(parts, self);
@@ -75,7 +75,6 @@ export function preflightTargets(
       ...local,
       resources,
       sharedFiles: metaList(part, 'shared-files'),
-      localFiles: metaList(part, 'local-files'),
       check: checks.get(part.xmlId),
       acceptsBlockedPorts: isDeclaredHarmless(part, 'port-blocked'),
     };

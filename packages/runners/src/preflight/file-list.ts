@@ -29,6 +29,12 @@ export async function listServiceFiles(inspection: Inspection): Promise<readonly
   ])
     await list.add(file);
   for (const file of list.files.flatMap(renewalFiles)) await list.add(file);
+  // Two resources may share a directory, in which each has its own local files.
+  for (const file of direct(
+    'local',
+    request.resources.flatMap(({ localFiles = [] }) => localFiles),
+  ))
+    if (list.files.some(({ path }) => isBelow(path, file.path))) await list.add(file);
   return list.files;
 }
 

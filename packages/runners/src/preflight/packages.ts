@@ -15,7 +15,7 @@ const DATABASES = [
   '/var/lib/dpkg/status',
   ...['rpmdb.sqlite', 'Packages', 'Packages.db'].map((name) => `/var/lib/rpm/${name}`),
 ];
-const NEVER_PACKAGED = /^\/(usr\/local|etc|home|root|run|srv|tmp|var)\//;
+const NEVER_PACKAGED = /^\/(usr\/local|etc(?!\/init\.d\/)|home|root|run|srv|tmp|var)\//;
 
 /** An update replaces the file, even if its content is the same. */
 const cache = new Map<string, { readonly file: string; readonly version: string | undefined }>();

@@ -30,14 +30,20 @@ export function pathsIn(text: string): readonly string[] {
 }
 
 function isConfiguration(path: string): boolean {
-  return CONFIGURATION.test(path) && !OUTPUT.test(path) && !path.startsWith('/var/lib/');
+  return CONFIGURATION.test(path) && !OUTPUT.test(path) && !isState(path);
+}
+
+/** A service rewrites such a file itself, as Unbound does with its trust anchor. */
+function isState(path: string): boolean {
+  return path.startsWith('/var/lib/');
 }
 
 /** Returns the settings that a file names, such as certificates. A prefix like Postfix's `hash:` is skipped. */
 export const readReferences = fileReader(async (handle, file) => {
   const text = (await significantText(handle, file)) ?? '';
   return pathsIn(text.replaceAll(/:(?=\/\w)/g, ' ')).filter(
-    (path) => (isConfiguration(path) || OTHER_SETTINGS.test(path)) && !isHostFile(path),
+    (path) =>
+      (isConfiguration(path) || OTHER_SETTINGS.test(path)) && !isHostFile(path) && !isState(path),
   );
 });
 

@@ -8,6 +8,8 @@ type LocalResource = {
   readonly isActive: boolean;
   /** Whether this node must have the capacity for the resource. The default is true. */
   readonly isWanted?: boolean;
+  /** The paths in the meta-attribute `local-files`. */
+  readonly localFiles?: readonly string[];
 };
 
 /** A UDP listener answers only a datagram that consists of the token. */
@@ -36,8 +38,6 @@ export type PreflightRequest = LocalResource & {
   readonly resources: readonly LocalResource[];
   /** The paths in the meta-attribute `shared-files`. */
   readonly sharedFiles: readonly string[];
-  /** The paths in the meta-attribute `local-files`. */
-  readonly localFiles?: readonly string[];
   /** The program that checks the service on the node that runs it. */
   readonly check?:
     | { readonly command: readonly string[]; readonly directory?: string | undefined }

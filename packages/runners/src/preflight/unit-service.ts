@@ -27,6 +27,8 @@ const MANAGED_DIRECTORIES = [
 /** Commands that create nothing, or for which `checkCommand` knows what they create. */
 const UNDERSTOOD =
   /^(test|\[|grep|cat|ls|stat|mountpoint|cp|ln|ch(own|mod|grp)|(ba|da)?sh|python.*|perl|.*(check|verify|valid).*)$/;
+/** A program reads the file in such an option. */
+const CONFIGURATION_OPTION = /(?<=^| )(-c|--?conf[\w-]*)[ =]\S+/g;
 
 export async function checkServiceUnit(inspection: Inspection, unit: UnitSettings): Promise<void> {
   const env = await readEnvironment(inspection, unit);
@@ -149,7 +151,8 @@ async function notePrepared(
   main: UnitCommand | undefined,
 ): Promise<void> {
   if (program === main?.words[0] || UNDERSTOOD.test(basename(program))) return;
-  for (const path of pathsIn(args.join(' '))) inspection.created.add(path);
+  for (const path of pathsIn(args.join(' ').replace(CONFIGURATION_OPTION, '')))
+    inspection.created.add(path);
   const isPackaged = /^(\.|(\/usr)?\/s?bin)$/.test(dirname(program));
   const isOpaque =
     !isPackaged && (await readElf(await inspection.paths.look(program))) !== undefined;

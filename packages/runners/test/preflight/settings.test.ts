@@ -1,16 +1,22 @@
 /** The settings of a service are found through its packages, its environment files and its check. */
-import { packagedSettings } from '@holdfast/base';
+import { isHostFile, packagedSettings } from '@holdfast/base';
 import t from 'tap';
 import { parseEnvironmentFile } from '#src/preflight/environment-file.js';
+import { listServiceFiles } from '#src/preflight/file-list.js';
 import { examineCheck, examineSettings } from '#src/preflight/settings.js';
-import { codes, inspect, place } from './support.ts';
+import { codes, inspect, place, request } from './support.ts';
 
 const NOTHING = { kind: 'unknown', text: '' } as const;
 
 void t.test("a package's own directories count whole, and shared ones do not", (t) => {
   const shared = '/etc/init.d/x /etc/logrotate.d/x /etc/cron.daily/x /etc/ufw/applications.d/x';
   const rows = [
-    ['cups-daemon', '/etc/cups /etc/cups/ppd /etc/pam.d/cups', '/etc/cups /etc/cups-daemon'],
+    ['cups-daemon', '/etc/cups /etc/cups/ppd /etc/pam.d/cups', '/etc/cups'],
+    [
+      'rabbitmq-server',
+      '/etc/default/rabbitmq-server',
+      '/etc/default/rabbitmq-server /etc/rabbitmq',
+    ],
     ['nginx', '/etc/default /etc/default/nginx', '/etc/default/nginx /etc/nginx'],
     ['php8.4', '/etc/php /etc/php/8.4/fpm/php-fpm.conf', '/etc/php /etc/php8.4'],
     [
@@ -18,12 +24,39 @@ void t.test("a package's own directories count whole, and shared ones do not", (
       '/etc/dnsmasq.conf /etc/dnsmasq.d/README',
       '/etc/dnsmasq /etc/dnsmasq.conf /etc/dnsmasq.d',
     ],
+    ['systemd-container systemd', '/etc/systemd/nspawn', '/etc/systemd-container'],
     ['gitweb', '/etc/apache2 /etc/apache2/conf-available/gitweb.conf', '/etc/gitweb'],
     ['openssh', '/etc/ssh/moduli /etc/ssl/openssl.cnf /etc/systemd/x.conf', '/etc/openssh'],
   ] as const;
   for (const [name, entries, expected] of rows)
-    t.equal(packagedSettings([name], `${entries} ${shared}`.split(' ')).join(' '), expected);
+    t.equal(
+      packagedSettings(name.split(' '), `${entries} ${shared}`.split(' ')).join(' '),
+      expected,
+    );
   t.end();
+});
+
+void t.test("a service's file may be named like one of the host's", (t) => {
+  const ofTheHost = 'pki/tls/certs ssl/certs/ca-certificates.crt resolv.conf pam.d/x hosts.allow';
+  const others = 'pki/tls/certs/shop.crt ssl/certs/ca.pem hosts.dnsmasq ssh-tunnel/config';
+  const all = `${ofTheHost} ${others}`.split(' ');
+  t.equal(all.filter((path) => isHostFile(`/etc/${path}`)).join(' '), ofTheHost);
+  t.end();
+});
+
+void t.test("another resource's local file in the same directory stays local", async (t) => {
+  const { directory, sh } = place(t);
+  sh('touch own');
+  const localFiles = [`${directory}/own`, '/etc/unrelated'];
+  const inspection = await inspect(NOTHING, { resources: [{ ...request(), localFiles }] });
+  inspection.settings.add(directory);
+  t.same(
+    (await listServiceFiles(inspection)).map(({ kind, path }) => [kind, path]),
+    [
+      ['setting', directory],
+      ['local', `${directory}/own`],
+    ],
+  );
 });
 
 void t.test('an environment file is read as systemd reads it', (t) => {

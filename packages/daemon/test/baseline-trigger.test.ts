@@ -18,17 +18,17 @@ void t.test('the baseline is recorded once for each change, and retried slowly',
     },
     onFailure: () => (state.failures += 1),
   });
-  const callsAfter = async (...records: readonly PreflightRecord[]): Promise<number> => {
-    await Promise.all([trigger.update(records), trigger.update(records)]);
+  const callsAfter = async (own: PreflightRecord, ...peers: readonly string[]): Promise<number> => {
+    await Promise.all([trigger.update([own], peers), trigger.update([own], peers)]);
     return state.calls;
   };
-  const [one, two, edited] = [recordOf('haone'), recordOf('hatwo'), recordOf('hatwo', 'b')];
+  const [one, two, edited] = [recordOf('haone'), 'hatwo', recordOf('haone', 'b')];
   t.equal(await callsAfter(one), 0, 'a node alone');
   t.equal(await callsAfter(one, two), 1);
   t.equal(await callsAfter(one, two), 1, 'no change');
-  t.equal(await callsAfter(one, edited), 2);
+  t.equal(await callsAfter(edited, two), 2);
   await callsAfter(one);
-  t.equal(await callsAfter(one, edited), 3, 'the peer has returned');
+  t.equal(await callsAfter(edited, two), 3, 'the peer has returned');
   state.isBroken = true;
   for (; state.now <= 100_000; state.now += 10_000) await callsAfter(one, two);
   t.match(state, { calls: 6, failures: 1 });

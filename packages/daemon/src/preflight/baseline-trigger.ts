@@ -26,15 +26,17 @@ export class BaselineTrigger {
   }
 
   /**
-   * Call this after each round with the records of all members. The first call records, and a later one does if a member
-   * or a digest has changed. Recording examines nothing, so it cannot cause another round.
+   * Call this after a round, with this node's records and the other members that have reported. The first call records,
+   * and a later one does if a member or one of the node's own digests has changed. A recording writes the baseline of
+   * both nodes. It examines nothing, so it cannot cause another round.
    */
-  async update(records: readonly PreflightRecord[]): Promise<void> {
+  async update(records: readonly PreflightRecord[], peers: readonly string[]): Promise<void> {
     const { now, record, onFailure } = this.#drivers;
-    const state = preflightDigest(
-      records.map((each) => ({ ...each, problems: [], unknown: [], starts: [], learned: [] })),
-    );
-    if (new Set(records.map(({ node }) => node)).size < 2) this.#recorded = '';
+    const state = preflightDigest([
+      peers,
+      records.map((each) => [each.resource, each.fingerprint]),
+    ]);
+    if (records.length === 0 || peers.length === 0) this.#recorded = '';
     else if (state !== this.#recorded && now() >= this.#notBefore) {
       this.#notBefore = Infinity;
       const result = await record();

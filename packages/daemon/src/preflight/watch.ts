@@ -129,12 +129,11 @@ export class PreflightWatch {
     return [...this.#peers.values()].flat();
   }
 
-  get #memberRecords(): readonly PreflightRecord[] {
+  get #reportingPeers(): readonly string[] {
     const { node, confFile } = this.#driver.parts;
-    const peers = [...readMemberReports(node, 'preflight').keys()]
+    return [...readMemberReports(node, 'preflight').keys()]
       .filter((name) => name !== confFile.configured.self.name)
-      .flatMap((name) => this.#peers.get(name) ?? []);
-    return [...this.#examiner.records, ...peers];
+      .filter((name) => (this.#peers.get(name) ?? []).length > 0);
   }
 
   #wakeAfter(waitMs: number): void {
@@ -190,7 +189,9 @@ export class PreflightWatch {
     if (this.#isClosed) return;
     this.#save();
     await updateMemberReport(this.#driver, 'preflight', report);
-    if (mayContinue()) void this.#baseline.update(this.#memberRecords);
+    // The command that has requested a round is usually about to compare the files itself.
+    if (mayContinue() && isRequested === undefined)
+      void this.#baseline.update(this.#examiner.records, this.#reportingPeers);
   }
 
   #save(): void {

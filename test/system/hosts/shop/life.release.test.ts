@@ -112,6 +112,7 @@ async function losesPower(t: Test, hosts: SystemdHosts) {
   const active = await hostOf(hosts, 'nginx');
   const serial = await serialOn(active);
   t.equal((await hostOf(hosts, 'smbd')).name, active.name);
+  await client.until(`${PSQL} -c 'select count(*) > 0 from runs'`, /t/);
   // The job becomes due while no node runs its timer.
   const periodMs = JOB_PERIOD_S * 1000;
   await setTimeout(periodMs - ((wallClockNow() + 3000) % periodMs));

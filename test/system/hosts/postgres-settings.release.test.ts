@@ -71,7 +71,7 @@ void t.test('the settings of a PostgreSQL pair', { skip }, async (t) => {
     const active = await primary();
     await active.until('crm status services', /^OK/m);
     await sql(active, "alter system set work_mem = '32MB'");
-    t.match((await active.run('crm resource diff db')).out, /work_mem/);
+    t.match(await active.run('crm resource diff db'), { out: /work_mem/, err: /^$/ });
     await active.must('crm resource sync-files db --yes');
     await active.must(
       `crm --wait resource move db-clone ${hosts.peerOf(active).name} --until-done`,

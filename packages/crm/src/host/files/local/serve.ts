@@ -6,15 +6,14 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/base';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 import { STATE_DIRECTORY } from '../../stored-cib.ts';
 import { FILE_BACKUPS, type FileRequest, uploadPath } from '../requests.ts';
 import { installFiles } from './install.ts';
@@ -100,7 +99,6 @@ function replaceBaseline(path: string, replacedDigest: string, content: Buffer):
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   withDirectoryLock(dirname(path), () => {
     if (createHash('sha256').update(readBaseline(path)).digest('hex') !== replacedDigest) return;
-    writeFileSync(`${path}.new`, content, { mode: 0o600, flush: true });
-    renameSync(`${path}.new`, path);
+    replaceFileSync(path, content, { mode: 0o600 });
   });
 }

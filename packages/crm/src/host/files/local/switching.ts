@@ -17,10 +17,10 @@ import {
   rmSync,
   statSync,
   unlinkSync,
-  writeFileSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { errorMessage, hasErrorCode } from '@holdfast/base';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 import { inDirectory, inWorkDirectory, isOwnDirectory, WORK_DIRECTORY } from './directories.ts';
 import { runWithPaths } from './programs.ts';
 import { checksumOf, statsOf, typeOf } from './reading.ts';
@@ -87,10 +87,9 @@ export function flush(backups: string, changes: readonly Switch[]): void {
 
 export function writeJournal(journal: Journal): void {
   const backups = dirname(journal.backup);
-  const draft = `${stageIn(backups)}/journal`;
-  writeFileSync(draft, JSON.stringify(journal));
+  // A rollback needs the saved files.
   flush(backups, []);
-  renameSync(draft, journalIn(backups));
+  replaceFileSync(journalIn(backups), JSON.stringify(journal), { mode: 0o600 });
 }
 
 /** Moves the files below `top` next to their places, so that the switch only has to rename them. */

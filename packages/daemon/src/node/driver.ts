@@ -39,7 +39,11 @@ import type { KeptAttributesFile } from '../storage/saved-attributes.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { LostNodes } from '../members/lost-nodes.ts';
 import { NodeDiagnostics } from '../members/diagnostics.ts';
-import { persistNodeRecord } from '../storage/persist-records.ts';
+import {
+  isPersistEffect,
+  type PersistEffect,
+  persistNodeRecord,
+} from '../storage/persist-records.ts';
 import { QdeviceConnection } from '../qdevice/connection.ts';
 import { RehearsalCoordinator } from '../rehearsal/coordinator.ts';
 import { type NodeReadinessWatch, openReadinessWatch } from '../readiness/open.ts';
@@ -218,6 +222,8 @@ export class NodeDriver {
     this.lastShutdown.update(this.parts.node.controller.clusterShutdown?.record);
     for (const effect of effects) {
       if (isProcessEffect(effect)) performProcessEffect(this, effect);
+      else if (isPersistEffect(effect))
+        persistNodeRecord(this.parts, effect, this.nodeInput.bind(this));
       else this.#onNodeEffect(effect);
     }
     this.changeTimes.onQuorum(this.parts.node.controller.quorum, wallClockNow);
@@ -228,7 +234,7 @@ export class NodeDriver {
     this.watchdogs.update();
   }
 
-  #onNodeEffect(effect: Exclude<NodeEffect, ProcessEffect>): void {
+  #onNodeEffect(effect: Exclude<NodeEffect, ProcessEffect | PersistEffect>): void {
     switch (effect.kind) {
       case 'multicast':
       case 'watch-peers':
@@ -241,16 +247,6 @@ export class NodeDriver {
       case 'disk-discard':
       case 'disk-store':
         this.#toDisk(effect);
-        return;
-      case 'persist-quorum':
-      case 'persist-fences':
-      case 'persist-attributes':
-      case 'persist-active':
-      case 'persist-power-records':
-      case 'persist-power-on':
-      case 'persist-resume':
-      case 'secret-file':
-        persistNodeRecord(this.parts, effect, this.nodeInput.bind(this));
         return;
       case 'fenced-alive':
         if (effect.flushesFirst === true)

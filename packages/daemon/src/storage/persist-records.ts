@@ -20,9 +20,15 @@ type Files = {
   readonly resumeFile: ResumeFile;
 };
 
+export type PersistEffect = Extract<NodeEffect, { kind: `persist-${string}` | 'secret-file' }>;
+
+export function isPersistEffect(effect: NodeEffect): effect is PersistEffect {
+  return effect.kind.startsWith('persist-') || effect.kind === 'secret-file';
+}
+
 export function persistNodeRecord(
   { root, disk, attributes, active, resumeFile }: Files,
-  effect: Extract<NodeEffect, { kind: `persist-${string}` | 'secret-file' }>,
+  effect: PersistEffect,
   reply: (input: NodeInput) => void,
 ): void {
   switch (effect.kind) {

@@ -37,9 +37,8 @@ export async function examineSettings(inspection: Inspection): Promise<void> {
     inspection.settings.add(path);
     const tree = await readTree(inspection, path, isSettingLink);
     const entries = tree.filter((entry) => !inspection.isCreated(entry.path));
-    for (const entry of entries)
-      for (const each of await referencesOf(inspection, entry))
-        if (!tops.some((top) => isBelow(top, each))) pending.add(each);
+    for (const each of await referencesOf(inspection, entries))
+      if (!tops.some((top) => isBelow(top, each))) pending.add(each);
     if (inspection.request.listsFiles || inspection.files.has(path)) continue;
     const digest = await treeDigest(inspection, entries);
     inspection.files.set(path, { name: path, path, digest, mustMatch: false });
@@ -48,11 +47,12 @@ export async function examineSettings(inspection: Inspection): Promise<void> {
 
 async function referencesOf(
   inspection: Inspection,
-  { state, isFollowed }: TreeEntry,
+  entries: readonly TreeEntry[],
 ): Promise<readonly string[]> {
   const paths = [];
-  for (const pattern of (isFollowed ? await readReferences(state) : undefined) ?? [])
-    paths.push(...(await expandPattern(inspection, pattern)));
+  for (const { state } of entries.filter(({ isFollowed }) => isFollowed))
+    for (const pattern of (await readReferences(state)) ?? [])
+      paths.push(...(await expandPattern(inspection, pattern)));
   // A mail server reads the compiled form of a table such as /etc/aliases.
   return paths.flatMap((path) => [path, `${path}.db`]);
 }

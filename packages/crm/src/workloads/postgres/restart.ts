@@ -64,25 +64,36 @@ async function planRestart(context: ChangeContext, input: RestartInput): Promise
   const isResumed = unfinishedRecord(context, change)?.data === PRIMARY_DONE;
   const isStandbyEnough = own.value.length === 0 && (isResumed || other.value.length > 0);
   const lowered = own.value.filter(({ isLowered }) => isLowered).map(({ name }) => name);
-  const primaryStep =
-    input.inPlace || lowered.length > 0
-      ? inPlaceStep(place, primary.node.name)
-      : switchoverStep(place, standby.node.name);
   const first = standbyStep(place, `restart the standby on ${standby.node.name}`);
-  const needsSecond = !input.inPlace || lowered.length > 0;
-  const second = {
+  const later = primarySteps(place, [primary.node.name, standby.node.name], input, lowered);
+  return ok({
+    change,
+    steps: isStandbyEnough ? [first] : [first, ...later],
+    notes: lowered.length === 0 ? [] : [`A switchover cannot lower ${listOf(lowered)}.`],
+    warnings: strictModeWarnings(database),
+    finish: () => verify(place),
+  });
+}
+
+function strictModeWarnings({ parameters }: Database): readonly string[] {
+  return /^strict$/i.test(parameters['synchronous'] ?? '')
+    ? ['in strict mode, commits wait while the standby restarts']
+    : [];
+}
+
+/** A standby keeps the former limits of its primary, so a lowered one needs a further restart of the standby. */
+function primarySteps(
+  place: Place,
+  [primary, standby]: readonly [string, string],
+  { inPlace }: RestartInput,
+  lowered: readonly string[],
+): readonly ChangeStep[] {
+  const last = {
     ...standbyStep(place, 'restart the server that is then the standby'),
     data: PRIMARY_DONE,
   };
-  return ok({
-    change,
-    steps: isStandbyEnough ? [first] : [first, primaryStep, ...(needsSecond ? [second] : [])],
-    notes: lowered.length === 0 ? [] : [`A switchover cannot lower ${listOf(lowered)}.`],
-    warnings: /^strict$/i.test(database.parameters['synchronous'] ?? '')
-      ? ['in strict mode, commits wait while the standby restarts']
-      : [],
-    finish: () => verify(place),
-  });
+  if (lowered.length > 0) return [inPlaceStep(place, primary), last];
+  return inPlace ? [inPlaceStep(place, primary)] : [switchoverStep(place, standby), last];
 }
 
 function standbyStep(place: Place, title: string): ChangeStep {

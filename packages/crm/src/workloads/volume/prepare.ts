@@ -1,27 +1,11 @@
 /** Prepares a node for a volume of the recipes. DRBD copies the data itself. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { removeMetadataCommands, usableBytes } from '@holdfast/drbd';
-import { formatVolumeBytes } from './text.ts';
 import { LIST_ADDRESSES, type NodePair, onBothNodes, probeNode } from '../../change/nodes.ts';
 import type { RecipeStep } from '../common/plan.ts';
 import { type PortFindings, testPort } from '../common/port-test.ts';
 import { protectStep } from './data/steps.ts';
-import { loadDrbdStep } from './device.ts';
-import {
-  diskSteps,
-  findDiskErrors,
-  findDiskLosses,
-  findWarningsOfDisk,
-  markedDisk,
-} from './disk-plan.ts';
-import { type DiskFacts, inspectDisk } from './disk.ts';
-import {
-  type DrbdFacts,
-  findDrbdErrors,
-  findVersionErrors,
-  inspectDrbd,
-  resourceFile,
-} from './drbd.ts';
+import { inspectDisk } from './disk.ts';
+import { findVersionErrors, inspectDrbd, resourceFile } from './drbd.ts';
 import { configuredLayout, mountPointsOf, type VolumeLayout } from './directories.ts';
 import { checkMountPoints } from './mount-point.ts';
 import {
@@ -39,30 +23,9 @@ import {
   preparationOf,
 } from '../common/preparation.ts';
 import { configuredProgram } from '../units/prepare.ts';
-import {
-  hasDrbdMetadata,
-  hasVolumeCopy,
-  hostSection,
-  isRecipeFile,
-  readResourceFiles,
-  withDisk,
-} from './definition.ts';
+import { hasVolumeCopy, hostSection, isRecipeFile, readResourceFiles } from './definition.ts';
+import { planVolume, type VolumeFacts } from './replacement.ts';
 import { ownerOf } from '../common/setups.ts';
-
-export type VolumeFacts = {
-  readonly name: string;
-  /** The resource file of the surviving node, and that of the new one. A missing file is empty. */
-  readonly files: readonly [string, string];
-  readonly source: DiskFacts;
-  readonly target: DiskFacts;
-  readonly drbd: DrbdFacts;
-  /** The size of the DRBD device, or 0 if it is unknown. */
-  readonly volumeBytes: number;
-  /** The addresses of the new node. */
-  readonly addresses: readonly string[];
-};
-
-const BLOCK_BYTES = 4096;
 
 export async function prepareVolume(
   context: HostContext,
@@ -229,97 +192,6 @@ async function inspectVolume(
     volumeBytes: Number(size.value.first('size')),
     addresses: host.value.all('address'),
   });
-}
-
-/** Writes the resource file on each node whose file differs. */
-export function fileSteps(
-  name: string,
-  content: string,
-  disks: readonly DiskFacts[],
-  files: VolumeFacts['files'],
-): readonly RecipeStep[] {
-  return disks.flatMap(({ node }, index): readonly RecipeStep[] =>
-    files[index] === content ? [] : [{ kind: 'file', node, path: resourceFile(name), content }],
-  );
-}
-
-/** The surviving node's disk is never written. */
-export function planVolume(facts: VolumeFacts): Preparation {
-  const { name, files, source, target, drbd } = facts;
-  const errors = [...findHostErrors(facts), ...findReplacementErrors(facts)];
-  if (errors.length > 0) return fail(errors);
-  const { node } = target;
-  const writes = fileSteps(name, withDisk(files[0], target), [source, target], files);
-  const steps = [
-    ...releaseUnitSteps('drbd.service', { node, isEnabled: drbd.startsAtBoot, isActive: false }),
-    ...writes,
-  ];
-  // Existing metadata may record newer data than the survivor has, which only DRBD can tell.
-  if (hasDrbdMetadata(target)) {
-    const warning = `${node}: ${target.path} already has DRBD metadata and is kept; if it belongs to another volume, erase it with ${removeMetadataCommands(markedDisk(target)).join(' && ')} and run this command again`;
-    return ok({ steps, losses: [], warnings: [warning] });
-  }
-  const pair = { source, target, keepsData: true };
-  return ok({
-    steps: [...steps, loadDrbdStep(node, name), ...diskSteps(pair, name, [target])],
-    losses: findDiskLosses(pair),
-    warnings: findWarningsOfDisk(target),
-  });
-}
-
-export function findHostErrors({
-  name,
-  files,
-  source,
-  target,
-  drbd,
-  addresses,
-}: Omit<VolumeFacts, 'volumeBytes'>): readonly string[] {
-  const { node, aliases } = target;
-  const { address } = hostSection(files[0], node);
-  // A restored backup already defines this resource. DRBD lists the disks of both hosts, which may have one path.
-  const ownCount = [node, source.node].filter((each) =>
-    aliases.includes(hostSection(files[1], each).disk),
-  ).length;
-  const own = drbd.disks
-    .flatMap((each, index) => (aliases.includes(each) ? [index] : []))
-    .slice(0, ownCount);
-  const others = {
-    ...drbd,
-    hasResourceFile: false,
-    resources: drbd.resources.filter((each) => each !== name),
-    disks: drbd.disks.filter((_, index) => !own.includes(index)),
-  };
-  return [
-    ...findDrbdErrors(others, target, name),
-    ...(addresses.includes(address)
-      ? []
-      : [
-          `${node} does not have the address ${address}; on ${source.node}, replace it in ${resourceFile(name)} and run drbdadm adjust ${name}`,
-        ]),
-  ];
-}
-
-/** Returns the reasons why `target` cannot take a copy of the running volume on `source`. */
-export function findReplacementErrors({
-  source,
-  target,
-  volumeBytes,
-}: Pick<VolumeFacts, 'source' | 'target' | 'volumeBytes'>): readonly string[] {
-  const { node, path, sizeBytes } = target;
-  const errors = findDiskErrors({ source: { ...source, uses: [] }, target, keepsData: false });
-  const missing =
-    volumeBytes > 0 ? volumeBytes - volumeCapacityBytes(sizeBytes) : source.sizeBytes - sizeBytes;
-  if (sizeBytes >= source.sizeBytes || missing <= 0) return errors;
-  return [
-    ...errors,
-    `${node}: ${path} has only ${formatVolumeBytes(sizeBytes)}, which is ${formatVolumeBytes(missing)} too little; use a disk of at least ${formatVolumeBytes(sizeBytes + missing)}`,
-  ];
-}
-
-/** Returns the exact size of a volume that fills the disk. An aligned size needs no margin for alignment. */
-export function volumeCapacityBytes(diskBytes: number): number {
-  return usableBytes(diskBytes - (diskBytes % BLOCK_BYTES)) + 2 * BLOCK_BYTES;
 }
 
 /** Repeats the recipe's checks of the mount point, the program and its user. */

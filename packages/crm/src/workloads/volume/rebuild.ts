@@ -46,14 +46,12 @@ import { type DrbdFacts, findVersionErrors, inspectDrbd } from './drbd.ts';
 import { mkfsCommand } from './plan.ts';
 import {
   checkGroup,
-  fileSteps,
   filesystemOf,
-  findHostErrors,
-  findReplacementErrors,
   foreignVolumeWarning,
   layoutIn,
   testVolumePort,
 } from './prepare.ts';
+import { fileSteps, findHostErrors, findReplacementErrors } from './replacement.ts';
 import { acceptOutdatedCopy, warnOfInconsistentCopy } from './unusable-copies.ts';
 import type { SynchronizeStep } from './synchronize.ts';
 

@@ -1,7 +1,7 @@
 /** Tests what is planned for a replacement node. */
 import { formatSteps } from '../../support/plan-text.js';
 import { parseDisks } from '#src/recipes/hosts.js';
-import { planVolume, type VolumeFacts } from '#src/workloads/volume/prepare.js';
+import { planVolume, type VolumeFacts } from '#src/workloads/volume/replacement.js';
 import { formatDrbdResource } from '#src/workloads/volume/drbd.js';
 import { findSingleResources } from '#src/host/cluster-units.js';
 import t from 'tap';

@@ -16,7 +16,7 @@ import type { FileDifference } from '../../../host/files/service-files.ts';
 import { setupsIn } from '../../../workloads/common/setups.ts';
 import { diffWithLocalFile } from '../../cluster/run-on-nodes.ts';
 import { describeCompared } from './compared.ts';
-import { findDifferences } from './differences.ts';
+import { type Differences, findDifferences } from './differences.ts';
 
 const KEY_PATH = /(\.key|secret)$|key\d*\.pem$|\/private\//;
 
@@ -30,29 +30,35 @@ export async function diffResourceFiles(
   if (!found.ok) return reportShellError(shell, found.fault);
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellError(shell, read.fault.message);
-  const { peers, others, isComplete } = found.value;
-  const setUp = new Set(showsAll ? [] : setupsIn(read.value.cib).flatMap((each) => each.ids));
+  const { peers, isComplete } = found.value;
+  const setUp = showsAll ? [] : setupsIn(read.value.cib).flatMap((each) => each.ids);
+  const { texts, known } = await describeDifferences(found.value, setUp);
+  for (const warning of peers.flatMap(({ warnings }) => warnings))
+    printShellWarning(shell, warning);
+  const { lines, isEmpty } = describeCompared(found.value);
+  shell.io.out(lines.map((line) => `${line}\n`).join(''));
+  if (known.length > 0)
+    shell.io.out(`Never equal, and unchanged since the setup (see --all): ${known.join(', ')}\n`);
+  shell.io.out(texts.join(''));
+  if (texts.length > 0 || !isComplete || isEmpty) return SHELL_EXIT_FAILED;
+  const subject = known.length === 0 ? 'No differences' : 'No new differences';
+  shell.io.out(`${subject} were found, apart from any comments and blank lines.\n`);
+  return SHELL_EXIT_OK;
+}
+
+/** The plan of a setup has shown the `known` differences, and many are intended, such as a generated password. */
+async function describeDifferences(
+  { peers, others }: Differences,
+  setUp: readonly string[],
+): Promise<{ readonly texts: readonly string[]; readonly known: readonly string[] }> {
   const texts = [...new Set(others.map(({ name }) => `${name} differs between the nodes\n`))];
   const known = new Set<string>();
   for (const { nodes, files } of peers)
     for (const file of files.filter(({ kind, isCosmetic }) => kind !== 'local' && !isCosmetic))
-      // The plan of the setup has shown these differences, and many are intended, such as a generated password.
-      if (file.kind === 'setting' && file.history === 'as-found' && setUp.has(file.resource))
+      if (file.kind === 'setting' && file.history === 'as-found' && setUp.includes(file.resource))
         known.add(file.path);
       else texts.push(await describe(nodes, file), historyLine(nodes, file));
-  for (const warning of peers.flatMap(({ warnings }) => warnings))
-    printShellWarning(shell, warning);
-  const { lines, isEmpty } = describeCompared(found.value);
-  const knownLines =
-    known.size === 0
-      ? []
-      : [`Never equal, and unchanged since the setup (see --all): ${[...known].join(', ')}`];
-  shell.io.out([...[...lines, ...knownLines].map((line) => `${line}\n`), ...texts].join(''));
-  if (texts.length > 0 || !isComplete || isEmpty) return SHELL_EXIT_FAILED;
-  shell.io.out(
-    `No ${known.size === 0 ? '' : 'new '}differences were found, apart from any comments and blank lines.\n`,
-  );
-  return SHELL_EXIT_OK;
+  return { texts, known: [...known] };
 }
 
 function historyLine([, { name }]: FileNodes, { history, kind }: FileDifference): string {

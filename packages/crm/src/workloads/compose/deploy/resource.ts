@@ -151,9 +151,8 @@ export async function tryProject(
       const warnings = resourceWarnings.filter(
         ({ resource }) => resource === id && version === 'new',
       );
-      const trouble = containerProgress(warnings, elapsedMs, startMs);
+      const trouble = [containerProgress(warnings, elapsedMs, startMs), check].find(Boolean);
       if (trouble !== undefined) return trouble;
-      if (check !== undefined) return check;
       since.passed ??= now;
       return now - since.passed < STABLE_MS
         ? { kind: 'pending', text: `checking that ${id} keeps running` }

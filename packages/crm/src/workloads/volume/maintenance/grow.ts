@@ -7,7 +7,7 @@ import { isDrbdVerifying } from '@holdfast/drbd';
 import type { CrmShell } from '../../../core/shell.ts';
 import { probeNode, runScript } from '../../../change/nodes.ts';
 import { followProgress, type Progress } from '../../../change/progress.ts';
-import { volumeCapacityBytes } from '../prepare.ts';
+import { volumeCapacityBytes } from '../replacement.ts';
 import { formatVolumeBytes } from '../text.ts';
 import { findGuestOf } from './cluster.ts';
 import { inspectLayers, type Layers } from './grow-facts.ts';

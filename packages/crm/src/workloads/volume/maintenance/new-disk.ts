@@ -4,7 +4,7 @@ import { fetchCib } from '../../../core/cib/change.ts';
 import type { CrmShell } from '../../../core/shell.ts';
 import { probeNode, type ProbeOutput } from '../../../change/nodes.ts';
 import { findValueConflicts } from '../../common/objects.ts';
-import { findReplacementErrors } from '../prepare.ts';
+import { findReplacementErrors } from '../replacement.ts';
 import { type DiskFacts, inspectDisk } from '../disk.ts';
 import { checkMountPoint } from '../mount-point.ts';
 import { type ConfiguredVolume, type CopyPair, PRINT_VOLUME_BYTES, selectVolume } from './pair.ts';

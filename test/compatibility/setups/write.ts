@@ -28,7 +28,7 @@ const ANSWERS = {
   service: {
     name: 'shop',
     address: '192.0.2.9',
-    mount: '/srv/shop',
+    mount: ['/srv/shop'],
     check: '80',
     service: ['shop.service'],
     disk: ['/dev/sdb'],

@@ -14,7 +14,19 @@ void t.test('a copy does not harm the standby', { skip: missingSystemdHosts() },
       echo "add_header License $(cat /etc/machine-id);" >${OWN}`);
   });
   const license = await two.read(OWN);
-  await one.must('crm setup service --yes --name shop --service nginx --address 10.78.0.100');
+  t.match(
+    await one.must('crm setup service --yes --name shop --service nginx --address 10.78.0.100'),
+    new RegExp(`settings in /etc/default/nginx, /etc/nginx\\.[^]*already: ${OWN}\\.`),
+  );
+  t.match(await one.crm('resource diff shop'), { code: 0, out: `(see --all): ${OWN}` });
+  t.match(await one.crm('resource diff shop --all'), { code: 1, out: '+add_header License' });
+
+  const unpackaged = `crm setup service --name till --disk none --address 10.78.0.101 --check none --ready none --service '/bin/sleep 99' --dry-run`;
+  t.match(await one.must(unpackaged), 'No package has settings for /bin/sleep 99');
+  t.match(
+    await one.must(`(sleep 10; echo /etc/nginx/snippets) | script -qec "${unpackaged}" /dev/null`),
+    /file with the service's settings[^]*compare the settings in \/etc\/nginx\/snippets/,
+  );
 
   await one.must(`echo 'keepalive_timeout 20;' >${SITE}`);
   t.match(await one.crm('resource sync-files shop --yes'), {

@@ -165,7 +165,8 @@ export function holdText(
 ): string | undefined {
   const { path, resource, here, there, partner = '' } = file;
   if (file.isCosmetic) return undefined;
-  const choice = `to ${here ? 'copy' : 'remove'} it, run crm resource sync-files --overwrite --only ${shellLine(path)}; to keep it, list it in local-files of ${resource}`;
+  const only = shellLine('--only', path);
+  const choice = `to ${here ? 'copy' : 'remove'} it, run crm resource sync-files --overwrite ${only}; to keep it, list it in local-files of ${resource}`;
   const unequal =
     here && there
       ? 'has never been equal on the nodes'
@@ -175,8 +176,8 @@ export function holdText(
     local: undefined,
     program: `differs, but programs are not copied; install it on each node, or list it in shared-files of ${resource}`,
     'type-conflict': 'is a directory on only one node; correct this by hand',
-    deleted: `exists only on ${node}; to remove it, run crm resource sync-files --delete`,
-    'changed-there': `was ${change} on ${node}; run crm resource sync-files there, or crm resource sync-files --overwrite here`,
+    deleted: `exists only on ${node}; to remove it, run crm resource sync-files --delete ${only}`,
+    'changed-there': `was ${change} on ${node}; run crm resource sync-files there, or crm resource sync-files --overwrite ${only} here`,
     'changed-on-both': `was changed on both nodes; ${choice}`,
     'never-equal': `${unequal}; ${choice}`,
     'as-found': `${unequal}; ${choice}`,

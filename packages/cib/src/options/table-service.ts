@@ -9,6 +9,18 @@ export const SERVICE_ATTRIBUTES = [
     'for a floating address or a guest: whether it moves if its link is down here and up on another node',
   ),
   defineOption(
+    'hot-standby',
+    'boolean',
+    'false',
+    'for a clone: whether its floating addresses move at once to a node where it works, even before fencing',
+  ),
+  defineOption(
+    'hot-standby-limit',
+    'duration',
+    '500ms',
+    'how long the check of a hot standby may take before the addresses move',
+  ),
+  defineOption(
     'service-check',
     'check',
     '',

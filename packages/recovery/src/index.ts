@@ -1,5 +1,11 @@
 export { auxiliaryUnit } from './auxiliary.ts';
 export { mayBeLocal } from './circumstances.ts';
+export {
+  type FastCheckEffect,
+  type FastCheckInput,
+  newFastChecks,
+  stepFastChecks,
+} from './fast-checks.ts';
 export { newServiceChecks, stepServiceChecks } from './machine.ts';
 export { isCurrentPass, isCurrentUnknown } from './passes.ts';
 export type {

@@ -20,6 +20,11 @@ import {
   stopUnrecoveredPrograms,
 } from './constraints/check-failures.ts';
 import { applyLinkBans, findLinkBans, futileLinkBans } from './constraints/client-links.ts';
+import {
+  applyFastCheckBans,
+  findFastCheckBans,
+  futileFastCheckBans,
+} from './constraints/fast-checks.ts';
 import { applyHolds } from './constraints/holds.ts';
 import {
   applyMigrationPins,
@@ -91,10 +96,12 @@ function assignResources(
   scheduleForStatus(work);
   const checkBans = findCheckBans(cluster, waivedBans);
   const linkBans = findLinkBans(cluster, waivedBans);
+  const fastBans = findFastCheckBans(cluster, waivedBans);
   unpackConstraints(work, applyMigrationPins(cluster, pins));
   applyNodeCriteria(work);
   applyCheckBans(checkBans);
   applyLinkBans(linkBans);
+  applyFastCheckBans(fastBans);
   applyHolds(work);
   for (const resource of cluster.resources) orderInternally(work, resource);
   scheduleForConfigChanges(work);
@@ -102,6 +109,12 @@ function assignResources(
   const revised = revisedMigrationPins(cluster, pins);
   if (revised !== undefined) return assignResources(input, waivedBans, revised);
   const harmful = harmfulCheckBan(cluster, checkBans);
-  const futile = harmful === undefined ? futileLinkBans(cluster, linkBans) : [harmful];
-  return futile.length === 0 ? work : assignResources(input, [...waivedBans, ...futile], new Map());
+  const futile = [
+    harmful === undefined ? [] : [harmful],
+    futileLinkBans(cluster, linkBans),
+    futileFastCheckBans(fastBans),
+  ].find((keys) => keys.length > 0);
+  return futile === undefined
+    ? work
+    : assignResources(input, [...waivedBans, ...futile], new Map());
 }

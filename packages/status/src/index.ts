@@ -175,7 +175,15 @@ export {
 } from './service/addresses.ts';
 export type { HoldReason, ResourceHold } from './model/node-and-resource.ts';
 export { HOLD_PREFIX, resourceHolds } from './service/holds.ts';
-export { type HotStandby, hotStandbys } from './service/hot-standby.ts';
+export {
+  FAST_CHECK_PREFIX,
+  type FastCheckState,
+  type HotStandby,
+  hotStandbys,
+  hotStandbyState,
+  isInstanceRunning,
+  publishedFastCheck,
+} from './service/hot-standby.ts';
 export { isMigrating } from './service/migration.ts';
 export { withNeededResources } from './outage/dependencies.ts';
 export {

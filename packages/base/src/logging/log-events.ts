@@ -115,6 +115,8 @@ export const LOG_EVENTS = {
       'The interface of a floating address has lost or regained its link or its gateway, or cannot be watched.',
     'service-check':
       'The service check of a resource has failed, or has not passed since its start.',
+    'fast-check':
+      'The fast check of a hot standby has failed or passes again, or its limit has been lengthened.',
     'process-exited': 'A process of a resource has exited, so its monitor is run early.',
     'recurring-ended': 'A recurring operation was canceled before another operation.',
     'interval-ignored': 'An interval is set on an operation that cannot be recurring.',

@@ -11,6 +11,7 @@ import {
   floatingAddresses,
   formatSeparation,
   HOLD_PREFIX,
+  hotStandbys,
   isAddressAgent,
   isUsableClientLink,
   linkedResources,
@@ -150,7 +151,8 @@ export class ClientLinks {
       .filter((node) => node !== self)
       .map((node) => clientLinkState(resource, node));
     const published = clientLinkState(resource, self);
-    const state = watched.history.next({ condition, peers, published }, now);
+    const isHotStandby = hotStandbys(cluster).some(({ addresses }) => addresses.includes(resource));
+    const state = watched.history.next({ condition, peers, published, isHotStandby }, now);
     // A service must not come to a node that may be cut off. Before its first start, an unverified node is
     // merely the one that has read the configuration last.
     const isInDoubt = watched.hasRun ? verdict.doubt !== undefined : verdict.doubt === 'evidence';

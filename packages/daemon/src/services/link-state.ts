@@ -25,6 +25,8 @@ type LinkFacts = {
   /** The state that all members currently have for this node. */
   readonly published: ClientLinkState | undefined;
   readonly peers: readonly (ClientLinkState | undefined)[];
+  /** If true, a needless move restarts nothing, so it costs less than waiting for the other nodes to lose their links. */
+  readonly isHotStandby?: boolean;
 };
 
 export class LinkHistory {
@@ -34,13 +36,14 @@ export class LinkHistory {
   /** Whether the last loss has also affected every other node. */
   #wasShared = false;
 
-  next({ condition, published, peers }: LinkFacts, now: number): ClientLinkState {
+  next({ condition, published, peers, isHotStandby }: LinkFacts, now: number): ClientLinkState {
     if (condition !== this.#condition) this.#change(condition, peers, now);
     const forMs = now - this.#changedAt;
     if (condition === 'up') return this.#stateWithLink(forMs, peers);
     // If the ring shares the link, an update is delivered only after the link has returned, when `down` would be wrong.
     if (published !== 'unsettled') return published === 'down' ? 'down' : 'unsettled';
-    return forMs >= LOSS_MS[condition] ? 'down' : 'unsettled';
+    const isPrompt = isHotStandby === true && condition === 'no-link';
+    return isPrompt || forMs >= LOSS_MS[condition] ? 'down' : 'unsettled';
   }
 
   #change(condition: LinkFacts['condition'], peers: LinkFacts['peers'], now: number): void {

@@ -35,6 +35,7 @@ import type { CablingSurvey } from './cabling-survey.ts';
 import { networkReports } from './check-reports.ts';
 import { runServiceCheck } from './check-runner.ts';
 import { ClientLinks, isRestorable } from './client-links.ts';
+import { FastCheckDriver } from './fast-checks.ts';
 import type { GuestSurvey } from './guest-survey.ts';
 import { Holds } from './holds.ts';
 import { InterfaceWatch } from './interface-watch.ts';
@@ -69,6 +70,7 @@ export class ServiceWatch {
   readonly #driver: Driver;
   readonly #interfaces: InterfaceWatch;
   readonly #links: ClientLinks;
+  readonly #fastChecks: FastCheckDriver;
   readonly #surveys: Surveys | undefined;
   readonly #holds = new Holds();
   readonly #routes = new RouteCache();
@@ -109,6 +111,10 @@ export class ServiceWatch {
         driver.nodeInput({ kind: 'monitor-due', resource });
       },
     });
+    this.#fastChecks = new FastCheckDriver({
+      log: log.write,
+      setAttribute: this.#setAttribute.bind(this),
+    });
     this.#timer = setInterval(this.#onTick, REVIEW_MS).unref();
   }
 
@@ -148,6 +154,7 @@ export class ServiceWatch {
     clearInterval(this.#timer);
     clearTimeout(this.#soon);
     this.#interfaces.close();
+    this.#fastChecks.close();
   }
 
   readonly #onTick = (): void => {
@@ -157,6 +164,7 @@ export class ServiceWatch {
       else this.#interfaces.close();
       this.#reviewLinks(reading);
       this.#reviewChecks(reading);
+      this.#fastChecks.take({ kind: 'review', situation: reading });
     });
   };
 

@@ -42,7 +42,7 @@ type Site = {
   readonly defaults?: Readonly<Record<string, string>>;
 };
 
-const ADDRESS = `<primitive id="ip" class="ocf" provider="holdfast" type="address"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.10"/></instance_attributes><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>`;
+export const ADDRESS = `<primitive id="ip" class="ocf" provider="holdfast" type="address"><instance_attributes id="i"><nvpair id="i-ip" name="ip" value="192.0.2.10"/></instance_attributes><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>`;
 const linkedAs = (local: string): readonly HostInterface[] => [
   {
     ...{ ifname: 'eth1', flags: ['LOWER_UP'], address: '02:00:00:00:00:01' },

@@ -82,7 +82,7 @@ function isUnassigned({ assigned }: ClusterResource): boolean {
   return assigned === undefined;
 }
 
-function isMeantToRun(resource: ClusterResource): boolean {
+export function isMeantToRun(resource: ClusterResource): boolean {
   return resource.isManaged && resourceStatusTargetRole(resource) !== 'Stopped';
 }
 

@@ -12,6 +12,7 @@ import {
 import { optionWithout } from './cause-removal.ts';
 import { type CauseRemedy, type DecisionCause, ruleCause, stating } from './cause.ts';
 import { clientLinkCause } from './client-link-cause.ts';
+import { fastCheckCause } from './fast-check-cause.ts';
 import { holdCause } from './hold-cause.ts';
 import { migrationCause } from './migration-cause.ts';
 import { colocationCause } from './colocation-causes.ts';
@@ -79,6 +80,8 @@ export function explainScoreCause(
       return fenceLimitCause(cause.resource);
     case 'client-link':
       return clientLinkCause(cause.resource, node);
+    case 'fast-check':
+      return fastCheckCause(cause.resource, node);
     case 'hold':
       return holdCause(cause);
     case 'migration':

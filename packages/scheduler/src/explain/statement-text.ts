@@ -86,6 +86,7 @@ const RULES: Readonly<Record<SchedulerRule, (subject: string) => string>> = {
   'no-connection': (node) => `${node} has no connection resource`,
   'link-down': (place) => `the link of ${place} is down`,
   'link-unsteady': (place) => `the link of ${place} has failed recently`,
+  'fast-check': (place) => `${place} is not passing its fast check, as another node does`,
   'address-conflict': (id) => `another host uses the address of ${id}, so it could not start again`,
   'replication-down': (id) => `the replication link of ${id} is down`,
   'migration-canceled': (id) => `the last live migration of ${id} was canceled`,

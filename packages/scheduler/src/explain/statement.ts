@@ -50,6 +50,7 @@ export type SchedulerRule =
   | 'no-connection'
   | 'link-down'
   | 'link-unsteady'
+  | 'fast-check'
   | 'address-conflict'
   | 'replication-down'
   | 'migration-canceled'

@@ -168,7 +168,7 @@ export type ScoreCause =
   | ResourceHold
   /** The fail count has reached `migration-threshold`, or the resource has caused repeated fencing. */
   | {
-      readonly kind: 'failures' | 'fence-limit' | 'client-link';
+      readonly kind: 'failures' | 'fence-limit' | 'client-link' | 'fast-check';
       readonly resource: ClusterResource;
     };
 

@@ -102,7 +102,7 @@ export function movedResource(
   return address && topAncestorOf(address);
 }
 
-function servingNodes(part: ClusterResource): readonly ClusterNode[] {
+export function servingNodes(part: ClusterResource): readonly ClusterNode[] {
   const isInRole = !topAncestorOf(part).isPromotable || part.role === 'Promoted';
   const isChanging = ['start', 'stop', 'promote', 'demote'].includes(part.pending?.task ?? '');
   return isInRole && !isChanging && !isMigrating(part)

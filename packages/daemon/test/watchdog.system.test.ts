@@ -16,7 +16,9 @@ import { configureWatchdog } from '@holdfast/harness/watchdog.js';
 import t, { type Test } from 'tap';
 
 const TIMEOUT_MS = 3000;
-const GUARD = `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${TIMEOUT_MS / 1000}\n`;
+const guardFor = (timeoutMs: number): string =>
+  `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${timeoutMs / 1000}\n`;
+const GUARD = guardFor(TIMEOUT_MS);
 /** Tolerance for scheduling delays on a busy machine. */
 const LATE_MS = 2000;
 
@@ -54,9 +56,10 @@ async function resetAfter(t: Test, cause: (daemon: ChildProcess) => void): Promi
   return (firedAt(cluster.node('haone')) ?? 0) - since;
 }
 
+// These five daemons start at once, so no other test runs beside them.
 void t.test(
   'the watchdog fires in time after any failure of the daemon or keeper',
-  { buffered: true },
+  { buffered: false },
   async (t) => {
     const lengths = await Promise.all(FAULTS.map(({ cause }) => resetAfter(t, cause)));
     for (const [index, { why }] of FAULTS.entries()) {
@@ -75,9 +78,11 @@ void t.test(
   async (t) => {
     const names = ['haone', 'hatwo', 'hathree'];
     const cluster = clusterFor(t, { names });
-    configureWatchdog(cluster, GUARD);
+    // On a busy machine, three daemons that form a ring can keep one another from the CPU for seconds.
+    const timeoutMs = 2 * TIMEOUT_MS;
+    configureWatchdog(cluster, guardFor(timeoutMs));
     const daemons = names.map((name) => startWithWatchdog(cluster.node(name)));
-    for (const name of names) await waitUntilArmed(cluster.node(name));
+    for (const name of names) await waitUntilArmed(cluster.node(name), cluster.nodes);
     const [one, two] = daemons;
     if (one === undefined || two === undefined) throw new Error('there are three');
     cutPower(one);
@@ -87,7 +92,7 @@ void t.test(
       () => cluster.node('hathree').log(),
       (log) => pair.test(log),
     );
-    await sleep(TIMEOUT_MS);
+    await sleep(timeoutMs);
     t.equal(firedAt(cluster.node('hathree')), undefined, 'two of three nodes keep running');
     cutPower(two);
     const lostAt = Date.now();
@@ -97,7 +102,7 @@ void t.test(
       (seen) => seen !== undefined,
     );
     const tookMs = (firedAt(cluster.node('hathree')) ?? 0) - lostAt;
-    t.ok(tookMs <= RING_MS + TIMEOUT_MS + LATE_MS, `reset after ${tookMs} ms`);
+    t.ok(tookMs <= RING_MS + timeoutMs + LATE_MS, `reset after ${tookMs} ms`);
     t.match(cluster.node('hathree').log(), /watchdog-starved.*this partition has no quorum/);
   },
 );

@@ -52,11 +52,13 @@ function findDescendants(): readonly number[] {
   return [...found];
 }
 
-let timer = setTimeout(fire, timerDelayMs(timeoutMs));
+let lastChance: NodeJS.Immediate | undefined;
+/** If this process was kept from the CPU, its timer runs before it has read the feeds that arrived in time. */
+const timer = setTimeout(() => (lastChance = setImmediate(fire)), timerDelayMs(timeoutMs));
 process.stdin.on('data', (bytes: Buffer) => {
   const words = bytes.toString('latin1');
   if (words.includes(STAND_IN_FIRE)) fire();
   if (words.endsWith(STAND_IN_DISARM)) process.exit(0);
-  clearTimeout(timer);
-  timer = setTimeout(fire, timerDelayMs(timeoutMs));
+  clearImmediate(lastChance);
+  timer.refresh();
 });

@@ -8,6 +8,8 @@ import { encodeCibFile, parseXml } from '@holdfast/cib';
 import type { TestCluster } from './cluster.ts';
 import type { TestNode } from './node.ts';
 
+const KEEPER_LOG = 'var/log/holdfast/watchdog.log';
+
 /** A preloaded module that blocks the event loop forever on SIGUSR2. */
 const BLOCKED_BY_USR2 = "data:text/javascript,process.on('SIGUSR2',()=>{for(;;);})";
 
@@ -44,17 +46,25 @@ export function startWithWatchdog(
   return node.start({ command, stderr, isProcessGroup: true });
 }
 
-/** Waits until the daemon has run an agent. From then on, only a clean shutdown prevents a watchdog reset. */
-export function waitUntilArmed(node: TestNode): Promise<void> {
+/**
+ * Waits until the daemon has quorum or has started a resource. From then on, only a clean shutdown prevents a watchdog
+ * reset. A failure shows the end of the logs of all `members`.
+ */
+export function waitUntilArmed(
+  node: TestNode,
+  members: readonly TestNode[] = [node],
+): Promise<void> {
+  const ending = (each: TestNode): string =>
+    `${each.name}: ${each.log().slice(-700)}${each.read(KEEPER_LOG).slice(-500)}`;
   const marker = join(node.root, 'run/holdfast/watchdog-armed');
   return eventually(`the watchdog of ${node.name} is armed`, () => existsSync(marker), {
-    describe: () => node.log(),
+    describe: () => members.map(ending).join('\n'),
   });
 }
 
 /** Returns the time at which the simulated watchdog fired, in milliseconds since the epoch, or undefined. */
 export function firedAt(node: TestNode): number | undefined {
-  const lines = node.read('var/log/holdfast/watchdog.log').trim().split('\n');
+  const lines = node.read(KEEPER_LOG).trim().split('\n');
   for (const line of lines) {
     const { event, time } = JSON.parse(line === '' ? '{}' : line) as {
       event?: string;

@@ -8,6 +8,7 @@ import {
   acceptQueueOf,
   hasQueueMoved,
   isWildcardAddress,
+  type PortSockets,
   readPortSockets,
 } from '../sockets.ts';
 import type { CheckAnswer } from '../values/check-answer.ts';
@@ -55,10 +56,19 @@ export async function watchQueue(probe: Probe, wanted: RegExp, signal: AbortSign
       .map((address) => acceptQueueOf(table, address))
       .find(({ length }) => length > 0);
     if (own?.state === 'taken') probe.queue = 'taken';
-    else if (before && queue && hasQueueMoved(before, queue)) probe.queue = 'moving';
+    else if (before && hasProgressed(before, queue, table)) probe.queue = 'moving';
     else if (queue && probe.queue === 'unseen') probe.queue = 'stalled';
     before = queue;
   }
+}
+
+/** A server can empty a full queue long before the kernel repeats the connection attempt that it has dropped. */
+function hasProgressed(
+  before: AcceptQueue,
+  after: AcceptQueue | undefined,
+  { finalListeners }: PortSockets,
+): boolean {
+  return after === undefined ? finalListeners.length > 0 : hasQueueMoved(before, after);
 }
 
 function isOwnAddress(address: string): boolean {

@@ -1,9 +1,13 @@
 """Usage: flood.py ADDRESS PORT SECONDS RATE [DATAGRAM]
 
 Starts RATE clients a second. Each sends the hexadecimal DATAGRAM or, without one, stays connected for three seconds.
+
+A client leaves with a reset. A full queue drops an orderly close, which the kernel repeats only after a long wait, so
+clients that have left would occupy every connection that the server allows.
 """
 import resource
 import socket
+import struct
 import sys
 import time
 from collections import deque
@@ -24,6 +28,7 @@ while time.monotonic() < start + seconds:
             sender.sendto(bytes.fromhex(sys.argv[5]), server)
             continue
         connections.append(socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK))
+        connections[-1].setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
         connections[-1].connect_ex(server)
         if len(connections) > rate * HOLD_SECONDS:
             connections.popleft().close()

@@ -51,7 +51,7 @@ async function watch({ hosts, status }: Stage, fault: Fault, client: Client) {
     const fencings = (await hosts.fencings()).length - fencingsBefore;
     const problems = [
       samples.length === 0 && 'missing from the status',
-      disagreement(client.receiptTimes, samples),
+      disagreement(client.receiptTimes, samples, fault.isOutage === undefined),
       fault.isOutage === true && !states.includes('DOWN') && 'never shown as DOWN',
       fault.isOutage === false &&
         gapMs < PATIENCE_MS &&

@@ -20,9 +20,11 @@ export function longestGap(receiptTimes: readonly number[], fromMs: number, toMs
 export const isServed = (receiptTimes: readonly number[], atMs: number, forMs: number): boolean =>
   longestGap(receiptTimes, atMs - forMs, atMs) <= GAP_MS_MAX;
 
+/** With `mayBeBrief`, the service was interrupted, but perhaps between two of the client's requests. */
 export function disagreement(
   receiptTimes: readonly number[],
   samples: readonly Sample[],
+  mayBeBrief = false,
 ): string | undefined {
   let alarmAtMs = Infinity;
   for (const { atMs, state } of samples) {
@@ -31,7 +33,9 @@ export function disagreement(
     const lastMs = receiptTimes.findLast((each) => each <= atMs + GAP_MS_MAX) ?? -Infinity;
     if (state === 'serving' && atMs - lastMs > DETECTION_MS)
       return `shown as serving after ${seconds(atMs - lastMs)} without an answer`;
-    if (atMs - alarmAtMs >= RECOVERY_MS && isServed(receiptTimes, atMs, RECOVERY_MS))
+    // The status may also show an outage before the client's gap has grown long.
+    const isClientServed = isServed(receiptTimes, atMs + GAP_MS_MAX, RECOVERY_MS + GAP_MS_MAX);
+    if (atMs - alarmAtMs >= (mayBeBrief ? RECOVERY_MS : 0) && isClientServed)
       return `shown as ${state} during ${seconds(RECOVERY_MS)} of answers`;
   }
   return undefined;

@@ -18,14 +18,13 @@ async function stalledServer(t: Test) {
   await eventually('the server is frozen', () => readProcessStat(server.pid ?? 0)?.state === 'T');
   const waiting = connect(port, '127.0.0.1').on('error', () => undefined);
   await once(waiting, 'connect');
-  const done = new AbortController();
+  const probe = probeOf(new Socket(), '127.0.0.1', port);
+  const { stop } = watchQueue(probe, /moving/);
   t.teardown(() => {
-    done.abort();
+    stop();
     waiting.destroy();
     server.kill('SIGKILL');
   });
-  const probe = probeOf(new Socket(), '127.0.0.1', port);
-  watchQueue(probe, /moving/, done.signal).catch(() => undefined);
   await eventually('the queue is stalled', () => probe.queue === 'stalled');
   return { server, probe };
 }

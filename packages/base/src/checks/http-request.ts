@@ -58,7 +58,7 @@ export function sendRequest(
     headers: { Host: url.host, 'User-Agent': 'holdfast', Accept: '*/*' },
   };
   const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
-  const done = new AbortController();
+  let queue: ReturnType<typeof watchQueue> | undefined;
   return new Promise<HttpResponse | CheckAnswer>((resolve) => {
     let peer: Omit<HttpResponse, 'status' | 'message'> = {
       address,
@@ -73,7 +73,8 @@ export function sendRequest(
       .on('socket', (socket) => {
         probe = probeOf(socket, options.hostname, port);
         // The queue only explains a timeout, so the check does not depend on it.
-        watchQueue(probe, /taken/, done.signal).catch(() => undefined);
+        queue = watchQueue(probe, /taken/);
+        queue.reached.catch(() => undefined);
         socket.once('connect', () => (peer = { ...peer, address: socket.remoteAddress }));
         socket.once('keylog', () => (hasKeys = true));
         socket.once('secureConnect', () => {
@@ -97,13 +98,16 @@ export function sendRequest(
         resolve({ result: 'failed', reason: 'the connection was closed without a response' });
       });
   }).finally(() => {
-    done.abort();
+    queue?.stop();
   });
 }
 
 export function discardBody({ message }: HttpResponse): void {
-  setTimeout(() => message?.destroy(), BODY_WAIT_MS).unref();
-  message?.resume();
+  if (message === undefined) return;
+  const timer = setTimeout(() => message.destroy(), BODY_WAIT_MS).unref();
+  message.resume().once('end', () => {
+    clearTimeout(timer);
+  });
 }
 
 /** No option makes the parser accept a space in a header's name or a repeated `Content-Length`, as clients do. */

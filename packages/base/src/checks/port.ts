@@ -19,19 +19,19 @@ export async function checkPort(target: PortTarget, attempt: CheckAttempt): Prom
   const socket = connect({ host, port, signal: attempt.signal, lookup: attempt.lookup });
   const probe = probeOf(socket, host, port);
   const reaction = converse(probe, target, attempt);
-  const done = new AbortController();
-  const signal = AbortSignal.any([attempt.signal, done.signal]);
+  // Progress decides only a check without an expected text. Otherwise, it explains a timeout.
+  const queue = watchQueue(probe, expected === undefined ? /moving|taken/ : /taken/);
   try {
-    if (isConnectionEnough) return await reaction;
-    // Progress decides only a check without an expected text. Otherwise, it explains a timeout.
-    const watch = watchQueue(probe, expected === undefined ? /moving|taken/ : /taken/, signal).then(
-      () => (expected === undefined ? PASSED : reaction),
-    );
+    if (isConnectionEnough) {
+      queue.stop();
+      return await reaction;
+    }
+    const watch = queue.reached.then(() => (expected === undefined ? PASSED : reaction));
     const answer = await Promise.race([
       watch,
-      reaction.catch((cause: unknown) => {
-        if (!mayBeFull(cause)) throw cause;
-        return watch;
+      reaction.catch(async (cause: unknown) => {
+        if (mayBeFull(cause) && !attempt.signal.aborted) await once(attempt.signal, 'abort');
+        throw cause;
       }),
     ]);
     return (attempt.signal.aborted ? timeoutAnswer(probe, target, attempt) : undefined) ?? answer;
@@ -39,7 +39,7 @@ export async function checkPort(target: PortTarget, attempt: CheckAttempt): Prom
     const timeout = attempt.signal.aborted ? timeoutAnswer(probe, target, attempt) : undefined;
     return timeout ?? answerToError(cause, attempt);
   } finally {
-    done.abort();
+    queue.stop();
     socket.destroy();
   }
 }

@@ -1,7 +1,6 @@
 /** Follows the connection of a check through the accept queue of a server on this host. */
 import { isIP, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoopbackHost } from '../connections.ts';
 import {
   type AcceptQueue,
@@ -42,11 +41,35 @@ export function overloadAnswer(within: string): CheckAnswer {
   return inconclusive(`the server is working, but did not reach a new connection ${within}`);
 }
 
-/** Updates `probe.queue` until it has a wanted state. */
-export async function watchQueue(probe: Probe, wanted: RegExp, signal: AbortSignal): Promise<void> {
+/**
+ * Updates `probe.queue` until it has a wanted state. After `stop`, `reached` may never settle. An abort signal would
+ * create two errors for every check that passes, which is a quarter of its CPU time.
+ */
+export function watchQueue(
+  probe: Probe,
+  wanted: RegExp,
+): { readonly reached: Promise<void>; readonly stop: () => void } {
+  let timer: NodeJS.Timeout | undefined;
+  let isStopped = false;
+  const pause = (ms: number): Promise<void> =>
+    new Promise((resolve) => {
+      if (!isStopped) timer = setTimeout(resolve, ms);
+    });
+  const stop = (): void => {
+    isStopped = true;
+    clearTimeout(timer);
+  };
+  return { reached: sampleQueue(probe, wanted, pause), stop };
+}
+
+async function sampleQueue(
+  probe: Probe,
+  wanted: RegExp,
+  pause: (ms: number) => Promise<void>,
+): Promise<void> {
   let before: AcceptQueue | undefined;
   for (let ms = FIRST_SAMPLE_MS; !wanted.test(probe.queue); ms = Math.min(2 * ms, SAMPLE_MS_MAX)) {
-    await sleep(ms, undefined, { signal });
+    await pause(ms);
     const { socket, port, isConnected } = probe;
     const addresses = probe.addresses.slice(isConnected ? -1 : 0).filter(isOwnAddress);
     if (addresses.length === 0) continue;

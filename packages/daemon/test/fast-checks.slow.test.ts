@@ -36,8 +36,7 @@ void t.test('only a confirmed failure moves the address', (t) => {
   const rows = {
     'a slow answer within the limit': { ms: 450 },
     'no result': UNKNOWN,
-    'a timer that fires late': { ...FROZEN, lateMs: 300 },
-    'a daemon that was busy': { ...FROZEN, busyMs: 300 },
+    'a daemon that was paused': { ...FROZEN, pauseMs: 300 },
   };
   for (const [name, fault] of Object.entries(rows))
     t.equal(moveMs(new HotPair(), fault, 3000), Infinity, name);

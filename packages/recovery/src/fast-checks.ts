@@ -29,8 +29,8 @@ export type FastCheckInput =
       readonly attempt: number;
       readonly answer: CheckAnswer;
       readonly tookMs: number;
-      /** The part of `tookMs` in which the daemon was occupied with other work. */
-      readonly busyMs: number;
+      /** The longest time during the attempt in which the daemon could not have read a response. */
+      readonly pauseMs: number;
     };
 
 export type FastCheckEffect =
@@ -169,13 +169,13 @@ function nextAttempt(
 function takeAnswer(
   watched: Watched,
   series: Series,
-  { answer, tookMs, busyMs }: FastCheckInput & { kind: 'answer' },
+  { answer, tookMs, pauseMs }: FastCheckInput & { kind: 'answer' },
   now: number,
 ): boolean {
   if (answer.result !== 'passed' || tookMs > limitOf(watched)) watched.alarms.strainedAt = now;
   const isTimeout = tookMs > series.timeoutMs - CONFIRM_MS;
   // A daemon that was busy or paused has not given the service its time.
-  const isLate = isTimeout && tookMs - series.timeoutMs + busyMs > series.timeoutMs / 2;
+  const isLate = isTimeout && pauseMs > series.timeoutMs / 2;
   if (answer.result === 'passed') takePass(series, now);
   else if (answer.result === 'failed' && !isLate)
     return takeFailure(series, { since: now - tookMs, isTimeout }, patienceOf(watched), now);

@@ -13,6 +13,9 @@ type Drivers = {
   readonly setAttribute: (name: string, value: string | null) => void;
 };
 
+/** While an attempt waits, a timer with this interval shows whether the daemon itself keeps running. */
+const BEAT_MS = 25;
+
 export class FastCheckDriver {
   readonly #drivers: Drivers;
   readonly #state = newFastChecks();
@@ -40,9 +43,16 @@ export class FastCheckDriver {
     service,
     timeoutMs,
   }: FastCheckEffect & { kind: 'check' }): Promise<void> {
-    const before = performance.eventLoopUtilization();
+    const startedAt = monotonicNow();
+    let [beatAt, pauseMs] = [startedAt, 0];
+    const beat = (): void => {
+      const now = monotonicNow();
+      [beatAt, pauseMs] = [now, Math.max(pauseMs, now - beatAt)];
+    };
+    const timer = setInterval(beat, BEAT_MS).unref();
     const answer = await runServiceCheck(service.target, timeoutMs, service.client);
-    const { active: busyMs, idle } = performance.eventLoopUtilization(before);
-    this.take({ kind: 'answer', attempt, answer, tookMs: busyMs + idle, busyMs });
+    clearInterval(timer);
+    beat();
+    this.take({ kind: 'answer', attempt, answer, tookMs: beatAt - startedAt, pauseMs });
   }
 }

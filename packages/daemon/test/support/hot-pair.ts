@@ -16,9 +16,8 @@ import { ADDRESS } from './served-pair.ts';
 export type Behavior = {
   readonly answer?: CheckAnswer;
   readonly ms?: number;
-  /** How late the daemon's timer fires, and how long the daemon is busy. */
-  readonly lateMs?: number;
-  readonly busyMs?: number;
+  /** How long the daemon itself is paused. */
+  readonly pauseMs?: number;
 };
 
 const STEP_MS = 50;
@@ -87,9 +86,9 @@ export class HotPair {
         } else later(effect.delayMs, () => check(effect));
     };
     const check = ({ attempt, timeoutMs }: { attempt: number; timeoutMs: number }): void => {
-      const { answer: given = PASSED, ms = 0, lateMs = 0, busyMs = 0 } = this.behave(node);
-      const [answer, tookMs] = ms < timeoutMs ? [given, ms] : [NO_RESPONSE, timeoutMs + lateMs];
-      const end = (): void => take({ kind: 'answer', attempt, answer, tookMs, busyMs });
+      const { answer: given = PASSED, ms = 0, pauseMs = 0 } = this.behave(node);
+      const [answer, tookMs] = ms < timeoutMs ? [given, ms] : [NO_RESPONSE, timeoutMs];
+      const end = (): void => take({ kind: 'answer', attempt, answer, tookMs, pauseMs });
       if (tookMs === 0) end();
       else later(tookMs, end);
     };

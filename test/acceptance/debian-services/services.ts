@@ -68,7 +68,7 @@ const UNBOUND: Service = {
       local-data: 'shop.example A 192.0.2.7'" >/etc/unbound/unbound.conf.d/shop.conf`,
   check: 'dns://10.78.0.101/shop.example',
   ...repeatable(
-    `dig +short +time=1 +tries=20 @$address $id.shop.example | grep -x 192.0.2.7 | sed "s/^/$id /"`,
+    `dig +short +time=3 +tries=7 @$address $id.shop.example | grep -x 192.0.2.7 | sed "s/^/$id /"`,
   ),
 };
 

@@ -31,6 +31,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/debian-services/accept-main.js',
         'eight Debian services through an overload, a move, a freeze and a power cut, judged by their clients',
       ],
+      'hot-standby': [
+        'test/dist-test/acceptance/served/hot-main.js',
+        'a hot standby under a lasting load, with packet loss, and its idle CPU time',
+      ],
       rpm: [
         'test/dist-test/acceptance/packages/rpm-accept-main.js',
         'the RPMs with rpm, dnf, zypper and rpmlint',

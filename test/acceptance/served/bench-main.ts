@@ -13,16 +13,18 @@ import {
 import { Client } from './client.ts';
 import { withRehearsedPair } from './pair.ts';
 import { rolesOf } from './roles.ts';
-import { ADDRESS, ERRORING_FILE } from './setup/application.ts';
-import { NGINX } from './setup/nginx.ts';
+import { ADDRESS, type Application, ERRORING_FILE } from './setup/application.ts';
+import { HOT_NGINX, NGINX } from './setup/nginx.ts';
 import { installApplication } from './setup/steps.ts';
 import { lengthOf } from './verdict.ts';
 
-const ROUNDS = 5;
-const REQUEST_INTERVAL_MS = 25;
+const ROUNDS = 8;
+const REQUEST_INTERVAL_MS = 10;
 const ADVERTISEMENT_INTERVAL_MS = 1000;
 /** Holdfast tests its probes after a boot, and avoids a node whose link has just come up. */
 const REST_MS = 40_000;
+/** A hot standby only has to publish its links and checks. */
+const HOT_REST_MS = 5000;
 const STEADY_MS = 2000;
 
 const FAULTS = {
@@ -34,8 +36,8 @@ const FAULTS = {
 };
 type FaultName = keyof typeof FAULTS;
 
-/** nginx runs on both hosts, as is usual with keepalived. All timers have their defaults. */
-const KEEPALIVED_CONF = `vrrp_script health {
+/** nginx runs on both hosts, as is usual with keepalived. All other timers have their defaults. */
+const keepalivedConf = (settings: string): string => `vrrp_script health {
   script "/usr/bin/curl -fs http://127.0.0.1:8080/health"
   user nobody nogroup
 }
@@ -43,7 +45,7 @@ vrrp_instance shop {
   track_script {
     health
   }
-  interface eth1
+  interface eth1${settings}
   virtual_router_id 79
   virtual_ipaddress {
     ${ADDRESS}/24
@@ -51,29 +53,42 @@ vrrp_instance shop {
 }
 `;
 
-const USAGE = `npm run bench -- keepalived [--check] [--row NAME]… [--rounds N]
+const USAGE = `npm run bench -- keepalived [--check] [--row NAME]… [--rounds N] [--ordinary]
 
   --check     ${CHECK_HELP}
   --row NAME  measure only this fault of the active node: ${Object.keys(FAULTS).join(', ')}
   --rounds N  the number of rounds; the median is reported (default: ${ROUNDS})
+  --ordinary  measure only a service that is not a hot standby, and compare nothing
 `;
 
-const PRODUCTS = {
-  Holdfast: (act: (hosts: SystemdHosts) => Promise<void>) =>
-    withRehearsedPair(NGINX, (hosts) =>
+type Product = (act: (hosts: SystemdHosts) => Promise<void>) => Promise<void>;
+
+const holdfastWith =
+  (application: Application, restMs: number): Product =>
+  (act) =>
+    withRehearsedPair(application, (hosts) =>
       untilPairOnline(hosts)
-        .then(() => sleep(REST_MS, hosts))
+        .then(() => sleep(restMs, hosts))
         .then(act),
-    ),
-  keepalived: (act: (hosts: SystemdHosts) => Promise<void>) =>
+    );
+
+const keepalivedWith =
+  (settings: string): Product =>
+  (act) =>
     withHosts({ hasClientNetwork: true, isInstalled: false }, async (hosts) => {
       await installApplication(hosts, { ...NGINX, packages: ['nginx', 'keepalived'] });
       await hosts.each(async (host) => {
-        await host.write('/etc/keepalived/keepalived.conf', KEEPALIVED_CONF);
+        await host.write('/etc/keepalived/keepalived.conf', keepalivedConf(settings));
         await host.must('systemctl start nginx keepalived');
       });
       await act(hosts);
-    }),
+    });
+
+const PRODUCTS = {
+  'hot standby': holdfastWith(HOT_NGINX, HOT_REST_MS),
+  'ordinary service': holdfastWith(NGINX, REST_MS),
+  keepalived: keepalivedWith(''),
+  'keepalived, advert_int 0.1': keepalivedWith('\n  version 3\n  advert_int 0.1'),
 };
 
 /** Returns the median outage in seconds. The faults are spread evenly over keepalived's advertisement interval. */
@@ -98,11 +113,16 @@ async function measure(
       process.stderr.write(`  ${fault}, ${product}: ${seconds.toFixed(2)} s\n`);
       outages.push(seconds);
     });
-  return median(outages);
+  const [middle, worst] = [median(outages), Math.max(...outages)];
+  process.stdout.write(
+    `${fault}, ${product}: ${middle.toFixed(2)} s, at worst ${worst.toFixed(2)} s\n`,
+  );
+  return middle;
 }
 
 const OPTIONS = {
   '--check': 'flag',
+  '--ordinary': 'flag',
   '--row': { oneOf: Object.keys(FAULTS) },
   '--rounds': { from: 1, to: 100 },
 } as const;
@@ -115,16 +135,20 @@ await runTool(USAGE, OPTIONS, async (options) => {
   }
   const chosen = options.has('--row') ? options.texts('--row') : Object.keys(FAULTS);
   const rounds = options.number('--rounds') ?? ROUNDS;
+  if (options.has('--ordinary')) {
+    for (const fault of chosen as readonly FaultName[])
+      await measure('ordinary service', fault, rounds);
+    return true;
+  }
   const check = { recorded: recordedRatios('keepalived'), isCheck: options.has('--check') };
   const { isPassed } = await runBenchmark(check, async (faults: readonly string[] = chosen) => {
     const ratios: Record<string, number> = {};
     for (const fault of faults as readonly FaultName[]) {
-      const ours = await measure('Holdfast', fault, rounds);
-      const theirs = await measure('keepalived', fault, rounds);
-      ratios[fault] = ours / theirs;
-      process.stdout.write(
-        `${fault}: Holdfast ${ours.toFixed(2)} s, keepalived ${theirs.toFixed(2)} s, ratio ${(ours / theirs).toFixed(2)}\n`,
-      );
+      const ours = await measure('hot standby', fault, rounds);
+      if (process.env.OURS) continue;
+      await measure('keepalived, advert_int 0.1', fault, rounds);
+      ratios[fault] = ours / (await measure('keepalived', fault, rounds));
+      process.stdout.write(`${fault}: ratio to keepalived's default ${ratios[fault].toFixed(2)}\n`);
     }
     return { ratios };
   });

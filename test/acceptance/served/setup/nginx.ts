@@ -44,3 +44,23 @@ commit
 `,
     ),
 };
+
+export const HOT_NAME = 'site';
+
+export const HOT_NGINX: Application = {
+  ...NGINX,
+  key: 'hot-nginx',
+  configure: async (host) => (
+    await host.must(
+      'crm --wait configure',
+      `primitive address ocf:holdfast:address params ip=${ADDRESS} op monitor interval=10s
+primitive web systemd:nginx meta service-check=http://127.0.0.1:8080/health op monitor interval=10s
+clone site web meta hot-standby=true
+colocation with inf: address site
+commit
+`,
+    ),
+    await host.until('sleep 2; crm status', /Failover: ready/),
+    'crm cluster rehearse'
+  ),
+};

@@ -1,14 +1,6 @@
 /** Adds an IP address to an interface and announces it to the other hosts on the network. */
 import { isIPv6 } from 'node:net';
-import {
-  describeFailedCommand,
-  failed,
-  notRunning,
-  OCF,
-  type Outcome,
-  success,
-  withWarnings,
-} from '@holdfast/agent';
+import { failed, notRunning, OCF, type Outcome, success, withWarnings } from '@holdfast/agent';
 import { announce, inUse, isAnnouncementDue } from './announcements.ts';
 import { type HandoverContext, isHandedOver, publishRelease, withdrawRelease } from './handover.ts';
 import {
@@ -19,7 +11,9 @@ import {
   hostPrefix,
   readHostNetwork,
 } from './host-addresses.ts';
+import { removeAddress, setAddress } from './ip-commands.ts';
 import { hasLink, waitForLink } from './link.ts';
+import { forgetLoan, isContested, readLoan } from './loan.ts';
 import { checkForConflict, type ConflictCheck, needsConflictCheck } from './neighbours.ts';
 import { type AddressPlace, copiesOfResource, findNodeClaim } from './ownership.ts';
 import {
@@ -59,10 +53,12 @@ const CHECK_AGE_MS_MAX = 120_000;
 
 /**
  * Finds the resource's address on this node. If a record exists, the address is known not to be a node's own address,
- * so monitors skip that check.
+ * so monitors skip that check. A loan is not the resource until a start has adopted it.
  */
 async function findResource(context: Context, settings: AddressSettings): Promise<Found> {
   const network = await readHostNetwork(context);
+  if ((await readLoan(context))?.ip === settings.ip)
+    return { network, record: undefined, copies: [] };
   const stored = await readRecord(context, settings.ip);
   const record = stored && { ...stored, nic: currentInterfaceName(network, stored) };
   const copies = copiesOfResource(network, settings, record?.nic);
@@ -93,7 +89,8 @@ async function findSettingsError(
 export async function startAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
   const { ip } = settings;
   const [isTakeover, network] = await Promise.all([
-    needsConflictCheck(ip, settings.conflictMs) && isHandedOver(context, ip),
+    isContested(context) ||
+      (needsConflictCheck(ip, settings.conflictMs) && isHandedOver(context, ip)),
     readHostNetwork(context),
   ]);
   const copies = copiesOfResource(network, settings, undefined);
@@ -116,7 +113,9 @@ export async function startAddress(context: Context, settings: AddressSettings):
   if (settings.watchesLink && !(await waitForLink(context, nic)))
     return failed(`${nic} has no link`);
 
-  return addAddress(context, { ...settings, nic, isTakeover }, network, present);
+  const outcome = await addAddress(context, { ...settings, nic, isTakeover }, network, present);
+  if (outcome.code === OCF.ok) await forgetLoan(context, ip);
+  return outcome;
 }
 
 async function addAddress(
@@ -135,7 +134,7 @@ async function addAddress(
   if (check.kind === 'conflict' && !isUsable) return failed(inUse(ip, check.host));
   const prefix = isUsable ? present.prefix : (settings.prefix ?? hostPrefix(ip));
   const fault =
-    (await setAddress(context, settings, { nic, prefix })) ??
+    (await setAddress(context, settings, { nic, prefix }, isContested(context))) ??
     (isIPv6(ip) ? await waitUntilUnique(context, ip, nic) : undefined);
   if (fault === undefined)
     return withWarnings(success, await announce(context, network, { ip, nic }, check));
@@ -219,7 +218,12 @@ async function monitorMissing(
   // The check for a duplicate needs the link.
   if (!(await hasLink(context, nic))) return reportDeadLink(settings, nic);
   context.log('warning', `${missing}; adding it to ${nic} again`);
-  return addAddress(context, { ...settings, nic, isTakeover: false }, network, undefined);
+  return addAddress(
+    context,
+    { ...settings, nic, isTakeover: isContested(context) },
+    network,
+    undefined,
+  );
 }
 
 function reportDeadLink({ watchesLink }: AddressSettings, nic: string): Outcome {
@@ -239,22 +243,21 @@ async function maintainAddress(
   if (!(await hasLink(context, nic))) return reportDeadLink(settings, nic);
   if (isIPv6(ip) && present.isDeprecated === isSource) await setAddress(context, settings, present);
   if (!(await isAnnouncementDue(context, settings, record))) return success;
-  const check = await checkForConflict(context, network, { ip, nic }, conflictMs);
+  const found: ConflictCheck = isContested(context)
+    ? { kind: 'deferred' }
+    : await checkForConflict(context, network, { ip, nic }, conflictMs);
+  const check: ConflictCheck = mayBeLoan(context, found, record) ? { kind: 'deferred' } : found;
   return withWarnings(success, await announce(context, network, { ip, nic }, check));
 }
 
-async function setAddress(
-  { run }: Context,
-  { ip, isSource }: AddressSettings,
-  { nic, prefix }: Pick<HostAddress, 'nic' | 'prefix'>,
-): Promise<string | undefined> {
-  // The kernel does not choose a deprecated address as a source. Otherwise, outgoing connections could use this
-  // address and would break when it moves.
-  const lifetime = isIPv6(ip) && !isSource ? ['preferred_lft', '0'] : [];
-  const ran = await run(['ip', 'address', 'replace', `${ip}/${prefix}`, 'dev', nic, ...lifetime]);
-  return ran.code === 0
-    ? undefined
-    : `could not add ${ip} to ${nic}: ${describeFailedCommand(ran)}`;
+/** A node that was frozen may not know yet that its address is borrowed, so the next monitor must confirm a conflict. */
+function mayBeLoan(
+  { meta }: Context,
+  { kind }: ConflictCheck,
+  record: AddressRecord | undefined,
+): boolean {
+  const isFirst = record?.isCheckDeferred !== true && record?.warnings.length === 0;
+  return kind === 'conflict' && meta['loan'] !== undefined && isFirst;
 }
 
 async function waitUntilUnique(
@@ -273,17 +276,4 @@ async function waitUntilUnique(
       return `duplicate address detection for ${ip} did not finish; check the link on ${nic}`;
     await context.sleep(TENTATIVE_POLL_MS);
   }
-}
-
-async function removeAddress(
-  { run, files }: Context,
-  { ip, nic, prefix, peer }: Pick<HostAddress, 'ip' | 'nic' | 'prefix' | 'peer'>,
-): Promise<string | undefined> {
-  // Without `promote_secondaries`, removing the primary address also removes the other addresses in the subnet.
-  const setting = `/proc/sys/net/ipv4/conf/${nic}/promote_secondaries`;
-  if (!isIPv6(ip) && prefix < 32 && (await files.read(setting))?.trim() !== '1')
-    await run(['sh', '-c', 'echo 1 > "$0"', setting]);
-  const address = peer === undefined ? [`${ip}/${prefix}`] : [ip, 'peer', `${peer}/${prefix}`];
-  const removed = await run(['ip', 'address', 'delete', ...address, 'dev', nic]);
-  return removed.code === 0 ? undefined : describeFailedCommand(removed);
 }

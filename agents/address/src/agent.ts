@@ -10,6 +10,7 @@ import {
   type Outcome,
   success,
 } from '@holdfast/agent';
+import { ownValue } from '@holdfast/base';
 import { canonicalAddress } from '@holdfast/base/addresses';
 import {
   type AddressSettings,
@@ -18,6 +19,8 @@ import {
   stopAddress,
   validateAddress,
 } from './address.ts';
+import { LOAN_ACTIONS } from './loan.ts';
+import { inTurn } from './turns.ts';
 
 const PARAMETERS = {
   ip: {
@@ -89,16 +92,19 @@ export const agent = defineAgent({
     'Adds an IP address to an interface of the node that runs the resource. The agent first checks that no other host uses the address. It then announces the address, and announces it again after a network outage. If another program removes the address, the monitor adds it again.',
   parameters: PARAMETERS,
   actions: {
-    start: { timeout: '20s', run: (context) => withAddress(context, startAddress) },
+    start: {
+      timeout: '20s',
+      run: (context) => inTurn(context, () => withAddress(context, startAddress)),
+    },
     stop: {
       timeout: '20s',
       ignoresInvalidParameters: true,
-      run: (context) => withAddress(context, stopAddress),
+      run: (context) => inTurn(context, () => withAddress(context, stopAddress)),
     },
     monitor: {
       timeout: '20s',
       interval: '10s',
-      run: (context) => withAddress(context, monitorAddress),
+      run: monitor,
     },
     // The next monitor uses the new values.
     'reload-agent': { timeout: '5s', run: () => success },
@@ -121,6 +127,15 @@ export const agent = defineAgent({
     },
   },
 });
+
+function monitor(context: Asked): Promise<Outcome> | Outcome {
+  const action = context.meta['loan_action'];
+  const run = (): Promise<Outcome> | Outcome =>
+    withAddress(context, ownValue(LOAN_ACTIONS, action ?? '') ?? monitorAddress);
+  // A query changes nothing, and a recurring monitor runs only while there is no loan.
+  const isIndependent = action === undefined ? !context.isProbe : action === 'query';
+  return isIndependent ? run() : inTurn(context, run);
+}
 
 function withAddress(
   context: Asked,

@@ -1,7 +1,7 @@
 /** Detects duplicate addresses and announces addresses with ARP and IPv6 neighbor advertisements. */
 import { isIPv6 } from 'node:net';
 import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfast/agent';
-import { NEIGHBOR_SCRIPT } from '@holdfast/base';
+import { NEIGHBOR_SCRIPT, neighborQueryScript } from '@holdfast/base';
 import { findInterface, type HostNetwork } from './host-addresses.ts';
 
 export type ConflictCheck =
@@ -50,6 +50,8 @@ for (1 .. $count) {
   select(undef, undef, undef, $ms / 1000 / $count) if $_ < $count;
 }`;
 
+const QUERY = neighborQueryScript(50);
+
 const PROBES = 2;
 const ANNOUNCEMENTS = 3;
 const ANNOUNCE_MS = 30;
@@ -71,12 +73,35 @@ export async function checkForConflict(
     return { kind: 'none' };
   // Linux answers ARP requests on every interface, so a reply may come from this node.
   const local = network.interfaces.map(({ hardwareAddress }) => hardwareAddress);
-  const ran = await runScript(context, network, place, [PROBE, PROBES, forMs, ...local]);
+  const ran = await runPerl(context, network, place.nic, [
+    PROBE,
+    place.ip,
+    PROBES,
+    forMs,
+    ...local,
+  ]);
   if (ran.code === CONFLICT)
     return { kind: 'conflict', host: `the host with MAC address ${ran.stdout.trim()}` };
   return ran.code === 0
     ? { kind: 'none' }
     : { kind: 'unknown', reason: describeFailedCommand(ran) };
+}
+
+/** Returns true if three requests for the address have been sent, and no other host has responded. */
+export async function isUnanswered(
+  context: TimedAgentContext,
+  network: HostNetwork,
+  { ip, nic }: NeighbourPlace,
+): Promise<boolean> {
+  const own = network.addresses.filter(
+    (each) => each.nic === nic && each.ip !== ip && isIPv6(each.ip) && !each.isTentative,
+  );
+  const source = isIPv6(ip)
+    ? (own.find((each) => each.ip.startsWith('fe80:')) ?? own[0])?.ip
+    : '0.0.0.0';
+  if (source === undefined || !hasNeighbours(network, { ip, nic })) return false;
+  const ran = await runPerl(context, network, nic, [QUERY, nic, source, ip]);
+  return ran.code === 0 && ran.stdout === '';
 }
 
 /**
@@ -92,7 +117,7 @@ export async function announceAddress(
 ): Promise<string | undefined> {
   if (!hasNeighbours(network, place)) return undefined;
   const count = check.kind === 'deferred' ? 1 : ANNOUNCEMENTS;
-  const ran = await runScript(context, network, place, [ANNOUNCE, count, ANNOUNCE_MS]);
+  const ran = await runPerl(context, network, place.nic, [ANNOUNCE, place.ip, count, ANNOUNCE_MS]);
   return ran.code === 0 ? undefined : describeFailedCommand(ran);
 }
 
@@ -101,12 +126,12 @@ function hasNeighbours(network: HostNetwork, { nic }: NeighbourPlace): boolean {
 }
 
 /** /sys/class/net is not used, because it can show the interfaces of another network namespace. */
-function runScript(
+function runPerl(
   { run }: TimedAgentContext,
   network: HostNetwork,
-  { ip, nic }: NeighbourPlace,
+  nic: string,
   [script, ...values]: readonly [string, ...(number | string)[]],
 ): Promise<Ran> {
   const { index = 0, hardwareAddress = '' } = findInterface(network, nic) ?? {};
-  return run(['perl', '-e', script, String(index), hardwareAddress, ip, ...values.map(String)]);
+  return run(['perl', '-e', script, String(index), hardwareAddress, ...values.map(String)]);
 }

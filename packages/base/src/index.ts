@@ -125,7 +125,7 @@ export {
 export { appendItem } from './data/short-list.ts';
 export { listOf, plural } from './text/name-list.ts';
 export { DIRECT_IO_COMMAND } from './text/direct-io.ts';
-export { NEIGHBOR_SCRIPT } from './text/neighbor-script.ts';
+export { NEIGHBOR_SCRIPT, neighborQueryScript } from './text/neighbor-script.ts';
 export { didYouMean, nearestWord } from './text/nearest-word.ts';
 export { parseJsonText } from './text/json-text.ts';
 export { findUndecodedText, INVALID_BYTES, NUL_BYTES } from './text/undecoded.ts';
@@ -254,3 +254,4 @@ export {
 } from './network/losses.ts';
 export { COMMON_TASKS_HELP } from './text/common-tasks.ts';
 export { bracketIpv6 } from './text/bracket-ipv6.ts';
+export { LOAN_RECORD_KIND, type LoanAction, type LoanRecord } from './values/address-loan.ts';

@@ -113,6 +113,10 @@ export const LOG_EVENTS = {
     'will-not-die': 'The process of an operation was killed but has not exited.',
     'client-link':
       'The interface of a floating address has lost or regained its link or its gateway, or cannot be watched.',
+    'address-borrowed':
+      'This node has added the address of a hot standby, because its owner is silent and does not serve.',
+    'loan-ended': 'A borrowed address has been started on this node, or is removed from it.',
+    'loan-failed': 'The address of a hot standby could not be borrowed, or not be removed again.',
     'service-check':
       'The service check of a resource has failed, or has not passed since its start.',
     'process-exited': 'A process of a resource has exited, so its monitor is run early.',

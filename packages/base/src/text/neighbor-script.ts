@@ -40,3 +40,45 @@ sub receive {
   0
 }
 `;
+
+/**
+ * Returns a script that sends up to three requests to each target. Its further arguments are the interface's name, the
+ * source address and the targets. Each target is an address, followed by the MAC addresses that may respond for it;
+ * without any, all may. The script prints the address and the MAC address of each target that has responded.
+ *
+ * Announcements and requests do not count, because they also cross a link that works in only one direction. The
+ * requests are not looped back, so the interface does not respond for an address that it has itself.
+ */
+export function neighborQueryScript(intervalMs: number): string {
+  return `${NEIGHBOR_SCRIPT}
+my ($nic, $ip, @targets) = @ARGV;
+my ($source, $is_ipv6) = (packed($ip), scalar($ip =~ /:/));
+my %open = map { my ($target, @macs) = split /,/; packed($target) => [$target, @macs] } @targets;
+if ($is_ipv6) { ipv6_socket($source); setsockopt(S, 1, 25, $nic) && setsockopt(S, 41, 19, pack 'i', 0) or die "$!\\n" } else { link_socket() }
+sub request {
+  return transmit(arp(1, $source, $_[0])) unless $is_ipv6;
+  my $group = substr(packed('ff02::1:ff00:0'), 0, 13) . substr $_[0], 13;
+  transmit(pack('CCnN', 135, 0, 0, 0) . $_[0] . "\\1\\1" . $own, ipv6_place($group));
+}
+sub response {
+  if (!$is_ipv6) {
+    my ($kind, $sender, $target, $to) = unpack 'x20 n a6 a4 x6 a4', pack 'a42', $_[0];
+    return $kind == 2 && $to eq $source ? ($target, $sender) : ();
+  }
+  my ($kind, $flags, $target, $options) = unpack 'C x3 C x3 a16 a*', $_[0] . "\\0" x 24;
+  my ($sender) = $options =~ /^(?:.{8})*?\\x02\\x01(.{6})/s;
+  $kind == 136 && $flags & 0x40 ? ($target, $sender) : ()
+}
+for (1 .. 3) {
+  request($_) for keys %open;
+  last if receive(${intervalMs / 1000}, sub {
+    my ($target, $sender) = response($_[0]) or return 0;
+    my ($name, @macs) = @{$open{$target} or return 0};
+    $sender = mac_text($sender);
+    return 0 if @macs && !grep { $_ eq $sender } @macs;
+    print "$name $sender\\n";
+    delete $open{$target};
+    !%open
+  });
+}`;
+}

@@ -3,6 +3,7 @@
 import { fail, formatProgramHelp, note, ok, type Result } from '@holdfast/base';
 import { reduceMemoryUse } from '@holdfast/base/idle-collection';
 import { installedVersion } from '@holdfast/base/installation';
+import { isConfinedNode } from '@holdfast/base/confinement';
 import { allowSlowConnections } from '@holdfast/base/connections';
 import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
@@ -236,6 +237,7 @@ function openWorld(
     sbd,
     bootId: nodeBootId(paths.run),
     canMissPauses: canMissPauses(paths.root),
+    canBorrowAddresses: !isConfinedNode(paths.root),
   });
   life.log.maskQuotationsOf(() => node.controller.store.root);
   const world: NodeDriver = new NodeDriver({

@@ -146,6 +146,7 @@ export const FINDING_CODES = {
   'member-offline': attention('A node is offline.', FAILURE, NO_SETUP, { label: 'offline node' }),
   'member-unclean': attention('A node must be fenced, and is still online.', FAILURE, NO_SETUP),
   'member-silent': attention('No link reaches a member.', { label: 'silent node' }),
+  'address-borrowed': attention('The address of a hot standby is served by a node that has borrowed it, until its silent owner returns or is fenced.', DOUBTFUL, NO_SETUP),
   'member-standby': attention('A node is in standby.', ACCEPTABLE, NO_SETUP, { label: 'standby node' }),
   'standby-on-fail': attention('A node is in standby because an operation with `on-fail=standby` has failed.', NO_SETUP, { label: 'standby node' }),
   'maintenance-mode': attention('The cluster or a node is in maintenance mode.', UNWATCHED, NO_SETUP),

@@ -5,6 +5,7 @@ import { fencerDeadline } from '@holdfast/fencer';
 import { powerMonitorDeadline } from '@holdfast/power-monitor';
 import { qdeviceClientDeadline } from '@holdfast/qdevice';
 import { quorumDeadline } from '@holdfast/quorum';
+import { borrowingDeadline } from './borrowing/connection.ts';
 import type { NodeMachine } from './state.ts';
 
 /**
@@ -18,6 +19,7 @@ export function nodeDeadline(state: NodeMachine): Instant | undefined {
     quorumDeadline(state.quorum),
     state.qdevice && qdeviceClientDeadline(state.qdevice),
     controllerDeadline(state.controller),
+    borrowingDeadline(state),
   );
   if (trust.kind === 'void') return deciding;
   return earliestInstant(

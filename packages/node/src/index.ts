@@ -26,3 +26,5 @@ export {
   type WatchdogDrillResult,
 } from './watchdog-drills.ts';
 export { voteOrder } from './vote-order.ts';
+export { type AddressLoan, readNodeLoans } from './borrowing/connection.ts';
+export type { LoanAddress, LoanResult, LoanTask } from './borrowing/protocol.ts';

@@ -5,12 +5,14 @@
  */
 import type { Instant } from '@holdfast/base';
 import { isPowerQueryCall } from '@holdfast/power-monitor';
+import { toBorrowing, updateBorrowing } from './borrowing/connection.ts';
 import { pairUpdates } from './neighbor.ts';
 import { delayUpdates, powerMonitorUpdates } from './power.ts';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { hasQdeviceVoteEnded } from './quorum-device.ts';
 import { controllerInputFor } from './ring-events.ts';
 import { ringTimesAfterReload } from './ring-times.ts';
+import { onSilenceEvent, updatePeerWatch } from './silences.ts';
 import type { NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
 import { recordPeerFencing } from './vote-order.ts';
@@ -73,7 +75,8 @@ function route(state: NodeMachine, input: NodeInput, now: Instant, effects: Node
     case 'heard':
     case 'paused':
     case 'neighbor-result':
-      toPowerMonitor(state, input, now, effects);
+    case 'loan-result':
+      onObservation(state, input, now, effects);
       break;
     case 'quorum-ask':
       askQuorum(state, input, now, effects);
@@ -118,6 +121,24 @@ function onRingEvent(
   if (next !== undefined) toController(state, next, now, effects);
 }
 
+function onObservation(
+  state: NodeMachine,
+  input: Extract<
+    NodeInput,
+    { kind: 'silent' | 'heard' | 'paused' | 'neighbor-result' | 'loan-result' }
+  >,
+  now: Instant,
+  effects: NodeEffect[],
+): void {
+  if (input.kind === 'loan-result') toBorrowing(state, input, now, effects);
+  else if (
+    input.kind === 'paused' ||
+    input.kind === 'neighbor-result' ||
+    onSilenceEvent(state, input, now, effects)
+  )
+    toPowerMonitor(state, input, now, effects);
+}
+
 /** The controller receives these facts in `exchangeResumeFacts`. */
 function onHostFact(
   state: NodeMachine,
@@ -142,6 +163,10 @@ function afterInput(state: NodeMachine, now: Instant, effects: NodeEffect[]): vo
   updateFencerCluster(state, now, effects);
   for (const input of powerMonitorUpdates(state)) toPowerMonitor(state, input, now, effects);
   for (const input of pairUpdates(state)) toPowerMonitor(state, input, now, effects);
+  const report = updateBorrowing(state, now, effects);
+  if (report !== undefined) toController(state, report, now, effects);
+  for (const input of updatePeerWatch(state, now, effects))
+    toPowerMonitor(state, input, now, effects);
 }
 
 function exchangeResumeFacts(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
@@ -164,6 +189,7 @@ function tick(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
     toPowerMonitor(state, input, now, out);
   }
   toController(state, input, now, out);
+  toBorrowing(state, input, now, out);
 }
 
 /**

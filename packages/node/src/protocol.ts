@@ -40,6 +40,7 @@ import type {
 import type { RingEvent } from '@holdfast/totem';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { SbdAnnouncement } from '@holdfast/fencing';
+import type { BorrowingEffect, BorrowingInput } from './borrowing/protocol.ts';
 
 export type NodeConfig = {
   readonly self: NodeId;
@@ -62,6 +63,8 @@ export type NodeConfig = {
   readonly outputWaitMs?: Milliseconds;
   /** Whether the driver performs `neighbor-task` effects. */
   readonly canProbeNeighbors?: boolean | undefined;
+  /** Whether the driver performs `loan-task` effects. */
+  readonly canBorrowAddresses?: boolean | undefined;
   /** Set for a virtual machine without a hardware clock, which cannot notice that it was paused. */
   readonly canMissPauses?: boolean | undefined;
   /** Number of CPU cores available to this node. */
@@ -137,6 +140,7 @@ export type NodeInput =
   /** A peer that was named in `watch-peers` has stopped or resumed sending. */
   | Extract<PowerMonitorInput, { kind: 'silent' | 'heard' }>
   | Extract<PowerMonitorInput, { kind: 'neighbor-result' | 'paused' }>
+  | Extract<BorrowingInput, { kind: 'loan-result' }>
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
   | Extract<ControllerInput, { kind: 'member-message' | 'unfencing-agents' | 'resume-stored' }>
   /** The result of `secret-file`. `fault` is null on success, otherwise the system's error message. */
@@ -209,6 +213,7 @@ export type NodeEffect =
   | Extract<FencerEffect, { kind: 'persist-power-on' }>
   | Extract<PowerMonitorEffect, { kind: 'watch-peers' | 'exclude-peer' | 'persist-power-records' }>
   | Extract<PowerMonitorEffect, { kind: 'neighbor-task' }>
+  | Extract<BorrowingEffect, { kind: 'loan-task' }>
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
   /**
    * Ask the ring, which detects freezes independently, whether the view is still valid. Respond with `view-checked`.

@@ -12,6 +12,7 @@ import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quoru
 import type { QdeviceClientInput } from '@holdfast/qdevice';
 import type { Configuration } from '@holdfast/cib';
 import { type PowerMonitorInput, stepPowerMonitor } from '@holdfast/power-monitor';
+import { withLoanRisk } from './borrowing/connection.ts';
 import { checkedAgainstTarget, checkForFinding, distrustAdvice } from './distrusted-paths.ts';
 import { changedFencerCluster } from './fencer-cluster.ts';
 import { announcementIn, announcementMessage } from './neighbor.ts';
@@ -19,6 +20,7 @@ import { fencingAdvice, powerInputsFor, powerMembersOf } from './power.ts';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
 import { qdeviceQuorum, replaceNodeQdevice, stepNodeQdevice } from './quorum-device.ts';
+import { watchPeersEffect } from './silences.ts';
 import { controllerReading, controllerVoting, type NodeMachine } from './state.ts';
 import { readFencingConfig, withAgentKinds } from '@holdfast/fencing';
 
@@ -239,6 +241,8 @@ function fromExecutor(
       toController(state, effect, now, out);
       return;
     case 'run':
+      out.push({ ...effect, op: withLoanRisk(state, effect.op, now) });
+      return;
     case 'kill':
     case 'note':
       out.push(effect);
@@ -293,7 +297,8 @@ export function toPowerMonitor(
   out: NodeEffect[],
 ): void {
   for (const effect of stepPowerMonitor(state.power, input, now)) {
-    if (effect.kind !== 'path-finding' && effect.kind !== 'announce') out.push(effect);
+    if (effect.kind === 'watch-peers') out.push(watchPeersEffect(state));
+    else if (effect.kind !== 'path-finding' && effect.kind !== 'announce') out.push(effect);
     else {
       const next =
         effect.kind === 'announce' ? announcementMessage(effect) : checkForFinding(state, effect);

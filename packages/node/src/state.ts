@@ -1,5 +1,6 @@
 /** The state of a complete node: its state machines and the data that connects them. */
-import { type NodeId, nodeName } from '@holdfast/base';
+import { type NodeId, type NodeName, nodeName } from '@holdfast/base';
+import type { Configuration } from '@holdfast/cib';
 import {
   controller,
   type ControllerInput,
@@ -21,10 +22,37 @@ import {
   type QuorumView,
   isQuorumOnlyWaiting,
 } from '@holdfast/quorum';
+import { type BorrowingState, newBorrowing } from './borrowing/state.ts';
 import type { NodeConfig, NodeDisk } from './protocol.ts';
 import { ringTimes } from './ring-times.ts';
 import type { ViewTrust } from './view-trust.ts';
 import { type FenceDevice, readFencingConfig, withAgentKinds } from '@holdfast/fencing';
+
+/** Tracks when the facts about the hot standbys are read. See borrowing/connection.ts. */
+type StandbyReading = {
+  configuration?: Configuration;
+  /** Whether that configuration may have a hot standby. */
+  isNeeded: boolean;
+  /** The values from which the facts were last derived. */
+  sources: readonly unknown[];
+  readAt: number;
+  dueAt: number;
+  /** The last report of this node's loans, and the number of requests that have changed it. */
+  reported: string;
+  requests: number;
+  /** The last error that was logged. */
+  failure?: string;
+};
+
+/** See silences.ts. */
+type PeerWatch = {
+  /** The view in which all peers were last watched. Undefined while only the power monitor selects them. */
+  view: string | undefined;
+  readonly silences: Map<
+    NodeId,
+    { readonly name: NodeName; readonly number: number; readonly since: number }
+  >;
+};
 
 export type NodeMachine = ViewTrust & {
   config: NodeConfig;
@@ -49,6 +77,9 @@ export type NodeMachine = ViewTrust & {
   readonly power: PowerMonitorState;
   /** The values from which the power monitor's facts about the pair were last derived. */
   pairSources: readonly unknown[];
+  readonly borrowing: BorrowingState;
+  readonly standbyReading: StandbyReading;
+  readonly peerWatch: PeerWatch;
   /** The most recently logged list of nodes that wait_for_all is waiting for. */
   lastWaitingFor: string;
   /** The members of the transitional membership that precedes the next ring. */
@@ -100,6 +131,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     disk,
   );
   const fencing = withAgentKinds(readFencingConfig(control.store.configuration), new Map());
+  const self = config.names.get(config.self) ?? nodeName('');
   return {
     config,
     quorum: quorum(config.quorum, disk.quorum),
@@ -113,7 +145,17 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     fencer: fencer(fencing, config.seed, disk.powerOn),
     fencerClusterSources: [],
     pairSources: [],
-    power: powerMonitor(config.names.get(config.self) ?? nodeName(''), fencing, disk.powerRecords),
+    power: powerMonitor(self, fencing, disk.powerRecords),
+    borrowing: newBorrowing(self),
+    standbyReading: {
+      isNeeded: false,
+      sources: [],
+      readAt: -Infinity,
+      dueAt: Infinity,
+      reported: '',
+      requests: 0,
+    },
+    peerWatch: { view: undefined, silences: new Map() },
     fenceAgentKinds: new Map(),
     peerAnswers: control.resume.answers,
     lastWaitingFor: '',

@@ -11,6 +11,7 @@ export type { UnitWarning } from './systemd/unit-warnings.ts';
 export type { FenceAgentRunnerExit } from './types.ts';
 export { endLeftoverProcesses } from './journal/leftovers.ts';
 export { createRunners, type Runners, type RunnersOptions } from './runners.ts';
+export { agentStateDirectory } from './ocf/state-directory.ts';
 export { writeAgentSecret } from './ocf/secrets.ts';
 export { createStandaloneRunner, type StandaloneRunner } from './ocf/standalone.ts';
 export { isTypeScriptFile, whyNoTypeScript } from './plugins/typescript-hooks.ts';

@@ -9,6 +9,7 @@ import { Arbitrator } from './arbitrator/arbitrator.ts';
 import { Context } from './core/context.ts';
 import { FenceDevices } from './hardware/devices.ts';
 import { Hardware } from './hardware/hardware.ts';
+import { Loans } from './hardware/loans.ts';
 import { Neighbors } from './hardware/neighbors.ts';
 import { Network } from './hardware/network.ts';
 import { Host, type HostEnvironment } from './host/host.ts';
@@ -23,6 +24,7 @@ export class World extends Context {
   readonly hardware: Hardware;
   readonly network: Network;
   readonly neighbors: Neighbors;
+  readonly loans: Loans;
   readonly devices: FenceDevices;
   readonly sharedDisks: SharedDisks;
   /** Undefined if the cluster has no quorum device. */
@@ -42,6 +44,7 @@ export class World extends Context {
     this.hardware = new Hardware(this, wiring);
     this.network = new Network(this, this.hardware);
     this.neighbors = new Neighbors(this.network, (name) => this.host(name));
+    this.loans = new Loans(this, this.network, () => this.machines());
     this.devices = new FenceDevices(this, this.hardware, this.network);
     this.sharedDisks = new SharedDisks(this.hardware, this.network, hosts);
     const hasArbitrator = hosts.some(({ settings }) => settings.node.qdevice !== undefined);
@@ -53,6 +56,7 @@ export class World extends Context {
       checkFaults: this.checkFaults,
       hardware: this.hardware,
       neighbors: this.neighbors,
+      loans: this.loans,
       sharedDisks: this.sharedDisks,
       sbdAgent: new SbdFenceAgent(this, this.sharedDisks),
       rings:

@@ -39,7 +39,8 @@ export function serviceStates(
     const address = isJob(service) ? '' : (service.address?.xmlId ?? '');
     const ids = new Set(['', ...serviceResourceIds(service), address]);
     const own = [...ids].flatMap((id) => byResource.get(id) ?? []);
-    const nodes = servingNodes(service);
+    const borrower = own.find(({ code }) => code === 'address-borrowed')?.node ?? undefined;
+    const nodes = borrower === undefined ? servingNodes(service) : [borrower];
     const state = stateOf(found, service, nodes, own);
     const isUnknown = state === 'stopped' && unknown.some(({ id }) => ids.has(id));
     return { service, nodes, findings: own, state: isUnknown ? 'unknown' : state };
@@ -80,7 +81,7 @@ function stateOf(
   );
   if (isUnwatched || findings.some(({ code }) => code === 'nodes-separated')) return 'unknown';
   if (isJob(service)) return 'scheduled';
-  if (isPartlyStopped(service, parts)) return 'stopped';
+  if (isPartlyStopped(service, parts, findings)) return 'stopped';
   const doubts = inconclusiveFindings(findings);
   if (doubts.length === 0) return 'serving';
   const reached = reachedNodes(
@@ -97,7 +98,9 @@ function stateOf(
 function isPartlyStopped(
   { main, resources, address }: ClusterService,
   parts: readonly ClusterResource[],
+  findings: readonly Finding[],
 ): boolean {
+  if (findings.some(({ code }) => code === 'address-borrowed')) return false;
   const needed = main.variant === 'group' ? parts.filter(({ agent }) => !isTimerAgent(agent)) : [];
   const own = resources.flatMap(primitivesOf).filter((part) => part === address);
   return [...needed, ...own].some(({ active }) => active.length === 0);

@@ -5,6 +5,7 @@ import type { RingThread } from '@holdfast/ring-thread';
 import { endLeftoverProcesses } from '@holdfast/runners';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import type { DaemonLog } from '../process/log.ts';
+import { removeLoansAtStartAndExit } from './loans.ts';
 
 /** A ring that has not sent anything yet, and the resource operations that the previous daemon left unfinished. */
 export type CleanStart = {
@@ -18,9 +19,12 @@ export async function endLeftoverOperations(
   log: DaemonLog,
 ): Promise<Result<CleanStart, StartFault>> {
   const ended = await end(root, log);
-  if (ended.ok) return ok({ ring, interrupted: ended.value });
-  await ring.close();
-  return ended;
+  if (!ended.ok) {
+    await ring.close();
+    return ended;
+  }
+  removeLoansAtStartAndExit(root, log);
+  return ok({ ring, interrupted: ended.value });
 }
 
 async function end(

@@ -9,7 +9,7 @@ import type { DaemonConfiguration } from '../config/node-configuration.ts';
 export function openNodeMachine(
   { conf, self, quorum }: DaemonConfiguration,
   disk: NodeDisk,
-  host: Pick<NodeConfig, 'watchdogMs' | 'sbd' | 'bootId' | 'canMissPauses'>,
+  host: Pick<NodeConfig, 'watchdogMs' | 'sbd' | 'bootId' | 'canMissPauses' | 'canBorrowAddresses'>,
 ): NodeMachine {
   const config = {
     ...nodeMachineSettings(conf, self, quorum),

@@ -1,7 +1,7 @@
 /** Performs the node's effects that concern child processes: agents, the watchdog's keeper and the neighbor probe. */
 import { wallClockNow } from '@holdfast/base';
 import { withWatchedSbdDisks } from '@holdfast/controller';
-import type { NodeEffect, NodeMachine } from '@holdfast/node';
+import type { NodeEffect, NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { ConfFile } from '../config/conf-file.ts';
 import type { LostNodes } from '../members/lost-nodes.ts';
@@ -10,6 +10,7 @@ import type { PreflightWatch } from '../preflight/watch.ts';
 import type { ServiceWatch } from '../services/watch.ts';
 import type { AlertCaller } from './alert-caller.ts';
 import type { HeldOperations } from './held-operations.ts';
+import { performLoanTask } from './loans.ts';
 import type { NeighborProbe } from './neighbor-probe.ts';
 import type { WatchdogGuard } from './watchdog.ts';
 
@@ -20,6 +21,7 @@ const KINDS = [
   'kill-device',
   'engage-watchdog',
   'neighbor-task',
+  'loan-task',
   'alert',
 ] as const;
 
@@ -38,6 +40,7 @@ type Driver = {
   readonly lostNodes: LostNodes;
   readonly neighbors: NeighborProbe;
   readonly services: ServiceWatch;
+  readonly nodeInput: (input: NodeInput) => void;
 };
 
 export function isProcessEffect(effect: NodeEffect): effect is ProcessEffect {
@@ -71,6 +74,9 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       return;
     case 'neighbor-task':
       driver.neighbors.perform(effect);
+      return;
+    case 'loan-task':
+      performLoanTask(driver, effect);
       return;
     case 'alert':
       driver.lostNodes.onEvent(effect.event, wallClockNow());

@@ -8,6 +8,7 @@ import type { Runners } from '@holdfast/runners';
 import { HOLDFASTD_EXIT } from '../cli/exit.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import type { NodeDriver } from '../node/driver.ts';
+import { removeLoans } from '../node/loans.ts';
 import type { WatchdogGuard } from '../node/watchdog.ts';
 import { outageRecorder } from '../outages/recorder.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
@@ -50,6 +51,7 @@ export async function endPolitely(
   world.close();
   await Promise.all([world.parts.disk.close(), world.parts.resumeFile.close()]);
   await closeDrivers(world.parts, stayOut !== undefined);
+  removeLoans(world.parts.root, log);
   await drivers.runners.releaseUnits();
   if (stayOut !== undefined) report.stayingOut(stayOut.text);
   await server.close();

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
-const OPTIONS = {
+export const NETWORK_TOOL_OPTIONS = {
   env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
   cwd: '/',
   timeout: 10_000,
@@ -10,7 +10,7 @@ const OPTIONS = {
 };
 
 export async function runNetworkTool(program: string, args: readonly string[]): Promise<string> {
-  return (await promisify(execFile)(program, args, OPTIONS)).stdout;
+  return (await promisify(execFile)(program, args, NETWORK_TOOL_OPTIONS)).stdout;
 }
 
 export async function readNetworkJson<Entry>(

@@ -19,10 +19,15 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   const failing = input.checks?.records.flatMap((each) =>
     each.failure === null ? [] : each.resource,
   );
+  const borrowed = reported.flatMap(({ code, subject }) =>
+    code === 'address-borrowed' ? subject : [],
+  );
   const observed = withAcceptance(found, [
     ...nodeFindings(found, { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate }),
     ...memberFindings(cluster),
-    ...resourceFindings(found, silentMembers(cluster.ring), failing),
+    ...resourceFindings(found, silentMembers(cluster.ring), failing).filter(
+      ({ code, subject }) => code !== 'resource-down' || !borrowed.includes(subject),
+    ),
     ...failingFindings(input),
     ...standingFindings({
       found,

@@ -51,8 +51,12 @@ export function createResourceLogDirectory(root: string): void {
   }
 }
 
+export function agentStateDirectory(root: string): string {
+  return join(root, STATE_DIRECTORY);
+}
+
 export function openAgentStateDirectory(root: string): string {
-  const directory = join(root, STATE_DIRECTORY);
+  const directory = agentStateDirectory(root);
   // Use the same mode as the resource-agents package.
   if (mkdirSync(directory, { recursive: true }) !== undefined) chmodSync(directory, 0o1755);
   const former = join(root, FORMER_DIRECTORY);

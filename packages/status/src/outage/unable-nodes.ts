@@ -85,12 +85,16 @@ function barredOn(cluster: Cluster, node: ClusterNode): (service: WantedPart) =>
     (each) => followsLink(each) && clientLinkState(each, node) === 'down',
   );
   const isBarred = heldWithDependents(cluster, [
-    ...bans(cluster, node),
-    ...keysOf(keptOffByHealth(cluster, node), 'start'),
+    ...keptOffNode(cluster, node),
     ...keysOf(unreachable.flatMap(tiedResources(cluster)), 'start'),
     ...keysOf(unpromotable, 'promote'),
   ]);
   return ({ part, task }) => isBarred(part, task);
+}
+
+/** Returns the tasks that a ban or the node's health forbids there, in the form of `keysOf`. */
+export function keptOffNode(cluster: Cluster, node: ClusterNode): readonly string[] {
+  return [...bans(cluster, node), ...keysOf(keptOffByHealth(cluster, node), 'start')];
 }
 
 function bans(cluster: Cluster, node: ClusterNode): readonly string[] {

@@ -61,6 +61,11 @@ export class Network {
     return this.isOpen(one, other) && this.isOpen(other, one);
   }
 
+  /** Returns true if traffic passes in this direction without loss or delay. */
+  isFlawless(from: string, to: string): boolean {
+    return this.isOpen(from, to) && this.#path(from, to).quality === GOOD_PATH;
+  }
+
   /** Drops all traffic in this direction, on every link. Without `lengthMs`, the cut lasts until `heal`. */
   cut(from: string, to: string, lengthMs?: number): void {
     const { cuts } = this.#path(from, to);

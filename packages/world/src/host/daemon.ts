@@ -117,9 +117,13 @@ export class Daemon {
     });
   }
 
+  isResponsive(): boolean {
+    return !this.machine.isFrozen() && !this.#isStalled;
+  }
+
   /** Returns true if the state machine is running and knows the ring's current membership. */
   isCurrent(): boolean {
-    if (this.machine.isFrozen() || this.#isStalled || this.isOutdated) return false;
+    if (!this.isResponsive() || this.isOutdated) return false;
     const isNewRing = (job: NodeInput | (() => void)): boolean =>
       typeof job !== 'function' && job.kind === 'ring' && job.event.kind === 'regular';
     return this.ring.isOperational() && !this.#jobs.some(isNewRing);

@@ -11,6 +11,7 @@ import type { Context } from '../core/context.ts';
 import type { DaemonEnd, PowerOffCause } from '../core/events.ts';
 import { drawFrom } from '../core/random.ts';
 import type { Hardware } from '../hardware/hardware.ts';
+import type { Loans } from '../hardware/loans.ts';
 import type { Neighbors } from '../hardware/neighbors.ts';
 import type { RingProvider } from '../ring/engine.ts';
 import { sbdAnnouncement } from '../sbd/announcement.ts';
@@ -32,6 +33,7 @@ export type HostEnvironment = Pick<
   readonly checkFaults: CheckFaults;
   readonly hardware: Hardware;
   readonly neighbors: Neighbors;
+  readonly loans: Loans;
   readonly sharedDisks: SharedDisks;
   readonly rings: RingProvider;
   readonly arbitrator: Arbitrator | undefined;

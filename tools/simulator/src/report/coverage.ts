@@ -61,6 +61,7 @@ const EFFECTS: Readonly<Record<NodeEffect['kind'], true>> = {
   'run-device': true,
   'watch-peers': true,
   'neighbor-task': true,
+  'loan-task': true,
   'exclude-peer': true,
   'persist-power-on': true,
   'persist-resume': true,

@@ -19,6 +19,7 @@ import {
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
 import {
   readNodeFencerActivity,
+  readNodeLoans,
   type readNodeMachine,
   readNodePowerOnWarnings,
   readNodeResourceRetries,
@@ -58,6 +59,12 @@ export function daemonFindings(sources: Sources): readonly Finding[] {
       newFinding(code as FindingCode, text, { subject, fix }),
     ),
     ...findingsOfTexts(clusterWarnings(sources), null),
+    ...readNodeLoans(node).map(({ resource: subject, borrower }) =>
+      newFinding('address-borrowed', `${subject} is borrowed by ${borrower}`, {
+        subject,
+        node: borrower,
+      }),
+    ),
     ...valueFindings(reading.root),
     ...timeoutFindings(world.parts),
     ...readChangeFindings(node),

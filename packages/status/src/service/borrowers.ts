@@ -1,0 +1,96 @@
+/** Determines which nodes may borrow the addresses of a hot standby, without running the scheduler. */
+import { MINUS_INFINITY } from '@holdfast/base';
+import { placementPreferences } from '../location-preferences.ts';
+import type { Cluster } from '../model/cluster.ts';
+import { type ClusterNode, hasAvailableNodeStatus } from '../model/node.ts';
+import type { ClusterResource } from '../model/resource.ts';
+import { heldWithDependents, intendedStops } from '../outage/intended-stops.ts';
+import { keptOffNode } from '../outage/unable-nodes.ts';
+import { effectiveFailCount } from '../read/fail-counts.ts';
+import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
+import { resourcesOfSet } from '../references.ts';
+import { clientLinkState, tiedResources } from './addresses.ts';
+import type { HotStandby } from './hot-standby.ts';
+
+/** Returns the nodes that may borrow the addresses, in the order in which they do so. */
+export function eligibleBorrowers(cluster: Cluster, standby: HotStandby): readonly ClusterNode[] {
+  const { addresses } = standby;
+  const clones = tiedResources(cluster)(standby.clone).filter(
+    (top) => !primitivesOf(top).every((part) => addresses.includes(part)),
+  );
+  // Anything else that is tied to the addresses, such as a filesystem, must wait for the fencing, and they with it.
+  if (clones.some(({ variant, isPromotable }) => variant !== 'clone' || isPromotable)) return [];
+  const isStopped = intendedStops(cluster);
+  const isMovable = (address: ClusterResource): boolean =>
+    address.agent?.provider === 'holdfast' &&
+    address.isManaged &&
+    !isStopped(address, 'start') &&
+    !address.active.some(({ isMaintenance }) => isMaintenance);
+  if (!addresses.every(isMovable) || clones.some(({ isMaintenance }) => isMaintenance)) return [];
+  return cluster.nodes.filter(
+    (node) =>
+      hasAvailableNodeStatus(node) &&
+      clones.every((clone) => isReadyForClients(clone, node)) &&
+      mayRunAll(cluster, addresses, node),
+  );
+}
+
+/** Returns true if the node's instance of the clone is started, and neither it nor its fast check has failed. */
+export function isReadyForClients(clone: ClusterResource, node: ClusterNode): boolean {
+  const parts = primitivesOf(clone).filter(({ isRemoved }) => !isRemoved);
+  const running = parts.filter(({ active, isFailed }) => active.includes(node) && !isFailed);
+  return (
+    node.attributes.get(`#hot-${clone.id}`) !== 'failing' &&
+    parts.every(({ xmlId }) => running.some((each) => each.xmlId === xmlId))
+  );
+}
+
+/** An `unsettled` link counts, because the silence of the owner is enough to cause that state. */
+function mayRunAll(
+  cluster: Cluster,
+  addresses: readonly ClusterResource[],
+  node: ClusterNode,
+): boolean {
+  const isBanned = heldWithDependents(cluster, keptOffNode(cluster, node));
+  return addresses.every(
+    (address) =>
+      clientLinkState(address, node) !== 'down' &&
+      !isBanned(address, 'start') &&
+      !hasFailedOn(cluster, address, node) &&
+      !isRepelled(cluster, address, node) &&
+      (cluster.options.isSymmetric || isOptedIn(cluster, address, node)),
+  );
+}
+
+function hasFailedOn(cluster: Cluster, address: ClusterResource, node: ClusterNode): boolean {
+  const { threshold, allowed, isFailed, active } = address;
+  return (
+    (isFailed && active.includes(node)) ||
+    allowed.get(node.id)?.score === MINUS_INFINITY ||
+    (threshold > 0 && effectiveFailCount(cluster, address, node) >= threshold)
+  );
+}
+
+/** Returns true if a colocation with the score -INFINITY names the address and a resource that is active on the node. */
+function isRepelled(cluster: Cluster, address: ClusterResource, node: ClusterNode): boolean {
+  return cluster.cib.configuration.constraints.some((each) => {
+    if (each.kind !== 'colocation' || each.score !== MINUS_INFINITY) return false;
+    const { what } = each;
+    const resources =
+      what.kind === 'pair'
+        ? [what.dependent, what.primary]
+        : what.sets.flatMap((set) => set.resources);
+    const parts = (resourcesOfSet(cluster, { resources }) ?? []).flatMap(primitivesOf);
+    const others = parts.filter((part) => topAncestorOf(part) !== topAncestorOf(address));
+    return parts.includes(address) && others.some(({ active }) => active.includes(node));
+  });
+}
+
+function isOptedIn(cluster: Cluster, address: ClusterResource, node: ClusterNode): boolean {
+  return cluster.cib.configuration.constraints
+    .flatMap((each) => (each.kind === 'location' ? placementPreferences(cluster, each) : []))
+    .some(
+      ({ resource, location }) =>
+        primitivesOf(resource).includes(address) && (location.scores.get(node) ?? -1) >= 0,
+    );
+}

@@ -31,25 +31,43 @@ export function operations(id: string, entries: readonly Values[]): XmlElement {
   return newXmlElement('operations', {}, ops);
 }
 
+/** The members of a group of addresses are on different networks. */
+function agentSettings(
+  id: string,
+  design: {
+    readonly allowsMigration: boolean | undefined;
+    readonly hotStandby: string | undefined;
+  },
+): { readonly type: string; readonly parameters: Values } {
+  if (design.hotStandby === 'address')
+    return { type: 'address', parameters: { ip: `192.168.${id.endsWith('-2') ? 2 : 1}.100` } };
+  return design.allowsMigration === true
+    ? { type: 'volume', parameters: { allow_migration: 'true' } }
+    : { type: 'service', parameters: {} };
+}
+
 export function primitiveElement(
   id: string,
-  { kind, monitorS, hasRecipeTimeouts = false, allowsMigration }: Omit<ResourceDesign, 'id'>,
+  {
+    kind,
+    monitorS,
+    hasRecipeTimeouts = false,
+    allowsMigration,
+    hotStandby,
+  }: Omit<ResourceDesign, 'id'>,
   meta: Values = {},
 ): XmlElement {
   const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
   if (kind === 'migratable' && hasRecipeTimeouts) tasks.push('migrate_to', 'migrate_from');
-  const type = allowsMigration === true ? 'volume' : 'service';
+  const { type, parameters } = agentSettings(id, { allowsMigration, hotStandby });
   const [monitor, other] = hasRecipeTimeouts ? ['20s', '90s'] : ['10s', '16s'];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type }, [
     ...nvSet('meta_attributes', `${id}-meta`, {
       ...meta,
       ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
+      ...(hotStandby === 'service' && { 'service-check': 'localhost:80' }),
     }),
-    ...nvSet(
-      'instance_attributes',
-      `${id}-parameters`,
-      allowsMigration === true ? { allow_migration: 'true' } : {},
-    ),
+    ...nvSet('instance_attributes', `${id}-parameters`, parameters),
     operations(id, [
       { name: 'monitor', interval: `${monitorS}s`, timeout: monitor },
       ...(isPromotable({ kind })
@@ -71,6 +89,7 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
     interleave: 'true',
     ...(isPromotable(resource) && { promotable: 'true' }),
     ...(kind === 'volume' && { notify: 'true' }),
+    ...(resource.hotStandby === 'service' && { 'hot-standby': 'true' }),
   };
   return newXmlElement('clone', { id: topIdOf(resource) }, [
     ...nvSet('meta_attributes', `${id}-clone-meta`, cloneMeta),

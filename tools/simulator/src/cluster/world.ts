@@ -67,6 +67,7 @@ export function worldOf(
           ...settings,
           node: {
             ...settings.node,
+            canBorrowAddresses: true,
             canProbeNeighbors: cluster.hasNeighborProbes,
             canMissPauses: cluster.missesPauses === NODE_NAMES[index],
           },

@@ -15,6 +15,7 @@ import { withImpliedLevels } from './by-hand.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawEpisodes } from './episodes.ts';
 import { drawDemandingExercise, drawExercises, LONG_EXERCISE } from './exercises.ts';
+import { withHotStandby } from './hot-standby.ts';
 import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
 import { drawSingleFailures } from './single-failures.ts';
@@ -58,6 +59,7 @@ const STYLE_SHARES = {
 };
 
 const UNATTENDED_ONE_IN = 8;
+const MEASURED_SEEDS = 2000;
 
 /** The number of designs that are drawn at most to find one that suits a topic. */
 const DESIGNS_MAX = 1000;
@@ -192,7 +194,16 @@ export function drawScenario(choice: ScenarioChoice): Scenario {
     };
   const scenario = drawSite(choice);
   const rare = drawRare(choice, level);
-  return rare === undefined ? withVariations(scenario) : { seed, level, ...rare };
+  return rare === undefined ? withServices(withVariations(scenario)) : { seed, level, ...rare };
+}
+
+/** Beyond the seeds with which the mutations are measured, a quarter of the clusters have a hot standby. */
+function withServices(scenario: Scenario): Scenario {
+  const { seed, cluster } = scenario;
+  const random = randomStream(seed, 'hot-standby');
+  return seed > MEASURED_SEEDS && cluster.isExplained !== true && random.chance(1, 4)
+    ? withHotStandby(random, scenario)
+    : scenario;
 }
 
 /** A third of the clusters have wrong clocks, half have constraints with sets, and half of the pairs may resume alone. */

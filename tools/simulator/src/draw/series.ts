@@ -2,6 +2,7 @@
 import type { Prng } from '@holdfast/base';
 import type { Scenario } from '../scenario/scenario.ts';
 import { drawAdvice } from './advice.ts';
+import { drawHotStandby } from './hot-standby.ts';
 import { drawLeaseExpiries } from './leases.ts';
 import { drawLoneStarts } from './lone-starts.ts';
 import { drawShortDelays } from './short-delays.ts';
@@ -22,4 +23,5 @@ export const SERIES: ReadonlyMap<string, Series> = new Map<string, Series>([
   ['disk-faults', drawDiskFaults],
   ['live-migration', drawLiveMigration],
   ['advice', drawAdvice],
+  ['hot-standby', drawHotStandby],
 ]);

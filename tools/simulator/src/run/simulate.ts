@@ -12,6 +12,7 @@ import { DurabilityChecker } from '../checks/durability.ts';
 import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
 import { FencingChecker } from '../checks/fencing.ts';
 import { watchLeases } from '../checks/leases.ts';
+import { watchLoans } from '../checks/loans.ts';
 import { checkColocations, watchOperations, watchOrder } from '../checks/operations.ts';
 import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
@@ -290,5 +291,6 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchMerges(world);
   watchDeliveryOrder(world);
   watchLeases(world);
+  watchLoans(world, cluster);
   if (cluster.isUnattended === true || cluster.isYieldingChecked === true) watchDualFencing(world);
 }

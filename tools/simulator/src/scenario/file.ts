@@ -7,6 +7,7 @@ import { STEP_KINDS } from '../steps/kinds.ts';
 import { MOVE_KINDS } from '../technician/technician.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
 import {
+  CLIENT_NETWORKS,
   CONSTRAINT_FORMS,
   DELAY_MISTAKES,
   FENCE_AGENT_KINDS,
@@ -59,6 +60,7 @@ const RESOURCE = object(
     failingHandlers: FLAG,
     diskFaultVersion: { enum: [8, 9] },
     allowsMigration: FLAG,
+    hotStandby: { enum: ['service', 'address'] },
     injectedBug: { enum: ['acknowledge-early', 'promote-outdated'] },
   },
 );
@@ -106,6 +108,7 @@ const CLUSTER = object(
       hasClockFaults: FLAG,
       hasAttributeAgents: FLAG,
       isExplained: FLAG,
+      clientNetwork: { enum: CLIENT_NETWORKS },
       ticketLossPolicy: { enum: TICKET_LOSS_POLICIES },
     },
     delay: object(

@@ -33,6 +33,9 @@ export const RESOURCE_KINDS = [
   'volume',
 ] as const;
 
+/** Whether the clients of a hot standby use the network of the ring, or one that never fails. */
+export const CLIENT_NETWORKS = ['ring', 'separate'] as const;
+
 /** The ticket of a site, and the additional service that depends on it. */
 export const TICKET = { name: 'site', service: 'geo' } as const;
 /** The policy `fence` has an exercise of its own. */
@@ -61,6 +64,8 @@ export type ResourceDesign = {
   readonly diskFaultVersion?: 8 | 9;
   /** Whether the volume agent has `allow_migration`. The exercise is then `live-migration`. */
   readonly allowsMigration?: boolean;
+  /** Makes a clone a hot standby, or a service or group the addresses of the clone named by `after`. */
+  readonly hotStandby?: 'service' | 'address';
   /** A defect of a volume's simulated DRBD, which the checks must detect. It is never drawn. */
   readonly injectedBug?: InjectedBug;
 };
@@ -134,6 +139,8 @@ export type ClusterDesign = {
   readonly hasAttributeAgents?: boolean;
   /** Whether the output of `crm explain` is checked. That is slow, and possible only with basic resources and steps. */
   readonly isExplained?: boolean;
+  /** Matters only for a hot standby. The default is `ring`. */
+  readonly clientNetwork?: (typeof CLIENT_NETWORKS)[number];
   /** If set, the cluster has the service of `TICKET`. */
   readonly ticketLossPolicy?: (typeof TICKET_LOSS_POLICIES)[number];
 };

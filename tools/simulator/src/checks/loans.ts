@@ -1,0 +1,180 @@
+/**
+ * Checks the borrowing of a hot standby's addresses. Within a second of any healing, exactly one node has each address,
+ * and the clients learn which one soon afterward. A node that may not run an address does not borrow it, and no loan
+ * counts as a conflict.
+ */
+import { MINUS_INFINITY } from '@holdfast/base';
+import { clusterOption, type Configuration, everyResource, mergeNvSets } from '@holdfast/cib';
+import { hasPreviousRelease } from '@holdfast/controller';
+import { type Host, serviceModel, type World } from '@holdfast/world';
+import {
+  type ClusterDesign,
+  primitivesOf,
+  type ResourceDesign,
+  topIdOf,
+} from '../scenario/scenario.ts';
+
+const POLL_MS = 50;
+const HEALING_MS = 1000;
+const ANNOUNCED_MS = 3000;
+
+type Service = { readonly clone: ResourceDesign; readonly addresses: ResourceDesign };
+
+/** Also sets up the world's model of the hot standby, if the cluster has one. */
+export function watchLoans(world: World, { resources, clientNetwork }: ClusterDesign): void {
+  const addresses = resources.find(({ hotStandby }) => hotStandby === 'address');
+  const clone = resources.find(({ id }) => id === addresses?.after);
+  if (addresses === undefined || clone === undefined) return;
+  world.loans.isOnRingNetwork = clientNetwork !== 'separate';
+  world.loans.isServing = ({ services }) => services.get(clone.id)?.isHealthy === true;
+  for (const id of primitivesOf(addresses)) {
+    world.agentModels.set(id, serviceModel({ startMs: [[10, 100]], stopMs: [[10, 100]] }));
+    new LoanChecker(world, { clone, addresses }, id).poll();
+  }
+}
+
+class LoanChecker {
+  readonly #world: World;
+  readonly #service: Service;
+  readonly #address: string;
+  /** Since when each condition has held. */
+  readonly #since = new Map<string, number>();
+  /** True from a healing with a loan until something happens that may remove the address. */
+  #mustBeHeld = false;
+  #wasHealed = true;
+
+  constructor(world: World, service: Service, address: string) {
+    this.#world = world;
+    this.#service = service;
+    this.#address = address;
+    world.on('effect', ({ node, effect }) => {
+      if (effect.kind !== 'loan-task' || effect.task.kind !== 'borrow') return;
+      const obstacle = this.#obstacleFor(world.host(node));
+      if (obstacle !== undefined && !world.loans.isBorrowedBy(node, address))
+        world.report('forbidden-loan', `${node} borrows ${address}, although ${obstacle}`);
+    });
+    world.on('operation-started', ({ node, op }) => {
+      if (
+        op.resource !== address ||
+        op.task !== 'start' ||
+        op.parameters['CRM_meta_loan'] === 'contested'
+      )
+        return;
+      const borrower = this.#borrowers().find(
+        ({ name }) => name !== node && world.network.isConnected(name, node),
+      );
+      if (borrower !== undefined)
+        world.report(
+          'loan-conflict',
+          `the start of ${address} on ${node} would fail, because ${borrower.name} has borrowed it`,
+        );
+    });
+    world.on('service-stopped', () => (this.#mustBeHeld = false));
+  }
+
+  poll(): void {
+    const world = this.#world;
+    const address = this.#address;
+    const names = world.loans.holders(address).map(({ name }) => name);
+    const [isHealed, borrowers] = [this.#isHealed(), this.#borrowers()];
+    if (this.#lasts('shared', isHealed && borrowers.length > 0 && names.length > 1, HEALING_MS))
+      world.report(
+        'two-holders',
+        `${names.join(' and ')} have ${address} a second after the healing`,
+      );
+    const announcer = world.loans.announcers.get(address);
+    if (
+      this.#lasts('stale', isHealed && names.length === 1 && announcer !== names[0], ANNOUNCED_MS)
+    )
+      world.report(
+        'not-announced',
+        `${names.join()} has ${address}, but the clients still send to ${announcer ?? ''}`,
+      );
+    this.#checkHeld(isHealed, names.length);
+    for (const host of world.hosts) {
+      const obstacle =
+        borrowers.includes(host) && host.daemon?.isCurrent() === true
+          ? this.#obstacleFor(host)
+          : undefined;
+      if (this.#lasts(host.name, obstacle !== undefined, HEALING_MS))
+        world.report('forbidden-loan', `${host.name} keeps ${address}, although ${obstacle ?? ''}`);
+    }
+    world.queue.after(POLL_MS, () => {
+      this.poll();
+    });
+  }
+
+  /** A healing must not leave the address without a node. */
+  #checkHeld(isHealed: boolean, holders: number): void {
+    if (isHealed && !this.#wasHealed) this.#mustBeHeld = holders > 1;
+    this.#wasHealed = isHealed;
+    if (!isHealed || this.#lasts('healed', isHealed, HEALING_MS)) this.#mustBeHeld = false;
+    if (!isHealed) this.#since.delete('healed');
+    const isPowered = this.#world.hosts.every((host) => host.isPowered() && !host.isBooting());
+    if (this.#mustBeHeld && isPowered && holders === 0)
+      this.#world.report('no-holder', `no node has ${this.#address} after the healing`);
+  }
+
+  #borrowers(): readonly Host[] {
+    const { hosts, loans } = this.#world;
+    return hosts.filter(({ name }) => loans.isBorrowedBy(name, this.#address));
+  }
+
+  /** Returns true if the daemons of all running hosts work and reach each other. */
+  #isHealed(): boolean {
+    const { hosts, network } = this.#world;
+    const running = hosts.filter((host) => host.isPowered() && !host.isBooting());
+    return running.every(
+      ({ name, daemon }) =>
+        daemon?.isResponsive() === true &&
+        running.every((other) => other.name === name || network.isFlawless(name, other.name)),
+    );
+  }
+
+  #lasts(condition: string, holds: boolean, lengthMs: number): boolean {
+    const now = this.#world.now();
+    const since = holds ? (this.#since.get(condition) ?? now) : undefined;
+    if (since === undefined) this.#since.delete(condition);
+    else this.#since.set(condition, since);
+    return now - (since ?? now) >= lengthMs;
+  }
+
+  /** Reads the node's own configuration, without the code that the daemon uses for this decision. */
+  #obstacleFor({ name, daemon }: Host): string | undefined {
+    const controller = daemon?.node.controller;
+    if (controller?.view.kind !== 'agreed') return undefined;
+    if (hasPreviousRelease(controller)) return 'a node has the previous release';
+    return configuredObstacle(controller.store.configuration, name, this.#service);
+  }
+}
+
+function configuredObstacle(
+  configuration: Configuration,
+  node: string,
+  { clone, addresses }: Service,
+): string | undefined {
+  const ids = [topIdOf(clone), topIdOf(addresses)];
+  const attributes = mergeNvSets(
+    configuration.nodes.find(({ name }) => name === node)?.attributes ?? [],
+  );
+  const metaOf = (id: string, name: string): string | undefined =>
+    mergeNvSets(
+      [...everyResource(configuration.resources)].find((each) => each.id === id)?.meta ?? [],
+    ).get(name);
+  const obstacles = {
+    'it is in standby': attributes.get('standby') === 'on',
+    'it is in maintenance': attributes.get('maintenance') === 'on',
+    'the cluster is in maintenance': clusterOption(configuration, 'maintenance-mode'),
+    'the service is stopped': ids.some((id) => metaOf(id, 'target-role') === 'Stopped'),
+    'the address is unmanaged': metaOf(topIdOf(addresses), 'is-managed') === 'false',
+    'it is banned': configuration.constraints.some(
+      (each) =>
+        each.kind === 'location' &&
+        each.node === node &&
+        each.score === MINUS_INFINITY &&
+        each.what.kind === 'resource' &&
+        ids.includes(each.what.id),
+    ),
+  };
+  return Object.entries(obstacles).find(([, applies]) => applies)?.[0];
+}

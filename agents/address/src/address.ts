@@ -89,8 +89,7 @@ async function findSettingsError(
 export async function startAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
   const { ip } = settings;
   const [isTakeover, network] = await Promise.all([
-    isContested(context) ||
-      (needsConflictCheck(ip, settings.conflictMs) && isHandedOver(context, ip)),
+    defersCheck(context, settings),
     readHostNetwork(context),
   ]);
   const copies = copiesOfResource(network, settings, undefined);
@@ -116,6 +115,13 @@ export async function startAddress(context: Context, settings: AddressSettings):
   const outcome = await addAddress(context, { ...settings, nic, isTakeover }, network, present);
   if (outcome.code === OCF.ok) await forgetLoan(context, ip);
   return outcome;
+}
+
+async function defersCheck(
+  context: Context,
+  { ip, conflictMs }: AddressSettings,
+): Promise<boolean> {
+  return isContested(context) || (needsConflictCheck(ip, conflictMs) && isHandedOver(context, ip));
 }
 
 async function addAddress(
@@ -242,7 +248,9 @@ async function maintainAddress(
   const { nic } = present;
   if (!(await hasLink(context, nic))) return reportDeadLink(settings, nic);
   if (isIPv6(ip) && present.isDeprecated === isSource) await setAddress(context, settings, present);
-  if (!(await isAnnouncementDue(context, settings, record))) return success;
+  // A check that must be deferred again is no reason to announce.
+  const known = record && isContested(context) ? { ...record, isCheckDeferred: false } : record;
+  if (!(await isAnnouncementDue(context, settings, known))) return success;
   const found: ConflictCheck = isContested(context)
     ? { kind: 'deferred' }
     : await checkForConflict(context, network, { ip, nic }, conflictMs);

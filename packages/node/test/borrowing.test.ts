@@ -103,8 +103,8 @@ void t.test('a loan outlasts the fencing, until the start adopts it', (t) => {
   t.equal(loanRisk(node.state, 'vip', instant(node.now)), 'contested');
   node.learn({ owners: [TWO], isStartedHere: true }, 'down').run(200);
   t.same(node.events, ['address-borrowed', 'loan-ended']);
-  t.ok(
-    new Node().learn({ owners: [] }, 'down').loseOwner().hasLoan === false,
+  t.notOk(
+    new Node().learn({ owners: [] }, 'down').loseOwner().hasLoan,
     'a stopped address is not borrowed',
   );
   t.end();

@@ -24,8 +24,11 @@ import {
 
 /** The owner announces before a borrower has removed the addresses, and again afterward. */
 const ANNOUNCE_AFTER_MS = [0, 500, 1500];
-/** A borrower that hears the owner returns the addresses, even if the owner does not hear it. */
-const UNREACHABLE_ANNOUNCE_MS = 2000;
+/**
+ * A borrower that hears the owner returns the addresses, even if the owner does not hear it. These announcements end,
+ * because two owners in a lasting split would keep taking the clients from each other.
+ */
+const UNREACHABLE = { announceMs: 2000, forMs: 30_000 };
 /** A loan has ended or has been reported this long after a silence. */
 const SETTLE_MS = 2000;
 
@@ -53,6 +56,7 @@ function take(turn: Turn, input: BorrowingInput): void {
       return;
     case 'silent':
       state.silent.add(input.peer);
+      state.silentAt = now;
       return;
     case 'heard':
       state.silent.delete(input.peer);
@@ -124,8 +128,9 @@ function review(turn: Turn, standby: Standby): void {
 function announceAsOwner(turn: Turn, standby: Standby): void {
   const { state, now } = turn;
   discardEvidence(standby);
-  if (standby.announceAt.length === 0 && standby.facts.isReady && hasUnreachablePeer(state))
-    standby.announceAt = [now + UNREACHABLE_ANNOUNCE_MS];
+  const mayBeLent = hasUnreachablePeer(state) && now < state.silentAt + UNREACHABLE.forMs;
+  if (standby.announceAt.length === 0 && standby.facts.isReady && mayBeLent)
+    standby.announceAt = [now + UNREACHABLE.announceMs];
   if (standby.action !== undefined || !isDue(turn, standby.announceAt[0] ?? Infinity)) return;
   standby.announceAt = standby.announceAt.filter((at) => at > now);
   beginAction(turn, standby, 'announce');

@@ -54,7 +54,8 @@ export type BorrowingState = {
   facts: BorrowingFacts;
   readonly standbys: Map<string, Standby>;
   readonly silent: Set<NodeName>;
-  /** When the silence of any peer last ended. */
+  /** When the silence of any peer last began, and last ended. */
+  silentAt: number;
   heardAt: number;
   tasks: number;
   dueAt: number;
@@ -73,6 +74,7 @@ export function newBorrowing(self: NodeName): BorrowingState {
     facts,
     standbys: new Map(),
     silent: new Set(),
+    silentAt: -Infinity,
     heardAt: -Infinity,
     tasks: 0,
     dueAt: Infinity,

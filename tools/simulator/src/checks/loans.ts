@@ -91,6 +91,14 @@ class LoanChecker {
         `${names.join()} has ${address}, but the clients still send to ${announcer ?? ''}`,
       );
     this.#checkHeld(isHealed, names.length);
+    this.#checkBorrowers(borrowers);
+    world.queue.after(POLL_MS, () => {
+      this.poll();
+    });
+  }
+
+  #checkBorrowers(borrowers: readonly Host[]): void {
+    const [world, address] = [this.#world, this.#address];
     for (const host of world.hosts) {
       const obstacle =
         borrowers.includes(host) && host.daemon?.isCurrent() === true
@@ -99,9 +107,6 @@ class LoanChecker {
       if (this.#lasts(host.name, obstacle !== undefined, HEALING_MS))
         world.report('forbidden-loan', `${host.name} keeps ${address}, although ${obstacle ?? ''}`);
     }
-    world.queue.after(POLL_MS, () => {
-      this.poll();
-    });
   }
 
   /** A healing must not leave the address without a node. */

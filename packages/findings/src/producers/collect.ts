@@ -19,15 +19,10 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   const failing = input.checks?.records.flatMap((each) =>
     each.failure === null ? [] : each.resource,
   );
-  const borrowed = reported.flatMap(({ code, subject }) =>
-    code === 'address-borrowed' ? subject : [],
-  );
   const observed = withAcceptance(found, [
     ...nodeFindings(found, { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate }),
     ...memberFindings(cluster),
-    ...resourceFindings(found, silentMembers(cluster.ring), failing).filter(
-      ({ code, subject }) => code !== 'resource-down' || !borrowed.includes(subject),
-    ),
+    ...resourceFindings(found, silentMembers(cluster.ring), failing),
     ...failingFindings(input),
     ...standingFindings({
       found,
@@ -45,7 +40,17 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   ]);
   return findingsFrom(
     'advice',
-    failover === undefined ? observed : withForecast(observed, failover),
+    withoutLentOutages(failover === undefined ? observed : withForecast(observed, failover)),
+  );
+}
+
+/** A borrowed address is served, although the CIB, and therefore the forecast, has it on a lost node or nowhere. */
+function withoutLentOutages(findings: readonly Finding[]): readonly Finding[] {
+  const borrowed = findings.flatMap(({ code, subject }) =>
+    code === 'address-borrowed' ? subject : [],
+  );
+  return findings.filter(
+    ({ code, subject }) => code !== 'resource-down' || !borrowed.includes(subject),
   );
 }
 

@@ -16,7 +16,14 @@ const FAILED: LoanResult = { kind: 'failed', reason: 'no response' };
 const FACTS: StandbyFacts = {
   ...{ id: 'shop-clone', addresses: [{ resource: 'vip', parameters: { ip: '10.0.0.9' } }] },
   ...{ check: { kind: 'tcp', host: '10.0.0.9', port: 80 }, limitMs: 500 },
-  ...{ owners: [ONE], isStartedHere: false, isReady: true, eligible: [ONE, TWO], borrowers: [] },
+  ...{
+    owners: [ONE],
+    isStartedHere: false,
+    isUnprobed: false,
+    isReady: true,
+    eligible: [ONE, TWO],
+    borrowers: [],
+  },
 };
 
 class Node {
@@ -154,6 +161,7 @@ void t.test('the owner announces after another node may have had the address', (
   t.same(new Node(own).run(60_000).tasks, []);
   const after = {
     'a silence': new Node(own).step({ kind: 'heard', peer: ONE }),
+    'a refresh': new Node({ owners: [], isUnprobed: true }).step({ kind: 'heard', peer: ONE }),
     'a loan': new Node({ ...own, borrowers: [ONE] }).learn(own),
     'a split without fencing': new Node({ ...own, owners: [ONE, TWO] }).learn(own),
   };

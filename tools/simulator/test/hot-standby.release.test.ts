@@ -56,6 +56,8 @@ void t.test('a loan is returned, adopted, or lasts', (t) => {
     /^haone\+hatwo\* hatwo\* hatwo$/,
   );
   t.equal(holders([SILENT_PDU, HANG]), 'haone+hatwo*');
+  const refresh = { atMs: 12_000, kind: 'refresh', node: 'hatwo', peer: 'hatwo', value: 'all' };
+  t.equal(holders([SILENT_PDU, HANG, refresh]), 'haone+hatwo*');
   t.end();
 });
 

@@ -93,7 +93,7 @@ function readServices(
   const { controller, borrowing, standbyReading: reading, trust } = state;
   if (!reading.isNeeded || controller.safeMode.own !== undefined) return [];
   try {
-    const services = readStandbys(controller, borrowing.self, now);
+    const services = readStandbys(controller, borrowing, now);
     // The view of a node that was frozen is outdated. That node may keep a loan, but begins none.
     return services.map((each) =>
       trust.kind === 'void' && borrowing.standbys.get(each.id)?.loan === undefined

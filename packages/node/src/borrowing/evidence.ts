@@ -14,14 +14,20 @@ const VACANCY_MS = 60_000;
 /** Remembers a lost owner beyond its fencing, which erases it from the cluster's state. */
 export function trackLender(turn: Turn, standby: Standby): void {
   const { state, now } = turn;
-  const { owners, isStartedHere } = standby.facts;
-  const other = owners.find((node) => node !== state.self);
-  standby.vacantSince = other === undefined ? (standby.vacantSince ?? now) : undefined;
+  const other = standby.facts.owners.find((node) => node !== state.self);
+  const isLost = standby.lender !== undefined && state.facts.peers.get(standby.lender) === 'lost';
+  standby.vacantSince = other === undefined && !isLost ? (standby.vacantSince ?? now) : undefined;
   standby.lender = other ?? standby.lender;
-  if (other !== undefined || standby.lender === undefined) return;
-  const hasStopped = standby.loan === undefined && isHeard(state, standby.lender);
-  if (isStartedHere || hasStopped || isDue(turn, (standby.vacantSince ?? now) + VACANCY_MS))
-    standby.lender = undefined;
+  if (other === undefined && isLenderOutdated(turn, standby)) standby.lender = undefined;
+}
+
+function isLenderOutdated(
+  turn: Turn,
+  { facts, lender, loan, vacantSince = Infinity }: Standby,
+): boolean {
+  if (lender === undefined || facts.isStartedHere) return true;
+  const hasStopped = loan === undefined && isHeard(turn.state, lender);
+  return hasStopped || isDue(turn, vacantSince + VACANCY_MS);
 }
 
 export function discardEvidence(standby: Standby): void {

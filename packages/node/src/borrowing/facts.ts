@@ -16,10 +16,12 @@ import {
   hotStandbys,
   instanceParameters,
   isReadyForClients,
+  isUnprobedOn,
   readClusterStatus,
   topAncestorOf,
 } from '@holdfast/status';
 import type { BorrowingFacts, StandbyFacts } from './protocol.ts';
+import type { BorrowingState } from './state.ts';
 
 /** The private attribute in which a member lists the clones whose addresses it has borrowed. */
 export const LOANS_ATTRIBUTE = 'holdfast-loans';
@@ -52,7 +54,7 @@ export function readPeers({ config, view, replica }: ControllerState): Borrowing
 
 export function readStandbys(
   controller: ControllerState,
-  name: NodeName,
+  { self: name, standbys }: BorrowingState,
   now: Instant,
 ): readonly StandbyFacts[] {
   const cluster = readClusterStatus(cibSnapshot(controller), epochMs(wallClockMs(controller, now)));
@@ -66,8 +68,11 @@ export function readStandbys(
     .filter(({ addresses }) => addresses.length > 0)
     .map((standby) => {
       const { clone, addresses, limitMs } = standby;
+      const borrower = standbys.get(clone.id)?.loan === undefined ? undefined : self;
       // An owner with 0.6.0 would not announce the addresses after a loan.
-      const eligible = hasPreviousRelease(controller) ? [] : eligibleBorrowers(cluster, standby);
+      const eligible = hasPreviousRelease(controller)
+        ? []
+        : eligibleBorrowers(cluster, standby, borrower);
       return {
         id: clone.id,
         addresses: addresses.map((address) => ({
@@ -81,7 +86,8 @@ export function readStandbys(
         isStartedHere: addresses.every(
           ({ active, pending }) => active.includes(self) && pending?.task !== 'start',
         ),
-        isReady: isReadyForClients(clone, self),
+        isUnprobed: addresses.some((address) => isUnprobedOn(address, self)),
+        isReady: isReadyForClients(clone, self) || isUnprobedOn(clone, self),
         eligible: eligible.map((node) => node.name),
         borrowers: peers.filter((peer) => reportedLoans(controller, peer).includes(clone.id)),
       };

@@ -121,13 +121,20 @@ function onActionResult(turn: Turn, standby: Standby, result: LoanResult): void 
 function review(turn: Turn, standby: Standby): void {
   trackLender(turn, standby);
   if (standby.loan !== undefined) tendLoan(turn, standby, standby.loan);
-  else if (standby.facts.owners.includes(turn.state.self)) announceAsOwner(turn, standby);
+  else if (mayBeOwner(turn.state, standby)) announceAsOwner(turn, standby);
   else watchLender(turn, standby);
+}
+
+/** The agent announces only an address that the node has. */
+function mayBeOwner({ self }: BorrowingState, { facts, lender }: Standby): boolean {
+  return facts.owners.includes(self) || (facts.isUnprobed && lender === undefined);
 }
 
 function announceAsOwner(turn: Turn, standby: Standby): void {
   const { state, now } = turn;
   discardEvidence(standby);
+  // Two owners would take the clients from each other. The one that remains announces when the other has stopped.
+  if (standby.facts.owners.length > 1) return;
   const mayBeLent = hasUnreachablePeer(state) && now < state.silentAt + UNREACHABLE.forMs;
   if (standby.announceAt.length === 0 && standby.facts.isReady && mayBeLent)
     standby.announceAt = [now + UNREACHABLE.announceMs];

@@ -19,7 +19,9 @@ export type StandbyFacts = {
   readonly owners: readonly NodeName[];
   /** Whether the cluster has started all addresses on this node. */
   readonly isStartedHere: boolean;
-  /** Whether this node's instance could serve the clients. */
+  /** Whether the cluster does not know if this node has the addresses, as after a refresh. */
+  readonly isUnprobed: boolean;
+  /** False if this node's instance is known not to serve the clients. */
   readonly isReady: boolean;
   /** The nodes that may borrow, in the order in which they do so. */
   readonly eligible: readonly NodeName[];

@@ -7,13 +7,20 @@ import type { ClusterResource } from '../model/resource.ts';
 import { heldWithDependents, intendedStops } from '../outage/intended-stops.ts';
 import { keptOffNode } from '../outage/unable-nodes.ts';
 import { effectiveFailCount } from '../read/fail-counts.ts';
-import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
+import { everyResourcePart, primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
 import { resourcesOfSet } from '../references.ts';
 import { clientLinkState, tiedResources } from './addresses.ts';
 import type { HotStandby } from './hot-standby.ts';
 
-/** Returns the nodes that may borrow the addresses, in the order in which they do so. */
-export function eligibleBorrowers(cluster: Cluster, standby: HotStandby): readonly ClusterNode[] {
+/**
+ * Returns the nodes that may borrow the addresses, in the order in which they do so. `borrower` already has a loan. It
+ * stays eligible if a refresh has erased the state of its instance, because the next probe may wait for the fencing.
+ */
+export function eligibleBorrowers(
+  cluster: Cluster,
+  standby: HotStandby,
+  borrower?: ClusterNode,
+): readonly ClusterNode[] {
   const { addresses } = standby;
   const clones = tiedResources(cluster)(standby.clone).filter(
     (top) => !primitivesOf(top).every((part) => addresses.includes(part)),
@@ -30,7 +37,10 @@ export function eligibleBorrowers(cluster: Cluster, standby: HotStandby): readon
   return cluster.nodes.filter(
     (node) =>
       hasAvailableNodeStatus(node) &&
-      clones.every((clone) => isReadyForClients(clone, node)) &&
+      clones.every(
+        (clone) =>
+          isReadyForClients(clone, node) || (node === borrower && isUnprobedOn(clone, node)),
+      ) &&
       mayRunAll(cluster, addresses, node),
   );
 }
@@ -43,6 +53,10 @@ export function isReadyForClients(clone: ClusterResource, node: ClusterNode): bo
     node.attributes.get(`#hot-${clone.id}`) !== 'failing' &&
     parts.every(({ xmlId }) => running.some((each) => each.xmlId === xmlId))
   );
+}
+
+export function isUnprobedOn(resource: ClusterResource, node: ClusterNode): boolean {
+  return !everyResourcePart([resource]).some(({ known }) => known.has(node));
 }
 
 /** An `unsettled` link counts, because the silence of the owner is enough to cause that state. */

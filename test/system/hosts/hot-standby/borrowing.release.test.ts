@@ -44,7 +44,7 @@ async function observe(t: Test, hosts: SystemdHosts, fault: Fault, ip = ADDRESS)
   const { standby } = await untilSettled(hosts);
   const seen = await seenSince(hosts, sinceMs, ip);
   const after = await count();
-  t.comment(`served by ${seen.servers.join(', ')}; longest outage ${seen.outageMs} ms`);
+  t.comment(`served by ${seen.course}; longest outage ${seen.outageMs} ms`);
   t.notOk(await hasAddress(standby, ip), 'only the owner has the address');
   t.same(
     await hosts.pair.each((host) => countEvents(host, TROUBLE)),

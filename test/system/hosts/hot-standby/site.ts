@@ -20,6 +20,8 @@ export type Seen = {
   /** The nodes that have responded, in order, without repetitions. */
   readonly servers: readonly string[];
   readonly outageMs: number;
+  /** Each server, with the time of its first response and the outage before it. */
+  readonly course: string;
   /** The first response of the last server. */
   readonly movedAtMs: number;
 };
@@ -73,12 +75,17 @@ export async function seenSince(
     atMs: Number(at),
     name,
   }));
-  const moves = responses.filter(({ name }, index) => name !== responses[index - 1]?.name);
+  const timed = responses.map((each, index) => ({
+    ...each,
+    gapMs: each.atMs - (responses[index - 1]?.atMs ?? sinceMs),
+  }));
+  const moves = timed.filter(({ name }, index) => name !== responses[index - 1]?.name);
   return {
     servers: moves.map(({ name }) => name),
-    outageMs: Math.max(
-      ...responses.map(({ atMs }, index) => atMs - (responses[index - 1]?.atMs ?? sinceMs)),
-    ),
+    outageMs: Math.max(...timed.map(({ gapMs }) => gapMs)),
+    course: moves
+      .map(({ name, atMs, gapMs }) => `${name} at ${atMs - sinceMs} ms after ${gapMs} ms`)
+      .join(', '),
     movedAtMs: moves.at(-1)?.atMs ?? NaN,
   };
 }

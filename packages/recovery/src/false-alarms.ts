@@ -57,7 +57,7 @@ export function followAlarms(
     (node) =>
       node.name === alarms.suspect?.node && passIdOf(service, node) === alarms.suspect.start,
   );
-  const state = suspect && publishedFastCheck(hot, suspect);
+  const state = suspect && publishedFastCheck(hot.clone, suspect);
   if (state !== 'failing') alarms.suspect = undefined;
   if (state !== 'returned') return false;
   alarms.count += 1;

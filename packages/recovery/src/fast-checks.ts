@@ -133,7 +133,7 @@ function followInstance(
 ): FastCheckEffect[] {
   const { hot, service } = watched;
   const start = passIdOf(service, self);
-  if (isInMaintenance(service) || !isInstanceRunning(hot, self)) watched.series = undefined;
+  if (isInMaintenance(service) || !isInstanceRunning(hot.clone, self)) watched.series = undefined;
   else if (watched.series?.start !== start) {
     watched.series = {
       ...{ start, attempt: 0, timeoutMs: 0, decidedAt: now },
@@ -213,7 +213,7 @@ function onFalseAlarm(watched: Watched, now: number): Note {
     series.result = undefined;
   const resource = hot.clone.xmlId;
   const text = `${resource} has recovered by itself after its address moved, as it would from an overload; its fast check must now fail for ${formatDuration(milliseconds(patience))}`;
-  return note('notice', 'fast-check', text, { resource });
+  return note('notice', 'fast-check-limit', text, { resource });
 }
 
 function attributeOf({ hot, series }: Watched): FastCheckEffect & { kind: 'attribute' } {

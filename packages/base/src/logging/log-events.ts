@@ -119,8 +119,9 @@ export const LOG_EVENTS = {
     'loan-failed': 'The address of a hot standby could not be borrowed, or not be removed again.',
     'service-check':
       'The service check of a resource has failed, or has not passed since its start.',
-    'fast-check':
-      'The fast check of a hot standby has failed or passes again, or its limit has been lengthened.',
+    'fast-check': 'The fast check of a hot standby has failed, or passes again.',
+    'fast-check-limit':
+      'A hot standby seems overloaded, so its fast check has become more patient.',
     'process-exited': 'A process of a resource has exited, so its monitor is run early.',
     'recurring-ended': 'A recurring operation was canceled before another operation.',
     'interval-ignored': 'An interval is set on an operation that cannot be recurring.',

@@ -14,8 +14,8 @@ import {
   checkedServices,
   eligibleBorrowers,
   hotStandbys,
+  hotStandbyState,
   instanceParameters,
-  isReadyForClients,
   isUnprobedOn,
   readClusterStatus,
   topAncestorOf,
@@ -87,7 +87,7 @@ export function readStandbys(
           ({ active, pending }) => active.includes(self) && pending?.task !== 'start',
         ),
         isUnprobed: addresses.some((address) => isUnprobedOn(address, self)),
-        isReady: isReadyForClients(clone, self) || isUnprobedOn(clone, self),
+        isReady: hotStandbyState(clone, self) !== 'failing' || isUnprobedOn(clone, self),
         eligible: eligible.map((node) => node.name),
         borrowers: peers.filter((peer) => reportedLoans(controller, peer).includes(clone.id)),
       };

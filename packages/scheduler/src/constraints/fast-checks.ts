@@ -56,11 +56,11 @@ function bansOf({ nodes }: Cluster, service: HotStandby): readonly FastCheckBan[
   const addresses = service.addresses.filter(isMeantToRun);
   const isReady = (node: ClusterNode): boolean =>
     hasAvailableNodeStatus(node) &&
-    hotStandbyState(service, node) === 'passing' &&
+    hotStandbyState(clone, node) === 'passing' &&
     addresses.every((each) => isUsableClientLink(clientLinkState(each, node) ?? 'up'));
   if (!nodes.some(isReady)) return [];
   return nodes.flatMap((node) => {
-    const state = hotStandbyState(service, node);
+    const state = hotStandbyState(clone, node);
     const isFailing = state === 'failing';
     const isHere = addresses.some(({ active }) => active.includes(node));
     if (!hasAvailableNodeStatus(node) || state === 'passing' || (isHere && !isFailing)) return [];

@@ -10,11 +10,12 @@ import { effectiveFailCount } from '../read/fail-counts.ts';
 import { everyResourcePart, primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
 import { resourcesOfSet } from '../references.ts';
 import { clientLinkState, tiedResources } from './addresses.ts';
-import type { HotStandby } from './hot-standby.ts';
+import { type HotStandby, hotStandbyState, isInstanceRunning } from './hot-standby.ts';
 
 /**
  * Returns the nodes that may borrow the addresses, in the order in which they do so. `borrower` already has a loan. It
- * stays eligible if a refresh has erased the state of its instance, because the next probe may wait for the fencing.
+ * stays eligible if the clients overload it, and if a refresh has erased the state of its instance, because the next probe
+ * may wait for the fencing.
  */
 export function eligibleBorrowers(
   cluster: Cluster,
@@ -37,21 +38,12 @@ export function eligibleBorrowers(
   return cluster.nodes.filter(
     (node) =>
       hasAvailableNodeStatus(node) &&
-      clones.every(
-        (clone) =>
-          isReadyForClients(clone, node) || (node === borrower && isUnprobedOn(clone, node)),
+      clones.every((clone) =>
+        node === borrower
+          ? isInstanceRunning(clone, node) || isUnprobedOn(clone, node)
+          : hotStandbyState(clone, node) !== 'failing',
       ) &&
       mayRunAll(cluster, addresses, node),
-  );
-}
-
-/** Returns true if the node's instance of the clone is started, and neither it nor its fast check has failed. */
-export function isReadyForClients(clone: ClusterResource, node: ClusterNode): boolean {
-  const parts = primitivesOf(clone).filter(({ isRemoved }) => !isRemoved);
-  const running = parts.filter(({ active, isFailed }) => active.includes(node) && !isFailed);
-  return (
-    node.attributes.get(`#hot-${clone.id}`) !== 'failing' &&
-    parts.every(({ xmlId }) => running.some((each) => each.xmlId === xmlId))
   );
 }
 

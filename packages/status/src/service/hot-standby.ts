@@ -39,7 +39,7 @@ export function hotStandbys(cluster: Cluster): readonly HotStandby[] {
 
 /** Returns what the node has last published, or undefined if its check has no result. */
 export function publishedFastCheck(
-  { clone }: HotStandby,
+  clone: ClusterResource,
   node: ClusterNode,
 ): FastCheckState | undefined {
   const value = node.attributes.get(`${FAST_CHECK_PREFIX}${clone.xmlId}`);
@@ -47,7 +47,7 @@ export function publishedFastCheck(
 }
 
 /** Returns true if every program of the service has been started on the node, and none has failed. */
-export function isInstanceRunning({ clone }: HotStandby, node: ClusterNode): boolean {
+export function isInstanceRunning(clone: ClusterResource, node: ClusterNode): boolean {
   const parts = primitivesOf(clone).filter(({ isRemoved }) => !isRemoved);
   const running = parts.filter((part) => !part.isFailed && servingNodes(part).includes(node));
   return parts.every(({ xmlId }) => running.some((each) => each.xmlId === xmlId));
@@ -55,8 +55,8 @@ export function isInstanceRunning({ clone }: HotStandby, node: ClusterNode): boo
 
 /** A published result outlasts a crash or a stop by a moment, so the instance's own state comes first. */
 export function hotStandbyState(
-  service: HotStandby,
+  clone: ClusterResource,
   node: ClusterNode,
 ): FastCheckState | undefined {
-  return isInstanceRunning(service, node) ? publishedFastCheck(service, node) : 'failing';
+  return isInstanceRunning(clone, node) ? publishedFastCheck(clone, node) : 'failing';
 }

@@ -52,6 +52,8 @@ type Details = {
   'service-stopped': OfResource;
   /** The node has decided to recover the service, because its check keeps failing. */
   'check-failed': OfResource;
+  /** The node has lengthened the limit of a fast check. */
+  'false-alarm': { readonly node: string };
   'service-promoted': OfResource;
   'service-demoted': OfResource;
   /** The node has told a device to switch off `run.target`. `victims` are the nodes that the plug really affects. */

@@ -5,9 +5,12 @@ import { type Configuration, hasServiceCheck } from '@holdfast/cib';
 import { cibSnapshot } from '@holdfast/controller';
 import {
   type CheckSituation,
+  type FastCheckInput,
+  newFastChecks,
   newServiceChecks,
   type ServiceCheckEffect,
   type ServiceCheckRecord,
+  stepFastChecks,
   stepServiceChecks,
 } from '@holdfast/recovery';
 import { checkedServices, readClusterStatus } from '@holdfast/status';
@@ -26,6 +29,7 @@ export class ServiceCheckDriver {
   readonly #daemon: Daemon;
   readonly #parts: Parts;
   readonly #state = newServiceChecks();
+  readonly #fastChecks = newFastChecks();
   #configuration: Configuration | undefined;
   #hasChecks = false;
   #isTicking = false;
@@ -66,6 +70,36 @@ export class ServiceCheckDriver {
     const situation = { ...reading, self, records, executor: node.executor };
     const effects = stepServiceChecks(this.#state, { kind: 'review', situation }, machine.now());
     for (const effect of effects) this.#perform(effect);
+    this.#stepFastChecks({ kind: 'review', situation });
+  }
+
+  #stepFastChecks(input: FastCheckInput): void {
+    const daemon = this.#daemon;
+    const { machine } = daemon;
+    for (const effect of stepFastChecks(this.#fastChecks, input, machine.now())) {
+      if (effect.kind === 'note') {
+        if (effect.event === 'fast-check-limit')
+          machine.context.emit('false-alarm', { node: machine.name });
+        this.#perform(effect);
+      } else if (effect.kind === 'attribute') {
+        const update = { name: { exact: effect.name }, node: machine.name, value: effect.value };
+        daemon.requestForAgent({ kind: 'update-attributes', update: { kind: 'set', ...update } });
+      } else
+        daemon.later(effect.delayMs, () => {
+          const startedAt = machine.now();
+          this.#query(effect.service.resource.xmlId, effect.timeoutMs, 5, (answer, dueMs) => {
+            const tookMs = machine.now() - startedAt;
+            const { attempt } = effect;
+            this.#stepFastChecks({
+              kind: 'answer',
+              attempt,
+              answer,
+              tookMs,
+              pauseMs: tookMs - dueMs,
+            });
+          });
+        });
+    }
   }
 
   #reading(view: string): Reading {
@@ -110,14 +144,26 @@ export class ServiceCheckDriver {
 
   /** The world has no client network, so only the node that runs a service checks it. */
   #check({ attempt, resource, timeoutMs }: ServiceCheckEffect & { kind: 'check' }): void {
+    this.#query(resource, timeoutMs, 200, (answer) => {
+      const now = this.#daemon.machine.now();
+      stepServiceChecks(this.#state, { kind: 'answer', attempt, answer }, now);
+      if (answer.result === 'failed') this.#review();
+    });
+  }
+
+  /** A daemon that is stalled receives the answer later than `dueMs`. */
+  #query(
+    resource: string,
+    timeoutMs: number,
+    slowestMs: number,
+    onAnswer: (answer: CheckAnswer, dueMs: number) => void,
+  ): void {
     const { machine } = this.#daemon;
     const { services, checkFaults } = this.#parts;
-    const place = { node: machine.name, resource };
-    const given = checkFaults.answer(place, services.uptimeMs(resource));
-    this.#daemon.later(given === undefined ? timeoutMs : between(machine.random, 1, 200), () => {
-      const answer: CheckAnswer = given ?? { result: 'failed', reason: 'no response' };
-      stepServiceChecks(this.#state, { kind: 'answer', attempt, answer }, machine.now());
-      if (answer.result === 'failed') this.#review();
+    const given = checkFaults.answer({ node: machine.name, resource }, services.uptimeMs(resource));
+    const dueMs = given === undefined ? timeoutMs : between(machine.random, 1, slowestMs);
+    this.#daemon.later(dueMs, () => {
+      onAnswer(given ?? { result: 'failed', reason: 'no response' }, dueMs);
     });
   }
 }

@@ -1,11 +1,12 @@
 /**
  * Checks the borrowing of a hot standby's addresses. Within a second of any healing, exactly one node has each address,
  * and the clients learn which one soon afterward. A node that may not run an address does not borrow it, and no loan
- * counts as a conflict.
+ * counts as a conflict. An address leaves an instance whose check fails.
  */
 import { MINUS_INFINITY } from '@holdfast/base';
 import { clusterOption, type Configuration, everyResource, mergeNvSets } from '@holdfast/cib';
 import { hasPreviousRelease } from '@holdfast/controller';
+import { readNodeActivity } from '@holdfast/node';
 import { type Host, serviceModel, type World } from '@holdfast/world';
 import {
   type ClusterDesign,
@@ -17,6 +18,9 @@ import {
 const POLL_MS = 50;
 const HEALING_MS = 1000;
 const ANNOUNCED_MS = 3000;
+/** A node that has just recovered is avoided for 3 s. After false alarms, the ordinary check's 20 s apply. */
+const FAST_MS = 6000;
+const PATIENT_MS = 50_000;
 
 type Service = { readonly clone: ResourceDesign; readonly addresses: ResourceDesign };
 
@@ -42,6 +46,7 @@ class LoanChecker {
   /** True from a healing with a loan until something happens that may remove the address. */
   #mustBeHeld = false;
   #wasHealed = true;
+  #hasFalseAlarm = false;
 
   constructor(world: World, service: Service, address: string) {
     this.#world = world;
@@ -69,6 +74,7 @@ class LoanChecker {
           `the start of ${address} on ${node} would fail, because ${borrower.name} has borrowed it`,
         );
     });
+    world.on('false-alarm', () => (this.#hasFalseAlarm = true));
     world.on('service-stopped', () => (this.#mustBeHeld = false));
   }
 
@@ -92,6 +98,7 @@ class LoanChecker {
       );
     this.#checkHeld(isHealed, names.length);
     this.#checkBorrowers(borrowers);
+    this.#checkFailingHolder(isHealed);
     world.queue.after(POLL_MS, () => {
       this.poll();
     });
@@ -107,6 +114,36 @@ class LoanChecker {
       if (this.#lasts(host.name, obstacle !== undefined, HEALING_MS))
         world.report('forbidden-loan', `${host.name} keeps ${address}, although ${obstacle ?? ''}`);
     }
+  }
+
+  /** An idle cluster without recorded failures does not leave the address on a broken instance beside a working one. */
+  #checkFailingHolder(isHealed: boolean): void {
+    const { hosts, loans, checkFaults } = this.#world;
+    const resource = this.#service.clone.id;
+    const resultOn = ({ name, services }: Host): string => {
+      const uptimeMs = services.uptimeMs(resource);
+      if (uptimeMs === undefined) return 'stopped';
+      return checkFaults.answer({ node: name, resource }, uptimeMs)?.result ?? 'failed';
+    };
+    const broken = loans
+      .holders(this.#address)
+      .find(({ name }) =>
+        hosts.some(
+          (host) =>
+            host.name === name &&
+            resultOn(host) === 'failed' &&
+            this.#obstacleFor(host) === undefined,
+        ),
+      );
+    const spare =
+      isHealed && broken !== undefined && hosts.every(isCalm)
+        ? hosts.find((host) => resultOn(host) === 'passed' && this.#obstacleFor(host) === undefined)
+        : undefined;
+    if (this.#lasts('broken', spare !== undefined, this.#hasFalseAlarm ? PATIENT_MS : FAST_MS))
+      this.#world.report(
+        'failing-holder',
+        `${this.#address} stays on ${broken?.name ?? ''}, whose check fails, although ${spare?.name ?? ''} works`,
+      );
   }
 
   /** A healing must not leave the address without a node. */
@@ -151,6 +188,15 @@ class LoanChecker {
     if (hasPreviousRelease(controller)) return 'a node has the previous release';
     return configuredObstacle(controller.store.configuration, name, this.#service);
   }
+}
+
+function isCalm({ daemon }: Host): boolean {
+  if (daemon === undefined || readNodeActivity(daemon.node) !== 'idle') return false;
+  const { quorum, replica, safeMode } = daemon.node.controller;
+  const hasFailures = [...replica.nodes.values()].some(({ transientAttributes }) =>
+    Object.keys(transientAttributes).some((name) => /^fail-count-(vip|proxy)/.test(name)),
+  );
+  return quorum.kind === 'quorate' && safeMode.own === undefined && !hasFailures;
 }
 
 function configuredObstacle(

@@ -1,6 +1,6 @@
 /** Adds a hot standby to a scenario that has been drawn without one. */
 import type { Prng } from '@holdfast/base';
-import { between, pick } from '@holdfast/world';
+import { between, drawFrom, pick } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
 import {
   nodeNames,
@@ -10,6 +10,7 @@ import {
   type Step,
   topIdOf,
 } from '../scenario/scenario.ts';
+import { CHECK_EFFECTS } from '../steps/check-faults.ts';
 import { drawCluster } from './cluster.ts';
 import { drawSteps } from './steps.ts';
 
@@ -42,8 +43,19 @@ export function withHotStandby<Given extends Run>(random: Prng, run: Given): Giv
       resources: [...cluster.resources, ...added],
       clientNetwork: pick(random, ['ring', 'ring', 'separate'] as const),
     },
-    steps: run.steps.map(redirect),
+    steps: [...run.steps.map(redirect), ...drawBrokenChecks(random, run)].sort(
+      (a, b) => a.atMs - b.atMs,
+    ),
   };
+}
+
+function drawBrokenChecks(random: Prng, { cluster, lengthMs }: Run): readonly Step[] {
+  return Array.from({ length: between(random, 0, 4) }, () => ({
+    ...{ kind: 'break-check', atMs: between(random, 0, lengthMs - 1), target: 'proxy' },
+    node: pick(random, nodeNames(cluster)),
+    value: pick(random, CHECK_EFFECTS),
+    forMs: drawFrom(random, [100, 1500], [1500, 15_000], [15_000, 40_000]),
+  }));
 }
 
 /** Draws arbitrary faults and operator actions for a cluster with a hot standby. */

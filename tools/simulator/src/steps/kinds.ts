@@ -1,4 +1,5 @@
 /** All kinds of steps, by name. */
+import { CHECK_FAULTS } from './check-faults.ts';
 import { CLUSTER_ACTIONS } from './cluster-actions.ts';
 import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
 import { HOST_FAULTS } from './host-faults.ts';
@@ -20,6 +21,7 @@ export const FAULTS: StepKinds = {
   ...SECOND_CLUSTER,
   ...SITE_FAULTS,
   ...VOLUME_FAULTS,
+  ...CHECK_FAULTS,
 };
 
 export const OPERATOR_ACTIONS: StepKinds = {

@@ -216,6 +216,7 @@ export {
   type FenceAgentFacts,
   type FenceAgentKind,
 } from './values/fence-agents.ts';
+export { isAddressAgent, isFilesystemAgent, isStorageAgent } from './values/agent-kinds.ts';
 export { isBlockStorageAgent } from './values/storage-agents.ts';
 export { knownDatabases } from './values/databases.ts';
 export { isGuestAgent } from './values/guest-agents.ts';

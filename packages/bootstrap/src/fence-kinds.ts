@@ -219,15 +219,15 @@ const SBD: FenceKind = {
 };
 
 const NONE: FenceKind = {
-  help: 'no fencing, for testing only: a broken network link can cause data corruption',
+  help: 'no device: the cluster then runs only hot standbys, such as a proxy or a resolver',
   questions: () => [],
   devices: () => [],
   isShared: true,
-  properties: { 'stonith-enabled': 'false' },
+  properties: { 'stonith-enabled': 'false', 'hot-standby-only': 'true' },
   needsWatchdog: false,
   delay: undefined,
   isProvable: false,
-  caveat: 'without fencing, a broken network link can let both nodes write to the same data',
+  caveat: 'without fencing, both nodes hold the addresses during a split, and services with data are refused (crm cluster init fence adds a device)',
 };
 
 /** The fencing methods, in the order in which they are offered. New ones go last, because answers can be numbers. */

@@ -37,6 +37,7 @@ export {
   type SetupQuestion,
 } from './question.ts';
 export {
+  fenceQuestions,
   firstNodeQuestions,
   joiningNodeQuestions,
   NO_ARBITRATOR,

@@ -19,11 +19,15 @@ export const ARBITRATOR_CERTIFICATE_PATHS: readonly string[] = [
   ),
 ];
 
-/** Returns the corosync.conf of a one-node cluster with encrypted traffic. `crm cluster join` adds further nodes. */
+/**
+ * Returns the corosync.conf of a one-node cluster with encrypted traffic. `crm cluster join` adds further nodes. Without
+ * fencing, a node has neither data nor a peer's power to be careful about, so it starts without waiting for the others.
+ */
 export function firstNodeConf(
   clusterName: string,
   node: string,
   addresses: readonly string[],
+  isUnfenced = false,
 ): string {
   const links = addresses.map((address, link) => `    ring${link}_addr: ${address}\n`).join('');
   return `totem {
@@ -43,7 +47,7 @@ ${links}  }
 quorum {
   provider: corosync_votequorum
   two_node: 0
-}
+${isUnfenced ? '  wait_for_all: 0\n' : ''}}
 `;
 }
 

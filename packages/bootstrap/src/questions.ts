@@ -103,7 +103,7 @@ function isOfHost(host: readonly HostAddress[], address: string): boolean {
   return address.startsWith('127.') || host.some((each) => isSameAddress(each.address, address));
 }
 
-function fenceQuestions(
+export function fenceQuestions(
   node: string,
   known: SetupAnswers,
   answers: SetupAnswers,

@@ -41,7 +41,7 @@ export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly
   return [
     ...settings
       .filter(isWritten)
-      .filter(({ key }) => key !== 'quorum.wait_for_all' || !keepsWaitForAll(running, read)),
+      .filter(({ key }) => key !== 'quorum.wait_for_all' || !adoptsWaitForAll(running, read)),
     ...compareNodes(running.nodes, read.nodes),
     ...compareLogging(running.logging, read.logging),
   ];
@@ -49,12 +49,14 @@ export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly
 
 /**
  * Returns true if a two-node cluster replaces `two_node` with an arbitrator and explicitly sets the `wait_for_all`
- * that `two_node` implied.
+ * that `two_node` implied, or if a cluster returns from `wait_for_all: 0` to the default, which a second node also
+ * brings about without a restart.
  */
-function keepsWaitForAll(
+function adoptsWaitForAll(
   { quorum: running }: CorosyncConf,
   { quorum: read }: CorosyncConf,
 ): boolean {
+  if (running.waitForAll === false && read.waitForAll === undefined) return true;
   const hasFollowed = running.waitForAll === undefined && running.twoNode;
   return hasFollowed && read.waitForAll === true && read.device !== undefined;
 }
@@ -67,7 +69,7 @@ export function mergeReloadableChanges(
 ): CorosyncConf {
   const from = (group: ConfReloadGroup): CorosyncConf => (live.has(group) ? read : running);
   const { expectedVotes, twoNode, device } = from('votes').quorum;
-  const { waitForAll } = (keepsWaitForAll(running, read) ? read : running).quorum;
+  const { waitForAll } = (adoptsWaitForAll(running, read) ? read : running).quorum;
   return {
     ...read,
     totem: {

@@ -189,7 +189,7 @@ function twoNodeFits(
   }
   if (quorum.waitForAll === false) {
     const what = 'without wait_for_all allows a node that boots alone to fence its peer';
-    say('two_node', what, 'set wait_for_all: 1');
+    say('two_node', what, 'set wait_for_all: 1, unless the pair has no fencing');
   }
   return true;
 }

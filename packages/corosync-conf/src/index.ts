@@ -11,7 +11,7 @@ export {
   confDeviceHeartbeatMs,
   confArbitratorTimes,
 } from './check/device-checks.ts';
-export { getConfValues, setConfValue } from './edit/edit.ts';
+export { getConfValues, setConfValue, withDefaultWaitForAll } from './edit/edit.ts';
 export { type ConfArbitrator, setConfArbitrator } from './edit/device.ts';
 export {
   addConfLink,

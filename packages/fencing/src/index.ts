@@ -129,3 +129,4 @@ export { maintenanceRefusal } from './maintenance.ts';
 export { withSafeHeadStart } from './head-start.ts';
 export { redundancyOf } from './redundancy.ts';
 export { drillKey, machineDrillKey } from './drill-key.ts';
+export { ADD_FENCING } from './verify/unfenced.ts';

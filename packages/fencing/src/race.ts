@@ -43,6 +43,8 @@ export type RaceCluster = {
   readonly fencer: FencingConfig;
   /** True if `stonith-enabled` is false. */
   readonly isFencingDisabled?: boolean;
+  /** True if no resource needs fencing. */
+  readonly isHotStandbyOnly?: boolean;
   /** True if the side with the arbitrator's vote fences without a delay. */
   readonly skipsDelays?: boolean;
   /** Time from a split to the new membership: the token and consensus timeouts plus a small margin. */
@@ -93,7 +95,7 @@ function splits(nodes: readonly NodeName[]): readonly (readonly NodeName[])[] {
 function judge(cluster: RaceCluster, a: readonly NodeName[], b: readonly NodeName[]): RaceCut {
   const hasA = cluster.isQuorate(a);
   const hasB = cluster.isQuorate(b);
-  if (cluster.isFencingDisabled === true && (hasA || hasB)) return withoutFencing(a, b);
+  if (cluster.isFencingDisabled === true && (hasA || hasB)) return withoutFencing(cluster, a, b);
   const shotsA = hasA ? b.map((target) => shotAt(cluster, a, target)) : [];
   const shotsB = hasB ? a.map((target) => shotAt(cluster, b, target)) : [];
   const shots = [...shotsA, ...shotsB].flatMap((shot) => shot ?? []);
@@ -109,10 +111,15 @@ function judge(cluster: RaceCluster, a: readonly NodeName[], b: readonly NodeNam
   return { ...common, ...duel([a, shotsA], [b, shotsB]) };
 }
 
-function withoutFencing(a: readonly NodeName[], b: readonly NodeName[]): RaceCut {
-  const verdict =
-    "fencing is disabled (stonith-enabled): a side that has quorum starts the other side's resources at once, so they MAY RUN TWICE";
-  return { sides: [a, b], shots: [], survivors: [...a, ...b], verdict, isSafe: false };
+function withoutFencing(
+  { isHotStandbyOnly: isSafe = false }: RaceCluster,
+  a: readonly NodeName[],
+  b: readonly NodeName[],
+): RaceCut {
+  const verdict = isSafe
+    ? 'no node is fenced: each side that has quorum holds the addresses of the hot standbys until the split ends'
+    : "fencing is disabled (stonith-enabled): a side that has quorum starts the other side's resources at once, so they MAY RUN TWICE";
+  return { sides: [a, b], shots: [], survivors: [...a, ...b], verdict, isSafe };
 }
 
 function shotAt(

@@ -1,6 +1,6 @@
 /** Predicts the outcome of a network partition for the current cluster state. */
 import { formatDuration, milliseconds, type NodeId, type NodeName } from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
+import { clusterOption, isHotStandbyOnly } from '@holdfast/cib';
 import {
   chooseFenceExecutorAmong,
   raceDelayMs,
@@ -55,6 +55,7 @@ export function readNodeFenceRace(
     nodes,
     fencer: readFencingConfig(configuration),
     isFencingDisabled: !clusterOption(configuration, 'stonith-enabled'),
+    isHotStandbyOnly: isHotStandbyOnly(configuration),
     skipsDelays,
     detectMs,
     isQuorate: (side) => wouldFence(state, side, [...reasons.keys()]),

@@ -186,6 +186,7 @@ export function unprovenFencing(
   { level }: FencingOutcome,
 ): Obstacle | undefined {
   const { name } = question.target;
+  if (question.cluster.options.isHotStandbyOnly) return undefined;
   if (level.length === 0) {
     const text = 'fencing is disabled, so a resource can run on two nodes';
     return {

@@ -182,6 +182,7 @@ export {
   type CheckedService,
   checkedPrograms,
   checkedServices,
+  isLoopbackHost,
   movedResource,
 } from './service/checks.ts';
 export { type CheckFailure, checkFailures } from './service/check-failures.ts';
@@ -200,7 +201,7 @@ export {
   isMonitoringAgent,
   serviceResourceIds,
 } from './service/services.ts';
-export { listSetups, type Setup } from './service/setups.ts';
+export { isHotStandbySetup, listSetups, type Setup } from './service/setups.ts';
 export {
   checkTargetText,
   failedOperationName,

@@ -12,6 +12,7 @@ for name in pacemaker corosync; do ! is_installed $name || fail "the package ins
 
 /usr/lib/holdfast/may-start corosync.service || fail 'Corosync is blocked on a host that Holdfast does not manage'
 crm cluster init --node one --address 127.0.0.1 --fence none
+crm configure property hot-standby-only=false
 crm configure primitive d ocf:pacemaker:Dummy op monitor interval=1s
 until_status 'd\s.*Started one'
 before="$(cat /etc/holdfast/corosync.conf)"

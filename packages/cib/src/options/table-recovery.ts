@@ -15,6 +15,12 @@ export const RECOVERY_PROPERTIES = [
     'whether failover skips timeouts and fencing delays if there is evidence that the node has no power, is hung or is disconnected',
   ),
   defineOption(
+    'hot-standby-only',
+    'boolean',
+    'false',
+    'if stonith-enabled is false: whether every resource that needs fencing is refused, so that only hot standbys and addresses run',
+  ),
+  defineOption(
     'resume-policy',
     ['never', 'safe', 'always'],
     'never',

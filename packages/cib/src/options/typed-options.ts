@@ -94,6 +94,14 @@ export function clusterOption<Name extends CibClusterOptionName>(
   return read(CLUSTER, unpackProperties(configuration, context), name) as CibClusterOption<Name>;
 }
 
+/** Returns true if the cluster has no fencing, and therefore accepts only resources that may run on two nodes at once. */
+export function isHotStandbyOnly(configuration: Configuration): boolean {
+  return (
+    clusterOption(configuration, 'hot-standby-only') &&
+    !clusterOption(configuration, 'stonith-enabled')
+  );
+}
+
 /** Returns a cluster option as written, or its default if it is unset or invalid. Use this only for display. */
 export function clusterOptionText(
   configuration: Configuration,

@@ -88,6 +88,16 @@ export function removeKeyFromSection(text: string, place: ConfSection, key: stri
 }
 
 /** Returns the tree of a text that is to be edited. Writing it would destroy the bytes that were not decoded. */
+/** Returns the text without `quorum.wait_for_all: 0`. */
+export function withDefaultWaitForAll(text: string): Result<string, string> {
+  const root = parseTree(text);
+  if (!root.ok) return root;
+  const [quorum] = sectionsAt(root.value, ['quorum']);
+  const values = getConfValues(text, 'quorum.wait_for_all');
+  const isOff = quorum !== undefined && values.ok && values.value.at(-1) === '0';
+  return ok(isOff ? removeKeyFromSection(text, quorum, 'wait_for_all') : text);
+}
+
 export function parseTree(text: string): Result<ConfSection, string> {
   const undecoded = findUndecodedText(text);
   return undecoded === undefined ? readTree(text) : fail(`corosync.conf: ${undecoded}`);

@@ -31,8 +31,12 @@ export async function checkCluster(shell: CrmShell): Promise<ClusterFindings> {
 
 function findFailoverObstacles({ found, findings }: StatusWithFindings): ClusterFindings {
   const { configuration } = found.cib;
+  // The daemon of such a cluster refuses the resources that need fencing.
+  const { isHotStandbyOnly } = found.options;
   const required = [
-    ['stonith-enabled', true, 'a failover without fencing can corrupt data'],
+    ...(isHotStandbyOnly
+      ? []
+      : ([['stonith-enabled', true, 'a failover without fencing can corrupt data']] as const)),
     ['stop-all-resources', false, 'the cluster would not start the resources'],
     ['symmetric-cluster', true, 'the resources would not be allowed on any node'],
   ] as const;
@@ -53,7 +57,7 @@ function findFailoverObstacles({ found, findings }: StatusWithFindings): Cluster
       ...properties,
     ],
     warnings:
-      isManual && clusterOption(configuration, 'stonith-watchdog-timeout') === 0
+      isManual && !isHotStandbyOnly && clusterOption(configuration, 'stonith-watchdog-timeout') === 0
         ? ['fencing is manual, so a failover waits until you confirm that the failed node is off']
         : [],
   };

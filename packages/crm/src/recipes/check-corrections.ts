@@ -26,16 +26,16 @@ export function correctChecks(
 
 function correctCheck(
   earlier: CorrectedPlan,
-  { option, set, nameFor }: CheckPlace<string>,
+  { option, set, nameFor, valueFor = (text) => text }: CheckPlace<string>,
   check: AnswerValue | undefined,
 ): CorrectedPlan {
   const { plan, answers } = earlier;
   const old = answers[option];
   if (typeof check !== 'string' || typeof old !== 'string' || check === old) return earlier;
-  const oldWord = `${nameFor(old)}=${old}`;
+  const oldWord = `${nameFor(old)}=${valueFor(old, answers)}`;
   const object = configuredObjects(plan).find((each) => each.includes(oldWord));
   if (object === undefined) return earlier;
-  const settings = check === NONE ? [] : [[nameFor(check), check]];
+  const settings = check === NONE ? [] : [[nameFor(check), valueFor(check, answers)]];
   const corrected = object.flatMap((word) =>
     word === oldWord ? settings.map((each) => each.join('=')) : [word],
   );

@@ -9,6 +9,8 @@ import { idOf } from '../workloads/common/setups.ts';
 export type PreviousSettings = {
   /** Only the objects that the update has changed, so that other changes in the meantime stay. */
   readonly objects: readonly XmlElement[];
+  /** The IDs of the top-level objects that the update has created. */
+  readonly added?: readonly string[] | undefined;
   readonly steps: readonly CommandsStep[];
   readonly needsRestart: boolean;
   readonly wasRunning: boolean;
@@ -27,17 +29,38 @@ export function changedObjects(before: XmlElement, after: XmlElement): readonly 
   );
 }
 
+export function addedObjectIds(before: XmlElement, after: XmlElement): readonly string[] {
+  return SECTIONS.flatMap((section) => {
+    const known = cibSectionElements(before, section).map(idOf);
+    return cibSectionElements(after, section)
+      .map(idOf)
+      .filter((id) => !known.includes(id));
+  });
+}
+
 /** If an object is listed twice, its first version is used. */
-export function restoringEdit(objects: readonly XmlElement[]): CibEdit {
+export function restoringEdit(
+  objects: readonly XmlElement[],
+  added: readonly string[] = [],
+): CibEdit {
   const restore = (cib: XmlElement, section: string): XmlElement =>
-    changeCibSection(cib, section, (element) =>
-      withChildren(
+    changeCibSection(cib, section, (element) => {
+      const firstOf = (each: XmlElement): XmlElement =>
+        objects.find((old) => idOf(old) === idOf(each)) ?? each;
+      const present = cibSectionElements(cib, section).map(idOf);
+      const deleted = objects.filter(
+        (old) => sectionOf(old) === section && firstOf(old) === old && !present.includes(idOf(old)),
+      );
+      return withChildren(
         element,
-        element.children.map(
-          (child) =>
-            objects.find((old) => child.kind === 'element' && idOf(old) === idOf(child)) ?? child,
-        ),
-      ),
-    );
+        [...element.children, ...deleted]
+          .filter((child) => child.kind !== 'element' || !added.includes(idOf(child)))
+          .map((child) => (child.kind === 'element' ? firstOf(child) : child)),
+      );
+    });
   return (cib) => ok(SECTIONS.reduce(restore, cib));
+}
+
+function sectionOf({ name }: XmlElement): string {
+  return name.startsWith('rsc_') ? 'constraints' : 'resources';
 }

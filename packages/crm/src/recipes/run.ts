@@ -1,6 +1,7 @@
 /** Runs a recipe: decides whether the options mean a new setup, an unfinished one or a finished one, and plans it. */
 import { fail, ok } from '@holdfast/base';
-import type { XmlElement } from '@holdfast/cib';
+import { isHotStandbyOnly, readConfiguration, type XmlElement } from '@holdfast/cib';
+import { ADD_FENCING } from '@holdfast/fencing';
 import { everyResourceElement } from '@holdfast/crm-language';
 import { checkCluster } from '../change/cluster-checks.ts';
 import { daemonFailure, type PlanOutcome } from '../change/plan.ts';
@@ -144,6 +145,10 @@ async function startSetup(session: Session, earlier: AnyAnswers): Promise<PlanOu
   const current = await fetchCib(shell);
   if (!current.ok) return daemonFailure(current.fault);
   const { cib } = current.value;
+  if (isHotStandbyOnly(readConfiguration(cib).configuration) && workload.describe(answers.value).isHotStandby !== true)
+    return fail([
+      `this cluster has no fencing, so it runs only hot standbys (crm setup service --hot-standby); for any other service, ${ADD_FENCING}`,
+    ]);
   shell.io.out(`Checking ${nodes.map(({ name }) => name).join(' and ')} …\n`);
   const links = await readRingLinks(shell);
   const given = { ...earlier, ...session.given };

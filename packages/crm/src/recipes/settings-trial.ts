@@ -3,7 +3,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
-import { type Cluster, everyResourcePart, resourceStatusTargetRole } from '@holdfast/status';
+import { type Cluster, everyResourcePart, isHotStandbySetup, resourceStatusTargetRole } from '@holdfast/status';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
@@ -26,7 +26,7 @@ import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import { idOf, setupNamed } from '../workloads/common/setups.ts';
 import type { Session } from './session.ts';
 import { servedNeighbors } from './neighbors.ts';
-import { changedObjects, type PreviousSettings, restoringEdit } from './previous-settings.ts';
+import { addedObjectIds, changedObjects, type PreviousSettings, restoringEdit } from './previous-settings.ts';
 
 /** The record of an update. */
 export type UpdateProgress = {
@@ -67,13 +67,17 @@ export function planTrial(trial: Trial): Required<Pick<ChangePlan, 'steps' | 'fi
         shell,
         name,
         combinedEdit(updates.flatMap(({ edits }) => edits)),
-        async (objects) => {
+        async (objects, added) => {
           const status = await readCrmStatus(shell);
           if (!status.ok) return fail(status.fault.message);
           const neighbors =
             previous.neighbors ??
             servedNeighbors(status.value, setupNamed(trial.cib, name)?.ids ?? []);
-          previous = { ...previous, neighbors, objects: [...previous.objects, ...objects] };
+          const known = previous.objects.map(idOf);
+          previous = {
+            ...{ ...previous, neighbors, objects: [...previous.objects, ...objects] },
+            added: [...(previous.added ?? []), ...added.filter((id) => !known.includes(id))],
+          };
           return save({ options: trial.options, previous } satisfies UpdateProgress);
         },
       ),
@@ -91,6 +95,7 @@ export function planTrial(trial: Trial): Required<Pick<ChangePlan, 'steps' | 'fi
 function previousSettings({ previous, updates, found, cib, name }: Trial): PreviousSettings {
   return {
     objects: previous?.objects ?? [],
+    added: previous?.added,
     steps: [...(previous?.steps ?? []), ...updates.flatMap(({ steps = [] }) => steps)],
     needsRestart: previous?.needsRestart === true || restarts(updates),
     neighbors: previous?.neighbors,
@@ -98,12 +103,12 @@ function previousSettings({ previous, updates, found, cib, name }: Trial): Previ
   };
 }
 
-/** `keep` receives the objects that are about to change. */
+/** `keep` receives the objects that are about to change, and the IDs of the new ones. */
 async function applyEdit(
   shell: CrmShell,
   name: string,
   edit: CibEdit,
-  keep?: (objects: readonly XmlElement[]) => Promise<StepResult>,
+  keep?: (objects: readonly XmlElement[], added: readonly string[]) => Promise<StepResult>,
 ): Promise<StepResult> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
@@ -111,14 +116,27 @@ async function applyEdit(
   const after = before.ok ? edit(before.value) : before;
   if (!before.ok) return before;
   if (!after.ok) return after;
-  const kept = await keep?.(changedObjects(before.value, after.value));
+  const kept = await keep?.(changedObjects(before.value, after.value), addedObjectIds(before.value, after.value));
   if (kept?.ok === false) return kept;
   const replaced = findReplacedProgram(before.value, after.value);
   const stopped = replaced === undefined ? ok(undefined) : await stopMember(shell, replaced);
   if (!stopped.ok) return stopped;
-  const isGroup = findResourceElement(after.value, name)?.name === 'group';
-  const inPlace = isGroup ? [await expiringOverride(shell, name, IN_PLACE)] : [];
+  const inPlace = await trialOverrides(shell, name, before.value, after.value);
   return commitEdits(shell, name, withoutOverrides(name), edit, ...inPlace);
+}
+
+/** A former hot standby is found on both nodes, and must keep running on the one that has its addresses. */
+async function trialOverrides(
+  shell: CrmShell,
+  name: string,
+  before: XmlElement,
+  after: XmlElement,
+): Promise<readonly CibEdit[]> {
+  const [old, setup] = [before, after].map((cib) => setupNamed(cib, name));
+  if (setup?.program === undefined) return [];
+  const wasCloned = old !== undefined && isHotStandbySetup(old) && !isHotStandbySetup(setup);
+  const meta = { ...IN_PLACE, ...(wasCloned && { 'multiple-active': 'stop_unexpected' }) };
+  return [await expiringOverride(shell, setup.main?.id ?? name, meta)];
 }
 
 /** A change that was finished by hand would otherwise keep its service from failing over until the override expires. */
@@ -136,11 +154,12 @@ function withoutOverrides(name: string): CibEdit {
 }
 
 /**
- * Returns the first resource that loses its ID. If it were still running, the cluster would stop the program under its
+ * Returns the first program that loses its ID. If it were still running, the cluster would stop the program under its
  * old ID after it had found it under the new one.
  */
 export function findReplacedProgram(before: XmlElement, after: XmlElement): string | undefined {
   return everyResourceElement(before)
+    .filter(({ attributes }) => attributes['type'] !== 'address')
     .filter(
       (each) =>
         findResourceElement(after, idOf(each))?.attributes['type'] !== each.attributes['type'],
@@ -164,7 +183,7 @@ async function conclude(trial: Trial, previous: PreviousSettings): Promise<Outco
   const { session, name } = trial;
   const { shell } = session;
   const served = await verify(trial, previous);
-  if (!served.ok && previous.objects.length > 0 && previous.wasRunning)
+  if (!served.ok && hasChanged(previous) && previous.wasRunning)
     return takeBack(trial, previous, served.fault);
   const released = await commitEdits(shell, name, withoutOverrides(name));
   if (!released.ok) return released;
@@ -179,6 +198,10 @@ async function conclude(trial: Trial, previous: PreviousSettings): Promise<Outco
       });
 }
 
+function hasChanged({ objects, added = [] }: PreviousSettings): boolean {
+  return objects.length + added.length > 0;
+}
+
 async function takeBack(
   trial: Trial,
   previous: PreviousSettings,
@@ -187,7 +210,7 @@ async function takeBack(
   const { session, name } = trial;
   const { shell } = session;
   shell.io.out(`${name} does not work with the new settings. Restoring the previous ones …\n`);
-  const reverted = await applyEdit(shell, name, restoringEdit(previous.objects));
+  const reverted = await applyEdit(shell, name, restoringEdit(previous.objects, previous.added));
   if (!reverted.ok) return fail([error, reverted.fault]);
   for (const step of previous.steps.toReversed()) {
     const undone = await hostStep(session, { ...step, commands: step.undo }).run();
@@ -199,7 +222,7 @@ async function takeBack(
         [name, ...(previous.neighbors ?? [])].map((id) => ['resource', 'cleanup', id]),
       )
     : reverted;
-  const served = cleared.ok ? await conclude(trial, { ...previous, objects: [] }) : cleared;
+  const served = cleared.ok ? await conclude(trial, { ...previous, objects: [], added: [] }) : cleared;
   const outcome = served.ok
     ? `the previous settings of ${name} were restored`
     : `${name} does not work with the previous settings either; see crm explain ${name}`;
@@ -211,9 +234,11 @@ function restarts(updates: readonly SettingUpdate[]): boolean {
   return updates.some(({ impact, steps }) => impact !== undefined || steps !== undefined);
 }
 
-/** Returns the primitives that run on the active node only. */
+/** Returns the primitives that the active node must have started. */
 function membersOf(cib: XmlElement, name: string): readonly string[] {
-  return (setupNamed(cib, name)?.resources ?? [])
+  const setup = setupNamed(cib, name);
+  return (setup?.resources ?? [])
+    .map((each) => (each.kind === 'clone' && setup && isHotStandbySetup(setup) ? each.child : each))
     .flatMap((each) => (each.kind === 'group' ? each.members : each))
     .filter(({ kind }) => kind === 'primitive')
     .map(({ id }) => id);

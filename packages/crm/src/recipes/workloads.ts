@@ -6,6 +6,7 @@ import { COMPOSE } from '../workloads/compose/workload.ts';
 import { GUEST } from '../workloads/guest/workload.ts';
 import { KUBERNETES } from '../workloads/kubernetes/workload.ts';
 import { POSTGRES } from '../workloads/postgres/workload.ts';
+import { HOT_STANDBY } from '../workloads/service/hot-standby/hosts.ts';
 import { SERVICE } from '../workloads/service/workload.ts';
 import { VOLUME } from '../workloads/volume/workload.ts';
 
@@ -14,6 +15,7 @@ export const WORKLOADS: readonly WorkloadPart[] = [
   KUBERNETES,
   SERVICE,
   COMPOSE,
+  HOT_STANDBY,
   GUEST,
   POSTGRES,
   VOLUME,

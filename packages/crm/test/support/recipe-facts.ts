@@ -109,7 +109,7 @@ export function serviceFacts(
     ...changes,
   };
   const { cib, name, address, directory: mount, program } = settings;
-  const answers = { name, address, mount: [mount], ...settings.answers };
+  const answers = { name, address: [address], mount: [mount], ...settings.answers };
   const application = programApplication({ ...settings, answers }, [
     inspectedProgram(program, haone, hatwo),
   ]);

@@ -7,6 +7,7 @@ import {
   describeCibFault,
   everyResource,
   readConfiguration,
+  isHotStandbyOnly,
   verifyConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
@@ -21,6 +22,7 @@ import { checkFenceDevicePlacement } from './device-placement.ts';
 import { checkPriorityDelay } from './priority.ts';
 import { checkSharedSwitches } from './shared-switch.ts';
 import { checkSupplies } from './supplies.ts';
+import { checkUnfencedResources, unusedDevices } from './unfenced.ts';
 import { checkLiveFencing, type FencingSurroundings } from './live-cluster.ts';
 import { checkFenceDeviceParameters } from './device-parameters.ts';
 
@@ -58,6 +60,12 @@ export function verifyFencing(
   const devices = everyFenceDevice(configuration);
   const fencer = readFencingConfig(configuration);
   const wrong = devices.flatMap((device) => checkFenceDeviceParameters(device, fencer));
+  if (isHotStandbyOnly(configuration))
+    return [
+      ...wrong,
+      ...checkUnfencedResources(configuration),
+      ...unusedDevices(devices.map(({ device }) => device.id)),
+    ];
   if (!clusterOption(configuration, 'stonith-enabled')) return [...wrong, switchedOff()];
   return [
     ...wrong,

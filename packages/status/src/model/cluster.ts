@@ -14,6 +14,8 @@ export type ClusterStatusOptions = {
   readonly isSymmetric: boolean;
   readonly isMaintenance: boolean;
   readonly isFencing: boolean;
+  /** True if there is no fencing, and no resource needs it. */
+  readonly isHotStandbyOnly: boolean;
   readonly fencingAction: 'reboot' | 'off';
   readonly fencingTimeout: string;
   readonly hasWatchdog: boolean;

@@ -37,7 +37,7 @@ export function traitsOf(
     isInternal: around.isInternal ?? parseBoolean(meta.get('internal_rsc')) === true,
     isCritical: metaOption(meta, 'critical'),
     requires: resourceRequirementOf(cluster, resource, meta),
-    multipleActive: metaOption(meta, 'multiple-active'),
+    multipleActive: multipleActiveOf(cluster, meta),
     stickiness: metaOption(meta, 'resource-stickiness'),
     threshold: migrationThresholdOf(meta),
     isOrdered: false,
@@ -50,6 +50,13 @@ export function traitsOf(
     promotedMax: 0,
     promotedPerNode: 0,
   };
+}
+
+/** Without fencing, both nodes start an address during a split. One of them keeps it afterward. */
+function multipleActiveOf({ options }: Cluster, meta: ResourceMeta): ResourceTraits['multipleActive'] {
+  return options.isHotStandbyOnly && !meta.has('multiple-active')
+    ? 'stop_unexpected'
+    : metaOption(meta, 'multiple-active');
 }
 
 /** Adds the resource to the lookup table and applies its meta-attributes. */

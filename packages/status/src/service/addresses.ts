@@ -1,5 +1,5 @@
 /** Finds the floating addresses, the state of their links, and the resources that are tied to them. */
-import { isGuestAgent } from '@holdfast/base';
+import { isAddressAgent, isGuestAgent } from '@holdfast/base';
 import { metaOption } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -33,16 +33,7 @@ export type Separation =
   /** A gateway responds to this node, and has not singled out another. */
   | { readonly kind: 'has-gateway' };
 
-const ADDRESS_AGENTS: ReadonlySet<string | undefined> = new Set([
-  'address',
-  'IPaddr',
-  'IPaddr2',
-  'IPv6addr',
-]);
-
-export function isAddressAgent(agent: ClusterResource['agent']): boolean {
-  return agent?.class === 'ocf' && ADDRESS_AGENTS.has(agent.type);
-}
+export { isAddressAgent };
 
 export function isLinkedAgent(agent: ClusterResource['agent']): boolean {
   return isAddressAgent(agent) || isGuestAgent(agent);

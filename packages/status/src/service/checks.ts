@@ -44,6 +44,10 @@ function hasOwnCheck(agent: ClusterResource['agent']): boolean {
   return agent?.provider === 'holdfast' && (agent.type === 'service' || agent.type === 'postgres');
 }
 
+export function isLoopbackHost(host: string): boolean {
+  return /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/.test(host);
+}
+
 export function checkedServices(cluster: Cluster): readonly CheckedService[] {
   let tiedTo: ReturnType<typeof tiedResources> | undefined;
   return cluster.resources.flatMap((top) => {
@@ -60,7 +64,7 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
       const host = target.kind === 'command' ? '' : checkedHostOf(target);
       const floating =
         addresses.find((each) => addressParameters(cluster, each).ip === host) ?? addresses[0];
-      const isLoopback = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/.test(host);
+      const isLoopback = isLoopbackHost(host);
       const clientHost = isLoopback ? floating && addressParameters(cluster, floating).ip : host;
       const address = isGuestAgent(resource.agent) ? resource : floating;
       return {

@@ -1,19 +1,16 @@
 /** Tells the programs of a service from its addresses and its storage. */
-import { isBlockStorageAgent } from '@holdfast/base';
+import { isAddressAgent, isFilesystemAgent, isStorageAgent } from '@holdfast/base';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { withNeededResources } from '../outage/dependencies.ts';
 import { primitivesOf } from '../read/meta-attributes.ts';
-import { isAddressAgent } from './addresses.ts';
 
 export function isFilesystem({ agent }: ClusterResource): boolean {
-  return agent?.class === 'ocf' && agent.type.toLowerCase() === 'filesystem';
+  return isFilesystemAgent(agent);
 }
 
-function isStorage(resource: ClusterResource): boolean {
-  const { agent } = resource;
-  if (agent?.class !== 'ocf') return /\.(mount|automount|swap)$/.test(agent?.type ?? '');
-  return isFilesystem(resource) || isBlockStorageAgent(agent);
+function isStorage({ agent }: ClusterResource): boolean {
+  return isStorageAgent(agent);
 }
 
 /** Returns true for a unit, a command, a project or a guest. */

@@ -34,8 +34,7 @@ export function clusterServices(cluster: Cluster): readonly ClusterService[] {
     listSetups(cluster.cib.configuration).map((setup) => [setup.main?.id, setup]),
   );
   const platforms = tops.filter(({ xmlId }) => setups.get(xmlId)?.kind === 'kubernetes');
-  const nameOf = (main: ClusterResource): string =>
-    (platforms.includes(main) ? setups.get(main.xmlId)?.name : undefined) ?? clonedId(main);
+  const nameOf = (main: ClusterResource): string => setups.get(main.xmlId)?.name ?? clonedId(main);
   const isNamedAfter = (main: ClusterResource, top: ClusterResource): boolean =>
     top.xmlId.startsWith(`${nameOf(main)}-`);
   // A recipe can also set up a filesystem without a program.

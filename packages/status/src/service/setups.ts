@@ -13,6 +13,8 @@ export type Setup = {
   readonly main: Resource | undefined;
   /** The ID of the unit, command or Compose project that has the check. */
   readonly program: string | undefined;
+  /** The IDs of the floating addresses that the recipe has created. */
+  readonly addresses: readonly string[];
 };
 
 type TopLevel = ReadonlyMap<string, Resource>;
@@ -21,7 +23,7 @@ export function listSetups({ resources }: Pick<Configuration, 'resources'>): rea
   const top = new Map(resources.map((each) => [each.id, each]));
   const names = [...new Set(resources.flatMap(({ id }) => [id, id.replace(/-\w+$/, '')]))];
   const claimed = new Set<Resource>();
-  return [kubernetesSetup, postgresSetup, serviceSetup]
+  return [kubernetesSetup, postgresSetup, hotStandbySetup, serviceSetup]
     .flatMap((recognize) => names.flatMap((name) => recognize(top, name) ?? []))
     .filter((setup) => {
       // The datastore of Kubernetes looks like a setup of its own.
@@ -46,14 +48,31 @@ function serviceSetup(top: TopLevel, name: string): Setup | undefined {
   return (main ?? volume) && setupOf({ name, kind, main, program }, [main, volume]);
 }
 
+function hotStandbySetup(top: TopLevel, name: string): Setup | undefined {
+  const main = top.get(`${name}-clone`);
+  const program = `${name}-service`;
+  return main?.kind === 'clone' &&
+    main.child.id === `${name}-programs` &&
+    idsOf(main).includes(program)
+    ? setupOf({ name, kind: 'service', main, program }, [addressesOf(top, name), main])
+    : undefined;
+}
+
+/** Returns true if the programs of the setup run on every node. */
+export function isHotStandbySetup({ kind, main }: Setup): boolean {
+  return kind === 'service' && main?.kind === 'clone';
+}
+
+/** Several addresses outside the group of a service form a group of their own. */
+function addressesOf(top: TopLevel, name: string): Resource | undefined {
+  return withAgent(top, `${name}-address`, 'address') ?? top.get(`${name}-addresses`);
+}
+
 function postgresSetup(top: TopLevel, name: string): Setup | undefined {
   const main = withAgent(top, `${name}-clone`, 'postgres');
   return (
     main &&
-    setupOf({ name, kind: 'postgres', main, program: undefined }, [
-      withAgent(top, `${name}-address`, 'address'),
-      main,
-    ])
+    setupOf({ name, kind: 'postgres', main, program: undefined }, [addressesOf(top, name), main])
   );
 }
 
@@ -62,7 +81,7 @@ function kubernetesSetup(top: TopLevel, name: string): Setup | undefined {
   return (
     main &&
     setupOf({ name, kind: 'kubernetes', main, program: undefined }, [
-      withAgent(top, `${name}-address`, 'address'),
+      addressesOf(top, name),
       main,
       withAgent(top, `${name}-kines`, 'kine'),
       ...(postgresSetup(top, `${name}-db`)?.resources ?? []),
@@ -72,11 +91,13 @@ function kubernetesSetup(top: TopLevel, name: string): Setup | undefined {
 }
 
 function setupOf(
-  setup: Omit<Setup, 'resources' | 'ids'>,
+  setup: Omit<Setup, 'resources' | 'ids' | 'addresses'>,
   parts: readonly (Resource | undefined)[],
 ): Setup {
   const resources = parts.filter((each) => each !== undefined);
-  return { ...setup, resources, ids: resources.flatMap(idsOf) };
+  const ids = resources.flatMap(idsOf);
+  const addresses = ids.filter((id) => id.replace(/-\d+$/, '') === `${setup.name}-address`);
+  return { ...setup, resources, ids, addresses };
 }
 
 function idsOf(resource: Resource): readonly string[] {

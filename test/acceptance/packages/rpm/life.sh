@@ -13,6 +13,7 @@ rpm --verify holdfast holdfast-runtime
 [ "$(id -gn hacluster) $(id -gn holdfast-web)" = 'haclient holdfast-web' ] || fail 'the users are missing'
 echo 'HOLDFASTD_OPTIONS=--quiet' >/etc/sysconfig/holdfast
 crm cluster init --node one --address 127.0.0.1 --fence none
+crm configure property hot-standby-only=false
 crm configure primitive sleeper ocf:holdfast:service params command="/bin/sleep 9999" op monitor interval=1s
 until_status 'sleeper.*Started one'
 pgrep -f 'holdfastd.* --quiet' || fail '/etc/sysconfig/holdfast has no effect'

@@ -5,7 +5,8 @@ import { IMAGE_DIRECTORY } from '../../workloads/guest/image-directory.ts';
 export const ADDRESS_OPTION = {
   name: '--address',
   value: { name: 'ADDRESS', kind: 'text' },
-  help: 'unused IP address that clients will connect to',
+  isRepeated: true,
+  help: 'unused IP address that clients will connect to; several move together',
 } as const;
 
 export const DISK_OPTION = {

@@ -41,6 +41,16 @@ export const serviceCommand = defineShellCommand({
     },
     ADDRESS_OPTION,
     {
+      name: '--hot-standby',
+      help: 'run and check the service on both nodes, and move only its addresses; for a service without data',
+    },
+    { name: '--no-hot-standby', help: 'with --update, run the service on one node again' },
+    {
+      name: '--hot-standby-limit',
+      value: { name: 'DURATION', kind: 'text' },
+      help: 'how long the check of a hot standby may take before the addresses move (default: 500ms)',
+    },
+    {
       name: '--service',
       value: { name: 'UNIT|COMMAND', kind: 'text' },
       isRepeated: true,
@@ -92,14 +102,20 @@ export const serviceCommand = defineShellCommand({
     UPDATE_OPTION,
   ],
   run: async (shell, input) => {
-    const usageError = [...input.service, ...input.mount, ...input.local].some((each) =>
+    const isBroken = [...input.service, ...input.mount, ...input.local].some((each) =>
       each.includes('\n'),
-    )
-      ? 'each --service, --mount and --local must be on one line'
-      : undefined;
+    );
+    const [usageError] = [
+      ...(isBroken ? ['each --service, --mount and --local must be on one line'] : []),
+      ...(input.hotStandby && input.noHotStandby
+        ? ['--hot-standby and --no-hot-standby cannot be combined']
+        : []),
+    ];
+    const declined = input.noHotStandby ? 'no' : undefined;
+    const hotStandby = input.hotStandby ? 'yes' : declined;
     const { runRecipe } = await import('../../recipes/run.ts');
     const { SERVICE } = await import('../../workloads/service/workload.ts');
     const compose = input.compose && resolve(input.compose);
-    return runRecipe(shell, SERVICE, { ...input, compose, usageError });
+    return runRecipe(shell, SERVICE, { ...input, compose, hotStandby, usageError });
   },
 });

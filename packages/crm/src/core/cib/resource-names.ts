@@ -7,7 +7,7 @@ import {
   findResourceElement,
 } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
-import { type ClusterService, clusterServices } from '@holdfast/status';
+import { type ClusterService, clusterServices, topAncestorOf } from '@holdfast/status';
 import { requireResource, primitivesIn } from './resource-edits.ts';
 
 /** Returns the ID of each resource that the names stand for once, in the given order. */
@@ -59,7 +59,8 @@ export function placedResourceId(cib: XmlElement, name: string): string {
   const service = serviceNamed(cib, name);
   if (service === undefined) return name;
   const { address, resources, main } = service;
-  return (address ?? resources.find(({ isPromotable }) => isPromotable) ?? main).xmlId;
+  const group = resources.find((each) => address !== undefined && each === topAncestorOf(address));
+  return (group ?? address ?? resources.find(({ isPromotable }) => isPromotable) ?? main).xmlId;
 }
 
 /** Returns the service, unless its name is also the ID of a resource. */

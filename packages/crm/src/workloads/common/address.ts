@@ -31,6 +31,27 @@ export const ADDRESS_QUESTION: Question<{ readonly address: string }> = {
   },
 };
 
+export const ADDRESSES_QUESTION: Question<{ readonly address: readonly string[] }> = {
+  option: 'address',
+  text: ADDRESS_QUESTION.text,
+  check: (list) => {
+    const invalid = list.map((each) => ADDRESS_QUESTION.check?.(each)).find(Boolean);
+    const twice = list.find((each, index) =>
+      list.slice(0, index).some((before) => isSameAddress(before, each)),
+    );
+    return invalid ?? (twice && `${twice} is listed twice; remove one --address`);
+  },
+};
+
+export async function checkFloatingAddresses(
+  nodes: NodePair,
+  addresses: readonly string[],
+): Promise<readonly string[]> {
+  const errors: string[] = [];
+  for (const address of addresses) errors.push(...(await checkFloatingAddress(nodes, address)));
+  return errors;
+}
+
 /** Returns the reasons why the address cannot move between the nodes. */
 export async function checkFloatingAddress(
   nodes: NodePair,

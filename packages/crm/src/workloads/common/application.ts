@@ -20,7 +20,8 @@ export type ApplicationAnswers = CheckAnswers &
     local: readonly string[];
     /** With several, each is replicated, and `directory` is the first. */
     mount: readonly string[];
-    address: string;
+    address: readonly string[];
+    hotStandby: 'yes' | 'no';
     with: string;
     disk: readonly string[];
     data: string;

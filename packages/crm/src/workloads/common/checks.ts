@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net';
 import { bracketIpv6, checkKindOf, parseCheck } from '@holdfast/base';
 import { splitCommandLine } from '@holdfast/crm-language';
 import { probeNode, type RecipeNode } from '../../change/nodes.ts';
-import { type Given, NONE, type Question, type Questions } from './answers.ts';
+import { type AnyAnswers, type Given, NONE, type Question, type Questions } from './answers.ts';
 
 export type CheckAnswers = Given<{ check: string; ready: string }>;
 
@@ -12,10 +12,12 @@ export type CheckPlace<Key> = {
   readonly option: Key;
   readonly set: 'meta' | 'param';
   readonly nameFor: (check: string) => string;
+  /** Returns the stored form of the check, if that can differ from the answer. */
+  readonly valueFor?: (check: string, answers: AnyAnswers) => string;
 };
 
 /** A proposal is derived from these. */
-type Checked = Given<{ address: string; service: readonly string[] }>;
+type Checked = Given<{ address: readonly string[]; service: readonly string[]; hotStandby: string }>;
 
 export const SERVICE_CHECK: CheckPlace<'check'> = {
   option: 'check',
@@ -74,8 +76,8 @@ export function serviceCheckAdvice(
     : [];
 }
 
-function proposedCheck({ address = 'ADDRESS', service = [] }: Checked): string {
-  const host = bracketIpv6(address);
+export function proposedCheck({ address = [], service = [], hotStandby }: Checked): string {
+  const host = hotStandby === 'yes' ? 'localhost' : bracketIpv6(address[0] ?? 'ADDRESS');
   return `http://${host}${service.some((each) => WEB_SERVER.test(each)) ? '' : ':PORT'}/`;
 }
 

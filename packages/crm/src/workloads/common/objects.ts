@@ -1,6 +1,6 @@
 /** Builds the configuration objects of a recipe, and finds conflicts with the existing configuration. */
 import { parseDurationLeniently } from '@holdfast/base';
-import { RECOMMENDED_FAILURE_POLICY, type XmlElement } from '@holdfast/cib';
+import { isHotStandbyOnly, readConfiguration, RECOMMENDED_FAILURE_POLICY, type XmlElement } from '@holdfast/cib';
 import {
   cibSectionElements,
   everyResourceElement,
@@ -90,19 +90,47 @@ export function followLinkMeta(cib: XmlElement): Readonly<Record<string, string>
   return 'follow-link' in defaultsOf(cib, 'rsc_defaults') ? {} : { 'follow-link': 'true' };
 }
 
+/** Without fencing, an address must start although a node that has left the ring may still have it. */
 export function addressObject(
   cib: XmlElement,
   id: string,
   ip: string,
   meta: Readonly<Record<string, string>> = {},
 ): CrmObject {
+  const isUnfenced = isHotStandbyOnly(readConfiguration(cib).configuration);
   return primitiveObject(cib, {
     id,
     agent: 'ocf:holdfast:address',
-    parameters: { ip },
+    parameters: { ip, conflict_check: isUnfenced ? '0' : undefined },
     meta: { ...meta, ...followLinkMeta(cib) },
     operations: [['monitor', 20, 'interval=10s']],
   });
+}
+
+export function addressId(name: string, index: number): string {
+  return index === 0 ? `${name}-address` : `${name}-address-${index + 1}`;
+}
+
+export function addressObjects(
+  cib: XmlElement,
+  name: string,
+  addresses: readonly string[],
+  meta: Readonly<Record<string, string>> = {},
+): readonly CrmObject[] {
+  return addresses.map((ip, index) => addressObject(cib, addressId(name, index), ip, meta));
+}
+
+/**
+ * Returns the resource that constraints name for addresses outside the group of a service, and the group that several of
+ * them need. They do not depend on each other, so they start at the same time.
+ */
+export function addressHolder(
+  name: string,
+  ids: readonly string[],
+): { readonly id: string; readonly objects: readonly CrmObject[] } {
+  if (ids.join() === addressId(name, 0)) return { id: addressId(name, 0), objects: [] };
+  const id = `${name}-addresses`;
+  return { id, objects: [['group', id, ...ids, 'meta', 'ordered=false']] };
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   type ClusterNode,
   everyResourcePart,
   failedOperationText,
+  hotStandbys,
   isDegraded,
   primitivesOf,
   type ResourceStatusRole,
@@ -106,9 +107,26 @@ function servingProgress(status: StatusWithFindings, ids: readonly string[]): Pr
   if (active === undefined) return waiting(`waiting for ${first} to start`);
   const peer = found.nodes.find((node) => node !== active && node.isOnline);
   if (peer === undefined) return waiting('waiting for the other node to come online');
-  const obstacle = remainingObstacle(status, { ids, dependents: ids }, active);
+  const obstacle =
+    hotStandbyObstacle(status, ids, peer) ??
+    remainingObstacle(status, { ids, dependents: ids }, active);
   if (obstacle !== undefined) return waiting(obstacle);
   return awaitedCheck(status, ids) ?? outcome(status, active, peer);
+}
+
+/** The programs of a hot standby must also work on the node without the addresses. */
+function hotStandbyObstacle(
+  { found, cluster }: StatusWithFindings,
+  ids: readonly string[],
+  peer: ClusterNode,
+): string | undefined {
+  const programs = hotStandbys(found)
+    .flatMap(({ clone }) => primitivesOf(clone).map(({ xmlId }) => xmlId))
+    .filter((id) => ids.includes(id));
+  const stopped = programs.find((id) => !hasRole(peer, id, 'Started'));
+  if (stopped !== undefined) return `waiting for ${stopped} to start on ${peer.name}`;
+  const check = cluster.failingChecks?.find(({ resource }) => programs.includes(resource));
+  return check && `waiting for the service check of ${check.resource} to pass on both nodes`;
 }
 
 /** The last preflight results may date from the middle of the setup. */
@@ -213,8 +231,8 @@ function remainingObstacle(
   { ids, dependents }: Pick<RecipeGoal, 'dependents'> & { readonly ids: readonly string[] },
   primary: ClusterNode,
 ): string | undefined {
-  const { found, cluster, failover, findings } = status;
-  const stopped = dependents.find((id) => nodeWithRole(found, id, 'Started') !== primary);
+  const { cluster, failover, findings } = status;
+  const stopped = dependents.find((id) => !hasRole(primary, id, 'Started'));
   if (stopped !== undefined) return `waiting for ${stopped} to start on ${primary.name}`;
   const awaited = findingsFrom('no-failover', findings).find(
     (each) => findingRule(each.code).isLasting !== true && concerns(status, each, ids),
@@ -253,9 +271,11 @@ export function nodeWithRole(
   id: string,
   role: ResourceStatusRole,
 ): ClusterNode | undefined {
-  return nodes.find(({ running }) =>
-    running.some((each) => each.xmlId === id && each.role === role && !each.isStartPending),
-  );
+  return nodes.find((node) => hasRole(node, id, role));
+}
+
+function hasRole({ running }: ClusterNode, id: string, role: ResourceStatusRole): boolean {
+  return running.some((each) => each.xmlId === id && each.role === role && !each.isStartPending);
 }
 
 function waiting(text: string): Progress<string> {

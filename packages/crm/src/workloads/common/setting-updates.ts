@@ -58,7 +58,7 @@ export function replaceAddress(text: string, from: string, to: string): string {
     .join('');
 }
 
-function usesOf(cib: XmlElement, address: string): readonly AddressUse[] {
+export function usesOf(cib: XmlElement, address: string): readonly AddressUse[] {
   return everyResourceElement(cib).flatMap((resource) =>
     (['instance_attributes', 'meta_attributes'] as const).flatMap((tag) =>
       Object.entries(nvpairValues(resource, tag))

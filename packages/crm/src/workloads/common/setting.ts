@@ -3,16 +3,9 @@
  * options would be wrong after any later change, such as a new address or a replaced disk.
  */
 import { maskSecretsInMessage, ok, type Result, shellLine } from '@holdfast/base';
-import { canonicalAddress } from '@holdfast/base/addresses';
-import { everyElement, type XmlElement } from '@holdfast/cib';
+import type { XmlElement } from '@holdfast/cib';
 import { findResourceElement, nvpairValue } from '@holdfast/crm-language';
-import type { NodePair } from '../../change/nodes.ts';
-import {
-  addressUpdate,
-  checkUpdate,
-  type PlannedUpdate,
-  replaceAddress,
-} from './setting-updates.ts';
+import { checkUpdate, type PlannedUpdate } from './setting-updates.ts';
 import type { AnswerValue, AnyAnswers, OptionKey } from './answers.ts';
 
 export type Mismatch = {
@@ -60,30 +53,6 @@ export function valueSetting<Value extends AnswerValue = string>(
     current !== undefined && normalize(current) === normalize(requested)
       ? EQUAL
       : ok({ current, fix: fix?.(requested), update: update && (() => update(requested)) });
-}
-
-/** Without `nodes`, `--update` cannot change the address. */
-export function addressSetting(cib: XmlElement, name: string, nodes?: NodePair): Setting {
-  const id = `${name}-address`;
-  const current = parameterOf(cib, id, 'ip');
-  return valueSetting(current, {
-    normalize: canonicalAddress,
-    fix: current === undefined ? undefined : addressAdvice(cib, id, current),
-    update:
-      nodes && current !== undefined
-        ? (address) => addressUpdate({ nodes, cib }, id, [current, address])
-        : undefined,
-  });
-}
-
-/** A check or another resource that names the address would fail if only the address resource changed. */
-function addressAdvice(cib: XmlElement, id: string, current: string): (value: string) => string {
-  const uses = [...everyElement(cib)].filter(
-    ({ attributes: { value = '' } }) => replaceAddress(value, current, '') !== value,
-  );
-  if (uses.length <= 1) return setAdvice('param', id, 'ip');
-  return (value) =>
-    `run ${shellLine('crm', 'cluster', 'renumber', `${current}=${value}`)}, which also changes the other uses of the address and restarts all resources`;
 }
 
 export function checkSetting(cib: XmlElement, id: string): Setting {

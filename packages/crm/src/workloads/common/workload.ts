@@ -71,6 +71,8 @@ export type SetupDescription = {
   readonly claims?: readonly (string | undefined)[];
   /** The units that a rollback gives back to the hosts. */
   readonly units?: readonly string[];
+  /** Set if the setup needs no fencing. */
+  readonly isHotStandby?: boolean;
   /** The resource that the setup runs with. */
   readonly companion?: string | undefined;
 };

@@ -26,7 +26,7 @@ export async function planKine(context: KubernetesContext<KineAnswers>): Promise
   const errors = distribution === 'k3s' ? [] : await findKineErrors(context);
   const database = await POSTGRES.plan({
     ...context,
-    answers: { ...answers, address, name: `${name}-db`, synchronous: 'yes' },
+    answers: { ...answers, address: [address], name: `${name}-db`, synchronous: 'yes' },
   });
   if (!database.ok) return fail([...errors, ...database.fault]);
   return errors.length > 0 ? fail(errors) : ok(kineDatastore(context, database.value));

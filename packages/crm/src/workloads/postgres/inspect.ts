@@ -3,12 +3,12 @@ import { fail, ok, readPostgresAddresses, SECRET_IN_FILE } from '@holdfast/base'
 import { parseBoolean, type XmlElement } from '@holdfast/cib';
 import { HIDDEN_SETTING } from '../../core/change-report.ts';
 import { PACEMAKER_SECRETS } from '../../host/secret-files.ts';
+import { addressesSetting } from '../common/address-list.ts';
 import { findReplicationAddresses } from '../common/address.ts';
 import { onBothNodes } from '../../change/nodes.ts';
 import { isOnNetwork } from '../common/replication/network.ts';
 import { parameterEdit, type SettingUpdate } from '../common/setting-updates.ts';
 import {
-  addressSetting,
   agentOf,
   editAdvice,
   EQUAL,
@@ -38,7 +38,7 @@ export function readPostgresSetup(
     settings: {
       ...databaseSettings(context, name),
       ...sharedFilesSettings(context, name),
-      address: addressSetting(cib, name, context.nodes),
+      address: addressesSetting(context, name),
       synchronous: valueSetting(synchronousAnswer(cib, name), {
         fix: editAdvice(name),
         update: (answer) => ok(synchronousUpdate(name, answer)),

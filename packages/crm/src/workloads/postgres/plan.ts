@@ -4,7 +4,10 @@ import { fail, formatPostgresAddresses, ok, type Result, SECRET_IN_FILE } from '
 import type { XmlElement } from '@holdfast/cib';
 import { formatVolumeBytes } from '../volume/text.ts';
 import {
-  addressObject,
+  addressHolder,
+  addressId,
+  addressObjects,
+  objectId,
   type CrmObject,
   findIdConflicts,
   findValueConflicts,
@@ -62,7 +65,7 @@ export function planPostgres(facts: PostgresFacts): Result<RecipePlan, readonly 
   const errors = [
     ...nodes.flatMap((node) => findNodeErrors(facts, node)),
     ...findPasswordErrors(facts, password),
-    ...findValueConflicts(cib, [address, first.directory]),
+    ...findValueConflicts(cib, [...address, first.directory]),
     ...findIdConflicts(cib, objects),
   ];
   if (errors.length > 0) return fail(errors);
@@ -88,7 +91,7 @@ export function planPostgres(facts: PostgresFacts): Result<RecipePlan, readonly 
     goal: {
       replicated: name,
       clone: `${name}-clone`,
-      dependents: [`${name}-address`],
+      dependents: address.map((_, index) => addressId(name, index)),
       replica: { kind: 'postgres', psql },
     },
     ...(server === undefined ? {} : { originalNode: first.node }),
@@ -265,7 +268,7 @@ function summaryLines({
   const { address, name } = answers;
   return [
     `The standby streams ${answers.synchronous === 'no' ? 'asynchronously' : 'synchronously'}. Clients connect with:`,
-    `  psql "host=${address} port=${port} user=postgres dbname=postgres"`,
+    `  psql "host=${address[0] ?? ''} port=${port} user=postgres dbname=postgres"`,
     server === undefined
       ? "Password logins are accepted from the nodes' subnets."
       : `Each client needs an entry in ${server.settings['hba_file'] ?? ''} on both nodes.`,
@@ -279,6 +282,8 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
   const { name, address } = answers;
   const [{ data }] = nodes;
   const configFile = server?.settings['config_file'];
+  const addresses = addressObjects(cib, name, address);
+  const holder = addressHolder(name, addresses.map(objectId));
   return [
     primitiveObject(cib, {
       id: name,
@@ -308,7 +313,8 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
         ['monitor', 30, 'interval=3s', 'role=Unpromoted'],
       ],
     }),
-    addressObject(cib, `${name}-address`, address),
-    ...promotionObjects(name, `${name}-clone`, `${name}-address`, 'after-demotion'),
+    ...addresses,
+    ...holder.objects,
+    ...promotionObjects(name, `${name}-clone`, holder.id, 'after-demotion'),
   ];
 }

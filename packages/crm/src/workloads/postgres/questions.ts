@@ -1,5 +1,5 @@
 /** The answers and questions of `crm setup postgres`. */
-import { ADDRESS_QUESTION } from '../common/address.ts';
+import { ADDRESSES_QUESTION } from '../common/address.ts';
 import { checkPassword } from './password.ts';
 import type { AnswersTo, Given, Question, Questions } from '../common/answers.ts';
 import { sharedFilesQuestions } from '../common/shared-files.ts';
@@ -7,7 +7,7 @@ import { networkQuestions } from '../common/replication/network.ts';
 import { nameQuestion } from '../common/objects.ts';
 
 export const POSTGRES_OPTIONS = {
-  address: 'text',
+  address: 'commas',
   data: 'text',
   synchronous: ['yes', 'no', 'strict'],
   port: 'text',
@@ -62,7 +62,7 @@ export function postgresQuestions(
   answers: Given<PostgresAnswers>,
 ): Questions<PostgresAnswers> {
   return [
-    ADDRESS_QUESTION,
+    ADDRESSES_QUESTION,
     databaseQuestion(nodes),
     PASSWORD_QUESTION,
     {

@@ -1,7 +1,7 @@
 /** The recipe `crm setup postgres`: inspects both nodes and passes the findings to the planner. */
 import { fail, ok, postgresInstallAdvice, type Result } from '@holdfast/base';
 import { formatVolumeBytes } from '../volume/text.ts';
-import { checkFloatingAddress } from '../common/address.ts';
+import { checkFloatingAddresses } from '../common/address.ts';
 import { type NodePair, onBothNodes, type RecipeNode, startingWith } from '../../change/nodes.ts';
 import { backupStamp, type PlanningContext, type RecipePlan } from '../common/plan.ts';
 import { type PortFindings, testPort } from '../common/port-test.ts';
@@ -71,7 +71,7 @@ export async function inspectAndPlan(
   const errors = [
     ...port.errors,
     ...(await checkPeer(nodes[1], facts)),
-    ...(await checkFloatingAddress(nodes, context.answers.address)),
+    ...(await checkFloatingAddresses(nodes, context.answers.address)),
   ];
   if (!plan.ok || errors.length > 0) return fail([...(plan.ok ? [] : plan.fault), ...errors]);
   return ok({

@@ -1,4 +1,5 @@
 /** A PostgreSQL primary and its standby. */
+import { listOf } from '@holdfast/base';
 import { isAgent } from '../common/preparation.ts';
 import { preparePostgres } from './prepare.ts';
 import { findDatabaseHolders, rebuildPostgres } from './rebuild.ts';
@@ -28,10 +29,10 @@ export const POSTGRES: Workload<PostgresAnswers> = {
   questions: postgresQuestions,
   readSetup: readPostgresSetup,
   survey: listDatabases,
-  describe: ({ address = '', data = '' }) => ({
-    application: `PostgreSQL at ${address}`,
+  describe: ({ address = [], data = '' }) => ({
+    application: `PostgreSQL at ${listOf(address)}`,
     data: data === 'new' ? 'a new database' : `the database of ${data}`,
-    claims: [address],
+    claims: address,
   }),
   plan: withSharedFilesChecked(inspectAndPlan),
   owns: isAgent('ocf:holdfast:postgres'),

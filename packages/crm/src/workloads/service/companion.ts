@@ -7,6 +7,7 @@ import {
   type ClusterResource,
   everyResourcePart,
   floatingAddresses,
+  hotStandbys,
   instanceParameters,
   isFilesystem,
   primitivesOf,
@@ -98,6 +99,10 @@ export function findCompanionResource(
     agent?.class !== 'stonith' && !isRemoved;
   const parts = everyResourcePart(cluster.resources).filter(isUsable);
   const named = parts.find(({ xmlId }) => xmlId === id);
+  if (isPartOfHotStandby(cluster, id))
+    return fail(
+      'this is a hot standby, whose address moves without fencing, so nothing may depend on it; give the new service its own --address instead',
+    );
   if (named === undefined) {
     const known = cluster.resources.filter(isUsable).map(({ xmlId }) => xmlId);
     return fail(`there is no such service; the cluster has: ${known.join(', ') || 'none'}`);
@@ -112,6 +117,14 @@ export function findCompanionResource(
     return ok(top);
   const filesystem = parts.find((part) => isFilesystem(part) && isColocated(cluster, part, top));
   return ok(filesystem ?? top);
+}
+
+function isPartOfHotStandby(cluster: Cluster, id: string): boolean {
+  return hotStandbys(cluster).some(
+    ({ clone, addresses }) =>
+      clone.xmlId === `${id}-clone` ||
+      everyResourcePart([clone, ...addresses.map(topAncestorOf)]).some(({ xmlId }) => xmlId === id),
+  );
 }
 
 function findServingNode(cluster: Cluster, resource: ClusterResource): Result<string, string> {
@@ -148,9 +161,11 @@ function constraints(
       [...colocation, id],
       ...companionOrders(cluster, resource).map(({ first, kind }) => order(first, 'start', kind)),
     ];
-  // An address in a group belongs to another application.
-  const addresses = floatingAddresses(cluster.resources).filter(
-    (address) => topAncestorOf(address) === address && isColocated(cluster, address, resource),
+  // An address in a group with programs belongs to another application.
+  const addresses = cluster.resources.filter(
+    (top) =>
+      floatingAddresses([top]).length === primitivesOf(top).length &&
+      isColocated(cluster, top, resource),
   );
   return [
     [...colocation, `${id}:Promoted`],

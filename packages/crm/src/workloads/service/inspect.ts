@@ -1,12 +1,13 @@
 /** Reads the options of `crm setup service` back from the cluster. */
 import { posix } from 'node:path';
 import { isTimerUnit, ok, wallClockNow } from '@holdfast/base';
-import { canonicalAddress } from '@holdfast/base/addresses';
+import { isSameAddress } from '@holdfast/base/addresses';
 import type { XmlElement } from '@holdfast/cib';
 import { cibSectionElements } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Setup } from '@holdfast/status';
 import { probeNode } from '../../change/nodes.ts';
+import { addressesSetting, configuredAddresses } from '../common/address-list.ts';
 import type { RepeatContext } from '../common/plan.ts';
 import { idOf, setupsIn } from '../common/setups.ts';
 import { findCompanionResource } from './companion.ts';
@@ -17,7 +18,6 @@ import type { PlannedUpdate } from '../common/setting-updates.ts';
 import type { ApplicationAnswers, ApplicationContext } from '../common/application.ts';
 import { composeSettings } from '../compose/inspect.ts';
 import {
-  addressSetting,
   agentOf,
   checkSetting,
   editAdvice,
@@ -32,6 +32,7 @@ import {
 import { configuredLayout } from '../volume/directories.ts';
 import { volumeSettings } from '../volume/inspect.ts';
 import { sharedFilesSettings } from '../common/shared-files.ts';
+import { hotStandbySettings, withMode } from './hot-standby/update.ts';
 import type { ServiceAnswers } from './questions.ts';
 import type { CheckAnswers } from '../common/checks.ts';
 
@@ -55,16 +56,18 @@ export function readServiceSetup(
   // A unit on the volume of another resource has no setting for its directory.
   const isMountUnknown = companion !== undefined && mount === undefined;
   const isCompose = agentOf(cib, last) === 'compose';
+  const checks = checkSettings(context, last);
   return {
     name,
     settings: {
       ...volumeSettings(context, name),
       ...(isCompose
         ? composeSettings(context, name)
-        : programSettings({ ...context, name, directory: mount }, ids)),
-      ...checkSettings(context, last),
+        : programSettings({ ...context, answers: withMode(context, setup), name, directory: mount }, ids)),
+      ...checks,
+      ...hotStandbySettings(context, setup, checks),
       ...sharedFilesSettings(context, last),
-      address: addressSetting(cib, name, context.nodes),
+      address: addressesSetting(context, name),
       mount: valueSetting<readonly string[]>(
         mount === undefined ? undefined : [mount, ...bound.slice(1)],
         { normalize: (paths) => paths.map(normalizeMountPoint).sort().join('\n') },
@@ -78,7 +81,7 @@ export function readServiceSetup(
       ...(isMountUnknown ? (['mount'] as const) : []),
     ],
     // A new list of programs decides which resource has the check, and a new check may already have the new address.
-    updatedFirst: ['service', 'check', 'ready'],
+    updatedFirst: ['service', 'check', 'ready', 'address', 'sharedFiles', 'hotStandby'],
   };
 }
 
@@ -88,10 +91,8 @@ function findService({ cib, answers, given }: RepeatContext<ServiceAnswers>): Se
   const named = services.find(({ name }) => name === answers.name);
   const { address } = given;
   if (named !== undefined || address === undefined || given.name !== undefined) return named;
-  return services.find(
-    ({ name }) =>
-      canonicalAddress(parameterOf(cib, `${name}-address`, 'ip') ?? '') ===
-      canonicalAddress(address),
+  return services.find(({ name }) =>
+    configuredAddresses(cib, name).some(({ ip }) => address.some((each) => isSameAddress(each, ip))),
   );
 }
 

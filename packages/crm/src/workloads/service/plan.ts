@@ -1,11 +1,13 @@
 /** Combines the storage, the address and the application of a service into one plan. */
-import { fail, ok, type Result } from '@holdfast/base';
-import { addressObject, findIdConflicts, findValueConflicts, objectId } from '../common/objects.ts';
+import { fail, listOf, ok, type Result } from '@holdfast/base';
+import { addressObjects, findIdConflicts, findValueConflicts, objectId } from '../common/objects.ts';
 import { configuredObjects, type PlanningContext, type RecipePlan } from '../common/plan.ts';
 import { serviceCheckAdvice } from '../common/checks.ts';
 import type { Application, ServiceStorage } from '../common/application.ts';
 import { sharedFilesAdvice } from '../common/shared-files.ts';
 import { hasOnlyTimers } from '../units/timers.ts';
+import { planHotStandby } from './hot-standby/plan.ts';
+import { findHotStandbyErrors, isHotStandby } from './hot-standby/rules.ts';
 import type { ServiceAnswers } from './questions.ts';
 
 export type ServiceParts = Omit<PlanningContext<ServiceAnswers>, 'nodes'> & {
@@ -15,16 +17,20 @@ export type ServiceParts = Omit<PlanningContext<ServiceAnswers>, 'nodes'> & {
 
 export function planService(parts: ServiceParts): Result<RecipePlan, readonly string[]> {
   const { cib, answers, application, storage } = parts;
-  const { address, name } = answers;
+  const { address = [], name } = answers;
   const errors = [
     ...[storage, application].flatMap((part) => (part.ok ? [] : part.fault)),
-    ...findValueConflicts(cib, address === undefined ? [] : [address]),
+    ...findValueConflicts(cib, address),
+    ...findHotStandbyErrors(answers),
   ];
   if (!application.ok || !storage.ok)
     return fail([...errors, ...findIdConflicts(cib, [['group', name]])]);
-  const plan = combine(parts, application.value, storage.value);
-  const objects = configuredObjects(plan);
-  errors.push(...findIdConflicts(cib, objects));
+  const plan = isHotStandby(answers)
+    ? planHotStandby(parts, application.value)
+    : combine(parts, application.value, storage.value);
+  // A hot standby has no object of this name, which must therefore stay free for the service.
+  const objects = configuredObjects(plan).filter((each) => objectId(each) !== name);
+  errors.push(...findIdConflicts(cib, [...objects, ['group', name]]));
   return errors.length > 0 ? fail(errors) : ok(plan);
 }
 
@@ -40,11 +46,11 @@ function combine(
   application: Application,
   storage: ServiceStorage,
 ): RecipePlan {
-  const { name, address } = answers;
+  const { name, address = [] } = answers;
   const isOnTrial = answers.with !== undefined;
   const members = [
     ...storage.members,
-    ...(address === undefined ? [] : [addressObject(cib, `${name}-address`, address)]),
+    ...addressObjects(cib, name, address),
     ...application.primitives,
   ];
   const ids = members.map(objectId);
@@ -67,7 +73,7 @@ function combine(
       : { goal: { ...storage.goal, dependents: ids } }),
     ...(isOnTrial && { trialGroup: name }),
     summary: [
-      ...(address === undefined ? [] : [`Clients connect to ${address}.`]),
+      ...(address.length === 0 ? [] : [`Clients connect to ${listOf(address)}.`]),
       ...storage.summary,
       ...application.summary,
       ...sharedFilesAdvice(answers, name),

@@ -1,7 +1,7 @@
 /** The answers and questions of `crm setup service`. */
 import { posix } from 'node:path';
 import { isBelow } from '@holdfast/base';
-import { ADDRESS_QUESTION } from '../common/address.ts';
+import { ADDRESSES_QUESTION } from '../common/address.ts';
 import { nameQuestion } from '../common/objects.ts';
 import { serviceCheckQuestions, checkServiceAnswer } from '../common/checks.ts';
 import { idStem, mainProgramIndex } from '../units/plan.ts';
@@ -14,6 +14,7 @@ import {
 } from '../volume/answers.ts';
 import { isSystemDirectory, sharedFilesQuestions } from '../common/shared-files.ts';
 import { hasOnlyTimers } from '../units/timers.ts';
+import { hotStandbyQuestions, isHotStandby } from './hot-standby/rules.ts';
 import { networkQuestions } from '../common/replication/network.ts';
 import {
   type AnswersTo,
@@ -29,7 +30,9 @@ import {
 export const SERVICE_OPTIONS = {
   data: 'text',
   mount: 'lines',
-  address: 'text',
+  address: 'commas',
+  hotStandby: ['yes', 'no'],
+  hotStandbyLimit: 'text',
   user: 'text',
   check: 'text',
   ready: 'text',
@@ -92,13 +95,19 @@ export function serviceQuestions(
 ): Questions<ServiceAnswers> {
   const name = proposedName(answers) ?? answers.name;
   return [
-    ...(answers.with === undefined
-      ? [...diskQuestions(nodes, answers), ...forClients(answers, [ADDRESS_QUESTION])]
-      : companionQuestions(nodes, answers)),
+    ...placeQuestions(nodes, answers),
+    ...hotStandbyQuestions(answers),
     ...(answers.compose === undefined ? programQuestions(answers) : composeQuestions(answers)),
     ...sharedFilesQuestions(answers, answers.mount),
     ...(name === undefined ? [] : [nameQuestion(idStem(name))]),
   ];
+}
+
+function placeQuestions(nodes: readonly string[], answers: Known): Questions<ServiceAnswers> {
+  if (isHotStandby(answers)) return [ADDRESSES_QUESTION];
+  return answers.with === undefined
+    ? [...diskQuestions(nodes, answers), ...forClients(answers, [ADDRESSES_QUESTION])]
+    : companionQuestions(nodes, answers);
 }
 
 /** A forgotten `--disk` must not yield a service without replication, so its related options make it required. */
@@ -132,7 +141,7 @@ function companionQuestions(nodes: readonly string[], answers: Known): Questions
   ] as const;
   return [
     { option: 'with', text: 'Resource that the service runs with' },
-    ...ifGiven(answers, [mountQuestion(answers), ADDRESS_QUESTION, copyQuestion(nodes, answers)]),
+    ...ifGiven(answers, [mountQuestion(answers), ADDRESSES_QUESTION, copyQuestion(nodes, answers)]),
     ...refused(answers, unused, '--with creates no volume; omit one of the two options'),
   ];
 }

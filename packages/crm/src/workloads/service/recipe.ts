@@ -1,6 +1,6 @@
 /** The recipe `crm setup service`: inspects both nodes and passes the findings to the planners. */
-import { fail, isBelow, ok, type Result } from '@holdfast/base';
-import { checkFloatingAddress, findKeepalivedWarnings } from '../common/address.ts';
+import { fail, isBelow, listOf, ok, type Result } from '@holdfast/base';
+import { checkFloatingAddresses, findKeepalivedWarnings } from '../common/address.ts';
 import { onBothNodes, startingWith } from '../../change/nodes.ts';
 import type { PlanningContext, RecipePlan } from '../common/plan.ts';
 import { findCompanion, planBeside } from './companion.ts';
@@ -12,6 +12,8 @@ import { layoutOf } from '../volume/directories.ts';
 import { checkMountPoints } from '../volume/mount-point.ts';
 import { planService, withoutStorage } from './plan.ts';
 import { planProgramApplication } from '../units/plan.ts';
+import { withHostsPrepared } from './hot-standby/hosts.ts';
+import { isHotStandby, withLocalCheck } from './hot-standby/rules.ts';
 import type { ServiceAnswers } from './questions.ts';
 import { hasDisk } from '../volume/answers.ts';
 import { emptyContent, planVolume, type VolumeContent, type VolumeFacts } from '../volume/plan.ts';
@@ -20,7 +22,10 @@ import type { Planned, Application } from '../common/application.ts';
 type ServiceContext = PlanningContext<ServiceAnswers>;
 
 export async function inspectAndPlan(context: ServiceContext): Planned<RecipePlan> {
-  return withAddressChecked(context, await planByStorage(context));
+  if (!isHotStandby(context.answers))
+    return withAddressChecked(context, await planByStorage(context));
+  const local = { ...context, answers: withLocalCheck(context.answers) };
+  return withAddressChecked(local, await withHostsPrepared(local, await planByStorage(local)));
 }
 
 /** Plans a service on a new volume for another recipe. The mount point must be empty, and stays writable. */
@@ -43,10 +48,10 @@ async function withAddressChecked(
   plan: Result<RecipePlan, readonly string[]>,
 ): Planned<RecipePlan> {
   if (address === undefined) return plan;
-  const errors = await checkFloatingAddress(nodes, address);
+  const errors = await checkFloatingAddresses(nodes, address);
   if (!plan.ok) return fail([...plan.fault, ...errors]);
   if (errors.length > 0) return fail(errors);
-  const warnings = [...plan.value.warnings, ...(await findKeepalivedWarnings(nodes, address))];
+  const warnings = [...plan.value.warnings, ...(await findKeepalivedWarnings(nodes, listOf(address)))];
   return ok({ ...plan.value, warnings });
 }
 

@@ -1,5 +1,5 @@
 /** The units and commands of `crm setup service`, which also creates volumes and Compose projects. */
-import { ok } from '@holdfast/base';
+import { listOf, ok } from '@holdfast/base';
 import { isAgent } from '../common/preparation.ts';
 import { prepareProgram } from '../units/prepare.ts';
 import type { SetupDescription, Workload } from '../common/workload.ts';
@@ -12,6 +12,7 @@ import { listDisks } from '../volume/device.ts';
 import { withSharedFilesChecked } from '../common/shared-files.ts';
 import { type Given, NONE } from '../common/answers.ts';
 import { checkParameterName, SERVICE_CHECK } from '../common/checks.ts';
+import { isHotStandby, storedCheck } from './hot-standby/rules.ts';
 import { hasDisk } from '../volume/answers.ts';
 
 export const SERVICE: Workload<ServiceAnswers> = {
@@ -22,7 +23,7 @@ export const SERVICE: Workload<ServiceAnswers> = {
     address: ['address'],
     exclusive: ['address', 'disk', 'mount', 'service', 'compose'],
     checks: [
-      SERVICE_CHECK,
+      { ...SERVICE_CHECK, valueFor: storedCheck },
       // The setup of a command may have been begun by a release before 0.6.0.
       { option: 'check', set: 'param', nameFor: (check) => checkParameterName('monitor', check) },
       { option: 'ready', set: 'param', nameFor: (check) => checkParameterName('ready', check) },
@@ -52,15 +53,17 @@ function describeService(answers: Given<ServiceAnswers>): SetupDescription {
   const { service = [], compose, address, mount, with: companion, check = NONE } = answers;
   const application = [
     compose === undefined ? service.join(', ') : `the Compose project ${compose}`,
-    address === undefined ? '' : ` at ${address}`,
+    address === undefined ? '' : ` at ${listOf(address)}`,
+    isHotStandby(answers) ? ', running on both nodes' : '',
     companion === undefined ? '' : `, on the node of ${companion}`,
     check === NONE ? '' : `, checked with ${check}`,
   ];
   return {
     application: application.join(''),
     data: mount?.join(' and ') ?? (hasDisk(answers) ? 'its data' : undefined),
-    claims: [address, ...(companion === undefined ? (mount ?? []) : [])],
+    claims: [...(address ?? []), ...(companion === undefined ? (mount ?? []) : [])],
     units: service.filter((each) => /\.(service|timer)$/.test(each)),
+    isHotStandby: isHotStandby(answers),
     companion,
   };
 }

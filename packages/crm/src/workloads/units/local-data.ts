@@ -68,7 +68,8 @@ export async function findLocalDataErrors(
     const places = local.filter(
       (path) => !local.some((each) => each !== path && isBelow(each, path)),
     );
-    if (places.length > 0) errors.push(localDataError(programName(program), places, directory));
+    const describe = answers.hotStandby === 'yes' ? divergingDataError : localDataError;
+    if (places.length > 0) errors.push(describe(programName(program), places, directory));
   }
   return errors;
 }
@@ -102,6 +103,11 @@ async function findLocalPlaces(
       return !isReplicated && !(isDefault && isNamed);
     })
     .map(({ path }) => path);
+}
+
+function divergingDataError(name: string, places: readonly string[]): string {
+  const options = shellLine(...places.flatMap((path) => ['--local', path]));
+  return `--hot-standby: ${name} keeps data in ${listOf(places)}, which would differ between its two instances; replicate it with --disk and --mount instead, or add ${options} if each node may have its own data`;
 }
 
 function localDataError(

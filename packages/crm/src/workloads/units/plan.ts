@@ -52,7 +52,7 @@ const LONG_STOP_SECONDS = 300;
 const ROOT = '0:0';
 /** The suffixes of the recipe's other objects. */
 const RESERVED_SUFFIX =
-  /^(service(-\d+)?|address|filesystem|directory-\d+|volumes?|(with|after)-.*)$/;
+  /^((service|address)(-\d+)?|addresses|programs|clone|filesystem|directory-\d+|volumes?|(with|after)-.*)$/;
 
 export async function planProgramApplication(context: ApplicationContext): Planned<Application> {
   const programs = await inspectPrograms(context);

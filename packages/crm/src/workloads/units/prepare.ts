@@ -1,5 +1,7 @@
 /** Checks that a node has the unit or the command of a resource, and keeps the host from starting the unit itself. */
 import { fail, isBelow, systemdUnitName } from '@holdfast/base';
+import type { XmlElement } from '@holdfast/cib';
+import { isHotStandbySetup } from '@holdfast/status';
 import { findSingleResources } from '../../host/cluster-units.ts';
 import {
   type ConfiguredPrimitive,
@@ -7,6 +9,7 @@ import {
   type Preparation,
   preparationOf,
 } from '../common/preparation.ts';
+import { ownerOf } from '../common/setups.ts';
 import { releaseUnitSteps } from '../common/units.ts';
 import { inspectProgram, programName, type ServiceProgram } from './program.ts';
 
@@ -21,6 +24,11 @@ export function configuredProgram({
     : undefined;
 }
 
+function isStartedOnlyByCluster(cib: XmlElement, id: string): boolean {
+  const setup = ownerOf(cib, id);
+  return (setup !== undefined && isHotStandbySetup(setup)) || findSingleResources(cib).ids.includes(id);
+}
+
 /** A package may have been installed or upgraded after the node joined. */
 export async function prepareProgram(
   { purpose, nodes: [, node], cib, primitives }: HostContext,
@@ -28,7 +36,7 @@ export async function prepareProgram(
 ): Promise<Preparation> {
   const { id } = primitive;
   const program = configuredProgram(primitive);
-  if (program === undefined || !findSingleResources(cib).ids.includes(id)) return preparationOf([]);
+  if (program === undefined || !isStartedOnlyByCluster(cib, id)) return preparationOf([]);
   const name = programName(program);
   const isOnVolume = primitives.some(
     ({ parameters: { directory } }) => directory !== undefined && isBelow(directory, name),

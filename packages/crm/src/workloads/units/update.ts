@@ -4,13 +4,13 @@ import { withChildren, type XmlElement } from '@holdfast/cib';
 import {
   findResourceElement,
   nvpairValues,
-  parseCrmObject,
-  putCrmObject,
+  parentResource,
   renameCrmObject,
   replaceXmlElement,
 } from '@holdfast/crm-language';
 import { requireResource, type ShellCibEdit } from '../../core/cib/resource-edits.ts';
 import type { ApplicationContext } from '../common/application.ts';
+import { addObject, moveResource } from '../common/object-edits.ts';
 import { type CrmObject, objectId } from '../common/objects.ts';
 import { type CibEdit, combinedEdit } from '../common/override.ts';
 import { readinessParameters } from '../common/checks.ts';
@@ -21,6 +21,7 @@ import {
   type PlannedUpdate,
 } from '../common/setting-updates.ts';
 import { parameterOf } from '../common/setting.ts';
+import { idOf } from '../common/setups.ts';
 import { findLocalDataErrors } from './local-data.ts';
 import {
   type InspectedProgram,
@@ -68,7 +69,7 @@ export function programsUpdate(
   programs: readonly InspectedProgram[],
 ): PlannedUpdate {
   const { cib, name } = context;
-  const others = withoutMembers(name, ids)(cib);
+  const others = withoutMembers(groupOf(cib, name), ids)(cib);
   if (!others.ok) return fail([others.fault]);
   const application = programApplication({ ...context, cib: others.value, answers: {} }, programs);
   if (!application.ok) return application;
@@ -151,6 +152,12 @@ function describeImpact(
     : { impact: `STOP ${listOf(stopped)}, and start the new list from there.` };
 }
 
+/** The programs of a hot standby have a group of their own. */
+function groupOf(cib: XmlElement, name: string): string {
+  const group = parentResource(cib, `${name}-service`);
+  return group === undefined ? name : idOf(group);
+}
+
 function withoutMembers(group: string, ids: readonly string[]): CibEdit {
   return editMembers(group, (children) =>
     children.filter((each) => !ids.includes(idOfChild(each))),
@@ -190,6 +197,7 @@ function replaceMembers(name: string, ids: readonly string[], slots: readonly Sl
     (cib) =>
       renameCrmObject(cib, from, to);
   return (cib) => {
+    const group = groupOf(cib, name);
     const resource = findResourceElement(cib, last);
     const checks = Object.entries(
       resource === undefined ? {} : nvpairValues(resource, 'meta_attributes'),
@@ -198,16 +206,16 @@ function replaceMembers(name: string, ids: readonly string[], slots: readonly Sl
     return combinedEdit([
       ...moved.map(([key]) => metaEdit(last, key, null)),
       withoutMembers(
-        name,
+        group,
         ids.filter((id) => !kept.some(({ from }) => from === id)),
       ),
       ...renamed.map(({ from }) => rename(from, `${from}.renamed`)),
       ...renamed.map(({ from, to }) => rename(`${from}.renamed`, to)),
-      ...slots.map((slot) => placeMember(name, slot)),
+      ...slots.map((slot) => placeMember(group, slot)),
       orderMembers(
-        name,
+        group,
         slots.map(({ object }) => objectId(object)),
-        positionOf(cib, name, ids),
+        positionOf(cib, group, ids),
       ),
       ...moved.map(([key, value]) => metaEdit(last, key, value)),
     ])(cib);
@@ -219,14 +227,7 @@ function placeMember(group: string, { object, oldId, text }: Slot): CibEdit {
   return (cib): ShellCibEdit => {
     if (oldId !== undefined)
       return programOf(cib, id) === text ? ok(cib) : parameterEdit(id, 'command', text)(cib);
-    if (findResourceElement(cib, id) !== undefined)
-      return fail(`the configuration already contains ${id}`);
-    const parsed = parseCrmObject(object);
-    const put = parsed.ok ? putCrmObject(cib, parsed.value) : parsed;
-    const element = put.ok ? requireResource(put.value, id) : put;
-    return element.ok
-      ? editMembers(group, (children) => [...children, element.value])(cib)
-      : element;
+    return combinedEdit([addObject(object), moveResource(id, { group, before: () => false })])(cib);
   };
 }
 

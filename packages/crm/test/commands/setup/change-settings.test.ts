@@ -34,7 +34,7 @@ function programsOf(list: string) {
 }
 
 function setUp(list: string, answers: Record<string, string> = {}): XmlElement {
-  const all = { name: 'web', address: '192.0.2.9', check: CHECK, ...answers };
+  const all = { name: 'web', address: ['192.0.2.9'], check: CHECK, ...answers };
   const context = { cib: cibWith(), answers: all, name: 'web', directory: undefined };
   const application = programApplication(context, programsOf(list));
   return configuredBy(

@@ -67,7 +67,7 @@ function existing(
     cib: cibWith(),
     answers: {
       name: 'db',
-      address: '192.0.2.9',
+      address: ['192.0.2.9'],
       synchronous: 'yes',
       password: 'tiger',
       port: '5432',

@@ -14,7 +14,7 @@ import { fixture, PLAN } from '../../support/recipe-run.js';
 import { scriptedNode } from '../../support/scripted-node.js';
 
 const [LAN, DIRECT, THIRD] = ['192.0.2.', '198.51.100.', '203.0.113.'];
-const CLIENTS = { address: '192.0.2.100' };
+const CLIENTS = { address: ['192.0.2.100'] };
 
 type Site = Partial<Pick<ReplicationContext, 'answers' | 'clients' | 'cib'>> & {
   readonly down?: string;
@@ -70,7 +70,7 @@ void t.test('the link that has the least in common with the clients is chosen', 
     [contextOf('twoCards', [LAN]), LAN, /only link/],
     [contextOf('twoCards', [LAN, DIRECT], { down: DIRECT }), LAN, /no other link is usable/],
     [
-      contextOf('twoCards', [LAN, 'fd00::'], { answers: { address: '2001:DB8::64' } }),
+      contextOf('twoCards', [LAN, 'fd00::'], { answers: { address: ['2001:DB8::64'] } }),
       'fd00::',
       /no cable/,
     ],

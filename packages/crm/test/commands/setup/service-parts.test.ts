@@ -18,7 +18,7 @@ import {
 import { answerUnattended, optionErrors } from '../../support/recipe-answers.js';
 import { SERVICE } from '#src/workloads/service/workload.js';
 
-const answers = { name: 'web', address: '192.0.2.9', check: '80' };
+const answers = { name: 'web', address: ['192.0.2.9'], check: '80' };
 const CONTEXT = { cib: cibWith(), answers, name: 'web', directory: undefined };
 
 const unit = (name: string, haone: NodeChanges = {}): InspectedProgram =>

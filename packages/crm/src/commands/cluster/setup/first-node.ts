@@ -198,7 +198,7 @@ function confOfFirstNode(
 ): Result<string, string> {
   const begunAs = record === undefined ? undefined : readSetupConf(shell)?.totem.clusterName;
   const name = given ?? begunAs ?? uniqueClusterName();
-  const conf = firstNodeConf(name, node, ringAddresses(answers));
+  const conf = firstNodeConf(name, node, ringAddresses(answers), answers['fence'] === 'none');
   const read = parseCorosyncConf(conf, HOLDFAST_CONF_PATH);
   return read.ok && read.value.totem.clusterName === name
     ? ok(conf)

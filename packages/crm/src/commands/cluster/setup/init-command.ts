@@ -25,9 +25,9 @@ import {
 
 const STAGE = {
   name: 'STAGE',
-  kind: ['qdevice', 'watchdog'],
+  kind: ['qdevice', 'watchdog', 'fence'],
   isOptional: true,
-  help: 'qdevice: add an arbitrator to an existing cluster; watchdog: also add the watchdog as its last fencing level',
+  help: 'qdevice: add an arbitrator to an existing cluster; watchdog: also add the watchdog as its last fencing level; fence: add the fence device of this node to a cluster without fencing',
 } as const;
 
 const QDEVICE_OPTIONS = [
@@ -164,6 +164,8 @@ async function runInit(
   const input = await withArbitratorUser(given);
   if (input.stage === 'qdevice') return initQdevice(shell, input, report);
   if (input.stage === 'watchdog') return initWatchdog(shell, input, report);
+  if (input.stage === 'fence')
+    return (await import('./fence/add.ts')).addFenceDevice(shell, input, report);
   const { fromPacemaker, backToPacemaker, undo, dryRun } = input;
   if ([fromPacemaker, backToPacemaker, undo].filter(Boolean).length > 1) {
     const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker are mutually exclusive';
@@ -218,6 +220,7 @@ On a member, the command changes nothing, and shows the options that differ (doc
 --from-pacemaker reads the corosync.conf and CIB of a Pacemaker installation on this host, reports what will change, and compares what Pacemaker and Holdfast would do with them. Once Pacemaker is stopped on every node, it migrates this host's configuration, CIB, key and boot-time services. With --dry-run it only prints the report, which also works while Pacemaker is running.
 With --qnetd-hostname, the cluster is created with an arbitrator (docs/operate/arbiter.md). If you also use --fence watchdog, two nodes need no power fencing. The qdevice stage adds an arbitrator to a running cluster or changes its settings. Every node must be able to reach the arbitrator and receives a certificate from it, and corosync.conf is then updated on all nodes and reloaded.
 The watchdog stage lets a running cluster recover when a node loses power together with its BMC, smart plug or hypervisor. It adds the arbitrator that two nodes need, arms the watchdog of every node, and makes it the last fencing level. No service is interrupted. With --dry-run it only checks the watchdogs and the fencing configuration.
+With --fence none, the cluster runs only hot standbys (docs/guide/keepalived.md). The fence stage, run on each node with the --fence options, adds the devices later, and enables fencing when every node has one that responds.
 --back-to-pacemaker reverts the migration. --changes determines whether CIB changes made since then are written to Pacemaker's CIB or dropped.`,
     arguments: [STAGE],
     options: INIT_OPTIONS,

@@ -35,7 +35,7 @@ export type Replication = {
   readonly warnings: readonly string[];
 };
 
-export type ReplicationContext = PlanningContext<NetworkAnswers & Given<{ address: string }>>;
+export type ReplicationContext = PlanningContext<NetworkAnswers & Given<{ address: readonly string[] }>>;
 
 export type Replicator = 'DRBD' | 'PostgreSQL';
 
@@ -135,12 +135,12 @@ function carrierWarnings({ dependencies }: Candidate, replicator: Replicator): r
 
 /** Without an address or a bridge of its own, a service is presumably reached like the others, or over the gateway. */
 function findClients(
-  { cib, answers: { address }, clients = [] }: ReplicationContext,
+  { cib, answers: { address = [] }, clients = [] }: ReplicationContext,
   { interfaces, defaultNics }: HostNetwork,
 ): readonly Attachment[] {
   const attach = (places: readonly ClientPlace[]): readonly Attachment[] =>
     places.flatMap((place) => clientAttachment(interfaces, place) ?? []);
-  const own = attach([...clients, ...(address === undefined ? [] : [{ ip: address }])]);
+  const own = attach([...clients, ...address.map((ip) => ({ ip }))]);
   return own.length > 0
     ? own
     : attach([

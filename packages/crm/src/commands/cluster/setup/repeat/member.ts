@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fail, nodeName, ok, type Result, sameNodeName, shellLine } from '@holdfast/base';
 import { WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
 import type { ConfArbitrator, CorosyncConf } from '@holdfast/corosync-conf';
+import { ADD_FENCING } from '@holdfast/fencing';
 import type { ClusterStatus, RpcFault } from '@holdfast/ipc';
 import { readWatchdogSettings } from '@holdfast/watchdog';
 import type { ChangeReport, Difference } from '../../../../core/change-report.ts';
@@ -64,7 +65,8 @@ export async function compareWithMember(
   if (!fencing.ok) return complain(`cannot compare the options: ${fencing.fault}`);
   const files = await compareFiles(shell, input, node);
   if (!files.ok) return complain(`cannot compare the options: ${files.fault}`);
-  const edit = `run ${shellLine('crm', 'configure', 'edit', ...fencing.value.ids)}`;
+  const { ids } = fencing.value;
+  const edit = ids.length === 0 ? ADD_FENCING : `run ${shellLine('crm', 'configure', 'edit', ...ids)}`;
   const codes = [...files.value, { ...fencing.value, fix: edit }]
     .filter(({ differences }) => differences.length > 0)
     .map(({ differences, fix }) => {

@@ -19,6 +19,7 @@ import * as needs from './prerequisites.mjs';
 const FILE_PHASES = {
   // Its hosts have their own kernels, whose higher CPU priority would starve other tests.
   'test/system/hosts/own-kernels.release.test.ts': 'kernels',
+  'test/system/hosts/hot-standby/haproxy.release.test.ts': 'kernels',
   // It interrupts a link for almost as long as DRBD tolerates, so other work can make it fail.
   'test/acceptance/replication/settings.release.test.ts': 'last',
 };

@@ -227,7 +227,8 @@ const NONE: FenceKind = {
   needsWatchdog: false,
   delay: undefined,
   isProvable: false,
-  caveat: 'without fencing, both nodes hold the addresses during a split, and services with data are refused (crm cluster init fence adds a device)',
+  caveat:
+    'without fencing, both nodes hold the addresses during a split, and services with data are refused (crm cluster init fence adds a device)',
 };
 
 /** The fencing methods, in the order in which they are offered. New ones go last, because answers can be numbers. */

@@ -49,14 +49,14 @@ export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly
 
 /**
  * Returns true if a two-node cluster replaces `two_node` with an arbitrator and explicitly sets the `wait_for_all`
- * that `two_node` implied, or if a cluster returns from `wait_for_all: 0` to the default, which a second node also
- * brings about without a restart.
+ * that `two_node` implied, or if a cluster gives up `wait_for_all: 0`, whose effect the join of a second node also
+ * has without a restart.
  */
 function adoptsWaitForAll(
   { quorum: running }: CorosyncConf,
   { quorum: read }: CorosyncConf,
 ): boolean {
-  if (running.waitForAll === false && read.waitForAll === undefined) return true;
+  if (running.waitForAll === false && read.waitForAll !== false) return true;
   const hasFollowed = running.waitForAll === undefined && running.twoNode;
   return hasFollowed && read.waitForAll === true && read.device !== undefined;
 }

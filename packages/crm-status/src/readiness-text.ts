@@ -94,7 +94,8 @@ function rehearsalLine(
   { isGood, atMs, outageMs }: NonNullable<FailoverReadiness['rehearsal']>,
   nowMs: number,
 ): string {
-  const outage = isGood && outageMs !== null ? `, with an outage of ${estimateText(outageMs)}` : '';
+  const length = (ms: number): string => (ms < 1000 ? `${ms}ms` : estimateText(ms));
+  const outage = isGood && outageMs !== null ? `, with an outage of ${length(outageMs)}` : '';
   return `Last rehearsal: ${isGood ? 'passed' : 'failed'} ${formatAge(atMs, nowMs)}${outage}`;
 }
 

@@ -1,6 +1,6 @@
 /** The changes that the analysis recommends, with the commands that apply them. */
 import { listOf, type NodeName } from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
+import { clusterOption, isHotStandbyOnly } from '@holdfast/cib';
 import { confArbitratorDevice } from '@holdfast/corosync-conf';
 import {
   type FenceDevice,
@@ -59,6 +59,8 @@ export function waitAfterBootCommands(design: Design): readonly string[] {
 }
 
 export function enableFencing(design: Design): Fix {
+  if (isHotStandbyOnly(design.configuration))
+    return { text: 'Add a fence device on each node.', commands: ['crm cluster init fence'] };
   const quorum = waitAfterBootCommands(design);
   const enable = [...quorum, 'crm configure property stonith-enabled=true'];
   const reason =

@@ -1,4 +1,5 @@
 /** Starts a simulated copy of the cluster, injects failures, and runs it until nothing changes any more. */
+import { isHotStandbyOnly } from '@holdfast/cib';
 import { confArbitratorDevice } from '@holdfast/corosync-conf';
 import { readNodeMachine } from '@holdfast/node';
 import {
@@ -46,7 +47,9 @@ export function startSimulation(design: Design, { seed, level }: RunOptions): Si
   } as const;
   const world = createWorld({ seed, level, hosts, wiring, timing });
   const simulation = { design, world, recording: startRecording(world) };
-  watchOwnership(world, ownershipLimits(configuration));
+  // Such a cluster accepts only resources that may be active on two nodes.
+  const isWaived = isHotStandbyOnly(configuration);
+  watchOwnership(world, ownershipLimits(configuration), () => isWaived);
   restartCrashedDaemons(world);
   // A restarted arbitrator's vote does not count for the first one and a half heartbeat intervals.
   world.run(2 * (confArbitratorDevice(design.conf.quorum)?.timeoutMs ?? 0));

@@ -4,6 +4,7 @@
  */
 import {
   changedCibObjects,
+  childElements,
   cibConfigurationElement,
   everyElement,
   formatXml,
@@ -42,11 +43,19 @@ export type LostChanges = {
  */
 export function changesLostIn(state: ControllerState, next: XmlElement): LostChanges | undefined {
   const { root, changesAtRisk } = state.store;
+  if (hasOnlyNodeNames(root)) return undefined;
   const ids = [...changesAtRisk].filter((id) => textOf(root, id) !== textOf(next, id));
   if (ids.length > 0) return { ids, isExact: true };
   if (cibDescendsFrom(next, root)) return undefined;
   if (sameXml(cibConfigurationElement(root), cibConfigurationElement(next))) return undefined;
   return { ids: [...changedCibObjects(next, root)].slice(0, CHANGES_AT_RISK_MAX), isExact: false };
+}
+
+/** Without `wait_for_all`, a new node lists the members in its empty configuration before it has met the cluster. */
+function hasOnlyNodeNames(root: XmlElement): boolean {
+  return childElements(cibConfigurationElement(root))
+    .flatMap((section) => childElements(section))
+    .every((each) => each.name === 'node' && childElements(each).length === 0);
 }
 
 export function reportLostChanges(

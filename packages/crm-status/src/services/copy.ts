@@ -7,7 +7,7 @@ import {
   type ClusterResource,
   primitivesOf,
 } from '@holdfast/status';
-import type { ServiceState } from './state.ts';
+import { isHotStandby, type ServiceState } from './state.ts';
 
 export type CopyFacts = {
   readonly found: Cluster;
@@ -24,14 +24,18 @@ export function copyOf(state: ServiceState, facts: CopyFacts): ServiceStatus['co
     .filter(({ isPromotable }) => isPromotable)
     .flatMap(primitivesOf);
   const problem =
-    nodeProblem(others) ?? replicaProblem(replicas, state.findings) ?? startProblem(state);
+    nodeProblem(others) ??
+    replicaProblem(replicas, state.findings) ??
+    instanceProblem(state, others) ??
+    startProblem(state);
   const nodes = others.map(({ name }) => name);
   if (problem !== undefined) return { nodes, isReady: false, text: problem };
   // Only Holdfast's own agents report a copy that is out of date.
   const isReported = replicas.some(({ agent }) => agent?.provider === 'holdfast');
   if (isReported) return { nodes, isReady: true, text: lagText(replicas, facts) };
+  const ready = isHotStandby(state.service.main) ? 'hot standby' : 'ready';
   const isKnown = ['ready', 'not-ready'].includes(facts.failover?.state ?? '');
-  return { nodes, isReady: isKnown, text: isKnown ? 'ready' : 'unknown' };
+  return { nodes, isReady: isKnown, text: isKnown ? ready : 'unknown' };
 }
 
 function nodeProblem(nodes: readonly ClusterNode[]): string | undefined {
@@ -56,6 +60,22 @@ function replicaProblem(
   return findings.some(({ agentCode = '' }) => UNSYNCED_WARNINGS.test(agentCode))
     ? 'NOT in sync'
     : undefined;
+}
+
+function instanceProblem(
+  { service: { main }, findings }: ServiceState,
+  others: readonly ClusterNode[],
+): string | undefined {
+  if (!isHotStandby(main)) return undefined;
+  const running = others.filter((node) =>
+    main.children.some((instance) =>
+      primitivesOf(instance).every(({ active, isFailed }) => active.includes(node) && !isFailed),
+    ),
+  );
+  if (running.length === 0) return 'NOT running';
+  const isFailing = ({ name }: ClusterNode): boolean =>
+    findings.some(({ code, node }) => code === 'instance-failing' && node === name);
+  return running.every(isFailing) ? 'check FAILS' : undefined;
 }
 
 function startProblem({ findings, nodes }: ServiceState): string | undefined {

@@ -1,5 +1,6 @@
 /** Derives the state of each service from the findings. */
 import { isTimerAgent } from '@holdfast/base';
+import { metaOption } from '@holdfast/cib';
 import { effectiveImpact, inconclusiveFindings } from '@holdfast/findings';
 import type { Finding, ServiceStatus } from '@holdfast/ipc';
 import {
@@ -50,13 +51,20 @@ export function isJob({ main }: ClusterService): boolean {
   return providers(main).every(({ agent }) => isTimerAgent(agent));
 }
 
+export function isHotStandby({ variant, meta }: ClusterResource): boolean {
+  return variant === 'clone' && metaOption(meta, 'hot-standby');
+}
+
 /** Returns the programs or, if there is none, the address or the storage. */
 function providers(main: ClusterResource): readonly ClusterResource[] {
   const parts = primitivesOf(main).filter(({ isRemoved }) => !isRemoved);
   return parts.some(isProgram) ? parts.filter(isProgram) : parts;
 }
 
-function servingNodes({ main }: ClusterService): readonly string[] {
+/** A hot standby runs on every node, but serves only on the one that has its address. */
+function servingNodes({ main, address }: ClusterService): readonly string[] {
+  const holders = isHotStandby(main) ? (address?.active ?? []) : [];
+  if (holders.length > 0) return holders.map(({ name }) => name).sort();
   const nodes = providers(main)
     .filter(({ role }) => !main.isPromotable || role === 'Promoted')
     .flatMap(({ active }) => active.map(({ name }) => name));

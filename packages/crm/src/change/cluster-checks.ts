@@ -57,7 +57,9 @@ function findFailoverObstacles({ found, findings }: StatusWithFindings): Cluster
       ...properties,
     ],
     warnings:
-      isManual && !isHotStandbyOnly && clusterOption(configuration, 'stonith-watchdog-timeout') === 0
+      isManual &&
+      !isHotStandbyOnly &&
+      clusterOption(configuration, 'stonith-watchdog-timeout') === 0
         ? ['fencing is manual, so a failover waits until you confirm that the failed node is off']
         : [],
   };

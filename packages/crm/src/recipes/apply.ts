@@ -7,7 +7,7 @@ import type { RecipeStep } from '../workloads/common/plan.ts';
 import { finishSetup, waitForStandby } from './finish.ts';
 import { findRollbackObstacle, setupName, type SetupProgress, storedProgress } from './record.ts';
 import type { Session } from './session.ts';
-import { hasEffectToUndo, runStep, stepEntry, undoStep } from './steps.ts';
+import { hasEffectToUndo, resumptionIndex, runStep, stepEntry, undoStep } from './steps.ts';
 import { type AnyAnswers, NONE, optionName } from '../workloads/common/answers.ts';
 
 /** The change continues with the step that was interrupted. */
@@ -37,7 +37,7 @@ export function setupChange(
       }),
       run: () => runStep({ shell, nodes, password }, step),
     })),
-    from: Math.max(0, started - 1),
+    from: resumptionIndex(plan.steps, started),
     summary: outlineSetup(session, answers),
     finish: () => finishSetup(shell, plan),
     wait: () => waitForStandby(shell, nodes, name, plan),

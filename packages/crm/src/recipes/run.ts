@@ -145,7 +145,10 @@ async function startSetup(session: Session, earlier: AnyAnswers): Promise<PlanOu
   const current = await fetchCib(shell);
   if (!current.ok) return daemonFailure(current.fault);
   const { cib } = current.value;
-  if (isHotStandbyOnly(readConfiguration(cib).configuration) && workload.describe(answers.value).isHotStandby !== true)
+  if (
+    isHotStandbyOnly(readConfiguration(cib).configuration) &&
+    workload.describe(answers.value).isHotStandby !== true
+  )
     return fail([
       `this cluster has no fencing, so it runs only hot standbys (crm setup service --hot-standby); for any other service, ${ADD_FENCING}`,
     ]);

@@ -3,7 +3,12 @@ import { fail, ok, type Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
-import { type Cluster, everyResourcePart, isHotStandbySetup, resourceStatusTargetRole } from '@holdfast/status';
+import {
+  type Cluster,
+  everyResourcePart,
+  isHotStandbySetup,
+  resourceStatusTargetRole,
+} from '@holdfast/status';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
@@ -26,7 +31,12 @@ import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import { idOf, setupNamed } from '../workloads/common/setups.ts';
 import type { Session } from './session.ts';
 import { servedNeighbors } from './neighbors.ts';
-import { addedObjectIds, changedObjects, type PreviousSettings, restoringEdit } from './previous-settings.ts';
+import {
+  addedObjectIds,
+  changedObjects,
+  type PreviousSettings,
+  restoringEdit,
+} from './previous-settings.ts';
 
 /** The record of an update. */
 export type UpdateProgress = {
@@ -116,7 +126,10 @@ async function applyEdit(
   const after = before.ok ? edit(before.value) : before;
   if (!before.ok) return before;
   if (!after.ok) return after;
-  const kept = await keep?.(changedObjects(before.value, after.value), addedObjectIds(before.value, after.value));
+  const kept = await keep?.(
+    changedObjects(before.value, after.value),
+    addedObjectIds(before.value, after.value),
+  );
   if (kept?.ok === false) return kept;
   const replaced = findReplacedProgram(before.value, after.value);
   const stopped = replaced === undefined ? ok(undefined) : await stopMember(shell, replaced);
@@ -222,7 +235,9 @@ async function takeBack(
         [name, ...(previous.neighbors ?? [])].map((id) => ['resource', 'cleanup', id]),
       )
     : reverted;
-  const served = cleared.ok ? await conclude(trial, { ...previous, objects: [], added: [] }) : cleared;
+  const served = cleared.ok
+    ? await conclude(trial, { ...previous, objects: [], added: [] })
+    : cleared;
   const outcome = served.ok
     ? `the previous settings of ${name} were restored`
     : `${name} does not work with the previous settings either; see crm explain ${name}`;

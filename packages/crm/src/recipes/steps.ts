@@ -92,6 +92,14 @@ export function isResumable(step: RecipeStep): boolean {
   return kindOf(step).isResumable?.(step) === true;
 }
 
+/** Returns the index of the step with which a setup continues after it has started this number of steps. */
+export function resumptionIndex(steps: readonly RecipeStep[], started: number): number {
+  return Math.max(
+    0,
+    steps.slice(0, started).findLastIndex((step) => kindOf(step).isTest !== true),
+  );
+}
+
 export function hasEffectToUndo(step: RecipeStep): boolean {
   return step.kind === 'commands' ? step.undo.length > 0 : kindOf(step).undo !== undefined;
 }

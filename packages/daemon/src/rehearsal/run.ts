@@ -1,5 +1,5 @@
 /** The steps of a rehearsal. Each round vacates one node, and is led by another node if it includes a power cycle. */
-import { errorMessage, listOf, wallClockNow } from '@holdfast/base';
+import { errorMessage, formatDuration, listOf, milliseconds, wallClockNow } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
 import { checkedHost, isUrlCheck } from './client-check.ts';
 import type { RehearsalContext, RehearsalJob } from './context.ts';
@@ -176,7 +176,7 @@ async function measureOutage(round: Round, client: string, startedAt: number): P
       : `; ${listOf(checks.map(({ label }) => label))} passed from ${client}`;
   const outage = live === 0 ? 'moved with an outage of' : 'moved with an outage of at most';
   const what = live === moves.length ? 'migrated live in' : outage;
-  await context.report(`${what} ${(outageMs / 1000).toFixed(1)}s${passed}`);
+  await context.report(`${what} ${formatDuration(milliseconds(outageMs))}${passed}`);
 }
 
 /** The vacated node may hold the only current copy of some data, or the scheduler may have moved a service to it. */

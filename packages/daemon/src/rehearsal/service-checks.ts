@@ -9,7 +9,9 @@ import {
   type CheckedService,
   checkedServices,
   type Cluster,
+  type ClusterResource,
   metaList,
+  movedResource,
   topAncestorOf,
 } from '@holdfast/status';
 import { runServiceCheck } from '../services/check-runner.ts';
@@ -34,8 +36,9 @@ export function activeNodeFor(
   services: readonly CheckedService[],
   target: string,
 ): string | undefined {
-  return services.find(({ resource }) => target === `${ON_ACTIVE}${resource.xmlId}`)?.nodes[0]
-    ?.name;
+  const { nodes = [], address } =
+    services.find(({ resource }) => target === `${ON_ACTIVE}${resource.xmlId}`) ?? {};
+  return (nodes.find((node) => address?.active.includes(node)) ?? nodes[0])?.name;
 }
 
 export async function runServiceTarget(
@@ -59,8 +62,14 @@ export async function planServiceChecks(
   cluster: Cluster,
   { node, peer, moves }: Pick<RehearsalRound, 'node' | 'peer' | 'moves'>,
 ): Promise<Checks> {
+  const isMoved = (resource: ClusterResource | undefined): boolean =>
+    moves.some((move) => move.resource === resource?.xmlId);
+  // Only the address of a clone moves.
   const candidates = checkedServices(cluster)
-    .filter(({ resource }) => moves.some((move) => move.resource === topAncestorOf(resource).xmlId))
+    .filter(
+      ({ resource }) =>
+        isMoved(topAncestorOf(resource)) || isMoved(movedResource(cluster, resource)),
+    )
     .flatMap(candidatesOf);
   if (candidates.length === 0) return [];
   for (const member of new Set([node, ...moves.map(({ to }) => to)]))

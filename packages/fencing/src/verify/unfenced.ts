@@ -34,6 +34,7 @@ function isHotStandby(configuration: Configuration, resource: Resource): boolean
 
 /** A device has no effect until fencing is enabled. */
 export function unusedDevices(ids: readonly string[]): readonly CibFault[] {
-  const what = `is not used until every node has a fence device; ${ADD_FENCING}`;
+  const what =
+    'is not used yet; crm cluster init fence enables fencing once every node has a device';
   return ids.map((element) => ({ severity: 'warning', element, attribute: '', value: '', what }));
 }

@@ -53,7 +53,10 @@ export function traitsOf(
 }
 
 /** Without fencing, both nodes start an address during a split. One of them keeps it afterward. */
-function multipleActiveOf({ options }: Cluster, meta: ResourceMeta): ResourceTraits['multipleActive'] {
+function multipleActiveOf(
+  { options }: Cluster,
+  meta: ResourceMeta,
+): ResourceTraits['multipleActive'] {
   return options.isHotStandbyOnly && !meta.has('multiple-active')
     ? 'stop_unexpected'
     : metaOption(meta, 'multiple-active');

@@ -9,6 +9,7 @@ import { instanceParameters, primitivesOf } from '@holdfast/status';
 import { fetchCib } from '../../core/cib/change.ts';
 import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
 import { type ClusterHostAccess, THIS_HOST } from '../cluster-hosts.ts';
+import { hotStandbyReloadAdvice } from './reload-advice.ts';
 import type { AfterCopy } from './requests.ts';
 import { findSyntaxTest, type SyntaxTest } from './syntax-tests.ts';
 
@@ -18,6 +19,8 @@ export type ResourceTraits = {
   /** A container knows the owners of its files only by their numbers. */
   readonly isContainer?: boolean;
   readonly test?: SyntaxTest | undefined;
+  /** For a hot standby, how to make its running instances use new files. */
+  readonly reloadAdvice?: string | undefined;
   /** PostgreSQL's data directory. */
   readonly database?: string | undefined;
 };
@@ -56,7 +59,9 @@ export async function readFileScope(
   });
   for (const resource of resources) {
     const own = files.filter((each) => each.resource === resource.id);
-    if (own.length > 0) traits.set(resource.id, await traitsOf(resource, own, source));
+    const reloadAdvice = hotStandbyReloadAdvice(cluster, resource.id);
+    if (own.length > 0)
+      traits.set(resource.id, { ...(await traitsOf(resource, own, source)), reloadAdvice });
   }
   const mounts = resources.flatMap((each) => providedPath(each) ?? []).flatMap(withRealPath);
   return ok({ files, mounts: [...new Set(mounts)], traits });

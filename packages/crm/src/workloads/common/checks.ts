@@ -17,7 +17,11 @@ export type CheckPlace<Key> = {
 };
 
 /** A proposal is derived from these. */
-type Checked = Given<{ address: readonly string[]; service: readonly string[]; hotStandby: string }>;
+type Checked = Given<{
+  address: readonly string[];
+  service: readonly string[];
+  hotStandby: string;
+}>;
 
 export const SERVICE_CHECK: CheckPlace<'check'> = {
   option: 'check',

@@ -58,11 +58,7 @@ export function moveResource(
 }
 
 /** The ID of such a constraint contains that of its resource, so `crm resource clear` would not find it after a change. */
-export function findManualMoveErrors(
-  cib: XmlElement,
-  name: string,
-  id: string,
-): readonly string[] {
+export function findManualMoveErrors(cib: XmlElement, name: string, id: string): readonly string[] {
   return cibSectionElements(cib, 'constraints')
     .filter((each) => each.attributes['rsc'] === id && manualMoveKind(idOf(each), id) !== undefined)
     .map((each) => `${name} has the constraint ${idOf(each)}; run crm resource clear ${id} first`);

@@ -1,6 +1,11 @@
 /** Builds the configuration objects of a recipe, and finds conflicts with the existing configuration. */
 import { parseDurationLeniently } from '@holdfast/base';
-import { isHotStandbyOnly, readConfiguration, RECOMMENDED_FAILURE_POLICY, type XmlElement } from '@holdfast/cib';
+import {
+  isHotStandbyOnly,
+  readConfiguration,
+  RECOMMENDED_FAILURE_POLICY,
+  type XmlElement,
+} from '@holdfast/cib';
 import {
   cibSectionElements,
   everyResourceElement,

@@ -121,6 +121,8 @@ export type StepKind<Step> = {
    * inspected again.
    */
   readonly isResumable?: (step: Step) => boolean;
+  /** Set if the step only tests the result of the one before it, at which a setup is therefore resumed. */
+  readonly isTest?: boolean;
 };
 
 export type RunContext = StepPlace & { readonly password?: string | undefined };

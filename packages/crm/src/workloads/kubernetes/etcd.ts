@@ -37,7 +37,15 @@ export async function planEtcd(context: KubernetesContext): Promise<PlannedDatas
   const { name, mount, command } = etcdService(context);
   const service = await planOnEmptyVolume({
     ...context,
-    answers: { name, mount: [mount], service: [command], address: [address], disk, data, replicationNetwork },
+    answers: {
+      name,
+      mount: [mount],
+      service: [command],
+      address: [address],
+      disk,
+      data,
+      replicationNetwork,
+    },
   });
   return service.ok ? etcdDatastore(context, service.value) : service;
 }

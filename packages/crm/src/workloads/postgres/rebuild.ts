@@ -110,7 +110,8 @@ function describeResult(
   const { id } = primitive;
   if (holders.length > 0)
     return `${id} has the database that was found on ${holders.join(' and ')}.`;
-  const ip = primitives.find((each) => each.id.startsWith(`${id}-address`))?.parameters['ip'] ?? 'ADDRESS';
+  const ip =
+    primitives.find((each) => each.id.startsWith(`${id}-address`))?.parameters['ip'] ?? 'ADDRESS';
   return `${id} is an empty database. Load a dump with: psql -h ${ip} -p ${portOf(primitive)} -U postgres -f FILE`;
 }
 

@@ -63,7 +63,10 @@ export function readServiceSetup(
       ...volumeSettings(context, name),
       ...(isCompose
         ? composeSettings(context, name)
-        : programSettings({ ...context, answers: withMode(context, setup), name, directory: mount }, ids)),
+        : programSettings(
+            { ...context, answers: withMode(context, setup), name, directory: mount },
+            ids,
+          )),
       ...checks,
       ...hotStandbySettings(context, setup, checks),
       ...sharedFilesSettings(context, last),
@@ -92,7 +95,9 @@ function findService({ cib, answers, given }: RepeatContext<ServiceAnswers>): Se
   const { address } = given;
   if (named !== undefined || address === undefined || given.name !== undefined) return named;
   return services.find(({ name }) =>
-    configuredAddresses(cib, name).some(({ ip }) => address.some((each) => isSameAddress(each, ip))),
+    configuredAddresses(cib, name).some(({ ip }) =>
+      address.some((each) => isSameAddress(each, ip)),
+    ),
   );
 }
 

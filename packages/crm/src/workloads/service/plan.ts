@@ -1,6 +1,11 @@
 /** Combines the storage, the address and the application of a service into one plan. */
 import { fail, listOf, ok, type Result } from '@holdfast/base';
-import { addressObjects, findIdConflicts, findValueConflicts, objectId } from '../common/objects.ts';
+import {
+  addressObjects,
+  findIdConflicts,
+  findValueConflicts,
+  objectId,
+} from '../common/objects.ts';
 import { configuredObjects, type PlanningContext, type RecipePlan } from '../common/plan.ts';
 import { serviceCheckAdvice } from '../common/checks.ts';
 import type { Application, ServiceStorage } from '../common/application.ts';

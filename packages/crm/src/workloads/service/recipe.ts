@@ -51,7 +51,10 @@ async function withAddressChecked(
   const errors = await checkFloatingAddresses(nodes, address);
   if (!plan.ok) return fail([...plan.fault, ...errors]);
   if (errors.length > 0) return fail(errors);
-  const warnings = [...plan.value.warnings, ...(await findKeepalivedWarnings(nodes, listOf(address)))];
+  const warnings = [
+    ...plan.value.warnings,
+    ...(await findKeepalivedWarnings(nodes, listOf(address))),
+  ];
   return ok({ ...plan.value, warnings });
 }
 

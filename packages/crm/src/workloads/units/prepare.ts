@@ -26,7 +26,9 @@ export function configuredProgram({
 
 function isStartedOnlyByCluster(cib: XmlElement, id: string): boolean {
   const setup = ownerOf(cib, id);
-  return (setup !== undefined && isHotStandbySetup(setup)) || findSingleResources(cib).ids.includes(id);
+  return (
+    (setup !== undefined && isHotStandbySetup(setup)) || findSingleResources(cib).ids.includes(id)
+  );
 }
 
 /** A package may have been installed or upgraded after the node joined. */

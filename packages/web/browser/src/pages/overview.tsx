@@ -204,7 +204,12 @@ function Proof({ view: { readiness, failover }, nowMs }: PageProps): VNode {
           </Badge>
           <p>{rehearsal.text}</p>
           {rehearsal.outageMs !== null && (
-            <p class="muted">Measured outage: {(rehearsal.outageMs / 1000).toFixed(1)} s</p>
+            <p class="muted">
+              Measured outage:{' '}
+              {rehearsal.outageMs < 1000
+                ? `${rehearsal.outageMs} ms`
+                : `${(rehearsal.outageMs / 1000).toFixed(1)} s`}
+            </p>
           )}
         </Card>
       )}

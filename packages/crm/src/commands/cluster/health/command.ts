@@ -47,7 +47,7 @@ export async function checkClusterHealth(
     ...compareNodes(
       nodes,
       Object.fromEntries(asked.map(({ facts, offsetMs }) => [facts.node, offsetMs])),
-    ),
+    ).filter(({ code }) => code !== 'no-watchdog' || found?.options.isHotStandbyOnly !== true),
   ];
   const findings = healthFindings(found === undefined ? all : withAcceptance(found, all));
   if (isJson || shell.options.isJson)

@@ -1,6 +1,7 @@
 /** Prints the progress and the result of a rehearsal that the daemons run. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failoverLines } from '@holdfast/crm-status';
+import { formatDuration, milliseconds } from '@holdfast/base';
 import type { FailoverReadiness, RehearsalResult, RehearsalRound } from '@holdfast/ipc';
 import {
   callDaemonFromShell,
@@ -114,5 +115,6 @@ async function printJson(
 
 function printPass(shell: CrmShell, verb: string, { text, outageMs }: RehearsalResult): void {
   shell.io.out(`The rehearsal ${verb}: ${text}.\n`);
-  if (outageMs !== null) shell.io.out(`Longest outage: ${(outageMs / 1000).toFixed(1)}s\n`);
+  if (outageMs !== null)
+    shell.io.out(`Longest outage: ${formatDuration(milliseconds(outageMs))}\n`);
 }

@@ -147,8 +147,10 @@ async function copyToPeers(shell: CrmShell, peers: readonly PeerPlan[]): Promise
       ...afterCopyOf(scope, copies),
       hasOldRelease,
     });
+    const users = [...new Set(copies.flatMap((each) => each.users))];
+    const reloads = users.flatMap((id) => scope.traits.get(id)?.reloadAdvice ?? []);
     const lines = copied.ok
-      ? [`updated; any replaced files are in ${backup}`, ...copied.value]
+      ? [`updated; any replaced files are in ${backup}`, ...copied.value, ...reloads]
       : [];
     for (const line of lines) shell.io.out(`${nodes[1].name}: ${line}\n`);
     if (!copied.ok) errors.push(copied.fault);

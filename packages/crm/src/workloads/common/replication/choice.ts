@@ -35,7 +35,9 @@ export type Replication = {
   readonly warnings: readonly string[];
 };
 
-export type ReplicationContext = PlanningContext<NetworkAnswers & Given<{ address: readonly string[] }>>;
+export type ReplicationContext = PlanningContext<
+  NetworkAnswers & Given<{ address: readonly string[] }>
+>;
 
 export type Replicator = 'DRBD' | 'PostgreSQL';
 

@@ -13,6 +13,7 @@ import { findResourceElement, replaceXmlElement } from '@holdfast/crm-language';
 import {
   type Cluster,
   type ClusterResource,
+  clusterServices,
   everyResourcePart,
   instanceParameters,
   primitivesOf,
@@ -60,27 +61,26 @@ export async function readTarget(
   const parts = everyResourcePart(found.resources);
   const settingsOf = (each: ClusterResource): ComposeSettings =>
     readComposeSettings(Object.fromEntries(instanceParameters(found, each, each.active[0])));
-  const named = parts.filter(({ xmlId }) => xmlId === name).flatMap(primitivesOf);
-  const [resource, second] = named.filter(isProject);
-  if (resource?.primitive === undefined || second !== undefined) {
-    const known = parts
-      .filter(isProject)
-      .map(({ xmlId }) => xmlId)
-      .join(', ');
+  const main = clusterServices(found).find((each) => each.name === name)?.main;
+  const named = parts.filter((each) => each.xmlId === name || each === main).flatMap(primitivesOf);
+  // A hot standby has an instance for each node.
+  const [resource, ...others] = named.filter(isProject);
+  if (resource?.primitive === undefined || others.some(({ xmlId }) => xmlId !== resource.xmlId)) {
+    const known = [...new Set(parts.filter(isProject).map(({ xmlId }) => xmlId))].join(', ');
     return fail(
       `${name} does not name one Compose project; ${known === '' ? 'create one with crm setup service --compose' : `the projects are: ${known}`}`,
     );
   }
   const obstacle = findObstacle(found, resource);
   if (obstacle !== undefined) return fail(obstacle);
-  const { xmlId: id, primitive, active } = resource;
+  const { xmlId: id, primitive } = resource;
   const timeoutMs = (action: 'start' | 'stop'): number =>
     configuredTimeoutMs(found.cib.configuration, primitive, action) ?? DEFAULT_TIMEOUT_MS;
   return ok({
     ...{ shell, nodes, id, startMs: timeoutMs('start'), stopMs: timeoutMs('stop') },
     settings: settingsOf(resource),
     isDisabled: resourceStatusTargetRole(resource) === 'Stopped',
-    isRunning: active.length > 0,
+    isRunning: named.some((each) => each.xmlId === id && each.active.length > 0),
   });
 }
 
@@ -149,7 +149,7 @@ export async function tryProject(
         };
       const { resourceWarnings = [] } = status.value.cluster;
       const warnings = resourceWarnings.filter(
-        ({ resource }) => resource === id && version === 'new',
+        ({ resource }) => resource.replace(/:\d+$/, '') === id && version === 'new',
       );
       const trouble = [containerProgress(warnings, elapsedMs, startMs), check].find(Boolean);
       if (trouble !== undefined) return trouble;

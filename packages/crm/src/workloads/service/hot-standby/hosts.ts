@@ -1,9 +1,21 @@
 /** Lets the programs of a hot standby start on the node that lacks their addresses, and be checked there. */
-import { bracketIpv6, checkedHostOf, fail, ok, parseCheck, type Result, shellLine } from '@holdfast/base';
+import {
+  bracketIpv6,
+  checkedHostOf,
+  fail,
+  ok,
+  parseCheck,
+  type Result,
+  shellLine,
+} from '@holdfast/base';
 import { isSameAddress } from '@holdfast/base/addresses';
 import type { XmlElement } from '@holdfast/cib';
 import { isHotStandbySetup } from '@holdfast/status';
 import { type NodePair, onBothNodes, probeNode } from '../../../change/nodes.ts';
+import { fetchCib } from '../../../core/cib/change.ts';
+import { configuredAddresses } from '../../common/address-list.ts';
+import type { StepPlace, StepResult } from '../../common/host-steps.ts';
+import { metaOf } from '../../common/setting.ts';
 import type { ApplicationAnswers, Planned } from '../../common/application.ts';
 import type { CommandsStep, PlanningContext, RecipePlan } from '../../common/plan.ts';
 import { isAgent, preparationOf } from '../../common/preparation.ts';
@@ -11,8 +23,9 @@ import { ownerOf } from '../../common/setups.ts';
 import type { WorkloadPart } from '../../common/workload.ts';
 
 /** Tests that the check can reach the programs, once the cluster has started them. */
-type ListenersStep = {
-  readonly kind: 'listeners';
+type ListenersStep = { readonly kind: 'listeners'; readonly name: string };
+
+type CheckedInstance = {
   readonly name: string;
   readonly check: string;
   readonly addresses: readonly string[];
@@ -36,11 +49,9 @@ export const HOT_STANDBY: WorkloadPart = {
   owns: isAgent('ocf:holdfast:address'),
   steps: {
     listeners: {
-      text: ({ check }) => ({ title: `test that the service listens at ${check}`, details: [] }),
-      run: async ({ nodes }, step) => {
-        const [error] = await findListenerErrors(nodes, step, START_SECONDS);
-        return error === undefined ? ok(undefined) : fail(error);
-      },
+      text: ({ name }) => ({ title: `test that each node can check its own ${name}`, details: [] }),
+      run: testListeners,
+      isTest: true,
     },
   },
   prepare: async ({ nodes: [, node], cib }, { id }) => {
@@ -55,6 +66,20 @@ export const HOT_STANDBY: WorkloadPart = {
     return ok(name === undefined ? {} : { steps: endBindingSteps(name, nodes) });
   },
 };
+
+/** The check is read from the cluster, because the user may have corrected it since the plan was made. */
+async function testListeners(
+  { shell, nodes }: StepPlace,
+  { name }: ListenersStep,
+): Promise<StepResult> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const { cib } = current.value;
+  const check = metaOf(cib, `${name}-service`, 'service-check') ?? '';
+  const addresses = configuredAddresses(cib, name).map(({ ip }) => ip);
+  const [error] = await findListenerErrors(nodes, { name, check, addresses }, START_SECONDS);
+  return error === undefined ? ok(undefined) : fail(error);
+}
 
 /** Returns the name of the hot standby, if this is its first address. */
 function hotStandbyOf(cib: XmlElement, id: string): string | undefined {
@@ -99,13 +124,12 @@ export async function withHostsPrepared(
 ): Planned<RecipePlan> {
   if (!plan.ok) return plan;
   const { name, check = '', address: addresses = [] } = answers;
-  const test = { kind: 'listeners', name, check, addresses } as const;
-  const errors = await findListenerErrors(nodes, test);
+  const errors = await findListenerErrors(nodes, { name, check, addresses });
   if (errors.length > 0) return fail(errors);
   const steps = [
     ...nodes.map((node) => allowBindingStep(name, node.name)),
     ...plan.value.steps,
-    ...(placeOf(check) === undefined ? [] : [test]),
+    { kind: 'listeners', name } as const,
   ];
   return ok({ ...plan.value, steps });
 }
@@ -113,7 +137,7 @@ export async function withHostsPrepared(
 /** The standby has no route to its own socket on a floating address, so such a socket cannot be checked. */
 export async function findListenerErrors(
   nodes: NodePair,
-  { name, check, addresses }: Omit<ListenersStep, 'kind'>,
+  { name, check, addresses }: CheckedInstance,
   waitSeconds = 0,
 ): Promise<readonly string[]> {
   const place = placeOf(check);
@@ -135,7 +159,7 @@ export async function findListenerErrors(
   const [loopback = host] = local;
   const socket = `${bracketIpv6(loopback)}:${port}`;
   return [
-    `${unreachable.map((node) => node.name).join(' and ')}: ${name} listens on port ${port} of the floating address only, where the standby cannot check its own instance; make it listen on ${socket} too (HAProxy: bind ${socket}; nginx: listen ${socket}; Unbound: interface: ${loopback}), and restart it on both nodes`,
+    `${unreachable.map((node) => node.name).join(' and ')}: ${name} listens on port ${port} of the floating address only, where the standby cannot check its own instance; make it listen on ${socket} too (HAProxy: bind ${socket}; nginx: listen ${socket}; Unbound: interface: ${loopback}) on both nodes, and reload it wherever it runs`,
   ];
 }
 

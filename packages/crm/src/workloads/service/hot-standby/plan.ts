@@ -1,12 +1,7 @@
 /** The configuration of a hot standby: a clone of its programs, and addresses that run with one of the instances. */
 import { checkKindOf, listOf } from '@holdfast/base';
 import type { Application } from '../../common/application.ts';
-import {
-  addressHolder,
-  addressObjects,
-  type CrmObject,
-  objectId,
-} from '../../common/objects.ts';
+import { addressHolder, addressObjects, type CrmObject, objectId } from '../../common/objects.ts';
 import type { PlanningContext, RecipePlan } from '../../common/plan.ts';
 import { sharedFilesAdvice } from '../../common/shared-files.ts';
 import type { HotStandbyAnswers } from './rules.ts';

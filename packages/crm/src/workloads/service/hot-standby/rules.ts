@@ -1,15 +1,16 @@
 /** Determines which services can be a hot standby, and makes their check test the node's own instance. */
 import { isIPv6 } from 'node:net';
-import {
-  bracketIpv6,
-  checkedHostOf,
-  isTimerUnit,
-  parseCheck,
-  parseDuration,
-} from '@holdfast/base';
+import { bracketIpv6, checkedHostOf, isTimerUnit, parseCheck, parseDuration } from '@holdfast/base';
 import { isSameAddress } from '@holdfast/base/addresses';
 import { isLoopbackHost } from '@holdfast/status';
-import { type AnyAnswers, type Given, ifGiven, NONE, type Questions, refused } from '../../common/answers.ts';
+import {
+  type AnyAnswers,
+  type Given,
+  ifGiven,
+  NONE,
+  type Questions,
+  refused,
+} from '../../common/answers.ts';
 import type { ApplicationAnswers } from '../../common/application.ts';
 import { proposedCheck } from '../../common/checks.ts';
 import { replaceAddress } from '../../common/setting-updates.ts';

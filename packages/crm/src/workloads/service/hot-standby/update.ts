@@ -156,10 +156,15 @@ function findConversionObstacles(cib: XmlElement, { name, ids }: Setup): readonl
     ...findDependents(cib, name),
     ...ids
       .filter((id) => id !== name && !id.startsWith(`${name}-`))
-      .map((id) => `${id} would run on both nodes too; take it out of ${name} with crm configure modgroup`),
+      .map(
+        (id) =>
+          `${id} would run on both nodes too; take it out of ${name} with crm configure modgroup`,
+      ),
     ...(moves.length > 0
       ? moves
-      : own.map((each) => `the constraint ${idOf(each)} would apply to both instances; delete it first`)),
+      : own.map(
+          (each) => `the constraint ${idOf(each)} would apply to both instances; delete it first`,
+        )),
   ];
 }
 

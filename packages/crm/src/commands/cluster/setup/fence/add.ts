@@ -1,7 +1,12 @@
 /** Implements `crm cluster init fence`, which turns a cluster without fencing into an ordinary one, node by node. */
 import { fail, listOf, type NodeName, ok, type Result } from '@holdfast/base';
 import { fenceKindNamed, fenceQuestions } from '@holdfast/bootstrap';
-import { clusterOption, readConfiguration, setCibClusterProperty, type XmlElement } from '@holdfast/cib';
+import {
+  clusterOption,
+  readConfiguration,
+  setCibClusterProperty,
+  type XmlElement,
+} from '@holdfast/cib';
 import { withDefaultWaitForAll } from '@holdfast/corosync-conf';
 import { deviceKnowsTarget, readFencingConfig } from '@holdfast/fencing';
 import type { ChangeReport } from '../../../../core/change-report.ts';
@@ -16,6 +21,10 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../../../core/shell.ts';
+import { combinedEdit } from '../../../../workloads/common/override.ts';
+import { parameterEdit } from '../../../../workloads/common/setting-updates.ts';
+import { parameterOf } from '../../../../workloads/common/setting.ts';
+import { setupsIn } from '../../../../workloads/common/setups.ts';
 import { writeConfOnNodes } from '../../../corosync/distribute.ts';
 import { givenSetupAnswers, type NodeOptionsInput, reportSetupFaults } from '../options.ts';
 import { configuredFencingAnswers } from './configured-fencing.ts';
@@ -46,7 +55,8 @@ export async function addFenceDevice(
     shell.io.out(`${node} would get its fence device.\n`);
     return SHELL_EXIT_OK;
   }
-  const added = setup.value === undefined ? SHELL_EXIT_OK : await configureFencing(shell, setup.value);
+  const added =
+    setup.value === undefined ? SHELL_EXIT_OK : await configureFencing(shell, setup.value);
   return added === SHELL_EXIT_OK ? enableIfComplete(shell, setup.value) : added;
 }
 
@@ -96,7 +106,9 @@ async function enableIfComplete(
   const { cib } = read.value;
   const missing = nodesWithoutDevice(cib);
   if (missing.length > 0) {
-    shell.io.out(`The device was added. To enable fencing, run crm cluster init fence on ${listOf(missing)}.\n`);
+    shell.io.out(
+      `The device was added. To enable fencing, run crm cluster init fence on ${listOf(missing)}.\n`,
+    );
     return SHELL_EXIT_OK;
   }
   const drilled =
@@ -108,20 +120,24 @@ async function enableIfComplete(
     );
   const waits = await restoreWaitForAll(shell);
   if (waits !== SHELL_EXIT_OK) return waits;
-  const enabled = await changeCib(shell, (current) =>
-    ok(
-      setCibClusterProperty(
-        setCibClusterProperty(current, 'stonith-enabled', 'true'),
-        'hot-standby-only',
-        null,
-      ),
-    ),
-  );
+  const enabled = await changeCib(shell, withFencing);
   if (enabled !== SHELL_EXIT_OK) return enabled;
-  const risks = setup?.kind.isProvable === false ? [setup.kind.caveat] : await fencingDangers(shell);
+  const risks =
+    setup?.kind.isProvable === false ? [setup.kind.caveat] : await fencingDangers(shell);
   shell.io.out(`\nFencing is enabled, and the cluster accepts every kind of resource.\n`);
   for (const risk of risks) printShellWarning(shell, risk ?? '');
   return SHELL_EXIT_OK;
+}
+
+/** The addresses of the recipes check for duplicates again, because a split no longer starts them twice. */
+function withFencing(cib: XmlElement): Result<XmlElement, string> {
+  const unchecked = setupsIn(cib)
+    .flatMap(({ addresses }) => addresses)
+    .filter((id) => parameterOf(cib, id, 'conflict_check') === '0');
+  const enabled = setCibClusterProperty(cib, 'stonith-enabled', 'true');
+  return combinedEdit(unchecked.map((id) => parameterEdit(id, 'conflict_check', null)))(
+    setCibClusterProperty(enabled, 'hot-standby-only', null),
+  );
 }
 
 async function restoreWaitForAll(shell: CrmShell): Promise<ShellExitCode> {

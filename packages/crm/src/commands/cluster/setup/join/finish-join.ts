@@ -84,7 +84,9 @@ export async function finishJoin(
   if (drilled !== SHELL_EXIT_OK)
     await explainHypervisorFailure(shell, node, answers, cluster.known);
   else if (kind !== undefined) await offerFastFailover(shell);
-  shell.io.out(kind === undefined ? stepsAfterReplacement(node) : nextStep(others));
+  shell.io.out(
+    kind === undefined ? stepsAfterReplacement(node) : nextStep(others, answers['fence']),
+  );
   if (drilled !== SHELL_EXIT_OK)
     printShellInfo(
       shell,
@@ -113,7 +115,13 @@ Earlier fencing drills were made with the old machine. When the failover is read
 }
 
 /** The recipes support only two nodes. */
-function nextStep(others: readonly string[]): string {
+function nextStep(others: readonly string[], fence: string | undefined): string {
+  if (fence === 'none')
+    return `
+To set up a service that runs on both nodes, such as a proxy:
+
+    crm setup service --hot-standby
+`;
   return others.length === 1
     ? `
 To set up an application, run one of these commands on this host. Each asks for its settings.

@@ -66,7 +66,8 @@ export async function compareWithMember(
   const files = await compareFiles(shell, input, node);
   if (!files.ok) return complain(`cannot compare the options: ${files.fault}`);
   const { ids } = fencing.value;
-  const edit = ids.length === 0 ? ADD_FENCING : `run ${shellLine('crm', 'configure', 'edit', ...ids)}`;
+  const edit =
+    ids.length === 0 ? ADD_FENCING : `run ${shellLine('crm', 'configure', 'edit', ...ids)}`;
   const codes = [...files.value, { ...fencing.value, fix: edit }]
     .filter(({ differences }) => differences.length > 0)
     .map(({ differences, fix }) => {

@@ -4,6 +4,7 @@ import t from 'tap';
 import { rolesOf, untilServedBy } from './support.ts';
 
 const PLACE = '10.78.0.100:8080';
+const QUIET = 'http-request set-log-level silent if { req.hdr(user-agent) -m str holdfast }';
 const CONFIGURATION = '/etc/haproxy/haproxy.cfg';
 
 void t.test('HAProxy binds the floating address', { skip: missingKernelHosts() }, async (t) => {
@@ -12,7 +13,7 @@ void t.test('HAProxy binds the floating address', { skip: missingKernelHosts() }
   await hosts.each((host) =>
     host.must(
       `cat >>${CONFIGURATION}`,
-      `frontend shop\n  bind ${PLACE}\n  http-request return status 200 content-type text/plain lf-string %H\n`,
+      `frontend shop\n  bind ${PLACE}\n  ${QUIET}\n  http-request return status 200 content-type text/plain lf-string %H\n`,
     ),
   );
   const setup = `crm setup service --hot-standby --address 10.78.0.100 --service haproxy.service --check http://${PLACE}/ --yes`;
@@ -25,6 +26,9 @@ void t.test('HAProxy binds the floating address', { skip: missingKernelHosts() }
   await one.must(setup);
   const { active, standby } = await rolesOf(hosts, 'haproxy');
   await untilServedBy(hosts, active.name, PLACE);
+
+  const log = await active.until('journalctl -u haproxy -t haproxy', /10\.78\.0\.254:\d+ /);
+  t.notMatch(log, /: 127\.0\.0\.1:\d+ /, 'the checks are not logged');
 
   await standby.reboot();
   await standby.until('systemctl is-active haproxy');

@@ -1,5 +1,5 @@
 /** What the tests of `crm setup service --hot-standby` share. */
-import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import type { SystemdHost, SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 
 /** Waits until the client gets this text, such as the name of a node, at each place. */
 export async function untilServedBy(
@@ -12,7 +12,10 @@ export async function untilServedBy(
 }
 
 /** Returns the node on which `crm status services` shows the service, and the other one. */
-export async function rolesOf({ one, two }: SystemdHosts, name: string) {
+export async function rolesOf(
+  { one, two }: SystemdHosts,
+  name: string,
+): Promise<Record<'active' | 'standby', SystemdHost>> {
   const row = await one.until(
     'crm status services',
     new RegExp(`^${name} +serving .* hot standby$`, 'm'),

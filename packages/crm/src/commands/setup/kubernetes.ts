@@ -11,7 +11,8 @@ export const kubernetesCommand = defineShellCommand({
     {
       name: '--address',
       value: { name: 'ADDRESS', kind: 'text' },
-      help: 'unused IP address for the Kubernetes API',
+      isRepeated: true,
+      help: 'unused IP address for the Kubernetes API; several move together, and the nodes use the first',
     },
     {
       name: '--datastore',

@@ -2,7 +2,8 @@
 import type { AnswersTo, Given } from '../common/answers.ts';
 
 export const KUBERNETES_OPTIONS = {
-  address: 'text',
+  /** The first one is the endpoint that the nodes use. */
+  address: 'commas',
   datastore: ['etcd', 'kine', 'existing'],
   data: 'text',
   port: 'text',

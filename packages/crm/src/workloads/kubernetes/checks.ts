@@ -164,8 +164,8 @@ export function findRunningClusterErrors(
           `${host.node}: no API server listens on port ${API_PORT} of all addresses; start one, or omit --address`,
         ],
         [
-          host.lacksAddressInCertificate,
-          `${host.node}: the API server's certificate does not name ${address ?? ''}; add it to certSANs and create the certificate again`,
+          host.unlistedAddresses.length > 0,
+          `${host.node}: the API server's certificate does not name ${host.unlistedAddresses.join(', ')}; add it to certSANs and create the certificate again`,
         ],
       ]),
     ),

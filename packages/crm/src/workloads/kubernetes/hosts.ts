@@ -50,7 +50,8 @@ export type KubernetesHost = {
   readonly recipeFiles: readonly string[];
   readonly hasSwap: boolean;
   readonly hasPatches: boolean;
-  readonly lacksAddressInCertificate: boolean;
+  /** The floating addresses that the certificate of the API server lacks. */
+  readonly unlistedAddresses: readonly string[];
 };
 
 export type KubernetesHosts = readonly [KubernetesHost, KubernetesHost];
@@ -81,7 +82,7 @@ ${shellLine('sha256sum', ...KNOWN_KEYS)} "$encryption" 2>/dev/null |
 find ${KUBERNETES_DIRECTORY} -type f 2>/dev/null | emit file
 sed 1d /proc/swaps 2>/dev/null | emit swap
 [ ! -d "$3" ] || echo patches=yes
-openssl x509 -noout -checkip "$1" -in ${KUBEADM_PKI}/apiserver.crt 2>/dev/null | grep NOT | emit unlisted
+for ip in $4; do ! openssl x509 -noout -checkip "$ip" -in ${KUBEADM_PKI}/apiserver.crt 2>/dev/null | grep -q NOT || echo "unlisted=$ip"; done
 ${FIND_KUBECTL}
 if [ -n "$2" ]; then set -- "$2"; else set -- ${KUBEADM_ADMIN} /etc/rancher/k3s/k3s.yaml /etc/rancher/rke2/rke2.yaml; fi
 for file; do
@@ -96,9 +97,9 @@ done`;
 
 export function inspectKubernetesHosts(
   nodes: NodePair,
-  { address = '', kubeconfig = '', kubeadmPatches = '' }: KubernetesOptions,
+  { address = [], kubeconfig = '', kubeadmPatches = '' }: KubernetesOptions,
 ): Promise<Result<KubernetesHosts, string>> {
-  const args = [address, kubeconfig, kubeadmPatches];
+  const args = [address[0] ?? '', kubeconfig, kubeadmPatches, address.join(' ')];
   return onBothNodes(nodes, async (node) => {
     const output = await probeNode(node, INSPECT, args);
     return output.ok ? ok(readKubernetesHost(node.name, output.value)) : output;
@@ -127,7 +128,7 @@ export function readKubernetesHost(node: string, { first, all }: ProbeOutput): K
     recipeFiles: all('file'),
     hasSwap: first('swap') !== '',
     hasPatches: first('patches') !== '',
-    lacksAddressInCertificate: first('unlisted') !== '',
+    unlistedAddresses: all('unlisted'),
   };
 }
 

@@ -8,6 +8,7 @@ import { isPortInUse, type KubernetesHosts } from './hosts.ts';
 import { needsKubeadm } from './kubeadm-run.ts';
 import { kubernetesNodeName } from './questions.ts';
 import type { RecipeNode } from '../../change/nodes.ts';
+import { configuredAddresses } from '../common/address-list.ts';
 import type { Pair, RecipeCompletion } from '../common/plan.ts';
 import { setupsIn } from '../common/setups.ts';
 import { databaseSettings } from '../postgres/inspect.ts';
@@ -44,11 +45,14 @@ export function readKubernetesSetup(context: Pair): FinishedSetup<KubernetesAnsw
   const isK3s = parameterOf(cib, agent, 'shared_files')?.includes(K3S_SERVER) === true;
   const fullMap = (nodeMap: readonly string[]): readonly string[] =>
     nodes.map((node) => `${node.name}:${kubernetesNodeName({ nodeMap }, node.name)}`);
+  const addresses = configuredAddresses(cib, name).map(({ ip }) => ip);
   return {
     name,
     settings: {
       ...datastoreSettings(context, name),
-      address: fixedAddress(cib, name),
+      address: valueSetting<readonly string[]>(addresses.length === 0 ? undefined : addresses, {
+        normalize: (list) => list.map(canonicalAddress).join(),
+      }),
       distribution: valueSetting(isK3s ? 'k3s' : 'kubeadm'),
       nodeMap: valueSetting<readonly string[]>(
         fullMap([parameterOf(cib, agent, 'node_map') ?? '']),

@@ -84,7 +84,9 @@ function clusterDocuments(
   answers: NewClusterAnswers,
   { endpoint }: KubeadmDatastore,
 ): readonly string[] {
-  const { address, podSubnet: pods, serviceSubnet: services } = answers;
+  const { podSubnet: pods, serviceSubnet: services } = answers;
+  const [address = '', ...others] = answers.address;
+  const names = others.length === 0 ? '' : `  certSANs: ${JSON.stringify(others)}\n`;
   return [
     `apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
@@ -101,7 +103,7 @@ etcd:
     certFile: ${DATASTORE_TLS.clientCert}
     keyFile: ${DATASTORE_TLS.clientKey}
 apiServer:
-  extraArgs: [{ name: shutdown-watch-termination-grace-period, value: 1s }]
+${names}  extraArgs: [{ name: shutdown-watch-termination-grace-period, value: 1s }]
 controllerManager:${LEADER_ELECTION}
 scheduler:${LEADER_ELECTION}
 `,

@@ -2,7 +2,9 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { SETUP_DIRECTORY } from '@holdfast/crm-status';
 import {
-  addressObject,
+  addressHolder,
+  addressObjects,
+  objectId,
   type CrmObject,
   findIdConflicts,
   findValueConflicts,
@@ -117,11 +119,8 @@ function checked(
   plan: RecipePlan,
 ): Result<RecipePlan, readonly string[]> {
   const objects = configuredObjects(plan);
-  const { address } = answers;
-  const errors = [
-    ...findIdConflicts(cib, objects),
-    ...findValueConflicts(cib, address === undefined ? [] : [address]),
-  ];
+  const { address = [] } = answers;
+  const errors = [...findIdConflicts(cib, objects), ...findValueConflicts(cib, address)];
   if (errors.length > 0) return fail(errors);
   return ok({
     ...plan,
@@ -166,14 +165,16 @@ function clusterObjects(
   });
   const clone = ['clone', `${name}-nodes`, `${name}-node`];
   if (address === undefined) return [agent, clone];
+  // A higher default stickiness would keep the addresses on a node whose API server has failed. A group adds it up.
+  const stickiness = String(Math.floor(100 / address.length));
+  const addresses = addressObjects(cib, name, address, { 'resource-stickiness': stickiness });
+  const holder = addressHolder(name, addresses.map(objectId));
   return [
-    ...[agent, clone],
-    // A higher default stickiness would keep the address on a node whose API server has failed.
-    addressObject(cib, `${name}-address`, address, { 'resource-stickiness': '100' }),
+    ...[agent, clone, ...addresses, ...holder.objects],
     [
       'location',
       `${name}-address-with-api`,
-      `${name}-address`,
+      holder.id,
       'rule',
       `${attribute}:`,
       'defined',

@@ -1,6 +1,6 @@
 /** The questions of `crm setup kubernetes`. */
 import { isIP } from 'node:net';
-import { ADDRESS_QUESTION } from '../common/address.ts';
+import { ADDRESS_QUESTION, ADDRESSES_QUESTION } from '../common/address.ts';
 import { nameQuestion } from '../common/objects.ts';
 import { databaseQuestion, PASSWORD_QUESTION, PORT_QUESTION } from '../postgres/questions.ts';
 import { givenKeys, ifGiven, type Question, type Questions, refused } from '../common/answers.ts';
@@ -39,7 +39,7 @@ const DISTRIBUTION_QUESTION: Question<KubernetesAnswers> = {
   ],
 };
 
-const API_QUESTION = { ...ADDRESS_QUESTION, text: 'Unused IP address for the Kubernetes API' };
+const API_QUESTION = { ...ADDRESSES_QUESTION, text: 'Unused IP address for the Kubernetes API' };
 
 export function kubernetesQuestions(
   nodes: readonly string[],
@@ -84,7 +84,7 @@ function datastoreQuestions(
       option: 'datastoreAddress',
       text: 'Unused IP address for the datastore',
       check: (answer) =>
-        answer === answers.address
+        answers.address?.includes(answer) === true
           ? 'the datastore and the API need different addresses'
           : ADDRESS_QUESTION.check?.(answer),
     },
@@ -100,7 +100,7 @@ function subnetQuestions({
   address,
   distribution,
 }: KubernetesOptions): Questions<KubernetesAnswers> {
-  const family = isIP(address ?? '');
+  const family = isIP(address?.[0] ?? '');
   const ipv4 =
     distribution === 'k3s' ? ['10.42.0.0/16', '10.43.0.0/16'] : ['10.244.0.0/16', '10.96.0.0/12'];
   const proposals = family === 6 ? ['fd00:10:244::/56', 'fd00:10:96::/112'] : ipv4;

@@ -1,6 +1,6 @@
 /** The recipe `crm setup kubernetes`: inspects both nodes and passes the findings to the planners. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { checkFloatingAddress } from '../common/address.ts';
+import { checkFloatingAddresses } from '../common/address.ts';
 import { NO_PORT_FINDINGS, type PortFindings, testPort } from '../common/port-test.ts';
 import { type NodePair, withLocalFirst } from '../../change/nodes.ts';
 import {
@@ -55,8 +55,8 @@ export async function inspectAndPlan(
   const inspected = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
   if (!inspected.ok) return fail([inspected.fault]);
   const hosts = withFurthestFirst(inspected.value);
-  const { address } = answers;
-  const facts = { ...context, hosts, clients: [{ ip: address }], stamp: backupStamp() };
+  const { address = [] } = answers;
+  const facts = { ...context, hosts, clients: address.map((ip) => ({ ip })), stamp: backupStamp() };
   const port = await testKubeletPort(nodes, hosts);
   const errors = [
     ...port.errors,
@@ -64,7 +64,7 @@ export async function inspectAndPlan(
       ? findRunningClusterErrors(hosts, answers)
       : findNewClusterErrors(hosts, answers)),
     ...findProgramErrors(hosts, answers.runKubeadm === undefined ? [] : ['kubelet', 'kubectl']),
-    ...(address === undefined ? [] : await checkFloatingAddress(nodes, address)),
+    ...(await checkFloatingAddresses(nodes, address)),
   ];
   if (answers.datastore === 'existing')
     return errors.length > 0 ? fail(errors) : planExistingCluster(facts);

@@ -14,7 +14,8 @@ export function newClusterSummary(
   answers: NewClusterAnswers,
   endpoint: string,
 ): readonly string[] {
-  const api = `The address of the API is https://${hostAndPort(answers.address, API_PORT)}.`;
+  const urls = answers.address.map((each) => `https://${hostAndPort(each, API_PORT)}`);
+  const api = `The address of the API is ${urls.join(' or ')}.`;
   if (answers.runKubeadm !== undefined) return [api, COMPLETE_SUMMARY, KUBEADM_SUMMARY];
   if (answers.distribution === 'kubeadm')
     return [
@@ -52,7 +53,7 @@ function k3sOptions(
       'datastore-certfile': DATASTORE_TLS.clientCert,
       'datastore-keyfile': DATASTORE_TLS.clientKey,
     }),
-    'tls-san': answers.address,
+    'tls-san': answers.address.join(','),
     'cluster-cidr': answers.podSubnet,
     'service-cidr': answers.serviceSubnet,
     'node-name': kubernetesNodeName(answers, node),

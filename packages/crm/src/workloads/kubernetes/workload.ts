@@ -18,9 +18,9 @@ export const KUBERNETES: Workload<KubernetesAnswers> = {
   readSetup: readKubernetesSetup,
   survey: listDisks,
   describe: ({ address, datastoreAddress }) => ({
-    application: address === undefined ? 'Kubernetes' : `Kubernetes at ${address}`,
+    application: address === undefined ? 'Kubernetes' : `Kubernetes at ${address.join(', ')}`,
     data: 'its datastore',
-    claims: [address, datastoreAddress],
+    claims: [...(address ?? []), datastoreAddress],
   }),
   plan: inspectAndPlan,
   planCompletion: inspectAndComplete,

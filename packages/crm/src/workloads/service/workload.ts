@@ -49,17 +49,21 @@ export const SERVICE: Workload<ServiceAnswers> = {
     ),
 };
 
-function describeService(answers: Given<ServiceAnswers>): SetupDescription {
-  const { service = [], compose, address, mount, with: companion, check = NONE } = answers;
-  const application = [
+function describeApplication(answers: Given<ServiceAnswers>): string {
+  const { service = [], compose, address, with: companion, check = NONE } = answers;
+  return [
     compose === undefined ? service.join(', ') : `the Compose project ${compose}`,
     address === undefined ? '' : ` at ${listOf(address)}`,
     isHotStandby(answers) ? ', running on both nodes' : '',
     companion === undefined ? '' : `, on the node of ${companion}`,
     check === NONE ? '' : `, checked with ${check}`,
-  ];
+  ].join('');
+}
+
+function describeService(answers: Given<ServiceAnswers>): SetupDescription {
+  const { service = [], address, mount, with: companion } = answers;
   return {
-    application: application.join(''),
+    application: describeApplication(answers),
     data: mount?.join(' and ') ?? (hasDisk(answers) ? 'its data' : undefined),
     claims: [...(address ?? []), ...(companion === undefined ? (mount ?? []) : [])],
     units: service.filter((each) => /\.(service|timer)$/.test(each)),

@@ -136,6 +136,15 @@ void t.test('the plan warns if fencing would release no Pods', (t) => {
   t.end();
 });
 
+void t.test('several addresses of the API move together, and are in its certificate', (t) => {
+  const text = formatSteps(plan(facts([], [], { address: '192.0.2.10,fd01::a' })).steps);
+  t.match(text, 'controlPlaneEndpoint: "192.0.2.10:6443"');
+  t.match(text, 'certSANs: ["fd01::a"]');
+  t.match(text, 'group kubernetes-addresses kubernetes-address kubernetes-address-2');
+  t.match(text, 'location kubernetes-address-with-api kubernetes-addresses');
+  t.end();
+});
+
 void t.test(
   'k3s gets options and a graceful shutdown, with the mapped names and IPv6 URLs',
   (t) => {
@@ -187,7 +196,10 @@ void t.test('a running cluster is checked, and gets only the agent', (t) => {
     );
   t.equal(errors([]), '', 'a worker has no keys');
   t.match(errors(['listener=*:6443']), 'sa.key is missing on hatwo');
-  t.match(errors([...RUNNING, 'unlisted=NOT'], GIVEN), 'certificate does not name 192.0.2.10');
+  t.match(
+    errors([...RUNNING, 'unlisted=192.0.2.10'], GIVEN),
+    'certificate does not name 192.0.2.10',
+  );
   const found = facts(
     [
       ...RUNNING,

@@ -22,12 +22,11 @@ const holdersOf = ({ haone, hatwo }: Pair): readonly string[] =>
 void t.test('after a split, one node keeps the address without a restart', (t) => {
   const pair = unfencedPair();
   const { world } = pair;
-  world.network.partition([['haone'], ['hatwo']]);
+  world.network.partition([['haone'], ['hatwo']], 25_000);
   world.run(20_000);
   t.same(holdersOf(pair), ['haone', 'hatwo']);
   const started: string[] = [];
   world.on('service-started', ({ resource }) => started.push(resource));
-  world.network.partition([['haone', 'hatwo']]);
   world.run(20_000);
   t.equal(holdersOf(pair).length, 1);
   t.same(started, []);

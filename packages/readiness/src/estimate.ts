@@ -1,6 +1,7 @@
 /** Estimates the outage after a hang and after a power loss. */
 import { levelDischargeMs, powerQueryKindOf, switchingDevicesOf } from '@holdfast/fencing';
 import type { NodeReadiness } from '@holdfast/ipc';
+import { type Cluster, eligibleBorrowers, hotStandbys } from '@holdfast/status';
 import type { FenceQuestion } from './fence-devices.ts';
 import type { FencingOutcome } from './fencing.ts';
 import type { FencingShortcuts } from './model.ts';
@@ -11,6 +12,31 @@ const ARBITRATOR_INTERVALS = 1.5;
 const SILENCE_MS = 400;
 /** The time to confirm an outlet that is already off. */
 const CONFIRM_MS = 100;
+
+/** The time to add a borrowed address and to announce it. */
+const BORROW_MS = 100;
+
+/** Returns undefined unless all moves are those of addresses that their new node borrows before any fencing. */
+export function estimateLoans(
+  cluster: Cluster,
+  moves: NodeReadiness['moves'],
+): NodeReadiness['estimate'] | undefined {
+  const standbys = hotStandbys(cluster);
+  const limitsMs = moves.flatMap(({ resource, to }) => {
+    const standby = standbys.find(({ addresses }) =>
+      addresses.some(({ xmlId }) => xmlId === resource),
+    );
+    const borrowers = standby === undefined ? [] : eligibleBorrowers(cluster, standby);
+    return borrowers.some(({ name }) => name === to) ? (standby?.limitMs ?? []) : [];
+  });
+  if (limitsMs.length < moves.length) return undefined;
+  // A hung node may still respond to ARP, so that only the check shows its failure.
+  const detectMs = SILENCE_MS + Math.max(0, ...limitsMs);
+  return {
+    ...{ totalMs: detectMs + BORROW_MS, detectMs, fenceMs: 0, startMs: BORROW_MS },
+    powerLossMs: SILENCE_MS + BORROW_MS,
+  };
+}
 
 export function estimateOutage(
   question: FenceQuestion,

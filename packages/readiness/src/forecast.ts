@@ -6,7 +6,7 @@ import type { Finding, NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
 import { scheduleRecheckAt } from '@holdfast/scheduler';
 import { type Cluster, isDeclaredHarmless, readClusterStatus } from '@holdfast/status';
-import { estimateOutage } from './estimate.ts';
+import { estimateLoans, estimateOutage } from './estimate.ts';
 import { forecastFencing, unprovenFencing, withUntestedPaths } from './fencing.ts';
 import type { FailoverForecast, ForecastCause, Obstacle, ReadinessInput } from './model.ts';
 import { outageObstacles } from './outages.ts';
@@ -130,7 +130,7 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
     ...(fencing.ok ? [] : fencing.fault),
     ...recovery.obstacles,
   ];
-  const { moves, lost, startMs } = recovery;
+  const { moves, lost } = recovery;
   if (!fencing.ok) return notReady(obstacles, stranded);
   const unpowered = forecastFencing(question, 'power-loss');
   const disconnected = forecastFencing(question, 'circuit-loss');
@@ -140,7 +140,7 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
   ]);
   const outcomes = { hang: fencing.value, powerLoss: unpowered.ok ? unpowered.value : undefined };
   const isReady = obstacles.length + latent.length === 0;
-  const estimate = isReady && moves.length > 0 ? estimateOutage(question, outcomes, startMs) : null;
+  const estimate = isReady && moves.length > 0 ? estimateOf(question, outcomes, recovery) : null;
   return {
     readiness: { node, isReady, moves, lost, estimate },
     obstacles: [...obstacles, ...latent],
@@ -244,4 +244,12 @@ function mergeCauses(forecasts: readonly NodeForecast[]): readonly ForecastCause
     }
   const rank = (cause: Obstacle): number => RANKS[cause.code] ?? Number(isLatentCause(cause));
   return causes.sort((a, b) => rank(a) - rank(b));
+}
+
+function estimateOf(
+  question: Parameters<typeof estimateOutage>[0],
+  outcomes: Parameters<typeof estimateOutage>[1],
+  { moves, startMs }: Pick<NodeReadiness, 'moves'> & { readonly startMs: number },
+): NodeReadiness['estimate'] {
+  return estimateLoans(question.cluster, moves) ?? estimateOutage(question, outcomes, startMs);
 }

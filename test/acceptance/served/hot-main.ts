@@ -49,7 +49,9 @@ async function countMoves(hosts: SystemdHosts, fault: () => Promise<void>): Prom
   await fault();
   const [moves, fencings] = [client.movesSince(fromMs), (await hosts.fencings()).length - before];
   const events = await hosts.each((host) =>
-    host.run(`journalctl -b -u holdfast -o short | grep -E 'fast check|borrow|membership|start on'`),
+    host.run(
+      `journalctl -b -u holdfast -o short | grep -E 'fast check|borrow|membership|start on'`,
+    ),
   );
   print(events.map(({ out }) => out).join(''));
   return {
@@ -61,7 +63,9 @@ async function countMoves(hosts: SystemdHosts, fault: () => Promise<void>): Prom
 /** Returns the use of the whole host, as a percentage of one core. */
 async function idlePercent(host: SystemdHost): Promise<number> {
   const read = `awk '$1 == "usage_usec" { print $2 }' /sys/fs/cgroup/cpu.stat`;
-  const used = await host.must(`from=$(${read}); sleep ${IDLE_MS / 1000}; echo $(($(${read}) - from))`);
+  const used = await host.must(
+    `from=$(${read}); sleep ${IDLE_MS / 1000}; echo $(($(${read}) - from))`,
+  );
   return Number(used) / 10 / IDLE_MS;
 }
 

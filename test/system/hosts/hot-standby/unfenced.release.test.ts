@@ -53,6 +53,7 @@ void t.test('hot standbys on a pair without fencing', { skip }, async (t) => {
       await one.must('crm cluster rehearse --yes'),
       /passed: moved nginx-addresses off \w+ and back\./,
     );
+    t.match(await one.must('crm status'), 'about 1s after a power loss, 1s after a hang');
     t.notMatch(await one.must('crm analyze || true'), /UNSAFE/);
     await one.must(`${UPDATE} ${addressOptions(...ADDRESSES)}`);
     await one.must('echo "# new" >>/etc/nginx/nginx.conf');

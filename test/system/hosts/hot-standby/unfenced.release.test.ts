@@ -1,5 +1,5 @@
 /** Follows a pair with nginx and Unbound from `--fence none` to an ordinary cluster. */
-import { hostsFor, missingSystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import { hostsFor, missingSystemdHosts, untilPairOnline } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 import { rolesOf, untilServedBy } from './support.ts';
 
@@ -75,13 +75,17 @@ void t.test('hot standbys on a pair without fencing', { skip }, async (t) => {
 
   await t.test('after a split, one node keeps the addresses', async (t) => {
     await hosts.partition(['haone', 'hatwo']);
-    await hosts.each((host) => host.until('ip address', /10\.78\.0\.100/));
+    await hosts.each((host) => host.until('crm_mon -1', /OFFLINE/));
+    await hosts.each((host) =>
+      host.until('crm_mon -1', new RegExp(`nginx-address-2\\s.*Started ${host.name}`)),
+    );
     await hosts.partition();
+    await untilPairOnline(hosts);
+    await one.until('crm cluster health');
     const { active, standby } = await rolesOf(hosts, 'nginx');
     await standby.until('! ip address | grep -q "\\.0\\.100/"');
     await untilServedBy(hosts, active.name, ...ADDRESSES);
     t.notMatch(await one.must('crm status'), /Failed|Warnings|What Is Wrong/);
-    await one.until('crm cluster health');
   });
 
   await t.test('a lone node serves after a reboot', async () => {

@@ -191,6 +191,7 @@ export {
   type CheckedService,
   checkedPrograms,
   checkedServices,
+  isLoopbackHost,
   movedResource,
 } from './service/checks.ts';
 export { type CheckFailure, checkFailures } from './service/check-failures.ts';
@@ -209,7 +210,7 @@ export {
   isMonitoringAgent,
   serviceResourceIds,
 } from './service/services.ts';
-export { listSetups, type Setup } from './service/setups.ts';
+export { isHotStandbySetup, listSetups, type Setup } from './service/setups.ts';
 export {
   checkTargetText,
   failedOperationName,

@@ -71,6 +71,8 @@ export type SetupDescription = {
   readonly claims?: readonly (string | undefined)[];
   /** The units that a rollback gives back to the hosts. */
   readonly units?: readonly string[];
+  /** Set if the setup needs no fencing. */
+  readonly isHotStandby?: boolean;
   /** The resource that the setup runs with. */
   readonly companion?: string | undefined;
 };
@@ -119,6 +121,8 @@ export type StepKind<Step> = {
    * inspected again.
    */
   readonly isResumable?: (step: Step) => boolean;
+  /** Set if the step only tests the result of the one before it, at which a setup is therefore resumed. */
+  readonly isTest?: boolean;
 };
 
 export type RunContext = StepPlace & { readonly password?: string | undefined };

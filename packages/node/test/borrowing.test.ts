@@ -153,6 +153,8 @@ void t.test('only the first eligible node that is heard borrows', (t) => {
   const node = new Node({ eligible: [ONE, THREE, TWO] }).loseOwner();
   t.notOk(node.hasLoan);
   t.ok(node.step({ kind: 'silent', peer: THREE }).run(200).hasLoan);
+  node.step({ kind: 'heard', peer: THREE }).run(200).tasks.length = 0;
+  t.ok(node.run(3000).tasks.includes('borrow'), 'it keeps announcing if that node has no loan');
   t.end();
 });
 

@@ -58,7 +58,12 @@ function examineLender(turn: Turn, standby: Standby, lender: NodeName): void {
   } else if (action === undefined) {
     standby.loan = {
       ...{ addresses: facts.addresses, lender, evidence, phase: 'adding' as const },
-      ...{ contestedSince: undefined, isAnswered: false, isAnnouncementDue: false },
+      ...{
+        contestedSince: undefined,
+        isAnswered: false,
+        isAnnouncementDue: false,
+        nextAnnouncementAt: 0,
+      },
     };
     discardEvidence(standby);
     beginAction(turn, standby, 'borrow');

@@ -97,7 +97,9 @@ export function onLoanQueried(
   if (loan.phase === 'returning') return;
   const isContested = loan.contestedSince !== undefined;
   loan.isAnswered = result.kind !== 'unanswered';
-  loan.isAnnouncementDue = !isContested && (!loan.isAnswered || loan.evidence === 'check-failed');
+  const isNeeded = !loan.isAnswered || (loan.evidence === 'check-failed' && !isContested);
+  loan.isAnnouncementDue = isNeeded && now >= loan.nextAnnouncementAt;
+  if (loan.isAnnouncementDue) loan.nextAnnouncementAt = now + ANNOUNCE_EVERY_MS;
   standby.actionDueAt = now + (isContested ? PAUSE_MS / 2 : ANNOUNCE_EVERY_MS);
 }
 

@@ -16,6 +16,7 @@ export type Loan = {
   /** Whether another host has responded to the last query. */
   isAnswered: boolean;
   isAnnouncementDue: boolean;
+  nextAnnouncementAt: number;
 };
 
 export type Standby = {

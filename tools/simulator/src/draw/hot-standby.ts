@@ -24,6 +24,8 @@ export function withHotStandby<Given extends Run>(random: Prng, run: Given): Giv
       ...{ id: 'vip', kind: pick(random, ['service', 'group'] as const), monitorS: 10 },
       ...{ hotStandby: 'address' as const, after: 'proxy', isColocated: true },
       ...(random.chance(1, 2) && { prefers: pick(random, nodeNames(cluster)) }),
+      // The checks expect that the priorities protect this node.
+      ...(cluster.delay?.style === 'priority' && { prefers: cluster.delay.node }),
     },
   ];
   const redirect = (step: Step): Step => {
@@ -42,7 +44,8 @@ export function withHotStandby<Given extends Run>(random: Prng, run: Given): Giv
       resources: [...cluster.resources, ...added],
       clientNetwork: pick(random, ['ring', 'ring', 'separate'] as const),
     },
-    steps: run.steps.map(redirect),
+    // Without an operator, the steps depend on each other to avoid the states that need a person.
+    steps: cluster.isUnattended === true ? run.steps : run.steps.map(redirect),
   };
 }
 

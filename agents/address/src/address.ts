@@ -117,11 +117,15 @@ export async function startAddress(context: Context, settings: AddressSettings):
   return outcome;
 }
 
-async function defersCheck(
-  context: Context,
-  { ip, conflictMs }: AddressSettings,
-): Promise<boolean> {
-  return isContested(context) || (needsConflictCheck(ip, conflictMs) && isHandedOver(context, ip));
+async function defersCheck(context: Context, settings: AddressSettings): Promise<boolean> {
+  return (
+    isContested(context) || (usesHandover(context, settings) && isHandedOver(context, settings.ip))
+  );
+}
+
+/** No monitor can repeat the kernel's check of an IPv6 address, so only a hot standby gives that up for speed. */
+function usesHandover({ meta }: Context, { ip, conflictMs }: AddressSettings): boolean {
+  return needsConflictCheck(ip, conflictMs) || (conflictMs > 0 && meta['loan'] !== undefined);
 }
 
 async function addAddress(
@@ -139,8 +143,9 @@ async function addAddress(
     : await checkForConflict(context, network, { ip, nic }, settings.conflictMs);
   if (check.kind === 'conflict' && !isUsable) return failed(inUse(ip, check.host));
   const prefix = isUsable ? present.prefix : (settings.prefix ?? hostPrefix(ip));
+  const skipsDetection = settings.isTakeover || settings.conflictMs === 0;
   const fault =
-    (await setAddress(context, settings, { nic, prefix }, isContested(context))) ??
+    (await setAddress(context, settings, { nic, prefix }, skipsDetection)) ??
     (isIPv6(ip) ? await waitUntilUnique(context, ip, nic) : undefined);
   if (fault === undefined)
     return withWarnings(success, await announce(context, network, { ip, nic }, check));
@@ -152,7 +157,7 @@ export async function stopAddress(context: Context, settings: AddressSettings): 
   const { copies, record } = await findResource(context, settings);
   const [, fault] = await Promise.all([
     copies.length > 0 &&
-      needsConflictCheck(settings.ip, settings.conflictMs) &&
+      usesHandover(context, settings) &&
       isKnownToBeUnique(context, record) &&
       publishRelease(context, settings.ip),
     removeCopies(context, settings, { copies, record }),

@@ -68,3 +68,27 @@ void t.test("another node's loan is not a conflict, but a lasting duplicate is",
   t.same(await warnings('possible'), []);
   t.same(await warnings('possible'), ['address-conflict']);
 });
+
+void t.test(
+  'an IPv6 address waits for the kernel unless a hot standby has just released it',
+  async (t) => {
+    const skipsDetection = async (given: Readonly<Record<string, string>>): Promise<boolean> => {
+      const net = network();
+      const on = (node: string) => ({
+        ip: 'fd00::9',
+        nic: 'eth0',
+        CRM_meta_on_node: node,
+        ...given,
+      });
+      await ask(net, 'start', on('haone'));
+      await ask(net, 'stop', on('haone'));
+      await ask(net, 'start', on('hatwo'));
+      return (
+        net.host.commands.findLast((each) => each.includes('replace'))?.includes('nodad') ?? false
+      );
+    };
+    t.equal(await skipsDetection({}), false);
+    t.equal(await skipsDetection({ CRM_meta_loan: 'possible' }), true);
+    t.equal(await skipsDetection({ conflict_check: '0' }), true);
+  },
+);

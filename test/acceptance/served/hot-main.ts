@@ -72,7 +72,7 @@ async function idlePercent(host: SystemdHost): Promise<number> {
 async function compareIdleUse(hosts: SystemdHosts): Promise<Outcome> {
   await sleep(WARM_UP_MS);
   const hot = await hosts.each(idlePercent);
-  await hosts.one.must(`crm --wait resource meta ${HOT_NAME} set hot-standby false; sleep 5`);
+  await hosts.one.must(`crm --wait resource meta ${HOT_NAME}-clone set hot-standby false; sleep 5`);
   const plain = await hosts.each(idlePercent);
   const list = (values: readonly number[]): string =>
     values.map((each) => `${each.toFixed(2)}%`).join(' and ');

@@ -1,9 +1,10 @@
-/** nginx behind an address, configured without a recipe. */
+/** nginx behind an address, configured without a recipe or as a hot standby. */
 import {
   ADDRESS,
   type Application,
   ERRORING_FILE,
   SERVICE_URL,
+  SETUP_SERVICE,
   unitCommands,
 } from './application.ts';
 
@@ -50,17 +51,8 @@ export const HOT_NAME = 'site';
 export const HOT_NGINX: Application = {
   ...NGINX,
   key: 'hot-nginx',
-  configure: async (host) => (
-    await host.must(
-      'crm --wait configure',
-      `primitive address ocf:holdfast:address params ip=${ADDRESS} op monitor interval=10s
-primitive web systemd:nginx meta service-check=http://127.0.0.1:8080/health op monitor interval=10s
-clone site web meta hot-standby=true
-colocation with inf: address site
-commit
-`,
+  configure: (host) =>
+    host.must(
+      `${SETUP_SERVICE} --hot-standby --name ${HOT_NAME} --address ${ADDRESS} --service nginx.service`,
     ),
-    await host.until('sleep 2; crm status', /Failover: ready/),
-    'crm cluster rehearse'
-  ),
 };

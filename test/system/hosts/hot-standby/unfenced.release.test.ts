@@ -55,7 +55,6 @@ void t.test('hot standbys on a pair without fencing', { skip }, async (t) => {
     );
     t.match(await one.must('crm status'), 'about 1s after a power loss, 1s after a hang');
     t.notMatch(await one.must('crm analyze || true'), /UNSAFE/);
-    await one.must(`${UPDATE} ${addressOptions(...ADDRESSES)}`);
     await one.must('echo "# new" >>/etc/nginx/nginx.conf');
     t.match(
       await one.must('crm resource sync-files nginx --yes'),
@@ -63,7 +62,7 @@ void t.test('hot standbys on a pair without fencing', { skip }, async (t) => {
     );
   });
 
-  await t.test('a resolver answers at its address on either node', async () => {
+  await t.test('a resolver answers at its address on either node', async (t) => {
     await one.must(`crm setup service --hot-standby --address 10.78.0.53 --yes \
       --service unbound.service --check dns://10.78.0.53/shop.example`);
     const query = `const r = new dns.Resolver(); r.setServers(["10.78.0.53"]); r.resolve4("shop.example", console.log)`;
@@ -71,6 +70,20 @@ void t.test('hot standbys on a pair without fencing', { skip }, async (t) => {
       await one.must(`crm --wait resource move unbound ${name} --until-done`);
       await client.until(`${process.execPath} -e '${query}'`, /192\.0\.2\.7/);
     }
+    await one.until(`cibadmin -Q | grep -c '#hot-unbound-clone.*passing'`, /^2$/m);
+    const frozenAtMs = Date.now();
+    await two.must('systemctl kill -s STOP unbound');
+    await client.until(
+      `${process.execPath} -e '${query.replace('Resolver()', 'Resolver({ timeout: 100, tries: 1 })')}'`,
+      /192\.0\.2\.7/,
+    );
+    t.comment(`the frozen resolver was replaced after ${Date.now() - frozenAtMs} ms`);
+    t.match(
+      await two.must('ps -o stat= -C unbound'),
+      /^T/,
+      'the address has moved before any restart',
+    );
+    await two.must('systemctl kill -s CONT unbound');
     await one.must('crm setup remove unbound --yes');
   });
 
@@ -78,15 +91,16 @@ void t.test('hot standbys on a pair without fencing', { skip }, async (t) => {
     await hosts.partition(['haone', 'hatwo']);
     await hosts.each((host) => host.until('crm_mon -1', /OFFLINE/));
     await hosts.each((host) =>
-      host.until('crm_mon -1', new RegExp(`nginx-address-2\\s.*Started ${host.name}`)),
+      host.until('crm_mon -1', new RegExp(`nginx-address-3\\s.*Started ${host.name}`)),
     );
     await hosts.partition();
     await untilPairOnline(hosts);
     await one.until('crm cluster health');
     const { active, standby } = await rolesOf(hosts, 'nginx');
     await standby.until('! ip address | grep -q "\\.0\\.100/"');
-    await untilServedBy(hosts, active.name, ...ADDRESSES);
+    await untilServedBy(hosts, active.name, ...ADDRESSES, `[${IPV6}]`);
     t.notMatch(await one.must('crm status'), /Failed|Warnings|What Is Wrong/);
+    await one.must(`${UPDATE} ${addressOptions(...ADDRESSES)}`);
   });
 
   await t.test('a lone node serves after a reboot', async () => {

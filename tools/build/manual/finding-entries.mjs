@@ -75,16 +75,9 @@ const ENTRIES = [
   [
     'links',
     'operate/troubleshooting.md#nodes-do-not-see-each-other',
-    [
-      'no-dc',
-      'member-silent',
-      'address-borrowed',
-      'link-down',
-      'link-mtu',
-      'rejected-datagrams',
-      'conf-differs',
-    ],
+    ['no-dc', 'member-silent', 'link-down', 'link-mtu', 'rejected-datagrams', 'conf-differs'],
   ],
+  ['hot standby', 'guide/keepalived.md#when-the-address-moves', ['address-borrowed']],
   ['startup', 'operate/troubleshooting.md#the-daemon-does-not-start', ['conf-unreadable']],
   ['waiting', 'operate/troubleshooting.md#a-node-waits-for-its-peer-after-boot', ['running-alone']],
   [

@@ -39,9 +39,11 @@ export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly
   const isWritten = ({ key }: ConfChange): boolean =>
     WHOLE_SECTIONS.has(key) || running.written.has(key) || read.written.has(key);
   return [
-    ...settings
-      .filter(isWritten)
-      .filter(({ key }) => key !== 'quorum.wait_for_all' || !adoptsWaitForAll(running, read)),
+    ...settings.filter(isWritten).flatMap((change): readonly ConfChange[] => {
+      if (change.key !== 'quorum.wait_for_all' || !adoptsWaitForAll(running, read)) return [change];
+      // Writing out the implied value changes nothing.
+      return running.quorum.waitForAll === false ? [{ ...change, group: 'votes' }] : [];
+    }),
     ...compareNodes(running.nodes, read.nodes),
     ...compareLogging(running.logging, read.logging),
   ];

@@ -64,6 +64,8 @@ void t.test('a change is reported for the key that was written, not for derived 
   ];
   for (const { to, says, why } of rows) t.same(changes(before, to), says, why ?? says.join('; '));
   const keyed = changes(conf({ totem: 'key: aaaa' }), conf({ totem: 'key: bbbb' }));
+  const waiting = changes(conf({ quorum: 'wait_for_all: 0' }), conf({ quorum: '' }));
+  t.same(waiting, ['quorum.wait_for_all: 0 → (none) (votes)']);
   t.same(keyed, ['totem.key: (hidden) → (hidden) (sealing)'], 'a secret is not shown');
   t.end();
 });

@@ -87,7 +87,6 @@ export function removeKeyFromSection(text: string, place: ConfSection, key: stri
     .join('\n');
 }
 
-/** Returns the tree of a text that is to be edited. Writing it would destroy the bytes that were not decoded. */
 /** Returns the text without `quorum.wait_for_all: 0`. */
 export function withDefaultWaitForAll(text: string): Result<string, string> {
   const root = parseTree(text);
@@ -98,6 +97,7 @@ export function withDefaultWaitForAll(text: string): Result<string, string> {
   return ok(isOff ? removeKeyFromSection(text, quorum, 'wait_for_all') : text);
 }
 
+/** Returns the tree of a text that is to be edited. Writing it would destroy the bytes that were not decoded. */
 export function parseTree(text: string): Result<ConfSection, string> {
   const undecoded = findUndecodedText(text);
   return undecoded === undefined ? readTree(text) : fail(`corosync.conf: ${undecoded}`);

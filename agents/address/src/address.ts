@@ -143,7 +143,8 @@ async function addAddress(
     : await checkForConflict(context, network, { ip, nic }, settings.conflictMs);
   if (check.kind === 'conflict' && !isUsable) return failed(inUse(ip, check.host));
   const prefix = isUsable ? present.prefix : (settings.prefix ?? hostPrefix(ip));
-  const skipsDetection = settings.isTakeover || settings.conflictMs === 0;
+  const skipsDetection =
+    settings.isTakeover || (settings.conflictMs === 0 && context.meta['loan'] !== undefined);
   const fault =
     (await setAddress(context, settings, { nic, prefix }, skipsDetection)) ??
     (isIPv6(ip) ? await waitUntilUnique(context, ip, nic) : undefined);

@@ -89,6 +89,7 @@ void t.test(
     };
     t.equal(await skipsDetection({}), false);
     t.equal(await skipsDetection({ CRM_meta_loan: 'possible' }), true);
-    t.equal(await skipsDetection({ conflict_check: '0' }), true);
+    t.equal(await skipsDetection({ conflict_check: '0' }), false);
+    t.equal(await skipsDetection({ CRM_meta_loan: 'possible', conflict_check: '0' }), true);
   },
 );

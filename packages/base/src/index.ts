@@ -218,7 +218,7 @@ export {
 } from './values/fence-agents.ts';
 export { isAddressAgent, isFilesystemAgent, isStorageAgent } from './values/agent-kinds.ts';
 export { isBlockStorageAgent } from './values/storage-agents.ts';
-export { knownDatabases } from './values/databases.ts';
+export { knownDatabases, LOCAL_DATA } from './values/databases.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
 export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';
 export { describeSpaceTrend, nextSpaceTrend, type SpaceTrend } from './data/space-trend.ts';

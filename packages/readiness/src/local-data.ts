@@ -1,10 +1,9 @@
 /** Finds the databases that would start without their data on another node. */
-import { knownDatabases, listOf, shellLine } from '@holdfast/base';
+import { knownDatabases, listOf, LOCAL_DATA, shellLine } from '@holdfast/base';
 import {
   type Cluster,
   type ClusterResource,
   instanceParameters,
-  LOCAL_DATA,
   metaList,
   needsStorage,
   topAncestorOf,

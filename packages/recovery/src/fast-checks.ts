@@ -73,7 +73,6 @@ const CONFIRM_MS = 50;
 const RETURN_MS = 3000;
 /** The last result is withdrawn if the attempts have had none for this long. */
 const UNKNOWN_MS = 5000;
-const LIMIT_MS_MIN = 100;
 
 export function newFastChecks(): FastChecks {
   return { watched: new Map(), lastAttempt: 0 };
@@ -144,12 +143,8 @@ function followInstance(
   return [];
 }
 
-function limitOf({ hot }: Watched): number {
-  return Math.max(LIMIT_MS_MIN, hot.limitMs);
-}
-
 function patienceOf(watched: Watched): number {
-  return patienceMs(watched.alarms, limitOf(watched), watched.service.timeoutMs);
+  return patienceMs(watched.alarms, watched.hot.limitMs, watched.service.timeoutMs);
 }
 
 function nextAttempt(
@@ -160,7 +155,7 @@ function nextAttempt(
 ): FastCheckEffect {
   state.lastAttempt += 1;
   series.attempt = state.lastAttempt;
-  series.timeoutMs = Math.max(limitOf(watched), patienceOf(watched));
+  series.timeoutMs = Math.max(watched.hot.limitMs, patienceOf(watched));
   const { attempt, timeoutMs } = series;
   return { kind: 'check', attempt, service: watched.service, delayMs, timeoutMs };
 }
@@ -172,7 +167,7 @@ function takeAnswer(
   { answer, tookMs, pauseMs }: FastCheckInput & { kind: 'answer' },
   now: number,
 ): boolean {
-  if (answer.result !== 'passed' || tookMs > limitOf(watched)) watched.alarms.strainedAt = now;
+  if (answer.result !== 'passed' || tookMs > watched.hot.limitMs) watched.alarms.strainedAt = now;
   const isTimeout = tookMs > series.timeoutMs - CONFIRM_MS;
   // A daemon that was busy or paused has not given the service its time.
   const isLate = isTimeout && pauseMs > series.timeoutMs / 2;

@@ -179,6 +179,7 @@ export { HOLD_PREFIX, resourceHolds } from './service/holds.ts';
 export {
   FAST_CHECK_PREFIX,
   type FastCheckState,
+  HOT_STANDBY_LIMIT_MS_MIN,
   type HotStandby,
   hotStandbys,
   hotStandbyState,
@@ -191,7 +192,7 @@ export {
   type CheckedService,
   checkedPrograms,
   checkedServices,
-  isLoopbackHost,
+  isOwnHost,
   movedResource,
 } from './service/checks.ts';
 export { type CheckFailure, checkFailures } from './service/check-failures.ts';
@@ -217,9 +218,4 @@ export {
   programName,
   resourceFailureText,
 } from './service/failure-text.ts';
-export {
-  isDeclaredHarmless,
-  LOCAL_DATA,
-  metaList,
-  needsFailover,
-} from './service/failover-options.ts';
+export { isDeclaredHarmless, metaList, needsFailover } from './service/failover-options.ts';

@@ -22,6 +22,8 @@ const DATABASES: Readonly<Record<string, string>> = {
   ...{ postgresql: 'postgresql', postgres: 'postgresql', pg_ctl: 'postgresql' },
   ...{ mongod: 'mongodb', mongodb: 'mongodb', influxd: 'influxdb', slapd: 'ldap' },
 };
+/** The finding about a database without a replicated disk. A recipe accepts it if the user has. */
+export const LOCAL_DATA = 'local-data';
 /** These are also the names of clients, which a service's script may call. */
 const CLIENTS = ['mysql', 'mariadb'];
 

@@ -22,7 +22,7 @@ import { checkFenceDevicePlacement } from './device-placement.ts';
 import { checkPriorityDelay } from './priority.ts';
 import { checkSharedSwitches } from './shared-switch.ts';
 import { checkSupplies } from './supplies.ts';
-import { checkUnfencedResources, unusedDevices } from './unfenced.ts';
+import { checkConversion, checkUnfencedResources, unusedDevices } from './unfenced.ts';
 import { checkLiveFencing, type FencingSurroundings } from './live-cluster.ts';
 import { checkFenceDeviceParameters } from './device-parameters.ts';
 
@@ -69,6 +69,7 @@ export function verifyFencing(
   if (!clusterOption(configuration, 'stonith-enabled')) return [...wrong, switchedOff()];
   return [
     ...wrong,
+    ...checkConversion(configuration),
     ...checkFencingLevels(configuration, devices),
     ...checkLevelOwners(fencer),
     ...checkFenceDevicePlacement(configuration, fencer),

@@ -79,8 +79,9 @@ export function readStandbys(
           resource: address.xmlId,
           parameters: Object.fromEntries(instanceParameters(cluster, address, self)),
         })),
-        check: checks.find(({ resource, client }) => topAncestorOf(resource) === clone && client)
-          ?.client,
+        check: checks.findLast(
+          ({ resource, client }) => topAncestorOf(resource) === clone && client,
+        )?.client,
         limitMs,
         owners: [...new Set(addresses.flatMap(({ active }) => active.map((node) => node.name)))],
         isStartedHere: addresses.every(

@@ -31,6 +31,12 @@ export function mandatoryDependencies(cluster: Cluster): readonly Dependency[] {
   ];
 }
 
+export function mandatoryColocations(cluster: Cluster): readonly Dependency[] {
+  return cluster.cib.configuration.constraints.flatMap((each) =>
+    each.kind === 'colocation' ? ofColocation(cluster, each) : [],
+  );
+}
+
 /** Returns the resources together with everything that they need, directly or indirectly. */
 export function withNeededResources(
   cluster: Cluster,

@@ -44,7 +44,8 @@ function hasOwnCheck(agent: ClusterResource['agent']): boolean {
   return agent?.provider === 'holdfast' && (agent.type === 'service' || agent.type === 'postgres');
 }
 
-export function isLoopbackHost(host: string): boolean {
+/** Returns true if a check of this host reaches the node that runs it. */
+export function isOwnHost(host: string): boolean {
   return /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/.test(host);
 }
 
@@ -64,7 +65,7 @@ export function checkedServices(cluster: Cluster): readonly CheckedService[] {
       const host = target.kind === 'command' ? '' : checkedHostOf(target);
       const floating =
         addresses.find((each) => addressParameters(cluster, each).ip === host) ?? addresses[0];
-      const isLoopback = isLoopbackHost(host);
+      const isLoopback = isOwnHost(host);
       const clientHost = isLoopback ? floating && addressParameters(cluster, floating).ip : host;
       const address = isGuestAgent(resource.agent) ? resource : floating;
       return {

@@ -23,6 +23,3 @@ export function needsFailover(resource: ClusterResource): boolean {
     metaOption(resource.meta, 'needs-failover')
   );
 }
-
-/** The finding about a database without a replicated disk. A recipe accepts it if the user has. */
-export const LOCAL_DATA = 'local-data';

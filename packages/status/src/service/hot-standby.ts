@@ -3,8 +3,9 @@ import { metaOption } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
-import { primitivesOf } from '../read/meta-attributes.ts';
-import { floatingAddresses, tiedResources } from './addresses.ts';
+import { type Dependency, mandatoryColocations } from '../outage/dependencies.ts';
+import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
+import { floatingAddresses } from './addresses.ts';
 import { servingNodes } from './checks.ts';
 
 export type HotStandby = {
@@ -14,6 +15,9 @@ export type HotStandby = {
   /** How long one attempt of the fast check may take. */
   readonly limitMs: number;
 };
+
+/** A shorter limit would be exceeded by an ordinary delay in the scheduling of a process. */
+export const HOT_STANDBY_LIMIT_MS_MIN = 100;
 
 /** The ID of a clone follows this prefix. The value of the transient attribute is a `FastCheckState`. */
 export const FAST_CHECK_PREFIX = '#hot-';
@@ -29,12 +33,28 @@ export function hotStandbys(cluster: Cluster): readonly HotStandby[] {
       variant === 'clone' && !isPromotable && metaOption(meta, 'hot-standby'),
   );
   if (clones.length === 0) return [];
-  const tiedTo = tiedResources(cluster);
+  const colocations = mandatoryColocations(cluster);
   return clones.map((clone) => ({
     clone,
-    addresses: floatingAddresses(tiedTo(clone)),
-    limitMs: metaOption(clone.meta, 'hot-standby-limit'),
+    addresses: addressesOf(clone, colocations),
+    limitMs: Math.max(HOT_STANDBY_LIMIT_MS_MIN, metaOption(clone.meta, 'hot-standby-limit')),
   }));
+}
+
+/** Returns the addresses that follow the clone, or none if they would take anything else along. */
+function addressesOf(
+  clone: ClusterResource,
+  colocations: readonly Dependency[],
+): readonly ClusterResource[] {
+  const followersOf = (top: ClusterResource): readonly ClusterResource[] =>
+    colocations
+      .filter(({ needed }) => needed.resources.map(topAncestorOf).includes(top))
+      .flatMap(({ dependent }) => dependent.resources.map(topAncestorOf));
+  const isAddresses = (top: ClusterResource): boolean =>
+    floatingAddresses([top]).length === primitivesOf(top).length;
+  const tops = new Set(followersOf(clone).filter(isAddresses));
+  for (const top of tops) for (const follower of followersOf(top)) tops.add(follower);
+  return [...tops].every(isAddresses) ? floatingAddresses([...tops]) : [];
 }
 
 /** Returns what the node has last published, or undefined if its check has no result. */

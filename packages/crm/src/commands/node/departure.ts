@@ -1,7 +1,6 @@
 /** Warns before a command takes nodes away, if that would cost the quorum or a service. */
-import { formatDuration, milliseconds } from '@holdfast/base';
+import { formatDuration, LOCAL_DATA, milliseconds } from '@holdfast/base';
 import type { DepartureCost, Methods, RpcFault } from '@holdfast/ipc';
-import { LOCAL_DATA } from '@holdfast/status';
 import { acceptsByDefault } from '../../core/countdown.ts';
 import {
   callDaemonFromShell,

@@ -6,10 +6,11 @@ import {
   isTimerUnit,
   knownDatabases,
   ok,
+  LOCAL_DATA,
   type Result,
   UNIT_TIMEOUT_MS_MAX,
 } from '@holdfast/base';
-import { LOCAL_DATA, START_TIME_MS } from '@holdfast/status';
+import { START_TIME_MS } from '@holdfast/status';
 import { type NodePair, onBothNodes } from '../../change/nodes.ts';
 import { type CrmObject, findValueConflicts, primitiveObject } from '../common/objects.ts';
 import { releaseUnitSteps } from '../common/units.ts';

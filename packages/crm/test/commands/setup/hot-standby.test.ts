@@ -12,6 +12,7 @@ import { answersOf, withAnyAnswers } from '#src/recipes/option-texts.js';
 import { addedObjectIds, changedObjects, restoringEdit } from '#src/recipes/previous-settings.js';
 import { resumptionIndex } from '#src/recipes/steps.js';
 import { addressesUpdate, configuredAddresses } from '#src/workloads/common/address-list.js';
+import { moveResource } from '#src/workloads/common/object-edits.js';
 import { formatObject } from '#src/workloads/common/objects.js';
 import { combinedEdit } from '#src/workloads/common/override.js';
 import { configuredObjects } from '#src/workloads/common/plan.js';
@@ -188,6 +189,41 @@ void t.test('a conversion is refused while something depends on the service', as
   t.match(await difference?.update?.(), { fault: ['app depends on web'] });
 });
 
+void t.test('a conversion is refused if the group has a member that may have data', async (t) => {
+  for (const agent of ['ocf:heartbeat:Filesystem', 'systemd:srv.mount', 'ocf:heartbeat:pgsql']) {
+    const objects = [['primitive', 'web-data', agent]];
+    const added = configuredBy({ steps: [{ kind: 'configure', objects }] }, setUp(PLAIN));
+    const cib = valueOf(moveResource('web-data', { group: 'web', before: () => true })(added));
+    const recipe = withAnyAnswers(SERVICE);
+    const given = answersOf(recipe, { name: 'web', 'hot-standby': 'yes' });
+    const setup = await recipe.readSetup({ nodes, cib, answers: given, given });
+    const differences =
+      setup === undefined ? [] : valueOf(await compareSetup(recipe, setup, given));
+    t.match(
+      await differences[0]?.update?.(),
+      { fault: ['web-data would run on both nodes'] },
+      agent,
+    );
+  }
+});
+
+void t.test('only addresses that take nothing along belong to a hot standby', (t) => {
+  const addressesWith = (...constraint: string[]) => {
+    const objects = [
+      ['primitive', 'ip', 'ocf:holdfast:address', 'params', 'ip=192.0.2.50'],
+      ['primitive', 'db', 'systemd:mariadb'],
+      ['group', 'shop', 'ip', 'db'],
+      constraint,
+    ];
+    const cib = configuredBy({ steps: [{ kind: 'configure', objects }] }, setUp(HOT));
+    return hotStandbys(readClusterFromXml(cib, 0))[0]?.addresses.map(({ xmlId }) => xmlId);
+  };
+  t.same(addressesWith('order', 'o', 'Mandatory:', 'web-clone', 'shop'), ['web-address']);
+  t.same(addressesWith('colocation', 'c', 'inf:', 'shop', 'web-clone'), ['web-address']);
+  t.same(addressesWith('colocation', 'c', 'inf:', 'shop', 'web-address'), []);
+  t.end();
+});
+
 void t.test('an update adds and removes addresses, and keeps the others', async (t) => {
   const change = async (cib: XmlElement, list: string) =>
     combinedEdit(valueOf(await addressesUpdate({ nodes, cib }, 'web', list.split(','))).edits)(cib);
@@ -219,6 +255,23 @@ void t.test('a cluster without fencing accepts only hot standbys and addresses',
   t.match(
     faultsOf(configuredBy({ steps: [{ kind: 'configure', objects }] })).join(),
     'disk needs fencing',
+  );
+  const clonedFaults = (agent: string, ...meta: string[]) => {
+    const clone = ['clone', 'dbs', 'db', 'meta', 'hot-standby=true', ...meta];
+    return faultsOf(
+      configuredBy({
+        steps: [{ kind: 'configure', objects: [['primitive', 'db', agent], clone] }],
+      }),
+    );
+  };
+  for (const agent of ['systemd:mariadb', 'ocf:holdfast:vm'])
+    t.match(clonedFaults(agent).join(), 'db needs fencing', agent);
+  t.same(clonedFaults('systemd:redis', 'harmless-warnings=local-data'), []);
+  const enabled = setCibClusterProperty(unfenced(setUp(HOT)), 'stonith-enabled', 'true');
+  t.match(
+    verifyCibWithFencing(enabled).find(({ attribute }) => attribute === 'hot-standby-only'),
+    { severity: 'error', what: 'crm cluster init fence' },
+    'fencing is not enabled without wait_for_all',
   );
   const cluster = readClusterFromXml(unfenced(setUp(HOT)), 0);
   t.equal(cluster.byId.get('web-address')?.multipleActive, 'stop_unexpected');

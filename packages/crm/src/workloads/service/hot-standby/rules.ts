@@ -2,7 +2,7 @@
 import { isIPv6 } from 'node:net';
 import { bracketIpv6, checkedHostOf, isTimerUnit, parseCheck, parseDuration } from '@holdfast/base';
 import { isSameAddress } from '@holdfast/base/addresses';
-import { isLoopbackHost } from '@holdfast/status';
+import { HOT_STANDBY_LIMIT_MS_MIN, isOwnHost } from '@holdfast/status';
 import {
   type AnyAnswers,
   type Given,
@@ -23,9 +23,6 @@ export const HAS_DISK =
   'a hot standby runs on both nodes, but only one of them can mount a replicated disk';
 export const HAS_COMPANION =
   'a hot standby runs on both nodes, so it cannot follow another resource';
-
-/** A shorter limit would be exceeded by an ordinary delay in the scheduling of a process. */
-const LIMIT_MS_MIN = 100;
 
 export function isHotStandby({ hotStandby }: Pick<ApplicationAnswers, 'hotStandby'>): boolean {
   return hotStandby === 'yes';
@@ -49,9 +46,9 @@ export function hotStandbyQuestions(answers: HotStandbyAnswers): Questions<HotSt
 
 function findLimitError(text: string): string | undefined {
   const limit = parseDuration(text);
-  return limit.ok && limit.value >= LIMIT_MS_MIN && /[a-z]$/.test(text)
+  return limit.ok && limit.value >= HOT_STANDBY_LIMIT_MS_MIN && /[a-z]$/.test(text)
     ? undefined
-    : `expected a duration of at least ${LIMIT_MS_MIN}ms with its unit, such as 500ms or 2s`;
+    : `expected a duration of at least ${HOT_STANDBY_LIMIT_MS_MIN}ms with its unit, such as 500ms or 2s`;
 }
 
 /** The answers must have the result of `localCheck`. */
@@ -90,7 +87,7 @@ function foreignHostOf(check: string, addresses: readonly string[]): string | un
   if (target.value.kind === 'command')
     return addresses.find((each) => replaceAddress(check, each, '') !== check);
   const host = checkedHostOf(target.value);
-  return isLoopbackHost(host) ? undefined : host;
+  return isOwnHost(host) ? undefined : host;
 }
 
 /** Replaces a floating address, at which the standby would reach the other node, with the loopback address. */

@@ -1,5 +1,5 @@
 /** Reads the options of a hot standby back, and converts a service to one and back. Its programs keep their resources. */
-import { fail, ok, parseDurationLeniently } from '@holdfast/base';
+import { fail, isStorageAgent, ok, parseDurationLeniently } from '@holdfast/base';
 import { isHotStandbyOnly, readConfiguration, type XmlElement } from '@holdfast/cib';
 import { ADD_FENCING } from '@holdfast/fencing';
 import { cibSectionElements, moveConstraintsOut, renameCrmObject } from '@holdfast/crm-language';
@@ -17,6 +17,7 @@ import { type CibEdit, combinedEdit } from '../../common/override.ts';
 import type { RepeatContext } from '../../common/plan.ts';
 import { checkUpdate, metaEdit, type PlannedUpdate } from '../../common/setting-updates.ts';
 import {
+  agentOf,
   metaOf,
   parameterOf,
   setAdvice,
@@ -143,7 +144,10 @@ async function toHotStandby(context: Context, setup: Setup): Promise<PlannedUpda
   });
 }
 
-function findConversionObstacles(cib: XmlElement, { name, ids }: Setup): readonly string[] {
+function findConversionObstacles(
+  cib: XmlElement,
+  { name, ids, addresses }: Setup,
+): readonly string[] {
   const again = `set it up again without one after crm setup remove ${name}`;
   if (ids.includes(`${name}-volumes`)) return [`${name} has a disk, and ${HAS_DISK}; ${again}`];
   const own = cibSectionElements(cib, 'constraints').filter(({ attributes }) =>
@@ -155,7 +159,7 @@ function findConversionObstacles(cib: XmlElement, { name, ids }: Setup): readonl
   return [
     ...findDependents(cib, name),
     ...ids
-      .filter((id) => id !== name && !id.startsWith(`${name}-`))
+      .filter((id) => id !== name && !addresses.includes(id) && !isOwnProgram(cib, name, id))
       .map(
         (id) =>
           `${id} would run on both nodes too; take it out of ${name} with crm configure modgroup`,
@@ -166,6 +170,16 @@ function findConversionObstacles(cib: XmlElement, { name, ids }: Setup): readonl
           (each) => `the constraint ${idOf(each)} would apply to both instances; delete it first`,
         )),
   ];
+}
+
+/** A member that was added by hand, such as a shared filesystem, may not tolerate a second instance. */
+function isOwnProgram(cib: XmlElement, name: string, id: string): boolean {
+  const program = programOf(cib, id);
+  const isKnown =
+    program === undefined
+      ? agentOf(cib, id) === 'compose'
+      : !isStorageAgent({ class: 'systemd', type: program });
+  return isKnown && id.startsWith(`${name}-`);
 }
 
 export function cloningEdit(name: string): CibEdit {

@@ -189,7 +189,7 @@ export async function fencingDangers(shell: CrmShell): Promise<readonly string[]
     read.ok && !clusterOption(readConfiguration(read.value.cib).configuration, 'stonith-enabled');
   if (isOff)
     return [
-      'fencing is disabled (stonith-enabled); once each node has a device, run crm configure property stonith-enabled=true',
+      'fencing is disabled (stonith-enabled); once each node has a device, run crm cluster init fence',
     ];
   return race.ok ? race.value.cuts.flatMap((cut) => (cut.isSafe ? [] : [cut.verdict])) : [];
 }

@@ -83,12 +83,17 @@ export class HotPair {
           const { name: exact, value } = effect;
           const update = { kind: 'set', name: { exact }, node, value } as const;
           ask(this.#pair.c, host, { kind: 'update-attributes', update });
-        } else later(effect.delayMs, () => check(effect));
+        } else
+          later(effect.delayMs, () => {
+            check(effect);
+          });
     };
     const check = ({ attempt, timeoutMs }: { attempt: number; timeoutMs: number }): void => {
       const { answer: given = PASSED, ms = 0, pauseMs = 0 } = this.behave(node);
       const [answer, tookMs] = ms < timeoutMs ? [given, ms] : [NO_RESPONSE, timeoutMs];
-      const end = (): void => take({ kind: 'answer', attempt, answer, tookMs, pauseMs });
+      const end = (): void => {
+        take({ kind: 'answer', attempt, answer, tookMs, pauseMs });
+      };
       if (tookMs === 0) end();
       else later(tookMs, end);
     };

@@ -286,6 +286,7 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
       c.log.push(`${host.name} leaves`);
       return;
     case 'member-message':
+    case 'loan-task':
     case 'watch-peers':
     case 'neighbor-task':
     case 'exclude-peer':

@@ -13,7 +13,7 @@ import type { Design } from './design/design.ts';
 import { type Failure, stepsOf } from './failures.ts';
 import { CABLING_KINDS, type Finding, isCutBy } from './findings.ts';
 import type { Link } from './layout/model.ts';
-import { cablesOf } from './layout/routes.ts';
+import { nodesOffLink } from './layout/reach.ts';
 import type { Outcome } from './run/outcome.ts';
 
 export type NetworkEffect = { readonly resource: string; readonly effect: LossEffect };
@@ -84,16 +84,7 @@ function isCut({ wiring, nodes }: Design, { number }: Link, isDead: IsDead): boo
 /** Clients are assumed to be on every switch of the link. Without a switch, a cut link is one node's cable. */
 function lostClients(design: Design, link: Link, isDead: IsDead): NetworkLoss['clients'] {
   if (link.via.length === 0) return isCut(design, link, isDead) ? 'some' : 'none';
-  const onLink = new Set(
-    design.wiring.routes.flatMap((route) => (route.link === link.number ? route.via : [])),
-  );
-  const cables = cablesOf(design.layout).filter(({ name }) => onLink.has(name));
-  const lost = design.nodes.filter((node) =>
-    cables
-      .filter(({ ends }) => ends.includes(node))
-      .every(({ name, ends }) => [name, ...ends].some(isDead)),
-  );
-  return REACH[lost.length] ?? 'all';
+  return REACH[nodesOffLink(design, link, isDead).length] ?? 'all';
 }
 
 export function networkEffectsText({ effects }: NetworkResult): readonly string[] {

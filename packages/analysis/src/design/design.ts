@@ -196,7 +196,7 @@ function hostsOf(
       name: self.name,
       settings: {
         ring: ringConfig(conf, self),
-        node: nodeMachineSettings(conf, self, quorum.value),
+        node: { ...nodeMachineSettings(conf, self, quorum.value), canBorrowAddresses: true },
         links: links.links.length > 1 ? links : undefined,
       },
       cibFile,

@@ -2,6 +2,7 @@
 import { OCF } from '@holdfast/base';
 import type { Host, PowerOffCause, World } from '@holdfast/world';
 import type { DesignPrimitive } from '../design/services.ts';
+import type { Borrowers } from './loans.ts';
 
 /** A period in which a service was not available. `until` is undefined while it lasts. */
 export type Outage = {
@@ -75,7 +76,7 @@ export function servingNodes({ hosts }: World, service: DesignPrimitive): readon
   return hosts.filter((host) => servingInstances(host, service).length > 0).map(({ name }) => name);
 }
 
-export function startRecording(world: World): Recording {
+export function startRecording(world: World, borrowers: Borrowers): Recording {
   const recording: Recording = {
     ...{
       watched: new Map(),
@@ -97,12 +98,13 @@ export function startRecording(world: World): Recording {
   const changed = (): void => {
     recording.changedAt = world.now();
     recording.unfenceable.clear();
-    updateOutages(world, recording);
+    updateOutages(world, recording, borrowers);
   };
   recordNodes(world, recording);
   recordOperations(world, recording, changed);
   recordTimeouts(world, recording);
   recordFencing(world, recording);
+  recordLoans(world, recording, borrowers);
   for (const kind of CHANGES) world.on(kind, changed);
   return recording;
 }
@@ -186,9 +188,28 @@ function recordFencing(world: World, recording: Recording): void {
   });
 }
 
-function updateOutages(world: World, { watched, outages }: Recording): void {
+/** The agent has removed a borrowed address this long after the end of the loan. */
+const RETURN_MS = 100;
+
+function recordLoans(world: World, recording: Recording, borrowers: Borrowers): void {
+  const update = (): void => {
+    updateOutages(world, recording, borrowers);
+  };
+  world.on('note', ({ node, note: { event } }) => {
+    if (event === 'loan-ended') world.host(node).later(RETURN_MS, update);
+    if (event !== 'address-borrowed') return;
+    update();
+    // An owner that has lost its cable still has the address, but its clients have waited for this loan.
+    const at = world.now();
+    for (const { id } of recording.watched.keys())
+      if (borrowers(id).includes(node))
+        recording.outages.push({ service: id, from: at, until: at, nodes: [node] });
+  });
+}
+
+function updateOutages(world: World, { watched, outages }: Recording, borrowers: Borrowers): void {
   for (const service of watched.keys()) {
-    const nodes = servingNodes(world, service);
+    const nodes = [...servingNodes(world, service), ...borrowers(service.id)];
     const open = outages.findLast(
       (each) => each.service === service.id && each.until === undefined,
     );

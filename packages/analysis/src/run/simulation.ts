@@ -15,6 +15,7 @@ import {
 import type { Design } from '../design/design.ts';
 import type { Fault } from '../failures.ts';
 import { findPart } from '../layout/model.ts';
+import { connectClients, followBorrowers } from './loans.ts';
 import { type Recording, servingInstances, servingNodes, startRecording } from './recorder.ts';
 
 export type Simulation = {
@@ -46,7 +47,12 @@ export function startSimulation(design: Design, { seed, level }: RunOptions): Si
     scheduleMs: [[5, 50]],
   } as const;
   const world = createWorld({ seed, level, hosts, wiring, timing });
-  const simulation = { design, world, recording: startRecording(world) };
+  connectClients(design, world);
+  const simulation = {
+    design,
+    world,
+    recording: startRecording(world, followBorrowers(design, world)),
+  };
   // Such a cluster accepts only resources that may be active on two nodes.
   const isWaived = isHotStandbyOnly(configuration);
   watchOwnership(world, ownershipLimits(configuration), () => isWaived);

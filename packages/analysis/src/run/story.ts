@@ -24,6 +24,8 @@ const SHOWN_EVENTS: ReadonlySet<string> = new Set([
     'op-failed',
     'sbd-disk',
     'sbd-fenced',
+    'address-borrowed',
+    'loan-ended',
   ],
   ...[
     'fence-started',

@@ -5,6 +5,7 @@ import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
+  isInstanceRunning,
   primitivesOf,
 } from '@holdfast/status';
 import { isHotStandby, type ServiceState } from './state.ts';
@@ -67,11 +68,7 @@ function instanceProblem(
   others: readonly ClusterNode[],
 ): string | undefined {
   if (!isHotStandby(main)) return undefined;
-  const running = others.filter((node) =>
-    main.children.some((instance) =>
-      primitivesOf(instance).every(({ active, isFailed }) => active.includes(node) && !isFailed),
-    ),
-  );
+  const running = others.filter((node) => isInstanceRunning(main, node));
   if (running.length === 0) return 'NOT running';
   const isFailing = ({ name }: ClusterNode): boolean =>
     findings.some(({ code, node }) => code === 'instance-failing' && node === name);

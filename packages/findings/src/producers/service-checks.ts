@@ -21,6 +21,7 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import { isMeantToBeUnreachable, separationFinding } from './client-links.ts';
+import { failingStandby, passesFastCheck } from './fast-checks.ts';
 import { newFinding } from '../finding.ts';
 import { recipeUpdates } from '../outdated-recipes.ts';
 
@@ -41,7 +42,9 @@ export function serviceCheckFindings(
     records.some(({ resource }) => resource === part.xmlId);
   const running = services.filter(({ nodes }) => nodes.length > 0);
   return [
-    ...running.flatMap((service) => failureOf(found, service, records) ?? []),
+    ...running.flatMap(
+      (service) => failureOf(found, service, records) ?? failingStandby(found, service) ?? [],
+    ),
     ...running.flatMap((service) => unknownsOf(service, records)),
     ...running.flatMap((service) => noticesOf(service, records)),
     ...leftNodes(found),
@@ -98,7 +101,10 @@ function failureOf(
   const isOn = (list: typeof nodes) => (record: ServiceCheckRecord) =>
     list.some(({ name }) => name === record.node);
   const standbys = nodes.filter((each) => !reached.includes(each));
-  const isServed = records.some((each) => each.isPassing && !isOn(standbys)(each));
+  const healthy = reached.filter(({ name }) => !failed.some(({ node }) => node === name));
+  const isServed =
+    records.some((each) => each.isPassing && !isOn(standbys)(each)) ||
+    passesFastCheck(found, service, healthy);
   const current = failed.find(isOn(reached)) ?? failed.find(isOn(nodes));
   const local = isServed ? current : (current ?? failed[0]);
   if (local !== undefined) {

@@ -19,6 +19,7 @@ export { fitStatusText } from './fit-status.ts';
 export {
   isStatusNodeWrong,
   liveDownServices,
+  borrowerOf,
   showsStatusProblems,
   type StatusProblem,
 } from './problem-detection.ts';

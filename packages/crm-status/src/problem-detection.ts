@@ -19,12 +19,22 @@ export type StatusProblem = {
   readonly alternatives?: readonly string[];
 };
 
-/** Returns the services that are down, including those on silent members. */
+/** Returns the node that serves this address in place of its silent owner. */
+export function borrowerOf(
+  { loans }: Pick<ClusterStatus, 'loans'>,
+  id: string,
+): string | undefined {
+  return loans?.find(({ resource }) => resource === id)?.borrower;
+}
+
+/** Returns the services that are down, including those on silent members. A borrowed address is served. */
 export function liveDownServices(status: {
   readonly cluster: ClusterStatus;
   readonly found: Cluster;
 }): readonly DownService[] {
-  return downServices(status.found, silentMembers(status.cluster.ring));
+  return downServices(status.found, silentMembers(status.cluster.ring)).filter(
+    ({ id }) => borrowerOf(status.cluster, id) === undefined,
+  );
 }
 
 /** Returns true if the node has a problem. Standby or maintenance set by an administrator does not count. */

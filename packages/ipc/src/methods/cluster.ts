@@ -105,6 +105,8 @@ const clusterStatus = record({
   failingChecks: optional(list(record({ resource: text, reason: text, isDefinite: flag }))),
   /** True if these passes are known to follow the last start and the last change of the check. */
   areChecksCurrent: optional(flag),
+  /** The addresses of hot standbys that a node serves in place of their silent owner. Absent if there are none. */
+  loans: optional(list(record({ resource: text, borrower: text }))),
   /** This node's interfaces and cables. Only a pair has this field. */
   cabling: optional(cablingRecord),
   /** The URL of each member's dashboard. Absent if there are none. */

@@ -22,7 +22,7 @@ export type PageProps = {
 type Children = { readonly children: ComponentChildren };
 
 export const STATE_LEVELS: Readonly<Record<NodeRow['state'] | ResourceRow['state'], Level>> = {
-  ...{ online: 'ok', running: 'ok', disabled: 'neutral', unknown: 'warning' },
+  ...{ online: 'ok', running: 'ok', disabled: 'neutral', unknown: 'warning', borrowed: 'warning' },
   ...{ standby: 'warning', maintenance: 'warning', pending: 'warning', unmanaged: 'warning' },
   ...{ starting: 'warning', silent: 'critical', lost: 'critical', unpromoted: 'critical' },
   ...{

@@ -28,6 +28,7 @@ export type ResourceRow = {
   readonly top: string;
   readonly state:
     | 'running'
+    | 'borrowed'
     | 'disabled'
     | 'unmanaged'
     | 'stopped'

@@ -2,10 +2,10 @@
  * Implements `crm explain fence`, which shows why a node is fenced, by which member and device, and why fencing is
  * failing or waiting.
  */
-import { fenceHistoryLine } from '@holdfast/crm-status';
+import { borrowerOf, fenceHistoryLine } from '@holdfast/crm-status';
 import { maintenanceRefusal } from '@holdfast/fencing';
 import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
-import type { ClusterNode } from '@holdfast/status';
+import { type ClusterNode, hotStandbys, topAncestorOf } from '@holdfast/status';
 import {
   type Answer,
   type FullAnswer,
@@ -79,9 +79,9 @@ export function nodesToFence({ found, fences }: ClusterFacts): readonly ClusterN
 }
 
 export function explainOpenFence(facts: ClusterFacts, node: ClusterNode): Answer {
-  const { name, running } = node;
+  const { name } = node;
   const pending = powerCutsOf(facts, name).findLast(({ state }) => state === 'pending');
-  const held = running.filter(({ agent }) => agent?.class !== 'stonith').map(({ id }) => id);
+  const held = waitingResources(facts, node);
   const cause =
     fenceReasonOf(pending) ??
     facts.ledger()?.explainNode(name)?.fence?.why ??
@@ -93,6 +93,17 @@ export function explainOpenFence(facts: ClusterFacts, node: ClusterNode): Answer
     notes: [`it must be fenced because ${causeText(cause)}`, ...obstacle.notes],
     sinceMs: lostSinceMs(facts, name) ?? firstTryMs(facts, name),
   };
+}
+
+/** Clients need neither a borrowed address nor the lost instance behind it. */
+function waitingResources({ cluster, found }: ClusterFacts, node: ClusterNode): readonly string[] {
+  const served = hotStandbys(found).flatMap(({ clone, addresses }) =>
+    addresses.some(({ xmlId }) => borrowerOf(cluster, xmlId) !== undefined) ? clone : [],
+  );
+  return node.running
+    .filter((each) => each.agent?.class !== 'stonith' && !served.includes(topAncestorOf(each)))
+    .filter(({ xmlId }) => borrowerOf(cluster, xmlId) === undefined)
+    .map(({ id }) => id);
 }
 
 function explainObstacle(

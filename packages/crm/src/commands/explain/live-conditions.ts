@@ -2,6 +2,7 @@
  * Finds conditions that block a resource or node but that the scheduler cannot explain because they are not in the
  * CIB.
  */
+import { borrowerOf } from '@holdfast/crm-status';
 import { type ClusterNode, everyResourcePart, topAncestorOf } from '@holdfast/status';
 import { explainAbsentNode } from './absent-node.ts';
 import type { Answer } from './explanation.ts';
@@ -44,8 +45,15 @@ function resourceObstacle(facts: ClusterFacts, id: string): Answer | undefined {
   }
   const host = open.find(({ name }) => parts.some(({ active }) => active.includes(name)));
   if (host === undefined) return undefined;
-  const state = `${id} was last seen on ${host.name} and cannot be recovered until ${host.name} is confirmed off`;
-  return { ...explainOpenFence(facts, host), state };
+  return { ...explainOpenFence(facts, host), state: lostResourceText(facts, id, host.name) };
+}
+
+function lostResourceText({ cluster, found }: ClusterFacts, id: string, host: string): string {
+  const parts = everyResourcePart(found.resources.filter((top) => top.id === id));
+  const [borrower] = parts.flatMap(({ xmlId }) => borrowerOf(cluster, xmlId) ?? []);
+  return borrower === undefined
+    ? `${id} was last seen on ${host} and cannot be recovered until ${host} is confirmed off`
+    : `${id} is served by ${borrower}, which has borrowed it until ${host} returns or is confirmed off`;
 }
 
 function nodeObstacle(facts: ClusterFacts, node: ClusterNode): Answer | undefined {

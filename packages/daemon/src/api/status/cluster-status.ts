@@ -8,7 +8,7 @@ import {
 import { clusterWarningTexts } from '@holdfast/findings/producers';
 import type { ClusterStatus, Finding } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
-import { readNodeMachine } from '@holdfast/node';
+import { readNodeLoans, readNodeMachine } from '@holdfast/node';
 import { isCurrentPass, isCurrentUnknown } from '@holdfast/recovery';
 import type { RingThreadStatus } from '@holdfast/ring-thread';
 import { memberDiskTroubles } from '../../members/disk-reports.ts';
@@ -43,6 +43,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
   const reported = daemonFindings({ world, reading, thread, quorum, nameOf });
   const cabling = world.diagnostics.units.cabling.latest;
   const { stayOut } = world.parts.node.controller.releases;
+  const loans = readNodeLoans(world.parts.node);
   const cluster = {
     cluster: conf.totem.clusterName ?? '',
     node: self.name,
@@ -65,6 +66,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
     ...memberReports(world, ring.members.map(nameOf)),
     ...memberDashboards(world.parts.node),
     ...(world.lastShutdown.record && { lastShutdown: world.lastShutdown.record }),
+    ...(loans.length > 0 && { loans }),
     ...(cabling && { cabling }),
     controller: reading.activity,
     counters: counters(thread),

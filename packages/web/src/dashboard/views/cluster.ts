@@ -89,7 +89,7 @@ async function viewOf(
   const { cluster, found, fences, fencing, arbitrator } = snapshot;
   const down = liveDownServices(snapshot);
   const silent = silentMembers(cluster.ring);
-  const resources = resourceRows(found, firstChild(snapshot.cib, 'configuration'), down);
+  const resources = resourceRows(found, firstChild(snapshot.cib, 'configuration'), down, cluster);
   const past = findings.filter(({ code }) => code === 'past-failure');
   const isPast = ({ resource }: FailedOperation): boolean =>
     past.some(({ subject }) => subject === resource.xmlId);

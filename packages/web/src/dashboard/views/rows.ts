@@ -1,6 +1,7 @@
 /** Reduces the cluster model to the rows of the dashboard's tables. */
 import { everyElement, manualMoveKind, type XmlElement } from '@holdfast/cib';
-import { activeNodesOfParts } from '@holdfast/crm-status';
+import { activeNodesOfParts, borrowerOf } from '@holdfast/crm-status';
+import type { ClusterStatus } from '@holdfast/ipc';
 import {
   type Cluster,
   type ClusterNode,
@@ -32,6 +33,7 @@ export function resourceRows(
   found: Cluster,
   configuration?: XmlElement,
   down = downServices(found),
+  live: Pick<ClusterStatus, 'loans'> = {},
 ): readonly ResourceRow[] {
   const descriptions = new Map<string | undefined, string | undefined>();
   for (const { attributes } of configuration === undefined ? [] : everyElement(configuration))
@@ -61,6 +63,7 @@ export function resourceRows(
       ),
       isFenceDevice: first.agent?.class === 'stonith',
       isMoved: moved.has(id),
+      ...loanOf(live, parts),
     };
   };
   return found.resources
@@ -70,6 +73,17 @@ export function resourceRows(
       const isExpanded = top.variant === 'group' || members.length > 1;
       return [row(top, [top]), ...(isExpanded ? members.map((parts) => row(parts[0], parts)) : [])];
     });
+}
+
+/** The CIB still has a borrowed address on its silent owner. */
+function loanOf(
+  live: Pick<ClusterStatus, 'loans'>,
+  parts: readonly ClusterResource[],
+): Pick<ResourceRow, 'state' | 'places'> | undefined {
+  const [node] = parts.flatMap(primitivesOf).flatMap(({ xmlId }) => borrowerOf(live, xmlId) ?? []);
+  return node === undefined
+    ? undefined
+    : { state: 'borrowed', places: [{ node, role: 'Started', isFailed: false }] };
 }
 
 type Instances = [ClusterResource, ...ClusterResource[]];

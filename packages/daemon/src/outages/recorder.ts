@@ -15,14 +15,13 @@ import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { serviceCheckFacts } from '../services/check-reports.ts';
 import { OUTAGES_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
+import { OutageBeginnings } from './beginnings.ts';
 import { type Condition, endOf, openPeriod, serviceRecord } from './history.ts';
 import { type Clocks, OutageLedger, PACKED_LENGTH_MAX, type Sighting } from './ledger.ts';
 import { renamedServices, serviceIdentities, type ServiceIdentities } from './renames.ts';
 
 /** A first start has succeeded after `servedMs` of service, and has failed after `stalledMs` without progress. */
 const FIRST_START = { servedMs: 3000, stalledMs: 20_000 };
-/** An older event is not the beginning of an outage. */
-const DETECTION_MS_MAX = 300_000;
 /** The stored time is the beginning of a blackout. A larger file is refreshed less often. */
 const REFRESH = { everyMs: 55_000, perBytes: 4096 };
 
@@ -59,6 +58,7 @@ class OutageRecorder {
   /** The state of each service, and the monotonic time at which it was entered. */
   #entered = new Map<string, { readonly state: ServiceState['state']; readonly at: number }>();
   #progressAt = monotonicNow();
+  readonly #beginnings = new OutageBeginnings();
   readonly #merged = new Map<string, string>();
   #known: { readonly version: string; readonly services: ServiceIdentities } | undefined;
   #published = '';
@@ -120,6 +120,7 @@ class OutageRecorder {
     );
     if (states.some(({ state }) => state === 'starting') && this.#isProgressing(found))
       this.#progressAt = at;
+    this.#beginnings.observe(states, nowMs);
     const sightings = states.map((each): [string, Sighting] => [
       each.service.name,
       { isNew: this.#staysNew(each), condition: this.#conditionOf(each, incidents, nowMs) },
@@ -203,23 +204,9 @@ class OutageRecorder {
     if (state.state !== 'down') return undefined;
     const { problem = findingsFrom('down', state.findings)[0]?.code ?? '' } =
       incidents.find(({ services }) => services.includes(state.service.name)) ?? {};
-    return { kind: 'down', fromMs: this.#beginningOf(state, nowMs), cause: problem };
-  }
-
-  /** Clients notice an outage before the cluster does. */
-  #beginningOf(state: ServiceState, nowMs: number): number {
     const history = this.#ledger.histories.get(state.service.name);
-    const earliestMs = Math.max(
-      nowMs - DETECTION_MS_MAX,
-      history === undefined ? nowMs : endOf(history),
-    );
-    const failures = state.findings.filter(({ code }) => code === 'resource-failed');
-    const times = [...findingsFrom('down', state.findings), ...failures].flatMap(
-      ({ sinceMs }) => sinceMs ?? [],
-    );
-    return Math.round(
-      Math.min(nowMs, ...[...times, ...this.#lossTimes(state)].filter((ms) => ms >= earliestMs)),
-    );
+    const past = { recordedUntilMs: history && endOf(history), lossTimes: this.#lossTimes(state) };
+    return { kind: 'down', fromMs: this.#beginnings.of(state, past, nowMs), cause: problem };
   }
 
   /** Returns when the nodes that were last lost with a part of this service were last heard. */

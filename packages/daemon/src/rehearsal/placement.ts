@@ -4,6 +4,7 @@ import { runningServices } from '@holdfast/readiness';
 import {
   type Cluster,
   failedOperationText,
+  hotStandbys,
   isDegraded,
   needsFailover,
   topAncestorOf,
@@ -29,6 +30,8 @@ export type ClusterSituation = {
   readonly failures: ReadonlyMap<string, { readonly node: string; readonly text: string }>;
   /** The reason why a move would now restart a guest that normally migrates. */
   readonly handoverObstacle?: string | undefined;
+  /** The top-level resources that hold the addresses of hot standbys. */
+  readonly hotAddresses?: readonly string[];
 };
 
 export function readSituation(cluster: Cluster): ClusterSituation {
@@ -51,6 +54,9 @@ export function readSituation(cluster: Cluster): ClusterSituation {
       .filter((node) => node.isOnline && !node.isUnclean && !node.isStandby && !node.isLeaving)
       .map(({ name }) => name),
     handoverObstacle: handoverObstacle(cluster),
+    hotAddresses: hotStandbys(cluster).flatMap(({ addresses }) =>
+      addresses.map((each) => topAncestorOf(each).xmlId),
+    ),
     failures: new Map(
       cluster.failures
         .filter(({ resource, entry }) => needsFailover(resource) && !isDegraded(entry))

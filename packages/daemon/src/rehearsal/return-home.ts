@@ -25,6 +25,8 @@ const ATTEMPTS_MAX = 3;
 type ReturnOptions = {
   /** Set if clients cannot use the services where they are. A start is then tried despite a preflight finding. */
   readonly isUrgent?: boolean;
+  /** Is awaited right before the move begins. */
+  readonly onDeparture?: () => Promise<void>;
   /** Gets the time at which the move began. */
   readonly onArrival?: (startedAt: number) => Promise<void>;
 };
@@ -32,7 +34,7 @@ type ReturnOptions = {
 export async function returnHome(
   context: RehearsalContext,
   supervisor: Supervisor,
-  { isUrgent = false, onArrival }: ReturnOptions,
+  { isUrgent = false, onDeparture, onArrival }: ReturnOptions,
 ): Promise<void> {
   const { homes, timeoutMs } = context.record();
   await supervisor.until(() => obstacleToReturn(context, isUrgent));
@@ -43,6 +45,7 @@ export async function returnHome(
   const bans = away.flatMap((home) =>
     nodes.filter((node) => !home.nodes.includes(node)).map((node) => ({ ...home, node })),
   );
+  await onDeparture?.();
   await context.setBans(bans, timeoutMs);
   const startedAt = context.now();
   await supervisor.untilPlaced((now) => displaced(homes, now));

@@ -1,6 +1,7 @@
 /** The steps of a rehearsal. Each round vacates one node, and is led by another node if it includes a power cycle. */
 import { errorMessage, formatDuration, listOf, milliseconds, wallClockNow } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
+import { AddressWatch } from './address-watch.ts';
 import { checkedHost, isUrlCheck } from './client-check.ts';
 import type { RehearsalContext, RehearsalJob } from './context.ts';
 import { reviewFenceDelay } from './fence-delay.ts';
@@ -14,6 +15,7 @@ import { Supervisor, WaitExpired } from './supervisor.ts';
 type Round = RehearsalRound & {
   readonly context: RehearsalContext;
   readonly supervisor: Supervisor;
+  readonly watch: AddressWatch;
   readonly request: RehearsalJob['request'];
 };
 
@@ -39,10 +41,9 @@ export async function runRehearsal(context: RehearsalContext, job: RehearsalJob)
         await saveInterim(context, round.node, rounds.slice(0, next));
         await supervisor.during(context.sleep(CLIENT_EXIT_MS));
       }
-      rounds[next] = {
-        ...round,
-        checks: await runRound({ ...round, context, request, supervisor }),
-      };
+      const watch = new AddressWatch(context, round);
+      const running = runRound({ ...round, context, request, supervisor, watch });
+      rounds[next] = { ...round, checks: await running.finally(watch.cancel.bind(watch)) };
     }
     await context.queryUntestedPaths();
     await context.save({ checked: checkedResources(job) });
@@ -95,6 +96,7 @@ async function moveBack(round: Round): Promise<void> {
   const { placements } = context.situation();
   try {
     await returnHome(context, supervisor, {
+      onDeparture: () => round.watch.begin(round.node),
       onArrival: (startedAt) => measureOutage(round, peer, startedAt),
     });
   } catch (cause) {
@@ -117,6 +119,7 @@ async function vacate(round: Round): Promise<number> {
   const homes = moves.map((move) => placementOf(context.record().homes, move));
   await supervisor.until(() => context.situation().handoverObstacle);
   if (moves.length > 0) await context.report(`moving ${resourceList(moves)} off ${node}`);
+  await round.watch.begin(round.peer);
   await ban(round);
   const startedAt = context.now();
   await supervisor.untilPlaced((now) =>
@@ -141,10 +144,12 @@ async function confirmedChecks({ context, checks, node }: Round): Promise<Round[
   return checks.filter((each) => !dropped.includes(each));
 }
 
+/** Returns true if every check has passed at its first attempt. */
 async function untilServing(
   { context, supervisor, checks, request }: Round,
   client: string,
-): Promise<void> {
+): Promise<boolean> {
+  let attempts = 0;
   for (const { target, label } of checks)
     await supervisor
       .until(async () => {
@@ -152,6 +157,7 @@ async function untilServing(
         const limitMs = Math.ceil(
           request.checkTimeoutMs / (isUrlCheck(target) && !isServiceTarget(target) ? 3 : 1),
         );
+        attempts += 1;
         const failure = await context.check(client, target, limitMs);
         return failure === null
           ? undefined
@@ -160,13 +166,16 @@ async function untilServing(
       .catch((cause: unknown) => {
         throw cause instanceof WaitExpired ? new CheckFailure(cause.message) : cause;
       });
+  return attempts === checks.length;
 }
 
 async function measureOutage(round: Round, client: string, startedAt: number): Promise<void> {
   const { context, moves, checks } = round;
-  await untilServing(round, client);
+  const gapMs = await round.watch.finish();
+  // An open port does not end the outage of a service that fails its check.
+  const measuredMs = (await untilServing(round, client)) ? gapMs : undefined;
   if (moves.length === 0) return;
-  const outageMs = Math.round(context.now() - startedAt);
+  const outageMs = Math.round(measuredMs ?? context.now() - startedAt);
   const live = moves.filter(({ isLive }) => isLive === true).length;
   if (live < moves.length)
     await context.save({ outageMs: Math.max(outageMs, context.record().outageMs ?? 0) });

@@ -18,7 +18,22 @@ export class OutageBeginnings {
   /** When each service was last seen with a borrowed address. The loss before it may have left no outage in the record. */
   #borrowedAtMs = new Map<string, number>();
 
-  observe(states: readonly Service[], nowMs: number): void {
+  /** When each hot standby that is down was first seen so. */
+  #downAtMs = new Map<string, number>();
+  #unconfirmed = new Set<string>();
+
+  /**
+   * The hot standbys that only the last observation has found down. A move of their address is far shorter than the time
+   * between two observations, which the record would give as its length.
+   */
+  get unconfirmed(): ReadonlySet<string> {
+    return this.#unconfirmed;
+  }
+
+  /** `hotDown` has the names of the hot standbys that are down. */
+  observe(states: readonly Service[], hotDown: readonly string[], nowMs: number): void {
+    this.#unconfirmed = new Set(hotDown.filter((name) => !this.#downAtMs.has(name)));
+    this.#downAtMs = new Map(hotDown.map((name) => [name, this.#downAtMs.get(name) ?? nowMs]));
     this.#borrowedAtMs = new Map(
       states.map(({ service: { name }, findings }) => {
         const isBorrowed = findings.some(({ code }) => code === 'address-borrowed');
@@ -34,6 +49,7 @@ export class OutageBeginnings {
     const times = [
       ...[...findingsFrom('down', findings), ...failures].flatMap(({ sinceMs }) => sinceMs ?? []),
       ...past.lossTimes.filter((ms) => ms >= borrowedAtMs),
+      this.#downAtMs.get(service.name) ?? nowMs,
     ];
     return Math.round(Math.min(nowMs, ...times.filter((ms) => ms >= earliestMs)));
   }

@@ -6,7 +6,12 @@
  * the times that the leader has missed. An empty or outdated ledger therefore never erases another.
  */
 import { monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
-import { failoversInLog, type ServiceState, serviceStates } from '@holdfast/crm-status';
+import {
+  failoversInLog,
+  isHotStandby,
+  type ServiceState,
+  serviceStates,
+} from '@holdfast/crm-status';
 import { findingRule, findingsFrom, inconclusiveFindings } from '@holdfast/findings';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 import { parseReport } from '@holdfast/ipc/reports';
@@ -72,6 +77,7 @@ class OutageRecorder {
 
   /** True if the record may change with time alone. */
   get isUnsettled(): boolean {
+    if (this.#beginnings.unconfirmed.size > 0) return true;
     return [...this.#ledger.histories].some(
       ([name, each]) =>
         openPeriod(each)?.kind === 'down' ||
@@ -120,7 +126,10 @@ class OutageRecorder {
     );
     if (states.some(({ state }) => state === 'starting') && this.#isProgressing(found))
       this.#progressAt = at;
-    this.#beginnings.observe(states, nowMs);
+    const hotDown = states.flatMap(({ state, service: { name, main } }) =>
+      state === 'down' && isHotStandby(main) ? name : [],
+    );
+    this.#beginnings.observe(states, hotDown, nowMs);
     const sightings = states.map((each): [string, Sighting] => [
       each.service.name,
       { isNew: this.#staysNew(each), condition: this.#conditionOf(each, incidents, nowMs) },
@@ -205,6 +214,8 @@ class OutageRecorder {
     const { problem = findingsFrom('down', state.findings)[0]?.code ?? '' } =
       incidents.find(({ services }) => services.includes(state.service.name)) ?? {};
     const history = this.#ledger.histories.get(state.service.name);
+    const isOpen = openPeriod(history)?.kind === 'down';
+    if (!isOpen && this.#beginnings.unconfirmed.has(state.service.name)) return undefined;
     const past = { recordedUntilMs: history && endOf(history), lossTimes: this.#lossTimes(state) };
     return { kind: 'down', fromMs: this.#beginnings.of(state, past, nowMs), cause: problem };
   }

@@ -19,6 +19,7 @@ export { fitStatusText } from './fit-status.ts';
 export {
   isStatusNodeWrong,
   liveDownServices,
+  borrowerOf,
   showsStatusProblems,
   type StatusProblem,
 } from './problem-detection.ts';
@@ -71,5 +72,5 @@ export {
 } from './changes/record.ts';
 export { incidentText, serviceNames } from './services/incident-text.ts';
 export { serviceOverview } from './services/overview.ts';
-export { type ServiceState, serviceStates } from './services/state.ts';
+export { isHotStandby, type ServiceState, serviceStates } from './services/state.ts';
 export { outagesText } from './services/table.ts';

@@ -219,6 +219,7 @@ export {
 export { isBlockStorageAgent } from './values/storage-agents.ts';
 export { knownDatabases } from './values/databases.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
+export { copyJournalIn, FILE_BACKUPS, LISTED_FILES_MAX } from './values/file-copies.ts';
 export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';
 export { describeSpaceTrend, nextSpaceTrend, type SpaceTrend } from './data/space-trend.ts';
 export {

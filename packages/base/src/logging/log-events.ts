@@ -128,6 +128,8 @@ export const LOG_EVENTS = {
     'failover-ready': 'The cluster could recover from the failure of any node again.',
     'failover-unknown': 'Failover readiness could not be calculated.',
     'baseline-not-recorded': 'The files that are equal on the nodes could not be recorded.',
+    'copy-rolled-back': 'The files that an interrupted copy had replaced were restored.',
+    'copy-not-rolled-back': 'An interrupted copy of files could not be rolled back.',
     'resource-warning': 'An agent has reported a warning for a running resource.',
     'resource-warning-cleared': 'An agent is no longer reporting a warning.',
     agent: 'A message from an agent module.',

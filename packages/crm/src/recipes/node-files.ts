@@ -1,5 +1,5 @@
 /** Gives a new node the listed files of the services. Its own are the defaults of its packages, however new they are. */
-import { ok, type Result } from '@holdfast/base';
+import { FILE_BACKUPS, ok, type Result } from '@holdfast/base';
 import type { NodePair } from '../change/nodes.ts';
 import type { ChangeStep } from '../change/plan.ts';
 import type { CrmShell } from '../core/shell.ts';
@@ -7,7 +7,7 @@ import { changeText } from '../host/files/changes.ts';
 import { copyFiles } from '../host/files/copy.ts';
 import { readIdentities } from '../host/files/identities.ts';
 import { directFileNode } from '../host/files/operations.ts';
-import { FILE_BACKUPS, fileBackupDirectory } from '../host/files/requests.ts';
+import { fileBackupDirectory } from '../host/files/requests.ts';
 import { readFileScope, readServiceFiles } from '../host/files/scope.ts';
 import { holdText, OVERWRITTEN, selectCopies } from '../host/files/selection.ts';
 import { compareServiceFiles, type FileDifference } from '../host/files/service-files.ts';

@@ -1,7 +1,7 @@
 /** Performs the node's effects that concern child processes: agents, the watchdog's keeper and the neighbor probe. */
 import { wallClockNow } from '@holdfast/base';
 import { withWatchedSbdDisks } from '@holdfast/controller';
-import type { NodeEffect, NodeMachine } from '@holdfast/node';
+import type { NodeEffect, NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { ConfFile } from '../config/conf-file.ts';
 import type { LostNodes } from '../members/lost-nodes.ts';
@@ -11,6 +11,7 @@ import type { ServiceWatch } from '../services/watch.ts';
 import type { AlertCaller } from './alert-caller.ts';
 import type { HeldOperations } from './held-operations.ts';
 import type { NeighborProbe } from './neighbor-probe.ts';
+import type { UnfinishedCopy } from './unfinished-copy.ts';
 import type { WatchdogGuard } from './watchdog.ts';
 
 const KINDS = [
@@ -38,6 +39,8 @@ type Driver = {
   readonly lostNodes: LostNodes;
   readonly neighbors: NeighborProbe;
   readonly services: ServiceWatch;
+  readonly unfinishedCopy: UnfinishedCopy;
+  readonly nodeInput: (input: NodeInput) => void;
 };
 
 export function isProcessEffect(effect: NodeEffect): effect is ProcessEffect {
@@ -52,13 +55,7 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       return;
     case 'run':
       guard?.beforeRunning(effect.op.task);
-      driver.heldOperations.start(
-        effect.call,
-        driver.diagnostics.volumes.guard.prepare(effect.op),
-        () => {
-          runners.run(effect.call, driver.services.prepare(effect.op));
-        },
-      );
+      runOperation(driver, effect);
       return;
     case 'kill':
       if (!driver.heldOperations.kill(effect.call)) runners.kill(effect.call, effect.isAlone);
@@ -78,4 +75,14 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       alerts.tell(effect.event, node.controller.store.configuration.alerts);
       return;
   }
+}
+
+function runOperation(driver: Driver, { call, op }: ProcessEffect & { kind: 'run' }): void {
+  const rollback = driver.unfinishedCopy.prepare(op, () => {
+    driver.nodeInput({ kind: 'postponed', call });
+  });
+  const guarding = driver.diagnostics.volumes.guard.prepare(op);
+  driver.heldOperations.start(call, rollback?.then(() => guarding) ?? guarding, () => {
+    driver.parts.runners.run(call, driver.services.prepare(op));
+  });
 }

@@ -1,10 +1,8 @@
 /** Has `crm` record which files of the services are equal on the nodes, so that a later change can be copied. */
-import { execFile } from 'node:child_process';
-import { fail, ok, type Result } from '@holdfast/base';
-import { installedCommand } from '@holdfast/base/installation';
+import { ok, type Result } from '@holdfast/base';
 import type { PreflightRecord } from '@holdfast/ipc';
 import { preflightDigest } from '@holdfast/readiness';
-import { spawnUnprotected } from '@holdfast/runners';
+import { runFileCommand } from './file-command.ts';
 
 type Drivers = {
   readonly now: () => number;
@@ -13,7 +11,6 @@ type Drivers = {
 };
 
 const RETRY_MS = { least: 30_000, most: 60 * 60_000 };
-const RUN_MS_MAX = 10 * 60_000;
 
 export class BaselineTrigger {
   readonly #drivers: Drivers;
@@ -52,17 +49,5 @@ export class BaselineTrigger {
 /** The services of a node with another root directory do not have their files there. */
 export function runBaselineCommand(root: string): Promise<Result<unknown, string>> {
   if (root !== '/' || process.geteuid?.() !== 0) return Promise.resolve(ok(undefined));
-  const options = { cwd: '/', timeout: RUN_MS_MAX };
-  return new Promise((resolve) => {
-    spawnUnprotected(() =>
-      execFile(
-        installedCommand('crm'),
-        ['cluster', 'files', '--record'],
-        options,
-        (error, _, text) => {
-          resolve(error === null ? ok(undefined) : fail(text.trim() || error.message));
-        },
-      ),
-    );
-  });
+  return runFileCommand(root, '--record');
 }

@@ -1,12 +1,12 @@
 /** Lists the files that belong to a resource, for comparisons, copies and backups. */
 import { join, resolve } from 'node:path';
-import { isBelow, isHostFile, isLeftoverFile } from '@holdfast/base';
+import { isBelow, isHostFile, isLeftoverFile, LISTED_FILES_MAX } from '@holdfast/base';
 import { readPlainNames } from './contents.ts';
 import { listDirectory } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { PathState } from './paths.ts';
 import type { ListedFile } from './request.ts';
-import { ENTRIES_MAX, isSettingLink } from './trees.ts';
+import { isSettingLink } from './trees.ts';
 
 const CERTBOT_LINEAGE = /^(.*\/letsencrypt)\/live\/([^/]+)/;
 
@@ -95,8 +95,8 @@ class FileList {
     const plainNames = await readPlainNames(top);
     for (const name of await listDirectory(this.#inspection, directory)) {
       if (isLeftoverFile(name)) continue;
-      if ((this.#visits += 1) > ENTRIES_MAX)
-        throw new Error(`${file.source} brings the list to more than ${ENTRIES_MAX} entries`);
+      if ((this.#visits += 1) > LISTED_FILES_MAX)
+        throw new Error(`${file.source} brings the list to more than ${LISTED_FILES_MAX} entries`);
       if (plainNames.has(name)) continue;
       const path = join(directory, name);
       const state = await this.#inspection.paths.look(path);

@@ -1,6 +1,12 @@
 /** Computes one digest for a file or a directory tree. The contents of unchanged files are not read again. */
 import { join, resolve } from 'node:path';
-import { isBelow, isHostFile, isLeftoverFile, UNKNOWN_DIGEST } from '@holdfast/base';
+import {
+  isBelow,
+  isHostFile,
+  isLeftoverFile,
+  LISTED_FILES_MAX,
+  UNKNOWN_DIGEST,
+} from '@holdfast/base';
 import { HASHED_BYTES_MAX, readSettingDigest, shortDigest } from './contents.ts';
 import { listDirectory } from './files.ts';
 import type { Inspection } from './inspection.ts';
@@ -12,8 +18,6 @@ export type TreeEntry = {
   readonly state: PathState;
   readonly isFollowed: boolean;
 };
-
-export const ENTRIES_MAX = 100_000;
 
 /** A missing path has no entry. */
 export async function recordSharedFile(inspection: Inspection, path: string): Promise<void> {
@@ -58,9 +62,10 @@ export async function readTree(
     seen.add(state.path);
     for (const name of await listDirectory(inspection, path)) {
       if (isLeftoverFile(name) || isLocalFile(inspection, join(path, name))) continue;
-      if (pending.length < ENTRIES_MAX)
+      if (pending.length < LISTED_FILES_MAX)
         pending.push({ path: join(path, name), real: join(state.path, name) });
-      else inspection.cannotTell(`only the first ${ENTRIES_MAX} entries of ${top} are compared`);
+      else
+        inspection.cannotTell(`only the first ${LISTED_FILES_MAX} entries of ${top} are compared`);
     }
   }
   return entries;

@@ -1,6 +1,6 @@
 /** Implements `cluster files`, which root runs on another node. Through the daemons, it serves only the listed files. */
 import { dirname, resolve } from 'node:path';
-import { fail, parseJsonText, type Result } from '@holdfast/base';
+import { fail, FILE_BACKUPS, parseJsonText, type Result } from '@holdfast/base';
 import { NODE_COMMAND_BYTES_MAX } from '@holdfast/ipc';
 import {
   type CrmShell,
@@ -8,9 +8,9 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { performFileRequest } from '../../host/files/local/serve.ts';
+import { performFileRequest, rollBackCopy } from '../../host/files/local/serve.ts';
 import { ANY_PATH_VARIABLE } from '../../host/files/operations.ts';
-import { FILE_BACKUPS, type FileRequest, topOf } from '../../host/files/requests.ts';
+import { type FileRequest, topOf } from '../../host/files/requests.ts';
 import { recordBaselines } from '../../host/files/record.ts';
 import { readServiceFiles } from '../../host/files/scope.ts';
 import { collectOwnNodeFiles } from './backup/node-files.ts';
@@ -24,6 +24,17 @@ type Header = (FileRequest | { readonly operation: 'backup' }) & {
 export async function recordEqualFiles(shell: CrmShell): Promise<ShellExitCode> {
   const recorded = await recordBaselines(shell, { avoidsSsh: true });
   return recorded.ok ? SHELL_EXIT_OK : reportShellError(shell, recorded.fault);
+}
+
+/** The daemon runs this before it starts a resource, and logs the output. */
+export function rollBackFiles(shell: CrmShell): ShellExitCode {
+  const restored = rollBackCopy(shell.options.root);
+  if (!restored.ok) return reportShellError(shell, restored.fault);
+  if (restored.value !== undefined)
+    shell.io.out(
+      `a copy of files was interrupted, so the old ones were restored from ${restored.value}; run crm resource sync-files again\n`,
+    );
+  return SHELL_EXIT_OK;
 }
 
 export async function serveFileRequest(shell: CrmShell): Promise<ShellExitCode> {

@@ -46,10 +46,14 @@ export const clusterLevel: ShellLevel = {
     defineShellCommand({
       names: 'files',
       help: 'Serve the files of the resources to root on another node (internal use only).',
-      options: [{ name: '--record', help: 'record which files are equal on the nodes instead' }],
-      run: async (shell, { record }) => {
-        const { recordEqualFiles, serveFileRequest } = await import('./file-server.ts');
-        return record ? recordEqualFiles(shell) : serveFileRequest(shell);
+      options: [
+        { name: '--record', help: 'record which files are equal on the nodes instead' },
+        { name: '--roll-back', help: 'roll back an interrupted copy on this node instead' },
+      ],
+      run: async (shell, { record, rollBack }) => {
+        const server = await import('./file-server.ts');
+        if (rollBack) return server.rollBackFiles(shell);
+        return record ? server.recordEqualFiles(shell) : server.serveFileRequest(shell);
       },
     }),
   ],

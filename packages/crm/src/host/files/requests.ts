@@ -1,5 +1,6 @@
 /** The requests with which one node lists, reads and replaces the files of another. */
 import { basename, dirname, join } from 'node:path';
+import { FILE_BACKUPS } from '@holdfast/base';
 import type { SyntaxTest } from './syntax-tests.ts';
 
 export type FileState = {
@@ -49,9 +50,6 @@ export type FileRequest =
   | InstallRequest
   | { readonly operation: 'recall'; readonly peer: string }
   | { readonly operation: 'remember'; readonly peer: string; readonly replacedDigest: string };
-
-/** Backups are kept elsewhere, because a service would read a copy in its configuration directory. */
-export const FILE_BACKUPS = '/var/backups/holdfast';
 
 /** Ends a detailed list. 0.6.0 neither asks for the details nor sends them. */
 export const LIST_END = 'end\0';

@@ -13,7 +13,7 @@ import {
   unlinkSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { errorMessage } from '@holdfast/base';
+import { copyJournalIn, errorMessage } from '@holdfast/base';
 import { type FileState, type InstallRequest, parentsOf, uploadPath } from '../requests.ts';
 import { syntaxTestLine } from '../syntax-tests.ts';
 import { inDirectory, inWorkDirectory } from './directories.ts';
@@ -24,7 +24,6 @@ import {
   copyTree,
   flush,
   having,
-  journalIn,
   pathsOf,
   prepare,
   reloadUnits,
@@ -84,7 +83,7 @@ function replaceFiles(request: InstallRequest, archive: Buffer): readonly string
     ...labelNewFiles(changes),
     ...lines.map((line) => judgeTest(line, failedBefore.includes(line))),
   ];
-  unlinkSync(journalIn(backups));
+  unlinkSync(copyJournalIn(backups));
   flush(backups, []);
   reloadUnits(changes);
   const reloaded = databases.filter((path) => inDirectory(path, reloadDatabase) === true);

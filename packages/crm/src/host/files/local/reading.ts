@@ -14,14 +14,13 @@ import {
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { COMPARED_TEXT_BYTES_MAX, hasErrorCode } from '@holdfast/base';
+import { COMPARED_TEXT_BYTES_MAX, hasErrorCode, LISTED_FILES_MAX } from '@holdfast/base';
 import { LIST_END, parentsOf } from '../requests.ts';
 import { inDirectory, WORK_DIRECTORY } from './directories.ts';
 import { lookUpAccounts } from './programs.ts';
 
 type Entry = { readonly path: string; readonly type: string; readonly stats: Stats };
 
-const FILES_MAX = 100_000;
 const PACK = '-C / -cf - --format=posix --acls --hard-dereference --no-recursion --null -T -';
 const chunk = Buffer.allocUnsafe(COMPARED_TEXT_BYTES_MAX);
 
@@ -69,8 +68,10 @@ function walk(tops: readonly string[], mounts: readonly string[]): readonly Entr
     const isOtherDevice = stats.isDirectory() && stats.dev !== (device ?? stats.dev);
     const type = isOtherDevice || mounts.includes(path) ? 'm' : typeOf(stats);
     if (type !== '?') entries.set(path, { path, type, stats });
-    if (entries.size > FILES_MAX)
-      throw new Error(`there are more than ${FILES_MAX} files at ${path}; keep data on a volume`);
+    if (entries.size > LISTED_FILES_MAX)
+      throw new Error(
+        `there are more than ${LISTED_FILES_MAX} files at ${path}; keep data on a volume`,
+      );
     for (const name of type === 'd' ? readdirSync(path) : [])
       if (name !== WORK_DIRECTORY) visit(`${path}/${name}`, stats.dev);
   };

@@ -12,10 +12,10 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
-import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/base';
+import { errorMessage, fail, FILE_BACKUPS, ok, type Result, wallClockNow } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 import { STATE_DIRECTORY } from '../../stored-cib.ts';
-import { FILE_BACKUPS, type FileRequest, uploadPath } from '../requests.ts';
+import { type FileRequest, uploadPath } from '../requests.ts';
 import { installFiles } from './install.ts';
 import { withDirectoryLock } from './programs.ts';
 import { listTrees, packFiles, readBeginnings } from './reading.ts';
@@ -61,6 +61,18 @@ async function perform(
       return '';
     default:
       throw new Error('this release does not know the request; upgrade the node');
+  }
+}
+
+/** Waits for a running copy, and rolls back an interrupted one. Returns the directory of the files that it has restored. */
+export function rollBackCopy(root: string): Result<string | undefined, string> {
+  const backups = join(root, FILE_BACKUPS);
+  try {
+    return ok(
+      existsSync(backups) ? withDirectoryLock(backups, () => rollBack(backups)) : undefined,
+    );
+  } catch (cause) {
+    return fail(errorMessage(cause));
   }
 }
 

@@ -19,7 +19,7 @@ import {
   unlinkSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { errorMessage, hasErrorCode } from '@holdfast/base';
+import { copyJournalIn, errorMessage, hasErrorCode, parseJsonText } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 import { inDirectory, inWorkDirectory, isOwnDirectory, WORK_DIRECTORY } from './directories.ts';
 import { runWithPaths } from './programs.ts';
@@ -39,7 +39,6 @@ export type Switch = {
 type Journal = { readonly backup: string; readonly changes: readonly Switch[] };
 
 export const stageIn = (backups: string): string => `${backups}/.stage`;
-export const journalIn = (backups: string): string => `${backups}/.unfinished`;
 export const pathsOf = (changes: readonly Switch[]): string[] => changes.map(({ path }) => path);
 
 /** Selects the changes whose state on one side has one of the types. */
@@ -89,7 +88,7 @@ export function writeJournal(journal: Journal): void {
   const backups = dirname(journal.backup);
   // A rollback needs the saved files.
   flush(backups, []);
-  replaceFileSync(journalIn(backups), JSON.stringify(journal), { mode: 0o600 });
+  replaceFileSync(copyJournalIn(backups), JSON.stringify(journal), { mode: 0o600 });
 }
 
 /** Moves the files below `top` next to their places, so that the switch only has to rename them. */
@@ -144,11 +143,14 @@ export function reloadUnits(changes: readonly Switch[]): void {
     runWithPaths(['systemctl'], ['daemon-reload']);
 }
 
-/** Does nothing without a journal. A file that was edited after the switch stays. */
-export function rollBack(backups: string): void {
-  const journal = journalIn(backups);
-  if (!existsSync(journal)) return;
-  const { backup, changes } = JSON.parse(readFileSync(journal, 'utf8')) as Journal;
+/** Returns the directory of the saved files, or undefined if there is no journal. A file that was edited after the switch stays. */
+export function rollBack(backups: string): string | undefined {
+  const journal = copyJournalIn(backups);
+  if (!existsSync(journal)) return undefined;
+  const parsed = parseJsonText(readFileSync(journal, 'utf8'));
+  if (!parsed.ok)
+    throw new Error(`${journal} is damaged; compare the files with ${backups}, and remove it`);
+  const { backup, changes } = parsed.value as Journal;
   try {
     removeWork(changes);
     restore(
@@ -163,6 +165,7 @@ export function rollBack(backups: string): void {
   unlinkSync(journal);
   rmSync(stageIn(backups), { recursive: true, force: true });
   reloadUnits(changes);
+  return backup;
 }
 
 function restore(backup: string, switched: readonly Switch[]): void {

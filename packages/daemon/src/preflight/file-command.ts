@@ -1,0 +1,23 @@
+/** Runs `crm cluster files` for the daemon, which reads and replaces no file of a service itself. */
+import { execFile } from 'node:child_process';
+import { fail, ok, type Result } from '@holdfast/base';
+import { installedCommand } from '@holdfast/base/installation';
+import { spawnUnprotected } from '@holdfast/runners';
+
+const RUN_MS_MAX = 10 * 60_000;
+
+export function runFileCommand(
+  root: string,
+  option: '--record' | '--roll-back',
+): Promise<Result<string, string>> {
+  const words = ['--root', root, 'cluster', 'files', option];
+  const options = { cwd: '/', timeout: RUN_MS_MAX };
+  return new Promise((resolve) => {
+    spawnUnprotected(() =>
+      execFile(installedCommand('crm'), words, options, (error, output, errors) => {
+        const message = errors.trim().replace(/^ERROR: /, '');
+        resolve(error === null ? ok(output.trim()) : fail(message || error.message));
+      }),
+    );
+  });
+}

@@ -161,6 +161,7 @@ export {
   isInterpreter,
   isWrapper,
   LIST_PACKAGED_SETTINGS,
+  mayBePackaged,
   packagedSettings,
 } from './text/service-settings.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';

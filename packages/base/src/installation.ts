@@ -19,6 +19,7 @@ export const INSTALLED_PROGRAMS = {
   'tool-thread': 'packages/daemon/dist/tool-thread.js',
   'web-thread': 'packages/web/dist/dashboard/thread.js',
   'plugin-process': 'packages/runners/dist/plugins/process-main.js',
+  'preflight-files': 'packages/runners/dist/preflight/bulk-main.js',
   'agent-module': 'packages/runners/dist/plugins/agent-module-main.js',
   'fence-module': 'packages/runners/dist/plugins/fence-module-main.js',
   'fence-tester': 'packages/agent-tester/dist/fence/main.js',

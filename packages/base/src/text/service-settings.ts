@@ -14,6 +14,7 @@ const OPTIONS_FILE = /^\/etc\/(default|sysconfig)\/[^/]+$/;
 const INTERPRETER = /^((ba|da|k|z|a)?sh|python|perl|ruby|node|nodejs|php|lua|java)[\d.]*$/;
 const WRAPPER =
   /^(env|nice|ionice|nohup|setsid|timeout|stdbuf|taskset|chrt|flock|sudo|su|runuser|setpriv|start-stop-daemon)$/;
+const NEVER_PACKAGED = /^\/(usr\/local|etc(?!\/init\.d\/)|home|root|run|srv|tmp|var)\//;
 const CONTAINER_ENGINE = /^(docker|podman)(-compose)?$/;
 
 /**
@@ -62,6 +63,11 @@ export function isWrapper(program: string): boolean {
 /** The package of a program that runs other programs says nothing about the service. */
 export function identifiesService(program: string): boolean {
   return !isInterpreter(program) && !isWrapper(program) && !CONTAINER_ENGINE.test(nameOf(program));
+}
+
+/** Returns false for a unit or program in a place where only an administrator puts one. */
+export function mayBePackaged(path: string): boolean {
+  return !NEVER_PACKAGED.test(path);
 }
 
 /**

@@ -8,17 +8,24 @@ import {
   monotonicNow,
   sha256,
   UNKNOWN_DIGEST,
-  wallClockNow,
   withoutAlignment,
   withoutCommentLines,
 } from '@holdfast/base';
+import { isSettled, statsVersion } from './file-versions.ts';
 import type { FoundPath, PathState } from './paths.ts';
+
+/** An open file, or its whole content. */
+export type FileSource = FileHandle | Buffer;
+
+/** `versionOf` returns the version of the file for which a result is remembered. */
+type Reader<File, Value> = ((file: File) => Promise<Value>) & {
+  readonly versionOf: (path: string) => string;
+};
 
 /** A larger file is represented by its size and by this many bytes from its beginning. */
 export const HASHED_BYTES_MAX = { program: 16 * 2 ** 20, setting: 2 ** 30 };
 const SEARCHED_BYTES_MAX = 2 * 2 ** 20;
 const CHUNK_BYTES = 64 * 1024;
-const TICK_MS = 20;
 /** What has not been needed for this long is forgotten. */
 const UNUSED_MS = 1_800_000;
 
@@ -27,20 +34,16 @@ export function shortDigest(text: string): string {
 }
 
 export function fileVersion(file: PathState): string {
-  if (file.kind !== 'found') return file.kind;
-  const { dev, ino, size, ctimeMs } = file.stats;
-  return `${dev}:${ino}:${size}:${ctimeMs}`;
+  return file.kind === 'found' ? statsVersion(file.stats) : file.kind;
 }
 
-function cached<Value>(
-  derive: (file: FoundPath) => Promise<Value>,
-): (file: FoundPath) => Promise<Value> {
+function cached<Value>(derive: (file: FoundPath) => Promise<Value>): Reader<FoundPath, Value> {
   const cache = new Map<
     string,
     { readonly version: string; readonly value: Value; isUsed: boolean }
   >();
   let sweptAt = monotonicNow();
-  return async (file) => {
+  const read = async (file: FoundPath): Promise<Value> => {
     if (monotonicNow() - sweptAt > UNUSED_MS) {
       sweptAt = monotonicNow();
       for (const [path, entry] of cache)
@@ -52,33 +55,37 @@ function cached<Value>(
       known.isUsed = true;
       return known.value;
     }
-    // A second change within the same clock tick would leave the version unchanged.
-    const isSettled = Math.abs(wallClockNow() - file.stats.ctimeMs) > TICK_MS;
+    const mayKeep = isSettled(file.stats);
     const value = await derive(file);
-    if (isSettled) cache.set(file.path, { version, value, isUsed: true });
+    if (mayKeep) cache.set(file.path, { version, value, isUsed: true });
     return value;
   };
+  return Object.assign(read, { versionOf: (path: string) => cache.get(path)?.version ?? '' });
 }
 
-/** Rejects if the directory is unreadable. */
-export const readNames = cached(async ({ path }) => (await readdir(path)).sort());
+/** `isPlain` is set for a regular file. */
+export type DirectoryEntry = { readonly name: string; readonly isPlain: boolean };
 
-/** Returns the names of the regular files in a directory, without examining each. */
-export const readPlainNames = cached(async ({ path }): Promise<ReadonlySet<string>> => {
-  const entries = await readdir(path, { withFileTypes: true }).catch(() => []);
-  return new Set(entries.filter((each) => each.isFile()).map(({ name }) => name));
-});
+/** Returns the entries in the order of their names. Rejects if the directory is unreadable. */
+export const readEntries = cached(async ({ path }): Promise<readonly DirectoryEntry[]> =>
+  (await readdir(path, { withFileTypes: true }))
+    .map((each) => ({ name: each.name, isPlain: each.isFile() }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1)),
+);
 
 /** Returns a cached reader. Its result is undefined unless the path is a readable regular file. */
 export function fileReader<Value>(
-  derive: (handle: FileHandle, file: FoundPath) => Promise<Value | undefined>,
-): (file: PathState) => Promise<Value | undefined> {
+  derive: (source: FileSource, file: FoundPath) => Promise<Value | undefined>,
+): Reader<PathState, Value | undefined> {
   const read = cached(async (file) => {
+    if (file.content !== undefined) return derive(file.content, file);
     const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
     const handle = await open(file.path, flags).catch(rethrowOwnLimit);
     return handle && derive(handle, file).finally(() => handle.close());
   });
-  return async (file) => (file.kind === 'found' && mayRead(file) ? read(file) : undefined);
+  const readIfFile = (file: PathState): Promise<Value | undefined> =>
+    file.kind === 'found' && mayRead(file) ? read(file) : Promise.resolve(undefined);
+  return Object.assign(readIfFile, { versionOf: read.versionOf });
 }
 
 /** The whole check then has no result, because any file could have been missed. */
@@ -87,23 +94,38 @@ export function rethrowOwnLimit(cause: unknown): undefined {
 }
 
 /** Reading a kernel file may block or have an effect. */
-function mayRead({ path, stats }: FoundPath): boolean {
-  return stats.isFile() && !/^\/(proc|sys)\//.test(path);
+export function isKernelPath(path: string): boolean {
+  return /^\/(proc|sys)\//.test(path);
 }
 
-export async function readBytes(handle: FileHandle, at: number, length: number): Promise<Buffer> {
-  const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(length), 0, length, at);
+function mayRead({ path, stats }: FoundPath): boolean {
+  return stats.isFile() && !isKernelPath(path);
+}
+
+export async function readBytes(
+  source: FileSource,
+  at: number,
+  length: number,
+  into?: Buffer,
+): Promise<Buffer> {
+  if (Buffer.isBuffer(source)) return source.subarray(at, at + length);
+  const { buffer, bytesRead } = await source.read(
+    into ?? Buffer.allocUnsafe(length),
+    0,
+    length,
+    at,
+  );
   return buffer.subarray(0, bytesRead);
 }
 
 export async function significantText(
-  handle: FileHandle,
+  source: FileSource,
   { stats }: FoundPath,
   encoding: BufferEncoding = 'utf8',
   bytesMax = SEARCHED_BYTES_MAX,
 ): Promise<string | undefined> {
   if (stats.size > bytesMax) return undefined;
-  const bytes = await readBytes(handle, 0, stats.size);
+  const bytes = await readBytes(source, 0, stats.size);
   if (bytes.includes(0)) return undefined;
   return withoutCommentLines(bytes.toString(encoding));
 }
@@ -112,26 +134,34 @@ export async function significantText(
 export const readText = fileReader(significantText);
 
 export const isLongText = fileReader(
-  async (handle, { stats }) =>
-    stats.size > SEARCHED_BYTES_MAX && !(await readBytes(handle, 0, CHUNK_BYTES)).includes(0),
+  async (source, { stats }) =>
+    stats.size > SEARCHED_BYTES_MAX && !(await readBytes(source, 0, CHUNK_BYTES)).includes(0),
 );
 
-/** The reader returns `UNKNOWN_DIGEST` after an error, and undefined if there is no file to read. */
-function digestReader(bytesMax: number): (file: PathState) => Promise<string | undefined> {
-  const read = fileReader(async (handle, file) => {
-    const text = await significantText(handle, file, 'latin1', COMPARED_TEXT_BYTES_MAX);
+function digestReader(bytesMax: number): Reader<PathState, string | undefined> {
+  return fileReader(async (source, file) => {
+    const text = await significantText(source, file, 'latin1', COMPARED_TEXT_BYTES_MAX);
     if (text !== undefined) return shortDigest(withoutAlignment(text));
     const hash = createHash('sha256');
     const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
     for (let at = 0; at < Math.min(file.stats.size, bytesMax); at += CHUNK_BYTES)
-      hash.update(buffer.subarray(0, (await handle.read(buffer, 0, CHUNK_BYTES, at)).bytesRead));
+      hash.update(await readBytes(source, at, CHUNK_BYTES, buffer));
     return shortDigest(`${file.stats.size} ${hash.digest('hex')}`);
   });
+}
+
+/** The result is `UNKNOWN_DIGEST` after an error, and undefined if there is no file to read. */
+function reportingErrors(
+  read: Reader<PathState, string | undefined>,
+): (file: PathState) => Promise<string | undefined> {
   return async (file) => {
     if (file.kind !== 'found') return 'hasFailed' in file ? UNKNOWN_DIGEST : undefined;
     return mayRead(file) ? ((await read(file)) ?? UNKNOWN_DIGEST) : undefined;
   };
 }
 
-export const readDigest = digestReader(HASHED_BYTES_MAX.program);
-export const readSettingDigest = digestReader(HASHED_BYTES_MAX.setting);
+const settingDigests = digestReader(HASHED_BYTES_MAX.setting);
+
+export const readDigest = reportingErrors(digestReader(HASHED_BYTES_MAX.program));
+export const readSettingDigest = reportingErrors(settingDigests);
+export const knownSettingVersion = settingDigests.versionOf;

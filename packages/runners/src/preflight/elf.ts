@@ -1,6 +1,5 @@
 /** Reads what the kernel and the dynamic linker need from a little-endian ELF file. */
-import type { FileHandle } from 'node:fs/promises';
-import { fileReader, readBytes } from './contents.ts';
+import { fileReader, type FileSource, readBytes } from './contents.ts';
 
 export type Elf = {
   readonly machine: number;
@@ -15,7 +14,7 @@ export type Elf = {
 
 type Segment = Readonly<Record<'type' | 'offset' | 'address' | 'size', number>>;
 type Source = {
-  readonly handle: FileHandle;
+  readonly handle: FileSource;
   readonly width: number;
   readonly segments: readonly Segment[];
 };
@@ -61,7 +60,7 @@ function stringAt(bytes: Buffer, at: number): string {
 }
 
 async function readSegments(
-  handle: FileHandle,
+  handle: FileSource,
   header: Buffer,
   width: number,
 ): Promise<readonly Segment[]> {

@@ -1,12 +1,10 @@
 /** Lists the files that belong to a resource, for comparisons, copies and backups. */
 import { join, resolve } from 'node:path';
-import { isBelow, isHostFile, isLeftoverFile, LISTED_FILES_MAX } from '@holdfast/base';
-import { readPlainNames } from './contents.ts';
-import { listDirectory } from './files.ts';
+import { isBelow, isHostFile, LISTED_FILES_MAX } from '@holdfast/base';
 import type { Inspection } from './inspection.ts';
 import type { PathState } from './paths.ts';
 import type { ListedFile } from './request.ts';
-import { isSettingLink } from './trees.ts';
+import { isSettingLink, walkTree } from './trees.ts';
 
 const CERTBOT_LINEAGE = /^(.*\/letsencrypt)\/live\/([^/]+)/;
 
@@ -55,7 +53,6 @@ class FileList {
   readonly files: ListedFile[] = [];
   readonly #inspection: Inspection;
   readonly #seen = new Set<string>();
-  #visits = 0;
 
   constructor(inspection: Inspection) {
     this.#inspection = inspection;
@@ -90,20 +87,14 @@ class FileList {
   }
 
   async #addLinksBelow(file: ListedFile, directory: string): Promise<void> {
-    const top = await this.#inspection.paths.look(directory);
-    if (top.kind !== 'found' || !top.stats.isDirectory()) return;
-    const plainNames = await readPlainNames(top);
-    for (const name of await listDirectory(this.#inspection, directory)) {
-      if (isLeftoverFile(name)) continue;
-      if ((this.#visits += 1) > LISTED_FILES_MAX)
-        throw new Error(`${file.source} brings the list to more than ${LISTED_FILES_MAX} entries`);
-      if (plainNames.has(name)) continue;
-      const path = join(directory, name);
-      const state = await this.#inspection.paths.look(path);
-      if (state.kind !== 'found') continue;
-      if (state.path === path) await this.#addLinksBelow(file, path);
-      else if (isSettingLink(state)) await this.add({ ...file, path, isIndirect: true });
-    }
+    const { entries, isComplete } = await walkTree(this.#inspection, directory, {
+      followsLinkTo: () => false,
+      omits: (_, isPlain) => isPlain,
+    });
+    if (!isComplete) throw new Error(`${file.source} has more than ${LISTED_FILES_MAX} entries`);
+    for (const { path, state, isFollowed } of entries)
+      if (!isFollowed && state.kind === 'found' && isSettingLink(state))
+        await this.add({ ...file, path, isIndirect: true });
   }
 }
 

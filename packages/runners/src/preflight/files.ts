@@ -9,7 +9,7 @@ import {
   visibleMount,
 } from '@holdfast/base';
 import { checkAccess } from './accounts.ts';
-import { readNames } from './contents.ts';
+import { type DirectoryEntry, readEntries } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 import type { Account } from './launch.ts';
 import type { FoundPath, PathState } from './paths.ts';
@@ -107,9 +107,16 @@ export async function listDirectory(
   inspection: Inspection,
   path: string,
 ): Promise<readonly string[]> {
+  return (await listEntries(inspection, path)).map(({ name }) => name);
+}
+
+export async function listEntries(
+  inspection: Inspection,
+  path: string,
+): Promise<readonly DirectoryEntry[]> {
   const state = await inspection.paths.look(path);
   if (state.kind !== 'found' || !state.stats.isDirectory()) return [];
-  return readNames(state).catch((cause: unknown) => {
+  return readEntries(state).catch((cause: unknown) => {
     if (!isMissingFileError(cause))
       inspection.cannotTell(`${path} cannot be listed: ${errorMessage(cause)}`);
     return [];

@@ -1,7 +1,7 @@
 /** Finds the shared libraries of a program in the order that ld.so(8) describes. */
 import { basename, dirname, resolve } from 'node:path';
 import { checkAccess } from './accounts.ts';
-import { fileReader } from './contents.ts';
+import { fileReader, readBytes } from './contents.ts';
 import { type Elf, readElf } from './elf.ts';
 import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
@@ -19,8 +19,10 @@ const SYSTEM_DIRECTORIES = ['/lib64', '/usr/lib64', '/lib', '/usr/lib'];
 const LIBRARIES_MAX = 500;
 
 const readLinkerCache = fileReader(
-  async (handle) =>
-    (await handle.readFile('latin1')).match(/\/[\w./+@-]+\.so[\w.+-]*(?=\0)/g) ?? [],
+  async (source, { stats }) =>
+    (await readBytes(source, 0, stats.size))
+      .toString('latin1')
+      .match(/\/[\w./+@-]+\.so[\w.+-]*(?=\0)/g) ?? [],
 );
 
 export async function checkLibraries(

@@ -2,7 +2,7 @@
 import { release } from 'node:os';
 import type { Need } from '@holdfast/agent';
 import { isRemoteType } from '@holdfast/base';
-import { fileReader } from './contents.ts';
+import { fileReader, readBytes } from './contents.ts';
 import { checkDirectory } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import { locateProgram } from './programs.ts';
@@ -13,8 +13,10 @@ type MountNeed = Extract<Need, { kind: 'mount' }>;
 
 const NEEDS_HELPER = /^(nfs4?|glusterfs|ocfs2)$/;
 
-const readModuleTypes = fileReader(async (handle) =>
-  ((await handle.readFile('latin1')).match(/(?<=^alias fs-)\S+/gm) ?? []).join(' '),
+const readModuleTypes = fileReader(async (source, { stats }) =>
+  (
+    (await readBytes(source, 0, stats.size)).toString('latin1').match(/(?<=^alias fs-)\S+/gm) ?? []
+  ).join(' '),
 );
 
 export async function checkMount(inspection: Inspection, need: MountNeed): Promise<void> {

@@ -1,6 +1,6 @@
 /** Asks the package manager about the files of a service. */
 import { describeFailedCommand } from '@holdfast/agent';
-import { LIST_PACKAGED_SETTINGS, packagedSettings } from '@holdfast/base';
+import { LIST_PACKAGED_SETTINGS, mayBePackaged, packagedSettings } from '@holdfast/base';
 import { fileVersion } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 
@@ -15,7 +15,6 @@ const DATABASES = [
   '/var/lib/dpkg/status',
   ...['rpmdb.sqlite', 'Packages', 'Packages.db'].map((name) => `/var/lib/rpm/${name}`),
 ];
-const NEVER_PACKAGED = /^\/(usr\/local|etc(?!\/init\.d\/)|home|root|run|srv|tmp|var)\//;
 
 /** An update replaces the file, even if its content is the same. */
 const cache = new Map<string, { readonly file: string; readonly version: string | undefined }>();
@@ -47,7 +46,7 @@ const knownSettings = new Map<
 
 /** Returns the paths in /etc that belong to the packages of the service's units and programs. */
 export async function findPackagedSettings(inspection: Inspection): Promise<readonly string[]> {
-  const owned = [...inspection.packaged].filter((path) => !NEVER_PACKAGED.test(path)).sort();
+  const owned = [...inspection.packaged].filter(mayBePackaged).sort();
   if (owned.length === 0) return [];
   let version = '';
   for (const path of DATABASES) version += fileVersion(await inspection.paths.look(path));

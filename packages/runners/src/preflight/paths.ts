@@ -9,11 +9,29 @@ import { lstat, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { isBelow, isRemoteType, type Mount } from '@holdfast/base';
 
+type PathStats = Pick<
+  Stats,
+  | 'dev'
+  | 'ino'
+  | 'mode'
+  | 'uid'
+  | 'gid'
+  | 'size'
+  | 'mtimeMs'
+  | 'ctimeMs'
+  | 'birthtimeMs'
+  | 'isFile'
+  | 'isDirectory'
+  | 'isCharacterDevice'
+>;
+
 export type FoundPath = {
   readonly kind: 'found';
   /** The path without symbolic links. */
   readonly path: string;
-  readonly stats: Stats;
+  readonly stats: PathStats;
+  /** Present if the file was read together with its state. */
+  readonly content?: Buffer | undefined;
   readonly parent: FoundPath | undefined;
 };
 
@@ -45,6 +63,7 @@ export class HostPaths {
   latest = '';
   hasMetExcluded = false;
   readonly #drivers: Drivers;
+  readonly #mountPoints: ReadonlySet<string>;
   readonly #states = new Map<string, PathState>();
   /** The links that have been followed, each with those that it leads through. */
   readonly #links = new Map<string, readonly Link[]>();
@@ -52,12 +71,13 @@ export class HostPaths {
 
   constructor(drivers: Drivers) {
     this.#drivers = drivers;
+    this.#mountPoints = new Set(drivers.mounts.map(({ directory }) => directory));
   }
 
   /** Makes a path and everything below it unknown, whether or not it exists now. */
   async exclude(path: string, why: string): Promise<void> {
     const plain = resolve('/', path);
-    const isMounted = this.#drivers.mounts.some(({ directory }) => directory === plain);
+    const isMounted = this.#mountPoints.has(plain);
     for (const each of [plain, isMounted ? plain : (await this.look(plain)).path]) {
       if (each === '/') continue;
       this.#provided.set(each, why);
@@ -77,14 +97,37 @@ export class HostPaths {
     let state = await this.#enter('/', undefined, depth);
     for (const name of path.split('/').filter((each) => each !== '' && each !== '.')) {
       const next = join(state.path, name);
-      const why = this.#provided.get(next);
-      this.hasMetExcluded ||= why !== undefined;
-      if (why !== undefined) state = { kind: 'unknown', path: next, why };
-      else if (state.kind !== 'found') state = { ...state, path: next };
-      else state = name === '..' ? (state.parent ?? state) : await this.#enter(next, state, depth);
+      state = await this.#step(state, name, next, depth);
       links.push(...(this.#links.get(next) ?? []));
     }
     return { state, links };
+  }
+
+  /** Like `look`, for the path of an entry of a directory that has been found. */
+  lookIn(directory: FoundPath, path: string): Promise<PathState> | PathState {
+    return this.#step(directory, '', path, 0);
+  }
+
+  /** Returns false for a path that is known already, or that must not be examined without precautions. */
+  mayPreload(path: string): boolean {
+    return !this.#states.has(path) && !this.#provided.has(path) && !this.#mountPoints.has(path);
+  }
+
+  preload(file: FoundPath): void {
+    this.#states.set(file.path, file);
+  }
+
+  #step(
+    state: PathState,
+    name: string,
+    next: string,
+    depth: number,
+  ): Promise<PathState> | PathState {
+    const why = this.#provided.get(next);
+    this.hasMetExcluded ||= why !== undefined;
+    if (why !== undefined) return { kind: 'unknown', path: next, why };
+    if (state.kind !== 'found') return { ...state, path: next };
+    return name === '..' ? (state.parent ?? state) : this.#enter(next, state, depth);
   }
 
   async #enter(path: string, parent: FoundPath | undefined, links: number): Promise<PathState> {
@@ -96,7 +139,8 @@ export class HostPaths {
 
   async #read(path: string, parent: FoundPath | undefined, links: number): Promise<PathState> {
     this.latest = path;
-    const barrier = path === '/' ? undefined : await this.#barrier(path);
+    const barrier =
+      path !== '/' && this.#mountPoints.has(path) ? await this.#barrier(path) : undefined;
     if (barrier !== undefined) return barrier;
     try {
       const stats = await lstat(path);

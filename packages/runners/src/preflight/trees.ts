@@ -7,8 +7,9 @@ import {
   LISTED_FILES_MAX,
   UNKNOWN_DIGEST,
 } from '@holdfast/base';
+import { preloadFiles } from './bulk.ts';
 import { HASHED_BYTES_MAX, readSettingDigest, shortDigest } from './contents.ts';
-import { listDirectory } from './files.ts';
+import { listEntries } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { FoundPath, PathState } from './paths.ts';
 
@@ -17,6 +18,20 @@ export type TreeEntry = {
   readonly path: string;
   readonly state: PathState;
   readonly isFollowed: boolean;
+};
+
+type WalkOptions = {
+  readonly followsLinkTo: (target: FoundPath) => boolean;
+  /** `isPlain` is set for a regular file. */
+  readonly omits: (path: string, isPlain: boolean) => boolean;
+};
+
+/** `real` is the path without the links among its parents. */
+type Child = {
+  readonly path: string;
+  readonly real: string;
+  readonly parent: FoundPath;
+  readonly isPlain: boolean;
 };
 
 /** A missing path has no entry. */
@@ -46,29 +61,62 @@ export function isSettingLink({ path, stats }: FoundPath): boolean {
 export async function readTree(
   inspection: Inspection,
   top: string,
-  followsLinkTo: (target: FoundPath) => boolean,
+  followsLinkTo: WalkOptions['followsLinkTo'],
 ): Promise<readonly TreeEntry[]> {
-  const [pending, entries, seen] = [
-    [{ path: top, real: '' }],
-    [] as TreeEntry[],
-    new Set<string>(),
-  ];
-  for (const { path, real } of pending) {
-    const state = await inspection.paths.look(path);
-    const isLink = state.kind === 'found' && path !== top && state.path !== real;
-    const isFollowed = !isLink || followsLinkTo(state);
-    entries.push({ path, state, isFollowed });
-    if (!isFollowed || seen.has(state.path)) continue;
-    seen.add(state.path);
-    for (const name of await listDirectory(inspection, path)) {
-      if (isLeftoverFile(name) || isLocalFile(inspection, join(path, name))) continue;
-      if (pending.length < LISTED_FILES_MAX)
-        pending.push({ path: join(path, name), real: join(state.path, name) });
-      else
-        inspection.cannotTell(`only the first ${LISTED_FILES_MAX} entries of ${top} are compared`);
-    }
-  }
+  const omits = (path: string): boolean => isLocalFile(inspection, path);
+  const { entries, isComplete } = await walkTree(inspection, top, { followsLinkTo, omits });
+  if (!isComplete)
+    inspection.cannotTell(`only the first ${LISTED_FILES_MAX} entries of ${top} are compared`);
   return entries;
+}
+
+/** Returns a path and what is below it, one level after another, without leftovers. */
+export async function walkTree(
+  inspection: Inspection,
+  top: string,
+  { followsLinkTo, omits }: WalkOptions,
+): Promise<{ readonly entries: readonly TreeEntry[]; readonly isComplete: boolean }> {
+  const { paths } = inspection;
+  const entries: TreeEntry[] = [{ path: top, state: await paths.look(top), isFollowed: true }];
+  const seen = new Set<string>();
+  for (let [from, count] = [0, 1]; from < entries.length;) {
+    const room = LISTED_FILES_MAX - count;
+    const children = await childrenOf(inspection, entries.slice(from), seen, room);
+    [from, count] = [entries.length, count + children.length];
+    const wanted = children.slice(0, room).filter(({ path, isPlain }) => !omits(path, isPlain));
+    await preloadFiles(
+      inspection,
+      wanted.filter(({ isPlain }) => isPlain),
+    );
+    for (const { path, real, parent } of wanted) {
+      const state = await paths.lookIn(parent, real);
+      const isLink = state.kind === 'found' && state.path !== real;
+      entries.push({ path, state, isFollowed: !isLink || followsLinkTo(state) });
+    }
+    if (count > LISTED_FILES_MAX) return { entries, isComplete: false };
+  }
+  return { entries, isComplete: true };
+}
+
+/** Lists the directories that have not been seen, until there are more than `room` children. */
+async function childrenOf(
+  inspection: Inspection,
+  level: readonly TreeEntry[],
+  seen: Set<string>,
+  room: number,
+): Promise<readonly Child[]> {
+  const children: Child[] = [];
+  for (const { path, state: parent, isFollowed } of level) {
+    if (children.length > room) break;
+    if (!isFollowed || parent.kind !== 'found' || !parent.stats.isDirectory()) continue;
+    if (seen.has(parent.path)) continue;
+    seen.add(parent.path);
+    const [prefix, realPrefix] = [join(path, '/'), join(parent.path, '/')];
+    for (const { name, isPlain } of await listEntries(inspection, path))
+      if (!isLeftoverFile(name))
+        children.push({ path: prefix + name, real: realPrefix + name, parent, isPlain });
+  }
+  return children;
 }
 
 export async function treeDigest(

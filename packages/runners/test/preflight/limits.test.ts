@@ -6,6 +6,10 @@ import { hostAgentContext } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
+import { BULK_FILES_LEAST } from '#src/preflight/bulk.js';
+import { readSettingDigest } from '#src/preflight/contents.js';
+import type { PathState } from '#src/preflight/paths.js';
+import { readTree } from '#src/preflight/trees.js';
 import { ownSockets } from '#src/preflight/own-sockets.js';
 import { readListeners } from '#src/preflight/sockets.js';
 import { harness } from '../support.ts';
@@ -33,15 +37,38 @@ void t.test('the contents of unchanged files are not read again', async (t) => {
   const { directory, sh } = place(t);
   const { runners, close } = harness({ ocf: { 'test/app': 'echo "<resource-agent/>"' } });
   t.teardown(close);
-  sh('head -c 5000000 /dev/zero | split --bytes=1000 --suffix-length=4; sleep 0.05');
+  sh('head -c 30000000 /dev/zero | split --bytes=30000 --suffix-length=4; sleep 0.05');
   const bytesRead = () => Number(/rchar: (\d+)/.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
   const examine = async () => {
     const before = bytesRead();
     await runners.preflight(request({ sharedFiles: [directory] }));
     return bytesRead() - before;
   };
-  t.ok((await examine()) > 5_000_000);
-  t.ok((await examine()) < 500_000);
+  t.ok((await examine()) > 30_000_000);
+  t.ok((await examine()) < 3_000_000);
+});
+
+void t.test('a digest is the same if a child process has read the files', async (t) => {
+  const { directory, sh } = place(t);
+  sh(`printf '# note\\na  = 1\\n' >text; printf 'a\\0b' >binary; : >empty; seq 30000 >long
+    touch $(seq ${BULK_FILES_LEAST}); sleep 0.05`);
+  const digestsOf = async (states: readonly PathState[]) => {
+    const digests = [];
+    for (const state of states) digests.push(await readSettingDigest(state));
+    return digests;
+  };
+  const need = { kind: 'directory', path: directory } as const;
+  const paths = ['binary', 'empty', 'long', 'text'].map((name) => `${directory}/${name}`);
+  const tree = await readTree(await inspect(need), directory, () => true);
+  const preloaded = tree.filter(({ path }) => paths.includes(path)).map(({ state }) => state);
+  t.same(
+    preloaded.map((state) => state.kind === 'found' && state.content !== undefined),
+    [true, true, false, true],
+  );
+  const expected = await digestsOf(preloaded);
+  sh('touch binary empty long text');
+  const { paths: fresh } = await inspect(need);
+  t.same(await digestsOf(await Promise.all(paths.map((path) => fresh.look(path)))), expected);
 });
 
 void t.test('a search that was cut off is reported', async (t) => {

@@ -1,0 +1,38 @@
+/** Tells whether a file has changed, without reading it. The daemon and the process of `bulk.ts` share this module. */
+import type { Stats } from 'node:fs';
+import { wallClockNow } from '@holdfast/base';
+
+/** The paths to examine, each with the version whose content is not needed. */
+export type BulkRequest = readonly (readonly [path: string, knownVersion: string])[];
+
+/** Null stands for an error, and for anything but a regular file. The content is encoded in Base64. */
+export type BulkEntry =
+  | null
+  | readonly [
+      content: string | null,
+      dev: number,
+      ino: number,
+      mode: number,
+      uid: number,
+      gid: number,
+      size: number,
+      mtimeMs: number,
+      ctimeMs: number,
+      birthtimeMs: number,
+    ];
+
+const TICK_MS = 20;
+
+export function statsVersion({
+  dev,
+  ino,
+  size,
+  ctimeMs,
+}: Pick<Stats, 'dev' | 'ino' | 'size' | 'ctimeMs'>): string {
+  return `${dev}:${ino}:${size}:${ctimeMs}`;
+}
+
+/** Call this before reading a file. A second change within the same clock tick would leave the version unchanged. */
+export function isSettled({ ctimeMs }: Pick<Stats, 'ctimeMs'>): boolean {
+  return Math.abs(wallClockNow() - ctimeMs) > TICK_MS;
+}

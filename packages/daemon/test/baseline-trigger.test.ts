@@ -33,3 +33,19 @@ void t.test('the baseline is recorded once for each change, and retried slowly',
   for (; state.now <= 100_000; state.now += 10_000) await callsAfter(one, two);
   t.match(state, { calls: 6, failures: 1 });
 });
+
+void t.test('a comparison that has recorded the files is not repeated', async (t) => {
+  let calls = 0;
+  const record = () => Promise.resolve(ok((calls += 1)));
+  const trigger = new BaselineTrigger({ now: () => 0, record, onFailure: () => undefined });
+  const callsAfter = async (fingerprint: string, isListed: boolean): Promise<number> => {
+    const records = [recordOf('haone', fingerprint)];
+    trigger.onExamined(records);
+    if (isListed) trigger.onListed();
+    await trigger.update(records, ['hatwo']);
+    return calls;
+  };
+  t.equal(await callsAfter('a', true), 1, 'the first recording also covers stopped resources');
+  t.equal(await callsAfter('b', true), 1);
+  t.equal(await callsAfter('c', false), 2, 'crm resource preflight records nothing');
+});

@@ -1,7 +1,7 @@
 /** Has `crm` record which files of the services are equal on the nodes, so that a later change can be copied. */
+import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result } from '@holdfast/base';
 import type { PreflightRecord } from '@holdfast/ipc';
-import { preflightDigest } from '@holdfast/readiness';
 import { runFileCommand } from './file-command.ts';
 
 type Drivers = {
@@ -10,11 +10,15 @@ type Drivers = {
   readonly onFailure: (error: string) => void;
 };
 
+type State = { readonly peers: readonly string[]; readonly fingerprints: Map<string, string> };
+
 const RETRY_MS = { least: 30_000, most: 60 * 60_000 };
 
 export class BaselineTrigger {
   readonly #drivers: Drivers;
-  #recorded = '';
+  /** The members and the fingerprints of the last recording. */
+  #recorded: State | undefined;
+  #examined: readonly PreflightRecord[] = [];
   #notBefore = -Infinity;
   #failures = 0;
 
@@ -29,12 +33,11 @@ export class BaselineTrigger {
    */
   async update(records: readonly PreflightRecord[], peers: readonly string[]): Promise<void> {
     const { now, record, onFailure } = this.#drivers;
-    const state = preflightDigest([
-      peers,
-      records.map((each) => [each.resource, each.fingerprint]),
-    ]);
-    if (records.length === 0 || peers.length === 0) this.#recorded = '';
-    else if (state !== this.#recorded && now() >= this.#notBefore) {
+    const fingerprints = new Map(records.map((each) => [each.resource, each.fingerprint]));
+    const state = { peers, fingerprints };
+    this.#examined = [];
+    if (records.length === 0 || peers.length === 0) this.#recorded = undefined;
+    else if (!isDeepStrictEqual(state, this.#recorded) && now() >= this.#notBefore) {
       this.#notBefore = Infinity;
       const result = await record();
       if (result.ok) this.#recorded = state;
@@ -43,6 +46,22 @@ export class BaselineTrigger {
       this.#failures = result.ok ? 0 : this.#failures + 1;
       this.#notBefore = now() + (result.ok ? 0 : waitMs);
     }
+  }
+
+  /** Call this with the results of a round that a command has requested. */
+  onExamined(records: readonly PreflightRecord[]): void {
+    this.#examined = records;
+  }
+
+  /**
+   * A command that lists the files directly after its round is a comparison, and records them itself. If it is
+   * interrupted, the baseline stays out of date until the next comparison or change, which can only cause a refusal.
+   */
+  onListed(): void {
+    for (const { resource, fingerprint } of this.#examined)
+      if (this.#recorded?.fingerprints.has(resource) === true)
+        this.#recorded.fingerprints.set(resource, fingerprint);
+    this.#examined = [];
   }
 }
 

@@ -106,9 +106,11 @@ export class PreflightWatch {
   async examine(resources: readonly string[] | undefined): Promise<readonly PreflightRecord[]> {
     const isRequested = (resource: string): boolean => resources?.includes(resource) ?? true;
     await this.#enqueue(() => this.#round(true, isRequested));
-    return [...this.#examiner.records, ...this.#omitted].filter(({ resource }) =>
+    const records = [...this.#examiner.records, ...this.#omitted].filter(({ resource }) =>
       isRequested(resource),
     );
+    this.#baseline.onExamined(records);
+    return records;
   }
 
   /** Lists the files of these resources, or of all. */
@@ -117,6 +119,7 @@ export class PreflightWatch {
     const { self } = confFile.configured;
     const targets = preflightTargets(cibSnapshot(node.controller), self, wallClockNow());
     const wanted = targets.filter(({ resource }) => resources?.includes(resource) ?? true);
+    this.#baseline.onListed();
     return listLocalFiles(runners, self.name, wanted);
   }
 

@@ -1,5 +1,4 @@
 /** Keeps the baseline on both nodes. */
-import { createHash } from 'node:crypto';
 import { ok, type Result } from '@holdfast/base';
 import {
   advanceBaseline,
@@ -10,6 +9,7 @@ import {
   parseBaseline,
 } from './baseline.ts';
 import type { FileNodes } from './changes.ts';
+import { checksumOfBytes, SAME_BASELINE } from './requests.ts';
 
 type Update = {
   readonly known: Baseline;
@@ -30,9 +30,13 @@ export async function updateBaseline(
   ];
   const stored: Buffer[] = [];
   for (const { node, peer } of keepers) {
-    const read = await node.request({ operation: 'recall', peer });
+    const [first] = stored;
+    const known = first && { knownDigest: checksumOfBytes(first) };
+    const read = await node.request({ operation: 'recall', peer, ...known });
     if (!read.ok) return read;
-    stored.push(read.value);
+    stored.push(
+      first !== undefined && read.value.equals(Buffer.from(SAME_BASELINE)) ? first : read.value,
+    );
   }
   const known = [...new Set(stored.map(String))].map(parseBaseline).reduce(mergeBaselines);
   const current = advanceBaseline(known, observed);
@@ -41,7 +45,7 @@ export async function updateBaseline(
   for (const [index, { node, peer }] of keepers.entries()) {
     const replaced = stored[index] ?? Buffer.alloc(0);
     if (replaced.equals(content)) continue;
-    const replacedDigest = createHash('sha256').update(replaced).digest('hex');
+    const replacedDigest = checksumOfBytes(replaced);
     const written = await node.request({ operation: 'remember', peer, replacedDigest }, content);
     if (!written.ok) errors.push(`could not record which files are equal: ${written.fault}`);
   }

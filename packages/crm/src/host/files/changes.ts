@@ -34,7 +34,9 @@ export async function listOnBoth(
   if (!there.ok) return there;
   const mounts = new Set([...stops, ...here.value.mounts, ...there.value.mounts]);
   const unmounted = ({ files }: NodeListing): NodeListing['files'] =>
-    new Map([...files].filter(([path]) => topOf(mounts, path) === undefined));
+    mounts.size === 0
+      ? files
+      : new Map([...files].filter(([path]) => topOf(mounts, path) === undefined));
   const listings = [unmounted(here.value), unmounted(there.value)] as const;
   const linked = [...listings[0]]
     .filter(([path, { type }]) => ['dl', 'ld'].includes(type + (listings[1].get(path)?.type ?? '')))

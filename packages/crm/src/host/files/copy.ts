@@ -1,8 +1,10 @@
 /** Copies files from one node to another, in pieces of a fixed size. */
+import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { gzipSync } from 'node:zlib';
+import { createGzip } from 'node:zlib';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { FileNodes } from './changes.ts';
+import { FAST_GZIP } from './compression.ts';
 import type { FileNode } from './operations.ts';
 import type { AfterCopy, FileChange, FileState } from './requests.ts';
 import { packFiles } from './local/reading.ts';
@@ -70,18 +72,23 @@ async function* pack(source: FileNode, paths: readonly string[]): AsyncGenerator
   yield archive.value;
 }
 
-/** Returns an archive that fits into one piece instead of sending it, because it can go with the changes. */
+/** Compresses the archive. Returns one that fits into one piece instead of sending it, because it can go with the changes. */
 async function upload(
   archive: AsyncIterable<Buffer>,
   destination: FileNode,
   backup: string,
 ): Promise<Result<Buffer | undefined, string>> {
   let isStarted = false;
-  for await (const { bytes, isLast } of piecesOf(archive)) {
+  // The loop throws any error of the pipeline.
+  const compressed = pipeline(
+    archive,
+    createGzip({ ...FAST_GZIP, chunkSize: 2 ** 16 }),
+    () => undefined,
+  );
+  for await (const { bytes, isLast } of piecesOf(compressed)) {
     if (isLast && !isStarted) return ok(bytes);
     isStarted = true;
-    const compressed = gzipSync(bytes, { level: 1 });
-    const sent = await destination.request({ operation: 'upload', backup }, compressed);
+    const sent = await destination.request({ operation: 'upload', backup }, bytes);
     if (!sent.ok) return sent;
   }
   return ok(undefined);

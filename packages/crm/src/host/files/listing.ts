@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { isLeftoverFile, ok, type Result } from '@holdfast/base';
 import type { FileNode } from './operations.ts';
-import { type FileVersion, LIST_END, topOf } from './requests.ts';
+import { type FileVersion, LIST_END } from './requests.ts';
 
 export type ListedVersion = FileVersion & {
   /** `UID:GID` */
@@ -21,7 +21,7 @@ export type NodeListing = {
 };
 
 const LISTED =
-  /(\w)\/([^/]+)\/([^/]+)\/(\d+)\/([^/:]+:[^/:]+)(?::([^/]+))?\/(\d+)\/([^\0]*)\0([^\0]+)\0|(\w{64}) {2}([^\0]+)\0/gy;
+  /(\w)\/([^/]+)\/([^/]+)\/(\d+)\/([^/:]+:[^/:]+)(?::([^/]+))?\/(\d+)\/([^\0]*)\0([^\0]+)\0(?:(\w{64}) {2}\9\0)?|(\w{64}) {2}([^\0]+)\0/gy;
 
 /** Lists the trees below `tops`. A leftover of an editor or a package counts only if it is one of them. */
 export async function listFiles(
@@ -34,38 +34,45 @@ export async function listFiles(
   const paths = [...new Set(tops)].sort();
   const listed = await node.request({ operation: 'list', paths, mounts: stops });
   if (!listed.ok) return listed;
-  const plainTops = new Set(tops.map(plainPath));
   const text = listed.value.toString();
+  const isWanted = wantedTest(new Set(tops.map(plainPath)));
   for (const match of text.matchAll(LISTED)) {
-    const path = plainPath(match[9] ?? match[11] ?? '');
+    const path = plainPath(match[9] ?? match[12] ?? '');
     const version = versionOf(match, files.get(path));
     if (match[1] === 'm') mounts.push(path);
-    else if (version !== undefined && isWanted(plainTops, path)) files.set(path, version);
+    else if (version !== undefined && isWanted(path)) files.set(path, version);
   }
   return ok({ files, mounts, isOldRelease: !`\0${text.slice(-5)}`.endsWith(`\0${LIST_END}`) });
 }
 
 /** A name that is not UTF-8 cannot be passed on. */
-function isWanted(tops: ReadonlySet<string>, path: string): boolean {
-  const top = topOf(tops, path);
-  if (top === undefined || path.includes('\uFFFD')) return false;
-  return !path.slice(top.length).split('/').some(isLeftoverFile);
+function wantedTest(tops: ReadonlySet<string>): (path: string) => boolean {
+  const parents = new Map<string, boolean>();
+  const isWanted = (path: string): boolean => {
+    if (tops.has(path)) return !path.includes('\uFFFD');
+    const end = path.lastIndexOf('/');
+    const [parent, name] = [path.slice(0, end), path.slice(end + 1)];
+    if (end <= 0 || name.includes('\uFFFD') || isLeftoverFile(name)) return false;
+    if (!parents.has(parent)) parents.set(parent, isWanted(parent));
+    return parents.get(parent) === true;
+  };
+  return isWanted;
 }
 
 function plainPath(path: string): string {
   return path.includes('/.') ? join(path, '.') : path;
 }
 
-/** A file's checksum follows its other fields in a record of its own. Devices and sockets are left out. */
+/** A file's checksum follows its other fields in a record of its own, in 0.6.0 not directly. Devices and sockets are left out. */
 function versionOf(
   match: RegExpMatchArray,
   known: ListedVersion | undefined,
 ): ListedVersion | undefined {
-  const [, type, modified, changed, mode = '', owner = '', ids, size, link = '', , digest] = match;
-  if (digest !== undefined) return known && { ...known, digest };
+  const [, type, modified, changed, mode = '', owner = '', ids, size, link = ''] = match;
+  if (match[11] !== undefined) return known && { ...known, digest: match[11] };
   if (type !== 'f' && type !== 'l' && type !== 'd') return undefined;
   const [modifiedAt, changedAt, sizeBytes] = [Number(modified), Number(changed), Number(size)];
-  return { type, digest: link, modifiedAt, changedAt, mode, owner, ids, sizeBytes };
+  return { type, digest: match[10] ?? link, modifiedAt, changedAt, mode, owner, ids, sizeBytes };
 }
 
 /** Returns the contents in the order of the paths. */

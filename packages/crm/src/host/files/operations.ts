@@ -8,8 +8,9 @@ import {
   THIS_HOST,
 } from '../cluster-hosts.ts';
 import { type CommandResult, outputOfCommand, runOnMember } from '../member-command.ts';
+import { compress, expand, isCompressed } from './compression.ts';
 import { performFileRequest } from './local/serve.ts';
-import type { FileRequest } from './requests.ts';
+import { ANY_PATH_VARIABLE, type FileRequest } from './requests.ts';
 
 export type FileNode = {
   readonly name: string;
@@ -18,21 +19,16 @@ export type FileNode = {
   readonly request: (request: FileRequest, content?: Buffer) => Promise<Result<Buffer, string>>;
 };
 
-/** Lets `cluster files` serve any path. Someone who can log in can set it, but a request through the daemons cannot. */
-export const ANY_PATH_VARIABLE = 'HOLDFAST_SERVES_ANY_PATH';
-
 const FILE_REQUEST_MS_MAX = 10 * 60_000;
 
+type ServerCommand = { readonly words: readonly string[]; readonly input: Buffer };
+
 export function directFileNode(name: string, access: ClusterHostAccess, root = '/'): FileNode {
-  const isThisHost = access === THIS_HOST;
+  if (access !== THIS_HOST)
+    return remoteFileNode(name, undefined, (command) => runOverSsh(access, root, command));
   const request: FileNode['request'] = async (request, content) =>
-    named(
-      name,
-      isThisHost
-        ? await performFileRequest(root, request, content)
-        : outputOfCommand(await requestOverSsh(access, root, request, content)),
-    );
-  return { name, isThisHost, request };
+    named(name, await performFileRequest(root, request, content));
+  return { name, isThisHost: true, request };
 }
 
 /** Through the daemons, only the listed files of `resources` (default: all) can be reached. */
@@ -43,21 +39,42 @@ export function memberFileNode(
 ): FileNode {
   const { root } = shell.options;
   if (host.isLocal) return directFileNode(host.name, THIS_HOST, root);
+  return remoteFileNode(host.name, options.resources, (command, { operation }) =>
+    runOnMember(shell, host, {
+      ...command,
+      overSsh: options.avoidsSsh ? null : (ssh) => runOverSsh(ssh, root, command),
+      isChange: ['install', 'upload'].includes(operation),
+    }),
+  );
+}
+
+/** 0.6.0 cannot expand a request, so requests are compressed only after the node has compressed a response. */
+function remoteFileNode(
+  name: string,
+  resources: readonly string[] | undefined,
+  run: (command: ServerCommand, request: FileRequest) => Promise<CommandResult>,
+): FileNode {
+  let knowsGzip = false;
   const request: FileNode['request'] = async (request, content) => {
-    const result = await runOnMember(shell, host, {
-      ...fileServerCommand({ ...request, resources: options.resources }, content),
-      overSsh: options.avoidsSsh ? null : (ssh) => requestOverSsh(ssh, root, request, content),
-      isChange: ['install', 'upload'].includes(request.operation),
-    });
-    return named(host.name, outputOfCommand(result));
+    const { words, input } = fileServerCommand(
+      { ...request, resources, acceptsGzip: true },
+      content,
+    );
+    // An upload is a piece of a compressed archive.
+    const isPlain = !knowsGzip || request.operation === 'upload';
+    const output = outputOfCommand(
+      await run({ words, input: isPlain ? input : compress(input) }, request),
+    );
+    knowsGzip ||= output.ok && isCompressed(output.value);
+    return named(name, output.ok ? expand(output.value) : output);
   };
-  return { name: host.name, isThisHost: false, request };
+  return { name, isThisHost: false, request };
 }
 
 export function fileServerCommand(
   request: object,
   archive: Buffer = Buffer.alloc(0),
-): { readonly words: readonly string[]; readonly input: Buffer } {
+): ServerCommand {
   const header = Buffer.from(`${JSON.stringify({ ...request, archiveBytes: archive.length })}\n`);
   return { words: ['cluster', 'files'], input: Buffer.concat([header, archive]) };
 }
@@ -66,13 +83,11 @@ function named(node: string, output: Result<Buffer, string>): Result<Buffer, str
   return output.ok ? output : fail(`${node}: ${output.fault}`);
 }
 
-function requestOverSsh(
+function runOverSsh(
   access: ClusterHostAccess,
   root: string,
-  request: FileRequest,
-  content: Buffer | undefined,
+  { words, input }: ServerCommand,
 ): Promise<CommandResult> {
-  const { words, input } = fileServerCommand(request, content);
   const command = ['env', `${ANY_PATH_VARIABLE}=1`, ...crmOnHost(['--root', root, ...words])];
   return access.run(command, { input, timeoutMs: FILE_REQUEST_MS_MAX });
 }

@@ -1,4 +1,5 @@
 /** The requests with which one node lists, reads and replaces the files of another. */
+import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { FILE_BACKUPS } from '@holdfast/base';
 import type { SyntaxTest } from './syntax-tests.ts';
@@ -48,11 +49,21 @@ export type FileRequest =
     }
   | { readonly operation: 'upload'; readonly backup: string }
   | InstallRequest
-  | { readonly operation: 'recall'; readonly peer: string }
+  | { readonly operation: 'recall'; readonly peer: string; readonly knownDigest?: string }
   | { readonly operation: 'remember'; readonly peer: string; readonly replacedDigest: string };
+
+/** Lets `cluster files` serve any path. Someone who can log in can set it, but a request through the daemons cannot. */
+export const ANY_PATH_VARIABLE = 'HOLDFAST_SERVES_ANY_PATH';
+
+/** The response to `recall` if the node's baseline has the known digest. */
+export const SAME_BASELINE = '=';
 
 /** Ends a detailed list. 0.6.0 neither asks for the details nor sends them. */
 export const LIST_END = 'end\0';
+
+export function checksumOfBytes(bytes: Buffer): string {
+  return hash('sha256', bytes);
+}
 
 export function fileBackupDirectory(nowMs: number): string {
   return join(FILE_BACKUPS, new Date(nowMs).toISOString());
@@ -71,6 +82,9 @@ export function parentsOf(path: string): readonly string[] {
 }
 
 /** Returns the nearest of `tops` that is the path or one of its parents. */
-export function topOf(tops: Pick<ReadonlySet<string>, 'has'>, path: string): string | undefined {
-  return tops.has(path) ? path : parentsOf(path).find((parent) => tops.has(parent));
+export function topOf(tops: ReadonlySet<string>, path: string): string | undefined {
+  if (tops.size === 0) return undefined;
+  for (let end = path.length; end > 0; end = path.lastIndexOf('/', end - 1))
+    if (tops.has(path.slice(0, end))) return path.slice(0, end);
+  return undefined;
 }

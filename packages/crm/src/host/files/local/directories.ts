@@ -13,6 +13,7 @@ import {
   openSync,
   type Stats,
 } from 'node:fs';
+import { dirname } from 'node:path';
 import { errorMessage, hasErrorCode } from '@holdfast/base';
 
 /** This directory is created next to the files that it will replace. */
@@ -60,6 +61,15 @@ export function inDirectory<Value>(
   } finally {
     for (const descriptor of opened) closeSync(descriptor);
   }
+}
+
+export function groupByDirectory(paths: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const groups = new Map<string, string[]>();
+  for (const path of paths) {
+    const directory = dirname(path);
+    if (groups.get(directory)?.push(path) === undefined) groups.set(directory, [path]);
+  }
+  return groups;
 }
 
 export function isOwnDirectory(stats: Stats): boolean {

@@ -14,11 +14,12 @@ import {
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { copyJournalIn, errorMessage } from '@holdfast/base';
+import { isCompressed } from '../compression.ts';
 import { type FileState, type InstallRequest, parentsOf, uploadPath } from '../requests.ts';
 import { syntaxTestLine } from '../syntax-tests.ts';
 import { inDirectory, inWorkDirectory } from './directories.ts';
 import { lookUpAccounts, runWithPaths, withDirectoryLock } from './programs.ts';
-import { withFile } from './reading.ts';
+import { statsOf, withFile } from './reading.ts';
 import {
   byDirectory,
   copyTree,
@@ -96,7 +97,8 @@ function stageFiles(request: InstallRequest, archive: Buffer, staged: string): r
   rmSync(dirname(staged), { recursive: true, force: true });
   mkdirSync(staged, { recursive: true, mode: 0o700 });
   const source = isUploaded ? uploadPath(backup) : '-';
-  const unpack = ['-C', staged, '--acls', '--warning=no-timestamp', '-xpf', source];
+  const format = isUploaded || isCompressed(archive) ? ['--gzip'] : [];
+  const unpack = ['-C', staged, ...format, '--acls', '--warning=no-timestamp', '-xpf', source];
   const { status, stderr } = spawnSync('tar', unpack, { input: archive, encoding: 'utf8' });
   if (status !== 0) throw new Error(`the files could not be unpacked (${stderr.split('\n')[0]})`);
   const changes = switchesOf(request.changes);
@@ -156,7 +158,10 @@ function missingParents(staged: string, changes: readonly Switch[]): readonly Sw
 /** A replaced file keeps its ACL and SELinux label. */
 function saveOldFiles(backup: string, staged: string, changes: readonly Switch[]): void {
   for (const directory of byDirectory(changes).keys()) inDirectory(directory, () => undefined);
-  verify('', 'old', changes);
+  // The saved copies are verified instead of the files. Anything but a file must not reach cp.
+  verify('', 'old', having('old', 'dl-', changes));
+  for (const { path } of having('old', 'f', changes))
+    if (statsOf(path)?.isFile() !== true) throw changedError(path);
   const saved = having('old', 'fl', changes);
   copyTree(['', backup], ['-a', '--remove-destination'], saved);
   verify(backup, 'old', saved);
@@ -166,7 +171,11 @@ function saveOldFiles(backup: string, staged: string, changes: readonly Switch[]
 function verify(top: string, side: 'new' | 'old', changes: readonly Switch[]): void {
   for (const { path, [side]: state } of changes)
     if (state === 'd' ? !existsSync(`${top}${path}/.`) : stateOf(top + path) !== state)
-      throw new Error(`${path} has changed since the comparison`);
+      throw changedError(path);
+}
+
+function changedError(path: string): Error {
+  return new Error(`${path} has changed since the comparison`);
 }
 
 function placeDirectory({ path, old, rights }: Switch): void {

@@ -15,8 +15,8 @@ import {
 import { basename, dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { COMPARED_TEXT_BYTES_MAX, hasErrorCode, LISTED_FILES_MAX } from '@holdfast/base';
-import { LIST_END, parentsOf } from '../requests.ts';
-import { inDirectory, WORK_DIRECTORY } from './directories.ts';
+import { checksumOfBytes, LIST_END, parentsOf } from '../requests.ts';
+import { groupByDirectory, inDirectory, WORK_DIRECTORY } from './directories.ts';
 import { lookUpAccounts } from './programs.ts';
 
 type Entry = { readonly path: string; readonly type: string; readonly stats: Stats };
@@ -43,11 +43,12 @@ export function withFile<Value>(path: string, act: (descriptor: number) => Value
   }
 }
 
-export function checksumOf(path: string): string {
+export function checksumOf(path: string, { size }: Stats): string {
   return withFile(path, (descriptor) => {
+    let count = readSync(descriptor, chunk);
+    if (count === size && count < chunk.length) return checksumOfBytes(chunk.subarray(0, count));
     const hash = createHash('sha256');
-    for (let count; (count = readSync(descriptor, chunk)) > 0;)
-      hash.update(chunk.subarray(0, count));
+    for (; count > 0; count = readSync(descriptor, chunk)) hash.update(chunk.subarray(0, count));
     return hash.digest('hex');
   });
 }
@@ -98,7 +99,7 @@ export function listTrees(tops: readonly string[], mounts?: readonly string[]): 
     const times = [stats.mtimeMs, stats.ctimeMs].map((ms) => Math.floor(ms / 1000));
     const link = type === 'l' ? readlinkSync(path) : '';
     const fields = [type, ...times, modeOf(stats), owner.join(':'), stats.size, link];
-    return `${fields.join('/')}\0${path}\0${type === 'f' ? `${checksumOf(path)}  ${path}\0` : ''}`;
+    return `${fields.join('/')}\0${path}\0${type === 'f' ? `${checksumOf(path, stats)}  ${path}\0` : ''}`;
   });
   return records.join('') + (mounts ? LIST_END : '');
 }
@@ -113,12 +114,12 @@ export function readBeginnings(paths: readonly string[]): string {
     statsOf(path)?.isFile() === true
       ? withFile(path, (descriptor) => chunk.toString('base64', 0, readSync(descriptor, chunk)))
       : '';
-  return paths
-    .map((path) =>
-      inDirectory(dirname(path), (directory) => read(`${directory}/${basename(path)}`)),
-    )
-    .map((line = '') => `${line}\n`)
-    .join('');
+  const lines = new Map<string, string>();
+  for (const [parent, group] of groupByDirectory(paths))
+    inDirectory(parent, (directory) => {
+      for (const path of group) lines.set(path, read(`${directory}/${basename(path)}`));
+    });
+  return paths.map((path) => `${lines.get(path) ?? ''}\n`).join('');
 }
 
 /** Yields a tar file with the paths and their parents. A parent is stored as a directory, even if it is a link to one. */

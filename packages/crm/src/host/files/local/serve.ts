@@ -1,5 +1,4 @@
 /** Carries out a request for files on this host. */
-import { createHash } from 'node:crypto';
 import {
   appendFileSync,
   existsSync,
@@ -11,11 +10,10 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { gunzipSync } from 'node:zlib';
 import { errorMessage, fail, FILE_BACKUPS, ok, type Result, wallClockNow } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 import { STATE_DIRECTORY } from '../../stored-cib.ts';
-import { type FileRequest, uploadPath } from '../requests.ts';
+import { checksumOfBytes, type FileRequest, SAME_BASELINE, uploadPath } from '../requests.ts';
 import { installFiles } from './install.ts';
 import { withDirectoryLock } from './programs.ts';
 import { listTrees, packFiles, readBeginnings } from './reading.ts';
@@ -29,7 +27,8 @@ export async function performFileRequest(
   content: Buffer = Buffer.alloc(0),
 ): Promise<Result<Buffer, string>> {
   try {
-    return ok(Buffer.from(await perform(root, request, content)));
+    const output = await perform(root, request, content);
+    return ok(typeof output === 'string' ? Buffer.from(output) : output);
   } catch (cause) {
     return fail(errorMessage(cause));
   }
@@ -55,7 +54,7 @@ async function perform(
     case 'install':
       return [...installFiles(request, content), ''].join('\n');
     case 'recall':
-      return readBaseline(baselinePath(root, request.peer));
+      return recallBaseline(baselinePath(root, request.peer), request.knownDigest);
     case 'remember':
       replaceBaseline(baselinePath(root, request.peer), request.replacedDigest, content);
       return '';
@@ -86,7 +85,7 @@ function betweenCopies(backups: string, list: () => string): string {
 }
 
 /** Also removes the archives of abandoned copies. */
-function appendPiece(archive: string, compressed: Buffer): void {
+function appendPiece(archive: string, piece: Buffer): void {
   const backups = dirname(archive);
   mkdirSync(backups, { recursive: true, mode: 0o700 });
   for (const path of readdirSync(backups).map((name) => join(backups, name)))
@@ -95,7 +94,7 @@ function appendPiece(archive: string, compressed: Buffer): void {
       wallClockNow() - statSync(path).mtimeMs > ABANDONED_MS
     )
       rmSync(path);
-  appendFileSync(archive, gunzipSync(compressed), { mode: 0o600 });
+  appendFileSync(archive, piece, { mode: 0o600 });
 }
 
 function baselinePath(root: string, peer: string): string {
@@ -106,11 +105,16 @@ function readBaseline(path: string): Buffer {
   return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
 }
 
+function recallBaseline(path: string, knownDigest: string | undefined): Buffer | string {
+  const stored = readBaseline(path);
+  return knownDigest === checksumOfBytes(stored) ? SAME_BASELINE : stored;
+}
+
 /** Does nothing if another writer has replaced the file in the meantime. */
 function replaceBaseline(path: string, replacedDigest: string, content: Buffer): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   withDirectoryLock(dirname(path), () => {
-    if (createHash('sha256').update(readBaseline(path)).digest('hex') !== replacedDigest) return;
+    if (checksumOfBytes(readBaseline(path)) !== replacedDigest) return;
     replaceFileSync(path, content, { mode: 0o600 });
   });
 }

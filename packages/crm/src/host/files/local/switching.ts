@@ -21,7 +21,13 @@ import {
 import { basename, dirname } from 'node:path';
 import { copyJournalIn, errorMessage, hasErrorCode, parseJsonText } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
-import { inDirectory, inWorkDirectory, isOwnDirectory, WORK_DIRECTORY } from './directories.ts';
+import {
+  groupByDirectory,
+  inDirectory,
+  inWorkDirectory,
+  isOwnDirectory,
+  WORK_DIRECTORY,
+} from './directories.ts';
 import { runWithPaths } from './programs.ts';
 import { checksumOf, statsOf, typeOf } from './reading.ts';
 
@@ -47,15 +53,14 @@ export function having(side: 'new' | 'old', types: string, changes: readonly Swi
 }
 
 export function byDirectory(changes: readonly Switch[]): ReadonlyMap<string, readonly string[]> {
-  const groups = new Map(changes.map(({ path }) => [dirname(path), [] as string[]]));
-  for (const { path } of changes) groups.get(dirname(path))?.push(path);
-  return groups;
+  return groupByDirectory(pathsOf(changes));
 }
 
 export function stateOf(path: string): string {
   const stats = statsOf(path);
-  const type = stats === undefined ? '-' : typeOf(stats);
-  if (type === 'f') return type + checksumOf(path);
+  if (stats === undefined) return '-';
+  const type = typeOf(stats);
+  if (type === 'f') return type + checksumOf(path, stats);
   return type === 'l' ? type + readlinkSync(path) : type;
 }
 

@@ -189,6 +189,10 @@ export const PROGRAM_GROUPS = {
         'tools/bench/dist/failover/main.js',
         "a client's outage after each kind of failure, compared with Corosync and Pacemaker",
       ],
+      files: [
+        'test/dist-test/acceptance/files/bench-main.js',
+        'the CPU time and memory of `crm resource sync-files`, compared with tar',
+      ],
       forecast: [
         'tools/bench/dist/scheduler/forecast-main.js',
         'the failover forecast for a large cluster, compared with one scheduler run',

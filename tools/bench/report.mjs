@@ -45,6 +45,7 @@ const PREREQUISITES = {
   cib: () => missingForPairs(peers.FOR_CIB_WRITER),
   failover: () =>
     missingForPairs({ ...peers.FOR_FAILOVER, ...FOR_POSTGRES }) ?? missingPacketFilter(),
+  files: () => missingSystemdHosts(),
   keepalived: () => missingSystemdHosts(['nginx', 'keepalived']),
   kubernetes: () => missingKubernetesHosts(),
   migration: () => missingEngines(),
@@ -72,6 +73,7 @@ const ONE_ROUND = ['--rounds', '1'];
 const ARGUMENTS = {
   cib: { short: [...ONE_ROUND, '--only', 'load,writers'] },
   failover: { short: [...ONE_ROUND, ...FAILOVER_ROWS.flatMap((row) => ['--row', row])] },
+  files: { short: ONE_ROUND },
   keepalived: { short: ONE_ROUND, full: ONE_ROUND },
   postgres: { short: ONE_ROUND, full: ONE_ROUND },
   runtime: { short: [...ONE_ROUND, '--only', 'load,monitors'] },

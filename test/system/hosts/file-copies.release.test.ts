@@ -2,6 +2,7 @@
 import { missingSystemdHosts, pairFor } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 
+const SETUP = 'crm setup service --name shop --service nginx --address 10.78.0.100';
 const SITE = '/etc/nginx/conf.d/shop.conf';
 const OWN = '/etc/nginx/conf.d/license.conf';
 
@@ -13,9 +14,16 @@ void t.test('a copy does not harm the standby', { skip: missingSystemdHosts() },
     await host.must(`echo 'keepalive_timeout 10;' >${SITE}
       echo "add_header License $(cat /etc/machine-id);" >${OWN}`);
   });
+  await two.must(`echo '# A comment is not a difference.' >>${SITE}`);
+  const note = await one.must(`${SETUP} --dry-run`);
+  t.match(
+    note,
+    `already: ${OWN}. crm resource sync-files shop leaves them alone; to replace one, add --overwrite --only PATH.`,
+  );
+  await two.must(`sed -i /comment/d ${SITE}`);
   const license = await two.read(OWN);
   t.match(
-    await one.must('crm setup service --yes --name shop --service nginx --address 10.78.0.100'),
+    await one.must(`${SETUP} --yes`),
     new RegExp(`settings in /etc/default/nginx, /etc/nginx\\.[^]*already: ${OWN}\\.`),
   );
   t.match(await one.crm('resource diff shop'), { code: 0, out: `(see --all): ${OWN}` });

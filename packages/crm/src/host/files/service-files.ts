@@ -1,5 +1,5 @@
 /** Compares the listed files of services between two nodes (`docs/internals/decisions/0041-service-files.md`). */
-import { isBelow, ok, type Result, withoutAlignment, withoutCommentLines } from '@holdfast/base';
+import { isBelow, ok, type Result } from '@holdfast/base';
 import type { ServiceFile } from '@holdfast/ipc';
 import { updateBaseline } from './baseline-store.ts';
 import { type FileHistory, historyOf } from './baseline.ts';
@@ -7,7 +7,7 @@ import { type FileNodes, findChanges, linkChain, type Listings, listOnBoth } fro
 import { type FileChange, type FileListing, parentsOf, topOf } from './requests.ts';
 import { withContainerOwners } from './owners.ts';
 import type { FileScope } from './scope.ts';
-import { readTexts, type TextPair } from './texts.ts';
+import { isCosmetic, readTexts, type TextPair } from './texts.ts';
 
 export type FileDifference = FileChange &
   Pick<ServiceFile, 'resource' | 'kind' | 'source'> & {
@@ -146,10 +146,4 @@ function entriesOf(
         here !== undefined || !each.isIndirect || (each.kind !== 'setting' && each.path !== path),
     )
     .sort((a, b) => rank(a) - rank(b));
-}
-
-function isCosmetic({ here, there }: FileChange, texts: TextPair | undefined): boolean {
-  if (texts === undefined || here?.type !== 'f' || there?.type !== 'f') return false;
-  const [own, other] = texts.map((text) => withoutAlignment(withoutCommentLines(text)));
-  return own === other && here.mode === there.mode && here.owner === there.owner;
 }

@@ -1,5 +1,11 @@
 /** Reads the text files among the changes. */
-import { COMPARED_TEXT_BYTES_MAX, ok, type Result } from '@holdfast/base';
+import {
+  COMPARED_TEXT_BYTES_MAX,
+  ok,
+  type Result,
+  withoutAlignment,
+  withoutCommentLines,
+} from '@holdfast/base';
 import { type FileNodes, linkChain, type Listings } from './changes.ts';
 import { readFiles } from './listing.ts';
 import type { FileNode } from './operations.ts';
@@ -30,6 +36,13 @@ export async function readTexts(
     return here === undefined || there === undefined ? [] : [[path, [here, there]] as const];
   });
   return ok(new Map(pairs));
+}
+
+/** Returns true if the files differ only in comments and spacing. */
+export function isCosmetic({ here, there }: FileChange, texts: TextPair | undefined): boolean {
+  if (texts === undefined || here?.type !== 'f' || there?.type !== 'f') return false;
+  const [own, other] = texts.map((text) => withoutAlignment(withoutCommentLines(text)));
+  return own === other && here.mode === there.mode && here.owner === there.owner;
 }
 
 async function readTextsOn(

@@ -12,6 +12,7 @@ import {
 import { type ChangeReport, withChangeReport } from '../core/change-report.ts';
 import {
   type CrmShell,
+  printShellWarning,
   reportShellError,
   SHELL_EXIT_FAILED,
   SHELL_EXIT_OK,
@@ -57,6 +58,9 @@ type Run = {
   readonly report: ChangeReport;
   readonly interruption: Interruption;
 };
+
+/** The kinds of changes that create a service, or write its files on both nodes. */
+const WRITES_SERVICE_FILES = /^(setup (?!remove)|postgres (set|restore|upgrade)|vm )/;
 
 export function runChange(
   outer: CrmShell,
@@ -157,13 +161,19 @@ async function runPlan(
       ? ((await plan.finish?.()) ?? ok(''))
       : applyChange({ shell, nodes, plan, planned: stored, onBegin }),
   );
-  if (done.ok && !isIdle) await recordEqualFiles(shell);
+  if (done.ok && !isIdle && WRITES_SERVICE_FILES.test(plan.change.kind))
+    await recordEqualFiles(shell);
   return done.ok && plan.next !== undefined ? planAndRun(run, nodes, plan.next) : done;
 }
 
-/** The user may edit a file before the daemons have noticed the change. If this fails, they record it later. */
+/** The user may edit a file before the daemons have noticed the change. */
 async function recordEqualFiles(shell: CrmShell): Promise<void> {
-  await (await import('../host/files/record.ts')).recordBaselines(shell);
+  const recorded = await (await import('../host/files/record.ts')).recordBaselines(shell);
+  if (!recorded.ok)
+    printShellWarning(
+      shell,
+      `could not record which files are equal on the nodes: ${recorded.fault}; run crm resource diff before you edit one`,
+    );
 }
 
 function findUnfinishedObstacle(

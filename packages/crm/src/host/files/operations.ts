@@ -1,10 +1,11 @@
 /** Sends requests for files to one node, whichever way it is reached. */
-import { fail, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../core/shell.ts';
 import {
   type ClusterHost,
   type ClusterHostAccess,
   crmOnHost,
+  findClusterHosts,
   THIS_HOST,
 } from '../cluster-hosts.ts';
 import { type CommandResult, outputOfCommand, runOnMember } from '../member-command.ts';
@@ -21,6 +22,11 @@ export type FileNode = {
 
 const FILE_REQUEST_MS_MAX = 10 * 60_000;
 
+type MemberOptions = {
+  readonly resources?: readonly string[] | undefined;
+  readonly avoidsSsh?: true;
+};
+
 type ServerCommand = { readonly words: readonly string[]; readonly input: Buffer };
 
 export function directFileNode(name: string, access: ClusterHostAccess, root = '/'): FileNode {
@@ -35,7 +41,7 @@ export function directFileNode(name: string, access: ClusterHostAccess, root = '
 export function memberFileNode(
   shell: CrmShell,
   host: ClusterHost,
-  options: { readonly resources?: readonly string[] | undefined; readonly avoidsSsh?: true } = {},
+  options: MemberOptions = {},
 ): FileNode {
   const { root } = shell.options;
   if (host.isLocal) return directFileNode(host.name, THIS_HOST, root);
@@ -45,6 +51,23 @@ export function memberFileNode(
       overSsh: options.avoidsSsh ? null : (ssh) => runOverSsh(ssh, root, command),
       isChange: ['install', 'upload'].includes(operation),
     }),
+  );
+}
+
+/** Returns this node paired with each other node that is not `absent`. */
+export async function findFilePeers(
+  shell: CrmShell,
+  absent: readonly string[],
+  options: MemberOptions,
+): Promise<Result<readonly (readonly [FileNode, FileNode])[], string>> {
+  const hosts = await findClusterHosts(shell);
+  if (!hosts.ok) return hosts;
+  const own = hosts.value.find(({ isLocal }) => isLocal);
+  if (own === undefined)
+    return fail(`run this command on ${hosts.value.map(({ name }) => name).join(' or ')}`);
+  const peers = hosts.value.filter((each) => each !== own && !absent.includes(each.name));
+  return ok(
+    peers.map((peer) => [memberFileNode(shell, own), memberFileNode(shell, peer, options)]),
   );
 }
 

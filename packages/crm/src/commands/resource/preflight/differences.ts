@@ -3,9 +3,8 @@ import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import type { PreflightRecord, ServiceFile } from '@holdfast/ipc';
 import { hasUnknownFiles } from '@holdfast/readiness';
 import { type CrmShell, printShellWarning } from '../../../core/shell.ts';
-import { findClusterHosts } from '../../../host/cluster-hosts.ts';
 import type { FileNodes } from '../../../host/files/changes.ts';
-import { memberFileNode } from '../../../host/files/operations.ts';
+import { findFilePeers } from '../../../host/files/operations.ts';
 import { type FileScope, readFileScope, readServiceFiles } from '../../../host/files/scope.ts';
 import { type Comparison, compareServiceFiles } from '../../../host/files/service-files.ts';
 import { filesDifferingFrom, runPreflight, selectPrimitives } from './results.ts';
@@ -110,14 +109,10 @@ async function compareWithPeers(
   if (files.length === 0) return ok({ ...listed.value, compared: [] });
   const scope = await readFileScope(shell, files);
   if (!scope.ok) return scope;
-  const hosts = await findClusterHosts(shell);
-  if (!hosts.ok) return hosts;
-  const own = hosts.value.find(({ isLocal }) => isLocal);
-  if (own === undefined)
-    return fail(`run this command on ${hosts.value.map(({ name }) => name).join(' or ')}`);
+  const peers = await findFilePeers(shell, absent, { resources });
+  if (!peers.ok) return peers;
   const compared: PeerDifferences[] = [];
-  for (const host of hosts.value.filter((each) => each !== own && !absent.includes(each.name))) {
-    const nodes = [memberFileNode(shell, own), memberFileNode(shell, host, { resources })] as const;
+  for (const nodes of peers.value) {
     const found = await compareServiceFiles(nodes, scope.value, only);
     if (!found.ok) return found;
     const unequal = found.value.files.filter(

@@ -9,10 +9,12 @@ import {
   readSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   unlinkSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { copyJournalIn, errorMessage } from '@holdfast/base';
 import { isCompressed } from '../compression.ts';
 import { type FileState, type InstallRequest, parentsOf, uploadPath } from '../requests.ts';
@@ -104,13 +106,18 @@ function stageFiles(request: InstallRequest, archive: Buffer, staged: string): r
   const changes = switchesOf(request.changes);
   const parents = missingParents(staged, changes);
   saveOldFiles(backup, staged, changes);
-  verify(staged, 'new', having('new', 'dfl', changes));
-  for (const { path, rights, new: state } of having('new', 'fl', changes)) {
-    if (rights === undefined) continue;
-    lchownSync(staged + path, rights.uid, rights.gid);
-    if (state.startsWith('f')) chmodSync(staged + path, rights.mode);
-  }
+  verify(staged, 'new', having('new', 'd', changes));
+  for (const change of having('new', 'fl', changes)) finishStagedFile(staged, change);
   return [...parents, ...changes].sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** Verifies a new file or link, and corrects its owner and mode if tar has set others. */
+function finishStagedFile(staged: string, { path, rights, new: state }: Switch): void {
+  const stats = statsOf(staged + path);
+  if (stats === undefined || stateOf(staged + path, stats) !== state) throw changedError(path);
+  if (rights === undefined || isDeepStrictEqual(rightsIn(stats), rights)) return;
+  lchownSync(staged + path, rights.uid, rights.gid);
+  if (stats.isFile()) chmodSync(staged + path, rights.mode);
 }
 
 function switchesOf(changes: InstallRequest['changes']): readonly Switch[] {
@@ -138,12 +145,11 @@ function switchesOf(changes: InstallRequest['changes']): readonly Switch[] {
       gid: gidOf(path, here),
       mode: parseInt(here.mode, 8),
     },
-    oldRights: there?.type === 'd' && existsSync(path) ? rightsOf(path) : undefined,
+    oldRights: there?.type === 'd' && existsSync(path) ? rightsIn(statSync(path)) : undefined,
   }));
 }
 
-function rightsOf(path: string): Rights {
-  const { uid, gid, mode } = statSync(path);
+function rightsIn({ uid, gid, mode }: Stats): Rights {
   return { uid, gid, mode: mode & 0o7777 };
 }
 
@@ -152,7 +158,7 @@ function missingParents(staged: string, changes: readonly Switch[]): readonly Sw
   const known = new Set(pathsOf(changes));
   return [...new Set(pathsOf(having('new', 'dfl', changes)).flatMap(parentsOf))]
     .filter((path) => !known.has(path) && !existsSync(path))
-    .map((path) => ({ path, new: 'd', old: '-', rights: rightsOf(staged + path) }));
+    .map((path) => ({ path, new: 'd', old: '-', rights: rightsIn(statSync(staged + path)) }));
 }
 
 /** A replaced file keeps its ACL and SELinux label. */

@@ -56,8 +56,7 @@ export function byDirectory(changes: readonly Switch[]): ReadonlyMap<string, rea
   return groupByDirectory(pathsOf(changes));
 }
 
-export function stateOf(path: string): string {
-  const stats = statsOf(path);
+export function stateOf(path: string, stats = statsOf(path)): string {
   if (stats === undefined) return '-';
   const type = typeOf(stats);
   if (type === 'f') return type + checksumOf(path, stats);

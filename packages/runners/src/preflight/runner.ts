@@ -53,6 +53,8 @@ export class PreflightRunner {
   readonly #tools: Recording;
   readonly #ask: AskAgents;
   readonly #instances = new Map<string, Instance>();
+  /** The last call of each resource's agent, while it has not finished. */
+  readonly #agentCalls = new Map<string, Promise<unknown>>();
   readonly #running = new Map<Inspection, AbortController>();
 
   constructor(tools: Recording, ask: AskAgents) {
@@ -193,12 +195,25 @@ export class PreflightRunner {
       actions,
       path: found.kind === 'found' ? found.path : undefined,
       call: async (task) => {
-        inspection.host.signal.throwIfAborted();
-        const result = await this.#runAgent({ ...op, task, parameters, timeoutMs: AGENT_MS });
+        const result = await this.#inTurn(op.resource, () => {
+          inspection.host.signal.throwIfAborted();
+          return this.#runAgent({ ...op, task, parameters, timeoutMs: AGENT_MS });
+        });
         if (result.status !== 'done') throw new Error(result.reason);
         return result;
       },
     });
+  }
+
+  /** A list of files may be requested during a check, and a plugin refuses a second preflight action for a resource. */
+  async #inTurn<Value>(resource: string, act: () => Promise<Value>): Promise<Value> {
+    const call = (this.#agentCalls.get(resource) ?? Promise.resolve()).then(act, act);
+    this.#agentCalls.set(resource, call);
+    try {
+      return await call;
+    } finally {
+      if (this.#agentCalls.get(resource) === call) this.#agentCalls.delete(resource);
+    }
   }
 
   #runAgent(op: Operation): Promise<OperationResult> {

@@ -39,6 +39,17 @@ void t.test('a script declares needs and problems', async (t) => {
   await t.rejects(preflight(printing('holdfast-need:{"kind":"file"}')), /path must be a string/);
 });
 
+void t.test("a list of files waits for a check's call of the same agent", async (t) => {
+  const { directory } = place(t);
+  // A plugin refuses a second preflight action for a resource in the same way.
+  const preflight = open(
+    t,
+    'preflight',
+    `mkdir ${directory}/busy || exit 1; sleep 0.3; rmdir ${directory}/busy`,
+  );
+  await t.resolves(Promise.all([preflight(), preflight({ listsFiles: true }), preflight()]));
+});
+
 void t.test('validate-all is called only where it is meaningful', async (t) => {
   const { directory, sh } = place(t);
   const body = `echo $1 >>${directory}/calls; test -e ${directory}/license`;

@@ -161,13 +161,13 @@ async function runPlan(
       ? ((await plan.finish?.()) ?? ok(''))
       : applyChange({ shell, nodes, plan, planned: stored, onBegin }),
   );
-  if (done.ok && !isIdle && WRITES_SERVICE_FILES.test(plan.change.kind))
-    await recordEqualFiles(shell);
+  if (done.ok && !isIdle) await recordEqualFiles(shell, plan);
   return done.ok && plan.next !== undefined ? planAndRun(run, nodes, plan.next) : done;
 }
 
 /** The user may edit a file before the daemons have noticed the change. */
-async function recordEqualFiles(shell: CrmShell): Promise<void> {
+async function recordEqualFiles(shell: CrmShell, { change }: ChangePlan): Promise<void> {
+  if (!WRITES_SERVICE_FILES.test(change.kind)) return;
   const recorded = await (await import('../host/files/record.ts')).recordBaselines(shell);
   if (!recorded.ok)
     printShellWarning(

@@ -54,7 +54,6 @@ import type { StateDisk } from '../storage/state-disk.ts';
 import { WatchdogService } from '../watchdog/service.ts';
 import { PowerKeyLock } from './power-key.ts';
 import { UnfencingAgents } from './unfencing-agents.ts';
-import { UnfinishedCopy } from './unfinished-copy.ts';
 import type { ResumeFile } from '../storage/resume-file.ts';
 
 /** Interval at which the node is given the wall-clock time. */
@@ -113,7 +112,6 @@ export class NodeDriver {
   readonly #powerKey: PowerKeyLock | undefined;
   readonly neighbors = new NeighborProbe(this.nodeInput.bind(this));
   readonly heldOperations = new HeldOperations(this.nodeInput.bind(this));
-  readonly unfinishedCopy: UnfinishedCopy;
   readonly #wasPaused: (now: Instant) => boolean;
   #readiness: NodeReadinessWatch | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -126,7 +124,6 @@ export class NodeDriver {
   constructor(parts: NodeDriverParts) {
     this.parts = parts;
     this.#wasPaused = pauseWatch(parts.node, hardwareClock());
-    this.unfinishedCopy = new UnfinishedCopy(parts.root, parts.log.write);
     this.lastShutdown = new ShutdownFile(parts.disk);
     this.qdevice = new QdeviceConnection(parts, (input) => {
       if (input.kind === 'secured')
@@ -146,7 +143,6 @@ export class NodeDriver {
   }
 
   start(): void {
-    void this.unfinishedCopy.rollBack();
     this.#tellClock();
     this.#work();
     this.parts.ring.start();

@@ -11,7 +11,6 @@ import type { ServiceWatch } from '../services/watch.ts';
 import type { AlertCaller } from './alert-caller.ts';
 import type { HeldOperations } from './held-operations.ts';
 import type { NeighborProbe } from './neighbor-probe.ts';
-import type { UnfinishedCopy } from './unfinished-copy.ts';
 import type { WatchdogGuard } from './watchdog.ts';
 
 const KINDS = [
@@ -39,7 +38,6 @@ type Driver = {
   readonly lostNodes: LostNodes;
   readonly neighbors: NeighborProbe;
   readonly services: ServiceWatch;
-  readonly unfinishedCopy: UnfinishedCopy;
   readonly nodeInput: (input: NodeInput) => void;
 };
 
@@ -78,7 +76,7 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
 }
 
 function runOperation(driver: Driver, { call, op }: ProcessEffect & { kind: 'run' }): void {
-  const rollback = driver.unfinishedCopy.prepare(op, () => {
+  const rollback = driver.diagnostics.preflight.unfinishedCopy.prepare(op, () => {
     driver.nodeInput({ kind: 'postponed', call });
   });
   const guarding = driver.diagnostics.volumes.guard.prepare(op);

@@ -23,6 +23,7 @@ import { rebootProblems } from './reboot-checks.ts';
 import { preflightRecordsIn, preflightReport } from './report.ts';
 import { omittedRecords, preflightTargets } from './targets.ts';
 import { listLocalFiles, type LocalFileList } from './file-list.ts';
+import { UnfinishedCopy } from './unfinished-copy.ts';
 
 export type PreflightDriver = MemberReportPublisher & {
   readonly parts: {
@@ -40,6 +41,7 @@ const UNSETTLED_MS_MAX = 30_000;
 
 /** Owns a timer until `close` is called. */
 export class PreflightWatch {
+  readonly unfinishedCopy: UnfinishedCopy;
   readonly #driver: PreflightDriver;
   readonly #examiner: Examiner;
   /** The last records of each other node. They are still needed when that node has just failed. */
@@ -63,9 +65,12 @@ export class PreflightWatch {
   #isClosed = false;
 
   constructor(driver: PreflightDriver, probe: ProbeFromMember) {
-    const { confFile, disk, runners } = driver.parts;
+    const { confFile, disk, log, root, runners } = driver.parts;
     const { name: self } = confFile.configured.self;
     this.#driver = driver;
+    this.unfinishedCopy = new UnfinishedCopy(root, log.write);
+    // The rollback then does not delay a later takeover.
+    void this.unfinishedCopy.rollBack();
     this.#saved = readAdvisoryRecord(disk.directory, STARTS_FILE);
     this.#examiner = new Examiner(
       {

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { copyJournalIn, errorMessage, fail, FILE_BACKUPS, note } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
 import type { Operation } from '@holdfast/executor';
-import { runFileCommand } from '../preflight/file-command.ts';
+import { runFileCommand } from './file-command.ts';
 import type { DaemonLog } from '../process/log.ts';
 
 /** A stalled disk must not delay the starts for long. */

@@ -161,6 +161,7 @@ export {
   isInterpreter,
   isWrapper,
   LIST_PACKAGED_SETTINGS,
+  mayBePackaged,
   packagedSettings,
 } from './text/service-settings.ts';
 export { isLeftoverFile } from './text/leftover-files.ts';
@@ -220,6 +221,7 @@ export { isAddressAgent, isFilesystemAgent, isStorageAgent } from './values/agen
 export { isBlockStorageAgent } from './values/storage-agents.ts';
 export { knownDatabases, LOCAL_DATA } from './values/databases.ts';
 export { isGuestAgent } from './values/guest-agents.ts';
+export { copyJournalIn, FILE_BACKUPS, LISTED_FILES_MAX } from './values/file-copies.ts';
 export { RENUMBER_ADVICE, RENUMBER_MARKER_PATH } from './values/renumbering.ts';
 export { describeSpaceTrend, nextSpaceTrend, type SpaceTrend } from './data/space-trend.ts';
 export {

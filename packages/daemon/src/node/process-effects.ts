@@ -55,13 +55,7 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       return;
     case 'run':
       guard?.beforeRunning(effect.op.task);
-      driver.heldOperations.start(
-        effect.call,
-        driver.diagnostics.volumes.guard.prepare(effect.op),
-        () => {
-          runners.run(effect.call, driver.services.prepare(effect.op));
-        },
-      );
+      runOperation(driver, effect);
       return;
     case 'kill':
       if (!driver.heldOperations.kill(effect.call)) runners.kill(effect.call, effect.isAlone);
@@ -84,4 +78,14 @@ export function performProcessEffect(driver: Driver, effect: ProcessEffect): voi
       alerts.tell(effect.event, node.controller.store.configuration.alerts);
       return;
   }
+}
+
+function runOperation(driver: Driver, { call, op }: ProcessEffect & { kind: 'run' }): void {
+  const rollback = driver.diagnostics.preflight.unfinishedCopy.prepare(op, () => {
+    driver.nodeInput({ kind: 'postponed', call });
+  });
+  const guarding = driver.diagnostics.volumes.guard.prepare(op);
+  driver.heldOperations.start(call, rollback?.then(() => guarding) ?? guarding, () => {
+    driver.parts.runners.run(call, driver.services.prepare(op));
+  });
 }

@@ -1,10 +1,8 @@
 /** Has `crm` record which files of the services are equal on the nodes, so that a later change can be copied. */
-import { execFile } from 'node:child_process';
-import { fail, ok, type Result } from '@holdfast/base';
-import { installedCommand } from '@holdfast/base/installation';
+import { isDeepStrictEqual } from 'node:util';
+import { ok, type Result } from '@holdfast/base';
 import type { PreflightRecord } from '@holdfast/ipc';
-import { preflightDigest } from '@holdfast/readiness';
-import { spawnUnprotected } from '@holdfast/runners';
+import { runFileCommand } from './file-command.ts';
 
 type Drivers = {
   readonly now: () => number;
@@ -12,12 +10,15 @@ type Drivers = {
   readonly onFailure: (error: string) => void;
 };
 
+type State = { readonly peers: readonly string[]; readonly fingerprints: Map<string, string> };
+
 const RETRY_MS = { least: 30_000, most: 60 * 60_000 };
-const RUN_MS_MAX = 10 * 60_000;
 
 export class BaselineTrigger {
   readonly #drivers: Drivers;
-  #recorded = '';
+  /** The members and the fingerprints of the last recording. */
+  #recorded: State | undefined;
+  #examined: readonly PreflightRecord[] = [];
   #notBefore = -Infinity;
   #failures = 0;
 
@@ -32,12 +33,11 @@ export class BaselineTrigger {
    */
   async update(records: readonly PreflightRecord[], peers: readonly string[]): Promise<void> {
     const { now, record, onFailure } = this.#drivers;
-    const state = preflightDigest([
-      peers,
-      records.map((each) => [each.resource, each.fingerprint]),
-    ]);
-    if (records.length === 0 || peers.length === 0) this.#recorded = '';
-    else if (state !== this.#recorded && now() >= this.#notBefore) {
+    const fingerprints = new Map(records.map((each) => [each.resource, each.fingerprint]));
+    const state = { peers, fingerprints };
+    this.#examined = [];
+    if (records.length === 0 || peers.length === 0) this.#recorded = undefined;
+    else if (!isDeepStrictEqual(state, this.#recorded) && now() >= this.#notBefore) {
       this.#notBefore = Infinity;
       const result = await record();
       if (result.ok) this.#recorded = state;
@@ -47,22 +47,26 @@ export class BaselineTrigger {
       this.#notBefore = now() + (result.ok ? 0 : waitMs);
     }
   }
+
+  /** Call this with the results of a round that a command has requested. */
+  onExamined(records: readonly PreflightRecord[]): void {
+    this.#examined = records;
+  }
+
+  /**
+   * A command that lists the files directly after its round is a comparison, and records them itself. If it is
+   * interrupted, the baseline stays out of date until the next comparison or change, which can only cause a refusal.
+   */
+  onListed(): void {
+    for (const { resource, fingerprint } of this.#examined)
+      if (this.#recorded?.fingerprints.has(resource) === true)
+        this.#recorded.fingerprints.set(resource, fingerprint);
+    this.#examined = [];
+  }
 }
 
 /** The services of a node with another root directory do not have their files there. */
 export function runBaselineCommand(root: string): Promise<Result<unknown, string>> {
   if (root !== '/' || process.geteuid?.() !== 0) return Promise.resolve(ok(undefined));
-  const options = { cwd: '/', timeout: RUN_MS_MAX };
-  return new Promise((resolve) => {
-    spawnUnprotected(() =>
-      execFile(
-        installedCommand('crm'),
-        ['cluster', 'files', '--record'],
-        options,
-        (error, _, text) => {
-          resolve(error === null ? ok(undefined) : fail(text.trim() || error.message));
-        },
-      ),
-    );
-  });
+  return runFileCommand(root, '--record');
 }

@@ -9,22 +9,24 @@ import {
   readSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   unlinkSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { errorMessage } from '@holdfast/base';
+import { isDeepStrictEqual } from 'node:util';
+import { copyJournalIn, errorMessage } from '@holdfast/base';
+import { isCompressed } from '../compression.ts';
 import { type FileState, type InstallRequest, parentsOf, uploadPath } from '../requests.ts';
 import { syntaxTestLine } from '../syntax-tests.ts';
 import { inDirectory, inWorkDirectory } from './directories.ts';
 import { lookUpAccounts, runWithPaths, withDirectoryLock } from './programs.ts';
-import { withFile } from './reading.ts';
+import { statsOf, withFile } from './reading.ts';
 import {
   byDirectory,
   copyTree,
   flush,
   having,
-  journalIn,
   pathsOf,
   prepare,
   reloadUnits,
@@ -84,7 +86,7 @@ function replaceFiles(request: InstallRequest, archive: Buffer): readonly string
     ...labelNewFiles(changes),
     ...lines.map((line) => judgeTest(line, failedBefore.includes(line))),
   ];
-  unlinkSync(journalIn(backups));
+  unlinkSync(copyJournalIn(backups));
   flush(backups, []);
   reloadUnits(changes);
   const reloaded = databases.filter((path) => inDirectory(path, reloadDatabase) === true);
@@ -97,19 +99,25 @@ function stageFiles(request: InstallRequest, archive: Buffer, staged: string): r
   rmSync(dirname(staged), { recursive: true, force: true });
   mkdirSync(staged, { recursive: true, mode: 0o700 });
   const source = isUploaded ? uploadPath(backup) : '-';
-  const unpack = ['-C', staged, '--acls', '--warning=no-timestamp', '-xpf', source];
+  const format = isUploaded || isCompressed(archive) ? ['--gzip'] : [];
+  const unpack = ['-C', staged, ...format, '--acls', '--warning=no-timestamp', '-xpf', source];
   const { status, stderr } = spawnSync('tar', unpack, { input: archive, encoding: 'utf8' });
   if (status !== 0) throw new Error(`the files could not be unpacked (${stderr.split('\n')[0]})`);
   const changes = switchesOf(request.changes);
   const parents = missingParents(staged, changes);
   saveOldFiles(backup, staged, changes);
-  verify(staged, 'new', having('new', 'dfl', changes));
-  for (const { path, rights, new: state } of having('new', 'fl', changes)) {
-    if (rights === undefined) continue;
-    lchownSync(staged + path, rights.uid, rights.gid);
-    if (state.startsWith('f')) chmodSync(staged + path, rights.mode);
-  }
+  verify(staged, 'new', having('new', 'd', changes));
+  for (const change of having('new', 'fl', changes)) finishStagedFile(staged, change);
   return [...parents, ...changes].sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** Verifies a new file or link, and corrects its owner and mode if tar has set others. */
+function finishStagedFile(staged: string, { path, rights, new: state }: Switch): void {
+  const stats = statsOf(staged + path);
+  if (stats === undefined || stateOf(staged + path, stats) !== state) throw changedError(path);
+  if (rights === undefined || isDeepStrictEqual(rightsIn(stats), rights)) return;
+  lchownSync(staged + path, rights.uid, rights.gid);
+  if (stats.isFile()) chmodSync(staged + path, rights.mode);
 }
 
 function switchesOf(changes: InstallRequest['changes']): readonly Switch[] {
@@ -137,12 +145,11 @@ function switchesOf(changes: InstallRequest['changes']): readonly Switch[] {
       gid: gidOf(path, here),
       mode: parseInt(here.mode, 8),
     },
-    oldRights: there?.type === 'd' && existsSync(path) ? rightsOf(path) : undefined,
+    oldRights: there?.type === 'd' && existsSync(path) ? rightsIn(statSync(path)) : undefined,
   }));
 }
 
-function rightsOf(path: string): Rights {
-  const { uid, gid, mode } = statSync(path);
+function rightsIn({ uid, gid, mode }: Stats): Rights {
   return { uid, gid, mode: mode & 0o7777 };
 }
 
@@ -151,13 +158,16 @@ function missingParents(staged: string, changes: readonly Switch[]): readonly Sw
   const known = new Set(pathsOf(changes));
   return [...new Set(pathsOf(having('new', 'dfl', changes)).flatMap(parentsOf))]
     .filter((path) => !known.has(path) && !existsSync(path))
-    .map((path) => ({ path, new: 'd', old: '-', rights: rightsOf(staged + path) }));
+    .map((path) => ({ path, new: 'd', old: '-', rights: rightsIn(statSync(staged + path)) }));
 }
 
 /** A replaced file keeps its ACL and SELinux label. */
 function saveOldFiles(backup: string, staged: string, changes: readonly Switch[]): void {
   for (const directory of byDirectory(changes).keys()) inDirectory(directory, () => undefined);
-  verify('', 'old', changes);
+  // The saved copies are verified instead of the files. Anything but a file must not reach cp.
+  verify('', 'old', having('old', 'dl-', changes));
+  for (const { path } of having('old', 'f', changes))
+    if (statsOf(path)?.isFile() !== true) throw changedError(path);
   const saved = having('old', 'fl', changes);
   copyTree(['', backup], ['-a', '--remove-destination'], saved);
   verify(backup, 'old', saved);
@@ -167,7 +177,11 @@ function saveOldFiles(backup: string, staged: string, changes: readonly Switch[]
 function verify(top: string, side: 'new' | 'old', changes: readonly Switch[]): void {
   for (const { path, [side]: state } of changes)
     if (state === 'd' ? !existsSync(`${top}${path}/.`) : stateOf(top + path) !== state)
-      throw new Error(`${path} has changed since the comparison`);
+      throw changedError(path);
+}
+
+function changedError(path: string): Error {
+  return new Error(`${path} has changed since the comparison`);
 }
 
 function placeDirectory({ path, old, rights }: Switch): void {

@@ -145,7 +145,6 @@ await runTool(USAGE, OPTIONS, async (options) => {
     const ratios: Record<string, number> = {};
     for (const fault of faults as readonly FaultName[]) {
       const ours = await measure('hot standby', fault, rounds);
-      if (process.env['OURS']) continue;
       await measure('keepalived, advert_int 0.1', fault, rounds);
       ratios[fault] = ours / (await measure('keepalived', fault, rounds));
       process.stdout.write(`${fault}: ratio to keepalived's default ${ratios[fault].toFixed(2)}\n`);

@@ -53,7 +53,13 @@ export const RECORDED_ROWS = {
     idle: { row: 'CPU use of an idle pair (100% is one core)' },
   },
   forecast: {},
-  keepalived: { cable: { row: "the active node's client cable is pulled" } },
+  keepalived: {
+    cable: { row: "the active node's client cable is pulled", target: 0.5 },
+    power: { row: "the active node's outlet is switched off", target: 0.5 },
+    hang: { row: 'the active node hangs', target: 0.5 },
+    frozen: { row: 'nginx freezes', target: 0.5 },
+    errors: { row: 'nginx responds with errors', target: 0.5 },
+  },
   kubernetes: { pod: { row: "the Deployment's Pod serves" } },
   patroni: {
     'primary-hang': { row: "the primary's host hangs", target: 0.9 },

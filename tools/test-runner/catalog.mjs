@@ -161,6 +161,7 @@ export const EXTENDED_STEPS = [
   program(6, 'accept -- services', needs.hosts('samba')),
   program(25, 'accept -- debian-services', needs.debianServices),
   program(12, 'accept -- debian-services --settings', needs.debianServices),
+  program(45, 'accept -- hot-standby', needs.hosts('nginx')),
   program(4, 'accept -- ansible', needs.ansible),
   program(15, 'accept -- rollout', needs.ansible),
   program(10, 'example:postgres', needs.peers),

@@ -128,6 +128,14 @@ function usesHandover({ meta }: Context, { ip, conflictMs }: AddressSettings): b
   return needsConflictCheck(ip, conflictMs) || (conflictMs > 0 && meta['loan'] !== undefined);
 }
 
+/** Without fencing, both nodes start the address of a hot standby during a split, so its check is disabled. */
+function skipsDetection(
+  { meta }: Context,
+  { conflictMs, isTakeover }: AddressSettings & { readonly isTakeover: boolean },
+): boolean {
+  return isTakeover || (conflictMs === 0 && meta['loan'] !== undefined);
+}
+
 async function addAddress(
   context: Context,
   settings: AddressSettings & { readonly nic: string; readonly isTakeover: boolean },
@@ -143,10 +151,8 @@ async function addAddress(
     : await checkForConflict(context, network, { ip, nic }, settings.conflictMs);
   if (check.kind === 'conflict' && !isUsable) return failed(inUse(ip, check.host));
   const prefix = isUsable ? present.prefix : (settings.prefix ?? hostPrefix(ip));
-  const skipsDetection =
-    settings.isTakeover || (settings.conflictMs === 0 && context.meta['loan'] !== undefined);
   const fault =
-    (await setAddress(context, settings, { nic, prefix }, skipsDetection)) ??
+    (await setAddress(context, settings, { nic, prefix }, skipsDetection(context, settings))) ??
     (isIPv6(ip) ? await waitUntilUnique(context, ip, nic) : undefined);
   if (fault === undefined)
     return withWarnings(success, await announce(context, network, { ip, nic }, check));

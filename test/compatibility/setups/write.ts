@@ -27,7 +27,7 @@ const DOMAIN = `<domain type='kvm'><name>till</name><uuid>${GUEST_UUID}</uuid><m
 const ANSWERS = {
   service: {
     name: 'shop',
-    address: '192.0.2.9',
+    address: ['192.0.2.9'],
     mount: ['/srv/shop'],
     check: '80',
     service: ['shop.service'],
@@ -41,7 +41,7 @@ const ANSWERS = {
     bootTimeout: '20min',
     shutdownTimeout: '10min',
   },
-  postgres: { name: 'db', address: '192.0.2.9', synchronous: 'yes' },
+  postgres: { name: 'db', address: ['192.0.2.9'], synchronous: 'yes' },
 };
 
 async function planService(call: Call): Promise<unknown> {

@@ -18,7 +18,7 @@ export function connectClients(design: Design, world: World): void {
 /** Returns the nodes that serve an address through a loan. */
 export type Borrowers = (id: string) => readonly string[];
 
-/** A loan serves until the start that adopts it has ended. A node that has lost its own cable serves nobody. */
+/** A loan serves until the start that adopts it has ended. A node that has lost its own cable serves no client. */
 export function followBorrowers(design: Design, world: World): Borrowers {
   const isDead = (element: string): boolean => !world.hardware.isWorking(element);
   const last = new Map<string, readonly Host[]>();

@@ -26,7 +26,7 @@ function fastCheckOn(
   return hotStandbys(found).some(({ clone }) => clone === top) ? state : undefined;
 }
 
-/** The ordinary check of each instance begins anew, and has no result, whenever another instance stops or starts. */
+/** The ordinary check of each instance starts again, and has no result, whenever another instance stops or starts. */
 export function passesFastCheck(
   found: Cluster,
   service: CheckedService,

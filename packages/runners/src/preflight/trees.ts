@@ -80,10 +80,12 @@ export async function walkTree(
   const entries: TreeEntry[] = [{ path: top, state: await paths.look(top), isFollowed: true }];
   const seen = new Set<string>();
   for (let [from, count] = [0, 1]; from < entries.length;) {
-    const room = LISTED_FILES_MAX - count;
-    const children = await childrenOf(inspection, entries.slice(from), seen, room);
+    const remaining = LISTED_FILES_MAX - count;
+    const children = await childrenOf(inspection, entries.slice(from), seen, remaining);
     [from, count] = [entries.length, count + children.length];
-    const wanted = children.slice(0, room).filter(({ path, isPlain }) => !omits(path, isPlain));
+    const wanted = children
+      .slice(0, remaining)
+      .filter(({ path, isPlain }) => !omits(path, isPlain));
     await preloadFiles(
       inspection,
       wanted.filter(({ isPlain }) => isPlain),
@@ -98,16 +100,16 @@ export async function walkTree(
   return { entries, isComplete: true };
 }
 
-/** Lists the directories that have not been seen, until there are more than `room` children. */
+/** Lists the directories that have not been seen, until there are more than `remaining` children. */
 async function childrenOf(
   inspection: Inspection,
   level: readonly TreeEntry[],
   seen: Set<string>,
-  room: number,
+  remaining: number,
 ): Promise<readonly Child[]> {
   const children: Child[] = [];
   for (const { path, state: parent, isFollowed } of level) {
-    if (children.length > room) break;
+    if (children.length > remaining) break;
     if (!isFollowed || parent.kind !== 'found' || !parent.stats.isDirectory()) continue;
     if (seen.has(parent.path)) continue;
     seen.add(parent.path);

@@ -89,9 +89,9 @@ async function testShortFaults(t: Test, hosts: SystemdHosts): Promise<void> {
   const harmless: Readonly<Record<string, Fault>> = {
     'the standby is disconnected': ({ standby }) => disconnect(standby, 3500),
     'the ring is cut': async () => {
-      const mend = await cutRing(hosts);
+      const restoreRing = await cutRing(hosts);
       await sleep(3500);
-      await mend();
+      await restoreRing();
     },
     "the owner's daemon is frozen": async ({ owner }) => {
       await signalDaemon(owner, 'STOP');
@@ -131,10 +131,10 @@ async function testLastingFaults(t: Test, hosts: SystemdHosts): Promise<void> {
     });
   await t.test('the ring stays cut', async (t) => {
     const { servers } = await observe(t, hosts, async () => {
-      let mend = (): Promise<unknown> => Promise.resolve();
-      await untilFenced(hosts, async () => (mend = await cutRing(hosts)));
+      let restoreRing = (): Promise<unknown> => Promise.resolve();
+      await untilFenced(hosts, async () => (restoreRing = await cutRing(hosts)));
       await sleep(3000);
-      await mend();
+      await restoreRing();
     });
     t.ok(servers.length <= 2, 'the address moves at most once');
   });

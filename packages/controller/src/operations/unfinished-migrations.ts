@@ -24,6 +24,8 @@ import { releaseShutdownLocks } from './shutdown-locks.ts';
 
 type Migration = {
   readonly source: NodeName;
+  /** The incarnation of the source's daemon. */
+  readonly life: string | undefined;
   readonly target: NodeName;
   /** The history of the resource on the source. */
   readonly record: ResourceHistory;
@@ -36,7 +38,15 @@ function recordedMigrations({ replica }: ControllerState): readonly Migration[] 
       const entry = record.ops.find(({ task }) => task === 'migrate_to');
       return entry?.migrateTarget === undefined
         ? []
-        : [{ source, target: nodeName(entry.migrateTarget), record, entry }];
+        : [
+            {
+              source,
+              life: replica.incarnations.get(source),
+              target: nodeName(entry.migrateTarget),
+              record,
+              entry,
+            },
+          ];
     }),
   );
 }
@@ -45,17 +55,20 @@ function isShownAsStopped(history: readonly ResourceHistory[], resource: string)
   return history.some((each) => each.resource === resource && !mayResourceBeActive(each));
 }
 
-/** Runs `erase`. If that removes the record of a migration, the resource is probed again on the migration's target. */
+/**
+ * Runs `erase`. If that removes the record of a migration, the resource is probed again on the migration's target. The
+ * same applies if a new daemon reports the record, because the transfer may have finished while no daemon was running.
+ */
 export function eraseHistorySafely(state: ControllerState, erase: () => void): void {
   const before = recordedMigrations(state);
   erase();
   if (before.length === 0) return;
   const after = recordedMigrations(state);
   const { replica, local } = state;
-  for (const { source, target, record } of before) {
+  for (const { source, life, target, record } of before) {
     const { resource } = record;
     const isKept = after.some(
-      (each) => each.source === source && each.record.resource === resource,
+      (each) => each.source === source && each.life === life && each.record.resource === resource,
     );
     if (isKept || !isShownAsStopped(replica.nodes.get(target)?.history ?? [], resource)) continue;
     restoreReplicaHistory(replica, target, resource, null);

@@ -55,3 +55,10 @@ void t.test('the list of another cluster with the same name does not count', (t)
   t.equal(listing(), 'unknown');
   t.end();
 });
+
+void t.test('the write for which a vote waits also records that vote', (t) => {
+  const { bench, said } = afterBlackout();
+  t.notMatch(said.join(), 'ack');
+  t.same(qnetdRecords(bench.state).clusters[0]?.partition, [2]);
+  t.end();
+});

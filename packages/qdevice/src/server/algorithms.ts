@@ -115,15 +115,17 @@ function grantLmsVote(
   now: Instant,
 ): QnetdDecision {
   const members = node.members ?? [node.nodeId];
-  const effects = unlistOthers(state, cluster, members, now);
-  if (cluster.unlisting !== undefined && (effects.length > 0 || !node.holdsContestedVote)) {
+  const { effects: stores, afterVersion } = recordGrant(state, cluster, members);
+  const unlisted = unlistOthers(state, cluster, members, now);
+  const effects = [...stores, ...unlisted];
+  if (cluster.unlisting !== undefined && (unlisted.length > 0 || !node.holdsContestedVote)) {
     node.retryAt = instantAfter(now, RETRY_MS);
     return { vote: 'wait-for-reply', effects };
   }
   cluster.oldVotes.delete(node.nodeId);
   node.holdsContestedVote =
     isHeldByLms(cluster, node) && members.length !== node.configured?.length;
-  return { vote: 'ack', ...recordGrant(state, cluster, members) };
+  return { vote: 'ack', effects, afterVersion };
 }
 
 /**

@@ -58,10 +58,10 @@ export function grantFfsplit(
   );
   if (isRevoking && !isRenewal(cluster, chosen)) return [];
   if (isVoteTakenElsewhere(cluster, chosen, now)) return [];
-  const stores = unlistOthers(state, cluster, chosen, now);
-  if (cluster.unlisting !== undefined) return stores;
+  const { effects: stores, afterVersion } = recordGrant(state, cluster, chosen);
+  const effects = [...stores, ...unlistOthers(state, cluster, chosen, now)];
+  if (cluster.unlisting !== undefined) return effects;
   cluster.chosen = undefined;
-  const { effects, afterVersion } = recordGrant(state, cluster, chosen);
   const winners = cluster.nodes.filter((node) => !isOutside(node));
   for (const node of winners) {
     cluster.oldVotes.delete(node.nodeId);

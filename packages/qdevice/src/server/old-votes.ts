@@ -86,7 +86,8 @@ export function addUnknownVotes(state: QnetdState, cluster: QnetdCluster, node: 
 
 /**
  * Records that `members` get the vote. `afterVersion` in the result is the version of the records that must be on
- * disk first, if any.
+ * disk first, if any. Call this before `unlistOthers`, so that the write for which a failover waits includes the grant.
+ * A server that restarted with the older record would withhold the vote for longer than the survivor can wait.
  */
 export function recordGrant(
   state: QnetdState,

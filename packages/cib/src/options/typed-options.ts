@@ -124,6 +124,14 @@ export function metaOption<Name extends CibMetaOptionName>(
   return read(META, meta, name) as CibMetaOption<Name>;
 }
 
+/** Returns the items of a meta-attribute that is separated by commas or spaces. */
+export function metaListOption(
+  meta: Values,
+  name: 'harmless-warnings' | 'shared-files' | 'local-files',
+): readonly string[] {
+  return (metaOption(meta, name) ?? '').split(/[\s,]+/).filter((each) => each !== '');
+}
+
 /**
  * Returns a meta-attribute only if it is set explicitly. Use this for options whose default depends on something
  * else.

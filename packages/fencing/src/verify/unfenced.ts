@@ -12,6 +12,7 @@ import {
   everyResource,
   mergeNvSets,
   metaAttributesOf,
+  metaListOption,
   metaOption,
   type Resource,
 } from '@holdfast/cib';
@@ -38,9 +39,10 @@ function hasData(configuration: Configuration, top: Resource, part: Resource): b
   const agent = part.kind === 'primitive' ? part.agent : undefined;
   if (isStorageAgent(agent) || isGuestAgent(agent)) return true;
   const isAccepted = [...everyResource([top])].some((each) =>
-    metaOption(metaAttributesOf(configuration, each), 'harmless-warnings')?.includes(LOCAL_DATA),
+    metaListOption(metaAttributesOf(configuration, each), 'harmless-warnings').includes(LOCAL_DATA),
   );
-  return !isAccepted && knownDatabases(agent?.type ?? '', '').length > 0;
+  const command = mergeNvSets(part.instance).get('command') ?? '';
+  return !isAccepted && knownDatabases(agent?.type ?? '', command).length > 0;
 }
 
 /** `crm cluster init --fence none` also disables `wait_for_all`, without which a node that boots alone fences its peer. */

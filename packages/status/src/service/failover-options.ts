@@ -1,13 +1,13 @@
 /** The meta-attributes that say what a failover must take into account. */
-import { metaOption } from '@holdfast/cib';
+import { metaListOption, metaOption } from '@holdfast/cib';
 import type { ClusterResource } from '../model/node-and-resource.ts';
 import { resourceStatusTargetRole } from '../read/meta-attributes.ts';
 
 export function metaList(
   { meta }: ClusterResource,
-  name: 'harmless-warnings' | 'shared-files' | 'local-files',
+  name: Parameters<typeof metaListOption>[1],
 ): readonly string[] {
-  return (metaOption(meta, name) ?? '').split(/[\s,]+/).filter((each) => each !== '');
+  return metaListOption(meta, name);
 }
 
 export function isDeclaredHarmless(resource: ClusterResource, code: string): boolean {

@@ -260,13 +260,18 @@ void t.test('a cluster without fencing accepts only hot standbys and addresses',
     const clone = ['clone', 'dbs', 'db', 'meta', 'hot-standby=true', ...meta];
     return faultsOf(
       configuredBy({
-        steps: [{ kind: 'configure', objects: [['primitive', 'db', agent], clone] }],
+        steps: [{ kind: 'configure', objects: [['primitive', 'db', ...agent.split(' ')], clone] }],
       }),
     );
   };
-  for (const agent of ['systemd:mariadb', 'ocf:holdfast:vm'])
+  for (const agent of [
+    'systemd:mariadb',
+    'ocf:holdfast:vm',
+    'ocf:holdfast:service params command=mysqld',
+  ])
     t.match(clonedFaults(agent).join(), 'db needs fencing', agent);
   t.same(clonedFaults('systemd:redis', 'harmless-warnings=local-data'), []);
+  t.match(clonedFaults('systemd:redis', 'harmless-warnings=no-local-data').join(), 'needs fencing');
   const enabled = setCibClusterProperty(unfenced(setUp(HOT)), 'stonith-enabled', 'true');
   t.match(
     verifyCibWithFencing(enabled).find(({ attribute }) => attribute === 'hot-standby-only'),

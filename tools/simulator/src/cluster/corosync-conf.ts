@@ -96,7 +96,12 @@ export function daemonSettings(
     );
     return {
       ring: ringConfig(conf.value, self),
-      node: nodeMachineSettings(conf.value, self, quorum.value),
+      node: {
+        ...nodeMachineSettings(conf.value, self, quorum.value),
+        canBorrowAddresses: true,
+        canProbeNeighbors: cluster.hasNeighborProbes,
+        canMissPauses: cluster.missesPauses === self.name,
+      },
       links: cluster.links > 1 ? linksSettings(conf.value, self) : undefined,
     };
   });

@@ -63,15 +63,7 @@ export function worldOf(
       id: settings.ring.self,
       name: nodeName(NODE_NAMES[index] ?? ''),
       settings: withRelease(
-        {
-          ...settings,
-          node: {
-            ...settings.node,
-            canBorrowAddresses: true,
-            canProbeNeighbors: cluster.hasNeighborProbes,
-            canMissPauses: cluster.missesPauses === NODE_NAMES[index],
-          },
-        },
+        settings,
         isLast && cluster.hasPreviousRelease === true ? 'previous' : 'current',
       ),
       cibFile: isLast && cluster.hasBlankNode === true ? undefined : cibFile,

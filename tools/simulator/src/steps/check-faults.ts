@@ -11,7 +11,7 @@ export const CHECK_EFFECTS = [
 export const CHECK_FAULTS: StepKinds = {
   'break-check': {
     weight: 0,
-    suits: () => false,
+    suits: ({ resources }) => resources.some(({ hotStandby }) => hotStandby === 'service'),
     apply: ({ world, host, step: { target: resource = '', value, forMs = 0 }, afterward }) => {
       const effect = CHECK_EFFECTS.find((each) => each === value) ?? 'errors';
       let isOver = false;

@@ -72,5 +72,5 @@ export {
 } from './changes/record.ts';
 export { incidentText, serviceNames } from './services/incident-text.ts';
 export { serviceOverview } from './services/overview.ts';
-export { isHotStandby, type ServiceState, serviceStates } from './services/state.ts';
+export { type ServiceState, serviceStates } from './services/state.ts';
 export { outagesText } from './services/table.ts';

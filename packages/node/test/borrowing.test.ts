@@ -171,3 +171,23 @@ void t.test('the owner announces after another node may have had the address', (
     t.same(node.run(10_000).tasks, ['announce', 'announce', 'announce'], name);
   t.end();
 });
+
+void t.test('an owner takes the clients back from a borrower that has died', (t) => {
+  const own = { owners: [TWO], isStartedHere: true };
+  const cases = {
+    'a working owner, after it has stopped competing': [own, 40_000],
+    'a failing owner': [{ ...own, isReady: false }, 0],
+    'one of two owners': [{ ...own, owners: [ONE, TWO] }, 0],
+  } as const;
+  for (const [name, [facts, competingMs]] of Object.entries(cases)) {
+    const node = new Node(facts).step({ kind: 'silent', peer: ONE }).run(competingMs);
+    t.equal(node.tasks.includes('announce'), competingMs > 0, name);
+    node.tasks.length = 0;
+    t.same(new Set(node.run(10_000).tasks), new Set(['query']), 'the borrower keeps the clients');
+    node.results.query = { kind: 'unanswered' };
+    t.ok(node.run(2500).tasks.includes('announce'));
+    node.run(30_000).tasks.length = 0;
+    t.same(node.run(60_000).tasks, [], 'the queries end');
+  }
+  t.end();
+});

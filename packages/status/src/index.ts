@@ -182,6 +182,7 @@ export {
   HOT_STANDBY_LIMIT_MS_MIN,
   type HotStandby,
   hotStandbys,
+  isHotStandby,
   hotStandbyState,
   isInstanceRunning,
   publishedFastCheck,

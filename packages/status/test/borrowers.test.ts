@@ -23,8 +23,8 @@ const colocation = (rsc: string, other: string, score: string): string =>
 const location = (rsc: string, score: string): string =>
   `<rsc_location id="l-${rsc}" rsc="${rsc}" node="n1" score="${score}"/>`;
 
-/** Returns true if n1 may borrow the address, which n2 has. */
-function mayBorrow(given: Case): boolean {
+/** Returns the nodes that may borrow the address, which n2 has. */
+function borrowers(given: Case, lentTo?: string): readonly string[] {
   const { own = {}, peer = {}, ran = RUNS, addressMeta = '', provider = 'holdfast' } = given;
   const { more = '', constraints = '', properties = '' } = given;
   const agent = `provider="${provider}" type="${provider === 'holdfast' ? 'address' : 'IPaddr2'}"`;
@@ -37,10 +37,13 @@ function mayBorrow(given: Case): boolean {
       state(1, ONLINE, transient(1, own) + lrm(ran)) +
       state(2, ONLINE, transient(2, peer) + lrm(RUNS + history('vip', 'start'))),
   });
+  const borrower = cluster.nodes.find(({ name }) => name === lentTo);
   return hotStandbys(cluster)
-    .flatMap((standby) => eligibleBorrowers(cluster, standby))
-    .some(({ name }) => name === 'n1');
+    .flatMap((standby) => eligibleBorrowers(cluster, standby, borrower))
+    .map(({ name }) => name);
 }
+
+const mayBorrow = (given: Case): boolean => borrowers(given).includes('n1');
 
 const OPT_IN = property('symmetric-cluster', 'false');
 
@@ -79,5 +82,11 @@ const FORBIDDEN: Record<string, Case> = {
 void t.test('a node borrows only what it could run', (t) => {
   for (const [name, given] of Object.entries(ALLOWED)) t.ok(mayBorrow(given), name);
   for (const [name, given] of Object.entries(FORBIDDEN)) t.notOk(mayBorrow(given), name);
+  t.end();
+});
+
+void t.test('a borrower whose check fails yields to every other node', (t) => {
+  t.same(borrowers({}, 'n1'), ['n1', 'n2']);
+  t.same(borrowers({ own: { '#hot-webs': 'failing' } }, 'n1'), ['n2', 'n1']);
   t.end();
 });

@@ -5,10 +5,11 @@ import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
+  isHotStandby,
   isInstanceRunning,
   primitivesOf,
 } from '@holdfast/status';
-import { isHotStandby, type ServiceState } from './state.ts';
+import type { ServiceState } from './state.ts';
 
 export type CopyFacts = {
   readonly found: Cluster;

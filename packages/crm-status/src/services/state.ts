@@ -1,6 +1,5 @@
 /** Derives the state of each service from the findings. */
 import { isTimerAgent } from '@holdfast/base';
-import { metaOption } from '@holdfast/cib';
 import { effectiveImpact, inconclusiveFindings } from '@holdfast/findings';
 import type { Finding, ServiceStatus } from '@holdfast/ipc';
 import {
@@ -9,6 +8,7 @@ import {
   type ClusterService,
   clusterServices,
   downServices,
+  isHotStandby,
   isProgram,
   primitivesOf,
   reachedNodes,
@@ -50,10 +50,6 @@ export function serviceStates(
 
 export function isJob({ main }: ClusterService): boolean {
   return providers(main).every(({ agent }) => isTimerAgent(agent));
-}
-
-export function isHotStandby({ variant, meta }: ClusterResource): boolean {
-  return variant === 'clone' && metaOption(meta, 'hot-standby');
 }
 
 /** Returns the programs or, if there is none, the address or the storage. */

@@ -6,16 +6,17 @@
  * the times that the leader has missed. An empty or outdated ledger therefore never erases another.
  */
 import { monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
-import {
-  failoversInLog,
-  isHotStandby,
-  type ServiceState,
-  serviceStates,
-} from '@holdfast/crm-status';
+import { failoversInLog, type ServiceState, serviceStates } from '@holdfast/crm-status';
 import { findingRule, findingsFrom, inconclusiveFindings } from '@holdfast/findings';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 import { parseReport } from '@holdfast/ipc/reports';
-import { type Cluster, downServices, primitivesOf, serviceResourceIds } from '@holdfast/status';
+import {
+  type Cluster,
+  downServices,
+  isHotStandby,
+  primitivesOf,
+  serviceResourceIds,
+} from '@holdfast/status';
 import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { serviceCheckFacts } from '../services/check-reports.ts';

@@ -5,7 +5,7 @@ import {
   type Cluster,
   type ClusterNode,
   type FastCheckState,
-  hotStandbys,
+  isHotStandby,
   isInstanceRunning,
   programName,
   publishedFastCheck,
@@ -15,30 +15,22 @@ import {
 import { newFinding } from '../finding.ts';
 
 /** Returns undefined unless the service is a hot standby whose instance runs on the node. */
-function fastCheckOn(
-  found: Cluster,
-  { resource }: CheckedService,
-  node: ClusterNode,
-): FastCheckState | undefined {
+function fastCheckOn({ resource }: CheckedService, node: ClusterNode): FastCheckState | undefined {
   const top = topAncestorOf(resource);
   const state = publishedFastCheck(top, node);
   if (state === undefined || !isInstanceRunning(top, node)) return undefined;
-  return hotStandbys(found).some(({ clone }) => clone === top) ? state : undefined;
+  return isHotStandby(top) ? state : undefined;
 }
 
 /** The ordinary check of each instance starts again, and has no result, whenever another instance stops or starts. */
-export function passesFastCheck(
-  found: Cluster,
-  service: CheckedService,
-  nodes: readonly ClusterNode[],
-): boolean {
-  return nodes.some((node) => (fastCheckOn(found, service, node) ?? 'failing') !== 'failing');
+export function passesFastCheck(service: CheckedService, nodes: readonly ClusterNode[]): boolean {
+  return nodes.some((node) => (fastCheckOn(service, node) ?? 'failing') !== 'failing');
 }
 
 /** Reports a standby that cannot take the address, before its ordinary check has run out of patience. */
 export function failingStandby(found: Cluster, service: CheckedService): Finding | undefined {
   const { resource, nodes, isLoopback } = service;
-  const failing = nodes.filter((node) => fastCheckOn(found, service, node) === 'failing');
+  const failing = nodes.filter((node) => fastCheckOn(service, node) === 'failing');
   if (failing.length === 0 || !isLoopback) return undefined;
   const reached = reachedNodes(found, resource, nodes);
   const node = failing.find((each) => !reached.includes(each))?.name;

@@ -104,7 +104,7 @@ function failureOf(
   const healthy = reached.filter(({ name }) => !failed.some(({ node }) => node === name));
   const isServed =
     records.some((each) => each.isPassing && !isOn(standbys)(each)) ||
-    passesFastCheck(found, service, healthy);
+    passesFastCheck(service, healthy);
   const current = failed.find(isOn(reached)) ?? failed.find(isOn(nodes));
   const local = isServed ? current : (current ?? failed[0]);
   if (local !== undefined) {

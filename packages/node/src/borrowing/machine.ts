@@ -25,10 +25,10 @@ import {
 /** The owner announces before a borrower has removed the addresses, and again afterward. */
 const ANNOUNCE_AFTER_MS = [0, 500, 1500];
 /**
- * A borrower that hears the owner returns the addresses, even if the owner does not hear it. These announcements end,
- * because two owners in a lasting split would keep taking the clients from each other.
+ * A borrower that hears the owner returns the addresses, even if the owner does not hear it. The owner competes with
+ * another host only for this long, because two owners in a lasting split would keep taking the clients from each other.
  */
-const UNREACHABLE = { announceMs: 2000, forMs: 30_000 };
+const UNREACHABLE = { queryMs: 2000, forMs: 30_000 };
 /** A loan has ended or has been reported this long after a silence. */
 const SETTLE_MS = 2000;
 
@@ -112,7 +112,9 @@ function onActionResult(turn: Turn, standby: Standby, result: LoanResult): void 
     const handle = { query: onLoanQueried, borrow: onBorrowed, return: onReturned };
     if (action !== undefined && action.kind !== 'announce')
       handle[action.kind](turn, standby, loan, result);
-  } else if (action?.kind === 'query' && !action.isOutdated) {
+  } else if (action?.kind === 'query' && mayBeOwner(turn.state, standby))
+    onOwnerQueried(turn, standby, result);
+  else if (action?.kind === 'query' && !action.isOutdated) {
     standby.actionDueAt = turn.now + PAUSE_MS;
     if (result.kind === 'unanswered') standby.evidence = 'unanswered';
   }
@@ -133,14 +135,33 @@ function mayBeOwner({ self }: BorrowingState, { facts, lender }: Standby): boole
 function announceAsOwner(turn: Turn, standby: Standby): void {
   const { state, now } = turn;
   discardEvidence(standby);
+  if (standby.action !== undefined) return;
   // Two owners would take the clients from each other. The one that remains announces when the other has stopped.
-  if (standby.facts.owners.length > 1) return;
-  const mayBeLent = hasUnreachablePeer(state) && now < state.silentAt + UNREACHABLE.forMs;
-  if (standby.announceAt.length === 0 && standby.facts.isReady && mayBeLent)
-    standby.announceAt = [now + UNREACHABLE.announceMs];
-  if (standby.action !== undefined || !isDue(turn, standby.announceAt[0] ?? Infinity)) return;
-  standby.announceAt = standby.announceAt.filter((at) => at > now);
-  beginAction(turn, standby, 'announce');
+  const isPlanned =
+    standby.facts.owners.length <= 1 && isDue(turn, standby.announceAt[0] ?? Infinity);
+  if (isPlanned || standby.isClaimDue) {
+    standby.announceAt = standby.announceAt.filter((at) => at > now);
+    standby.isClaimDue = false;
+    beginAction(turn, standby, 'announce');
+    return;
+  }
+  const isWatching = isSilenceRecent(turn) || standby.isShared;
+  const dueAt = Math.max(state.silentAt + UNREACHABLE.queryMs, standby.actionDueAt);
+  if (isWatching && hasUnreachablePeer(state) && isDue(turn, dueAt))
+    beginAction(turn, standby, 'query');
+}
+
+function isSilenceRecent({ state, now }: Turn): boolean {
+  return now < state.silentAt + UNREACHABLE.forMs;
+}
+
+/** If no other host has the addresses, the clients may still be sending to a borrower that has died. */
+function onOwnerQueried(turn: Turn, standby: Standby, result: LoanResult): void {
+  const { owners, isReady } = standby.facts;
+  standby.actionDueAt = turn.now + UNREACHABLE.queryMs;
+  standby.isShared = result.kind !== 'unanswered';
+  standby.isClaimDue =
+    !standby.isShared || (owners.length <= 1 && isReady && isSilenceRecent(turn));
 }
 
 /**

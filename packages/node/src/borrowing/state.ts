@@ -46,6 +46,10 @@ export type Standby = {
     | undefined;
   /** The times at which this node announces the addresses as their owner. */
   announceAt: readonly number[];
+  /** Whether another host has responded to this node's last query as the owner. */
+  isShared: boolean;
+  /** Whether that query calls for an announcement. */
+  isClaimDue: boolean;
   /** The last failure that was logged. */
   failure: string | undefined;
 };
@@ -86,7 +90,7 @@ export function newStandby(facts: StandbyFacts): Standby {
   return {
     ...{ facts, lender: undefined, vacantSince: undefined, evidence: undefined, loan: undefined },
     ...{ action: undefined, actionDueAt: 0, check: undefined, checkDueAt: 0, trial: undefined },
-    ...{ announceAt: [], failure: undefined },
+    ...{ announceAt: [], isShared: false, isClaimDue: false, failure: undefined },
   };
 }
 

@@ -15,7 +15,7 @@ import { type HotStandby, hotStandbyState, isInstanceRunning } from './hot-stand
 /**
  * Returns the nodes that may borrow the addresses, in the order in which they do so. `borrower` already has a loan. It
  * stays eligible if the clients overload it, and if a refresh has erased the state of its instance, because the next probe
- * may wait for the fencing.
+ * may wait for the fencing. It then comes last, because the other nodes do not regard it as eligible.
  */
 export function eligibleBorrowers(
   cluster: Cluster,
@@ -35,16 +35,15 @@ export function eligibleBorrowers(
     !isStopped(address, 'start') &&
     !address.active.some(({ isMaintenance }) => isMaintenance);
   if (!addresses.every(isMovable) || clones.some(({ isMaintenance }) => isMaintenance)) return [];
-  return cluster.nodes.filter(
-    (node) =>
-      hasAvailableNodeStatus(node) &&
-      clones.every((clone) =>
-        node === borrower
-          ? isInstanceRunning(clone, node) || isUnprobedOn(clone, node)
-          : hotStandbyState(clone, node) !== 'failing',
-      ) &&
-      mayRunAll(cluster, addresses, node),
+  const able = cluster.nodes.filter(
+    (node) => hasAvailableNodeStatus(node) && mayRunAll(cluster, addresses, node),
   );
+  const isReady = (node: ClusterNode): boolean =>
+    clones.every((clone) => hotStandbyState(clone, node) !== 'failing');
+  const mayKeep = (node: ClusterNode): boolean =>
+    node === borrower &&
+    clones.every((clone) => isInstanceRunning(clone, node) || isUnprobedOn(clone, node));
+  return [...new Set([...able.filter(isReady), ...able.filter(mayKeep)])];
 }
 
 export function isUnprobedOn(resource: ClusterResource, node: ClusterNode): boolean {

@@ -27,11 +27,12 @@ const FAST_CHECK_STATES = ['passing', 'returned', 'failing'] as const;
 
 export type FastCheckState = (typeof FAST_CHECK_STATES)[number];
 
+export function isHotStandby({ variant, isPromotable, meta }: ClusterResource): boolean {
+  return variant === 'clone' && !isPromotable && metaOption(meta, 'hot-standby');
+}
+
 export function hotStandbys(cluster: Cluster): readonly HotStandby[] {
-  const clones = cluster.resources.filter(
-    ({ variant, isPromotable, meta }) =>
-      variant === 'clone' && !isPromotable && metaOption(meta, 'hot-standby'),
-  );
+  const clones = cluster.resources.filter(isHotStandby);
   if (clones.length === 0) return [];
   const colocations = mandatoryColocations(cluster);
   return clones.map((clone) => ({

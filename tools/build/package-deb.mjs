@@ -54,6 +54,10 @@ runPackageCommand({
   name: 'deb',
   program: 'dpkg-deb',
   settingsDirectory: 'etc/default',
+  hooks: {
+    'debian/dpkg.cfg': 'etc/dpkg/dpkg.cfg.d/holdfast',
+    'debian/apt.conf': 'etc/apt/apt.conf.d/80holdfast',
+  },
   zshDirectory: 'vendor-completions',
   copyright: template('debian/holdfast.copyright'),
   scriptWords: {

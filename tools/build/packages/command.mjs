@@ -22,6 +22,7 @@ import { stageHoldfast, stageRuntime } from './stage.mjs';
  * @property {string} name
  * @property {string} program The program that builds the packages.
  * @property {string} settingsDirectory
+ * @property {Record<string, string>} [hooks] The package manager's hooks in `packaging`, with their installed paths.
  * @property {string} zshDirectory The directory for completions in /usr/share/zsh.
  * @property {string} copyright The text that precedes the licenses of the bundled libraries.
  * @property {Record<string, string>} scriptWords The values for the scripts in packaging/common.

@@ -24,6 +24,7 @@ const SCRIPTS = [
   'guard-guests',
   'lifecycle',
   'may-start',
+  'mount-points',
   'owns-host',
   'remove-guards',
 ];
@@ -68,7 +69,7 @@ function putBundle(bundle, version) {
   for (const path of filesBelow(bundle)) if (path.endsWith('.map')) rmSync(path);
 }
 
-function putSystemFiles(directory, { settingsDirectory }) {
+function putSystemFiles(directory, { settingsDirectory, hooks = {} }) {
   const copy = (name, path) => put(join(directory, path), read(`packaging/${name}`));
   const list = (name) => readdirSync(join(ROOT, 'packaging', name));
   for (const unit of list('common').filter((name) => /\.(service|timer)$/.test(name)))
@@ -87,6 +88,7 @@ function putSystemFiles(directory, { settingsDirectory }) {
     copy(`common/${name}.default`, `${settingsDirectory}/${name}`);
   copy('common/holdfast.logrotate', 'etc/logrotate.d/holdfast');
   copy('common/needrestart.conf', 'etc/needrestart/conf.d/holdfast.conf');
+  for (const [name, path] of Object.entries(hooks)) copy(name, path);
   for (const name of list('firewalld'))
     copy(`firewalld/${name}`, `usr/lib/firewalld/services/${name}`);
   for (const name of list('monitoring'))

@@ -12,7 +12,7 @@ done
 
 strictly rpm -i "$new" "$runtime"
 for package in /srv/holdfast/*.deb; do dpkg-deb -x "$package" /tmp/deb; done
-diff <(cd /tmp/deb && find . ! -type d | cut -c 2- | grep -vE 'lintian|changelog.Debian' |
+diff <(cd /tmp/deb && find . ! -type d | cut -c 2- | grep -vE 'lintian|changelog.Debian|^/etc/(apt|dpkg)/' |
   sed 's,/etc/default,/etc/sysconfig,; s,vendor-completions,site-functions,' | sort) \
   <(rpm -q --qf '[%{FILEMODES:perms} %{FILENAMES}\n]' holdfast holdfast-runtime | sed -n 's/^[^d][^ ]* //p' | sort)
 for directory in runtime package; do diff -r {/tmp/deb,}/usr/lib/holdfast/$directory; done

@@ -29,6 +29,14 @@ async function takeOver(t: Test, { one, two }: SystemdHosts): Promise<void> {
   t.match((await one.run('touch /var/lib/mysql/file')).err, /not permitted/);
 }
 
+async function upgradePackage(t: Test, { one, two }: SystemdHosts): Promise<void> {
+  const reinstall = 'DEBIAN_FRONTEND=noninteractive apt-get install -y --reinstall mariadb-server';
+  t.match(await one.must(reinstall), /written to \/var\/lib\/mysql without its volume/);
+  t.equal(await one.must('ls -A /var/lib/mysql; pgrep mariadbd || true'), '');
+  t.match((await one.run('touch /var/lib/mysql/file')).err, /not permitted/);
+  t.match(await two.must(ROWS), /^1,2$/m);
+}
+
 async function removeVolume(t: Test, { one, two, site }: SystemdHosts): Promise<void> {
   await one.must('crm resource unmanage mysql');
   t.match(await one.crm('setup remove mysql --yes'), { code: 1, err: /is not managed/ });
@@ -74,6 +82,7 @@ void t.test('existing data', { skip: missingEngines() }, async (t) => {
   await installMockDrbd(hosts);
   await hosts.each((host) => host.install('postgresql'));
   await t.test('MariaDB keeps its data', (t) => takeOver(t, hosts));
+  await t.test('apt upgrades MariaDB on the standby', (t) => upgradePackage(t, hosts));
   await t.test('a removed volume can be mounted, and set up again', (t) => removeVolume(t, hosts));
   await t.test('a removed database runs without the cluster', (t) => removeDatabase(t, hosts));
   t.same(drbdRefusals(hosts), []);

@@ -151,16 +151,9 @@ function findUnusedFiles({ node, originals }: NodeData): readonly string[] {
 function planWithoutCopy(request: DataRequest): DataPlan {
   const { nodes, directory, bound = [], application, target } = request;
   const plan = { source: undefined, copies: [], release: application.release, warnings: [] };
-  if (target.kind === 'mounted') return { ...plan, steps: [], summary: [] };
-  return {
-    ...plan,
-    steps: nodes.flatMap(({ name }) =>
-      [directory, ...bound].map((path) => protectStep(name, path)),
-    ),
-    summary: [
-      `Before you upgrade a package that writes to ${bound.join(' or ') || directory}, see docs/operate/existing-data.md: the standby's empty directory is protected against writes.`,
-    ],
-  };
+  const paths = target.kind === 'mounted' ? [] : [directory, ...bound];
+  const steps = nodes.flatMap(({ name }) => paths.map((path) => protectStep(name, path)));
+  return { ...plan, steps, summary: [] };
 }
 
 async function planNewVolume(

@@ -11,7 +11,7 @@ import {
   success,
   resourceFileName,
 } from '@holdfast/agent';
-import { type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
+import { hasDatabaseServer, type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
 import { withoutPassword } from './password.ts';
 import { findKineOption, type TlsFiles } from './tls.ts';
 import { POOL_OPTION } from './warnings.ts';
@@ -92,7 +92,8 @@ const PARAMETERS = {
     default: '10s',
     reloadable: true,
     shortdesc: 'How long to wait for Kine to exit before killing it',
-    longdesc: 'Keep this value shorter than the stop timeout.',
+    longdesc:
+      'Keep this value shorter than the stop timeout. With PostgreSQL or MySQL, Kine has no data of its own, and is killed at once.',
   },
 } as const;
 
@@ -217,7 +218,7 @@ function kineCommand(parameters: Asked['parameters']): readonly string[] {
   const given = options.split(/\s+/).filter((word) => word !== '');
   const byDefault = (option: string, value: number): readonly string[] =>
     findKineOption(given, option) === undefined ? [`--${option}=${value}`] : [];
-  const hasPool = /^(?:postgres|mysql)/.test(findKineOption(given, 'endpoint') ?? endpoint);
+  const hasPool = hasDatabaseServer(findKineOption(given, 'endpoint') ?? endpoint);
   return [
     program,
     `--endpoint=${endpoint}`,

@@ -48,6 +48,7 @@ const DIAGNOSIS_SHARE = 0.2;
 const LOGIN_CHECK_MS = 5000;
 /** Kine ignores SIGTERM during those retries, and has no requests to finish. */
 const STARTING_STOP_MS = 1000;
+const KILL_MS = 1000;
 const START_LIMIT_MS = 60_000;
 /**
  * How long a start keeps restarting Kine. Kine exits if its first database queries fail, as happens during a database
@@ -147,14 +148,28 @@ async function startOnce(
   }
 }
 
-export async function stopKine(world: Asked, { process }: KineSettings): Promise<Outcome> {
+/**
+ * On SIGTERM, Kine waits for its watchers, which never leave. With a database server, it is therefore killed: it keeps
+ * no data itself, and acknowledges a write only after the server has committed it.
+ */
+export async function stopKine(world: Asked, settings: KineSettings): Promise<Outcome> {
+  const { process, endpoint } = settings;
   const isStarting = (await world.files.read(startingFile(world))) !== undefined;
   const stopTimeoutMs = Math.min(process.stopTimeoutMs, isStarting ? STARTING_STOP_MS : Infinity);
-  const stopped = await stopServiceProcess(world, { ...process, stopTimeoutMs });
+  const stopped = await stopServiceProcess(world, {
+    ...process,
+    ...(hasDatabaseServer(endpoint)
+      ? { stopSignal: 'SIGKILL', stopTimeoutMs: KILL_MS }
+      : { stopTimeoutMs }),
+  });
   if (stopped.code === OCF.ok)
     for (const file of [startingFile(world), failingSinceFile(world), databaseCheckFile(world)])
       await world.files.remove(file);
   return stopped;
+}
+
+export function hasDatabaseServer(endpoint: string): boolean {
+  return /^(?:postgres|mysql)/.test(endpoint);
 }
 
 /** Checks that Kine is running. With a `checkLevel` of 10 or more, it also reads a key. */

@@ -121,7 +121,7 @@ void t.test('a failed start names its cause', options, async (t) => {
     t.notMatch(started.stderr, /secret/);
     const stopped = database.agent('stop', 'one', given);
     t.equal(stopped.status, 0);
-    if ('password' in given) t.match(stopped.stderr, /did not exit within 1000 ms/);
+    t.notMatch(stopped.stderr, /did not exit within/);
     t.equal(database.agent('monitor', 'one', given).status, 7);
   }
 });

@@ -240,3 +240,23 @@ void t.test('an open listener and asynchronous replication cause warnings', asyn
     /anyone who can reach 0.0.0.0/,
   ]);
 });
+
+void t.test('a stop waits for the watchers only if Kine keeps the data itself', async (t) => {
+  for (const [endpoint, expected] of [
+    [GIVEN.endpoint, 'SIGKILL'],
+    ['mysql://kine@tcp(10.0.0.10)/kubernetes', 'SIGKILL'],
+    ['sqlite:///var/lib/kine.db', 'SIGTERM'],
+  ] as const) {
+    const plain = createAgentTestHost();
+    const signals: string[] = [];
+    const signal: typeof plain.processes.signal = (pid, name) => {
+      if (name !== '0') signals.push(name);
+      return plain.processes.signal(pid, name);
+    };
+    const host = { ...plain, processes: { ...plain.processes, signal } };
+    const at = { endpoint, listen_address: await etcdWith(t, () => 0) };
+    t.match(await ask(host, 'start', at), { code: 0 });
+    t.match(await ask(host, 'stop', at), { code: 0 });
+    t.equal(signals[0], expected, endpoint);
+  }
+});

@@ -24,6 +24,9 @@ import { memoryStore, postgresStore } from './stand-in-store.js';
 const UNIMPLEMENTED = 12;
 const UNAVAILABLE = 14;
 
+/** Kine 0.16.4 waits this long for its watchers on SIGTERM, and an API server always has some. */
+const WATCHERS_WAIT_MS = 2000;
+
 const { values } = parseArgs({
   options: {
     endpoint: { type: 'string', default: '' },
@@ -107,4 +110,4 @@ if (path === undefined) {
   rmSync(path, { force: true });
   server.listen(path);
 }
-process.once('SIGTERM', () => process.exit(0));
+process.once('SIGTERM', () => setTimeout(() => process.exit(0), WATCHERS_WAIT_MS));

@@ -98,7 +98,6 @@ export function kineDatastore(
           cert_file: DATASTORE_TLS.serverCert,
           key_file: DATASTORE_TLS.serverKey,
           client_ca_file: DATASTORE_TLS.ca,
-          stop_timeout: '2s',
         },
         operations: [
           ['start', 60],

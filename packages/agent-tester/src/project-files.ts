@@ -42,6 +42,10 @@ function serviceProjectFiles(name: string): Files {
           types: ['node'],
           strict: true,
           skipLibCheck: true,
+          rewriteRelativeImportExtensions: true,
+          // Node.js runs the sources by removing their types, and supports nothing else.
+          erasableSyntaxOnly: true,
+          verbatimModuleSyntax: true,
         },
         // The library ships with Holdfast and does not need to be installed.
         paths: lastingAgentTypes(),
@@ -73,7 +77,7 @@ function readme(name: string): string {
 
 - \`npm install\` installs the compiler. Run it once.
 - \`npm test\` tests the agent without a cluster and reports what to change. It requires Holdfast's \`crm\` on this host.
-- \`npm run build\` creates \`agent.js\`. Copy it and \`package.json\` to \`/etc/holdfast/agents/${name}\` on every node to install the agent \`ocf:local:${name}\`; \`node_modules\` is not needed there.
+- \`npm run build\` creates \`agent.js\`, and a \`.js\` file for each file that it imports. Copy them and \`package.json\` to \`/etc/holdfast/agents/${name}\` on every node to install the agent \`ocf:local:${name}\`; \`node_modules\` is not needed there.
 - \`crm configure primitive my-${name} ocf:local:${name}\` creates a resource that uses the agent.
 `;
 }

@@ -1,14 +1,15 @@
 /**
  * Module resolution for discovered agents. `@holdfast/agent` resolves to this installation's copy unless it is
- * installed next to the agent.
+ * installed next to the agent. In a TypeScript file, `./helper.js` means `./helper.ts`, as it does for the compiler.
  */
+import { existsSync } from 'node:fs';
 import * as nodeModule from 'node:module';
 import { installedAgentLibrary } from '@holdfast/base/installation';
 
 type Resolved = { readonly url: string; readonly shortCircuit?: boolean };
 type Resolve = (
   specifier: string,
-  context: object,
+  context: { readonly parentURL?: string },
   next: (specifier: string, context: object) => Resolved,
 ) => Resolved;
 
@@ -18,10 +19,16 @@ type Resolve = (
  */
 type WithHooks = { readonly registerHooks?: (hooks: { readonly resolve: Resolve }) => void };
 
+const TYPESCRIPT_FILE = /^file:[^?]*\.m?ts(\?|$)/;
+const COMPILED_IMPORT = /^(\.\.?\/.*\.m?)js$/;
+
 const OLDER_HOOKS = `
+import { existsSync } from 'node:fs';
 let library;
 export function initialize(given) { library = given; }
 export async function resolve(specifier, context, next) {
+  const stem = ${String(TYPESCRIPT_FILE)}.test(context.parentURL) && ${String(COMPILED_IMPORT)}.exec(specifier)?.[1];
+  if (stem && existsSync(new URL(stem + 'ts', context.parentURL))) return next(stem + 'ts', context);
   try { return await next(specifier, context); } catch (cause) {
     if (library[specifier] === undefined) throw cause;
     return { url: library[specifier], shortCircuit: true };
@@ -39,7 +46,7 @@ export function provideAgentLibrary(): void {
   registerHooks({
     resolve: (specifier, context, next) => {
       try {
-        return next(specifier, context);
+        return next(sourceOf(specifier, context.parentURL) ?? specifier, context);
       } catch (cause) {
         const url = library[specifier];
         if (url === undefined) throw cause;
@@ -47,4 +54,11 @@ export function provideAgentLibrary(): void {
       }
     },
   });
+}
+
+function sourceOf(specifier: string, parentUrl = ''): string | undefined {
+  const stem = TYPESCRIPT_FILE.test(parentUrl) ? COMPILED_IMPORT.exec(specifier)?.[1] : undefined;
+  return stem !== undefined && existsSync(new URL(`${stem}ts`, parentUrl))
+    ? `${stem}ts`
+    : undefined;
 }

@@ -1,122 +1,23 @@
-/** Runs the incident reporters and alert queues of two members in virtual time. */
-import { setImmediate } from 'node:timers/promises';
-import type { AlertCallEnd } from '@holdfast/alerts';
+/** Tests the messages about incidents, and their delivery. */
 import { nodeName } from '@holdfast/base';
-import { parseXml, readConfiguration } from '@holdfast/cib';
 import { alarmingFindings, FINDING_CODES, type FindingCode, newFinding } from '@holdfast/findings';
-import type { Finding, ServiceIncident } from '@holdfast/ipc';
 import t from 'tap';
-import { type Incident, type Observation, stepIncidents } from '#src/incidents/grouping.js';
+import { stepIncidents } from '#src/incidents/grouping.js';
+import type { Incident } from '#src/incidents/incident.js';
 import { changedFindingsReport, PeerFindings } from '#src/incidents/peer-findings.js';
-import { type IncidentRecord, IncidentReporter } from '#src/incidents/reporter.js';
-import { AlertCaller } from '#src/node/alert-caller.js';
-
-const parsed =
-  parseXml(`<cib><configuration><alerts><alert id="old" path="/old"/><alert id="new" path="/new">
-  <meta_attributes id="m"><nvpair id="i" name="incidents" value="true"/></meta_attributes></alert></alerts></configuration></cib>`);
-if (!parsed.ok) throw new Error(parsed.fault.what);
-const ALERTS = readConfiguration(parsed.value).configuration.alerts;
-
-const START_MS = Date.UTC(2027, 0, 1);
-const DOWN = newFinding('resource-down', 'web is stopped');
-const NO_PEER = { subject: 'haone', fix: 'crm cluster start (on haone)' };
-const OFFLINE = [
-  newFinding('member-offline', 'haone is offline', NO_PEER),
-  newFinding('node-offline', 'haone is offline', { ...NO_PEER, isCause: true }),
-];
-const WEAK = newFinding('power-loss', 'only a BMC', { isCause: true });
-const LINK = newFinding('link-down', 'link 1 is down');
-
-type Stage = readonly [seconds: number, ...findings: Finding[]];
-type Member = {
-  readonly name: string;
-  readonly alerts: AlertCaller;
-  readonly reporter: IncidentReporter;
-};
-
-const BLOCKED = newFinding('resource-blocked', 'web is blocked', {
-  subject: 'web',
-  fix: 'crm resource cleanup web',
-});
-
-function overviewOf(findings: readonly Finding[]): Observation['overview'] {
-  const [isDown, needsPerson] = [findings.includes(DOWN), findings.includes(BLOCKED)];
-  const next = needsPerson ? null : { text: 'web restarts', atMs: null };
-  const incident: ServiceIncident = {
-    services: ['web'],
-    sinceMs: null,
-    problem: 'it has crashed',
-    tried: [],
-    next,
-    needsPerson,
-    advice: [],
-  };
-  const state = isDown ? 'down' : 'serving';
-  return {
-    services: [
-      { name: 'web', state, nodes: ['hatwo'], address: null, copy: null, resources: ['web'] },
-    ],
-    incidents: isDown ? [incident] : [],
-  };
-}
-
-class Pair {
-  readonly received: Readonly<Record<string, string>>[] = [];
-  /** The first member is the DC. */
-  readonly members = [this.#member('haone'), this.#member('hatwo')];
-  uplinks = ['haone', 'hatwo'];
-  failure: AlertCallEnd = { kind: 'exited', code: 75, words: '' };
-  isPlanned = false;
-  site = 'shop';
-  readonly #reports = new Map<string, IncidentRecord>();
-  #nowMs = START_MS;
-
-  /** Returns the phases of all messages so far. */
-  async pass(...stages: readonly Stage[]): Promise<string> {
-    for (const [seconds, ...findings] of stages)
-      for (const until = this.#nowMs + seconds * 1000; this.#nowMs < until; this.#nowMs += 2000)
-        for (const [index, { name, reporter }] of this.members.entries()) {
-          this.#reports.forEach(reporter.adopt.bind(reporter));
-          const observation = {
-            findings,
-            overview: overviewOf(findings),
-            nowMs: this.#nowMs,
-            isReporter: index === 0,
-            isPlanned: this.isPlanned,
-          };
-          await reporter.observe(observation, () => ({
-            site: this.site,
-            node: nodeName(name),
-          }));
-          await setImmediate();
-        }
-    return this.received.map((each) => each['CRM_alert_phase']).join(' ');
-  }
-
-  #member(name: string): Member {
-    const alerts = new AlertCaller(
-      {
-        callAlert: ({ environment, path }, onEnd) => {
-          const isSent = this.uplinks.includes(name);
-          if (isSent) this.received.push({ ...environment, path });
-          onEnd(isSent ? { kind: 'exited', code: 0, words: '' } : this.failure);
-        },
-      },
-      { write: () => undefined },
-      () => undefined,
-    );
-    alerts.configure(ALERTS);
-    const reporter = new IncidentReporter({
-      alerts,
-      relay: (incident) =>
-        this.members[1]?.alerts.relayIncident(incident) ?? Promise.resolve(false),
-      share: (record) => Promise.resolve(void this.#reports.set(name, record)),
-      isQuorate: () => true,
-      nowMs: () => this.#nowMs,
-    });
-    return { name, alerts, reporter };
-  }
-}
+import {
+  ALERTS,
+  BLOCKED,
+  cycles,
+  DOWN,
+  LINK,
+  OFFLINE,
+  overviewOf,
+  Pair,
+  type Stage,
+  START_MS,
+  WEAK,
+} from './support/incident-pair.ts';
 
 void t.test('the loss of the DC causes two messages', async (t) => {
   const pair = new Pair();
@@ -182,7 +83,12 @@ void t.test('each course of events has its messages', async (t) => {
   // prettier-ignore
   const rows: readonly [string, string, ...Stage[]][] = [
     ['a short move', '', [2], [6, DOWN], [90]],
-    ['a quick restart', 'began ended', [2], [90, crash]],
+    ['a quick restart', 'ended', [2], [90, crash]],
+    ['an outage that ends just as it is due', 'ended', [2], [16, DOWN], [90]],
+    ['a lasting outage', 'began ended', [2], [18, DOWN], [90]],
+    ['many short moves', '', [2], ...cycles(9, [6, DOWN], [90])],
+    ['two outages', 'began ended began ended', [2], ...cycles(2, [30, DOWN], [90])],
+    ['rare outages', 'began ended began ended began ended', [2], ...cycles(3, [30, DOWN], [3700])],
     ['a flapping link', 'began ended', [2], [50, LINK], [10], [10, LINK], [10], [10, LINK], [20]],
     ['a slow failover', 'began updated', [2], [30, DOWN, ...OFFLINE], [200, ...OFFLINE]],
     ['a second failure', 'began began ended', [2], [100, ...OFFLINE], [20, DOWN, ...OFFLINE], [20, ...OFFLINE]],

@@ -1,39 +1,20 @@
 /**
- * Groups findings into incidents, and decides when each is reported. Findings that appear close together form one
+ * Groups findings into incidents. Findings that appear close together form one
  * incident, which ends when all of them are gone. A finding that lasts for months therefore hides no later incident.
  */
 import type { IncidentEvent } from '@holdfast/alerts';
 import { alarmingFindings, findingRule, findingsFrom, isLatentCause } from '@holdfast/findings';
 import type { Finding, ServiceOverview } from '@holdfast/ipc';
-
-type Entry = {
-  readonly key: string;
-  /** Set if the finding is a cause of "NOT ready". */
-  forecast: 'acute' | 'latent' | null;
-  goneAtMs: number | null;
-  isReported: boolean;
-};
-
-/** Times are wall-clock times, because another node may continue the incident. */
-export type Incident = {
-  readonly beganAtMs: number;
-  /** When a finding last appeared or disappeared. */
-  changedAtMs: number;
-  entries: Entry[];
-  cause: { readonly key: string; readonly text: string; readonly rank: number };
-  isDown: boolean;
-  /** When `isDown` last changed. */
-  switchedAtMs: number;
-  /** The total length of the outages that have ended. */
-  outageMs: number;
-  /** What the last message said. `exempt` holds the findings that are older than the alert. */
-  reported: 'nothing' | 'down' | 'served' | 'exempt';
-  /** The first few of the `count` services that were down, why, and for how long before that was noticed. */
-  outage?: { services: readonly string[]; count: number; problem: string; unnoticedMs: number };
-  /** Since when the outage needs a person, and whether the last message said so. */
-  stuckAtMs?: number | undefined;
-  isStuckReported?: boolean;
-};
+import {
+  concerns,
+  followSpells,
+  hasPassed,
+  isFlapping,
+  isForgotten,
+  newRecurrence,
+} from './flapping.ts';
+import { type Entry, type Incident, outageMsOf, RANK, WAIT_MS } from './incident.ts';
+import { takeDueMessage } from './messages-due.ts';
 
 export type Observation = {
   readonly findings: readonly Finding[];
@@ -54,13 +35,10 @@ export type IncidentNews = {
 
 type Present = ReadonlyMap<string, Finding>;
 
-/** A failover usually completes within `urgent`, so that the first message has its result. */
-const WAIT_MS = { urgent: 15_000, other: 40_000, gone: 15_000, settled: 60_000, stuck: 5000 };
 /** A recovery may fall between two observations, and leave only the record of the failure. */
 const RECENT_FAILURE_MS = 10_000;
 const INCIDENTS_MAX = 10;
 const SUBJECTS_MAX = 10;
-const RANK = { none: 0, outage: 1, other: 2, failure: 3 };
 
 /** Returns the initial state, or undefined while the list is incomplete. An outage is never exempt. */
 export function initialIncidents(observation: Observation): Incident[] | undefined {
@@ -76,35 +54,48 @@ export function stepIncidents(
   incidents: Incident[],
   observation: Observation,
 ): readonly IncidentNews[] {
-  const { nowMs, isReporter, isPlanned } = observation;
+  const { nowMs, isPlanned } = observation;
   if (isPlanned) return [];
   const present = presentFindings(observation);
   expireEntries(incidents, present, observation);
   assignNewFindings(incidents, present, nowMs);
-  return [...incidents].flatMap((incident) => {
-    const own = new Map([...present].filter(([key]) => owns(incident, key)));
-    track(incident, own, nowMs);
-    trackOutage(incident, own, observation);
-    const phase = isReporter ? duePhase(incident, nowMs) : undefined;
-    if (phase !== undefined) {
-      incident.reported = incident.isDown ? 'down' : 'served';
-      incident.isStuckReported = incident.stuckAtMs !== undefined;
-      for (const entry of incident.entries) entry.isReported = true;
-    }
-    const needsNoEnd = incident.reported === 'nothing' || incident.reported === 'exempt';
-    if (phase === 'ended' || (needsNoEnd && incident.entries.length === 0))
-      incidents.splice(incidents.indexOf(incident), 1);
-    return phase === undefined ? [] : [{ phase, incident, findings: [...own.values()] }];
+  const news = incidents
+    .filter(({ hasEnded }) => hasEnded !== true)
+    .flatMap((incident) => stepIncident(incident, incidents, present, observation));
+  const ended = incidents.filter(({ hasEnded }) => hasEnded === true).slice(-INCIDENTS_MAX);
+  const kept = incidents.filter((each) => {
+    const { reported, entries, recurrence } = each;
+    if (each.hasEnded === true)
+      return ended.includes(each) && recurrence !== undefined && !isForgotten(recurrence, nowMs);
+    return entries.length > 0 || (reported !== 'nothing' && reported !== 'exempt');
   });
+  incidents.splice(0, Infinity, ...kept);
+  return news;
 }
 
-export function outageMsOf({ outageMs, isDown, switchedAtMs }: Incident, nowMs: number): number {
-  return outageMs + (isDown ? Math.max(0, nowMs - switchedAtMs) : 0);
-}
-
-/** A clock that was set back must not hold up a message. */
-function hasPassed(waitMs: number, sinceMs: number, nowMs: number): boolean {
-  return Math.abs(nowMs - sinceMs) >= waitMs;
+function stepIncident(
+  incident: Incident,
+  incidents: readonly Incident[],
+  present: Present,
+  observation: Observation,
+): readonly IncidentNews[] {
+  const { nowMs, isReporter } = observation;
+  const own = new Map([...present].filter(([key]) => owns(incident, key)));
+  track(incident, own, nowMs);
+  trackOutage(incident, own, observation);
+  if (incident.reported === 'exempt') return [];
+  const recurrence = (incident.recurrence ??= newRecurrence(nowMs));
+  const keys = incident.entries.filter(({ goneAtMs }) => goneAtMs === null).map(({ key }) => key);
+  followSpells(recurrence, keys, nowMs);
+  if (!isReporter) return [];
+  const findings = [...own.values()];
+  const phase = takeDueMessage(incident, {
+    ...{ recurrence, nowMs, isAlarming: alarmingFindings(findings).length > 0 },
+    earlier: incidents.toReversed().flatMap((each) => (each.hasEnded && each.recurrence) ?? []),
+  });
+  // A member with 0.6.0 discards an incident without entries, unless it was reported.
+  if (phase === 'ended') Object.assign(incident, { hasEnded: true, reported: 'nothing' });
+  return phase === undefined ? [] : [{ phase, incident, findings }];
 }
 
 function isForecastPending({ findings }: Observation): boolean {
@@ -186,19 +177,27 @@ function expireEntries(
   }
 }
 
+/** A flapping incident never settles, so it takes only its own findings. Any other problem is reported as usual. */
 function assignNewFindings(incidents: Incident[], present: Present, nowMs: number): void {
-  const keys = [...present.keys()].filter((key) => !incidents.some((each) => owns(each, key)));
-  if (keys.length === 0) return;
-  const incident =
-    incidents.findLast(
-      ({ reported, changedAtMs }) =>
-        reported !== 'exempt' && !hasPassed(WAIT_MS.settled, changedAtMs, nowMs),
-    ) ??
-    incidents[INCIDENTS_MAX - 1] ??
-    newIncident(nowMs);
-  if (!incidents.includes(incident)) incidents.push(incident);
-  incident.entries.push(...keys.map(newEntry));
-  incident.changedAtMs = nowMs;
+  for (const key of present.keys()) {
+    const open = incidents.filter(({ hasEnded }) => hasEnded !== true);
+    if (open.some((each) => owns(each, key))) continue;
+    const incident =
+      open.find(
+        ({ recurrence }) => recurrence && isFlapping(recurrence) && concerns(recurrence, key),
+      ) ??
+      open.findLast(
+        ({ reported, changedAtMs, recurrence }) =>
+          reported !== 'exempt' &&
+          !isFlapping(recurrence) &&
+          !hasPassed(WAIT_MS.settled, changedAtMs, nowMs),
+      ) ??
+      open[INCIDENTS_MAX - 1] ??
+      newIncident(nowMs);
+    if (!incidents.includes(incident)) incidents.push(incident);
+    incident.entries.push(newEntry(key));
+    incident.changedAtMs = nowMs;
+  }
 }
 
 function track(incident: Incident, own: Present, nowMs: number): void {
@@ -242,40 +241,4 @@ function noteCause(incident: Incident, key: string, finding: Finding): void {
   const rank = rankOf(finding);
   if (rank > incident.cause.rank || (rank === RANK.failure && key === incident.cause.key))
     incident.cause = { key, text: finding.text, rank };
-}
-
-function duePhase(incident: Incident, nowMs: number): IncidentNews['phase'] | undefined {
-  const { reported, entries } = incident;
-  if (reported === 'exempt') return undefined;
-  if (reported === 'nothing') return hasBegun(incident, nowMs) ? 'began' : undefined;
-  if (entries.length === 0) return 'ended';
-  const { stuckAtMs = nowMs, isStuckReported = false } = incident;
-  if (!isStuckReported && hasPassed(WAIT_MS.stuck, stuckAtMs, nowMs)) return 'updated';
-  return isLastMessageWrong(incident, nowMs) ? 'updated' : undefined;
-}
-
-function hasBegun(incident: Incident, nowMs: number): boolean {
-  const { beganAtMs, cause, entries } = incident;
-  if (cause.rank === RANK.failure) return hasPassed(WAIT_MS.urgent, beganAtMs, nowMs);
-  if (outageMsOf(incident, nowMs) >= WAIT_MS.urgent) return true;
-  return (
-    entries.some(({ goneAtMs }) => goneAtMs === null) && hasPassed(WAIT_MS.other, beganAtMs, nowMs)
-  );
-}
-
-/** Good news waits longer, because the incident may end in the meantime. */
-function isLastMessageWrong(
-  { reported, entries, isDown, switchedAtMs, changedAtMs }: Incident,
-  nowMs: number,
-): boolean {
-  if (entries.every(({ goneAtMs }) => goneAtMs !== null)) return false;
-  if (isDown !== (reported === 'down'))
-    return hasPassed(isDown ? WAIT_MS.urgent : WAIT_MS.settled, switchedAtMs, nowMs);
-  const hasLostNode = entries.some(
-    ({ key, isReported }) => !isReported && key.startsWith('member-offline '),
-  );
-  if (hasLostNode && !isDown) return true;
-  return (
-    !entries.some(({ isReported }) => isReported) && hasPassed(WAIT_MS.settled, changedAtMs, nowMs)
-  );
 }

@@ -5,7 +5,9 @@ import { lengthText } from '@holdfast/base/length-text';
 import { incidentText, serviceNames } from '@holdfast/crm-status';
 import { alarmingFindings, findingsFrom, findingText } from '@holdfast/findings';
 import type { ServiceIncident, ServiceStatus } from '@holdfast/ipc';
-import { type Incident, type IncidentNews, type Observation, outageMsOf } from './grouping.ts';
+import { calmMs, isFlapping } from './flapping.ts';
+import type { IncidentNews, Observation } from './grouping.ts';
+import { type Incident, outageMsOf } from './incident.ts';
 
 export type IncidentSite = { readonly site: string; readonly node: NodeName };
 
@@ -24,8 +26,9 @@ export function incidentEvent(
     ...(overview.incidents.length > 0
       ? outageLines(news, observation)
       : findingLines(news, observation)),
+    ...flappingLines(incident),
     `Services: ${abridged(overview.services.map(serviceText)).join('; ') || 'none'}`,
-    `Began: ${new Date(incident.beganAtMs).toISOString().replace(/\.\d+/, '')}`,
+    `Began: ${timeText(incident.beganAtMs)}`,
     `Reported by: ${node}`,
   ].join('\n');
   return {
@@ -37,9 +40,32 @@ export function incidentEvent(
     cause: incident.cause.text,
     outageMs: outageMsOf(incident, nowMs),
     codes: [...new Set(own.map(({ code }) => code))],
-    ...(outageSubject(observation) ?? findingSubject(news, observation)),
+    ...withFlapping(incident, outageSubject(observation) ?? findingSubject(news, observation)),
     details,
   };
+}
+
+function timeText(ms: number): string {
+  return new Date(ms).toISOString().replace(/\.\d+/, '');
+}
+
+function withFlapping(incident: Incident, subject: Subject): Subject {
+  if (!isFlapping(incident.recurrence)) return subject;
+  const { description, outlook } = subject;
+  return {
+    description: description.startsWith('OK') ? `WARNING: ${causeOf(incident)}` : description,
+    outlook: outlook === 'you must act' ? `flapping; ${outlook}` : 'flapping',
+  };
+}
+
+function flappingLines({ recurrence }: Incident): readonly string[] {
+  if (recurrence === undefined || recurrence.count < 2) return [];
+  const { count, firstAtMs, waitMs } = recurrence;
+  const history = `this problem has appeared ${count} times since ${timeText(firstAtMs)}`;
+  if (waitMs === null) return [`Recurring: ${history}`];
+  return [
+    `Flapping: ${history}. The next message follows in ${lengthText(waitMs)}, or earlier if the problem gets worse or has been gone for ${lengthText(calmMs(recurrence))}.`,
+  ];
 }
 
 /** An outage is the subject of every message, whichever incident it belongs to. */

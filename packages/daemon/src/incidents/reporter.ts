@@ -9,7 +9,8 @@ import type { IncidentEvent } from '@holdfast/alerts';
 import { epochMs, parseJson } from '@holdfast/base';
 import type { MemberReport } from '@holdfast/ipc/reports';
 import type { AlertCaller, IncidentDelivery } from '../node/alert-caller.ts';
-import { type Incident, initialIncidents, type Observation, stepIncidents } from './grouping.ts';
+import { initialIncidents, type Observation, stepIncidents } from './grouping.ts';
+import type { Incident } from './incident.ts';
 import { incidentEvent, type IncidentSite } from './message.ts';
 
 type Message = { readonly event: IncidentEvent; readonly atMs: number; readonly sentTo: string[] };

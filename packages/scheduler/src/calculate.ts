@@ -36,6 +36,7 @@ import { findHandovers, isHandoverFeasible } from './ordering/handover.ts';
 import { orderInternally } from './ordering/internal.ts';
 import { orderRemote } from './ordering/remote.ts';
 import { resolveOrderings } from './ordering/resolve.ts';
+import { findRunningTimers, planTimerStops } from './ordering/timers.ts';
 import { buildGraph, type GraphBuild } from './output/graph.ts';
 import { summarizeSchedule, type SummaryLine } from './output/summary.ts';
 import { newSchedulerWork, type SchedulerWork } from './work/work.ts';
@@ -76,7 +77,9 @@ function scheduleActions(
   orderRemote(work);
   scheduleFencingAndShutdown(work);
   const handovers = findHandovers(work, refused);
+  const timers = findRunningTimers(work);
   resolveOrderings(work, handovers);
+  planTimerStops(work, timers);
   const infeasible = handovers
     .filter((each) => !isHandoverFeasible(each))
     .map(({ clone }) => clone.id);

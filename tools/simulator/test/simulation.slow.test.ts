@@ -62,6 +62,7 @@ void t.test(
   (t) => {
     const scenarios = Array.from({ length: 1000 }, (_, index) => drawScenario({ seed: index + 1 }));
     scenarios.push(drawScenario({ seed: 1, exercise: 'lease-expiry' }));
+    scenarios.push(drawScenario({ seed: 1, exercise: 'timer-jobs' }));
     for (const seed of [1, 2, 3]) scenarios.push(drawScenario({ seed, exercise: 'hot-standby' }));
     const clusters = scenarios.map(({ cluster }) => cluster);
     const steps = scenarios.flatMap((scenario) => scenario.steps);

@@ -72,7 +72,7 @@ export type SchedulerWork = {
   readonly promotionCombined: Set<ClusterResource>;
   /** The clones that must not be promoted on any other node than that of the hold. */
   readonly promotionHolds: Map<ClusterResource, ResourceHold>;
-  /** Programs that get little time to stop, because their service check has failed. */
+  /** Programs that get little time to stop, because their service check has failed, and timers that a recovery waits for. */
   readonly briefStops: Set<ClusterResource>;
   readonly checkLater: (() => void)[];
 };

@@ -9,6 +9,8 @@ import { drawStep } from './steps.ts';
 const DRAWS = 8;
 /** This exercise lasts up to half an hour, so it has seeds of its own. */
 export const LONG_EXERCISE = 'service-checks';
+/** Only the seeds beyond those with which the mutations are measured draw this exercise. */
+export const LATE_EXERCISE = 'timer-jobs';
 /** The faults that interrupt an exercise. None of them refers to a resource. */
 const FAULT_KINDS = [
   'split',
@@ -33,7 +35,7 @@ const DEMANDING = [
   'blackouts',
 ];
 
-const isShort = (name: string): boolean => name !== LONG_EXERCISE;
+const isCommon = (name: string): boolean => name !== LONG_EXERCISE && name !== LATE_EXERCISE;
 
 /** Draws one exercise on the cluster that it needs: three nodes, unless it is about pairs. */
 export function drawDemandingExercise(random: Prng): Omit<Scenario, 'seed' | 'level'> {
@@ -66,10 +68,10 @@ export function drawExercises(
     return { cluster: pair, exercises: [only], steps: [], lengthMs: 0 };
   }
   const drawn = Array.from({ length: DRAWS }, () =>
-    pick(random, Object.keys(EXERCISES).filter(isShort)),
+    pick(random, Object.keys(EXERCISES).filter(isCommon)),
   );
   const exercises = only === undefined ? [...new Set([...drawn, 'dependencies'])] : [only];
-  const exercise = only ?? pick(random, INTERRUPTIBLE.filter(isShort));
+  const exercise = only ?? pick(random, INTERRUPTIBLE.filter(isCommon));
   if (!INTERRUPTIBLE.includes(exercise)) return { cluster, exercises, steps: [], lengthMs: 0 };
   const interruption = {
     exercise,

@@ -14,7 +14,7 @@ import type { Drawing } from '../steps/step-kind.ts';
 import { withImpliedLevels } from './by-hand.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawEpisodes } from './episodes.ts';
-import { drawDemandingExercise, drawExercises, LONG_EXERCISE } from './exercises.ts';
+import { drawDemandingExercise, drawExercises, LATE_EXERCISE, LONG_EXERCISE } from './exercises.ts';
 import { withHotStandby } from './hot-standby.ts';
 import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
@@ -159,6 +159,7 @@ function isExercised(choice: ScenarioChoice): boolean {
 /** One in eight of the seeds with exercises has only the long one. */
 function onlyExercise({ seed, exercise }: ScenarioChoice): string | undefined {
   if (exercise !== undefined) return exercise === 'all' ? undefined : exercise;
+  if (seed > MEASURED_SEEDS && randomStream(seed, 'has-timers').chance(1, 20)) return LATE_EXERCISE;
   return randomStream(seed, 'has-check-faults').chance(1, 8) ? LONG_EXERCISE : undefined;
 }
 

@@ -39,6 +39,7 @@ import {
 import { memberMessages, refusals, tickets } from './requests.ts';
 import { safeBystander, safeMigration, safeReturn, safeShutdown } from './safe-members.ts';
 import { serviceChecks } from './service-checks.ts';
+import { timerJobs } from './timer-jobs.ts';
 import {
   constantChanges,
   coreLimit,
@@ -98,6 +99,7 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'blocked-shutdown': blockedShutdown,
   'core-limit': coreLimit,
   'service-checks': serviceChecks,
+  'timer-jobs': timerJobs,
 };
 
 /** The final repair restores neither corosync.conf nor the release. Scripted fence devices may be miswired on purpose. */

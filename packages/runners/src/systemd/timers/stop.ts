@@ -23,13 +23,13 @@ type TimerStop = {
   readonly family: UnitFamily;
   readonly job: string;
   readonly timeoutMs: number;
-  /** Limits the wait while a failed service is being recovered. */
+  /** Is finite during a recovery. The job is then stopped at once, and killed after this time. */
   readonly graceMs: number;
 };
 
 /** Returns undefined once nothing runs, and otherwise the failure. */
 export async function stopTimer(stop: TimerStop): Promise<OperationResult | undefined> {
-  const killAt = monotonicNow() + stop.timeoutMs * KILL_AFTER;
+  const killAt = monotonicNow() + Math.min(stop.timeoutMs * KILL_AFTER, stop.graceMs);
   const stopping = stopInOrder(stop);
   for (let isDone = false; !isDone;) {
     isDone = await isDoneWithin(stopping, CHECK_MS);
@@ -48,7 +48,7 @@ export async function stopTimer(stop: TimerStop): Promise<OperationResult | unde
 async function stopInOrder(stop: TimerStop): Promise<OperationResult | undefined> {
   const { tools, work, family, timeoutMs, graceMs } = stop;
   const { unit } = family;
-  const stopAt = monotonicNow() + Math.min(timeoutMs * STOP_AFTER, graceMs);
+  const stopAt = monotonicNow() + (Number.isFinite(graceMs) ? 0 : timeoutMs * STOP_AFTER);
   const failure = await stopUnitFamily(work, { unit, parts: [] }, graceMs);
   if (failure !== undefined) return failure;
   let job = await work.look(stop.job);

@@ -19,6 +19,7 @@ import { linkCorosyncConf } from './config/conf-link.ts';
 import { ConfFile } from './config/conf-file.ts';
 import { DecisionRecorder } from './storage/decision-recorder.ts';
 import { reportDiskFaults } from './members/disk-reports.ts';
+import { watchTemporarySettings } from './members/abandoned-settings.ts';
 import { watchHungDisks } from './members/open-hung-disks.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './cli/exit.ts';
 import { openWatchdogGuard } from './node/watchdog.ts';
@@ -159,10 +160,15 @@ async function run(
   );
   log.write(note('notice', 'start', describeStart(configured)));
   world.start();
-  watchHungDisks(world);
-  void new IncidentWatch(world, drivers.runners).run();
-  drivers.guard?.begin(world.parts);
+  startWatches(world, drivers);
   return ok(undefined);
+}
+
+function startWatches(world: NodeDriver, { runners, guard }: Drivers): void {
+  watchHungDisks(world);
+  watchTemporarySettings(world);
+  void new IncidentWatch(world, runners).run();
+  guard?.begin(world.parts);
 }
 
 /**

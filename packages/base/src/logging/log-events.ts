@@ -128,6 +128,8 @@ export const LOG_EVENTS = {
     unrecorded:
       'The operation journal is not writable, so no resources will be started on this node.',
     leftovers: 'The previous daemon left unfinished operations.',
+    'settings-abandoned':
+      'The temporary settings of a command were removed, because its process or its node was lost.',
     'rehearsal-step': 'A rehearsal has begun or completed a step.',
     'rehearsal-passed': 'A rehearsal has passed.',
     'rehearsal-failed': 'A rehearsal has failed or was interrupted.',

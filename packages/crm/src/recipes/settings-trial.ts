@@ -1,20 +1,13 @@
 /** Commits the new settings of a setup, and restores the previous ones if its service is not served with them. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
-import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
-import {
-  type Cluster,
-  everyResourcePart,
-  isHotStandbySetup,
-  resourceStatusTargetRole,
-} from '@holdfast/status';
+import { type Cluster, isHotStandbySetup } from '@holdfast/status';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { ChangePlan, ChangeStep, Outcome } from '../change/plan.ts';
 import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
 import { readCrmStatus } from '../core/status.ts';
-import { runToolStepsFromShell } from '../core/tool-steps.ts';
 import { hostStep, type StepResult } from '../workloads/common/host-steps.ts';
 import {
   type CibEdit,
@@ -24,19 +17,19 @@ import {
   IN_PLACE,
   withoutOverride,
 } from '../workloads/common/override.ts';
-import { failureKeys, nodeWithRole, waitUntilServed } from '../workloads/common/readiness.ts';
+import { nodeWithRole } from '../workloads/common/readiness.ts';
 import { runCrmCommands, stopAndWait } from '../workloads/common/resources.ts';
-import { metaOf } from '../workloads/common/setting.ts';
 import type { SettingUpdate } from '../workloads/common/setting-updates.ts';
 import { idOf, setupNamed } from '../workloads/common/setups.ts';
 import type { Session } from './session.ts';
 import { servedNeighbors } from './neighbors.ts';
 import {
-  addedObjectIds,
   changedObjects,
+  objectChanges,
   type PreviousSettings,
   restoringEdit,
 } from './previous-settings.ts';
+import { isDisabled, membersOf, verifyTrial } from './verify-trial.ts';
 
 /** The record of an update. */
 export type UpdateProgress = {
@@ -55,13 +48,7 @@ type Trial = UpdateProgress & {
   readonly updates: readonly SettingUpdate[];
 };
 
-/** While the cluster is busy, failures are looked for at this interval. */
-const IDLE_WAIT_MS = 2000;
-/** The time for a new check to pass if nothing is restarted. */
-const CHECK_MS = 30_000;
-/** A service that worked before, and keeps answering with an error, is not just slow to start. */
-const ERROR_MS = 60_000;
-/** If the command is interrupted, the programs start again after this time. */
+/** The programs start again after this time, even if the command hangs. */
 const STOP_MS = 10 * 60_000;
 
 export function planTrial(trial: Trial): Required<Pick<ChangePlan, 'steps' | 'finish'>> {
@@ -77,17 +64,16 @@ export function planTrial(trial: Trial): Required<Pick<ChangePlan, 'steps' | 'fi
         shell,
         name,
         combinedEdit(updates.flatMap(({ edits }) => edits)),
-        async (objects, added) => {
+        async (before, after) => {
           const status = await readCrmStatus(shell);
           if (!status.ok) return fail(status.fault.message);
           const neighbors =
             previous.neighbors ??
             servedNeighbors(status.value, setupNamed(trial.cib, name)?.ids ?? []);
-          const known = previous.objects.map(idOf);
-          previous = {
-            ...{ ...previous, neighbors, objects: [...previous.objects, ...objects] },
-            added: [...(previous.added ?? []), ...added.filter((id) => !known.includes(id))],
-          };
+          // An interrupted run may already have committed a part of the change.
+          const original = restoringEdit(previous)(before);
+          if (!original.ok) return original;
+          previous = { ...previous, neighbors, ...objectChanges(original.value, after) };
           return save({ options: trial.options, previous } satisfies UpdateProgress);
         },
       ),
@@ -106,6 +92,7 @@ function previousSettings({ previous, updates, found, cib, name }: Trial): Previ
   return {
     objects: previous?.objects ?? [],
     added: previous?.added,
+    written: previous?.written,
     steps: [...(previous?.steps ?? []), ...updates.flatMap(({ steps = [] }) => steps)],
     needsRestart: previous?.needsRestart === true || restarts(updates),
     neighbors: previous?.neighbors,
@@ -113,12 +100,12 @@ function previousSettings({ previous, updates, found, cib, name }: Trial): Previ
   };
 }
 
-/** `keep` receives the objects that are about to change, and the IDs of the new ones. */
+/** `keep` receives the configuration before and after the edit, before anything is committed. */
 async function applyEdit(
   shell: CrmShell,
   name: string,
   edit: CibEdit,
-  keep?: (objects: readonly XmlElement[], added: readonly string[]) => Promise<StepResult>,
+  keep?: (before: XmlElement, after: XmlElement) => Promise<StepResult>,
 ): Promise<StepResult> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
@@ -126,10 +113,7 @@ async function applyEdit(
   const after = before.ok ? edit(before.value) : before;
   if (!before.ok) return before;
   if (!after.ok) return after;
-  const kept = await keep?.(
-    changedObjects(before.value, after.value),
-    addedObjectIds(before.value, after.value),
-  );
+  const kept = await keep?.(before.value, after.value);
   if (kept?.ok === false) return kept;
   const replaced = findReplacedProgram(before.value, after.value);
   const stopped = replaced === undefined ? ok(undefined) : await stopMember(shell, replaced);
@@ -195,7 +179,7 @@ async function stopMember(shell: CrmShell, id: string): Promise<StepResult> {
 async function conclude(trial: Trial, previous: PreviousSettings): Promise<Outcome<string>> {
   const { session, name } = trial;
   const { shell } = session;
-  const served = await verify(trial, previous);
+  const served = await verifyTrial(shell, trial, previous);
   if (!served.ok && hasChanged(previous) && previous.wasRunning)
     return takeBack(trial, previous, served.fault);
   const released = await commitEdits(shell, name, withoutOverrides(name));
@@ -223,7 +207,7 @@ async function takeBack(
   const { session, name } = trial;
   const { shell } = session;
   shell.io.out(`${name} does not work with the new settings. Restoring the previous ones …\n`);
-  const reverted = await applyEdit(shell, name, restoringEdit(previous.objects, previous.added));
+  const reverted = await applyEdit(shell, name, restoringEdit(previous));
   if (!reverted.ok) return fail([error, reverted.fault]);
   for (const step of previous.steps.toReversed()) {
     const undone = await hostStep(session, { ...step, commands: step.undo }).run();
@@ -235,13 +219,27 @@ async function takeBack(
         [name, ...(previous.neighbors ?? [])].map((id) => ['resource', 'cleanup', id]),
       )
     : reverted;
-  const served = cleared.ok
-    ? await conclude(trial, { ...previous, objects: [], added: [] })
-    : cleared;
+  const served = cleared.ok ? await confirmRestored(trial, previous) : cleared;
   const outcome = served.ok
     ? `the previous settings of ${name} were restored`
     : `${name} does not work with the previous settings either; see crm explain ${name}`;
   return fail({ errors: [error, outcome], isSettled: true });
+}
+
+/** Another administrator may have stopped the service during the trial. */
+async function confirmRestored(trial: Trial, previous: PreviousSettings): Promise<Outcome> {
+  const {
+    session: { shell },
+    name,
+  } = trial;
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return fail(status.fault.message);
+  const { found } = status.value;
+  const current = await fetchCib(shell);
+  if (!current.ok || !isDisabled(found, [name, ...membersOf(current.value.cib, name)]))
+    return conclude(trial, { ...previous, objects: [], added: [] });
+  shell.io.out(`${name} was stopped by another command, and stays stopped.\n`);
+  return endTrial(shell, name);
 }
 
 /** A program that is appended to a list has no impact, but must start. */
@@ -249,60 +247,6 @@ function restarts(updates: readonly SettingUpdate[]): boolean {
   return updates.some(({ impact, steps }) => impact !== undefined || steps !== undefined);
 }
 
-/** Returns the primitives that the active node must have started. */
-function membersOf(cib: XmlElement, name: string): readonly string[] {
-  const setup = setupNamed(cib, name);
-  return (setup?.resources ?? [])
-    .map((each) => (each.kind === 'clone' && setup && isHotStandbySetup(setup) ? each.child : each))
-    .flatMap((each) => (each.kind === 'group' ? each.members : each))
-    .filter(({ kind }) => kind === 'primitive')
-    .map(({ id }) => id);
-}
-
 function isRunning(found: Cluster, ids: readonly string[]): boolean {
   return ids.every((id) => nodeWithRole(found, id, 'Started') !== undefined);
-}
-
-/** A service that an administrator has stopped is not tried. */
-async function verify(
-  { session: { shell }, name, found }: Trial,
-  { needsRestart, neighbors = [] }: PreviousSettings,
-): Promise<Result<unknown, string>> {
-  const current = await fetchCib(shell);
-  if (!current.ok) return fail(current.fault.message);
-  const dependents = membersOf(current.value.cib, name);
-  const isDisabled = everyResourcePart(found.resources).some(
-    (each) =>
-      [name, ...dependents].includes(each.xmlId) && resourceStatusTargetRole(each) === 'Stopped',
-  );
-  if (isDisabled) return ok(undefined);
-  const checkOf = (id: string): string | undefined =>
-    everyResourcePart(found.resources)
-      .find(({ xmlId }) => xmlId === id)
-      ?.meta.get('service-check');
-  const limits = {
-    knownFailures: failureKeys(found),
-    newChecks: dependents.filter(
-      (id) => metaOf(current.value.cib, id, 'service-check') !== checkOf(id),
-    ),
-    ...(needsRestart ? { errorMs: ERROR_MS } : { stallMs: CHECK_MS }),
-  };
-  const goal = { dependents: [...dependents, ...(needsRestart ? neighbors : [])] };
-  return confirmServed(shell, () => waitUntilServed(shell, goal, limits));
-}
-
-/** Repeats `wait` once the DC has acted on the commit. Until then, another node reports the old state as idle. */
-async function confirmServed(
-  shell: CrmShell,
-  wait: () => Promise<StepResult>,
-): Promise<StepResult> {
-  for (let waitedMs = 0; waitedMs < CHECK_MS; waitedMs += IDLE_WAIT_MS) {
-    const served = await wait();
-    if (!served.ok) return served;
-    const now = shell.io.now();
-    const idle = await runToolStepsFromShell(shell, awaitIdleCluster(now, now + IDLE_WAIT_MS));
-    if (!idle.ok) return fail(idle.fault.message);
-    if (idle.value === 'idle') break;
-  }
-  return wait();
 }

@@ -1,6 +1,6 @@
 /**
- * `resource restart`: stops a resource with a time-limited rule and leaves its own settings unchanged. When the rule
- * expires, the cluster starts the resource again, even if the shell has exited.
+ * `resource restart`: stops a resource with a time-limited rule and leaves its own settings unchanged. If the shell
+ * is lost or the rule expires, the cluster starts the resource again.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow } from '@holdfast/base';
@@ -20,7 +20,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { runToolStepsFromShell } from '../../core/tool-steps.ts';
-import { dcWallClockMs } from '../../core/dc-time.ts';
+import { overrideTerm } from '../../core/dc-time.ts';
 import { acceptsRestart } from './move-warnings.ts';
 import { resolveResourceIds } from '../../core/cib/resource-names.ts';
 import { overrideUntil } from '../../core/cib/resource-edits.ts';
@@ -96,7 +96,7 @@ async function restartOne(
   };
   listen();
   try {
-    const until = new Date((await dcWallClockMs(shell)) + RESTART_MS_MAX);
+    const until = await overrideTerm(shell, RESTART_MS_MAX);
     const stopping = await changeCib(shell, (cib) => overrideUntil(cib, id, until));
     if (stopping !== SHELL_EXIT_OK) return stopping;
     let missing: readonly string[] = [];

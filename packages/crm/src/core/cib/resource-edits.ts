@@ -12,6 +12,8 @@ import {
   removeCibConstraints,
   sameXml,
   setNvPair,
+  type SettingOwner,
+  settingOwnerComment,
   withChildren,
   type XmlElement,
   newXmlElement,
@@ -209,14 +211,16 @@ export function primitivesIn(resource: XmlElement): readonly XmlElement[] {
     .flatMap(primitivesIn);
 }
 
+export type OverrideTerm = { readonly end: Date; readonly owner: SettingOwner | undefined };
+
 /**
- * Applies `meta`, which by default stops the resource, until the given time. If `until` is undefined, removes the rule
+ * Applies `meta`, which by default stops the resource, for the given term. If `until` is undefined, removes the rule
  * so that the resource's own settings apply again.
  */
 export function overrideUntil(
   cib: XmlElement,
   id: string,
-  until: Date | undefined,
+  until: OverrideTerm | undefined,
   meta: Readonly<Record<string, string>> = { 'target-role': 'Stopped' },
 ): Result<XmlElement, string> {
   const found = requireResource(cib, movableResourceId(cib, id));
@@ -233,10 +237,10 @@ export function overrideUntil(
 /** Returns a meta-attribute set that overrides all other settings until the given time. */
 function temporarySet(
   set: string,
-  until: Date,
+  until: OverrideTerm,
   meta: Readonly<Record<string, string>>,
 ): XmlElement {
-  const end = until.toISOString().replace(/\.\d+/, '');
+  const end = until.end.toISOString().replace(/\.\d+/, '');
   const rule = newXmlElement('rule', { id: `${set}-rule`, score: '0', 'boolean-op': 'and' }, [
     newXmlElement('date_expression', { id: `${set}-until`, operation: 'lt', end }),
   ]);
@@ -244,5 +248,6 @@ function temporarySet(
     newXmlElement('nvpair', { id: `${set}-${name}`, name, value }),
   );
   const attributes = { id: set, score: 'INFINITY' };
-  return newXmlElement('meta_attributes', attributes, [rule, ...pairs]);
+  const owner = until.owner === undefined ? [] : [settingOwnerComment(until.owner)];
+  return newXmlElement('meta_attributes', attributes, [rule, ...owner, ...pairs]);
 }

@@ -3,7 +3,7 @@ import { fail, ok } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { changeCib } from '../../core/cib/change.ts';
 import { overrideUntil, type ShellCibEdit } from '../../core/cib/resource-edits.ts';
-import { dcWallClockMs } from '../../core/dc-time.ts';
+import { overrideTerm } from '../../core/dc-time.ts';
 import { type CrmShell, SHELL_EXIT_OK } from '../../core/shell.ts';
 import type { StepResult } from './host-steps.ts';
 
@@ -21,7 +21,7 @@ export async function expiringOverride(
   meta: Readonly<Record<string, string>>,
   durationMs = TRIAL_MS,
 ): Promise<CibEdit> {
-  const until = new Date((await dcWallClockMs(shell)) + durationMs);
+  const until = await overrideTerm(shell, durationMs);
   return (cib) => overrideUntil(cib, id, until, meta);
 }
 

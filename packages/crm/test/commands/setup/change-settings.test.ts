@@ -19,7 +19,7 @@ import t from 'tap';
 import { configuredBy } from '../../support/finished-setup.js';
 import { cibWith, errorsOf, inspectedProgram, valueOf } from '../../support/recipe-facts.js';
 import { scriptedNode } from '../../support/scripted-node.js';
-import { changedObjects, restoringEdit } from '#src/recipes/previous-settings.js';
+import { objectChanges, restoringEdit } from '#src/recipes/previous-settings.js';
 
 const CHECK = 'http://192.0.2.9/';
 
@@ -88,10 +88,35 @@ void t.test('a new list of programs equals a new setup, apart from settings made
     t.equal(findReplacedProgram(before, after), stoppedFirst);
     t.match(valueOf(update).impact, `STOP ${stopped},`);
     t.equal(
-      formatXml(valueOf(restoringEdit(changedObjects(before, after))(after))),
+      formatXml(valueOf(restoringEdit(objectChanges(before, after))(after))),
       formatXml(before),
     );
   }
+  t.end();
+});
+
+void t.test('a rollback keeps what another administrator has changed during the trial', (t) => {
+  const before = setUp('a,b');
+  const context = { cib: before, answers: {}, name: 'web', directory: undefined };
+  const check = metaEdit('web-service', 'service-check', `${CHECK}new`);
+  const updates = [
+    valueOf(check(before)),
+    valueOf(combinedEdit([check, metaEdit('web', 'shared-files', '/etc/web')])(before)),
+    applied(before, programsUpdate(context, programIds(before), programsOf('c,a,b'))),
+  ];
+  const others = [
+    ['web', 'target-role', 'Stopped'],
+    ['web', 'maintenance', 'true'],
+    ['web-a', 'is-managed', 'false'],
+    ['web-service', 'service-check-timeout', '1min'],
+    ['web-service', 'service-check', `${CHECK}other`],
+  ] as const;
+  for (const after of updates)
+    for (const [id, name, value] of others) {
+      const other = metaEdit(id, name, value);
+      const restored = restoringEdit(objectChanges(before, after))(valueOf(other(after)));
+      t.equal(formatXml(valueOf(restored)), formatXml(valueOf(other(before))), `${id} ${name}`);
+    }
   t.end();
 });
 

@@ -9,13 +9,15 @@ import { hotStandbys } from '@holdfast/status';
 import { placedResourceId } from '#src/core/cib/resource-names.js';
 import { compareSetup } from '#src/recipes/differences.js';
 import { answersOf, withAnyAnswers } from '#src/recipes/option-texts.js';
-import { addedObjectIds, changedObjects, restoringEdit } from '#src/recipes/previous-settings.js';
+import { objectChanges, restoringEdit } from '#src/recipes/previous-settings.js';
 import { resumptionIndex } from '#src/recipes/steps.js';
 import { addressesUpdate, configuredAddresses } from '#src/workloads/common/address-list.js';
 import { moveResource } from '#src/workloads/common/object-edits.js';
 import { formatObject } from '#src/workloads/common/objects.js';
 import { combinedEdit } from '#src/workloads/common/override.js';
 import { configuredObjects } from '#src/workloads/common/plan.js';
+import { metaOf } from '#src/workloads/common/setting.js';
+import { metaEdit } from '#src/workloads/common/setting-updates.js';
 import { idOf } from '#src/workloads/common/setups.js';
 import { findCompanionResource } from '#src/workloads/service/companion.js';
 import { findListenerErrors } from '#src/workloads/service/hot-standby/hosts.js';
@@ -169,8 +171,11 @@ void t.test('a converted service equals a new one, and the conversion can be rol
     for (const [before, edit, wanted] of rows) {
       const after = valueOf(edit('web')(before));
       t.same(outline(after), outline(wanted));
-      const restore = restoringEdit(changedObjects(before, after), addedObjectIds(before, after));
+      const restore = restoringEdit(objectChanges(before, after));
       t.same(outline(valueOf(restore(after))), outline(before));
+      const [now, earlier] = before === plain ? ['web-clone', 'web'] : ['web', 'web-clone'];
+      const stopped = valueOf(metaEdit(now, 'target-role', 'Stopped')(after));
+      t.equal(metaOf(valueOf(restore(stopped)), earlier, 'target-role'), 'Stopped');
     }
   }
   t.end();

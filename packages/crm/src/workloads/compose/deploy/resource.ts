@@ -100,7 +100,7 @@ function findObstacle(
     : `${xmlId} is unmanaged, or a node is in maintenance mode; end the maintenance first`;
 }
 
-/** Stops the project and clears its failures. If this node dies, the other one starts it when the rule expires. */
+/** Stops the project and clears its failures. If this node dies, the other one starts it. */
 export async function stopProject(target: Target): Promise<StepResult> {
   const { shell, id, startMs, stopMs } = target;
   const held = await override(target, { ...IN_PLACE, 'target-role': 'Stopped' }, startMs + stopMs);

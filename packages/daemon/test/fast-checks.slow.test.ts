@@ -122,3 +122,20 @@ void t.test('the link of a hot standby is down as soon as its loss has been publ
   t.same([stateOf(true), stateOf(false)], ['down', 'unsettled']);
   t.end();
 });
+
+void t.test('the address leaves a unit that was stopped through systemd', (t) => {
+  for (const meta of [{}, { 'service-check': '/bin/true' }]) {
+    const pair = new HotPair(meta);
+    pair.suspended.add('a');
+    pair.pass(2000);
+    t.equal(pair.starts(), 'ab');
+    pair.suspended.add('b');
+    pair.pass(2000);
+    t.equal(pair.starts(), 'ab', 'it stays if no node is better');
+    pair.suspended.delete('a');
+    pair.pass(3000);
+    t.equal(pair.starts(), 'aba');
+    t.equal(pair.starts('web').length, 2, 'nothing is restarted');
+  }
+  t.end();
+});

@@ -111,7 +111,7 @@ void t.test('a check restarts nothing while the switch is down', (t) => {
   t.end();
 });
 
-for (const code of ['peer-stalled', 'container-suspended'])
+for (const code of ['peer-stalled', 'container-suspended', 'unit-suspended'])
   void t.test(`a service is not recovered while a part of it reports ${code}`, (t) => {
     const pair = servedPair({ ...CHECKED, members: helperXml({}) + primitiveXml('web') });
     pair.respond = () => (pair.starts === 'a' ? ERROR : undefined);

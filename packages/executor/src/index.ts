@@ -12,3 +12,4 @@ export type {
 export { executorView } from './view.ts';
 export { checkExecutorInvariants } from './invariants.ts';
 export { isRunningResult } from './results.ts';
+export { isSuspensionWarning, SUSPENSION_MS, UNIT_SUSPENSION } from './suspension.ts';

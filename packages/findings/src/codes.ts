@@ -100,6 +100,7 @@ export const FINDING_CODES = {
   'check-postponed': down('A health check of `ocf:holdfast:service` gets the HTTP status 503 with a `Retry-After` that postpones the recovery.', AGENT),
   'service-unreachable': down('A service check fails when another node runs it over the client network.', ACCEPTABLE),
   'clients-waiting': down('A service without a check has not taken any of the clients that wait at one of its ports for 20 s.', AGENT, ACCEPTABLE),
+  'unit-stopped': down('A unit without a service check was stopped or is being restarted through systemd, and the cluster waits for it.', AGENT),
   'commits-blocked': down('The primary database cannot complete commits.', AGENT),
   suspended: down('The I/O of the promoted volume is suspended.', AGENT),
   'disk-stalled': down('The disk under the promoted volume neither completes nor fails requests.', AGENT),

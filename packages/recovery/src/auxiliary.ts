@@ -1,5 +1,6 @@
 /** Decides whether one of several units of a service may fail by itself, without a recovery of the service. */
 import { MINUS_INFINITY, resourceId } from '@holdfast/base';
+import { isSuspensionWarning } from '@holdfast/executor';
 import {
   type CheckedService,
   checkedPrograms,
@@ -7,10 +8,12 @@ import {
   type ClusterNode,
   type ClusterResource,
   effectiveFailCount,
+  everyResourcePart,
   hasAvailableNodeStatus,
+  isProgram,
   topAncestorOf,
 } from '@holdfast/status';
-import { countedThreshold } from './circumstances.ts';
+import { awaitsSuspendedProgram, countedThreshold } from './circumstances.ts';
 import type { CheckSituation } from './protocol.ts';
 
 type Situation = Pick<CheckSituation, 'cluster' | 'self' | 'services'>;
@@ -41,6 +44,21 @@ export function auxiliaryUnit(situation: Situation, id: string): AuxiliaryUnit |
     return isEligible ? { service, isLastNode } : undefined;
   }
   return undefined;
+}
+
+/** Returns true if a recipe's unit may have exited because a program that it needs was stopped by hand. */
+export function isDisturbedBySuspension(
+  situation: Pick<CheckSituation, 'cluster' | 'executor'>,
+  id: string,
+  now: number,
+): boolean {
+  const { cluster, executor } = situation;
+  const unit = everyResourcePart(cluster.resources).find(({ xmlId }) => xmlId === id);
+  if (unit === undefined || !unit.isManaged || !isProgram(unit) || unit.failureRetryMs === 0)
+    return false;
+  // The warning of a unit that has failed to start after its own suspension is still active.
+  const isOwn = executor.warnings.get(resourceId(id))?.active.some(isSuspensionWarning) === true;
+  return !isOwn && awaitsSuspendedProgram(situation, unit, now);
 }
 
 function isExcluded({ cluster }: Situation, unit: ClusterResource, node: ClusterNode): boolean {

@@ -1,6 +1,7 @@
 /** Reads from the cluster's status whether a check means anything, and whether a recovery could help. */
-import { isGuestAgent, resourceId } from '@holdfast/base';
+import { isGuestAgent, isTimerAgent, resourceId } from '@holdfast/base';
 import { configuredTimeoutMs, RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
+import { isSuspensionWarning, type OperationWarning, SUSPENSION_MS } from '@holdfast/executor';
 import {
   type CheckedService,
   checkedPrograms,
@@ -14,22 +15,17 @@ import {
   movedResource,
   onFailOf,
   parseIntervalMs,
+  primitivesOf,
+  tiedResources,
   withNeededResources,
 } from '@holdfast/status';
 import type { CheckSituation } from './protocol.ts';
 
 /**
  * The agents' warnings that explain a failing check for a while. A service whose I/O is blocked cannot be stopped, so
- * its volume gets time to continue on one disk. A container may have been stopped for a backup.
+ * its volume gets time to continue on one disk.
  */
-const EXCUSING_WARNINGS = [
-  'disk-stalled',
-  'peer-stalled',
-  'suspended',
-  'container-suspended',
-  'container-starting',
-];
-const EXCUSED_MS = 5 * 60_000;
+const EXCUSING_WARNINGS = ['disk-stalled', 'peer-stalled', 'suspended', 'container-starting'];
 
 /** Returns true if the service may not be meant to be reachable from other nodes, like a guest behind NAT. */
 export function mayBeLocal({
@@ -71,15 +67,34 @@ export function isExcused(
   if (reason === undefined) return false;
   // A prerequisite with a check has its own recovery, and its own time to start.
   if (failing.some((each) => isPrerequisite(cluster, each, resource))) return true;
-  return withNeededResources(cluster, [resource, address]).some((part) => {
-    const warnings = executor.warnings.get(resourceId(part.xmlId))?.active ?? [];
-    return (
+  if (awaitsSuspendedProgram({ cluster, executor }, resource, now)) return true;
+  return withNeededResources(cluster, [resource, address]).some(
+    (part) =>
       isUnderRepair(part) ||
-      warnings.some(
-        ({ code, since }) => EXCUSING_WARNINGS.includes(code) && now - since < EXCUSED_MS,
-      )
-    );
-  });
+      recentWarnings(executor, part, now).some(({ code }) => EXCUSING_WARNINGS.includes(code)),
+  );
+}
+
+/** The constraints do not say which of two programs that run together calls the other, so either may explain a failure. */
+export function awaitsSuspendedProgram(
+  { cluster, executor }: Pick<CheckSituation, 'cluster' | 'executor'>,
+  resource: ClusterResource,
+  now: number,
+): boolean {
+  return tiedResources(cluster)(resource)
+    .flatMap(primitivesOf)
+    .filter(({ agent }) => !isTimerAgent(agent))
+    .some((part) => recentWarnings(executor, part, now).some(isSuspensionWarning));
+}
+
+function recentWarnings(
+  { warnings }: CheckSituation['executor'],
+  { xmlId }: ClusterResource,
+  now: number,
+): readonly OperationWarning[] {
+  return (warnings.get(resourceId(xmlId))?.active ?? []).filter(
+    ({ since }) => now - since < SUSPENSION_MS,
+  );
 }
 
 /** Two resources that need each other must not wait for each other. */

@@ -2,7 +2,15 @@
  * Runs the fast check of each hot standby on this node, and publishes its result for the scheduler. It restarts nothing:
  * that is left to the ordinary check.
  */
-import { type CheckAnswer, formatDuration, milliseconds, note, type Note } from '@holdfast/base';
+import {
+  type CheckAnswer,
+  formatDuration,
+  milliseconds,
+  note,
+  type Note,
+  resourceId,
+} from '@holdfast/base';
+import { isSuspensionWarning } from '@holdfast/executor';
 import {
   type CheckedService,
   type ClusterNode,
@@ -11,6 +19,7 @@ import {
   type HotStandby,
   hotStandbys,
   isInstanceRunning,
+  primitivesOf,
   topAncestorOf,
 } from '@holdfast/status';
 import { isInMaintenance } from './circumstances.ts';
@@ -19,7 +28,7 @@ import { passIdOf } from './passes.ts';
 import type { CheckSituation } from './protocol.ts';
 import { REASON_MAX } from './review.ts';
 
-type Situation = Pick<CheckSituation, 'cluster' | 'self' | 'services'>;
+type Situation = Pick<CheckSituation, 'cluster' | 'self' | 'services' | 'executor'>;
 
 export type FastCheckInput =
   /** Is due every second. */
@@ -61,6 +70,7 @@ type Watched = {
   readonly hot: HotStandby;
   readonly service: CheckedService;
   readonly alarms: FalseAlarms;
+  readonly isSuspended: boolean;
   series: Series | undefined;
 };
 
@@ -100,21 +110,24 @@ export function stepFastChecks(
 function review(state: FastChecks, situation: Situation, now: number): FastCheckEffect[] {
   const { cluster, self, services } = situation;
   const effects: FastCheckEffect[] = [];
+  const wanted = new Map<string, FastCheckState | null>();
   const all = hotStandbys(cluster).flatMap((hot) => {
+    const isSuspended = hasSuspendedProgram(hot, situation);
+    if (isSuspended) wanted.set(attributeName(hot), 'suspended');
     // A check of any other host would not examine this node's instance, and a command is too expensive.
     const service = services.findLast(
       ({ resource, isLoopback }) => isLoopback && topAncestorOf(resource) === hot.clone,
     );
     if (service === undefined) return [];
     const { alarms = newFalseAlarms(), series } = state.watched.get(hot.clone.xmlId) ?? {};
-    const watched = { hot, service, alarms, series };
+    const watched = { hot, service, alarms, series, isSuspended };
     if (followAlarms(alarms, { hot, service, cluster }, now))
       effects.push(onFalseAlarm(watched, now));
     effects.push(...followInstance(state, watched, self, now));
     return watched;
   });
   state.watched = new Map(all.map((watched) => [watched.hot.clone.xmlId, watched]));
-  const wanted = new Map(all.map(attributeOf).map(({ name, value }) => [name, value]));
+  for (const { name, value } of all.map(attributeOf)) wanted.set(name, value);
   const { attributes } = self;
   for (const name of new Set([...wanted.keys(), ...attributes.keys()])) {
     const value = wanted.get(name) ?? null;
@@ -122,6 +135,12 @@ function review(state: FastChecks, situation: Situation, now: number): FastCheck
       effects.push({ kind: 'attribute', name, value });
   }
   return effects;
+}
+
+function hasSuspendedProgram({ clone }: HotStandby, { executor }: Situation): boolean {
+  return primitivesOf(clone).some(({ xmlId }) =>
+    executor.warnings.get(resourceId(xmlId))?.active.some(isSuspensionWarning),
+  );
 }
 
 function followInstance(
@@ -211,9 +230,17 @@ function onFalseAlarm(watched: Watched, now: number): Note {
   return note('notice', 'fast-check-limit', text, { resource });
 }
 
-function attributeOf({ hot, series }: Watched): FastCheckEffect & { kind: 'attribute' } {
-  const name = `${FAST_CHECK_PREFIX}${hot.clone.xmlId}`;
-  return { kind: 'attribute', name, value: series?.result ?? null };
+function attributeName({ clone }: HotStandby): string {
+  return `${FAST_CHECK_PREFIX}${clone.xmlId}`;
+}
+
+function attributeOf({
+  hot,
+  series,
+  isSuspended,
+}: Watched): FastCheckEffect & { kind: 'attribute' } {
+  const value = isSuspended ? 'suspended' : (series?.result ?? null);
+  return { kind: 'attribute', name: attributeName(hot), value };
 }
 
 function changeNotes(

@@ -1,4 +1,4 @@
-export { auxiliaryUnit } from './auxiliary.ts';
+export { auxiliaryUnit, isDisturbedBySuspension } from './auxiliary.ts';
 export { mayBeLocal } from './circumstances.ts';
 export {
   type FastCheckEffect,

@@ -14,7 +14,7 @@ import {
 } from './results.ts';
 import { runSbdFenceAgent } from './fence/sbd.ts';
 import { runService } from './systemd/init-scripts.ts';
-import type { ServiceRequest } from './systemd/runner.ts';
+import type { ServiceRequest } from './systemd/unit-run.ts';
 import {
   ENDED_AGENT_RUN,
   type AgentRun,

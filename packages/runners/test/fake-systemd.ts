@@ -42,6 +42,7 @@ for unit in "$@"; do
       printf 'LoadState=%s\\nActiveState=%s\\n' "$load" "$(state "$unit" active inactive)"
       case $properties in *MainPID*) printf 'MainPID=%s\\n' "$(state "$unit" pid 0)";; esac
       [ ! -e "$FAKE_SYSTEMD/$unit/command" ] || echo "ExecStart={ argv[]=$(state "$unit" command) ; ignore_errors=no }"
+      state "$unit" more ''
       case $properties in *Description*) printf 'Description=The unit %s\\n' "$unit";; esac
       if [ -e "$FAKE_SYSTEMD/$unit/next" ]; then mv "$FAKE_SYSTEMD/$unit/next" "$FAKE_SYSTEMD/$unit/active"; fi;;
     start)
@@ -55,6 +56,11 @@ for unit in "$@"; do
   esac
 done`;
 
+const JOURNALCTL = `
+for word in "$@"; do
+  case $word in UNIT=*) cat "$FAKE_SYSTEMD/\${word#UNIT=}/stop-job" 2>/dev/null;; esac
+done`;
+
 export type FakeSystemd = {
   readonly unitFolder: string;
   /** Sets the state of a unit. If `next` is given, the unit changes to that state after the next query. */
@@ -63,6 +69,10 @@ export type FakeSystemd = {
   readonly setAlias: (alias: string, unit: string) => void;
   readonly setMainPid: (unit: string, pid: number) => void;
   readonly setCommand: (unit: string, command: string) => void;
+  /** Sets further properties of a unit. */
+  readonly setProperties: (unit: string, values: Readonly<Record<string, string | number>>) => void;
+  /** Sets the monotonic time, in microseconds, of the last stop job in the journal. */
+  readonly logStopJob: (unit: string, atUs: number) => void;
   readonly active: (unit: string) => string;
   /** Makes the next `commands` calls of this kind fail without a response, although they take effect. */
   readonly reexec: (task: string, commands: number) => void;
@@ -75,6 +85,7 @@ export function fakeSystemd(): FakeSystemd {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-systemd-'));
   const path = process.env['PATH'];
   script(join(directory, 'bin/systemctl'), SYSTEMCTL);
+  script(join(directory, 'bin/journalctl'), JOURNALCTL);
   process.env['PATH'] = `${directory}/bin:${path ?? ''}`;
   process.env['FAKE_SYSTEMD'] = directory;
   const log = join(directory, 'log');
@@ -95,6 +106,13 @@ export function fakeSystemd(): FakeSystemd {
     },
     setCommand: (unit, command) => {
       writeFileSync(join(directory, unit, 'command'), command);
+    },
+    setProperties: (unit, values) => {
+      const lines = Object.entries(values).map(([name, value]) => `${name}=${value}\n`);
+      writeFileSync(join(directory, unit, 'more'), lines.join(''));
+    },
+    logStopJob: (unit, atUs) => {
+      writeFileSync(join(directory, unit, 'stop-job'), `__MONOTONIC_TIMESTAMP=${atUs}\n`);
     },
     active: (unit) => readFileSync(join(directory, unit, 'active'), 'utf8'),
     reexec: (task, commands) => {

@@ -143,6 +143,7 @@ const ENTRIES = [
       'recipe-outdated',
     ],
   ],
+  ['units', 'operate/systemd.md#a-unit-that-is-stopped-through-systemd', ['unit-stopped']],
   ['PostgreSQL', 'operate/postgres.md', ['commits-blocked', 'replication-lag']],
   ['volumes', 'operate/volumes.md', ['suspended', 'untied-volume']],
   ['services', 'operate/services.md', ['address-misplaced']],

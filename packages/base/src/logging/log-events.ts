@@ -107,6 +107,8 @@ export const LOG_EVENTS = {
     'op-failed': 'An operation has failed.',
     'stray-unit':
       'A unit that was started outside the cluster is stopped, because it also runs on another node.',
+    'unit-resumed':
+      'A unit that was stopped through systemd is started, because the wait for it has ended.',
     'op-refused': 'An operation was not started because the membership had changed.',
     'failure-tolerated': 'A monitor has failed, but has not reached its failure-threshold.',
     'operation-timed-out': 'An operation has exceeded its timeout.',

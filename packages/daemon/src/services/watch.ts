@@ -7,12 +7,7 @@ import { cibSnapshot } from '@holdfast/controller';
 import type { Operation } from '@holdfast/executor';
 import type { MemberReport } from '@holdfast/ipc/reports';
 import type { NodeInput } from '@holdfast/node';
-import {
-  auxiliaryUnit,
-  newServiceChecks,
-  type ServiceCheckEffect,
-  stepServiceChecks,
-} from '@holdfast/recovery';
+import { newServiceChecks, type ServiceCheckEffect, stepServiceChecks } from '@holdfast/recovery';
 import {
   type CheckedService,
   checkedServices,
@@ -35,6 +30,7 @@ import type { CablingSurvey } from './cabling-survey.ts';
 import { networkReports } from './check-reports.ts';
 import { runServiceCheck } from './check-runner.ts';
 import { ClientLinks, isRestorable } from './client-links.ts';
+import { mayRestartAlone } from './dead-units.ts';
 import { FastCheckDriver } from './fast-checks.ts';
 import type { GuestSurvey } from './guest-survey.ts';
 import { Holds } from './holds.ts';
@@ -61,8 +57,6 @@ type Reading = {
 
 const REVIEW_MS = 1000;
 const UNSETTLED_REVIEW_MS = 50;
-/** The check after the exit of a unit delays the recovery from a crash. */
-const EXIT_CHECK_MS = 2000;
 /** Rules can change a meta-attribute without any event. */
 const READING_AGE_MS_MAX = 60_000;
 
@@ -140,13 +134,10 @@ export class ServiceWatch {
 
   /** Resolves with true if the unit that the operation has found dead may be restarted alone. */
   async isDispensable(op: Operation, isKnown: boolean): Promise<boolean> {
-    const action = this.#driver.parts.node.controller.local.running.get(op.userData);
-    const unit = this.#reading && auxiliaryUnit(this.#reading, op.resource);
-    if (unit === undefined || action?.targetRc !== OCF.ok) return false;
-    if (op.task === 'start') return unit.isLastNode;
-    return (
-      isKnown || (await runServiceCheck(unit.service.target, EXIT_CHECK_MS)).result === 'passed'
-    );
+    const { controller, executor } = this.#driver.parts.node;
+    const isExpected = controller.local.running.get(op.userData)?.targetRc === OCF.ok;
+    if (this.#reading === undefined || !isExpected) return false;
+    return mayRestartAlone({ ...this.#reading, executor }, op, isKnown);
   }
 
   close(): void {
@@ -164,7 +155,8 @@ export class ServiceWatch {
       else this.#interfaces.close();
       this.#reviewLinks(reading);
       this.#reviewChecks(reading);
-      this.#fastChecks.take({ kind: 'review', situation: reading });
+      const { executor } = this.#driver.parts.node;
+      this.#fastChecks.take({ kind: 'review', situation: { ...reading, executor } });
     });
   };
 

@@ -1,5 +1,5 @@
 /** Two complete nodes in virtual time, with the fast check of a hot standby. The address `ip` starts on a. */
-import { assert, type CheckAnswer, epochMs } from '@holdfast/base';
+import { assert, type CheckAnswer, epochMs, instant, resourceId } from '@holdfast/base';
 import { cibSnapshot } from '@holdfast/controller';
 import { ask, feed, type Host, pass } from '@holdfast/node/test/support/cluster.js';
 import {
@@ -21,10 +21,13 @@ export type Behavior = {
 };
 
 const STEP_MS = 50;
+const SUSPENSION = { code: 'unit-suspended', message: '', since: instant(0) };
 
 export class HotPair {
   behave: (node: string) => Behavior = () => ({});
   now = 0;
+  /** The nodes on which the unit was stopped through systemd. */
+  readonly suspended = new Set<string>();
   readonly notes: string[] = [];
   readonly #pair: ReturnType<typeof startDesign>;
   readonly #reviews: readonly (() => void)[];
@@ -101,7 +104,11 @@ export class HotPair {
       const cluster: Cluster = readClusterStatus(cibSnapshot(host.machine.controller), epochMs(0));
       const self = cluster.nodeByName.get(node);
       assert(self !== undefined, 'the node is configured');
-      take({ kind: 'review', situation: { cluster, self, services: checkedServices(cluster) } });
+      const active = this.suspended.has(node) ? [SUSPENSION] : [];
+      const warnings = new Map([[resourceId('web'), { sets: new Map(), active }]]);
+      const executor = { ...host.machine.executor, warnings };
+      const situation = { cluster, self, executor, services: checkedServices(cluster) };
+      take({ kind: 'review', situation });
     };
   }
 }

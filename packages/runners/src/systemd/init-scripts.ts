@@ -9,7 +9,8 @@ import { startLaunchedAgent } from '../process/launched-child.ts';
 import { agentFileCandidates } from '../metadata/files.ts';
 import { lsbCode, lsbStatusCode, agentNotInstalledResult, agentRunResult } from '../results.ts';
 import { scriptUnitName } from './node-units.ts';
-import { runSystemd, type ServiceRequest } from './runner.ts';
+import { runSystemd } from './runner.ts';
+import type { ServiceRequest } from './unit-run.ts';
 import { systemdProgramCandidates } from './unit-commands.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
 

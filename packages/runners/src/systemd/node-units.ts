@@ -6,6 +6,7 @@ import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
 import { UnitDropIns } from './drop-ins.ts';
 import { type GuardedResource, UnitGuards } from './guards/guards.ts';
 import { UnitExits } from './unit-exits.ts';
+import { UnitSuspensions } from './unit-suspensions.ts';
 import { TimerStamps } from './timers/stamps.ts';
 
 /** A configured resource of the class `systemd`, `service` or `lsb`. */
@@ -14,7 +15,7 @@ export type ConfiguredService = GuardedResource & {
   readonly isManaged: boolean;
   /** Whether the resource, or another member of its group, has a service check. */
   readonly hasCheck: boolean;
-  /** Whether an exit with status 0 is no failure if the unit's own `Restart=` covers it. */
+  /** Whether a stop through systemd is no failure, and neither is an exit with status 0 that `Restart=` covers. */
   readonly mayRecycle: boolean;
   /** The resource's state on this node according to the operation history. */
   readonly recorded: 'active' | 'stopped' | 'unknown';
@@ -31,6 +32,7 @@ export class NodeUnits {
   readonly dropIns: UnitDropIns;
   readonly guards: UnitGuards;
   readonly exits = new UnitExits();
+  readonly suspensions = new UnitSuspensions();
   readonly stamps: TimerStamps;
   /** The start commands of each resource's unit, whose arguments must be masked in its output. */
   readonly startCommands = new Map<string, readonly string[]>();

@@ -1,18 +1,13 @@
-/**
- * Runs resources that are systemd units (C3.1). ActiveState determines whether a unit is running, regardless of the
- * state of its unit file.
- */
-import { type Milliseconds, milliseconds, wallClockNow } from '@holdfast/base';
-import type { Operation, OperationResult } from '@holdfast/executor';
-import { DeclaredProcesses } from '../exits/declared-processes.ts';
+/** Runs resources that are systemd units (C3.1). */
+import { milliseconds, wallClockNow } from '@holdfast/base';
+import type { OperationResult } from '@holdfast/executor';
 import {
   agentResultWithoutRun,
   agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
 } from '../results.ts';
-import { DAEMON_UNIT } from './drop-ins.ts';
-import { permitStart, reviveTriggers, revokeStart } from './guards/permits.ts';
-import type { ConfiguredService } from './node-units.ts';
+import { reviveTriggers, revokeStart } from './guards/permits.ts';
+import { monitorUnit } from './monitor.ts';
 import { stopUnitFamily } from './stop-unit.ts';
 import { recallAliasTarget, storeAliasTarget } from './unit-aliases.ts';
 import {
@@ -30,28 +25,26 @@ import {
   type UnitProperties,
   unitStartCommands,
 } from './unit-properties.ts';
-import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
+import {
+  isDispensable,
+  missing,
+  running,
+  serviceOf,
+  type ServiceRequest,
+  success,
+  takeControl,
+  type UnitRun,
+} from './unit-run.ts';
+import { ENDED_AGENT_RUN, type AgentRun } from '../types.ts';
 import { continueInterval } from './timers/intervals.ts';
 import { jobOf } from './timers/jobs.ts';
 import { adoptTimer, CLOCK_WAIT_MS_MAX, isStampShared, restoreTimer } from './timers/runs.ts';
 import { stopTimer, TIMER_STOP_MS } from './timers/stop.ts';
 
-export type ServiceRequest = {
-  readonly tools: AgentRunnerTools;
-  readonly op: Operation;
-  readonly mark: string;
-  /** Reports how long the unit's own settings allow the operation to take. */
-  readonly onOwnTimeout?: ((timeoutMs: Milliseconds) => void) | undefined;
-  readonly onEnd: (result: OperationResult) => void;
-};
-
-type UnitRun = ServiceRequest & { readonly work: SystemdUnitCommands; readonly name: string };
-
 /** systemd considers these types of service started as soon as their process exists. */
 const WITHOUT_READINESS = /^(simple|exec|idle)$/;
 /** How long such a service must keep running before its start succeeds. */
 const SURVIVAL_MS = 500;
-const SHORTEST_RUN_US = 5_000_000;
 
 export function runSystemd(request: ServiceRequest, name: string): AgentRun {
   const { tools, op, mark, onEnd } = request;
@@ -88,7 +81,8 @@ async function perform(run: UnitRun): Promise<OperationResult> {
   if (unit === undefined) return run.work.failure;
   run.tools.units.startCommands.set(run.op.resource, unitStartCommands(unit));
   if (task === 'monitor' && run.op.intervalMs === 0) await adoptTimer(run.tools, unit);
-  if (task !== 'start' && task !== 'stop') return monitor(run, unit);
+  if (task !== 'start' && task !== 'stop') return monitorUnit(run, unit);
+  run.tools.units.suspensions.forget(unit.Id);
   return run.tools.units.change(unit.Id, () => (task === 'start' ? start : stop)(run, unit));
 }
 
@@ -111,60 +105,6 @@ async function load({ work, op, name }: UnitRun): Promise<UnitProperties | undef
   if (!isOutdated) return unit;
   await work.run('daemon-reload');
   return work.look(name);
-}
-
-async function monitor(run: UnitRun, first: UnitProperties): Promise<OperationResult> {
-  const { work, op, tools } = run;
-  const unit = await work.settled(first, (each) => isLeftToStart(run, each));
-  if (unit === undefined) return work.failure;
-  if (isUnitDown(unit)) {
-    if (!HAS_UNIT_FILE.has(unit.LoadState)) return missing(unit);
-    return op.intervalMs > 0 && (await isDispensable(run, unit))
-      ? restartAlone(run, unit)
-      : agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.notRunning, 'done', unit.ActiveState);
-  }
-  if (isExitingAtOnce(run, unit)) return unitFailure(`${unit.Id} exits right after each start`);
-  // The unit is healthy even if this fails, and the next survey tries again.
-  if (op.intervalMs === 0 && serviceOf(run)?.isManaged === true)
-    await tools.units.change(unit.Id, () => takeControl(run, unit));
-  return running(run, unit);
-}
-
-function serviceOf({ tools, op }: UnitRun): ConfiguredService | undefined {
-  const id = op.resource.replace(/:\d+$/, '');
-  return tools.configuredServices?.().find(({ resource }) => resource === id);
-}
-
-/** After a restart from outside, as in a package upgrade, the service check decides how long the start may take. */
-function isLeftToStart(run: UnitRun, { ActiveState, SubState }: UnitProperties): boolean {
-  if (ActiveState !== 'activating') return false;
-  const service = serviceOf(run);
-  return (SubState === 'auto-restart' ? service?.mayRecycle : service?.hasCheck) === true;
-}
-
-/** Without a check, only the length of its runs tells a worker that exits by design from a program that cannot run. */
-function isExitingAtOnce(run: UnitRun, unit: UnitProperties): boolean {
-  const runUs =
-    Number(unit.ExecMainExitTimestampMonotonic) - Number(unit.ExecMainStartTimestampMonotonic);
-  return (
-    unit.SubState === 'auto-restart' && runUs < SHORTEST_RUN_US && serviceOf(run)?.hasCheck !== true
-  );
-}
-
-async function isDispensable({ tools, op }: UnitRun, { Id }: UnitProperties): Promise<boolean> {
-  return (await tools.isDispensable?.(op, tools.units.exits.warnings(Id).length > 0)) === true;
-}
-
-/** The process is not watched until the next monitor, so that a unit that keeps exiting is restarted only that often. */
-async function restartAlone(
-  { work, tools }: UnitRun,
-  unit: UnitProperties,
-): Promise<OperationResult> {
-  const { Id } = unit;
-  tools.units.exits.record(unit);
-  await work.run('reset-failed', '--', Id);
-  await work.run('start', '--no-block', '--', Id);
-  return { ...success(), warnings: tools.units.exits.warnings(Id) };
 }
 
 async function start(run: UnitRun, before: UnitProperties): Promise<OperationResult> {
@@ -246,50 +186,4 @@ function revokeUnlessLifted(run: UnitRun, family: UnitFamily): void {
 function claimTimeout({ op, onOwnTimeout }: UnitRun, ownMs: number): number {
   onOwnTimeout?.(milliseconds(ownMs));
   return Math.max(op.timeoutMs, Math.min(ownMs, op.timeoutLimitMs ?? 0)) || ownMs;
-}
-
-/** Permits the unit on this node, and installs the drop-in (C3.1.3). Returns undefined on success. */
-async function takeControl(
-  run: UnitRun,
-  unit: UnitProperties,
-): Promise<OperationResult | undefined> {
-  const { work, tools } = run;
-  const [family, daemon] = await Promise.all([work.family(unit), work.look(DAEMON_UNIT)]);
-  if (family === undefined || daemon === undefined) return work.failure;
-  permitStart(tools, family, run.name);
-  const mayRecycle = serviceOf(run)?.mayRecycle === true;
-  const written = tools.units.dropIns.write(family, daemon, mayRecycle, isStampShared(tools, unit));
-  if (!written.ok) return unitFailure(written.fault);
-  if (written.value) await work.run('daemon-reload');
-  await work.startHandover();
-  return undefined;
-}
-
-function running({ tools, mark, name }: UnitRun, unit: UnitProperties): OperationResult {
-  const { Id, MainPID, InvocationID, NRestarts } = unit;
-  const { exits } = tools.units;
-  if (Id !== name) storeAliasTarget(tools.stateFolder, name, Id);
-  const watched = new DeclaredProcesses();
-  watched.add(Number(MainPID));
-  tools.watches.declare(mark, watched.all, 'systemd');
-  // An automatic restart must not give the service new time to start, or one that keeps exiting would never be recovered.
-  const isRequested = InvocationID !== '' && NRestarts === '0' && !exits.has(Id);
-  const warnings = exits.warnings(Id);
-  return {
-    ...success(),
-    ...(isRequested && { invocation: InvocationID }),
-    ...(warnings.length > 0 && { warnings }),
-  };
-}
-
-function success(reason = ''): OperationResult {
-  return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', reason);
-}
-
-function missing({ Id, LoadState }: UnitProperties): OperationResult {
-  return agentNotInstalledResult(
-    LoadState === 'not-found'
-      ? `systemd unit ${Id} does not exist on this node`
-      : `systemd cannot load the unit file of ${Id} (${LoadState}); see systemctl status ${Id}`,
-  );
 }

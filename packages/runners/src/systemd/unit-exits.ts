@@ -36,7 +36,7 @@ export class UnitExits {
   warnings(unit: string): readonly OperationWarning[] {
     const { failure } = this.#units.get(unit) ?? {};
     if (failure === undefined || monotonicNow() - failure.at >= WARNING_MS) return [];
-    const message = `${unit} has exited (result: ${failure.result}), and is restarted alone while the service check passes; see journalctl -u ${unit}`;
+    const message = `${unit} has exited (result: ${failure.result}), and is restarted alone while the service check passes or another program is stopped by hand; see journalctl -u ${unit}`;
     return [{ code: 'unit-exited', message, harmless: true }];
   }
 }

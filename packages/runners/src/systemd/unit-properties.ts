@@ -31,7 +31,8 @@ export const UNIT_PROPERTIES = [
   ...['SourcePath', 'WorkingDirectory'],
   'Persistent',
   ...['TimersCalendar', 'TimersMonotonic', 'LastTriggerUSecMonotonic'],
-  'InactiveExitTimestampMonotonic',
+  ...['InactiveEnterTimestampMonotonic', 'InactiveExitTimestampMonotonic'],
+  ...['ActiveEnterTimestampMonotonic', 'ActiveExitTimestampMonotonic'],
   'ConditionTimestampMonotonic',
   ...RELATIONS,
 ] as const;

@@ -9,11 +9,13 @@ import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
+  type FastCheckState,
   hasAvailableNodeStatus,
   type HotStandby,
   hotStandbys,
   hotStandbyState,
   isUsableClientLink,
+  publishedFastCheck,
   topAncestorOf,
 } from '@holdfast/status';
 import { isMeantToRun } from './client-links.ts';
@@ -54,13 +56,17 @@ export function futileFastCheckBans(bans: readonly FastCheckBan[]): readonly str
 function bansOf({ nodes }: Cluster, service: HotStandby): readonly FastCheckBan[] {
   const { clone } = service;
   const addresses = service.addresses.filter(isMeantToRun);
+  // A command has no fast check, so the other instance cannot be expected to pass one.
+  const isSuspended = nodes.some((node) => publishedFastCheck(clone, node) === 'suspended');
+  const stateOf = (node: ClusterNode): FastCheckState | undefined =>
+    hotStandbyState(clone, node) ?? (isSuspended ? 'passing' : undefined);
   const isReady = (node: ClusterNode): boolean =>
     hasAvailableNodeStatus(node) &&
-    hotStandbyState(clone, node) === 'passing' &&
+    stateOf(node) === 'passing' &&
     addresses.every((each) => isUsableClientLink(clientLinkState(each, node) ?? 'up'));
   if (!nodes.some(isReady)) return [];
   return nodes.flatMap((node) => {
-    const state = hotStandbyState(clone, node);
+    const state = stateOf(node);
     const isFailing = state === 'failing';
     const isHere = addresses.some(({ active }) => active.includes(node));
     if (!hasAvailableNodeStatus(node) || state === 'passing' || (isHere && !isFailing)) return [];

@@ -22,8 +22,8 @@ export const HOT_STANDBY_LIMIT_MS_MIN = 100;
 /** The ID of a clone follows this prefix. The value of the transient attribute is a `FastCheckState`. */
 export const FAST_CHECK_PREFIX = '#hot-';
 
-/** `returned` means that the check passes, but has just failed. */
-const FAST_CHECK_STATES = ['passing', 'returned', 'failing'] as const;
+/** `returned` means that the check passes, but has just failed. `suspended` means that a program was stopped by hand. */
+const FAST_CHECK_STATES = ['passing', 'returned', 'failing', 'suspended'] as const;
 
 export type FastCheckState = (typeof FAST_CHECK_STATES)[number];
 
@@ -79,5 +79,6 @@ export function hotStandbyState(
   clone: ClusterResource,
   node: ClusterNode,
 ): FastCheckState | undefined {
-  return isInstanceRunning(clone, node) ? publishedFastCheck(clone, node) : 'failing';
+  const state = publishedFastCheck(clone, node);
+  return isInstanceRunning(clone, node) && state !== 'suspended' ? state : 'failing';
 }

@@ -59,6 +59,10 @@ class LoanChecker {
         world.report('forbidden-loan', `${node} borrows ${address}, although ${obstacle}`);
     });
     world.on('operation-started', ({ node, op }) => {
+      // The cluster starts the addresses in turn, so the later ones are briefly absent, as in any move.
+      const isSibling =
+        primitivesOf(service.addresses).includes(op.resource) && op.resource !== address;
+      if (isSibling && op.task === 'start') this.#mustBeHeld = false;
       if (
         op.resource !== address ||
         op.task !== 'start' ||

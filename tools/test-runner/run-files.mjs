@@ -61,7 +61,7 @@ async function runWorker(files, environment, onResult) {
       setLimit(FILE_MS_MAX[files[done].suite], 'killed: still running');
     } else {
       // The result of the last file includes the exit of the worker.
-      last = endFile(Number(cpuMs));
+      last ??= endFile(Number(cpuMs));
       setLimit(EXIT_MS_MAX, 'killed: a test left a timer, socket or process open');
     }
   };

@@ -1,4 +1,5 @@
 /** Converts the problems that one node sees into resource warnings, from which the cluster derives its findings. */
+import { shellLine } from '@holdfast/base';
 import { describeDrbdProblem, describeDrbdRepair } from './problem-text.ts';
 import { describeDrbdProgress } from './progress-text.ts';
 import type { DrbdNotice } from './safety.ts';
@@ -15,9 +16,12 @@ export function drbdSyncWarnings(
   return [...new Set(problems.map(codeOf))].map((code) => {
     const own = problems.filter((each) => codeOf(each) === code);
     const text = [...new Set(own.map((each) => describe(observer, each)))].join('; ');
-    if (code === 'not-replicating')
-      return { code, message: `${observer.resource} is degraded: ${text} (see crm volume status)` };
-    return { code, message: text };
+    if (code !== 'not-replicating') return { code, message: text };
+    const { resource } = observer;
+    const fix = own.some(({ state }) => state === 'StandAlone')
+      ? `; fix: ${shellLine('crm', 'volume', 'resolve', resource, '--keep', 'NODE')}`
+      : '';
+    return { code, message: `${resource} is degraded: ${text} (see crm volume status)${fix}` };
   });
 }
 

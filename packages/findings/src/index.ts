@@ -19,5 +19,11 @@ export {
   unexaminedFindings,
 } from './finding.ts';
 export { companionOrders, type RecipeUpdate, recipeUpdates } from './outdated-recipes.ts';
-export { ageText, failingResourceText, fenceDrillCommand, resourceWarningText } from './texts.ts';
+export {
+  ageText,
+  failingResourceText,
+  fenceDrillCommand,
+  resourceWarningText,
+  splitWarningFix,
+} from './texts.ts';
 export { unmonitoredFindings } from './unmonitored.ts';

@@ -16,6 +16,12 @@ export function ageText(sinceMs: number, nowMs: number): string {
   return formatDuration(milliseconds(Math.floor(ageMs / unitMs) * unitMs));
 }
 
+/** Separates the remedy that an agent may append to a message, as `findingText` would. */
+export function splitWarningFix(text: string): { text: string; fix: string | null } {
+  const [, before = text, fix = null] = /^(.+); fix: (.+)$/s.exec(text) ?? [];
+  return { text: before, fix };
+}
+
 export function resourceWarningText(warning: ResourceWarningRecord, nowMs?: number): string {
   const { resource, node, code, message, sinceMs } = warning;
   const age = nowMs === undefined ? '' : `, active for ${ageText(sinceMs, nowMs)}`;

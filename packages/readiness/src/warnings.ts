@@ -1,4 +1,5 @@
 /** Interprets the warnings of agents. A warning can reveal a problem before the promotion score reflects it. */
+import { splitWarningFix } from '@holdfast/findings';
 import type { ResourceWarningRecord } from '@holdfast/ipc';
 import { isDeclaredHarmless } from '@holdfast/status';
 import type { Obstacle } from './model.ts';
@@ -67,7 +68,10 @@ export function standbyWarnings(
         node === to && isHarmless !== true && !isDeclaredHarmless(resource, code),
     )
     .map((each) => ({
-      ...obstacleOf({ ...each, message: `${each.message} (${each.code})` }),
+      ...obstacleOf({
+        ...each,
+        message: each.message.replace(/(; fix: .*)?$/s, ` (${each.code})$1`),
+      }),
       code: 'standby-warning',
     }));
 }
@@ -115,12 +119,16 @@ function warningsOf(
   return warnings.filter(({ resource }) => resource.replace(/:\d+$/, '') === id);
 }
 
+/** The log is suggested only if the agent names no command itself. */
 function obstacleOf({ resource, node, message, sinceMs }: ResourceWarningRecord): Obstacle {
+  const { text, fix } = splitWarningFix(message);
   return {
     code: 'agent-warning',
     subject: `${resource} on ${node}`,
-    text: `${resource} on ${node} reports: ${message}`,
-    fix: `see crm resource log ${resource.replace(/:\d+$/, '')}`,
+    text: `${resource} on ${node} reports: ${text}`,
+    fix:
+      fix ??
+      (/\bcrm \w/.test(text) ? null : `see crm resource log ${resource.replace(/:\d+$/, '')}`),
     sinceMs,
   };
 }

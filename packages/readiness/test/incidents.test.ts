@@ -174,3 +174,26 @@ void t.test('a failed check takes the database along', (t) => {
   );
   t.end();
 });
+
+void t.test('a fix names the node with the current data, and is offered only if it works', (t) => {
+  const adviceWith = (...lines: readonly string[]): string | undefined => {
+    const both = ['node 1: a attributes standby=on', 'node 2: b attributes standby=on'];
+    const site = SITE.filter((line) => !line.startsWith('node'));
+    const { cib } = settledCluster(['a', 'b'], [...site, ...both, ...lines]);
+    return told(after(cib, [])).find((line) => /^(Fix|Options):/.test(line));
+  };
+  const fence = (node: string): string =>
+    `location drbd-fence-by-handler-r0-db-clone db-clone rule $role=Promoted -inf: #uname ne ${node}`;
+  t.equal(adviceWith(fence('a')), 'Fix: crm node online a');
+  t.equal(adviceWith(fence('b')), 'Fix: crm node online b');
+  t.equal(
+    adviceWith('node 1: a attributes standby=on postgres-db-data=outdated'),
+    'Fix: crm node online b',
+  );
+  t.equal(
+    adviceWith(fence('b'), 'location never db-clone -inf: b'),
+    'Options: crm explain db-clone',
+    'the only current copy cannot simply return',
+  );
+  t.end();
+});

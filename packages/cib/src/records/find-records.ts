@@ -76,13 +76,16 @@ export function findCibDataRecords(cib: XmlElement, other = cib): readonly CibDa
   ];
 }
 
+export function marksOutdatedCopy(name: string, value: string): boolean {
+  return STATE_RECORD.test(name) && !CURRENT_STATES.includes(value);
+}
+
 /** The state of a DRBD volume on the local node. */
 export type VolumeSync = { readonly resource: string; readonly isInSync?: boolean };
 
 /** Returns true if the record may be what keeps an outdated copy from being promoted. */
 export function mayBarOutdatedCopy(record: CibDataRecord, volumes: readonly VolumeSync[]): boolean {
-  if (record.kind === 'attribute')
-    return STATE_RECORD.test(record.name) && !CURRENT_STATES.includes(record.value);
+  if (record.kind === 'attribute') return marksOutdatedCopy(record.name, record.value);
   const { id = '', rsc = '' } = record.element.attributes;
   const own = volumes.filter(({ resource }) => id.endsWith(`-${resource}-${rsc}`));
   return own.length === 0 || own.some(({ isInSync }) => isInSync !== true);

@@ -11,7 +11,7 @@ import { isOnlyServedOn } from './resources.ts';
 import { type ServiceCheckFacts, serviceCheckFindings } from './service-checks.ts';
 import { type FindingCode, findingRule } from '../codes.ts';
 import { newFinding } from '../finding.ts';
-import { resourceWarningText } from '../texts.ts';
+import { resourceWarningText, splitWarningFix } from '../texts.ts';
 import { unmonitoredFindings } from '../unmonitored.ts';
 
 export type StandingInput = {
@@ -46,11 +46,12 @@ function warningFinding({ found, nowMs }: StandingInput, warning: ResourceWarnin
   const { isFromAgent = false, isUnexamined = false, impact } = findingRule(agentCode);
   const isListed = isFromAgent && (impact !== 'down' || isOnlyServedOn(found, subject, node));
   const code = isListed ? (agentCode as FindingCode) : 'resource-warning';
-  return newFinding(code, resourceWarningText(warning, nowMs), {
+  const { text, fix } = splitWarningFix(resourceWarningText(warning, nowMs));
+  return newFinding(code, text, {
     subject,
     node,
     sinceMs,
     agentCode,
-    ...(isUnexamined && { fix: `see crm resource log ${subject}` }),
+    fix: fix ?? (isUnexamined ? `see crm resource log ${subject}` : null),
   });
 }

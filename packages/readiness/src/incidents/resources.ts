@@ -147,13 +147,17 @@ function stuckCause(facts: IncidentFacts, { service }: ServiceState): OutageCaus
   for (const top of clones.length > 0 ? clones : service.resources) {
     const answer = explainResource(facts, top.xmlId);
     if (answer === undefined) continue;
-    const { unmanagedBy, parts, wayOut } = answer;
+    const { unmanagedBy, parts } = answer;
     const isRunning = top.variant === 'clone' && parts.some(({ next }) => next !== undefined);
     const held = isRunning ? [] : parts.map(({ stoppedBy, keptBy }) => [...stoppedBy, ...keptBy]);
     const causes = [unmanagedBy, ...held].find((each) => each.length > 0);
     if (causes === undefined) continue;
     const problem = [...new Set(causes.map(({ text }) => text))].join('; ');
-    return withRemedy(facts, top, problem, wayOut?.commands ?? []);
+    // The commands must bring back the whole service, and not only the part that explains its outage.
+    const { wayOut } = top.isPromotable
+      ? (explainResource(facts, service.main.xmlId) ?? {})
+      : answer;
+    return withRemedy(facts, top, problem, wayOut?.isEnough === true ? wayOut.commands : []);
   }
   return undefined;
 }

@@ -1,13 +1,13 @@
 /** Builds the input of a forecast for a cluster that has started everything in its configuration. */
 import { assert, epochMs, nodeName } from '@holdfast/base';
-import { type Cib, emptyCib, readCibElement } from '@holdfast/cib';
+import { type Cib, emptyCib, readCibElement, type XmlElement } from '@holdfast/cib';
 import { parseCrmObject, putCrmObject, splitCommandLine } from '@holdfast/crm-language';
 import { simulateWhatIf, type WhatIfInjection } from '@holdfast/scheduler';
 import type { ReadinessInput } from '#src/model.js';
 
 const now = epochMs(1_800_000_000_000);
 
-function cibOf(lines: readonly string[]): Cib {
+export function cibElementOf(lines: readonly string[]): XmlElement {
   let root = emptyCib();
   for (const line of lines) {
     const words = splitCommandLine(line);
@@ -18,7 +18,11 @@ function cibOf(lines: readonly string[]): Cib {
     if (!put.ok) throw new Error(`${line}: ${put.fault}`);
     root = put.value;
   }
-  return { ...readCibElement(root).cib, quorate: true };
+  return root;
+}
+
+function cibOf(lines: readonly string[]): Cib {
+  return { ...readCibElement(cibElementOf(lines)).cib, quorate: true };
 }
 
 /** Returns the CIB after the events and the transition that follows them. */

@@ -16,6 +16,7 @@ import {
   isManagedQuestion,
   isPartRunningQuestion,
   isRunningQuestion,
+  isServingQuestion,
   isStoppableQuestion,
   mayBePromotedQuestion,
   mayRunThereQuestion,
@@ -146,13 +147,18 @@ function troubleOf(trials: ScheduleTrials, resource: ClusterResource): Trouble {
     const stoppedBy = isStopped ? stoppedPartCauses(cluster, part) : [];
     return { id, active, lost, next, places, isPromoted, isManaged, stoppedBy, keptBy: [] };
   });
-  const found = (question: ScheduleQuestion, index: number, key: 'stoppedBy' | 'keptBy') => {
+  const found = (
+    question: ScheduleQuestion,
+    index: number,
+    key: 'stoppedBy' | 'keptBy',
+    goal = question,
+  ) => {
     const causes = sufficientCauses(trials, question);
     return {
       isInTrouble: true,
       unmanagedBy: [],
       parts: parts.map((part, at) => (at === index ? { ...part, [key]: causes } : part)),
-      wayOut: wayOutOf(trials, question, causes),
+      wayOut: wayOutOf(trials, goal, causes),
     };
   };
   const managed = isManagedQuestion(resource.id);
@@ -173,8 +179,7 @@ function troubleOf(trials: ScheduleTrials, resource: ClusterResource): Trouble {
   if (part === undefined || (isRunning && resource.variant !== 'group')) {
     return { isInTrouble: false, unmanagedBy, parts, wayOut: undefined };
   }
-  const question = isRunning
-    ? isPartRunningQuestion(cluster, part)
-    : isRunningQuestion(resource.id);
-  return found(question, stopped, 'stoppedBy');
+  return isRunning
+    ? found(isPartRunningQuestion(cluster, part), stopped, 'stoppedBy')
+    : found(isRunningQuestion(resource.id), stopped, 'stoppedBy', isServingQuestion(resource.id));
 }

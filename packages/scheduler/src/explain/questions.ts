@@ -1,9 +1,11 @@
 /** The queries from which explanations are built. Each can be evaluated against the real decision or a trial. */
+import type { NodeName } from '@holdfast/base';
 import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
   everyResourcePart,
+  nodesWithoutPromotion,
   primitivesOf,
 } from '@holdfast/status';
 import { newestActionOf } from '../work/find.ts';
@@ -65,6 +67,17 @@ export function isRunningQuestion(id: string): ScheduleQuestion {
     if (resource === undefined) return GONE;
     if (placesOfResource(resource).length > 0) return OPEN;
     return closed(cluster, stoppedCauses(cluster, primitivesOf(resource)));
+  };
+}
+
+/** Tests whether the resource will run on a node whose copy of the data may be promoted. */
+export function isServingQuestion(id: string): ScheduleQuestion {
+  return ({ cluster }) => {
+    const resource = resourceCalled(cluster, id);
+    if (resource === undefined) return GONE;
+    const outdated = nodesWithoutPromotion(cluster, resource).map(({ name }) => name);
+    const isUseless = (node: NodeName): boolean => outdated.includes(node);
+    return placesOfResource(resource).every(isUseless) ? GONE : OPEN;
   };
 }
 

@@ -9,6 +9,7 @@ import {
   type ClusterNode,
   type ClusterResource,
   everyResourcePart,
+  nodesWithoutPromotion,
 } from '@holdfast/status';
 import { instancesOrContainers } from '../assign/matching.ts';
 import { causeOnNode, type DecisionCause, distinctCauses } from './cause.ts';
@@ -136,8 +137,8 @@ function instanceBarriers(
 }
 
 /**
- * Returns the barriers of the node with the fewest barriers. A node with a barrier that the user cannot change is
- * chosen only as a last resort.
+ * Returns the barriers of the node with the fewest barriers. A node with an outdated copy of the data, or with a
+ * barrier that the user cannot change, is chosen only as a last resort.
  */
 export function commonBarriers(
   cluster: Cluster,
@@ -148,9 +149,13 @@ export function commonBarriers(
     // The placement of another instance or of a colocation's primary does not explain why the resource is stopped.
     return Number(causes.some(({ id, isOfPlacement }) => id === 'clone-node-max' || isOfPlacement));
   };
-  const [easiest = []] = nodeStandingsOf(cluster, resource)
-    .map(({ node, barriers }) => barriers.map((cause) => causeOnNode(cause, node)))
-    .filter(({ length }) => length > 0)
-    .sort((a, b) => weightOf(a) - weightOf(b) || a.length - b.length);
-  return easiest;
+  const outdated = nodesWithoutPromotion(cluster, resource).map(({ name }) => name);
+  const [easiest] = nodeStandingsOf(cluster, resource)
+    .filter(({ barriers }) => barriers.length > 0)
+    .map(({ node, barriers }) => ({
+      causes: barriers.map((cause) => causeOnNode(cause, node)),
+      weight: weightOf(barriers) + (outdated.includes(node) ? 0.5 : 0),
+    }))
+    .sort((a, b) => a.weight - b.weight || a.causes.length - b.causes.length);
+  return easiest?.causes ?? [];
 }

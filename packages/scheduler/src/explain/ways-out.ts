@@ -3,7 +3,7 @@
  * intended effect.
  */
 import type { NodeName } from '@holdfast/base';
-import type { ClusterResource } from '@holdfast/status';
+import { type ClusterResource, primitivesOf } from '@holdfast/status';
 import { type CauseRemedy, type DecisionCause, removalsOf } from './cause.ts';
 import { afterFixText } from './failures.ts';
 import { placesOfResource } from './place.ts';
@@ -59,6 +59,26 @@ function lacksCommand({ remedy, isLink }: DecisionCause): boolean {
   return remedy === undefined && isLink !== true;
 }
 
+/** An agent sets a promotion score only after its instance has started. */
+function followsFromStart(
+  { calculation }: ScheduleTrials,
+  { removals = [] }: DecisionCause,
+): boolean {
+  const [change] = removals;
+  if (change?.kind !== 'new-attribute') return false;
+  const instances = calculation.cluster.resources
+    .flatMap(primitivesOf)
+    .filter(({ xmlId }) => change.name === `master-${xmlId}`);
+  return (
+    instances.length > 0 &&
+    instances.every(({ active }) => active.every(({ name }) => name !== change.node))
+  );
+}
+
+function isOutdatedCopy({ statement }: DecisionCause): boolean {
+  return statement.kind === 'constraint' && statement.effect === 'outdated-copy';
+}
+
 /** Returns true if the steps achieve the goal. If the trial limit is reached, the steps are assumed to work. */
 function reaches(trials: ScheduleTrials, goal: ScheduleQuestion, steps: readonly Step[]): boolean {
   const changes = steps.flatMap(({ remedy, remedyChanges, removals }) =>
@@ -80,8 +100,12 @@ export function wayOutOf(
 ): ScheduleWayOut | undefined {
   const commands = commandsOf(causes);
   if (commands.length === 0) return undefined;
-  const isEnough = reaches(trials, goal, causes);
-  if (!isEnough && !causes.some(lacksCommand)) return undefined;
+  const steps = causes.map((cause) =>
+    followsFromStart(trials, cause) ? { ...cause, remedy: '' } : cause,
+  );
+  const isEnough = reaches(trials, goal, steps);
+  // A command that would start a service on its outdated copy achieves nothing.
+  if (!isEnough && (!causes.some(lacksCommand) || causes.some(isOutdatedCopy))) return undefined;
   return { commands, isEnough, hasCleanup: hasCleanup(causes), to: undefined };
 }
 

@@ -16,6 +16,8 @@ function drawRound(random: Prng, cluster: ClusterDesign): readonly Move[] {
     'unplug-replication',
     pick(random, PASTE),
     pick(random, TROUBLE),
+    ...(random.chance(1, 2) ? ['standby', 'standby'] : []),
+    'paste-fix',
     ...PASTE.map(() => pick(random, PASTE)),
     'plug-replication',
   ];

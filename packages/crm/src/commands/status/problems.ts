@@ -170,7 +170,10 @@ function remedyOf(
 ): Omit<ResourceProblem, 'resource' | 'text' | 'sinceMs'> {
   if (wayOut === undefined) return { remedy: null, notes: [] };
   const remedy = wayOut.commands.join('; ');
-  if (!wayOut.hasCleanup) return { remedy, notes: [] };
+  if (!wayOut.hasCleanup)
+    return wayOut.isEnough
+      ? { remedy, notes: [] }
+      : { remedy: null, notes: [`a first step: ${remedy}`] };
   return {
     remedy,
     clearsFailures: true,

@@ -83,6 +83,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/postgres/faults-main.js',
         'PostgreSQL under random faults, with a check of every acknowledged commit',
       ],
+      record: [
+        'test/dist-test/acceptance/served/record-main.js',
+        'compares the record of outages with a client during 20 events',
+      ],
       served: [
         'test/dist-test/acceptance/served/accept-main.js',
         'one fault at a time on a rehearsed pair, with a client as the judge',

@@ -188,6 +188,7 @@ export const EXTENDED_STEPS = [
   onOldestNode(program(20, 'test:system', needs.hosts())),
   served(30, 'nginx', needs.hosts('nginx')),
   served(35, 'postgres', needs.hosts('postgresql')),
+  program(12, 'accept -- record', needs.hosts('postgresql')),
   served(25, 'load', needs.hosts('postgresql')),
   served(25, 'haproxy', needs.engines),
   served(60, 'mariadb --at-once 2', needs.kernels),

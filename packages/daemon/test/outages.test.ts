@@ -28,7 +28,12 @@ class Member {
         ? undefined
         : ({ kind: 'down', fromMs, cause: sha256(name + cause) } as const);
     this.ledger.observe(
-      new Map(this.names.map((name) => [name, { isNew: false, condition: conditionOf(name) }])),
+      new Map(
+        this.names.map((name) => [
+          name,
+          { isNew: false, changes: [{ atMs: this.#nowMs, condition: conditionOf(name) }] },
+        ]),
+      ),
     );
     return this;
   }
@@ -89,6 +94,22 @@ void t.test('a clock step changes no length', (t) => {
     [1, 20, 60],
     'a boot with a wrong clock',
   );
+  t.end();
+});
+
+void t.test('a clock step leaves older outages where they were', (t) => {
+  const beginnings = (offset: number): readonly number[] => {
+    const member = new Member().see(0).see(10, 'lost').see(15);
+    for (let at = 60; at <= 7200; at += 60) member.see(at);
+    Object.assign(member.see(7210, 'hung'), { offset }).see(7215);
+    t.same(member.totals, [2, 10, 0]);
+    return [...member.ledger.histories.values()].flatMap(({ periods }) =>
+      periods.map(({ fromMs }) => (fromMs - START_MS) / 1000),
+    );
+  };
+  t.same(beginnings(3600), [10, 10_810]);
+  t.same(beginnings(-3600), [10, 3610]);
+  t.same(beginnings(-DAY), [10 - DAY, 7210 - DAY], 'an outage cannot lie in the future');
   t.end();
 });
 

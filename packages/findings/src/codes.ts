@@ -220,6 +220,7 @@ export const FINDING_CODES = {
   'no-service-check': unproven('A program behind a floating address has no service check, so a rehearsal tries only its ports.', ACCEPTABLE),
   'check-failed-there': unproven('A service has left a node because its check failed there. The node is still used if no other is left.', ACCEPTABLE),
   'check-not-rehearsed': unproven('The last successful rehearsal did not run the service check.', ACCEPTABLE),
+  'resource-probing': unproven('A cleanup or a refresh has erased the state of a resource that was running, and its probe has not ended yet.', UNEXAMINED, UNWATCHED),
   rehearsing: unproven('A rehearsal is in progress.'),
   'forecast-pending': unproven('Failover readiness is being recalculated.'),
 

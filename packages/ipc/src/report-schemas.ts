@@ -59,6 +59,7 @@ const check = record({
     }),
   ),
   clientFailure: orNull(text),
+  recovered: optional(record({ sinceMs: count, atMs: count })),
   isDefinite: optional(flag),
   unknown: optional(text),
   unknownId: optional(text),

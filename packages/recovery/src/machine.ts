@@ -77,10 +77,12 @@ function reviewService(review: Review): ServiceCheckRecord | undefined {
 }
 
 /** A failure ends when the check passes or stays inconclusive on a node that runs the service. */
-function followHealth({ watched, now }: Review, verdicts: readonly Verdict[]): void {
+function followHealth({ situation, watched, now }: Review, verdicts: readonly Verdict[]): void {
   const isOver = verdicts.some(({ isPassing, unknown }) => isPassing || unknown !== undefined);
   watched.passingSince = isOver ? (watched.passingSince ?? now) : undefined;
   if (!isOver) return;
+  if (watched.outage !== undefined && situation.wallMs !== undefined)
+    watched.recovered = { sinceMs: watched.outage.sinceMs, atMs: Math.round(situation.wallMs) };
   watched.failure = null;
   watched.outage = undefined;
   // A failure is reported only after a while, and its first attempts must keep their announcement.
@@ -106,7 +108,7 @@ function withOutage(
 
 function recordOf(review: Review, verdict: Verdict): ServiceCheckRecord | undefined {
   const { situation, service, watched } = review;
-  const { failure, tally } = watched;
+  const { failure, tally, recovered } = watched;
   const isHere = service.nodes.includes(situation.self);
   const { isPassing, clientFailure, unknown } = verdict;
   const hasNews = isPassing || (failure ?? clientFailure ?? unknown) !== undefined;
@@ -118,6 +120,7 @@ function recordOf(review: Review, verdict: Verdict): ServiceCheckRecord | undefi
     failure,
     clientFailure: clientFailure ?? null,
     ...(unknown !== undefined && { unknown }),
+    ...(recovered !== undefined && { recovered }),
     startLimitMs: null,
     notices: [],
     ...(isHere && activeFields(review, verdict)),

@@ -31,6 +31,8 @@ export type ServiceCheckRecord = RecoveryTally & {
   readonly failure: string | null;
   /** Accompanies `failure`. */
   readonly outage?: CheckOutage;
+  /** When the last failure on this node began and ended. */
+  readonly recovered?: { readonly sinceMs: number; readonly atMs: number };
   /** Set if the application that is starting on this node answers with an error. */
   readonly isDefinite?: boolean;
   /** The reason why this node cannot use the service as a client. */

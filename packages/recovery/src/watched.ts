@@ -12,7 +12,7 @@ import {
 import { isCheckable, isInMaintenance } from './circumstances.ts';
 import type { WatchedOutage } from './outage.ts';
 import { NO_RECOVERIES, type RecoveryTally } from './policy.ts';
-import type { CheckSituation } from './protocol.ts';
+import type { CheckSituation, ServiceCheckRecord } from './protocol.ts';
 import { type CheckSeries, newSeries } from './series.ts';
 
 export type WatchedService = {
@@ -38,6 +38,7 @@ export type WatchedService = {
   queriedFor: number | undefined;
   /** The time since which the service has been running on some node without failing its check. */
   passingSince: number | undefined;
+  recovered?: NonNullable<ServiceCheckRecord['recovered']>;
   tally: RecoveryTally;
   /** Whether the history has a failure of this node's recovery. Only an administrator's cleanup erases it. */
   isRecorded: boolean;

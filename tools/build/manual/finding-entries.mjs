@@ -33,6 +33,7 @@ const ENTRIES = [
     [
       'resource-down',
       'resource-failed',
+      'resource-probing',
       'retry-pending',
       'unmanaged',
       'agent-missing',

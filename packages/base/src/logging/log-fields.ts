@@ -11,7 +11,10 @@ export type LogFields = {
   readonly active?: readonly { readonly resource: string; readonly isPromoted: boolean }[];
   /** `fence-confirmed`, `fence-by-hand`: true if the node is off, false if it was powered on. */
   readonly isOff?: boolean;
-  /** `fence-confirmed`: how long the fence device or the watchdog wait took. `fence-delay-ended`: the time waited. */
+  /**
+   * `fence-confirmed`: how long the fence device or the watchdog wait took. `fence-delay-ended`: the time waited.
+   * `op-done`, `op-failed`: how long the agent ran.
+   */
   readonly tookMs?: number;
   /**
    * `fence-started`, `fence-taken-over`, `fence-level`, `fence-failed`: a description of the event that omits its

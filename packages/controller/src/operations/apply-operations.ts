@@ -118,6 +118,7 @@ function applyResult(
     text: `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`,
     node: sender,
     operation: { resource, task, intervalMs, rc: entry.rc },
+    tookMs: entry.execMs,
   });
   const isGood =
     !hasFailed || (isFailureIgnored(action) && !isCanceledMigration(action.agent, entry));

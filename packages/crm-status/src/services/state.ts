@@ -76,6 +76,8 @@ function stateOf(
 ): ServiceStatus['state'] {
   const down = findings.filter((each) => effectiveImpact(each) === 'down');
   const ids = serviceResourceIds(service);
+  if (down.length === 0 && findings.some(({ code }) => code === 'resource-probing'))
+    return 'unknown';
   // A service that is meant to be stopped has no finding of its own.
   if (nodes.length === 0 && !down.some(({ subject }) => ids.includes(subject))) return 'stopped';
   if (down.length > 0) return 'down';

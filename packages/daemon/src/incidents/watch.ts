@@ -130,11 +130,21 @@ export class IncidentWatch {
   }> {
     const recorder = outageRecorder(this.#world);
     const current = currentFindings(this.#world, 0);
+    const { findings, found, failover } = await current;
+    const events = recorder.takeEvents();
     const overview = await this.#redactedOverview(await currentServices(this.#world, 0, current));
-    const { findings, found } = await current;
+    // Until the metadata is known, every parameter would be masked in the recorded cause.
+    if (events.some(({ trigger }) => trigger?.kind === 'failure')) await this.#loadMetadata();
     const states = recorder.states(found, findings);
     if (findings.some(({ code }) => code === 'no-quorum')) recorder.interrupt();
-    else if (this.#mayPublish()) recorder.observe(found, states, overview.incidents);
+    else if (this.#mayPublish()) {
+      const { leader, result } = this.#world.rehearsal.current();
+      recorder.observe(states, events, {
+        ...{ found, findings, incidents: overview.incidents, overrides: failover.overrides },
+        isRehearsal: leader !== null && result === null,
+        redact: (text) => this.#redactor()(text),
+      });
+    }
     const findingsOf = (wanted: string): ReadonlySet<Finding> =>
       new Set(states.filter(({ state }) => state === wanted).flatMap((each) => each.findings));
     const [starting, down] = [findingsOf('starting'), findingsOf('down')];
@@ -188,10 +198,13 @@ export class IncidentWatch {
     return (text) => mask(text).slice(0, TEXT_MAX);
   }
 
+  async #loadMetadata(): Promise<void> {
+    await this.#privateParameters.load(this.#world.parts.node.controller.store.root);
+  }
+
   async #redactedOverview(overview: ServiceOverview): Promise<ServiceOverview> {
     if (overview.incidents.length === 0) return overview;
-    // Until the metadata is known, every parameter would be masked in the recorded cause.
-    await this.#privateParameters.load(this.#world.parts.node.controller.store.root);
+    await this.#loadMetadata();
     const clean = this.#redactor();
     const incidents = overview.incidents.map((each) => ({
       ...each,

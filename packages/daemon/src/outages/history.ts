@@ -21,6 +21,16 @@ export type History = {
 
 export type Condition = Omit<Period, 'toMs' | 'totals'>;
 
+/** `condition` is undefined if nothing is wrong at `atMs`. With `revises`, it may know more about the open period's cause. */
+export type Change = {
+  readonly atMs: number;
+  readonly condition: Condition | undefined;
+  readonly revises?: boolean;
+};
+
+/** Two conversions of one monotonic time can differ by this much. */
+const JITTER_MS = 50;
+const RESUME_MS = 2000;
 const DAY_MS = 86_400_000;
 const KEPT_MS = 90 * DAY_MS;
 const SUMMARY_MS_MAX = 10 * DAY_MS;
@@ -34,25 +44,35 @@ export function openPeriod(history: History | undefined): Period | undefined {
   return last?.toMs === null ? last : undefined;
 }
 
-/** Opens, backdates or closes the last period. `condition` is undefined if nothing is wrong at `atMs`. */
-export function withCondition(
-  history: History,
-  condition: Condition | undefined,
-  atMs: number,
-): History {
+/** Opens, backdates or closes the last period. */
+export function withChange(history: History, { condition, atMs, revises }: Change): History {
   const open = openPeriod(history);
   const periods = history.periods.filter((each) => each !== open);
-  const continued = open?.kind === condition?.kind ? open : undefined;
+  let continued = open?.kind === condition?.kind ? open : undefined;
   if (open !== undefined && continued === undefined)
     periods.push({ ...open, toMs: Math.max(open.fromMs, atMs) });
-  if (condition !== undefined)
-    periods.push(opened(condition, continued, endOf({ ...history, periods })));
+  if (condition === undefined) return { ...history, periods };
+  const last = periods.at(-1);
+  if (continued === undefined && last !== undefined && isResumed(last, condition)) {
+    continued = { ...last, toMs: null };
+    periods.pop();
+  }
+  const fromMs = Math.max(condition.fromMs, endOf({ ...history, periods }));
+  const laterMs = fromMs - (continued?.fromMs ?? Infinity);
+  if (continued === undefined || laterMs < -JITTER_MS)
+    periods.push({ ...condition, fromMs, toMs: null });
+  else
+    periods.push(
+      revises === true && laterMs <= JITTER_MS
+        ? { ...continued, cause: condition.cause }
+        : continued,
+    );
   return { ...history, periods };
 }
 
-function opened(condition: Condition, open: Period | undefined, earliestMs: number): Period {
-  const fromMs = Math.max(condition.fromMs, earliestMs);
-  return open !== undefined && open.fromMs <= fromMs ? open : { ...condition, fromMs, toMs: null };
+/** A service that has been started, but has yet to pass its check, was not served in between. */
+function isResumed({ kind, toMs }: Period, condition: Condition): boolean {
+  return kind === 'down' && condition.kind === 'down' && condition.fromMs - (toMs ?? 0) < RESUME_MS;
 }
 
 /** Returns the end of the last closed period, or else the beginning of the history. */
@@ -139,6 +159,25 @@ export function shiftedHistory(history: History, byMs: number, startMs = -Infini
     toMs: each.toMs === null ? null : shifted(each.toMs),
   }));
   return { ...history, sinceMs: shifted(history.sinceMs), periods };
+}
+
+/**
+ * Follows a step of the clock to `nowMs`. The open period keeps its length. The closed ones keep their times, unless the
+ * clock has been set back so far that they would be out of order.
+ */
+export function steppedHistory(history: History, byMs: number, nowMs: number): History {
+  let [startMs, limitMs] = [Infinity, nowMs];
+  for (const { fromMs, toMs } of history.periods.toReversed()) {
+    if (toMs !== null && toMs <= limitMs) break;
+    [startMs, limitMs] = [fromMs, fromMs + byMs];
+  }
+  const moved = history.periods.filter(({ fromMs }) => fromMs >= startMs);
+  const { periods } = shiftedHistory({ ...history, periods: moved }, byMs);
+  return {
+    ...history,
+    sinceMs: history.sinceMs > limitMs ? history.sinceMs + byMs : history.sinceMs,
+    periods: [...history.periods.slice(0, history.periods.length - moved.length), ...periods],
+  };
 }
 
 /** A clock that was reset to 1970 moves the past below zero, which the schema does not allow. */

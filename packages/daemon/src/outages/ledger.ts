@@ -3,16 +3,17 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { MemberReport } from '@holdfast/ipc/reports';
 import {
   boundedHistory,
-  type Condition,
+  type Change,
   filledHistory,
   gapFrom,
   type History,
   shiftedHistory,
-  withCondition,
+  steppedHistory,
+  withChange,
 } from './history.ts';
 
 export type Clocks = { readonly wallMs: number; readonly monotonicMs: number };
-export type Sighting = { readonly isNew: boolean; readonly condition: Condition | undefined };
+export type Sighting = { readonly isNew: boolean; readonly changes: readonly Change[] };
 export type PackedLedger = { readonly seenAtMs: number; readonly histories: string };
 
 type Histories = ReadonlyMap<string, History>;
@@ -23,6 +24,8 @@ const LISTED = { perService: 100, total: 2000 };
 const CLOCK_STEP_MS = 1000;
 /** A step this soon after the start corrects the time at which the node booted. */
 const CLOCK_SYNC_MS = 600_000;
+/** A larger step moves the whole record, which would otherwise expire or lie in the future. */
+const WRONG_CLOCK_MS = 30 * 86_400_000;
 /** A daemon that has observed nothing for this long was frozen. */
 const UNOBSERVED_MS = 90_000;
 
@@ -45,37 +48,38 @@ export class OutageLedger {
     this.interrupt();
   }
 
+  /** The time of the last observation. */
+  get seenAtMs(): number {
+    return this.#seenAtMs;
+  }
+
   get histories(): Histories {
     return this.#histories;
   }
 
-  /** Sets the time for the other methods. If the clock was stepped, the record moves with it, so that lengths stay true. */
+  /** Sets the time for the other methods. A step of the clock changes no length. */
   advance(clocks: Clocks): void {
-    const { wallMs, monotonicMs } = this.#clocks;
-    const stepMs = Math.round(clocks.wallMs - wallMs - (clocks.monotonicMs - monotonicMs));
+    const before = this.#clocks;
+    const elapsedMs = clocks.monotonicMs - before.monotonicMs;
+    const stepMs = Math.round(clocks.wallMs - before.wallMs - elapsedMs);
     this.#clocks = clocks;
-    if (Math.abs(stepMs) >= CLOCK_STEP_MS) {
-      const uptimeMs = monotonicMs - this.#startedAt;
-      const missedMs = uptimeMs < CLOCK_SYNC_MS ? Math.max(0, stepMs - this.#behindMs) : 0;
-      this.#shift(missedMs, wallMs - uptimeMs);
-      this.#shift(stepMs - missedMs, -Infinity);
-      this.#behindMs = Math.max(0, this.#behindMs - stepMs);
-    }
+    if (Math.abs(stepMs) >= CLOCK_STEP_MS) this.#followStep(stepMs, before);
     if (clocks.wallMs - this.#seenAtMs > UNOBSERVED_MS) this.interrupt();
   }
 
   /** Records that nothing is known since the last observation. */
   interrupt(): void {
-    this.#update((each) => withCondition(each, gapFrom(this.#seenAtMs), this.#seenAtMs));
+    const change = { condition: gapFrom(this.#seenAtMs), atMs: this.#seenAtMs };
+    this.#update((each) => withChange(each, change));
   }
 
   /** Records the state of every configured service, and forgets the others. */
   observe(sightings: ReadonlyMap<string, Sighting>): void {
     const { wallMs } = this.#clocks;
     this.#histories = new Map(
-      [...sightings].map(([name, { isNew, condition }]) => {
+      [...sightings].map(([name, { isNew, changes }]) => {
         const { sinceMs = wallMs, periods = [] } = this.#histories.get(name) ?? {};
-        return [name, withCondition({ sinceMs, isNew, periods }, condition, wallMs)];
+        return [name, changes.reduce(withChange, { sinceMs, isNew, periods })];
       }),
     );
     this.#seenAtMs = wallMs;
@@ -110,6 +114,20 @@ export class OutageLedger {
       if (this.#packed.text.length <= PACKED_LENGTH_MAX) break;
     }
     return { seenAtMs: this.#seenAtMs, histories: this.#packed.text };
+  }
+
+  #followStep(stepMs: number, before: Clocks): void {
+    const uptimeMs = before.monotonicMs - this.#startedAt;
+    const restoredMs = Math.min(Math.max(0, stepMs), this.#behindMs);
+    const restMs = stepMs - restoredMs;
+    this.#behindMs = Math.max(0, this.#behindMs - stepMs);
+    if (uptimeMs < CLOCK_SYNC_MS && restMs > 0) this.#shift(restMs, before.wallMs - uptimeMs);
+    else if (Math.abs(restMs) > WRONG_CLOCK_MS) this.#shift(restMs, -Infinity);
+    else {
+      this.#update((each) => steppedHistory(each, restMs, this.#seenAtMs + restMs));
+      this.#seenAtMs += restMs;
+    }
+    this.#shift(restoredMs, -Infinity);
   }
 
   #shift(byMs: number, startMs: number): void {

@@ -6,28 +6,31 @@
  * the times that the leader has missed. An empty or outdated ledger therefore never erases another.
  */
 import { monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
-import { failoversInLog, type ServiceState, serviceStates } from '@holdfast/crm-status';
-import { findingRule, findingsFrom, inconclusiveFindings } from '@holdfast/findings';
+import { type ServiceState, serviceStates } from '@holdfast/crm-status';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 import { parseReport } from '@holdfast/ipc/reports';
+import type { ServiceCheckRecord } from '@holdfast/recovery';
 import {
   type Cluster,
-  downServices,
   isHotStandby,
   primitivesOf,
   serviceResourceIds,
+  tiedResources,
 } from '@holdfast/status';
 import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { serviceCheckFacts } from '../services/check-reports.ts';
 import { OUTAGES_FILE, readAdvisoryRecord } from '../storage/load-state.ts';
-import { OutageBeginnings } from './beginnings.ts';
-import { type Condition, endOf, openPeriod, serviceRecord } from './history.ts';
+import type { CauseFacts } from './causes.ts';
+import { recordChanges } from './changes.ts';
+import { type RoleEvent, RoleEvents } from './events.ts';
+import { FirstStarts, lostResources } from './first-starts.ts';
+import { endOf, openPeriod, serviceRecord } from './history.ts';
 import { type Clocks, OutageLedger, PACKED_LENGTH_MAX, type Sighting } from './ledger.ts';
 import { renamedServices, serviceIdentities, type ServiceIdentities } from './renames.ts';
+import { observedService, withProbedResources } from './roles.ts';
+import { type Interruption, ServiceTimelines } from './timelines.ts';
 
-/** A first start has succeeded after `servedMs` of service, and has failed after `stalledMs` without progress. */
-const FIRST_START = { servedMs: 3000, stalledMs: 20_000 };
 /** The stored time is the beginning of a blackout. A larger file is refreshed less often. */
 const REFRESH = { everyMs: 55_000, perBytes: 4096 };
 
@@ -51,20 +54,27 @@ function readClocks(): Clocks {
   return { wallMs: Math.round(wallClockNow()), monotonicMs: monotonicNow() };
 }
 
-/** Returns the resources that were only on silent members. The log has no failover for them yet. */
-function lostResources(found: Cluster, findings: readonly Finding[]): ReadonlySet<string> {
-  const silent = findings.flatMap(({ code, subject }) => (code === 'member-silent' ? subject : []));
-  const down = silent.length === 0 ? [] : downServices(found, silent);
-  return new Set(down.flatMap(({ id, reason }) => (reason === 'lost' ? id : [])));
+function tiedServices(
+  found: Cluster,
+  states: readonly ServiceState[],
+): (a: string, b: string) => boolean {
+  const mains = new Map(states.map(({ service }) => [service.name, service.main]));
+  let tiedTo: ReturnType<typeof tiedResources> | undefined;
+  return (a, b) => {
+    const [one, other] = [mains.get(a), mains.get(b)];
+    tiedTo ??= tiedResources(found);
+    return one !== undefined && other !== undefined && tiedTo(one).includes(other);
+  };
 }
+
+type Observation = CauseFacts & Clocks & { readonly checks: readonly ServiceCheckRecord[] };
 
 class OutageRecorder {
   readonly #world: NodeDriver;
   readonly #ledger: OutageLedger;
-  /** The state of each service, and the monotonic time at which it was entered. */
-  #entered = new Map<string, { readonly state: ServiceState['state']; readonly at: number }>();
-  #progressAt = monotonicNow();
-  readonly #beginnings = new OutageBeginnings();
+  readonly #starts = new FirstStarts();
+  readonly #events = new RoleEvents();
+  readonly #timelines = new ServiceTimelines();
   readonly #merged = new Map<string, string>();
   #known: { readonly version: string; readonly services: ServiceIdentities } | undefined;
   #published = '';
@@ -74,29 +84,34 @@ class OutageRecorder {
     this.#world = world;
     const stored = readAdvisoryRecord(world.parts.disk.directory, OUTAGES_FILE);
     this.#ledger = new OutageLedger(parseReport('outages', stored) ?? {}, readClocks());
+    world.parts.log.subscribe((note) => {
+      this.#events.add(note, world.parts.node.controller.store.root, monotonicNow());
+    });
   }
 
   /** True if the record may change with time alone. */
   get isUnsettled(): boolean {
-    if (this.#beginnings.unconfirmed.size > 0) return true;
-    return [...this.#ledger.histories].some(
-      ([name, each]) =>
-        openPeriod(each)?.kind === 'down' ||
-        (each.isNew && this.#entered.get(name)?.state !== 'stopped'),
-    );
+    return [...this.#ledger.histories].some(([name, { isNew }]) => {
+      const state = this.#starts.entered(name)?.state;
+      return state === 'down' || (isNew && state !== 'stopped');
+    });
   }
 
   records(): readonly ServiceRecord[] {
-    const nowMs = this.#advance();
-    return [...this.#ledger.histories].map(([name, each]) => serviceRecord(name, each, nowMs));
+    const { wallMs } = this.#advance();
+    return [...this.#ledger.histories].map(([name, each]) => serviceRecord(name, each, wallMs));
+  }
+
+  withProbes(found: Cluster, findings: readonly Finding[]): readonly Finding[] {
+    return withProbedResources(found, findings, this.#timelines);
   }
 
   /** Returns the states of the services, with `starting` for a first start that has not failed. */
   states(found: Cluster, findings: readonly Finding[]): readonly ServiceState[] {
     this.#followRenames(found);
-    const lost = lostResources(found, findings);
+    const [lost, at] = [lostResources(found, findings), monotonicNow()];
     return serviceStates(found, findings).map((each) =>
-      each.state === 'down' && this.#isFirstStart(each, lost)
+      each.state === 'down' && this.#isNew(each) && !this.#starts.hasFailed(each, lost, at)
         ? { ...each, state: 'starting' }
         : each,
     );
@@ -113,28 +128,35 @@ class OutageRecorder {
     });
   }
 
-  observe(
-    found: Cluster,
-    states: readonly ServiceState[],
-    incidents: readonly ServiceIncident[],
-  ): void {
-    const [nowMs, at] = [this.#advance(), monotonicNow()];
-    this.#entered = new Map(
-      states.map(({ service: { name }, state }) => {
-        const before = this.#entered.get(name);
-        return [name, before?.state === state ? before : { state, at }];
-      }),
+  /** Call this when the status is read, and pass the result to `observe` together with that status. */
+  takeEvents(): readonly RoleEvent[] {
+    return this.#events.take();
+  }
+
+  observe(states: readonly ServiceState[], events: readonly RoleEvent[], facts: CauseFacts): void {
+    const { found } = facts;
+    const online = found.nodes.filter(({ isOnline }) => isOnline).map(({ name }) => name);
+    const checks = serviceCheckFacts(this.#world.parts.node, online).records;
+    const observation = { ...facts, ...this.#advance(), checks };
+    const now = observation.monotonicMs;
+    const wasNew = states.filter(this.#isNew.bind(this));
+    for (const { name } of wasNew.map(({ service }) => service))
+      if (this.#starts.entered(name)?.state !== 'serving') this.#timelines.forget(name);
+    const interruptions = this.#timelines.advance(
+      events,
+      states.flatMap((each) => observedService(found, each)),
+      { now, isTied: tiedServices(found, states) },
     );
-    if (states.some(({ state }) => state === 'starting') && this.#isProgressing(found))
-      this.#progressAt = at;
-    const hotDown = states.flatMap(({ state, service: { name, main } }) =>
-      state === 'down' && isHotStandby(main) ? name : [],
-    );
-    this.#beginnings.observe(states, hotDown, nowMs);
-    const sightings = states.map((each): [string, Sighting] => [
-      each.service.name,
-      { isNew: this.#staysNew(each), condition: this.#conditionOf(each, incidents, nowMs) },
-    ]);
+    // A service may wait for any other resource, or for its own check.
+    const isProgressing = (): boolean =>
+      found.resources.flatMap(primitivesOf).some(({ pending }) => pending !== undefined) ||
+      checks.some(({ startLimitMs }) => startLimitMs !== null);
+    this.#starts.observe(states, isProgressing, now);
+    const sightings = states.map((each): [string, Sighting] => {
+      const isNew = wasNew.includes(each) && this.#starts.isPending(each, now);
+      const own = isNew ? [] : (interruptions.get(each.service.name) ?? []);
+      return [each.service.name, { isNew, changes: this.#changesOf(each, own, observation) }];
+    });
     this.#ledger.observe(new Map(sightings));
     if (states.length > 0) this.#exchange();
     this.store();
@@ -143,6 +165,7 @@ class OutageRecorder {
   /** A node without quorum cannot tell whether another partition serves the clients. */
   interrupt(): void {
     this.#ledger.interrupt();
+    this.#timelines.forget();
     this.#merged.clear();
     this.#published = '';
   }
@@ -167,75 +190,40 @@ class OutageRecorder {
     this.#known = { version, services };
   }
 
-  #advance(): number {
+  #advance(): Clocks {
     const clocks = readClocks();
     this.#ledger.advance(clocks);
-    return clocks.wallMs;
+    return clocks;
   }
 
-  #isFirstStart(state: ServiceState, lost: ReadonlySet<string>): boolean {
-    const { service, findings } = state;
-    if (this.#ledger.histories.get(service.name)?.isNew === false) return false;
-    const entered = this.#entered.get(service.name);
-    const isStalled =
-      entered?.state === 'starting' &&
-      monotonicNow() - Math.max(entered.at, this.#progressAt) > FIRST_START.stalledMs;
-    const hasFailed = findings.some(
-      ({ code, subject }) =>
-        code === 'no-quorum' || findingRule(code).isFailure === true || lost.has(subject),
-    );
-    return !isStalled && !hasFailed && this.#lossTimes(state).length === 0;
-  }
-
-  /** A service may wait for any other resource, or for its own check. */
-  #isProgressing({ resources, nodes }: Cluster): boolean {
-    const online = nodes.filter(({ isOnline }) => isOnline).map(({ name }) => name);
+  #isNew({ service: { name } }: ServiceState): boolean {
     return (
-      resources.flatMap(primitivesOf).some(({ pending }) => pending !== undefined) ||
-      serviceCheckFacts(this.#world.parts.node, online).records.some(
-        ({ startLimitMs }) => startLimitMs !== null,
-      )
+      this.#ledger.histories.get(name)?.isNew !== false ||
+      this.#starts.isLongStopped(name, monotonicNow())
     );
   }
 
-  #staysNew({ service: { name }, state }: ServiceState): boolean {
-    if (this.#ledger.histories.get(name)?.isNew === false || state === 'down') return false;
-    if (state === 'starting' || state === 'stopped') return true;
-    return monotonicNow() - (this.#entered.get(name)?.at ?? 0) < FIRST_START.servedMs;
-  }
-
-  #conditionOf(
+  #changesOf(
     state: ServiceState,
-    incidents: readonly ServiceIncident[],
-    nowMs: number,
-  ): Condition | undefined {
-    if (state.state === 'unknown')
-      return { kind: 'unknown', fromMs: nowMs, cause: unknownCause(state) };
-    if (state.state !== 'down') return undefined;
-    const { problem = findingsFrom('down', state.findings)[0]?.code ?? '' } =
-      incidents.find(({ services }) => services.includes(state.service.name)) ?? {};
-    const history = this.#ledger.histories.get(state.service.name);
-    const isOpen = openPeriod(history)?.kind === 'down';
-    if (!isOpen && this.#beginnings.unconfirmed.has(state.service.name)) return undefined;
-    const past = { recordedUntilMs: history && endOf(history), lossTimes: this.#lossTimes(state) };
-    return { kind: 'down', fromMs: this.#beginnings.of(state, past, nowMs), cause: problem };
-  }
-
-  /** Returns when the nodes that were last lost with a part of this service were last heard. */
-  #lossTimes({ service }: ServiceState): readonly number[] {
-    const ids = [...serviceResourceIds(service), service.address?.xmlId];
-    const replicas = service.resources
-      .filter(({ isPromotable }) => isPromotable)
-      .flatMap(primitivesOf);
-    return failoversInLog(
-      { node: '', events: this.#world.parts.log.failovers.lines },
-      {
-        isKnown: (id) => ids.includes(id),
-        isInstance: (id) => replicas.some(({ xmlId }) => xmlId === id),
-      },
-    )
-      .filter(({ resources }) => resources.length > 0)
-      .map(({ lastSeenMs, agreedMs }) => lastSeenMs ?? agreedMs);
+    interruptions: readonly Interruption[],
+    observation: Observation,
+  ): Sighting['changes'] {
+    const { wallMs: nowMs, monotonicMs: now, checks } = observation;
+    const { service } = state;
+    const history = this.#ledger.histories.get(service.name);
+    const { at = now } = this.#starts.entered(service.name) ?? {};
+    // The move of a hot standby's address is far shorter than the time between two observations.
+    const isUnconfirmed = state.state === 'down' && isHotStandby(service.main) && at === now;
+    if (isUnconfirmed && openPeriod(history)?.kind !== 'down')
+      return [{ atMs: nowMs, condition: undefined }];
+    const ids = serviceResourceIds(service);
+    const wallOf = (time: number): number => Math.round(nowMs - (now - time));
+    return recordChanges(state, interruptions, {
+      ...{ ...observation, nowMs, wallOf, observedAtMs: this.#ledger.seenAtMs },
+      recordedUntilMs: history === undefined ? nowMs : endOf(history),
+      checks: checks.filter(({ resource }) => ids.includes(resource)),
+      enteredAtMs: wallOf(at),
+    });
   }
 
   #exchange(): void {
@@ -261,13 +249,4 @@ class OutageRecorder {
     const fitting = packed.histories.length <= PACKED_LENGTH_MAX ? packed : {};
     void publishMemberReport(this.#world, 'outages', { ...fitting, isLeader });
   }
-}
-
-function unknownCause({ findings, nodes }: ServiceState): string {
-  if (findings.some(({ code }) => code === 'nodes-separated'))
-    return 'the client network was split';
-  if (nodes.length === 0) return 'not monitored in safe mode';
-  return inconclusiveFindings(findings).length > 0
-    ? 'its check or monitor had no result'
-    : 'not monitored during maintenance';
 }

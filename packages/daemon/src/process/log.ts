@@ -20,6 +20,8 @@ export type DaemonLog = {
   /** Read-only users can open the file, so a message must not quote what the configuration hides from them. */
   readonly maskQuotationsOf: (configuration: () => XmlElement) => void;
   readonly failovers: Pick<FailoverJournal, 'lines'>;
+  /** Calls the listener for every later entry. */
+  readonly subscribe: (listener: (note: Note) => void) => void;
   /** Starts a new file after log rotation. */
   readonly reopen: () => void;
   /** An error message if the log file can never be created at its path. */
@@ -45,14 +47,17 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
   });
   const isJournal = isStderrJournal();
   const failovers = new FailoverJournal();
+  const listeners: ((note: Note) => void)[] = [];
   let mask = (text: string): string => text;
   return {
     failovers,
+    subscribe: (listener) => listeners.push(listener),
     maskQuotationsOf: (configuration) => {
       mask = (text) => maskCibQuotations(configuration(), text);
     },
     write: (entry, data = {}) => {
       failovers.add(entry, wallClockNow());
+      for (const listener of listeners) listener(entry);
       const { severity, event, fields } = entry;
       const text = maskSecretsInMessage(mask(entry.text));
       logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);

@@ -31,7 +31,7 @@ class TestDriver extends NodeDriver {
     const running = { value: { totem: PAIR_CONF.totem, quorum: {}, nodes: [] } };
     const configured = { value: { self: { name: node.machine.power.self } } };
     const confFile = Object.create(ConfFile.prototype, { running, configured }) as ConfFile;
-    const log: Partial<Parts['log']> = { write: () => undefined };
+    const log: Partial<Parts['log']> = { write: () => undefined, subscribe: () => undefined };
     const disk: Partial<Parts['disk']> = { directory: '/nonexistent' };
     const interrupted = new Int32Array(1);
     const scheduler: Partial<Parts['scheduler']> = {

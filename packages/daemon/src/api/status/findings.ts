@@ -6,6 +6,7 @@ import type { ClusterStatus, FailoverReadiness, Finding, Methods } from '@holdfa
 import { readNodeMachine } from '@holdfast/node';
 import { type Cluster, readClusterStatus, withFrozenResources } from '@holdfast/status';
 import type { NodeDriver } from '../../node/driver.ts';
+import { outageRecorder } from '../../outages/recorder.ts';
 import { hostFactsReader } from '../../readiness/host-facts.ts';
 import { serviceCheckFacts } from '../../services/check-reports.ts';
 import { type DiagnosticsParts, readableObjects } from '../diagnostics.ts';
@@ -45,7 +46,7 @@ export async function currentFindings(
   const failover = await world.readiness.current(waitMs);
   const { cluster, reported } = await readDaemonStatus({ world, version: '' });
   const found = interpretedCib(world, sources);
-  const findings = collectFindings({
+  const collected = collectFindings({
     ...{ cluster, found, failover, fencing: apiFencingStatus(node) },
     reported: [...reported, ...hostFindings(host)],
     checks: serviceCheckFacts(
@@ -54,6 +55,7 @@ export async function currentFindings(
     ),
     now: new Date(wallClockNow()),
   });
+  const findings = outageRecorder(world).withProbes(found, collected);
   return { findings, found, failover, cluster };
 }
 

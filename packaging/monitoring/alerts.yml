@@ -16,7 +16,7 @@ groups:
       - record: holdfast:node_quorate
         expr: ha_cluster_corosync_quorate == 1 and on (job, site, instance) holdfast:node_reporting == 1
       # The first matching line applies: 8 dark, 7 down, 6 needs an administrator, 5 not ready, 4 needs attention,
-      # 3 unknown, 2 not proven, 1 nothing to fail over, 0 proven. The last two lines cover releases before 0.4.0.
+      # 3 unknown, 2 not proven, 1 stopped or nothing to fail over, 0 proven. Nodes with 0.6.0 lack holdfast_verdict.
       - record: holdfast:site_state
         expr: |
           8 * group by (site) (max by (site) (holdfast:node_reporting) == 0)
@@ -28,11 +28,13 @@ groups:
           or 4 * group by (site) (holdfast_rehearsal_success == 0 and on (job, site, instance) holdfast:node_quorate)
           or 4 * group by (site) (holdfast_finding{impact=~"unsafe|no-failover|attention"} and on (job, site, instance) holdfast:node_quorate)
           or 3 * group by (site) (holdfast:node_reporting unless on (job, site, instance) holdfast:node_quorate)
+          or 3 * group by (site) (holdfast_verdict{verdict=~"unknown|starting"} == 1 and on (job, site, instance) holdfast:node_quorate)
+          or 2 * group by (site) (holdfast_verdict{verdict="unproven"} == 1 and on (job, site, instance) holdfast:node_quorate)
+          or 1 * group by (site) (holdfast_verdict{verdict=~"stopped|unconfigured"} == 1 and on (job, site, instance) holdfast:node_quorate)
           or 3 * group by (site) (holdfast_failover_verdict{verdict="unknown"} == 1 and on (job, site, instance) holdfast:node_quorate)
           or 2 * group by (site) (holdfast_failover_verdict{verdict="unproven"} == 1 and on (job, site, instance) holdfast:node_quorate)
           or 1 * group by (site) (holdfast_failover_verdict{verdict="not-applicable"} == 1 and on (job, site, instance) holdfast:node_quorate)
           or 0 * group by (site) (holdfast_failover_verdict{verdict="proven"} == 1 and on (job, site, instance) holdfast:node_quorate)
-          or 2 * group by (site) (holdfast_failover_ready)
           or 3 * group by (site) (holdfast:node_reporting)
       - alert: HoldfastSiteDark
         expr: max without (instance) (holdfast:node_reporting) == 0 unless on (site) holdfast:node_reporting == 1

@@ -7,7 +7,6 @@ import {
   isWarningFinding,
 } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
-import { type Cluster, primitivesOf } from '@holdfast/status';
 
 /** The codes for which the status works out causes and remedies, by the topic of the explanation. */
 export const EXPLAINED_CODES = {
@@ -42,31 +41,6 @@ export function warningLines(findings: readonly Finding[]): readonly string[] {
     .filter(({ code }) => !SHOWN_ELSEWHERE.has(code))
     .filter(({ impact, isCause }) => impact !== 'no-failover' || isCause !== true);
   return [...findings.filter(isWarningFinding), ...rest].map(findingText);
-}
-
-export function hasRunningServices({ resources }: Cluster): boolean {
-  return resources
-    .flatMap(primitivesOf)
-    .some(({ agent, active }) => agent?.class !== 'stonith' && active.length > 0);
-}
-
-/** Says whether the services are being served, as the rest of a sentence that begins with "Services are". */
-export function servicesText(findings: readonly Finding[], isAnyRunning: boolean): string {
-  const [first, ...rest] = findingsFrom('down', findings);
-  if (first !== undefined)
-    return `NOT being served: ${first.text}${rest.length === 0 ? '' : ` (and ${rest.length} more)`}`;
-  if (!isAnyRunning)
-    return findings.some(({ code }) => code === 'safe-mode')
-      ? 'in an unknown state, because of safe mode'
-      : 'stopped or not configured';
-  const doubt = findingsFrom('no-failover', findings).find(
-    ({ code }) => code === 'nodes-separated',
-  );
-  if (doubt !== undefined) return `running, but may be unreachable: ${doubt.text}`;
-  const isUnwatched = findingsFrom('minor', findings).some(
-    ({ code }) => findingRule(code).hidesOutages === true,
-  );
-  return isUnwatched ? 'started and not fully monitored' : 'being served';
 }
 
 /** The order in which these labels are printed. */

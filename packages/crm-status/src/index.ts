@@ -47,14 +47,9 @@ export {
   parseSimpleStatusArguments,
   showsServices,
 } from './status-view.ts';
+export { type ManualMove, manualMoves } from './manual-moves.ts';
 export { failurePolicyNotes } from './failure-policy.ts';
-export {
-  EXPLAINED_CODES,
-  hasRunningServices,
-  isExplainedFinding,
-  servicesText,
-  warningLines,
-} from './findings-text.ts';
+export { EXPLAINED_CODES, isExplainedFinding, warningLines } from './findings-text.ts';
 export {
   CHANGE_RECORDS_PATH,
   type ChangeIdentity,

@@ -6,27 +6,46 @@ import { formatAge } from './fence-text.ts';
 /** An "until done" move that still exists after this time is considered stuck. */
 const DONE_MS_MAX = 60_000;
 
-export function manualMoveLines({ cib }: Cluster, now: Date): readonly string[] {
+export type ManualMove = {
+  readonly id: string;
+  readonly resource: string;
+  readonly kind: 'move' | 'ban';
+  readonly node: string;
+  /** What was done, by whom and when, such as `moved to haone by root just now`. */
+  readonly text: string;
+  /** Whether the cluster is about to remove the constraint itself. */
+  readonly isPassing: boolean;
+};
+
+export function manualMoves({ cib }: Cluster, now: Date): readonly ManualMove[] {
   return cib.configuration.constraints.flatMap((constraint) =>
-    constraint.kind === 'location' ? moveLine(constraint, now) : [],
+    constraint.kind === 'location' ? (manualMove(constraint, now) ?? []) : [],
   );
 }
 
-function moveLine(constraint: LocationConstraint, now: Date): readonly string[] {
+function manualMove(constraint: LocationConstraint, now: Date): ManualMove | undefined {
   const { id, what, manual } = constraint;
   const kind = what.kind === 'resource' ? manualMoveKind(id, what.id) : undefined;
-  if (what.kind !== 'resource' || kind === undefined) return [];
+  if (what.kind !== 'resource' || kind === undefined) return undefined;
   const { node, end } = placeAndEnd(constraint);
-  if (end !== undefined && end <= now.getTime()) return [];
+  if (end !== undefined && end <= now.getTime()) return undefined;
   const verb = kind === 'move' ? 'moved to' : 'banned from';
   const age = manual === undefined ? '' : ` by ${manual.by} ${formatAge(manual.at, now.getTime())}`;
   const until = end === undefined ? '' : `, until ${statusTimeText(new Date(end))}`;
-  return [`${what.id}: ${verb} ${node}${age}${until}${doneText(constraint, now)}`];
+  return {
+    ...{ id, kind, node, resource: what.id },
+    text: `${verb} ${node}${age}${until}${doneText(constraint, now)}`,
+    isPassing: isPassing(constraint, now),
+  };
 }
 
-function doneText({ manual }: LocationConstraint, now: Date): string {
-  if (manual?.isUntilDone !== true) return '';
-  if (now.getTime() - manual.at < DONE_MS_MAX) return ', until done';
+function isPassing({ manual }: LocationConstraint, now: Date): boolean {
+  return manual?.isUntilDone === true && now.getTime() - manual.at < DONE_MS_MAX;
+}
+
+function doneText(constraint: LocationConstraint, now: Date): string {
+  if (constraint.manual?.isUntilDone !== true) return '';
+  if (isPassing(constraint, now)) return ', until done';
   return ', until done: the resource is not running there yet, or would move back (resource-stickiness is too low)';
 }
 

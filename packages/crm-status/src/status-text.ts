@@ -29,17 +29,19 @@ import {
 } from '@holdfast/status';
 import { fenceHistoryLine } from './fence-line.ts';
 import { failedFenceLines, fenceProofSentence, unverifiedPowerSentence } from './fence-text.ts';
-import { briefWarnings, hasRunningServices, servicesText, warningLines } from './findings-text.ts';
+import { briefWarnings, warningLines } from './findings-text.ts';
 import { fitStatusText } from './fit-status.ts';
 import { markFailingResources, recentFailureFenceLines } from './resource-notices.ts';
 import { missingAgentLines } from './missing-resources.ts';
-import { manualMoveLines } from './manual-moves.ts';
+import { manualMoves } from './manual-moves.ts';
 import type { StatusProblem } from './problem-detection.ts';
 import { failoverLines, overrideLines, statedOutage } from './readiness-text.ts';
 import type { CrmStatusView } from './status-view.ts';
 import { describeLastChange, statusForJson } from './status-json.ts';
 import { serviceOverview } from './services/overview.ts';
+import { serviceStates } from './services/state.ts';
 import { servicesTable } from './services/table.ts';
+import { servedText } from './services/verdict.ts';
 
 export type CrmStatus = {
   readonly cluster: ClusterStatus;
@@ -147,7 +149,7 @@ function statusSections(
     ),
     ...section(
       'Moves and Bans (remove with "crm resource clear RESOURCE")',
-      manualMoveLines(found, now).map(statusBulletLine),
+      manualMoves(found, now).map(({ resource, text }) => statusBulletLine(`${resource}: ${text}`)),
     ),
     ...others.filter(({ title, lines }) => title !== '' && lines.length > 0),
     ...(monitor.shown.has('fencing-succeeded') ? [] : fencingSections(status)),
@@ -237,8 +239,12 @@ function summaryLines({
     quorum.waitingFor.length === 0 ? '' : ` (waiting for ${quorum.waitingFor.join(', ')})`;
   const partition = quorum.quorate ? 'partition with quorum' : `partition WITHOUT quorum${waiting}`;
   const changed = describeLastChange(found.cib);
+  const services = serviceStates(found, findings).map(({ service: { name }, state }) => ({
+    name,
+    state,
+  }));
   return [
-    `* Services: ${servicesText(findings, hasRunningServices(found))}`,
+    `* Services: ${servedText(services, findings)}`,
     `* Stack: holdfast (ring ${ring.state})`,
     `* Current DC: ${dc ?? 'NONE'} (version ${version}) - ${partition}`,
     `* Last updated: ${statusTimeText(now)} on ${node}`,

@@ -1,6 +1,5 @@
 /** Checks that have no result, and failures whose recovery the server has postponed. */
-import { servicesText } from '@holdfast/crm-status';
-import { shortStatusOf } from '@holdfast/crm-status/test/support/short-status.js';
+import { servedText, shortStatusOf } from '@holdfast/crm-status/test/support/short-status.js';
 import { newFinding } from '@holdfast/findings';
 import { serviceCheckFindings } from '@holdfast/findings/producers';
 import { isCurrentPass, isCurrentUnknown } from '@holdfast/recovery';
@@ -44,7 +43,10 @@ void t.test('a check without a result is reported, and recovers nothing', (t) =>
     shortStatus(pair),
     /site +unknown +a .*ATTENTION: .*EAI_AGAIN.*To do: .*crm resource meta web.*\nNot examined: the service check of web on a\.\n$/s,
   );
-  t.equal(servicesText(findingsOf(pair), true), 'started and not fully monitored');
+  t.equal(
+    servedText([{ name: 'site', state: 'unknown' }], findingsOf(pair)),
+    'started and not fully monitored',
+  );
   pair.respond = () => undefined;
   pair.pass(10_000);
   t.same(findingsOf(pair), []);

@@ -72,4 +72,9 @@ export { serveToolSocket, type ToolSocketHandler } from './tool-server.ts';
 export { CLUSTER_SHUTDOWN_MS } from './methods/cluster.ts';
 export { reconnectingClient } from './reconnecting-client.ts';
 export type { ServiceRecord } from './methods/outages.ts';
-export type { ServiceIncident, ServiceOverview, ServiceStatus } from './methods/services.ts';
+export {
+  type ServiceIncident,
+  type ServiceOverview,
+  type ServiceStatus,
+  VERDICT_STATES,
+} from './methods/services.ts';

@@ -6,6 +6,7 @@ import type {
   NodeDevices,
   NodeStatistics,
   QuorumDeviceRecord,
+  ServiceOverview,
 } from '@holdfast/ipc';
 import { corosyncMetrics } from './corosync.ts';
 import { drbdMetrics, sbdMetrics } from './devices.ts';
@@ -14,7 +15,7 @@ import { fencingMetrics, networkMetrics, readinessMetrics, resourceMetrics } fro
 import { pacemakerMetrics } from './pacemaker.ts';
 import { statisticsMetrics } from './statistics.ts';
 import { type MetricTotals, totalMetrics } from './totals.ts';
-import { findingMetric, verdictMetrics } from './verdict.ts';
+import { findingMetric, serviceMetrics, verdictMetrics } from './verdict.ts';
 
 type Status = Omit<CrmStatus, 'problems' | 'failover'> & {
   readonly arbitrator: QuorumDeviceRecord | null;
@@ -25,6 +26,7 @@ export type MetricsInput = {
   readonly status: Status | undefined;
   readonly failover: FailoverReadiness | undefined;
   readonly findings: readonly Finding[];
+  readonly overview?: ServiceOverview | undefined;
   readonly devices: NodeDevices | undefined;
   readonly statistics?: NodeStatistics | undefined;
   readonly tookMs: number;
@@ -41,6 +43,7 @@ export function formatMetrics(input: MetricsInput, totals: MetricTotals): string
   return formatExposition([
     gauge('holdfast_up', 'Whether the daemon responds.', status !== undefined),
     findingMetric(input.findings),
+    ...(input.overview === undefined ? [] : serviceMetrics(input.overview)),
     ...(status === undefined
       ? []
       : [...statusMetrics(status, totals, input), ...verdictMetrics(failover)]),

@@ -1,7 +1,12 @@
-/** The series that list the findings and say whether a failover is proven. */
+/** The series that list the findings and the services, and give the verdicts. */
 import { type FailoverVerdict, failoverVerdict } from '@holdfast/crm-status';
 import { effectiveImpact } from '@holdfast/findings';
-import type { FailoverReadiness, Finding } from '@holdfast/ipc';
+import {
+  type FailoverReadiness,
+  type Finding,
+  type ServiceOverview,
+  VERDICT_STATES,
+} from '@holdfast/ipc';
 import { gauge, type Metric, type Sample } from './exposition.ts';
 
 const VERDICTS: readonly FailoverVerdict[] = [
@@ -21,6 +26,21 @@ export function findingMetric(findings: readonly Finding[]): Metric {
       return [{ code, subject, node: node ?? '', impact: effectiveImpact(each) }, 1];
     }),
   );
+}
+
+export function serviceMetrics({ services, verdict }: ServiceOverview): readonly Metric[] {
+  return [
+    gauge(
+      'holdfast_verdict',
+      'Whether this is the current verdict of crm status services.',
+      VERDICT_STATES.map((state) => [{ verdict: state }, state === verdict.state]),
+    ),
+    gauge(
+      'holdfast_service_state',
+      'The current state of each service.',
+      services.map(({ name, state }) => [{ service: name, state }, 1]),
+    ),
+  ];
 }
 
 /** `readiness` is undefined if the daemon did not provide it in time. */

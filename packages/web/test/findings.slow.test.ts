@@ -1,6 +1,8 @@
 /** Passes every code through every output. The impact determines whether an output reports it. */
 import { readFileSync } from 'node:fs';
 import { openCrmOutputs } from '@holdfast/crm/test/support/finding-outputs.js';
+import { READY } from '@holdfast/crm/test/support/fake-findings.js';
+import { serviceVerdict } from '@holdfast/crm-status/test/support/short-status.js';
 import {
   FINDING_CODES,
   type FindingCode,
@@ -13,7 +15,6 @@ import { formatMetrics, newMetricTotals } from '@holdfast/metrics';
 import { forecastFailover } from '@holdfast/readiness';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import t from 'tap';
-import { verdictOf } from '#src/dashboard/views/verdict.js';
 import { heartbeatVerdict } from '#src/heartbeat/message.js';
 
 const read = (path: string): string =>
@@ -30,6 +31,9 @@ const PAIR = settledCluster(
     'primitive db ocf:holdfast:dummy',
   ],
 );
+
+const verdictOf = (findings: readonly Finding[], failover: typeof READY) =>
+  serviceVerdict([{ name: 'db', state: 'serving' }], { findings, failover, now: new Date(0) });
 
 const ALARM = 'simple health heartbeat rule recipe';
 const EXPECTED: Readonly<Record<FindingImpact, string>> = {
@@ -69,7 +73,7 @@ void t.test('every code reaches the outputs of its impact', async (t) => {
       formatMetrics(scrape, newMetricTotals()),
       heartbeatVerdict(scrape),
     ];
-    const banner = verdictOf(findings, 'proven', true);
+    const banner = verdictOf(findings, READY);
     const seen = {
       simple: simple.startsWith('CLUSTER WARN'),
       health: health.code === 1,
@@ -80,7 +84,7 @@ void t.test('every code reaches the outputs of its impact', async (t) => {
       status: status.startsWith(
         `Cluster Summary:\n  * Services: NOT being served: ${finding.text}`,
       ),
-      banner: banner.text.startsWith('Services are NOT being served'),
+      banner: banner.text.startsWith('DOWN'),
       'text-leaves-the-site': JSON.stringify([heartbeat, metrics]).includes(finding.text),
       'not-in-health': !health.out.includes(finding.text),
       'not-in-metrics': !metrics.includes(`code="${finding.code}"`),
@@ -99,11 +103,15 @@ void t.test('every code reaches the outputs of its impact', async (t) => {
 });
 
 void t.test('without findings, the banner is green only if failover is not in doubt', (t) => {
-  const verdicts = ['proven', 'not-applicable', 'unproven', 'unknown'] as const;
+  const forecasts = [
+    {},
+    { state: 'not-applicable' },
+    { isProven: false },
+    { state: 'unknown' },
+  ] as const;
   t.same(
-    verdicts.map((each) => verdictOf([], each, true).level),
+    forecasts.map((each) => verdictOf([], { ...READY, ...each }).level),
     ['ok', 'ok', 'neutral', 'neutral'],
   );
-  t.equal(verdictOf([], 'not-applicable', false).level, 'neutral');
   t.end();
 });

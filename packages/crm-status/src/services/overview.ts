@@ -1,7 +1,7 @@
 /** The rows and the verdict that the status, the alerts and the dashboard share. */
-import { bracketIpv6, ownValue } from '@holdfast/base';
+import { bracketIpv6, ownValue, shellLine } from '@holdfast/base';
 import { unexaminedFindings } from '@holdfast/findings';
-import type { Finding, ServiceIncident, ServiceOverview } from '@holdfast/ipc';
+import type { Finding, ServiceIncident, ServiceOverview, ServiceStatus } from '@holdfast/ipc';
 import {
   addressParameters,
   type CheckedService,
@@ -10,6 +10,7 @@ import {
   serviceResourceIds,
   topAncestorOf,
 } from '@holdfast/status';
+import { type ManualMove, manualMoves } from '../manual-moves.ts';
 import { type CopyFacts, copyOf } from './copy.ts';
 import { isJob, type ServiceState, serviceStates } from './state.ts';
 import { serviceVerdict } from './verdict.ts';
@@ -19,7 +20,11 @@ export type OverviewFacts = CopyFacts & {
   readonly now: Date;
 };
 
-const TEST_NAMES = { 'check-unknown': 'the service check', 'monitor-unknown': 'the monitor' };
+const TEST_NAMES = {
+  'check-unknown': 'the service check',
+  'monitor-unknown': 'the monitor',
+  'resource-probing': 'the probe',
+};
 
 /** Only a daemon knows the incidents, and which services have yet to start for the first time. */
 export function serviceOverview(
@@ -30,6 +35,7 @@ export function serviceOverview(
   const checks = new Map(
     checkedServices(facts.found).map((each) => [topAncestorOf(each.resource), each]),
   );
+  const moves = manualMoves(facts.found, facts.now).filter(({ isPassing }) => !isPassing);
   const services = states
     .map((each) => ({
       name: each.service.name,
@@ -38,11 +44,22 @@ export function serviceOverview(
       address: addressOf(facts.found, each, checks.get(each.service.main)),
       copy: copyOf(each, facts),
       resources: serviceResourceIds(each.service),
+      ...movesOf(each, moves),
     }))
     .sort((a, b) => Number(b.state === 'down') - Number(a.state === 'down'));
   const notExamined = [...new Set(unexaminedFindings(facts.findings).map(testName))];
   const verdict = serviceVerdict(services, facts);
   return { services, incidents, verdict, ...(notExamined.length > 0 && { notExamined }) };
+}
+
+function movesOf(
+  { service }: ServiceState,
+  all: readonly ManualMove[],
+): Pick<ServiceStatus, 'moves'> {
+  const moves = all
+    .filter(({ resource }) => serviceResourceIds(service).includes(resource))
+    .map(({ resource, text }) => ({ text, fix: shellLine('crm', 'resource', 'clear', resource) }));
+  return moves.length === 0 ? {} : { moves };
 }
 
 function testName({ code, subject, node }: Finding): string {

@@ -34,9 +34,25 @@ export function servicesTable(
       hanging('', verdict.text, columns),
       ...(verdict.fix === null ? [] : [`  To do:  ${verdict.fix}`]),
     ]);
+  conclusions.push(...moveLines(services, columns));
   if (notExamined.length > 0)
     conclusions.push([hanging('', `Not examined: ${testNames(notExamined)}.`, columns)]);
   return paragraphs([...(services.length === 0 ? [] : [serviceRows(services)]), ...conclusions]);
+}
+
+function moveLines(services: readonly ServiceStatus[], columns: number): string[][] {
+  const moves = services.flatMap(({ name, moves: own = [] }) =>
+    own.map(({ text, fix }) => [
+      hanging('', `${name} was ${text}.`, columns),
+      `  To release it:  ${fix}`,
+    ]),
+  );
+  const hidden = moves.length - INCIDENTS_MAX;
+  const lines = [
+    ...moves.slice(0, INCIDENTS_MAX).flat(),
+    ...(hidden > 0 ? [`${hidden} more: crm status`] : []),
+  ];
+  return lines.length === 0 ? [] : [lines];
 }
 
 function testNames(names: readonly string[]): string {

@@ -1,9 +1,10 @@
-/** The one verdict below the services: whether they are served, and what would happen if a node failed now. */
+/** The one verdict of every interface: whether they are served, and what would happen if a node failed now. */
 import { lengthText } from '@holdfast/base/length-text';
 import {
-  type FindingImpact,
   alarmingFindings,
   effectiveImpact,
+  findingRule,
+  findingsFrom,
   unexaminedFindings,
 } from '@holdfast/findings';
 import type { FailoverReadiness, Finding, ServiceOverview, ServiceStatus } from '@holdfast/ipc';
@@ -11,7 +12,8 @@ import { formatAge } from '../fence-text.ts';
 import { failoverVerdict } from '../readiness-text.ts';
 import { serviceNames } from './incident-text.ts';
 
-type Verdict = ServiceOverview['verdict'];
+type Verdict = Required<ServiceOverview['verdict']>;
+type Services = readonly Pick<ServiceStatus, 'name' | 'state'>[];
 
 type Facts = {
   readonly findings: readonly Finding[];
@@ -19,65 +21,105 @@ type Facts = {
   readonly now: Date;
 };
 
-const ALARMS: Partial<Record<FindingImpact, Pick<Verdict, 'level' | 'text'>>> = {
-  down: { level: 'critical', text: 'DOWN' },
-  unsafe: { level: 'critical', text: 'UNSAFE' },
-  'no-failover': { level: 'warning', text: 'NO FAILOVER' },
-  attention: { level: 'warning', text: 'ATTENTION' },
+const LEVELS: Readonly<Record<Verdict['state'], Verdict['level']>> = {
+  ...{ down: 'critical', unsafe: 'critical', 'no-failover': 'warning', attention: 'warning' },
+  ...{ starting: 'neutral', unknown: 'neutral', stopped: 'neutral', unconfigured: 'neutral' },
+  ...{ unproven: 'neutral', ok: 'ok' },
 };
 
-export function serviceVerdict(services: readonly ServiceStatus[], facts: Facts): Verdict {
-  const namesIn = (wanted: ServiceStatus['state']): string =>
-    serviceNames(services.filter(({ state }) => state === wanted).map(({ name }) => name));
-  const has = (...states: readonly ServiceStatus['state'][]): boolean =>
-    services.some(({ state }) => states.includes(state));
-  if (has('down')) return { level: 'critical', text: `DOWN: ${namesIn('down')}.`, fix: null };
-  if (has('starting'))
-    return { level: 'neutral', text: `STARTING: ${namesIn('starting')}.`, fix: null };
+const ALARMS = {
+  down: 'DOWN',
+  unsafe: 'UNSAFE',
+  'no-failover': 'NO FAILOVER',
+  attention: 'ATTENTION',
+};
+
+function verdictOf(state: Verdict['state'], text: string, fix: string | null = null): Verdict {
+  return { state, level: LEVELS[state], text, fix };
+}
+
+function namesIn(services: Services, ...states: readonly ServiceStatus['state'][]): string[] {
+  return services.filter(({ state }) => states.includes(state)).map(({ name }) => name);
+}
+
+function isAnyRunning(services: Services): boolean {
+  return namesIn(services, 'serving', 'scheduled', 'unknown').length > 0;
+}
+
+function stoppedText(services: Services): string {
+  const names = namesIn(services, 'stopped');
+  return `${serviceNames(names)} ${names.length === 1 ? 'is' : 'are'} stopped, as configured`;
+}
+
+export function serviceVerdict(services: Services, facts: Facts): Verdict {
+  for (const state of ['down', 'starting'] as const) {
+    const names = serviceNames(namesIn(services, state));
+    if (names !== '') return verdictOf(state, `${state.toUpperCase()}: ${names}.`);
+  }
   const alarm = alarmOf(facts.findings);
   if (alarm !== undefined) return alarm;
-  if (has('serving', 'scheduled', 'unknown')) return forecastOf(facts);
-  return services.length === 0
-    ? { level: 'neutral', text: 'No service is configured.', fix: 'crm setup service' }
-    : { level: 'neutral', text: 'All services are stopped, as configured.', fix: null };
+  if (services.length === 0)
+    return verdictOf('unconfigured', 'No service is configured.', 'crm setup service');
+  if (!isAnyRunning(services))
+    return verdictOf('stopped', 'All services are stopped, as configured.');
+  const forecast = forecastOf(facts);
+  return namesIn(services, 'stopped').length === 0
+    ? forecast
+    : { ...forecast, text: `${forecast.text} ${stoppedText(services)}.` };
+}
+
+/** Returns the part of the verdict that concerns only the present, as the rest of a sentence about the services. */
+export function servedText(services: Services, findings: readonly Finding[]): string {
+  const [first, ...rest] = findingsFrom('down', findings);
+  if (first !== undefined)
+    return `NOT being served: ${first.text}${rest.length === 0 ? '' : ` (and ${rest.length} more)`}`;
+  if (!isAnyRunning(services)) return 'stopped or not configured';
+  const doubts = findingsFrom('unproven', findings);
+  const separation = doubts.find(({ code }) => code === 'nodes-separated');
+  if (separation !== undefined) return `running, but may be unreachable: ${separation.text}`;
+  const isUnknown = namesIn(services, 'unknown').length > 0;
+  if (isUnknown && doubts.some(({ code }) => code === 'safe-mode'))
+    return 'in an unknown state, because of safe mode';
+  const isUnwatched =
+    isUnknown || doubts.some(({ code }) => findingRule(code).hidesOutages === true);
+  const served = isUnwatched ? 'started and not fully monitored' : 'being served';
+  return namesIn(services, 'stopped').length === 0
+    ? served
+    : `${served}, but ${stoppedText(services)}`;
 }
 
 function alarmOf(findings: readonly Finding[]): Verdict | undefined {
   const [first, ...rest] = alarmingFindings(findings);
-  const alarm = first && ALARMS[effectiveImpact(first)];
-  if (first === undefined || alarm === undefined) return undefined;
+  if (first === undefined) return undefined;
+  const state = effectiveImpact(first) as keyof typeof ALARMS;
   const others = rest.filter(({ subject }) => subject !== first.subject).length;
   const more = others === 0 ? '' : ` (${others} more: crm cluster health)`;
-  return { level: alarm.level, text: `${alarm.text}: ${first.text}${more}.`, fix: first.fix };
+  return verdictOf(state, `${ALARMS[state]}: ${first.text}${more}.`, first.fix);
 }
 
 /** Only a proven failover is green. */
 function forecastOf({ failover, findings, now }: Facts): Verdict {
   const verdict = failover === undefined ? 'unknown' : failoverVerdict(failover);
-  if (verdict === 'not-applicable') return { level: 'ok', text: 'OK.', fix: null };
+  if (verdict === 'not-applicable') return verdictOf('ok', 'OK.');
   const [unexamined] = unexaminedFindings(findings);
   if (failover?.state !== 'ready' || unexamined !== undefined)
-    return {
-      level: 'neutral',
-      text: 'Running. Whether a failover would work is not known yet.',
-      fix: unexamined?.fix ?? null,
-    };
+    return verdictOf(
+      'unknown',
+      'Running. Whether a failover would work is not known yet.',
+      unexamined?.fix,
+    );
   const step = findings.find((each) => effectiveImpact(each) === 'unproven');
   if (verdict === 'unproven' || step !== undefined)
     return unprovenVerdict(takeoverText(failover), step);
   const { rehearsal } = failover;
   const proof =
     rehearsal?.isGood === true ? `rehearsed ${formatAge(rehearsal.atMs, now.getTime())}` : 'proven';
-  return { level: 'ok', text: `OK. ${takeoverText(failover)} (${proof}).`, fix: null };
+  return verdictOf('ok', `OK. ${takeoverText(failover)} (${proof}).`);
 }
 
 function unprovenVerdict(takeover: string, step: Finding | undefined): Verdict {
   const reason = step === undefined ? '' : `: ${step.text}`;
-  return {
-    level: 'neutral',
-    text: `OK. ${takeover}, but that is not proven${reason}.`,
-    fix: step?.fix ?? null,
-  };
+  return verdictOf('unproven', `OK. ${takeover}, but that is not proven${reason}.`, step?.fix);
 }
 
 function takeoverText({ nodes }: FailoverReadiness): string {

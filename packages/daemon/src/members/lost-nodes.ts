@@ -1,9 +1,13 @@
-/** Tracks when nodes were lost, as observed by this daemon. */
+/** Tracks when and why nodes were lost, as observed by this daemon. */
 import type { AlertEvent } from '@holdfast/alerts';
+import type { Note } from '@holdfast/base';
 import type { ClusterStatus } from '@holdfast/ipc';
+
+type Lost = ClusterStatus['lost'][number];
 
 export class LostNodes {
   readonly #since = new Map<string, number>();
+  readonly #causes = new Map<string, Lost['cause']>();
 
   onEvent(event: AlertEvent, atMs: number): void {
     if (event.kind !== 'node') return;
@@ -11,7 +15,16 @@ export class LostNodes {
     else this.#since.delete(event.node);
   }
 
-  list(): NonNullable<ClusterStatus['lost']> {
-    return [...this.#since].map(([node, sinceMs]) => ({ node, sinceMs }));
+  onNote({ event, fields: { node = '', members = [] } = {} }: Note): void {
+    if (event === 'power-lost') this.#causes.set(node, 'power-loss');
+    else if (event === 'node-lost' && !this.#causes.has(node)) this.#causes.set(node, 'failure');
+    else if (event === 'membership') for (const each of members) this.#causes.delete(each);
+  }
+
+  list(): readonly Lost[] {
+    return [...this.#since].map(([node, sinceMs]) => {
+      const cause = this.#causes.get(node);
+      return { node, sinceMs, ...(cause && { cause }) };
+    });
   }
 }

@@ -130,6 +130,7 @@ export class NodeDriver {
         this.diagnostics.certificates.set('arbitrator', this.qdevice.expiries);
       this.nodeInput({ kind: 'qdevice', input });
     });
+    parts.log.subscribe(this.lostNodes.onNote.bind(this.lostNodes));
     this.rehearsal = new RehearsalCoordinator(this);
     this.diagnostics = new NodeDiagnostics(this);
     this.services = new ServiceWatch(this, this.diagnostics.units);

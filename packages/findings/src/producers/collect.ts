@@ -20,7 +20,11 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     each.failure === null ? [] : each.resource,
   );
   const observed = withAcceptance(found, [
-    ...nodeFindings(found, { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate }),
+    ...nodeFindings(
+      found,
+      { hasDc: cluster.dc !== null, isQuorate: cluster.quorum.quorate },
+      cluster.lost,
+    ),
     ...memberFindings(cluster),
     ...resourceFindings(found, silentMembers(cluster.ring), failing),
     ...failingFindings(input),

@@ -10,6 +10,7 @@ import { silentMembers } from '../conditions.ts';
 export function nodeFindings(
   cluster: Cluster,
   { hasDc, isQuorate }: { readonly hasDc: boolean; readonly isQuorate: boolean },
+  lost: ClusterStatus['lost'] = [],
 ): readonly Finding[] {
   const { nodes, options } = cluster;
   const findings: Finding[] = [];
@@ -26,10 +27,22 @@ export function nodeFindings(
       : 'crm configure property maintenance-mode=false';
     findings.push(newFinding('maintenance-mode', text, { fix }));
   }
-  return [...findings, ...nodes.flatMap((node) => nodeFinding(node) ?? [])];
+  return [...findings, ...nodes.flatMap((node) => nodeFinding(node, lost) ?? [])];
 }
 
-function nodeFinding(node: ClusterNode): Finding | undefined {
+/** Only a node that was shut down is brought back by starting its daemon. */
+function offlineFinding({ name, isExpectedUp }: ClusterNode, lost: ClusterStatus['lost']): Finding {
+  const { cause } = lost.find(({ node }) => node === name) ?? {};
+  const finding = (text: string, fix: string): Finding =>
+    newFinding('member-offline', `${name} ${text}`, { subject: name, fix });
+  if (cause === 'power-loss')
+    return finding('is offline, because it has lost power', `restore the power of ${name}`);
+  return cause === undefined && !isExpectedUp
+    ? finding('is offline', `crm cluster start (on ${name})`)
+    : finding('is offline', `if ${name} is off, restore its power; see crm explain ${name}`);
+}
+
+function nodeFinding(node: ClusterNode, lost: ClusterStatus['lost']): Finding | undefined {
   const { name, isOnline } = node;
   const finding = (code: FindingCode, state: string, fix: string): Finding =>
     newFinding(code, `${name} is ${state}`, { subject: name, fix });
@@ -41,7 +54,7 @@ function nodeFinding(node: ClusterNode): Finding | undefined {
           'lost and not yet confirmed off',
           `see crm explain fence ${name}`,
         );
-  if (!isOnline) return finding('member-offline', 'offline', `crm cluster start (on ${name})`);
+  if (!isOnline) return offlineFinding(node, lost);
   if (node.isStandbyOnFail)
     return finding('standby-on-fail', 'in standby after a failure', `see crm explain ${name}`);
   if (node.isStandby) return finding('member-standby', 'in standby', endStandbyCommand(node));

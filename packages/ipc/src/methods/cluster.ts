@@ -79,8 +79,10 @@ const clusterStatus = record({
     /** The quorum device's votes and whether this node counts them, or null if there is no device. */
     device: orNull(record({ votes: count, counted: flag })),
   }),
-  /** The nodes that this daemon has seen leave, and when. */
-  lost: list(record({ node: text, sinceMs: count })),
+  /** The nodes that this daemon has seen leave, and when. A node that has left cleanly has no `cause`. */
+  lost: list(
+    record({ node: text, sinceMs: count, cause: optional(oneOf('power-loss', 'failure')) }),
+  ),
   /** The time at which quorum was last gained or lost, or else the daemon's start time. */
   quorumSinceMs: count,
   /** Set while this node is leaving because of another node's release. Says why. */

@@ -41,15 +41,24 @@ const serviceStatus = record({
   /** The state of the nodes that would take over, or null if there is none. */
   copy: orNull(record({ nodes: texts, isReady: flag, text })),
   resources: texts,
+  /** The manual moves and bans that hold the service in place, each with the command that releases it. */
+  moves: optional(list(record({ text, fix: text }))),
 });
 
 export type ServiceStatus = ValueOf<typeof serviceStatus>;
 
+/** The worst is first. */
+export const VERDICT_STATES = [
+  ...(['down', 'unsafe', 'starting', 'no-failover', 'attention'] as const),
+  ...(['unknown', 'stopped', 'unconfigured', 'unproven', 'ok'] as const),
+] as const;
+
 const serviceOverview = record({
   services: list(serviceStatus),
   incidents: list(serviceIncident),
-  /** `text` is one or two sentences. */
+  /** `text` is a few sentences. */
   verdict: record({
+    state: optional(oneOf(...VERDICT_STATES)),
     level: oneOf('ok', 'neutral', 'warning', 'critical'),
     text,
     fix: orNull(text),

@@ -1,7 +1,7 @@
 /** The dashboard's entry point: login, navigation, and the verdict above every page. */
 import { render, type VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Action, ClusterView, SessionInfo } from '#src/dashboard/types.js';
+import type { Action, SessionInfo } from '#src/dashboard/types.js';
 import { ActionDialog } from './action-dialog.tsx';
 import { type Live, type Loaded, request, setHeaderToken, useLive } from './api.ts';
 import { ConfigurationPage } from './pages/configuration.tsx';
@@ -28,19 +28,16 @@ const PAGES: readonly {
 ];
 const RETRY_MS = 3000;
 
-/** The other verdicts would not fit a phone with their causes, which have cards of their own. */
-function bannerOf({ overview, verdict }: ClusterView): ClusterView['verdict'] {
-  const isUnserved = overview.services.some(
-    ({ state }) => state === 'down' || state === 'starting',
-  );
-  return isUnserved ? overview.verdict : verdict;
-}
+/** A longer verdict would not fit a phone as a heading, so it is split after its first words. */
+const HEADING_MAX = 44;
 
 function Verdict({ live: { view, stale, ageMs, nowMs } }: { readonly live: Live }): VNode {
-  const { level, text } =
+  const { level, text, fix } =
     stale === undefined && view
-      ? bannerOf(view)
-      : { level: 'neutral' as const, text: stale ?? 'Connecting…' };
+      ? view.overview.verdict
+      : { level: 'neutral' as const, text: stale ?? 'Connecting…', fix: null };
+  const [, heading = text, rest] =
+    (text.length > HEADING_MAX && /^(.+?[.:]) (.+)/s.exec(text)) || [];
   useEffect(() => {
     document.title = `${view?.cluster ?? 'Holdfast'}: ${text}`;
   }, [text]);
@@ -48,7 +45,13 @@ function Verdict({ live: { view, stale, ageMs, nowMs } }: { readonly live: Live 
     <div class={`verdict ${level}`}>
       <Icon level={level} />
       <div>
-        <h1 aria-live="polite">{text}</h1>
+        <h1 aria-live="polite">{heading}</h1>
+        {rest && <div class="incident">{rest}</div>}
+        {fix && (
+          <div class="incident">
+            <b>To do:</b> <code>{fix}</code>
+          </div>
+        )}
         {view && stale === undefined && <Incidents view={view} nowMs={nowMs} />}
         {view && (
           <p>

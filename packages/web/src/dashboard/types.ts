@@ -63,7 +63,6 @@ export type NodeRow = {
 export type ClusterView = Pick<ClusterStatus, 'cluster' | 'node' | 'dc' | 'quorum' | 'warnings'> & {
   /** The configuration's version, without the counter of status updates. */
   readonly version: string;
-  readonly verdict: { readonly level: Level; readonly text: string };
   readonly isMaintenance: boolean;
   readonly overview: ServiceOverview;
   /** Each has only its latest outages. */

@@ -1,7 +1,7 @@
 /** The verdict of a heartbeat, and the request that carries it to each kind of receiver. */
 import { type FailoverVerdict, failoverVerdict } from '@holdfast/crm-status';
 import { alarmingFindings, findingsFrom } from '@holdfast/findings';
-import type { Finding } from '@holdfast/ipc';
+import type { Finding, ServiceOverview } from '@holdfast/ipc';
 import { clusterHealth } from '@holdfast/metrics';
 import type { HeartbeatSettings } from '@holdfast/web-settings';
 import type { Scrape } from '../metrics/source.ts';
@@ -9,6 +9,10 @@ import type { Scrape } from '../metrics/source.ts';
 /** The verdict leaves the site, so it has only codes and IDs. The text of a finding may quote parameters. */
 export type HeartbeatVerdict = {
   readonly ok: boolean;
+  /** The verdict of `crm status services`, as one word. */
+  readonly verdict: NonNullable<ServiceOverview['verdict']['state']>;
+  /** The services that are stopped on purpose. */
+  readonly stopped: readonly string[];
   /** The response of `/health/cluster`. */
   readonly health: string;
   readonly failover: FailoverVerdict;
@@ -30,11 +34,16 @@ export function heartbeatVerdict({
   status,
   failover,
   findings,
-}: Pick<Scrape, 'status' | 'failover' | 'findings'>): HeartbeatVerdict {
+  overview,
+}: Pick<Scrape, 'status' | 'failover' | 'findings' | 'overview'>): HeartbeatVerdict {
   const alarming = alarmingFindings(findings);
   const down = findingsFrom('down', findings).map(({ subject }) => subject);
   return {
     ok: alarming.length === 0,
+    verdict: overview?.verdict.state ?? 'unknown',
+    stopped: (overview?.services ?? []).flatMap(({ name, state }) =>
+      state === 'stopped' ? name : [],
+    ),
     health: status === undefined ? 'unreachable' : clusterHealth(status).word,
     failover: failover === undefined ? 'unknown' : failoverVerdict(failover),
     down: [...new Set(down)].filter((id) => id !== ''),
@@ -49,13 +58,21 @@ export function heartbeatVerdict({
   };
 }
 
-export function heartbeatText({ health, failover, down, causes }: HeartbeatVerdict): string {
+export function heartbeatText({
+  health,
+  failover,
+  down,
+  causes,
+  stopped,
+}: HeartbeatVerdict): string {
   const details = (words: readonly string[]): string =>
     words.length === 0 ? '' : ` (${words.join(', ')})`;
-  return `cluster: ${health}${details(down)}; failover: ${failover}${details(causes)}`.slice(
-    0,
-    TEXT_LENGTH_MAX,
-  );
+  const parts = [
+    `cluster: ${health}${details(down)}`,
+    ...(stopped.length === 0 ? [] : [`stopped: ${stopped.join(', ')}`]),
+    `failover: ${failover}${details(causes)}`,
+  ];
+  return parts.join('; ').slice(0, TEXT_LENGTH_MAX);
 }
 
 export function heartbeatRequest(

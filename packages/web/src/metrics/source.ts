@@ -6,7 +6,7 @@ import { monotonicNow, type Result } from '@holdfast/base';
 import { within } from '@holdfast/base/time-limit';
 import { type Client, type Finding, type NodeServing, sessionClient } from '@holdfast/ipc';
 import type { MetricsInput } from '@holdfast/metrics';
-import { readFindings, UNREACHABLE } from '../daemon/findings.ts';
+import { readFindings, readOverview, UNREACHABLE } from '../daemon/findings.ts';
 import { type ClusterSnapshot, readSnapshot } from '../daemon/snapshot.ts';
 
 export type LocalView = ClusterSnapshot & { readonly serving: NodeServing };
@@ -52,8 +52,11 @@ export function metricsSource(daemon: Client): MetricsSource {
     // If the daemon is frozen, waiting longer could exceed the scraper's timeout.
     const [failover, devices, statistics] = status === undefined ? [] : await rest;
     const listed = status === undefined ? UNREACHABLE : await findings(VIEW_MS_MAX);
+    const facts = status && { ...status, failover, findings: listed };
+    const overview = facts && (await within(readOverview(client, facts), VIEW_MS_MAX));
     return {
       status,
+      overview,
       failover,
       findings: listed,
       devices,

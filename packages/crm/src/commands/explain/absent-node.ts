@@ -16,8 +16,14 @@ export function explainAbsentNode(facts: ClusterFacts, node: ClusterNode): Answe
   };
   if (fence === undefined && sinceMs !== null && !isExpectedUp)
     return { ...answer, reason: 'it was shut down', ways: [startWay(name)] };
+  if (hasLostPower(facts, name))
+    return { ...answer, reason: 'it has lost power', ways: returnWays(facts, name) };
   const reason = describeAbsence(facts, fence, sinceMs !== null);
   return { ...answer, reason, notes: silenceNotes(facts, [name]), ways: returnWays(facts, name) };
+}
+
+function hasLostPower({ cluster }: ClusterFacts, name: string): boolean {
+  return cluster.lost.some(({ node, cause }) => node === name && cause === 'power-loss');
 }
 
 function describeAbsence(
@@ -79,6 +85,7 @@ export function returnWays(facts: ClusterFacts, name: string): readonly WayOut[]
   const isSwitchedOff = last?.action === 'off' && last.devices.length > 0;
   if (isSwitchedOff && last === fenceSinceLoss(facts, name))
     return [wayOut({ command: `crm fence on ${name}` })];
+  if (hasLostPower(facts, name)) return [wayOut({ first: `restore the power of ${name}` })];
   return [
     { ...startWay(name), first: `if ${name} is off, power it on` },
     wayOut({ purpose: 'if it is on, check its status', node: name, command: 'crm status' }),

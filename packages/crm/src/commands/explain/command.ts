@@ -21,6 +21,7 @@ import { type Answer, answerLines } from './explanation.ts';
 import { readClusterFacts } from './facts.ts';
 import { fencingAdditions } from './fence.ts';
 import { findLiveObstacle } from './live-conditions.ts';
+import { explainManualMove } from './manual-move.ts';
 import { reportUnreachedDaemon } from './no-daemon.ts';
 import { explainTopic } from './topic-command.ts';
 import { asExplainTopic, EXPLAIN_TOPICS, type ExplainInput } from '../../core/explain-topics.ts';
@@ -94,7 +95,9 @@ async function explainNow(
   { all, json }: ExplainInput,
 ): Promise<ShellExitCode> {
   const status = await readLiveStatus(shell);
-  const obstacle = status && (await readLiveObstacle(shell, status, subject));
+  const obstacle =
+    status &&
+    ((await readLiveObstacle(shell, status, subject)) ?? explainManualMove(status, subject));
   const extra = status && (await readNotices(shell, status, subject, obstacle));
   const notices = noticeText(extra?.notices);
   const lines = obstacle && answerLines(obstacle);

@@ -65,7 +65,7 @@ function Outages({
 
 export function Services({ view, nowMs }: PageProps): VNode {
   const rows = view.overview.services.map(
-    ({ name, state, nodes, address, copy, resources: [main = name] }) => {
+    ({ name, state, nodes, address, copy, moves = [], resources: [main = name] }) => {
       const record = view.records.find(({ service }) => service === name);
       return (
         <div class="service" key={name}>
@@ -78,6 +78,11 @@ export function Services({ view, nowMs }: PageProps): VNode {
           <span class={copy?.isReady === false ? 'muted behind' : 'muted'}>
             {copy && `${shortList(copy.nodes, 1)}: ${copy.text}`}
           </span>
+          {moves.map(({ text, fix }) => (
+            <div class="record">
+              It was {text}. To release it: <code>{fix}</code>
+            </div>
+          ))}
           {record && <Outages record={record} nowMs={nowMs} />}
         </div>
       );

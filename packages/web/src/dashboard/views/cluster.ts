@@ -4,21 +4,18 @@ import { type CibVersion, firstChild } from '@holdfast/cib';
 import { type EmbeddedCaller, findStatusProblems, openEmbeddedShell } from '@holdfast/crm';
 import {
   failoverVerdict,
-  hasRunningServices,
   isExplainedFinding,
   liveDownServices,
-  serviceOverview,
   warningLines,
 } from '@holdfast/crm-status';
 import { findingsFrom, silentMembers } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
 import { failedOperationText, type FailedOperation } from '@holdfast/status';
-import { readFindings } from '../../daemon/findings.ts';
+import { readFindings, readOverview } from '../../daemon/findings.ts';
 import { type ClusterSnapshot, readSnapshot } from '../../daemon/snapshot.ts';
 import type { ClusterView } from '../types.ts';
 import type { Outcome, Query } from './request.ts';
 import { nodeRow, resourceRows } from './rows.ts';
-import { verdictOf } from './verdict.ts';
 
 type ServiceView = Pick<ClusterView, 'overview' | 'records'>;
 type ResourceView = Omit<ClusterView, keyof ServiceView>;
@@ -66,16 +63,15 @@ export const clusterView: Query<ClusterView> = async (
   return ok({ ...view, ...(await serviceView(caller, facts)) });
 };
 
-/** A user who may read only a part of the CIB gets the rows alone. */
 async function serviceView(
   { client }: EmbeddedCaller,
-  facts: Parameters<typeof serviceOverview>[0],
+  facts: Parameters<typeof readOverview>[1],
 ): Promise<ServiceView> {
-  const overview = await client.call('cluster.services', { waitMs: 0 });
+  const overview = await readOverview(client, facts);
   const record = await client.call('cluster.outages', {});
   const records = record.ok ? record.value.records : [];
   return {
-    overview: overview.ok ? overview.value : serviceOverview(facts),
+    overview,
     records: records.map((each) => ({ ...each, outages: each.outages.slice(0, OUTAGES_MAX) })),
   };
 }
@@ -117,12 +113,7 @@ async function viewOf(
       dc: cluster.dc,
       warnings: warningLines(findings),
     },
-    ...{
-      fences,
-      fencing,
-      arbitrator,
-      verdict: verdictOf(findings, facts.failover, hasRunningServices(found)),
-    },
+    ...{ fences, fencing, arbitrator },
     version: configurationVersion(found.cib.version),
     peers: cluster.ring.members
       .filter((node) => node !== cluster.node)

@@ -86,7 +86,7 @@ void t.test('every interface gives the same verdict', async (t) => {
     const { state: readiness, nodes, causes, unproven = [] } = forecastFailover({ ...input, cib });
     daemon.failover = {
       ...{ ...READY, state: readiness, nodes, isProven: state.isProven },
-      causes: causes.map((each) => ({ by: null, ...each, sinceMs: 0 })),
+      causes: causes.map((each) => ({ ...each, by: null, sinceMs: 0 })),
       unproven: state.isProven ? [] : unproven,
     };
     revision += '.';

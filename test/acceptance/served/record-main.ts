@@ -5,7 +5,7 @@ import { monotonicNow, wallClockNow } from '@holdfast/base';
 import type { SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import type { ServiceRecord } from '@holdfast/ipc';
 import { runAcceptanceList } from '../program.ts';
-import { Client, RECOVERY_WAIT } from './client.ts';
+import { Client } from './client.ts';
 import { missingFor, withRehearsedPair } from './pair.ts';
 import { type Roles, rolesOf } from './roles.ts';
 import { ERRORING_FILE } from './setup/application.ts';
@@ -74,11 +74,7 @@ const EVENTS: readonly Event[] = [
     name: 'failed check',
     play: async ({ active, standby }) => {
       await active.write(ERRORING_FILE, '');
-      await standby.until(
-        'crm status services',
-        RegExp(`shop +serving +${standby.name}`),
-        RECOVERY_WAIT,
-      );
+      await standby.until('crm status services', RegExp(`shop +serving +${standby.name}`));
       await active.must(`rm ${ERRORING_FILE}`);
     },
     cause: /check .*failed/,
@@ -118,9 +114,9 @@ async function settle(hosts: SystemdHosts, client: Client): Promise<void> {
   await client.untilServedFor(5000);
   await hosts.each(async (host) => {
     await host.untilBooted();
-    await host.until('crm status', /Online: \[ haone hatwo \]/, RECOVERY_WAIT);
+    await host.until('crm status', /Online: \[ haone hatwo \]/);
   });
-  await hosts.one.until('crm status services', /db +serving .*in sync/, RECOVERY_WAIT);
+  await hosts.one.until('crm status services', /db +serving .*in sync/);
 }
 
 /** Returns what is wrong with the record of the event. */

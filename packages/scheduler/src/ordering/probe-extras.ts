@@ -37,7 +37,10 @@ function orderOwn(
   const probes = probesOf(primitive);
   if (probes.length === 0) return;
   const top = topAncestorOf(primitive);
-  if (top.isPromotable) orderPromotions(probes, top.isUnique ? primitive : top);
+  if (top.isPromotable) {
+    orderPromotions(probes, top.isUnique ? primitive : top);
+    orderRestartsForPromotion(work, primitive, leading);
+  }
   /** Caches the results of `undoneBefore`, which are the same for all probes of the primitive. */
   const undone = new Map<ScheduledAction, readonly ScheduledAction[]>();
   for (const probe of probes) {
@@ -73,6 +76,32 @@ function orderPromotions(probes: readonly ScheduledAction[], resource: ClusterRe
     return;
   for (const probe of probes)
     for (const promotion of promotions) relate(probe, promotion, FIRST_BEFORE_THEN);
+}
+
+/**
+ * After a cleanup, the instance that is to be promoted may already be. The resources that would restart for its promotion
+ * therefore wait for the probe on that node.
+ */
+function orderRestartsForPromotion(
+  work: SchedulerWork,
+  primitive: ClusterResource,
+  leading: ReadonlySet<ScheduledAction>,
+): void {
+  const top = topAncestorOf(primitive);
+  const promotions = primitivesOf(top)
+    .flatMap(actionsOf)
+    .filter(({ task, isOptional }) => task === 'promote' && !isOptional);
+  const probes = probesOf(primitive).filter((probe) =>
+    promotions.some(({ node }) => node === probe.node),
+  );
+  if (probes.length === 0) return;
+  const stops = actionsOf(top)
+    .filter(({ task }) => task === 'promote' || task === 'promoted')
+    .flatMap((action) => undoneBefore(work, action, primitive, leading));
+  for (const probe of probes)
+    for (const stop of stops)
+      if (stop.node === probe.node && stop.resource && topAncestorOf(stop.resource) !== top)
+        relate(probe, stop, FIRST_BEFORE_THEN);
 }
 
 function orderInstanceStarts(

@@ -47,15 +47,6 @@ function neighborEvidenceLines(evidence: Target['neighborEvidence']): readonly s
   return [`  after a hang or disconnection, failover ${effect}: ${evidence.detail}`];
 }
 
-/** Names the nodes whose failover a drill would speed up. Returns an empty string if there are none. */
-export function unverifiedPowerSentence(targets: readonly Target[]): string {
-  const nodes = targets
-    .filter(({ powerEvidence }) => powerEvidence?.state === 'unverified')
-    .map(({ node }) => node);
-  if (nodes.length === 0) return '';
-  return `Fast failover: not verified for ${nodes.join(', ')} (crm fence drill ${nodes.length === 1 ? nodes.join() : 'NODE'} --really)`;
-}
-
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;

@@ -68,4 +68,4 @@ export {
 export { incidentText, serviceNames } from './services/incident-text.ts';
 export { serviceOverview } from './services/overview.ts';
 export { type ServiceState, serviceStates } from './services/state.ts';
-export { outagesText } from './services/table.ts';
+export { outagesText, recentOutagesText } from './services/table.ts';

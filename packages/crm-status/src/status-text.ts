@@ -28,7 +28,7 @@ import {
   statusTimeText,
 } from '@holdfast/status';
 import { fenceHistoryLine } from './fence-line.ts';
-import { failedFenceLines, fenceProofSentence, unverifiedPowerSentence } from './fence-text.ts';
+import { failedFenceLines } from './fence-text.ts';
 import { briefWarnings, warningLines } from './findings-text.ts';
 import { fitStatusText } from './fit-status.ts';
 import { markFailingResources, recentFailureFenceLines } from './resource-notices.ts';
@@ -127,7 +127,7 @@ function statusSections(
   facts: CrmMonFacts,
   view: CrmStatusView,
 ): readonly CrmMonTextSection[] {
-  const { found, fencing, failover, now } = status;
+  const { found, failover, now } = status;
   const { monitor } = view;
   const sections = crmMonTextSections(facts, monitor);
   const stated = view.hasHeaders ? statedOutage(status) : undefined;
@@ -135,9 +135,7 @@ function statusSections(
   const places = sections.filter(({ title }) => PLACES.has(title));
   const others = sections.filter(({ title }) => !PLACES.has(title));
   return [
-    ...(view.hasHeaders
-      ? section('Cluster Summary', [...summaryLines(status), ...proofLines(fencing, now)])
-      : []),
+    ...(view.hasHeaders ? section('Cluster Summary', summaryLines(status)) : []),
     ...others.filter(({ title }) => title === ''),
     ...places,
     ...(monitor.isInactiveShown
@@ -210,11 +208,6 @@ function fencingSections({ fences, fencing, now }: CrmStatus): readonly CrmMonTe
     ...section('Failed Fencing Actions', [...failed, ...attempts].map(statusBulletLine)),
     ...section('Pending Fencing Actions', pending.map(statusBulletLine)),
   ];
-}
-
-function proofLines({ paths, targets }: FencingStatus, now: Date): readonly string[] {
-  const sentences = [fenceProofSentence(paths, now.getTime()), unverifiedPowerSentence(targets)];
-  return sentences.filter((sentence) => sentence !== '').map((sentence) => `* ${sentence}`);
 }
 
 /**

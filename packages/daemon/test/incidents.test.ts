@@ -34,7 +34,7 @@ void t.test('the loss of the DC causes two messages', async (t) => {
   });
   t.match(
     began?.['CRM_alert_details'],
-    'Outage: about 4 s\nWhat to do:\n- haone is offline; fix: crm cluster start (on haone)\nServices: web serving on hatwo',
+    'Cause: it crashed\nOutage: web 4 s\nWhat to do:\n- haone is offline; fix: crm cluster start (on haone)\nServices: web serving on hatwo',
   );
   t.match(ended, {
     CRM_alert_rc: '0',
@@ -146,6 +146,7 @@ void t.test('exactly the alarming codes begin an incident if they last', (t) => 
     const observation = {
       findings: [finding],
       overview: overviewOf([]),
+      records: [],
       isReporter: true,
       isPlanned: false,
     };

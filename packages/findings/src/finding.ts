@@ -51,6 +51,14 @@ export function alarmingFindings(findings: readonly Finding[]): readonly Finding
   return findingsFrom('attention', findings);
 }
 
+/** Keeps the first of the findings that one command removes, such as a node in standby and the failover that it prevents. */
+export function distinctProblems(findings: readonly Finding[]): readonly Finding[] {
+  const keyOf = ({ fix, text }: Finding): string => (fix?.startsWith('crm ') === true ? fix : text);
+  return findings.filter(
+    (each, at) => findings.findIndex((other) => keyOf(other) === keyOf(each)) === at,
+  );
+}
+
 /** Returns the findings about tests that have no result, except the accepted ones. */
 export function unexaminedFindings(findings: readonly Finding[]): readonly Finding[] {
   return findingsFrom('unproven', findings).filter(

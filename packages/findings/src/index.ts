@@ -8,6 +8,7 @@ export {
 export { hasForecastFailed, isSameForecastCause, silentMembers } from './conditions.ts';
 export {
   alarmingFindings,
+  distinctProblems,
   effectiveImpact,
   findingBlocks,
   findingsFrom,
@@ -26,4 +27,5 @@ export {
   resourceWarningText,
   splitWarningFix,
 } from './texts.ts';
+export { withOneRehearsal } from './rehearsal-advice.ts';
 export { unmonitoredFindings } from './unmonitored.ts';

@@ -18,7 +18,13 @@ export {
 } from './producers/fence-delay.ts';
 export { fencingSettingFindings } from './producers/fencing.ts';
 export type { FindingsInput } from './producers/input.ts';
-export { diskSpace, HOST_DIRECTORIES, type HostFacts, hostFindings } from './producers/nodes.ts';
+export {
+  diskSpace,
+  HOST_DIRECTORIES,
+  type HostFacts,
+  hostFindings,
+  offlineFinding,
+} from './producers/nodes.ts';
 export {
   checkFailingSinceMs,
   type ServiceCheckFacts,

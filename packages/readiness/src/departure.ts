@@ -32,7 +32,7 @@ export function forecastDeparture(
   });
   // Without quorum or without another member, the obstacles of single services are only consequences.
   const isGeneral = losesQuorum || (nodes.length === facts.members.length && lost.length > 0);
-  const causes = isGeneral ? [...quorum, ...absenceObstacles(cluster)] : obstacles;
+  const causes = isGeneral ? [...quorum, ...absenceObstacles(cluster, input)] : obstacles;
   return { losesQuorum, lost, causes: distinct(causes) };
 }
 

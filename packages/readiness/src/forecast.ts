@@ -1,7 +1,13 @@
 /** Predicts for each member whether every service would keep running, or run again, if that member failed now. */
 import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
-import { findingRule, findingsFrom, isLatentCause, isSameForecastCause } from '@holdfast/findings';
-import { withAcceptance, standingFindings } from '@holdfast/findings/producers';
+import {
+  findingRule,
+  findingsFrom,
+  isLatentCause,
+  isSameForecastCause,
+  withOneRehearsal,
+} from '@holdfast/findings';
+import { offlineFinding, withAcceptance, standingFindings } from '@holdfast/findings/producers';
 import type { Finding, NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
 import { scheduleRecheckAt } from '@holdfast/scheduler';
@@ -60,7 +66,7 @@ export function forecastFailover(
     ...steps,
     ...doubts.filter((doubt) => !steps.some((step) => isSameForecastCause(step, doubt))),
   ];
-  return { state, nodes, causes, unproven, recheckAtMs };
+  return { state, nodes, causes, unproven: withOneRehearsal(unproven), recheckAtMs };
 }
 
 /** Returns the findings that count against every node, whichever one fails. */
@@ -112,7 +118,7 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
     const lost = namesOf(affected);
     return { readiness: { node, isReady: false, moves: [], lost, estimate: null }, obstacles };
   };
-  const absences = absenceObstacles(cluster);
+  const absences = absenceObstacles(cluster, input);
   if (input.facts.members.length === 1) return notReady(absences);
   const lacksQuorum = !member.keepsQuorum && cluster.options.quorumPolicy !== 'ignore';
   // A missing vote must not hide the other obstacles, because they also apply to a planned move.
@@ -195,23 +201,21 @@ function unprovenSteps(
   );
 }
 
-export function absenceObstacles({ nodes }: Cluster): readonly Obstacle[] {
+export function absenceObstacles(
+  { nodes }: Cluster,
+  { lost = [] }: ReadinessInput,
+): readonly Obstacle[] {
   return nodes
     .filter(({ kind, isOnline, isUnclean }) => kind === 'member' && (!isOnline || isUnclean))
-    .map(({ name, isUnclean }) =>
-      isUnclean
+    .map((node) =>
+      node.isUnclean
         ? {
             code: 'node-unclean',
-            subject: name,
-            text: `${name} has not been confirmed off`,
-            fix: `see crm explain fence ${name}`,
+            subject: node.name,
+            text: `${node.name} has not been confirmed off`,
+            fix: `see crm explain fence ${node.name}`,
           }
-        : {
-            code: 'node-offline',
-            subject: name,
-            text: `${name} is offline`,
-            fix: `crm cluster start (on ${name})`,
-          },
+        : { ...obstacleOf(offlineFinding(node, lost)), code: 'node-offline' },
     );
 }
 

@@ -3,6 +3,7 @@ import type { EpochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { ServiceCheckFacts } from '@holdfast/findings/producers';
 import type {
+  ClusterStatus,
   DiskTroubleRecord,
   Finding,
   NodeReadiness,
@@ -60,6 +61,7 @@ export type ReadinessInput = {
   readonly suspensions?: readonly Obstacle[];
   /** The daemon's own findings. Their impact determines whether they are causes. */
   readonly reported?: readonly Finding[];
+  readonly lost?: ClusterStatus['lost'];
   /** The time from a node's failure to the new membership: the token and consensus timeouts. */
   readonly detectMs: number;
 };

@@ -85,7 +85,11 @@ function obstaclesOn(lost: LostService, candidate: ClusterNode): readonly Obstac
   const causes = outcome
     .obstacles(placedId(service), candidate.name, task)
     .filter((cause) => cause.isLink !== true && !nodes.some((node) => isLossItself(cause, node)));
-  return causes.flatMap((cause) => {
+  // A node in standby runs no copy, so its other obstacles would mostly be consequences.
+  const standby = causes.filter(
+    ({ statement }) => statement.kind === 'node-state' && statement.state === 'standby',
+  );
+  return (standby.length > 0 ? standby : causes).flatMap((cause) => {
     const { statement } = cause;
     if (statement.kind !== 'no-promotion-score' && statement.kind !== 'promotion-score')
       return obstacleOf(outcome.cluster, cause, { id: top.id, candidate: candidate.name });

@@ -101,6 +101,19 @@ export function outagesText(
   );
 }
 
+/** Returns a row for each service that has been down since that time, or nothing if there is none. */
+export function recentOutagesText(records: readonly ServiceRecord[], sinceMs: number): string {
+  const rows = records.flatMap(({ service, outages }) => {
+    const lengths = outages
+      .filter(({ state, beganAtMs }) => state === 'down' && beganAtMs >= sinceMs)
+      .map(({ beganAtMs, endedAtMs }) =>
+        endedAtMs === null ? 'still down' : `${((endedAtMs - beganAtMs) / 1000).toFixed(1)} s`,
+      );
+    return lengths.length === 0 ? [] : [[`  ${service}`, lengths.toReversed().join(', ')]];
+  });
+  return rows.length === 0 ? '' : paragraphs([aligned([['  SERVICE', 'DOWN FOR'], ...rows])]);
+}
+
 function paragraphs(parts: readonly (readonly string[])[]): string {
   return parts.map((lines) => `${lines.join('\n')}\n`).join('\n');
 }

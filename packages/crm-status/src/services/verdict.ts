@@ -2,6 +2,7 @@
 import { lengthText } from '@holdfast/base/length-text';
 import {
   alarmingFindings,
+  distinctProblems,
   effectiveImpact,
   findingRule,
   findingsFrom,
@@ -92,7 +93,9 @@ function alarmOf(findings: readonly Finding[]): Verdict | undefined {
   const [first, ...rest] = alarmingFindings(findings);
   if (first === undefined) return undefined;
   const state = effectiveImpact(first) as keyof typeof ALARMS;
-  const others = rest.filter(({ subject }) => subject !== first.subject).length;
+  const others = distinctProblems([first, ...rest]).filter(
+    ({ subject }) => subject !== first.subject,
+  ).length;
   const more = others === 0 ? '' : ` (${others} more: crm cluster health)`;
   return verdictOf(state, `${ALARMS[state]}: ${first.text}${more}.`, first.fix);
 }

@@ -12,7 +12,7 @@ export type Consent = {
 /** This precedes the question, because scripts wait for the released ending of a prompt. */
 const DETAILS_HINT = '[d: details] ';
 
-/** A user who is asked sees an outline, and the whole plan on request. A script's log always gets the whole plan. */
+/** A plan that is about to be applied is outlined. The whole plan is shown on request, and if consent is missing. */
 export async function presentPlan(
   shell: CrmShell,
   plan: ChangePlan,
@@ -26,7 +26,10 @@ export async function presentPlan(
   const showDetails = (): void => {
     printPlan(shell, plan);
   };
-  if (isAsked) printOutline(shell, plan);
+  const isConfirmed =
+    isAgreed && (plan.losses ?? []).every(({ token }) => overwrite.includes(token));
+  if (isAsked || (isConfirmed && plan.summary !== undefined && plan.steps.length > 0))
+    printOutline(shell, plan);
   else printPlan(shell, plan);
   const confirmed = await confirmLosses(shell, plan, overwrite, isAsked ? showDetails : undefined);
   if (!confirmed.ok || isAgreed) return confirmed;

@@ -4,7 +4,7 @@
  */
 import type { IncidentEvent } from '@holdfast/alerts';
 import { alarmingFindings, findingRule, findingsFrom, isLatentCause } from '@holdfast/findings';
-import type { Finding, ServiceOverview } from '@holdfast/ipc';
+import type { Finding, ServiceOverview, ServiceRecord } from '@holdfast/ipc';
 import {
   concerns,
   followSpells,
@@ -19,6 +19,7 @@ import { takeDueMessage } from './messages-due.ts';
 export type Observation = {
   readonly findings: readonly Finding[];
   readonly overview: Pick<ServiceOverview, 'services' | 'incidents'>;
+  readonly records: readonly ServiceRecord[];
   readonly nowMs: number;
   /** False on the members that only prepare to take over the reporting. */
   readonly isReporter: boolean;
@@ -228,12 +229,11 @@ function trackOutage(incident: Incident, own: Present, { overview, nowMs }: Obse
     ? (incident.stuckAtMs ?? nowMs)
     : undefined;
   if (outages[0] === undefined) return;
-  const { problem, sinceMs } = outages[0];
+  const { problem } = outages[0];
   const outage = (incident.outage ??= { services: [], count: 0, problem, unnoticedMs: 0 });
   const services = new Set([...outage.services, ...outages.flatMap((each) => each.services)]);
   outage.services = [...services].slice(0, SUBJECTS_MAX);
   outage.count = Math.max(outage.count, services.size);
-  outage.unnoticedMs = Math.max(outage.unnoticedMs, incident.switchedAtMs - (sinceMs ?? nowMs));
 }
 
 /** The text of a failure is kept current, as when a lost node is confirmed off. */

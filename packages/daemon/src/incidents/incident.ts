@@ -23,7 +23,7 @@ export type Incident = {
   outageMs: number;
   /** What the last message said. `exempt` holds the findings that are older than the alert. */
   reported: 'nothing' | 'down' | 'served' | 'exempt';
-  /** The first few of the `count` services that were down, why, and for how long before that was noticed. */
+  /** The first few of the `count` services that were down, and why. Only 0.6.0 reads `unnoticedMs`; remove it in 0.8.0. */
   outage?: { services: readonly string[]; count: number; problem: string; unnoticedMs: number };
   /** Since when the outage needs a person, and whether the last message said so. */
   stuckAtMs?: number | undefined;

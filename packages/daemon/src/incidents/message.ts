@@ -3,11 +3,12 @@ import type { IncidentEvent } from '@holdfast/alerts';
 import { listOf, type NodeName } from '@holdfast/base';
 import { lengthText } from '@holdfast/base/length-text';
 import { incidentText, serviceNames } from '@holdfast/crm-status';
-import { alarmingFindings, findingsFrom, findingText } from '@holdfast/findings';
+import { alarmingFindings, distinctProblems, findingsFrom, findingText } from '@holdfast/findings';
 import type { ServiceIncident, ServiceStatus } from '@holdfast/ipc';
 import { calmMs, isFlapping } from './flapping.ts';
 import type { IncidentNews, Observation } from './grouping.ts';
-import { type Incident, outageMsOf } from './incident.ts';
+import type { Incident } from './incident.ts';
+import { type RecordedOutage, recordedOutages } from './recorded-outages.ts';
 
 export type IncidentSite = { readonly site: string; readonly node: NodeName };
 
@@ -21,11 +22,12 @@ export function incidentEvent(
   { site, node }: IncidentSite,
 ): IncidentEvent {
   const { phase, incident, findings: own } = news;
-  const { overview, nowMs } = observation;
+  const { overview, records, nowMs } = observation;
+  const outages = recordedOutages(incident, records, nowMs);
   const details = [
     ...(overview.incidents.length > 0
       ? outageLines(news, observation)
-      : findingLines(news, observation)),
+      : findingLines(news, observation, outages)),
     ...flappingLines(incident),
     `Services: ${abridged(overview.services.map(serviceText)).join('; ') || 'none'}`,
     `Began: ${timeText(incident.beganAtMs)}`,
@@ -38,9 +40,12 @@ export function incidentEvent(
     node,
     phase,
     cause: incident.cause.text,
-    outageMs: outageMsOf(incident, nowMs),
+    outageMs: outages[0]?.downMs ?? 0,
     codes: [...new Set(own.map(({ code }) => code))],
-    ...withFlapping(incident, outageSubject(observation) ?? findingSubject(news, observation)),
+    ...withFlapping(
+      incident,
+      outageSubject(observation) ?? findingSubject(news, observation, outages),
+    ),
     details,
   };
 }
@@ -81,7 +86,8 @@ function outageSubject(observation: Observation): Subject | undefined {
 
 function findingSubject(
   { phase, incident, findings: own }: IncidentNews,
-  { findings, overview, nowMs }: Observation,
+  { findings, overview }: Observation,
+  outages: readonly RecordedOutage[],
 ): Subject {
   const running = overview.services.filter(({ state }) => ['serving', 'scheduled'].includes(state));
   const [alarm] = alarmingFindings(own);
@@ -91,7 +97,7 @@ function findingSubject(
     return isServed ? { description, outlook: 'services are up' } : { description };
   }
   const text =
-    returnText(incident, running, nowMs) ??
+    returnText(outages, running) ??
     `${phase === 'ended' ? 'resolved' : 'recovered'}: ${causeOf(incident)}`;
   const description = `OK: ${text}`;
   return alarmingFindings(findings).length > 0
@@ -100,23 +106,18 @@ function findingSubject(
 }
 
 function returnText(
-  incident: Incident,
+  outages: readonly RecordedOutage[],
   running: readonly ServiceStatus[],
-  nowMs: number,
 ): string | undefined {
-  const { services = [], count = 0 } = incident.outage ?? {};
-  const back = running.filter(({ name }) => services.includes(name));
+  const back = running.filter(({ name }) => outages.some(({ service }) => service === name));
   if (back.length === 0) return undefined;
-  const isAbridged = count > services.length;
-  const names = isAbridged ? 'services' : serviceNames(back.map(({ name }) => name));
-  const place = isAbridged ? '' : ` on ${listOf([...new Set(back.flatMap(({ nodes }) => nodes))])}`;
-  return `${names} ${back.length === 1 && !isAbridged ? 'is' : 'are'} back${place} after ${outageText(incident, nowMs)}`;
+  const names = serviceNames(back.map(({ name }) => name));
+  const place = listOf([...new Set(back.flatMap(({ nodes }) => nodes))]);
+  return `${names} ${back.length === 1 ? 'is' : 'are'} back on ${place} after ${downText(outages[0])}`;
 }
 
-function outageText(incident: Incident, nowMs: number): string {
-  return lengthText(
-    Math.max(1000, outageMsOf(incident, nowMs) + (incident.outage?.unnoticedMs ?? 0)),
-  );
+function downText(outage: RecordedOutage | undefined): string {
+  return `${lengthText(Math.max(1000, outage?.downMs ?? 0))}${outage?.isOpen === true ? ' so far' : ''}`;
 }
 
 function causeOf({ outage, cause }: Incident): string {
@@ -151,15 +152,15 @@ function paragraphOf(incident: ServiceIncident, nowMs: number): string {
 
 function findingLines(
   { incident, findings: own }: IncidentNews,
-  { findings, nowMs }: Observation,
+  { findings }: Observation,
+  outages: readonly RecordedOutage[],
 ): readonly string[] {
-  const actions = abridged([
-    ...new Set([own, findings].flatMap(alarmingFindings).map(findingText)),
-  ]);
-  const outage = `about ${outageText(incident, nowMs)}${incident.isDown ? ' so far' : ''}`;
+  const problems = distinctProblems([own, findings].flatMap(alarmingFindings));
+  const actions = abridged(problems.map(findingText));
+  const lengths = abridged(outages.map((each) => `${each.service} ${downText(each)}`));
   return [
-    `Cause: ${causeOf(incident)}`,
-    `Outage: ${outageMsOf(incident, nowMs) === 0 ? 'none observed' : outage}`,
+    `Cause: ${outages[0]?.cause ?? causeOf(incident)}`,
+    `Outage: ${lengths.join(', ') || 'none observed'}`,
     `What to do:${actions.map((each) => `\n- ${each}`).join('') || ' nothing'}`,
   ];
 }

@@ -104,6 +104,7 @@ export class IncidentWatch {
     const observation = {
       findings: [...this.#exchangeLocalFindings(own, found), ...own],
       overview,
+      records: outageRecorder(this.#world).records(),
       nowMs: wallClockNow(),
       isReporter: this.#isReporter(),
       isPlanned: leader !== null && result === null && isBrief && !this.#isCutOff(),
@@ -139,7 +140,7 @@ export class IncidentWatch {
     if (findings.some(({ code }) => code === 'no-quorum')) recorder.interrupt();
     else if (this.#mayPublish()) {
       const { leader, result } = this.#world.rehearsal.current();
-      recorder.observe(states, events, {
+      recorder.observe(states, {
         ...{ found, findings, incidents: overview.incidents, overrides: failover.overrides },
         isRehearsal: leader !== null && result === null,
         redact: (text) => this.#redactor()(text),

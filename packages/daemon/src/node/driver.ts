@@ -140,7 +140,8 @@ export class NodeDriver {
   }
 
   get readiness(): NodeReadinessWatch {
-    return (this.#readiness ??= openReadinessWatch(this.parts, this.rehearsal));
+    const { parts, lostNodes, rehearsal } = this;
+    return (this.#readiness ??= openReadinessWatch({ ...parts, lostNodes }, rehearsal));
   }
 
   start(): void {

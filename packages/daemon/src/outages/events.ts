@@ -40,8 +40,12 @@ export class RoleEvents {
   /** The last loss of each node, until it is fenced. */
   readonly #losses = new Map<string, Trigger & { readonly kind: 'loss' }>();
 
+  get hasAny(): boolean {
+    return this.#events.length > 0;
+  }
+
   /** Returns the events since the previous call, in the order in which they were logged. */
-  take(): readonly RoleEvent[] {
+  take(): RoleEvent[] {
     return this.#events.splice(0);
   }
 

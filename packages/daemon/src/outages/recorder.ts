@@ -5,6 +5,7 @@
  * leads: it publishes each change, and its account prevails. The others publish when the membership changes, which fills
  * the times that the leader has missed. An empty or outdated ledger therefore never erases another.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, ok, type Result, wallClockNow } from '@holdfast/base';
 import { type ServiceState, serviceStates } from '@holdfast/crm-status';
 import type { Finding, Methods, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
@@ -34,6 +35,8 @@ import { type Interruption, ServiceTimelines } from './timelines.ts';
 /** The stored time is the beginning of a blackout. A larger file is refreshed less often. */
 const REFRESH = { everyMs: 55_000, perBytes: 4096 };
 
+const SETTLING = { polls: 60, everyMs: 100 };
+
 const recorders = new WeakMap<NodeDriver, OutageRecorder>();
 
 export function outageRecorder(world: NodeDriver): OutageRecorder {
@@ -42,12 +45,14 @@ export function outageRecorder(world: NodeDriver): OutageRecorder {
   return recorder;
 }
 
-export function apiOutages({
-  world,
-}: {
-  readonly world: NodeDriver;
-}): Promise<Result<Methods['cluster.outages']['result'], never>> {
-  return Promise.resolve(ok({ records: outageRecorder(world).records() }));
+export async function apiOutages(
+  { world }: { readonly world: NodeDriver },
+  { isSettled = false }: Methods['cluster.outages']['params'],
+): Promise<Result<Methods['cluster.outages']['result'], never>> {
+  const recorder = outageRecorder(world);
+  for (let polls = isSettled ? SETTLING.polls : 0; polls > 0 && recorder.isBehind; polls -= 1)
+    await sleep(SETTLING.everyMs);
+  return ok({ records: recorder.records() });
 }
 
 function readClocks(): Clocks {
@@ -77,6 +82,7 @@ class OutageRecorder {
   readonly #timelines = new ServiceTimelines();
   readonly #merged = new Map<string, string>();
   #known: { readonly version: string; readonly services: ServiceIdentities } | undefined;
+  #taken: RoleEvent[] = [];
   #published = '';
   #stored = { histories: '', at: 0 };
 
@@ -95,6 +101,11 @@ class OutageRecorder {
       const state = this.#starts.entered(name)?.state;
       return state === 'down' || (isNew && state !== 'stopped');
     });
+  }
+
+  /** True if operations have ended that the record does not reflect yet. */
+  get isBehind(): boolean {
+    return this.#events.hasAny || this.#taken.length > 0;
   }
 
   records(): readonly ServiceRecord[] {
@@ -128,12 +139,13 @@ class OutageRecorder {
     });
   }
 
-  /** Call this when the status is read, and pass the result to `observe` together with that status. */
+  /** Call this when the status is read. The next `observe` gets that status, and uses the events up to now. */
   takeEvents(): readonly RoleEvent[] {
-    return this.#events.take();
+    this.#taken = this.#events.take();
+    return this.#taken;
   }
 
-  observe(states: readonly ServiceState[], events: readonly RoleEvent[], facts: CauseFacts): void {
+  observe(states: readonly ServiceState[], facts: CauseFacts): void {
     const { found } = facts;
     const online = found.nodes.filter(({ isOnline }) => isOnline).map(({ name }) => name);
     const checks = serviceCheckFacts(this.#world.parts.node, online).records;
@@ -143,7 +155,7 @@ class OutageRecorder {
     for (const { name } of wasNew.map(({ service }) => service))
       if (this.#starts.entered(name)?.state !== 'serving') this.#timelines.forget(name);
     const interruptions = this.#timelines.advance(
-      events,
+      this.#taken.splice(0),
       states.flatMap((each) => observedService(found, each)),
       { now, isTied: tiedServices(found, states) },
     );

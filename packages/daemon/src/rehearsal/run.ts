@@ -182,7 +182,7 @@ async function measureOutage(round: Round, client: string, startedAt: number): P
   const passed =
     checks.length === 0
       ? ''
-      : `; ${listOf(checks.map(({ label }) => label))} passed from ${client}`;
+      : `; ${checks.length === 1 ? (checks[0]?.label ?? '') : `all ${checks.length} checks`} passed from ${client}`;
   const outage = live === 0 ? 'moved with an outage of' : 'moved with an outage of at most';
   const what = live === moves.length ? 'migrated live in' : outage;
   await context.report(`${what} ${formatDuration(milliseconds(outageMs))}${passed}`);

@@ -4,7 +4,7 @@ import type { AlertCallEnd } from '@holdfast/alerts';
 import { nodeName } from '@holdfast/base';
 import { parseXml, readConfiguration } from '@holdfast/cib';
 import { newFinding } from '@holdfast/findings';
-import type { Finding, ServiceIncident } from '@holdfast/ipc';
+import type { Finding, ServiceIncident, ServiceRecord } from '@holdfast/ipc';
 import type { Observation } from '#src/incidents/grouping.js';
 import { type IncidentRecord, IncidentReporter } from '#src/incidents/reporter.js';
 import { AlertCaller } from '#src/node/alert-caller.js';
@@ -72,6 +72,7 @@ export class Pair {
   site = 'shop';
   readonly #reports = new Map<string, IncidentRecord>();
   #nowMs = START_MS;
+  #outages: ServiceRecord['outages'] = [];
 
   /** Returns the phases of all messages so far. */
   async pass(...stages: readonly Stage[]): Promise<string> {
@@ -82,6 +83,7 @@ export class Pair {
           const observation = {
             findings,
             overview: overviewOf(findings),
+            records: this.#record(findings.includes(DOWN)),
             nowMs: this.#nowMs,
             isReporter: index === 0,
             isPlanned: this.isPlanned,
@@ -93,6 +95,22 @@ export class Pair {
           await setImmediate();
         }
     return this.received.map((each) => each['CRM_alert_phase']).join(' ');
+  }
+
+  #record(isDown: boolean): readonly ServiceRecord[] {
+    const [last, ...older] = this.#outages;
+    const outage = {
+      state: 'down',
+      beganAtMs: this.#nowMs,
+      endedAtMs: null,
+      cause: 'it crashed',
+    } as const;
+    if (isDown && last?.endedAtMs !== null) this.#outages = [outage, ...this.#outages];
+    if (!isDown && last?.endedAtMs === null)
+      this.#outages = [{ ...last, endedAtMs: this.#nowMs }, ...older];
+    return [
+      { service: 'web', sinceMs: 0, count: 0, downMs: 0, unknownMs: 0, outages: this.#outages },
+    ];
   }
 
   #member(name: string): Member {

@@ -11,6 +11,7 @@ import { failingFindings, resourceFindings } from './resources.ts';
 import { standingFindings } from './standing.ts';
 import { findingRule } from '../codes.ts';
 import { findingsFrom, findingText, isWarningFinding, newFinding } from '../finding.ts';
+import { withOneRehearsal } from '../rehearsal-advice.ts';
 import { hasForecastFailed, silentMembers, isSameForecastCause } from '../conditions.ts';
 
 /** Returns the findings, the most severe first. Only `failover` may be out of date, so no outage waits for a forecast. */
@@ -44,7 +45,9 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   ]);
   return findingsFrom(
     'advice',
-    withoutLentOutages(failover === undefined ? observed : withForecast(observed, failover)),
+    withoutLentOutages(
+      failover === undefined ? observed : withOneRehearsal(withForecast(observed, failover)),
+    ),
   );
 }
 

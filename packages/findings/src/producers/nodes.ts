@@ -31,7 +31,10 @@ export function nodeFindings(
 }
 
 /** Only a node that was shut down is brought back by starting its daemon. */
-function offlineFinding({ name, isExpectedUp }: ClusterNode, lost: ClusterStatus['lost']): Finding {
+export function offlineFinding(
+  { name, isExpectedUp }: ClusterNode,
+  lost: ClusterStatus['lost'],
+): Finding {
   const { cause } = lost.find(({ node }) => node === name) ?? {};
   const finding = (text: string, fix: string): Finding =>
     newFinding('member-offline', `${name} ${text}`, { subject: name, fix });

@@ -16,7 +16,9 @@ import {
   primitivesOf,
   programName,
   reachedNodes,
+  resourceHolds,
   separationOf,
+  serviceNameOf,
   tiedResources,
   topAncestorOf,
 } from '@holdfast/status';
@@ -55,11 +57,11 @@ export function serviceCheckFindings(
         ({ resource, isAgentsOwn }) =>
           !isAgentsOwn && wouldMove(resource) && !isRehearsed(resource),
       )
-      .map(({ resource: { xmlId: subject } }) =>
+      .map(({ resource }) =>
         newFinding(
           'check-not-rehearsed',
-          `the service check of ${subject} has not passed a rehearsal`,
-          { subject, fix: 'crm cluster rehearse' },
+          `the service check of ${serviceNameOf(found, resource)} has not passed a rehearsal`,
+          { subject: resource.xmlId, fix: 'crm cluster rehearse' },
         ),
       ),
     ...uncheckedApplications(found, services).map(({ part, host }) => {
@@ -71,12 +73,12 @@ export function serviceCheckFindings(
       return isRehearsed(part)
         ? newFinding(
             'check-only-rehearsed',
-            `${subject} has no service check, so a hang would not be noticed`,
+            `${serviceNameOf(found, part)} has no service check, so a hang would not be noticed`,
             details,
           )
         : newFinding(
             'no-service-check',
-            `${subject} has no service check, so only a port can be tried`,
+            `${serviceNameOf(found, part)} has no service check, so only a port can be tried`,
             details,
           );
     }),
@@ -140,6 +142,20 @@ function clientFailureOf(
 ): Finding | undefined {
   const { xmlId: subject } = resource;
   const client = found.nodes.find(({ name }) => name === node);
+  const isTaken = resourceHolds(found).some(
+    (hold) => hold.reason === 'address-conflict' && hold.resource.xmlId === address?.xmlId,
+  );
+  if (address !== undefined && isTaken) {
+    const { ip } = addressParameters(found, address);
+    return newFinding(
+      'service-unreachable',
+      `another host uses ${ip}, the address of ${serviceNameOf(found, resource)}, and clients reach that host instead`,
+      {
+        ...{ subject, node },
+        fix: `remove ${ip} from that host; crm explain ${address.xmlId} names it`,
+      },
+    );
+  }
   if (address !== undefined && client !== undefined && !isMeantToBeUnreachable(resource)) {
     const separation = separationOf(address, client);
     if (separation?.kind === 'has-gateway')
@@ -147,7 +163,7 @@ function clientFailureOf(
     // The findings about links cover the other kinds.
     if (separation !== undefined) return undefined;
   }
-  const text = `${node} cannot use ${subject} over the client network, so other clients may not be able to either: ${clientFailure ?? ''}`;
+  const text = `${node} cannot use ${serviceNameOf(found, resource)} over the client network, so other clients may not be able to either: ${clientFailure ?? ''}`;
   const fix = 'check the firewalls and the switch ports of both nodes';
   return newFinding('service-unreachable', text, { subject, node, fix });
 }
@@ -202,10 +218,10 @@ function leftNodes(found: Cluster): readonly Finding[] {
       ({ resource, node, recovery }) =>
         recovery === 'move-address' || resource.active.some((each) => each !== node),
     )
-    .map(({ resource: { xmlId: subject }, node: { name: node } }) =>
+    .map(({ resource, resource: { xmlId: subject }, node: { name: node } }) =>
       newFinding(
         'check-failed-there',
-        `the service check of ${subject} has failed on ${node}, so the service avoids that node`,
+        `the service check of ${serviceNameOf(found, resource)} has failed on ${node}, so the service avoids that node`,
         {
           subject,
           node,

@@ -1,6 +1,15 @@
 /** The method that returns the record of each service's outages. */
-import { count, list, oneOf, orNull, record, text, type ValueOf } from '../schema-parts.ts';
-import { nothing } from './common.ts';
+import {
+  count,
+  flag,
+  list,
+  oneOf,
+  optional,
+  orNull,
+  record,
+  text,
+  type ValueOf,
+} from '../schema-parts.ts';
 
 const serviceRecord = record({
   service: text,
@@ -24,6 +33,9 @@ const serviceRecord = record({
 export type ServiceRecord = ValueOf<typeof serviceRecord>;
 
 export const OUTAGE_METHODS = {
-  /** Returns the outages of each service in the last 90 days. */
-  'cluster.outages': { params: nothing, result: record({ records: list(serviceRecord) }) },
+  /** Returns the outages of each service in the last 90 days. With `isSettled`, waits up to 6 s until it includes the latest operations. */
+  'cluster.outages': {
+    params: record({ isSettled: optional(flag) }),
+    result: record({ records: list(serviceRecord) }),
+  },
 };

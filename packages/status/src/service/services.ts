@@ -1,7 +1,7 @@
 /** Groups the resources into the services that an administrator thinks of. Only the configuration is used. */
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterResource } from '../model/resource.ts';
-import { primitivesOf } from '../read/meta-attributes.ts';
+import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
 import { floatingAddresses, tiedResources } from './addresses.ts';
 import { isProgram } from './parts.ts';
 import { listSetups } from './setups.ts';
@@ -60,6 +60,16 @@ export function clusterServices(cluster: Cluster): readonly ClusterService[] {
     const address = own.find(isOwn) ?? own[0] ?? floatingAddresses(tiedTo(main))[0];
     return { name: nameOf(main), main, resources, address };
   });
+}
+
+const names = new WeakMap<Cluster, ReadonlyMap<ClusterResource, string>>();
+
+/** Returns the name of the service that the resource provides, or else the resource's ID. */
+export function serviceNameOf(cluster: Cluster, resource: ClusterResource): string {
+  const known =
+    names.get(cluster) ?? new Map(clusterServices(cluster).map(({ main, name }) => [main, name]));
+  names.set(cluster, known);
+  return known.get(topAncestorOf(resource)) ?? resource.xmlId;
 }
 
 /** Returns the IDs of the service's top-level resources and primitives. */

@@ -13,11 +13,16 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
     names: 'health',
     help: 'Check the cluster for hidden problems and suggest fixes.',
     details: `Compares the versions, corosync.conf, keys and clocks of all nodes, and checks links, disks, fencing tests and the services that systemd starts at boot. The exit code is 0 if there are no errors or warnings, and 1 otherwise.`,
-    options: [JSON_OPTION, { name: '--local', help: 'check only this node' }],
-    run: async (shell, { json, local }) =>
+    options: [
+      JSON_OPTION,
+      { name: '--local', help: 'check only this node' },
+      { name: '--all', help: 'list every note, instead of one for each kind' },
+    ],
+    run: async (shell, { json, local, all }) =>
       (await import('./health/command.ts')).checkClusterHealth(shell, {
         isJson: json,
         isLocal: local,
+        listsAll: all,
       }),
   }),
   defineShellCommand({

@@ -110,19 +110,19 @@ void t.test('fence status shows levels, path checks, failures and held nodes', a
   t.equal(await one.run('fence status hatow'), 105);
 });
 
-void t.test('status shows the age of the oldest path check', async (t) => {
+void t.test('fence status shows the age of the oldest path check', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
-  t.equal(await shell.run('status'), 0);
-  t.notMatch(shell.said.out, /Fencing:/, 'no fencing line without devices');
   daemon.fencing = {
     targets: [TARGET],
     paths: [path('a', NOW - DAY, good(NOW - DAY)), path('b', NOW - 9 * DAY, good(NOW - 9 * DAY))],
   };
   t.equal(await shell.run('status'), 0);
+  t.notMatch(shell.said.out, /Fencing:|Fast failover:/, 'the line Failover covers the tests');
+  t.equal(await shell.run('fence status'), 0);
   t.match(
     shell.said.out,
-    '  * Fencing: the oldest successful test was 9 days ago (hatwo via b from haone)\n',
+    'Fencing: the oldest successful test was 9 days ago (hatwo via b from haone)\n',
   );
   t.equal(
     fenceProofSentence([path('a', null)], NOW).includes('1 of 1 paths were NEVER TESTED'),

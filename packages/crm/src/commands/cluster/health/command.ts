@@ -14,7 +14,8 @@ import {
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import { collectHealthFacts, type NodeHealthFacts } from './facts.ts';
-import { compareNodes, type HealthFinding, healthFindings } from './findings.ts';
+import { compareNodes, healthFindings } from './findings.ts';
+import { healthText } from './text.ts';
 import { runOnMember } from '../../../host/member-command.ts';
 
 type Asked = { readonly facts: NodeHealthFacts; readonly offsetMs: number };
@@ -22,7 +23,7 @@ type Asked = { readonly facts: NodeHealthFacts; readonly offsetMs: number };
 /** Runs the health check. If `isLocal` is set, only this node is checked. */
 export async function checkClusterHealth(
   shell: CrmShell,
-  { isJson, isLocal }: { readonly isJson: boolean; readonly isLocal: boolean },
+  { isJson, isLocal, listsAll }: Readonly<Record<'isJson' | 'isLocal' | 'listsAll', boolean>>,
 ): Promise<ShellExitCode> {
   const hosts = await findClusterHosts(shell);
   const known = hosts.ok ? hosts.value : [];
@@ -52,7 +53,14 @@ export async function checkClusterHealth(
   const findings = healthFindings(found === undefined ? all : withAcceptance(found, all));
   if (isJson || shell.options.isJson)
     shell.io.out(`${JSON.stringify({ findings, nodes, failover }, undefined, 2)}\n`);
-  else shell.io.out(healthText(findings, nodes));
+  else
+    shell.io.out(
+      healthText(
+        findings,
+        nodes.map(({ node }) => node),
+        listsAll,
+      ),
+    );
   const isWell = findings.every(({ severity }) => severity === 'note');
   return isWell ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
@@ -91,14 +99,4 @@ async function askNode(shell: CrmShell, host: ClusterHost): Promise<Result<Asked
       `crm on that node returned no valid result (${end.value.stderr.trim().split('\n')[0] ?? ''})`,
     );
   }
-}
-
-function healthText(findings: readonly HealthFinding[], nodes: readonly NodeHealthFacts[]): string {
-  const lines = findings.map(({ severity, node, text }) => {
-    const where = node === undefined ? '' : `${node}: `;
-    return `${severity.toUpperCase()}: ${where}${text}\n`;
-  });
-  const isWell = findings.every(({ severity }) => severity === 'note');
-  const names = nodes.map(({ node }) => node).join(', ');
-  return `${lines.join('')}${isWell ? `No problems found on ${names}.\n` : ''}`;
 }

@@ -1,6 +1,6 @@
 /** Prints the progress and the result of a rehearsal that the daemons run. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { failoverLines } from '@holdfast/crm-status';
+import { failoverLines, recentOutagesText } from '@holdfast/crm-status';
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { FailoverReadiness, RehearsalResult, RehearsalRound } from '@holdfast/ipc';
 import {
@@ -27,6 +27,7 @@ export async function followRehearsal(
   output: Output,
 ): Promise<ShellExitCode> {
   const params = { id, cancel: false };
+  const startedAtMs = shell.io.now();
   const removeHandler = shell.io.onInterrupt?.(() => {
     params.cancel = true;
     printShellInfo(
@@ -51,7 +52,7 @@ export async function followRehearsal(
       if (interim !== undefined && !params.cancel)
         return await reportInterim(shell, interim, output);
       if (result === null) continue;
-      await printResult(shell, result, output);
+      await printResult(shell, result, output, startedAtMs);
       return exitCodeOf(shell, result, params.cancel);
     }
   } finally {
@@ -96,11 +97,14 @@ async function printResult(
   shell: CrmShell,
   result: RehearsalResult,
   { rounds, json }: Output,
+  startedAtMs: number,
 ): Promise<void> {
   const failover = await readVerdict(shell, result.isGood ? VERDICT_POLLS_MAX : 0);
   if (json) await printJson(shell, { rounds, result }, failover);
   if (json || !result.isGood) return;
   printPass(shell, 'passed', result);
+  const record = await callDaemonFromShell(shell, 'cluster.outages', { isSettled: true });
+  if (record.ok) shell.io.out(recentOutagesText(record.value.records, startedAtMs));
   for (const line of failoverLines(failover, shell.io.now())) shell.io.out(`${line}\n`);
 }
 

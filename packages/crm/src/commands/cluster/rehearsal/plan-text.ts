@@ -2,6 +2,8 @@
 import { listOf } from '@holdfast/base';
 import type { RehearsalRound } from '@holdfast/ipc';
 
+const CHECKS_LISTED = 3;
+
 export function rehearsalPlanText(rounds: readonly RehearsalRound[]): string {
   const steps = rounds.flatMap(stepsOf).map((step, index) => `  ${index + 1}. ${step}\n`);
   const cycle = rounds.some(({ devices }) => devices.length > 0)
@@ -17,6 +19,12 @@ function interruptionText(rounds: readonly RehearsalRound[]): string {
   return cold.length === 0
     ? 'Each move is a live migration.'
     : `The moves interrupt ${listOf([...new Set(cold)])}; the other services migrate live.`;
+}
+
+function checksText(checks: RehearsalRound['checks']): string {
+  return checks.length > CHECKS_LISTED
+    ? `${checks.length} checks of the services and their ports (--dry-run --json lists them)`
+    : listOf(checks.map(({ label }) => label));
 }
 
 function stepsOf({
@@ -42,7 +50,7 @@ function stepsOf({
     `Move ${listOf(moved)}.`,
     checks.length === 0
       ? 'Rely on the monitors, because no client check could be derived. To add one, use --check or set service-check.'
-      : `From ${node}, try ${listOf(checks.map(({ label }) => label))}.`,
+      : `From ${node}, try ${checksText(checks)}.`,
     ...cycles,
     `Move back to ${node}${checks.length === 0 ? '' : `, and repeat the checks from ${peer}`}.`,
   ];

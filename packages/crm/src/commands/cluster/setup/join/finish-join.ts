@@ -187,15 +187,13 @@ If you cannot do that, change the passwords of the fence devices and rotate the 
 `;
 }
 
-/** Shows the drills that enable fast failover. They are not run here, because one of them switches this node off. */
+/** The power cycles are not run here, because one of them switches this node off. */
 async function offerFastFailover(shell: CrmShell): Promise<void> {
   const status = await callDaemonFromShell(shell, 'fence.status', {});
-  const drills = (status.ok ? status.value.targets : [])
-    .filter(({ powerEvidence }) => powerEvidence?.state === 'unverified')
-    .map(({ node }) => `    crm fence drill ${node} --really\n`);
-  if (drills.length > 0)
+  const targets = status.ok ? status.value.targets : [];
+  if (targets.some(({ powerEvidence }) => powerEvidence?.state === 'unverified'))
     shell.io.out(
-      `\nTo fail over sooner after a power loss, let the cluster switch each node off and on once:\n\n${drills.join('')}`,
+      '\nTo fail over sooner after a power loss, run crm cluster rehearse --power-cycle once your services are set up.\n',
     );
 }
 

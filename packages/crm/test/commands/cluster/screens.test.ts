@@ -1,0 +1,98 @@
+/** Keeps the screens that an administrator sees most often short. */
+import { changeChild, statusToXml } from '@holdfast/cib';
+import { recentOutagesText } from '@holdfast/crm-status';
+import { forecastFailover } from '@holdfast/readiness';
+import { after, cibElementOf, settledCluster } from '@holdfast/readiness/test/support/settled.js';
+import t, { type Test } from 'tap';
+import { shellFor } from '../../support/crm.js';
+import { fakeDaemon } from '../../support/fake-daemon.js';
+import { READY } from '../../support/fake-findings.js';
+import { CONF } from '../../support/recipe-cluster.js';
+
+const NODES = ['haone', 'hatwo'];
+const SERVICES = ['shop', 'files', 'mail', 'print', 'wiki', 'till'];
+const SITE = [
+  'primitive pdu stonith:fence-pdu params pcmk_host_map="haone:1;hatwo:2" pcmk_delay_base=haone:15s',
+  'primitive db ocf:holdfast:dummy op monitor interval=5s role=Promoted op monitor interval=6s role=Unpromoted',
+  'clone db-clone db meta promotable=true',
+  ...SERVICES.flatMap((name) => [
+    `primitive ${name}-service ocf:holdfast:dummy op monitor interval=10s`,
+    `group ${name} ${name}-service`,
+    `colocation ${name}-with-db inf: ${name} db-clone:Promoted`,
+  ]),
+];
+
+async function screensOf(t: Test, standby = ''): Promise<(line: string) => Promise<string>> {
+  const lines = [
+    'node 1: haone attributes master-db=10',
+    `node 2: hatwo attributes ${standby || 'master-db=5'}`,
+    ...SITE,
+  ];
+  const input = settledCluster(NODES, lines);
+  const cib = after(input.cib, []);
+  const { state, nodes, causes, unproven = [] } = forecastFailover({ ...input, cib });
+  const daemon = await fakeDaemon(
+    t,
+    changeChild(cibElementOf(lines), 'status', () => statusToXml(cib.status)),
+  );
+  daemon.failover = {
+    ...{ ...READY, state, nodes, unproven, isProven: false },
+    causes: causes.map((each) => ({ ...each, by: null, sinceMs: 0 })),
+  };
+  const shell = await shellFor(daemon, false, '/nonexistent');
+  for (const directory of ['holdfast', 'corosync'])
+    shell.files.set(`/nonexistent/etc/${directory}/corosync.conf`, CONF);
+  return async (line) => {
+    shell.said.out = '';
+    await shell.run(line);
+    return shell.said.out;
+  };
+}
+
+const rowsOf = (text: string): number =>
+  text.split('\n').reduce((sum, line) => sum + Math.ceil(line.length / 80), 0);
+
+void t.test('a healthy cluster health has one line for each kind of note', async (t) => {
+  const crm = await screensOf(t);
+  const [brief, all] = [
+    await crm('cluster health --local'),
+    await crm('cluster health --local --all'),
+  ];
+  t.ok(rowsOf(brief) < 24, brief);
+  t.ok(rowsOf(all) > rowsOf(brief), all);
+  t.equal(brief.match(/crm cluster rehearse/g)?.length, 1);
+  t.match(brief, /^To list all \d+ notes: crm cluster health --all\nNo problems found on /m);
+});
+
+void t.test('a healthy status says once that the failover is not proven', async (t) => {
+  const summary = (await (await screensOf(t))('status')).split('\n\n')[0] ?? '';
+  t.same(
+    [...summary.matchAll(/^ {2}\* ([A-Z][\w ]+):/gm)].map(([, label]) => label),
+    ['Services', 'Stack', 'Current DC', 'Last updated', 'Failover'],
+  );
+});
+
+void t.test('a planned standby is one problem', async (t) => {
+  const crm = await screensOf(t, 'standby=on');
+  t.match(
+    await crm('status services'),
+    /\n\nNO FAILOVER: hatwo is on standby\.\n {2}To do: {2}crm node online hatwo\n$/,
+  );
+  t.notMatch(await crm('cluster health --local'), /promot/);
+});
+
+void t.test('a rehearsal ends with one row for each service', (t) => {
+  const outage = (beganAtMs: number, ms: number) =>
+    ({ state: 'down', beganAtMs, endedAtMs: beganAtMs + ms, cause: '' }) as const;
+  const totals = { sinceMs: 0, count: 0, downMs: 0, unknownMs: 0 };
+  const records = [
+    { ...totals, service: 'db', outages: [outage(9000, 800), outage(2000, 1200), outage(0, 500)] },
+    { ...totals, service: 'invoices', outages: [outage(2000, 3100)] },
+    { ...totals, service: 'idle', outages: [] },
+  ];
+  t.equal(
+    recentOutagesText(records, 1000),
+    '  SERVICE   DOWN FOR\n  db        1.2 s, 0.8 s\n  invoices  3.1 s\n',
+  );
+  t.end();
+});

@@ -37,9 +37,8 @@ const {
   version = JSON.parse(readFileSync(join(ROOT, 'packages/base/package.json'), 'utf8')).version,
 } = options;
 const installation = pathToFileURL(join(ROOT, 'packages/base/dist/installation.js')).href;
-const { DAEMON_MALLOC_TUNABLES, DAEMON_THREAD_POOL_SIZE, INSTALLED_PROGRAMS } = await import(
-  installation
-);
+const { DAEMON_MALLOC_TUNABLES, DAEMON_THREAD_POOL_SIZE, INSTALLED_PROGRAMS, SHORT_RUN_OPTION } =
+  await import(installation);
 const agents = readdirSync(join(ROOT, 'agents')).filter((name) =>
   existsSync(join(ROOT, 'agents', name, 'src/agent.ts')),
 );
@@ -127,7 +126,13 @@ const ASK_DAEMON_FOR_STATUS = [
   'fi',
 ];
 
-const NODE_OPTIONS = { holdfastd: `${SERVER_OPTION} `, holdfast: '$option ' };
+/** The lines with which a launcher selects an option of Node.js by its own arguments. */
+const CHOSEN_OPTIONS = {
+  holdfast: `case "$1" in arbiter | web) option=${SERVER_OPTION} ;; *) option= ;; esac`,
+  crm: `case "$*" in *'resource sync-files'* | *'cluster files'*) option=${SHORT_RUN_OPTION} ;; *) option= ;; esac`,
+};
+
+const NODE_OPTIONS = { holdfastd: `${SERVER_OPTION} `, holdfast: '$option ', crm: '$option ' };
 
 /**
  * Writes a launcher at `place` for a program in `lib`. The launcher works in any installation directory and through
@@ -145,9 +150,7 @@ function writeLauncher(place, program) {
     '[ -x "$node" ] || node=node',
     ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
     ...(program === 'holdfastd' ? [EXPORT_DAEMON_SETTINGS] : []),
-    ...(program === 'holdfast'
-      ? [`case "$1" in arbiter | web) option=${SERVER_OPTION} ;; *) option= ;; esac`]
-      : []),
+    ...(program in CHOSEN_OPTIONS ? [CHOSEN_OPTIONS[program]] : []),
     `exec "$node" ${NODE_OPTIONS[program] ?? ''}"$root/lib/${program}.js" "$@"`,
   ];
   writeFileSync(path, `${lines.join('\n')}\n`);

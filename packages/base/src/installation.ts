@@ -40,6 +40,9 @@ export const DAEMON_MALLOC_TUNABLES =
 /** The size of libuv's thread pool in the daemon. Every write to a hanging disk occupies one thread. */
 export const DAEMON_THREAD_POOL_SIZE = '15';
 
+/** Turns V8's highest compiler off. In a process that handles many files for a second, it costs more than it saves. */
+export const SHORT_RUN_OPTION = '--max-opt=2';
+
 export type InstalledProgram = keyof typeof INSTALLED_PROGRAMS;
 
 export function installedProgram(name: InstalledProgram): URL {

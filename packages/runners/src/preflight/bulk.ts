@@ -8,71 +8,68 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { installedProgram } from '@holdfast/base/installation';
+import { installedProgram, SHORT_RUN_OPTION } from '@holdfast/base/installation';
 import { spawnUnprotected } from '../process/protection.ts';
-import { isKernelPath, knownSettingVersion } from './contents.ts';
-import type { BulkEntry, BulkRequest } from './file-versions.ts';
+import { isKernelPath, RecentValues } from './contents.ts';
 import type { Inspection } from './inspection.ts';
-import type { FoundPath } from './paths.ts';
+
+/** `earlier` is an earlier output. A file that still has one of the versions in it is not read. */
+export type BulkRequest = {
+  readonly paths: readonly string[];
+  readonly earlier: string;
+  readonly findsReferences: boolean;
+};
+
+export type FileSummary = { readonly digest: string; readonly references: readonly string[] };
 
 /** Fewer files do not pay for the start of a process. */
 export const BULK_FILES_LEAST = 500;
 
-const isFile = (): boolean => true;
-const never = (): boolean => false;
+/** One text for many files costs the garbage collector much less than an object for each. */
+const outputs = new RecentValues<string>();
 
-/** Makes the states of the files known, with the contents of small ones that have changed. */
-export async function preloadFiles(
-  { paths, host }: Inspection,
-  candidates: readonly { readonly real: string; readonly parent: FoundPath }[],
-): Promise<void> {
-  const files = candidates.filter(({ real }) => paths.mayPreload(real) && !isKernelPath(real));
-  if (files.length < BULK_FILES_LEAST) return;
-  const request = files.map(({ real }) => [real, knownSettingVersion(real)] as const);
-  paths.latest = files[0]?.real ?? '';
-  const entries = await runProcess(request, host.signal).catch(() => []);
-  for (const [index, { real: path, parent }] of files.entries()) {
-    const entry = entries[index];
-    if (entry) paths.preload({ kind: 'found', path, parent, ...fileOf(entry) });
-  }
+/** Returns the summaries in the order of the files. `group` identifies these files from one check to the next. */
+export async function summarizeFiles(
+  { paths, host, request }: Inspection,
+  files: readonly { readonly real: string; readonly isPlain: boolean }[],
+  { group, findsReferences }: { readonly group: string; readonly findsReferences: boolean },
+): Promise<readonly (FileSummary | undefined)[]> {
+  const wanted = files.map(({ real, isPlain }) =>
+    isPlain && !paths.isGuarded(real) && !isKernelPath(real) ? real : '',
+  );
+  const plain = wanted.filter((path) => path !== '');
+  if (plain.length < BULK_FILES_LEAST) return [];
+  paths.latest = plain[0] ?? '';
+  const key = [request.op.resource, findsReferences, group].join('\0');
+  const earlier = outputs.get(key) ?? '';
+  const output = await runProcess({ paths: plain, earlier, findsReferences }, host.signal).catch(
+    () => undefined,
+  );
+  host.signal.throwIfAborted();
+  if (output === undefined) return [];
+  outputs.set(key, output);
+  const lines = output.split('\n').values();
+  return wanted.map((path) => (path === '' ? undefined : summaryOf(lines.next().value ?? '')));
 }
 
-function fileOf(entry: NonNullable<BulkEntry>): Pick<FoundPath, 'stats' | 'content'> {
-  const [content, dev, ino, mode, uid, gid, size, mtimeMs, ctimeMs, birthtimeMs] = entry;
-  return {
-    stats: {
-      dev,
-      ino,
-      mode,
-      uid,
-      gid,
-      size,
-      mtimeMs,
-      ctimeMs,
-      birthtimeMs,
-      isFile,
-      isDirectory: never,
-      isCharacterDevice: never,
-    },
-    content: content === null ? undefined : Buffer.from(content, 'base64'),
-  };
+function summaryOf(line: string): FileSummary | undefined {
+  const fields = line.split(' ');
+  return fields[1] === undefined ? undefined : { digest: fields[1], references: fields.slice(2) };
 }
 
 /** Waits for the exit even after an abort, so that no further check starts while the process is blocked on a disk. */
-async function runProcess(
-  request: BulkRequest,
-  signal: AbortSignal,
-): Promise<readonly BulkEntry[]> {
+async function runProcess(request: BulkRequest, signal: AbortSignal): Promise<string | undefined> {
   const program = fileURLToPath(installedProgram('preflight-files'));
   const child = spawnUnprotected(() =>
-    spawn(process.execPath, [program], {
+    spawn(process.execPath, [SHORT_RUN_OPTION, program], {
       cwd: '/',
       stdio: ['pipe', 'pipe', 'ignore'],
       signal,
       killSignal: 'SIGKILL',
     }),
   );
-  child.on('error', () => undefined);
+  const closed = new Promise((resolve) => child.on('error', () => undefined).on('close', resolve));
   child.stdin.on('error', () => undefined).end(JSON.stringify(request));
-  return JSON.parse(await text(child.stdout)) as readonly BulkEntry[];
+  const output = await text(child.stdout);
+  return (await closed) === 0 ? output : undefined;
 }

@@ -8,7 +8,7 @@ import type { Launch } from './launch.ts';
 import { guessModules, type Script } from './modules.ts';
 import { guessNginxConfiguration } from './nginx.ts';
 import { checkProgram, type FoundProgram } from './programs.ts';
-import { guessPaths, guessStateDirectories, noteText, pathsIn } from './references.ts';
+import { guessPaths, guessStateDirectories, noteText } from './references.ts';
 import {
   isScriptTooLong,
   isShell,
@@ -16,6 +16,7 @@ import {
   type ShellCommand,
   shellCommands,
 } from './shell-text.ts';
+import { pathsIn } from './summaries.ts';
 
 const CREATOR =
   /^(mkdir|install|touch|cp|ln|mv|rm|tee|mount|mkfifo|rsync|openssl|chown|chgrp|chmod)$/;

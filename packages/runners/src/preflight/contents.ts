@@ -6,21 +6,13 @@ import {
   COMPARED_TEXT_BYTES_MAX,
   isOwnLimitError,
   monotonicNow,
-  sha256,
   UNKNOWN_DIGEST,
-  withoutAlignment,
-  withoutCommentLines,
 } from '@holdfast/base';
 import { isSettled, statsVersion } from './file-versions.ts';
 import type { FoundPath, PathState } from './paths.ts';
+import { binaryDigest, referencesIn, significantTextIn, textDigest } from './summaries.ts';
 
-/** An open file, or its whole content. */
-export type FileSource = FileHandle | Buffer;
-
-/** `versionOf` returns the version of the file for which a result is remembered. */
-type Reader<File, Value> = ((file: File) => Promise<Value>) & {
-  readonly versionOf: (path: string) => string;
-};
+type Reader<File, Value> = (file: File) => Promise<Value>;
 
 /** A larger file is represented by its size and by this many bytes from its beginning. */
 export const HASHED_BYTES_MAX = { program: 16 * 2 ** 20, setting: 2 ** 30 };
@@ -29,38 +21,43 @@ const CHUNK_BYTES = 64 * 1024;
 /** What has not been needed for this long is forgotten. */
 const UNUSED_MS = 1_800_000;
 
-export function shortDigest(text: string): string {
-  return sha256(text).slice(0, 12);
-}
-
 export function fileVersion(file: PathState): string {
   return file.kind === 'found' ? statsVersion(file.stats) : file.kind;
 }
 
-function cached<Value>(derive: (file: FoundPath) => Promise<Value>): Reader<FoundPath, Value> {
-  const cache = new Map<
-    string,
-    { readonly version: string; readonly value: Value; isUsed: boolean }
-  >();
-  let sweptAt = monotonicNow();
-  const read = async (file: FoundPath): Promise<Value> => {
-    if (monotonicNow() - sweptAt > UNUSED_MS) {
-      sweptAt = monotonicNow();
-      for (const [path, entry] of cache)
-        if (entry.isUsed) entry.isUsed = false;
-        else cache.delete(path);
+/** A map that forgets the entries which are no longer needed. */
+export class RecentValues<Value> {
+  #current = new Map<string, Value>();
+  #earlier = new Map<string, Value>();
+  #sweptAt = monotonicNow();
+
+  get(key: string): Value | undefined {
+    if (monotonicNow() - this.#sweptAt > UNUSED_MS) {
+      this.#earlier = this.#current;
+      this.#current = new Map();
+      this.#sweptAt = monotonicNow();
     }
+    const value = this.#current.get(key) ?? this.#earlier.get(key);
+    if (value !== undefined) this.set(key, value);
+    return value;
+  }
+
+  set(key: string, value: Value): void {
+    this.#earlier.delete(key);
+    this.#current.set(key, value);
+  }
+}
+
+function cached<Value>(derive: Reader<FoundPath, Value>): Reader<FoundPath, Value> {
+  const cache = new RecentValues<{ readonly version: string; readonly value: Value }>();
+  return async (file) => {
     const [known, version] = [cache.get(file.path), fileVersion(file)];
-    if (known?.version === version) {
-      known.isUsed = true;
-      return known.value;
-    }
+    if (known?.version === version) return known.value;
     const mayKeep = isSettled(file.stats);
     const value = await derive(file);
-    if (mayKeep) cache.set(file.path, { version, value, isUsed: true });
+    if (mayKeep) cache.set(file.path, { version, value });
     return value;
   };
-  return Object.assign(read, { versionOf: (path: string) => cache.get(path)?.version ?? '' });
 }
 
 /** `isPlain` is set for a regular file. */
@@ -75,17 +72,15 @@ export const readEntries = cached(async ({ path }): Promise<readonly DirectoryEn
 
 /** Returns a cached reader. Its result is undefined unless the path is a readable regular file. */
 export function fileReader<Value>(
-  derive: (source: FileSource, file: FoundPath) => Promise<Value | undefined>,
+  derive: (handle: FileHandle, file: FoundPath) => Promise<Value | undefined>,
 ): Reader<PathState, Value | undefined> {
   const read = cached(async (file) => {
-    if (file.content !== undefined) return derive(file.content, file);
     const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
     const handle = await open(file.path, flags).catch(rethrowOwnLimit);
     return handle && derive(handle, file).finally(() => handle.close());
   });
-  const readIfFile = (file: PathState): Promise<Value | undefined> =>
+  return (file) =>
     file.kind === 'found' && mayRead(file) ? read(file) : Promise.resolve(undefined);
-  return Object.assign(readIfFile, { versionOf: read.versionOf });
 }
 
 /** The whole check then has no result, because any file could have been missed. */
@@ -103,13 +98,12 @@ function mayRead({ path, stats }: FoundPath): boolean {
 }
 
 export async function readBytes(
-  source: FileSource,
+  handle: FileHandle,
   at: number,
   length: number,
   into?: Buffer,
 ): Promise<Buffer> {
-  if (Buffer.isBuffer(source)) return source.subarray(at, at + length);
-  const { buffer, bytesRead } = await source.read(
+  const { buffer, bytesRead } = await handle.read(
     into ?? Buffer.allocUnsafe(length),
     0,
     length,
@@ -118,20 +112,18 @@ export async function readBytes(
   return buffer.subarray(0, bytesRead);
 }
 
-export async function significantText(
-  source: FileSource,
-  { stats }: FoundPath,
-  encoding: BufferEncoding = 'utf8',
-  bytesMax = SEARCHED_BYTES_MAX,
-): Promise<string | undefined> {
-  if (stats.size > bytesMax) return undefined;
-  const bytes = await readBytes(source, 0, stats.size);
-  if (bytes.includes(0)) return undefined;
-  return withoutCommentLines(bytes.toString(encoding));
+function smallFileReader<Value>(
+  derive: (bytes: Buffer) => Value | undefined,
+): Reader<PathState, Value | undefined> {
+  return fileReader(async (handle, { stats: { size } }) =>
+    size > SEARCHED_BYTES_MAX ? undefined : derive(await readBytes(handle, 0, size)),
+  );
 }
 
 /** Returns a small text file without its comments. */
-export const readText = fileReader(significantText);
+export const readText = smallFileReader((bytes) => significantTextIn(bytes, 'utf8'));
+
+export const readReferences = smallFileReader(referencesIn);
 
 export const isLongText = fileReader(
   async (source, { stats }) =>
@@ -139,14 +131,15 @@ export const isLongText = fileReader(
 );
 
 function digestReader(bytesMax: number): Reader<PathState, string | undefined> {
-  return fileReader(async (source, file) => {
-    const text = await significantText(source, file, 'latin1', COMPARED_TEXT_BYTES_MAX);
-    if (text !== undefined) return shortDigest(withoutAlignment(text));
+  return fileReader(async (source, { stats: { size } }) => {
+    const isSmall = size <= COMPARED_TEXT_BYTES_MAX;
+    const digest = isSmall ? textDigest(await readBytes(source, 0, size)) : undefined;
+    if (digest !== undefined) return digest;
     const hash = createHash('sha256');
     const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-    for (let at = 0; at < Math.min(file.stats.size, bytesMax); at += CHUNK_BYTES)
+    for (let at = 0; at < Math.min(size, bytesMax); at += CHUNK_BYTES)
       hash.update(await readBytes(source, at, CHUNK_BYTES, buffer));
-    return shortDigest(`${file.stats.size} ${hash.digest('hex')}`);
+    return binaryDigest(size, hash.digest('hex'));
   });
 }
 
@@ -160,8 +153,5 @@ function reportingErrors(
   };
 }
 
-const settingDigests = digestReader(HASHED_BYTES_MAX.setting);
-
 export const readDigest = reportingErrors(digestReader(HASHED_BYTES_MAX.program));
-export const readSettingDigest = reportingErrors(settingDigests);
-export const knownSettingVersion = settingDigests.versionOf;
+export const readSettingDigest = reportingErrors(digestReader(HASHED_BYTES_MAX.setting));

@@ -1,5 +1,6 @@
 /** Reads what the kernel and the dynamic linker need from a little-endian ELF file. */
-import { fileReader, type FileSource, readBytes } from './contents.ts';
+import type { FileHandle } from 'node:fs/promises';
+import { fileReader, readBytes } from './contents.ts';
 
 export type Elf = {
   readonly machine: number;
@@ -14,7 +15,7 @@ export type Elf = {
 
 type Segment = Readonly<Record<'type' | 'offset' | 'address' | 'size', number>>;
 type Source = {
-  readonly handle: FileSource;
+  readonly handle: FileHandle;
   readonly width: number;
   readonly segments: readonly Segment[];
 };
@@ -60,7 +61,7 @@ function stringAt(bytes: Buffer, at: number): string {
 }
 
 async function readSegments(
-  handle: FileSource,
+  handle: FileHandle,
   header: Buffer,
   width: number,
 ): Promise<readonly Segment[]> {

@@ -89,10 +89,10 @@ class FileList {
   async #addLinksBelow(file: ListedFile, directory: string): Promise<void> {
     const { entries, isComplete } = await walkTree(this.#inspection, directory, {
       followsLinkTo: () => false,
-      omits: (_, isPlain) => isPlain,
+      contents: 'none',
     });
     if (!isComplete) throw new Error(`${file.source} has more than ${LISTED_FILES_MAX} entries`);
-    for (const { path, state, isFollowed } of entries)
+    for (const { path, state, isFollowed } of entries.filter((each) => 'state' in each))
       if (!isFollowed && state.kind === 'found' && isSettingLink(state))
         await this.add({ ...file, path, isIndirect: true });
   }

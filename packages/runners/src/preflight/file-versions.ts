@@ -2,25 +2,6 @@
 import type { Stats } from 'node:fs';
 import { wallClockNow } from '@holdfast/base';
 
-/** The paths to examine, each with the version whose content is not needed. */
-export type BulkRequest = readonly (readonly [path: string, knownVersion: string])[];
-
-/** Null stands for an error, and for anything but a regular file. The content is encoded in Base64. */
-export type BulkEntry =
-  | null
-  | readonly [
-      content: string | null,
-      dev: number,
-      ino: number,
-      mode: number,
-      uid: number,
-      gid: number,
-      size: number,
-      mtimeMs: number,
-      ctimeMs: number,
-      birthtimeMs: number,
-    ];
-
 const TICK_MS = 20;
 
 export function statsVersion({

@@ -2,11 +2,12 @@
 import { readFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent';
 import { isBelow, type Mount, readMounts } from '@holdfast/base';
-import { isLongText, readDigest, readText, shortDigest } from './contents.ts';
+import { isLongText, readDigest, readText } from './contents.ts';
 import type { Launch } from './launch.ts';
 import { type FoundPath, HostPaths } from './paths.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
 import { type Endpoint, type Listener, readListeners } from './sockets.ts';
+import { shortDigest } from './summaries.ts';
 
 type Problem = PreflightFindings['problems'][number];
 

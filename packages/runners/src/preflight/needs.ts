@@ -4,7 +4,6 @@ import { resolve } from 'node:path';
 import type { Need } from '@holdfast/agent';
 import { checkAccount } from './accounts.ts';
 import { checkCommand, checkServiceCommand } from './commands.ts';
-import { shortDigest } from './contents.ts';
 import { checkDirectory, checkFile } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
@@ -13,6 +12,7 @@ import { checkMount } from './mounts.ts';
 import { checkFloatingAddress, checkLocalAddress, checkPort } from './network.ts';
 import { checkTool } from './programs.ts';
 import { floatingAddresses } from './provided.ts';
+import { shortDigest } from './summaries.ts';
 
 export async function checkNeed(inspection: Inspection, need: Need): Promise<void> {
   const account = await checkAccount(inspection, 'user' in need ? need.user : undefined);

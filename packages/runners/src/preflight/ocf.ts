@@ -7,7 +7,8 @@ import { isPackagedAgent, knownNeeds, mayValidate } from './known-agents.ts';
 import { checkNeed } from './needs.ts';
 import { examinePafReplication } from './paf.ts';
 import { otherResources, providedPath } from './provided.ts';
-import { guessPaths, noteText, pathsIn } from './references.ts';
+import { guessPaths, noteText } from './references.ts';
+import { pathsIn } from './summaries.ts';
 
 export type OcfAgent = {
   /** The actions in the agent's metadata. */

@@ -9,29 +9,11 @@ import { lstat, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { isBelow, isRemoteType, type Mount } from '@holdfast/base';
 
-type PathStats = Pick<
-  Stats,
-  | 'dev'
-  | 'ino'
-  | 'mode'
-  | 'uid'
-  | 'gid'
-  | 'size'
-  | 'mtimeMs'
-  | 'ctimeMs'
-  | 'birthtimeMs'
-  | 'isFile'
-  | 'isDirectory'
-  | 'isCharacterDevice'
->;
-
 export type FoundPath = {
   readonly kind: 'found';
   /** The path without symbolic links. */
   readonly path: string;
-  readonly stats: PathStats;
-  /** Present if the file was read together with its state. */
-  readonly content?: Buffer | undefined;
+  readonly stats: Stats;
   readonly parent: FoundPath | undefined;
 };
 
@@ -108,13 +90,9 @@ export class HostPaths {
     return this.#step(directory, '', path, 0);
   }
 
-  /** Returns false for a path that is known already, or that must not be examined without precautions. */
-  mayPreload(path: string): boolean {
-    return !this.#states.has(path) && !this.#provided.has(path) && !this.#mountPoints.has(path);
-  }
-
-  preload(file: FoundPath): void {
-    this.#states.set(file.path, file);
+  /** Returns true for a path that must not be examined without precautions. */
+  isGuarded(path: string): boolean {
+    return this.#provided.has(path) || this.#mountPoints.has(path);
   }
 
   #step(

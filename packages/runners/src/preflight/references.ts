@@ -1,51 +1,20 @@
 /** Checks the paths that arguments, scripts and configuration files mention. Each check is a guess. */
 import { X509Certificate } from 'node:crypto';
-import { dirname, resolve } from 'node:path';
-import { distributionFamily, isHostFile, OS_RELEASE, wallClockNow } from '@holdfast/base';
-import { fileReader, significantText } from './contents.ts';
+import { dirname } from 'node:path';
+import { distributionFamily, OS_RELEASE, wallClockNow } from '@holdfast/base';
 import { checkDirectory, checkFile, checkOutputFile, expandPattern } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
 import type { FoundPath, PathState } from './paths.ts';
+import { CONFIGURATION, isConfiguration, OTHER_SETTINGS, OUTPUT, pathsIn } from './summaries.ts';
 
-const PATH = /(?<=^|[\s"'=,(<>[]|\b(?:unix|file):)\/[\w.@+-]+\/[\w./@+*$%{}-]+/gm;
 /** Files that every host has, and that differ between hosts. */
 const OF_THE_HOST =
   /^\/(proc\/|sys\/|dev\/(null|zero|std|fd\/|u?random|tty$|log)|etc\/(hosts|hostname|resolv\.conf|passwd|group|shadow|machine-id|mtab|fstab|localtime|ssl\/certs\/ca-)|(usr\/)?s?bin(\/|$)|$)/;
-const OUTPUT =
-  /^\/(var\/)?(run|log|cache|spool|lock)\/|[._](log|out|err|pid|sock|socket|lock|db|sqlite3?|state)$/;
 const WRITTEN_DIRECTORY = /^\/(run|var\/lib)\/|\b(logs?|data|spool|cache|state|run)\b/;
-const CONFIGURATION =
-  /^\/etc\/|\.(conf|cfg|cnf|ini|toml|ya?ml|env|properties|pem|crt|key)$|(conf|config|settings)(\.json|\.xml)?$/;
-/** Key stores, and directories from which a service reads every file. */
-const OTHER_SETTINGS = /\.(p12|pfx|jks|der|key)$|^\/etc\/.+(\/.+\.d|\/(certs|ssl|tls))$/;
 /** A file whose presence the configuration tests, as in nginx's `if (-f PATH)`, is not required. */
 const TESTED_PATH = /(?<=[(\s"']!?-[defx]\s+["']?)\/\S+/g;
 const TEXTS_MAX = 300;
-
-/** Returns the absolute paths in a text, except those that contain a variable. */
-export function pathsIn(text: string): readonly string[] {
-  const paths = [...new Set(text.match(PATH))].filter((path) => !/[$%{]/.test(path));
-  return paths.map((path) => resolve(path));
-}
-
-function isConfiguration(path: string): boolean {
-  return CONFIGURATION.test(path) && !OUTPUT.test(path) && !isState(path);
-}
-
-/** A service rewrites such a file itself, as Unbound does with its trust anchor. */
-function isState(path: string): boolean {
-  return path.startsWith('/var/lib/');
-}
-
-/** Returns the settings that a file names, such as certificates. A prefix like Postfix's `hash:` is skipped. */
-export const readReferences = fileReader(async (handle, file) => {
-  const text = (await significantText(handle, file)) ?? '';
-  return pathsIn(text.replaceAll(/:(?=\/\w)/g, ' ')).filter(
-    (path) =>
-      (isConfiguration(path) || OTHER_SETTINGS.test(path)) && !isHostFile(path) && !isState(path),
-  );
-});
 
 /** Returns true for a file, or for a directory from which a service reads every file. */
 export function isWholeSetting({ path, stats }: FoundPath): boolean {

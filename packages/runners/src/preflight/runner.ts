@@ -36,7 +36,7 @@ import { examineOcfResource } from './ocf.ts';
 import { otherResources, providedPath } from './provided.ts';
 import type { PreflightFindings, PreflightRequest } from './request.ts';
 import { examineCheck, examineSettings } from './settings.ts';
-import { isLocalFile, recordSharedFile } from './trees.ts';
+import { localFileTest, recordSharedFile } from './trees.ts';
 import { examineUnit } from './units.ts';
 import { listServiceFiles } from './file-list.ts';
 
@@ -252,7 +252,7 @@ function findingsOf(inspection: Inspection, clean: (text: string) => string): Pr
       ...file,
       name: clean(file.name),
       path: clean(file.path),
-      mustMatch: file.mustMatch && !isLocalFile(inspection, file.path),
+      mustMatch: file.mustMatch && !localFileTest(inspection)(file.path),
     })),
   };
 }

@@ -2,10 +2,11 @@
 import { resolve } from 'node:path';
 import { isBelow, isHostFile } from '@holdfast/base';
 import { checkCommand } from './commands.ts';
+import { readReferences } from './contents.ts';
 import { expandPattern } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import { findPackagedSettings } from './packages.ts';
-import { isWholeSetting, readReferences } from './references.ts';
+import { isWholeSetting } from './references.ts';
 import { isSettingLink, readTree, treeDigest, type TreeEntry } from './trees.ts';
 
 /** A check that cannot run would stop the service after a failover. Its files may differ, as settings may. */
@@ -35,7 +36,10 @@ export async function examineSettings(inspection: Inspection): Promise<void> {
     if (state.kind !== 'found' || [path, state.path].some(isHostFile)) continue;
     if (!tops.includes(path) && (!isWholeSetting(state) || inspection.isCreated(path))) continue;
     inspection.settings.add(path);
-    const tree = await readTree(inspection, path, isSettingLink);
+    const tree = await readTree(inspection, path, {
+      followsLinkTo: isSettingLink,
+      contents: 'references',
+    });
     const entries = tree.filter((entry) => !inspection.isCreated(entry.path));
     for (const each of await referencesOf(inspection, entries))
       if (!tops.some((top) => isBelow(top, each))) pending.add(each);
@@ -50,9 +54,10 @@ async function referencesOf(
   entries: readonly TreeEntry[],
 ): Promise<readonly string[]> {
   const paths = [];
-  for (const { state } of entries.filter(({ isFollowed }) => isFollowed))
-    for (const pattern of (await readReferences(state)) ?? [])
-      paths.push(...(await expandPattern(inspection, pattern)));
+  for (const entry of entries.filter((each) => 'summary' in each || each.isFollowed)) {
+    const found = 'summary' in entry ? entry.summary.references : await readReferences(entry.state);
+    for (const pattern of found ?? []) paths.push(...(await expandPattern(inspection, pattern)));
+  }
   // A mail server reads the compiled form of a table such as /etc/aliases.
   return paths.flatMap((path) => [path, `${path}.db`]);
 }

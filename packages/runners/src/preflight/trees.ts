@@ -7,23 +7,23 @@ import {
   LISTED_FILES_MAX,
   UNKNOWN_DIGEST,
 } from '@holdfast/base';
-import { preloadFiles } from './bulk.ts';
-import { HASHED_BYTES_MAX, readSettingDigest, shortDigest } from './contents.ts';
+import { type FileSummary, summarizeFiles } from './bulk.ts';
+import { HASHED_BYTES_MAX, readSettingDigest } from './contents.ts';
 import { listEntries } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { FoundPath, PathState } from './paths.ts';
+import { shortDigest } from './summaries.ts';
 
-/** `isFollowed` is false for a link whose target does not count. */
-export type TreeEntry = {
-  readonly path: string;
-  readonly state: PathState;
-  readonly isFollowed: boolean;
-};
+/** `isFollowed` is false for a link whose target does not count. One of many regular files has a summary instead. */
+export type TreeEntry =
+  | { readonly path: string; readonly state: PathState; readonly isFollowed: boolean }
+  | { readonly path: string; readonly summary: FileSummary };
 
 type WalkOptions = {
   readonly followsLinkTo: (target: FoundPath) => boolean;
-  /** `isPlain` is set for a regular file. */
-  readonly omits: (path: string, isPlain: boolean) => boolean;
+  /** What is wanted of the regular files. `none` leaves them out. */
+  readonly contents: 'none' | 'digests' | 'references';
+  readonly omits?: (path: string) => boolean;
 };
 
 /** `real` is the path without the links among its parents. */
@@ -33,6 +33,11 @@ type Child = {
   readonly parent: FoundPath;
   readonly isPlain: boolean;
 };
+
+/** `remaining` is negative once there are too many entries. */
+type Walk = { readonly seen: Set<string>; readonly wantsFiles: boolean; remaining: number };
+
+const SHARED_TREE: WalkOptions = { followsLinkTo: () => true, contents: 'digests' };
 
 /** A missing path has no entry. */
 export async function recordSharedFile(inspection: Inspection, path: string): Promise<void> {
@@ -45,7 +50,7 @@ export async function recordSharedFile(inspection: Inspection, path: string): Pr
   const top = await inspection.find('file', path);
   if (top === undefined) return inspection.record(path, true);
   const digest = top.stats.isDirectory()
-    ? await treeDigest(inspection, await readTree(inspection, path, () => true))
+    ? await treeDigest(inspection, await readTree(inspection, path, SHARED_TREE))
     : await fileDigest(inspection, top);
   if (digest === UNKNOWN_DIGEST) inspection.cannotTell(`${path} could not be read completely`);
   if (digest === undefined) inspection.unknown.add(`${path} is not a regular file`);
@@ -61,10 +66,10 @@ export function isSettingLink({ path, stats }: FoundPath): boolean {
 export async function readTree(
   inspection: Inspection,
   top: string,
-  followsLinkTo: WalkOptions['followsLinkTo'],
+  options: WalkOptions,
 ): Promise<readonly TreeEntry[]> {
-  const omits = (path: string): boolean => isLocalFile(inspection, path);
-  const { entries, isComplete } = await walkTree(inspection, top, { followsLinkTo, omits });
+  const omits = localFileTest(inspection);
+  const { entries, isComplete } = await walkTree(inspection, top, { ...options, omits });
   if (!isComplete)
     inspection.cannotTell(`only the first ${LISTED_FILES_MAX} entries of ${top} are compared`);
   return entries;
@@ -74,49 +79,59 @@ export async function readTree(
 export async function walkTree(
   inspection: Inspection,
   top: string,
-  { followsLinkTo, omits }: WalkOptions,
+  { followsLinkTo, contents, omits }: WalkOptions,
 ): Promise<{ readonly entries: readonly TreeEntry[]; readonly isComplete: boolean }> {
   const { paths } = inspection;
   const entries: TreeEntry[] = [{ path: top, state: await paths.look(top), isFollowed: true }];
-  const seen = new Set<string>();
-  for (let [from, count] = [0, 1]; from < entries.length;) {
-    const remaining = LISTED_FILES_MAX - count;
-    const children = await childrenOf(inspection, entries.slice(from), seen, remaining);
-    [from, count] = [entries.length, count + children.length];
-    const wanted = children
-      .slice(0, remaining)
-      .filter(({ path, isPlain }) => !omits(path, isPlain));
-    await preloadFiles(
-      inspection,
-      wanted.filter(({ isPlain }) => isPlain),
-    );
-    for (const { path, real, parent } of wanted) {
-      const state = await paths.lookIn(parent, real);
-      const isLink = state.kind === 'found' && state.path !== real;
-      entries.push({ path, state, isFollowed: !isLink || followsLinkTo(state) });
+  const walk = {
+    seen: new Set<string>(),
+    remaining: LISTED_FILES_MAX - 1,
+    wantsFiles: contents !== 'none',
+  };
+  for (let [from, depth] = [0, 0]; from < entries.length && walk.remaining >= 0; depth += 1) {
+    const children = await childrenOf(inspection, entries.slice(from), walk);
+    from = entries.length;
+    const wanted = children.filter(({ path }) => omits?.(path) !== true);
+    const options = { group: `${depth} ${top}`, findsReferences: contents === 'references' };
+    const summaries = await summarizeFiles(inspection, wanted, options);
+    for (const [index, child] of wanted.entries()) {
+      const summary = summaries[index];
+      entries.push(
+        summary ? { path: child.path, summary } : await entryOf(inspection, child, followsLinkTo),
+      );
     }
-    if (count > LISTED_FILES_MAX) return { entries, isComplete: false };
   }
-  return { entries, isComplete: true };
+  return { entries, isComplete: walk.remaining >= 0 };
 }
 
-/** Lists the directories that have not been seen, until there are more than `remaining` children. */
+async function entryOf(
+  { paths }: Inspection,
+  { path, real, parent }: Child,
+  followsLinkTo: WalkOptions['followsLinkTo'],
+): Promise<TreeEntry> {
+  const state = await paths.lookIn(parent, real);
+  const isLink = state.kind === 'found' && state.path !== real;
+  return { path, state, isFollowed: !isLink || followsLinkTo(state) };
+}
+
+/** Lists the directories that have not been seen, until the limit is exceeded. */
 async function childrenOf(
   inspection: Inspection,
   level: readonly TreeEntry[],
-  seen: Set<string>,
-  remaining: number,
+  walk: Walk,
 ): Promise<readonly Child[]> {
   const children: Child[] = [];
-  for (const { path, state: parent, isFollowed } of level) {
-    if (children.length > remaining) break;
+  for (const { path, state: parent, isFollowed } of level.filter((each) => 'state' in each)) {
+    if (walk.remaining < 0) break;
     if (!isFollowed || parent.kind !== 'found' || !parent.stats.isDirectory()) continue;
-    if (seen.has(parent.path)) continue;
-    seen.add(parent.path);
+    if (walk.seen.has(parent.path)) continue;
+    walk.seen.add(parent.path);
     const [prefix, realPrefix] = [join(path, '/'), join(parent.path, '/')];
-    for (const { name, isPlain } of await listEntries(inspection, path))
-      if (!isLeftoverFile(name))
+    const found = (await listEntries(inspection, path)).filter(({ name }) => !isLeftoverFile(name));
+    for (const { name, isPlain } of found.slice(0, walk.remaining))
+      if (walk.wantsFiles || !isPlain)
         children.push({ path: prefix + name, real: realPrefix + name, parent, isPlain });
+    walk.remaining -= found.length;
   }
   return children;
 }
@@ -126,12 +141,19 @@ export async function treeDigest(
   entries: readonly TreeEntry[],
 ): Promise<string> {
   const lines = [];
-  for (const { path, state, isFollowed } of entries) {
-    const digest = isFollowed ? await fileDigest(inspection, state) : `-> ${state.path}`;
+  for (const entry of entries) {
+    const digest = 'summary' in entry ? entry.summary.digest : await entryDigest(inspection, entry);
     if (digest === UNKNOWN_DIGEST) return digest;
-    if (digest !== undefined) lines.push(`${path} ${digest}`);
+    if (digest !== undefined) lines.push(`${entry.path} ${digest}`);
   }
   return shortDigest(lines.join('\n'));
+}
+
+async function entryDigest(
+  inspection: Inspection,
+  { state, isFollowed }: Extract<TreeEntry, { readonly state: PathState }>,
+): Promise<string | undefined> {
+  return isFollowed ? fileDigest(inspection, state) : `-> ${state.path}`;
 }
 
 function fileDigest(inspection: Inspection, file: PathState): Promise<string | undefined> {
@@ -143,6 +165,7 @@ function fileDigest(inspection: Inspection, file: PathState): Promise<string | u
   return readSettingDigest(file);
 }
 
-export function isLocalFile({ request }: Inspection, path: string): boolean {
-  return request.localFiles?.some((each) => isBelow(resolve('/', each), path)) === true;
+export function localFileTest({ request }: Inspection): (path: string) => boolean {
+  const tops = (request.localFiles ?? []).map((each) => resolve('/', each));
+  return (path) => tops.some((top) => isBelow(top, path));
 }

@@ -7,7 +7,7 @@ import { parseEnvironmentFile } from './environment-file.ts';
 import { checkDirectory, checkFile, checkOutputFile, expandPattern } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import type { Launch } from './launch.ts';
-import { guessPaths, pathsIn } from './references.ts';
+import { guessPaths } from './references.ts';
 import { expandVariables, parseAssignments, splitWords } from './shell-text.ts';
 import {
   listed,
@@ -16,6 +16,7 @@ import {
   type UnitSettings,
   writtenSettings,
 } from './unit-settings.ts';
+import { pathsIn } from './summaries.ts';
 
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const MANAGED_DIRECTORIES = [

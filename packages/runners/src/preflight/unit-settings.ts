@@ -4,11 +4,12 @@ import { describeFailedCommand } from '@holdfast/agent';
 import { monotonicNow } from '@holdfast/base';
 import { GUARD_DROP_IN } from '../systemd/guards/files.ts';
 import { parseShownProperties } from '../systemd/unit-properties.ts';
-import { fileVersion, shortDigest } from './contents.ts';
+import { fileVersion } from './contents.ts';
 import type { Inspection } from './inspection.ts';
 import { packageVersionOf } from './packages.ts';
 import { unitPath } from './provided.ts';
 import { splitWords, unquote } from './shell-text.ts';
+import { shortDigest } from './summaries.ts';
 
 const PROPERTIES = [
   ...[

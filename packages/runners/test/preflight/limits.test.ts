@@ -7,8 +7,7 @@ import { processHost } from '@holdfast/agent/process';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { BULK_FILES_LEAST } from '#src/preflight/bulk.js';
-import { readSettingDigest } from '#src/preflight/contents.js';
-import type { PathState } from '#src/preflight/paths.js';
+import { readReferences, readSettingDigest } from '#src/preflight/contents.js';
 import { readTree } from '#src/preflight/trees.js';
 import { ownSockets } from '#src/preflight/own-sockets.js';
 import { readListeners } from '#src/preflight/sockets.js';
@@ -50,25 +49,29 @@ void t.test('the contents of unchanged files are not read again', async (t) => {
 
 void t.test('a digest is the same if a child process has read the files', async (t) => {
   const { directory, sh } = place(t);
-  sh(`printf '# note\\na  = 1\\n' >text; printf 'a\\0b' >binary; : >empty; seq 30000 >long
+  sh(`printf '# note\\na  = /etc/app/a.key /etc/app/b.pem\\n' >text; printf 'a\\0b' >binary; : >empty; seq 60000 >long
     touch $(seq ${BULK_FILES_LEAST}); sleep 0.05`);
-  const digestsOf = async (states: readonly PathState[]) => {
-    const digests = [];
-    for (const state of states) digests.push(await readSettingDigest(state));
-    return digests;
-  };
   const need = { kind: 'directory', path: directory } as const;
   const paths = ['binary', 'empty', 'long', 'text'].map((name) => `${directory}/${name}`);
-  const tree = await readTree(await inspect(need), directory, () => true);
-  const preloaded = tree.filter(({ path }) => paths.includes(path)).map(({ state }) => state);
-  t.same(
-    preloaded.map((state) => state.kind === 'found' && state.content !== undefined),
-    [true, true, false, true],
-  );
-  const expected = await digestsOf(preloaded);
-  sh('touch binary empty long text');
+  const options = { followsLinkTo: () => true, contents: 'references' } as const;
   const { paths: fresh } = await inspect(need);
-  t.same(await digestsOf(await Promise.all(paths.map((path) => fresh.look(path)))), expected);
+  const expected = [];
+  for (const state of await Promise.all(paths.map((path) => fresh.look(path))))
+    expected.push({
+      digest: await readSettingDigest(state),
+      references: await readReferences(state),
+    });
+  t.same(expected.at(-1)?.references, ['/etc/app/a.key', '/etc/app/b.pem']);
+  for (const round of ['read', 'remembered']) {
+    const tree = await readTree(await inspect(need), directory, options);
+    t.same(
+      tree
+        .filter(({ path }) => paths.includes(path))
+        .map((each) => 'summary' in each && each.summary),
+      expected.map((each, index) => index !== 2 && each),
+      round,
+    );
+  }
 });
 
 void t.test('a search that was cut off is reported', async (t) => {

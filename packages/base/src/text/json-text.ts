@@ -25,9 +25,13 @@ export function parseJsonText(text: string): Result<unknown, string> {
 function findExcessiveNesting(text: string): number | undefined {
   let depth = 0;
   let isInString = false;
-  for (const { 0: token, index } of text.matchAll(/\\.|["[\]{}]/gs)) {
-    if (token === '"') isInString = !isInString;
-    else if (!isInString) depth += token === '[' || token === '{' ? 1 : -1;
+  for (let index = 0; index < text.length; index += 1) {
+    const character = text.charAt(index);
+    if (character === '\\') index += 1;
+    else if (character === '"') isInString = !isInString;
+    else if (isInString) continue;
+    else if (character === '[' || character === '{') depth += 1;
+    else if (character === ']' || character === '}') depth -= 1;
     if (depth > NESTING_MAX) return index;
   }
   return undefined;

@@ -16,13 +16,19 @@ export function maskPlan(plan: ChangePlan): ChangePlan {
     steps: steps.map((step) => ({
       ...step,
       title: maskSecretsInMessage(step.title),
-      details: step.details.map(maskSecretsInMessage),
+      details: maskLines(step.details),
     })),
     warnings: warnings.map(maskSecretsInMessage),
     notes: notes?.map(maskSecretsInMessage),
-    ...(summary && { summary: summary.map(maskSecretsInMessage) }),
+    ...(summary && { summary: maskLines(summary) }),
     ...(text !== undefined && { text: maskSecretsInMessage(text) }),
   };
+}
+
+/** A plan may list thousands of files. One search of all lines is much faster than a search of each. */
+function maskLines(lines: readonly string[]): readonly string[] {
+  const text = lines.join('\n');
+  return maskSecretsInMessage(text) === text ? lines : lines.map(maskSecretsInMessage);
 }
 
 export function formatEntries(entries: readonly PlanEntry[], from = 0): string {

@@ -63,9 +63,9 @@ export type PreflightRecord = ValueOf<typeof preflightRecord>;
 export type PreflightFindings = Pick<PreflightRecord, keyof typeof findings>;
 
 export const PREFLIGHT_METHODS = {
-  /** Repeats the checks of some primitives (default: all) on every member, and brings the readiness up to date. */
+  /** Repeats the checks of some primitives (default: all) on some nodes (default: all), and brings the readiness up to date. */
   'resource.preflight': {
-    params: record({ resources: optional(list(word)) }),
+    params: record({ resources: optional(list(word)), nodes: optional(list(word)) }),
     result: record({
       records: list(preflightRecord),
       unanswered: list(record({ node: text, reason: text })),

@@ -38,12 +38,10 @@ export async function selectPrimitives(
 export async function runPreflight(
   shell: CrmShell,
   resources: readonly string[] | undefined,
+  nodes?: readonly string[],
 ): Promise<Result<Results, RpcFault>> {
-  const results = await callDaemonFromShell(
-    shell,
-    'resource.preflight',
-    resources === undefined ? {} : { resources },
-  );
+  const params = { ...(resources && { resources }), ...(nodes && { nodes }) };
+  const results = await callDaemonFromShell(shell, 'resource.preflight', params);
   if (!results.ok) return results;
   for (const { node, reason } of results.value.unanswered)
     printShellWarning(shell, `${node} was not examined: ${reason}`);

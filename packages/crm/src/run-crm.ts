@@ -90,9 +90,9 @@ async function runShell(
     const { runCibsecret } = await import('./commands/resource/cibsecret.ts');
     return runCibsecret(shell, words, options.cibsecret === 'cib');
   }
-  // Another node runs this for each of its requests, and loading the levels would double its CPU time.
+  // Another node runs this for each comparison, and loading the levels would double its CPU time.
   if (words.length === 2 && words.join(' ') === 'cluster files')
-    return (await import('./commands/cluster/file-server.ts')).serveFileRequest(shell);
+    return (await import('./commands/cluster/file-server.ts')).serveFileRequests(shell);
   return runCommands(shell, options, words, isInteractive);
 }
 

@@ -74,6 +74,17 @@ void t.test('a file that has never been equal is left alone', { skip }, async (t
   t.equal(summary(await back.plan()), 'env');
 });
 
+void t.test('a copy is recorded on both nodes without a comparison', { skip }, async (t) => {
+  const { one, two, begin, plan, copy, back } = createFilePair(t);
+  await begin('echo 1 | tee a b >gone');
+  one.sh('echo 2 | tee a >b; rm gone');
+  t.match(await copy(await plan(['deleted'])), { ok: true });
+  one.sh('echo 3 >a; touch gone');
+  two.sh('echo 3 >b');
+  t.equal(summary(await plan()), 'a b:changed-there gone');
+  t.equal(summary(await back.plan()), 'a:changed-there b gone:changed-there');
+});
+
 void t.test('a baseline that one node has lost permits no copy', { skip }, async (t) => {
   for (const loss of ['rm -r baselines', 'echo "{" >baselines/haone.json']) {
     const { two, begin, plan, back } = createFilePair(t);

@@ -72,7 +72,8 @@ async function play(t: Test, rounds: readonly Round[]): Promise<void> {
     const copied = await direction.copy(planned);
     rmSync(`${root}/fuse`, { force: true });
     ok(copied.ok || killedAt !== null || lateEdit !== null, 'an undisturbed copy succeeds');
-    await direction.compare();
+    // A comparison rolls an interrupted copy back. A finished copy has recorded itself.
+    if (!copied.ok) await direction.compare();
     const after = versionsOn(root);
     const isPlanned = (name = ''): boolean =>
       planned.copies.some(({ path }) => path === `/mnt/app/${name}`);

@@ -31,6 +31,33 @@ void t.test('a tree arrives with its links, owners and modes', { skip }, async (
   }
 });
 
+void t.test(
+  'a new directory arrives whole, and only with the listed files',
+  { skip },
+  async (t) => {
+    for (const setup of ['', 'mount --bind /mnt/var /mnt/var']) {
+      const { one, two, begin, plan, copy } = createFilePair(t);
+      two.sh(`echo '${setup}' >../setup`);
+      await begin('mkdir old');
+      one.sh(`install -d -m 750 -o nobody new/deep old/new other; echo 1 | tee new/deep/a old/new/b other/c >old/d
+      ln -s c other/link; touch new/deep/unlisted`);
+      const planned = await plan();
+      const changes = planned.copies.filter(({ path }) => !path.endsWith('/unlisted'));
+      t.match(await copy({ ...planned, copies: changes }), { ok: true }, setup);
+      t.equal(two.sh(TREE), one.sh(`rm new/deep/unlisted; ${TREE}`));
+
+      one.sh('mkdir more; touch more/listed more/stray');
+      const { copies } = await plan();
+      const paths = copies.map(({ path }) => path);
+      const archive = valueOf(await one.request({ operation: 'pack', paths }));
+      const listed = copies.filter(({ path }) => !path.endsWith('/stray'));
+      const request = { operation: 'install', changes: listed, backup: `${BACKUPS}/0` } as const;
+      t.match(await two.request(request, archive), { ok: true });
+      t.equal(two.sh('ls -A more'), 'listed\n');
+    }
+  },
+);
+
 void t.test('texts of every length are read exactly', { skip }, async (t) => {
   const { one, compare } = createFilePair(t);
   const texts = [0, 1, 2, 3, 44, 45, 46, 200].map((length) =>

@@ -87,7 +87,10 @@ function createPair(t: Test, { kind, mounts = [], ...traits }: PairOptions) {
     const plan = async (overruled: readonly HoldReason[] = [], only: readonly string[] = []) =>
       selectCopies(valueOf(await compare(only)).files, { identities, overruled });
     const copy = ({ copies: chosen }: Awaited<ReturnType<typeof plan>>) =>
-      copyFiles(nodes, chosen, `${BACKUPS}/${(copies += 1)}`, afterCopyOf(scope, chosen));
+      copyFiles(nodes, chosen, `${BACKUPS}/${(copies += 1)}`, {
+        ...afterCopyOf(scope, chosen),
+        isRecorded: true,
+      });
     return { compare, plan, copy };
   };
   const forward = direction([one, two], 0);

@@ -12,9 +12,11 @@ type Call = Methods['node.command']['params'];
 type Piece = Methods['node.command']['result'];
 
 const WINDOW = String.raw`--from [\d:.TZ+-]+ --to [\d:.TZ+-]+`;
+/** This command answers one request after another. Each states its length, so the input stays open. */
+const CONVERSATION = 'cluster files';
 const PERMITTED = [
   '--json cluster health --local',
-  'cluster files',
+  CONVERSATION,
   `history list --raw ${WINDOW}`,
   String.raw`history show \d+ --raw`,
   `report --single-node ${WINDOW} -`,
@@ -31,16 +33,20 @@ const NO_OUTPUT: Piece = { output: '', errors: '', code: null };
 
 class RunningCommand {
   readonly idle: NodeJS.Timeout;
+  /** The size of the latest request and its response. */
   bytes = 0;
+  readonly #isConversation: boolean;
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #output: Buffer[] = [];
   #errors = '';
+  #isReading = false;
   #code: number | null = null;
   #wake: (() => void) | undefined;
 
-  constructor(words: readonly string[], onIdle: () => void) {
+  constructor(root: string, words: readonly string[], onIdle: () => void) {
+    this.#isConversation = words.join(' ') === CONVERSATION;
     this.#child = spawnUnprotected(() =>
-      spawn(installedCommand('crm'), words, { cwd: '/', timeout: RUN_MS_MAX }),
+      spawn(installedCommand('crm'), ['--root', root, ...words], { cwd: '/', timeout: RUN_MS_MAX }),
     );
     this.#child.on('error', ({ message }) => (this.#errors = message));
     this.#child.on('close', (code) => {
@@ -63,13 +69,15 @@ class RunningCommand {
   }
 
   async write(input: Buffer): Promise<Piece> {
-    this.bytes += input.length;
+    this.bytes = (this.#isReading ? 0 : this.bytes) + input.length;
+    this.#isReading = false;
     await new Promise((resolve) => this.#child.stdin.write(input, resolve));
     return NO_OUTPUT;
   }
 
   async read(): Promise<Piece> {
-    this.#child.stdin.end();
+    this.#isReading = true;
+    if (!this.#isConversation) this.#child.stdin.end();
     if (this.#output.length === 0 && this.#code === null) await this.#awaitOutput();
     const output = this.#output.shift();
     if (output === undefined) return { output: '', errors: this.#errors, code: this.#code };
@@ -122,7 +130,7 @@ export class MemberCommands {
       return fail({ code: 'forbidden', message: 'the daemons do not run this command' });
     if (this.#running.size >= COMMANDS_MAX || this.#running.has(id))
       return fail({ code: 'not-ready', message: 'too many transfers are in progress; try again' });
-    const command = new RunningCommand(['--root', this.#root, ...words], () => {
+    const command = new RunningCommand(this.#root, words, () => {
       this.#close(id);
     });
     this.#running.set(id, command);

@@ -13,7 +13,7 @@ import {
   word,
 } from '../schema-parts.ts';
 
-/** The most that one call of `node.command` carries in each direction, and that one command does. */
+/** The most that one call of `node.command` carries in each direction, and that one request and its response do. */
 export const NODE_COMMAND_BYTES_MAX = { call: 32 * 1024, total: 64 * 1024 * 1024 } as const;
 
 const serviceFile = record({
@@ -42,7 +42,8 @@ export const FILE_METHODS = {
   },
   /**
    * Starts one of a few `crm` commands on a member, if `words` is given. Further calls with the same `id` send `input`
-   * or, without it, end the input and fetch the output until `code` is set. Both are encoded in Base64.
+   * or, without it, end the input and fetch the output until `code` is set. Both are encoded in Base64. The input of
+   * `cluster files` stays open, so that further requests can follow.
    */
   'node.command': {
     params: record({

@@ -1,10 +1,10 @@
 /**
  * Implements `cluster files`, which root runs on another node. Through the daemons, it serves only the listed files.
- * Each request starts a process, so this module loads only what most requests need.
+ * Each comparison starts a process, so this module loads only what most requests need.
  */
 import { dirname, resolve } from 'node:path';
-import { fail, FILE_BACKUPS, parseJsonText, type Result } from '@holdfast/base';
-import { NODE_COMMAND_BYTES_MAX } from '@holdfast/ipc';
+import { fail, FILE_BACKUPS, ok, type Result } from '@holdfast/base';
+import type { ServiceFile } from '@holdfast/ipc';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -12,15 +12,18 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { compress, expand } from '../../host/files/compression.ts';
+import { compress } from '../../host/files/compression.ts';
 import { performFileRequest, rollBackCopy } from '../../host/files/local/serve.ts';
-import { ANY_PATH_VARIABLE, type FileRequest, topOf } from '../../host/files/requests.ts';
+import { readRequests, type ReceivedRequest } from '../../host/files/request-stream.ts';
+import {
+  ANY_PATH_VARIABLE,
+  type FileRequest,
+  type RequestHeader,
+  topOf,
+} from '../../host/files/requests.ts';
 
-type Header = (FileRequest | { readonly operation: 'backup' }) & {
-  readonly resources?: readonly string[];
-  readonly archiveBytes: number;
-  readonly acceptsGzip?: boolean;
-};
+/** The files of the resources, as the daemons have last listed them to this process. */
+type Listed = { files: readonly ServiceFile[] };
 
 /** The daemon runs this, and must not log in anywhere. */
 export async function recordEqualFiles(shell: CrmShell): Promise<ShellExitCode> {
@@ -40,60 +43,60 @@ export function rollBackFiles(shell: CrmShell): ShellExitCode {
   return SHELL_EXIT_OK;
 }
 
-export async function serveFileRequest(shell: CrmShell): Promise<ShellExitCode> {
-  const { buffer, byteOffset, length } = await shell.io.readBytes(
-    '-',
-    NODE_COMMAND_BYTES_MAX.total,
-  );
-  const expanded = expand(Buffer.from(buffer, byteOffset, length));
-  if (!expanded.ok) return reportShellError(shell, expanded.fault);
-  const input = expanded.value;
-  const end = input.indexOf('\n');
-  const parsed = parseJsonText(input.toString('utf8', 0, end));
-  const header = parsed.ok ? (parsed.value as Header | null) : null;
-  const archive = input.subarray(end + 1);
-  if (header?.archiveBytes !== archive.length)
-    return reportShellError(shell, 'the request is incomplete');
-  const output = await serve(shell, header, archive);
-  if (!output.ok) return reportShellError(shell, output.fault);
-  shell.io.outBytes(header.acceptsGzip === true ? compress(output.value) : output.value);
+/** An error ends the conversation. */
+export async function serveFileRequests(shell: CrmShell): Promise<ShellExitCode> {
+  const listed: Listed = { files: [] };
+  for await (const request of readRequests(process.stdin)) {
+    if (!request.ok) return reportShellError(shell, request.fault);
+    const output = await serve(shell, request.value, listed);
+    if (!output.ok) return reportShellError(shell, output.fault);
+    const { acceptsBrotli = false, staysOpen = false } = request.value.header;
+    shell.io.outBytes(acceptsBrotli ? compress(output.value) : output.value);
+    if (!staysOpen) break;
+  }
   return SHELL_EXIT_OK;
 }
 
 async function serve(
   shell: CrmShell,
-  request: Header,
-  archive: Buffer,
+  { header: request, content }: ReceivedRequest,
+  listed: Listed,
 ): Promise<Result<Buffer, string>> {
   if (request.operation === 'backup')
     return (await import('./backup/node-files.ts')).collectOwnNodeFiles(shell);
   if ('backup' in request && dirname(resolve(request.backup)) !== FILE_BACKUPS)
     return fail(`backups must be in ${FILE_BACKUPS}`);
   const servesAny = process.env[ANY_PATH_VARIABLE] !== undefined;
-  const error = servesAny ? undefined : await findUnlistedError(shell, request);
-  if (error !== undefined) return fail(error);
+  const permitted = servesAny ? ok(undefined) : await checkListed(shell, request, listed);
+  if (!permitted.ok) return permitted;
   // A lost connection must not interrupt a switch.
   if (request.operation === 'install')
     for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
-  return performFileRequest(shell.options.root, request, archive);
+  return performFileRequest(shell.options.root, request, content);
 }
 
-async function findUnlistedError(
+/** The daemons are asked only if their last list lacks a path. */
+async function checkListed(
   shell: CrmShell,
-  request: Header & FileRequest,
-): Promise<string | undefined> {
-  const isInstall = request.operation === 'install';
-  if (!isInstall && !('paths' in request)) return undefined;
+  request: FileRequest & RequestHeader,
+  listed: Listed,
+): Promise<Result<undefined, string>> {
+  if (findUnlisted(request, listed) === undefined) return ok(undefined);
   const { resources } = request;
   const list = await callDaemonFromShell(shell, 'resource.files', resources ? { resources } : {});
-  if (!list.ok) return list.fault.message;
+  if (!list.ok) return fail(list.fault.message);
+  listed.files = list.value.files;
+  const unlisted = findUnlisted(request, listed);
+  return unlisted === undefined
+    ? ok(undefined)
+    : fail(`${unlisted} is not among the files of a resource`);
+}
+
+function findUnlisted(request: FileRequest, { files }: Listed): string | undefined {
+  const isInstall = request.operation === 'install';
+  if (!isInstall && !('paths' in request)) return undefined;
   const paths = isInstall ? request.changes.map(({ path }) => path) : request.paths;
-  const listed = list.value.files.filter(
-    (each) => !isInstall || !['local', 'program'].includes(each.kind),
-  );
-  const tops = new Set(listed.map(({ path }) => path));
-  const unlisted = paths.find(
-    (path) => /\/\.\.(\/|$)|\0/.test(path) || topOf(tops, path) === undefined,
-  );
-  return unlisted === undefined ? undefined : `${unlisted} is not among the files of a resource`;
+  const usable = files.filter((each) => !isInstall || !['local', 'program'].includes(each.kind));
+  const tops = new Set(usable.map(({ path }) => path));
+  return paths.find((path) => /\/\.\.(\/|$)|\0/.test(path) || topOf(tops, path) === undefined);
 }

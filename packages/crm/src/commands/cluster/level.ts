@@ -53,7 +53,7 @@ export const clusterLevel: ShellLevel = {
       run: async (shell, { record, rollBack }) => {
         const server = await import('./file-server.ts');
         if (rollBack) return server.rollBackFiles(shell);
-        return record ? server.recordEqualFiles(shell) : server.serveFileRequest(shell);
+        return record ? server.recordEqualFiles(shell) : server.serveFileRequests(shell);
       },
     }),
   ],

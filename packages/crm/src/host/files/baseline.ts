@@ -2,14 +2,14 @@
  * Remembers the version in which two nodes last had each file alike, and so tells which of them has changed it
  * (`docs/internals/decisions/0041-service-files.md`).
  *
- * Only what was seen on both nodes is recorded, and a copy is recorded by the comparison that follows it. An
+ * Only what was seen on both nodes is recorded, and a copy only after the destination has verified and finished it. An
  * interruption can therefore leave an entry out of date, which makes a later change look like one on both nodes. It can
  * never make a version that only the destination has look like a common one.
  */
 import { parseJsonText } from '@holdfast/base';
 import type { ServiceFile } from '@holdfast/ipc';
 import { linkChain, type Listings, stateText } from './changes.ts';
-import { type FileChange, topOf } from './requests.ts';
+import { type FileChange, type FileState, topOf } from './requests.ts';
 
 export type Baseline = {
   /** The resources that have been compared. */
@@ -104,6 +104,15 @@ export function advanceBaseline(known: Baseline, observed: Observation): Baselin
     tops: new Set([...known.tops, ...tops]),
     files,
   };
+}
+
+/** Returns the baseline after a copy. */
+export function withCopies(known: Baseline, copies: readonly FileChange<FileState>[]): Baseline {
+  const files = new Map(known.files);
+  for (const { path, here } of copies)
+    if (here === undefined) files.delete(path);
+    else files.set(path, stateText(here));
+  return { ...known, files };
 }
 
 /** A path that one node lacks is new if it joins the list of a known resource, or if it must be equal. */

@@ -1,10 +1,7 @@
 /** Copies files from one node to another, in pieces of a fixed size. */
-import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { createGzip } from 'node:zlib';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { FileNodes } from './changes.ts';
-import { FAST_GZIP } from './compression.ts';
 import type { FileNode } from './operations.ts';
 import type { AfterCopy, FileChange, FileState } from './requests.ts';
 import { packFiles } from './local/reading.ts';
@@ -12,11 +9,13 @@ import { packFiles } from './local/reading.ts';
 const MIB = 2 ** 20;
 /** An archive from another host arrives in one piece, which SSH limits to 256 MiB. */
 const COPY_BYTES_MAX = 240 * MIB;
-const PIECE_BYTES = 8 * MIB;
+const PIECE_BYTES = 4 * MIB;
 
 type CopyOptions = AfterCopy & {
   /** 0.6.0 accepts an archive only in one piece. */
   readonly hasOldRelease?: boolean;
+  /** Set if both nodes are to record the copy in their baselines. */
+  readonly isRecorded?: boolean;
 };
 
 /** Returns an error that names the largest file, if the files are too large for one copy. */
@@ -36,7 +35,7 @@ export async function copyFiles(
   [source, destination]: FileNodes,
   files: readonly FileChange[],
   backup: string,
-  { hasOldRelease = false, ...after }: CopyOptions = {},
+  { hasOldRelease = false, isRecorded = false, ...after }: CopyOptions = {},
 ): Promise<Result<readonly string[], string>> {
   if (files.length === 0) return ok([]);
   const error = findSizeError(files);
@@ -52,10 +51,19 @@ export async function copyFiles(
     there: there && sentFields(there),
   }));
   const installed = await destination.request(
-    { operation: 'install', changes, backup, isUploaded: sent.value === undefined, ...after },
+    {
+      operation: 'install',
+      changes,
+      backup,
+      isUploaded: sent.value === undefined,
+      ...after,
+      ...(isRecorded && { peer: source.name }),
+    },
     sent.value,
   );
-  return installed.ok ? ok(installed.value.toString().split('\n').slice(0, -1)) : installed;
+  if (!installed.ok) return installed;
+  if (isRecorded) await source.request({ operation: 'copied', peer: destination.name, changes });
+  return ok(installed.value.toString().split('\n').slice(0, -1));
 }
 
 function sentFields({ type, digest, mode, owner }: FileState): FileState {
@@ -72,20 +80,14 @@ async function* pack(source: FileNode, paths: readonly string[]): AsyncGenerator
   yield archive.value;
 }
 
-/** Compresses the archive. Returns one that fits into one piece instead of sending it, because it can go with the changes. */
+/** Returns an archive that fits into one piece instead of sending it, because it can go with the changes. */
 async function upload(
   archive: AsyncIterable<Buffer>,
   destination: FileNode,
   backup: string,
 ): Promise<Result<Buffer | undefined, string>> {
   let isStarted = false;
-  // The loop throws any error of the pipeline.
-  const compressed = pipeline(
-    archive,
-    createGzip({ ...FAST_GZIP, chunkSize: 2 ** 16 }),
-    () => undefined,
-  );
-  for await (const { bytes, isLast } of piecesOf(compressed)) {
+  for await (const { bytes, isLast } of piecesOf(archive)) {
     if (isLast && !isStarted) return ok(bytes);
     isStarted = true;
     const sent = await destination.request({ operation: 'upload', backup }, bytes);

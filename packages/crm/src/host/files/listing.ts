@@ -68,20 +68,37 @@ function versionOf(
   match: RegExpMatchArray,
   known: ListedVersion | undefined,
 ): ListedVersion | undefined {
-  const [, type, modified, changed, mode = '', owner = '', ids, size, link = ''] = match;
+  const {
+    1: type,
+    2: modified,
+    3: changed,
+    4: mode = '',
+    5: owner = '',
+    6: ids,
+    7: size,
+    8: link = '',
+  } = match;
   if (match[11] !== undefined) return known && { ...known, digest: match[11] };
   if (type !== 'f' && type !== 'l' && type !== 'd') return undefined;
-  const [modifiedAt, changedAt, sizeBytes] = [Number(modified), Number(changed), Number(size)];
-  return { type, digest: match[10] ?? link, modifiedAt, changedAt, mode, owner, ids, sizeBytes };
+  return {
+    type,
+    digest: match[10] ?? link,
+    modifiedAt: Number(modified),
+    changedAt: Number(changed),
+    mode,
+    owner,
+    ids,
+    sizeBytes: Number(size),
+  };
 }
 
-/** Returns the contents in the order of the paths. */
+/** Returns the contents in the order of the paths, with one character for each byte. */
 export async function readFiles(
   node: FileNode,
   paths: readonly string[],
-): Promise<Result<readonly Buffer[], string>> {
+): Promise<Result<readonly string[], string>> {
   const read = await node.request({ operation: 'read', paths });
   if (!read.ok) return read;
   const lines = read.value.toString().split('\n');
-  return ok(paths.map((_, index) => Buffer.from(lines[index] ?? '', 'base64')));
+  return ok(paths.map((_, index) => atob(lines[index] ?? '')));
 }

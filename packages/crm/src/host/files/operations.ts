@@ -8,10 +8,15 @@ import {
   findClusterHosts,
   THIS_HOST,
 } from '../cluster-hosts.ts';
-import { type CommandResult, outputOfCommand, runOnMember } from '../member-command.ts';
-import { compress, expand, isCompressed } from './compression.ts';
+import {
+  type CommandResult,
+  type Conversations,
+  outputOfCommand,
+  runOnMember,
+} from '../member-command.ts';
+import { compress, compressedLength, expand } from './compression.ts';
 import { performFileRequest } from './local/serve.ts';
-import { ANY_PATH_VARIABLE, type FileRequest } from './requests.ts';
+import { ANY_PATH_VARIABLE, type FileRequest, type RequestHeader } from './requests.ts';
 
 export type FileNode = {
   readonly name: string;
@@ -25,13 +30,14 @@ const FILE_REQUEST_MS_MAX = 10 * 60_000;
 type MemberOptions = {
   readonly resources?: readonly string[] | undefined;
   readonly avoidsSsh?: true;
+  readonly conversations?: Conversations;
 };
 
 type ServerCommand = { readonly words: readonly string[]; readonly input: Buffer };
 
 export function directFileNode(name: string, access: ClusterHostAccess, root = '/'): FileNode {
   if (access !== THIS_HOST)
-    return remoteFileNode(name, undefined, (command) => runOverSsh(access, root, command));
+    return remoteFileNode(name, {}, (command) => runOverSsh(access, root, command));
   const request: FileNode['request'] = async (request, content) =>
     named(name, await performFileRequest(root, request, content));
   return { name, isThisHost: true, request };
@@ -45,12 +51,17 @@ export function memberFileNode(
 ): FileNode {
   const { root } = shell.options;
   if (host.isLocal) return directFileNode(host.name, THIS_HOST, root);
-  return remoteFileNode(host.name, options.resources, (command, { operation }) =>
-    runOnMember(shell, host, {
-      ...command,
-      overSsh: options.avoidsSsh ? null : (ssh) => runOverSsh(ssh, root, command),
-      isChange: ['install', 'upload'].includes(operation),
-    }),
+  const { resources, conversations: open } = options;
+  return remoteFileNode(
+    host.name,
+    { resources, staysOpen: open !== undefined },
+    (command, { operation }) =>
+      runOnMember(shell, host, {
+        ...command,
+        overSsh: options.avoidsSsh ? null : (ssh) => runOverSsh(ssh, root, command),
+        isChange: ['install', 'upload'].includes(operation),
+        conversation: open && { open, lengthOf: compressedLength },
+      }),
   );
 }
 
@@ -74,21 +85,19 @@ export async function findFilePeers(
 /** 0.6.0 cannot expand a request, so requests are compressed only after the node has compressed a response. */
 function remoteFileNode(
   name: string,
-  resources: readonly string[] | undefined,
+  fields: Pick<RequestHeader, 'resources' | 'staysOpen'>,
   run: (command: ServerCommand, request: FileRequest) => Promise<CommandResult>,
 ): FileNode {
-  let knowsGzip = false;
+  let knowsBrotli = false;
   const request: FileNode['request'] = async (request, content) => {
     const { words, input } = fileServerCommand(
-      { ...request, resources, acceptsGzip: true },
+      { ...request, ...fields, acceptsBrotli: true },
       content,
     );
-    // An upload is a piece of a compressed archive.
-    const isPlain = !knowsGzip || request.operation === 'upload';
     const output = outputOfCommand(
-      await run({ words, input: isPlain ? input : compress(input) }, request),
+      await run({ words, input: knowsBrotli ? compress(input) : input }, request),
     );
-    knowsGzip ||= output.ok && isCompressed(output.value);
+    knowsBrotli ||= output.ok && compressedLength(output.value) !== undefined;
     return named(name, output.ok ? expand(output.value) : output);
   };
   return { name, isThisHost: false, request };

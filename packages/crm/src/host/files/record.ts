@@ -1,6 +1,7 @@
 /** Brings the baseline up to date without copying anything. */
 import { ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../core/shell.ts';
+import { withConversations } from '../member-command.ts';
 import { findFilePeers } from './operations.ts';
 import { readFileScope, readServiceFiles } from './scope.ts';
 import { surveyServiceFiles } from './service-files.ts';
@@ -17,11 +18,13 @@ export async function recordBaselines(
   const scope = await readFileScope(shell, files);
   if (!scope.ok) return scope;
   const absent = list.value.gaps.flatMap(({ node, resource }) => (resource ? [] : node));
-  const peers = await findFilePeers(shell, absent, options);
-  if (!peers.ok) return peers;
-  for (const nodes of peers.value) {
-    const survey = await surveyServiceFiles(nodes, scope.value);
-    if (!survey.ok) return survey;
-  }
-  return ok(undefined);
+  return withConversations(shell, async (conversations) => {
+    const peers = await findFilePeers(shell, absent, { ...options, conversations });
+    if (!peers.ok) return peers;
+    for (const nodes of peers.value) {
+      const survey = await surveyServiceFiles(nodes, scope.value);
+      if (!survey.ok) return survey;
+    }
+    return ok(undefined);
+  });
 }

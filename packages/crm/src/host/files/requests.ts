@@ -38,6 +38,8 @@ export type InstallRequest = AfterCopy & {
   readonly backup: string;
   /** Set if the archive was sent in earlier requests. */
   readonly isUploaded?: boolean;
+  /** The name of the source, if the copy is to be recorded in the baseline. */
+  readonly peer?: string;
 };
 
 export type FileRequest =
@@ -49,8 +51,23 @@ export type FileRequest =
     }
   | { readonly operation: 'upload'; readonly backup: string }
   | InstallRequest
+  | {
+      readonly operation: 'copied';
+      readonly peer: string;
+      readonly changes: InstallRequest['changes'];
+    }
   | { readonly operation: 'recall'; readonly peer: string; readonly knownDigest?: string }
   | { readonly operation: 'remember'; readonly peer: string; readonly replacedDigest: string };
+
+/** The fields that the first line of a request to another node has in addition. */
+export type RequestHeader = {
+  readonly resources?: readonly string[] | undefined;
+  /** The length of the content that follows the line. */
+  readonly archiveBytes: number;
+  readonly acceptsBrotli?: boolean;
+  /** Set if another request or an empty line will follow. */
+  readonly staysOpen?: boolean;
+};
 
 /** Lets `cluster files` serve any path. Someone who can log in can set it, but a request through the daemons cannot. */
 export const ANY_PATH_VARIABLE = 'HOLDFAST_SERVES_ANY_PATH';
@@ -73,11 +90,15 @@ export function uploadPath(backup: string): string {
   return join(dirname(backup), `.upload-${basename(backup)}`);
 }
 
-/** Leaves out the root directory. */
-export function parentsOf(path: string): readonly string[] {
-  const parents = [];
-  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1))
-    parents.push(path.slice(0, end));
+/** Returns the directories above the paths, except the root directory. Those of one path begin with the nearest. */
+export function parentsOf(paths: Iterable<string>): ReadonlySet<string> {
+  const parents = new Set<string>();
+  for (const path of paths)
+    for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+      const parent = path.slice(0, end);
+      if (parents.has(parent)) break;
+      parents.add(parent);
+    }
   return parents;
 }
 

@@ -62,7 +62,7 @@ export function selectCopies(
   holdUsedFiles(differences, held);
   const free = differences.filter(({ path }) => !held.has(path));
   // A directory's mode protects the files that arrive in it.
-  const parents = new Set(free.flatMap(({ path, here }) => (here ? parentsOf(path) : [])));
+  const parents = parentsOf(free.filter(({ here }) => here).map(({ path }) => path));
   for (const { path, reason } of held.values())
     if (parents.has(path) && OVERWRITTEN.includes(reason)) held.delete(path);
   return { copies: differences.filter(({ path }) => !held.has(path)), held: [...held.values()] };

@@ -81,11 +81,10 @@ export async function compareServiceFiles(
   );
   const texts = await readTexts(nodes, listings, changes);
   if (!texts.ok) return texts;
-  const byPath = new Map<string, readonly ServiceFile[]>();
-  for (const each of entries) byPath.set(each.path, [...(byPath.get(each.path) ?? []), each]);
+  const entriesOf = coveringEntries(entries);
   const files = changes.flatMap((change): FileDifference | readonly [] => {
     const { path, here, there } = change;
-    const covering = entriesOf(byPath, change);
+    const covering = entriesOf(change);
     if (covering[0] === undefined) return [];
     const { resource, kind, source } = covering[0];
     const pair = texts.value.get(path);
@@ -134,16 +133,24 @@ function selectPaths(
 }
 
 /** The entry that decides comes first. The old target of a link, such as an earlier certificate, may stay on the destination. */
-function entriesOf(
-  byPath: ReadonlyMap<string, readonly ServiceFile[]>,
-  { path, here }: FileChange,
-): readonly ServiceFile[] {
+function coveringEntries(
+  entries: readonly ServiceFile[],
+): (change: FileChange) => readonly ServiceFile[] {
   const rank = ({ kind }: ServiceFile): number => KINDS_BY_PRECEDENCE.indexOf(kind);
-  return [path, ...parentsOf(path)]
-    .flatMap((top) => byPath.get(top) ?? [])
-    .filter(
+  const byPath = new Map<string, readonly ServiceFile[]>();
+  for (const each of entries) byPath.set(each.path, [...(byPath.get(each.path) ?? []), each]);
+  const tops = new Set(byPath.keys());
+  const byTop = new Map<string | undefined, readonly ServiceFile[]>();
+  for (const top of tops) {
+    const covering = [top, ...parentsOf([top])].flatMap((path) => byPath.get(path) ?? []);
+    byTop.set(
+      top,
+      covering.sort((a, b) => rank(a) - rank(b)),
+    );
+  }
+  return ({ path, here }) =>
+    (byTop.get(topOf(tops, path)) ?? []).filter(
       (each) =>
         here !== undefined || !each.isIndirect || (each.kind !== 'setting' && each.path !== path),
-    )
-    .sort((a, b) => rank(a) - rank(b));
+    );
 }

@@ -55,21 +55,24 @@ async function readTextsOn(
   for (const request of splitIntoRequests(listing, targets)) {
     const contents = await readFiles(node, request);
     if (!contents.ok) return contents;
-    for (const [index, bytes] of contents.value.entries())
-      if (!bytes.includes(0)) texts.set(request[index], bytes.toString('latin1'));
+    for (const [index, text] of contents.value.entries())
+      if (!text.includes('\0')) texts.set(request[index], text);
   }
   return ok(targets.map((path) => texts.get(path)));
 }
 
 function splitIntoRequests(listing: FileListing, paths: readonly string[]): readonly string[][] {
-  const sizeOf = (path: string): number => listing.get(path)?.sizeBytes ?? 0;
   const small = [...new Set(paths)]
-    .filter((path) => listing.get(path)?.type === 'f' && sizeOf(path) <= COMPARED_TEXT_BYTES_MAX)
-    .sort((a, b) => sizeOf(a) - sizeOf(b));
+    .map((path) => {
+      const file = listing.get(path);
+      return { path, size: file?.type === 'f' ? file.sizeBytes : Infinity };
+    })
+    .filter(({ size }) => size <= COMPARED_TEXT_BYTES_MAX)
+    .sort((a, b) => a.size - b.size);
   const requests: string[][] = [];
   let total = 0;
-  for (const path of small) {
-    total += sizeOf(path);
+  for (const { path, size } of small) {
+    total += size;
     if (total < NODE_BYTES_MAX) (requests[Math.floor(total / REQUEST_BYTES)] ??= []).push(path);
   }
   return requests.map((each) => each.sort());

@@ -53,12 +53,15 @@ export const PREFLIGHT_COMMANDS: readonly ShellCommand[] = [
     run: async (shell, input) => {
       const { runUnrecordedChange } = await import('../../../change/run.ts');
       const { planFileSync } = await import('./sync.ts');
+      const { withConversations } = await import('../../../host/member-command.ts');
       const options = {
         ...withoutGlobalJson(shell, input),
         overwrite: [],
         refusalCode: SHELL_EXIT_FAILED,
       };
-      return runUnrecordedChange(shell, options, (inner) => planFileSync(inner, input));
+      return withConversations(shell, (open) =>
+        runUnrecordedChange(shell, options, (inner) => planFileSync(inner, open, input)),
+      );
     },
   }),
 ];

@@ -30,7 +30,7 @@ function treesOf({ entries, listings }: PeerDifferences, id: string): readonly s
   const tops = new Set(own.map(({ path }) => path));
   const counts = new Map<string, number>();
   for (const [path, { type }] of new Map([...listings[1], ...listings[0]])) {
-    const top = [path, ...parentsOf(path)].findLast((each) => tops.has(each));
+    const top = [path, ...parentsOf([path])].findLast((each) => tops.has(each));
     if (top !== undefined) counts.set(top, (counts.get(top) ?? 0) + (type === 'd' ? 0 : 1));
   }
   return [...counts.keys()].sort().map((top) => {

@@ -13,6 +13,7 @@ import type { FileNodes } from '../../../host/files/changes.ts';
 import { holdsPrivateKey } from '../../../host/files/keys.ts';
 import type { FileVersion } from '../../../host/files/requests.ts';
 import type { FileDifference } from '../../../host/files/service-files.ts';
+import { withConversations } from '../../../host/member-command.ts';
 import { setupsIn } from '../../../workloads/common/setups.ts';
 import { diffWithLocalFile } from '../../cluster/run-on-nodes.ts';
 import { describeCompared } from './compared.ts';
@@ -26,7 +27,9 @@ export async function diffResourceFiles(
   ids: readonly string[],
   showsAll = false,
 ): Promise<ShellExitCode> {
-  const found = await findDifferences(shell, ids);
+  const found = await withConversations(shell, (conversations) =>
+    findDifferences(shell, { ids, conversations }),
+  );
   if (!found.ok) return reportShellError(shell, found.fault);
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellError(shell, read.fault.message);

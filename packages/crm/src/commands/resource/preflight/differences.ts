@@ -1,4 +1,5 @@
 /** Finds the files of resources in which the other nodes differ from this one. */
+import { isDeepStrictEqual } from 'node:util';
 import { fail, isBelow, ok, type Result } from '@holdfast/base';
 import type { PreflightRecord, ServiceFile } from '@holdfast/ipc';
 import { hasUnknownFiles } from '@holdfast/readiness';
@@ -7,6 +8,7 @@ import type { FileNodes } from '../../../host/files/changes.ts';
 import { findFilePeers } from '../../../host/files/operations.ts';
 import { type FileScope, readFileScope, readServiceFiles } from '../../../host/files/scope.ts';
 import { type Comparison, compareServiceFiles } from '../../../host/files/service-files.ts';
+import type { Conversations } from '../../../host/member-command.ts';
 import { filesDifferingFrom, runPreflight, selectPrimitives } from './results.ts';
 
 export type PeerDifferences = Comparison & { readonly nodes: FileNodes; readonly scope: FileScope };
@@ -30,7 +32,18 @@ type FileList = {
   readonly gaps: readonly string[];
 };
 
-type Selection = {
+export type DifferenceQuery = {
+  readonly ids: readonly string[];
+  readonly conversations: Conversations;
+  readonly only?: readonly string[];
+  /**
+   * The differences that a copy has left, with the records from before it. Only the destinations are examined again,
+   * and the files are compared only if the list of them has changed.
+   */
+  readonly remaining?: Pick<Differences, 'peers' | 'records'>;
+};
+
+type Selection = Omit<DifferenceQuery, 'ids'> & {
   readonly resources: readonly string[] | undefined;
   readonly only: readonly string[];
   readonly absent: readonly string[];
@@ -38,12 +51,11 @@ type Selection = {
 
 export async function findDifferences(
   shell: CrmShell,
-  ids: readonly string[],
-  only: readonly string[] = [],
+  { ids, only = [], ...query }: DifferenceQuery,
 ): Promise<Result<Differences, string>> {
   const resources = await selectPrimitives(shell, ids);
   if (!resources.ok) return fail(resources.fault.message);
-  const results = await runPreflight(shell, resources.value);
+  const results = await examineNodes(shell, resources.value, query.remaining);
   if (!results.ok) return fail(results.fault.message);
   const { records, unanswered } = results.value;
   const differing = differingDigests(records);
@@ -57,6 +69,7 @@ export async function findDifferences(
     resources: resources.value,
     only,
     absent: unanswered.map(({ node }) => node),
+    ...query,
   };
   const peers = await compareWithPeers(shell, records, selection);
   if (!peers.ok) return peers;
@@ -78,6 +91,19 @@ export async function findDifferences(
   });
 }
 
+async function examineNodes(
+  shell: CrmShell,
+  resources: Selection['resources'],
+  remaining: DifferenceQuery['remaining'],
+): ReturnType<typeof runPreflight> {
+  if (remaining === undefined) return runPreflight(shell, resources);
+  const changed = remaining.peers.map(({ nodes }) => nodes[1].name);
+  const results = await runPreflight(shell, resources, changed);
+  if (!results.ok) return results;
+  const kept = remaining.records.filter(({ node }) => !changed.includes(node));
+  return ok({ ...results.value, records: [...kept, ...results.value.records] });
+}
+
 function differingDigests(records: readonly PreflightRecord[]): readonly OtherDifference[] {
   const all = records.flatMap((record) =>
     filesDifferingFrom(record, records).map((file) => {
@@ -94,11 +120,12 @@ function differingDigests(records: readonly PreflightRecord[]): readonly OtherDi
 async function compareWithPeers(
   shell: CrmShell,
   records: readonly PreflightRecord[],
-  { resources, only, absent }: Selection,
+  selection: Selection,
 ): Promise<Result<FileList & { compared: readonly PeerDifferences[] }, string>> {
-  const listed = await listFilesToCompare(shell, records, { resources, only, absent });
+  const { only, remaining: { peers = [] } = {} } = selection;
+  const listed = await listFilesToCompare(shell, records, selection);
   if (!listed.ok) return listed;
-  const { files, equalUnits } = listed.value;
+  const { files } = listed.value;
   const unknown = only.find((top) =>
     files.every((file) =>
       [file.path, file.source].every((path) => !isBelow(top, path) && !isBelow(path, top)),
@@ -107,9 +134,19 @@ async function compareWithPeers(
   if (unknown !== undefined)
     return fail(`--only ${unknown}: no resource is known to use it; list it in shared-files`);
   if (files.length === 0) return ok({ ...listed.value, compared: [] });
+  const isKnown = isDeepStrictEqual(files, peers[0]?.scope.files);
+  const compared = isKnown ? ok(peers) : await compareListed(shell, listed.value, selection);
+  return compared.ok ? ok({ ...listed.value, compared: compared.value }) : compared;
+}
+
+async function compareListed(
+  shell: CrmShell,
+  { files, equalUnits }: FileList,
+  { resources, only, absent, conversations }: Selection,
+): Promise<Result<readonly PeerDifferences[], string>> {
   const scope = await readFileScope(shell, files);
   if (!scope.ok) return scope;
-  const peers = await findFilePeers(shell, absent, { resources });
+  const peers = await findFilePeers(shell, absent, { resources, conversations });
   if (!peers.ok) return peers;
   const compared: PeerDifferences[] = [];
   for (const nodes of peers.value) {
@@ -120,7 +157,7 @@ async function compareWithPeers(
     );
     compared.push({ ...found.value, nodes, scope: scope.value, files: unequal });
   }
-  return ok({ ...listed.value, compared });
+  return ok(compared);
 }
 
 async function listFilesToCompare(

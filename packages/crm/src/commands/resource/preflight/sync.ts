@@ -17,7 +17,13 @@ import {
   selectCopies,
   type Selection,
 } from '../../../host/files/selection.ts';
-import { type Differences, findDifferences, type PeerDifferences } from './differences.ts';
+import type { Conversations } from '../../../host/member-command.ts';
+import {
+  type DifferenceQuery,
+  type Differences,
+  findDifferences,
+  type PeerDifferences,
+} from './differences.ts';
 
 type SyncInput = {
   readonly resource: readonly string[];
@@ -30,11 +36,19 @@ type PeerPlan = PeerDifferences & Selection;
 type SyncPlan = Omit<Differences, 'peers'> & { readonly peers: readonly PeerPlan[] };
 
 /** The cluster may have any size, a node may be down, and files that still differ are a finding. */
-export async function planFileSync(shell: CrmShell, input: SyncInput): Promise<PlanOutcome> {
+export async function planFileSync(
+  shell: CrmShell,
+  conversations: Conversations,
+  input: SyncInput,
+): Promise<PlanOutcome> {
   const { resource: ids } = input;
-  const found = await selectFiles(shell, input);
+  const query = { ids, conversations, only: input.only.map((path) => resolve(path)) };
+  const found = await selectFiles(shell, query, input);
   if (!found.ok) return found;
   const { peers } = found.value;
+  const missing = query.only.find((path) => isMissing(peers, path));
+  if (missing !== undefined)
+    return fail(`${shellLine('--only', missing)}: no such file or directory`);
   const errors = peers.flatMap(findObstacles);
   if (errors.length > 0) return fail(errors);
   const command = shellLine('crm', 'resource', 'sync-files', ...ids);
@@ -60,29 +74,46 @@ export async function planFileSync(shell: CrmShell, input: SyncInput): Promise<P
     summary: ['Copy the files of this node:', ...details],
     warnings,
     question: 'Make these changes?',
-    // This comparison also records the copied files in the baseline.
     finish: async () => {
-      const after = await selectFiles(shell, input, false);
+      const after = await selectAfterCopy(shell, query, input, found.value);
       return after.ok ? conclude(after.value, peers, input) : after;
     },
   });
 }
 
+function isMissing(peers: readonly PeerPlan[], path: string): boolean {
+  return (
+    lstatSync(path, { throwIfNoEntry: false }) === undefined &&
+    peers.every(({ files }) => files.every((each) => !isBelow(path, each.path)))
+  );
+}
+
+/**
+ * The destination has verified the copies, and the preflight compares the digests of all trees, so the files are listed
+ * again only if something is unexpected. 0.6.0 verifies less, and a copy to it is recorded by this comparison.
+ */
+async function selectAfterCopy(
+  shell: CrmShell,
+  query: DifferenceQuery,
+  input: SyncInput,
+  before: SyncPlan,
+): Promise<Result<SyncPlan, string>> {
+  if (before.isComplete && before.peers.every((peer) => !peer.hasOldRelease)) {
+    const peers = before.peers.map((peer) => ({ ...peer, files: peer.held }));
+    const after = await selectFiles(shell, { ...query, remaining: { ...before, peers } }, input);
+    const known = before.others.map(({ name }) => name);
+    if (after.ok && after.value.others.every(({ name }) => known.includes(name))) return after;
+  }
+  return selectFiles(shell, query, input);
+}
+
 async function selectFiles(
   shell: CrmShell,
+  query: DifferenceQuery,
   input: SyncInput,
-  isBeforeCopy = true,
 ): Promise<Result<SyncPlan, string>> {
-  const only = input.only.map((path) => resolve(path));
-  const found = await findDifferences(shell, input.resource, only);
+  const found = await findDifferences(shell, query);
   if (!found.ok) return found;
-  const missing = only.find(
-    (path) =>
-      lstatSync(path, { throwIfNoEntry: false }) === undefined &&
-      found.value.peers.every(({ files }) => files.every((each) => !isBelow(path, each.path))),
-  );
-  if (missing !== undefined && isBeforeCopy)
-    return fail(`${shellLine('--only', missing)}: no such file or directory`);
   const overruled = input.overwrite ? OVERWRITTEN : input.delete ? (['deleted'] as const) : [];
   const peers: PeerPlan[] = [];
   for (const peer of found.value.peers) {
@@ -146,6 +177,7 @@ async function copyToPeers(shell: CrmShell, peers: readonly PeerPlan[]): Promise
     const copied = await copyFiles(nodes, copies, backup, {
       ...afterCopyOf(scope, copies),
       hasOldRelease,
+      isRecorded: !hasOldRelease,
     });
     const users = [...new Set(copies.flatMap((each) => each.users))];
     const reloads = users.flatMap((id) => scope.traits.get(id)?.reloadAdvice ?? []);

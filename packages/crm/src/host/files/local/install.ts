@@ -14,14 +14,13 @@ import {
   unlinkSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { copyJournalIn, errorMessage } from '@holdfast/base';
-import { isCompressed } from '../compression.ts';
 import { type FileState, type InstallRequest, parentsOf, uploadPath } from '../requests.ts';
 import { syntaxTestLine } from '../syntax-tests.ts';
 import { inDirectory, inWorkDirectory } from './directories.ts';
 import { lookUpAccounts, runWithPaths, withDirectoryLock } from './programs.ts';
 import { statsOf, withFile } from './reading.ts';
+import { planSteps, type Steps } from './steps.ts';
 import {
   byDirectory,
   copyTree,
@@ -71,17 +70,23 @@ function replaceFiles(request: InstallRequest, archive: Buffer): readonly string
   const lines = [...new Set(tests.flatMap((test) => syntaxTestLine(test) ?? []))];
   const failedBefore = lines.filter((line) => failureOf(line) !== undefined);
   let changes: readonly Switch[];
+  let steps: Steps;
   try {
     changes = stageFiles(request, archive, staged);
+    steps = planSteps(staged, changes);
+    const all = [...steps.placed, ...steps.switched];
+    saveOldFiles(backup, staged, all);
+    for (const change of having('new', 'dfl', changes)) finishStaged(staged, change);
     writeJournal({ backup, changes });
-    for (const directory of having('new', 'd', changes)) placeDirectory(directory);
-    prepare(staged, changes);
-    flush(backups, changes);
-    verify('', 'old', having('new', 'fl-', changes));
+    for (const directory of steps.placed) placeDirectory(directory);
+    prepare(staged, steps.switched);
+    flush(backups, all);
+    verify('', 'old', steps.switched);
   } catch (cause) {
     throw new Error(`${errorMessage(cause)}, so nothing was copied`, { cause });
   }
-  switchFiles(backups, changes);
+  switchFiles(backups, steps.switched);
+  const altered = [...steps.placed, ...having('new', 'df', steps.switched)].find(hasLostRights);
   const results = [
     ...labelNewFiles(changes),
     ...lines.map((line) => judgeTest(line, failedBefore.includes(line))),
@@ -90,34 +95,46 @@ function replaceFiles(request: InstallRequest, archive: Buffer): readonly string
   flush(backups, []);
   reloadUnits(changes);
   const reloaded = databases.filter((path) => inDirectory(path, reloadDatabase) === true);
+  if (altered !== undefined)
+    throw new Error(`the files were copied, but ${altered.path} has not kept its owner and mode`);
   return [...results, ...reloaded.map((path) => `the PostgreSQL server in ${path} was reloaded`)];
 }
 
-/** Unpacks and verifies the new files, and saves the old ones. Returns the changes with parents first. */
+/** Unpacks the new files. Returns the changes with parents first. */
 function stageFiles(request: InstallRequest, archive: Buffer, staged: string): readonly Switch[] {
   const { backup, isUploaded = false } = request;
   rmSync(dirname(staged), { recursive: true, force: true });
   mkdirSync(staged, { recursive: true, mode: 0o700 });
   const source = isUploaded ? uploadPath(backup) : '-';
-  const format = isUploaded || isCompressed(archive) ? ['--gzip'] : [];
-  const unpack = ['-C', staged, ...format, '--acls', '--warning=no-timestamp', '-xpf', source];
-  const { status, stderr } = spawnSync('tar', unpack, { input: archive, encoding: 'utf8' });
+  const unpack = ['--acls', '--warning=no-timestamp', '-xpf', source];
+  const options = { cwd: staged, input: archive, encoding: 'utf8' } as const;
+  const { status, stderr } = spawnSync('tar', unpack, options);
   if (status !== 0) throw new Error(`the files could not be unpacked (${stderr.split('\n')[0]})`);
   const changes = switchesOf(request.changes);
-  const parents = missingParents(staged, changes);
-  saveOldFiles(backup, staged, changes);
-  verify(staged, 'new', having('new', 'd', changes));
-  for (const change of having('new', 'fl', changes)) finishStagedFile(staged, change);
-  return [...parents, ...changes].sort((a, b) => (a.path < b.path ? -1 : 1));
+  return [...missingParents(staged, changes), ...changes].sort((a, b) =>
+    a.path < b.path ? -1 : 1,
+  );
 }
 
-/** Verifies a new file or link, and corrects its owner and mode if tar has set others. */
-function finishStagedFile(staged: string, { path, rights, new: state }: Switch): void {
+/** Verifies what was unpacked, and corrects its owner and mode if tar has set others. */
+function finishStaged(staged: string, { path, rights, old, new: state }: Switch): void {
+  // An existing directory only gets other rights. On the source, it may be a link to a directory.
+  if (old === 'd' && state === 'd') return;
   const stats = statsOf(staged + path);
   if (stats === undefined || stateOf(staged + path, stats) !== state) throw changedError(path);
-  if (rights === undefined || isDeepStrictEqual(rightsIn(stats), rights)) return;
+  if (rights === undefined || hasRights(stats, rights)) return;
   lchownSync(staged + path, rights.uid, rights.gid);
-  if (stats.isFile()) chmodSync(staged + path, rights.mode);
+  if (!stats.isSymbolicLink()) chmodSync(staged + path, rights.mode);
+}
+
+function hasRights(stats: Stats, { uid, gid, mode }: Rights): boolean {
+  return stats.uid === uid && stats.gid === gid && rightsIn(stats).mode === mode;
+}
+
+/** Some filesystems ignore owners and modes. An existing directory may be reached through a link. */
+function hasLostRights({ path, rights }: Switch): boolean {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats !== undefined && rights !== undefined && !hasRights(stats, rights);
 }
 
 function switchesOf(changes: InstallRequest['changes']): readonly Switch[] {
@@ -156,7 +173,7 @@ function rightsIn({ uid, gid, mode }: Stats): Rights {
 /** A new parent gets its owner and mode from the archive, because they may protect its files. */
 function missingParents(staged: string, changes: readonly Switch[]): readonly Switch[] {
   const known = new Set(pathsOf(changes));
-  return [...new Set(pathsOf(having('new', 'dfl', changes)).flatMap(parentsOf))]
+  return [...parentsOf(pathsOf(having('new', 'dfl', changes)))]
     .filter((path) => !known.has(path) && !existsSync(path))
     .map((path) => ({ path, new: 'd', old: '-', rights: rightsIn(statSync(staged + path)) }));
 }

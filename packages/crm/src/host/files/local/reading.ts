@@ -21,8 +21,14 @@ import { lookUpAccounts } from './programs.ts';
 
 type Entry = { readonly path: string; readonly type: string; readonly stats: Stats };
 
-const PACK = '-C / -cf - --format=posix --acls --hard-dereference --no-recursion --null -T -';
+/** With the option `-C`, tar would reach each ACL through /proc, which is slow. */
+const PACK =
+  '-cf - -b 64 --format=posix --pax-option=delete=[ac]time --acls --hard-dereference --no-recursion --null -T -';
 const chunk = Buffer.allocUnsafe(COMPARED_TEXT_BYTES_MAX);
+
+/** The contents of small files in Base64, as the latest list has seen them. A comparison asks for them next. */
+const listed = { contents: new Map<string, string>(), bytes: 0 };
+const KEPT_BYTES_MAX = 8 * 2 ** 20;
 
 /** Returns undefined if nothing is there. A link is not followed. */
 export function statsOf(path: string): Stats | undefined {
@@ -43,14 +49,28 @@ export function withFile<Value>(path: string, act: (descriptor: number) => Value
   }
 }
 
-export function checksumOf(path: string, { size }: Stats): string {
+/** `onContent` gets the content of a small file, which is valid only during the call. */
+export function checksumOf(
+  path: string,
+  { size }: Stats,
+  onContent?: (path: string, content: Buffer) => void,
+): string {
   return withFile(path, (descriptor) => {
     let count = readSync(descriptor, chunk);
-    if (count === size && count < chunk.length) return checksumOfBytes(chunk.subarray(0, count));
+    if (count === size && count < chunk.length) {
+      const content = chunk.subarray(0, count);
+      onContent?.(path, content);
+      return checksumOfBytes(content);
+    }
     const hash = createHash('sha256');
     for (; count > 0; count = readSync(descriptor, chunk)) hash.update(chunk.subarray(0, count));
     return hash.digest('hex');
   });
+}
+
+function keepContent(path: string, content: Buffer): void {
+  listed.bytes += content.length;
+  if (listed.bytes < KEPT_BYTES_MAX) listed.contents.set(path, content.toString('base64'));
 }
 
 /** Returns `f`, `l` or `d`, or `?` for a device, socket or pipe. */
@@ -87,19 +107,20 @@ function walk(tops: readonly string[], mounts: readonly string[]): readonly Entr
 export function listTrees(tops: readonly string[], mounts?: readonly string[]): string {
   const entries = walk(tops, mounts ?? []);
   const namer = (database: 'passwd' | 'group', field: 'uid' | 'gid') => {
-    const found = lookUpAccounts(
-      database,
-      entries.map(({ stats }) => `${stats[field]}`),
-    );
-    return (stats: Stats) => found.find(({ id }) => id === `${stats[field]}`)?.name ?? stats[field];
+    const ids = new Set(entries.map(({ stats }) => stats[field]));
+    const found = lookUpAccounts(database, [...ids].map(String));
+    const names = new Map(found.map(({ id, name }) => [Number(id), name]));
+    return (stats: Stats) => names.get(stats[field]) ?? stats[field];
   };
   const [userOf, groupOf] = [namer('passwd', 'uid'), namer('group', 'gid')];
+  listed.contents.clear();
+  listed.bytes = 0;
   const records = entries.map(({ path, type, stats }) => {
-    const owner = [userOf(stats), groupOf(stats), ...(mounts ? [stats.uid, stats.gid] : [])];
-    const times = [stats.mtimeMs, stats.ctimeMs].map((ms) => Math.floor(ms / 1000));
+    const owner = `${userOf(stats)}:${groupOf(stats)}${mounts ? `:${stats.uid}:${stats.gid}` : ''}`;
+    const times = `${Math.floor(stats.mtimeMs / 1000)}/${Math.floor(stats.ctimeMs / 1000)}`;
     const link = type === 'l' ? readlinkSync(path) : '';
-    const fields = [type, ...times, modeOf(stats), owner.join(':'), stats.size, link];
-    return `${fields.join('/')}\0${path}\0${type === 'f' ? `${checksumOf(path, stats)}  ${path}\0` : ''}`;
+    const record = `${type}/${times}/${modeOf(stats)}/${owner}/${stats.size}/${link}\0${path}\0`;
+    return type === 'f' ? `${record}${checksumOf(path, stats, keepContent)}  ${path}\0` : record;
   });
   return records.join('') + (mounts ? LIST_END : '');
 }
@@ -115,20 +136,21 @@ export function readBeginnings(paths: readonly string[]): string {
       ? withFile(path, (descriptor) => chunk.toString('base64', 0, readSync(descriptor, chunk)))
       : '';
   const lines = new Map<string, string>();
-  for (const [parent, group] of groupByDirectory(paths))
+  const unread = paths.filter((path) => !listed.contents.has(path));
+  for (const [parent, group] of groupByDirectory(unread))
     inDirectory(parent, (directory) => {
       for (const path of group) lines.set(path, read(`${directory}/${basename(path)}`));
     });
-  return paths.map((path) => `${lines.get(path) ?? ''}\n`).join('');
+  return paths.map((path) => `${listed.contents.get(path) ?? lines.get(path) ?? ''}\n`).join('');
 }
 
 /** Yields a tar file with the paths and their parents. A parent is stored as a directory, even if it is a link to one. */
 export async function* packFiles(paths: readonly string[]): AsyncGenerator<Buffer> {
-  const parents = new Set(paths.flatMap(parentsOf));
+  const parents = parentsOf(paths);
   const members = [...new Set([...parents, ...paths])]
     .sort()
     .map((path) => (parents.has(path) ? `.${path}/.\0` : `.${path}\0`));
-  const child = spawn('tar', PACK.split(' '));
+  const child = spawn('tar', PACK.split(' '), { cwd: '/' });
   const ended = Promise.all([text(child.stderr), once(child, 'close')]);
   child.stdin.on('error', () => undefined).end(members.join(''));
   yield* child.stdout;

@@ -13,7 +13,14 @@ import { buffer } from 'node:stream/consumers';
 import { errorMessage, fail, FILE_BACKUPS, ok, type Result, wallClockNow } from '@holdfast/base';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 import { STATE_DIRECTORY } from '../../stored-cib.ts';
-import { checksumOfBytes, type FileRequest, SAME_BASELINE, uploadPath } from '../requests.ts';
+import { baselineText, parseBaseline, withCopies } from '../baseline.ts';
+import {
+  checksumOfBytes,
+  type FileRequest,
+  type InstallRequest,
+  SAME_BASELINE,
+  uploadPath,
+} from '../requests.ts';
 import { installFiles } from './install.ts';
 import { withDirectoryLock } from './programs.ts';
 import { listTrees, packFiles, readBeginnings } from './reading.ts';
@@ -51,8 +58,14 @@ async function perform(
     case 'upload':
       appendPiece(uploadPath(request.backup), content);
       return '';
-    case 'install':
-      return [...installFiles(request, content), ''].join('\n');
+    case 'install': {
+      const results = installFiles(request, content);
+      if (request.peer !== undefined) recordCopy(baselinePath(root, request.peer), request.changes);
+      return [...results, ''].join('\n');
+    }
+    case 'copied':
+      recordCopy(baselinePath(root, request.peer), request.changes);
+      return '';
     case 'recall':
       return recallBaseline(baselinePath(root, request.peer), request.knownDigest);
     case 'remember':
@@ -112,9 +125,25 @@ function recallBaseline(path: string, knownDigest: string | undefined): Buffer |
 
 /** Does nothing if another writer has replaced the file in the meantime. */
 function replaceBaseline(path: string, replacedDigest: string, content: Buffer): void {
+  editBaseline(path, (stored) =>
+    checksumOfBytes(stored) === replacedDigest ? content : undefined,
+  );
+}
+
+function recordCopy(path: string, changes: InstallRequest['changes']): void {
+  try {
+    editBaseline(path, (stored) =>
+      baselineText(withCopies(parseBaseline(String(stored)), changes)),
+    );
+  } catch {
+    // The copy has succeeded. The next comparison records it, or reports that it cannot.
+  }
+}
+
+function editBaseline(path: string, edit: (stored: Buffer) => Buffer | string | undefined): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   withDirectoryLock(dirname(path), () => {
-    if (checksumOfBytes(readBaseline(path)) !== replacedDigest) return;
-    replaceFileSync(path, content, { mode: 0o600 });
+    const content = edit(readBaseline(path));
+    if (content !== undefined) replaceFileSync(path, content, { mode: 0o600 });
   });
 }

@@ -44,6 +44,9 @@ export type Switch = {
 
 type Journal = { readonly backup: string; readonly changes: readonly Switch[] };
 
+/** The directory in a work directory that holds the new files. */
+const PREPARED = 'files';
+
 export const stageIn = (backups: string): string => `${backups}/.stage`;
 export const pathsOf = (changes: readonly Switch[]): string[] => changes.map(({ path }) => path);
 
@@ -95,30 +98,30 @@ export function writeJournal(journal: Journal): void {
   replaceFileSync(copyJournalIn(backups), JSON.stringify(journal), { mode: 0o600 });
 }
 
-/** Moves the files below `top` next to their places, so that the switch only has to rename them. */
+/**
+ * Moves the files, links and whole directories below `top` next to their places, so that the switch only has to rename
+ * them. All that belong into one directory move together, after those of its subdirectories.
+ */
 export function prepare(top: string, changes: readonly Switch[]): void {
-  for (const [directory, paths] of byDirectory(having('new', 'fl', changes)))
+  for (const directory of [...byDirectory(having('new', 'dfl', changes)).keys()].sort().reverse())
     inWorkDirectory(directory, (work) => {
+      rmSync(`${work}/${PREPARED}`, { recursive: true, force: true });
       try {
-        for (const path of paths) renameSync(top + path, `${work}/${basename(path)}`);
+        renameSync(top + directory, `${work}/${PREPARED}`);
       } catch (cause) {
         if (!hasErrorCode(cause, 'EXDEV')) throw cause;
-        runWithPaths(
-          ['mv', '-f', '-t', '.'],
-          paths.map((path) => top + path),
-          work,
-        );
+        runWithPaths(['mv', '-T'], [top + directory, PREPARED], work);
       }
     });
 }
 
-/** Files come before links, because a link must never lead to a file that has yet to arrive. */
+/** Links come last, because a link must never lead to a file that has yet to arrive. */
 export function switchFiles(backups: string, changes: readonly Switch[]): void {
-  for (const type of ['f', 'l'])
-    for (const [parent, paths] of byDirectory(having('new', type, changes)))
+  for (const types of ['df', 'l'])
+    for (const [parent, paths] of byDirectory(having('new', types, changes)))
       inWorkDirectory(parent, (work, directory) => {
         for (const name of paths.map((path) => basename(path)))
-          renameSync(`${work}/${name}`, `${directory}/${name}`);
+          renameSync(`${work}/${PREPARED}/${name}`, `${directory}/${name}`);
       });
   for (const [parent, paths] of byDirectory(having('new', '-', changes)))
     inDirectory(parent, (directory) => {

@@ -76,8 +76,9 @@ export class ReadinessTracker {
     // A calculation may give way to a real decision, or be outdated when it ends.
     for (let tries = 0; tries < 3 && reading !== undefined; tries += 1) {
       const isPaused = this.#last.tookMs > CHEAP_MS && this.#isPausing(PAUSE_FACTOR.requested);
-      if (this.#isCurrent(reading) || isPaused || monotonicNow() >= until) break;
-      await within(this.#calculate(reading), until - monotonicNow());
+      const leftMs = until - monotonicNow();
+      if (this.#isCurrent(reading) || isPaused || leftMs <= 0) break;
+      await within(this.#calculate(reading), leftMs);
       reading = this.#drivers.read();
     }
     const overrides = this.#drivers.overrides();

@@ -31,6 +31,7 @@ const ON_REAL_DRBD: Readonly<Record<string, readonly string[]>> = {
 const WITHOUT_VOLUME: Readonly<Record<string, readonly string[]>> = {
   'cluster init': ['accept -- install'],
   'cluster join': ['accept -- install'],
+  'cluster patch': ['hosts/patch.release'],
   'cluster rehearse': ['readiness/rehearsal.release'],
   'cluster remove': ['accept -- install'],
   'cluster restore': ['hosts/backup.release'],

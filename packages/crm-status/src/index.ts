@@ -51,11 +51,23 @@ export { type ManualMove, manualMoves } from './manual-moves.ts';
 export { failurePolicyNotes } from './failure-policy.ts';
 export { EXPLAINED_CODES, isExplainedFinding, warningLines } from './findings-text.ts';
 export {
+  findPatchRecord,
+  isPatchRunning,
+  PATCH_CHANGE,
+  PATCH_DIRECTORY,
+  PATCH_OUTPUT_PATH,
+  patchProgress,
+  patchStepTitles,
+  recordedPatch,
+} from './changes/patch.ts';
+export {
   CHANGE_RECORDS_PATH,
   type ChangeIdentity,
   type ChangeOwner,
   type ChangeRecord,
   type ChangeRecords,
+  CLUSTER_SUBJECT,
+  delegatedChangeText,
   isSameChange,
   NO_CHANGE_RECORDS,
   parseChangeRecords,

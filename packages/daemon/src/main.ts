@@ -13,6 +13,7 @@ import { protectFromOomKiller, sharePriorityWith } from '@holdfast/runners';
 import { startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
 import { IncidentWatch } from './incidents/watch.ts';
+import { PatchCoordinator } from './patch/coordinator.ts';
 import { AlertCaller } from './node/alert-caller.ts';
 import { openRunners } from './node/open-runners.ts';
 import { linkCorosyncConf } from './config/conf-link.ts';
@@ -168,6 +169,7 @@ function startWatches(world: NodeDriver, { runners, guard }: Drivers): void {
   watchHungDisks(world);
   watchTemporarySettings(world);
   void new IncidentWatch(world, runners).run();
+  new PatchCoordinator(world).start();
   guard?.begin(world.parts);
 }
 

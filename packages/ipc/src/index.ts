@@ -51,6 +51,7 @@ export {
   type RehearsalRequest,
   type RehearsalRound,
 } from './methods/rehearsal.ts';
+export type { PatchState } from './methods/patch.ts';
 export { NODE_COMMAND_BYTES_MAX, type ServiceFile } from './methods/files.ts';
 export type { PreflightFindings, PreflightRecord, StartRecord } from './methods/preflight.ts';
 export type {

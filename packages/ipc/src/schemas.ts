@@ -11,6 +11,7 @@ import { FINDING_METHODS } from './methods/findings.ts';
 import { NODE_FACT_METHODS } from './methods/node-facts.ts';
 import { FILE_METHODS } from './methods/files.ts';
 import { PREFLIGHT_METHODS } from './methods/preflight.ts';
+import { PATCH_METHODS } from './methods/patch.ts';
 import { REHEARSAL_METHODS } from './methods/rehearsal.ts';
 import { READINESS_METHODS } from './methods/readiness.ts';
 import { RESOURCE_METHODS } from './methods/resources.ts';
@@ -35,6 +36,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...SERVICE_METHODS,
   ...OUTAGE_METHODS,
   ...REHEARSAL_METHODS,
+  ...PATCH_METHODS,
   ...DECISION_METHODS,
   ...WEB_METHODS,
 };

@@ -135,6 +135,8 @@ export const LOG_EVENTS = {
     'rehearsal-step': 'A rehearsal has begun or completed a step.',
     'rehearsal-passed': 'A rehearsal has passed.',
     'rehearsal-failed': 'A rehearsal has failed or was interrupted.',
+    'patch-step': 'A patch has begun or completed a step.',
+    'patch-failed': 'A patch has stopped before it was complete.',
     'failover-not-ready': 'The cluster could not recover from the failure of a node.',
     'failover-ready': 'The cluster could recover from the failure of any node again.',
     'failover-unknown': 'Failover readiness could not be calculated.',

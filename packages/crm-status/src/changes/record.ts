@@ -3,10 +3,14 @@
  * writes them on both nodes, and the daemons report them.
  */
 import { parseJson, shellLine } from '@holdfast/base';
+import type { PatchState } from '@holdfast/ipc';
 
 /** Also holds copies of the files that a setup has replaced. */
 export const SETUP_DIRECTORY = '/var/lib/holdfast-setup';
 export const CHANGE_RECORDS_PATH = `${SETUP_DIRECTORY}/changes/records.json`;
+
+/** The subject of a change that concerns every service. */
+export const CLUSTER_SUBJECT = 'cluster';
 
 export type ChangeOwner = {
   readonly node: string;
@@ -33,6 +37,8 @@ export type ChangeIdentity = {
 export type ChangeRecord = ChangeIdentity & {
   /** The process that is running the change, unless it has died. Null if it has exited after a failure. */
   readonly owner: ChangeOwner | null;
+  /** True while the daemons run the change. It then holds the lock without a process, also across reboots. */
+  readonly isDelegated?: boolean;
   readonly startedAtMs: number;
   /** The last step that was started. It may be incomplete. */
   readonly step: { readonly number: number; readonly count: number; readonly title: string } | null;
@@ -47,6 +53,8 @@ export type ChangeRecords = {
   readonly records: readonly ChangeRecord[];
   /** The plans that the migration has adopted on either node, and must not adopt again. */
   readonly converted?: readonly string[] | undefined;
+  /** The last patch, if it has succeeded. Its user may have been disconnected by a reboot. */
+  readonly lastPatch?: PatchState | undefined;
 };
 
 export const NO_CHANGE_RECORDS: ChangeRecords = { format: 1, serial: 0, records: [] };
@@ -62,10 +70,18 @@ export function isSameChange(one: ChangeIdentity, other: ChangeIdentity): boolea
 
 /** Returns undefined if the text is damaged or has another format. */
 export function parseChangeRecords(text: string): ChangeRecords | undefined {
-  const { format, serial, records, converted } = (parseJson(text) ?? {}) as Record<string, unknown>;
+  const parsed = (parseJson(text) ?? {}) as Record<string, unknown>;
+  const { format, serial, records, converted, lastPatch } = parsed;
   const isValid =
     format === 1 && Number.isInteger(serial) && Array.isArray(records) && records.every(isRecord);
-  return isValid ? ({ format, serial, records, converted } as ChangeRecords) : undefined;
+  const known: object = {
+    format,
+    serial,
+    records,
+    converted,
+    ...(lastPatch !== undefined && { lastPatch }),
+  };
+  return isValid ? (known as ChangeRecords) : undefined;
 }
 
 function isRecord(value: unknown): boolean {
@@ -82,6 +98,11 @@ export function runningChangeText(
   verb = 'is running',
 ): string {
   return `crm ${kind} for ${subject} ${verb} on ${node} (PID ${pid}${user === undefined ? '' : `, user ${user}`})`;
+}
+
+export function delegatedChangeText({ kind, step }: Pick<ChangeRecord, 'kind' | 'step'>): string {
+  const place = step === null ? '' : `, at step ${step.number} of ${step.count} (${step.title})`;
+  return `crm ${kind} is running${place}`;
 }
 
 /** Names the commands that end an unfinished change. */

@@ -104,6 +104,15 @@ async function runSteps(application: Application, journal: Journal): Promise<Out
     return fail(obstacle);
   }
   onBegin();
+  if (plan.delegation === undefined) return runRecordedSteps(application, journal);
+  const delegated = await journal.update(plan.delegation);
+  return delegated.ok ? ok('') : delegated;
+}
+
+async function runRecordedSteps(
+  application: Application,
+  journal: Journal,
+): Promise<Outcome<string>> {
   const result = await runRemainingSteps(application, journal).catch(async (cause: unknown) => {
     await journal.update({ owner: null });
     throw cause;
@@ -115,7 +124,7 @@ async function runSteps(application: Application, journal: Journal): Promise<Out
   const failure = asChangeFailure(result.fault);
   // If this write fails, the record still names a process that has ended.
   await (failure.isSettled === true ? journal.remove() : journal.update({ owner: null }));
-  const advice = failure.isSettled === true ? [] : [failureAdvice(plan)];
+  const advice = failure.isSettled === true ? [] : [failureAdvice(application.plan)];
   return fail({ ...failure, errors: [...failure.errors, ...advice] });
 }
 

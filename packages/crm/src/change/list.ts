@@ -13,7 +13,7 @@ import {
   type ShellExitCode,
 } from '../core/shell.ts';
 import { notifyDaemons } from './daemons.ts';
-import { findRunningChange, isOwnerRunning, withChangeLock } from './lock.ts';
+import { findRunningChange, withChangeLock } from './lock.ts';
 import { type NodePair, withPairOfHosts } from './nodes.ts';
 import { healChangeRecords, openRecordWriter, readChangeRecords } from './records.ts';
 
@@ -23,7 +23,7 @@ export function listChanges(shell: CrmShell, json: boolean): Promise<ShellExitCo
     if (!stored.ok) return reportShellError(shell, stored.fault);
     const changes = [];
     for (const record of stored.value.records)
-      changes.push({ record, isRunning: await isOwnerRunning(nodes, record.owner) });
+      changes.push({ record, isRunning: (await findRunningChange(nodes, [record])) !== undefined });
     const text = json
       ? JSON.stringify({ changes: changes.map(changeFields) }, undefined, 2)
       : changes.map(describeChange).join('\n') || 'No change is running or unfinished.';
@@ -46,7 +46,7 @@ function describeChange({ record, isRunning }: Listed): string {
   return [
     isRunning && owner !== null
       ? runningChangeText(record, owner)
-      : `crm ${kind} for ${subject} is unfinished`,
+      : `crm ${kind} for ${subject} is ${isRunning ? 'running' : 'unfinished'}`,
     ...(step === null ? [] : [`step ${step.number} of ${step.count}: ${step.title}`]),
     ...(isRunning ? [] : [consequence ?? [], unfinishedChangeChoices(record)].flat()),
   ].join('\n  ');

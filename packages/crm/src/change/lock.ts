@@ -14,7 +14,7 @@ import type { CrmShell } from '../core/shell.ts';
 import { type NodePair, type RecipeNode, runScript } from './nodes.ts';
 import type { RunningChange } from './plan.ts';
 
-export type LockHolder = Pick<ChangeRecord, 'kind' | 'subject' | 'owner'>;
+export type LockHolder = Pick<ChangeRecord, 'kind' | 'subject' | 'owner' | 'isDelegated'>;
 
 export const CHANGE_LOCK_PATH = '/run/holdfast-change.lock';
 
@@ -77,6 +77,12 @@ export async function findRunningChange(
   nodes: NodePair,
   holders: readonly LockHolder[],
 ): Promise<RunningChange | undefined> {
+  const delegated = holders.find(({ isDelegated }) => isDelegated === true);
+  if (delegated !== undefined)
+    return {
+      subject: delegated.subject,
+      error: `crm ${delegated.kind} is already running; to wait until it has finished, run crm ${delegated.kind} --status`,
+    };
   for (const { kind, subject, owner } of holders)
     if (owner !== null && (await isOwnerRunning(nodes, owner)))
       return {

@@ -6,9 +6,6 @@ import type { ChangeReport } from '../core/change-report.ts';
 import { type CrmShell, exitCodeOfFault, type ShellExitCode } from '../core/shell.ts';
 import type { NodePair } from './nodes.ts';
 
-/** The subject of a change that concerns every service. */
-export const CLUSTER_SUBJECT = 'cluster';
-
 /** Existing data that a plan replaces. */
 export type DataLoss = {
   readonly description: string;
@@ -70,8 +67,10 @@ export type ChangePlan = {
   readonly recheck?: () => Promise<string | undefined>;
   /** Waits for the effect of the steps, and returns the closing message. The change is unfinished until it succeeds. */
   readonly finish?: () => Promise<Outcome<string>>;
-  /** Follows what the cluster does by itself, such as a resynchronization. It has neither the lock nor a record. */
-  readonly wait?: () => Promise<Outcome<string>>;
+  /** Hands the change over to the daemons. These fields are recorded instead of running the steps. */
+  readonly delegation?: Partial<ChangeRecord>;
+  /** Follows what the cluster does by itself, such as a resynchronization. It has no lock of its own. */
+  readonly wait?: (report: Pick<ChangeReport, 'planned'>) => Promise<Outcome<string>>;
   /** Follows the error of a step or of `finish`. By default, it names the commands that end the change. */
   readonly advice?: string;
   /** Plans another change once this one has succeeded. */

@@ -93,7 +93,7 @@ export async function followCopy<Value>(
   return job;
 }
 
-function openProgressLine({ io }: CrmShell): {
+export function openProgressLine({ io }: CrmShell): {
   readonly show: (text: string) => void;
   readonly close: () => void;
 } {
@@ -109,6 +109,7 @@ function openProgressLine({ io }: CrmShell): {
     },
     close: () => {
       if (io.size !== undefined && shown.text !== '') io.out(clear);
+      shown = { ...shown, text: '' };
     },
   };
 }

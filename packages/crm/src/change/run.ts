@@ -100,7 +100,7 @@ function withRun(
   );
 }
 
-function exitCodeOf(shell: CrmShell, result: Outcome): ShellExitCode {
+export function exitCodeOf(shell: CrmShell, result: Outcome): ShellExitCode {
   if (result.ok) return SHELL_EXIT_OK;
   const { errors, code = SHELL_EXIT_FAILED } = asChangeFailure(result.fault);
   for (const error of errors) reportShellError(shell, error);
@@ -214,8 +214,12 @@ async function carryOut(
   printMessage(shell, applied.value);
   if (plan.wait === undefined) return applied;
   interruption.allowHangup();
-  interruption.advise('the change is complete, and the cluster continues by itself');
-  const waited = await plan.wait();
+  interruption.advise(
+    plan.delegation === undefined
+      ? 'the change is complete, and the cluster continues by itself'
+      : `the cluster continues by itself; to follow it, run ${plan.change.command} --status`,
+  );
+  const waited = await plan.wait(report);
   if (waited.ok) printMessage(shell, waited.value);
   return waited;
 }

@@ -30,6 +30,7 @@ const METHOD_TIMEOUTS: ReadonlyMap<MethodName, number> = new Map<MethodName, num
   ['resource.preflight', FENCE_MS_MAX],
   ['resource.files', FENCE_MS_MAX],
   ['rehearsal.plan', FENCE_MS_MAX],
+  ['patch.plan', FENCE_MS_MAX],
   ['cluster.stop', STOP_MS_MAX],
   // A forecast is only advice, and must not hold up an urgent command.
   ['node.forecast', 10_000],

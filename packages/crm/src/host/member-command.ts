@@ -105,6 +105,20 @@ async function takeWaiting(
   return undefined;
 }
 
+/** Runs any program on a member as root. The daemons do this only if the cluster's traffic is encrypted. */
+export async function runProgramOnMember(
+  shell: CrmShell,
+  node: string,
+  program: readonly string[],
+  input: Buffer,
+): Promise<CommandResult> {
+  const target = { node, id: randomUUID() };
+  const started = await callDaemonFromShell(shell, 'node.command', { ...target, program });
+  return started.ok
+    ? exchange(shell, { target, at: monotonicNow(), bytes: 0 }, { input })
+    : fail(started.fault.message);
+}
+
 /** The error is empty if this user or the local daemon can never use the daemons' connection. */
 async function start(
   shell: CrmShell,

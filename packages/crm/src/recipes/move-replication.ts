@@ -7,7 +7,7 @@ import {
   tiedResources,
 } from '@holdfast/status';
 import type { XmlElement } from '@holdfast/cib';
-import { type ChangeIdentity, readClusterFromXml } from '@holdfast/crm-status';
+import { CLUSTER_SUBJECT, type ChangeIdentity, readClusterFromXml } from '@holdfast/crm-status';
 import { fetchCib } from '../core/cib/change.ts';
 import { findNetworkAddresses } from '../workloads/common/replication/network.ts';
 import {
@@ -20,7 +20,6 @@ import {
   type PlanOutcome,
   optionWords,
   daemonFailure,
-  CLUSTER_SUBJECT,
 } from '../change/plan.ts';
 import { ownerOf } from '../workloads/common/setups.ts';
 import { STORAGE } from './workloads.ts';

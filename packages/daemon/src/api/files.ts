@@ -9,7 +9,7 @@ type Answer<Name extends keyof Methods> = Promise<Result<Methods[Name]['result']
 
 const LIST_MS_MAX = 60_000;
 const CALL_MS_MAX = 20_000;
-const ONLY_ROOT: RpcFault = { code: 'forbidden', message: 'this command requires root' };
+export const ONLY_ROOT: RpcFault = { code: 'forbidden', message: 'this command requires root' };
 
 export async function apiResourceFiles(
   { world, caller }: Parts,

@@ -42,6 +42,7 @@ import { examineMembers } from '../members/preflight.ts';
 import { recordTransientOverride } from '../readiness/transient-overrides.ts';
 import { apiDepartureCost, apiReadiness } from './status/readiness.ts';
 import { apiArmWatchdog } from './watchdog.ts';
+import { PATCH_ANSWERS } from './patch.ts';
 import { REHEARSAL_ANSWERS } from './rehearsal.ts';
 import { apiDecision } from './decisions.ts';
 import { verifyChange } from './configuration/check-changes.ts';
@@ -239,6 +240,7 @@ const ANSWERS: Answers = {
   'log.read': ({ logPath }, params) => readLogPart(logPath, params),
   ...WEB_ANSWERS,
   ...REHEARSAL_ANSWERS,
+  ...PATCH_ANSWERS,
   explain: async (parts, { subject }) => ok({ lines: await explain(parts, subject) }),
 };
 

@@ -23,7 +23,7 @@ export type Observation = {
   readonly nowMs: number;
   /** False on the members that only prepare to take over the reporting. */
   readonly isReporter: boolean;
-  /** True during a rehearsal that has not failed. */
+  /** True during a rehearsal or a patch that has not failed. */
   readonly isPlanned: boolean;
 };
 

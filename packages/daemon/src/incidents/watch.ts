@@ -23,7 +23,7 @@ import { type IncidentRecord, IncidentReporter } from './reporter.ts';
 const PAUSE = { leastMs: 500, mostMs: 5000, perMsOfWork: 20, afterErrorMs: 60_000 };
 /** By then, a node without quorum has usually been fenced, or has joined the others. */
 const INQUORATE_MS = 60_000;
-/** A longer outage is an incident even during a rehearsal. */
+/** A longer outage is an incident even during a rehearsal or a patch. */
 const PLANNED_OUTAGE_MS = 60_000;
 /** Without an alert, an unchanged cluster is observed only this often. */
 const IDLE_MS = 55_000;
@@ -95,6 +95,8 @@ export class IncidentWatch {
     for (const report of readMemberReports(node, 'incidents').values())
       this.#reporter.adopt(report);
     const { leader, result } = this.#world.rehearsal.current();
+    const isWork =
+      (leader !== null && result === null) || (await this.#world.diagnostics.patch.isPlanned());
     if (findingsFrom('down', findings).length === 0) this.#servedAt = monotonicNow();
     const isBrief = monotonicNow() - this.#servedAt < PLANNED_OUTAGE_MS;
     // A message that cannot be delivered must not prolong its own incident.
@@ -107,7 +109,7 @@ export class IncidentWatch {
       records: outageRecorder(this.#world).records(),
       nowMs: wallClockNow(),
       isReporter: this.#isReporter(),
-      isPlanned: leader !== null && result === null && isBrief && !this.#isCutOff(),
+      isPlanned: isWork && isBrief && !this.#isCutOff(),
     };
     await this.#reporter.observe(observation, () => ({
       site: confFile.running.totem.clusterName ?? 'cluster',

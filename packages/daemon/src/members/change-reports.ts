@@ -5,6 +5,8 @@
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import {
   type ChangeRecord,
+  type ChangeRecords,
+  delegatedChangeText,
   isSameChange,
   runningChangeText,
   unfinishedChangeAdvice,
@@ -13,10 +15,8 @@ import { changeFinding } from '@holdfast/findings/producers';
 import type { Finding } from '@holdfast/ipc';
 import type { MemberReport, ReportEntry } from '@holdfast/ipc/reports';
 import type { NodeMachine } from '@holdfast/node';
-import { isLocalOwnerRunning, readLocalChanges } from './change-files.ts';
+import { isLocalOwnerRunning } from './change-files.ts';
 import { type MemberReportPublisher, readMemberReport, updateMemberReport } from './reports.ts';
-
-type Driver = MemberReportPublisher & { readonly parts: { readonly root: string } };
 
 type Entry = ReportEntry<'changes'>;
 
@@ -26,14 +26,16 @@ const ENTRIES_MAX = 50;
 const TEXT_LENGTH_MAX = 500;
 
 export class ChangeReports {
-  readonly #driver: Driver;
+  readonly #driver: MemberReportPublisher;
+  readonly #read: () => Promise<ChangeRecords>;
   #checkedAt: Instant | undefined;
   #timer: NodeJS.Timeout | undefined;
   #latest: Promise<string | null> = Promise.resolve(null);
   #pending = 0;
 
-  constructor(driver: Driver) {
+  constructor(driver: MemberReportPublisher, read: () => Promise<ChangeRecords>) {
     this.#driver = driver;
+    this.#read = read;
   }
 
   /** Starts a check if one is due. Call this after each input to the node. */
@@ -55,10 +57,10 @@ export class ChangeReports {
   }
 
   async #check(): Promise<string | null> {
-    const { node, root } = this.#driver.parts;
+    const { node } = this.#driver.parts;
     const { config } = node.controller;
     const self = config.names.get(config.self) ?? '';
-    const { serial, records } = await readLocalChanges(root);
+    const { serial, records } = await this.#read();
     const entries: Entry[] = [];
     for (const record of records.slice(-ENTRIES_MAX)) {
       const { owner } = record;
@@ -78,8 +80,10 @@ export class ChangeReports {
 function entryOf(record: ChangeRecord, isRunning: boolean): Entry {
   const { kind, subject, command, undoCommand, consequence, startedAtMs, owner, step } = record;
   const place = step && `step ${step.number} of ${step.count} (${step.title})`;
+  const named = { kind, subject, command, startedAtMs };
+  if (record.isDelegated === true) return { ...named, running: delegatedChangeText(record) };
   return {
-    ...{ kind, subject, command, startedAtMs },
+    ...named,
     ...(undoCommand !== undefined && { undoCommand }),
     ...(consequence !== undefined && { consequence }),
     ...(isRunning && owner !== null && { running: runningChangeText(record, owner) }),

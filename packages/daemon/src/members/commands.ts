@@ -1,6 +1,7 @@
 /**
- * Runs a few `crm` commands for root on another member (`docs/internals/decisions/0041-service-files.md`). The daemon
- * only passes their input and output on, one piece for each call, and opens no file itself.
+ * Runs a few `crm` commands for root on another member (`docs/internals/decisions/0041-service-files.md`), and the
+ * programs with which the runner prepares a patch. The daemon only passes their input and output on, one piece for each
+ * call, and opens no file itself.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { fail, ok, type Result } from '@holdfast/base';
@@ -29,6 +30,10 @@ const POLL_MS = 5000;
 const IDLE_MS = 30_000;
 /** A command that has lost its client may still finish its work. */
 const RUN_MS_MAX = 10 * 60_000;
+const REFUSAL = fail<RpcFault>({
+  code: 'forbidden',
+  message: 'the daemons do not run this command',
+});
 const NO_OUTPUT: Piece = { output: '', errors: '', code: null };
 
 class RunningCommand {
@@ -43,11 +48,9 @@ class RunningCommand {
   #code: number | null = null;
   #wake: (() => void) | undefined;
 
-  constructor(root: string, words: readonly string[], onIdle: () => void) {
-    this.#isConversation = words.join(' ') === CONVERSATION;
-    this.#child = spawnUnprotected(() =>
-      spawn(installedCommand('crm'), ['--root', root, ...words], { cwd: '/', timeout: RUN_MS_MAX }),
-    );
+  constructor([file = '', ...words]: readonly string[], onIdle: () => void) {
+    this.#isConversation = words.slice(2).join(' ') === CONVERSATION;
+    this.#child = spawnUnprotected(() => spawn(file, words, { cwd: '/', timeout: RUN_MS_MAX }));
     this.#child.on('error', ({ message }) => (this.#errors = message));
     this.#child.on('close', (code) => {
       this.#code = code ?? -1;
@@ -110,8 +113,9 @@ export class MemberCommands {
     this.#root = root;
   }
 
-  async serve({ id, words, input }: Call): Promise<Result<Piece, RpcFault>> {
-    if (words !== undefined) return this.#start(id, words);
+  async serve({ id, words, program, input }: Call): Promise<Result<Piece, RpcFault>> {
+    if (words !== undefined) return this.#startCrm(id, words);
+    if (program !== undefined) return this.#root === '/' ? this.#start(id, program) : REFUSAL;
     const command = this.#running.get(id);
     if (command === undefined)
       return fail({ code: 'failed', message: 'the transfer was interrupted; try again' });
@@ -125,12 +129,16 @@ export class MemberCommands {
     return isTooLarge ? fail({ code: 'unsupported', message }) : ok(piece);
   }
 
-  #start(id: string, words: readonly string[]): Result<Piece, RpcFault> {
-    if (!PERMITTED.some((pattern) => pattern.test(words.join(' '))))
-      return fail({ code: 'forbidden', message: 'the daemons do not run this command' });
+  #startCrm(id: string, words: readonly string[]): Result<Piece, RpcFault> {
+    return PERMITTED.some((pattern) => pattern.test(words.join(' ')))
+      ? this.#start(id, [installedCommand('crm'), '--root', this.#root, ...words])
+      : REFUSAL;
+  }
+
+  #start(id: string, program: readonly string[]): Result<Piece, RpcFault> {
     if (this.#running.size >= COMMANDS_MAX || this.#running.has(id))
       return fail({ code: 'not-ready', message: 'too many transfers are in progress; try again' });
-    const command = new RunningCommand(this.#root, words, () => {
+    const command = new RunningCommand(program, () => {
       this.#close(id);
     });
     this.#running.set(id, command);

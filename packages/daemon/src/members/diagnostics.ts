@@ -15,6 +15,7 @@ import {
   wallClockNow,
 } from '@holdfast/base';
 import { cibSecretValues } from '@holdfast/cib';
+import type { ChangeRecords } from '@holdfast/crm-status';
 import type { DrbdGenerationsByResource } from '@holdfast/drbd';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
@@ -32,6 +33,7 @@ import { type PreflightDriver, PreflightWatch } from '../preflight/watch.ts';
 import type { RehearsalCall } from '../rehearsal/context.ts';
 import type { WatchdogCall } from '../watchdog/service.ts';
 import { StandbyLog } from './standby-log.ts';
+import { PatchLink, type PatchLinkParts } from '../patch/link.ts';
 import { ChangeReports } from './change-reports.ts';
 import { MemberCalls } from './calls.ts';
 import { type MissingFilePublisher, openMissingFilePublisher } from './missing-files.ts';
@@ -65,7 +67,7 @@ type Driver = PreflightDriver & {
       | 'queryHost'
     >;
     readonly alerts: AlertCaller;
-  };
+  } & PatchLinkParts;
   readonly nodeInput: (input: NodeInput) => void;
   readonly rehearsal: {
     readonly serve: (call: RehearsalCall) => Promise<unknown>;
@@ -76,6 +78,8 @@ type Driver = PreflightDriver & {
 };
 
 export type MemberChanges = Methods['change.status']['result'];
+
+const PATCH_RESPONSE_MS = 10_000;
 
 type Request =
   | {
@@ -88,6 +92,7 @@ type Request =
   | { readonly method: 'port.probe'; readonly params: PortProbeRequest }
   | { readonly method: 'node.command'; readonly params: Methods['node.command']['params'] }
   | { readonly method: 'rehearsal'; readonly params: RehearsalCall }
+  | { readonly method: 'patch'; readonly params: ChangeRecords | null }
   | { readonly method: 'watchdog'; readonly params: WatchdogCall }
   | { readonly method: 'agent.units'; readonly params: object }
   | { readonly method: 'change.status'; readonly params: object }
@@ -111,6 +116,7 @@ type Responses = {
   readonly 'port.probe': readonly PortProbeResult[];
   readonly 'node.command': Methods['node.command']['result'];
   readonly rehearsal: unknown;
+  readonly patch: ChangeRecords | null;
   readonly watchdog: unknown;
   readonly 'agent.units': readonly UnitWarning[];
   readonly 'change.status': MemberChanges;
@@ -149,6 +155,7 @@ export class NodeDiagnostics {
   readonly #publishPowerFindings: () => void;
   readonly #missingFiles: MissingFilePublisher;
   readonly #changes: ChangeReports;
+  readonly patch: PatchLink;
   readonly units: UnitReports;
   readonly #calls: MemberCalls;
   readonly #commands: MemberCommands;
@@ -167,7 +174,11 @@ export class NodeDiagnostics {
     this.#warnings = openResourceWarningPublisher(driver, this.volumes.watch);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#missingFiles = openMissingFilePublisher(driver);
-    this.#changes = new ChangeReports(driver);
+    this.#changes = new ChangeReports(driver, () => this.patch.store.read());
+    this.patch = new PatchLink(driver.parts, {
+      send: (params, node) => this.call({ method: 'patch', params }, node, PATCH_RESPONSE_MS),
+      publish: () => this.#changes.refresh(),
+    });
     this.units = new UnitReports(driver);
     this.#commands = new MemberCommands(driver.parts.root);
     this.#calls = new MemberCalls({
@@ -196,6 +207,7 @@ export class NodeDiagnostics {
     this.#publishPowerFindings();
     this.#missingFiles.update(now);
     this.#changes.update(now);
+    this.patch.update();
     this.units.update(now);
     this.preflight.update();
     this.unlisted.publish();
@@ -219,6 +231,7 @@ export class NodeDiagnostics {
     'clock.read': () => ok(wallClockNow()),
     'dc.wait': () => ok(dcWaitAt(this.#driver.parts.node.controller, this.#driver.now())),
     rehearsal: async ({ params }) => ok(await this.#driver.rehearsal.serve(params)),
+    patch: async ({ params }) => ok(await this.patch.serve(params)),
     watchdog: async ({ params }) => ok(await this.#driver.watchdogs.serve(params)),
     'change.status': async () => ok(await this.#changeStatus()),
     'agent.units': async () => ok(await this.units.survey()),
@@ -228,7 +241,10 @@ export class NodeDiagnostics {
     },
     'resource.files': async ({ params }) => ok(await this.preflight.listFiles(params.resources)),
     'port.probe': async ({ params }) => ok(await probePorts(params)),
-    'node.command': ({ params }) => this.#commands.serve(params),
+    'node.command': async ({ params }) => {
+      if (params.program !== undefined) await this.patch.requireEncryption();
+      return this.#commands.serve(params);
+    },
     'drbd.generations': async ({ params }) => ok(await readLocalDrbdGenerations(params.resources)),
     // Secrets are masked here because only this node has access to its secret files.
     'resource.log': async ({ params, privateNames }) => {
@@ -246,6 +262,7 @@ export class NodeDiagnostics {
   }
 
   async #changeStatus(): Promise<MemberChanges> {
+    this.patch.onChange?.();
     const running = await this.#changes.refresh();
     return { running, isRehearsing: this.#driver.rehearsal.current().leader !== null };
   }

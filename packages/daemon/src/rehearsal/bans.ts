@@ -1,5 +1,5 @@
 /**
- * The constraints of a rehearsal. They are bans, because a preference would not overcome infinite stickiness, and
+ * The constraints of a rehearsal or a patch. They are bans, because a preference would not overcome infinite stickiness, and
  * could promote an instance that its agent has not offered. Their IDs differ from those of `crm resource ban`, so that
  * the user's constraints are never replaced.
  */
@@ -16,29 +16,40 @@ import type { Placement } from './placement.ts';
 
 export type Ban = Pick<Placement, 'resource' | 'task'> & { readonly node: string };
 
-function isBanId(id = ''): boolean {
-  return id.startsWith('cli-rehearsal-');
+export type BanOwner = 'rehearsal' | 'patch';
+
+function isBanId(owner: BanOwner, id = ''): boolean {
+  return id.startsWith(`cli-${owner}-`);
 }
 
-export function hasRehearsalBans({ constraints }: Configuration): boolean {
-  return constraints.some(({ id }) => isBanId(id));
+export function hasBans({ constraints }: Configuration, owner: BanOwner): boolean {
+  return constraints.some(({ id }) => isBanId(owner, id));
+}
+
+/** Returns the node that a patch's bans exclude. They all name the same one. */
+export function patchBannedNode({ constraints }: Configuration): string | undefined {
+  const ban = constraints.find(({ id }) => isBanId('patch', id));
+  const [condition] = ban?.kind === 'location' ? (ban.rules[0]?.expressions ?? []) : [];
+  return condition?.kind === 'attribute' ? condition.value : undefined;
 }
 
 /** The bans are lifted when a node fails, so a forecast must not count them. */
-export function withoutRehearsalBans(cib: Cib): Cib {
+export function withoutTemporaryBans(cib: Cib): Cib {
   const { configuration } = cib;
-  if (!hasRehearsalBans(configuration)) return cib;
-  const constraints = configuration.constraints.filter(({ id }) => !isBanId(id));
+  const constraints = configuration.constraints.filter(
+    ({ id }) => !isBanId('rehearsal', id) && !isBanId('patch', id),
+  );
+  if (constraints.length === configuration.constraints.length) return cib;
   return { ...cib, configuration: { ...configuration, constraints } };
 }
 
-export function replaceRehearsalBans(
+export function replaceBans(
   root: XmlElement,
-  bans: readonly Ban[],
-  terms: { readonly until: string; readonly manual: ManualMove },
+  owner: BanOwner,
+  bans: readonly (Ban & { readonly until: string; readonly manual: ManualMove })[],
 ): XmlElement {
-  const added = bans.map(({ resource, task, node }, index) => {
-    const constraint = `cli-rehearsal-${index + 1}-${resource}`;
+  const added = bans.map(({ resource, task, node, ...terms }, index) => {
+    const constraint = `cli-${owner}-${index + 1}-${resource}`;
     const role = task === 'promote' ? 'Promoted' : 'Started';
     return manualMoveConstraint({
       constraint,
@@ -53,7 +64,7 @@ export function replaceRehearsalBans(
   return changeSection(root, 'constraints', (section) =>
     withChildren(section, [
       ...section.children.filter(
-        (each) => each.kind !== 'element' || !isBanId(each.attributes['id']),
+        (each) => each.kind !== 'element' || !isBanId(owner, each.attributes['id']),
       ),
       ...added,
     ]),

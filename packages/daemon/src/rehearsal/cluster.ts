@@ -24,7 +24,7 @@ import { measuredFenceDelay } from '../readiness/fence-delay.ts';
 import type { NodeReadinessWatch } from '../readiness/open.ts';
 import type { ServiceWatch } from '../services/watch.ts';
 import { watchdogDrillObstacle, type WatchdogService } from '../watchdog/service.ts';
-import { type Ban, hasRehearsalBans, replaceRehearsalBans } from './bans.ts';
+import { type Ban, type BanOwner, hasBans, replaceBans } from './bans.ts';
 import { isUrlCheck, runClientCheck } from './client-check.ts';
 import type { RehearsalCall, RehearsalCluster } from './context.ts';
 import type { HostNamedPaths } from './host-named-data.ts';
@@ -112,7 +112,7 @@ export function openRehearsalCluster(
     },
     fenceDelay: () => measuredFenceDelay(driver.parts),
     setFenceDelay: (delay) => setFenceDelay(driver, delay),
-    setBans: (bans, lifetimeMs) => setBans(driver, bans, lifetimeMs),
+    setBans: (bans, lifetimeMs) => setBans(driver, 'rehearsal', bans, lifetimeMs),
     ...drills(driver),
     check: (client, target, timeoutMs) =>
       callMember(driver, activeNodeFor(driver.services.checked(), target) ?? client, {
@@ -181,21 +181,28 @@ function setFenceDelay(driver: RehearsalDriver, delay: SafeFenceDelay): Promise<
   });
 }
 
-function setBans(driver: RehearsalDriver, bans: readonly Ban[], lifetimeMs: number): Promise<void> {
+export function setBans(
+  driver: RehearsalDriver,
+  owner: BanOwner,
+  bans: readonly Ban[],
+  lifetimeMs: number,
+): Promise<void> {
   return changeConfiguration(driver, (root, cib) => {
-    if (bans.length === 0 && !hasRehearsalBans(cib.configuration)) return undefined;
+    if (bans.length === 0 && !hasBans(cib.configuration, owner)) return undefined;
     const at = wallClockNow();
     const endMs = at + driver.diagnostics.clocks.aheadMs(cib.dc) + lifetimeMs;
     const until = new Date(endMs).toISOString().replace(/\.\d+/, '');
-    return replaceRehearsalBans(root, bans, {
-      until,
-      manual: { by: USER, at, isUntilDone: false },
-    });
+    const manual = { by: USER, at, isUntilDone: false };
+    return replaceBans(
+      root,
+      owner,
+      bans.map((each) => ({ ...each, until, manual })),
+    );
   });
 }
 
 /** `edit` returns undefined if there is nothing to change. */
-async function changeConfiguration(
+export async function changeConfiguration(
   driver: RehearsalDriver,
   edit: (root: XmlElement, cib: Cib) => XmlElement | undefined,
 ): Promise<void> {

@@ -12,7 +12,7 @@ import { parseReport } from '@holdfast/ipc/reports';
 import { publishMemberReport, readMemberReport, readMemberReports } from '../members/reports.ts';
 import { configuredMounts } from '../members/unit-resources.ts';
 import { readAdvisoryRecord, REHEARSAL_FILE } from '../storage/load-state.ts';
-import { hasRehearsalBans } from './bans.ts';
+import { hasBans } from './bans.ts';
 import { callMember, openRehearsalCluster, type RehearsalDriver, serveCheck } from './cluster.ts';
 import type { RehearsalCall, RehearsalContext } from './context.ts';
 import { searchHostNamedPaths } from './host-named-data.ts';
@@ -153,7 +153,7 @@ export class RehearsalCoordinator {
     // A node that has just booted is alone at first, and its record may be outdated.
     if (quorum.kind !== 'quorate') return;
     if (leader === null) {
-      if (!isDc || !hasRehearsalBans(store.configuration)) return;
+      if (!isDc || !hasBans(store.configuration, 'rehearsal')) return;
       this.#whileBusy(() => openRehearsalCluster(this.#driver).setBans([], 0));
     } else if (leader === this.#self || (isDc && !members.includes(leader)))
       this.#lead({ changedAtMs: this.#record.changedAtMs }, (context) =>

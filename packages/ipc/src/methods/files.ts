@@ -41,15 +41,16 @@ export const FILE_METHODS = {
     }),
   },
   /**
-   * Starts one of a few `crm` commands on a member, if `words` is given. Further calls with the same `id` send `input`
-   * or, without it, end the input and fetch the output until `code` is set. Both are encoded in Base64. The input of
-   * `cluster files` stays open, so that further requests can follow.
+   * Starts one of a few `crm` commands on a member, if `words` is given, or any `program`. Further calls with the same
+   * `id` send `input` or, without it, end the input and fetch the output until `code` is set. Both are encoded in
+   * Base64. The input of `cluster files` stays open, so that further requests can follow.
    */
   'node.command': {
     params: record({
       node: word,
       id: word,
       words: optional(list(word)),
+      program: optional(list(boundedText)),
       input: optional(boundedText),
     }),
     result: record({ output: text, errors: text, code: orNull(number) }),

@@ -10,13 +10,15 @@ export const changesCommand = defineShellCommand({
     {
       name: '--discard',
       value: { name: 'NAME', kind: 'text' },
-      help: 'forget the unfinished changes of this service, volume or guest',
+      help: 'forget the unfinished changes of this service, volume or guest; the name cluster also ends a patch',
     },
     JSON_OPTION,
   ],
   run: async (shell, { discard, json }) => {
     const { discardChanges, listChanges } = await import('../../change/list.ts');
     if (discard === undefined) return listChanges(shell, json);
+    const { discardPatch, hasPatchRecord } = await import('./patch/discard.ts');
+    if (await hasPatchRecord(shell, discard)) return discardPatch(shell, json);
     const { endTrial } = await import('../../recipes/settings-trial.ts');
     return discardChanges(shell, discard, json, endTrial);
   },

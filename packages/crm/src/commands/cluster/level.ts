@@ -16,6 +16,7 @@ import { CLUSTER_BACKUP_COMMANDS } from './backup/commands.ts';
 import { changesCommand } from './changes.ts';
 import { CLUSTER_RENUMBER_COMMANDS } from './renumber/commands.ts';
 import { CLUSTER_SERVICE_COMMANDS } from './service.ts';
+import { clusterPatchCommand } from './patch/command.ts';
 import { clusterRehearseCommand } from './rehearsal/command.ts';
 import { clusterShutdownCommand } from './shutdown.ts';
 import { CLUSTER_TOOL_COMMANDS } from './all-node-commands.ts';
@@ -34,6 +35,7 @@ export const clusterLevel: ShellLevel = {
     ...CLUSTER_SERVICE_COMMANDS,
     clusterShutdownCommand,
     clusterRehearseCommand,
+    clusterPatchCommand,
     clusterInitCommand,
     ...CLUSTER_TOOL_COMMANDS,
     clusterJoinCommand,

@@ -1,5 +1,6 @@
 /** Checks both nodes, and then leads them through the steps in `node-steps.ts`. */
 import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { CLUSTER_SUBJECT } from '@holdfast/crm-status';
 import { type Difference, reportUsageError } from '../../../core/change-report.ts';
 import {
   type CrmShell,
@@ -28,7 +29,6 @@ import {
   type ChangeStep,
   type PlanOutcome,
   type Outcome,
-  CLUSTER_SUBJECT,
   type Planner,
 } from '../../../change/plan.ts';
 import { runChange, type ChangeOptions, type Connector } from '../../../change/run.ts';

@@ -2,7 +2,8 @@
 import { lstatSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fail, isBelow, ok, type Result, shellLine } from '@holdfast/base';
-import { CLUSTER_SUBJECT, type Outcome, type PlanOutcome } from '../../../change/plan.ts';
+import { CLUSTER_SUBJECT } from '@holdfast/crm-status';
+import { type Outcome, type PlanOutcome } from '../../../change/plan.ts';
 import type { CrmShell } from '../../../core/shell.ts';
 import { changeText } from '../../../host/files/changes.ts';
 import { copyFiles, findSizeError } from '../../../host/files/copy.ts';

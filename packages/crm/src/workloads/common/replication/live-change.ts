@@ -42,9 +42,9 @@ export function combineLiveChanges(
         return fail({ ...asChangeFailure(done.fault), isSettled: false });
       },
     }));
-  const wait = async (): Promise<Outcome<string>> => {
+  const wait: ChangePlan['wait'] = async (report): Promise<Outcome<string>> => {
     for (const each of changes) {
-      const waited = await each.wait?.();
+      const waited = await each.wait?.(report);
       if (waited?.ok === false) return waited;
     }
     return ok('');

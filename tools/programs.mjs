@@ -79,6 +79,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/packages/npm-accept-main.js',
         'installation of the npm package from a Git URL',
       ],
+      patch: [
+        'test/dist-test/acceptance/patch/accept-main.js',
+        'crm cluster patch with real apt on a whole shop under writing clients, on real DRBD',
+      ],
       postgres: [
         'test/dist-test/acceptance/postgres/faults-main.js',
         'PostgreSQL under random faults, with a check of every acknowledged commit',

@@ -4,7 +4,8 @@ import type { SystemdHost, SystemdHosts } from '@holdfast/harness/systemd-hosts.
 import { readGuide } from '../../../acceptance/guide/transcript.ts';
 import { codeBlocks } from '../../../acceptance/install/pages.ts';
 
-export const PACKAGES = ['postgresql', 'nginx', 'samba', 'smbclient', 'certbot', 'pebble', 'cron'];
+export const SERVERS = ['postgresql', 'nginx', 'samba'];
+export const PACKAGES = [...SERVERS, 'smbclient', 'certbot', 'pebble', 'cron'];
 export const [SHOP, FILES] = ['10.78.0.110', '10.78.0.111'];
 export const LIVE = '/etc/letsencrypt/live/shop.example';
 export const PSQL = `PGPASSWORD=tiger PGCONNECT_TIMEOUT=5 psql -XAt -h ${SHOP} -U postgres`;
@@ -46,8 +47,11 @@ const START_PEBBLE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-
 echo '{"pebble": {"listenAddress": ":14000", "certificate": "/run/acme.crt", "privateKey": "/run/acme.key"}}' >/run/acme.json
 systemd-run -E PEBBLE_VA_ALWAYS_VALID=1 -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 pebble -config /run/acme.json`;
 
-async function installSoftware(host: SystemdHost): Promise<void> {
-  await host.install(...PACKAGES.filter((name) => !['pebble', 'smbclient'].includes(name)));
+export async function installSoftware(
+  host: SystemdHost,
+  ...more: readonly string[]
+): Promise<void> {
+  await host.install(...SERVERS, ...more);
   for (const [path, text] of Object.entries(SOFTWARE)) await host.write(path, text);
   await host.write(
     '/etc/systemd/system/certbot.service.d/override.conf',
@@ -73,19 +77,17 @@ async function formPairWithSudo({ one, two, pair }: SystemdHosts): Promise<void>
 
 /** The third host is the certificate authority and the share's client. */
 export async function openWholeShop(hosts: SystemdHosts): Promise<void> {
-  const { one, three, pair } = hosts;
+  const { three, pair } = hosts;
   await installMockDrbd(pair);
-  await Promise.all([pair.each(installSoftware), three.install('pebble', 'smbclient', 'openssl')]);
+  await Promise.all([
+    pair.each((host) => installSoftware(host, 'certbot', 'cron')),
+    three.install('pebble', 'smbclient', 'openssl'),
+  ]);
   await three.must(START_PEBBLE);
-  await formPairWithSudo(hosts);
-  await one.must(`${CERTBOT} certonly --server https://${three.address}:14000/dir --agree-tos --register-unsafely-without-email --webroot -w /var/www/html -d shop.example
-    crm cluster copy /etc/letsencrypt
-    install -d -o anna /srv/files/share; cp -a /var/lib/samba /srv/files/
-    echo tiger | crm setup postgres --address ${SHOP} --data new --password-file - --yes
-    ${PSQL} -c "create table orders as values ('tea'); create table runs (at timestamptz)"
-    crm setup service --name shop --with db --service shop.service --service nginx.service --check https://${SHOP}/ --yes
-    crm setup service --name files --service smbd.service --address ${FILES} --check 445 --disk ${MOCK_DISK} --mount /srv/files --data new --yes
-    crm setup service --with db --service invoices.timer --yes`);
+  await setUpShop(
+    hosts,
+    `${CERTBOT} certonly --server https://${three.address}:14000/dir --agree-tos --register-unsafely-without-email --webroot -w /var/www/html -d shop.example`,
+  );
   await pair.each((host) => host.must('rm /etc/sudoers.d/typed'));
   const active = await hostOf(hosts, 'nginx');
   await active.write(
@@ -93,6 +95,19 @@ export async function openWholeShop(hosts: SystemdHosts): Promise<void> {
     guideBlock('Certificates', 'sh'),
     0o755,
   );
+}
+
+/** `certify` is a command that creates the certificate in `LIVE`. */
+export async function setUpShop(hosts: SystemdHosts, certify: string): Promise<void> {
+  await formPairWithSudo(hosts);
+  await hosts.one.must(`${certify}
+    crm cluster copy /etc/letsencrypt
+    install -d -o anna /srv/files/share; cp -a /var/lib/samba /srv/files/
+    echo tiger | crm setup postgres --address ${SHOP} --data new --password-file - --yes
+    ${PSQL} -c "create table orders as values ('tea'); create table runs (at timestamptz)"
+    crm setup service --name shop --with db --service shop.service --service nginx.service --check https://${SHOP}/ --yes
+    crm setup service --name files --service smbd.service --address ${FILES} --check 445 --disk ${MOCK_DISK} --mount /srv/files --data new --yes
+    crm setup service --with db --service invoices.timer --yes`);
 }
 
 export async function hostOf({ one, two }: SystemdHosts, unit: string): Promise<SystemdHost> {

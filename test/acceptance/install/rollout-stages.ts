@@ -21,13 +21,18 @@ export const ROLLOUT_STAGES: readonly Stage[] = [
   { name: 'one command renumbers it', run: renumber },
   { name: 'a run with the new addresses changes nothing', run: repeat },
   { name: 'a pair that is not ready is not patched', run: refusePatch },
-  { name: 'a host is not patched if its services fail on the peer', run: abandonPatch },
+  { name: 'a host is not patched if its services fail on the patched peer', run: abandonPatch },
   { name: 'the pair is patched under a writing client', run: patch },
 ];
 
 const REHEARSE = '--extra-vars=holdfast_rehearse=true';
 const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';
 const VERSION = 'dpkg-query --show till';
+const RIVAL = `[Service]
+ExecStart=python3 -m http.server -b 127.0.0.1 -d /mnt 8080
+[Install]
+WantedBy=multi-user.target
+`;
 const SETTINGS = `crm configure show; ${BOOT_ID}
   find /etc/holdfast /etc/holdfast-web /etc/postgresql -type f | sort | xargs cksum
   systemctl show -p InvocationID holdfast holdfast-web shop`;
@@ -100,20 +105,23 @@ async function assertNotPatched(hosts: SystemdHosts, reason: RegExp): Promise<vo
 
 async function refusePatch(hosts: SystemdHosts): Promise<void> {
   await hosts.one.must('crm --wait node standby hatwo');
-  await assertNotPatched(hosts, /The failover is not ready.*hatwo.*standby/);
+  await assertNotPatched(hosts, /hatwo is in standby/);
   await hosts.one.must('crm --wait node online hatwo');
   await hosts.one.until('crm status', /Failover: ready/);
 }
 
 async function abandonPatch(hosts: SystemdHosts): Promise<void> {
   // The forecast cannot know that another program has taken the application's port.
-  await hosts.two.must('systemd-run --unit=rival python3 -m http.server -b 127.0.0.1 -d /mnt 8080');
-  await assertNotPatched(hosts, /haone is online again and was not rebooted/);
-  await hosts.two.must('systemctl stop rival; crm --wait resource cleanup');
-  // Only a successful start clears the finding start-failed.
-  await hosts.one.until('crm cluster rehearse --dry-run && echo possible', /^possible$/m);
-  await hosts.one.must('crm cluster rehearse --yes');
-  await hosts.one.until('crm status', /Failover: ready/);
+  await hosts.two.write('/etc/systemd/system/rival.service', RIVAL);
+  await hosts.two.must('systemctl enable --now rival');
+  const before = await hosts.one.must(`${BOOT_ID}; ${VERSION}`);
+  assertStopped(
+    await play(hosts, 'patch.yml'),
+    /the services run on haone, and hatwo is in standby/,
+  );
+  assert.equal(await hosts.one.must(`${BOOT_ID}; ${VERSION}`), before);
+  await checkOrders(hosts);
+  await hosts.two.must('systemctl disable --now rival');
 }
 
 async function patch(hosts: SystemdHosts): Promise<void> {

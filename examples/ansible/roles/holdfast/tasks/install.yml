@@ -5,20 +5,8 @@
   register: holdfast_system_result
   when: holdfast_system_packages | length > 0
 
-- name: Create the directory for the packages
-  ansible.builtin.file:
-    path: /var/cache/holdfast
-    state: directory
-    mode: '0755'
-  when: holdfast_packages | length > 0
-
-- name: Copy the packages
-  ansible.builtin.copy:
-    src: '{{ item }}'
-    dest: /var/cache/holdfast/
-    mode: '0644'
-  loop: '{{ holdfast_packages }}'
-  register: holdfast_copies
+- name: Provide the package files
+  ansible.builtin.import_tasks: copy-packages.yml
 
 # holdfast depends on holdfast-runtime, which sorts first.
 - name: Install the Debian packages

@@ -1,50 +1,30 @@
-- name: Require a ready pair
-  ansible.builtin.import_tasks: require-ready.yml
+- name: Provide the package files
+  ansible.builtin.import_tasks: copy-packages.yml
+
+- name: Patch the pair from its first host
+  when: inventory_hostname == holdfast_nodes | first
   vars:
-    holdfast_wait: 10
-
-# An unreachable repository should stop the play before any service moves.
-- name: Update the package lists
-  ansible.builtin.package:
-    update_cache: true
-  changed_when: false
-
-- name: Vacate the node
-  ansible.builtin.import_tasks: standby.yml
-
-- name: Install the updates with apt
-  ansible.builtin.apt:
-    upgrade: safe
-  when: ansible_facts.pkg_mgr == 'apt'
-
-- name: Install the updates with another package manager
-  ansible.builtin.package:
-    name: '*'
-    state: latest
-  when: ansible_facts.pkg_mgr != 'apt'
-
-- name: Install the packages of the site
-  ansible.builtin.import_tasks: install.yml
-
-# The other node may have failed during the updates, and this one must then take over.
-- name: Check again that the node is not needed
-  ansible.builtin.import_tasks: standby.yml
-
-- name: Reboot
-  ansible.builtin.reboot:
-    reboot_timeout: '{{ holdfast_ready_timeout }}'
-
-- name: Bring the node back
-  when: not ansible_check_mode
+    holdfast_extras: >-
+      {{ (holdfast_system_packages + holdfast_packages | map('basename') | map('regex_replace', '^', '/var/cache/holdfast/') | list)
+         | map('quote') | join(' ') }}
+    # npm run package:rpm does not sign the packages.
+    holdfast_upgrades:
+      apt: apt-get update --error-on=any && apt-get upgrade --with-new-pkgs && apt-get install {{ holdfast_extras }}
+      dnf: dnf --assumeyes --refresh upgrade && dnf --assumeyes --setopt=localpkg_gpgcheck=0 install {{ holdfast_extras }}
+      zypper: zypper --non-interactive update && zypper --non-interactive install --allow-unsigned-rpm {{ holdfast_extras }}
+    holdfast_patch: "{{ (holdfast_patch_result.stdout | default('') or '{}') | from_json }}"
   block:
-    - name: Wait for the node to join
-      ansible.builtin.command: /usr/sbin/holdfast-crm cluster wait_for_startup {{ holdfast_ready_timeout | int }}
-      changed_when: false
+    - name: Start the patch, or resume it
+      holdfast_crm:
+        command: "{{ ['cluster', 'patch'] + ([holdfast_upgrades[ansible_facts.pkg_mgr | replace('dnf5', 'dnf')]] if holdfast_extras else []) }}"
+        options:
+          { 'yes': true, reboot: true, detach: true, timeout: '{{ holdfast_ready_timeout }}s' }
 
-    - name: End the standby
-      ansible.builtin.command: /usr/sbin/holdfast-crm --wait node online {{ holdfast_node_name | quote }}
-      timeout: '{{ holdfast_ready_timeout }}'
-      changed_when: true
+    - name: Wait for the result
+      ansible.builtin.include_tasks: patch-result.yml
+      when: not ansible_check_mode
 
-    - name: Wait for the data to catch up
-      ansible.builtin.import_tasks: require-ready.yml
+    - name: Stop if the patch has stopped
+      ansible.builtin.fail:
+        msg: "{{ holdfast_patch.errors | default(['there is no result yet']) | join('; ') }}. See crm cluster patch --status."
+      when: not ansible_check_mode and holdfast_patch.patch.state | default('') != 'done'

@@ -3,7 +3,7 @@
   ansible.builtin.command: '{{ holdfast_status_command }}'
   register: holdfast_status_result
   until: holdfast_is_ready
-  retries: '{{ [holdfast_wait | default(holdfast_ready_timeout) | int // 5, 1] | max }}'
+  retries: '{{ [holdfast_ready_timeout | int // 5, 1] | max }}'
   delay: 5
   changed_when: false
   check_mode: false

@@ -87,8 +87,8 @@ export class GuideReader {
 async function runCommand(host: SystemdHost, command: string): Promise<Outcome> {
   if (command.startsWith('apt '))
     return runWithoutTerminal(host, `apt-get update -qq; ${command} -qy --no-install-recommends`);
-  // A rehearsal can outlast the terminal's time limit.
-  if (command.startsWith('crm cluster rehearse'))
+  // A rehearsal or a patch can outlast the terminal's time limit.
+  if (/^crm cluster (rehearse|patch)/.test(command))
     return runWithoutTerminal(host, `${command} --yes`);
   return typeAtTerminal([...host.enter, 'script', '-qec', command, '/dev/null'], ANSWERS);
 }

@@ -24,7 +24,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       volumes:
         - /dev:/dev
@@ -48,7 +48,7 @@ jobs:
         shard: [1, 2, 3, 4, 5, 6, 7, 8]
     timeout-minutes: 360
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       volumes:
         - /dev:/dev

@@ -13,7 +13,7 @@ jobs:
   packages:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    container: node:20-bookworm
+    container: node:26-bookworm
     defaults:
       run:
         shell: bash
@@ -47,7 +47,7 @@ jobs:
   site:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
-    container: node:20-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v4
         with:

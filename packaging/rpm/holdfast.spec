@@ -8,7 +8,8 @@ Packager: @MAINTAINER@
 BuildArch: noarch
 AutoReqProv: no
 # Red Hat's nodejs has the epoch 1, so any version of it would satisfy a requirement without an epoch.
-Requires: (holdfast-runtime or nodejs >= 1:20.19)
+Requires: (holdfast-runtime >= 26 or nodejs >= 1:26)
+Conflicts: holdfast-runtime < 26
 # One package serves Red Hat and SUSE. Their minimal installations lack programs that every Debian system has.
 Requires: /usr/bin/perl perl(Cwd) perl(Errno) perl(Fcntl) perl(POSIX) perl(Socket)
 Requires: coreutils diffutils findutils gawk grep gzip sed tar util-linux

@@ -39,7 +39,7 @@ function watch(runs: number, seed: number): Promise<boolean> {
     process.stdout.write(`seed ${seed}: no decision after ${SILENCE_MS_MAX} ms: ${keep(last)}\n`);
     process.exit(1);
   }, CHECK_MS);
-  worker.on('error', (error) => {
+  worker.on('error', (error: Error) => {
     process.stdout.write(`seed ${seed}: ${error.message}; the input: ${keep(last)}\n`);
     process.exit(1);
   });
@@ -67,7 +67,7 @@ function sayEnd(seed: number, { runs, refused, slowestMs, wrong }: Fuzzed, last:
 if (!isMainThread) {
   const { runs, seed } = workerData as { readonly runs: number; readonly seed: number };
   const tell = (told: Told): void => parentPort?.postMessage(told);
-  const end = fuzz({ runs, seed }, (text) => {
+  const end = await fuzz({ runs, seed }, (text) => {
     tell({ kind: 'begin', text });
   });
   tell({ kind: 'end', end });

@@ -1,5 +1,6 @@
 /** Schedules mutated CIBs. Each must be rejected with an error message or scheduled within a time limit. */
-import fc from 'fast-check';
+import { inspect } from 'node:util';
+import * as fc from 'fast-check';
 import { epochMs } from '@holdfast/base';
 import {
   cibsOf,
@@ -51,35 +52,35 @@ type Plan = {
 };
 
 /** Schedules `runs` mutated CIBs generated from `seed`. Calls `begin` with each text before it is parsed. */
-export function fuzz(
+export async function fuzz(
   { runs, seed, trees = recordedTrees() }: Plan,
   begin: (text: string) => void = () => undefined,
-): Fuzzed {
+): Promise<Fuzzed> {
+  let tried = 0;
   let refused = 0;
   let slowestMs = 0;
   const drawn = fc.tuple(
     fc.nat({ max: trees.length - 1 }),
     fc.array(mutation, { minLength: 1, maxLength: 6 }),
   );
-  const result = fc.check(
-    fc.property(drawn, ([index, mutations]: [number, Mutation[]]) => {
-      const tree = trees[index];
-      if (tree === undefined) return;
-      const text = mutate(tree, mutations);
-      begin(text);
-      const before = process.cpuUsage();
-      const read = readCib(text);
-      if (read.ok) schedule({ cib: read.value.cib, now: epochMs(1_700_000_000_000) });
-      else refused += 1;
-      const { user, system } = process.cpuUsage(before);
-      const ms = (user + system) / 1000;
-      slowestMs = Math.max(slowestMs, ms);
-      if (ms > DECISION_MS_MAX) throw new Error(`took ${ms.toFixed(0)} ms of CPU`);
-    }),
-    { numRuns: runs, seed, endOnFailure: process.env['FUZZ_SHRINK'] === undefined },
-  );
-  const { errorInstance } = result;
-  const why = errorInstance instanceof Error ? (errorInstance.stack ?? errorInstance.message) : '';
-  const wrong = result.failed ? `${fc.defaultReportMessage(result)}\n${why}` : undefined;
-  return { runs: result.numRuns, refused, wrong, slowestMs };
+  const isDecided = fc.property(drawn, ([index, mutations]: [number, Mutation[]]) => {
+    const tree = trees[index];
+    if (tree === undefined) return;
+    const text = mutate(tree, mutations);
+    tried += 1;
+    begin(text);
+    const before = process.cpuUsage();
+    const read = readCib(text);
+    if (read.ok) schedule({ cib: read.value.cib, now: epochMs(1_700_000_000_000) });
+    else refused += 1;
+    const { user, system } = process.cpuUsage(before);
+    const ms = (user + system) / 1000;
+    slowestMs = Math.max(slowestMs, ms);
+    if (ms > DECISION_MS_MAX) throw new Error(`took ${ms.toFixed(0)} ms of CPU`);
+  });
+  const endOnFailure = process.env['FUZZ_SHRINK'] === undefined;
+  const wrong = await fc
+    .assert(isDecided, { numRuns: runs, seed, endOnFailure })
+    .then(() => undefined, inspect);
+  return { runs: tried, refused, wrong, slowestMs };
 }

@@ -10,11 +10,14 @@ for (const collection of SCHEDULER_COLLECTIONS) {
   void t.test(
     `every mutated ${name} CIB that parses is scheduled in bounded time`,
     { skip },
-    (t) => {
-      const { wrong, refused, runs } = fuzz({ runs: 300, seed: 20, trees: treesIn(collection) });
+    async (t) => {
+      const { wrong, refused, runs } = await fuzz({
+        runs: 300,
+        seed: 20,
+        trees: treesIn(collection),
+      });
       t.equal(wrong, undefined);
       t.ok(refused > 0 && refused < runs / 2, `${refused} of ${runs} were rejected`);
-      t.end();
     },
   );
 }

@@ -62,7 +62,7 @@ export async function buildAgentLibrary(to) {
     outdir: to,
     bundle: true,
     format: 'esm',
-    target: 'node20.19',
+    target: 'node26',
     metafile: true,
   });
   writeFileSync(join(to, 'licenses.txt'), licensesOf(Object.keys(metafile.inputs), ROOT));

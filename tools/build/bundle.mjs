@@ -64,7 +64,7 @@ async function bundle(programs, splitting) {
     splitting,
     format: 'esm',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     conditions: ['@holdfast/source'],
     sourcemap: !options.quick,
     // V8 keeps the source text in memory, at two bytes per character if any character is outside Latin-1. This option
@@ -87,7 +87,7 @@ async function bundle(programs, splitting) {
 /** glibc and libuv read their settings only when a process starts. */
 const EXPORT_DAEMON_SETTINGS = `export GLIBC_TUNABLES="\${GLIBC_TUNABLES-${DAEMON_MALLOC_TUNABLES}}" UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE-${DAEMON_THREAD_POOL_SIZE}}"`;
 
-/** In a busy process, the young generation of Node.js 24 would otherwise grow to 128 MB. */
+/** In a busy process, V8's young generation would otherwise grow to 128 MB. */
 const SERVER_OPTION = '--max-semi-space-size=4';
 
 /**
@@ -97,7 +97,7 @@ const SERVER_OPTION = '--max-semi-space-size=4';
 const DAEMON_SCRIPT_HEADER = `#!/bin/sh
 ':' //; ${EXPORT_DAEMON_SETTINGS}; exec node ${SERVER_OPTION} "$0" "$@"`;
 
-/** Writes the entry script that users, systemd and other managers start. Node.js 22 caches compiled code in `cache`. */
+/** Writes the entry script that users, systemd and other managers start. Node.js caches compiled code in `cache`. */
 function writeStart(program) {
   const file = `'./${program}-program.js'`;
   const choice =
@@ -107,7 +107,7 @@ function writeStart(program) {
   const text = `${program === 'holdfastd' ? DAEMON_SCRIPT_HEADER : '#!/usr/bin/env node'}
 import module from 'node:module';
 import { fileURLToPath } from 'node:url';
-module.enableCompileCache?.(fileURLToPath(new URL('../cache', import.meta.url)));
+module.enableCompileCache(fileURLToPath(new URL('../cache', import.meta.url)));
 await import(${choice});
 `;
   writeFileSync(join(FRESH, 'lib', `${program}.js`), text, { mode: 0o755 });
@@ -177,7 +177,7 @@ const {
 rmSync(FRESH, { recursive: true, force: true });
 mkdirSync(join(FRESH, 'lib'), { recursive: true });
 // Written first, so that any source changed during the build is newer than the bundle (see bin/start.sh).
-const manifest = { name: 'holdfast', version, type: 'module', engines: { node: '>=20.19' } };
+const manifest = { name: 'holdfast', version, type: 'module', engines: { node: '>=26' } };
 writeFileSync(join(FRESH, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 await writeValidators();
 /** @type {[programs: Record<string, string>, splitting: boolean][]} */

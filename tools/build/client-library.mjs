@@ -19,7 +19,7 @@ export async function buildClientLibrary(to) {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     conditions: ['@holdfast/source'],
     define: { HOLDFAST_BUNDLE_VERSION: JSON.stringify(readJson('lerna.json').version) },
     plugins: [writtenValidators],

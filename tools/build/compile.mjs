@@ -58,7 +58,7 @@ export async function compile({ withTests, report = () => {} }) {
       write: false,
       format: 'esm',
       platform: 'node',
-      target: 'node20.19',
+      target: 'node26',
       charset: 'utf8',
       sourcemap: true,
       sourcesContent: false,

@@ -19,9 +19,8 @@ function report(activity) {
   progress.noteOutput();
 }
 
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
-  process.stderr.write(`Holdfast needs Node 20.19 or newer; this is ${process.versions.node}.\n`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(`Holdfast needs Node.js 26 or newer; this is ${process.versions.node}.\n`);
   process.exit(1);
 }
 

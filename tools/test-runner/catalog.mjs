@@ -51,15 +51,6 @@ const FILES = findTestFiles();
 const filesOf = (suite) => FILES.filter((file) => file.suite === suite).map(testFile);
 const onKernels = (name) => script(`accept -- ${name}`, needs.kernels, { phase: 'kernels' });
 const rows = (...numbers) => numbers.map((number) => `--row ${number}`).join(' ');
-const OLDEST_NODE = 'node tools/build/runtime-path.mjs tools/test-runner/oldest-runtime.json';
-
-/** @returns {Step} */
-const onOldestNode = (step) => ({
-  ...step,
-  name: `oldest Node.js: ${step.name}`,
-  command: `oldest=$(${OLDEST_NODE}) && PATH=$oldest:$PATH ${step.command}`,
-  isolation: 'processes',
-});
 
 /** Downloads and builds what several steps share. They run without network access. */
 export const PREPARATION = {
@@ -80,7 +71,6 @@ export const RELEASE_STEPS = [
     command: 'bash .ci/run',
     ...{ needs: needs.root, isolation: 'processes', phase: 'first' },
   },
-  onOldestNode(script('test', needs.nothing, { phase: 'first' })),
   // Its flood saturates a core, and its members have short timeouts.
   script('accept -- ring', needs.peers, { phase: 'first' }),
   // It compares the times in explanations with the timeouts.
@@ -186,7 +176,6 @@ export const EXTENDED_STEPS = [
   program(8, 'accept -- drbd-guide', needs.kernels),
   program(5, 'accept -- vm', needs.kernels),
   program(5, 'example:nfs', needs.kernels),
-  onOldestNode(program(20, 'test:system', needs.hosts())),
   served(30, 'nginx', needs.hosts('nginx')),
   served(35, 'postgres', needs.hosts('postgresql')),
   program(12, 'accept -- record', needs.hosts('postgresql')),

@@ -14,6 +14,8 @@ import {
 } from './program.ts';
 
 const TLS_FROM_THE_START = 465;
+/** mail(1) takes a list of addresses with spaces between them, and a mail header needs commas. */
+const SPACE_BETWEEN_ADDRESSES = /(?<=@[^\s,;]+)\s+(?=[^\s,;<]+@)/g;
 
 await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput) => {
   if (!recipient.includes('@'))
@@ -40,7 +42,7 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
   await transport
     .sendMail({
       from: parameters['email_sender'] ?? `hacluster@${hostname()}`,
-      to: recipient,
+      to: recipient.replaceAll(SPACE_BETWEEN_ADDRESSES, ', '),
       subject: event.details === undefined ? `Cluster: ${event.summary}` : event.summary,
       text: `${event.details ?? [event.summary, '', ...facts].join('\n')}\n`,
     })

@@ -137,6 +137,8 @@ void t.test('alert_smtp sends a message', async (t) => {
   t.ok(lines.includes('Subject: [shop] OK: web is back') && lines.includes('Outage: about 4s'));
   const secret = Buffer.from('\0me\0mine').toString('base64');
   t.ok(lines.includes(`AUTH PLAIN ${secret}`));
+  await run('alert_smtp', { ...given, CRM_alert_recipient: 'a@example.com b@example.com' });
+  t.ok(lines.includes('RCPT TO:<a@example.com>') && lines.includes('RCPT TO:<b@example.com>'));
   const none = await run('alert_smtp', { ...given, CRM_alert_recipient: '' });
   t.match(none, { code: 1, stderr: /set one as the alert recipient/ });
 });

@@ -32,13 +32,13 @@ function serviceProjectFiles(name: string): Files {
       ...{ name, version: '0.1.0', private: true, type: 'module' },
       scripts: { build: 'tsc', test: 'crm ra test agent.ts' },
       holdfast: { agents: ['agent.js'] },
-      devDependencies: { '@types/node': '^20.19.0', typescript: '^5.9.0' },
+      devDependencies: { '@types/node': '^26.0.0', typescript: '^7.0.0' },
     }),
     'tsconfig.json': json({
       compilerOptions: {
         ...{
           module: 'nodenext',
-          target: 'es2022',
+          target: 'es2025',
           types: ['node'],
           strict: true,
           skipLibCheck: true,

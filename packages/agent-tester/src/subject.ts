@@ -13,7 +13,6 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type AgentName, fail, ok, type Result, shellLine } from '@holdfast/base';
 import { installedFolder, installedProgram } from '@holdfast/base/installation';
-import { isTypeScriptFile, whyNoTypeScript } from '@holdfast/runners';
 
 export type TestedAgent = {
   readonly path: string;
@@ -65,7 +64,7 @@ export function isAgentModule(path: string, text: string): boolean {
   const isProgram =
     text.startsWith('#!') &&
     isExecutable(path) &&
-    !isTypeScriptFile(path) &&
+    !/\.m?ts$/.test(path) &&
     !USES_LIBRARY.test(text);
   return MODULE.test(path) && !isProgram;
 }
@@ -96,8 +95,6 @@ export function isExecutable(path: string): boolean {
 
 /** Creates a one-line wrapper script that runs the module in its own process. */
 function moduleAgent(path: string, directory: string): Result<TestedAgent, string> {
-  const fault = whyNoTypeScript(path);
-  if (fault !== undefined) return fail(fault);
   const type = basename(path).replace(MODULE, '');
   const start = join(directory, type);
   const words = [process.execPath, fileURLToPath(installedProgram('agent-module')), path];

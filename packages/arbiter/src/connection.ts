@@ -86,7 +86,7 @@ export class ArbiterConnection {
   };
 
   #listen(socket: Socket): void {
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       this.#read(socket, chunk);
     });
     socket.on('end', () => {

@@ -31,7 +31,7 @@ export function readStatusSocket(path: string): Promise<ArbiterStatus> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     const socket = connect(path);
-    socket.on('data', (chunk) => chunks.push(chunk));
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk));
     socket.on('error', reject);
     socket.on('end', () => {
       resolve(JSON.parse(Buffer.concat(chunks).toString('utf8')) as ArbiterStatus);

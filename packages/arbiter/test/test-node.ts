@@ -146,7 +146,7 @@ export class TestNode {
   #listen(socket: Socket): void {
     const reader = makeQdeviceFrameReader(2 ** 20);
     socket.on('error', () => undefined);
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       for (const frame of readQdeviceFrames(reader, chunk)) {
         if (frame.kind !== 'message') continue;
         const message = decodeQdeviceMessage(frame.type, frame.body);

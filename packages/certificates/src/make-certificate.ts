@@ -3,7 +3,6 @@ import {
   createPrivateKey,
   generateKeyPairSync,
   type KeyObject,
-  type KeyPairKeyObjectResult,
   randomBytes,
   sign,
   createPublicKey,
@@ -92,12 +91,12 @@ export function makeCertificateRequest(commonName: string): {
   return { key: keyPem(privateKey), request: signed(body, privateKey) };
 }
 
-function newKeyPair(): KeyPairKeyObjectResult {
+function newKeyPair(): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } {
   return generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
 }
 
 function keyPem(key: KeyObject): string {
-  return key.export({ type: 'pkcs8', format: 'pem' }).toString();
+  return key.export({ type: 'pkcs8', format: 'pem' });
 }
 
 function signatureAlgorithm(): Buffer {

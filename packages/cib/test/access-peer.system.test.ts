@@ -1,5 +1,5 @@
 /** Compares what ACLs show and permit with an installed `cibadmin --user`, using random and fixed rules. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
 import {
@@ -22,8 +22,10 @@ const RUNS = 100;
 /** The exit code for insufficient privileges. */
 const FORBIDDEN = 4;
 
-void t.test('a user sees the same CIB as with cibadmin', { skip }, (t) => {
-  for (const [drawn, permissions] of fc.sample(fc.tuple(drawnTidyCib, drawnAclRules), RUNS)) {
+void t.test('a user sees the same CIB as with cibadmin', { skip }, async (t) => {
+  for (const [drawn, permissions] of await fc.sample(fc.tuple(drawnTidyCib, drawnAclRules), {
+    numRuns: RUNS,
+  })) {
     const cib = withAclRules(drawn, permissions);
     const theirs = runPeer('cibadmin', ['-Q', '-U', 'ann'], peerFile('acl.xml', cib));
     if (theirs.code === null) continue;
@@ -31,7 +33,6 @@ void t.test('a user sees the same CIB as with cibadmin', { skip }, (t) => {
     const shown = theirs.code === 0 ? formatXml(xml(theirs.text)) : undefined;
     if (!t.equal(ours && formatXml(ours), shown, formatXml(cib))) break;
   }
-  t.end();
 });
 
 const REFERENCE =

@@ -1,5 +1,5 @@
 /** Tests what a user who is subject to ACLs can see, and how that user's edits are applied. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import {
   aclPermissionsFor,
@@ -16,18 +16,22 @@ import { parsed as xml } from './support/cases.js';
 import { ANN, drawnAclRules, withAclRules } from './support/drawn-acls.js';
 import { drawnTidyCib } from './support/drawn-cibs.js';
 
-void t.test('writing back the filtered CIB changes nothing, including hidden elements', (t) => {
-  for (const [drawn, rules] of fc.sample(fc.tuple(drawnTidyCib, drawnAclRules), 300)) {
-    const cib = withAclRules(drawn, rules);
-    const permissions = aclPermissionsFor(cib, ANN);
-    const seen = aclVisibleCib(cib, permissions);
-    if (seen === undefined) continue;
-    const changed = changeCibWithAcl(cib, permissions, xml(formatXml(seen)));
-    const text = changed.ok ? formatXml(changed.value) : describeAclRefusal(changed.fault);
-    if (!t.equal(text, formatXml(cib))) break;
-  }
-  t.end();
-});
+void t.test(
+  'writing back the filtered CIB changes nothing, including hidden elements',
+  async (t) => {
+    for (const [drawn, rules] of await fc.sample(fc.tuple(drawnTidyCib, drawnAclRules), {
+      numRuns: 300,
+    })) {
+      const cib = withAclRules(drawn, rules);
+      const permissions = aclPermissionsFor(cib, ANN);
+      const seen = aclVisibleCib(cib, permissions);
+      if (seen === undefined) continue;
+      const changed = changeCibWithAcl(cib, permissions, xml(formatXml(seen)));
+      const text = changed.ok ? formatXml(changed.value) : describeAclRefusal(changed.fault);
+      if (!t.equal(text, formatXml(cib))) break;
+    }
+  },
+);
 
 function cibWith(permissions: string, holders: string): XmlElement {
   return xml(`<cib><configuration>

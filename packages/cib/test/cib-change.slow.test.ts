@@ -1,5 +1,5 @@
 /** Tests applying a change to a document that has been modified concurrently. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import {
   applyCibChange,
@@ -235,22 +235,26 @@ void t.test('many identical elements are compared quickly', (t) => {
   t.end();
 });
 
-void t.test('without concurrent edits, applying a change reproduces the edited document', (t) => {
-  const leadsTo = (before: XmlElement, after: XmlElement): boolean => {
-    const changed = applyCibChange(before, changeFrom(before, after));
-    return changed.ok && sameXml(changed.value, after);
-  };
-  for (const [before, after] of fc.sample(fc.tuple(drawnTidyCib, drawnTidyCib), 300))
-    if (!t.ok(leadsTo(before, after), `${formatXml(before)}\n${formatXml(after)}`)) break;
-  for (const { skip, cases } of COLLECTIONS) {
-    if (skip !== false) continue;
-    const every = cases()
-      .filter((_, at) => at % 8 === 0)
-      .map(({ text }) => parsed(text));
-    t.equal(every.filter((cib, at) => !leadsTo(cib, every[at + 1] ?? cib)).length, 0);
-  }
-  const odd = parsed('<a constructor="1"><b/><b/><b x="1"/></a>');
-  t.ok(leadsTo(odd, parsed('<a __proto__="2"><b x="1"/><b/></a>')));
-  t.ok(isEmptyCibChange(cibChangeBetween(odd, parsed(formatXml(odd)))));
-  t.end();
-});
+void t.test(
+  'without concurrent edits, applying a change reproduces the edited document',
+  async (t) => {
+    const leadsTo = (before: XmlElement, after: XmlElement): boolean => {
+      const changed = applyCibChange(before, changeFrom(before, after));
+      return changed.ok && sameXml(changed.value, after);
+    };
+    for (const [before, after] of await fc.sample(fc.tuple(drawnTidyCib, drawnTidyCib), {
+      numRuns: 300,
+    }))
+      if (!t.ok(leadsTo(before, after), `${formatXml(before)}\n${formatXml(after)}`)) break;
+    for (const { skip, cases } of COLLECTIONS) {
+      if (skip !== false) continue;
+      const every = cases()
+        .filter((_, at) => at % 8 === 0)
+        .map(({ text }) => parsed(text));
+      t.equal(every.filter((cib, at) => !leadsTo(cib, every[at + 1] ?? cib)).length, 0);
+    }
+    const odd = parsed('<a constructor="1"><b/><b/><b x="1"/></a>');
+    t.ok(leadsTo(odd, parsed('<a __proto__="2"><b x="1"/><b/></a>')));
+    t.ok(isEmptyCibChange(cibChangeBetween(odd, parsed(formatXml(odd)))));
+  },
+);

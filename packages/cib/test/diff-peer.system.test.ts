@@ -1,5 +1,5 @@
 /** Compares diffs of random CIBs with those of an installed `crm_diff`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
 import { applyCibDiff, formatXml, withAttributes, writeCibDiff } from '@holdfast/cib';
@@ -8,8 +8,10 @@ import { drawnTidyCib } from './support/drawn-cibs.js';
 
 const skip = missing({ packages: ['pacemaker-cli-utils'] });
 
-void t.test('diffs match the output of crm_diff and can be applied', { skip }, (t) => {
-  for (const [before, drawn] of fc.sample(fc.tuple(drawnTidyCib, drawnTidyCib), 40)) {
+void t.test('diffs match the output of crm_diff and can be applied', { skip }, async (t) => {
+  for (const [before, drawn] of await fc.sample(fc.tuple(drawnTidyCib, drawnTidyCib), {
+    numRuns: 40,
+  })) {
     const after = withAttributes(drawn, { epoch: '6' });
     const diff = writeCibDiff(before, after, { withVersion: true });
     const theirs = runPeer('crm_diff', [
@@ -26,5 +28,4 @@ void t.test('diffs match the output of crm_diff and can be applied', { skip }, (
     const patched = changedByPeer(before, { kind: 'patch', diff });
     t.equal(patched.code, 0);
   }
-  t.end();
 });

@@ -2,7 +2,7 @@
  * Applies random operations to random CIBs and compares the results with an installed `cibadmin`. Intentional
  * differences are listed here; they were determined against Pacemaker 2.1.5.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
 import {
@@ -60,10 +60,12 @@ const content = ({ cib }: Outcome): string => formatXml({ ...cib, attributes: {}
 const version = ({ cib }: Outcome): string => JSON.stringify(cib.attributes);
 const lines = (outcome: Outcome): string => content(outcome).split('\n').sort().join('\n');
 
-void t.test('operations give the same results as cibadmin', { skip }, (t) => {
+void t.test('operations give the same results as cibadmin', { skip }, async (t) => {
   const versions = { same: 0, uncounted: 0 };
   const meant = new Set<string>();
-  for (const [cib, operation] of fc.sample(fc.tuple(drawnCib, drawnOperation), RUNS)) {
+  for (const [cib, operation] of await fc.sample(fc.tuple(drawnCib, drawnOperation), {
+    numRuns: RUNS,
+  })) {
     const ours = changedByUs(cib, operation);
     const theirs = changedByPeer(cib, operation);
     const difference = meantDifference(operation, ours, theirs);
@@ -80,5 +82,4 @@ void t.test('operations give the same results as cibadmin', { skip }, (t) => {
   }
   t.comment([...meant].join('; '), versions);
   t.ok(versions.same > 3 * versions.uncounted, JSON.stringify(versions));
-  t.end();
 });

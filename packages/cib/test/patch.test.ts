@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import {
   applyPatch,
@@ -60,12 +60,13 @@ const { tree } = fc.letrec<{ tree: XmlElement; node: XmlNode }>((tie) => ({
   ),
 }));
 
-void t.test('a patch transforms any tree into any other with the same root name', (t) => {
-  fc.assert(
-    fc.property(tree, tree, (before, other) => leadsTo(before, { ...other, name: before.name })),
-    { numRuns: 1000 },
+void t.test('a patch transforms any tree into any other with the same root name', async (t) => {
+  await t.resolves(
+    fc.assert(
+      fc.property(tree, tree, (before, other) => leadsTo(before, { ...other, name: before.name })),
+      { numRuns: 1000 },
+    ),
   );
-  t.end();
 });
 
 /** Applies one random edit: removes a child, duplicates it, moves it to the front, or edits it recursively. */
@@ -92,26 +93,27 @@ function edit(element: XmlElement, choices: readonly number[]): XmlElement {
   }
 }
 
-void t.test('small edits of a real configuration produce small patches', (t) => {
+void t.test('small edits of a real configuration produce small patches', async (t) => {
   const [large] = (COLLECTIONS[0]?.cases() ?? [])
     .map(({ text }) => firstChild(parsed(text), 'configuration'))
     .filter((each) => each !== undefined)
     .sort((a, b) => JSON.stringify(b).length - JSON.stringify(a).length);
   if (large === undefined) throw new Error('there is no golden configuration');
   const whole = JSON.stringify(large).length;
-  fc.assert(
-    fc.property(fc.array(fc.nat(20), { minLength: 6, maxLength: 12 }), (choices) => {
-      const after = edit(large, [3, ...choices]);
-      return leadsTo(large, after) && JSON.stringify(diffCib(large, after)).length < whole;
-    }),
-    { numRuns: 100 },
+  await t.resolves(
+    fc.assert(
+      fc.property(fc.array(fc.nat(20), { minLength: 6, maxLength: 12 }), (choices) => {
+        const after = edit(large, [3, ...choices]);
+        return leadsTo(large, after) && JSON.stringify(diffCib(large, after)).length < whole;
+      }),
+      { numRuns: 100 },
+    ),
   );
   const one = edit(large, [3, 0, 3, 0, 3, 0]);
   t.ok(
     JSON.stringify(diffCib(large, one)).length < whole / 10,
     'a single change is under a tenth of the document',
   );
-  t.end();
 });
 
 void t.test('a patch contains only the necessary steps', (t) => {

@@ -1,5 +1,5 @@
 /** Tests that caching the unchanged parts of a configuration gives the same results as processing it from scratch. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import {
   changeChild,
@@ -66,7 +66,7 @@ for (const { name: collection, skip, cases } of COLLECTIONS) {
   void t.test(
     `caching does not affect reading, verifying or formatting edited ${collection} CIBs`,
     { skip },
-    (t) => {
+    async (t) => {
       const all = cases().filter(({ text }) => text.length < 40_000);
       const drawn = fc.tuple(fc.nat(all.length - 1), drawnEdits);
       const isAlike = ([index, edits]: readonly [number, readonly Edit[]]): void => {
@@ -83,8 +83,7 @@ for (const { name: collection, skip, cases } of COLLECTIONS) {
             throw new Error(`${all[index]?.name ?? ''} is read otherwise`);
         }
       };
-      fc.assert(fc.property(drawn, isAlike), { numRuns: 200 });
-      t.end();
+      await t.resolves(fc.assert(fc.property(drawn, isAlike), { numRuns: 200 }));
     },
   );
 }

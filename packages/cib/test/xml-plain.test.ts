@@ -1,5 +1,5 @@
 /** Tests that the fast parser agrees with the strict parser on every document that it accepts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { parseXmlStrictly } from '#src/xml/parse.js';
 import { parsePlainXml } from '#src/xml/plain.js';
@@ -37,7 +37,7 @@ const piece = fc.constantFrom(
 
 void t.test(
   'documents that the fast parser accepts are parsed identically by the strict parser',
-  (t) => {
+  async (t) => {
     let read = 0;
     const document = fc
       .array(piece, { maxLength: 8 })
@@ -48,7 +48,7 @@ void t.test(
           `<a x="${inside.join('')}"/>`,
         ),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(document, (text) => {
         const plain = parsePlainXml(text, LIMITS.depthMax);
         if (plain === undefined) return;
@@ -60,7 +60,6 @@ void t.test(
       { numRuns: 3000, seed: 1 },
     );
     t.ok(read > 100, `the fast parser accepted ${read} documents`);
-    t.end();
   },
 );
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { formatXml, parseXml, sameXml, type XmlElement, type XmlNode } from '@holdfast/cib';
 import { COLLECTIONS, parsed } from './support/cases.js';
@@ -95,12 +95,13 @@ const { tree } = fc.letrec<{ tree: XmlElement; node: XmlNode }>((tie) => ({
   ),
 }));
 
-void t.test('any tree survives a round trip', (t) => {
-  fc.assert(
-    fc.property(tree, (each) => sameXml(parsed(formatXml(each)), each)),
-    { numRuns: 300 },
+void t.test('any tree survives a round trip', async (t) => {
+  await t.resolves(
+    fc.assert(
+      fc.property(tree, (each) => sameXml(parsed(formatXml(each)), each)),
+      { numRuns: 300 },
+    ),
   );
-  t.end();
 });
 
 void t.test('malformed XML is rejected with the location of the error', (t) => {

@@ -38,7 +38,7 @@ class Recording {
   }
 
   /** The operation runs from `from` to `to`. */
-  ran(task: string, node: string, from: number, to: number, rc = 0): this {
+  ran(task: string, node: string, [from, to]: [number, number], rc = 0): this {
     const operation = { resource: 'app', task, intervalMs: 0, rc };
     const event = rc === 1 ? 'op-failed' : 'op-done';
     return this.log(to, event, { node, operation, tookMs: (to - from) * 1000 });
@@ -73,15 +73,15 @@ const serving = (): Recording => new Recording().see(1, on('a'));
 
 void t.test('a move lasts from the beginning of the stop to the end of the start', (t) => {
   const moved = serving().change(9, { 'update-user': 'anna', 'update-client': 'resource move' });
-  moved.ran('stop', 'a', 10, 16).ran('start', 'b', 16, 18).see(30, on('b'));
+  moved.ran('stop', 'a', [10, 16]).ran('start', 'b', [16, 18]).see(30, on('b'));
   t.same(moved.periods, ['10-18 moved by anna'], 'although no observation has found it down');
   const restarted = serving()
     .change(9, { 'update-user': 'root' })
-    .ran('stop', 'a', 10, 11)
-    .ran('start', 'a', 11, 12);
+    .ran('stop', 'a', [10, 11])
+    .ran('start', 'a', [11, 12]);
   t.same(restarted.see(13, on('a')).periods, ['10-12 restarted by the cluster']);
   const evacuated = serving();
-  evacuated.ran('stop', 'a', 10, 11).ran('start', 'b', 11, 12);
+  evacuated.ran('stop', 'a', [10, 11]).ran('start', 'b', [11, 12]);
   t.same(evacuated.see(13, on('b', 'node 1: a attributes standby=on')).periods, [
     '10-12 a was put in standby by anna',
   ]);
@@ -91,16 +91,16 @@ void t.test('a move lasts from the beginning of the stop to the end of the start
 void t.test('a loss begins when the node was last heard', (t) => {
   const lost = serving().log(11, 'power-lost', { node: 'a' }).log(13, 'gather', { silentMs: 3000 });
   lost.log(14, 'node-lost', { node: 'a', active: [{ resource: 'app', isPromoted: false }] });
-  lost.log(74, 'fence-confirmed', { node: 'a', isOff: true }).ran('start', 'b', 74, 76);
+  lost.log(74, 'fence-confirmed', { node: 'a', isOff: true }).ran('start', 'b', [74, 76]);
   t.same(lost.see(81, on('b')).periods, ['10-76 a lost power; fencing took 1 min']);
   t.end();
 });
 
 void t.test('a failed check is recorded from its first failure until it passes', (t) => {
-  const failed = serving().ran('monitor', 'a', 10, 10, 1).ran('stop', 'a', 10, 11);
+  const failed = serving().ran('monitor', 'a', [10, 10], 1).ran('stop', 'a', [10, 11]);
   t.same(
     failed
-      .ran('start', 'a', 11, 12)
+      .ran('start', 'a', [11, 12])
       .see(20, on('a'), [{ recovered: { sinceMs: 4000, atMs: 15_000 } }]).periods,
     ['4-15 app failed on a'],
   );
@@ -108,16 +108,19 @@ void t.test('a failed check is recorded from its first failure until it passes',
 });
 
 void t.test('a live migration, a cleanup and an intended stop are no outages', (t) => {
-  const migrated = serving().ran('migrate_to', 'a', 10, 20).ran('migrate_from', 'b', 20, 21);
-  t.same(migrated.ran('stop', 'a', 21, 22).see(23, on('b')).periods, []);
+  const migrated = serving().ran('migrate_to', 'a', [10, 20]).ran('migrate_from', 'b', [20, 21]);
+  t.same(migrated.ran('stop', 'a', [21, 22]).see(23, on('b')).periods, []);
   const { status, ...rest } = on('a');
   const nodes = status.nodes.map((each) => ({ ...each, history: [] }));
   const erased = { ...rest, status: { ...status, nodes } };
-  const cleaned = serving().see(10, erased).see(12, erased).ran('monitor', 'b', 12, 13, 7);
-  t.same(cleaned.ran('monitor', 'a', 12, 14).see(15, on('a')).periods, []);
-  const dead = serving().see(10, erased).ran('monitor', 'a', 12, 13, 7).ran('start', 'a', 13, 14);
+  const cleaned = serving().see(10, erased).see(12, erased).ran('monitor', 'b', [12, 13], 7);
+  t.same(cleaned.ran('monitor', 'a', [12, 14]).see(15, on('a')).periods, []);
+  const dead = serving()
+    .see(10, erased)
+    .ran('monitor', 'a', [12, 13], 7)
+    .ran('start', 'a', [13, 14]);
   t.same(dead.see(15, on('a')).periods, ['12-14 app failed on a'], 'unless the probe says so');
   const stopped = on('a', 'rsc_defaults target-role=Stopped');
-  t.same(serving().ran('stop', 'a', 10, 11).see(12, stopped).periods, []);
+  t.same(serving().ran('stop', 'a', [10, 11]).see(12, stopped).periods, []);
   t.end();
 });

@@ -1,5 +1,5 @@
 /** Compares the replay window with a set that stores every counter. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import {
   advanceReplayWindow,
@@ -9,30 +9,31 @@ import {
   REPLAY_WINDOW_SIZE,
 } from '#src/replay-window.js';
 
-void t.test('each counter within the window is accepted once, in any order', (t) => {
+void t.test('each counter within the window is accepted once, in any order', async (t) => {
   const step = fc.oneof(
     { weight: 6, arbitrary: fc.integer({ min: -40, max: 40 }) },
     { weight: 2, arbitrary: fc.integer({ min: -REPLAY_WINDOW_SIZE - 10, max: 10 }) },
     { weight: 1, arbitrary: fc.integer({ min: 1, max: 3 * REPLAY_WINDOW_SIZE }) },
   );
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
-      const window = replayWindow();
-      const seen = new Set<number>();
-      let highest = 0;
-      for (const each of steps) {
-        const counter = Math.max(1, highest + each);
-        const isOld = counter <= highest - REPLAY_WINDOW_SIZE;
-        if (wasSeenInWindow(window, counter) !== (isOld || seen.has(counter))) return false;
-        markSeenInWindow(window, counter);
-        if (!isOld) seen.add(counter);
-        highest = Math.max(highest, counter);
-      }
-      return true;
-    }),
-    { numRuns: 300 },
+  await t.resolves(
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
+        const window = replayWindow();
+        const seen = new Set<number>();
+        let highest = 0;
+        for (const each of steps) {
+          const counter = Math.max(1, highest + each);
+          const isOld = counter <= highest - REPLAY_WINDOW_SIZE;
+          if (wasSeenInWindow(window, counter) !== (isOld || seen.has(counter))) return false;
+          markSeenInWindow(window, counter);
+          if (!isOld) seen.add(counter);
+          highest = Math.max(highest, counter);
+        }
+        return true;
+      }),
+      { numRuns: 300 },
+    ),
   );
-  t.end();
 });
 
 void t.test('advancing the window preserves the state of higher counters', (t) => {

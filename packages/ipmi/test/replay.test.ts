@@ -1,5 +1,5 @@
 /** Tests that duplicate, late and forged responses are ignored. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { CHASSIS_STATUS_COMMAND } from '#src/power.js';
 import type { SessionInput } from '#src/session-state.js';
@@ -84,27 +84,28 @@ void t.test('a response with one flipped bit is ignored', (t) => {
   t.end();
 });
 
-void t.test('garbage during login neither crashes nor opens a session', (t) => {
-  fc.assert(
-    fc.property(
-      fc.integer({ min: 1, max: 5 }),
-      fc.array(fc.tuple(fc.nat(120), fc.nat(255)), { minLength: 1, maxLength: 3 }),
-      fc.nat(120),
-      (at, changes, length) => {
-        const onDatagram: Loss = (number, answers) => {
-          const [answer] = answers;
-          if (number !== at || answer === undefined) return answers;
-          const broken = Uint8Array.from(answer).subarray(0, Math.max(5, length));
-          for (const [place, value] of changes) broken[place] = value;
-          return [broken];
-        };
-        const story = play({}, { onDatagram, password: 'other' }, [], 20_000);
-        return !story.some((line) => line.includes('opened'));
-      },
+void t.test('garbage during login neither crashes nor opens a session', async (t) => {
+  await t.resolves(
+    fc.assert(
+      fc.property(
+        fc.integer({ min: 1, max: 5 }),
+        fc.array(fc.tuple(fc.nat(120), fc.nat(255)), { minLength: 1, maxLength: 3 }),
+        fc.nat(120),
+        (at, changes, length) => {
+          const onDatagram: Loss = (number, answers) => {
+            const [answer] = answers;
+            if (number !== at || answer === undefined) return answers;
+            const broken = Uint8Array.from(answer).subarray(0, Math.max(5, length));
+            for (const [place, value] of changes) broken[place] = value;
+            return [broken];
+          };
+          const story = play({}, { onDatagram, password: 'other' }, [], 20_000);
+          return !story.some((line) => line.includes('opened'));
+        },
+      ),
+      { numRuns: 300 },
     ),
-    { numRuns: 300 },
   );
-  t.end();
 });
 
 function flipped(bytes: Uint8Array, bit: number): Uint8Array {

@@ -7,7 +7,7 @@ import {
   IPMI_CIPHER_SUITES,
   stepIpmiSession,
 } from '@holdfast/ipmi';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { simulateBmcAnswer, makeSimulatedBmc } from '#src/bmc/bmc.js';
 import { simulatedBmcConfig } from '#src/bmc/config.js';
@@ -112,7 +112,7 @@ void t.test('a command with one flipped bit is ignored', (t) => {
   t.end();
 });
 
-void t.test('the BMC survives all kinds of garbage', (t) => {
+void t.test('the BMC survives all kinds of garbage', async (t) => {
   const { hear, orders } = bmc();
   const plus = fc
     .tuple(fc.nat(0xff), fc.nat(0x1f), fc.uint8Array({ maxLength: 90 }))
@@ -142,7 +142,7 @@ void t.test('the BMC survives all kinds of garbage', (t) => {
     .map((payload) =>
       Uint8Array.of(6, 0, 0xff, 7, 0, ...new Uint8Array(8), payload.length, ...payload),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(plus, plain, fc.uint8Array({ maxLength: 100 })), (datagram) => {
       hear(datagram);
     }),
@@ -151,5 +151,4 @@ void t.test('the BMC survives all kinds of garbage', (t) => {
   t.same(orders, []);
   t.equal(conversation(17, hear).length, 5, 'the BMC still works');
   t.same(orders, ['off']);
-  t.end();
 });

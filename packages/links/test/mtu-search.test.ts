@@ -1,5 +1,5 @@
 /** Tests path MTU discovery: a datagram size is found, used, and reduced when it no longer gets through. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
 import { linksStatus } from '@holdfast/links';
@@ -204,15 +204,15 @@ void t.test('an idle link causes little traffic', (t) => {
   t.end();
 });
 
-void t.test('decoding arbitrary bytes does not throw', (t) => {
+void t.test('decoding arbitrary bytes does not throw', async (t) => {
   const bytes = fc.uint8Array({ maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(5), bytes, (kind, rest) => {
       decodeDatagram(new Uint8Array([kind, ...rest]));
     }),
     { numRuns: 20_000 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(bytes, { maxLength: 20 }), (frames) => {
       const inside = decodeDatagram(encodeFrameBundle(frames));
       return inside?.kind === 'bundle' && String(inside.frames) === String(frames);
@@ -231,7 +231,6 @@ void t.test('decoding arbitrary bytes does not throw', (t) => {
   } as const;
   t.match(decodeDatagram(encodeHeartbeat(ping, 59)), ping);
   t.equal(encodeHeartbeat(ping, 59).length, 59);
-  t.end();
 });
 
 void t.test('fragments of incomplete frames use bounded memory', (t) => {

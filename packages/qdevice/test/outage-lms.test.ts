@@ -106,18 +106,24 @@ void t.test('under random outages, two partitions of three nodes never both have
       if (cast(id) === 'yes' || (isFed && net.nowMs - since >= TIMEOUT_MS))
         violations.push(`seed ${seed}: node ${id} at ${net.nowMs} ms`);
     };
+    const checkFromSplit = (fault: number): void => {
+      if (fault < splitAt) return;
+      check(1, [3]);
+      check(2, [3]);
+      check(3, [1, 2]);
+    };
+    const split = (): void => {
+      for (const ids of [[1, 2], [3]]) formRing(net, 8, ids);
+    };
     for (let fault = 0; fault < 10; fault += 1) {
       const target = dice.below(5);
       if (target < 3) node(target + 1).isCut = !node(target + 1).isCut;
       else if (target === 3) restart(net, 0);
       else net.isDiskBroken = !net.isDiskBroken;
-      if (fault === splitAt) for (const ids of [[1, 2], [3]]) formRing(net, 8, ids);
+      if (fault === splitAt) split();
       for (let steps = dice.below(70); steps > 0; steps -= 1) {
         net.run(100);
-        if (fault < splitAt) continue;
-        check(1, [3]);
-        check(2, [3]);
-        check(3, [1, 2]);
+        checkFromSplit(fault);
       }
     }
     if ([1, 2, 3].some((id) => cast(id) === 'yes')) winners += 1;

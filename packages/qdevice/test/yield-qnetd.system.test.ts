@@ -25,7 +25,7 @@ function startClient(port: number, config: QdeviceClientConfig) {
       const { connection } = effect;
       socket = connect(port, '127.0.0.1', () => {
         step({ kind: 'connected', connection });
-      }).on('data', (bytes) => {
+      }).on('data', (bytes: Buffer) => {
         step({ kind: 'received', connection, bytes });
       });
     }

@@ -30,7 +30,8 @@ export function startSshProxy(
   child.on('error', (cause) => (errors = cause.message));
   child.stderr.on('data', (data) => (errors = `${errors}${String(data)}`.slice(-ERROR_LENGTH_MAX)));
   const exited = new Promise((resolve) => child.once('close', resolve));
-  const stream = Duplex.from({ readable: child.stdout, writable: child.stdin });
+  // Node's type declarations omit the documented pair of Node streams.
+  const stream = Duplex.from({ readable: child.stdout, writable: child.stdin } as never);
   stream.on('error', () => undefined);
   return {
     stream,

@@ -14,7 +14,6 @@ export { createRunners, type Runners, type RunnersOptions } from './runners.ts';
 export { agentStateDirectory } from './ocf/state-directory.ts';
 export { writeAgentSecret } from './ocf/secrets.ts';
 export { createStandaloneRunner, type StandaloneRunner } from './ocf/standalone.ts';
-export { isTypeScriptFile, whyNoTypeScript } from './plugins/typescript-hooks.ts';
 export { protectFromOomKiller, sharePriorityWith, spawnUnprotected } from './process/protection.ts';
 export type { PreflightRequest } from './preflight/request.ts';
 export { fenceModuleCommand } from './fence/library-script.ts';

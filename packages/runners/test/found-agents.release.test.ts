@@ -281,16 +281,10 @@ void t.test('a plugin accesses the cluster through the usual command-line tools'
   await h.close();
 });
 
-void t.test(
-  'TypeScript is loaded if Node.js supports it, and otherwise rejected with a fix',
-  async (t) => {
-    const h = harness();
-    put(h, 'typed.ts', `type Code = number;\n${agentText('typed', 0)}`);
-    const isRun = Boolean((process.features as { readonly typescript?: unknown }).typescript);
-    const broken = await h.runners.brokenAgents();
-    if (isRun) t.same(await h.runners.listAgents('ocf'), ['ocf:acme:typed']);
-    else t.match(broken, [{ path: /typed\.ts$/, reason: /compile the agent to JavaScript/ }]);
-    t.equal(broken.length, isRun ? 0 : 1);
-    await h.close();
-  },
-);
+void t.test('TypeScript is loaded without a compiler', async (t) => {
+  const h = harness();
+  put(h, 'typed.ts', `type Code = number;\n${agentText('typed', 0)}`);
+  t.same(await h.runners.brokenAgents(), []);
+  t.same(await h.runners.listAgents('ocf'), ['ocf:acme:typed']);
+  await h.close();
+});

@@ -1,5 +1,5 @@
 /** Property-based tests of invariants that must hold for any randomly generated cluster. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import type { ActionId, TransitionGraph } from '@holdfast/transition';
 import {
@@ -133,61 +133,69 @@ function dangers(shape: Shape, resource: string): readonly string[] {
     .map(([name]) => name);
 }
 
-void t.test('no transition graph deadlocks', (t) => {
-  fc.assert(
-    fc.property(shape, (shape) => isWalkable(decide(shape).graph)),
-    { numRuns: 1000 },
+void t.test('no transition graph deadlocks', async (t) => {
+  await t.resolves(
+    fc.assert(
+      fc.property(shape, (shape) => isWalkable(decide(shape).graph)),
+      { numRuns: 1000 },
+    ),
   );
-  t.end();
 });
 
-void t.test('a resource that may run on a lost node starts only after that node is fenced', (t) => {
-  fc.assert(
-    fc.property(shape, (shape) => {
-      const { graph } = decide(shape);
-      const fences = new Map(
-        graph.actions.flatMap((a) =>
-          a.kind === 'fence' ? [[String(a.target), a.id] as const] : [],
-        ),
-      );
-      return graph.actions
-        .filter((action) => action.kind === 'resource' && action.task === 'start')
-        .every((action) => {
-          // A clone instance concerns only its own node, and is not started twice there.
-          if (action.kind !== 'resource' || action.resource === 'ping') return true;
-          const running = shape.nodes[action.node]?.has?.[action.resource] ?? [];
-          if (running.length > 0 && !['probe 7', 'stop 0'].includes(running.at(-1) ?? ''))
-            return true;
-          const inputs = inputsOf(graph, action.id);
-          return dangers(shape, action.resource).every((name) => {
-            const fence = fences.get(name);
-            return fence !== undefined && inputs.has(fence);
-          });
+void t.test(
+  'a resource that may run on a lost node starts only after that node is fenced',
+  async (t) => {
+    await t.resolves(
+      fc.assert(
+        fc.property(shape, (shape) => {
+          const { graph } = decide(shape);
+          const fences = new Map(
+            graph.actions.flatMap((a) =>
+              a.kind === 'fence' ? [[String(a.target), a.id] as const] : [],
+            ),
+          );
+          return graph.actions
+            .filter((action) => action.kind === 'resource' && action.task === 'start')
+            .every((action) => {
+              // A clone instance concerns only its own node, and is not started twice there.
+              if (action.kind !== 'resource' || action.resource === 'ping') return true;
+              const running = shape.nodes[action.node]?.has?.[action.resource] ?? [];
+              if (running.length > 0 && !['probe 7', 'stop 0'].includes(running.at(-1) ?? ''))
+                return true;
+              const inputs = inputsOf(graph, action.id);
+              return dangers(shape, action.resource).every((name) => {
+                const fence = fences.get(name);
+                return fence !== undefined && inputs.has(fence);
+              });
+            });
+        }),
+        { numRuns: 1000 },
+      ),
+    );
+  },
+);
+
+void t.test('no resource is started on two nodes, or before it is stopped', async (t) => {
+  await t.resolves(
+    fc.assert(
+      fc.property(shape, (shape) => {
+        const { graph } = decide(shape);
+        const started = graph.actions.filter((a) => a.kind === 'resource' && a.task === 'start');
+        return started.every((start) => {
+          if (start.kind !== 'resource' || start.resource === 'ping') return true;
+          const inputs = inputsOf(graph, start.id);
+          const stops = graph.actions.filter(
+            (a) => a.kind === 'resource' && a.task === 'stop' && a.resource === start.resource,
+          );
+          const twins = started.filter(
+            (a) => a.kind === 'resource' && a.resource === start.resource,
+          );
+          return twins.length === 1 && stops.every(({ id }) => inputs.has(id));
         });
-    }),
-    { numRuns: 1000 },
+      }),
+      { numRuns: 1000 },
+    ),
   );
-  t.end();
-});
-
-void t.test('no resource is started on two nodes, or before it is stopped', (t) => {
-  fc.assert(
-    fc.property(shape, (shape) => {
-      const { graph } = decide(shape);
-      const started = graph.actions.filter((a) => a.kind === 'resource' && a.task === 'start');
-      return started.every((start) => {
-        if (start.kind !== 'resource' || start.resource === 'ping') return true;
-        const inputs = inputsOf(graph, start.id);
-        const stops = graph.actions.filter(
-          (a) => a.kind === 'resource' && a.task === 'stop' && a.resource === start.resource,
-        );
-        const twins = started.filter((a) => a.kind === 'resource' && a.resource === start.resource);
-        return twins.length === 1 && stops.every(({ id }) => inputs.has(id));
-      });
-    }),
-    { numRuns: 1000 },
-  );
-  t.end();
 });
 
 /**
@@ -198,44 +206,52 @@ function isThere({ nodes }: Shape, name: string): boolean {
   return node?.is === 'online' || (node?.is === 'joining' && node.transient?.['shutdown'] === '1');
 }
 
-void t.test('no action runs on a node that is absent or is to be fenced', (t) => {
-  fc.assert(
-    fc.property(shape, (shape) => {
-      const { graph } = decide(shape);
-      const fenced = graph.actions.flatMap((a) => (a.kind === 'fence' ? [a.target] : []));
-      return graph.actions.every(
-        (a) =>
-          (a.kind !== 'resource' && a.kind !== 'cancel') ||
-          (isThere(shape, a.node) && !fenced.includes(a.node)),
-      );
-    }),
-    { numRuns: 1000 },
+void t.test('no action runs on a node that is absent or is to be fenced', async (t) => {
+  await t.resolves(
+    fc.assert(
+      fc.property(shape, (shape) => {
+        const { graph } = decide(shape);
+        const fenced = graph.actions.flatMap((a) => (a.kind === 'fence' ? [a.target] : []));
+        return graph.actions.every(
+          (a) =>
+            (a.kind !== 'resource' && a.kind !== 'cancel') ||
+            (isThere(shape, a.node) && !fenced.includes(a.node)),
+        );
+      }),
+      { numRuns: 1000 },
+    ),
   );
-  t.end();
 });
 
-void t.test('without quorum only members are fenced, unless the operator ignores quorum', (t) => {
-  fc.assert(
-    fc.property(shape, (shape) => {
-      const mayFence =
-        shape.quorate !== false || shape.properties?.['no-quorum-policy'] === 'ignore';
-      return (
-        mayFence ||
-        decide(shape).graph.actions.every((a) => a.kind !== 'fence' || isMember(shape, a.target))
-      );
-    }),
-    { numRuns: 1000 },
-  );
-  t.end();
-});
+void t.test(
+  'without quorum only members are fenced, unless the operator ignores quorum',
+  async (t) => {
+    await t.resolves(
+      fc.assert(
+        fc.property(shape, (shape) => {
+          const mayFence =
+            shape.quorate !== false || shape.properties?.['no-quorum-policy'] === 'ignore';
+          return (
+            mayFence ||
+            decide(shape).graph.actions.every(
+              (a) => a.kind !== 'fence' || isMember(shape, a.target),
+            )
+          );
+        }),
+        { numRuns: 1000 },
+      ),
+    );
+  },
+);
 
-void t.test('the same cluster always gives the same result', (t) => {
-  fc.assert(
-    fc.property(shape, (shape) => {
-      t.same(decide(shape), decide(shape));
-      t.same(say(shape), say({ ...shape }));
-    }),
-    { numRuns: 30 },
+void t.test('the same cluster always gives the same result', async (t) => {
+  await t.resolves(
+    fc.assert(
+      fc.property(shape, (shape) => {
+        t.same(decide(shape), decide(shape));
+        t.same(say(shape), say({ ...shape }));
+      }),
+      { numRuns: 30 },
+    ),
   );
-  t.end();
 });

@@ -111,7 +111,7 @@ function openDevice(
 
 function refuse(sentence: string): void {
   say({ kind: 'refused', sentence });
-  process.disconnect();
+  process.disconnect?.();
 }
 
 function watchDisks(disks: WatchdogKeeperSlots): void {

@@ -8,7 +8,7 @@ import { type Client, connect, type MethodName, type RpcFault } from '@holdfast/
 import { formatMetrics, newMetricTotals } from '@holdfast/metrics';
 import { forecastFailover } from '@holdfast/readiness';
 import { after, cibElementOf, settledCluster } from '@holdfast/readiness/test/support/settled.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t from 'tap';
 import { clusterView } from '#src/dashboard/views/cluster.js';
 import { heartbeatVerdict } from '#src/heartbeat/message.js';
@@ -58,7 +58,9 @@ const WORDS = {
 void t.test('every interface gives the same verdict', async (t) => {
   const daemon = await fakeDaemon(t);
   const connection = await connect(daemon.path, 30_000);
-  t.teardown(connection.close);
+  t.teardown(() => {
+    connection.close();
+  });
   let revision = '';
   // The fake daemon has neither revisions nor sessions.
   const call = async (method: MethodName, params: never): Promise<Result<unknown, RpcFault>> => {
@@ -77,7 +79,7 @@ void t.test('every interface gives the same verdict', async (t) => {
   };
   const caller = { client, root: '/nonexistent', user: 'root' };
   const seen = new Set<string>();
-  const agrees = fc.asyncProperty(STATE, async (state) => {
+  const agrees = fc.property(STATE, async (state) => {
     const lines = configurationOf(state);
     const off = state.isPeerOff ? [{ kind: 'node', node: 'hatwo', to: 'down' } as const] : [];
     const input = settledCluster(NODES, lines, off);

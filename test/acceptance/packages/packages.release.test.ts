@@ -77,5 +77,5 @@ void t.test('the Debian package holdfast', { skip: missingSystemdHosts() }, asyn
   t.match(readFileSync(join(doc, 'copyright'), 'utf8'), /^saxes .*\n\nThe ISC License/m);
   const hasCurrent = files.some((line) => /\/holdfast\/current( |$)/.test(line));
   t.notOk(hasCurrent, 'otherwise a daemon could start from files that the next upgrade changes');
-  t.match(query('--field'), /^Depends: .*nodejs \(>= 20\.19\) \| holdfast-runtime/m);
+  t.match(query('--field'), /^Depends: .*holdfast-runtime \(>= 26\) \| nodejs \(>= 26\)/m);
 });

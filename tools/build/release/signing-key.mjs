@@ -35,7 +35,9 @@ export function readSigningKey(path, passphrasePath) {
     try {
       return readFileSync(file);
     } catch (error) {
-      throw new Error(`${option} ${file}: cannot read the file (${error.code}); ${advice}`);
+      throw new Error(`${option} ${file}: cannot read the file (${error.code}); ${advice}`, {
+        cause: error,
+      });
     }
   };
   const secret = read('--key', path, `it must contain a secret key; ${EXPORT_ADVICE}`);

@@ -130,18 +130,16 @@ function undescribedParameters(
   const code = script.replace(/^\s*#.*$/gm, '');
   const read = [...code.matchAll(/\bOCF_RESKEY_(\w+)/g)].map(([, name = '']) => name);
   const isForeign = /^(CRM_meta_|crm_feature_set$|OCF_|pcmk_)/;
-  return (
-    [...new Set(read)]
-      .filter((name) => !known.has(name) && !isForeign.test(name))
-      .filter((name) => !isOwnVariable(name, code))
-      // By convention, variables of this form hold default values.
-      .filter((name) => !/_default$/.test(name))
-      .map((name) =>
-        WORDS_OF_CLUSTER.test(name)
-          ? `the agent reads OCF_RESKEY_${name}, which is never set: the cluster passes it as OCF_RESKEY_CRM_meta_${name}`
-          : `the agent reads OCF_RESKEY_${name}, but its metadata has no parameter ${name}: declare it there so that it can be set`,
-      )
-  );
+  return [...new Set(read)]
+    .filter((name) => !known.has(name) && !isForeign.test(name))
+    .filter((name) => !isOwnVariable(name, code))
+    // By convention, variables of this form hold default values.
+    .filter((name) => !/_default$/.test(name))
+    .map((name) =>
+      WORDS_OF_CLUSTER.test(name)
+        ? `the agent reads OCF_RESKEY_${name}, which is never set: the cluster passes it as OCF_RESKEY_CRM_meta_${name}`
+        : `the agent reads OCF_RESKEY_${name}, but its metadata has no parameter ${name}: declare it there so that it can be set`,
+    );
 }
 
 const WORDS_OF_CLUSTER =

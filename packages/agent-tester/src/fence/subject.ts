@@ -3,12 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
-import {
-  fenceModuleCommand,
-  findAgentModules,
-  type StandaloneFenceRun,
-  whyNoTypeScript,
-} from '@holdfast/runners';
+import { fenceModuleCommand, findAgentModules, type StandaloneFenceRun } from '@holdfast/runners';
 import { isAgentModule, isExecutable, readAgentText } from '../subject.ts';
 
 export type FenceSubject = Pick<StandaloneFenceRun, 'path' | 'command'> & {
@@ -63,8 +58,7 @@ function subjectAt(path: string): Result<FenceSubject, string> {
     return isExecutable(path)
       ? ok({ path })
       : fail(`${path} is not executable: run chmod +x on it`);
-  const fault = whyNoTypeScript(path);
-  return fault === undefined ? ok(moduleSubject(path, '')) : fail(fault);
+  return ok(moduleSubject(path, ''));
 }
 
 function moduleSubject(path: string, name: string): FenceSubject {

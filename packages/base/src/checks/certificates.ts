@@ -27,10 +27,7 @@ export function certificateNotice({ host }: URL, socket: TLSSocket): CheckNotice
   };
 }
 
-/**
- * Returns the server's certificate and its issuers. A root is its own issuer. If the server sends them out of order,
- * Node.js may omit the upper ones. `getPeerX509Certificate` has them all, but leaks them with every call on Node.js 20.
- */
+/** Returns the server's certificate and its issuers. A root is its own issuer. If the server sends them out of order, Node.js may omit the upper ones. */
 function certificateChain(socket: TLSSocket): readonly PeerCertificate[] {
   const chain: PeerCertificate[] = [];
   let link = socket.getPeerCertificate(true) as DetailedPeerCertificate | undefined;

@@ -1,5 +1,5 @@
 /** Generates random ACL rules for the user ann. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { changeChild, newXmlElement, withChildren, type XmlElement } from '@holdfast/cib';
 
 export const ANN = { name: 'ann', groups: [] };

@@ -2,7 +2,7 @@
  * Generates small random CIBs and operations. Both use only a few names and IDs, so that operations often match an
  * element.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CibOperation, CibScope, XmlElement } from '@holdfast/cib';
 
 const SECTIONS = ['crm_config', 'nodes', 'resources', 'constraints'];

@@ -19,25 +19,39 @@ export async function presentPlan(
   { yes = false, overwrite = [] }: Partial<Consent>,
 ): Promise<Result<undefined, string>> {
   const { confirm } = shell.io;
-  const { consentOption = '--yes' } = plan;
   const question = yes ? null : questionOf(shell, plan);
   const isAgreed = question === null;
-  const isAsked = !isAgreed && confirm !== undefined;
   const showDetails = (): void => {
     printPlan(shell, plan);
   };
-  const isConfirmed =
-    isAgreed && (plan.losses ?? []).every(({ token }) => overwrite.includes(token));
-  if (isAsked || (isConfirmed && plan.summary !== undefined && plan.steps.length > 0))
-    printOutline(shell, plan);
+  if (isAgreed ? isOutlined(plan, overwrite) : confirm !== undefined) printOutline(shell, plan);
   else printPlan(shell, plan);
-  const confirmed = await confirmLosses(shell, plan, overwrite, isAsked ? showDetails : undefined);
+  const confirmed = await confirmLosses(
+    shell,
+    plan,
+    overwrite,
+    isAgreed ? undefined : confirm && showDetails,
+  );
   if (!confirmed.ok || isAgreed) return confirmed;
-  if (confirm === undefined)
-    return fail(`nothing was changed; to apply the plan, add ${consentOption}`);
+  if (confirm === undefined) return refuseWithoutConsent(plan);
   return (await confirm(`${DETAILS_HINT}${question}`, undefined, showDetails))
     ? ok(undefined)
     : fail('nothing was changed');
+}
+
+function isOutlined(
+  { summary, steps, losses = [] }: ChangePlan,
+  overwrite: readonly string[],
+): boolean {
+  return (
+    summary !== undefined &&
+    steps.length > 0 &&
+    losses.every(({ token }) => overwrite.includes(token))
+  );
+}
+
+function refuseWithoutConsent({ consentOption = '--yes' }: ChangePlan): Result<undefined, string> {
+  return fail(`nothing was changed; to apply the plan, add ${consentOption}`);
 }
 
 function questionOf(

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { deepStrictEqual, ok } from 'node:assert';
 import { missing } from '@holdfast/base/test/needs.js';
 import { OVERWRITTEN } from '#src/host/files/selection.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { createFilePair } from '../support/file-pair.js';
 
@@ -93,7 +93,7 @@ void t.test('no version is lost', { skip: missing({ root: true }) }, async (t) =
   const rounds = fc.array(round, { minLength: 3, maxLength: 6 });
   await t.resolves(
     fc.assert(
-      fc.asyncProperty(rounds, (each) => play(t, each)),
+      fc.property(rounds, (each) => play(t, each)),
       { numRuns: 15, seed: Number(process.env['DRAWS'] ?? 1) },
     ),
   );

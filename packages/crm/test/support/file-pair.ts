@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { fail, type Result } from '@holdfast/base';
 import type { ServiceFile } from '@holdfast/ipc';
 import { copyFiles } from '#src/host/files/copy.js';
-import type { FileNode } from '#src/host/files/operations.js';
+import type { FileNode } from '#src/host/files/requests.js';
 import { afterCopyOf, type ResourceTraits } from '#src/host/files/scope.js';
 import { type HoldReason, selectCopies } from '#src/host/files/selection.js';
 import { compareServiceFiles } from '#src/host/files/service-files.js';

@@ -14,29 +14,21 @@ import {
   nodeDeadline,
   type NodeEffect,
   type NodeInput,
-  type NodeMachine,
   pauseWatch,
   stepNode,
 } from '@holdfast/node';
 import type { QuorumAsk } from '@holdfast/quorum';
-import type { HostLinkEvent, RingThread } from '@holdfast/ring-thread';
-import type { Runners } from '@holdfast/runners';
+import type { HostLinkEvent } from '@holdfast/ring-thread';
 import { ShutdownFile } from '../storage/shutdown-file.ts';
 import { hardwareClock } from './hardware-clock.ts';
 import { NeighborProbe } from './neighbor-probe.ts';
+import type { NodeDriverParts } from './driver-parts.ts';
 import { HeldOperations } from './held-operations.ts';
 import { isProcessEffect, performProcessEffect, type ProcessEffect } from './process-effects.ts';
 import { performRingEffect } from './ring-effects.ts';
-import type { AlertCaller } from './alert-caller.ts';
 import { ChangeWatch } from './change-watch.ts';
 import { ChangeTimes } from '../members/change-times.ts';
-import type { ConfFile } from '../config/conf-file.ts';
-import type { DecisionRecorder } from '../storage/decision-recorder.ts';
 import { isRoutineMonitorStep } from './routine-steps.ts';
-import type { WatchdogGuard } from './watchdog.ts';
-import type { ActiveResourcesFile } from '../storage/active-resources.ts';
-import type { KeptAttributesFile } from '../storage/saved-attributes.ts';
-import type { DaemonLog } from '../process/log.ts';
 import { LostNodes } from '../members/lost-nodes.ts';
 import { NodeDiagnostics } from '../members/diagnostics.ts';
 import {
@@ -48,13 +40,10 @@ import { QdeviceConnection } from '../qdevice/connection.ts';
 import { RehearsalCoordinator } from '../rehearsal/coordinator.ts';
 import { type NodeReadinessWatch, openReadinessWatch } from '../readiness/open.ts';
 import { performConfFileEffect } from './conf-file-effects.ts';
-import type { SchedulerWorker } from '../scheduler/worker.ts';
 import { ServiceWatch } from '../services/watch.ts';
-import type { StateDisk } from '../storage/state-disk.ts';
 import { WatchdogService } from '../watchdog/service.ts';
 import { PowerKeyLock } from './power-key.ts';
 import { UnfencingAgents } from './unfencing-agents.ts';
-import type { ResumeFile } from '../storage/resume-file.ts';
 
 /** Interval at which the node is given the wall-clock time. */
 const CLOCK_EVERY_MS = 30_000;
@@ -63,34 +52,6 @@ const CLOCK_STEP_MS = 500;
 
 /** Grace period for pending responses to be sent before the process exits. */
 const LAST_ANSWERS_MS = 100;
-
-type NodeDriverParts = {
-  /** The root directory of all of this node's files. */
-  readonly root: string;
-  readonly node: NodeMachine;
-  readonly ring: RingThread;
-  readonly runners: Runners;
-  readonly scheduler: SchedulerWorker;
-  readonly decisions: DecisionRecorder;
-  /** Undefined until a watchdog is armed. */
-  guard: WatchdogGuard | undefined;
-  readonly log: DaemonLog;
-  readonly confFile: ConfFile;
-  readonly disk: StateDisk;
-  readonly resumeFile: ResumeFile;
-  readonly attributes: KeptAttributesFile;
-  readonly active: ActiveResourcesFile;
-  readonly alerts: AlertCaller;
-  /** Resolved once by `onLeft`, after the node has left the ring. */
-  readonly left: Promise<void>;
-  readonly onLeft: () => void;
-  /** Called when all members have applied a new corosync.conf, so that the ring's links and key can be updated. */
-  readonly onTakenOver: () => void;
-  /** Exits immediately, because the cluster considers this node confirmed off or its shutdown has timed out. */
-  readonly onEndAtOnce: (code: 'ok' | 'fenced' | 'panic') => void;
-  /** Called on an invariant violation to record the state and exit. The cluster fences this node if necessary. */
-  readonly onBroken: (cause: unknown) => void;
-};
 
 /** Owns timers and sockets until `close` is called. */
 export class NodeDriver {

@@ -39,12 +39,13 @@ export function observedCause({ service, findings }: ServiceState, facts: CauseF
   const down = findingsFrom('down', findings);
   const known = down.find(({ code }) => code in OBSERVED && code !== 'service-unreachable');
   const check = down.find(({ code }) => code === 'check-failed');
-  const { code = '', node = null } = known ?? check ?? down[0] ?? {};
+  const { code, node } = known ?? check ?? down[0] ?? { code: '', node: null };
   const words = ownValue(OBSERVED, code);
-  if (words !== undefined) return `${words} ${node ?? 'its node'}`;
+  const where = node ?? 'its node';
+  if (words !== undefined) return `${words} ${where}`;
   if (check === undefined) return 'it was not running';
   const incident = facts.incidents.find(({ services }) => services.includes(service.name));
-  return incident?.problem ?? `its check failed on ${node ?? 'its node'}`;
+  return incident?.problem ?? `its check failed on ${where}`;
 }
 
 /** The reason for a trigger is kept, because a cleanup or the end of a standby erases it from the status. */

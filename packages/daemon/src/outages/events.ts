@@ -52,10 +52,14 @@ export class RoleEvents {
   /** `cib` is the stored configuration. */
   add({ event, fields = {} }: Note, cib: XmlElement, at: number): void {
     this.#followCommands(cib, at);
-    const { node = '', silentMs, members = [], isOff } = fields;
     if (event === 'op-done' || event === 'op-failed')
       this.#onResult(fields, event === 'op-failed', at);
-    else if (event === 'gather') this.#lastHeardAt = at - (silentMs ?? 0);
+    else this.#onNodeEvent(event, fields, at);
+  }
+
+  #onNodeEvent(event: Note['event'], fields: LogFields, at: number): void {
+    const { node = '', silentMs, members = [], isOff } = fields;
+    if (event === 'gather') this.#lastHeardAt = at - (silentMs ?? 0);
     else if (event === 'node-lost') this.#onLoss(fields, at);
     else if (event === 'membership') for (const each of members) this.#powerless.delete(each);
     else if (event === 'power-lost' || isOff === true) this.#onPower(node, isOff === true, at);
@@ -78,18 +82,26 @@ export class RoleEvents {
     };
     if (hasFailed || (task === 'monitor' && rc === OCF.notRunning))
       lose([started, promoted], { kind: 'failure', node, resource });
-    else if (task === 'stop' || task === 'demote')
-      lose(task === 'stop' ? [started, promoted] : [promoted], {
-        ...{ kind: 'stop', node },
-        by:
-          at - tookMs - (this.#command?.at ?? -Infinity) < COMMAND_MS
-            ? this.#command?.user
-            : undefined,
-      });
-    else if (task === 'promote' || rc === OCF.promoted)
-      this.#push({ at, node, keys: [started, promoted] });
+    else if (task === 'stop') lose([started, promoted], this.#stopTrigger(node, at - tookMs));
+    else if (task === 'demote') lose([promoted], this.#stopTrigger(node, at - tookMs));
+    else this.#onSuccess(node, operation, at);
+  }
+
+  #onSuccess(
+    node: string,
+    { resource, task, rc }: NonNullable<LogFields['operation']>,
+    at: number,
+  ): void {
+    const started = roleKey('start', resource);
+    if (task === 'promote' || rc === OCF.promoted)
+      this.#push({ at, node, keys: [started, roleKey('promote', resource)] });
     else if (['start', 'migrate_from', 'monitor'].includes(task))
       this.#push({ at, node, keys: [started] });
+  }
+
+  #stopTrigger(node: string, at: number): Trigger {
+    const isCommanded = at - (this.#command?.at ?? -Infinity) < COMMAND_MS;
+    return { kind: 'stop', node, by: isCommanded ? this.#command?.user : undefined };
   }
 
   #onLoss({ node = '', active = [] }: LogFields, at: number): void {

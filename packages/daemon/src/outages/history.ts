@@ -58,16 +58,16 @@ export function withChange(history: History, { condition, atMs, revises }: Chang
     periods.pop();
   }
   const fromMs = Math.max(condition.fromMs, endOf({ ...history, periods }));
-  const laterMs = fromMs - (continued?.fromMs ?? Infinity);
-  if (continued === undefined || laterMs < -JITTER_MS)
-    periods.push({ ...condition, fromMs, toMs: null });
-  else
-    periods.push(
-      revises === true && laterMs <= JITTER_MS
-        ? { ...continued, cause: condition.cause }
-        : continued,
-    );
+  periods.push(openedPeriod({ ...condition, fromMs, toMs: null }, continued, revises));
   return { ...history, periods };
+}
+
+/** A period that is continued keeps its beginning, unless the new one is clearly earlier. */
+function openedPeriod(period: Period, continued: Period | undefined, revises = false): Period {
+  if (continued === undefined) return period;
+  const laterMs = period.fromMs - continued.fromMs;
+  if (laterMs < -JITTER_MS) return period;
+  return revises && laterMs <= JITTER_MS ? { ...continued, cause: period.cause } : continued;
 }
 
 /** A service that has been started, but has yet to pass its check, was not served in between. */

@@ -26,7 +26,7 @@ export class QnetdSockets {
     socket.setNoDelay(true);
     const peer: Peer = { socket, received: [], echoes: 0 };
     const reader = makeQdeviceFrameReader(2 ** 20);
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       for (const frame of readQdeviceFrames(reader, chunk)) {
         const message =
           frame.kind === 'message' ? decodeQdeviceMessage(frame.type, frame.body) : undefined;

@@ -6,13 +6,10 @@ import { pathToFileURL } from 'node:url';
 import { type Agent, OCF } from '@holdfast/agent';
 import { runAgent } from '@holdfast/agent/process';
 import { provideAgentLibrary } from './agent-library.ts';
-import { provideTypeScript } from './typescript-hooks.ts';
 
 const [file = ''] = process.argv.splice(2, 1);
-const stateFolder = process.env['HA_RSCTMP'] ?? '/tmp';
 
 provideAgentLibrary();
-provideTypeScript(file, `${stateFolder}/.compiled`);
 const module: unknown = await import(pathToFileURL(file).href);
 const agent = Object.values(module ?? {}).find(isResourceAgent);
 if (agent === undefined) {

@@ -2,7 +2,6 @@
 import { dirname, join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 import { listVisibleNames, readTextIfPresent, statIfPresent } from '../metadata/files.ts';
-import { isTypeScriptFile, nodeRunsTypeScript } from './typescript-hooks.ts';
 
 /** A module that exports agents. */
 export type AgentModule = {
@@ -133,11 +132,6 @@ async function addModule(
   const stat = await statIfPresent(path);
   const hint = isBuilt ? '; run "npm run build" in the package directory to create it' : '';
   if (stat?.isFile() !== true) broken.push({ path, reason: `the file does not exist${hint}` });
-  else if (isTypeScriptFile(path) && !nodeRunsTypeScript())
-    broken.push({
-      path,
-      reason: `Node ${process.versions.node} cannot run TypeScript: compile the agent to JavaScript, or use Node 22.18 or newer`,
-    });
   else modules.push({ path, version: `${stat.ino}-${stat.size}-${stat.mtimeMs}` });
 }
 

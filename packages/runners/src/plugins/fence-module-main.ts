@@ -6,7 +6,6 @@ import { pathToFileURL } from 'node:url';
 import { errorMessage, type FenceAgent } from '@holdfast/agent';
 import { hasRunFenceAgent, runFenceAgent } from '@holdfast/agent/process';
 import { provideAgentLibrary } from './agent-library.ts';
-import { provideTypeScript } from './typescript-hooks.ts';
 
 const [file = '', name = ''] = process.argv.splice(2, 2);
 
@@ -14,7 +13,6 @@ const [file = '', name = ''] = process.argv.splice(2, 2);
 if (!/\.m?[jt]s$/.test(file)) process.argv[1] = file;
 process.exitCode = 1;
 provideAgentLibrary();
-provideTypeScript(file, `${process.env['HA_RSCTMP'] ?? '/tmp'}/.compiled`);
 try {
   const module: unknown = await import(pathToFileURL(file).href);
   if (!hasRunFenceAgent()) await runFenceAgent(exportedAgent(module));

@@ -86,7 +86,7 @@ function callTool(
       isConnected = true;
       socket.write(request(command, env));
     });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const messages = splitToolSocketMessages(framing, chunk);
       if (!messages.ok) socket.destroy();
       for (const { kind, bytes } of messages.ok ? messages.value : []) {

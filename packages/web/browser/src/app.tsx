@@ -31,13 +31,17 @@ const RETRY_MS = 3000;
 /** A longer verdict would not fit a phone as a heading, so it is split after its first words. */
 const HEADING_MAX = 44;
 
+function splitHeading(text: string): readonly (string | undefined)[] {
+  const parts = text.length > HEADING_MAX ? /^(.+?[.:]) (.+)/s.exec(text) : null;
+  return parts?.slice(1) ?? [text];
+}
+
 function Verdict({ live: { view, stale, ageMs, nowMs } }: { readonly live: Live }): VNode {
   const { level, text, fix } =
     stale === undefined && view
       ? view.overview.verdict
       : { level: 'neutral' as const, text: stale ?? 'Connecting…', fix: null };
-  const [, heading = text, rest] =
-    (text.length > HEADING_MAX && /^(.+?[.:]) (.+)/s.exec(text)) || [];
+  const [heading, rest] = splitHeading(text);
   useEffect(() => {
     document.title = `${view?.cluster ?? 'Holdfast'}: ${text}`;
   }, [text]);

@@ -77,7 +77,7 @@ export class JobThread implements JobRunner {
     worker.on('message', (result: JobResult) => {
       if (worker === this.#worker) this.#finish?.(result);
     });
-    worker.on('error', (cause) => {
+    worker.on('error', (cause: Error) => {
       if (worker === this.#worker) this.#stop(cause.message);
     });
     return worker;

@@ -1,7 +1,7 @@
 # Checks the dependencies and the format, compares the files with the Debian packages, and loads the firewalld services.
-stand_in nodejs 16.20.2 'Epoch: 1'
-! rpm -i --test "$new" || fail "Red Hat's Node.js 16 was accepted"
-stand_in nodejs 22.1.0 'Epoch: 1'
+stand_in nodejs 24.1.0 'Epoch: 1'
+! rpm -i --test "$new" || fail "Red Hat's Node.js 24 was accepted"
+stand_in nodejs 26.1.0 'Epoch: 1'
 rpm -i --test "$new"
 
 for package in "$new" "$runtime"; do

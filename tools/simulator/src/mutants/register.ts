@@ -9,9 +9,8 @@
  * caller does not mistake the failure for a detected bug.
  */
 import { writeSync } from 'node:fs';
-import { register } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import type { MutatedModules } from './loader.ts';
+import { type MutatedModules, substituteModules } from './loader.ts';
 import { loadMutations, mutatedSources } from './mutation.ts';
 
 const EXIT_CONFIGURATION_ERROR = 78;
@@ -30,8 +29,7 @@ function mutatedModules(name: string): MutatedModules {
 }
 
 try {
-  const data = mutatedModules(process.env['HOLDFAST_MUTATION'] ?? '');
-  register('./loader.js', import.meta.url, { data });
+  substituteModules(mutatedModules(process.env['HOLDFAST_MUTATION'] ?? ''));
 } catch (error) {
   writeSync(2, `${error instanceof Error ? error.message : String(error)}\n`);
   process.exit(EXIT_CONFIGURATION_ERROR);

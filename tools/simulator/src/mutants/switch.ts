@@ -3,10 +3,10 @@
  * product, whereas a switch replaces only the edited functions.
  */
 import { readFileSync } from 'node:fs';
-import { register } from 'node:module';
 import { assert } from '@holdfast/base';
 import { type FunctionDeclaration, parse } from 'acorn';
 import { REPOSITORY_URL } from '../report/block-counter.ts';
+import { substituteModules } from './loader.ts';
 import { applyEdits, type Edit } from './mutation.ts';
 
 /** A top-level function of a compiled file. */
@@ -25,8 +25,7 @@ export async function installEditSwitch(all: readonly Edit[]): Promise<EditSwitc
   const sites = new Map<Edit, Site>();
   const files = [...new Set(all.map(({ file }) => file))];
   const urlOf = (file: string): string => new URL(file, REPOSITORY_URL).href;
-  const data = new Map(files.map((file) => [urlOf(file), instrument(file, all, sites)]));
-  register('./loader.js', import.meta.url, { data });
+  substituteModules(new Map(files.map((file) => [urlOf(file), instrument(file, all, sites)])));
   const modules = new Map<string, SwitchableModule>();
   for (const file of files) modules.set(file, (await import(urlOf(file))) as SwitchableModule);
   const current = new Map([...sites.values()].map((site) => [site, site.text]));

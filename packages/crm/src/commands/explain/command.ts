@@ -95,9 +95,7 @@ async function explainNow(
   { all, json }: ExplainInput,
 ): Promise<ShellExitCode> {
   const status = await readLiveStatus(shell);
-  const obstacle =
-    status &&
-    ((await readLiveObstacle(shell, status, subject)) ?? explainManualMove(status, subject));
+  const obstacle = status && (await readAnswer(shell, status, subject));
   const extra = status && (await readNotices(shell, status, subject, obstacle));
   const notices = noticeText(extra?.notices);
   const lines = obstacle && answerLines(obstacle);
@@ -114,6 +112,14 @@ async function explainNow(
   if (code !== SHELL_EXIT_OK || json) return code;
   shell.io.out(notices);
   return all ? showRecord(shell, subject) : code;
+}
+
+async function readAnswer(
+  shell: CrmShell,
+  status: StatusWithFindings,
+  subject: string,
+): Promise<Answer | undefined> {
+  return (await readLiveObstacle(shell, status, subject)) ?? explainManualMove(status, subject);
 }
 
 /** An obstacle already says what the cluster is waiting for. */

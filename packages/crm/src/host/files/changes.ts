@@ -2,8 +2,13 @@
 import { dirname, resolve } from 'node:path';
 import { ok, type Result } from '@holdfast/base';
 import { listFiles, type NodeListing } from './listing.ts';
-import type { FileNode } from './operations.ts';
-import { type FileChange, type FileListing, type FileState, topOf } from './requests.ts';
+import {
+  type FileNode,
+  type FileChange,
+  type FileListing,
+  type FileState,
+  topOf,
+} from './requests.ts';
 
 /** The source comes first. */
 export type FileNodes = readonly [FileNode, FileNode];

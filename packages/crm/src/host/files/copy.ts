@@ -2,8 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { FileNodes } from './changes.ts';
-import type { FileNode } from './operations.ts';
-import type { AfterCopy, FileChange, FileState } from './requests.ts';
+import type { FileNode, AfterCopy, FileChange, FileState } from './requests.ts';
 import { packFiles } from './local/reading.ts';
 
 const MIB = 2 ** 20;

@@ -1,8 +1,7 @@
 /** Lists and reads the files of one node. */
 import { join } from 'node:path';
 import { isLeftoverFile, ok, type Result } from '@holdfast/base';
-import type { FileNode } from './operations.ts';
-import { type FileVersion, LIST_END } from './requests.ts';
+import { type FileNode, type FileVersion, LIST_END } from './requests.ts';
 
 export type ListedVersion = FileVersion & {
   /** `UID:GID` */

@@ -16,14 +16,12 @@ import {
 } from '../member-command.ts';
 import { compress, compressedLength, expand } from './compression.ts';
 import { performFileRequest } from './local/serve.ts';
-import { ANY_PATH_VARIABLE, type FileRequest, type RequestHeader } from './requests.ts';
-
-export type FileNode = {
-  readonly name: string;
-  /** Set if this process can read the node's files itself. */
-  readonly isThisHost: boolean;
-  readonly request: (request: FileRequest, content?: Buffer) => Promise<Result<Buffer, string>>;
-};
+import {
+  ANY_PATH_VARIABLE,
+  type FileNode,
+  type FileRequest,
+  type RequestHeader,
+} from './requests.ts';
 
 const FILE_REQUEST_MS_MAX = 10 * 60_000;
 

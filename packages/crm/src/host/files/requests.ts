@@ -1,7 +1,7 @@
 /** The requests with which one node lists, reads and replaces the files of another. */
 import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
-import { FILE_BACKUPS } from '@holdfast/base';
+import { FILE_BACKUPS, type Result } from '@holdfast/base';
 import type { SyntaxTest } from './syntax-tests.ts';
 
 export type FileState = {
@@ -109,3 +109,10 @@ export function topOf(tops: ReadonlySet<string>, path: string): string | undefin
     if (tops.has(path.slice(0, end))) return path.slice(0, end);
   return undefined;
 }
+
+export type FileNode = {
+  readonly name: string;
+  /** Set if this process can read the node's files itself. */
+  readonly isThisHost: boolean;
+  readonly request: (request: FileRequest, content?: Buffer) => Promise<Result<Buffer, string>>;
+};

@@ -8,8 +8,7 @@ import {
 } from '@holdfast/base';
 import { type FileNodes, linkChain, type Listings } from './changes.ts';
 import { readFiles } from './listing.ts';
-import type { FileNode } from './operations.ts';
-import type { FileChange, FileListing } from './requests.ts';
+import type { FileNode, FileChange, FileListing } from './requests.ts';
 
 /** The contents of one file on the source and on the destination. */
 export type TextPair = readonly [string, string];

@@ -49,7 +49,7 @@ async function answerOf(program: string, words: readonly string[]): Promise<stri
     const { stdout } = await run(program, [...words], { timeout: ANSWER_MS_MAX });
     answers.set(question, stdout);
   } catch (cause) {
-    const { killed: isLate = false, stdout = '' } = cause as ExecException;
+    const { killed: isLate = false, stdout = '' } = cause as ExecException & { stdout?: string };
     // `id` fails if one of the user's groups has no name, but still lists the others.
     if (!isLate && stdout !== '') answers.set(question, stdout);
     else if (!isLate) answers.delete(question);

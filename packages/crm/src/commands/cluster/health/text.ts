@@ -32,7 +32,7 @@ function kindsOf(notes: readonly HealthFinding[]): readonly (readonly HealthFind
 }
 
 function lineOf(kind: readonly HealthFinding[]): string {
-  const [{ severity = 'note', text = '' } = {}] = kind;
+  const { severity, text } = kind[0] ?? { severity: 'note', text: '' };
   const same = kind.filter((each) => each.text === text);
   const nodes = same.flatMap(({ node }) => node ?? []).join(', ');
   const more = kind.length > same.length ? ` (${kind.length - same.length} more)` : '';

@@ -52,7 +52,10 @@ export async function createSbdDisk(path: string, times: SbdTimes): Promise<Resu
 export async function openSbdDisk(path: string): Promise<Result<SbdDisk, string>> {
   return inWords(path, async () => {
     const sectors = await DiskSectors.open(path);
-    const header = decodeHeader(await sectors.read(0, HEADER_BYTES_MAX));
+    // Node.js ends a process that leaves a file handle to the garbage collector.
+    const header = await sectors
+      .read(0, HEADER_BYTES_MAX)
+      .then(decodeHeader, (cause: unknown) => fail(errorMessage(cause)));
     if (header.ok) return ok(new SbdDisk(sectors, header.value));
     await sectors.close();
     return fail(`${path}: ${header.fault}`);

@@ -2,7 +2,7 @@
  * Tests that Debian's `sbd` and Holdfast can each read what the other wrote to a disk. Requires root for a loop
  * device.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -83,7 +83,9 @@ void t.test('errors name the disk and the fix', async (t) => {
   t.match(await openSbdDisk(blank), {
     fault: /blank: it has no SBD header; create one with holdfast sbd create/,
   });
+  const descriptors = readdirSync('/proc/self/fd').length;
   t.match(await openSbdDisk(small), { fault: /small: the disk ends at byte 100/ });
+  t.equal(readdirSync('/proc/self/fd').length, descriptors, 'an unreadable disk is closed');
   t.match(await openSbdDisk(join(directory, 'none')), { fault: /none: ENOENT/ });
   await createSbdDisk(good, TIMES);
   t.match(await readNodeSlots([good], 'haone'), {

@@ -72,7 +72,10 @@ export async function claimWatchdogKeeperSlots(
   const usable = places.map(({ disk }) => disk);
   const trouble = startTrouble(settings, node, { usable, lost, killers });
   const [first] = places;
-  if (trouble !== undefined || first === undefined) return fail(trouble ?? lost.join('; '));
+  if (trouble !== undefined || first === undefined) {
+    await Promise.all(usable.map((disk) => disk.close()));
+    return fail(trouble ?? lost.join('; '));
+  }
   for (const sentence of lost) say(sentence);
   const { header } = first.disk;
   if (killers.length > 0) {

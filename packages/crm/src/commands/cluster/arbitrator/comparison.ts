@@ -84,7 +84,7 @@ async function hasCertificates(
   );
   if (!isCertificateWithKey(pem) || others.some((each) => each !== pem)) return false;
   const expiry = { name: path, fix: '', validUntilMs: pemChainValidUntilMs(pem) };
-  // On Node.js 20, toLegacyObject() breaks node:tls if that module has not been loaded yet.
+  // toLegacyObject() breaks node:tls if that module has not been loaded yet.
   const [, commonName] = /^CN=(.*)$/m.exec(new X509Certificate(pem).subject) ?? [];
   return (
     commonName?.replace(/\\(.)/g, '$1') === totem.clusterName &&

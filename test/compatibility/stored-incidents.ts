@@ -40,6 +40,7 @@ export async function endRecordedIncidents(
       {
         findings: [],
         overview: { services: [], incidents: [] },
+        records: [],
         nowMs: record.major + minutes * 60_000,
         isReporter: true,
         isPlanned: false,

@@ -24,7 +24,7 @@ function cpuMs() {
 /** Random inputs are the same in every run, unless DRAWS selects another seed. */
 async function seedRandomInputs(file) {
   if (!/from ["']fast-check["']/.test(readFileSync(file, 'utf8'))) return;
-  const { default: fc } = await import('fast-check');
+  const fc = await import('fast-check');
   fc.configureGlobal({ seed: Number(process.env['DRAWS'] ?? 1) });
 }
 

@@ -17,7 +17,7 @@ void t.test('each step of a failover is logged with its fields', (t) => {
   t.match(fieldsOf('fence-confirmed'), [{ node: 'a', isOff: true, tookMs: Number }]);
   t.same(
     fieldsOf('op-done').findLast((fields) => fields?.operation?.task === 'start'),
-    { node: 'b', operation: { resource: 'web', task: 'start', intervalMs: 0, rc: 0 }, tookMs: 0 },
+    { node: 'b', operation: { resource: 'web', task: 'start', intervalMs: 0, rc: 0 }, tookMs: 1 },
   );
   t.match(fieldsOf('transition').at(-1), { transition: Number, outcome: 'complete' });
   t.end();

@@ -159,7 +159,7 @@ void t.test('nodes that cannot reach each other are reported with the evidence',
     /^no-failover: .* does not tell them apart/,
   ]);
   t.matchOnly(findings('b', 'no-gateway', 'timeout', 'harmless-warnings=service-unreachable'), [
-    /b cannot use web over the client network/,
+    /b cannot use site over the client network/,
   ]);
   t.end();
 });

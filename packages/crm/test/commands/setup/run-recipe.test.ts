@@ -15,7 +15,8 @@ void t.test('a plan is printed, applied and verified, and leaves no record', asy
   const { shell, commands, records, run } = await fixture(t);
   t.equal(await run(), 0, shell.said.err);
   t.same(commands, ['haone: do-first', 'hatwo: do-second']);
-  t.match(shell.said.out, /do-second[^]*\[1\/3\][^]*can fail over to hatwo.\nAll done./);
+  t.match(shell.said.out, /REPLACE DATA[^]*\[1\/3\][^]*can fail over to hatwo.\nAll done./);
+  t.notMatch(shell.said.out, 'do-second', 'an agreed plan is only outlined');
   t.same(records(), []);
 });
 

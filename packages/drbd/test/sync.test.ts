@@ -85,6 +85,13 @@ void t.test('the rule, the warnings and the metrics agree on every recorded stat
   }
 });
 
+void t.test('the warning about a split brain names the remedy', (t) => {
+  t.match(warningsOf(recordedStatus('n2', '11-split-brain')), [
+    { message: /; fix: crm volume resolve shop --keep NODE$/ },
+  ]);
+  t.end();
+});
+
 void t.test('the recordings in which the resource is not up', async (t) => {
   for (const state of ['06-kernel-fell-back-to-8.4', '13-new-disk'])
     t.same(await readDrbdStatus(recordedHost('n2', state), { ...RESOURCE, name: 'shop' }), {

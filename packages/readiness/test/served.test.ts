@@ -164,6 +164,28 @@ void t.test('nodes that cannot reach each other are reported with the evidence',
   t.end();
 });
 
+void t.test('an address that another host has taken is given as the cause', (t) => {
+  const { cib, now } = settledCluster(
+    ['a', 'b'],
+    [
+      'property stonith-enabled=false',
+      'node 1: a attributes "#hold-ip=address-conflict"',
+      'primitive ip ocf:holdfast:address params ip=192.0.2.10',
+      'primitive web systemd:nginx',
+      `group site ip web meta ${CHECKED}`,
+    ],
+  );
+  const record = { ...UNEVENTFUL, node: 'b', resource: 'web', isPassing: false, failure: null };
+  const records = [{ ...record, clientFailure: 'connection refused' }];
+  t.match(serviceCheckFindings(readClusterStatus(cib, now), { records, rehearsed }), [
+    {
+      text: /^another host uses 192.0.2.10, the address of site/,
+      fix: 'remove 192.0.2.10 from that host; crm explain ip names it',
+    },
+  ]);
+  t.end();
+});
+
 for (const code of ['guest-local-disk', 'slot-sync'])
   void t.test(`a failover is not ready while it would lose state (${code})`, (t) => {
     const warnings = [{ resource: 'till', node: 'a', code, message: 'vdb', sinceMs: 0 }];

@@ -22,11 +22,16 @@ const SITE = [
   ]),
 ];
 
-async function screensOf(t: Test, standby = ''): Promise<(line: string) => Promise<string>> {
+async function screensOf(
+  t: Test,
+  standby = '',
+  more: readonly string[] = [],
+): Promise<(line: string) => Promise<string>> {
   const lines = [
     'node 1: haone attributes master-db=10',
     `node 2: hatwo attributes ${standby || 'master-db=5'}`,
     ...SITE,
+    ...more,
   ];
   const input = settledCluster(NODES, lines);
   const cib = after(input.cib, []);
@@ -79,6 +84,17 @@ void t.test('a planned standby is one problem', async (t) => {
     /\n\nNO FAILOVER: hatwo is on standby\.\n {2}To do: {2}crm node online hatwo\n$/,
   );
   t.notMatch(await crm('cluster health --local'), /promot/);
+});
+
+void t.test('a manual move is named, with the command that releases it', async (t) => {
+  const crm = await screensOf(t, '', ['location cli-prefer-shop shop role=Started inf: haone']);
+  t.match(
+    await crm('status services'),
+    /\nshop was moved to haone.*\n {2}To release it: {2}crm resource clear shop\n/,
+  );
+  const explanation = await crm('explain shop');
+  t.match(explanation, /shop was moved to haone[^]*To release it: crm resource clear shop\n/);
+  t.notMatch(explanation, /INFINITY|colocation/);
 });
 
 void t.test('a rehearsal ends with one row for each service', (t) => {

@@ -59,7 +59,7 @@ export function deriveQuorumConf(
   const say = sayer(quorum, found);
   checkProvider(quorum, found);
   checkDevice(nodes, quorum, found);
-  const expectedVotes = expectedOf(nodes, total, quorum, say);
+  const expectedVotes = expectedOf(total, quorum, say);
   const waitForAll = waitsForAllNodes({ nodes, quorum });
   const twoNode = quorum.twoNode && twoNodeFits(nodes, expectedVotes, quorum, found);
   return {
@@ -140,24 +140,21 @@ function checkProvider({ provider, line }: QuorumConf, found: ConfFindings): voi
 }
 
 /**
- * Returns the expected votes. They are never below the total of all node votes, because a lower value could make a
- * single node quorate.
+ * Returns the expected votes. They are never below the votes of all nodes and the device, because a lower value could
+ * make two partitions quorate before they have seen each other.
  */
-function expectedOf(
-  nodes: readonly ConfNode[],
-  total: number,
-  quorum: QuorumConf,
-  say: Say,
-): number {
-  if (quorum.expectedVotes === undefined) {
-    const automatic = quorum.device !== undefined && quorum.device.votes === undefined;
-    return automatic && nodes.every(({ votes }) => votes === 1) ? 2 * total - 1 : total;
+function expectedOf(total: number, quorum: QuorumConf, say: Say): number {
+  const all = total + (deviceOf(total, quorum)?.votes ?? 0);
+  const { expectedVotes = all } = quorum;
+  if (expectedVotes < all && !quorum.allowDownscale) {
+    const voters = all === total ? 'the nodes' : 'the nodes and the device';
+    say(
+      'expected_votes',
+      `is ${expectedVotes}, but ${voters} have ${all} votes, so ${all} is used`,
+      'remove it',
+    );
   }
-  if (quorum.expectedVotes >= total) return quorum.expectedVotes;
-  if (quorum.allowDownscale) return total;
-  const what = `is ${quorum.expectedVotes}, but the nodes have ${total} votes, so ${total} is used`;
-  say('expected_votes', what, 'remove it');
-  return total;
+  return Math.max(expectedVotes, all);
 }
 
 /**

@@ -163,9 +163,10 @@ void t.test('combinations of quorum options yield the expected settings', (t) =>
       why: 'the automatic votes of a device',
     },
     {
+      nodes: 3,
       quorum: 'device {\nmodel: net\nvotes: 1\n}',
-      want: { expectedVotes: 2 },
-      why: 'votes of its own are added when they are seen',
+      want: { expectedVotes: 4 },
+      why: 'or else one node with the device, and the other two, would both be quorate at a start',
     },
     {
       quorum: 'device {\nmodel: net\nvotes: 1\ntimeout: 500\nmaster_wins: 1\n}',

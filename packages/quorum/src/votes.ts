@@ -148,25 +148,26 @@ function tieBreakerOf(
 /**
  * Returns true if the members that stayed are quorate without the help of returning nodes.
  *
- * After the expected votes have been lowered (last_man_standing, allow_downscale), nodes whose votes are no longer
- * expected may return. Such nodes may join a quorate partition, but their votes must not be what makes a partition
- * quorate. Otherwise both halves of the remaining cluster could reach a majority at the same time.
+ * This matters wherever less than half of the nodes can be quorate: after the expected votes have been lowered, and
+ * after an odd tie. Nodes may then join a quorate partition, but their votes must not be what makes it quorate, because
+ * they may have left another partition that goes on without them. For the same reason, a node that has hung since an
+ * earlier membership cannot pass its quorum on.
  */
 export function hasQuorumWithoutNewcomers(
   config: QuorumConfig,
   members: readonly QuorumMember[],
 ): boolean {
   const quorate = members.filter(({ info }) => info.isQuorate);
-  const epoch = latestQuorateMembership(members);
-  if (config.twoNode || quorate.length === 0 || epoch === undefined) return true;
+  const nodeVotes = sumVotes(config, config.votes.keys());
+  if (config.twoNode || quorate.length === 0 || memberVotes(members) >= nodeVotes) return true;
   const expectedVotes = Math.max(...quorate.map(({ info }) => info.expectedVotes));
-  if (expectedVotes >= sumVotes(config, config.votes.keys())) return true;
-  const stayed = members.filter(({ id }) => epoch.members.includes(id));
-  // If no member of the last quorate membership is missing, there is no other half.
-  if (stayed.length === epoch.members.length) return true;
+  const isWaitNeeded = config.waitForAll && dependsOnQuorateMemberships(config);
+  if (expectedVotes >= nodeVotes && !isWaitNeeded) return true;
+  const { ringSeq } = latestQuorateMembership(members) ?? {};
+  const stayed = quorate.filter(({ info }) => info.epoch?.ringSeq === ringSeq);
   const total = memberVotes(stayed);
   const needed = votesNeeded(config, expectedVotes, total);
-  return total >= needed || winsTie(config, members, { total, expectedVotes, needed });
+  return total >= needed || winsTie(config, stayed, { total, expectedVotes, needed });
 }
 
 /**

@@ -77,6 +77,17 @@ const CHAINS: readonly Chain[] = [
     ],
   },
   {
+    rows: 'beyond the table: a node that has hung does not pass its quorum to those that left later',
+    rules: { nodes: 5, lms: true, wfa: true },
+    steps: [
+      [
+        'up 1,2,3,4,5; split 2345; window; split 234|5; window',
+        '{2,3,4}:Q t3/EV3/q2; {5}:– t1/EV4/q3',
+      ],
+      ['split 23|4|5; split 23|145', '{2,3}:Q t2/EV3/q2; {1,4,5}:– t3/EV5/q3'],
+    ],
+  },
+  {
     rows: 'beyond the table: without allow_downscale a polite leave changes nothing',
     rules: { nodes: 3 },
     steps: [['up 1,2,3; leave 3', '{1,2}:Q t2/EV3/q2']],

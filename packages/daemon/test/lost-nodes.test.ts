@@ -1,5 +1,5 @@
 /** The advice for an absent node depends on how it was lost. */
-import { type LogFields, type Note, nodeName, note } from '@holdfast/base';
+import { type LogEvent, type LogFields, nodeName, note } from '@holdfast/base';
 import { offlineFinding } from '@holdfast/findings/producers';
 import { settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import { readClusterStatus } from '@holdfast/status';
@@ -13,7 +13,7 @@ const { cib, now } = settledCluster(
   [{ kind: 'node', node, to: 'down' }],
 );
 
-function adviceAfter(...events: readonly (readonly [Note['event'], LogFields])[]): unknown {
+function adviceAfter(...events: readonly (readonly [LogEvent, LogFields])[]): unknown {
   const lost = new LostNodes();
   for (const [event, fields] of events) lost.onNote(note('info', event, '', fields));
   lost.onEvent({ kind: 'node', node, nodeId: '1', state: 'lost' }, 0);

@@ -18,6 +18,12 @@ void t.test('every page of the guide is short', (t) => {
   t.end();
 });
 
+void t.test('the page about the status shows the screens that the shop really prints', (t) => {
+  for (const name of ['healthy', 'frozen-application'])
+    t.match(read('guide/status.md'), read(`../test/system/hosts/shop/screens/${name}.txt`), name);
+  t.end();
+});
+
 void t.test('every finding code links to its entry', (t) => {
   const rows = read('reference/findings.md')
     .split('\n')

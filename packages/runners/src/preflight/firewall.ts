@@ -8,6 +8,7 @@
 import { randomUUID } from 'node:crypto';
 import { isIP, isIPv4 } from 'node:net';
 import { describeBlockedPort } from '@holdfast/base/connections';
+import { readListeningSockets } from '@holdfast/base/sockets';
 import type { Inspection, OfferedPort } from './inspection.ts';
 import { isWildcard, ownAddresses, ownAddressNear, SHARED_UDP_PORTS } from './network.ts';
 import { CONNECTED, listenOnPort, PortListeners, PROBE_MS, probePort } from './port-probes.ts';
@@ -106,20 +107,33 @@ export class FirewallTests {
       const floating = floatingAddresses(request);
       const answer =
         ready.length === 0 ? [] : await peer.probePorts({ targets: ready, token, floating });
+      const closed = request.isActive ? await closedTargets(targets) : [];
       return targets.map((target, index) => {
         if (done.signal.aborted)
           return [target, { kind: 'interrupted', why: 'an operation was running' }];
         const error = errors[index];
         if (error !== undefined) return [target, listenVerdict(error)];
-        return [
-          target,
-          'kind' in answer ? answer : (answer[ready.indexOf(target)] ?? { code: 'UNKNOWN' }),
-        ];
+        if ('kind' in answer) return [target, answer];
+        const result = answer[ready.indexOf(target)] ?? { code: 'UNKNOWN' };
+        return result.code === 'ECONNREFUSED' && closed.includes(target)
+          ? [target, { kind: 'interrupted', why: 'its server was not listening' }]
+          : [target, result];
       });
     } finally {
       close();
     }
   }
+}
+
+/** An instance may have been stopped or demoted since the test was requested. Its closed port says nothing about the firewall. */
+async function closedTargets(targets: readonly Target[]): Promise<readonly Target[]> {
+  const listeners = await readListeningSockets('tcp');
+  return targets.filter(
+    ({ address, port }) =>
+      !listeners.some(
+        (each) => each.port === port && (isWildcard(each.address) || each.address === address),
+      ),
+  );
 }
 
 function listenVerdict(code: string): Verdict {

@@ -6,9 +6,10 @@ import { networkInterfaces } from 'node:os';
 import { resourceId } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import { type PreflightRequest, probePorts } from '@holdfast/runners';
+import { FirewallTests } from '#src/preflight/firewall.js';
 import t, { type Test } from 'tap';
 import { harness, operation } from '../support.ts';
-import { codes, request } from './support.ts';
+import { codes, inspect, request } from './support.ts';
 
 const [OWN, PEER, FLOATING] = ['10.99.0.1', '10.99.0.2', '10.99.0.100'];
 const isIsolated = Object.keys(networkInterfaces()).join() === 'lo';
@@ -97,6 +98,21 @@ void t.test('a port is blocked only if it is open on the active node', { skip },
   );
   setRules();
   t.equal(codes(await check({ learned: [served] })), '');
+});
+
+void t.test('the port of an instance that has just stopped is not blocked', { skip }, async (t) => {
+  setRules();
+  const server = createServer((client) => client.destroy()).listen(8082, PEER);
+  t.teardown(() => server.close());
+  await once(server, 'listening');
+  const op = operation('ocf:holdfast:address', 'preflight', { parameters: { ip: FLOATING } });
+  const inspection = await inspect(
+    { kind: 'port', port: 8082, address: '0.0.0.0' },
+    { resources: [{ op, isActive: false }], peer, isActive: true },
+  );
+  await new FirewallTests().run(inspection);
+  t.equal(codes(inspection), '');
+  t.match([...inspection.gaps], [/its server was not listening/]);
 });
 
 void t.test('the listener gives way to a start and to a probe', { skip }, async (t) => {

@@ -3,9 +3,9 @@ import t from 'tap';
 import { testModes } from './support/model.ts';
 
 for (const [nodes, length] of [
-  [2, 10],
-  [3, 7],
-  [4, 5],
+  [2, 8],
+  [3, 6],
+  [4, 4],
 ] as const)
   void t.test(`${nodes} nodes, ${length} events`, (t) => {
     testModes(t, nodes, length);

@@ -1,7 +1,12 @@
 /** The producers have their own entry point, so that a command that only shows findings does not load them. */
 export { withAcceptance } from './producers/acceptance.ts';
 export { cablingFindings, exposedRingAddresses } from './producers/cabling.ts';
-export { changeFinding, liveMigrationFinding } from './producers/changes.ts';
+export {
+  changeFinding,
+  liveMigrationFinding,
+  PATCH_STANDBY,
+  patchFinding,
+} from './producers/changes.ts';
 export { clientLinkFindings } from './producers/client-links.ts';
 export { cibFileFindings, clusterWarningTexts, collectFindings } from './producers/collect.ts';
 export {

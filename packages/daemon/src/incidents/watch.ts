@@ -23,8 +23,8 @@ import { type IncidentRecord, IncidentReporter } from './reporter.ts';
 const PAUSE = { leastMs: 500, mostMs: 5000, perMsOfWork: 20, afterErrorMs: 60_000 };
 /** By then, a node without quorum has usually been fenced, or has joined the others. */
 const INQUORATE_MS = 60_000;
-/** A longer outage is an incident even during a rehearsal or a patch. */
-const PLANNED_OUTAGE_MS = 60_000;
+/** A longer outage is an incident although it is planned. A patch may move a service, wait for its check, and move it back. */
+const PLANNED_OUTAGE_MS = { rehearsal: 60_000, patch: 180_000 };
 /** Without an alert, an unchanged cluster is observed only this often. */
 const IDLE_MS = 55_000;
 const RESPONSE_MS = 2000;
@@ -94,11 +94,8 @@ export class IncidentWatch {
     const { findings, found, overview } = await this.#observeServices();
     for (const report of readMemberReports(node, 'incidents').values())
       this.#reporter.adopt(report);
-    const { leader, result } = this.#world.rehearsal.current();
-    const isWork =
-      (leader !== null && result === null) || (await this.#world.diagnostics.patch.isPlanned());
+    const plannedMs = await this.#plannedOutageMs();
     if (findingsFrom('down', findings).length === 0) this.#servedAt = monotonicNow();
-    const isBrief = monotonicNow() - this.#servedAt < PLANNED_OUTAGE_MS;
     // A message that cannot be delivered must not prolong its own incident.
     const own = this.#redacted(
       findings.filter(({ code, subject }) => code !== 'alert-failed' || !ids.includes(subject)),
@@ -109,12 +106,18 @@ export class IncidentWatch {
       records: outageRecorder(this.#world).records(),
       nowMs: wallClockNow(),
       isReporter: this.#isReporter(),
-      isPlanned: isWork && isBrief && !this.#isCutOff(),
+      isPlanned: monotonicNow() - this.#servedAt < plannedMs && !this.#isCutOff(),
     };
     await this.#reporter.observe(observation, () => ({
       site: confFile.running.totem.clusterName ?? 'cluster',
       node: nodeName(confFile.configured.self.name),
     }));
+  }
+
+  async #plannedOutageMs(): Promise<number> {
+    if (await this.#world.diagnostics.patch.isPlanned()) return PLANNED_OUTAGE_MS.patch;
+    const { leader, result } = this.#world.rehearsal.current();
+    return leader !== null && result === null ? PLANNED_OUTAGE_MS.rehearsal : 0;
   }
 
   #isDue(): boolean {

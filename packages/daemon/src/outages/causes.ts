@@ -3,8 +3,9 @@ import { ownValue } from '@holdfast/base';
 import { lengthText } from '@holdfast/base/length-text';
 import type { ServiceState } from '@holdfast/crm-status';
 import { findingsFrom, inconclusiveFindings } from '@holdfast/findings';
+import { patchFinding } from '@holdfast/findings/producers';
 import type { Finding, OverrideRecord, ServiceIncident } from '@holdfast/ipc';
-import { type Cluster, resourceFailureText } from '@holdfast/status';
+import { type Cluster, type ClusterNode, resourceFailureText } from '@holdfast/status';
 import type { Trigger } from './events.ts';
 import type { Interruption } from './timelines.ts';
 
@@ -68,7 +69,7 @@ export function interruptionCause(
 
 function reasonOf(
   trigger: Trigger,
-  { found, overrides, isRehearsal, redact }: CauseFacts,
+  { found, overrides, isRehearsal, redact, findings }: CauseFacts,
 ): string | undefined {
   if (trigger.kind === 'failure') {
     const failure = found.failures.findLast(
@@ -81,6 +82,12 @@ function reasonOf(
   if (isRehearsal) return 'moved by a rehearsal';
   const node = found.nodes.find(({ name }) => name === trigger.node);
   if (trigger.kind === 'loss' || node === undefined) return undefined;
+  return patchFinding(findings)?.code === 'change-running'
+    ? 'moved by crm cluster patch'
+    : departureOf(node, overrides);
+}
+
+function departureOf(node: ClusterNode, overrides: CauseFacts['overrides']): string | undefined {
   if (node.isLeaving || !node.isOnline) return `${node.name} was shut down`;
   if (!node.isStandby) return undefined;
   const { by = null } =

@@ -2,6 +2,7 @@
 import { monotonicNow, nodeName, note } from '@holdfast/base';
 import { configuredVolumes, setNodeAttribute } from '@holdfast/cib';
 import { type ChangeRecords, isPatchRunning, recordedPatch } from '@holdfast/crm-status';
+import { PATCH_STANDBY } from '@holdfast/findings/producers';
 import type { PatchState } from '@holdfast/ipc';
 import type { NodeDriver } from '../node/driver.ts';
 import { hasBans, replaceBans } from '../rehearsal/bans.ts';
@@ -9,7 +10,7 @@ import { changeConfiguration, openRehearsalCluster, setBans } from '../rehearsal
 import { HostPatcher, type HostQuestions } from './host.ts';
 import type { PatchLink } from './link.ts';
 import { MOVING, newPatchMemory, stepPatch } from './machine.ts';
-import { observeCluster, PATCH_STANDBY } from './observe.ts';
+import { observeCluster } from './observe.ts';
 import type { ClusterFacts, PatchEffect } from './protocol.ts';
 
 const REVIEW_MS = { moving: 200, other: 1000, stopped: 5000 };

@@ -17,6 +17,7 @@ import {
   primitivesOf,
   serviceResourceIds,
 } from '@holdfast/status';
+import { PATCH_STANDBY } from '@holdfast/findings/producers';
 import { currentFindings } from '../api/status/findings.ts';
 import { readMemberEntries } from '../members/reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
@@ -25,9 +26,6 @@ import { patchBannedNode } from '../rehearsal/bans.ts';
 import { type ClusterSituation, readSituation } from '../rehearsal/placement.ts';
 import { readinessObstacles } from '../rehearsal/plan.ts';
 import type { ClusterFacts, PatchNode, PatchService } from './protocol.ts';
-
-/** `crm node standby` writes `on`, so this value shows that no administrator has asked for the standby since. */
-export const PATCH_STANDBY = 'yes';
 
 const DATA_CAUSES = ['agent-warning', 'not-promotable'];
 

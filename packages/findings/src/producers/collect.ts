@@ -3,6 +3,7 @@ import type { Configuration } from '@holdfast/cib';
 import type { ClusterStatus, FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
 import { withAcceptance } from './acceptance.ts';
 import { cablingFindings, exposedRingAddresses } from './cabling.ts';
+import { withPatchAdvice } from './changes.ts';
 import { fencingPathFindings, fencingSettingFindings } from './fencing.ts';
 import { sharedHypervisorFindings } from './hypervisors.ts';
 import type { FindingsInput } from './input.ts';
@@ -43,12 +44,9 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
     ...(cluster.cabling === undefined ? [] : cablingFindings(cluster.cabling)),
     ...reported,
   ]);
-  return findingsFrom(
-    'advice',
-    withoutLentOutages(
-      failover === undefined ? observed : withOneRehearsal(withForecast(observed, failover)),
-    ),
-  );
+  const all =
+    failover === undefined ? observed : withOneRehearsal(withForecast(observed, failover));
+  return findingsFrom('advice', withPatchAdvice(found, withoutLentOutages(all)));
 }
 
 /** A borrowed address is served, although the CIB, and therefore the forecast, has it on a lost node or nowhere. */

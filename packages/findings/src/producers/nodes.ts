@@ -30,6 +30,10 @@ export function nodeFindings(
   return [...findings, ...nodes.flatMap((node) => nodeFinding(node, lost) ?? [])];
 }
 
+export function nodeStartAdvice(name: string): string {
+  return `crm cluster start (on ${name})`;
+}
+
 /** Only a node that was shut down is brought back by starting its daemon. */
 export function offlineFinding(
   { name, isExpectedUp }: ClusterNode,
@@ -41,7 +45,7 @@ export function offlineFinding(
   if (cause === 'power-loss')
     return finding('is offline, because it has lost power', `restore the power of ${name}`);
   return cause === undefined && !isExpectedUp
-    ? finding('is offline', `crm cluster start (on ${name})`)
+    ? finding('is offline', nodeStartAdvice(name))
     : finding('is offline', `if ${name} is off, restore its power; see crm explain ${name}`);
 }
 

@@ -41,12 +41,12 @@ const EXPLAINERS: Readonly<Record<Topic, Explainer>> = {
   silence: (facts, findings) =>
     subjectsOf(findings).map((name) => problemOf(explainSilentMember(facts, name))),
   quorum: (facts) => [problemOf(explainNoQuorum(facts))],
-  nodes: (facts) => {
+  nodes: (facts, findings) => {
     // If there is no quorum, the quorum explanation already covers the absent nodes.
     const covered = facts.cluster.quorum.quorate ? [] : absentNodes(facts);
     return facts.found.nodes
       .filter((node) => isStatusNodeWrong(node) && !covered.includes(node.name))
-      .map((node) => nodeProblem(facts, node));
+      .map((node) => patchProblem(findings, node) ?? nodeProblem(facts, node));
   },
   disks: ({ cluster: { disks } }) => disks.map(explainDiskTrouble).map(problemOf),
   links: (facts, findings) =>
@@ -114,6 +114,17 @@ function resourceProblems(
 function problemOf({ state, reason, notes, ways, sinceMs }: Answer): StatusProblem {
   const [remedy = null, ...alternatives] = ways.map(wayOutText);
   return { text: `${state}: ${reason}`, sinceMs, remedy, notes, alternatives };
+}
+
+/** The explanation of an absent node does not know that a patch is rebooting it. */
+function patchProblem(
+  findings: readonly Finding[],
+  { name }: ClusterNode,
+): StatusProblem | undefined {
+  const own = findings.find(
+    ({ subject, fix }) => subject === name && fix?.startsWith('crm cluster patch'),
+  );
+  return own && { text: own.text, sinceMs: null, remedy: own.fix };
 }
 
 function nodeProblem(facts: ClusterFacts, node: ClusterNode): StatusProblem {

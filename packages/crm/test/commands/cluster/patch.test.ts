@@ -76,7 +76,7 @@ void t.test('a running patch holds the lock without a process', async (t) => {
 
 void t.test('the summary has each node and each interruption, and masks the output', (t) => {
   const text = summaryText(STOPPED);
-  t.match(text, '  E: no space\n\nhaone  patched and rebooted\nhatwo  not patched\n');
+  t.match(text, '  E: no space\n\nhaone  patched and rebooted\nhatwo  the command did not succeed');
   t.match(text, 'db     interrupted for 2.1 s and 0.9 s\ndns    not interrupted\n');
   t.notMatch(text, /tiger/);
   t.end();

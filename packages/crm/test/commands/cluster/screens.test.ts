@@ -1,6 +1,9 @@
 /** Keeps the screens that an administrator sees most often short. */
+import { wallClockNow } from '@holdfast/base';
 import { changeChild, statusToXml } from '@holdfast/cib';
-import { recentOutagesText } from '@holdfast/crm-status';
+import { readClusterFromXml, recentOutagesText } from '@holdfast/crm-status';
+import { changeFinding, collectFindings } from '@holdfast/findings/producers';
+import type { Finding } from '@holdfast/ipc';
 import { forecastFailover } from '@holdfast/readiness';
 import { after, cibElementOf, settledCluster } from '@holdfast/readiness/test/support/settled.js';
 import t, { type Test } from 'tap';
@@ -26,6 +29,7 @@ async function screensOf(
   t: Test,
   standby = '',
   more: readonly string[] = [],
+  reported: readonly Finding[] = [],
 ): Promise<(line: string) => Promise<string>> {
   const lines = [
     'node 1: haone attributes master-db=10',
@@ -44,6 +48,17 @@ async function screensOf(
     ...{ ...READY, state, nodes, unproven, isProven: false },
     causes: causes.map((each) => ({ ...each, by: null, sinceMs: 0 })),
   };
+  const now = wallClockNow();
+  const { status: cluster, fencing, failover } = daemon;
+  const found = readClusterFromXml(daemon.cib, now);
+  daemon.findings = collectFindings({
+    cluster,
+    reported,
+    found,
+    fencing,
+    failover,
+    now: new Date(now),
+  });
   const shell = await shellFor(daemon, false, '/nonexistent');
   for (const directory of ['holdfast', 'corosync'])
     shell.files.set(`/nonexistent/etc/${directory}/corosync.conf`, CONF);
@@ -84,6 +99,23 @@ void t.test('a planned standby is one problem', async (t) => {
     /\n\nNO FAILOVER: hatwo is on standby\.\n {2}To do: {2}crm node online hatwo\n$/,
   );
   t.notMatch(await crm('cluster health --local'), /promot/);
+});
+
+void t.test('the standby of a patch is not to be ended by hand', async (t) => {
+  const patch = { kind: 'cluster patch', subject: 'cluster', command: '', startedAtMs: 0 };
+  const statusWith = async (standby: string, change: object): Promise<string> => {
+    const crm = await screensOf(t, standby, [], [changeFinding({ ...patch, ...change }, '')]);
+    return (await crm('status services')).replace(/\s+/g, ' ');
+  };
+  t.match(
+    await statusWith('standby=yes', { consequence: 'the command failed' }),
+    /standby, because crm cluster patch is unfinished; the command failed\. To do: crm cluster patch \(once/,
+  );
+  t.match(
+    await statusWith('standby=yes', { running: 'crm cluster patch is running' }),
+    /because crm cluster patch is running\. To do: crm cluster patch --status/,
+  );
+  t.match(await statusWith('standby=on', {}), 'To do: crm node online hatwo');
 });
 
 void t.test('a manual move is named, with the command that releases it', async (t) => {

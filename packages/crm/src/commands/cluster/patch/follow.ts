@@ -49,7 +49,8 @@ export async function followPatch(
     ? ok('Both nodes are patched and online.')
     : fail([
         `the patch has stopped: ${failure.text}`,
-        'correct the problem, and resume with crm cluster patch; or end the patch with crm cluster changes --discard cluster',
+        'correct the cause on each node that has it, and resume with crm cluster patch; a node in standby cannot take over until then',
+        'to end the patch instead, run crm cluster changes --discard cluster',
       ]);
 }
 
@@ -105,7 +106,11 @@ export function summaryText({ turns, services, failure }: PatchState): string {
   const rows = [
     ...turns.map(({ node, result, isDone }) => {
       const isOpen = result !== 'pending' && !isDone;
-      return [node, `${RESULTS[result]}${isOpen ? ', but unfinished' : ''}`] as const;
+      const isBroken = result === 'pending' && failure?.node === node && failure.output !== '';
+      const text = isBroken
+        ? 'the command did not succeed; the node may be partly patched'
+        : RESULTS[result];
+      return [node, `${text}${isOpen ? ', but unfinished' : ''}`] as const;
     }),
     ...services.map(({ name, outagesMs }) => {
       const lengths = outagesMs.map((ms) => `${(ms / 1000).toFixed(1)} s`);

@@ -89,7 +89,7 @@ export function readForecast({ all, first }: ProbeOutput): Omit<PackageForecast,
   return {
     summary:
       names.length === 0
-        ? 'no package changes'
+        ? 'no new versions'
         : `changes ${listOf([...names.slice(0, NAMES_MAX), ...more])}`,
     warnings: [
       ...changes.flatMap((each) => postgresWarning(each, all('postgres')) ?? []),

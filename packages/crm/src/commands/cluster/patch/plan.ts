@@ -63,7 +63,7 @@ async function planPatch(context: ChangeContext, request: Request): Promise<Plan
     delegation: patchProgress(patch),
     wait: async (report) => {
       shell.io.out(
-        'The cluster continues if this session ends. To follow it, run crm cluster patch --status on either node.\n',
+        'The cluster continues if this session ends, as it does when this host reboots. To follow it, run crm cluster patch --status on either node.\n',
       );
       return request.detach === true ? ok('') : followPatch(shell, report, patch.id);
     },

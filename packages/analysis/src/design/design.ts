@@ -7,6 +7,7 @@ import {
   everyResource,
   mergeNvSets,
   parseBoolean,
+  readCibElement,
   readConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
@@ -35,6 +36,7 @@ import { wiringOf } from '../layout/graph.ts';
 import { EMPTY_LAYOUT, findPart, partsOf, type WiringError } from '../layout/model.ts';
 import { parseWiring } from '../layout/parse.ts';
 import { prepareCib, type Statements } from './prepare-cib.ts';
+import { withCurrentPlacement } from './runtime-state.ts';
 import { type DesignPrimitive, servicesOf } from './services.ts';
 
 export type DesignInput = {
@@ -59,6 +61,8 @@ export type Design = {
   readonly layout: CompleteLayout;
   readonly wiring: Wiring;
   readonly hosts: readonly HostSpec[];
+  /** The IDs of the constraints that make the hosts start with the current placement. */
+  readonly pins: readonly string[];
   readonly assumptions: readonly string[];
   readonly limitations: readonly string[];
 };
@@ -89,7 +93,8 @@ export function readDesign(input: DesignInput): Result<Design, readonly string[]
     );
   }
   const { layout, wiring } = physical.value;
-  const hosts = hostsOf(conf, layout, encodeCibFile({ root, term: 0 }));
+  const placed = withCurrentPlacement(root, readCibElement(input.cib).cib);
+  const hosts = hostsOf(conf, layout, encodeCibFile({ root: placed.root, term: 0 }));
   if (!hosts.ok) return hosts;
   const conflicts = timeConflicts(configuration, hosts.value);
   if (conflicts.length > 0) return fail(conflicts);
@@ -106,6 +111,7 @@ export function readDesign(input: DesignInput): Result<Design, readonly string[]
     layout,
     wiring,
     hosts: hosts.value,
+    pins: placed.pins,
     assumptions,
     limitations,
   });

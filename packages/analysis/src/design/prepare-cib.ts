@@ -31,7 +31,7 @@ import {
   replaceXmlElement,
 } from '@holdfast/crm-language';
 import { shortListOf } from '../text.ts';
-import { withAgentAttributes, withCurrentPlacement } from './runtime-state.ts';
+import { withAgentAttributes } from './runtime-state.ts';
 import { servicesOf } from './services.ts';
 
 export type Statements = { readonly assumptions: string[]; readonly limitations: string[] };
@@ -54,7 +54,6 @@ export function prepareCib(
   root = withoutMaintenance(root, statements);
   root = withPlaceholder(root, statements);
   root = withAgentAttributes(root, original, statements);
-  root = withCurrentPlacement(root, original);
   noteUniqueClones(root, statements);
   if ([...everyElement(root)].some(({ name }) => name === 'date_expression'))
     statements.limitations.push(

@@ -14,7 +14,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { changeCibSection, cibSectionElements } from '@holdfast/crm-language';
-import { currentNode, readClusterStatus } from '@holdfast/status';
+import { type ClusterResource, primitivesOf, readClusterStatus } from '@holdfast/status';
 import type { LayoutDraft } from '../layout/draft.ts';
 import { shortListOf } from '../text.ts';
 import { type DesignPrimitive, servicesOf } from './services.ts';
@@ -73,22 +73,34 @@ function healthyAttributeOf({
 }
 
 /**
- * Makes each sticky resource start on the node on which it runs now. A score of 1 decides only between otherwise equal
- * nodes, and cannot move a sticky resource back after a failover.
+ * Ties each sticky or promoted resource to the node on which it serves now. `pins` are the IDs of the added
+ * constraints, which the simulation removes before the first failure so that they cannot cause a failback.
  */
-export function withCurrentPlacement(cib: XmlElement, original: Cib): XmlElement {
-  if (original.status.nodes.length === 0) return cib;
+export function withCurrentPlacement(
+  cib: XmlElement,
+  original: Cib,
+): { readonly root: XmlElement; readonly pins: readonly string[] } {
+  if (original.status.nodes.length === 0) return { root: cib, pins: [] };
   const { byId } = readClusterStatus(original, epochMs(0));
   const services = servicesOf(readConfiguration(cib).configuration);
-  const preferences = services.flatMap(({ id, isCloned, meta }) => {
-    const resource = byId.get(id);
-    const node = resource === undefined ? undefined : currentNode(resource)?.name;
-    if (node === undefined || isCloned || metaOption(meta, 'resource-stickiness') < 1) return [];
-    return [
-      newXmlElement('rsc_location', { id: `analysis-current-${id}`, rsc: id, node, score: '1' }),
-    ];
-  });
-  return changeCibSection(cib, 'constraints', (section) =>
-    withChildren(section, [...section.children, ...preferences]),
+  const pins = new Map<string, XmlElement>();
+  for (const { top, isCloned, isPromotable, meta } of services) {
+    const isSticky = !isCloned && metaOption(meta, 'resource-stickiness') > 0;
+    const [node, other] = isPromotable || isSticky ? servingNodes(byId.get(top)) : [];
+    if (node === undefined || other !== undefined) continue;
+    const id = `analysis-current-${top}`;
+    const role = isPromotable ? 'Promoted' : 'Started';
+    pins.set(id, newXmlElement('rsc_location', { id, rsc: top, role, node, score: 'INFINITY' }));
+  }
+  const root = changeCibSection(cib, 'constraints', (section) =>
+    withChildren(section, [...section.children, ...pins.values()]),
   );
+  return { root, pins: [...pins.keys()] };
+}
+
+function servingNodes(top: ClusterResource | undefined): readonly string[] {
+  const serving = (top === undefined ? [] : primitivesOf(top)).filter(
+    ({ role }) => top?.isPromotable !== true || role === 'Promoted',
+  );
+  return [...new Set(serving.flatMap(({ active }) => active.map(({ name }) => name)))];
 }

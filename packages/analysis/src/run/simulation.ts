@@ -1,5 +1,10 @@
 /** Starts a simulated copy of the cluster, injects failures, and runs it until nothing changes any more. */
-import { isHotStandbyOnly } from '@holdfast/cib';
+import {
+  formatCibVersion,
+  isHotStandbyOnly,
+  readCibVersion,
+  removeCibConstraints,
+} from '@holdfast/cib';
 import { confArbitratorDevice } from '@holdfast/corosync-conf';
 import { readNodeMachine } from '@holdfast/node';
 import {
@@ -60,11 +65,27 @@ export function startSimulation(design: Design, { seed, level }: RunOptions): Si
   // A restarted arbitrator's vote does not count for the first one and a half heartbeat intervals.
   world.run(2 * (confArbitratorDevice(design.conf.quorum)?.timeoutMs ?? 0));
   settle(simulation, MARGIN_MS);
+  removePins(simulation);
   // The seed also determines at which point between two heartbeats or monitors the failure occurs.
   world.run(world.random('analysis').below(MARGIN_MS));
   const serving = services.map((service) => [service, servingNodes(world, service)] as const);
   simulation.recording.watched = new Map(serving.filter(([, nodes]) => nodes.length > 0));
   return simulation;
+}
+
+function removePins(simulation: Simulation): void {
+  const { design, world, recording } = simulation;
+  const host = world.hosts.find(({ daemon }) => daemon !== undefined);
+  if (design.pins.length === 0 || host?.daemon === undefined) return;
+  const { root } = readNodeMachine(host.daemon.node);
+  host.request('remove-pins', {
+    kind: 'replace-configuration',
+    base: formatCibVersion(readCibVersion(root)),
+    root: removeCibConstraints(root, design.pins),
+    user: 'holdfast',
+  });
+  recording.changedAt = world.now();
+  settle(simulation, MARGIN_MS);
 }
 
 function around(lengthMs: number): Range {

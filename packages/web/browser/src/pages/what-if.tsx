@@ -20,6 +20,7 @@ type Finding = {
   readonly fix: { readonly text: string; readonly commands: readonly string[] };
 };
 type Analysis = {
+  readonly placement: Readonly<Record<string, readonly string[]>>;
   readonly rows: readonly {
     readonly failures: readonly string[];
     readonly verdict: string;
@@ -41,10 +42,22 @@ const LEVELS: Readonly<Record<string, Level>> = {
   unsafe: 'critical',
 };
 
-function Matrix({ version }: { readonly version: string }): VNode {
+function placementText(placement: Analysis['placement']): string {
+  const places = Object.entries(placement);
+  const idsOn = (node: string): readonly string[] =>
+    places.flatMap(([id, nodes]) => (nodes.includes(node) ? id : []));
+  return [...new Set(places.flatMap(([, nodes]) => nodes))]
+    .map((node) => `${shortList(idsOn(node), 6)} on ${node}`)
+    .join('; ');
+}
+
+function Matrix({ view }: Pick<PageProps, 'view'>): VNode {
+  // A failover changes the placement without changing the configuration.
+  const state = JSON.stringify([view.version, view.overview.services.map(({ nodes }) => nodes)]);
   return (
-    <When loaded={useQuery<Analysis>('analysis', version)}>
+    <When loaded={useQuery<Analysis>('analysis', state)}>
       {({
+        placement,
         rows,
         restarts,
         restartProblems,
@@ -54,6 +67,7 @@ function Matrix({ version }: { readonly version: string }): VNode {
         notAnalyzed,
       }) => (
         <>
+          <p>Before each failure: {placementText(placement)}.</p>
           {[...findings, ...singlePointsOfFailure, ...restartProblems].map(({ problem, fix }) => (
             <div class="fact item">
               <Icon level="warning" />
@@ -101,7 +115,7 @@ function AnalysisCard({ view }: Pick<PageProps, 'view'>): VNode {
         few seconds for a pair.
       </p>
       {isAnalyzed ? (
-        <Matrix version={view.version} />
+        <Matrix view={view} />
       ) : (
         <button
           onClick={() => {

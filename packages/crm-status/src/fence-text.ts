@@ -1,7 +1,7 @@
 /** Formats summaries of fencing path tests and failed fencing attempts. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import { fenceDrillCommand } from '@holdfast/findings';
-import type { FencePath, FencingStatus } from '@holdfast/ipc';
+import type { FencePath, FenceRecord, FencingStatus } from '@holdfast/ipc';
 
 type Target = FencingStatus['targets'][number];
 
@@ -66,21 +66,67 @@ export function formatAge(atMs: number, now: number): string {
 }
 
 /**
- * Summarizes all fencing paths in one sentence, with either the oldest successful test or the number of unverified
- * paths. Returns an empty string if there are no devices.
+ * Returns the status with the failed operations of the history as the last attempts of their paths. The daemon's own
+ * record of a path has only drills and successes.
+ */
+export function withFailedAttempts(
+  fencing: FencingStatus,
+  fences: readonly FenceRecord[],
+): FencingStatus {
+  const paths = fencing.paths.map((path) => {
+    const levels = fencing.targets.find(({ node }) => node === path.target)?.levels ?? [];
+    const failed = fences.findLast((fence) => hasFailedOn(path, fence, levels));
+    const atMs = failed?.endedAtMs ?? 0;
+    if (failed === undefined || atMs <= (path.last?.atMs ?? 0)) return path;
+    const words =
+      failed.lastDevice === path.device
+        ? failed.detail.replace(`${path.device}: `, '')
+        : 'its level did not fence the node';
+    const tookMs = Math.max(0, atMs - failed.startedAtMs);
+    return { ...path, last: { kind: 'cycled' as const, isGood: false, words, tookMs, atMs } };
+  });
+  return { ...fencing, paths };
+}
+
+/** An operation names only its last device. The cluster tried the earlier levels first, but a drill may skip them. */
+function hasFailedOn(
+  { target, device, executor }: FencePath,
+  fence: FenceRecord,
+  levels: Target['levels'],
+): boolean {
+  const { state, action, origin, lastDevice, isRequested } = fence;
+  if (state !== 'failed' || action === 'on' || fence.target !== target || origin !== executor)
+    return false;
+  const reached = levels.findIndex((level) => level.includes(lastDevice ?? ''));
+  const earlier = isRequested === true ? [] : levels.slice(0, Math.max(0, reached));
+  return lastDevice === device || earlier.some((level) => level.join() === device);
+}
+
+/**
+ * Summarizes all fencing paths in one sentence, with the latest failure, the number of unverified paths, or the oldest
+ * successful test. Returns an empty string if there are no devices.
  */
 export function fenceProofSentence(all: readonly FencePath[], now: number): string {
   const paths = all.filter(({ isManual }) => isManual !== true);
   const never = paths.filter(({ goodAtMs }) => goodAtMs === null);
   const next = never.find(({ isWatchdog }) => isWatchdog !== true) ?? never[0];
-  const failing = paths.filter(({ last }) => last?.isGood === false).length;
+  const failing = paths.flatMap((path) =>
+    path.last?.isGood === false ? [{ ...path, at: path.last.atMs }] : [],
+  );
+  const [failed] = failing.sort((a, b) => b.at - a.at);
   const proven = paths.flatMap((path) =>
     path.goodAtMs === null ? [] : [{ ...path, at: path.goodAtMs }],
   );
   const [oldest] = proven.sort((a, b) => a.at - b.at);
-  const bad = failing === 0 ? '' : `; ${failing} FAILED the last test`;
+  const bad = failed === undefined ? '' : `; ${failing.length} FAILED the last test`;
   if (next !== undefined)
     return `Fencing: ${never.length} of ${paths.length} paths were NEVER TESTED${bad} (${next.isWatchdog === true ? fenceDrillCommand(next) : 'crm fence drill NODE'})`;
+  if (failed !== undefined)
+    return `Fencing: the last attempt FAILED ${formatAge(failed.at, now)} (${pathText(failed)})`;
   if (oldest === undefined) return '';
-  return `Fencing: the oldest successful test was ${formatAge(oldest.at, now)} (${oldest.target} via ${oldest.device} from ${oldest.executor})${bad}`;
+  return `Fencing: the oldest successful test was ${formatAge(oldest.at, now)} (${pathText(oldest)})`;
+}
+
+function pathText({ target, device, executor }: FencePath): string {
+  return `${target} via ${device} from ${executor}`;
 }

@@ -14,6 +14,7 @@ export {
   fenceProofSentence,
   formatAge,
   powerEvidenceLines,
+  withFailedAttempts,
 } from './fence-text.ts';
 export { fitStatusText } from './fit-status.ts';
 export {

@@ -1,7 +1,7 @@
 /** Holdfast's own series. */
 import { isServiceClass } from '@holdfast/base';
 import { manualMoveKind } from '@holdfast/cib';
-import type { CrmStatus } from '@holdfast/crm-status';
+import { type CrmStatus, withFailedAttempts } from '@holdfast/crm-status';
 import type { ClusterStatus, FailoverReadiness } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -61,7 +61,7 @@ export function fencingMetrics({
   fencing,
   fences,
 }: Pick<CrmStatus, 'fencing' | 'fences'>): readonly Metric[] {
-  const paths = fencing.paths.map((path) => ({
+  const paths = withFailedAttempts(fencing, fences).paths.map((path) => ({
     ...path,
     labels: { target: path.target, from: path.executor, device: path.device },
   }));

@@ -10,6 +10,7 @@ import {
   fenceProofSentence,
   formatAge,
   powerEvidenceLines,
+  withFailedAttempts,
 } from '@holdfast/crm-status';
 import type { FencePath, FenceRecord, FencingStatus } from '@holdfast/ipc';
 import { fetchCib } from '../../core/cib/change.ts';
@@ -44,10 +45,11 @@ export async function showFenceStatus(
       agent: `stonith:${attributes['type'] ?? ''}`,
     }));
   const isWanted = (name: string): boolean => node === undefined || name === node;
+  const { targets, paths } = withFailedAttempts(fencing.value, history.value.entries);
   const found = {
     devices,
-    targets: fencing.value.targets.filter((each) => isWanted(each.node)),
-    paths: fencing.value.paths.filter(({ target }) => isWanted(target)),
+    targets: targets.filter((each) => isWanted(each.node)),
+    paths: paths.filter(({ target }) => isWanted(target)),
     pending: history.value.entries.filter(
       ({ state, target }) => state === 'pending' && isWanted(target),
     ),

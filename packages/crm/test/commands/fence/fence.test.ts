@@ -110,6 +110,34 @@ void t.test('fence status shows levels, path checks, failures and held nodes', a
   t.equal(await one.run('fence status hatow'), 105);
 });
 
+void t.test('a failed fencing operation is the last attempt of its paths', async (t) => {
+  const daemon = await fakeDaemon(t);
+  await withDevices(daemon);
+  const shown = async (goodAtMs: number): Promise<string> => {
+    const paths = ['bmc2', 'pdu1', 'pdu2'].map((id) => path(id, goodAtMs, good(goodAtMs)));
+    daemon.fencing = { targets: [TARGET], paths };
+    const shell = await shellFor(daemon);
+    await shell.run('fence status');
+    return shell.said.out;
+  };
+  daemon.fences = [
+    {
+      ...{ id: 'f', target: 'hatwo', action: 'reboot', state: 'failed', origin: 'haone' },
+      ...{ reason: 'hatwo is lost', detail: 'pdu1: no answer', lastDevice: 'pdu1' },
+      ...{ tried: [], progress: null, devices: [], startedAtMs: NOW - 9000, endedAtMs: NOW - 1000 },
+    },
+  ];
+  const failed = await shown(NOW - DAY);
+  t.match(
+    failed,
+    'pdu1 from haone: FAILED when tested just now by real fencing (no answer); it last worked 1 day ago',
+  );
+  t.match(failed, 'bmc2 from haone: FAILED', 'the earlier level has failed too');
+  t.match(failed, 'pdu2 from haone: verified');
+  t.match(failed, 'Fencing: the last attempt FAILED just now (hatwo via');
+  t.notMatch(await shown(NOW), /FAILED (when|just)/, 'a later success replaces it');
+});
+
 void t.test('fence status shows the age of the oldest path check', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);

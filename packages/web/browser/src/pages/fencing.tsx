@@ -40,11 +40,12 @@ function pathRows(
       );
     return [
       <Link page="node" id={target} />,
-      device,
+      <span class="name">{device}</span>,
       shortList(own.map(({ executor }) => executor)),
       failure ? (
         <span>
-          <Badge level="critical">failed</Badge> {failure.words}
+          <Badge level="critical">failed {duration(nowMs - failure.atMs)} ago</Badge>
+          <div class="muted">{failure.words}</div>
         </span>
       ) : (
         tested
@@ -68,7 +69,7 @@ export function FencingPage({ view, nowMs }: PageProps): VNode {
     <>
       <Card title="Fencing paths">
         <Table
-          columns={['Target', 'Device', 'Used by', 'Last check']}
+          columns={['Target', 'Device', 'Used by', 'Last attempt']}
           rows={pathRows(view.fencing.paths, nowMs)}
         />
         <p class="muted">

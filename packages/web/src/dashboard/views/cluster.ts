@@ -7,6 +7,7 @@ import {
   isExplainedFinding,
   liveDownServices,
   warningLines,
+  withFailedAttempts,
 } from '@holdfast/crm-status';
 import { findingsFrom, silentMembers } from '@holdfast/findings';
 import type { Finding } from '@holdfast/ipc';
@@ -113,7 +114,7 @@ async function viewOf(
       dc: cluster.dc,
       warnings: warningLines(findings),
     },
-    ...{ fences, fencing, arbitrator },
+    ...{ fences, fencing: withFailedAttempts(fencing, fences), arbitrator },
     version: configurationVersion(found.cib.version),
     peers: cluster.ring.members
       .filter((node) => node !== cluster.node)

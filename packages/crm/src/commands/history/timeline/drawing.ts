@@ -33,6 +33,7 @@ const TIMELINE_STATE_NAMES: Readonly<Record<string, string>> = {
   standby: 'standby',
   down: 'down',
   off: 'off',
+  unknown: 'not known',
   fencing: 'fencing',
 };
 

@@ -21,7 +21,7 @@ export function makeTimeline(
     nodes: subjects.nodes.map(({ name }) => name),
     lanes: [
       ...nodes,
-      ...linkLanes(shown, subjects, window),
+      ...linkLanes(shown, subjects, window, nodes),
       ...deviceLanes(subjects, window).filter(hasContent),
       ...resourceLanes(shown, subjects, { window, nodes }).filter(hasContent),
     ],

@@ -19,6 +19,7 @@ export function linkLanes(
   events: readonly ClusterEvent[],
   { nodes, links }: TimelineSubjects,
   window: ReportWindow,
+  nodeLanes: readonly TimelineLane[],
 ): readonly TimelineLane[] {
   const changes = new Map<string, TimelineChange[]>(links.map(({ name }) => [name, []]));
   for (const line of events) {
@@ -33,12 +34,20 @@ export function linkLanes(
     known.push({ atMs, state, text: `${node}: ${text}` });
     changes.set(name, known);
   }
+  const gaps = nodeLanes.flatMap(({ name: node, spans }) =>
+    spans
+      .filter(({ state }) => state === 'unknown')
+      .map(({ fromMs, text }) => ({ node, atMs: fromMs, state: undefined, text })),
+  );
   return [...changes].sort(compareNames).map(([name, own]) => {
     const [earliest] = own;
     const isUp = links.find((each) => each.name === name)?.isUp === true;
     const wasUp = earliest === undefined ? isUp : earliest.state === 'down';
     const first = wasUp ? { state: 'up', text: `${name} is up` } : undefined;
-    return { kind: 'link', name, spans: timelineSpans(own, first, window), marks: [] };
+    const all = [...own, ...gaps.filter(({ node }) => name.split(' ').includes(node))].sort(
+      (a, b) => a.atMs - b.atMs,
+    );
+    return { kind: 'link', name, spans: timelineSpans(all, first, window), marks: [] };
   });
 }
 

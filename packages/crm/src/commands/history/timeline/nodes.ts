@@ -1,7 +1,8 @@
-/** Builds the timeline lanes for nodes. Each node is shown as a member, in standby, as lost, or as confirmed off. */
+/** Builds the timeline lanes for nodes. Each node is shown as a member, in standby, as lost, as off, or as unknown. */
 import { logFieldsOf } from '../../../host/daemon-log.ts';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterEvent } from '../merge.ts';
+import { isBeforeJoin, membersOf, unobservedChanges } from './restarts.ts';
 import {
   type TimelineChange,
   type TimelineLane,
@@ -16,7 +17,7 @@ type StandbyChange = { readonly atMs: number; readonly text: string; readonly is
 
 export function nodeLanes(
   events: readonly ClusterEvent[],
-  { nodes }: TimelineSubjects,
+  { nodes, fences }: TimelineSubjects,
   window: ReportWindow,
   gathers: readonly ClusterEvent[],
 ): readonly TimelineLane[] {
@@ -36,7 +37,10 @@ export function nodeLanes(
       const { atMs, text } = event;
       const members = membersOf(event);
       if (members?.includes(name) === true) return [{ atMs, state: 'up', text }];
-      if (members !== undefined) return isAlive(atMs) ? [] : [{ atMs, state: 'down', text }];
+      if (members !== undefined)
+        return isAlive(atMs) || isBeforeJoin(events, event, name)
+          ? []
+          : [{ atMs, state: 'down', text }];
       const { node, isOff = event.event === 'goodbye' } = logFieldsOf(event);
       return node === name && isOff ? [{ atMs, state: 'off', text }] : [];
     });
@@ -53,8 +57,11 @@ export function nodeLanes(
       .filter((line) => line.event === 'fence-failed' && logFieldsOf(line).node === name)
       .map(({ atMs, text }) => ({ atMs, text }));
     const start = first === undefined ? [] : [{ ...first, atMs: window.fromMs }];
+    const known = [...changes, ...unobservedChanges(events, fences, name)].sort(
+      (a, b) => a.atMs - b.atMs,
+    );
     const all = withStandby(
-      withSilence([...start, ...keepOff(changes)], gathers, name),
+      withSilence([...start, ...keepOff(known)], gathers, name),
       standbyChanges(events, name),
       isStandby,
     );
@@ -70,7 +77,8 @@ function withSilence(
 ): readonly TimelineChange[] {
   return changes.flatMap((change, index) => {
     const before = changes[index - 1];
-    if (before?.state !== 'up' || change.state === 'up') return change;
+    if (before?.state !== 'up' || change.state === 'up' || change.state === 'unknown')
+      return change;
     const gather = gathers.findLast(
       ({ atMs, node }) => node !== name && atMs > before.atMs && atMs <= change.atMs,
     );
@@ -118,8 +126,4 @@ function keepOff(changes: readonly TimelineChange[]): readonly TimelineChange[] 
     if (state !== 'down') isOff = state === 'off';
     return state !== 'down' || !isOff;
   });
-}
-
-function membersOf(line: ClusterEvent): readonly string[] | undefined {
-  return line.event === 'membership' ? logFieldsOf(line).members : undefined;
 }

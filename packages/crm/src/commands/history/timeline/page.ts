@@ -13,7 +13,7 @@ svg { width: 100%; height: auto; display: block; }
 text { font: 12px system-ui, sans-serif; fill: CanvasText; }
 .title { font-weight: 600; }
 .tick { stroke: GrayText; stroke-width: 0.5; opacity: 0.5; }
-.decision { fill: #5b6472; } .standby { fill: #6b7f3a; }
+.decision { fill: #5b6472; } .standby { fill: #6b7f3a; } .unknown { fill: #6f6790; }
 .up { fill: #3f8f5f; } .down { fill: #a17a00; } .off { fill: #707070; } .fencing { fill: #c2410c; }
 .mark { fill: #d11a2a; stroke: Canvas; } .inside { fill: #fff; pointer-events: none; }
 .time, .number { text-anchor: middle; }

@@ -91,10 +91,23 @@ function placeSpans(
 ): readonly TimelineSpan[] {
   const roleOf = (isPromoted: boolean): Pick<TimelineSpan, 'role'> =>
     now.isPromotable ? { role: isPromoted ? 'promoted' : 'unpromoted' } : {};
-  const lost = (nodes.find(({ name }) => name === node)?.spans ?? [])
+  const spans = nodes.find(({ name }) => name === node)?.spans ?? [];
+  const lost = spans
     .filter(({ state }) => state !== 'up' && state !== 'standby')
     .map(({ fromMs, text }): TimelineChange => ({ atMs: fromMs, state: undefined, text }));
+  const gaps = spans.filter(({ state }) => state === 'unknown');
+  /** Infers the state from the next operation or from the present, but never across a gap in the log. */
+  const inferredAt = (atMs: number): readonly TimelineChange[] => {
+    const endMs = gaps.find(({ fromMs }) => fromMs >= atMs)?.fromMs ?? Infinity;
+    const next = operations.find((each) => each.atMs >= atMs && each.atMs < endMs);
+    const { isActive, isPromoted } = next === undefined ? now : stateBefore(next);
+    const isKnown = next !== undefined || endMs === Infinity;
+    return isKnown && isActive
+      ? [{ atMs, state: node, text: `on ${node}`, ...roleOf(isPromoted) }]
+      : [];
+  };
   const changes = [
+    ...[window.fromMs, ...gaps.map(({ toMs }) => toMs)].flatMap(inferredAt),
     ...operations.flatMap((each) =>
       changeBy(each).map((change) => ({
         ...change,
@@ -103,15 +116,18 @@ function placeSpans(
     ),
     ...lost,
   ].sort((a, b) => a.atMs - b.atMs);
-  const [earliest] = operations;
-  const ranBefore =
-    earliest === undefined
-      ? now.isActive
-      : earliest.isRecurring || NEEDS_RUNNING.has(earliest.task);
-  const wasPromoted =
-    earliest === undefined ? now.isPromoted : earliest.task === 'demote' || earliest.rc === 8;
-  const first = ranBefore ? { state: node, text: `on ${node}`, ...roleOf(wasPromoted) } : undefined;
-  return timelineSpans(changes, first, window);
+  return timelineSpans(changes, undefined, window);
+}
+
+function stateBefore({
+  isRecurring,
+  task,
+  rc,
+}: Operation): Record<'isActive' | 'isPromoted', boolean> {
+  return {
+    isActive: isRecurring || NEEDS_RUNNING.has(task),
+    isPromoted: task === 'demote' || rc === 8,
+  };
 }
 
 /** If a resource's first operation is one of these, the resource must already have been running. */

@@ -7,7 +7,7 @@ import { clockText } from '../text.ts';
 export type TimelineSpan = {
   readonly fromMs: number;
   readonly toMs: number;
-  /** For a resource, the node on which it runs. Otherwise `up`, `standby`, `down`, `off` or `fencing`. */
+  /** For a resource, the node on which it runs. Otherwise `up`, `standby`, `down`, `off`, `unknown` or `fencing`. */
   readonly state: string;
   /** Set for an instance of a promotable clone. */
   readonly role?: 'promoted' | 'unpromoted';

@@ -9,6 +9,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   standby: '-',
   down: '.',
   off: '#',
+  unknown: '?',
   fencing: 'F',
 };
 
@@ -56,5 +57,5 @@ function signOf(state: string, nodes: readonly string[]): string {
 
 function legend(nodes: readonly string[]): string {
   const places = nodes.map((name) => `${signOf(name, nodes)} ${name}`).join(', ');
-  return `= up  - standby  . lost  # off  F fencing  ! failed  ^ decision (crm history list); resources run on: ${places}; upper case: promoted`;
+  return `= up  - standby  . lost  # off  ? not known  F fencing  ! failed  ^ decision (crm history list); resources run on: ${places}; upper case: promoted`;
 }

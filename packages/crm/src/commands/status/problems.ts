@@ -142,7 +142,7 @@ type ResourceProblem = StatusProblem & {
 
 /** Explains the first outage of each top-level resource. Failures and lost nodes are problems of their own. */
 function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProblem[] {
-  return downServices(found)
+  return withoutStandbyDevices(downServices(found), ledger)
     .filter(({ top }, index, all) => all[index - 1]?.top !== top)
     .flatMap((service) => {
       if (service.reason === 'stopped') return stoppedProblem(found, ledger, service) ?? [];
@@ -151,6 +151,27 @@ function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProbl
       const notes = [`to see why: crm explain ${id}`];
       return { resource: id, text: downServiceText(service), sinceMs: null, remedy: null, notes };
     });
+}
+
+/**
+ * Omits the fence devices that only a standby keeps from running, if a service is down too. Any node would do for a
+ * device, so its fix could name a node that cannot run the service.
+ */
+function withoutStandbyDevices(
+  down: readonly DownService[],
+  ledger: Ledger,
+): readonly DownService[] {
+  const isDevice = ({ resource }: DownService): boolean => resource.agent?.class === 'stonith';
+  const awaitsNode = ({ id }: DownService): boolean => {
+    const causes = ledger.explain(id)?.parts.flatMap(({ stoppedBy }) => stoppedBy) ?? [];
+    return (
+      causes.length > 0 &&
+      causes.every(
+        ({ statement }) => statement.kind === 'node-state' && statement.state === 'standby',
+      )
+    );
+  };
+  return down.every(isDevice) ? down : down.filter((each) => !isDevice(each) || !awaitsNode(each));
 }
 
 /** Returns undefined if the cluster is about to start the service. */

@@ -228,3 +228,26 @@ void t.test('status ends with a list of problems and their fixes', async (t) => 
   t.match(broken.said.out, /What Is Wrong:\n {2}\* hatwo is .* \(since \w+ Sep 21 [^)]*\)\n/);
   place.shell.client?.close();
 });
+
+void t.test('with both nodes in standby, only the services have a fix', async (t) => {
+  const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
+  const shell = await shellFor(daemon, true);
+  t.teardown(() => shell.place.shell.client?.close());
+  for (const line of [
+    'configure property no-quorum-policy=ignore',
+    'configure primitive bmc stonith:fence_ipmilan params ip=10.0.9.2 pcmk_host_list=hatwo',
+    'configure primitive web Dummy',
+    'configure location only-hatwo web -inf: haone',
+    'node standby haone',
+    'node standby hatwo',
+  ])
+    t.equal(await shell.run(line), 0, line);
+  daemon.cib = withStatus(
+    daemon.cib,
+    `<status>${NODE(1, 'haone', '')}${NODE(2, 'hatwo', '')}</status>`,
+  );
+  await shell.run('status');
+  const [, problems] = shell.said.out.split('What Is Wrong');
+  t.match(problems, /web is not running: .*\n.*Fix: crm node online hatwo/);
+  t.notMatch(problems, /bmc|online haone/);
+});

@@ -85,6 +85,8 @@ export class WebService {
       settings.value.metrics !== null || (heartbeat.ok && heartbeat.value !== undefined);
     for (const timer of this.#timers) clearInterval(timer);
     if (settings.value.enabled && !this.#isClosed) {
+      // Otherwise a wall screen that is waiting for the socket would be told that its token is invalid.
+      const screensFault = await this.logins.screens.load();
       this.#server ??= await this.#serve();
       this.#timers = [
         setInterval(
@@ -97,7 +99,7 @@ export class WebService {
       ];
       this.#report(settings.value);
       await this.#checkCertificate(settings.value);
-      return this.logins.screens.load();
+      return screensFault;
     }
     this.#parts.world.diagnostics.certificates.set('web', []);
     reportDashboard(this.#parts.world, undefined);

@@ -78,7 +78,11 @@ export async function receiveMail({ one, client, share }: SystemdHosts): Promise
 }
 
 /** The browser runs on the client's network. */
-export async function openDashboard(t: Test, { two, client, share }: SystemdHosts): Promise<Page> {
+export async function openDashboard(
+  t: Test,
+  { two, client, share }: SystemdHosts,
+  loginOptions = '',
+): Promise<Page> {
   const executablePath = join(share, 'browser');
   writeFileSync(
     executablePath,
@@ -89,7 +93,7 @@ export async function openDashboard(t: Test, { two, client, share }: SystemdHost
   t.teardown(() => browser.close());
   await two.must(`crm web enable --address ${two.address}`);
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
-  await page.goto((await two.must('crm web login')).trim());
+  await page.goto((await two.must(`crm web login ${loginOptions}`)).trim());
   return page;
 }
 

@@ -8,6 +8,7 @@ import { wallClockNow } from '@holdfast/base';
 import { installedWebAssets } from '@holdfast/base/installation';
 import { makeCertificate } from '@holdfast/certificates';
 import { formatXml } from '@holdfast/cib';
+import { shellFor } from '@holdfast/crm/test/support/crm.js';
 import { fakeDaemon } from '@holdfast/crm/test/support/fake-daemon.js';
 import { DENIED_USER, webSocketFor } from '@holdfast/daemon/test/support/web-socket.js';
 import { DEFAULT_WEB_SETTINGS } from '@holdfast/web-settings';
@@ -101,6 +102,27 @@ void t.test(
     t.match(changes(), { length: 1, 0: { params: { user: 'ann', name: 'standby' } } });
   },
 );
+
+void t.test('a preview has the warnings of the shell, and changes nothing', async (t) => {
+  const { port, session, cluster } = await given(t);
+  const shell = await shellFor(cluster, true);
+  t.equal(await shell.run('configure primitive shop ocf:holdfast:dummy'), 0);
+  const [headers, before] = [await session(true), formatXml(cluster.cib)];
+  const preview = async (body: object) =>
+    JSON.parse((await send(port, 'POST /api/preview', { headers, body })).text) as unknown;
+  cluster.cost = { losesQuorum: false, lost: ['shop'], causes: [] };
+  t.match(await preview({ name: 'standby', node: 'hatwo' }), {
+    warnings: ['putting hatwo in standby will stop shop, which no other node can take over'],
+  });
+  t.match(await preview({ name: 'cleanup', resource: 'shop' }), { warnings: [] });
+  t.match(await preview({ name: 'move', resource: 'shop', node: 'hatwo' }), {
+    command: 'crm resource move shop hatwo --until-done',
+  });
+  cluster.status = { ...cluster.status, areChangesAtRisk: true };
+  t.match(await preview({ name: 'stop', resource: 'shop' }), { warnings: [/could still be lost/] });
+  t.equal(formatXml(cluster.cib), before);
+  t.notOk(cluster.asked.some(({ method }) => method === 'resource.cleanup'));
+});
 
 void t.test('a link works once, and failed logins are limited', async (t) => {
   const { port, web } = await given(t);

@@ -111,6 +111,8 @@ const clusterStatus = record({
   loans: optional(list(record({ resource: text, borrower: text }))),
   /** This node's interfaces and cables. Only a pair has this field. */
   cabling: optional(cablingRecord),
+  /** Set if a change of the configuration that is made now could still be lost. */
+  areChangesAtRisk: optional(flag),
   /** The URL of each member's dashboard. Absent if there are none. */
   dashboards: optional(dictionary(text)),
   /** The members whose wall clock differs from this node's. Absent if there are none. */

@@ -121,6 +121,10 @@ export type Forecast = {
   readonly actions: readonly string[];
 };
 
+/** `warnings` are those that the command prints in the shell. */
+export type Preview = Forecast & { readonly warnings: readonly string[] };
+export type ActionResult = CommandOutput & Pick<Preview, 'warnings'>;
+
 export type Action = { readonly name: string; readonly resource?: string; readonly node?: string };
 
 export type Drawing =

@@ -68,6 +68,7 @@ export async function readDaemonStatus({ world, version }: StatusParts): Promise
     ...(world.lastShutdown.record && { lastShutdown: world.lastShutdown.record }),
     ...(loans.length > 0 && { loans }),
     ...(cabling && { cabling }),
+    ...(!reading.isDurable && { areChangesAtRisk: true }),
     controller: reading.activity,
     counters: counters(thread),
   };

@@ -12,9 +12,9 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { findNodeElement, findResourceElement } from '@holdfast/crm-language';
-import { type Client, type Methods, READING_METHODS } from '@holdfast/ipc';
+import { type Client, type ClusterStatus, type Methods, READING_METHODS } from '@holdfast/ipc';
 import { queryCib } from '../../daemon/snapshot.ts';
-import type { CommandOutput, Forecast } from '../types.ts';
+import type { ActionResult, Preview } from '../types.ts';
 import { primitiveIds } from './details.ts';
 import { forecast } from './forecast.ts';
 import { crm, invalid, nameIn, type Outcome, type Parameters, type Query } from './request.ts';
@@ -23,7 +23,8 @@ import { crm, invalid, nameIn, type Outcome, type Parameters, type Query } from 
 const COMMANDS: ReadonlyMap<string, string> = new Map([
   ['start', 'resource start RESOURCE'],
   ['stop', 'resource stop RESOURCE'],
-  ['move', 'resource move RESOURCE NODE'],
+  // A lasting constraint would resume an impossible move later, and move the resource back after a failover.
+  ['move', 'resource move RESOURCE NODE --until-done'],
   ['clear', 'resource clear RESOURCE'],
   ['cleanup', 'resource cleanup RESOURCE'],
   ['resource-maintenance', 'maintenance on RESOURCE'],
@@ -35,6 +36,8 @@ const COMMANDS: ReadonlyMap<string, string> = new Map([
   ['cluster-maintenance', 'maintenance on'],
   ['cluster-ready', 'maintenance off'],
 ]);
+
+const EXIT_UNSUPPORTED = 3;
 
 function wordsOf(action: Parameters): Outcome<readonly string[]> {
   const command = COMMANDS.get(action['name'] ?? '');
@@ -49,42 +52,59 @@ function wordsOf(action: Parameters): Outcome<readonly string[]> {
   return ok(words);
 }
 
-export const runAction: Query<CommandOutput> = async (caller, action) => {
+/** Separates the warnings, which may have several lines, from the other messages of a command. */
+function resultOf({ out, err }: { readonly out: string; readonly err: string }): ActionResult {
+  const messages = err.split(/^(?=[A-Z]+: )/m);
+  const isWarning = (message: string): boolean => message.startsWith('WARNING: ');
+  const bare = (message: string): string => message.replace(/^[A-Z]+: /, '').trim();
+  return {
+    text: [out, ...messages.filter((each) => !isWarning(each))].map(bare).join('\n').trim(),
+    warnings: messages.filter(isWarning).map(bare),
+  };
+}
+
+export const runAction: Query<ActionResult> = async (caller, action) => {
   const words = wordsOf(action);
   const output = words.ok ? await crm(caller, words.value) : words;
-  return output.ok
-    ? ok({ text: `${output.value.out}${output.value.err}`.replace(/^INFO: /gm, '').trim() })
-    : output;
+  return output.ok ? ok(resultOf(output.value)) : output;
 };
 
-export const previewAction: Query<Forecast> = async (caller, action) => {
+export const previewAction: Query<Preview> = async (caller, action) => {
   const words = wordsOf(action);
   if (!words.ok) return words;
   const document = await queryCib(caller.client);
   if (!document.ok) return document;
-  const { cib: current } = readCibElement(document.value);
-  if (action['name'] === 'cleanup') {
-    const resource = findResourceElement(document.value, action['resource'] ?? '');
-    if (resource === undefined) return invalid(`there is no resource ${action['resource'] ?? ''}`);
-    return forecast(words.value, current, {
-      cib: withoutFailures(current, primitiveIds(resource)),
-    });
-  }
-  const copy = { cib: document.value, cleared: [] };
-  const output = await crm({ ...caller, client: dryRunClient(caller.client, copy) }, words.value);
+  const copy: Copy = { cib: document.value, cleared: [], isCleanedUp: false };
+  const status = await caller.client.call('cluster.status', {});
+  if (!status.ok) return status;
+  const client = dryRunClient(caller.client, copy, status.value);
+  const output = await crm({ ...caller, client }, words.value, [EXIT_UNSUPPORTED]);
   if (!output.ok) return output;
-  return forecast(words.value, current, {
-    cib: withoutAttributes(readCibElement(copy.cib).cib, copy.cleared),
-  });
+  const resource = findResourceElement(document.value, action['resource'] ?? '');
+  const changed = withoutAttributes(readCibElement(copy.cib).cib, copy.cleared);
+  const cib =
+    copy.isCleanedUp && resource ? withoutFailures(changed, primitiveIds(resource)) : changed;
+  const predicted = forecast(words.value, readCibElement(document.value).cib, { cib });
+  return predicted.ok
+    ? ok({ ...predicted.value, warnings: resultOf(output.value).warnings })
+    : predicted;
 };
 
 type AttributeChange = Methods['node.attribute']['params'];
 /** `cleared` lists the transient attributes that the command removes. */
-type Copy = { cib: XmlElement; readonly cleared: AttributeChange[] };
+type Copy = { cib: XmlElement; readonly cleared: AttributeChange[]; isCleanedUp: boolean };
 
-/** Returns a client that passes queries to the daemon, and applies changes only to `copy`. */
-function dryRunClient(client: Client, copy: Copy): Client {
-  const receipt = ok({ version: '0.0.0', storedOn: [], durable: true, warnings: [] });
+/**
+ * Returns a client that passes queries to the daemon, and applies changes only to `copy`. A cleanup ends the command
+ * as unsupported, because the command would otherwise wait for probes that never run.
+ */
+function dryRunClient(
+  client: Client,
+  copy: Copy,
+  { ring, areChangesAtRisk }: ClusterStatus,
+): Client {
+  const durable = areChangesAtRisk !== true;
+  const receipt = ok({ version: '0.0.0', storedOn: ring.members, durable, warnings: [] });
   return {
     ...client,
     call: async (method, params) => {
@@ -92,7 +112,11 @@ function dryRunClient(client: Client, copy: Copy): Client {
       if (READING_METHODS.has(method)) return client.call(method, params);
       if (name === 'cib.change') changeCopy(copy, params as Methods['cib.change']['params']);
       else if (name === 'node.attribute') setInCopy(copy, params as AttributeChange);
-      else return fail({ code: 'unsupported', message: `${name} has no preview` });
+      else {
+        copy.isCleanedUp = name === 'resource.cleanup';
+        const code = copy.isCleanedUp ? 'unsupported' : 'failed';
+        return fail({ code, message: `${name} has no preview` });
+      }
       return receipt as never;
     },
   };

@@ -69,7 +69,7 @@ void t.test('the dashboard of a large cluster', options, async (t) => {
   });
   page.setDefaultTimeout(WAIT_MS);
   await page.goto((await first.crm('web login')).out.trim());
-  await page.getByText('Services are being served, and failover is ready').waitFor();
+  await page.locator('.verdict', { hasText: /^OK\./ }).waitFor();
   // Sixteen daemons share this host, so one of them may miss the time limit of a scrape.
   const hasAllSeries = async (): Promise<unknown> => {
     const metrics = await (await fetch(`http://127.0.0.1:${port + 10_000}/metrics`)).text();
@@ -84,7 +84,7 @@ void t.test('the dashboard of a large cluster', options, async (t) => {
   t.match(await first.crm('node standby node02'), { code: 0 });
   await page.getByText('standby').first().waitFor();
   t.pass('a change appears without a reload');
-  await page.getByText('Services are being served, but failover is not ready').waitFor();
+  await page.locator('.verdict', { hasText: /^NO FAILOVER/ }).waitFor();
   t.match((await first.crm('status')).out, /Failover: NOT ready: node02 is on standby/);
   for (const [path, text] of Object.entries(PAGES)) {
     await page.goto(`https://127.0.0.1:${port}/#/${path}`);

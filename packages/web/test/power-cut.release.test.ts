@@ -61,8 +61,8 @@ void t.test(
     };
     const survivor = await open('hatwo', 1200);
     const victim = await open('haone', 360);
-    await see(victim, 'To prove it');
-    t.match(await see(survivor, 'ready but not proven'), /after a power loss, .* after a hang/);
+    await see(victim, 'To do');
+    t.match(await see(survivor, 'but that is not proven'), /after a power loss, .* after a hang/);
     t.equal(await survivor.locator('.verdict.ok').count(), 0, 'only a proven failover is green');
 
     await survivor.locator('summary', { hasText: 'Resources' }).click();
@@ -70,7 +70,7 @@ void t.test(
     await haone.stop('SIGKILL');
     const silent = await see(survivor, 'then fences it and recovers');
     t.match(silent, /then fences it and recovers its resources[^]*till.*\s+lost/);
-    t.notMatch(silent, /another link|would take over|Services are being served/);
+    t.notMatch(silent, /another link|would take over|OK\. /);
     t.match(await survivor.innerText('h1'), /^DOWN: shop/);
     await see(victim, 'Continue on another node');
     t.match(
@@ -80,7 +80,7 @@ void t.test(
     await victim.getByText('Open the dashboard of hatwo').click();
     await see(victim, 'To log in');
     await eventually('the failover has finished', async () =>
-      (await survivor.innerText('h1')).startsWith('Services are being served, but'),
+      (await survivor.innerText('h1')).startsWith('NO FAILOVER'),
     );
     t.match(
       (await cluster.node('hatwo').crm('resource status till')).out,

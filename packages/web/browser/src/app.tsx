@@ -10,8 +10,8 @@ import { FencingPage } from './pages/fencing.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { TimelinePage } from './pages/timeline.tsx';
 import { WhatIfPage } from './pages/what-if.tsx';
-import { Card, duration, Icon, type PageProps } from './parts.tsx';
-import { Incidents } from './pages/services.tsx';
+import { Card, type PageProps } from './parts.tsx';
+import { Verdict } from './verdict.tsx';
 
 const PAGES: readonly {
   readonly name: string;
@@ -27,48 +27,7 @@ const PAGES: readonly {
   { name: 'node', Page: NodePage },
 ];
 const RETRY_MS = 3000;
-
-/** A longer verdict would not fit a phone as a heading, so it is split after its first words. */
-const HEADING_MAX = 44;
-
-function splitHeading(text: string): readonly (string | undefined)[] {
-  const parts = text.length > HEADING_MAX ? /^(.+?[.:]) (.+)/s.exec(text) : null;
-  return parts?.slice(1) ?? [text];
-}
-
-function Verdict({ live: { view, stale, ageMs, nowMs } }: { readonly live: Live }): VNode {
-  const { level, text, fix } =
-    stale === undefined && view
-      ? view.overview.verdict
-      : { level: 'neutral' as const, text: stale ?? 'Connecting…', fix: null };
-  const [heading, rest] = splitHeading(text);
-  useEffect(() => {
-    document.title = `${view?.cluster ?? 'Holdfast'}: ${text}`;
-  }, [text]);
-  return (
-    <div class={`verdict ${level}`}>
-      <Icon level={level} />
-      <div>
-        <h1 aria-live="polite">{heading}</h1>
-        {rest && <div class="incident">{rest}</div>}
-        {fix && (
-          <div class="incident">
-            <b>To do:</b> <code>{fix}</code>
-          </div>
-        )}
-        {view && stale === undefined && <Incidents view={view} nowMs={nowMs} />}
-        {view && (
-          <p>
-            Seen from {view.node} ·{' '}
-            {stale === undefined
-              ? `live, updated ${duration(ageMs)} ago`
-              : `out of date: the data below is ${duration(ageMs)} old`}
-          </p>
-        )}
-      </div>
-    </div>
-  );
-}
+const USED_LINK = 'This link has expired or was already used. Your earlier session continues.';
 
 function OtherNodes({ live: { view, stale } }: { readonly live: Live }): VNode {
   const peers = view?.peers ?? [];
@@ -107,63 +66,143 @@ function Navigation({ name }: { readonly name: string }): VNode {
   );
 }
 
+function Header({
+  session,
+  cluster,
+  name,
+  onLogOut,
+}: {
+  readonly session: SessionInfo;
+  readonly cluster: string | undefined;
+  readonly name: string;
+  readonly onLogOut: () => void;
+}): VNode {
+  return (
+    <header class="top">
+      <span class="brand">
+        <img src="/icon.svg" alt="Holdfast" />
+        {cluster}
+      </span>
+      <Navigation name={name} />
+      <span class="muted">
+        {session.name}
+        {session.canWrite ? '' : ' · read-only'}
+      </span>
+      {!session.isScreen && <button onClick={onLogOut}>Log out</button>}
+    </header>
+  );
+}
+
+function Notice({
+  text,
+  onDismiss,
+}: {
+  readonly text: string;
+  readonly onDismiss: () => void;
+}): VNode {
+  return (
+    <p class="error" role="alert">
+      {text} <button onClick={onDismiss}>Dismiss</button>
+    </p>
+  );
+}
+
+/** Returns a malformed escape sequence unchanged, so that the page can report an unknown name. */
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+/** The preview belongs to the page, so that it closes when the user navigates. */
+function CurrentPage({
+  session,
+  live,
+  name,
+  id,
+}: {
+  readonly session: SessionInfo;
+  readonly live: Live;
+  readonly name: string;
+  readonly id: string;
+}): VNode {
+  const [action, setAction] = useState<Action>();
+  const Page = PAGES.find((page) => page.name === name)?.Page ?? OverviewPage;
+  return (
+    <>
+      <div class={live.stale === undefined ? 'page' : 'page stale'}>
+        {live.view && (
+          <Page
+            view={live.view}
+            nowMs={live.nowMs}
+            id={id}
+            act={session.isScreen ? undefined : setAction}
+          />
+        )}
+      </div>
+      {action && (
+        <ActionDialog
+          action={action}
+          canWrite={session.canWrite}
+          onClose={() => {
+            setAction(undefined);
+          }}
+        />
+      )}
+    </>
+  );
+}
+
 function Dashboard({
   session,
+  notice,
   hash,
   onEnded,
 }: {
   readonly session: SessionInfo;
+  readonly notice: string | undefined;
   readonly hash: string;
   readonly onEnded: () => void;
 }): VNode {
   const live = useLive(onEnded);
-  const [action, setAction] = useState<Action>();
+  const [message, setMessage] = useState(notice);
+  useEffect(() => {
+    setMessage(notice);
+  }, [notice]);
+  const logOut = async (): Promise<void> => {
+    const { error, status } = await request('logout', {});
+    if (error === undefined || status === 401) onEnded();
+    else setMessage(`The logout failed, so the session may still be valid. ${error}`);
+  };
   const [, name = '', id = ''] = hash.split('/');
-  const Page = PAGES.find((page) => page.name === name)?.Page ?? OverviewPage;
   return (
     <>
-      <header class="top">
-        <span class="brand">
-          <img src="/icon.svg" alt="Holdfast" />
-          {live.view?.cluster}
-        </span>
-        <Navigation name={name} />
-        <span class="muted">
-          {session.name}
-          {session.canWrite ? '' : ' · read-only'}
-        </span>
-        {!session.isScreen && (
-          <button onClick={() => void request('logout', {}).then(onEnded)}>Log out</button>
-        )}
-      </header>
+      <Header
+        session={session}
+        cluster={live.view?.cluster}
+        name={name}
+        onLogOut={() => void logOut()}
+      />
       <main>
-        <Verdict live={live} />
-        <OtherNodes live={live} />
-        <div class={live.stale === undefined ? 'page' : 'page stale'}>
-          {live.view && (
-            <Page
-              key={hash}
-              view={live.view}
-              nowMs={live.nowMs}
-              id={decodeURIComponent(id)}
-              act={session.isScreen ? undefined : setAction}
-            />
-          )}
-        </div>
-        {action && (
-          <ActionDialog
-            action={action}
-            canWrite={session.canWrite}
-            onClose={() => {
-              setAction(undefined);
+        {message && (
+          <Notice
+            text={message}
+            onDismiss={() => {
+              setMessage(undefined);
             }}
           />
         )}
+        <Verdict live={live} />
+        <OtherNodes live={live} />
+        <CurrentPage key={hash} {...{ session, live, name }} id={decoded(id)} />
       </main>
     </>
   );
 }
 
+/** If a link is refused but an earlier session is valid, the result has both the error and that session. */
 async function openSession(): Promise<Loaded<SessionInfo>> {
   const [, token] = /^#token=(.+)/.exec(location.hash) ?? [];
   const session = await (token === undefined
@@ -171,8 +210,10 @@ async function openSession(): Promise<Loaded<SessionInfo>> {
     : request<SessionInfo>('login', { token }));
   if (token !== undefined && (session.value !== undefined || session.status === 401))
     history.replaceState(null, '', '#/');
-  setHeaderToken(session.value?.token ?? '');
-  return session;
+  const isRefused = token !== undefined && session.status === 401;
+  const { value } = isRefused ? await request<SessionInfo>('session') : session;
+  setHeaderToken(value?.token ?? '');
+  return isRefused && value ? { ...session, value, error: USED_LINK } : session;
 }
 
 function App(): VNode {
@@ -195,7 +236,13 @@ function App(): VNode {
   };
   if (session.value)
     return (
-      <Dashboard key={session.value.token} session={session.value} hash={hash} onEnded={onEnded} />
+      <Dashboard
+        key={session.value.token}
+        session={session.value}
+        notice={session.error}
+        hash={hash}
+        onEnded={onEnded}
+      />
     );
   return (
     <main class="login">

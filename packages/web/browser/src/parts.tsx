@@ -10,6 +10,7 @@ import type {
   ResourceRow,
 } from '#src/dashboard/types.js';
 import type { Loaded } from './api.ts';
+import type { Item } from './statements.ts';
 
 export type PageProps = {
   readonly view: ClusterView;
@@ -72,6 +73,28 @@ export function Card({
       </header>
       {children}
     </section>
+  );
+}
+
+export function ItemDetails({
+  item: { sinceMs, by, notes = [] },
+  nowMs,
+}: {
+  readonly item: Item;
+  readonly nowMs: number;
+}): VNode {
+  return (
+    <>
+      {sinceMs !== null && (
+        <span class="muted">
+          {' '}
+          · {by && `set by ${by} · `}for&nbsp;{duration(nowMs - sinceMs)}
+        </span>
+      )}
+      {notes.map((note) => (
+        <div class="muted">{note}</div>
+      ))}
+    </>
   );
 }
 

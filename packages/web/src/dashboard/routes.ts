@@ -123,7 +123,8 @@ function runAction(call: Call): Reply | Promise<Reply> {
 }
 
 async function logout({ daemon, secret, request, response }: Call): Promise<Reply> {
-  await daemon.call('session.close', { secret });
+  const closed = await daemon.call('session.close', { secret });
+  if (!closed.ok) return fail(refusalOf(closed.fault));
   response.setHeader('Set-Cookie', `${cookieName(request)}=; ${COOKIE_ATTRIBUTES}; Max-Age=0`);
   return ok('{}');
 }

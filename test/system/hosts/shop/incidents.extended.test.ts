@@ -117,7 +117,7 @@ void t.test('incidents of a whole shop', { skip }, async (t) => {
   const [mail, unansweredMs] = [await receiveMail(hosts), startCustomer(hosts)];
   const page = await openDashboard(t, hosts);
   await expectScreen(t, two, 'healthy', /^OK/m);
-  await expectDashboard(t, page, 'healthy', /being served/);
+  await expectDashboard(t, page, 'healthy', /^OK\./);
 
   for (const [
     index,

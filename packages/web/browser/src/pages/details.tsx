@@ -105,9 +105,10 @@ export function ResourcePage(props: PageProps): VNode {
   const [log, setLog] = useState<string>();
   const loaded = useQuery<ResourceDetails>(pathOf('resource', { id, log }), view);
   const row = view.resources.find((each) => each.id === id);
+  const exists = row !== undefined || loaded.value !== undefined;
   return (
     <>
-      <Card title={`Resource ${id}`} tools={<ResourceActions {...props} row={row} />}>
+      <Card title={`Resource ${id}`} tools={exists && <ResourceActions {...props} row={row} />}>
         {row && (
           <p>
             <Badge level={STATE_LEVELS[row.state]}>{row.state}</Badge>{' '}

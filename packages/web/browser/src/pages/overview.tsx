@@ -8,11 +8,13 @@ import {
   Card,
   duration,
   Icon,
+  ItemDetails,
   Link,
   type PageProps,
   STATE_LEVELS,
   Table,
 } from '../parts.tsx';
+import { type Item, statementsOf } from '../statements.ts';
 import { Picture } from './picture.tsx';
 import { Services } from './services.tsx';
 
@@ -20,14 +22,6 @@ const ROWS_SHOWN = 40;
 const ITEMS_SHOWN = 4;
 const RANKS = { critical: 0, warning: 1, ok: 2, neutral: 3 };
 const SIGNS = { Started: '●', Promoted: '★', Unpromoted: '○' };
-
-type Item = {
-  readonly text: string;
-  readonly sinceMs: number | null;
-  readonly fix: string | null;
-  readonly notes?: readonly string[];
-  readonly by?: string | null;
-};
 
 function Items({
   title,
@@ -40,23 +34,15 @@ function Items({
   readonly items: readonly Item[];
   readonly nowMs: number;
 }): VNode {
-  const line = ({ text, sinceMs, fix, by, notes = [] }: Item): VNode => (
+  const line = (item: Item): VNode => (
     <div class="fact item">
       <Icon level={level} />
       <div>
-        {text}
-        {sinceMs !== null && (
-          <span class="muted">
-            {' '}
-            · {by && `set by ${by} · `}for {duration(nowMs - sinceMs)}
-          </span>
-        )}
-        {notes.map((note) => (
-          <div class="muted">{note}</div>
-        ))}
-        {fix && (
+        {item.text}
+        <ItemDetails item={item} nowMs={nowMs} />
+        {item.fix && (
           <div class="muted">
-            {level === 'neutral' ? 'To prove it' : 'Fix'}: <code>{fix}</code>
+            {level === 'neutral' ? 'To prove it' : 'Fix'}: <code>{item.fix}</code>
           </div>
         )}
       </div>
@@ -191,9 +177,8 @@ function Resources({ view, act }: PageProps): VNode {
   );
 }
 
-function Proof({ view: { readiness, failover }, nowMs }: PageProps): VNode {
-  const { unproven = [], rehearsal } = readiness ?? {};
-  const steps = failover === 'unproven' ? unproven.map((each) => ({ ...each, sinceMs: null })) : [];
+function Proof({ view, nowMs, steps }: PageProps & { readonly steps: readonly Item[] }): VNode {
+  const rehearsal = view.readiness?.rehearsal;
   return (
     <div class="columns">
       <Items title="Failover is not proven" level="neutral" nowMs={nowMs} items={steps} />
@@ -223,9 +208,7 @@ export function OverviewPage(props: PageProps): VNode {
     state === 'down' ? resources : [],
   );
   const recovered = view.pastFailures.filter(({ resource }) => !down.includes(resource));
-  const warnings = view.warnings.filter(
-    (text) => !view.outages.some((each) => text.includes(each)),
-  );
+  const { problems, causes, steps, warnings } = statementsOf(view);
   const past = recovered.map(({ resource, text, atMs }) => [
     <Link page="resource" id={resource} />,
     text,
@@ -240,28 +223,13 @@ export function OverviewPage(props: PageProps): VNode {
     <>
       <Services {...props} />
       <div class="columns">
-        <Items
-          title="Problems"
-          level="critical"
-          nowMs={nowMs}
-          items={view.problems.map((each) => ({ ...each, fix: each.advice ?? each.remedy }))}
-        />
-        <Items
-          title="Failover is not ready"
-          level="warning"
-          nowMs={nowMs}
-          items={view.readiness?.causes.filter(({ text }) => !view.outages.includes(text)) ?? []}
-        />
+        <Items title="Problems" level="critical" nowMs={nowMs} items={problems} />
+        <Items title="Failover is not ready" level="warning" nowMs={nowMs} items={causes} />
       </div>
       <Picture {...props} />
-      <Proof {...props} />
+      <Proof {...props} steps={steps} />
       <Resources {...props} />
-      <Items
-        title="Warnings"
-        level="warning"
-        nowMs={nowMs}
-        items={warnings.map((text) => ({ text, sinceMs: null, fix: null }))}
-      />
+      <Items title="Warnings" level="warning" nowMs={nowMs} items={warnings} />
       {past.length > 0 && (
         <Card title="Past failures, since recovered">
           <Table columns={['Resource', 'Failure', 'When']} rows={past} />

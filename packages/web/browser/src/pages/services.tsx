@@ -5,9 +5,9 @@ import type { ServiceRecord, ServiceStatus } from '@holdfast/ipc';
 import type { VNode } from 'preact';
 import type { Level } from '#src/dashboard/types.js';
 import { Badge, moment, type PageProps, shortList } from '../parts.tsx';
+import { INCIDENTS_SHOWN } from '../statements.ts';
 
 const ROWS_SHOWN = 12;
-const INCIDENTS_SHOWN = 3;
 
 const LEVELS: Readonly<Record<ServiceStatus['state'], Level>> = {
   serving: 'ok',
@@ -45,7 +45,8 @@ function Outages({
   readonly record: ServiceRecord;
   readonly nowMs: number;
 }): VNode {
-  const summary = recordText(record, nowMs);
+  // A number stays on one line with its unit.
+  const summary = recordText(record, nowMs).replace(/(?<=\d) /g, '\u00a0');
   if (record.outages.length === 0) return <div class="record muted">{summary}</div>;
   return (
     <details class="record muted">
@@ -79,9 +80,9 @@ export function Services({ view, nowMs }: PageProps): VNode {
             {copy && `${shortList(copy.nodes, 1)}: ${copy.text}`}
           </span>
           {moves.map(({ text, fix }) => (
-            <div class="record">
+            <p class="move">
               It was {text}. To release it: <code>{fix}</code>
-            </div>
+            </p>
           ))}
           {record && <Outages record={record} nowMs={nowMs} />}
         </div>

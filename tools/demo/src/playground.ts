@@ -2,6 +2,7 @@
 import { join, relative } from 'node:path';
 import { shellLine } from '@holdfast/base';
 import { drbdCommandDirectory } from '@holdfast/drbd-lab';
+import { OUTLET_PROCESS_MARK } from '@holdfast/lab';
 import { writeShellScript } from '@holdfast/playground';
 import { HOST_NUMBERS, SERVICE_PORT } from './corosync-conf.ts';
 import type { DemoCluster } from './demo-cluster.ts';
@@ -21,7 +22,7 @@ export function playgroundCommand(directory: DemoDirectory, name: string): strin
 }
 
 /** Writes `haone` and `hatwo`, which run a command on that node, and `buy`, `unplug` and `split-brain`. */
-export function installPlayground({ folder, net }: DemoCluster): void {
+export function installPlayground({ folder, net, mark }: DemoCluster): void {
   const write = (name: string, body: string): void => {
     writeShellScript(
       playgroundCommand(folder, name),
@@ -29,12 +30,14 @@ export function installPlayground({ folder, net }: DemoCluster): void {
       body,
     );
   };
+  // With the mark, `--stop` also finds the processes that a command leaves running.
+  const marked = `${OUTLET_PROCESS_MARK}=${mark}/@shell`;
   for (const node of NODE_NAMES) {
     const commands = shellLine(drbdCommandDirectory(absolutePath(folder.root(node))));
     const root = shellLine(folder.root(node));
     write(
       node,
-      `export HOLDFAST_ROOT=${root} PATH=${commands}:"$PATH"\n: "\${1:?specify a command, such as: crm status}"\nexec "$@"`,
+      `export ${marked} HOLDFAST_ROOT=${root} PATH=${commands}:"$PATH"\n: "\${1:?specify a command, such as: crm status}"\nexec "$@"`,
     );
   }
   const till = `${net.prefix}.${HOST_NUMBERS.service}:${SERVICE_PORT}`;

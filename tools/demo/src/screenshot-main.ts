@@ -32,7 +32,7 @@ try {
     viewport: { width: 1200, height: 600 },
   });
   await page.goto(link);
-  await page.getByText('failover is ready and proven').waitFor({ timeout: 120_000 });
+  await page.locator('.verdict.ok').waitFor({ timeout: 120_000 });
   await page.screenshot({ path: PICTURE, fullPage: true });
   process.stdout.write(`${PICTURE}\n`);
 } finally {

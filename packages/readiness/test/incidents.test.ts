@@ -184,11 +184,20 @@ void t.test('a fix names the node with the current data, and is offered only if 
   };
   const fence = (node: string): string =>
     `location drbd-fence-by-handler-r0-db-clone db-clone rule $role=Promoted -inf: #uname ne ${node}`;
+  t.equal(
+    adviceWith(),
+    'Fix: crm node online a; crm node online b',
+    'either copy may be the current one',
+  );
   t.equal(adviceWith(fence('a')), 'Fix: crm node online a');
   t.equal(adviceWith(fence('b')), 'Fix: crm node online b');
   t.equal(
     adviceWith('node 1: a attributes standby=on postgres-db-data=outdated'),
     'Fix: crm node online b',
+  );
+  t.equal(
+    adviceWith(fence('b'), 'location cli-ban-shop-on-b shop role=Started -inf: b'),
+    'Fix: crm node online b; crm resource clear shop',
   );
   t.equal(
     adviceWith(fence('b'), 'location never db-clone -inf: b'),

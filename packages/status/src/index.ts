@@ -147,7 +147,7 @@ export {
   placementPreferences,
 } from './location-preferences.ts';
 export { type DownService, downServices, downServiceText } from './outage/down-services.ts';
-export { nodesWithoutPromotion } from './outage/outdated-copies.ts';
+export { needsAllCopies, nodesWithoutPromotion } from './outage/outdated-copies.ts';
 export { describeUnableNode, isUnableToServe } from './outage/unable-nodes.ts';
 export { activeWithoutTicket, type FencingCulprit, fencingCulprits } from './fencing-culprits.ts';
 export {

@@ -1,5 +1,5 @@
 /** The outage of a service of which a resource has failed or is not running. */
-import { serviceNames, type ServiceState } from '@holdfast/crm-status';
+import { manualMoves, serviceNames, type ServiceState } from '@holdfast/crm-status';
 import {
   type ClusterResource,
   type FailedOperation,
@@ -157,9 +157,20 @@ function stuckCause(facts: IncidentFacts, { service }: ServiceState): OutageCaus
     const { wayOut } = top.isPromotable
       ? (explainResource(facts, service.main.xmlId) ?? {})
       : answer;
-    return withRemedy(facts, top, problem, wayOut?.isEnough === true ? wayOut.commands : []);
+    const commands =
+      wayOut?.isEnough === true ? [...wayOut.commands, ...releaseCommands(facts, top)] : [];
+    return withRemedy(facts, top, problem, [...new Set(commands)]);
   }
   return undefined;
+}
+
+/** The services that wait for `top` share its incident, and a manual move or ban may keep one of them down as well. */
+function releaseCommands(facts: IncidentFacts, top: ClusterResource): readonly string[] {
+  const { found, nowMs } = facts;
+  const tied = outlookOf(found).tiedTo(top);
+  return manualMoves(found, new Date(nowMs))
+    .filter(({ resource }) => tied.some(({ xmlId }) => xmlId === resource))
+    .flatMap(({ resource }) => explainResource(facts, resource)?.wayOut?.commands ?? []);
 }
 
 function withRemedy(

@@ -31,7 +31,7 @@ import { roleStandingsOf } from './roles.ts';
 import { type NodeStanding, nodeStandingsOf } from './standing.ts';
 import { type ScheduleQuestion, sufficientCauses } from './sufficient-causes.ts';
 import { newScheduleTrials, type ScheduleTrials } from './trials.ts';
-import { wayOutOf, wayToNode } from './ways-out.ts';
+import { wayOutOf, wayToNode, withAllCopies } from './ways-out.ts';
 import { withEverythingTried } from './whole.ts';
 
 export type ScheduleExplanation = {
@@ -179,7 +179,12 @@ function troubleOf(trials: ScheduleTrials, resource: ClusterResource): Trouble {
   if (part === undefined || (isRunning && resource.variant !== 'group')) {
     return { isInTrouble: false, unmanagedBy, parts, wayOut: undefined };
   }
-  return isRunning
-    ? found(isPartRunningQuestion(cluster, part), stopped, 'stoppedBy')
-    : found(isRunningQuestion(resource.id), stopped, 'stoppedBy', isServingQuestion(resource.id));
+  if (isRunning) return found(isPartRunningQuestion(cluster, part), stopped, 'stoppedBy');
+  const trouble = found(
+    isRunningQuestion(resource.id),
+    stopped,
+    'stoppedBy',
+    isServingQuestion(resource.id),
+  );
+  return { ...trouble, wayOut: trouble.wayOut && withAllCopies(cluster, resource, trouble.wayOut) };
 }

@@ -3,7 +3,13 @@
  * intended effect.
  */
 import type { NodeName } from '@holdfast/base';
-import { type ClusterResource, primitivesOf } from '@holdfast/status';
+import {
+  type Cluster,
+  type ClusterResource,
+  endStandbyCommand,
+  needsAllCopies,
+  primitivesOf,
+} from '@holdfast/status';
 import { type CauseRemedy, type DecisionCause, removalsOf } from './cause.ts';
 import { afterFixText } from './failures.ts';
 import { placesOfResource } from './place.ts';
@@ -107,6 +113,20 @@ export function wayOutOf(
   // A command that would start a service on its outdated copy achieves nothing.
   if (!isEnough && (!causes.some(lacksCommand) || causes.some(isOutdatedCopy))) return undefined;
   return { commands, isEnough, hasCleanup: hasCleanup(causes), to: undefined };
+}
+
+/** A trial assumes that any copy can be promoted once it runs, so it would end the standby of only one node. */
+export function withAllCopies(
+  cluster: Cluster,
+  resource: ClusterResource,
+  wayOut: ScheduleWayOut,
+): ScheduleWayOut {
+  const online = cluster.nodes
+    .filter((node) => node.isOnline && node.isStandby)
+    .map(endStandbyCommand);
+  return online.some((each) => wayOut.commands.includes(each)) && needsAllCopies(cluster, resource)
+    ? { ...wayOut, commands: [...new Set([...wayOut.commands, ...online])] }
+    : wayOut;
 }
 
 /** Returns the shortest list of commands that moves the resource to the node. */

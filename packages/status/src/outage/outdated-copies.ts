@@ -7,15 +7,32 @@ import { primitivesOf, topAncestorOf } from '../read/meta-attributes.ts';
 import { withNeededResources } from './dependencies.ts';
 import { keptOffNode } from './unable-nodes.ts';
 
+function neededCopies(cluster: Cluster, resource: ClusterResource): readonly ClusterResource[] {
+  if (!cluster.resources.some(({ isPromotable }) => isPromotable)) return [];
+  return withNeededResources(cluster, primitivesOf(resource)).filter(
+    (part) => part.variant === 'primitive' && topAncestorOf(part).isPromotable,
+  );
+}
+
+/**
+ * Returns true if all copies of the resource's data are stopped, and nothing shows which of them is current. The agents
+ * then promote a copy only after they have compared it with the others.
+ */
+export function needsAllCopies(cluster: Cluster, resource: ClusterResource): boolean {
+  const isStopped = (part: ClusterResource): boolean =>
+    primitivesOf(topAncestorOf(part)).every(({ active }) => active.length === 0);
+  return (
+    neededCopies(cluster, resource).some(isStopped) &&
+    nodesWithoutPromotion(cluster, resource).length === 0
+  );
+}
+
 /** A stopped copy has no promotion score yet, so only bans and data records can tell. */
 export function nodesWithoutPromotion(
   cluster: Cluster,
   resource: ClusterResource,
 ): readonly ClusterNode[] {
-  if (!cluster.resources.some(({ isPromotable }) => isPromotable)) return [];
-  const ids = withNeededResources(cluster, primitivesOf(resource))
-    .filter((part) => part.variant === 'primitive' && topAncestorOf(part).isPromotable)
-    .map(({ xmlId }) => xmlId);
+  const ids = neededCopies(cluster, resource).map(({ xmlId }) => xmlId);
   if (ids.length === 0) return [];
   return cluster.nodes.filter((node) => {
     const banned = keptOffNode(cluster, node);

@@ -50,6 +50,11 @@ export function watchBlindSbd(world: World, cluster: ClusterDesign): void {
     const { daemon } = world.host(node);
     if (daemon !== undefined && members.length > 1) informed.add(daemon);
   });
+  // A BMC that does not answer its status query fails its level without an order.
+  world.on('note', ({ node, note }) => {
+    const { daemon } = world.host(node);
+    if (daemon !== undefined && note.event === 'fence-level') informed.add(daemon);
+  });
   world.on('fence-ordered', ({ node, run: { device, target } }) => {
     const { daemon } = world.host(node);
     if (daemon === undefined || target === node || informed.has(daemon)) return;

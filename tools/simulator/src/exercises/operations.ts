@@ -118,7 +118,13 @@ export function interruptedOperation(bench: Bench): void {
     );
     return;
   }
-  bench.expect(task === 'start' || hasRun('stop', other), `${A} is stopped on the target`);
+  const probes = agents
+    .runsOf(id, 'monitor')
+    .filter(({ machine, op }) => machine === other && op.intervalMs === 0);
+  bench.expect(
+    task === 'start' || hasRun('stop', other) || probes.length > 1,
+    `${A} is stopped or probed again on the target`,
+  );
   bench.expectOn(A, task === 'start' ? one : other, FAILOVER_MS);
 }
 

@@ -51,7 +51,7 @@ export function findTestedAgent(file: string, directory: string): Result<TestedA
     );
   const text = readAgentText(path);
   const isScript = text.startsWith('#!');
-  if (isAgentModule(path, text)) return moduleAgent(path, directory);
+  if (isAgentModule(path, text)) return ok(moduleAgent(path, directory));
   const agent = { class: 'ocf', provider: basename(dirname(path)), type: basename(path) };
   return ok({ path, agent, isModule: false, script: isScript ? text : undefined });
 }
@@ -94,7 +94,7 @@ export function isExecutable(path: string): boolean {
 }
 
 /** Creates a one-line wrapper script that runs the module in its own process. */
-function moduleAgent(path: string, directory: string): Result<TestedAgent, string> {
+function moduleAgent(path: string, directory: string): TestedAgent {
   const type = basename(path).replace(MODULE, '');
   const start = join(directory, type);
   const words = [process.execPath, fileURLToPath(installedProgram('agent-module')), path];
@@ -102,5 +102,5 @@ function moduleAgent(path: string, directory: string): Result<TestedAgent, strin
   writeFileSync(start, `#!/bin/sh\nexec ${shellLine(...words)} "$@"\n`);
   chmodSync(start, 0o755);
   const agent = { class: 'ocf', provider: 'test', type };
-  return ok({ path: start, agent, isModule: true, script: undefined });
+  return { path: start, agent, isModule: true, script: undefined };
 }

@@ -14,6 +14,9 @@ const TIMES = {
   msgwaitMs: milliseconds(10_000),
 };
 
+/** The keeper holds its disks until it exits. Node.js would end the process if it collected an open one. */
+const held: unknown[] = [];
+
 void t.test('a reinitialized disk no longer counts as monitored', async (t) => {
   const path = join(t.testdir(), 'disk');
   writeFileSync(path, Buffer.alloc(1024 * 1024));
@@ -47,6 +50,7 @@ void t.test('a node that has released its slot cannot be reported as fenced', as
   if (!settings.ok) throw new Error(settings.fault);
   const slots = await claimWatchdogKeeperSlots(settings.value, 'haone', () => undefined);
   if (!slots.ok) throw new Error(slots.fault);
+  held.push(slots);
   t.ok(slots.value.isNew);
   t.match(await slots.value.release(), { ok: true });
   const sent = await writeSlotMessage([path], 'haone', { word: 'reset', from: 'hatwo' });

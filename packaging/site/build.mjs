@@ -1,10 +1,12 @@
 // Builds the manual as a static site. See README.md in this directory.
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { installDependencies } from './install.mjs';
+import { installSeparately } from '../../tools/build/install-separately.mjs';
 import { checkOutputDirectory, writeSite } from './output.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
+const installDependencies = () => installSeparately('the site generator', import.meta.dirname);
+
 const USAGE = `usage: npm run site -- [--out DIR] [--source DIR] [--install-only]
 
 Build the manual as a static site with offline search, and check its links.

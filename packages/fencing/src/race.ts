@@ -84,7 +84,7 @@ export function forecastRace(cluster: RaceCluster): RaceForecast {
 function splits(nodes: readonly NodeName[]): readonly (readonly NodeName[])[] {
   if (nodes.length > NODES_MAX) return nodes.map((name) => [name]);
   const [first, ...rest] = nodes;
-  if (first === undefined || rest.length === 0) return [];
+  if (first === undefined) return [];
   const all: NodeName[][] = [];
   for (let mask = 0; mask < 2 ** rest.length - 1; mask += 1) {
     all.push([first, ...rest.filter((_, index) => (mask & (1 << index)) !== 0)]);

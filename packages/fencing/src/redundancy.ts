@@ -69,7 +69,6 @@ export function withAllConnections(
   wired: readonly FenceDevice[],
 ): DeviceLevel {
   return wired.reduce((devices, device) => {
-    if (devices.includes(device)) return devices;
     const cut = devices.flatMap((each) => connectionsOf(each, node));
     return connectionsOf(device, node).every((each) => cut.includes(each))
       ? devices

@@ -4,7 +4,6 @@ import { fenceLevelsFor } from './configuration.ts';
 import { fenceDeviceTimeoutMs } from './device.ts';
 import { levelDischargeMs } from './discharge.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
-import { deviceKnowsTarget } from './hosts.ts';
 import { firstFenceWait, waitOfFenceLevel, withoutManualFencing } from './level-wait.ts';
 import { isPowerSwitch, isWatchdogFenceDevice } from './proof.ts';
 import { RACE_SKEW_MS } from './race.ts';
@@ -100,12 +99,8 @@ export function racingLevels(
   fencer: FencingConfig,
   target: NodeName,
 ): readonly (readonly FenceDevice[])[] {
-  const hasTopology = fenceLevelsFor(fencer, target).length > 0;
-  return fencePlanFor(withoutManualFencing(fencer), { target, action: 'off' }).filter((level) =>
-    level.every(
-      (each) =>
-        !isWatchdogFenceDevice(each) && (hasTopology || deviceKnowsTarget(each, target) !== 'no'),
-    ),
+  return fencePlanFor(withoutManualFencing(fencer), { target, action: 'off' }).filter(
+    (level) => !level.some(isWatchdogFenceDevice),
   );
 }
 

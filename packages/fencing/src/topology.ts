@@ -61,7 +61,7 @@ function candidates(config: FencingConfig, order: FenceOrder): readonly DeviceLe
   }
   const levels = configured(config, target);
   if (levels.length > 0) return levels;
-  return action !== 'on' && watchdogMs !== undefined ? [[IMPLIED_WATCHDOG]] : [];
+  return watchdogMs === undefined ? [] : [[IMPLIED_WATCHDOG]];
 }
 
 function configured(config: FencingConfig, target: NodeName): readonly DeviceLevel[] {

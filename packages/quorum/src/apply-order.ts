@@ -149,11 +149,8 @@ function onCast(
   now: Instant,
 ): QuorumEffect[] {
   const { config, ringSeq } = state;
-  const wasOnlyWaiting = isQuorumOnlyWaiting(state);
   state.casts.set(from, cast);
   const counted = countWithDevice(state, cast, now);
-  if (counted.length === 0 && isQuorumOnlyWaiting(state) !== wasOnlyWaiting)
-    counted.push({ kind: 'quorum', view: quorumView(state) });
   return from === config.self ? [...counted, { kind: 'device-counted', ringSeq, cast }] : counted;
 }
 

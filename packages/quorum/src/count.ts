@@ -1,7 +1,7 @@
 /** Counts the votes of a membership and persists the relevant part of the result. */
 import { instantAfter, type Instant, type NodeId } from '@holdfast/base';
 import type { QuorumEffect } from './protocol.ts';
-import { areAllNodesHere, recountVotes, type QuorumState, tallyVotes } from './state.ts';
+import { recountVotes, type QuorumState, tallyVotes } from './state.ts';
 import { quorumView } from './view.ts';
 import { agreedExpectedVotes, latestQuorateMembership, memberVotes } from './votes.ts';
 
@@ -19,11 +19,10 @@ export function countVotes(state: QuorumState, now: Instant): QuorumEffect[] {
 }
 
 /**
- * Returns true if wait_for_all still applies. Waiting ends when all nodes are present, or when a member is quorate
- * and not waiting.
+ * Returns true unless a member is quorate and not waiting. `recountVotes` also ends the wait when all nodes are
+ * present.
  */
 function mustWait(state: QuorumState): boolean {
-  if (areAllNodesHere(state)) return false;
   return !state.members.some(({ info }) => info.isQuorate && !info.isWaiting);
 }
 

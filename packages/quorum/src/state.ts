@@ -155,7 +155,7 @@ export function isQuorumOnlyWaiting(state: QuorumState): boolean {
 }
 
 /** Returns true if all nodes are members. There is no need to wait for the device, because it never runs resources. */
-export function areAllNodesHere({ config, members, expectedVotes }: QuorumState): boolean {
+function areAllNodesHere({ config, members, expectedVotes }: QuorumState): boolean {
   const { device, votes } = config;
   if (device === undefined) return memberVotes(members) >= expectedVotes;
   // The expected votes may not include the device's votes yet.

@@ -90,7 +90,7 @@ export function winsTie(
   { total, expectedVotes, needed }: Counts,
 ): boolean {
   const epoch = latestQuorateMembership(members);
-  if (config.autoTieBreaker === undefined || epoch === undefined) return false;
+  if (epoch === undefined) return false;
   if (members.some(({ info }) => info.epoch === undefined)) return false;
   if (epoch.members.length - members.length >= needed) return false;
   const present = new Set(members.map(({ id }) => id));
@@ -122,12 +122,12 @@ export function couldOthersWinTie(
 }
 
 /**
- * Returns true if odd ties may be broken. This requires wait_for_all, as the compatibility matrix specifies (T5.41),
+ * Returns true if a tie-breaker may decide odd ties. This requires wait_for_all, as the compatibility matrix specifies (T5.41),
  * and exactly one vote per node.
  */
 function mayBreakOddTies(config: QuorumConfig): boolean {
   const isEqual = [...config.votes.values()].every((votes) => votes === 1);
-  return config.autoTieBreaker !== undefined && config.waitForAll && isEqual;
+  return config.waitForAll && isEqual;
 }
 
 function tieBreakerOf(

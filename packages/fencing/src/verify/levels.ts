@@ -44,18 +44,10 @@ function checkLevel(
     const what = `${ids.join(' and ')} cannot power off a node or confirm that it is off; add a power device after it in the same level`;
     return [{ ...fault, severity: 'error', what }];
   }
-  const late = level.find((_, at) => at > 0 && isLateCondition(level, at));
+  const late = level.find(
+    (device, at) => proofKindOf(device) === 'condition' && levelProvesOff(level.slice(0, at)),
+  );
   if (late === undefined) return [];
   const what = `${late.id} is checked only after the node is already off; list it first`;
   return [{ ...fault, severity: 'warning', what }];
-}
-
-/** Returns true for a condition device that comes after a device that switches power. */
-function isLateCondition(level: readonly ConfiguredFenceDevice['device'][], at: number): boolean {
-  const device = level[at];
-  return (
-    device !== undefined &&
-    proofKindOf(device) === 'condition' &&
-    levelProvesOff(level.slice(0, at))
-  );
 }

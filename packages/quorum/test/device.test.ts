@@ -2,15 +2,10 @@
 import t from 'tap';
 import { instant } from '@holdfast/base';
 import { isQuorumAwaitingDevice, type QuorumEffect, quorumView } from '@holdfast/quorum';
-import { type Cluster, cluster, configOf, type Rules, stateOf } from './support/cluster.ts';
+import { type Cluster, configOf, type Rules, stateOf } from './support/cluster.ts';
+import { play } from './support/steps.ts';
 
 const PAIR: Rules = { nodes: 2, device: 1 };
-
-function play(rules: Rules, ...events: readonly string[]): Cluster {
-  const nodes = cluster(rules);
-  for (const event of events) nodes.act(event);
-  return nodes;
-}
 
 function countedBy(nodes: Cluster, id: number): QuorumEffect[] {
   return (nodes.lastEffects.get(id) ?? []).filter(({ kind }) => kind === 'device-counted');

@@ -10,12 +10,7 @@ import {
   stateOf,
   SYNC_MS,
 } from './support/cluster.ts';
-
-function play(rules: Rules, ...events: readonly string[]): Cluster {
-  const nodes = cluster(rules);
-  for (const event of events) nodes.act(event);
-  return nodes;
-}
+import { play } from './support/steps.ts';
 
 function answers(nodes: Cluster): string[] {
   return effects(nodes, 'answer').map((one) => `${one.isDone ? 'done' : 'refused'}: ${one.text}`);

@@ -57,7 +57,7 @@ void t.test(
       ...(['accept', 'fuzz'] as const).flatMap((group) =>
         Object.keys(PROGRAM_GROUPS[group].programs).map((name) => `${group} -- ${name}`),
       ),
-      ...Object.keys(scripts).filter((name) => /^(sim|example|compare)\b/.test(name)),
+      ...Object.keys(scripts).filter((name) => /^(sim|example|compare|test:mutation)\b/.test(name)),
     ];
     const steps = stepsOf('--all');
     t.same(

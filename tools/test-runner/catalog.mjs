@@ -136,6 +136,7 @@ export const EXTENDED_STEPS = [
     .map(testFile)
     .map(onDebian13),
   program(4, 'sim:mutants'),
+  { ...program(3, 'test:mutation'), isolation: 'processes' }, // It installs Stryker.
   // Unlike the runs of the search, this one also detects an injected bug.
   program(3, 'accept -- power-cuts --cuts 6 --seed 1'),
   program(6, 'accept -- switch-reboots', needs.peers),

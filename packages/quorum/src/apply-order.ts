@@ -58,7 +58,8 @@ function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
       return `with ${ask.votes} expected votes, quorum would require ${wanted} votes, but this partition has only ${total} and would lose quorum; specify a value less than ${2 * total}`;
     }
     case 'reload':
-      return state.reload === undefined ? undefined : 'a reload is already in progress; try again';
+      // `startReload` decides on delivery, because this node may be the last to see the previous reload end.
+      return undefined;
   }
 }
 
@@ -149,8 +150,12 @@ function onCast(
   now: Instant,
 ): QuorumEffect[] {
   const { config, ringSeq } = state;
+  const wasOnlyWaiting = isQuorumOnlyWaiting(state);
   state.casts.set(from, cast);
   const counted = countWithDevice(state, cast, now);
+  // The recount compares two views that both contain this vote, but the vote decides whether the node may resume.
+  if (counted.length === 0 && isQuorumOnlyWaiting(state) !== wasOnlyWaiting)
+    counted.push({ kind: 'quorum', view: quorumView(state) });
   return from === config.self ? [...counted, { kind: 'device-counted', ringSeq, cast }] : counted;
 }
 

@@ -3,7 +3,7 @@ import t from 'tap';
 import { instant } from '@holdfast/base';
 import { isQuorumAwaitingDevice, type QuorumEffect, quorumView } from '@holdfast/quorum';
 import { type Cluster, configOf, type Rules, stateOf } from './support/cluster.ts';
-import { play } from './support/steps.ts';
+import { delivery, nodeAfter, play, step } from './support/steps.ts';
 
 const PAIR: Rules = { nodes: 2, device: 1 };
 
@@ -58,6 +58,18 @@ void t.test('wait_for_all waits for nodes, not for the device', (t) => {
     '{1}:– t2/EV2/q2',
     "the device's vote does not replace a node",
   );
+  t.end();
+});
+
+void t.test('a waiting node reports when the vote of the device is all that it lacked', (t) => {
+  const node = nodeAfter({ ...PAIR, wfa: true }, 'up 1');
+  const vote = (cast: string) => step(node, delivery({ kind: 'device', ringSeq: 4, cast }));
+  t.strictSame(['no', 'yes', 'yes', 'no'].map(vote), [
+    ['device-counted'],
+    ['– t2/EV2', 'device-counted', 'persist-quorum'],
+    ['device-counted'],
+    ['– t1/EV2', 'device-counted'],
+  ]);
   t.end();
 });
 

@@ -16,7 +16,6 @@ void t.test('a request that cannot succeed is refused without a multicast', (t) 
     [ARBITRATED, AWAITING_DEVICE, expect(3), /^refused: waiting for the quorum device/],
     [{ nodes: 3 }, 'up 1,2,3', expect(2), /^refused: .* specify 3 or more$/],
     [{ nodes: 2, votes: [0, 1] }, 'up 1', expect(0), /^refused: .* specify 1 or more$/],
-    [{ nodes: 3 }, 'up 1; reload', { kind: 'reload' }, /^refused: a reload is already/],
   ];
   for (const [rules, events, what, answer] of rows)
     t.matchOnly(step(nodeAfter(rules, events), ask(what)), [answer], String(answer));

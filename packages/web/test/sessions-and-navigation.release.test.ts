@@ -97,8 +97,8 @@ void t.test('the dashboard', { skip: missing({ packages: ['chromium'] }) }, asyn
       void (async () => { for (;;) statuses.add((await fetch('/api/session')).status); })()`);
     for (const signal of ['SIGKILL', 'SIGTERM', 'SIGTERM'] as const) {
       await haone.stop(signal);
-      await look(t, page, '.verdict', /not responding/);
-      t.equal(await page.locator('.verdict.critical').count(), 1, 'it differs from "not proven"');
+      // "Not proven" is not critical.
+      await look(t, page, '.verdict.critical', /not responding/);
       haone.start();
       await page.getByText('live, updated').waitFor();
     }

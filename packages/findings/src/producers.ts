@@ -6,6 +6,7 @@ export {
   liveMigrationFinding,
   PATCH_STANDBY,
   patchFinding,
+  withPatchAdvice,
 } from './producers/changes.ts';
 export { clientLinkFindings } from './producers/client-links.ts';
 export { cibFileFindings, clusterWarningTexts, collectFindings } from './producers/collect.ts';

@@ -111,6 +111,8 @@ async function outlivesLimit(t: Test, hosts: SystemdHosts) {
     runuser -u anna -- sh -c 'exec 2>&1; crm status --json; crm configure show; crm cluster patch --status
       ps -ef | grep -v grep; systemctl status holdfast-patch; grep -r . /var/lib/holdfast-setup'`);
   t.match(seen.out, 'left running');
+  for (const screen of ['status', 'status services', 'explain readiness', 'cluster health --local'])
+    t.notMatch((await two.crm(screen)).out, 'crm node online', screen);
   t.notMatch(seen.out, SECRET);
   await two.must('crm cluster changes --discard cluster');
   t.notMatch(await one.must('crm status'), 'unfinished');

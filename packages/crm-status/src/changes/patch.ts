@@ -23,7 +23,7 @@ export const PATCH_OUTPUT_PATH = `${PATCH_DIRECTORY}/output.log`;
 const STEPS: readonly (readonly [readonly PatchState['phase'][], (node: string) => string])[] = [
   [
     ['resume', 'ready', 'move', 'standby'],
-    (node) => `move the services off ${node}, wait for their checks, and put it in standby`,
+    (node) => `move any services off ${node}, wait for their checks, and put it in standby`,
   ],
   [['command'], (node) => `run the command on ${node}`],
   [['patched', 'reboot', 'restart'], (node) => `reboot ${node} if required`],

@@ -33,14 +33,15 @@ export function patchFinding(findings: readonly Finding[]): Finding | undefined 
 
 /**
  * Names the patch as the reason for its standby and its reboot. The usual advice, to bring the node online or to start
- * it, would end a running patch, or put a half-updated node into service.
+ * it, would end a running patch, or put a half-updated node into service. The items are findings, or the causes of a
+ * forecast.
  */
-export function withPatchAdvice(
+export function withPatchAdvice<Item extends Pick<Finding, 'text' | 'fix'>>(
   { nodes }: Cluster,
-  findings: readonly Finding[],
-): readonly Finding[] {
-  const patch = patchFinding(findings);
-  if (patch === undefined) return findings;
+  patch: Finding | undefined,
+  items: readonly Item[],
+): readonly Item[] {
+  if (patch === undefined) return items;
   const fix = PATCH_FIXES[patch.code] ?? null;
   const isRunning = patch.code === 'change-running';
   const replaced = nodes
@@ -49,8 +50,8 @@ export function withPatchAdvice(
       endStandbyCommand(node),
       ...(isRunning ? [nodeStartAdvice(node.name)] : []),
     ]);
-  return findings.map((each) => {
-    if (each === patch) return { ...each, fix };
+  return items.map((each) => {
+    if (each.text === patch.text) return { ...each, fix };
     return replaced.includes(each.fix ?? '')
       ? { ...each, text: `${each.text}, because ${patch.text}`, fix }
       : each;

@@ -3,7 +3,7 @@ import type { Configuration } from '@holdfast/cib';
 import type { ClusterStatus, FailoverReadiness, Finding, UnprovenStep } from '@holdfast/ipc';
 import { withAcceptance } from './acceptance.ts';
 import { cablingFindings, exposedRingAddresses } from './cabling.ts';
-import { withPatchAdvice } from './changes.ts';
+import { patchFinding, withPatchAdvice } from './changes.ts';
 import { fencingPathFindings, fencingSettingFindings } from './fencing.ts';
 import { sharedHypervisorFindings } from './hypervisors.ts';
 import type { FindingsInput } from './input.ts';
@@ -46,7 +46,7 @@ export function collectFindings(input: FindingsInput): readonly Finding[] {
   ]);
   const all =
     failover === undefined ? observed : withOneRehearsal(withForecast(observed, failover));
-  return findingsFrom('advice', withPatchAdvice(found, withoutLentOutages(all)));
+  return findingsFrom('advice', withPatchAdvice(found, patchFinding(all), withoutLentOutages(all)));
 }
 
 /** A borrowed address is served, although the CIB, and therefore the forecast, has it on a lost node or nowhere. */

@@ -58,7 +58,10 @@ async function planPatch(context: ChangeContext, request: Request): Promise<Plan
       warnings.map((each) => `${node}: ${each}`),
     ),
     ...(earlier?.failure && {
-      notes: [`This resumes the patch that stopped because ${earlier.failure.text}.`],
+      notes: [
+        `This resumes the patch that stopped because ${earlier.failure.text}.`,
+        'On a node where the command did not succeed, dpkg first completes any unfinished installation.',
+      ],
     }),
     delegation: patchProgress(patch),
     wait: async (report) => {
@@ -144,7 +147,9 @@ function describe(
       `Patch ${names.join(', then ')}: ${command}`,
       ...names.flatMap((node) => packagesOf(node).map((text) => `${node}: ${text}`)),
       `Each node is put in standby, and ${job.forcesReboot ? 'reboots' : 'reboots if required'}.`,
-      ...(services.length === 0 ? [] : [`INTERRUPT ${listOf(services)} for one or two moves.`]),
+      ...(services.length === 0
+        ? []
+        : [`INTERRUPT ${listOf(services)} while moving, at most twice.`]),
     ],
   };
 }

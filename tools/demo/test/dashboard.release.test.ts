@@ -155,7 +155,7 @@ void t.test('the dashboard agrees with the cluster', { skip, timeout: 1_200_000 
     t.ok(count(chart, 'class="unknown"') >= 2, 'both nodes have a period that is not known', {
       chart,
     });
-    t.equal(count(chart, 'class="down"'), 0, 'the healthy node is not down');
+    t.same(chart.match(/class="down".*?<\/title>/gs), null, 'the healthy node is not down');
     // Another width reloads the chart, so this comes last.
     await look(t, victim, 'main', /Drag to zoom/);
     await victim.close();

@@ -1,7 +1,6 @@
 import { locationXml } from '@holdfast/node/test/support/failing-resources.js';
+import { type HostInterface, LinkHistory, observeLink } from '@holdfast/recovery';
 import t from 'tap';
-import { type HostInterface, observeLink } from '#src/services/interfaces.js';
-import { LinkHistory } from '#src/services/link-state.js';
 import { servedPair } from './support/served-pair.ts';
 
 const PINNED = { constraints: locationXml('site', 'a', 'INFINITY') };

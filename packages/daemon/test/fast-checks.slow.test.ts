@@ -1,7 +1,7 @@
 /** The fast check of a hot standby, with the real scheduler in virtual time. */
 import { locationXml } from '@holdfast/node/test/support/failing-resources.js';
+import { LinkHistory } from '@holdfast/recovery';
 import t from 'tap';
-import { LinkHistory } from '#src/services/link-state.js';
 import { type Behavior, HotPair } from './support/hot-pair.ts';
 
 const FROZEN: Behavior = { ms: Infinity };

@@ -7,9 +7,9 @@ import {
   startDesign,
 } from '@holdfast/node/test/support/failing-resources.js';
 import { readClusterStatus } from '@holdfast/status';
+import { type HostInterface, observeGuestLink } from '@holdfast/recovery';
 import t from 'tap';
 import { withGuestTimes } from '#src/rehearsal/migration.js';
-import { type HostInterface, observeGuestLink } from '#src/services/interfaces.js';
 import { designOf, servedPair } from './support/served-pair.ts';
 
 const OPERATIONS =

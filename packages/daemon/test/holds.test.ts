@@ -2,8 +2,8 @@ import { cibOf } from '@holdfast/analysis/test/support/designs.js';
 import { epochMs } from '@holdfast/base';
 import { readCibElement } from '@holdfast/cib';
 import { readClusterStatus } from '@holdfast/status';
+import { Holds } from '@holdfast/recovery';
 import t from 'tap';
-import { Holds } from '#src/services/holds.js';
 
 type Situation = Parameters<Holds['review']>[0];
 

@@ -7,10 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { assert } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
+import { findClientNetwork, type HostInterface, type NetworkReport } from '@holdfast/recovery';
 import t, { type Test } from 'tap';
-import { findClientNetwork } from '#src/services/client-network.js';
-import type { NetworkReport } from '#src/services/gateway-decision.js';
-import type { HostInterface } from '#src/services/interfaces.js';
 import { queryNetwork, RouteCache } from '#src/services/network-query.js';
 import { readNetworkJson } from '#src/services/network-tools.js';
 

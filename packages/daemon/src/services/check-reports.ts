@@ -2,9 +2,9 @@
 import { isIP } from 'node:net';
 import type { ServiceCheckFacts } from '@holdfast/findings/producers';
 import type { NodeMachine } from '@holdfast/node';
+import type { NetworkReport } from '@holdfast/recovery';
 import { readMemberEntries, readMemberReports } from '../members/reports.ts';
 import { isNewerRecord, NO_REHEARSAL } from '../rehearsal/record.ts';
-import type { NetworkReport } from './gateway-decision.ts';
 
 export function serviceCheckFacts(
   machine: NodeMachine,

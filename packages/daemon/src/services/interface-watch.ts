@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, monotonicNow } from '@holdfast/base';
-import type { HostInterface } from './interfaces.ts';
+import type { HostInterface } from '@holdfast/recovery';
 import { readNetworkJson } from './network-tools.ts';
 
 /**

@@ -2,22 +2,22 @@
  * Sends one round of ARP requests or IPv6 neighbor solicitations. These bypass the routes, the neighbor
  * cache and the usual firewall rules, and leave only through the clients' interface.
  */
-import { isIPv4 } from 'node:net';
 import { errorMessage, monotonicNow, NEIGHBOR_SCRIPT, neighborQueryScript } from '@holdfast/base';
-import { isSameAddress } from '@holdfast/base/addresses';
-import { type ClientNetwork, type Gateways, gatewaysOn, type HostRoute } from './client-network.ts';
-import type { NetworkReport, RoundResult } from './gateway-decision.ts';
+import {
+  ALL_REACHED,
+  bestGateway,
+  type ClientNetwork,
+  echoTargets,
+  gatewaysOn,
+  gatewaysToQuery,
+  type HostRoute,
+  type NetworkQuery,
+  outsideGateways,
+  type QueryResult,
+  type RoundResult,
+  unreachedPeers,
+} from '@holdfast/recovery';
 import { readNetworkJson, runNetworkTool } from './network-tools.ts';
-
-export type NetworkQuery = {
-  readonly network: ClientNetwork;
-  readonly peers: readonly NetworkReport[];
-  readonly floating: readonly string[];
-};
-
-export type QueryResult =
-  | { readonly kind: 'done'; readonly round: RoundResult }
-  | { readonly kind: 'failed'; readonly reason: string };
 
 const QUERY = neighborQueryScript(200);
 
@@ -81,52 +81,29 @@ async function runRound(query: NetworkQuery, routes: RouteCache): Promise<RoundR
     network,
     peers.map(({ addresses: [address], macs }) => [address, ...macs].join()),
   );
-  const unreached = peers
-    .filter(({ addresses: [address = ''] }) => !reached.has(address))
-    .map(({ node }) => node);
-  if (unreached.length === 0)
-    return { unreached, gateways: [], advertised: [], queried: [], gateway: null, hasEcho: false };
+  const unreached = unreachedPeers(query, reached);
+  if (unreached.length === 0) return ALL_REACHED;
   const own = gatewaysOn(await routes.read(), network);
   const queried = gatewaysToQuery(own, query);
   const responses = await request(network, queried);
-  const inside = responses.size === 0 ? [] : await clusterMacs(query);
-  const outside = [...responses].filter(([, mac]) => !inside.includes(mac)).sort();
-  const targets = outside.filter(([ip]) => isIPv4(ip)).map((each) => each.join());
+  const outside = outsideGateways(
+    query,
+    responses,
+    responses.size === 0 ? [] : await guestMacs(network),
+  );
+  const targets = echoTargets(outside).map((each) => each.join());
   const [echoed] = (await request(network, targets, ECHO)).keys();
-  const gateway = echoed ?? outside[0]?.[0] ?? null;
-  return { ...own, unreached, queried, gateway, hasEcho: echoed !== undefined };
+  return { ...own, unreached, queried, ...bestGateway(outside, echoed) };
 }
 
-/**
- * Returns the gateways of all nodes. An address of the cluster is on one side of the fault, and so is a router that has
- * advertised itself to only one node, because a node in the wrong VLAN learns the router of that VLAN.
- */
-function gatewaysToQuery(
-  own: Gateways,
-  { network, peers, floating }: NetworkQuery,
-): readonly string[] {
-  const inside = [...floating, ...[network, ...peers].flatMap(({ addresses }) => addresses)];
-  const all = [
-    ...[own, ...peers].flatMap(({ gateways }) => gateways),
-    ...own.advertised.filter((each) => peers.some(({ advertised }) => advertised.includes(each))),
-  ];
-  return [...new Set(all)].filter((each) => !inside.some((ip) => isSameAddress(each, ip))).sort();
-}
-
-/** A gateway that runs as a guest of this node responds without crossing the node's switch port. */
-async function clusterMacs({ network, peers }: NetworkQuery): Promise<readonly string[]> {
-  const learned =
-    network.guestPorts.length === 0
-      ? []
-      : await readNetworkJson<{ readonly mac: string; readonly ifname: string }>(
-          'bridge',
-          'fdb',
-          'show',
-        );
-  return [
-    ...[network, ...peers].flatMap(({ macs }) => macs),
-    ...learned.filter(({ ifname }) => network.guestPorts.includes(ifname)).map(({ mac }) => mac),
-  ];
+async function guestMacs({ guestPorts }: ClientNetwork): Promise<readonly string[]> {
+  if (guestPorts.length === 0) return [];
+  const learned = await readNetworkJson<{ readonly mac: string; readonly ifname: string }>(
+    'bridge',
+    'fdb',
+    'show',
+  );
+  return learned.filter(({ ifname }) => guestPorts.includes(ifname)).map(({ mac }) => mac);
 }
 
 /** Returns the MAC address of each target that has responded. */

@@ -7,7 +7,17 @@ import { cibSnapshot } from '@holdfast/controller';
 import type { Operation } from '@holdfast/executor';
 import type { MemberReport } from '@holdfast/ipc/reports';
 import type { NodeInput } from '@holdfast/node';
-import { newServiceChecks, type ServiceCheckEffect, stepServiceChecks } from '@holdfast/recovery';
+import {
+  type ClientLinkEffect,
+  type ClientLinkInput,
+  Holds,
+  isRestorable,
+  newClientLinks,
+  newServiceChecks,
+  type ServiceCheckEffect,
+  stepClientLinks,
+  stepServiceChecks,
+} from '@holdfast/recovery';
 import {
   type CheckedService,
   checkedServices,
@@ -29,11 +39,9 @@ import type { DaemonLog } from '../process/log.ts';
 import type { CablingSurvey } from './cabling-survey.ts';
 import { networkReports } from './check-reports.ts';
 import { runServiceCheck } from './check-runner.ts';
-import { ClientLinks, isRestorable } from './client-links.ts';
 import { mayRestartAlone } from './dead-units.ts';
 import { FastCheckDriver } from './fast-checks.ts';
 import type { GuestSurvey } from './guest-survey.ts';
-import { Holds } from './holds.ts';
 import { InterfaceWatch } from './interface-watch.ts';
 import { queryNetwork, RouteCache } from './network-query.ts';
 
@@ -56,14 +64,13 @@ type Reading = {
 };
 
 const REVIEW_MS = 1000;
-const UNSETTLED_REVIEW_MS = 50;
 /** Rules can change a meta-attribute without any event. */
 const READING_AGE_MS_MAX = 60_000;
 
 export class ServiceWatch {
   readonly #driver: Driver;
   readonly #interfaces: InterfaceWatch;
-  readonly #links: ClientLinks;
+  readonly #links = newClientLinks();
   readonly #fastChecks: FastCheckDriver;
   readonly #surveys: Surveys | undefined;
   readonly #holds = new Holds();
@@ -87,24 +94,6 @@ export class ServiceWatch {
     this.#surveys = surveys;
     this.#isConfined = isConfinedNode(root);
     this.#interfaces = new InterfaceWatch({ onChange: this.#onLinkEvent, onError: this.#warn });
-    this.#links = new ClientLinks({
-      log: log.write,
-      guestNics: (resource) => surveys?.guests.nicsOf(resource) ?? [],
-      setAttribute: this.#setAttribute.bind(this),
-      query: (query, onResult) => {
-        void queryNetwork(query, this.#routes).then((result) => {
-          onResult(result);
-          this.#onLinkEvent();
-        });
-      },
-      retryStart: (resource) => {
-        const operation = { task: 'start', intervalMs: 0 };
-        void driver.request({ kind: 'cleanup', resource, node: nodeName(this.#name()), operation });
-      },
-      runMonitor: (resource) => {
-        driver.nodeInput({ kind: 'monitor-due', resource });
-      },
-    });
     this.#fastChecks = new FastCheckDriver({
       log: log.write,
       setAttribute: this.#setAttribute.bind(this),
@@ -187,14 +176,48 @@ export class ServiceWatch {
     const { node } = this.#driver.parts;
     const host = { ...reading, interfaces: interfaces ?? [], now: monotonicNow() };
     const replicas = this.#surveys?.cabling.latest?.replicas ?? [];
-    const { isChanging, reports } = this.#links.review({
+    const situation = {
       ...host,
+      guestNics: (resource: string) => this.#surveys?.guests.nicsOf(resource) ?? [],
       reports: networkReports(node, onlinePeers(reading)),
       holds: this.#holds.review({ ...host, replicas, warnings: node.executor.warnings }),
-    });
-    if (isChanging) this.#soon = setTimeout(this.#onLinkEvent, UNSETTLED_REVIEW_MS).unref();
-    if (!isDeepStrictEqual(reports, networkReports(node, [reading.self.name])))
-      this.#publish('networks', listReport(reports));
+    };
+    this.#stepLinks({ kind: 'review', situation });
+  }
+
+  #stepLinks(input: ClientLinkInput): void {
+    for (const effect of stepClientLinks(this.#links, input, monotonicNow()))
+      this.#performForLinks(effect);
+  }
+
+  #performForLinks(effect: ClientLinkEffect): void {
+    const driver = this.#driver;
+    switch (effect.kind) {
+      case 'attribute':
+        this.#setAttribute(effect.name, effect.value);
+        break;
+      case 'query':
+        void queryNetwork(effect.query, this.#routes).then((result) => {
+          this.#stepLinks({ kind: 'queried', query: effect.query, result });
+          this.#onLinkEvent();
+        });
+        break;
+      case 'retry-start': {
+        const [node, operation] = [nodeName(this.#name()), { task: 'start', intervalMs: 0 }];
+        void driver.request({ kind: 'cleanup', resource: effect.resource, node, operation });
+        break;
+      }
+      case 'report':
+        if (!isDeepStrictEqual(effect.reports, networkReports(driver.parts.node, [this.#name()])))
+          this.#publish('networks', listReport(effect.reports));
+        break;
+      case 'review-soon':
+        this.#soon = setTimeout(this.#onLinkEvent, effect.delayMs).unref();
+        break;
+      case 'monitor-due':
+      case 'note':
+        this.#perform(effect);
+    }
   }
 
   #reviewChecks(reading: Reading): void {

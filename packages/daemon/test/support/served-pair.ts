@@ -20,16 +20,22 @@ import {
   startDesign,
   startsOf,
 } from '@holdfast/node/test/support/failing-resources.js';
-import { newServiceChecks, type ServiceCheckRecord, stepServiceChecks } from '@holdfast/recovery';
+import {
+  type ClientLinkInput,
+  type HostInterface,
+  type NetworkReport,
+  newClientLinks,
+  newServiceChecks,
+  type ServiceCheckRecord,
+  stepClientLinks,
+  stepServiceChecks,
+} from '@holdfast/recovery';
+import { simulatedRound } from '@holdfast/recovery/test/support/client-network.js';
 import {
   checkedServices,
   type Cluster as ClusterStatus,
   readClusterStatus,
 } from '@holdfast/status';
-import { ClientLinks } from '#src/services/client-links.js';
-import type { NetworkReport } from '#src/services/gateway-decision.js';
-import type { HostInterface } from '#src/services/interfaces.js';
-import { simulatedRound } from './client-network.ts';
 
 type Site = {
   readonly meta?: Readonly<Record<string, string>>;
@@ -158,25 +164,24 @@ class ServedPair {
   #watch(host: Host): () => void {
     const { c } = this.#pair;
     const { name: node } = host;
-    const log = (): undefined => undefined;
-    const links = new ClientLinks({
-      log,
-      guestNics: (resource) => (resource === 'web' ? ['eth1'] : []),
-      query: ({ peers }, onResult) => {
-        if (this.delayed.has(node)) return;
-        const isIsolated = this.misplaced.size + this.unplugged.size > 0;
-        onResult(simulatedRound(peers, { isIsolated, hasGateway: !this.misplaced.has(node) }));
-      },
-      retryStart: (resource) => ask(c, host, { kind: 'cleanup', resource, node }),
-      runMonitor: (resource) => {
-        feed(c, host, { kind: 'monitor-due', resource });
-      },
-      setAttribute: (exact, value) =>
-        ask(c, host, {
-          kind: 'update-attributes',
-          update: { kind: 'set', name: { exact }, node, value },
-        }),
-    });
+    const links = newClientLinks();
+    const guestNics = (resource: string): string[] => (resource === 'web' ? ['eth1'] : []);
+    const stepLinks = (input: ClientLinkInput): void => {
+      for (const effect of stepClientLinks(links, input, this.#now))
+        if (effect.kind === 'query' && !this.delayed.has(node)) {
+          const isIsolated = this.misplaced.size + this.unplugged.size > 0;
+          const conditions = { isIsolated, hasGateway: !this.misplaced.has(node) };
+          const { query } = effect;
+          stepLinks({ kind: 'queried', query, result: simulatedRound(query.peers, conditions) });
+        } else if (effect.kind === 'retry-start')
+          ask(c, host, { kind: 'cleanup', resource: effect.resource, node });
+        else if (effect.kind === 'monitor-due') feed(c, host, effect);
+        else if (effect.kind === 'report') this.#reports.set(node, effect.reports);
+        else if (effect.kind === 'attribute') {
+          const update = { name: { exact: effect.name }, node, value: effect.value };
+          ask(c, host, { kind: 'update-attributes', update: { kind: 'set', ...update } });
+        }
+    };
     const checks = newServiceChecks();
     return () => {
       const cluster = readClusterStatus(cibSnapshot(host.machine.controller), epochMs(0));
@@ -185,8 +190,7 @@ class ServedPair {
       const interfaces = this.unplugged.has(node) ? UNPLUGGED : LINKED[node === 'a' ? 'a' : 'b'];
       const peer = node === 'a' ? 'b' : 'a';
       const reports = this.#reports.get(peer) ?? [];
-      const review = links.review({ cluster, self, interfaces, reports, now: this.#now });
-      this.#reports.set(node, review.reports);
+      stepLinks({ kind: 'review', situation: { cluster, self, interfaces, guestNics, reports } });
       const records = this.records.get(peer) ?? [];
       const executor = { lanes: host.machine.executor.lanes, warnings: this.#warnings };
       const situation = {

@@ -1,7 +1,9 @@
 import t from 'tap';
-import type { ClientNetwork } from '#src/services/client-network.js';
-import type { NetworkReport } from '#src/services/gateway-decision.js';
-import { NetworkWatch } from '#src/services/network-watch.js';
+import type { ClientNetwork } from '#src/client-links/client-network.js';
+import type { NetworkReport } from '#src/client-links/gateway-decision.js';
+import { NetworkWatch } from '#src/client-links/network-watch.js';
+import type { ClientLinkEffect } from '#src/client-links/protocol.js';
+import type { NetworkQuery } from '#src/client-links/round.js';
 import { simulatedRound } from './support/client-network.ts';
 
 /**
@@ -53,7 +55,7 @@ class Member {
   isInDoubt = false;
   readonly #name: string;
   readonly #network: ClientNetwork;
-  readonly #watch: NetworkWatch;
+  readonly #watch = new NetworkWatch();
   #conditions = '';
   #now = 0;
   #pending: { readonly at: number; readonly deliver: () => void } | undefined;
@@ -69,24 +71,6 @@ class Member {
       macs: [],
       guestPorts: [],
     };
-    this.#watch = new NetworkWatch({
-      log: () => undefined,
-      query: ({ peers }, onResult) => {
-        const isIsolated = /[ab|]/i.test(this.#conditions);
-        const result = this.#has('!')
-          ? ({ kind: 'failed', reason: 'not permitted' } as const)
-          : simulatedRound(peers, {
-              isIsolated,
-              hasGateway: !this.#conditions.includes(name),
-              hasEcho: !this.#conditions.includes(name.toUpperCase()),
-            });
-        this.rounds += 1;
-        this.#pending = {
-          at: this.#now + (isIsolated ? SILENCE_MS : 0),
-          deliver: onResult.bind(undefined, result),
-        };
-      },
-    });
   }
 
   step(conditions: string, reports: readonly NetworkReport[], now: number): void {
@@ -96,11 +80,32 @@ class Member {
       this.#pending = undefined;
     }
     const networks = [{ network: this.#network, isUsable: !this.#has('^') }];
-    this.reports = this.#watch.review({ self: this.#name, networks, floating: [], reports, now });
+    const effects: ClientLinkEffect[] = [];
+    const situation = { self: this.#name, networks, floating: [], reports, now };
+    this.reports = this.#watch.review(situation, effects);
+    for (const effect of effects) if (effect.kind === 'query') this.#query(effect.query);
     const { separation, doubt } = this.#watch.verdictOn(networks, now);
     const kind = separation?.kind ?? 'none';
     if (kind !== (this.changes.at(-1) ?? 'none')) this.changes.push(kind);
     this.isInDoubt = doubt !== undefined;
+  }
+
+  #query(query: NetworkQuery): void {
+    const isIsolated = /[ab|]/i.test(this.#conditions);
+    const result = this.#has('!')
+      ? ({ kind: 'failed', reason: 'not permitted' } as const)
+      : simulatedRound(query.peers, {
+          isIsolated,
+          hasGateway: !this.#conditions.includes(this.#name),
+          hasEcho: !this.#conditions.includes(this.#name.toUpperCase()),
+        });
+    this.rounds += 1;
+    this.#pending = {
+      at: this.#now + (isIsolated ? SILENCE_MS : 0),
+      deliver: () => {
+        this.#watch.endRound(query, result, []);
+      },
+    };
   }
 
   #has(condition: string): boolean {

@@ -1,6 +1,6 @@
 import t from 'tap';
-import { findClientNetwork, gatewaysOn } from '#src/services/client-network.js';
-import type { HostInterface } from '#src/services/interfaces.js';
+import { findClientNetwork, gatewaysOn } from '#src/client-links/client-network.js';
+import type { HostInterface } from '#src/client-links/interfaces.js';
 
 const mac = (last: number): string => `02:00:00:00:00:0${last}`;
 const HOST: readonly HostInterface[] = [

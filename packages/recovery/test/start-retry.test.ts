@@ -1,7 +1,10 @@
 import t from 'tap';
-import type { HostInterface } from '#src/services/interfaces.js';
-import { observeResourceNetwork, type ResourceNetwork } from '#src/services/resource-network.js';
-import { StartRetry } from '#src/services/start-retry.js';
+import type { HostInterface } from '#src/client-links/interfaces.js';
+import {
+  observeResourceNetwork,
+  type ResourceNetwork,
+} from '#src/client-links/resource-network.js';
+import { StartRetry } from '#src/client-links/start-retry.js';
 
 const UP = { ifname: 'eth1', flags: ['LOWER_UP'] };
 const HOSTS: Readonly<Record<string, readonly HostInterface[]>> = {

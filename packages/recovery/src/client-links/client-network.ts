@@ -1,7 +1,6 @@
 /** Finds this node's own place on the network of an address or a guest, and the gateways there. */
-import { isIP } from 'node:net';
 import { isGuestPort, lowerInterfaces } from '@holdfast/base';
-import { isSameAddress, isInSubnet } from '@holdfast/base/addresses';
+import { isInSubnet, isIpv6Address, isSameAddress } from '@holdfast/base/addresses';
 import type { HostInterface } from './interfaces.ts';
 
 export type ClientNetwork = {
@@ -97,8 +96,10 @@ export function gatewaysOn(
       .filter(({ protocol }) => (protocol === 'ra') === isAdvertised)
       .sort((a, b) => Number(b.dst === 'default') - Number(a.dst === 'default'))
       .flatMap((route) => route.nexthops ?? [route])
-      .flatMap(({ dev, gateway = '' }) =>
-        dev === nic && isIP(gateway) === isIP(address) ? gateway : [],
+      .flatMap(({ dev, gateway }) =>
+        dev === nic && gateway !== undefined && isIpv6Address(gateway) === isIpv6Address(address)
+          ? gateway
+          : [],
       );
     return [...new Set(hops)].slice(0, GATEWAYS_MAX);
   };

@@ -1,6 +1,6 @@
 /** Simulates the responses on a client network that has one gateway. */
-import type { NetworkReport } from '#src/services/gateway-decision.js';
-import type { QueryResult } from '#src/services/network-query.js';
+import type { NetworkReport } from '#src/client-links/gateway-decision.js';
+import type { QueryResult } from '#src/client-links/round.js';
 
 const GATEWAY = '192.0.2.254';
 

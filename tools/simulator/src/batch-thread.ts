@@ -4,6 +4,9 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { assert } from '@holdfast/base';
 import type { Outcome, Share } from './batch.ts';
 
+/** Reading the block counters takes about as long as a seed. Another thread's failure can end this one at any time. */
+const TAKE_EVERY_MS = 60_000;
+
 assert(parentPort !== null, 'this module must run in a worker thread');
 const { jobs, ...options } = workerData as Share;
 const endsAt = performance.now() + (options.budgetMs ?? Infinity);
@@ -15,16 +18,21 @@ const takeBlocks =
     : undefined;
 const { completeOutcome, runJob } = await import('./outcome.ts');
 
-for (const job of jobs) {
+let takenAt = performance.now();
+
+for (const [index, job] of jobs.entries()) {
   const first = runJob(job, options);
-  const blocks = await takeBlocks?.();
+  const hasFailed = first.violation !== undefined;
+  const isLast =
+    index === jobs.length - 1 ||
+    performance.now() > endsAt ||
+    (hasFailed && options.isKeepGoing !== true);
+  const isDue = isLast || hasFailed || performance.now() - takenAt > TAKE_EVERY_MS;
+  const blocks = isDue ? await takeBlocks?.() : undefined;
+  if (isDue) takenAt = performance.now();
   const outcome: Outcome = { ...completeOutcome(first, options), ...(blocks && { blocks }) };
   // The runs of the shrinker are not seeds, so their counts are discarded.
   if (outcome.shrunk !== undefined) await takeBlocks?.();
   parentPort.postMessage(outcome);
-  if (
-    performance.now() > endsAt ||
-    (outcome.violation !== undefined && options.isKeepGoing !== true)
-  )
-    break;
+  if (isLast) break;
 }

@@ -19,7 +19,7 @@ export type BatchOptions = {
   readonly isShrinking?: boolean;
   /** The outcomes that contain a replay. If a failure is shrunk, only the minimal scenario is replayed. */
   readonly replays?: 'all' | 'failures' | undefined;
-  /** Whether every outcome contains `occurrences` and `blocks`. */
+  /** Whether every outcome contains `occurrences`, and some contain the `blocks` of the runs since the last such outcome. */
   readonly isCovering?: boolean;
   /** The name of the mutation to apply. */
   readonly mutation?: string | undefined;

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { assert } from '@holdfast/base';
 import { type FunctionDeclaration, parse } from 'acorn';
-import { REPOSITORY_URL } from '../report/block-counter.ts';
+import { REPOSITORY_URL } from '../report/measured-code.ts';
 import { substituteModules } from './loader.ts';
 import { applyEdits, type Edit } from './mutation.ts';
 

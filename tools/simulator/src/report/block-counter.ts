@@ -1,17 +1,7 @@
 /** Collects V8's block coverage of the current thread. This module must not import the code that it measures. */
 import type { Profiler } from 'node:inspector';
 import { Session } from 'node:inspector/promises';
-
-/** The packages whose branches are listed, and those for which only the totals are reported. */
-export const DETAILED_PACKAGES: readonly string[] = [
-  ...['quorum', 'controller', 'fencer', 'fencing', 'transition'],
-  ...['executor', 'watchdog', 'qdevice', 'node', 'totem'],
-];
-export const REPORTED_PACKAGES: readonly string[] = [...DETAILED_PACKAGES, 'scheduler'];
-/** The additional packages are measured only for their log events. */
-export const MEASURED_PACKAGES: readonly string[] = [...REPORTED_PACKAGES, 'links', 'attributes'];
-
-export const REPOSITORY_URL = new URL('../../../../', import.meta.url);
+import { OTHER_CODE, packageDirectory, REPOSITORY_URL, SAFETY_CODE } from './measured-code.ts';
 
 export type BlockCounts = readonly Profiler.ScriptCoverage[];
 
@@ -20,7 +10,9 @@ export type BlockCounts = readonly Profiler.ScriptCoverage[];
  * code that is compiled afterward.
  */
 export async function countBlocks(): Promise<() => Promise<BlockCounts>> {
-  const prefixes = MEASURED_PACKAGES.map((name) => `${REPOSITORY_URL.href}packages/${name}/dist/`);
+  const prefixes = [...SAFETY_CODE, ...OTHER_CODE].flatMap(({ paths }) =>
+    paths.map((path) => `${REPOSITORY_URL.href}${packageDirectory(path)}/dist/`),
+  );
   const session = new Session();
   session.connect();
   await session.post('Profiler.enable');

@@ -1,13 +1,14 @@
 /**
  * Finds the branches and the log events in compiled code. V8 reports neither the blocks of a function that was never
- * called nor blocks with the same count as their parent, so its own list would change from one batch to the next.
+ * called nor blocks with the same count as their parent. c8 takes its list of branches from those reports, so
+ * it would count code that never runs as one branch or none, however many it has.
  */
 import type { Profiler } from 'node:inspector';
 import { type AnyNode, parse } from 'acorn';
 import { full } from 'acorn-walk';
 
 export type CodeOutline = {
-  /** The offsets at which the branches start, in ascending order. */
+  /** The offsets at which the branches start, in ascending order. Invariant failures are left out. */
   readonly branches: readonly number[];
   /** The string literals that follow a severity in the arguments of a call, by offset. */
   readonly events: ReadonlyMap<number, string>;
@@ -19,14 +20,30 @@ const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 export function outlineCode(code: string): CodeOutline {
   const branches = new Set<number>();
   const events = new Map<number, string>();
+  const failures: AnyNode[] = [];
   full(parse(code, { ecmaVersion: 'latest', sourceType: 'module' }), (node) => {
     for (const branch of branchesOf(node)) if (branch) branches.add(firstStatement(branch).start);
+    if (isInvariantFailure(node)) failures.push(node);
     if (node.type !== 'CallExpression') return;
     const values = node.arguments.map(literalsOf);
     const index = values.findIndex((texts) => texts.some(([, text]) => SEVERITIES.includes(text)));
     if (index >= 0) for (const [offset, text] of values[index + 1] ?? []) events.set(offset, text);
   });
-  return { branches: [...branches].sort((a, b) => a - b), events };
+  const isCounted = (offset: number): boolean =>
+    !failures.some(({ start, end }) => start <= offset && offset < end);
+  return { branches: [...branches].filter(isCounted).sort((a, b) => a - b), events };
+}
+
+/** Recognizes a call of `assertNever`, a new `InvariantError`, and a statement that consists of either. */
+function isInvariantFailure(node: AnyNode | null | undefined): boolean {
+  if (node?.type === 'ThrowStatement' || node?.type === 'ReturnStatement')
+    return isInvariantFailure(node.argument);
+  if (node?.type === 'ExpressionStatement') return isInvariantFailure(node.expression);
+  return (
+    (node?.type === 'CallExpression' || node?.type === 'NewExpression') &&
+    node.callee.type === 'Identifier' &&
+    ['assertNever', 'InvariantError'].includes(node.callee.name)
+  );
 }
 
 /** Returns the offsets that V8 has not executed. V8 lists an enclosing range before the ranges within it. */

@@ -4,14 +4,15 @@ import type { NodeEffect } from '@holdfast/node';
 import { loadMutations } from '../mutants/mutation.ts';
 import { MOMENTS } from '../scenario/scenario.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
-import {
-  type BlockCounts,
-  DETAILED_PACKAGES,
-  MEASURED_PACKAGES,
-  REPORTED_PACKAGES,
-  REPOSITORY_URL,
-} from './block-counter.ts';
+import type { BlockCounts } from './block-counter.ts';
 import { unexecuted } from './branches.ts';
+import {
+  type Area,
+  NOT_SIMULATED,
+  OTHER_CODE,
+  REPOSITORY_URL,
+  SAFETY_CODE,
+} from './measured-code.ts';
 import {
   type MeasuredFile,
   measuredFiles,
@@ -21,13 +22,17 @@ import {
 import { newOccurrences, type Occurrences } from './occurrences.ts';
 
 type Count = { readonly reached: number; readonly total: number };
+/** `simulated` leaves out the files of `NOT_SIMULATED`. */
+type BranchCount = Count & { readonly simulated: Count };
 type Category = keyof Occurrences;
 
 export type CoverageReport = Readonly<
   Record<Category, Count & { readonly unreached: readonly string[] }>
 > & {
-  /** The number of branches in each package. */
-  readonly packages: Readonly<Record<string, Count>>;
+  /** The number of branches in each area. */
+  readonly packages: Readonly<Record<string, BranchCount>>;
+  /** The sum over the areas of `SAFETY_CODE`. */
+  readonly safetyCode: BranchCount;
   readonly unreachedBranches: readonly SourcePlace[];
 };
 
@@ -86,6 +91,18 @@ type Progress = {
   unreached: readonly number[];
 };
 
+function isSimulated({ file }: Progress): boolean {
+  return !Object.keys(NOT_SIMULATED).some((path) => file.source.startsWith(path));
+}
+
+function countBranches(files: readonly Progress[]): BranchCount {
+  const count = (some: readonly Progress[]): Count => {
+    const total = some.flatMap(({ file }) => file.branches).length;
+    return { reached: total - some.flatMap(({ unreached }) => unreached).length, total };
+  };
+  return { ...count(files), simulated: count(files.filter(isSimulated)) };
+}
+
 export class Coverage {
   readonly #occurrences = newOccurrences();
   /** The measured files by the URL of their compiled code. */
@@ -94,13 +111,11 @@ export class Coverage {
   /** `mutation` is the name of the bug that the threads inject, which moves the code that follows it. */
   constructor(mutation: string | undefined) {
     const edits = loadMutations().find(({ name }) => name === mutation)?.edits ?? [];
-    for (const name of MEASURED_PACKAGES)
-      for (const file of measuredFiles(name, edits))
-        this.#files.set(new URL(file.compiled, REPOSITORY_URL).href, {
-          name,
-          file,
-          unreached: file.branches,
-        });
+    for (const { name, paths } of [...SAFETY_CODE, ...OTHER_CODE])
+      for (const file of paths.flatMap((path) => measuredFiles(path, edits))) {
+        const url = new URL(file.compiled, REPOSITORY_URL).href;
+        if (!this.#files.has(url)) this.#files.set(url, { name, file, unreached: file.branches });
+      }
   }
 
   add(occurrences: Occurrences, blocks: BlockCounts): void {
@@ -123,21 +138,17 @@ export class Coverage {
       const unreached = names.filter((name) => !this.#occurrences[category].has(name));
       return { reached: names.length - unreached.length, total: names.length, unreached };
     };
-    const count = (name: string): Count => {
-      const own = files.filter((each) => each.name === name);
-      const total = own.flatMap(({ file }) => file.branches).length;
-      return { reached: total - own.flatMap(({ unreached }) => unreached).length, total };
-    };
+    const safetyFiles = files.filter((each) => SAFETY_CODE.some(({ name }) => name === each.name));
+    const areas = [...Map.groupBy(files, ({ name }) => name)];
     return {
       effects: compare('effects', Object.keys(EFFECTS)),
       events: compare('events', this.#possibleEvents()),
       steps: compare('steps', Object.keys(STEP_KINDS)),
       moments: compare('moments', MOMENTS),
       aimedMoments: compare('aimedMoments', MOMENTS),
-      packages: Object.fromEntries(REPORTED_PACKAGES.map((name) => [name, count(name)])),
-      unreachedBranches: files
-        .filter(({ name }) => DETAILED_PACKAGES.includes(name))
-        .flatMap(({ file, unreached }) => sourcePlaces(file, unreached)),
+      packages: Object.fromEntries(areas.map(([name, own]) => [name, countBranches(own)])),
+      safetyCode: countBranches(safetyFiles),
+      unreachedBranches: files.flatMap(({ file, unreached }) => sourcePlaces(file, unreached)),
     };
   }
 
@@ -152,11 +163,20 @@ export class Coverage {
 }
 
 export function formatCoverage(report: CoverageReport): readonly string[] {
-  const row = (name: string, { reached, total }: Count): string =>
-    `  ${name.padEnd(12)}${`${reached}/${total}`.padStart(10)}${`${Math.floor((100 * reached) / total)}%`.padStart(6)}`;
+  const cell = ({ reached, total }: Count): string =>
+    `${reached}/${total}`.padStart(13) +
+    `${(Math.floor((1000 * reached) / total) / 10).toFixed(1)}%`.padStart(8);
+  const row = (name: string, count: BranchCount): string =>
+    `  ${name.padEnd(16)}${cell(count)}${cell(count.simulated)}`;
+  const rows = (areas: readonly Area[]): readonly string[] =>
+    Object.entries(report.packages).flatMap(([name, count]) =>
+      areas.some((area) => area.name === name) ? row(name, count) : [],
+    );
   return [
-    'branches reached:',
-    ...Object.entries(report.packages).map(([name, count]) => row(name, count)),
+    `branches reached:${'all files'.padStart(22)}${'simulated files'.padStart(21)}`,
+    ...rows(SAFETY_CODE),
+    row('all safety code', report.safetyCode),
+    ...rows(OTHER_CODE),
     ...CATEGORIES.map((category) => {
       const { reached, total, unreached } = report[category];
       return `${TITLES[category]}: ${reached}/${total}${unreached.length === 0 ? '' : `; not reached: ${unreached.join(', ')}`}`;

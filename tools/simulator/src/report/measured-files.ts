@@ -1,9 +1,9 @@
-/** Reads the compiled files of a package, and maps their offsets to the TypeScript source. */
+/** Reads the compiled files of the measured code, and maps their offsets to the TypeScript source. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { applyEdits, type Edit } from '../mutants/mutation.ts';
-import { REPOSITORY_URL } from './block-counter.ts';
 import { type CodeOutline, outlineCode } from './branches.ts';
+import { packageDirectory, REPOSITORY_URL } from './measured-code.ts';
 
 export type MeasuredFile = CodeOutline & {
   /** The paths of the source file and the compiled file, relative to the root of the repository. */
@@ -23,13 +23,15 @@ export type SourcePlace = {
 
 const read = (path: string): string => readFileSync(new URL(path, REPOSITORY_URL), 'utf8');
 
-export function measuredFiles(name: string, allEdits: readonly Edit[]): readonly MeasuredFile[] {
-  const directory = `packages/${name}`;
+/** Returns the files whose source path begins with `prefix`. */
+export function measuredFiles(prefix: string, allEdits: readonly Edit[]): readonly MeasuredFile[] {
+  const directory = packageDirectory(prefix);
   return readdirSync(new URL(`${directory}/src`, REPOSITORY_URL), {
     recursive: true,
     encoding: 'utf8',
   })
     .filter((path) => path.endsWith('.ts') && !path.endsWith('.d.ts'))
+    .filter((path) => `${directory}/src/${path}`.startsWith(prefix))
     .sort()
     .map((path) => {
       const compiled = `${directory}/dist/${path.replace(/ts$/, 'js')}`;

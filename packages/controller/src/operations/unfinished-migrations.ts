@@ -55,26 +55,54 @@ function isShownAsStopped(history: readonly ResourceHistory[], resource: string)
   return history.some((each) => each.resource === resource && !mayResourceBeActive(each));
 }
 
+/** Returns a history with a pending start, because of which the resource is stopped on the migration's target. */
+function pendingArrival(
+  { target, record: { resource, agent }, entry }: Migration,
+  incarnation: string,
+): readonly ResourceHistory[] {
+  const startedAt = epochMs(1000 * entry.lastRcChange);
+  const start = { resource: resourceId(resource), agent, task: 'start', startedAt };
+  return interruptedOperationHistory([start], target, incarnation);
+}
+
+function isInterrupted({ record }: Migration): boolean {
+  return record.ops.some(({ opStatus }) => opStatus === OCF_OPERATION_STATUS.pending);
+}
+
 /**
  * Runs `erase`. If that removes the record of a migration, the resource is probed again on the migration's target. The
  * same applies if a new daemon reports the record, because the transfer may have finished while no daemon was running.
+ * An interrupted transfer may even finish after the probe, so the resource is then stopped on the target.
  */
 export function eraseHistorySafely(state: ControllerState, erase: () => void): void {
   const before = recordedMigrations(state);
   erase();
   if (before.length === 0) return;
   const after = recordedMigrations(state);
-  const { replica, local } = state;
-  for (const { source, life, target, record } of before) {
-    const { resource } = record;
-    const isKept = after.some(
-      (each) => each.source === source && each.life === life && each.record.resource === resource,
+  for (const migration of before) {
+    const { source, life, record } = migration;
+    const reported = after.filter(
+      (each) => each.source === source && each.record.resource === record.resource,
     );
-    if (isKept || !isShownAsStopped(replica.nodes.get(target)?.history ?? [], resource)) continue;
-    restoreReplicaHistory(replica, target, resource, null);
-    if (target === localNodeName(state) && isShownAsStopped(local.own.history, resource))
-      local.own = { ...local.own, history: dropResourceHistory(local.own.history, resource) };
+    if (reported.some((each) => each.life === life)) continue;
+    distrustTarget(state, migration, reported.some(isInterrupted));
   }
+}
+
+function distrustTarget(state: ControllerState, migration: Migration, mayArrive: boolean): void {
+  const { replica, local } = state;
+  const { target } = migration;
+  const { resource } = migration.record;
+  const node = replica.nodes.get(target);
+  if (node === undefined || !isShownAsStopped(node.history, resource)) return;
+  const records =
+    mayArrive && node.inCluster === true
+      ? pendingArrival(migration, replica.incarnations.get(target) ?? '')
+      : [];
+  restoreReplicaHistory(replica, target, resource, records[0] ?? null);
+  if (target !== localNodeName(state) || !isShownAsStopped(local.own.history, resource)) return;
+  const history = [...dropResourceHistory(local.own.history, resource), ...records];
+  local.own = { ...local.own, history };
 }
 
 export function markFencedNodeDown(state: ControllerState, name: NodeName): void {
@@ -109,9 +137,7 @@ export function arrivingResources(state: ControllerState): readonly ResourceHist
   const isUnfinished = ({ record, entry }: Migration): boolean =>
     entry.opStatus === OCF_OPERATION_STATUS.pending ||
     active.has(resourceBaseName(record.resource));
-  const starts = migrations.filter(isUnfinished).map(({ record: { resource, agent }, entry }) => ({
-    ...{ resource: resourceId(resource), agent, task: 'start' },
-    startedAt: epochMs(1000 * entry.lastRcChange),
-  }));
-  return interruptedOperationHistory(starts, here, state.config.incarnation);
+  return migrations
+    .filter(isUnfinished)
+    .flatMap((each) => pendingArrival(each, state.config.incarnation));
 }

@@ -118,13 +118,7 @@ export function interruptedOperation(bench: Bench): void {
     );
     return;
   }
-  const probes = agents
-    .runsOf(id, 'monitor')
-    .filter(({ machine, op }) => machine === other && op.intervalMs === 0);
-  bench.expect(
-    task === 'start' || hasRun('stop', other) || probes.length > 1,
-    `${A} is stopped or probed again on the target`,
-  );
+  bench.expect(task === 'start' || hasRun('stop', other), `${A} is stopped on the target`);
   bench.expectOn(A, task === 'start' ? one : other, FAILOVER_MS);
 }
 

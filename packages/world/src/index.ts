@@ -11,6 +11,12 @@ export type { DaemonEnd, PowerOffCause, WorldEvent, WorldEventKind } from './cor
 export type { HistoryEvent } from './core/history.ts';
 export { between, drawFrom, pick, randomStream } from './core/random.ts';
 export {
+  CLIENT_GATEWAYS,
+  CLIENT_STACKS,
+  type ClientLayout,
+  type PortFault,
+} from './hardware/client-network.ts';
+export {
   DEVICE_BEHAVIORS,
   type DeviceBehavior,
   type DeviceBehaviorName,

@@ -7,6 +7,7 @@ import { serviceModel } from './agents/service-model.ts';
 import type { Services } from './agents/services.ts';
 import { Arbitrator } from './arbitrator/arbitrator.ts';
 import { Context } from './core/context.ts';
+import { ClientNetwork } from './hardware/client-network.ts';
 import { FenceDevices } from './hardware/devices.ts';
 import { Hardware } from './hardware/hardware.ts';
 import { Loans } from './hardware/loans.ts';
@@ -34,6 +35,7 @@ export class World extends Context {
   readonly retired: Host[] = [];
   readonly agentFaults = new AgentFaults();
   readonly checkFaults = new CheckFaults();
+  readonly clientNetwork: ClientNetwork = new ClientNetwork(this);
   /** The model of an ordinary service. */
   readonly serviceModel: AgentModel;
   /** Agent models by resource ID. A resource that is not listed is an ordinary service. */
@@ -54,6 +56,8 @@ export class World extends Context {
     const environment: Omit<HostEnvironment, 'servicesOf'> = {
       ...{ timing, devices: this.devices, arbitrator: this.arbitrator, faults: this.agentFaults },
       checkFaults: this.checkFaults,
+      clientNetwork: this.clientNetwork,
+      isAwake: (node) => this.host(node).isPowered() && !this.host(node).isFrozen(),
       hardware: this.hardware,
       neighbors: this.neighbors,
       loans: this.loans,
@@ -112,6 +116,7 @@ export class World extends Context {
   /** Repairs the hardware, the network, the devices, the disks and the agents. Outlets that are off stay off. */
   repairAll(): void {
     this.network.heal();
+    this.clientNetwork.heal();
     this.devices.heal();
     this.neighbors.failing.clear();
     this.agentFaults.clear();

@@ -94,7 +94,7 @@ export class Arbitrator {
 
   start(): void {
     if (this.#state !== undefined || !this.#hardware.isWorking(ARBITRATOR)) return;
-    const config = { tls: 'unsupported', isClientCertRequired: false } as const;
+    const config = { tls: 'supported', isClientCertRequired: false } as const;
     this.#context.log(ARBITRATOR, 'starts');
     this.#state = qnetd(config, this.#records, instant(this.#context.now()));
     this.#alarm.set(qnetdDeadline(this.#state), this.#context.now());
@@ -118,6 +118,7 @@ export class Arbitrator {
       for (const each of this.#connections) {
         if (each.daemon !== daemon || each.connection !== effect.connection) continue;
         if (effect.kind === 'send') this.#receive(each, effect.bytes);
+        if (effect.kind === 'start-tls') this.#startTls(each);
         if (effect.kind === 'disconnect') this.#closeFromNode(each);
       }
   }
@@ -174,6 +175,15 @@ export class Arbitrator {
       this.#connections.add(opened);
       this.#step({ kind: 'connected', client: opened.client });
       this.#sendToNode(opened, { kind: 'connected', connection });
+    });
+  }
+
+  /** A handshake is one round trip, and always succeeds. */
+  #startTls(connection: Connection): void {
+    connection.toArbitrator.send(() => {
+      if (!this.#connections.has(connection)) return;
+      this.#step({ kind: 'secured', client: connection.client, commonName: undefined });
+      this.#sendToNode(connection, { kind: 'secured', connection: connection.connection });
     });
   }
 

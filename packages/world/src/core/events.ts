@@ -54,6 +54,8 @@ type Details = {
   'check-failed': OfResource;
   /** The node has lengthened the limit of a fast check. */
   'false-alarm': { readonly node: string };
+  /** The node has decided to change an attribute about its client link. */
+  'link-attribute': { readonly name: string; readonly value: string | null };
   'service-promoted': OfResource;
   'service-demoted': OfResource;
   /** The node has told a device to switch off `run.target`. `victims` are the nodes that the plug really affects. */

@@ -100,10 +100,12 @@ export class Daemon {
     });
   }
 
-  /** Sends a request on behalf of a resource agent, which ignores the response. */
-  requestForAgent(request: OperatorRequest): void {
+  /** Sends a request on behalf of a resource agent, which ignores the response. Returns its ID. */
+  requestForAgent(request: OperatorRequest): string {
     this.#agentRequests += 1;
-    this.input({ kind: 'request', id: `agent-${this.startedAt}-${this.#agentRequests}`, request });
+    const id = `agent-${this.startedAt}-${this.#agentRequests}`;
+    this.input({ kind: 'request', id, request });
+    return id;
   }
 
   /** Blocks the main thread for `lengthMs`. The ring's thread keeps running. */

@@ -10,6 +10,7 @@ import type { Arbitrator } from '../arbitrator/arbitrator.ts';
 import type { Context } from '../core/context.ts';
 import type { DaemonEnd, PowerOffCause } from '../core/events.ts';
 import { drawFrom } from '../core/random.ts';
+import type { ClientNetwork } from '../hardware/client-network.ts';
 import type { Hardware } from '../hardware/hardware.ts';
 import type { Loans } from '../hardware/loans.ts';
 import type { Neighbors } from '../hardware/neighbors.ts';
@@ -18,11 +19,13 @@ import { sbdAnnouncement } from '../sbd/announcement.ts';
 import type { SharedDisks } from '../sbd/disks.ts';
 import { OwnSlots } from '../sbd/own-slots.ts';
 import type { DaemonSettings, HostSpec, Timing } from '../spec.ts';
+import { ClientLinkDriver } from './client-links.ts';
 import { Daemon } from './daemon.ts';
 import { Disk } from './disk.ts';
 import { type EffectTargets, performEffect } from './effects.ts';
 import { Machine } from './machine.ts';
 import { ServiceCheckDriver } from './service-checks.ts';
+import { StatusReader } from './status-reader.ts';
 import { Watchdog } from './watchdog.ts';
 import { MAIN_THREAD_STALL_MS_MAX } from '@holdfast/totem';
 
@@ -31,6 +34,8 @@ export type HostEnvironment = Pick<
   'faults' | 'devices' | 'sbdAgent' | 'modelOf' | 'servicesOf'
 > & {
   readonly checkFaults: CheckFaults;
+  readonly clientNetwork: ClientNetwork;
+  readonly isAwake: (node: string) => boolean;
   readonly hardware: Hardware;
   readonly neighbors: Neighbors;
   readonly loans: Loans;
@@ -169,7 +174,7 @@ export class Host extends Machine {
   #launchDaemon(slots: OwnSlots | undefined): void {
     const watchdog = this.loadedWatchdogFile && this.watchdog;
     const stored = this.disk.readAtStart();
-    const { sharedDisks, checkFaults } = this.#environment;
+    const { sharedDisks } = this.#environment;
     this.#incarnations += 1;
     this.log(`the daemon starts, incarnation ${this.#incarnations}`);
     const daemon = new Daemon({
@@ -188,10 +193,17 @@ export class Host extends Machine {
       perform: (effect) => {
         performEffect(effect, targets);
         checks.update();
+        links.onEffect(effect);
       },
     });
     const targets = this.#targetsOf(daemon);
-    const checks = new ServiceCheckDriver(daemon, { services: this.services, checkFaults });
+    const parts = {
+      ...this.#environment,
+      services: this.services,
+      reader: new StatusReader(daemon),
+    };
+    const checks = new ServiceCheckDriver(daemon, parts);
+    const links = new ClientLinkDriver(daemon, parts);
     this.daemon = daemon;
     this.context.emit('daemon-started', { node: this.name });
     watchdog?.arm(daemon, slots);

@@ -1,10 +1,7 @@
 /** Drives the service checks of one daemon, for as long as its configuration has any. */
-import { newestAttribute } from '@holdfast/attributes';
-import { type CheckAnswer, epochMs } from '@holdfast/base';
+import type { CheckAnswer } from '@holdfast/base';
 import { type Configuration, hasServiceCheck } from '@holdfast/cib';
-import { cibSnapshot } from '@holdfast/controller';
 import {
-  type CheckSituation,
   type FastCheckInput,
   newFastChecks,
   newServiceChecks,
@@ -13,14 +10,17 @@ import {
   stepFastChecks,
   stepServiceChecks,
 } from '@holdfast/recovery';
-import { checkedServices, readClusterStatus } from '@holdfast/status';
 import type { CheckFaults } from '../agents/check-faults.ts';
 import type { Services } from '../agents/services.ts';
 import { between } from '../core/random.ts';
 import type { Daemon } from './daemon.ts';
+import type { StatusReader } from './status-reader.ts';
 
-type Parts = { readonly services: Services; readonly checkFaults: CheckFaults };
-type Reading = Pick<CheckSituation, 'cluster' | 'services'>;
+type Parts = {
+  readonly services: Services;
+  readonly checkFaults: CheckFaults;
+  readonly reader: StatusReader;
+};
 
 const REVIEW_MS = 1000;
 const REPORT = 'holdfast-report-checks';
@@ -33,7 +33,6 @@ export class ServiceCheckDriver {
   #configuration: Configuration | undefined;
   #hasChecks = false;
   #isTicking = false;
-  #read: { readonly identity: readonly unknown[]; readonly reading: Reading } | undefined;
 
   constructor(daemon: Daemon, parts: Parts) {
     this.#daemon = daemon;
@@ -59,15 +58,11 @@ export class ServiceCheckDriver {
 
   #review(): void {
     const { node, machine } = this.#daemon;
-    const { view, safeMode } = node.controller;
-    if (view.kind !== 'agreed' || safeMode.own !== undefined) return;
-    const reading = this.#reading(view.id);
-    const self = reading.cluster.nodeByName.get(machine.name);
-    if (self === undefined) return;
-    const records = reading.cluster.nodes
-      .filter((each) => each.isOnline && each !== self)
-      .flatMap(({ name }) => JSON.parse(this.#reportOf(name)) as readonly ServiceCheckRecord[]);
-    const situation = { ...reading, self, records, executor: node.executor };
+    const { reader } = this.#parts;
+    const reading = reader.read();
+    if (reading === undefined) return;
+    const records = reader.peerEntries(reading, REPORT) as readonly ServiceCheckRecord[];
+    const situation = { ...reading, records, executor: node.executor, wallMs: machine.wallMs() };
     const effects = stepServiceChecks(this.#state, { kind: 'review', situation }, machine.now());
     for (const effect of effects) this.#perform(effect);
     this.#stepFastChecks({ kind: 'review', situation });
@@ -102,22 +97,6 @@ export class ServiceCheckDriver {
     }
   }
 
-  #reading(view: string): Reading {
-    const { node, machine } = this.#daemon;
-    const identity = [this.#configuration, view, ...node.controller.replica.nodes.values()];
-    const known = this.#read;
-    if (known !== undefined && identity.every((each, index) => each === known.identity[index]))
-      return known.reading;
-    const cluster = readClusterStatus(cibSnapshot(node.controller), epochMs(machine.wallMs()));
-    this.#read = { identity, reading: { cluster, services: checkedServices(cluster) } };
-    return this.#read.reading;
-  }
-
-  #reportOf(name: CheckSituation['self']['name']): string {
-    const state = this.#daemon.node.controller.replica.nodes.get(name);
-    return (state && newestAttribute(state, REPORT)) ?? '[]';
-  }
-
   #perform(effect: ServiceCheckEffect): void {
     const daemon = this.#daemon;
     const { machine } = daemon;
@@ -127,7 +106,7 @@ export class ServiceCheckDriver {
         break;
       case 'report': {
         const value = JSON.stringify(effect.records);
-        if (value === this.#reportOf(machine.name)) break;
+        if (value === this.#parts.reader.reportOf(machine.name, REPORT)) break;
         const update = { name: { exact: REPORT }, node: machine.name, value, isPrivate: true };
         daemon.requestForAgent({ kind: 'update-attributes', update: { kind: 'set', ...update } });
         break;
@@ -142,7 +121,7 @@ export class ServiceCheckDriver {
     }
   }
 
-  /** The world has no client network, so only the node that runs a service checks it. */
+  /** No check crosses the client network, so only the node that runs a service checks it. */
   #check({ attempt, resource, timeoutMs }: ServiceCheckEffect & { kind: 'check' }): void {
     this.#query(resource, timeoutMs, 200, (answer) => {
       const now = this.#daemon.machine.now();

@@ -203,6 +203,7 @@ export const SEARCH_STEPS = [
   simulation('--fast --seeds 500'),
   simulation('--seeds 250'),
   simulation('--fast --exercise hot-standby --seeds 300'),
+  simulation('--fast --exercise client-links --seeds 100'),
   turn(0.5, 'fuzz -- accepted --count 500 --seed SEED'),
   turn(0.5, 'fuzz -- scheduler --runs 1000 --seed SEED'),
   turn(0.5, 'fuzz -- shell --count 5000 --seed SEED'),

@@ -9,7 +9,7 @@ import {
   simulationBatchOptions,
 } from './batch-options.ts';
 import type { ScenarioChoice } from './draw/scenario.ts';
-import { SERIES } from './draw/series.ts';
+import { STYLES } from './draw/styles.ts';
 import { EXERCISES } from './exercises/exercises.ts';
 import { loadMutations, mutatedSources } from './mutants/mutation.ts';
 import { whyNotWritable } from './report/output-files.ts';
@@ -41,8 +41,8 @@ export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from
   --cuts C       simulate only C link cuts in two-node clusters, with devices of varying speed
   --outages C    simulate only C reboots of a switch that carries the ring and the devices of a pair
   --unattended   simulate only runs in which no operator acts
-  --exercise X   simulate only the exercise X, or only runs with exercises if X is all;
-                 these run only if named: ${[...SERIES.keys()].join(', ')}
+  --exercise X   simulate only the exercise X, or only the style X, such as swarm or exercises;
+                 an unknown name prints the list
   --plant NAME   inject a bug; npm run sim:mutants -- --list prints the names
   --story        print the full history of a single run
   --save FILE    write the scenario of a single run, or the minimal scenario of a failure
@@ -131,7 +131,7 @@ function minutesProblem(text: string | undefined): string | undefined {
 }
 
 function exerciseProblem(name: string | undefined): string | undefined {
-  const names = ['all', ...SERIES.keys(), ...Object.keys(EXERCISES)];
+  const names = [...Object.keys(STYLES), ...Object.keys(EXERCISES)];
   return name === undefined || names.includes(name)
     ? undefined
     : `--exercise ${name}: expected one of ${names.join(', ')}`;

@@ -17,7 +17,7 @@ void t.test('the command line is parsed strictly', (t) => {
     { words: ['--plant', 'roses'], why: /expected one of/ },
     {
       words: ['--exercise', 'roses'],
-      why: /--exercise roses: expected one of all, .*dependencies/,
+      why: /--exercise roses: expected one of swarm, .*dependencies/,
     },
     { words: ['--seeds', '0'], why: /--seeds 0: expected an integer from 1/ },
     { words: ['--seeds', '999999999'], why: /expected an integer from 1 to 1000000/ },

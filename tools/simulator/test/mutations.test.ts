@@ -14,6 +14,7 @@ const AREAS = [
   'executor',
   'fencer',
   'leases',
+  'links',
   'migration',
   'planted',
   'quorum',

@@ -1,6 +1,13 @@
+import { existsSync } from 'node:fs';
 import t from 'tap';
 import { outcomeOf } from '#src/outcome.js';
 import { outlineCode, unexecuted } from '#src/report/branches.js';
+import {
+  NOT_SIMULATED,
+  OTHER_CODE,
+  REPOSITORY_URL,
+  SAFETY_CODE,
+} from '#src/report/measured-code.js';
 import { offsetBeforeEdits } from '#src/report/measured-files.js';
 import { formatReplayPage, replayTimeline } from '#src/report/page.js';
 import { SMALL_SCENARIO } from './support/small-scenario.ts';
@@ -49,6 +56,20 @@ void t.test('branches are found whether or not they have run', (t) => {
     'y',
     'z',
   ]);
+  t.end();
+});
+
+void t.test('an invariant failure is not a branch', (t) => {
+  const code = `function f(a) { if (a) throw new InvariantError(a ?? b); return a ? x : assertNever(a); }`;
+  const words = outlineCode(code).branches.map((offset) => /\w+/.exec(code.slice(offset))?.[0]);
+  t.same(words, ['if', 'return', 'x']);
+  t.end();
+});
+
+void t.test('every path in the table of the measured code has files', (t) => {
+  const paths = [...SAFETY_CODE, ...OTHER_CODE].flatMap((area) => area.paths);
+  const isMissing = (path: string): boolean => !existsSync(new URL(path, REPOSITORY_URL));
+  t.same([...paths, ...Object.keys(NOT_SIMULATED)].filter(isMissing), []);
   t.end();
 });
 

@@ -2,6 +2,7 @@
 import { METHOD_NAMES, READING_METHODS } from '@holdfast/ipc';
 import t from 'tap';
 import { drawScenario } from '#src/draw/scenario.js';
+import { styleOfSeed, STYLES } from '#src/draw/styles.js';
 import { EXERCISES } from '#src/exercises/exercises.js';
 import { outcomeOf } from '#src/outcome.js';
 import { FENCING_DESIGNS, MOMENTS, RESOURCE_KINDS } from '#src/scenario/scenario.js';
@@ -61,13 +62,17 @@ void t.test('a drawn scenario has the requested node count and duration', (t) =>
   t.end();
 });
 
+void t.test('the first 100 seeds have every style', (t) => {
+  const drawn = Array.from({ length: 100 }, (_, index) => styleOfSeed(index + 1, () => true).style);
+  const missing = Object.entries(STYLES).filter(([, style]) => !drawn.includes(style));
+  t.same(missing, []);
+  t.end();
+});
+
 void t.test(
   '1,000 seeds draw every kind of step, exercise, moment, resource, fencing and heuristics',
   (t) => {
     const scenarios = Array.from({ length: 1000 }, (_, index) => drawScenario({ seed: index + 1 }));
-    scenarios.push(drawScenario({ seed: 1, exercise: 'lease-expiry' }));
-    scenarios.push(drawScenario({ seed: 1, exercise: 'timer-jobs' }));
-    for (const seed of [1, 2, 3]) scenarios.push(drawScenario({ seed, exercise: 'hot-standby' }));
     const clusters = scenarios.map(({ cluster }) => cluster);
     const steps = scenarios.flatMap((scenario) => scenario.steps);
     const missing = (all: readonly unknown[], drawn: readonly unknown[]) =>

@@ -1,7 +1,7 @@
 /** Tests the technician's histories. The mutations in `repairs.json` test that their checks find bugs. */
 import t from 'tap';
 import { drawScenario } from '#src/draw/scenario.js';
-import { SERIES } from '#src/draw/series.js';
+import { STYLES } from '#src/draw/styles.js';
 import { simulate } from '#src/run/simulate.js';
 import { formatScenario, parseScenario } from '#src/scenario/file.js';
 import type { ClusterDesign, Scenario } from '#src/scenario/scenario.js';
@@ -32,9 +32,9 @@ void t.test('the seeds draw every kind of move on two to five nodes', (t) => {
 });
 
 void t.test(
-  'every series can be saved and read again, but a move needs a node of the cluster',
+  'every style can be saved and read again, but a move needs a node of the cluster',
   (t) => {
-    for (const exercise of SERIES.keys()) {
+    for (const exercise of Object.keys(STYLES)) {
       const value = drawScenario({ seed: 1, exercise });
       t.same(parseScenario(formatScenario(value)), { ok: true, value }, exercise);
     }

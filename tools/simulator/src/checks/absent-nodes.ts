@@ -2,7 +2,7 @@
  * Checks what a partition that may act believes about absent nodes. A wrong belief is reported at once, without waiting
  * for the further faults that would turn it into two owners.
  */
-import { isCibNodeDaemonStopped, isCibNodeDown } from '@holdfast/cib';
+import { everyResource, isCibNodeDaemonStopped, isCibNodeDown } from '@holdfast/cib';
 import { leftActiveWarnings } from '@holdfast/controller';
 import type { NodeMachine } from '@holdfast/node';
 import type { Daemon, Host, World } from '@holdfast/world';
@@ -57,6 +57,25 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     if (waivers.has('one-owner')) return;
     for (const host of world.hosts)
       if (!members.includes(host.id)) checkAbsent(node, machine, host);
+  });
+}
+
+/** A cleanup of a deleted resource leaves it running outside the cluster, which waives the guarantee of one owner. */
+export function watchReleasedResources(world: World, waivers: Waivers): void {
+  let hasCleanup = false;
+  world.on('requested', ({ request }) => {
+    hasCleanup ||= request.kind === 'cleanup' && request.isOnlyFailed !== true;
+  });
+  world.on('effect', ({ node, effect }) => {
+    if (effect.kind !== 'persist-active' || !hasCleanup) return;
+    const { daemon, disk, services } = world.host(node);
+    const configured = everyResource(daemon?.node.controller.store.configuration.resources ?? []);
+    const kept = [...configured]
+      .map(({ id }): string => id)
+      .concat(effect.resources.map(({ resource }) => resource));
+    for (const { resource } of disk.active ?? [])
+      if (!kept.includes(resource) && services.get(resource) !== undefined)
+        waivers.waive('one-owner', `a refresh has released the deleted ${resource} on ${node}`);
   });
 }
 

@@ -1,8 +1,9 @@
 /**
  * Checks that a single failure of a settled cluster costs only what it must: the failed node, or one side of a split.
  * Steps that the manual describes as harmless may accompany the failure. Any other step ends the check until the
- * cluster has settled again.
+ * cluster has settled again. A node that `crm fence race` has named as a survivor of the split must not go down.
  */
+import { readNodeFenceRace } from '@holdfast/node';
 import type { World } from '@holdfast/world';
 import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
 import {
@@ -22,6 +23,8 @@ type Episode = {
   hasOutage: boolean;
   /** Whether a device may lose requests, so that the node without the delay may win a split. */
   hasLossyDevice: boolean;
+  /** The nodes that survive the split according to the forecast. */
+  survivors?: readonly string[];
   readonly victims: Set<string>;
 };
 
@@ -128,7 +131,18 @@ export class AvailabilityChecker {
     if (NODE_FAILURES.includes(kind)) return [[node]];
     if (kind !== 'split' && kind !== 'isolate') return undefined;
     const sides = kind === 'split' ? groups : [[node], all.filter((each) => each !== node)];
+    episode.survivors = this.#forecastSurvivors(sides);
     return this.#costOfSplit(sides, episode);
+  }
+
+  #forecastSurvivors([side = []]: readonly (readonly string[])[]): readonly string[] {
+    const daemon = this.#world.hosts[0]?.daemon;
+    if (daemon === undefined) return [];
+    const { tokenMs, consensusMs } = daemon.settings.ring;
+    const { cuts } = readNodeFenceRace(daemon.node, tokenMs + consensusMs, daemon.machine.wallMs());
+    const key = side.toSorted().join();
+    const cut = cuts.find(({ sides }) => sides.some((each) => each.toSorted().join() === key));
+    return cut?.isSafe === true ? cut.survivors : [];
   }
 
   #costOfSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
@@ -155,7 +169,9 @@ export class AvailabilityChecker {
 
   #onDown(node: string): void {
     if (this.#episode === undefined) return;
-    const { affordable = [], victims } = this.#episode;
+    const { affordable = [], victims, survivors = [], hasLossyDevice, hasOutage } = this.#episode;
+    if (survivors.includes(node) && !hasLossyDevice && !hasOutage)
+      this.#world.report('wrong-forecast', `${node} went down, but was to survive the split`);
     const lost = [...victims.add(node)];
     if (isEveryNodeSwitchedOff(this.#world))
       this.#world.report('one-survivor', 'one failure has switched off every node');

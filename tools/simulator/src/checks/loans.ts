@@ -1,7 +1,8 @@
 /**
  * Checks the borrowing of a hot standby's addresses. Within a second of any healing, exactly one node has each address,
  * and the clients learn which one soon afterward. A node that may not run an address does not borrow it, and no loan
- * counts as a conflict. An address leaves an instance whose check fails.
+ * counts as a conflict. An address leaves an instance whose check fails. It is borrowed soon after its owner has hung
+ * or died, but never from an owner that serves.
  */
 import { MINUS_INFINITY } from '@holdfast/base';
 import { clusterOption, type Configuration, everyResource, mergeNvSets } from '@holdfast/cib';
@@ -18,6 +19,9 @@ import {
 const POLL_MS = 50;
 const HEALING_MS = 1000;
 const ANNOUNCED_MS = 3000;
+/** Longer than the queries of a silent owner take, and the time within which they must lead to a loan. */
+const EVIDENCE_MS = 1000;
+const BORROW_MS = 3000;
 /** A node that has just recovered is avoided for 3 s. After false alarms, the ordinary check's 20 s apply. */
 const FAST_MS = 6000;
 const PATIENT_MS = 50_000;
@@ -47,6 +51,8 @@ class LoanChecker {
   #mustBeHeld = false;
   #wasHealed = true;
   #hasFalseAlarm = false;
+  /** The owner of the address, if the cluster was idle until the owner hung or died. */
+  #lender: Host | undefined;
 
   constructor(world: World, service: Service, address: string) {
     this.#world = world;
@@ -55,8 +61,11 @@ class LoanChecker {
     world.on('effect', ({ node, effect }) => {
       if (effect.kind !== 'loan-task' || effect.task.kind !== 'borrow') return;
       const obstacle = this.#obstacleFor(world.host(node));
-      if (obstacle !== undefined && !world.loans.isBorrowedBy(node, address))
+      if (world.loans.isBorrowedBy(node, address)) return;
+      if (obstacle !== undefined)
         world.report('forbidden-loan', `${node} borrows ${address}, although ${obstacle}`);
+      if (this.#lasts(`served ${node}`, this.#isServedFor(world.host(node)), EVIDENCE_MS))
+        world.report('needless-loan', `${node} borrows ${address} from an owner that serves`);
     });
     world.on('operation-started', ({ node, op }) => {
       // The cluster starts the addresses in turn, so the later ones are briefly absent, as in any move.
@@ -103,6 +112,9 @@ class LoanChecker {
     this.#checkHeld(isHealed, names.length);
     this.#checkBorrowers(borrowers);
     this.#checkFailingHolder(isHealed);
+    this.#checkLoanBegins(isHealed);
+    for (const host of world.hosts)
+      this.#lasts(`served ${host.name}`, this.#isServedFor(host), EVIDENCE_MS);
     world.queue.after(POLL_MS, () => {
       this.poll();
     });
@@ -122,31 +134,69 @@ class LoanChecker {
 
   /** An idle cluster without recorded failures does not leave the address on a broken instance beside a working one. */
   #checkFailingHolder(isHealed: boolean): void {
-    const { hosts, loans, checkFaults } = this.#world;
-    const resource = this.#service.clone.id;
-    const resultOn = ({ name, services }: Host): string => {
-      const uptimeMs = services.uptimeMs(resource);
-      if (uptimeMs === undefined) return 'stopped';
-      return checkFaults.answer({ node: name, resource }, uptimeMs)?.result ?? 'failed';
-    };
+    const { hosts, loans } = this.#world;
     const broken = loans
       .holders(this.#address)
       .find(({ name }) =>
         hosts.some(
           (host) =>
             host.name === name &&
-            resultOn(host) === 'failed' &&
+            this.#resultOn(host) === 'failed' &&
             this.#obstacleFor(host) === undefined,
         ),
       );
     const spare =
       isHealed && broken !== undefined && hosts.every(isCalm)
-        ? hosts.find((host) => resultOn(host) === 'passed' && this.#obstacleFor(host) === undefined)
+        ? hosts.find((host) => this.#isSpare(host))
         : undefined;
     if (this.#lasts('broken', spare !== undefined, this.#hasFalseAlarm ? PATIENT_MS : FAST_MS))
       this.#world.report(
         'failing-holder',
         `${this.#address} stays on ${broken?.name ?? ''}, whose check fails, although ${spare?.name ?? ''} works`,
+      );
+  }
+
+  #resultOn({ name, services }: Host): string {
+    const resource = this.#service.clone.id;
+    const uptimeMs = services.uptimeMs(resource);
+    if (uptimeMs === undefined) return 'stopped';
+    return this.#world.checkFaults.answer({ node: name, resource }, uptimeMs)?.result ?? 'failed';
+  }
+
+  #isSpare(host: Host): boolean {
+    return this.#resultOn(host) === 'passed' && this.#obstacleFor(host) === undefined;
+  }
+
+  /** Returns true if the host would get a response from a working service at the address. */
+  #isServedFor(host: Host): boolean {
+    const { loans, network } = this.#world;
+    const serves = (owner: Host): boolean =>
+      owner !== host &&
+      !owner.isFrozen() &&
+      loans.isServing(owner) &&
+      (!loans.isOnRingNetwork || network.isFlawless(owner.name, host.name));
+    const owners = this.#world.hosts.filter(({ services }) => services.get(this.#address));
+    return host.daemon?.isResponsive() === true && owners.length === 1 && owners.every(serves);
+  }
+
+  #checkLoanBegins(isHealed: boolean): void {
+    const { hosts, loans, network } = this.#world;
+    const holders = hosts.filter((host) => loans.holders(this.#address).includes(host));
+    const isReady = (host: Host): boolean => isStaying(host) && this.#isSpare(host);
+    const isIdle = isHealed && holders.length === 1 && hosts.every(isCalm) && hosts.every(isReady);
+    const spares = hosts.filter((host) => host !== this.#lender);
+    const canBorrow = (host: Host): boolean =>
+      isReady(host) &&
+      !holders.includes(host) &&
+      spares.every((other) => other === host || network.isFlawless(host.name, other.name));
+    const isDead = this.#lender?.isFrozen() === true || holders.length === 0;
+    if (this.#lasts('idle', isIdle, FAST_MS)) this.#lender = holders[0];
+    else if (!isDead || !spares.every(canBorrow)) this.#lender = undefined;
+    const isMissing = this.#lender !== undefined && !isIdle;
+    if (this.#lasts('unborrowed', isMissing, BORROW_MS))
+      this.#world.report(
+        'missed-loan',
+        `no node has borrowed ${this.#address} from its dead owner`,
       );
   }
 
@@ -192,6 +242,10 @@ class LoanChecker {
     if (hasPreviousRelease(controller)) return 'a node has the previous release';
     return configuredObstacle(controller.store.configuration, name, this.#service);
   }
+}
+
+function isStaying({ daemon }: Host): boolean {
+  return daemon?.isResponsive() === true && daemon.node.controller.leavingSince === undefined;
 }
 
 function isCalm({ daemon }: Host): boolean {

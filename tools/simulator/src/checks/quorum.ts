@@ -67,7 +67,9 @@ function watchLostMajorities(world: World, waivers: Waivers): void {
       return;
     }
     const members = quorum.members.map(({ id }) => id);
-    quorateCounts.set(daemon, { members, expectedVotes: quorum.expectedVotes });
+    // A member that has said goodbye forms no other partition.
+    const staying = members.filter((id) => !quorum.leavers.has(id));
+    quorateCounts.set(daemon, { members: staying, expectedVotes: quorum.expectedVotes });
     if (previous === undefined || waivers.has('one-quorum')) return;
     const lost = previous.members.filter((id) => !members.some((member) => member === id));
     if (2 * lost.length > previous.expectedVotes)

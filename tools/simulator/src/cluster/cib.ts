@@ -5,6 +5,7 @@ import {
   isCloned,
   isFencedByWatchdog,
   isPromotable,
+  LINKED_ADDRESS,
   nodeNames,
   primitivesOf,
   type ResourceDesign,
@@ -39,7 +40,7 @@ function agentSettings(
     readonly hotStandby: string | undefined;
   },
 ): { readonly type: string; readonly parameters: Values } {
-  if (design.hotStandby === 'address')
+  if (design.hotStandby === 'address' || id === LINKED_ADDRESS)
     return { type: 'address', parameters: { ip: `192.168.${id.endsWith('-2') ? 2 : 1}.100` } };
   return design.allowsMigration === true
     ? { type: 'volume', parameters: { allow_migration: 'true' } }
@@ -54,6 +55,7 @@ export function primitiveElement(
     hasRecipeTimeouts = false,
     allowsMigration,
     hotStandby,
+    isChecked,
   }: Omit<ResourceDesign, 'id'>,
   meta: Values = {},
 ): XmlElement {
@@ -65,7 +67,8 @@ export function primitiveElement(
     ...nvSet('meta_attributes', `${id}-meta`, {
       ...meta,
       ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
-      ...(hotStandby === 'service' && { 'service-check': 'localhost:80' }),
+      ...(id === LINKED_ADDRESS && { 'follow-link': 'true' }),
+      ...((hotStandby === 'service' || isChecked === true) && { 'service-check': 'localhost:80' }),
     }),
     ...nvSet('instance_attributes', `${id}-parameters`, parameters),
     operations(id, [

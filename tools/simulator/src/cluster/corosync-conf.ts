@@ -27,7 +27,12 @@ function section(
 function deviceSection(cluster: ClusterDesign): string[] {
   const { arbitrator, heuristics } = cluster;
   if (arbitrator === undefined) return [];
-  const net = section('net', { host: '10.0.0.100', algorithm: arbitrator, tls: 'off' });
+  const net = section('net', {
+    host: '10.0.0.100',
+    algorithm: arbitrator,
+    tls: 'off',
+    ...cluster.arbitratorOptions,
+  });
   const checks = {
     mode: heuristics ?? 'off',
     interval: 3000,

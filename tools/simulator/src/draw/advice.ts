@@ -1,4 +1,4 @@
-/** Draws the series `advice`: one copy of a volume falls behind, and the technician pastes the suggested commands. */
+/** Draws the style `advice`: one copy of a volume falls behind, and the technician pastes the suggested commands. */
 import type { Prng } from '@holdfast/base';
 import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
 import { between, pick } from '@holdfast/world';

@@ -1,6 +1,6 @@
 /** Draws a scenario that consists of exercises. */
 import type { Prng } from '@holdfast/base';
-import { between, drawFrom, pick } from '@holdfast/world';
+import { between, drawFrom, pick, randomStream } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
 import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
@@ -9,8 +9,6 @@ import { drawStep } from './steps.ts';
 const DRAWS = 8;
 /** This exercise lasts up to half an hour, so it has seeds of its own. */
 export const LONG_EXERCISE = 'service-checks';
-/** Only the seeds beyond those with which the mutations are measured draw this exercise. */
-export const LATE_EXERCISE = 'timer-jobs';
 /** The faults that interrupt an exercise. None of them refers to a resource. */
 const FAULT_KINDS = [
   'split',
@@ -35,19 +33,33 @@ const DEMANDING = [
   'blackouts',
 ];
 
-const isCommon = (name: string): boolean => name !== LONG_EXERCISE && name !== LATE_EXERCISE;
+const isCommon = (name: string): boolean => name !== LONG_EXERCISE;
 
 /** Draws one exercise on the cluster that it needs: three nodes, unless it is about pairs. */
 export function drawDemandingExercise(random: Prng): Omit<Scenario, 'seed' | 'level'> {
   return drawExercises(random, 3, pick(random, DEMANDING));
 }
 
-/** `dependencies` has by far the most variants, so every scenario has it, unless `only` selects one exercise. */
+/** Consecutive turns take the exercises from a series of shuffled lists, so that a short search misses none. */
+function exercisesInTurn(turn: number): readonly string[] {
+  const names = Object.keys(EXERCISES).filter(isCommon);
+  return Array.from({ length: DRAWS }, (_, index) => {
+    const position = turn * DRAWS + index;
+    const random = randomStream(Math.floor(position / names.length), 'exercise-order');
+    const shuffled = names
+      .map((name) => ({ name, key: random.below(2 ** 30) }))
+      .sort((a, b) => a.key - b.key);
+    return shuffled[position % names.length]?.name ?? '';
+  });
+}
+
+/** `choice` is one exercise, or a turn. `dependencies` has by far the most variants, so half of the turns add it. */
 export function drawExercises(
   random: Prng,
   nodeCount: number | undefined,
-  only?: string,
+  choice: string | number,
 ): Omit<Scenario, 'seed' | 'level'> {
+  const only = typeof choice === 'string' ? choice : undefined;
   const cluster: ClusterDesign = {
     nodes: nodeCount ?? pick(random, [2, 2, 3]),
     fencing: pick(random, [
@@ -67,10 +79,10 @@ export function drawExercises(
     const pair = { ...cluster, nodes: 2, isUnattended: true, ...(arbitrator && { arbitrator }) };
     return { cluster: pair, exercises: [only], steps: [], lengthMs: 0 };
   }
-  const drawn = Array.from({ length: DRAWS }, () =>
-    pick(random, Object.keys(EXERCISES).filter(isCommon)),
-  );
-  const exercises = only === undefined ? [...new Set([...drawn, 'dependencies'])] : [only];
+  const exercises =
+    typeof choice === 'string'
+      ? [choice]
+      : [...new Set([...exercisesInTurn(choice), ...(choice % 2 === 0 ? ['dependencies'] : [])])];
   const exercise = only ?? pick(random, INTERRUPTIBLE.filter(isCommon));
   if (!INTERRUPTIBLE.includes(exercise)) return { cluster, exercises, steps: [], lengthMs: 0 };
   const interruption = {

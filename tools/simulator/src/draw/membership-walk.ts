@@ -18,6 +18,7 @@ const COMPANIONS = [
   'disk-full',
   'confirm-off',
   'fence',
+  'reload',
 ];
 /** A membership lasts long enough to be agreed, or long enough for a fence, a reboot or last_man_standing. */
 const PAUSES: readonly Range[] = [

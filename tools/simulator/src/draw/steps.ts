@@ -1,6 +1,6 @@
 /**
- * Draws the steps of a scenario. Each seed enables only a few kinds (swarm testing): if every kind were always enabled,
- * a bug that needs the same three kinds in a row would hardly ever be reached.
+ * Draws the steps of a scenario. Each seed enables a random subset of the kinds, with random weights (swarm testing): if
+ * every kind were always enabled, a bug that needs the same three kinds in a row would hardly ever be reached.
  */
 import type { Prng } from '@holdfast/base';
 import { between, drawFrom, pick, type Range } from '@holdfast/world';
@@ -8,22 +8,32 @@ import { type Moment, nodeNames, type Step } from '../scenario/scenario.ts';
 import { FAULTS, OPERATOR_ACTIONS, STEP_KINDS, stepKind } from '../steps/kinds.ts';
 import type { Drawing, StepKinds } from '../steps/step-kind.ts';
 
-/** The pauses between steps in a hectic, a busy and a leisurely scenario. */
-const PACES: readonly (readonly Range[])[] = [
-  [
-    [10, 500],
-    [500, 4000],
-  ],
-  [
-    [10, 1500],
-    [1500, 8000],
-  ],
-  [
-    [10, 1500],
-    [3000, 8000],
-    [8000, 20_000],
-  ],
+/** The pauses between steps, and the length of the fault period. */
+export type Tempo = { readonly pauses: readonly Range[]; readonly lengthMs: number };
+
+const HECTIC: readonly Range[] = [
+  [10, 500],
+  [500, 4000],
 ];
+const BUSY: readonly Range[] = [
+  [10, 1500],
+  [1500, 8000],
+];
+const LEISURELY: readonly Range[] = [
+  [10, 1500],
+  [3000, 8000],
+  [8000, 20_000],
+];
+/** The longer timers expire between the steps. */
+const SLOW: readonly Range[] = [
+  [10, 8000],
+  [8000, 30_000],
+  [30_000, 70_000],
+];
+
+/** The factors by which a seed multiplies the weights of its kinds. */
+const WEIGHT_FACTORS = [1, 1, 2, 4, 8];
+const KINDS_PER_TURN = 4;
 
 /** The delays between a moment and the step that is aimed at it. */
 const AIM_DELAYS: readonly Range[] = [
@@ -58,13 +68,26 @@ const WORK_CONDITIONS = [
 export type StepChoice = {
   readonly isAllowed: (kind: string) => boolean;
   readonly isAdministration: boolean;
+  /** The kinds of which several are always enabled. */
+  readonly stresses: RegExp | undefined;
+  readonly turn: number;
 };
 
-function drawWeighted(random: Prng, names: readonly string[]): string {
-  let left = random.below(names.reduce((sum, name) => sum + stepKind(name).weight, 0));
-  return names.find((name) => (left -= stepKind(name).weight) < 0) ?? '';
+type Weights = ReadonlyMap<string, number>;
+
+export function drawTempo(random: Prng, isSlow: boolean): Tempo {
+  if (isSlow || random.chance(1, 7))
+    return { pauses: SLOW, lengthMs: between(random, 200_000, 400_000) };
+  const pauses = pick(random, [HECTIC, BUSY, LEISURELY]);
+  return { pauses, lengthMs: between(random, 40_000, 120_000) };
 }
 
+function drawWeighted(random: Prng, weights: Weights): string {
+  let left = random.below(weights.values().reduce((sum, weight) => sum + weight, 0));
+  return weights.entries().find(([, weight]) => (left -= weight) < 0)?.[0] ?? '';
+}
+
+/** A third of the picks ignore the weights. */
 function drawSubset(
   { random, cluster }: Drawing,
   kinds: StepKinds,
@@ -74,11 +97,10 @@ function drawSubset(
   const names = Object.keys(kinds).filter(
     (name) => isAllowed(name) && kinds[name]?.suits?.(cluster) !== false,
   );
-  return [
-    ...new Set(
-      Array.from({ length: names.length === 0 ? 0 : count }, () => drawWeighted(random, names)),
-    ),
-  ];
+  const weights = new Map(names.map((name) => [name, stepKind(name).weight]));
+  return Array.from({ length: names.length === 0 ? 0 : count }, () =>
+    random.chance(1, 3) ? pick(random, names) : drawWeighted(random, weights),
+  );
 }
 
 /** Draws one step. `focus` is a node that is chosen more often than the others, so that faults accumulate on it. */
@@ -104,7 +126,12 @@ type Theme = { readonly kind: string; readonly moment: Moment; readonly cause: s
 
 function drawTheme(drawing: Drawing, isAllowed: (name: string) => boolean): Theme | undefined {
   const { random } = drawing;
-  const [kind] = drawSubset(drawing, FAULTS, 1, (name) => stepKind(name).threatens !== undefined);
+  const [kind] = drawSubset(
+    drawing,
+    FAULTS,
+    1,
+    (name) => isAllowed(name) && stepKind(name).threatens !== undefined,
+  );
   if (kind === undefined || random.chance(1, 2)) return undefined;
   const moment = pick(random, stepKind(kind).threatens ?? []);
   const [cause] = drawSubset(
@@ -116,10 +143,21 @@ function drawTheme(drawing: Drawing, isAllowed: (name: string) => boolean): Them
   return cause === undefined ? undefined : { kind, moment, cause };
 }
 
+/** Consecutive runs take all kinds in turn, so that a short search misses none. */
+function kindsInTurn({ cluster }: Drawing, { isAllowed, turn }: StepChoice): readonly string[] {
+  const period = Math.ceil(Object.keys(STEP_KINDS).length / KINDS_PER_TURN);
+  return Object.keys(STEP_KINDS).filter(
+    (name, index) =>
+      index % period === turn % period &&
+      isAllowed(name) &&
+      stepKind(name).suits?.(cluster) !== false,
+  );
+}
+
 /** Returns the kinds that a seed enables. During administration, there are few faults and many operator actions. */
 function drawKinds(
   drawing: Drawing,
-  { isAllowed, isAdministration }: StepChoice,
+  { isAllowed, isAdministration, stresses }: StepChoice,
 ): readonly string[] {
   const { random } = drawing;
   const isSpecific = (name: string): boolean =>
@@ -141,10 +179,11 @@ function drawKinds(
     ...drawSubset(
       drawing,
       OPERATOR_ACTIONS,
-      pick(random, isAdministration ? [2, 3, 5, 8] : [0, 1, 2, 3, 5]),
+      pick(random, isAdministration ? [2, 3, 5, 8] : [0, 1, 2, 3, 5, 12]),
       isAllowed,
     ),
     ...(isAdministration ? ['stop-daemon'] : []),
+    ...drawSubset(drawing, STEP_KINDS, 5, (name) => stresses?.test(name) === true),
   ];
 }
 
@@ -171,15 +210,25 @@ function drawConditions(
     });
 }
 
-export function drawSteps(drawing: Drawing, lengthMs: number, choice: StepChoice): readonly Step[] {
+export function drawSteps(drawing: Drawing, tempo: Tempo, choice: StepChoice): readonly Step[] {
   const { random, cluster } = drawing;
+  const { pauses, lengthMs } = tempo;
   const theme = drawTheme(drawing, choice.isAllowed);
-  const kinds = [...(theme === undefined ? [] : [theme.cause]), ...drawKinds(drawing, choice)];
-  const pace = pick(random, PACES);
+  const enabled = [
+    ...(theme === undefined ? [] : [theme.cause]),
+    ...drawKinds(drawing, choice),
+    ...kindsInTurn(drawing, choice),
+  ];
+  const kinds = new Map(
+    enabled.map((name) => [
+      name,
+      Math.max(4, stepKind(name).weight) * pick(random, WEIGHT_FACTORS),
+    ]),
+  );
   const focus = pick(random, nodeNames(cluster));
   const aimedPerTen = pick(random, [0, 3, 6]);
   const steps = [...drawConditions(drawing, lengthMs, choice)];
-  for (let atMs = between(random, 10, 2000); atMs < lengthMs; atMs += drawFrom(random, ...pace)) {
+  for (let atMs = between(random, 10, 2000); atMs < lengthMs; atMs += drawFrom(random, ...pauses)) {
     let step = drawStep(drawing, drawWeighted(random, kinds), atMs, focus);
     steps.push(step);
     if (step.kind === theme?.cause)

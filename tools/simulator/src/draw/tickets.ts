@@ -1,4 +1,4 @@
-/** Makes some clusters one of several sites, with a service that needs a ticket. */
+/** Draws the changes of the ticket of a cluster that is one of several sites. */
 import type { Prng } from '@holdfast/base';
 import { between, pick } from '@holdfast/world';
 import {
@@ -12,9 +12,12 @@ import {
 const KINDS = ['grant', 'grant', 'grant', 'revoke', 'revoke', 'delete', 'standby', 'activate'];
 
 /** Adds a grant at the start, and further changes shortly after the other steps, while their faults are in effect. */
-export function withTicket(random: Prng, scenario: Scenario): Scenario {
-  const { cluster, steps, lengthMs } = scenario;
-  if (cluster.isExplained === true || !random.chance(1, 8)) return scenario;
+export function withTicketChanges(
+  random: Prng,
+  cluster: ClusterDesign,
+  steps: readonly Step[],
+): readonly Step[] {
+  if (cluster.ticketLossPolicy === undefined) return steps;
   const stepAt = (atMs: number, kind: string): Step => ({
     atMs,
     kind: `${kind}-ticket`,
@@ -23,11 +26,7 @@ export function withTicket(random: Prng, scenario: Scenario): Scenario {
   const changes = steps
     .filter(() => random.chance(1, 2))
     .map(({ atMs }) => stepAt(atMs + between(random, 0, 8000), pick(random, KINDS)));
-  return {
-    ...scenario,
-    cluster: { ...cluster, ticketLossPolicy: pick(random, TICKET_LOSS_POLICIES) },
-    steps: [stepAt(0, 'grant'), ...steps, ...changes.filter(({ atMs }) => atMs < lengthMs)],
-  };
+  return [stepAt(0, 'grant'), ...steps, ...changes];
 }
 
 const MERGES = 16;

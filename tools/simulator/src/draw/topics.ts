@@ -17,6 +17,8 @@ import { independentService } from '../steps/configuration-actions.ts';
 export type Choice = string | readonly [kind: string, value: string];
 
 export type Topic = {
+  /** The number of seeds that have this topic in each round through the styles. */
+  readonly share: number;
   readonly suits: (cluster: ClusterDesign) => boolean;
   /** The steps that create the background of an episode. */
   readonly conditions: readonly Choice[];
@@ -32,6 +34,7 @@ export type Topic = {
 export const TOPICS: Readonly<Record<string, Topic>> = {
   /** A daemon stops while the cluster does not manage its resources. */
   departures: {
+    share: 2,
     suits: (cluster) => cluster.nodes <= 3 && independentService(cluster) !== undefined,
     conditions: ['maintenance', 'maintenance', 'maintenance', 'unmanage', 'node-maintenance'],
     causes: ['stop-daemon'],
@@ -40,6 +43,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   },
   /** The cluster relies on a lost node to reset itself. */
   watchdogs: {
+    share: 2,
     suits: (cluster) => cluster.fencing === 'watchdog',
     conditions: ['maintenance', ['no-quorum-policy', 'ignore']],
     causes: ['isolate', 'isolate', 'split', 'disconnect', 'disconnect', 'stop-daemon'],
@@ -48,6 +52,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   },
   /** Nodes go down and return while others are absent. */
   returns: {
+    share: 2,
     suits: (cluster) => cluster.nodes >= 3 && !isFencedByWatchdog(cluster),
     conditions: ['disk-full', 'disk-slow'],
     causes: ['unplug', 'isolate', 'stop-daemon'],
@@ -55,14 +60,16 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
     moments: ['view-agreed', 'flush', 'fence', 'fence-confirmed'],
   },
   /** A node of a pair starts without its peer, which may have newer data. */
-  'lone-starts': {
+  'stale-starts': {
+    share: 1,
     suits: (cluster) => isPlainPair(cluster) && !waitsForAll(cluster),
-    conditions: [],
+    conditions: ['standby'],
     causes: ['unplug', 'stop-daemon'],
     sequels: ['write', 'write', 'write', 'swap-power', 'swap-power', 'blackout'],
     moments: ['decision', 'commit'],
   },
   'shared-disks': {
+    share: 1,
     suits: usesSbd,
     conditions: ['wrong-sbd-file', 'wrong-sbd-file', 'cut-from-disk', 'fail-disk'],
     causes: ['isolate', 'split', 'move'],
@@ -70,6 +77,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
     moments: ['view-change', 'fence'],
   },
   arbitration: {
+    share: 2,
     suits: hasArbitrator,
     conditions: [['device', 'silent'], 'cut-from-arbitrator', 'second-cluster'],
     causes: ['split', 'split', 'isolate', 'disconnect'],
@@ -83,20 +91,21 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   },
   /** A daemon dies while an agent is running. */
   interruptions: {
+    share: 2,
     suits: (cluster) => cluster.nodes <= 3 && cluster.watchdogMs === undefined,
     conditions: [['device', 'silent']],
     causes: ['standby', 'move', 'ban', 'crash-service'],
     sequels: ['restart-daemon', 'restart-daemon', 'restart-daemon', 'standby', 'ban'],
     moments: ['start', 'start', 'start', 'promote', 'stop', 'migration'],
   },
-};
-
-/** Requests and faults arrive while the last messages of a leaving node are in transit. */
-export const DEPARTURE_RACES: Topic = {
-  suits: (cluster) => cluster.nodes === 2 && independentService(cluster) !== undefined,
-  conditions: ['maintenance'],
-  causes: ['stop-daemon'],
-  sequels: ['refresh', 'refresh', 'refresh', 'cleanup', 'rename', 'isolate'],
-  moments: ['transition'],
-  raceMs: 1,
+  /** Requests and faults arrive while the last messages of a leaving node are in transit. */
+  'departure-races': {
+    share: 1,
+    suits: (cluster) => cluster.nodes === 2 && independentService(cluster) !== undefined,
+    conditions: ['maintenance'],
+    causes: ['stop-daemon'],
+    sequels: ['refresh', 'refresh', 'refresh', 'cleanup', 'rename', 'isolate'],
+    moments: ['transition'],
+    raceMs: 1,
+  },
 };

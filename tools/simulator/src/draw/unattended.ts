@@ -15,7 +15,9 @@ import {
   type Scenario,
   type Step,
 } from '../scenario/scenario.ts';
+import { withImpliedLevels } from './by-hand.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
+import { withFeatures } from './features.ts';
 import { drawHang, withNeighborProbes } from './hangs.ts';
 import { longestFailoverMs } from './single-failures.ts';
 
@@ -138,6 +140,12 @@ const EPISODES = [switchReboot, powerLoss, powerLoss, interruptedReboot, failedS
 /** These leave the cluster without redundancy, so no other episode follows. */
 const LAST_EPISODES = [movedCords, deadNode, deadNode];
 
+/** These features need an operator, or would change what the episodes rely on. */
+const OMITTED_FEATURES = {
+  ...{ 'client-links': false, 'service-check': false, ticket: false, arbitration: false },
+  ...{ 'fence-agents': false, 'neighbor-probes': false, drilled: false, meters: false },
+};
+
 function drawSite(random: Prng, choice: ClusterChoice, isOnlyOutages: boolean): ClusterDesign {
   const nodes = choice.nodes ?? (isOnlyOutages ? 2 : pick(random, [2, 2, 2, 3]));
   const isForSplits = isOnlyOutages || (nodes === 2 && random.chance(1, 2));
@@ -172,12 +180,22 @@ export function drawUnattended(
       ? [pick(random, EPISODES), pick(random, [...EPISODES, ...LAST_EPISODES])]
       : Array.from({ length: outages }, () => switchReboot);
   const run = runOfEpisodes(random, cluster, episodes);
-  if (outages !== undefined || random.chance(1, 2)) return run;
-  return withBrokenService(random, run, !episodes.some((each) => LAST_EPISODES.includes(each)));
+  const mayLast = !episodes.some((each) => LAST_EPISODES.includes(each));
+  const final =
+    outages !== undefined || random.chance(1, 2) ? run : withBrokenService(random, run, mayLast);
+  return { ...final, cluster: withFeatures(random, final.cluster, OMITTED_FEATURES) };
 }
 
+/** In one pair of eight, the node that would hold a waiver cannot notice a pause. */
 export function drawHangs(random: Prng, choice: ClusterChoice, count: number): Run {
-  const cluster = withNeighborProbes(random, drawSite(random, choice, true));
+  const pair = withNeighborProbes(random, drawSite(random, { ...choice, nodes: 2 }, true));
+  const holder = nodeNames(pair).find((name) => name !== pair.delay?.node);
+  const missesPauses =
+    holder !== undefined && pair.delay?.style !== 'priority' && random.chance(1, 8);
+  const cluster = {
+    ...withImpliedLevels(random, pair),
+    ...(missesPauses && { missesPauses: holder }),
+  };
   return runOfEpisodes(
     random,
     cluster,

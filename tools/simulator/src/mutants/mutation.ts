@@ -18,7 +18,7 @@ type MutationEntry = {
   readonly change: string;
   /** Describes a sequence of faults and operator actions in which the bug causes harm. */
   readonly harm: string;
-  /** The value of `--exercise` with which to search for the bug, if the default seeds do not reach its code. */
+  /** The value of `--exercise` with which to search for the bug, if few of the default seeds reach its code. */
   readonly exercise?: string;
   readonly edits: readonly Edit[];
 };

@@ -62,10 +62,10 @@ export class Repairs {
     });
   }
 
-  /** A resource that is frozen by the loss of its ticket blocks the shutdown of its node (B4.11). */
+  /** A resource that is frozen by the loss of its ticket blocks the shutdown of its node, and is not recovered (B4.11). */
   #thawTicketService(): void {
     const { world, cluster, operator } = this.#stage;
-    const host = cluster.ticketLossPolicy === 'freeze' && world.hosts.find(isLeavingWithoutTicket);
+    const host = cluster.ticketLossPolicy === 'freeze' && world.hosts.find(needsTicket);
     if (host) operator.send(host, 'grant the ticket', ticketRequest({ granted: 'true' }));
   }
 
@@ -105,11 +105,10 @@ function isReady({ daemon }: Host): boolean {
   return view.kind === 'agreed' && lastVoteCount(quorum).quorate;
 }
 
-function isLeavingWithoutTicket({ daemon, services }: Host): boolean {
+function needsTicket({ daemon, services }: Host): boolean {
   const controller = daemon?.node.controller;
-  return (
-    controller?.leavingSince !== undefined &&
-    services.get(TICKET.service) !== undefined &&
-    !controller.replica.tickets.some(({ granted }) => granted)
-  );
+  const service = services.get(TICKET.service);
+  if (controller === undefined || service === undefined) return false;
+  const isStuck = controller.leavingSince !== undefined || !service.isHealthy;
+  return isStuck && !controller.replica.tickets.some(({ granted }) => granted);
 }

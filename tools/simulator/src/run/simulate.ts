@@ -3,8 +3,13 @@ import { InvariantError } from '@holdfast/base';
 import { readCibElement } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
 import { ownershipLimits, type Violation, watchOwnership, type World } from '@holdfast/world';
-import { watchAbsentNodes, watchRiskReports } from '../checks/absent-nodes.ts';
+import {
+  watchAbsentNodes,
+  watchReleasedResources,
+  watchRiskReports,
+} from '../checks/absent-nodes.ts';
 import { AvailabilityChecker } from '../checks/availability.ts';
+import { watchClientLinks } from '../checks/client-links.ts';
 import { differenceBetweenMembers, type Unsettled, whyNotIdle } from '../checks/converged.ts';
 import { DAMPENED_ATTRIBUTE } from '../checks/dampening.ts';
 import { watchDeliveryOrder } from '../checks/delivery-order.ts';
@@ -22,6 +27,7 @@ import { checkTicketService, watchTickets } from '../checks/tickets.ts';
 import { watchDualFencing, whyOperatorIsNeeded } from '../checks/unattended.ts';
 import { longestFailoverMs } from '../draw/single-failures.ts';
 import { watchStoppedHosts } from '../checks/stopped-hosts.ts';
+import { watchVoteCounts } from '../checks/vote-counts.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { YieldingChecker } from '../checks/yielding.ts';
 import { cibElement } from '../cluster/cib.ts';
@@ -279,6 +285,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchOperations(world);
   watchFailureAges(world);
   watchAbsentNodes(world, cluster, waivers);
+  watchReleasedResources(world, waivers);
   watchWitnesses(world, cluster);
   watchResuming(world, cluster, waivers);
   watchStoppedHosts(world);
@@ -286,11 +293,13 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchUnfenceableNodes(world, cluster);
   watchBlindSbd(world, cluster);
   watchQuorum(world, cluster, waivers);
+  watchVoteCounts(world, cluster, waivers);
   watchTerms(world, cluster, waivers);
   watchPairTerms(world, cluster, waivers);
   watchMerges(world);
   watchDeliveryOrder(world);
   watchLeases(world);
   watchLoans(world, cluster);
+  watchClientLinks(world, cluster);
   if (cluster.isUnattended === true || cluster.isYieldingChecked === true) watchDualFencing(world);
 }

@@ -44,6 +44,13 @@ type FieldRules = { readonly target?: Rule; readonly value?: Rule; readonly hasG
 const among = (...values: string[]): Rule => ({ among: [...new Set(values)] });
 const optional = (rule: Rule): Rule => ({ ...rule, isOptional: true });
 
+/** The kinds whose value is a time. */
+const TIMED_KINDS = [
+  ...['restart-arbitrator', 'switch-reboot', 'site-power-loss', 'slow-relays'],
+  ...['client-switch-off', 'client-switch-blocks', 'client-isolate-ports', 'client-gateway-down'],
+];
+const TIME = { value: optional({ from: 0, to: 86_400_000 }) };
+
 /** Returns the rules for the kinds that use `target`, `value` or `groups`. Other kinds ignore these fields. */
 function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>> {
   const { elements, plugs } = clusterWiring(cluster);
@@ -62,15 +69,13 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
   );
   const agentFault = { target: optional(primitive), value: optional(task) };
   const cleanup = { target: optional(primitive), value: optional(among('all', 'node')) };
-  const time = { value: optional({ from: 0, to: 86_400_000 }) };
   const disk = { target: optional(among(...sbdPaths(cluster))) };
   return {
     split: { hasGroups: true },
     memberships: { hasGroups: true },
-    'restart-arbitrator': time,
-    'switch-reboot': time,
-    'site-power-loss': time,
-    'slow-relays': time,
+    ...Object.fromEntries(TIMED_KINDS.map((kind) => [kind, TIME])),
+    'client-flap': { value: optional({ from: 1, to: 100 }) },
+    'expect-votes': { value: optional({ from: 1, to: cluster.nodes }) },
     'move-cords': { value: optional(among('on', 'off', 'one')) },
     degrade: { value: { from: 0, to: 1000 } },
     'fail-element': { target: among(...elements.map(({ name }) => name)) },

@@ -1,5 +1,6 @@
 /** Reads and writes scenario files. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { CLIENT_GATEWAYS, CLIENT_STACKS } from '@holdfast/world';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
 import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { Edit } from '../mutants/mutation.ts';
@@ -60,6 +61,7 @@ const RESOURCE = object(
     failingHandlers: FLAG,
     diskFaultVersion: { enum: [8, 9] },
     allowsMigration: FLAG,
+    isChecked: FLAG,
     hotStandby: { enum: ['service', 'address'] },
     injectedBug: { enum: ['acknowledge-early', 'promote-outdated'] },
   },
@@ -83,7 +85,8 @@ const CLUSTER = object(
   },
   {
     ...{
-      arbitrator: { enum: ['ffsplit', 'lms'] },
+      arbitrator: { enum: ['ffsplit', 'lms', '2nodelms'] },
+      arbitratorOptions: OPTIONS,
       heuristics: { enum: ['on', 'sync'] },
       watchdogMs: integer(1000, DAY_MS),
       arbitratorTimeoutMs: integer(1000, 200_000),
@@ -109,6 +112,7 @@ const CLUSTER = object(
       hasAttributeAgents: FLAG,
       isExplained: FLAG,
       clientNetwork: { enum: CLIENT_NETWORKS },
+      clientLinks: object({ stack: { enum: CLIENT_STACKS }, gateway: { enum: CLIENT_GATEWAYS } }),
       ticketLossPolicy: { enum: TICKET_LOSS_POLICIES },
     },
     delay: object(

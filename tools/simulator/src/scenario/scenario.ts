@@ -1,6 +1,6 @@
 /** A scenario: a cluster and a list of faults and operator actions. It is plain data, which is stored as JSON. */
 import type { InjectedBug } from '@holdfast/simulated-drbd';
-import type { Level } from '@holdfast/world';
+import type { ClientLayout, Level } from '@holdfast/world';
 
 export const NODE_NAMES = ['haone', 'hatwo', 'hathree', 'hafour', 'hafive'] as const;
 
@@ -36,6 +36,9 @@ export const RESOURCE_KINDS = [
 /** Whether the clients of a hot standby use the network of the ring, or one that never fails. */
 export const CLIENT_NETWORKS = ['ring', 'separate'] as const;
 
+/** The ID of the floating address of a cluster that watches its client links. */
+export const LINKED_ADDRESS = 'ip';
+
 /** The ticket of a site, and the additional service that depends on it. */
 export const TICKET = { name: 'site', service: 'geo' } as const;
 /** The policy `fence` has an exercise of its own. */
@@ -64,6 +67,8 @@ export type ResourceDesign = {
   readonly diskFaultVersion?: 8 | 9;
   /** Whether the volume agent has `allow_migration`. The exercise is then `live-migration`. */
   readonly allowsMigration?: boolean;
+  /** Whether the resource has a `service-check`. */
+  readonly isChecked?: boolean;
   /** Makes a clone a hot standby, or a service or group the addresses of the clone named by `after`. */
   readonly hotStandby?: 'service' | 'address';
   /** A defect of a volume's simulated DRBD, which the checks must detect. It is never drawn. */
@@ -89,7 +94,9 @@ export type ClusterDesign = {
   readonly links: number;
   /** The options in the `quorum` section of corosync.conf, such as `wait_for_all`. */
   readonly quorum: Readonly<Record<string, string>>;
-  readonly arbitrator?: 'ffsplit' | 'lms';
+  readonly arbitrator?: 'ffsplit' | 'lms' | '2nodelms';
+  /** Further options in the section `quorum.device.net`, such as `tie_breaker`. */
+  readonly arbitratorOptions?: Readonly<Record<string, string>>;
   readonly arbitratorTimeoutMs?: number;
   readonly heuristics?: 'on' | 'sync';
   readonly fencing: FencingDesign;
@@ -141,6 +148,8 @@ export type ClusterDesign = {
   readonly isExplained?: boolean;
   /** Matters only for a hot standby. The default is `ring`. */
   readonly clientNetwork?: (typeof CLIENT_NETWORKS)[number];
+  /** If set, the nodes watch their links to this network, and the service `LINKED_ADDRESS` follows them. */
+  readonly clientLinks?: ClientLayout;
   /** If set, the cluster has the service of `TICKET`. */
   readonly ticketLossPolicy?: (typeof TICKET_LOSS_POLICIES)[number];
 };

@@ -1,5 +1,5 @@
 /** Operator actions that leave the configuration alone. */
-import { type Host, pick, withRelease, type World } from '@holdfast/world';
+import { between, type Host, pick, withRelease, type World } from '@holdfast/world';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
 import { send } from './configuration-actions.ts';
@@ -77,29 +77,55 @@ function membersIfAlone(world: World, host: Host | undefined): readonly Host[] |
     : undefined;
 }
 
-/** Defines an override of quorum. The operator first checks on site that the absent nodes are not running. */
+/** Returns true if the host's ring has all nodes. An override then has no effect, or is refused. */
+function isComplete({ hosts }: World, { daemon }: Host): boolean {
+  return daemon?.isCurrent() === true && daemon.node.quorum.members.length === hosts.length;
+}
+
+/**
+ * Defines an override of quorum. A careful operator first checks on site that the absent nodes are not running. With a
+ * value, the operator checks nothing, and `expect` sets that number of votes.
+ */
 function quorumOverride(kind: 'unblock' | 'expect'): StepKind {
   return {
     weight: 8,
     causes: AFTER_LOSS,
     methods: [`quorum.${kind}`],
-    apply: ({ world, operator, peer, waivers, durability }) => {
+    draw: ({ random, cluster }) =>
+      random.chance(1, 4) ? { value: String(between(random, 1, cluster.nodes)) } : {},
+    apply: ({ world, operator, peer, waivers, durability, step }) => {
       const terminal = operator.terminal(peer);
       const members = membersIfAlone(world, terminal);
-      if (terminal?.daemon === undefined || members === undefined) return;
-      for (const guarantee of ['one-quorum', 'no-lone-fencing'] as const)
-        waivers.waive(guarantee, 'an operator overrides quorum');
-      durability.onQuorumOverride(terminal.daemon.node.controller.store.root);
-      for (const { name } of world.hosts.filter((host) => !members.includes(host)))
+      if (terminal?.daemon === undefined || (members ?? step.value) === undefined) return;
+      if (!isComplete(world, terminal)) {
+        for (const guarantee of ['one-quorum', 'no-lone-fencing'] as const)
+          waivers.waive(guarantee, 'an operator overrides quorum');
+        durability.onQuorumOverride(terminal.daemon.node.controller.store.root);
+        if (members === undefined) waivers.waive('one-owner', 'the absent nodes may be running');
+      }
+      for (const { name } of world.hosts.filter((host) => members?.includes(host) === false))
         world.emit('confirmed-off', { node: name, at: world.now() });
+      const votes = Number(step.value ?? members?.length);
       if (kind === 'unblock') operator.send(terminal, 'quorum unblock', { kind });
-      else
-        operator.send(terminal, `quorum expected ${members.length}`, {
-          kind,
-          votes: members.length,
-        });
+      else operator.send(terminal, `quorum expected ${votes}`, { kind, votes });
     },
   };
+}
+
+/** Changes the token timeout in every corosync.conf. With a duration, the other nodes get the file that much later. */
+function reload(action: Action): void {
+  const { world, cluster, step, host } = action;
+  const settings = daemonSettings({ ...cluster, tokenMs: Number(step.value) });
+  const install = (isDue: (each: Host) => boolean): void => {
+    for (const [index, each] of world.hosts.entries())
+      if (isDue(each)) each.settings = settings[index] ?? each.settings;
+  };
+  install((each) => each === host || step.forMs === undefined);
+  if (step.forMs !== undefined)
+    world.queue.after(step.forMs, () => {
+      install(() => true);
+    });
+  send(action, `reload corosync.conf with token ${step.value ?? ''}`, { kind: 'reload' });
 }
 
 export const CLUSTER_ACTIONS: StepKinds = {
@@ -143,18 +169,14 @@ export const CLUSTER_ACTIONS: StepKinds = {
       for (const host of world.hosts) host.settings = withRelease(host.settings, 'current');
     },
   },
-  /** Changes the token timeout in every node's corosync.conf, and reloads it. */
   reload: {
-    weight: 3,
+    weight: 5,
     methods: ['corosync.reload'],
-    draw: ({ random }) => ({ value: pick(random, ['1000', '1200', '1500']) }),
-    apply: (action) => {
-      const { world, cluster, step } = action;
-      const settings = daemonSettings({ ...cluster, tokenMs: Number(step.value) });
-      for (const [index, host] of world.hosts.entries())
-        host.settings = settings[index] ?? host.settings;
-      send(action, `reload corosync.conf with token ${step.value ?? ''}`, { kind: 'reload' });
-    },
+    draw: ({ random }) => ({
+      value: pick(random, ['1000', '1200', '1500']),
+      ...(random.chance(1, 3) && { forMs: between(random, 0, 5000) }),
+    }),
+    apply: reload,
   },
   fence: {
     weight: 4,

@@ -1,5 +1,6 @@
 /** All kinds of steps, by name. */
 import { CHECK_FAULTS } from './check-faults.ts';
+import { CLIENT_FAULTS } from './client-faults.ts';
 import { CLUSTER_ACTIONS } from './cluster-actions.ts';
 import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
 import { HOST_FAULTS } from './host-faults.ts';
@@ -17,6 +18,7 @@ export const FAULTS: StepKinds = {
   ...HOST_FAULTS,
   ...NETWORK_FAULTS,
   ...NEIGHBOR_FAULTS,
+  ...CLIENT_FAULTS,
   ...SBD_FAULTS,
   ...SECOND_CLUSTER,
   ...SITE_FAULTS,

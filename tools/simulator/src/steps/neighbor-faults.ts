@@ -1,9 +1,15 @@
 /** Faults that affect ARP between the nodes. The other network faults leave it intact, as a firewall would. */
 import { GOOD_PATH, neighborPort } from '@holdfast/world';
-import type { StepKind, StepKinds } from './step-kind.ts';
+import { AFTER_LOSS, drawDuration, type StepKind, type StepKinds } from './step-kind.ts';
 
 function neighborFault(apply: StepKind['apply']): StepKind {
-  return { weight: 1, suits: ({ hasNeighborProbes }) => hasNeighborProbes === true, apply };
+  return {
+    weight: 8,
+    causes: AFTER_LOSS,
+    draw: drawDuration,
+    suits: ({ hasNeighborProbes }) => hasNeighborProbes === true,
+    apply,
+  };
 }
 
 export const NEIGHBOR_FAULTS: StepKinds = {

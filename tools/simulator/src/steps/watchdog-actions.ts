@@ -1,11 +1,12 @@
-/** The steps of `crm cluster init watchdog`. They are drawn only for the runs about leases. */
+/** The steps of `crm cluster init watchdog`. */
 import { isFencedByWatchdog } from '../scenario/scenario.ts';
-import type { StepKinds } from './step-kind.ts';
+import { drawLongDuration, type StepKinds } from './step-kind.ts';
 
 export const WATCHDOG_ACTIONS: StepKinds = {
   /** A daemon that starts during the step has no watchdog until the step ends. */
   'arm-watchdog-late': {
-    weight: 0,
+    weight: 2,
+    draw: drawLongDuration,
     suits: isFencedByWatchdog,
     methods: ['watchdog.arm'],
     apply: ({ world, host, step }) => {
